@@ -54,21 +54,21 @@ function resolvePath(
     ...toSegmentStack(path),
     ...from.map((name) => ({ name, isOfLink: false, isStored: true })).reverse(),
   ];
-  let kind = kindOf(root);
+  let parentKind = kindOf(root);
   let links = 0;
   for (let segment = pending.pop(); segment; segment = pending.pop()) {
     if (segment.name === "..") {
       resolved.pop();
-      kind = "directory";
+      parentKind = "directory";
       continue;
     }
-    if (kind === "file" || kind === "link") return undefined;
+    if (parentKind === "file" || parentKind === "link") return undefined;
     const entryPath = (segment.isStored ? join : hostPath)(join(root, ...resolved), segment.name);
-    const next = kind && kindOf(entryPath);
-    if (next === undefined && segment.isOfLink) return undefined;
-    if (next !== "link") {
+    const entryKind = parentKind && kindOf(entryPath);
+    if (entryKind === undefined && segment.isOfLink) return undefined;
+    if (entryKind !== "link") {
       resolved.push(basename(entryPath));
-      kind = next;
+      parentKind = entryKind;
       continue;
     }
     const target = readlinkSync(entryPath);
@@ -84,9 +84,9 @@ function resolvePath(
  * levels below `state`. Trailing path segments may be missing, but link targets must exist. Source:
  * pkg/volume/util/subpath SafeMakeDir, PrepareSafeSubpath.
  */
-export function isWithinFolder(state: string, folder: string, path: string, hostPath: HostPathOf): boolean {
-  const [group = "", name = "", ...rest] = relative(state, folder).split(sep);
-  const root = join(state, group, name);
+export function isWithinFolder(stateFolder: string, folder: string, path: string, hostPath: HostPathOf): boolean {
+  const [group = "", name = "", ...rest] = relative(stateFolder, folder).split(sep);
+  const root = join(stateFolder, group, name);
   const volume = resolvePath(root, rest, "", group === "nodes", hostPath);
   // A broken path to the volume itself is reported separately.
   if (!volume) return true;

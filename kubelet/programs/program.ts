@@ -15,7 +15,7 @@ import type { ContainerAttempt, LogWriter, ProgramOptions } from "./types.js";
 const MAX_TERMINATION_MESSAGE_BYTES = 4096;
 const LOG_LINES = 80;
 const LOG_BYTES = 2048;
-const MAX_RECORDED = 100;
+const MAX_RECORDED_SKIPS = 100;
 
 /** The runner's services and callbacks for a program. */
 export interface ProgramHost extends ProgramOptions, Pick<RuntimeHelper, "launchConfigOf"> {
@@ -116,7 +116,7 @@ export class ContainerProgram {
       const key = `${source} ${missing}`;
       this.recorded ??= new Set();
       if (!this.runsCommand || this.hasExited || this.recorded.has(key)) return;
-      if (missing !== undefined && this.recorded.size >= MAX_RECORDED) return;
+      if (missing !== undefined && this.recorded.size >= MAX_RECORDED_SKIPS) return;
       this.recorded.add(key);
       this.host.record(this.runtime, this.containerRuntime, { source, ...(missing === undefined ? {} : { missing }) });
     };
@@ -157,13 +157,13 @@ export class ContainerProgram {
 
   /** Starts the program. Throws SystemError on failure. */
   start(): RunningContainer {
-    const { host, runtime, containerRuntime: c, startedAt, isRoutine, standIn, mustEnd } = this;
+    const { host, runtime, containerRuntime, startedAt, isRoutine, standIn, mustEnd } = this;
     this.isUntouched = false;
     const log = host.logs.writer(this.attempt, startedAt);
     try {
-      const launchConfig = host.launchConfigOf(runtime, c, this.spec, this.snapshot);
+      const launchConfig = host.launchConfigOf(runtime, containerRuntime, this.spec, this.snapshot);
       // with an open standard input, a shell waits for a client instead of ending
-      const stdin = launchConfig.stdin || c.prediction?.outlivesProgram;
+      const stdin = launchConfig.stdin || containerRuntime.prediction?.outlivesProgram;
       const initialPlaceholderMode = this.placeholder?.source === "opaque" ? "new" : undefined;
       this.container = host.containers.start({
         ...launchConfig,
@@ -173,13 +173,13 @@ export class ContainerProgram {
         standIn,
         mustEnd,
         placeholder: this.isReleased ? "resumed" : initialPlaceholderMode,
-        isForeign: (mountPath) => isForeignVolume(runtime, c, mountPath, host.logs.skipped),
-        hasUnknownSecret: (mountPath) => host.hasUnknownSecret(runtime, c, mountPath),
+        isForeign: (mountPath) => isForeignVolume(runtime, containerRuntime, mountPath, host.logs.skipped),
+        hasUnknownSecret: (mountPath) => host.hasUnknownSecret(runtime, containerRuntime, mountPath),
         skipped: this.onSkipped("command"),
         abandoned: () => {
           if (!this.runsCommand) return;
           this.runsCommand = false;
-          host.abandoned(runtime, c);
+          host.abandoned(runtime, containerRuntime);
           const canRelease = isRoutine && !mustEnd && !stdin && !launchConfig.processes?.isPod;
           if (canRelease) void this.whenIdle().then(() => this.release());
         },
@@ -196,7 +196,7 @@ export class ContainerProgram {
     void container.exited.then((code) => {
       if (this.hasExited || this.container !== container) return;
       this.hasExited = true;
-      host.ended(runtime, c, code, this.container?.isOomKilled ? "OOMKilled" : undefined);
+      host.ended(runtime, containerRuntime, code, this.container?.isOomKilled ? "OOMKilled" : undefined);
     });
     return this.container;
   }

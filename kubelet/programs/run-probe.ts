@@ -36,11 +36,12 @@ const failed = (output: string): ProbeResult => ({ result: "failed", output });
 async function execProbe(
   { container, spec, clock, skipped }: ProbeTarget,
   argv: readonly string[],
-  seconds: number,
+  timeoutSeconds: number,
 ): Promise<ProbeResult> {
   try {
-    const ended = await run(container, argv, clock, skipped, seconds * 1000);
-    if (!ended) return failed(`command timed out: ${JSON.stringify(argv.join(" "))} timed out after ${seconds}s`);
+    const ended = await run(container, argv, clock, skipped, timeoutSeconds * 1000);
+    if (!ended)
+      return failed(`command timed out: ${JSON.stringify(argv.join(" "))} timed out after ${timeoutSeconds}s`);
     return { result: ended.exitCode === 0 ? "passed" : "failed", output: ended.output };
   } catch (error) {
     // A constant ID lets repeated Events be aggregated.
@@ -85,11 +86,11 @@ async function httpProbe(
 }
 
 /** Runs a network probe. Error messages match Go's net package. */
-async function networkProbe(probed: ProbeTarget, probe: Probe, seconds: number): Promise<ProbeResult> {
+async function networkProbe(probed: ProbeTarget, probe: Probe, timeoutSeconds: number): Promise<ProbeResult> {
   const port = probe.grpc?.port ?? resolveProbePort(probed.spec, probe);
   if (port === undefined) return PASSED;
   const timeout = new AbortController();
-  const timer = probed.clock.setTimeout(() => timeout.abort(), seconds * 1000, "periodic");
+  const timer = probed.clock.setTimeout(() => timeout.abort(), timeoutSeconds * 1000, "periodic");
   try {
     if (probe.httpGet) return await httpProbe(probed, probe, port, timeout.signal);
     // Import lazily, because HTTP/2 is slow to load and few probes need it.
@@ -99,20 +100,22 @@ async function networkProbe(probed: ProbeTarget, probe: Probe, seconds: number):
     connection.destroy();
     return PASSED;
   } catch (error) {
-    const refused = connectionRefusedMessage(probed.spec, probe, probed.ip);
-    if (probe.grpc || (error as { code?: string }).code === "ECONNREFUSED") return failed(refused);
+    const refusedMessage = connectionRefusedMessage(probed.spec, probe, probed.ip);
+    if (probe.grpc || (error as { code?: string }).code === "ECONNREFUSED") return failed(refusedMessage);
     const cause = error instanceof NotTlsError ? error.message : "EOF";
     const message = timeout.signal.aborted
       ? "context deadline exceeded (Client.Timeout exceeded while awaiting headers)"
       : cause;
     // Keep the `Get "<url>": ` prefix, and replace the dial error with the actual cause.
-    return failed(refused.replace(/dial tcp .*$/, message));
+    return failed(refusedMessage.replace(/dial tcp .*$/, message));
   } finally {
     probed.clock.clearTimeout(timer);
   }
 }
 
 export function runProbe(probed: ProbeTarget, probe: Probe): Promise<ProbeResult> {
-  const seconds = probe.timeoutSeconds || 1;
-  return probe.exec ? execProbe(probed, probe.exec.command ?? [], seconds) : networkProbe(probed, probe, seconds);
+  const timeoutSeconds = probe.timeoutSeconds || 1;
+  return probe.exec
+    ? execProbe(probed, probe.exec.command ?? [], timeoutSeconds)
+    : networkProbe(probed, probe, timeoutSeconds);
 }

@@ -152,10 +152,10 @@ function canProbe(
   if (probe.exec) return true;
   const hasPort = probe.grpc !== undefined || resolveProbePort(spec, probe) !== undefined;
   // A failed connection proves nothing if a skipped program might have listened on the port.
-  const isKnown =
+  const areAllListenersKnown =
     program.standIn !== undefined ||
     runtime.containers.every((c) => c.state.kind !== "running" || c.program?.hasSkippedProgram === false);
-  return hasPort && isKnown && runtime.ip !== undefined && containers.listens(runtime.ip);
+  return hasPort && areAllListenersKnown && runtime.ip !== undefined && containers.listens(runtime.ip);
 }
 
 export function createRunner(options: RunnerOptions): Runner {
@@ -224,8 +224,8 @@ export function createRunner(options: RunnerOptions): Runner {
       const launchConfig = (): LaunchConfig => helper.launchConfigOf(runtime, c, c.spec, snapshot);
       const standIn = options.standInFor?.(pod, c.spec);
       const opaque = !standIn && isOpaque(options, pod, c);
-      const isAwaited = c.role === "main" && isBatchPod(pod);
-      if (opaque) c.prediction = predictPlaceholder(c.prediction, isAwaited);
+      const isBatchMain = c.role === "main" && isBatchPod(pod);
+      if (opaque) c.prediction = predictPlaceholder(c.prediction, isBatchMain);
       if (c.prediction?.fault !== undefined) return c.prediction.fault;
       let activity: ReturnType<typeof classifyContainer> = "acts";
       if (!standIn) activity = opaque ? "none" : classifyContainer(containers, c, pod.spec ?? {}, launchConfig);
@@ -236,17 +236,17 @@ export function createRunner(options: RunnerOptions): Runner {
       // keep it in memory.
       if (placeholder && (c.role === "init" || runsToCompletion(c, policy))) host.record(runtime, c, placeholder);
       else if (placeholder) options.onSkip?.(pod, c.spec.name, placeholder);
-      const since = Date.parse(c.state.startedAt);
+      const reportedStart = Date.parse(c.state.startedAt);
       // The status only has whole seconds, so an eagerly started program uses the current time, even after a restart of
       // mockube.
-      const startedAt = activity === "acts" || clock.now() - since < 1000 ? clock.now() : since;
+      const startedAt = activity === "acts" || clock.now() - reportedStart < 1000 ? clock.now() : reportedStart;
       c.program = new ContainerProgram(host, runtime, c, {
         snapshot,
         startedAt,
         isRoutine: isRoutine(pod, c),
         placeholder,
         // A placeholder need not exit by itself, because the kubelet terminates it.
-        mustEnd: !placeholder && (c.role === "init" || isAwaited),
+        mustEnd: !placeholder && (c.role === "init" || isBatchMain),
         standIn,
       });
       const conflicts =
@@ -264,8 +264,8 @@ export function createRunner(options: RunnerOptions): Runner {
           runtime,
           Promise.allSettled(started).then(() => (activity === "waits" ? wake(runtime, c).catch(() => {}) : undefined)),
         );
-      const isIdle = activity === "waits" || (activity === "none" && !runsToCompletion(c, policy));
-      if (isIdle && !hasMountBelowReadOnly(pod.spec, c.spec)) return undefined;
+      const canDefer = activity === "waits" || (activity === "none" && !runsToCompletion(c, policy));
+      if (canDefer && !hasMountBelowReadOnly(pod.spec, c.spec)) return undefined;
       try {
         c.program.start();
       } catch (error) {

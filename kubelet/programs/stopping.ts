@@ -21,7 +21,7 @@ interface StopperOptions {
  * Whether the container's preStop hook must be executed. For a deferred program, a hook whose success is predictable is
  * skipped.
  */
-function hasHook({ program, spec }: ContainerRuntime): boolean {
+function needsPreStopRun({ program, spec }: ContainerRuntime): boolean {
   const handler = spec.lifecycle?.preStop;
   if (!program?.runsCommand || !handler) return false;
   return (
@@ -95,7 +95,7 @@ export function createStopper({ clock, work, hook, onChange, recordEvents }: Sto
       (container) =>
         container.program?.runsCommand &&
         !container.program.stopping &&
-        (container.program.isRunning || hasHook(container)),
+        (container.program.isRunning || needsPreStopRun(container)),
     );
     if (toStop.length === 0) return;
     const since = clock.now();
@@ -103,7 +103,7 @@ export function createStopper({ clock, work, hook, onChange, recordEvents }: Sto
     const hooks = new Map<ContainerRuntime, Promise<void>>();
     for (const container of toStop) {
       if (container.program) container.program.stopping = { since, graceMs, isBusy: true };
-      if (graceMs > 0 && hasHook(container)) hooks.set(container, grace.wait(runPreStop(runtime, container)));
+      if (graceMs > 0 && needsPreStopRun(container)) hooks.set(container, grace.wait(runPreStop(runtime, container)));
     }
     const terminateAfterHook = async (container: ContainerRuntime): Promise<void> => {
       await hooks.get(container);

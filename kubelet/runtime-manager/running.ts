@@ -80,7 +80,7 @@ function readyAt(view: PodView, container: ContainerRuntime): number {
   const { pod, behaviour } = view;
   return Date.parse(container.state.startedAt) + (behaviour.readyAfter?.(pod, container.spec) ?? 0) * 1000;
 }
-const nextEnd = (view: PodView): number =>
+const nextExitAt = (view: PodView): number =>
   earliest(allContainers(view.runtime), (container) => predictedExit(view, container)?.at);
 
 /**
@@ -91,7 +91,8 @@ const hasProgramExited = (view: PodView, end: number): boolean =>
   allContainers(view.runtime).some(
     (container) => container.program?.hasExited && predictedExit(view, container)?.at === end,
   );
-const nextReady = (view: PodView): number => earliest(view.runtime.containers, (container) => readyAt(view, container));
+const nextReadyAt = (view: PodView): number =>
+  earliest(view.runtime.containers, (container) => readyAt(view, container));
 
 /** The stages from the start of containers to their end. */
 export const RUNNING: readonly PodStage[] = [
@@ -151,18 +152,18 @@ export const RUNNING: readonly PodStage[] = [
     name: "ready",
     yields: true,
     match: (view) => {
-      const next = nextReady(view);
-      return next < Number.POSITIVE_INFINITY && next <= nextEnd(view);
+      const next = nextReadyAt(view);
+      return next < Number.POSITIVE_INFINITY && next <= nextExitAt(view);
     },
     duration: (view) => {
-      const next = nextReady(view);
+      const next = nextReadyAt(view);
       return longest(
         view.runtime.containers
           .filter((container) => readyAt(view, container) === next)
           .map((container) => probeDelay(container, "readinessProbe")),
       );
     },
-    notBefore: nextReady,
+    notBefore: nextReadyAt,
     apply: (view) => {
       for (const container of view.runtime.containers) if (readyAt(view, container) <= view.now) container.ready = true;
       return [];
@@ -171,11 +172,11 @@ export const RUNNING: readonly PodStage[] = [
   {
     name: "ended",
     yields: true,
-    match: (view) => nextEnd(view) < Number.POSITIVE_INFINITY,
-    duration: (view) => (hasProgramExited(view, nextEnd(view)) ? NO_DELAY : { brisk: 1000, real: 2500 }),
-    notBefore: nextEnd,
+    match: (view) => nextExitAt(view) < Number.POSITIVE_INFINITY,
+    duration: (view) => (hasProgramExited(view, nextExitAt(view)) ? NO_DELAY : { brisk: 1000, real: 2500 }),
+    notBefore: nextExitAt,
     isRoutine: (view) => {
-      const next = nextEnd(view);
+      const next = nextExitAt(view);
       const restartsAlways = (view.pod.spec?.restartPolicy ?? "Always") === "Always";
       // Exits recur forever if the pod always restarts, and each container that is due exits by itself rather than by
       // an annotation.

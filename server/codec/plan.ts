@@ -52,7 +52,7 @@ interface FieldSlot {
   readonly decode: Decoder;
   /** Whether the field is a plain string. Most fields are, and fast mode accepts them without calling `decode`. */
   readonly isString: boolean;
-  readonly write: FieldPresence;
+  readonly presence: FieldPresence;
   readonly zero: () => unknown;
   /** The Go names of the embedded structs around the field, and its JSON name. */
   readonly context: readonly string[];
@@ -65,16 +65,16 @@ interface StructPlan {
   readonly slots: readonly FieldSlot[];
   readonly index: ReadonlyMap<string, number>;
   /** A bitmask of the fields that are always serialized. Undefined if the struct has too many fields for a bitmask. */
-  readonly always: number | undefined;
+  readonly alwaysWrittenMask: number | undefined;
 }
 
 /** The width of JavaScript's bitwise operations. */
-const BITS = 32;
+const MAX_MASK_BITS = 32;
 
 const requiredSlotMask = (slots: readonly FieldSlot[]): number | undefined =>
-  slots.length > BITS
+  slots.length > MAX_MASK_BITS
     ? undefined
-    : slots.reduce((bits, { write }, i) => (write === "always" ? bits | (1 << i) : bits), 0);
+    : slots.reduce((bits, { presence }, i) => (presence === "always" ? bits | (1 << i) : bits), 0);
 
 const plans = new Map<string, StructPlan>();
 
@@ -89,7 +89,7 @@ function getStructPlan(name: string): StructPlan {
       type: goType({ k: "struct", name }),
       slots,
       index: new Map(slots.map((slot, i) => [slot.name, i])),
-      always: requiredSlotMask(slots),
+      alwaysWrittenMask: requiredSlotMask(slots),
     };
     plans.set(name, plan);
   }
@@ -100,20 +100,20 @@ function compileSlot(field: FieldFact, struct: string): FieldSlot {
   const { type } = field;
   const collection = type.k === "list" || type.k === "map";
   const nothing = () => null;
-  let write: FieldPresence = "always";
+  let presence: FieldPresence = "always";
   if (field.omitempty || field.omitzero) {
-    if (field.pointer || collection) write = "present";
-    else if (type.k === "scalar") write = "truthy";
-    else if (field.omitzero) write = "present";
+    if (field.pointer || collection) presence = "present";
+    else if (type.k === "scalar") presence = "truthy";
+    else if (field.omitzero) presence = "present";
   }
   const embedded = field.inlineGo ?? (field.inlineOf ? [bareName(field.inlineOf)] : []);
-  const decode = compileDecoder(type, isStoredAsJson(struct) && write === "always");
+  const decode = compileDecoder(type, isStoredAsJson(struct) && presence === "always");
   return {
     name: field.name,
     field,
-    decode: seesZeroTime(struct, field) ? keepingZeroTime(decode) : decode,
+    decode: distinguishesZeroTime(struct, field) ? keepingZeroTime(decode) : decode,
     isString: type.k === "scalar" && type.name === "string",
-    write,
+    presence,
     zero: field.pointer || collection ? nothing : zeroValueFactory(type),
     context: [...embedded, field.name],
   };
@@ -123,7 +123,7 @@ function compileSlot(field: FieldFact, struct: string): FieldSlot {
  * Whether validation distinguishes the zero time from a missing time. It does for pointer fields, and for Events, whose
  * validation compares times with `==`.
  */
-const seesZeroTime = (struct: string, { type, pointer }: FieldFact): boolean =>
+const distinguishesZeroTime = (struct: string, { type, pointer }: FieldFact): boolean =>
   type.k === "special" &&
   (type.name === "Time" || type.name === "MicroTime") &&
   (pointer === true || /\.Event(Series)?$/.test(struct));
@@ -404,10 +404,10 @@ function decodeStruct(plan: StructPlan, value: ExactJson, tracker: DecodeTracker
   if (value === null) return undefined;
   if (isNonObject(value)) return typeMismatch(value, plan.type, tracker);
   if (value instanceof JsonEntries && !tracker) throw RETRY;
-  const { slots, index, always } = plan;
+  const { slots, index, alwaysWrittenMask } = plan;
   const read: unknown[] = new Array(slots.length);
   // Bit i is set if slot i must be written. The mask is not used for structs with more than 32 fields.
-  let pendingBits = always ?? 0;
+  let pendingBits = alwaysWrittenMask ?? 0;
   const unknownNames = fastDecodeState.unknownFields?.[plan.name];
   if (tracker) decodeFieldsTracked(plan, value, tracker, read);
   else
@@ -426,7 +426,8 @@ function decodeStruct(plan: StructPlan, value: ExactJson, tracker: DecodeTracker
       pendingBits |= 1 << i;
     }
   const result: Record<string, unknown> = {};
-  if (tracker || always === undefined) for (let i = 0; i < slots.length; i++) writeSlot(result, slots[i], read[i]);
+  if (tracker || alwaysWrittenMask === undefined)
+    for (let i = 0; i < slots.length; i++) writeSlot(result, slots[i], read[i]);
   // visit only the fields that are present: a volume, for example, sets one of thirty
   else
     for (; pendingBits !== 0; pendingBits &= pendingBits - 1) {
@@ -438,8 +439,8 @@ function decodeStruct(plan: StructPlan, value: ExactJson, tracker: DecodeTracker
 }
 
 function writeSlot(result: Record<string, unknown>, slot: FieldSlot, value: unknown): void {
-  if (slot.write === "always") result[slot.name] = value === undefined ? slot.zero() : value;
-  else if (value !== undefined && (slot.write === "present" || value)) result[slot.name] = value;
+  if (slot.presence === "always") result[slot.name] = value === undefined ? slot.zero() : value;
+  else if (value !== undefined && (slot.presence === "present" || value)) result[slot.name] = value;
 }
 
 function decodeFieldsTracked(plan: StructPlan, value: object, tracker: DecodeTracker, read: unknown[]): void {
@@ -455,8 +456,8 @@ function decodeFieldsTracked(plan: StructPlan, value: object, tracker: DecodeTra
       continue;
     }
     const slot = slots[i];
-    const before = seenValues.get(i);
-    if (before !== undefined) tracker.addStrictError("duplicate field", key);
+    const earlierValue = seenValues.get(i);
+    if (earlierValue !== undefined) tracker.addStrictError("duplicate field", key);
     tracker.path = path ? `${path}.${key}` : key;
     tracker.struct = plan.go;
     tracker.fields = [...fields, ...slot.context];
@@ -464,10 +465,11 @@ function decodeFieldsTracked(plan: StructPlan, value: object, tracker: DecodeTra
     tracker.path = path;
     tracker.struct = struct;
     tracker.fields = fields;
-    const merged = before === undefined ? item : overlay(slot.field.type, slot.field.pointer, before, item);
+    const merged =
+      earlierValue === undefined ? item : mergeDuplicate(slot.field.type, slot.field.pointer, earlierValue, item);
     seenValues.set(i, merged);
     // The errors are recorded already, so the combination of both values is decoded with a throwaway tracker.
-    if (before !== undefined && !tracker.error) read[i] = slot.decode(merged, new DecodeTracker());
+    if (earlierValue !== undefined && !tracker.error) read[i] = slot.decode(merged, new DecodeTracker());
   }
 }
 
@@ -483,17 +485,17 @@ const isObject = (value: ExactJson): value is { [key: string]: ExactJson } =>
  * Emulates Go decoding `second` into the existing value `first`. Structs and list items keep omitted fields, and maps
  * are merged.
  */
-function overlay(type: TypeRef, pointer: boolean | undefined, first: ExactJson, second: ExactJson): ExactJson {
+function mergeDuplicate(type: TypeRef, pointer: boolean | undefined, first: ExactJson, second: ExactJson): ExactJson {
   if (second === null) {
-    const keeps =
+    const ignoresNull =
       !pointer &&
       (type.k === "struct" ||
         (type.k === "scalar" && type.name !== "bytes") ||
         (type.k === "special" && /^(RawExtension|FieldsV1|JSON)$/.test(type.name)));
-    return keeps ? first : null;
+    return ignoresNull ? first : null;
   }
   if (type.k === "list" && Array.isArray(first) && Array.isArray(second)) {
-    return second.map((item, i) => (i < first.length ? overlay(type.of, type.of.ptr, first[i], item) : item));
+    return second.map((item, i) => (i < first.length ? mergeDuplicate(type.of, type.of.ptr, first[i], item) : item));
   }
   if (!isObject(first) || !isObject(second)) return second;
   if (type.k === "map") return { ...first, ...second };
@@ -505,7 +507,7 @@ function overlay(type: TypeRef, pointer: boolean | undefined, first: ExactJson, 
     setOwnProperty(
       result,
       key,
-      slot && key in first ? overlay(slot.field.type, slot.field.pointer, first[key], value) : value,
+      slot && key in first ? mergeDuplicate(slot.field.type, slot.field.pointer, first[key], value) : value,
     );
   }
   return result;

@@ -26,7 +26,7 @@ export function jsonTypeName(value: unknown, withNumber = false): string {
 const typeMismatch = (value: ExactJson, type: string, withNumber = false): InvalidSpecialValue =>
   new InvalidSpecialValue({ value: jsonTypeName(value, withNumber), type, field: [] });
 
-function guarded<T>(read: () => T): T | InvalidSpecialValue {
+function catchAsInvalid<T>(read: () => T): T | InvalidSpecialValue {
   try {
     return read();
   } catch (error) {
@@ -38,11 +38,11 @@ function decodeQuantity(value: ExactJson): unknown {
   // Go parses the raw text of any value.
   if (typeof value === "string") {
     const text = value.trim();
-    return guarded(() => canonicalQuantity(text));
+    return catchAsInvalid(() => canonicalQuantity(text));
   }
-  if (value instanceof NumberText) return guarded(() => canonicalQuantity(value.text));
+  if (value instanceof NumberText) return catchAsInvalid(() => canonicalQuantity(value.text));
   // No object or array is a valid quantity, so "{" stands in for its text.
-  return guarded(() => canonicalQuantity(typeof value === "object" ? "{" : String(value)));
+  return catchAsInvalid(() => canonicalQuantity(typeof value === "object" ? "{" : String(value)));
 }
 
 function intOrString(value: ExactJson): unknown {
@@ -102,11 +102,15 @@ type SpecialDecoder = (value: ExactJson) => unknown;
  */
 export const READERS: Readonly<Record<Exclude<GoSpecial, `JSONSchemaProps${string}`>, SpecialDecoder>> = {
   Time: (value) =>
-    typeof value === "string" ? guarded(() => canonicalTime(value) ?? undefined) : typeMismatch(value, "string"),
+    typeof value === "string" ? catchAsInvalid(() => canonicalTime(value) ?? undefined) : typeMismatch(value, "string"),
   MicroTime: (value) =>
-    typeof value === "string" ? guarded(() => canonicalMicroTime(value) ?? undefined) : typeMismatch(value, "string"),
+    typeof value === "string"
+      ? catchAsInvalid(() => canonicalMicroTime(value) ?? undefined)
+      : typeMismatch(value, "string"),
   Duration: (value) =>
-    typeof value === "string" ? guarded(() => formatDuration(parseDuration(value))) : typeMismatch(value, "string"),
+    typeof value === "string"
+      ? catchAsInvalid(() => formatDuration(parseDuration(value)))
+      : typeMismatch(value, "string"),
   Quantity: decodeQuantity,
   IntOrString: intOrString,
   RawExtension: decodeRaw,

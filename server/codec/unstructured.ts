@@ -31,9 +31,12 @@ export function fromUnstructured(schema: KindSchema, value: unknown): Decoded {
     if (!(error instanceof DecodeError)) throw error;
   }
   // The regular decoder found a problem, so convert again to get the converter's errors.
-  const unknown: string[] = [];
-  const converted = convertStruct(schema.name, value, "", unknown);
-  return { object: decodeLoosely(schema, converted), strictErrors: unknown.sort((a, b) => (a < b ? -1 : 1)) };
+  const unknownFieldErrors: string[] = [];
+  const converted = convertStruct(schema.name, value, "", unknownFieldErrors);
+  return {
+    object: decodeLoosely(schema, converted),
+    strictErrors: unknownFieldErrors.sort((a, b) => (a < b ? -1 : 1)),
+  };
 }
 
 /** Returns go's kind of an untyped value. */
@@ -51,7 +54,7 @@ const toInt64OrFloat = ({ integer: exact, value }: NumberText): bigint | number 
   exact !== undefined && BigInt.asIntN(64, exact) === exact ? exact : value;
 
 /** Converts a value's numbers to the struct's field types. Returns the same reference if nothing changes. */
-function convertStruct(name: string, value: unknown, path: string, unknown: string[]): unknown {
+function convertStruct(name: string, value: unknown, path: string, unknownFieldErrors: string[]): unknown {
   if (goKindName(value) !== "map") throw new DecodeError(`cannot restore struct from: ${goKindName(value)}`);
   if (value instanceof RawText) return value;
   const object = value as Record<string, unknown>;
@@ -61,18 +64,18 @@ function convertStruct(name: string, value: unknown, path: string, unknown: stri
   for (const field of mustStruct(name).fields) {
     if (unknownNames?.includes(field.name)) continue;
     const input = getOwnValue(object, field.name);
-    const converted = convertValue(field.type, input, childPath(field.name), unknown);
+    const converted = convertValue(field.type, input, childPath(field.name), unknownFieldErrors);
     if (converted === input) continue;
     result ??= { ...object };
     result[field.name] = converted;
   }
   const fields = fieldsOf(name);
   for (const key of Object.keys(object))
-    if (!fields.has(key) || unknownNames?.includes(key)) unknown.push(`unknown field "${childPath(key)}"`);
+    if (!fields.has(key) || unknownNames?.includes(key)) unknownFieldErrors.push(`unknown field "${childPath(key)}"`);
   return result ?? object;
 }
 
-function convertValue(type: TypeRef, value: unknown, path: string, unknown: string[]): unknown {
+function convertValue(type: TypeRef, value: unknown, path: string, unknownFieldErrors: string[]): unknown {
   if (value === null || value === undefined) return value;
   const kind = goKindName(value);
   switch (type.k) {
@@ -86,17 +89,17 @@ function convertValue(type: TypeRef, value: unknown, path: string, unknown: stri
       throw new DecodeError(`json: cannot unmarshal ${read.reason.value} into Go value of type ${read.reason.type}`);
     }
     case "struct":
-      return convertStruct(type.name, value, path, unknown);
+      return convertStruct(type.name, value, path, unknownFieldErrors);
     case "list":
       if (kind !== "slice") throw new DecodeError(`cannot restore slice from ${kind}`);
       return value instanceof RawText
         ? value
-        : (value as unknown[]).map((item, i) => convertValue(type.of, item, `${path}[${i}]`, unknown));
+        : (value as unknown[]).map((item, i) => convertValue(type.of, item, `${path}[${i}]`, unknownFieldErrors));
     case "map":
       if (kind !== "map") throw new DecodeError(`cannot restore map from ${kind}`);
       if (value instanceof RawText) return value;
       return Object.fromEntries(
-        Object.entries(value).map(([key, item]) => [key, convertValue(type.of, item, path, unknown)]),
+        Object.entries(value).map(([key, item]) => [key, convertValue(type.of, item, path, unknownFieldErrors)]),
       );
   }
 }
@@ -107,9 +110,9 @@ const BITS: Readonly<Record<string, number>> = { int32: 32, int64: 64, uint32: 3
 function truncateInteger(value: number | bigint, type: string): number | bigint {
   const bits = BITS[type];
   // a float outside the int64 range becomes the minimum int64
-  const all = typeof value === "number" && Math.abs(value) >= 2 ** 63 ? -(2n ** 63n) : BigInt(value);
-  const kept = type.startsWith("u") ? BigInt.asUintN(bits, all) : BigInt.asIntN(bits, all);
-  return Number.isSafeInteger(Number(kept)) ? Number(kept) : kept;
+  const wideValue = typeof value === "number" && Math.abs(value) >= 2 ** 63 ? -(2n ** 63n) : BigInt(value);
+  const truncated = type.startsWith("u") ? BigInt.asUintN(bits, wideValue) : BigInt.asIntN(bits, wideValue);
+  return Number.isSafeInteger(Number(truncated)) ? Number(truncated) : truncated;
 }
 
 function convertScalar(type: TypeRef & { k: "scalar" }, value: unknown, kind: string): unknown {
@@ -124,15 +127,16 @@ function convertScalar(type: TypeRef & { k: "scalar" }, value: unknown, kind: st
       throw new DecodeError(`error decoding from json: ${text.reason as string}`);
     return value;
   }
-  const wants = type.name === "string" || type.name === "bool" ? type.name : "number";
-  if (wants === kind) return value;
-  if (wants === "number" && (kind === "int64" || kind === "float64")) {
+  const expectedKind = type.name === "string" || type.name === "bool" ? type.name : "number";
+  if (expectedKind === kind) return value;
+  if (expectedKind === "number" && (kind === "int64" || kind === "float64")) {
     const number = value instanceof NumberText ? toInt64OrFloat(value) : (value as number | bigint);
     if (type.name === "float64") return Number(number);
     if (typeof number === "bigint" || Number.isInteger(number)) return truncateInteger(number, type.name);
   }
   // In Go's reflection integers can be converted to strings, by code point, but the converter refuses to do so.
-  const couldConvert = (kind === "int64" && wants === "string") || (kind === "float64" && wants === "number");
+  const couldConvert =
+    (kind === "int64" && expectedKind === "string") || (kind === "float64" && expectedKind === "number");
   if (couldConvert) throw new DecodeError(`cannot convert ${kind} to ${goType(type)}`);
   throw new DecodeError(`unrecognized type: ${type.name}`);
 }

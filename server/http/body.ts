@@ -121,7 +121,7 @@ function checkDeleteOptions({ group, version, kind }: GroupVersionKind): void {
   );
 }
 
-const CONVERTING = "error converting YAML to JSON: ";
+const YAML_ERROR_PREFIX = "error converting YAML to JSON: ";
 
 /** Parses a YAML or JSON apply patch, and reports its duplicate keys. */
 export async function decodeApply(
@@ -141,13 +141,13 @@ export async function decodeApply(
     return { body: toPlainJson((value ?? {}) as ExactJson), strictErrors: duplicates };
   } catch (error) {
     if (!(error instanceof DecodeError)) throw error;
-    const isConversion = /^(yaml: |unsupported map key|json: unsupported value)/.test(error.message);
+    const isYamlError = /^(yaml: |unsupported map key|json: unsupported value)/.test(error.message);
     // With EarlyPatchDecoding, a YAML error is reported by an earlier check, which skips bodies that start with "{"
     // (yaml.ToJSON).
-    if (features.EarlyPatchDecoding && isConversion && !/^\s*\{/.test(bodyBytes(request).toString()))
+    if (features.EarlyPatchDecoding && isYamlError && !/^\s*\{/.test(bodyBytes(request).toString()))
       throw badRequest(`error encoding patch: ${error.message}`);
     throw badRequest(
-      `error decoding ${features.EarlyPatchDecoding ? "patch" : "YAML"}: ${isConversion ? CONVERTING : ""}${error.message}`,
+      `error decoding ${features.EarlyPatchDecoding ? "patch" : "YAML"}: ${isYamlError ? YAML_ERROR_PREFIX : ""}${error.message}`,
     );
   }
 }

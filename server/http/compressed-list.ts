@@ -72,7 +72,7 @@ const groups = new WeakMap<KeyValue, Map<string, CompressedEntries>>();
  * A group ends at a key whose hash is divisible by 64, or after `MAX_ITEMS`. Since boundaries depend on keys, adding or
  * removing an item leaves the other groups unchanged.
  */
-const MASK = 63;
+const BOUNDARY_MASK = 63;
 const MAX_ITEMS = 256;
 
 /** Whether a group ends after this entry, based on a hash of the last 12 characters of its key. */
@@ -82,7 +82,7 @@ function endsGroup({ key }: KeyValue): boolean {
   // neighbouring keys differ in few characters, so the difference must affect all bits (the last step of murmur3)
   hash = Math.imul(hash ^ (hash >>> 16), 0x85ebca6b);
   hash = Math.imul(hash ^ (hash >>> 13), 0xc2b2ae35);
-  return ((hash ^ (hash >>> 16)) & MASK) === 0;
+  return ((hash ^ (hash >>> 16)) & BOUNDARY_MASK) === 0;
 }
 
 /** Compresses a list into a single gzip stream. */
@@ -111,17 +111,17 @@ function* splitIntoGroups(entries: readonly KeyValue[]): Iterable<readonly KeyVa
 
 function compressGroup(list: ListParts, entries: readonly KeyValue[]): Promise<GzipPart> {
   const first = entries[0];
-  let forms = groups.get(first);
-  if (!forms) {
-    forms = new Map();
-    groups.set(first, forms);
+  let byEncoding = groups.get(first);
+  if (!byEncoding) {
+    byEncoding = new Map();
+    groups.set(first, byEncoding);
   }
-  const cached = forms.get(list.form);
+  const cached = byEncoding.get(list.form);
   if (cached && cached.entries.length === entries.length && cached.entries.every((entry, i) => entry === entries[i]))
     return cached.part;
   const part = compressPart(Buffer.concat(encodeItems(list, entries)));
-  forms.set(list.form, { entries, part });
+  byEncoding.set(list.form, { entries, part });
   // a part that could not be compressed is tried again
-  part.catch(() => forms.delete(list.form));
+  part.catch(() => byEncoding.delete(list.form));
   return part;
 }

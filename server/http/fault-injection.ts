@@ -46,19 +46,19 @@ export async function serveWithFaults(
   const target = kind
     ? { ...pathTarget, name: await readName(request, kind, server.services.kinds.release) }
     : pathTarget;
-  const chosen = faults.choose(target);
-  if (!chosen) return serve(server);
-  const { fault, revision } = chosen.effect;
-  if (fault.watch !== undefined) return serve({ ...server, hit: chosen });
+  const triggered = faults.choose(target);
+  if (!triggered) return serve(server);
+  const { fault, revision } = triggered.effect;
+  if (fault.watch !== undefined) return serve({ ...server, hit: triggered });
   if (fault.stale !== undefined) {
-    annotateFault(request, chosen);
+    annotateFault(request, triggered);
     const store = createStaleStore(server.services.store, revision);
-    return serve({ ...server, services: { ...server.services, store }, hit: chosen, resume: store.resume });
+    return serve({ ...server, services: { ...server.services, store }, hit: triggered, resume: store.resume });
   }
-  const response = fault.committed ? await bufferResponse(reply, () => serve(server), chosen) : undefined;
+  const response = fault.committed ? await bufferResponse(reply, () => serve(server), triggered) : undefined;
   // the response was streamed, so the fault cannot apply
   if (fault.committed && !response) return;
-  annotateFault(request, chosen);
+  annotateFault(request, triggered);
   if (fault.delay !== undefined) {
     const { delay } = fault;
     const wait = (): Promise<boolean> => pause(server.clock, parseDelay(delay), reply);
@@ -135,28 +135,28 @@ export function registerWatch(
   output: PausableOutput,
   onGone: () => void,
 ): () => void {
-  let silencedBy: string | undefined;
+  let silencingFaultId: string | undefined;
   const watch: OpenWatch = {
     get target() {
       return target();
     },
-    applyFault(chosen) {
-      annotateFault(request, chosen);
-      const { watch: watchFault, stale } = chosen.effect.fault;
+    applyFault(triggered) {
+      annotateFault(request, triggered);
+      const { watch: watchFault, stale } = triggered.effect.fault;
       if (stale !== undefined) {
-        silencedBy = chosen.id;
+        silencingFaultId = triggered.id;
         return;
       }
       if (watchFault === "cut") resetConnection(request.raw.socket);
       else if (watchFault === "gone") onGone();
       else {
-        silencedBy ??= chosen.id;
+        silencingFaultId ??= triggered.id;
         output.hold();
       }
     },
     release(id) {
-      if (silencedBy !== id) return;
-      silencedBy = undefined;
+      if (silencingFaultId !== id) return;
+      silencingFaultId = undefined;
       output.release();
       try {
         resume?.();
@@ -171,8 +171,8 @@ export function registerWatch(
 }
 
 /** Writes the fault into the audit log. */
-const annotateFault = (request: FastifyRequest, chosen: TriggeredRequestFault): void =>
-  request.audit?.annotate(FAULT_ANNOTATION, describeHit(chosen));
+const annotateFault = (request: FastifyRequest, triggered: TriggeredRequestFault): void =>
+  request.audit?.annotate(FAULT_ANNOTATION, describeHit(triggered));
 
 interface BufferedResponse {
   send(): void;
@@ -185,7 +185,7 @@ interface BufferedResponse {
 async function bufferResponse(
   reply: FastifyReply,
   serve: () => Promise<void>,
-  chosen: TriggeredRequestFault,
+  triggered: TriggeredRequestFault,
 ): Promise<BufferedResponse | undefined> {
   const { send } = reply;
   const headers = new Set(Object.keys(reply.getHeaders()));
@@ -197,13 +197,13 @@ async function bufferResponse(
   try {
     await serve();
   } catch (error) {
-    chosen.undo();
+    triggered.undo();
     throw error;
   } finally {
     reply.send = send;
   }
   if (!body) {
-    chosen.undo();
+    triggered.undo();
     return undefined;
   }
   const { payload } = body;

@@ -9,14 +9,14 @@ import { plainNotFound } from "./plain-text.js";
 
 type DumpRow = readonly (string | number | boolean)[];
 
-const LEVELS =
+const LEVEL_COLUMNS =
   "PriorityLevelName ActiveQueues IsIdle IsQuiescing WaitingRequests ExecutingRequests DispatchedRequests RejectedRequests TimedoutRequests CancelledRequests";
-const QUEUES =
+const QUEUE_COLUMNS =
   "PriorityLevelName Index PendingRequests ExecutingRequests SeatsInUse NextDispatchR InitialSeatsSum MaxSeatsSum TotalWorkSum";
 // the fifth column has upstream's spelling
-const REQUESTS =
+const REQUEST_COLUMNS =
   "PriorityLevelName FlowSchemaName QueueIndex RequestIndexInQueue FlowDistingsher ArriveTime InitialSeats FinalSeats AdditionalLatency StartTime";
-const DETAILS = "UserName Verb APIPath Namespace Name APIVersion Resource SubResource";
+const DETAIL_COLUMNS = "UserName Verb APIPath Namespace Name APIVersion Resource SubResource";
 
 /** Aligns rows in columns, like Go's tabwriter. */
 function formatTable(rows: readonly DumpRow[]): string {
@@ -65,7 +65,7 @@ const queueRows = ({ name, queues }: PriorityLevel): DumpRow[] =>
     seatSeconds(length * WORK_MS),
   ]);
 
-const time = (ms: number): string => new Date(ms).toISOString().replace(/\.?0*Z$/, "Z");
+const formatTime = (ms: number): string => new Date(ms).toISOString().replace(/\.?0*Z$/, "Z");
 
 /** Builds a row for each waiting or executing request. An index is -1 if it does not apply. */
 function requestRows({ name, queues, seated }: PriorityLevel, withDetails: boolean): DumpRow[] {
@@ -75,7 +75,7 @@ function requestRows({ name, queues, seated }: PriorityLevel, withDetails: boole
     queue,
     index,
     flow.distinguisher,
-    time(since),
+    formatTime(since),
     1, // InitialSeats
     0, // FinalSeats
     "0s", // AdditionalLatency
@@ -83,13 +83,13 @@ function requestRows({ name, queues, seated }: PriorityLevel, withDetails: boole
     startTime,
     ...(withDetails ? flow.details() : []),
   ];
-  const running = (queue: number) => (seat: FlowSeat) => row(queue, -1, seat, time(seat.began));
+  const executingRow = (queue: number) => (seat: FlowSeat) => row(queue, -1, seat, formatTime(seat.began));
   return [
     ...queues.flatMap((queue, i) => [
       ...queue.waiting.map((request, index) => row(i, index, request, "0001-01-01T00:00:00Z")),
-      ...[...queue.seated].map(running(i)),
+      ...[...queue.seated].map(executingRow(i)),
     ]),
-    ...[...seated].map(running(-1)),
+    ...[...seated].map(executingRow(-1)),
   ];
 }
 
@@ -100,10 +100,10 @@ export async function serveFlowControlDump(
   const withDetails = Boolean(query.get("includeRequestDetails"));
   const levels = flows.all;
   const rows: Readonly<Record<string, () => [string, DumpRow[]]>> = {
-    dump_priority_levels: () => [LEVELS, levels.map((level) => priorityLevelRow(level, flows.isKnown(level)))],
-    dump_queues: () => [QUEUES, levels.flatMap(queueRows)],
+    dump_priority_levels: () => [LEVEL_COLUMNS, levels.map((level) => priorityLevelRow(level, flows.isKnown(level)))],
+    dump_queues: () => [QUEUE_COLUMNS, levels.flatMap(queueRows)],
     dump_requests: () => [
-      withDetails ? `${REQUESTS} ${DETAILS}` : REQUESTS,
+      withDetails ? `${REQUEST_COLUMNS} ${DETAIL_COLUMNS}` : REQUEST_COLUMNS,
       levels.flatMap((level) => requestRows(level, withDetails)),
     ],
   };

@@ -38,11 +38,11 @@ const COMMON = [
   "poststarthook/apiservice-openapi-controller",
   "poststarthook/apiservice-openapiv3-controller",
 ];
-const ALIVE = ["ping", "log", "loopback-serving-certificate", "etcd", ...COMMON];
+const LIVENESS_CHECKS = ["ping", "log", "loopback-serving-certificate", "etcd", ...COMMON];
 
 const CHECKS: Readonly<Record<string, readonly string[]>> = {
-  healthz: ALIVE,
-  livez: ALIVE,
+  healthz: LIVENESS_CHECKS,
+  livez: LIVENESS_CHECKS,
   readyz: ["ping", "log", "etcd", "etcd-readiness", "informer-sync", ...COMMON, "shutdown"],
 };
 
@@ -144,10 +144,10 @@ export class ServerHealth {
     );
     const family = (name: string, type: string, help: string, lines: readonly string[]): string =>
       lines.length ? `# HELP ${name} ${help}\n# TYPE ${name} ${type}\n${lines.join("\n")}\n` : "";
-    const since = this.started / 1000;
+    const startSeconds = this.started / 1000;
     reply
       .header("content-type", "text/plain; version=0.0.4; charset=utf-8; escaping=underscores")
-      .header("process-start-time-unix", String(Math.floor(since)))
+      .header("process-start-time-unix", String(Math.floor(startSeconds)))
       .send(
         family(
           "kubernetes_healthcheck",
@@ -165,7 +165,7 @@ export class ServerHealth {
             "process_start_time_seconds",
             "gauge",
             "[ALPHA] Start time of the process since unix epoch in seconds.",
-            [`process_start_time_seconds ${goFloat(since)}`],
+            [`process_start_time_seconds ${goFloat(startSeconds)}`],
           ),
       );
   }

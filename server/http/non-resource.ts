@@ -44,7 +44,7 @@ const JSON_ONLY = ["application/json"];
 const KEY_SET = ["application/jwk-set+json"];
 
 /** Paths that do not accept a trailing slash. */
-const EXACT = new Set(["healthz", "livez", "readyz", "metrics", "statusz", "flagz", "index.html"]);
+const NO_TRAILING_SLASH = new Set(["healthz", "livez", "readyz", "metrics", "statusz", "flagz", "index.html"]);
 
 export interface NonResourceOptions {
   readonly services: Pick<Services, "kinds" | "store" | "now">;
@@ -89,7 +89,8 @@ export function nonResourceHandler(options: NonResourceOptions): NonResourceHand
   return async (call) => {
     const { parts, reply, request, pathname } = call;
     const [head = "", second, third] = parts;
-    if (pathname.startsWith("//") || (EXACT.has(head) && pathname.endsWith("/"))) return plainNotFound(reply);
+    if (pathname.startsWith("//") || (NO_TRAILING_SLASH.has(head) && pathname.endsWith("/")))
+      return plainNotFound(reply);
     switch (head) {
       case "healthz":
       case "livez":

@@ -73,7 +73,7 @@ function priorityLevels(flows: FlowControl): readonly MetricFamily[] {
   const isRead = (verb = ""): boolean => ["get", "list", "watch"].includes(verb);
   /** Counts the queued reads or writes. The second element of `details()` is the request's verb. */
   const inQueue = (reads: boolean): number => waiting.filter(({ flow }) => isRead(flow.details()[1]) === reads).length;
-  const bounded = (by: keyof SeatBounds): readonly MetricSample[] =>
+  const seatBoundSamples = (by: keyof SeatBounds): readonly MetricSample[] =>
     flows.bounds.map((level) => ({ labels: { priority_level: level.name }, value: level.bounds[by] }));
   const name = (end: string): string => `apiserver_flowcontrol_${end}`;
   return [
@@ -100,17 +100,17 @@ function priorityLevels(flows: FlowControl): readonly MetricFamily[] {
     gauge(
       name("nominal_limit_seats"),
       "[BETA] Nominal number of execution seats configured for each priority level",
-      bounded("nominal"),
+      seatBoundSamples("nominal"),
     ),
     gauge(
       name("lower_limit_seats"),
       "[ALPHA] Configured lower bound on number of execution seats available to each priority level",
-      bounded("least"),
+      seatBoundSamples("least"),
     ),
     gauge(
       name("upper_limit_seats"),
       "[ALPHA] Configured upper bound on number of execution seats available to each priority level",
-      bounded("most"),
+      seatBoundSamples("most"),
     ),
     gauge(
       name("current_limit_seats"),

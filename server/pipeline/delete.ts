@@ -74,8 +74,8 @@ export async function remove(
   const deletion: Deletion = { target, options, origin };
   let outcome: DeletionOutcome = "gone";
   const result = await commit(services, ctx, kind, key, (current, attempt) => {
-    const [decision, what] = planDeletion(attempt, ctx, deletion, current);
-    outcome = what;
+    const [decision, plannedOutcome] = planDeletion(attempt, ctx, deletion, current);
+    outcome = plannedOutcome;
     return decision;
   });
   // a client that says orphanDependents=false is told whether the object is still there (handlers.DeleteResource)
@@ -97,15 +97,15 @@ export async function remove(
       : objectResponse(pendingCode, await servedObject());
   }
   if (ctx.dryRun) return objectResponse(200, await servedObject());
-  const last = await commit(services, ctx, kind, key, (current, attempt) => {
+  const removal = await commit(services, ctx, kind, key, (current, attempt) => {
     if (!current || current.metadata.uid !== result.object.metadata.uid)
       return { action: "none", object: result.object };
     // upstream runs admission again, on the marked object
     admit(attempt, ctx, deletion, { ...options, gracePeriodSeconds: 0 }, current);
     return { action: "delete", object: current };
   });
-  await afterDelete(last.object);
-  return deletionResponse(target.kind, last.object, 200);
+  await afterDelete(removal.object);
+  return deletionResponse(target.kind, removal.object, 200);
 }
 
 /** Warns about a kind's surprising default propagation policy, unless the client chose a policy. */
@@ -272,11 +272,11 @@ export function deletionFinalizers(
   const foreground =
     options.orphanDependents === undefined &&
     (shouldSetFinalizer(options, "Foreground", existing, FOREGROUND, ORPHAN) ?? false);
-  const rest = existing.filter((f) => f !== ORPHAN && f !== FOREGROUND);
-  if (orphan) rest.push(ORPHAN);
-  if (foreground) rest.push(FOREGROUND);
-  const isUnchanged = rest.length === existing.length && rest.every((f) => contains(existing, f));
-  return isUnchanged ? meta.finalizers : rest;
+  const finalizers = existing.filter((f) => f !== ORPHAN && f !== FOREGROUND);
+  if (orphan) finalizers.push(ORPHAN);
+  if (foreground) finalizers.push(FOREGROUND);
+  const isUnchanged = finalizers.length === existing.length && finalizers.every((f) => contains(existing, f));
+  return isUnchanged ? meta.finalizers : finalizers;
 }
 
 /**

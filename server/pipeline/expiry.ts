@@ -95,11 +95,11 @@ export function startEventExpiry(
     else scheduleExpiry();
   };
 
-  const after = services.store.revision;
-  const filled = new ExpiryQueue();
-  const steps = enqueueExisting(services.store, prefix, after, filled);
+  const startRevision = services.store.revision;
+  const startupQueue = new ExpiryQueue();
+  const steps = enqueueExisting(services.store, prefix, startRevision, startupQueue);
   const begin = (): void => {
-    existing = filled;
+    existing = startupQueue;
     scheduleExpiry();
   };
   if (services.store.count(prefix) > sortedAtOnce)
@@ -114,7 +114,7 @@ export function startEventExpiry(
   }
   const watcher = services.store.watch({
     prefix,
-    after,
+    after: startRevision,
     onEvents(events) {
       const due = clock.now() + ttlMs;
       for (const { type, key, revision } of events) if (type === "put") queue.add({ key, revision, due });
@@ -142,17 +142,17 @@ function* enqueueExisting(
   upTo: number,
   queue: ExpiryQueue,
 ): Generator<void, void> {
-  const byAge = new Map<number, ExpiryItem[]>();
+  const buckets = new Map<number, ExpiryItem[]>();
   for (const entries of listPages(store, prefix, SCAN_BATCH_SIZE)) {
     for (const { key, revision } of entries) {
       if (revision > upTo) continue;
-      const age = Math.floor(revision / SCAN_BATCH_SIZE);
-      if (!byAge.has(age)) byAge.set(age, []);
-      byAge.get(age)?.push({ key, revision, due: Number.NaN });
+      const bucket = Math.floor(revision / SCAN_BATCH_SIZE);
+      if (!buckets.has(bucket)) buckets.set(bucket, []);
+      buckets.get(bucket)?.push({ key, revision, due: Number.NaN });
     }
     yield;
   }
-  for (const [, events] of [...byAge].sort(([a], [b]) => a - b)) {
+  for (const [, events] of [...buckets].sort(([a], [b]) => a - b)) {
     for (const event of events.sort((a, b) => a.revision - b.revision)) queue.add(event);
     yield;
   }

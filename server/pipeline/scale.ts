@@ -87,16 +87,16 @@ export async function writeScale(
     admissionView: { type: SCALE_KIND, convert: (object) => toScale(kind, object) },
     transform(current, attempt) {
       const live = current as ApiObject;
-      const before = toScale(kind, live);
-      if (kind.scale?.getReplicas(live) === undefined) before.spec = { replicas: NO_REPLICAS };
-      before.metadata.managedFields = toScaleManagedFields(live.metadata.managedFields, paths);
-      const updated = change.next(before, attempt) as Scale;
+      const oldScale = toScale(kind, live);
+      if (kind.scale?.getReplicas(live) === undefined) oldScale.spec = { replicas: NO_REPLICAS };
+      oldScale.metadata.managedFields = toScaleManagedFields(live.metadata.managedFields, paths);
+      const updated = change.next(oldScale, attempt) as Scale;
       const { uid } = updated.metadata;
       ensureNamespace(updated, kind, target.namespace);
       checkNameOnly(updated, target);
       let scale: Scale;
       if (change.applied) scale = updated;
-      else if (isTracked(kind, before)) scale = trackScale(attempt, ctx, before, updated);
+      else if (isTracked(kind, oldScale)) scale = trackScale(attempt, ctx, oldScale, updated);
       else scale = withoutManagers(updated);
       const { namespace, subresource } = target;
       const attributes: AdmissionAttributes = {
@@ -107,7 +107,7 @@ export async function writeScale(
         namespace,
         name: target.name,
         object: scale,
-        old: before,
+        old: oldScale,
       };
       attempt.admission.admit(attributes, ctx, attempt);
       dedupOwnerReferences(scale, ctx, true);

@@ -29,7 +29,7 @@ export function seedManager(
   manager: string,
   apiVersion: string,
   paths: readonly string[],
-  status?: "Apply" | "Update",
+  statusOperation?: "Apply" | "Update",
 ): ManagedFieldsEntry {
   const fieldsV1: Record<string, unknown> = {};
   for (const path of paths) {
@@ -42,11 +42,11 @@ export function seedManager(
   const time = timestamp(services.now());
   return {
     manager,
-    operation: status ?? "Update",
+    operation: statusOperation ?? "Update",
     apiVersion,
     time,
     fieldsType: "FieldsV1",
     fieldsV1,
-    ...(status ? { subresource: "status" } : {}),
+    ...(statusOperation ? { subresource: "status" } : {}),
   };
 }

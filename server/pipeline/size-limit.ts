@@ -63,21 +63,21 @@ function checkObjectSize(
   kind: Kind,
   key: string,
   object: ApiObject,
-  json: number,
+  jsonBytes: number,
   previous: number,
 ): ApiError | undefined {
-  if (json < MEASURE_THRESHOLD) return undefined;
+  if (jsonBytes < MEASURE_THRESHOLD) return undefined;
   const stored = { ...object, metadata: { ...object.metadata, resourceVersion: undefined } };
   // Go's JSON ends with a newline
   const bytes = kind.storedJson
     ? Buffer.byteLength(goJson(kind.storedJson(stored))) + 1
-    : (measure?.(stored, kind.schema) ?? json);
-  const message = transactionBytes(key, bytes, previous);
-  if (message > MAX_MESSAGE)
+    : (measure?.(stored, kind.schema) ?? jsonBytes);
+  const messageBytes = transactionBytes(key, bytes, previous);
+  if (messageBytes > MAX_MESSAGE)
     return bareError(
-      `rpc error: code = ResourceExhausted desc = trying to send message larger than max (${message} vs. ${MAX_MESSAGE})`,
+      `rpc error: code = ResourceExhausted desc = trying to send message larger than max (${messageBytes} vs. ${MAX_MESSAGE})`,
     );
-  return message + RAFT_BYTES > MAX_REQUEST ? bareError("etcdserver: request is too large") : undefined;
+  return messageBytes + RAFT_BYTES > MAX_REQUEST ? bareError("etcdserver: request is too large") : undefined;
 }
 
 /**
@@ -95,14 +95,14 @@ export function encodeWithinLimit(
   // a character has at most three bytes
   if (full.bytes.length * 3 < MEASURE_THRESHOLD) return full;
   const size = Buffer.byteLength(full.bytes);
-  const bare = { ...object, metadata: { ...object.metadata, managedFields: undefined } };
+  const withoutManagers = { ...object, metadata: { ...object.metadata, managedFields: undefined } };
   if (size > FAR_TOO_LARGE) {
-    const sizeError = checkObjectSize(kind, key, bare, size, previous);
+    const sizeError = checkObjectSize(kind, key, withoutManagers, size, previous);
     if (sizeError) throw sizeError;
   }
   if (!checkObjectSize(kind, key, object, size, previous)) return full;
-  const encoded = encodeAt(bare, revision, kind.schema);
-  const error = checkObjectSize(kind, key, bare, Buffer.byteLength(encoded.bytes), previous);
+  const encoded = encodeAt(withoutManagers, revision, kind.schema);
+  const error = checkObjectSize(kind, key, withoutManagers, Buffer.byteLength(encoded.bytes), previous);
   if (error) throw error;
   return encoded;
 }

@@ -50,25 +50,25 @@ export class WatchConversionQueue {
   /** Runs synchronously as long as no step has to wait. */
   async #work(): Promise<void> {
     this.#busy = true;
-    let pause = INITIAL_BACKOFF_MS;
+    let backoffMs = INITIAL_BACKOFF_MS;
     for (let step = this.#steps[0]; step; step = this.#steps[0]) {
       try {
         step.run();
         this.#steps.shift();
         this.#bytes -= step.bytes;
-        pause = INITIAL_BACKOFF_MS;
+        backoffMs = INITIAL_BACKOFF_MS;
       } catch (error) {
-        const converted = error instanceof PendingDecision && (await waitUntilSettled(error.until()));
+        const converted = error instanceof PendingDecision && (await succeeds(error.until()));
         if (converted || this.#stopped) continue;
-        await this.reader.pause(pause);
-        pause = Math.min(pause * 2, MAX_BACKOFF_MS);
+        await this.reader.pause(backoffMs);
+        backoffMs = Math.min(backoffMs * 2, MAX_BACKOFF_MS);
       }
     }
     this.#busy = false;
   }
 }
 
-const waitUntilSettled = (promise: Promise<unknown>): Promise<boolean> =>
+const succeeds = (promise: Promise<unknown>): Promise<boolean> =>
   promise.then(
     () => true,
     () => false,

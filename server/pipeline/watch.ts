@@ -59,16 +59,16 @@ export function watch(
   const prefix = storagePrefix(kind) + (kind.namespaced && namespace ? `${namespace}/` : "");
   const { resourceVersion } = parameters;
   const version = parseResourceVersion(resourceVersion, bareError);
-  const initial = parameters.sendInitialEvents ?? version === 0;
+  const sendsInitialState = parameters.sendInitialEvents ?? version === 0;
   if (parameters.sendInitialEvents && version > services.store.revision)
     throw tooLargeResourceVersion(BigInt(resourceVersion), services.store.revision);
   const queue = sink.reader && usesConversionWebhook(kind) ? new WatchConversionQueue(sink.reader) : undefined;
   const inOrder = (run: () => void, bytes = 0): void => (queue ? queue.add({ run, bytes }) : run());
   let after = version;
-  if (initial || version === 0) {
+  if (sendsInitialState || version === 0) {
     const snapshot = services.store.list(prefix);
     after = snapshot.revision;
-    if (initial) inOrder(() => sendInitialState(kind, selection, snapshot.entries, sink));
+    if (sendsInitialState) inOrder(() => sendInitialState(kind, selection, snapshot.entries, sink));
     if (parameters.sendInitialEvents) inOrder(() => sink.initialEventsEnd(snapshot.revision));
   }
   try {
@@ -148,9 +148,13 @@ function selectEvent(kind: Kind, selection: Selection, event: StoreEvent): Watch
   if (event.type === "delete") return matchedBefore ? toWatchItem(kind, event) : undefined;
   const matchesNow = selection.matches(decodeEntry(event.entry, kind));
   // The shared encoding contains the event type, so it is unusable if the selector turns MODIFIED into ADDED.
-  const shared = matchedBefore === (event.previous !== undefined) ? event.encoded : undefined;
+  const sharedEncoding = matchedBefore === (event.previous !== undefined) ? event.encoded : undefined;
   if (matchesNow)
-    return { type: matchedBefore ? "MODIFIED" : "ADDED", entry: toServedEntry(event.entry, kind), encoded: shared };
+    return {
+      type: matchedBefore ? "MODIFIED" : "ADDED",
+      entry: toServedEntry(event.entry, kind),
+      encoded: sharedEncoding,
+    };
   if (!matchedBefore) return undefined;
   // The object stopped matching: report its previous state as DELETED, at the new revision.
   const last = event.previous;

@@ -33,19 +33,29 @@ const LINKS: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** Elements whose content is always text. */
-const RAW = new Set(["iframe", "noembed", "noframes", "noscript", "script", "style", "textarea", "title", "xmp"]);
+const RAW_TEXT_ELEMENTS = new Set([
+  "iframe",
+  "noembed",
+  "noframes",
+  "noscript",
+  "script",
+  "style",
+  "textarea",
+  "title",
+  "xmp",
+]);
 
 const SPACE = " \\n\\r\\t\\f";
-const NAME = new RegExp(`[^${SPACE}/>]*`, "y");
+const TAG_NAME = new RegExp(`[^${SPACE}/>]*`, "y");
 /** An attribute name, which may begin with an equals sign. */
-const KEY = new RegExp(`=?[^=${SPACE}/>]*`, "y");
-const BARE = new RegExp(`[^${SPACE}>]*`, "y");
+const ATTRIBUTE_NAME = new RegExp(`=?[^=${SPACE}/>]*`, "y");
+const UNQUOTED_VALUE = new RegExp(`[^${SPACE}>]*`, "y");
 const SPACES = new RegExp(`[${SPACE}]*`, "y");
 
 interface HtmlTag {
   readonly name: string;
   readonly attributes: readonly (readonly [name: string, value: string])[];
-  readonly isClosed: boolean;
+  readonly isSelfClosing: boolean;
   /** The offset just past the tag's closing `>`. */
   readonly end: number;
 }
@@ -80,23 +90,23 @@ function findAttributeValue(text: string, start: number): Span | undefined {
     const to = text.indexOf(token, from + 1);
     return to < 0 ? undefined : { from: from + 1, to, end: to + 1 };
   }
-  const to = skip(BARE, text, from);
+  const to = skip(UNQUOTED_VALUE, text, from);
   return to === from ? { ...none, end: to } : { from, to, end: to };
 }
 
 /** Parses the tag whose name begins at `start`. Returns undefined if the tag is unterminated. */
 function parseTag(text: string, start: number): HtmlTag | undefined {
-  const nameEnd = skip(NAME, text, start);
+  const nameEnd = skip(TAG_NAME, text, start);
   const attributes: [string, string][] = [];
-  let lastEnd = -1;
+  let lastValueEnd = -1;
   let offset = skip(SPACES, text, nameEnd);
   while (text[offset] !== ">") {
-    const keyEnd = skip(KEY, text, offset);
+    const keyEnd = skip(ATTRIBUTE_NAME, text, offset);
     const value = findAttributeValue(text, keyEnd);
     if (!value || value.end >= text.length) return undefined;
     if (keyEnd > offset) {
       attributes.push([lower(text.slice(offset, keyEnd)), text.slice(value.from, value.to)]);
-      lastEnd = value.to;
+      lastValueEnd = value.to;
     }
     offset = skip(SPACES, text, value.end);
   }
@@ -104,7 +114,7 @@ function parseTag(text: string, start: number): HtmlTag | undefined {
   return {
     name: lower(text.slice(start, nameEnd)),
     attributes,
-    isClosed: text[offset - 1] === "/" && lastEnd !== offset,
+    isSelfClosing: text[offset - 1] === "/" && lastValueEnd !== offset,
     end: offset + 1,
   };
 }
@@ -133,28 +143,29 @@ const decodeCharacterReference = (digits: string): string => {
  */
 function attributeText(value: string, rewrite: ((url: string) => string) | undefined): string {
   const input = value.replace(/\r\n?/g, "\n");
-  let isPlain = true;
+  let areEntitiesKnown = true;
   // The split yields triples: literal text, a numeric reference, and an entity name.
   const parts = input.split(ENTITY).map((part, i) => {
     if (i % 3 === 0 || part === undefined) return part ?? "";
     if (i % 3 === 1) return decodeCharacterReference(part);
     const entity = Object.hasOwn(NAMED_ENTITIES, part) ? NAMED_ENTITIES[part] : undefined;
-    isPlain &&= entity !== undefined;
+    areEntitiesKnown &&= entity !== undefined;
     return entity ?? `&${part};`;
   });
   const escaped = (text: string): string => text.replace(/[&'<>"\r]/g, (token) => ESCAPES[token] ?? token);
   // With an unknown entity, the URL is not rewritten, and the entity itself is not escaped.
-  if (!isPlain) return parts.map((part, i) => (i % 3 === 2 && part.length > 1 ? part : escaped(part))).join("");
+  if (!areEntitiesKnown)
+    return parts.map((part, i) => (i % 3 === 2 && part.length > 1 ? part : escaped(part))).join("");
   const text = parts.join("");
   return escaped(rewrite ? rewrite(text) : text);
 }
 
-function formatTag({ name, attributes, isClosed }: HtmlTag, rewrite: (url: string) => string): string {
+function formatTag({ name, attributes, isSelfClosing }: HtmlTag, rewrite: (url: string) => string): string {
   const links = Object.hasOwn(LINKS, name) ? LINKS[name] : undefined;
   const serializedAttributes = attributes.map(
     ([key, value]) => ` ${key}="${attributeText(value, links?.includes(key) ? rewrite : undefined)}"`,
   );
-  return `<${name}${serializedAttributes.join("")}${isClosed ? "/" : ""}>`;
+  return `<${name}${serializedAttributes.join("")}${isSelfClosing ? "/" : ""}>`;
 }
 
 const SCRIPT_TOKEN = new RegExp(`<!--|-->|<(/?)script[${SPACE}/>]|<(?![/A-Za-z])`, "gi");
@@ -203,28 +214,28 @@ function commentEnd(text: string, start: number): number {
 /** Rewrites a page's links. As upstream, an unterminated tag is dropped. */
 export function rewritePage(text: string, rewrite: (url: string) => string): string {
   const result: string[] = [];
-  let done = 0;
-  for (let match = matchAt(MARKUP, text, 0); match; match = matchAt(MARKUP, text, done)) {
+  let position = 0;
+  for (let match = matchAt(MARKUP, text, 0); match; match = matchAt(MARKUP, text, position)) {
     const start = match.index;
-    const isEnd = /[A-Za-z]/.test(text[start + 2] ?? "") && text[start + 1] === "/";
-    const isStart = /[A-Za-z]/.test(text[start + 1] ?? "");
-    result.push(text.slice(done, start));
-    if (!isStart && !isEnd) {
-      done = commentEnd(text, start);
-      result.push(text.slice(start, done));
+    const isEndTag = /[A-Za-z]/.test(text[start + 2] ?? "") && text[start + 1] === "/";
+    const isStartTag = /[A-Za-z]/.test(text[start + 1] ?? "");
+    result.push(text.slice(position, start));
+    if (!isStartTag && !isEndTag) {
+      position = commentEnd(text, start);
+      result.push(text.slice(start, position));
       continue;
     }
-    const tag = parseTag(text, start + (isEnd ? 2 : 1));
+    const tag = parseTag(text, start + (isEndTag ? 2 : 1));
     if (!tag) return result.join("");
-    done = tag.end;
-    result.push(isEnd ? text.slice(start, done) : formatTag(tag, rewrite));
-    if (isEnd) continue;
-    let end = done;
+    position = tag.end;
+    result.push(isEndTag ? text.slice(start, position) : formatTag(tag, rewrite));
+    if (isEndTag) continue;
+    let end = position;
     if (tag.name === "plaintext") end = text.length;
-    else if (RAW.has(tag.name)) end = rawEnd(text, tag.name, done);
-    result.push(text.slice(done, end));
-    done = end;
+    else if (RAW_TEXT_ELEMENTS.has(tag.name)) end = rawEnd(text, tag.name, position);
+    result.push(text.slice(position, end));
+    position = end;
   }
-  result.push(text.slice(done));
+  result.push(text.slice(position));
   return result.join("");
 }

@@ -29,9 +29,9 @@ function formatUrl(url: GoURL, input: string): string {
   // A colon in the first segment of a relative path would be read as a scheme.
   const isAmbiguous = !url.scheme && !authority && /^[^/]*:/.test(urlPath);
   const query = url.query || head.endsWith("?") ? `?${url.query}` : "";
-  const tail = fragment.join("#").replace(FRAGMENT, percentEncode);
+  const encodedFragment = fragment.join("#").replace(FRAGMENT, percentEncode);
   const scheme = url.scheme ? `${url.scheme}:` : "";
-  return `${scheme}${authority}${isAmbiguous ? "./" : ""}${urlPath}${query}${tail && `#${tail}`}`;
+  return `${scheme}${authority}${isAmbiguous ? "./" : ""}${urlPath}${query}${encodedFragment && `#${encodedFragment}`}`;
 }
 
 /** Rewrites a URL to go through the proxy, unless it points to another host. Returns an error object for an invalid URL. */

@@ -65,14 +65,14 @@ export function createOrigin(
     watch(id, prefix, after) {
       const missedEvents: SerializedEvent[] = [];
       // `store.watch` replays past events before it returns. Those are returned, and later ones are posted.
-      let isPast = true;
+      let isReplaying = true;
       const onEvents = (events: readonly StoreEvent[]): void => {
         const sent = events.map(serializeEvent);
-        if (isPast) missedEvents.push(...sent);
+        if (isReplaying) missedEvents.push(...sent);
         else onWatchMessage({ watch: id, events: sent });
       };
       watchers.set(id, store.watch({ prefix, after, onEvents }));
-      isPast = false;
+      isReplaying = false;
       return missedEvents;
     },
     unwatch(id) {

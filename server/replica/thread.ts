@@ -35,17 +35,17 @@ export class ReplicaThread {
 
   constructor(options: ReplicaThreadOptions) {
     const main = new MessageChannel();
-    const now = new MessageChannel();
+    const syncChannel = new MessageChannel();
     this.#port = main.port1;
-    this.#syncPort = now.port1;
+    this.#syncPort = syncChannel.port1;
     this.#worker = new Worker(options.script, {
       workerData: {
         port: main.port2,
-        now: now.port2,
+        now: syncChannel.port2,
         signal: this.#signal,
         settings: options.settings,
       } satisfies ReplicaSetup,
-      transferList: [main.port2, now.port2],
+      transferList: [main.port2, syncChannel.port2],
       // modules that the process preloads are not for this thread
       execArgv: [],
       env: { ...process.env, NODE_OPTIONS: "" },
@@ -74,10 +74,10 @@ export class ReplicaThread {
   }
 
   #settle({ value, error }: ReplicaResult): void {
-    const open = this.#pending;
+    const pending = this.#pending;
     this.#pending = undefined;
-    if (error) open?.reject(deserializeError(error));
-    else open?.resolve(value as ReplicaResponse);
+    if (error) pending?.reject(deserializeError(error));
+    else pending?.resolve(value as ReplicaResponse);
   }
 
   #fail(error: unknown): void {

@@ -33,7 +33,7 @@ export interface UsageSource {
  * A container that is younger than this fraction of the interval has no metrics yet. Source:
  * freshContainerMinMetricsResolution (10 s of 15 s).
  */
-const FRESH = 10 / 15;
+const MIN_AGE_FRACTION = 10 / 15;
 
 const amount = (units: number, scale: number, format: QuantityFormat): string =>
   formatQuantity({ unscaled: BigInt(Math.max(Math.round(units), 0)), scale, format });
@@ -80,10 +80,10 @@ export function computePodMetrics(pod: Pod, source: UsageSource, now: number): P
   const scrapeTime = lastScrapeTime(every, now);
   const startTimes = containerStartTimes(pod);
   const sampledContainers = [...source.containers(pod)].filter(([name]) => (startTimes.get(name) ?? 0) <= scrapeTime);
-  const youngest = Math.max(...sampledContainers.map(([name]) => startTimes.get(name) ?? 0));
-  if (sampledContainers.length === 0 || scrapeTime - youngest < every * FRESH) return undefined;
+  const latestStart = Math.max(...sampledContainers.map(([name]) => startTimes.get(name) ?? 0));
+  if (sampledContainers.length === 0 || scrapeTime - latestStart < every * MIN_AGE_FRACTION) return undefined;
   return {
-    ...buildCommonFields(pod.metadata, now, scrapeTime, Math.max(scrapeTime - every, youngest)),
+    ...buildCommonFields(pod.metadata, now, scrapeTime, Math.max(scrapeTime - every, latestStart)),
     containers: sampledContainers.map(([name, usage]) => ({ name, usage: resourceList(usage) })),
   };
 }

@@ -12,7 +12,7 @@ import type { NegotiatedWebSocket } from "./websocket.js";
 /** With v5, the client sends this byte and a channel's number to close the channel. */
 const CLOSE = 255;
 /** In the base64 protocols, the channel number is an ASCII digit. */
-const ZERO = 48;
+const ASCII_ZERO = 48;
 /** The amount of buffered input at which the client's connection is paused. */
 const HIGH_WATER_MARK = 256 * 1024;
 const BASE64 = /^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$/;
@@ -75,7 +75,7 @@ export class Channels {
   }
 
   send(channel: number, bytes: Buffer, done?: (error?: Error | null) => void): void {
-    if (this.isBase64) this.messages.send(String.fromCharCode(ZERO + channel) + bytes.toString("base64"), done);
+    if (this.isBase64) this.messages.send(String.fromCharCode(ASCII_ZERO + channel) + bytes.toString("base64"), done);
     else this.messages.send(Buffer.concat([Buffer.of(channel), bytes]), done);
   }
 
@@ -85,7 +85,7 @@ export class Channels {
     if (this.canClose && first === CLOSE) this.close(message);
     else if (message.length > 1)
       this.readers
-        .get(this.isBase64 ? first - ZERO : first)
+        .get(this.isBase64 ? first - ASCII_ZERO : first)
         ?.onData(this.isBase64 ? decodeBase64(message) : message.subarray(1));
   }
 

@@ -45,8 +45,8 @@ export function execIn(
   streamOptions: StreamOptions,
   command: readonly string[],
 ): Promise<void> {
-  const missing = isRunning(pod, target.container) ? undefined : `container not found ("${target.container}")`;
-  return serveSession(call, streamOptions, missing, {
+  const notRunningError = isRunning(pod, target.container) ? undefined : `container not found ("${target.container}")`;
+  return serveSession(call, streamOptions, notRunningError, {
     command,
     failure: "error executing command in container",
     start: async (streams, terminal) => {
@@ -65,7 +65,7 @@ export function attachTo(
   streamOptions: StreamOptions,
 ): Promise<void> {
   const { container } = target;
-  const missing = isRunning(pod, container)
+  const notRunningError = isRunning(pod, container)
     ? undefined
     : `container ${container} not found in pod ${target.pod}_${target.namespace}`;
   // the container's spec decides whether there is a terminal
@@ -85,7 +85,7 @@ export function attachTo(
     // the exit code belongs to the container, so it is in the container's status
     return { resize: (size) => session.resize(size), end: () => session.end(), exited: session.exited.then(() => 0) };
   };
-  return serveSession(call, { ...streamOptions, tty }, missing ?? ttyError, {
+  return serveSession(call, { ...streamOptions, tty }, notRunningError ?? ttyError, {
     command: [],
     failure: "error attaching to container",
     start,

@@ -34,7 +34,7 @@ export function protobufBody(body: Buffer): ProtobufBody {
       // custom resources have no Go type, so they have no message
       if (!hasProtobuf(schema))
         throw new DecodeError(
-          `object ${NO_MESSAGE} does not implement the protobuf marshalling interface and cannot be encoded to a protobuf message`,
+          `object ${UNSTRUCTURED_GO_TYPE} does not implement the protobuf marshalling interface and cannot be encoded to a protobuf message`,
         );
       const values = decodeMessage(schema.name, raw);
       return decodeValue(schema, {
@@ -46,4 +46,4 @@ export function protobufBody(body: Buffer): ProtobufBody {
   };
 }
 
-const NO_MESSAGE = "*unstructured.Unstructured";
+const UNSTRUCTURED_GO_TYPE = "*unstructured.Unstructured";

@@ -35,9 +35,9 @@ function readTag(reader: ProtobufCursor): ProtobufTag {
 }
 
 /** Validates a tag's wire type and field number. */
-function checkTag({ fieldNumber: no, wire, text }: ProtobufTag, message: string): void {
+function checkTag({ fieldNumber, wire, text }: ProtobufTag, message: string): void {
   if (wire === WireType.EndGroup) throw new DecodeError(`proto: ${message}: wiretype end group for non-group`);
-  if (no <= 0) throw new DecodeError(`proto: ${message}: illegal tag ${no} (wire type ${text})`);
+  if (fieldNumber <= 0) throw new DecodeError(`proto: ${message}: illegal tag ${fieldNumber} (wire type ${text})`);
 }
 
 /** Skips a field, including the contents of a group. Source: gogo's skipGenerated. */
@@ -64,7 +64,7 @@ function skipField(reader: ProtobufCursor, start: number): void {
  * Calls `read` with each field's number and a function that asserts its wire type. Skips the field if `read` returns
  * false.
  */
-function fields(reader: ProtobufCursor, message: string, read: Parameters<SpecialReader["fields"]>[2]): void {
+function forEachField(reader: ProtobufCursor, message: string, read: Parameters<SpecialReader["fields"]>[2]): void {
   while (reader.pos < reader.end) {
     const tag = readTag(reader);
     checkTag(tag, message);
@@ -113,7 +113,7 @@ function exactInt(value: bigint | string | number): number | bigint {
 }
 
 const SPECIALS: SpecialReader = {
-  fields,
+  fields: forEachField,
   message: (reader, struct, into) => reader.readNested(() => readStruct(reader, struct, into)),
 };
 
@@ -134,7 +134,7 @@ function readValue(reader: ProtobufCursor, type: TypeRef, before: unknown): unkn
     case "list": {
       const items = (before ?? []) as unknown[];
       reader.readNested(() =>
-        fields(reader, "Items", (fieldNumber, wire) => {
+        forEachField(reader, "Items", (fieldNumber, wire) => {
           if (fieldNumber !== 1) return false;
           wire(getWireType(type.of), "Items");
           items.push(readValue(reader, type.of, undefined));
@@ -154,9 +154,9 @@ function readEntry(reader: ProtobufCursor, valueType: TypeRef, target: DecodedFi
   let value: unknown;
   // wire types in map entries are not checked
   while (reader.pos < reader.end) {
-    const { fieldNumber: no, start } = readTag(reader);
-    if (no === 1) key = reader.text();
-    else if (no === 2) value = readValue(reader, valueType, value);
+    const { fieldNumber, start } = readTag(reader);
+    if (fieldNumber === 1) key = reader.text();
+    else if (fieldNumber === 2) value = readValue(reader, valueType, value);
     else skipField(reader, start);
   }
   setOwnProperty(target, key, value === undefined ? zeroValue(valueType) : value);
@@ -199,16 +199,16 @@ function readField(reader: ProtobufCursor, field: MessageField, wire: number, de
     reader.readNested(() => readMessage(reader, field.message, decoded));
     return;
   }
-  const { type, jsonName: json } = field;
+  const { type, jsonName } = field;
   if (type.k === "map") {
     if (wire !== WireType.LengthDelimited) throw wrongWireTypeError(wire, field.goName);
-    decoded[json] ??= {};
-    reader.readNested(() => readEntry(reader, type.of, decoded[json] as DecodedFields));
+    decoded[jsonName] ??= {};
+    reader.readNested(() => readEntry(reader, type.of, decoded[jsonName] as DecodedFields));
     return;
   }
   if (type.k === "list" && !type.message) {
-    decoded[json] ??= [];
-    const items = decoded[json] as unknown[];
+    decoded[jsonName] ??= [];
+    const items = decoded[jsonName] as unknown[];
     const expected = getWireType(type.of);
     if (wire === expected) items.push(readValue(reader, type.of, undefined));
     else if (wire === WireType.LengthDelimited && type.of.k === "scalar") {
@@ -220,7 +220,7 @@ function readField(reader: ProtobufCursor, field: MessageField, wire: number, de
     return;
   }
   if (wire !== getWireType(type)) throw wrongWireTypeError(wire, field.goName);
-  decoded[json] = readValue(reader, type, decoded[json]);
+  decoded[jsonName] = readValue(reader, type, decoded[jsonName]);
 }
 
 function readStruct(reader: ProtobufCursor, struct: string, target: DecodedFields): void {
@@ -252,4 +252,4 @@ export function decodeMessage(struct: string, bytes: Buffer): DecodedFields {
 }
 
 /** Reads the fields of a message that is not in the generated schema. */
-export const readFields = fields;
+export const readFields = forEachField;

@@ -38,8 +38,8 @@ function structWriter(struct: string): Write {
 
 function messageWriter(message: ProtobufMessage): Write {
   const fields = message.fields.map(fieldWriter);
-  const optional = message.fields.filter(isOptional).length;
-  if (optional >= SPARSE && fields.length <= BITS) return sparseWriter(message, fields);
+  const optionalCount = message.fields.filter(isOptional).length;
+  if (optionalCount >= MIN_SPARSE_FIELDS && fields.length <= MAX_MASK_BITS) return sparseWriter(message, fields);
   return (writer, value) => {
     const values = (value ?? EMPTY_STRUCT) as EncodedFields;
     for (const write of fields) write(writer, values);
@@ -47,9 +47,9 @@ function messageWriter(message: ProtobufMessage): Write {
 }
 
 /** With at least this many optional fields, iterating over a value's keys is faster than checking every field. */
-const SPARSE = 8;
+const MIN_SPARSE_FIELDS = 8;
 /** The width of JavaScript's bitwise operations. */
-const BITS = 32;
+const MAX_MASK_BITS = 32;
 
 /** Whether nothing is written for an absent field. */
 const isOptional = (field: MessageField): boolean =>
@@ -64,15 +64,15 @@ const isOptional = (field: MessageField): boolean =>
  * about 30 fields.
  */
 function sparseWriter(message: ProtobufMessage, fields: readonly FieldWrite[]): Write {
-  let always = 0;
-  const bits = new Map<string, number>();
+  let requiredMask = 0;
+  const bitByName = new Map<string, number>();
   for (const [i, field] of message.fields.entries())
-    if (isOptional(field) && "jsonName" in field) bits.set(field.jsonName, 1 << i);
-    else always |= 1 << i;
+    if (isOptional(field) && "jsonName" in field) bitByName.set(field.jsonName, 1 << i);
+    else requiredMask |= 1 << i;
   return (writer, value) => {
     const values = (value ?? EMPTY_STRUCT) as EncodedFields;
-    let pendingBits = always;
-    for (const name in values) pendingBits |= bits.get(name) ?? 0;
+    let pendingBits = requiredMask;
+    for (const name in values) pendingBits |= bitByName.get(name) ?? 0;
     // iterate from the lowest set bit, which gives field number order
     for (; pendingBits !== 0; pendingBits &= pendingBits - 1)
       fields[31 - Math.clz32(pendingBits & -pendingBits)](writer, values);
@@ -83,30 +83,30 @@ export function fieldWriter(field: MessageField): FieldWrite {
   const { number: fieldNumber } = field;
   if ("message" in field) {
     const inner = messageWriter(field.message);
-    return (writer, values) => nested(writer, fieldNumber, inner, values);
+    return (writer, values) => writeNested(writer, fieldNumber, inner, values);
   }
-  const { jsonName: json, type, pointer } = field;
+  const { jsonName, type, pointer } = field;
   if (type.k === "list" && !type.message) {
     const put = itemWriter(fieldNumber, type.of);
     return (writer, values) => {
-      const items = values[json] as readonly unknown[] | null | undefined;
+      const items = values[jsonName] as readonly unknown[] | null | undefined;
       if (items) for (const item of items) put(writer, item);
     };
   }
   if (type.k === "map") {
     const put = mapWriter(fieldNumber, type.of);
-    return (writer, values) => put(writer, values[json] as EncodedFields | null | undefined);
+    return (writer, values) => put(writer, values[jsonName] as EncodedFields | null | undefined);
   }
   const put = itemWriter(fieldNumber, type);
   const optional = pointer || type.k === "list" || (type.k === "scalar" && type.name === "bytes");
-  if (!optional) return (writer, values) => put(writer, values[json]);
+  if (!optional) return (writer, values) => put(writer, values[jsonName]);
   return (writer, values) => {
-    const value = values[json];
+    const value = values[jsonName];
     if (value !== undefined && value !== null) put(writer, value);
   };
 }
 
-function nested(writer: ProtobufSink, fieldNumber: number, write: Write, value: unknown): void {
+function writeNested(writer: ProtobufSink, fieldNumber: number, write: Write, value: unknown): void {
   writer.tag(fieldNumber, WireType.LengthDelimited).fork();
   write(writer, value);
   writer.join();
@@ -119,11 +119,11 @@ function itemWriter(fieldNumber: number, type: TypeRef): Write {
       return scalarWriter(fieldNumber, type.name);
     case "struct": {
       const inner = structWriter(type.name);
-      return (writer, value) => nested(writer, fieldNumber, inner, value);
+      return (writer, value) => writeNested(writer, fieldNumber, inner, value);
     }
     case "special": {
       const inner = writeSpecial(type.name, structWriter);
-      return (writer, value) => nested(writer, fieldNumber, inner, isAbsent(value) ? undefined : value);
+      return (writer, value) => writeNested(writer, fieldNumber, inner, isAbsent(value) ? undefined : value);
     }
     case "list": {
       // a named slice is a message of its own (metav1.Verbs, ExtraValue)
@@ -131,7 +131,7 @@ function itemWriter(fieldNumber: number, type: TypeRef): Write {
       const inner: Write = (writer, value) => {
         for (const each of (value ?? []) as readonly unknown[]) item(writer, each);
       };
-      return (writer, value) => nested(writer, fieldNumber, inner, value);
+      return (writer, value) => writeNested(writer, fieldNumber, inner, value);
     }
     case "map":
       throw new Error("maps stand in fields only");

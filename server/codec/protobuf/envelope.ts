@@ -24,7 +24,7 @@ export interface RuntimeUnknown {
 /** Puts a message into an envelope. The content type and the encoding are empty for protobuf, but are written. */
 export function wrap(apiVersion: string, kind: string, message: Uint8Array): Buffer {
   const head = envelopeHeader(apiVersion, kind);
-  const result = Buffer.allocUnsafe(head.length + fieldLength(message.length) + EMPTY_FIELDS);
+  const result = Buffer.allocUnsafe(head.length + fieldLength(message.length) + TRAILER_BYTES);
   result.set(head);
   const start = writeTag(result, head.length, FIELD.raw, message.length);
   result.set(message, start);
@@ -66,9 +66,9 @@ export function unwrap(body: Buffer): RuntimeUnknown {
   const envelope = { apiVersion: "", kind: "", raw: EMPTY_BUFFER };
   withGoErrors(() => {
     const reader = new ProtobufCursor(body.subarray(MAGIC.length));
-    readFields(reader, "Unknown", (fieldNumber, wire) => {
+    readFields(reader, "Unknown", (fieldNumber, expectWireType) => {
       if (fieldNumber === FIELD.typeMeta) {
-        wire(WireType.LengthDelimited, "TypeMeta");
+        expectWireType(WireType.LengthDelimited, "TypeMeta");
         reader.readNested(() =>
           readFields(reader, "TypeMeta", (inner, check) => {
             if (inner !== 1 && inner !== 2) return false;
@@ -78,10 +78,13 @@ export function unwrap(body: Buffer): RuntimeUnknown {
           }),
         );
       } else if (fieldNumber === FIELD.raw) {
-        wire(WireType.LengthDelimited, "Raw");
+        expectWireType(WireType.LengthDelimited, "Raw");
         envelope.raw = reader.readLengthDelimited();
       } else if (fieldNumber === FIELD.contentEncoding || fieldNumber === FIELD.contentType) {
-        wire(WireType.LengthDelimited, fieldNumber === FIELD.contentEncoding ? "ContentEncoding" : "ContentType");
+        expectWireType(
+          WireType.LengthDelimited,
+          fieldNumber === FIELD.contentEncoding ? "ContentEncoding" : "ContentType",
+        );
         reader.readLengthDelimited();
       } else return false;
       return true;
@@ -131,20 +134,20 @@ export function listEnvelope(
   for (const item of items) length += fieldLength(item.length);
   const empty = wrap(apiVersion, kind, EMPTY_BUFFER);
   // an empty message is a tag and a zero, followed by the two empty fields of the envelope
-  const around = empty.subarray(0, empty.length - EMPTY_FIELDS - 2);
+  const header = empty.subarray(0, empty.length - TRAILER_BYTES - 2);
   const inner = Buffer.allocUnsafe(1 + varintLength(length) + fieldLength(metadata.length));
   const listStart = writeTag(inner, 0, FIELD.raw, length);
   inner.set(metadata, writeTag(inner, listStart, 1, metadata.length));
   return {
-    head: Buffer.concat([around, inner]),
+    head: Buffer.concat([header, inner]),
     separator: Buffer.alloc(0),
-    tail: empty.subarray(empty.length - EMPTY_FIELDS),
+    tail: empty.subarray(empty.length - TRAILER_BYTES),
   };
 }
 
 const EMPTY_BUFFER: Buffer = Buffer.alloc(0);
 /** The envelope's empty content encoding and type: a tag and a zero each. */
-const EMPTY_FIELDS = 4;
+const TRAILER_BYTES = 4;
 
 /**
  * Encodes a WatchEvent with a 4-byte big-endian length prefix. Only the embedded object has an envelope. Source:

@@ -17,7 +17,7 @@ export const isAbsent = (value: unknown): value is null | undefined => value ===
 type ValueEncoder = (writer: ProtobufSink, value: unknown) => void;
 
 /** Cached bytes of values that many objects share, such as the managed fields of objects with the same manager. */
-const texts = new WeakMap<object, Buffer>();
+const jsonBytesCache = new WeakMap<object, Buffer>();
 
 function writeRawJson(writer: ProtobufSink, value: unknown): void {
   if (isAbsent(value)) return;
@@ -25,10 +25,10 @@ function writeRawJson(writer: ProtobufSink, value: unknown): void {
     writer.tag(1, WireType.LengthDelimited).bytes(Buffer.from(stringify(value)));
     return;
   }
-  let text = texts.get(value);
+  let text = jsonBytesCache.get(value);
   if (!text) {
     text = Buffer.from(stringify(value));
-    texts.set(value, text);
+    jsonBytesCache.set(value, text);
   }
   writer.tag(1, WireType.LengthDelimited).bytes(text);
 }
@@ -115,7 +115,7 @@ export interface SpecialReader {
   fields(
     reader: ProtobufCursor,
     message: string,
-    read: (fieldNumber: number, wire: (expected: WireType, field: string) => void) => boolean,
+    read: (fieldNumber: number, expectWireType: (expected: WireType, field: string) => void) => boolean,
   ): void;
   message(reader: ProtobufCursor, struct: string, target: Record<string, unknown>): void;
 }
@@ -158,12 +158,12 @@ export function readSpecial(name: GoSpecial, reader: ProtobufCursor, decoder: Sp
       if (reader.pos === reader.end) return undefined;
       let seconds = 0;
       let nanos = 0;
-      decoder.fields(reader, "Timestamp", (fieldNumber, wire) => {
+      decoder.fields(reader, "Timestamp", (fieldNumber, expectWireType) => {
         if (fieldNumber === 1) {
-          wire(WireType.Varint, "Seconds");
+          expectWireType(WireType.Varint, "Seconds");
           seconds = Number(reader.int64());
         } else if (fieldNumber === 2) {
-          wire(WireType.Varint, "Nanos");
+          expectWireType(WireType.Varint, "Nanos");
           nanos = reader.int32();
         } else return false;
         return true;
@@ -178,9 +178,9 @@ export function readSpecial(name: GoSpecial, reader: ProtobufCursor, decoder: Sp
     }
     case "Duration": {
       let nanos = 0;
-      decoder.fields(reader, "Duration", (fieldNumber, wire) => {
+      decoder.fields(reader, "Duration", (fieldNumber, expectWireType) => {
         if (fieldNumber !== 1) return false;
-        wire(WireType.Varint, "Duration");
+        expectWireType(WireType.Varint, "Duration");
         nanos = Number(reader.int64());
         return true;
       });
@@ -188,9 +188,9 @@ export function readSpecial(name: GoSpecial, reader: ProtobufCursor, decoder: Sp
     }
     case "Quantity": {
       let text: string | undefined;
-      decoder.fields(reader, "Quantity", (fieldNumber, wire) => {
+      decoder.fields(reader, "Quantity", (fieldNumber, expectWireType) => {
         if (fieldNumber !== 1) return false;
-        wire(WireType.LengthDelimited, "String_");
+        expectWireType(WireType.LengthDelimited, "String_");
         text = parseQuantity(reader.text());
         return true;
       });
@@ -200,15 +200,15 @@ export function readSpecial(name: GoSpecial, reader: ProtobufCursor, decoder: Sp
       let type = 0;
       let number = 0;
       let text = "";
-      decoder.fields(reader, "IntOrString", (fieldNumber, wire) => {
+      decoder.fields(reader, "IntOrString", (fieldNumber, expectWireType) => {
         if (fieldNumber === 1) {
-          wire(WireType.Varint, "Type");
+          expectWireType(WireType.Varint, "Type");
           type = Number(reader.int64());
         } else if (fieldNumber === 2) {
-          wire(WireType.Varint, "IntVal");
+          expectWireType(WireType.Varint, "IntVal");
           number = reader.int32();
         } else if (fieldNumber === 3) {
-          wire(WireType.LengthDelimited, "StrVal");
+          expectWireType(WireType.LengthDelimited, "StrVal");
           text = reader.text();
         } else return false;
         return true;
@@ -219,9 +219,9 @@ export function readSpecial(name: GoSpecial, reader: ProtobufCursor, decoder: Sp
     case "FieldsV1":
     case "JSON": {
       let value: unknown;
-      decoder.fields(reader, name, (fieldNumber, wire) => {
+      decoder.fields(reader, name, (fieldNumber, expectWireType) => {
         if (fieldNumber !== 1) return false;
-        wire(WireType.LengthDelimited, "Raw");
+        expectWireType(WireType.LengthDelimited, "Raw");
         value = parseRaw(reader.readLengthDelimited());
         return true;
       });
@@ -241,22 +241,22 @@ function readSchemaOr(name: GoSpecial, reader: ProtobufCursor, decoder: SpecialR
     decoder.message(reader, SCHEMA, target);
     return target;
   };
-  decoder.fields(reader, name, (fieldNumber, wire) => {
+  decoder.fields(reader, name, (fieldNumber, expectWireType) => {
     if (name === "JSONSchemaPropsOrBool") {
       if (fieldNumber === 1) {
-        wire(WireType.Varint, "Allows");
+        expectWireType(WireType.Varint, "Allows");
         allows = reader.bool();
       } else if (fieldNumber === 2) {
-        wire(WireType.LengthDelimited, "Schema");
+        expectWireType(WireType.LengthDelimited, "Schema");
         schema = readSchema(schema ?? {});
       } else return false;
       return true;
     }
     if (fieldNumber === 1) {
-      wire(WireType.LengthDelimited, "Schema");
+      expectWireType(WireType.LengthDelimited, "Schema");
       schema = readSchema(schema ?? {});
     } else if (fieldNumber === 2) {
-      wire(WireType.LengthDelimited, name === "JSONSchemaPropsOrArray" ? "JSONSchemas" : "Property");
+      expectWireType(WireType.LengthDelimited, name === "JSONSchemaPropsOrArray" ? "JSONSchemas" : "Property");
       list ??= [];
       list.push(name === "JSONSchemaPropsOrArray" ? readSchema({}) : reader.text());
     } else return false;

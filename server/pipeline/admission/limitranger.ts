@@ -156,30 +156,33 @@ type LimitRule = (
 ) => string[];
 
 const belowMin: LimitRule = (type, name, bound, request, limit) => {
-  const start = `minimum ${name} usage per ${type} is ${canonicalQuantity(bound)}`;
-  if (request === undefined) return [`${start}.  No request is specified`];
-  if (compareQuantity(request, bound) < 0) return [`${start}, but request is ${request}`];
-  return limit !== undefined && compareQuantity(limit, bound) < 0 ? [`${start}, but limit is ${limit}`] : [];
+  const messagePrefix = `minimum ${name} usage per ${type} is ${canonicalQuantity(bound)}`;
+  if (request === undefined) return [`${messagePrefix}.  No request is specified`];
+  if (compareQuantity(request, bound) < 0) return [`${messagePrefix}, but request is ${request}`];
+  return limit !== undefined && compareQuantity(limit, bound) < 0 ? [`${messagePrefix}, but limit is ${limit}`] : [];
 };
 
 const aboveMax: LimitRule = (type, name, bound, request, limit) => {
-  const start = `maximum ${name} usage per ${type} is ${canonicalQuantity(bound)}`;
-  if (limit === undefined) return [`${start}.  No limit is specified`];
-  if (compareQuantity(limit, bound) > 0) return [`${start}, but limit is ${limit}`];
-  return request !== undefined && compareQuantity(request, bound) > 0 ? [`${start}, but request is ${request}`] : [];
+  const messagePrefix = `maximum ${name} usage per ${type} is ${canonicalQuantity(bound)}`;
+  if (limit === undefined) return [`${messagePrefix}.  No limit is specified`];
+  if (compareQuantity(limit, bound) > 0) return [`${messagePrefix}, but limit is ${limit}`];
+  return request !== undefined && compareQuantity(request, bound) > 0
+    ? [`${messagePrefix}, but request is ${request}`]
+    : [];
 };
 
 function aboveMaxRequest(type: string, name: string, bound: string, request: string | undefined): string[] {
-  const start = `maximum ${name} usage per ${type} is ${canonicalQuantity(bound)}`;
-  if (request === undefined) return [`${start}.  No request is specified`];
-  return compareQuantity(request, bound) > 0 ? [`${start}, but request is ${request}`] : [];
+  const messagePrefix = `maximum ${name} usage per ${type} is ${canonicalQuantity(bound)}`;
+  if (request === undefined) return [`${messagePrefix}.  No request is specified`];
+  return compareQuantity(request, bound) > 0 ? [`${messagePrefix}, but request is ${request}`] : [];
 }
 
 const aboveRatio: LimitRule = (type, name, bound, request, limit) => {
-  const start = `${name} max limit to request ratio per ${type} is ${canonicalQuantity(bound)}`;
+  const messagePrefix = `${name} max limit to request ratio per ${type} is ${canonicalQuantity(bound)}`;
   if (request === undefined || isZeroQuantity(request))
-    return [`${start}, but no request is specified or request is 0`];
-  if (limit === undefined || isZeroQuantity(limit)) return [`${start}, but no limit is specified or limit is 0`];
+    return [`${messagePrefix}, but no request is specified or request is 0`];
+  if (limit === undefined || isZeroQuantity(limit))
+    return [`${messagePrefix}, but no limit is specified or limit is 0`];
   const fitsMilli = [request, limit, bound].every((q) => quantityValue(q) <= MAX_MILLI);
   const ratio = fitsMilli
     ? quantityMilliValue(limit) / quantityMilliValue(request)
@@ -187,5 +190,5 @@ const aboveRatio: LimitRule = (type, name, bound, request, limit) => {
   // Compare milli-values, to round as upstream does.
   const exceedsBound =
     quantityValue(bound) <= MAX_MILLI ? ratio * 1000 > quantityMilliValue(bound) : ratio > quantityValue(bound);
-  return exceedsBound ? [`${start}, but provided ratio is ${ratio.toFixed(6)}`] : [];
+  return exceedsBound ? [`${messagePrefix}, but provided ratio is ${ratio.toFixed(6)}`] : [];
 };

@@ -84,8 +84,8 @@ export function mergeTolerations(first: readonly Toleration[], second: readonly 
   return merged;
 }
 
-function isSuperset(ss: Toleration, toleration: Toleration): boolean {
-  if (semanticEqual(toleration, ss)) return true;
+function isSuperset(superset: Toleration, toleration: Toleration): boolean {
+  if (semanticEqual(toleration, superset)) return true;
   const normalize = (x: Toleration) => ({
     key: x.key ?? "",
     operator: x.operator ?? "",
@@ -93,7 +93,7 @@ function isSuperset(ss: Toleration, toleration: Toleration): boolean {
     effect: x.effect ?? "",
     seconds: x.tolerationSeconds,
   });
-  const wide = normalize(ss);
+  const wide = normalize(superset);
   const narrow = normalize(toleration);
   // an empty key with Exists matches all keys
   if (narrow.key !== wide.key && (wide.key !== "" || wide.operator !== "Exists")) return false;

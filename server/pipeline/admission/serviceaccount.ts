@@ -12,7 +12,7 @@ import type { AdmissionAttributes, AdmissionPlugin } from "./types.js";
 const TOKEN_PATH = "/var/run/secrets/kubernetes.io/serviceaccount";
 const TOKEN_SECONDS = 60 * 60 + 7;
 const VOLUME_PREFIX = "kube-api-access-";
-const MIRROR = "kubernetes.io/config.mirror";
+const MIRROR_POD_ANNOTATION = "kubernetes.io/config.mirror";
 
 /**
  * Gives a new pod its ServiceAccount, token volume and pull secrets. If the account enforces mountable secrets, rejects
@@ -25,7 +25,7 @@ export const serviceAccount: AdmissionPlugin = {
     if (attributes.operation !== "CREATE" || !isWriteOf(attributes, PODS)) return;
     const { object } = attributes;
     const spec = object.spec;
-    if (object.metadata.annotations?.[MIRROR] !== undefined) return validateMirror(attributes, spec);
+    if (object.metadata.annotations?.[MIRROR_POD_ANNOTATION] !== undefined) return validateMirror(attributes, spec);
     spec.serviceAccountName ||= "default";
     spec.serviceAccount = spec.serviceAccountName;
     const account = getServiceAccount(attributes, services, spec.serviceAccountName);
@@ -42,7 +42,7 @@ export const serviceAccount: AdmissionPlugin = {
       return;
     const { object } = attributes;
     const spec = object.spec;
-    if (!isEphemeralUpdate && object.metadata.annotations?.[MIRROR] !== undefined)
+    if (!isEphemeralUpdate && object.metadata.annotations?.[MIRROR_POD_ANNOTATION] !== undefined)
       return validateMirror(attributes, spec);
     if (!spec.serviceAccountName)
       throw admissionForbidden(
@@ -62,13 +62,13 @@ export const serviceAccount: AdmissionPlugin = {
  */
 function volumeSecrets(volume: Volume): (string | undefined)[] {
   if (volume.azureFile) return [volume.azureFile.secretName];
-  const early = volume.cephfs ?? volume.cinder ?? volume.flexVolume;
-  if (early) return [early.secretRef?.name];
+  const secretRefSource = volume.cephfs ?? volume.cinder ?? volume.flexVolume;
+  if (secretRefSource) return [secretRefSource.secretRef?.name];
   if (volume.projected) return (volume.projected.sources ?? []).map(({ secret }) => secret?.name);
   if (volume.rbd) return [volume.rbd.secretRef?.name];
   if (volume.secret) return [volume.secret.secretName];
-  const late = volume.scaleIO ?? volume.iscsi ?? volume.storageos;
-  return [late ? late.secretRef?.name : volume.csi?.nodePublishSecretRef?.name];
+  const otherSecretRefSource = volume.scaleIO ?? volume.iscsi ?? volume.storageos;
+  return [otherSecretRefSource ? otherSecretRefSource.secretRef?.name : volume.csi?.nodePublishSecretRef?.name];
 }
 
 const referencesSecrets = (spec: PodSpec): boolean =>
@@ -144,21 +144,21 @@ function limitContainerSecrets(
   account: ServiceAccount,
 ): void {
   const mountable = mountableSecrets(account);
-  const tail = notMountable(account);
+  const messageSuffix = notMountable(account);
   for (const container of containers ?? []) {
     for (const env of container.env ?? []) {
       const secret = env.valueFrom?.secretKeyRef?.name;
       if (secret !== undefined && !mountable.has(secret))
         throw admissionForbidden(
           attributes,
-          `${label} ${container.name} with envVar ${env.name} referencing secret.secretName="${secret}" ${tail}`,
+          `${label} ${container.name} with envVar ${env.name} referencing secret.secretName="${secret}" ${messageSuffix}`,
         );
     }
     for (const from of container.envFrom ?? [])
       if (from.secretRef && !mountable.has(from.secretRef.name))
         throw admissionForbidden(
           attributes,
-          `${label} ${container.name} with envFrom referencing secret.secretName="${from.secretRef.name}" ${tail}`,
+          `${label} ${container.name} with envFrom referencing secret.secretName="${from.secretRef.name}" ${messageSuffix}`,
         );
   }
 }

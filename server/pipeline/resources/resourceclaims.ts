@@ -43,12 +43,12 @@ function validateAdminAccess(
 }
 
 /** Returns the path of the first request for admin access. As upstream, it omits `exactly` and a template's `spec`. */
-function adminRequest(requests: readonly DeviceRequest[] | null | undefined): string | undefined {
+function adminRequestPath(requests: readonly DeviceRequest[] | null | undefined): string | undefined {
   const index = (requests ?? []).findIndex((request) => request.exactly?.adminAccess === true);
   return index < 0 ? undefined : `spec.devices.requests[${index}].adminAccess`;
 }
 
-function adminResult(status: ResourceClaimStatus | undefined): string | undefined {
+function adminResultPath(status: ResourceClaimStatus | undefined): string | undefined {
   const index = (status?.allocation?.devices?.results ?? []).findIndex(
     (result: DeviceRequestAllocationResult) => result.adminAccess === true,
   );
@@ -149,7 +149,7 @@ function validateStatusUpdate(
 ): FieldError[] {
   const [status, before]: ResourceClaimStatus[] = [object.status ?? {}, old.status ?? {}];
   // The allocation is immutable, so admin access is checked only once.
-  const errors = adminResult(before) ? [] : validateAdminAccess(adminResult(status), target, services);
+  const errors = adminResultPath(before) ? [] : validateAdminAccess(adminResultPath(status), target, services);
   if (ctx.trusted) return errors;
   const { kind, namespace, name, subresource } = target;
   const base = {
@@ -170,12 +170,12 @@ function validateStatusUpdate(
 
 export const resourceClaims: ResourceHook<ResourceClaim> = {
   validate(object, old, target, ctx, services) {
-    if (!old) return validateAdminAccess(adminRequest(object.spec?.devices?.requests), target, services);
+    if (!old) return validateAdminAccess(adminRequestPath(object.spec?.devices?.requests), target, services);
     return target.subresource === "status" ? validateStatusUpdate(object, old, target, ctx, services) : [];
   },
 };
 
 export const resourceClaimTemplates: ResourceHook<ResourceClaimTemplate> = {
   validate: (object, old, target, _, services) =>
-    old ? [] : validateAdminAccess(adminRequest(object.spec?.spec?.devices?.requests), target, services),
+    old ? [] : validateAdminAccess(adminRequestPath(object.spec?.spec?.devices?.requests), target, services),
 };

@@ -87,11 +87,11 @@ function pickFreeAddressInRange(
   isAllocated: (address: string) => boolean,
   random: () => number,
 ): string | undefined {
-  const parts: readonly (readonly [number, number])[] = [
+  const bands: readonly (readonly [number, number])[] = [
     [dynamic, last - dynamic + 1],
     [first, dynamic - first],
   ];
-  for (const [base, size] of parts) {
+  for (const [base, size] of bands) {
     const start = Math.floor(random() * size);
     for (let i = 0; i < size; i++) {
       const text = addressText(base + ((start + i) % size));

@@ -59,7 +59,7 @@ function createToken(
     throw invalid(SUBJECT, name, [
       wrong("metadata.name", metadata.name, "must match the service account name if specified"),
     ]);
-  const account = find(services, SERVICE_ACCOUNTS, namespace, name);
+  const account = requireObject(services, SERVICE_ACCOUNTS, namespace, name);
   const { uid } = account.metadata;
   if (metadata.uid && metadata.uid !== uid)
     throw conflict(
@@ -83,7 +83,7 @@ function createToken(
   return objectResponse(201, canonicalize(tokenRequest, request));
 }
 
-function find<T extends ApiObject>(
+function requireObject<T extends ApiObject>(
   services: DecisionServices,
   resource: TypedResource<T>,
   namespace: string,
@@ -128,10 +128,10 @@ function getBoundObject(
   { namespace, name: account }: RequestTarget,
   services: DecisionServices,
 ): BoundObjects | undefined {
-  if (kind === "Secret") return { secret: find(services, SECRETS, namespace, name) };
-  if (kind === "Node") return { node: find(services, NODES, "", name) };
+  if (kind === "Secret") return { secret: requireObject(services, SECRETS, namespace, name) };
+  if (kind === "Node") return { node: requireObject(services, NODES, "", name) };
   if (kind !== "Pod") return undefined;
-  const pod = find(services, PODS, namespace, name);
+  const pod = requireObject(services, PODS, namespace, name);
   if (pod.spec.serviceAccountName !== account)
     throw badRequest(
       `cannot bind token for serviceaccount ${quote(account)} to pod running with different serviceaccount name.`,

@@ -138,22 +138,22 @@ type IpAddressWriter = (kind: Kind, address: string, service: Service, services:
 /** Returns a function that creates IPAddress objects. Their managedFields are computed once and reused. */
 function createIpAddressWriter(): IpAddressWriter {
   const ctx: RequestContext = { ...LOOPBACK, dryRun: false, fieldValidation: "Ignore", warn: () => {} };
-  let owned: Omit<ManagedFieldsEntry, "time"> | undefined;
+  let cachedManagerEntry: Omit<ManagedFieldsEntry, "time"> | undefined;
   return (kind, address, service, services) => {
     const { metadata, spec } = addressObject(address, service);
     commitInTransaction(services, kind, storageKey(kind, "", metadata.name ?? ""), (current) => {
       if (current) return { action: "none", object: current };
       const time = timestamp(services.now());
-      if (!owned) {
+      if (!cachedManagerEntry) {
         const tracked = trackUpdate(services, ctx, { kind, subresource: "" }, undefined, {
           metadata: { ...metadata },
           spec,
         });
         const [{ time: _, ...entry } = {}] = tracked.metadata.managedFields ?? [];
-        owned = entry;
+        cachedManagerEntry = entry;
       }
       const { name, labels } = metadata;
-      const { manager, operation, apiVersion, ...rest } = owned;
+      const { manager, operation, apiVersion, ...rest } = cachedManagerEntry;
       const managedFields = [{ manager, operation, apiVersion, time, ...rest }];
       // the fields are in Go's order, so the object is already canonical
       const object: IPAddress = {
@@ -292,7 +292,7 @@ class ServiceAllocation {
     return this.operation;
   }
 
-  private allocate(port: number, i: number): void {
+  private allocateRequestedPort(port: number, i: number): void {
     const reason = this.portAllocator().allocate(port);
     if (reason !== undefined) throw this.invalidError(`spec.ports[${i}].nodePort`, port, reason);
   }
@@ -309,18 +309,18 @@ class ServiceAllocation {
   createNodePorts(): void {
     const { spec } = this;
     if (hasNodePorts(spec)) {
-      const byPort = new Map<number, number>();
+      const nodePortByPort = new Map<number, number>();
       const requested = requestedPorts(spec.ports ?? []);
       for (const [i, port] of (spec.ports ?? []).entries()) {
         if (!port.nodePort && !needsNodePort(spec)) continue;
-        const shared = byPort.get(port.port);
+        const shared = nodePortByPort.get(port.port);
         if (shared === undefined) {
           const requestedPort = requested.get(port.port) ?? 0;
-          if (requestedPort) this.allocate(requestedPort, i);
+          if (requestedPort) this.allocateRequestedPort(requestedPort, i);
           port.nodePort = requestedPort || this.allocateAnyPort();
-          byPort.set(port.port, port.nodePort);
+          nodePortByPort.set(port.port, port.nodePort);
         } else if (!port.nodePort) port.nodePort = shared;
-        else if (port.nodePort !== shared) this.allocate(port.nodePort, i);
+        else if (port.nodePort !== shared) this.allocateRequestedPort(port.nodePort, i);
       }
     }
     if (needsHealthCheckNodePort(spec)) this.allocateHealthCheckPort();
@@ -336,7 +336,7 @@ class ServiceAllocation {
         if (!port.nodePort && !needsNodePort(spec)) continue;
         if (!port.nodePort) port.nodePort = this.allocateAnyPort();
         else if (!ownedPorts.has(port.nodePort)) {
-          this.allocate(port.nodePort, i);
+          this.allocateRequestedPort(port.nodePort, i);
           ownedPorts.add(port.nodePort);
         }
         const key = `{${port.protocol ?? ""} ${port.nodePort}}`;

@@ -20,10 +20,11 @@ export function evaluatePodsInNamespace(
 ): string[] {
   const startTime = performance.now();
   // use at most half of the request's remaining time
-  const limit = Math.min(MAX_MS, deadline ? (deadline.until - startTime) / 2 : MAX_MS);
+  const timeLimitMs = Math.min(MAX_MS, deadline ? (deadline.until - startTime) / 2 : MAX_MS);
   const podsByReason = new Map<string, string[]>();
   let checked = 0;
-  const hasBudget = (share: number): boolean => checked < MAX_PODS && performance.now() - startTime < limit * share;
+  const hasBudget = (timeFraction: number): boolean =>
+    checked < MAX_PODS && performance.now() - startTime < timeLimitMs * timeFraction;
   const check = ({ metadata, spec }: Pod): void => {
     checked++;
     const reasons = reasonsOf(evaluatePodSecurity(standard, metadata, spec, services.kinds.release));
@@ -37,20 +38,20 @@ export function evaluatePodsInNamespace(
   let total = entries.length;
   const controllers = new Set<string | undefined>();
   // a controller's pods are usually alike, so all but its first pod are checked last
-  const others: Pod[] = [];
+  const postponed: Pod[] = [];
   for (const [i, entry] of entries.entries()) {
     // If pods have been postponed, reserve half of the time for them.
-    if (i > 0 && !hasBudget(others.length > 0 ? 0.5 : 1)) break;
+    if (i > 0 && !hasBudget(postponed.length > 0 ? 0.5 : 1)) break;
     const pod = decodeEntry(entry, pods);
     const controller = pod.metadata.ownerReferences?.find((owner) => owner.controller)?.uid;
     if (pod.spec.runtimeClassName !== undefined && rules.runtimeClasses.has(pod.spec.runtimeClassName)) total--;
-    else if (controller && controllers.has(controller)) others.push(pod);
+    else if (controller && controllers.has(controller)) postponed.push(pod);
     else {
       controllers.add(controller);
       check(pod);
     }
   }
-  for (const pod of others) if (hasBudget(1)) check(pod);
+  for (const pod of postponed) if (hasBudget(1)) check(pod);
 
   return [
     ...(checked < total

@@ -45,9 +45,9 @@ const hasSameErrors = (errors: NamespacePolicy["errors"], old: NamespacePolicy["
   errors.every(({ field, message }, i) => field === old[i]?.field && message === old[i]?.message);
 
 /** Whether the new policy may forbid pods that were allowed before. */
-function isEnforcementStricter({ enforce: now }: ModeStandards, { enforce: old }: ModeStandards): boolean {
-  if (now.level === "privileged" || nameOf(now) === nameOf(old)) return false;
-  return now.version !== old.version || isStricter(now.level, old.level);
+function isEnforcementStricter({ enforce: updated }: ModeStandards, { enforce: old }: ModeStandards): boolean {
+  if (updated.level === "privileged" || nameOf(updated) === nameOf(old)) return false;
+  return updated.version !== old.version || isStricter(updated.level, old.level);
 }
 
 /** Describes the ineffective policy in an exempt namespace's labels, or returns undefined if there is none. */

@@ -110,15 +110,15 @@ function isExempt(
 }
 
 /** Whether an update changes images or adds containers, and so must be re-evaluated. */
-function isSignificantPodUpdate(now: PodSpec, old: PodSpec): boolean {
+function isSignificantPodUpdate(updated: PodSpec, old: PodSpec): boolean {
   const imagesDiffer = (containers: readonly Container[] = [], before: readonly Container[] = []): boolean =>
     containers.length !== before.length || containers.some(({ image }, i) => image !== before[i]?.image);
   const findOldContainer = (name: string | undefined) =>
     old.ephemeralContainers?.find((container) => container.name === name);
   return (
-    imagesDiffer(now.containers, old.containers) ||
-    imagesDiffer(now.initContainers, old.initContainers) ||
-    (now.ephemeralContainers ?? []).some(
+    imagesDiffer(updated.containers, old.containers) ||
+    imagesDiffer(updated.initContainers, old.initContainers) ||
+    (updated.ephemeralContainers ?? []).some(
       ({ name, image }) => !findOldContainer(name) || findOldContainer(name)?.image !== image,
     )
   );
@@ -146,15 +146,15 @@ function evaluatePod(
       "error",
       `Failed to parse policy: ${aggregate(errors.map(({ field, message }) => `${field}: ${message}`))}`,
     );
-  const known = new Map<string, string>();
+  const descriptionByStandard = new Map<string, string>();
   /** Describes how the pod violates a standard. Empty if it complies. */
   const describeViolations = (standard: Standard): string => {
     const name = nameOf(standard);
-    let description = known.get(name);
+    let description = descriptionByStandard.get(name);
     if (description === undefined) {
       const details = detailsOf(evaluatePodSecurity(standard, metadata, spec, release));
       description = details && `PodSecurity "${name}": ${details}`;
-      known.set(name, description);
+      descriptionByStandard.set(name, description);
     }
     return description;
   };

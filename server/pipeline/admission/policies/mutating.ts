@@ -135,13 +135,13 @@ class PolicyDispatch {
     for (const invocation of invocations) {
       const { policy, binding, param } = invocation;
       const { spec, name, evaluator } = policy.definition;
-      const matches = evaluator.evaluateConditions(
+      const matchesOrError = evaluator.evaluateConditions(
         createMatchConditionScope(this.#requestValues(invocation), attributes.kind, param),
       );
-      if (typeof matches === "string") this.#addError(policy, binding, matches, "Invalid");
+      if (typeof matchesOrError === "string") this.#addError(policy, binding, matchesOrError, "Invalid");
       const id = `${name}/${binding.name}/${param?.metadata.namespace ?? ""}/${param?.metadata.name ?? ""}`;
       // the second round only repeats calls of the first one
-      if (matches !== true || (this.reinvocation.isReinvoke && !state.shouldReinvoke(id))) continue;
+      if (matchesOrError !== true || (this.reinvocation.isReinvoke && !state.shouldReinvoke(id))) continue;
       for (let i = 0; i < evaluator.count; i++) if (this.#patch(invocation, i)) isMutated = true;
       if (spec.reinvocationPolicy === "IfNeeded") state.markInvoked(id);
     }

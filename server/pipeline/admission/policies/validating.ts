@@ -25,9 +25,9 @@ import { type AdmissionPolicy, createPolicySource, type PolicyBinding } from "./
 
 type ValidatingPolicy = AdmissionPolicy<ValidatingAdmissionPolicySpec, PolicyValidator>;
 
-const FAILURE = "validation.policy.admission.k8s.io/validation_failure";
+const FAILURE_ANNOTATION = "validation.policy.admission.k8s.io/validation_failure";
 const MAX_AUDITED_FAILURES = 50;
-const MAX_ANNOTATION = 10 * 1024;
+const MAX_ANNOTATION_BYTES = 10 * 1024;
 
 /** Runs all ValidatingAdmissionPolicies, and reports the first denial. */
 export function validatingPolicies(store: Store): AdmissionPlugin {
@@ -49,7 +49,7 @@ export function validatingPolicies(store: Store): AdmissionPlugin {
       for (const policy of activePolicies) dispatch.evaluatePolicy(policy);
       const limit = services.kinds.release.features.AuditAllPolicyFailures ? MAX_AUDITED_FAILURES : 1;
       if (dispatch.auditedFailures.length > 0)
-        addAuditAnnotation(ctx, FAILURE, goJson(dispatch.auditedFailures.slice(0, limit)));
+        addAuditAnnotation(ctx, FAILURE_ANNOTATION, goJson(dispatch.auditedFailures.slice(0, limit)));
       if (dispatch.denial) throw dispatch.denial;
     },
   };
@@ -189,4 +189,4 @@ class ValidatingPolicyDispatch {
 
 /** Truncates a value to the byte limit. A character takes at most four bytes, so short strings need no encoding. */
 const shortenValue = (value: string): string =>
-  value.length > MAX_ANNOTATION / 4 ? Buffer.from(value).subarray(0, MAX_ANNOTATION).toString() : value;
+  value.length > MAX_ANNOTATION_BYTES / 4 ? Buffer.from(value).subarray(0, MAX_ANNOTATION_BYTES).toString() : value;

@@ -10,7 +10,7 @@ import { equal, type FieldSet, union } from "./field-set.js";
 const cache = new Map<string, { readonly schema: KindSchema; readonly fields: FieldSet }>();
 const MAX_CACHE_SIZE = 64;
 /** The maximum length of a cache key. */
-const MAX_TEXT = 8192;
+const MAX_KEY_LENGTH = 8192;
 
 /**
  * Builds a cache key from a value's keys, scalar types and zero values. Lists are included in full, because any field
@@ -30,14 +30,14 @@ function shapeKey(value: unknown): string | undefined {
   }
   if (value === null) return "n";
   // an item and its comma have at least two characters
-  if (Array.isArray(value) && value.length > MAX_TEXT / 2) return undefined;
+  if (Array.isArray(value) && value.length > MAX_KEY_LENGTH / 2) return undefined;
   if (Array.isArray(value) || value instanceof RawText || value instanceof NumberText) return jsonText(value).text;
   let text = "{";
   for (const key in value) {
     const item = (value as Record<string, unknown>)[key];
     if (item === undefined) continue;
     const shape = shapeKey(item);
-    if (shape === undefined || text.length > MAX_TEXT) return undefined;
+    if (shape === undefined || text.length > MAX_KEY_LENGTH) return undefined;
     // the length marks the end of the key, which may contain any character
     text += `${key.length}:${key}${shape},`;
   }
@@ -61,7 +61,7 @@ export function cachedFieldSet(
   // a custom kind may have another schema by now
   if (cached?.schema === schema) return cached.fields;
   const fields = compute();
-  if (text.length > MAX_TEXT) return fields;
+  if (text.length > MAX_KEY_LENGTH) return fields;
   if (cache.size >= MAX_CACHE_SIZE) cache.clear();
   cache.set(text, { schema, fields });
   return fields;

@@ -37,8 +37,8 @@ export const keyElement = (fields: readonly (readonly [string, unknown])[]): str
 
 // Decoded sets, cached by the identity of the (frozen) fieldsV1 object. The sets are held weakly: fieldsV1 lives as
 // long as its object, but a set is many times larger.
-const decoded = new WeakMap<object, WeakRef<FieldSet>>();
-const encoded = new WeakMap<FieldSet, FieldsV1>();
+const decodeCache = new WeakMap<object, WeakRef<FieldSet>>();
+const encodeCache = new WeakMap<FieldSet, FieldsV1>();
 
 /**
  * Decodes FieldsV1; absent is the empty set. Throws an Error when it is invalid. Path elements of unknown types are
@@ -46,12 +46,12 @@ const encoded = new WeakMap<FieldSet, FieldsV1>();
  */
 export function decodeFields(fields: FieldsV1 | null | undefined): FieldSet {
   if (fields === undefined || fields === null) return EMPTY;
-  const cached = decoded.get(fields)?.deref();
+  const cached = decodeCache.get(fields)?.deref();
   if (cached) return cached;
   const state = { canonical: true };
   const set = decodeNode(fields, state) ?? EMPTY;
-  decoded.set(fields, new WeakRef(set));
-  if (state.canonical && set !== EMPTY) encoded.set(set, fields);
+  decodeCache.set(fields, new WeakRef(set));
+  if (state.canonical && set !== EMPTY) encodeCache.set(set, fields);
   return set;
 }
 
@@ -68,10 +68,10 @@ function decodeNode(node: unknown, state: { canonical: boolean }): FieldSet | un
   let members: Set<string> | undefined;
   let children: Map<string, FieldSet> | undefined;
   let previous: string | undefined;
-  let dot = false;
+  let hasDot = false;
   for (const key in node) {
     if (key === ".") {
-      dot = true;
+      hasDot = true;
       if (previous !== undefined) state.canonical = false;
       continue;
     }
@@ -91,7 +91,7 @@ function decodeNode(node: unknown, state: { canonical: boolean }): FieldSet | un
     }
   }
   if (!members && !children) {
-    if (dot) state.canonical = false;
+    if (hasDot) state.canonical = false;
     return undefined;
   }
   return { members: members ?? EMPTY.members, children: children ?? EMPTY.children };
@@ -130,26 +130,26 @@ function canonicalElement(key: string): string | undefined {
 
 /** Encodes a set; keys have upstream's order, the dot first. The result is shared: do not modify it. */
 export function encodeFields(set: FieldSet): FieldsV1 {
-  const cached = encoded.get(set);
+  const cached = encodeCache.get(set);
   if (cached) return cached;
   const node = encodeNode(set, false);
   const result = isLarge(set) ? node : reuseRecent(node);
   plainFields.add(result);
-  encoded.set(set, result);
-  decoded.set(result, new WeakRef(set));
+  encodeCache.set(set, result);
+  decodeCache.set(result, new WeakRef(set));
   return result;
 }
 
 /** Whether a set is too large to be worth interning. */
 const isLarge = (set: FieldSet): boolean => {
   let paths = 0;
-  const count = ({ members, children }: FieldSet): boolean => {
+  const exceedsLimit = ({ members, children }: FieldSet): boolean => {
     paths += members.size + children.size;
     if (paths > MAX_PATHS) return true;
-    for (const child of children.values()) if (count(child)) return true;
+    for (const child of children.values()) if (exceedsLimit(child)) return true;
     return false;
   };
-  return count(set);
+  return exceedsLimit(set);
 };
 const MAX_PATHS = 1000;
 
@@ -169,9 +169,9 @@ function reuseRecent(fields: FieldsV1): FieldsV1 {
 /** The empty node that ends a path, shared by all sets. */
 const LEAF: FieldsV1 = Object.freeze({});
 
-function encodeNode(set: FieldSet, self: boolean): FieldsV1 {
+function encodeNode(set: FieldSet, isMember: boolean): FieldsV1 {
   const result: FieldsV1 = {};
-  if (self && (set.members.size > 0 || set.children.size > 0)) result["."] = LEAF;
+  if (isMember && (set.members.size > 0 || set.children.size > 0)) result["."] = LEAF;
   const elements = [...set.members];
   for (const element of set.children.keys()) if (!set.members.has(element)) elements.push(element);
   for (const element of sortElements(elements)) {

@@ -79,17 +79,17 @@ export function validateManagedFields(entries: readonly ManagedFieldsEntry[] | n
   }
 }
 
-const seconds = (time: string | undefined): number => (time ? Math.floor(Date.parse(time) / 1000) : 0);
+const epochSeconds = (time: string | undefined): number => (time ? Math.floor(Date.parse(time) / 1000) : 0);
 
-function compareEntries(p: ManagedFieldsEntry, q: ManagedFieldsEntry): number {
-  if (p.operation !== q.operation) return (p.operation ?? "") < (q.operation ?? "") ? -1 : 1;
-  if (p.time !== q.time) {
-    const d = seconds(p.time) - seconds(q.time);
-    if (d !== 0) return d;
+function compareEntries(left: ManagedFieldsEntry, right: ManagedFieldsEntry): number {
+  if (left.operation !== right.operation) return (left.operation ?? "") < (right.operation ?? "") ? -1 : 1;
+  if (left.time !== right.time) {
+    const secondsApart = epochSeconds(left.time) - epochSeconds(right.time);
+    if (secondsApart !== 0) return secondsApart;
   }
   for (const key of ["manager", "apiVersion", "subresource"] as const) {
-    const a = p[key] ?? "";
-    const b = q[key] ?? "";
+    const a = left[key] ?? "";
+    const b = right[key] ?? "";
     if (a !== b) return a < b ? -1 : 1;
   }
   return 0;
@@ -136,9 +136,9 @@ export function capUpdateManagers(managed: ManagedFields): void {
   if (count <= MAX_UPDATE_MANAGERS) return;
   const updaters = [...managed.entries()]
     .filter(([, manager]) => manager.operation === "Update")
-    .sort(([a, manager], [b, q]) => seconds(manager.time) - seconds(q.time) || (a < b ? -1 : 1));
+    .sort(([a, manager], [b, right]) => epochSeconds(manager.time) - epochSeconds(right.time) || (a < b ? -1 : 1));
   const oldestByVersion = new Map<string, string>();
-  const folded = new Map<string, FieldSet[]>();
+  const setsToMerge = new Map<string, FieldSet[]>();
   for (const [id, manager] of updaters) {
     if (count <= MAX_UPDATE_MANAGERS) break;
     const oldestId = oldestByVersion.get(manager.apiVersion);
@@ -147,17 +147,17 @@ export function capUpdateManagers(managed: ManagedFields): void {
       oldestByVersion.set(manager.apiVersion, id);
       continue;
     }
-    const bucket = managerIdentifier(ANCIENT, "Update", manager.apiVersion, "");
-    let mergedManager = managed.get(bucket);
+    const mergedId = managerIdentifier(ANCIENT, "Update", manager.apiVersion, "");
+    let mergedManager = managed.get(mergedId);
     if (!mergedManager) {
       mergedManager = managed.get(oldestId) as Manager;
       managed.delete(oldestId);
     }
-    const sets = folded.get(bucket) ?? [mergedManager.set];
+    const sets = setsToMerge.get(mergedId) ?? [mergedManager.set];
     sets.push(manager.set);
-    folded.set(bucket, sets);
+    setsToMerge.set(mergedId, sets);
     // The merged manager takes the timestamp of its newest entry.
-    managed.set(bucket, {
+    managed.set(mergedId, {
       manager: ANCIENT,
       operation: "Update",
       apiVersion: manager.apiVersion,
@@ -168,8 +168,8 @@ export function capUpdateManagers(managed: ManagedFields): void {
     managed.delete(id);
     count--;
   }
-  for (const [bucket, sets] of folded) {
-    const manager = managed.get(bucket);
-    if (manager) managed.set(bucket, { ...manager, set: unionOf(sets) });
+  for (const [mergedId, sets] of setsToMerge) {
+    const manager = managed.get(mergedId);
+    if (manager) managed.set(mergedId, { ...manager, set: unionOf(sets) });
   }
 }

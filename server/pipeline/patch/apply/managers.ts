@@ -55,7 +55,7 @@ export interface UpdateContext extends WriteContext {
 }
 
 /** Fields that have no owner. */
-const STRIPPED = setOfFields([
+const UNOWNED_FIELDS = setOfFields([
   ["apiVersion"],
   ["kind"],
   ["metadata"],
@@ -72,7 +72,7 @@ const STRIPPED = setOfFields([
   ].map((name) => ["metadata", name]),
 ]);
 
-export const stripMeta = (set: FieldSet): FieldSet => difference(set, STRIPPED);
+export const stripMeta = (set: FieldSet): FieldSet => difference(set, UNOWNED_FIELDS);
 
 const resetSets = new WeakMap<object, FieldSet>();
 
@@ -226,9 +226,11 @@ export function trackUpdate(
       ),
     );
   };
-  const { schema, subresource: of = "" } = context;
-  const fresh = !context.live && managed.size === 0;
-  const acquired = fresh ? cachedFieldSet(schema, of, next, acquireChangedFields) : acquireChangedFields();
+  const { schema, subresource: requestSubresource = "" } = context;
+  const isNewObject = !context.live && managed.size === 0;
+  const acquired = isNewObject
+    ? cachedFieldSet(schema, requestSubresource, next, acquireChangedFields)
+    : acquireChangedFields();
   if (!isEmpty(acquired)) {
     const manager = context.manager || "unknown";
     const subresource = context.subresource ?? "";
@@ -240,7 +242,7 @@ export function trackUpdate(
       operation: "Update",
       apiVersion: context.apiVersion,
       subresource,
-      set: fresh ? acquired : cachedUnion(previous?.set ?? EMPTY, acquired),
+      set: isNewObject ? acquired : cachedUnion(previous?.set ?? EMPTY, acquired),
       time: truncateToSeconds(context.nowIso),
     });
   }
@@ -295,9 +297,9 @@ export function ignoreTimestamps(live: ApiObject, next: ApiObject): ApiObject {
   let timeChanged = false;
   for (let i = 0; i < after.length; i++) {
     const { time: oldTime, ...old } = before[i];
-    const { time: newTime, ...now } = after[i];
+    const { time: newTime, ...newEntry } = after[i];
     if (oldTime !== newTime) timeChanged = true;
-    if (!sameJson(old, now)) return next;
+    if (!sameJson(old, newEntry)) return next;
   }
   if (!timeChanged) return next;
   const reverted = withManagedFields(next, before);

@@ -44,7 +44,7 @@ interface MergeResult {
   readonly leaf: boolean;
 }
 
-const keep = (lhs: unknown, rhs: unknown): MergeResult => ({ out: rhs !== undefined ? rhs : lhs, leaf: true });
+const preferRight = (lhs: unknown, rhs: unknown): MergeResult => ({ out: rhs !== undefined ? rhs : lhs, leaf: true });
 
 const isBlank = (document: PatchDocument | undefined): boolean => !document || Object.keys(document).length === 0;
 
@@ -69,45 +69,46 @@ class MergeWalker {
 
   private mergeForm(type: MergeType, form: ValueForm, lhs: unknown, rhs: unknown, path: string): MergeResult {
     if (form === "scalar") {
-      const left = checkScalar(type.scalar ?? "untyped", lhs);
-      const right = checkScalar(type.scalar ?? "untyped", rhs);
-      if (left && right) this.errors.push({ path, message: `lhs: ${left}` }, { path, message: `rhs: ${right}` });
-      return keep(lhs, rhs);
+      const leftError = checkScalar(type.scalar ?? "untyped", lhs);
+      const rightError = checkScalar(type.scalar ?? "untyped", rhs);
+      if (leftError && rightError)
+        this.errors.push({ path, message: `lhs: ${leftError}` }, { path, message: `rhs: ${rightError}` });
+      return preferRight(lhs, rhs);
     }
     if (form === "list") {
       const list = type.list as ListType;
       const left = Array.isArray(lhs) ? lhs : undefined;
       const right = Array.isArray(rhs) ? rhs : undefined;
-      if (list.atomic || (!left?.length && !right?.length)) return keep(lhs, rhs);
+      if (list.atomic || (!left?.length && !right?.length)) return preferRight(lhs, rhs);
       const result = this.mergeItems(list, left ?? [], right ?? [], path);
       return { out: result.length ? result : undefined, leaf: false };
     }
     const map = type.map as MapType;
     const left = isObject(lhs) ? lhs : undefined;
     const right = isObject(rhs) ? rhs : undefined;
-    if (map.atomic || (isBlank(left) && isBlank(right))) return keep(lhs, rhs);
+    if (map.atomic || (isBlank(left) && isBlank(right))) return preferRight(lhs, rhs);
     const result: PatchDocument = {};
-    let any = false;
+    let hasFields = false;
     let isUnchanged = right === undefined;
     for (const name of new Set([...Object.keys(left ?? {}), ...Object.keys(right ?? {})])) {
-      const lv = getOwnValue(left, name);
-      const rv = getOwnValue(right, name);
-      if (lv === undefined && rv === undefined) continue;
+      const leftValue = getOwnValue(left, name);
+      const rightValue = getOwnValue(right, name);
+      if (leftValue === undefined && rightValue === undefined) continue;
       const memberType = fieldType(map, name);
-      if (rv === undefined || !memberType) {
+      if (rightValue === undefined || !memberType) {
         // nothing to merge in: the walk would only copy
-        setOwnProperty(result, name, lv);
-        any = true;
+        setOwnProperty(result, name, leftValue);
+        hasFields = true;
         continue;
       }
-      const merged = this.mergeValue(memberType, lv, rv, path + printElement(fieldElement(name))).out;
+      const merged = this.mergeValue(memberType, leftValue, rightValue, path + printElement(fieldElement(name))).out;
       if (merged === undefined) continue;
-      if (merged !== lv) isUnchanged = false;
+      if (merged !== leftValue) isUnchanged = false;
       setOwnProperty(result, name, merged);
-      any = true;
+      hasFields = true;
     }
     if (isUnchanged && left) return { out: left, leaf: false };
-    return { out: any ? result : undefined, leaf: false };
+    return { out: hasFields ? result : undefined, leaf: false };
   }
 
   private indexItems(list: ListType, items: readonly unknown[], allowDuplicates: boolean, path: string): IndexedItems {
@@ -136,52 +137,52 @@ class MergeWalker {
    * order. New items go after their predecessor in the configuration.
    */
   private mergeItems(list: ListType, lhs: readonly unknown[], rhs: readonly unknown[], path: string): unknown[] {
-    const before = this.errors.length;
+    const errorCountBefore = this.errors.length;
     const right = this.indexItems(list, rhs, false, path);
     const left = this.indexItems(list, lhs, true, path);
-    if (this.errors.length > before) return [];
+    if (this.errors.length > errorCountBefore) return [];
     const result: unknown[] = [];
     // The items in both lists, in the configuration's order.
     const shared = right.names.filter((element) => left.items.has(element));
-    let next = 0;
-    const done = new Set<string>();
-    const put = (element: string, leftValue: unknown, rightValue: unknown): void => {
+    let nextShared = 0;
+    const emitted = new Set<string>();
+    const emitMerged = (element: string, leftValue: unknown, rightValue: unknown): void => {
       const merged = this.mergeValue(list.of, leftValue, rightValue, path + printElement(element)).out;
       if (merged !== undefined) result.push(merged);
     };
     let i = 0;
     let j = 0;
     while (i < left.names.length || j < right.names.length) {
-      const lpe = left.names[i];
-      const rpe = right.names[j];
-      if (lpe !== undefined && rpe !== undefined) {
-        if (lpe === rpe) {
-          done.add(lpe);
-          put(lpe, left.items.get(lpe), right.items.get(lpe));
+      const leftElement = left.names[i];
+      const rightElement = right.names[j];
+      if (leftElement !== undefined && rightElement !== undefined) {
+        if (leftElement === rightElement) {
+          emitted.add(leftElement);
+          emitMerged(leftElement, left.items.get(leftElement), right.items.get(leftElement));
           i++;
           j++;
-          next++;
+          nextShared++;
           continue;
         }
-        if (right.items.has(lpe) && next < shared.length && shared[next] !== lpe) {
+        if (right.items.has(leftElement) && nextShared < shared.length && shared[nextShared] !== leftElement) {
           // the item is in both lists, and is emitted later in the configuration's order
           i++;
           continue;
         }
       }
-      if (lpe !== undefined) {
-        if (!right.items.has(lpe)) {
-          put(lpe, lhs[i], undefined);
+      if (leftElement !== undefined) {
+        if (!right.items.has(leftElement)) {
+          emitMerged(leftElement, lhs[i], undefined);
           i++;
           continue;
         }
-        if (done.has(lpe)) i++;
+        if (emitted.has(leftElement)) i++;
       }
-      if (rpe !== undefined) {
-        done.add(rpe);
-        put(rpe, left.items.get(rpe), right.items.get(rpe));
+      if (rightElement !== undefined) {
+        emitted.add(rightElement);
+        emitMerged(rightElement, left.items.get(rightElement), right.items.get(rightElement));
         j++;
-        if (shared[next] === rpe) next++;
+        if (shared[nextShared] === rightElement) nextShared++;
       }
     }
     return result;

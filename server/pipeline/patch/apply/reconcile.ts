@@ -20,12 +20,12 @@ function collectNewlyAtomic(
   type: MergeType,
   set: FieldSet | undefined,
   path: string[],
-  leaf: boolean,
+  isOwnedWhole: boolean,
   atomicPaths: string[][],
 ): void {
   if (type.map) {
     if (isUntypedMap(type.map)) return;
-    if (!leaf && type.map.atomic) {
+    if (!isOwnedWhole && type.map.atomic) {
       if (set && !isEmpty(set)) atomicPaths.push(path.slice());
       return;
     }
@@ -37,7 +37,7 @@ function collectNewlyAtomic(
       atomicPaths,
     );
   } else if (type.list && !type.scalar) {
-    if (!leaf && type.list.atomic) {
+    if (!isOwnedWhole && type.list.atomic) {
       atomicPaths.push(path.slice());
       return;
     }

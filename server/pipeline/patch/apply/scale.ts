@@ -41,17 +41,17 @@ export function fromScaleManagedFields(
   apiVersion: string,
   paths: ReplicasPaths,
 ): ManagedFieldsEntry[] | undefined {
-  const before = decodeManaged(parent);
-  const after = decodeManaged(scale);
+  const parentManagers = decodeManaged(parent);
+  const scaleManagers = decodeManaged(scale);
   const managed: ManagedFields = new Map();
-  for (const [id, manager] of before) {
+  for (const [id, manager] of parentManagers) {
     const names = paths[manager.apiVersion];
     if (names === undefined) continue;
     if (names === null || !has(manager.set, toFieldPath(names))) {
       managed.set(id, manager);
-    } else if (after.has(id)) {
+    } else if (scaleManagers.has(id)) {
       managed.set(id, manager);
-      after.delete(id);
+      scaleManagers.delete(id);
     } else {
       // The write to the Scale took the replicas field away from this manager.
       const rest = difference(manager.set, setOfFields([names]));
@@ -60,10 +60,10 @@ export function fromScaleManagedFields(
   }
   const replicasPath = paths[apiVersion];
   const replicas: FieldSet = replicasPath ? setOfFields([replicasPath]) : EMPTY;
-  for (const [id, manager] of after) {
+  for (const [id, manager] of scaleManagers) {
     if (!has(manager.set, SCALE_PATH)) continue;
     // upstream looks up the time in the resource's entries, so a manager that is new there has none
-    managed.set(id, { ...manager, apiVersion, set: replicas, time: before.get(id)?.time, source: undefined });
+    managed.set(id, { ...manager, apiVersion, set: replicas, time: parentManagers.get(id)?.time, source: undefined });
   }
   return encodeManaged(managed);
 }

@@ -20,15 +20,15 @@ function mayMismatch(type: MergeType): boolean {
   mayMismatchCache.set(type, false);
   const { list, map } = type;
   /** Whether a key field can be absent: Go omits it when unset, and it has no default. */
-  const nameless = (key: string): boolean => {
+  const isOptionalKey = (key: string): boolean => {
     const field = list?.of.map?.fields.get(key);
     return field?.view !== undefined && field.view(undefined) === undefined && field.default === undefined;
   };
-  const isInList = ({ atomic, keys, of }: ListType): boolean =>
-    (!atomic && keys.length > 0 && keys.every(nameless)) || mayMismatch(of);
-  const isInMap = ({ fields, of }: MapType): boolean =>
+  const listMayMismatch = ({ atomic, keys, of }: ListType): boolean =>
+    (!atomic && keys.length > 0 && keys.every(isOptionalKey)) || mayMismatch(of);
+  const mapMayMismatch = ({ fields, of }: MapType): boolean =>
     [...fields.values()].some((field) => mayMismatch(field.type)) || (of !== undefined && mayMismatch(of));
-  const found = (list !== undefined && isInList(list)) || (map !== undefined && isInMap(map));
+  const found = (list !== undefined && listMayMismatch(list)) || (map !== undefined && mapMayMismatch(map));
   mayMismatchCache.set(type, found);
   return found;
 }

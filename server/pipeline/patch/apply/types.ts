@@ -115,8 +115,8 @@ export function typeOfStruct(struct: string, release = DEFAULT_RELEASE): MergeTy
   const type: MergeType = { name: struct, map, go: true };
   // registered before its fields are compiled, because types may be recursive
   structs.set(struct, type);
-  for (const merged of fact.fields) {
-    const releaseField = fieldInRelease(release, struct, merged);
+  for (const declaredField of fact.fields) {
+    const releaseField = fieldInRelease(release, struct, declaredField);
     const field: StructField = {
       name: releaseField.name,
       type: fieldType(releaseField, release),

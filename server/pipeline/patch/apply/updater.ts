@@ -57,15 +57,15 @@ export class FieldConflictsError extends Error {
  * Removes changed and deleted fields from all managers but `self`. A changed field is a conflict unless `force` is set.
  * Modifies `managed`.
  */
-function updateOwnership(managed: ManagedFields, self: string, changesIn: OtherVersion, force: boolean): void {
+function updateOwnership(managed: ManagedFields, writerId: string, changesIn: OtherVersion, force: boolean): void {
   const conflicts: Conflict[] = [];
-  const next: [string, Manager | undefined][] = [];
+  const managerUpdates: [string, Manager | undefined][] = [];
   for (const id of force ? managed.keys() : [...managed.keys()].sort()) {
-    if (id === self) continue;
+    if (id === writerId) continue;
     const manager = managed.get(id) as Manager;
     const comparison = changesIn(manager.apiVersion);
     if (!comparison) {
-      next.push([id, undefined]);
+      managerUpdates.push([id, undefined]);
       continue;
     }
     const lost = intersection(manager.set, union(comparison.modified, comparison.added));
@@ -74,10 +74,10 @@ function updateOwnership(managed: ManagedFields, self: string, changesIn: OtherV
       continue;
     }
     const kept = difference(difference(manager.set, lost), comparison.removed);
-    if (kept !== manager.set) next.push([id, { ...manager, set: kept, source: undefined }]);
+    if (kept !== manager.set) managerUpdates.push([id, { ...manager, set: kept, source: undefined }]);
   }
   if (conflicts.length) throw new FieldConflictsError(conflicts);
-  for (const [id, manager] of next) {
+  for (const [id, manager] of managerUpdates) {
     if (manager) managed.set(id, manager);
     else managed.delete(id);
   }
@@ -163,17 +163,17 @@ function prune(
   type: MergeType,
   merged: unknown,
   managed: ManagedFields,
-  now: FieldSet,
+  appliedSet: FieldSet,
   lastSet: FieldSet | undefined,
 ): unknown {
   // the configuration dropped no field, so there is nothing to prune
-  if (!lastSet || isEmpty(lastSet) || isEmpty(difference(lastSet, now))) return merged;
+  if (!lastSet || isEmpty(lastSet) || isEmpty(difference(lastSet, appliedSet))) return merged;
   // 1. Remove everything that the manager applied last time.
   const last = ensureNamedFields(lastSet, type);
   let pruned = removeItems(type, merged, last);
   // 2. Add back the fields that any manager still owns.
   const mergedSet = ensureNamedFields(toFieldSet(type, merged), type);
-  let owned: FieldSet = now;
+  let owned: FieldSet = appliedSet;
   for (const manager of managed.values()) owned = union(owned, manager.set);
   const kept = union(ensureNamedFields(toFieldSet(type, pruned), type), ensureNamedFields(owned, type));
   pruned = removeItems(type, merged, difference(mergedSet, kept));

@@ -53,8 +53,8 @@ export function itemElement(list: ListType, item: unknown): string {
     const value = item[key];
     if (value !== undefined) fields.push([key, value]);
     else {
-      const def = list.of.map?.fields.get(key)?.default;
-      if (def !== undefined && def !== null) fields.push([key, def]);
+      const defaultValue = list.of.map?.fields.get(key)?.default;
+      if (defaultValue !== undefined && defaultValue !== null) fields.push([key, defaultValue]);
     }
   }
   if (fields.length === 0) {
@@ -91,16 +91,18 @@ export function sameValue(type: MergeType | undefined, a: unknown, b: unknown): 
     const rightValue = getOwnValue(right, name);
     if (leftValue === rightValue) continue;
     const field = map.fields.get(name);
-    const lv = field?.view ? field.view(leftValue) : leftValue;
-    const rv = field?.view ? field.view(rightValue) : rightValue;
-    if (lv !== rv && !sameValue(field?.type ?? map.of, lv, rv)) return false;
+    const leftNormalized = field?.view ? field.view(leftValue) : leftValue;
+    const rightNormalized = field?.view ? field.view(rightValue) : rightValue;
+    if (leftNormalized !== rightNormalized && !sameValue(field?.type ?? map.of, leftNormalized, rightNormalized))
+      return false;
   }
   for (const name in right) {
     if (getOwnValue(left, name) !== undefined) continue;
     const field = map.fields.get(name);
-    const lv = field?.view ? field.view(undefined) : undefined;
-    const rv = field?.view ? field.view(right[name]) : right[name];
-    if (lv !== rv && !sameValue(field?.type ?? map.of, lv, rv)) return false;
+    const leftNormalized = field?.view ? field.view(undefined) : undefined;
+    const rightNormalized = field?.view ? field.view(right[name]) : right[name];
+    if (leftNormalized !== rightNormalized && !sameValue(field?.type ?? map.of, leftNormalized, rightNormalized))
+      return false;
   }
   return true;
 }
@@ -130,11 +132,11 @@ export function goView(type: MergeType | undefined, value: unknown): unknown {
   for (const name in object) {
     const field = map.fields.get(name);
     const raw = object[name];
-    const seen = goView(field?.type ?? map.of, field?.view ? field.view(raw) : raw);
-    if (seen === raw) continue;
+    const normalized = goView(field?.type ?? map.of, field?.view ? field.view(raw) : raw);
+    if (normalized === raw) continue;
     result ??= { ...object };
-    if (seen === undefined) delete result[name];
-    else setOwnProperty(result, name, seen);
+    if (normalized === undefined) delete result[name];
+    else setOwnProperty(result, name, normalized);
   }
   for (const field of map.always ?? NO_FIELDS) {
     if (object[field.name] !== undefined) continue;

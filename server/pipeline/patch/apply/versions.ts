@@ -90,26 +90,33 @@ export function pruneAcrossVersions(
   convertTo: VersionConverter,
 ): ApiObject {
   if (isEmpty(last.set)) return merged;
-  const start = convertTo(merged, last.apiVersion, "failed to convert merged object to last applied version");
-  if (!start) return merged;
+  const mergedInLastVersion = convertTo(
+    merged,
+    last.apiVersion,
+    "failed to convert merged object to last applied version",
+  );
+  if (!mergedInLastVersion) return merged;
   const owned = new Map<string, FieldSet>();
   for (const { apiVersion: version, set } of managed.values())
     owned.set(version, union(owned.get(version) ?? set, set));
   // start with the last applied version, because conversion may need the fields restored there
   const versions = [...owned.keys()].sort((a, b) => Number(b === last.apiVersion) - Number(a === last.apiVersion));
-  const applied = ensureNamedFields(last.set, start.type);
+  const applied = ensureNamedFields(last.set, mergedInLastVersion.type);
   const { pruned } = withErrorContext("failed add back owned items", () =>
     versions.reduce((state, version) => addBack(state, version, owned.get(version) as FieldSet, convertTo), {
-      merged: start,
-      pruned: removeFields(start, applied),
+      merged: mergedInLastVersion,
+      pruned: removeFields(mergedInLastVersion, applied),
     }),
   );
   const restored = withErrorContext("failed add back dangling items", () =>
     convertTo(pruned.object, last.apiVersion, "failed to convert pruned object to last applied version"),
   );
   // Of the fields that are still missing, remove only those that the last configuration contained.
-  const rest = restored
-    ? removeFields(start, intersection(difference(computeFieldSet(start), computeFieldSet(restored)), applied))
-    : start;
-  return (convertTo(rest.object, apiVersion, "") ?? rest).object;
+  const result = restored
+    ? removeFields(
+        mergedInLastVersion,
+        intersection(difference(computeFieldSet(mergedInLastVersion), computeFieldSet(restored)), applied),
+      )
+    : mergedInLastVersion;
+  return (convertTo(result.object, apiVersion, "") ?? result).object;
 }
