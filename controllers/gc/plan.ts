@@ -5,7 +5,7 @@ export const FOREGROUND = "foregroundDeletion";
 
 /** The result of looking up an owner. "unknown" means that no lookup is possible, for example because the kind is not served in that version; the dependent is then kept. */
 export type OwnerState =
-  | { is: "unknown" }
+  | { readonly is: "unknown" }
   | { readonly is: "absent" }
   | { readonly is: "there"; readonly object: ApiObject };
 
@@ -22,7 +22,7 @@ export type GarbageDecision =
   /** Remove references to owners that no longer exist or are in foreground deletion. */
   | { readonly do: "drop references"; readonly uids: readonly string[] }
   /** Delete the object. If `unblock` is true, first clear `blockOwnerDeletion` in its owner references. */
-  | { do: "delete"; policy: Propagation; readonly unblock: boolean };
+  | { readonly do: "delete"; readonly policy: Propagation; readonly unblock: boolean };
 
 const hasFinalizer = (object: ApiObject, finalizer: string): boolean =>
   object.metadata.finalizers?.includes(finalizer) ?? false;

@@ -116,7 +116,7 @@ function requestsFor(
       request: requestFor(entry, resource, className, requestedCount(entry, resource)),
     }));
   const reusedMappings: ContainerExtendedResourceRequest[] = [];
-  const shortfalls: { entry: IndexedContainer; readonly request: DeviceRequest }[] = [];
+  const shortfalls: { readonly entry: IndexedContainer; readonly request: DeviceRequest }[] = [];
   for (const entry of requesting.filter(isRegularInitContainer)) {
     let missing = requestedCount(entry, resource);
     for (const { entry: lender, request } of longRunning) {
