@@ -1,5 +1,5 @@
 /** Translates INSERT, UPDATE and DELETE. */
-import { assignable, stored } from "./coercion.js";
+import { assignable, asText, stored } from "./coercion.js";
 import { fail, SqlError } from "./errors.js";
 import { expression, type SqlContext, type SqlValue } from "./expressions.js";
 import { constantChecks, readAlias, readColumns, readCondition, translateQuery, untypedValues } from "./queries.js";
@@ -14,7 +14,7 @@ import {
   sqliteName,
 } from "./tables.js";
 import { quoteName, quoteText } from "./tokens.js";
-import { type SqlScalar, typeText } from "./types.js";
+import { FLOAT, type SqlScalar, typeText } from "./types.js";
 import { formatValue } from "./values.js";
 
 interface InsertTarget {
@@ -75,7 +75,11 @@ function readAssignments(context: SqlContext, table: SqlTable): readonly [string
     const onNull = column.isRequired ? "NULL" : sql;
     values.set(column, stored(earlier ? `iif(${earlier} IS NULL, ${onNull}, ${sql})` : sql, column));
   });
-  const changes = [...values].map(([{ name }, sql]) => `${quoteName(name)} COLLATE BINARY IS NOT ${sql}`);
+  const changes = [...values].map(([{ name, type }, newValue]) => {
+    // As text, -0 differs from 0.
+    const exact = (sql: string): string => (type.kind === "float" ? asText({ sql, type: FLOAT }) : sql);
+    return `${exact(quoteName(name))} COLLATE BINARY IS NOT ${exact(newValue)}`;
+  });
   for (const column of table.columns)
     if (column.onUpdate && !values.has(column)) values.set(column, stored(column.onUpdate, column));
   const assignments = [...values].map(([{ name }, sql]) => `${quoteName(name)} = ${sql}`);

@@ -31,6 +31,11 @@ const PADDED: SqlType = { kind: "text", name: "bpchar" };
 export const isNull = ({ sql, type }: SqlValue): boolean => type.name === "null" || sql === "NULL";
 /** Translated SQL names every column as "table"."column". */
 export const readsColumns = (sql: string): boolean => sql.includes('"."');
+export const isColumn = ({ sql }: SqlValue): boolean => /^"[^"]*"\."[^"]*"$/.test(sql);
+export const isConstant = (value: SqlValue): boolean => value.isConstant ?? !readsColumns(value.sql);
+/** Returns SQL that refuses only the rows for which `condition` holds. */
+export const refuseIf = (condition: string, what: string, sql: string): string =>
+  `iif(${condition}, refuse(${quoteText(what)}), ${sql})`;
 export const isWhole = ({ kind }: SqlType): boolean => kind === "integer" || kind === "boolean";
 const isPadded = ({ name }: SqlType): boolean => name === "character" || name === PADDED.name;
 const isBinary = (type: SqlType): boolean => type.isBinary || type.name === "json";
@@ -90,8 +95,13 @@ function asMysqlNumber(context: SqlContext, value: SqlValue, { kind }: SqlType):
   const { sql, type } = value;
   if (type.isUncertain) fail("notSimulated", "using a text that was computed from an ENUM or a date as a number");
   if (type.values) return { sql: enumPosition(value), type: BIGINT };
-  if (isTemporal(type))
-    return { sql: converted(`replace(replace(replace(${sql}, '-', ''), ':', ''), ' ', '')`, DECIMAL), type: DECIMAL };
+  if (isTemporal(type)) {
+    const moment = kind === "integer" ? converted(sql, { ...type, size: 0 }) : sql;
+    return {
+      sql: converted(`replace(replace(replace(${moment}, '-', ''), ':', ''), ' ', '')`, DECIMAL),
+      type: DECIMAL,
+    };
+  }
   if (type.name === "uuid") fail("notSimulated", "using a UUID as a number");
   if (isMysqlJson(context, type)) return { sql: `convert_or_refuse(${sql}, ${typeText(DECIMAL)})`, type: DECIMAL };
   // MySQL may evaluate a constant even if no row needs it.
@@ -151,6 +161,7 @@ export function explicitCast(context: SqlContext, value: SqlValue, type: SqlType
     value.name === "nullif" &&
     context.tokens.dialect.product === "MySQL" &&
     isTextual(value.type) &&
+    !value.type.isUncertain &&
     isTemporal(type)
   )
     fail("notSimulated", "casting a text from nullif() to a date or time");
@@ -230,10 +241,17 @@ function commonMysqlType(context: SqlContext, values: readonly SqlValue[]): SqlT
   if (types.some(({ name }) => name === "uuid"))
     return types.every(isTextual) ? UUID : fail("other", "Illegal parameter data types for an operation on uuid");
   if (types.every(({ name }) => name === "json")) return widest;
-  if (types.every(isTemporal))
-    return { ...widest, name: "datetime", size: Math.max(...types.map(({ size = 0 }) => size)) };
+  if (types.every(isTemporal)) {
+    const kind = types.every((type) => type.kind === widest.kind) ? widest.kind : "timestamp";
+    return { kind, name: "datetime", size: Math.max(...types.map(({ size = 0 }) => size)) };
+  }
   if (types.some((type) => isTextual(type) || isTemporal(type))) return textTypeOf(values);
-  if (isWhole(widest)) return types.every(isUnsigned) ? widest : { ...BIGINT, bits: widest.bits };
+  if (isWhole(widest)) {
+    if (types.every(isUnsigned)) return widest;
+    const needsDecimal =
+      context.tokens.dialect.product === "MariaDB" && types.some(({ name }) => name === "bigint unsigned");
+    return needsDecimal ? { ...DECIMAL, scale: 0 } : { ...BIGINT, bits: widest.bits };
+  }
   const scale = Math.max(...types.map((type) => scaleOf(context, type)));
   if (widest.kind === "decimal")
     return withScale(

@@ -79,8 +79,8 @@ export class SqlScope {
   readonly dependencies: SqlDependency[] = [];
   isDistinct = false;
   hasAggregate = false;
-  /** Whether a `sum` or `avg` has terms with hidden digits, whose rounding depends on GROUP BY. */
-  sumsQuotients = false;
+  /** Whether the select list has an aggregate whose rounding depends on GROUP BY. */
+  dependsOnKeys = false;
   clause = "field list";
 
   /** The keys of GROUP BY. */
@@ -244,7 +244,8 @@ function operand(context: SqlContext): SqlValue {
     return tokens.parenthesized(() => {
       if (!startsQuery(tokens)) return expression(context);
       const [sql, { type, name }] = readSubquery(context);
-      return { sql: `(SELECT iif(only_row(count(*)), max(column1), NULL) FROM (${sql}))`, type, name };
+      const onlyValue = `(SELECT iif(only_row(count(*)), max(column1), NULL) FROM (${sql}))`;
+      return { sql: onlyValue, type: type.values ? { ...type, isUncertain: true } : type, name };
     });
   const word = tokens.take("NULL", "TRUE", "FALSE", "NOT", "-", "+", "CASE", "EXISTS", "CAST (", "@@", "@");
   if (word === "NULL") return constantValue(null);

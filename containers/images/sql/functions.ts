@@ -8,9 +8,11 @@ import {
   comparisonType,
   converted,
   explicitCast,
+  isColumn,
   isNull,
   isWhole,
   padded,
+  refuseIf,
   scaleOf,
   textTypeOf,
   withoutHiddenDigits,
@@ -18,8 +20,9 @@ import {
 } from "./coercion.js";
 import { fail } from "./errors.js";
 import { constantValue, expression, type SqlContext, type SqlValue } from "./expressions.js";
+import { needsTemporaryTable, storageOrder } from "./grouping.js";
 import { calculate, choice, compare, isPlainText } from "./operators.js";
-import { isAtLeast } from "./tokens.js";
+import { isAtLeast, quoteName } from "./tokens.js";
 import {
   BIGINT,
   DATE,
@@ -91,13 +94,26 @@ export function numericOperand(context: SqlContext, name: string, value: SqlValu
 }
 
 /** MySQL rounds each quotient if it groups in a temporary table. It may group by an index instead, if there is one. */
-function summedTerm({ scope }: SqlContext, value: SqlValue): string {
+function summedTerm(context: SqlContext, value: SqlValue): string {
+  const { scope } = context;
   if (!value.type.hasHiddenDigits) return value.sql;
-  scope.sumsQuotients = true;
-  if (scope.keys.length === 0) return value.sql;
+  scope.dependsOnKeys = true;
+  if (!needsTemporaryTable(context, scope.keys)) return value.sql;
   const rounded = withoutHiddenDigits(value);
   if (!scope.keys.some((key) => key.mayBeIndexed)) return rounded;
-  return `iif(${rounded} COLLATE decimal <> ${value.sql}, refuse('adding up inexact quotients by an indexed column'), ${rounded})`;
+  return refuseIf(
+    `${rounded} COLLATE decimal <> ${value.sql}`,
+    "adding up inexact quotients by an indexed column",
+    rounded,
+  );
+}
+
+/** The order of floats affects the rounding of their sum. Servers scan a table as stored, but sort distinct values. */
+function summationOrder(context: SqlContext, term: string, distinct: string, { mayBeIndexed }: SqlValue): string {
+  if (distinct) return ` ORDER BY ${term}`;
+  const [table, ...joined] = context.scope.sources;
+  const readsOneTable = table?.uniqueKeys && joined.length === 0 && term.includes(`${quoteName(table.alias)}.`);
+  return readsOneTable && (context.isPostgres || !mayBeIndexed) ? ` ORDER BY ${storageOrder(context, table)}` : "";
 }
 
 function sumOrAverage(context: SqlContext, name: string, distinct: string, argument: SqlValue): SqlValue {
@@ -109,8 +125,7 @@ function sumOrAverage(context: SqlContext, name: string, distinct: string, argum
   // Unlike a conversion to text, quote() keeps all digits of a float.
   const terms = `${distinct} ${isFloat ? `nullif(quote(${term} * 1.0), 'NULL')` : term}${collation(context, from)}`;
   if (isPostgres && name === "sum" && isWhole(from) && from.bits !== 64) return { sql: `sum(${terms})`, type: BIGINT };
-  // The servers add distinct values in ascending order, which affects the rounding of floats.
-  const order = distinct && isFloat ? ` ORDER BY ${term}` : "";
+  const order = isFloat ? summationOrder(context, term, distinct, argument) : "";
   const floatType = name === "sum" ? from : FLOAT;
   const type = withScale(context, isFloat ? floatType : DECIMAL, scaleOf(context, from), from.hasHiddenDigits);
   const sum = { sql: `sum_list(group_concat(${terms}${order}), ${typeText(type)})`, type };
@@ -142,7 +157,14 @@ function aggregate(context: SqlContext, name: string): SqlValue {
   let type = value.type.kind === "unknown" ? TEXT : padded(value.type);
   // An ENUM is compared as text here. The results are still sorted by position.
   if (type.values) type = { ...type, isUncertain: true };
-  return { sql: `${name}(${value.sql}${collation(context, type, true)})`, type };
+  // A computed FLOAT becomes a DOUBLE in MariaDB, and in MySQL's temporary tables.
+  if (!isPostgres && type.kind === "float" && type.bits === 32 && !isColumn(value)) {
+    scope.dependsOnKeys = true;
+    if (tokens.dialect.product === "MariaDB" || needsTemporaryTable(context, scope.keys))
+      type = { ...FLOAT, scale: type.scale };
+  }
+  const compared = isTemporal(type) ? cast(context, value, type) : value.sql;
+  return { sql: `${name}(${compared}${collation(context, type, true)})`, type };
 }
 
 function absolute(context: SqlContext, { sql, type }: SqlValue): SqlValue {
@@ -158,6 +180,8 @@ function rounding(context: SqlContext, name: string, argument: SqlValue, digits?
   const scale = Number(digits?.sql ?? 0);
   if (isPostgres && digits && argument.type.kind === "float") noFunction(name, argument, digits);
   const value = numericOperand(context, name, argument);
+  if (product === "MariaDB" && name !== "round" && isWhole(value.type))
+    return { ...value, type: { ...value.type, safeDigits: isColumn(value) && value.type.bits === 32 ? 9 : 1 } };
   if ((isWhole(value.type) && !isPostgres) || value.type.name === LARGE_UNSIGNED.name) return value;
   // Depending on the precision of their argument, floor and ceil return an integer or a decimal.
   if (product === "MariaDB" && value.type.isUncertain && scale > 0)
@@ -176,6 +200,9 @@ function rounding(context: SqlContext, name: string, argument: SqlValue, digits?
 
 function nullIf(context: SqlContext, value: SqlValue, other: SqlValue): SqlValue {
   const isEqual = compare(context, "=", value, other).sql;
+  // MySQL returns a date or time as text.
+  if (context.tokens.dialect.product === "MySQL" && isTemporal(value.type))
+    return { sql: `iif(${isEqual}, NULL, ${asText(value)})`, type: { ...TEXT, isUncertain: true } };
   if (!context.isPostgres) return choice(context, [isEqual], [constantValue(null), value]);
   // PostgreSQL converts the value if it has no operator for the two types.
   const compared = comparisonType(context, [value, other], "=");

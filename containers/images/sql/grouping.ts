@@ -1,7 +1,8 @@
 /** Rejects queries in which SQLite would take a value from an arbitrary row of a group. */
+import { isConstant } from "./coercion.js";
 import { fail, failAt } from "./errors.js";
 import { columnValue, type SqlContext, type SqlScope, type SqlSource, type SqlValue } from "./expressions.js";
-import { isAtLeast } from "./tokens.js";
+import { isAtLeast, quoteName } from "./tokens.js";
 
 /** Rows that agree in the `determinants` also agree in the `dependents`. Both are columns in translated SQL. */
 export interface SqlDependency {
@@ -28,13 +29,13 @@ export function addDependencies(scope: SqlScope, condition: SqlValue, preserved:
       });
 }
 
-/** The columns that have one value in each group. PostgreSQL derives them only from primary keys. */
-function determinedColumns({ scope, isPostgres }: SqlContext): Set<string> {
+/** The columns that have one value in each group of `keys`. PostgreSQL derives them only from primary keys. */
+function determinedColumns({ scope, isPostgres }: SqlContext, keys: readonly SqlValue[]): Set<string> {
   const dependencies = isPostgres ? [] : [...scope.dependencies];
   for (const source of scope.sources)
     for (const key of isPostgres ? [source.primaryKey] : (source.uniqueKeys ?? []))
       if (key) dependencies.push({ determinants: columnsOf(source, key), dependents: columnsOf(source) });
-  const determined = new Set(scope.keys.map(({ sql }) => sql));
+  const determined = new Set(keys.map(({ sql }) => sql));
   for (let previousSize = -1; determined.size > previousSize; ) {
     previousSize = determined.size;
     const satisfied = dependencies.filter(({ determinants }) => determinants.every((sql) => determined.has(sql)));
@@ -43,12 +44,27 @@ function determinedColumns({ scope, isPostgres }: SqlContext): Set<string> {
   return determined;
 }
 
+/** MySQL merges rows in a temporary table, unless the keys are constant, or unique in the query's only table. */
+export function needsTemporaryTable(context: SqlContext, keys: readonly SqlValue[]): boolean {
+  const [source, ...joined] = context.scope.sources;
+  const constants = determinedColumns(context, []);
+  if (keys.every((key) => isConstant(key) || constants.has(key.sql))) return false;
+  const isKey = (column: string): boolean => keys.some(({ sql }) => sql === column);
+  return joined.length > 0 || !source?.uniqueKeys?.some((names) => columnsOf(source, names).every(isKey));
+}
+
+/** The columns in whose order a real server stores a table. InnoDB uses a unique key if there is no primary key. */
+export function storageOrder({ isPostgres }: SqlContext, table: SqlSource): string[] {
+  const key = table.primaryKey ?? table.uniqueKeys?.[0];
+  return (key && !isPostgres ? key : ["_rowid_"]).map((name) => `${quoteName(table.alias)}.${quoteName(name)}`);
+}
+
 /** Rejects columns that are neither grouped nor aggregated. MariaDB and MySQL 5.6 allow them. */
 export function checkGrouping(context: SqlContext): void {
   const { keys, hasAggregate, used, sources } = context.scope;
   const { product, version } = context.tokens.dialect;
   if (product === "MariaDB" || !isAtLeast(version, "5.7") || !(hasAggregate || keys.length > 0)) return;
-  const determined = determinedColumns(context);
+  const determined = determinedColumns(context, keys);
   for (const { source, value, at } of used) {
     if (determined.has(value.sql) || keys.some((key) => key.sql.includes(value.sql))) continue;
     const name = `${source.alias}.${value.name}`;

@@ -5,8 +5,11 @@ import {
   collation,
   commonType,
   comparisonType,
+  converted,
+  isColumn,
   isWhole,
   readsColumns,
+  refuseIf,
   scaleOf,
   textTypeOf,
   withoutHiddenDigits,
@@ -48,6 +51,13 @@ export function comparable(
   return [first + collation(context, type, /^[<>]=?$/.test(operator)), ...others];
 }
 
+/** MySQL may compare a time with a text as text, or round a literal to the precision of a TIME column. */
+function otherTimeOperands(values: readonly SqlValue[]): string[] {
+  const column = values.find(isColumn);
+  if (!column || !values.some(({ literal }) => literal)) return values.map(asText);
+  return values.map(({ sql, literal }) => (literal ? converted(sql, column.type) : sql));
+}
+
 export function compare(context: SqlContext, operator: string, left: SqlValue, right: SqlValue): SqlValue {
   const type = comparisonType(context, [left, right], operator);
   const comparesShownDigits = context.tokens.dialect.product === "MariaDB" && type.kind === "decimal";
@@ -55,21 +65,24 @@ export function compare(context: SqlContext, operator: string, left: SqlValue, r
     comparesShownDigits ? { ...value, sql: withoutHiddenDigits(value) } : value,
   );
   const [a, b] = comparable(context, operator, values, type);
+  const sql = `${a} ${operator} ${b}`;
+  if (context.tokens.dialect.product === "MySQL" && type.kind === "time" && values.some(isPlainText)) {
+    const otherResult = otherTimeOperands(values).join(` ${operator} `);
+    return condition(refuseIf(`(${sql}) <> (${otherResult})`, "comparing a time with a text in another format", sql));
+  }
   const fixedFloat = values.find((value) => value.type.kind === "float" && value.type.scale !== undefined);
-  if (!fixedFloat) return condition(`${a} ${operator} ${b}`);
+  if (!fixedFloat) return condition(sql);
   // MySQL compares numbers of fixed scales, such as FLOAT(M,D), with a tolerance of half the last digit.
   const scale = Math.max(scaleOf(context, left.type), scaleOf(context, right.type));
   if (scale >= 0) return condition(`round_float(${a} - ${b}, ${scale}) ${operator} 0`);
   const isClose = `${a} <> ${b} AND round_float(${a} - ${b}, ${fixedFloat.type.scale}) = 0`;
-  return condition(`iif(${isClose}, refuse('comparing FLOAT(M,D) with a nearly equal value'), ${a} ${operator} ${b})`);
+  return condition(refuseIf(isClose, "comparing FLOAT(M,D) with a nearly equal value", sql));
 }
 
 export function isInList(context: SqlContext, left: SqlValue, items: readonly SqlValue[]): string {
   const types = items.map((item) => typeText(comparisonType(context, [left, item], "=")));
-  const hasMysqlDates =
-    context.tokens.dialect.product === "MySQL" &&
-    items.some(({ type }) => isTemporal(type)) &&
-    !items.some(({ type }) => isNumeric(type));
+  const hasMysqlDates = context.tokens.dialect.product === "MySQL" && items.some(({ type }) => isTemporal(type));
+  if (hasMysqlDates && items.some(({ type }) => isNumeric(type))) fail("notSimulated", "a list of dates and numbers");
   // PostgreSQL finds one type for a list of constants, and MySQL for one with dates. Other items are compared singly.
   const hasOneType = context.isPostgres
     ? !items.some(({ sql }) => readsColumns(sql))
@@ -147,11 +160,19 @@ function arithmeticType(context: SqlContext, operator: string, left: SqlValue, r
   );
 }
 
+/** Whether MySQL may reject a negative decimal result. `floor` and `ceil` may return an integer. */
+function mayBeUnsigned({ tokens }: SqlContext, types: readonly SqlType[]): boolean {
+  if (tokens.dialect.product === "MySQL" && types.every(isUnsigned)) return true;
+  return types.some((type) => isWhole(type) && isUnsigned(type)) && types.some((type) => type.isUncertain);
+}
+
 export function calculate(context: SqlContext, operator: string, left: SqlValue, right: SqlValue): SqlValue {
   const type = arithmeticType(context, operator, left, right);
   const [a, b] = [left, right].map((value) => (value.type === LARGE_UNSIGNED ? value.sql : cast(context, value, type)));
   const operation: SqlArithmetic = { operator, type, rejectsZero: context.isPostgres || context.scope.isStrict };
   const sql = `calculate(${a}, ${b}, ${quoteText(JSON.stringify(operation))})`;
+  if (type.kind === "decimal" && "+-*".includes(operator) && mayBeUnsigned(context, [left.type, right.type]))
+    return { sql: `non_negative(${sql})`, type };
   if (type.kind !== "integer" || /['(]/.test(a + b)) return { sql, type };
   // On plain columns and constants, SQLite's much faster operators are right as long as nothing overflows.
   const native = `${a} ${operator} ${b}`;

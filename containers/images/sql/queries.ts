@@ -6,8 +6,10 @@ import {
   collation,
   commonType,
   enumPosition,
+  isConstant,
   padded,
   readsColumns,
+  refuseIf,
   withoutHiddenDigits,
 } from "./coercion.js";
 import { fail } from "./errors.js";
@@ -22,10 +24,10 @@ import {
   type SqlSource,
   type SqlValue,
 } from "./expressions.js";
-import { addDependencies, checkDistinctOrder, checkGrouping } from "./grouping.js";
+import { addDependencies, checkDistinctOrder, checkGrouping, needsTemporaryTable } from "./grouping.js";
 import { findTable, readTableName, sourceOf, sqliteName } from "./tables.js";
 import { quoteName, quoteText } from "./tokens.js";
-import { TEXT } from "./types.js";
+import { isTextual, type SqlType, TEXT } from "./types.js";
 
 /** In the translated SQL, the columns are named as those of VALUES are: column1, column2 and so on. */
 export interface SqlQuery {
@@ -42,6 +44,7 @@ const SYSTEM_TABLES: Readonly<Record<string, readonly [string, Readonly<Record<s
 };
 
 const AGGREGATE_CALL = /\b(?:count|sum_list|min|max)\(/;
+const FLOAT_LITERAL_AS_TEXT = /format_as\(convert\('[-\d.]+e/i;
 /** The least room that a float has in a text column of a MySQL UNION. */
 const UNION_TEXT = { ...TEXT, size: 22 };
 const JOINS = ["JOIN", "INNER JOIN", "CROSS JOIN", "LEFT JOIN", "LEFT OUTER JOIN", "RIGHT JOIN", "RIGHT OUTER JOIN"];
@@ -61,9 +64,9 @@ export const untypedValues = ({ columns }: SqlQuery): SqlQuery["columns"] =>
 
 /** PostgreSQL evaluates constants while it plans, so they fail even without a row. Returns statements that do so. */
 export function constantChecks({ isPostgres }: SqlContext, expressions: readonly string[]): string[] {
-  const isConstant = (sql: string): boolean =>
+  const isFoldable = (sql: string): boolean =>
     !readsColumns(sql) && !AGGREGATE_CALL.test(sql) && !/SELECT|column\d|nextval\(/.test(sql);
-  return isPostgres ? expressions.filter(isConstant).map((sql) => `SELECT (${sql}) IS NULL`) : [];
+  return isPostgres ? expressions.filter(isFoldable).map((sql) => `SELECT (${sql}) IS NULL`) : [];
 }
 
 export function readAlias({ tokens }: SqlContext): string | undefined {
@@ -230,7 +233,7 @@ function readSelect(context: SqlContext, outer: SqlScope): SqlQuery {
   const where = readCondition(context, "WHERE");
   scope.clause = "group statement";
   if (tokens.take("GROUP BY")) scope.keys = tokens.list(() => readKey(context, columns));
-  if (scope.sumsQuotients && scope.keys.length > 0) columns = rereadColumns(context, start);
+  if (scope.dependsOnKeys && scope.keys.length > 0) columns = rereadColumns(context, start);
   scope.used.length = usedBefore;
   if (!context.isPostgres) scope.aliases = columns;
   const keys = scope.keys.map((key) => keySql(key) + collation(context, key.type));
@@ -246,13 +249,37 @@ function readSelect(context: SqlContext, outer: SqlScope): SqlQuery {
     return `${sql} AS column${i + 1}`;
   });
   const sql = `SELECT ${quantifier} ${list}${from}${where}${group}${having}`;
-  // MySQL pads the decimals that pass through a temporary table. Aggregates do so only to be sorted.
-  const isPadded = ({ sql }: SqlValue): boolean =>
-    scope.isDistinct || (group !== "" && (tokens.key() === "ORDER" || !AGGREGATE_CALL.test(sql)));
-  return {
-    sql,
-    columns: columns.map((column) => (isPadded(column) ? { ...column, type: padded(column.type) } : column)),
+  return { sql, columns };
+}
+
+/** MySQL pads the decimals that pass through a temporary table. Aggregates do so only to be sorted. */
+function padColumns(context: SqlContext, columns: SqlQuery["columns"], order: string): SqlQuery["columns"] {
+  const { isDistinct, keys, sources } = context.scope;
+  const sortsJoin = sources.filter(({ alias }) => order.includes(`${quoteName(alias)}.`)).length > 1;
+  const isPadded = (column: SqlValue): boolean => {
+    const isAggregate = AGGREGATE_CALL.test(column.sql);
+    if (!column.type.isUnpadded || (isConstant(column) && !isAggregate)) return false;
+    if (sortsJoin || (isDistinct && needsTemporaryTable(context, columns))) return true;
+    return needsTemporaryTable(context, keys) && (order !== "" || !isAggregate);
   };
+  return columns.map((column) => (isPadded(column) ? { ...column, type: padded(column.type) } : column));
+}
+
+/** Converts the column of a branch to the type of the UNION. `source` is the column's translated expression. */
+function castBranch(context: SqlContext, value: SqlValue, source: string, type: SqlType): string {
+  const { kind, bits, scale, hasHiddenDigits, safeDigits } = value.type;
+  if (context.isPostgres || type.name !== "text") {
+    const sql = withoutHiddenDigits({ sql: cast(context, value, type), type });
+    if (!safeDigits || type.kind !== "decimal") return sql;
+    return refuseIf(`abs(${value.sql} * 1.0) >= 1e${safeDigits}`, "a UNION of floor() or ceil() with a decimal", sql);
+  }
+  // How many digits these keep depends on the width of the other branches.
+  const isNarrowFloat = kind === "float" && (bits === 32 || scale !== undefined);
+  const spellsFloat =
+    context.tokens.dialect.product === "MariaDB" && isTextual(value.type) && FLOAT_LITERAL_AS_TEXT.test(source);
+  if (hasHiddenDigits || isNarrowFloat || spellsFloat)
+    fail("notSimulated", "a UNION of text with a quotient or a FLOAT");
+  return asStoredText(context, value, UNION_TEXT);
 }
 
 /** Reads the other branches of a UNION, and converts each column to the common type of all branches. */
@@ -277,15 +304,7 @@ function readUnion(context: SqlContext, first: SqlQuery, outer: SqlScope): SqlQu
   const selects = branches.map(({ operator, query }) => {
     const list = untypedValues(query).map((value, i) => {
       const { type } = columns[i];
-      const isMysqlText = !context.isPostgres && type.name === "text";
-      // How many digits these keep depends on the width of the other branches.
-      const isNarrowFloat = value.type.kind === "float" && (value.type.bits === 32 || value.type.scale !== undefined);
-      if (isMysqlText && (value.type.hasHiddenDigits || isNarrowFloat))
-        fail("notSimulated", "a UNION of text with a quotient or a FLOAT");
-      const sql = withoutHiddenDigits({
-        sql: isMysqlText ? asStoredText(context, value, UNION_TEXT) : cast(context, value, type),
-        type,
-      });
+      const sql = castBranch(context, value, query.columns[i].sql, type);
       return `${sql}${isDistinct ? collation(context, type) : ""} AS ${value.sql}`;
     });
     return `${operator} SELECT ${list} FROM (${query.sql})`;
@@ -299,7 +318,9 @@ export function translateQuery(context: SqlContext): SqlQuery {
   const { tokens, scope: outer } = context;
   const select = readSelect(context, outer);
   let { sql, columns } = tokens.key() === "UNION" ? readUnion(context, select, outer) : select;
-  sql += readOrder(context, columns);
+  const order = readOrder(context, columns);
+  sql += order;
+  columns = padColumns(context, columns, order);
   checkGrouping(context);
   const [first = -1, second] = tokens.take("LIMIT") ? tokens.list(() => tokens.integer()) : [];
   const offset = tokens.take("OFFSET") ? tokens.integer() : second === undefined ? 0 : first;

@@ -98,6 +98,8 @@ export function runtimeFunctions(product: SqlProduct): Record<string, (...args: 
       return Number.isFinite(total) ? total : fail("notSimulated", "a sum that overflows");
     },
     refuse: (what: string) => fail("notSimulated", what),
+    non_negative: (value: string) =>
+      Number(value) < 0 ? fail("notSimulated", "a negative result of unsigned operands") : value,
     no_default: (column: string) => fail("noDefault", column),
     only_row: (count: number) => (count > 1 ? fail("manyRows") : 1),
     round_decimal: roundDecimal,

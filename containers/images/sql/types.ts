@@ -21,6 +21,8 @@ export interface SqlType {
   readonly isUnpadded?: boolean;
   /** MySQL picks the exact type by rules that are not simulated, so operations that depend on it are refused. */
   readonly isUncertain?: boolean;
+  /** MariaDB underestimates the width of `floor` and `ceil`. A UNION may clamp values with more digits than this. */
+  readonly safeDigits?: number;
   /** MySQL's NCHAR and NVARCHAR keep the collation utf8mb3_general_ci. */
   readonly isNational?: boolean;
   /** MySQL compares text that comes from JSON byte by byte. */

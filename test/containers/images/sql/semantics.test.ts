@@ -218,6 +218,44 @@ const RESULTS: readonly [string, Readonly<Record<string, string>>][] = [
     "CREATE TABLE t (a NUMERIC(4,2) DEFAULT 0.2); DESCRIBE t",
     { mysql: "a|decimal(4,2)|YES||0.20", mariadb: "a|decimal(4,2)|YES||0.20" },
   ],
+  [
+    "CREATE TABLE t (a INT NOT NULL UNIQUE, b FLOAT8); INSERT INTO t VALUES (3, 0.3), (2, 0.2), (1, 0.1); SELECT sum(b) FROM t WHERE a > 0 UNION ALL SELECT sum(b) FROM t",
+    {
+      mysql: "0.6000000000000001\n0.6000000000000001",
+      mariadb: "0.6000000000000001\n0.6000000000000001",
+      postgres: "0.6\n0.6",
+    },
+  ],
+  [
+    "CREATE TABLE t (a INT NOT NULL UNIQUE, b FLOAT8); INSERT INTO t VALUES (3, 0.3), (2, 0.2), (1, 0.1); SELECT 'k', sum(1 / 3) FROM t GROUP BY 1",
+    { mysql: "k|1.0000", mariadb: "k|1.0000" },
+  ],
+  [
+    "CREATE TABLE t (a INT NOT NULL UNIQUE, b FLOAT8); INSERT INTO t VALUES (3, 0.3), (2, 0.2), (1, 0.1); SELECT DISTINCT if(TRUE, 2.5, 1.25) FROM t",
+    { mysql: "2.5", mariadb: "2.50" },
+  ],
+  [
+    "CREATE TABLE t (a INT NOT NULL UNIQUE, b FLOAT8); INSERT INTO t VALUES (3, 0.3), (2, 0.2), (1, 0.1); SELECT if(x.a, 2.5, 1.25) FROM t x, t y ORDER BY x.a, y.a LIMIT 1",
+    { mysql: "2.50" },
+  ],
+  [
+    "CREATE TABLE t (a INT NOT NULL UNIQUE, b FLOAT8); INSERT INTO t VALUES (3, 0.3), (2, 0.2), (1, 0.1); SELECT max(CAST(b AS FLOAT)) FROM t GROUP BY b > 0",
+    { mysql: "0.30000001192092896", mariadb: "0.30000001192092896" },
+  ],
+  [
+    "CREATE TABLE t (a INT NOT NULL UNIQUE, b FLOAT8); INSERT INTO t VALUES (3, 0.3), (2, 0.2), (1, 0.1); UPDATE t SET b = 0; UPDATE t SET b = -b; SELECT b FROM t LIMIT 1",
+    { mysql: "-0", mariadb: "0" },
+  ],
+  ["SELECT nullif(date('2024-01-01'), '2024-01-02') = '2024-1-1'", { mysql: "0", mariadb: "1" }],
+  ["SELECT CAST(CAST('12:00:59.5' AS TIME(1)) AS SIGNED)", { mysql: "120100", mariadb: "120059" }],
+  [
+    "SELECT coalesce(date('2024-01-01'), CAST(NULL AS TIME(2)))",
+    { mysql: "2024-01-01 00:00:00.00", mariadb: "2024-01-01 00:00:00.00" },
+  ],
+  [
+    "CREATE TABLE t (a BIGINT UNSIGNED); INSERT INTO t VALUES (1); SELECT round(ifnull(a, 2), 1) FROM t",
+    { mariadb: "1.0" },
+  ],
 ];
 
 const REFUSED = [
@@ -239,6 +277,13 @@ const REFUSED = [
   ["mysql", "SELECT date(nullif('2024-01-01', ''))"],
   ["mysql", "SELECT date('2024-01-01') < '2024-01-01 03:00:00+09:00'"],
   ["mysql", "SELECT '09:30:15' BETWEEN CAST('09:30:15' AS TIME(2)) AND '10:00:00'"],
+  ["mariadb", "SELECT floor(100) UNION SELECT 0.5"],
+  ["mariadb", "SELECT concat(1e-5) UNION SELECT 'a'"],
+  ["mariadb", "SELECT max(date('2023-02-29'))"],
+  ["mysql", "SELECT CAST('12:00' AS TIME) > '9:30'"],
+  ["mysql", "SELECT '2024/01/01' IN (date('2024-01-01'), 0)"],
+  ["mysql", "CREATE TABLE t (a INT UNSIGNED); INSERT INTO t VALUES (5); SELECT ceil(1.5) - a FROM t"],
+  ["mysql", "CREATE TABLE t (a ENUM('x')); SELECT (SELECT a FROM t) + 0"],
 ];
 
 describe.each(Object.entries(IMAGES))("SQL semantics of %s", (product, image) => {
