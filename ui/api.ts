@@ -47,6 +47,7 @@ export function createPageApi(token: string, base: string): PageApi {
         for (;;) {
           const { done, value } = await reader.read();
           if (done) break;
+          // The text before the first newline continues the current line. The text after the last one starts the next.
           const [end = "", ...rest] = decoder.decode(value, { stream: true }).split("\n");
           chunks.push(end);
           if (rest.length === 0) continue;

@@ -1,4 +1,8 @@
-/** Starts the web UI, which streams cluster changes and re-renders. */
+/**
+ * Starts the web UI. All state is in one `PageState`, and `setState` merges a change into it and schedules a render.
+ * `state.moment` is the past time being shown, or undefined in the live view. Wait reasons are the server's
+ * explanations of why objects are not ready.
+ */
 import { render } from "preact";
 import type { Actions } from "./actions.js";
 import type { PageApi } from "./api.js";
@@ -71,6 +75,7 @@ export function startApp(root: HTMLElement, server: PageApi, signal = new AbortC
     if (state.lab && state.lab.course.name !== old.lab?.course.name) {
       // Reset the view when the class moves to another lab, which has different objects and files.
       if (old.lab) state = { ...state, namespace: "", details: undefined };
+      // The kit is the kubeconfig and lab files that a learner in a class can download.
       if (hasKit(token)) server.request<Kit>("/kit").then((kit) => set({ kit }), ignore);
     }
     const { namespace, details } = state;
@@ -143,13 +148,14 @@ export function startApp(root: HTMLElement, server: PageApi, signal = new AbortC
     },
     followLog: (asked) => followLog(server, asked),
     async queryDns(name, from, type) {
-      const asked = await server
+      const lookup = await server
         .request<DnsLookup>(`/mockube/dns/query?${new URLSearchParams({ name, from, type })}`)
         .catch((error: Error) => ({ answers: [], tried: [], rule: error.message }));
-      set({ dnsLookup: { ...asked, name, from, type } });
+      set({ dnsLookup: { ...lookup, name, from, type } });
     },
   };
 
+  // Clicking an element with a `data-choose` attribute selects the object with that key.
   root.addEventListener("click", (event) => {
     const key = (event.target as Element).closest("[data-choose]")?.getAttribute("data-choose");
     if (key) actions.select(key);

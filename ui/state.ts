@@ -15,6 +15,7 @@ export interface PodContainer {
 
 export interface Details {
   readonly key: string;
+  /** The explanation from `mockube why`. */
   readonly why?: string;
   /** Whether the object is not waiting for anything. */
   readonly isSettled?: boolean;
@@ -60,7 +61,7 @@ export interface PageState {
   /** The lab panel's state. Undefined if no lab is running. */
   readonly lab: LabState | undefined;
   readonly terminals: TerminalTabs;
-  /** What a learner needs to work locally. Set only in a class. */
+  /** The kubeconfig and files that a learner needs to work locally. Set only in a class. */
   readonly kit?: Kit;
 }
 

@@ -29,9 +29,7 @@ export function resolveClassAddress(host: string, localAddresses = externalAddre
     const choice = localAddresses.length > 0 ? `: --host ${localAddresses.join(", or --host ")}` : "";
     throw new UserError(`the links need an address at which learners can reach this machine${choice}`);
   }
+  if (isLoopback(host) || localAddresses.includes(host)) return { host, listen: host };
   // For a host name or a forwarded address, the local interface is unknown, so listen on all of them.
-  return {
-    host,
-    listen: isLoopback(host) || localAddresses.includes(host) ? host : isIP(host) === 6 ? "::" : "0.0.0.0",
-  };
+  return { host, listen: isIP(host) === 6 ? "::" : "0.0.0.0" };
 }

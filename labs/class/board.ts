@@ -1,4 +1,4 @@
-/** The routes of the teacher's board. */
+/** The routes of the board, the page on which the teacher sees every learner's progress and starts the next lab. */
 
 import { UserError } from "../../client/user-error.js";
 import { type ControlRoutes, requiredParameter } from "../../server/http/control.js";

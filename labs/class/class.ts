@@ -1,4 +1,8 @@
-/** Runs a class in one process, with a cluster per learner and a single port for all web pages. */
+/**
+ * Runs a class in one process, with a cluster per learner and a single port for all web pages. A round is one run of a
+ * lab by the whole class. The roster is the file that keeps the names, ports and current round across restarts. The
+ * board is the teacher's overview page.
+ */
 import { randomBytes } from "node:crypto";
 import path from "node:path";
 import { createLimiter } from "../../client/limiter.js";
@@ -62,7 +66,8 @@ export interface LabClass {
 /** Starting all clusters at once would block the event loop, and with it Ctrl-C. */
 const MAX_CONCURRENT_STARTS = 16;
 /**
- * Setups may run with more concurrency than checks, because they mostly wait for pods and no learner is working yet.
+ * How many learners' setup commands run at once. This exceeds the limit for checks, because setups mostly wait for pods
+ * and no learner is working yet.
  */
 const MAX_CONCURRENT_SETUPS = 8;
 
@@ -131,6 +136,7 @@ export async function openClass({
   const learners = started.map(({ learner }) => learner);
   const failed = enrolled.flatMap(({ name, error }) => (error ? { name, error } : []));
   const token = roster?.token ?? boardToken(randomBytes(24).toString("base64url"));
+  // Learners who are not running this time keep their ports in the roster.
   const absentLearnerPorts = roster?.ports.filter(({ id }) => !learners.some((learner) => learner.id === id)) ?? [];
   const commit = (lab: Lab, round: number): Promise<void> =>
     writeRoster(folder, {
@@ -163,7 +169,10 @@ export async function openClass({
       url: url(),
       link: link(token) ?? "",
       learners: started.map(({ learner: { id, name }, token, port, kubeconfig }, i) => ({
-        ...{ id, name, port, kubeconfig },
+        id,
+        name,
+        port,
+        kubeconfig,
         link: link(token) ?? "",
         code: codes[i],
       })),

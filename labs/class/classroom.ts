@@ -9,7 +9,7 @@ export interface Classroom {
   /** Whether `startLab` or `retry` is in progress. */
   readonly isStarting: boolean;
   /**
-   * Starts a new lab for everyone, but only if `after` is still the current round. A double click or a stale board
+   * Starts a new lab for everyone, but only if `expectedRound` is still the current round. A double click or a stale board
    * therefore discards no work. Learners whose lab fails to start get an `error`.
    */
   startLab(lab: Lab, after: number): Promise<void>;

@@ -10,7 +10,7 @@ import { type Learner, type LearnerSeat, startLearner } from "./learner.js";
 import type { LearnerName } from "./names.js";
 import { countHelp, type LabRecord, openNotebook, recordRound, recordsOf, recordVisit } from "./notes.js";
 
-/** What all learners share during one lab. */
+/** One run of a lab by the whole class, with the state that all learners share. */
 export interface ClassRound extends Pick<LearnerSeat, "lesson" | "laptops"> {
   readonly number: number;
 }
@@ -22,7 +22,10 @@ export interface Enrollment extends LearnerName {
   readonly access: LearnerAccess | undefined;
   /** Why the last `join` failed. */
   readonly error: Error | undefined;
-  /** Starts the cluster. It is emptied first if it is from an earlier round, or with `again`. Never rejects. */
+  /**
+   * Starts the learner's cluster for a round. It is emptied first if it is from an earlier round, or if `again` is set.
+   * Failures are stored in `error` instead of being thrown.
+   */
   join(round: ClassRound, again?: boolean): Promise<void>;
   /** Ends a running exam, and saves the results. Throws if they cannot be written. */
   saveResults(): Promise<void>;
@@ -30,6 +33,7 @@ export interface Enrollment extends LearnerName {
   leave(): Promise<void>;
   /** Returns the learner's page. A teacher's access counts neither as a visit nor as help used. */
   site(isTeacher: boolean): PageSite;
+  /** Returns the learner's row on the teacher's board. */
   row(): Omit<LearnerRow, "page" | "code">;
   records(): readonly LabRecord[];
   /** Brings the cluster back to the beginning of the step. */
@@ -43,7 +47,10 @@ interface EnrollmentSeat extends Omit<LearnerSeat, keyof ClassRound | "round" | 
 }
 
 const NOTES = "notes.json";
-/** The routes that wait for the next lab. Any other request was meant for the previous lab, and is refused. */
+/**
+ * While the lab is being changed, these routes wait for the new lab. Other requests are refused, because they were
+ * meant for the previous lab.
+ */
 const WAITING_ROUTES = ["GET lab", "GET kit", "GET film"];
 
 export async function enroll(seat: EnrollmentSeat, currentRound: number): Promise<Enrollment> {
@@ -60,7 +67,8 @@ export async function enroll(seat: EnrollmentSeat, currentRound: number): Promis
 
   async function start({ number, lesson, laptops }: ClassRound, again: boolean): Promise<Learner> {
     const { round, lab, hasCome, isPreparing } = notebook.now;
-    // After an interrupted start, the cluster may be half prepared, or prepared for another lab.
+    // After an interrupted start, the cluster may be half prepared, or prepared for another lab. `hasCome` means that
+    // the learner has opened the page.
     const isForOtherLab = round === number && !hasCome && lab !== undefined && lab.name !== lesson.lab.name;
     if (again || round < number || isPreparing || isForOtherLab) {
       await clearClusterState(folder, (name) => name !== NOTES);
@@ -73,6 +81,7 @@ export async function enroll(seat: EnrollmentSeat, currentRound: number): Promis
     return startLearner({ ...seat, port: access?.port ?? seat.port, round: number, lesson, laptops, notebook });
   }
 
+  /** Runs a request against the running cluster, and tracks it so that `leave` can wait for it. */
   async function withLearner<T>(work: (learner: Learner) => T | Promise<T>): Promise<T> {
     if (error) throw new UserError(`the lab did not start, so ask your teacher to retry: ${describeError(error)}`);
     if (!running) throw new UserError("the next lab is starting");
@@ -130,6 +139,7 @@ export async function enroll(seat: EnrollmentSeat, currentRound: number): Promis
     },
     row() {
       if (!running) {
+        // `vain` counts the checks without progress, and `quietMs` is the time since the last progress.
         const idle = { step: 0, vain: 0, quietMs: 0, hasCome: false, hints: 0, solutions: 0 };
         return { ...learner, ...idle, ...(error ? { error: describeError(error) } : { isStarting: true }) };
       }

@@ -26,6 +26,7 @@ export function createCodeGuard(now: () => number = () => performance.now()): Co
   const budgetOf = (address: string): Budget => (address === GLOBAL_KEY ? GLOBAL_BUDGET : ADDRESS_BUDGET);
   const wait = (address: string): number => {
     const { burst, refillMs } = budgetOf(address);
+    // An attempt needs one token. The bucket has one once it is within `burst - 1` refills of being full.
     return Math.max(0, (refilledAt.get(address) ?? 0) - now() - (burst - 1) * refillMs);
   };
   const charge = (address: string): void =>

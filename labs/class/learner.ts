@@ -39,6 +39,7 @@ export interface Learner {
   stop(): Promise<void>;
 }
 
+/** The settings for starting one learner's cluster and lab. */
 export interface LearnerSeat {
   readonly learner: LearnerName;
   readonly folder: string;
@@ -49,6 +50,7 @@ export interface LearnerSeat {
   readonly lesson: Lesson;
   /** The number of the class's round. */
   readonly round: number;
+  /** Stores the learner's progress for the teacher's board, outside the cluster. */
   readonly notebook: Notebook;
   /** The simulated machines behind the terminals. Undefined if learners have no terminals. */
   readonly laptops: Laptops | undefined;
@@ -60,7 +62,11 @@ export async function startLearner(seat: LearnerSeat): Promise<Learner> {
   const { folder, address, port, pace, link } = seat;
   let token = "";
   const cluster = await startCluster({
-    ...{ state: folder, host: address.listen, san: [address.host], port, pace },
+    state: folder,
+    host: address.listen,
+    san: [address.host],
+    port,
+    pace,
     environment: "kind",
     ...LEARNER_LIMITS,
     shortestStopMs: SHORTEST_STOP_MS,
@@ -76,6 +82,10 @@ export async function startLearner(seat: LearnerSeat): Promise<Learner> {
   }
 }
 
+/**
+ * Starts or resumes the lab in a running cluster, mirrors its progress into the notebook, and builds the learner's and
+ * the teacher's versions of the page.
+ */
 async function withLab(
   cluster: Cluster,
   token: string,
@@ -97,15 +107,16 @@ async function withLab(
     await notebook.change((notes) => recordExam(notes, result));
   }
   const resumed = await session();
-  // earlier releases kept the result of an exam only in the cluster
+  // Migration: earlier releases stored an exam's result only in the cluster, so copy it to the notebook.
   if (exam && resumed.progress.score) await finish();
-  // and a passed check only in the notes
+  // Migration: earlier releases stored a passed check only in the notebook, so copy it to the cluster.
   if ((notebook.now.passedSteps ?? 0) > resumed.progress.step) await recordPass(resumed);
   const noteStep = ({ step, passedSteps, begun }: StepProgress): void =>
     void notebook.change((notes, now) => {
       const atStep = recordStep(notes, { step: clampCount(step, steps.length), begun: clampCount(begun) }, now);
       return recordPassedSteps(atStep, clampCount(passedSteps, steps.length));
     });
+  // The lab's progress is stored in a ConfigMap.
   const onConfigMap = (object: Parameters<typeof parseStep>[0]): void => {
     const found = parseStep(object);
     if (found) noteStep(found);

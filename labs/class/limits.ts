@@ -20,7 +20,9 @@ const BASE_HEAP = 30 * MIB;
 const HEAP_PER_LEARNER = 1.66 * MIB;
 /** The share of the heap that empty clusters may fill. The rest is for the learners' work and for garbage. */
 const USABLE_HEAP_SHARE = 0.8;
-/** A class of up to this size, which `--learners` also allows, is refused only if it could not even start. */
+/**
+ * Up to this size, which `--learners` also allows, a class may fill the whole heap instead of only `USABLE_HEAP_SHARE`.
+ */
 const ORDINARY_CLASS_SIZE = 200;
 
 const clustersThatFit = (bytes: number): number => Math.floor((bytes - BASE_HEAP) / HEAP_PER_LEARNER);

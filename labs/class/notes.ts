@@ -13,13 +13,17 @@ interface HelpUsed {
   readonly hint?: number;
 }
 
-/** What a learner has achieved in one lab. */
+/** A learner's results in one lab. `hasCome` is whether the learner has opened the page. */
 export interface LabRecord extends Pick<LearnerRow, "step" | "passedSteps" | "hasCome" | "exam"> {
   readonly lab: { readonly name: string; readonly steps: number; readonly isExam: boolean };
   /** Each hint and solution that the learner has opened, once. */
   readonly help: readonly HelpUsed[];
 }
 
+/**
+ * The contents of the notes file. `missing` lists the failures of the last check, and `vain` counts consecutive checks
+ * without progress.
+ */
 export interface LearnerNotes extends Omit<LabRecord, "lab">, Pick<LearnerRow, "missing" | "vain"> {
   /** The current lab. Absent before it starts, and in files from earlier releases. */
   readonly lab?: LabRecord["lab"];
@@ -31,12 +35,19 @@ export interface LearnerNotes extends Omit<LabRecord, "lab">, Pick<LearnerRow, "
   readonly round: number;
   /** Set while the first step's setup runs. If it is still set at a start, the setup was interrupted or failed. */
   readonly isPreparing?: boolean;
+  /** The results of previous labs. */
   readonly earlier: readonly LabRecord[];
 }
 
 export const emptyNotes = (round: number, now: number): LearnerNotes => ({
-  ...{ step: 0, begun: 0, vain: 0, hasCome: false, since: now },
-  ...{ help: [], round, earlier: [] },
+  step: 0,
+  begun: 0,
+  vain: 0,
+  hasCome: false,
+  since: now,
+  help: [],
+  round,
+  earlier: [],
 });
 
 /** Returns the earlier labs, and then the current one. */
@@ -97,6 +108,7 @@ export const recordHelp = (notes: LearnerNotes, used: HelpUsed): LearnerNotes =>
 export const recordExam = (notes: LearnerNotes, { points, all, passed }: Required<LearnerRow>["exam"]): LearnerNotes =>
   notes.exam ? notes : { ...notes, exam: { points, all, passed } };
 
+/** Holds a learner's notes in memory, and writes each change to the file. */
 export interface Notebook {
   readonly now: LearnerNotes;
   /** Updates and saves the notes. Write errors are ignored, because the board works without the file. */

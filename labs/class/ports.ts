@@ -39,6 +39,7 @@ export async function assignPorts(
   const clusters: number[] = [];
   let next = pages + 1;
   for (const { id } of learners) {
+    // For a new learner, skip the ports that are reserved or in use.
     while (pages !== 0 && !taken.has(id) && (used.has(next) || !(await isFree(host, next)))) next++;
     if (next > 65535) throw new UserError(`there are not enough free ports above ${pages}: choose a lower --port`);
     clusters.push(taken.get(id) ?? (pages === 0 ? 0 : next++));

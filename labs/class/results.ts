@@ -18,8 +18,9 @@ const NOT_TEXT = [
 ];
 
 /**
- * Puts an apostrophe before text that a spreadsheet would not keep as it is. The library's `escape_formulas` looks only
- * at the first character, and only for formulas. NFKC turns full-width signs and digits into ASCII.
+ * Prefixes an apostrophe to text that a spreadsheet would convert or evaluate. The CSV library's `escape_formulas` is
+ * not enough: it checks only the first character, and only for formulas. NFKC turns full-width signs and digits into
+ * ASCII.
  */
 const escapeCell = (text: string): string =>
   NOT_TEXT.some((pattern) => pattern.test(text.normalize("NFKC"))) ? `'${text}` : text;

@@ -14,8 +14,8 @@ export interface Roster {
   readonly port: number;
   readonly lab: string;
   /**
-   * How often the class has changed or restarted its lab. A learner from an earlier round starts with an empty cluster.
-   * Earlier releases did not write it.
+   * The number of times that the class has changed or restarted its lab. A learner's cluster from an earlier round is
+   * emptied. Absent in files from earlier releases.
    */
   readonly round?: number;
   /** The learners of the previous run. */

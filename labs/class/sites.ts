@@ -29,6 +29,7 @@ export function createSiteFinder({ token, board, learners, codes }: ClassSites):
       [visitToken(token, learner.id), () => learner.site(true)] as const,
     ]),
   ]);
+  // The `door` routes serve the join page. Wrong codes are rate-limited by client address.
   const joinSiteFor = (address: string): PageSite => ({
     routes: {
       "GET door": () => ({}),

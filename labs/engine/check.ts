@@ -1,3 +1,8 @@
+/**
+ * Evaluates a step's checks. A `get` check fetches objects and tests them with the CEL expression `holds`. A `run`
+ * check compares a script's output with `prints`. The CEL variable `before` holds the UIDs that the objects had at the
+ * start of the step, when `recordStart` saved them.
+ */
 import { setTimeout as sleep } from "node:timers/promises";
 import { celValue } from "../../api/cel/evaluate/json.js";
 import { CALL_LIMIT, type CelProgram, programOf } from "../../api/cel/evaluate/program.js";
@@ -23,7 +28,7 @@ const COST_LIMIT = 5 * CALL_LIMIT;
 const MIN_POLL_MS = 50;
 const MAX_POLL_MS = 1000;
 
-/** Why a check fails. */
+/** A failed check and its output. */
 export interface CheckFailure {
   readonly check: LabCheck;
   /** The output of a `run` check. */
@@ -56,6 +61,7 @@ export const holds = (expression: string, object: unknown): boolean | string =>
 /** What checks can access: the cluster, and the learner's folder. */
 export interface LabCheckContext {
   readonly api: ClusterApi;
+  /** The working folder and environment of commands that run on the host. */
   readonly desk: CommandEnvironment;
   /** The learner's folder in a class with terminals. Otherwise it is the folder in `desk`. */
   readonly home?: LearnerHome;
@@ -63,7 +69,10 @@ export interface LabCheckContext {
   readonly progress: { readonly step: number };
 }
 
-/** Runs a check's script among the learner's files. In a class, one that needs the host's programs runs without them. */
+/**
+ * Runs a check's script in the learner's folder. In a class, a script that the sandbox cannot run is run on the host
+ * instead, without access to the learner's files.
+ */
 async function runCheck(script: string, { desk, home }: LabCheckContext): Promise<ScriptResult> {
   if (!home || (await home.findUnsupported(script))) return run(script, desk);
   return home.runCheck(script);
@@ -72,6 +81,7 @@ async function runCheck(script: string, { desk, home }: LabCheckContext): Promis
 async function getObjects(what: string, { api, desk }: LabCheckContext): Promise<GetResult> {
   const result = await get(api, what);
   if (result) return result;
+  // The built-in `get` does not support these arguments, so use the real kubectl.
   const { code, stdout, stderr } = await run(`kubectl get ${what} -o json`, desk);
   return code === 0 ? { object: JSON.parse(stdout) } : { error: stderr.trim() };
 }

@@ -45,7 +45,7 @@ function killRunning(): void {
   for (const child of running) killGroup(child);
 }
 
-/** Kills the running scripts, because Ctrl-C does not reach their process groups. */
+/** Kills the running scripts, because Ctrl-C does not reach their process groups, and then re-raises the signal. */
 function stop(signal: NodeJS.Signals): void {
   killRunning();
   process.off("SIGINT", stop).off("SIGTERM", stop);

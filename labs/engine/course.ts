@@ -31,7 +31,7 @@ function assertNotInExam(session: LabSession): void {
 export const hasPassedAll = ({ lab, progress }: Pick<LabSession, "lab" | "progress">): boolean =>
   !lab.exam && completionOf(progress, lab.steps.length).isFinished;
 
-/** Counts the current step as done, and with the last step the whole lab. */
+/** Records that the current step has passed. If it is the last step, also marks the lab as finished. */
 export async function recordPass({ api, lab, progress }: LabSession): Promise<void> {
   const passedSteps = progress.step + 1;
   if (lab.exam || passedSteps <= progress.passedSteps || passedSteps > lab.steps.length) return;
@@ -87,7 +87,7 @@ export async function solveStep(session: LabSession): Promise<{ readonly solved:
   return { solved: restarted, ran: step.solution.trim() };
 }
 
-/** Whether `next` has nowhere to go. An exam ends only with `finish`, so it stays at its last task. */
+/** Whether there is no next step. An exam stays at its last task, because only `finish` ends it. */
 export const isAtEnd = ({ lab, progress }: LabSession): boolean =>
   progress.step >= (lab.exam ? lab.steps.length - 1 : lab.steps.length);
 

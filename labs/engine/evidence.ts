@@ -10,7 +10,7 @@ import { type LabSession, localized } from "./steps.js";
 
 const MAX_LINES = 3;
 const MAX_LINE_LENGTH = 240;
-/** What `kubectl exec` prints about itself, which says nothing about the learner's work. */
+/** Matches the notices that `kubectl exec` itself prints, which say nothing about the learner's work. */
 const KUBECTL_NOTICE = /^(?:command terminated with exit code|Defaulted container|Found \d+ pods, using)/;
 
 const shorten = (line: string): string => (line.length > MAX_LINE_LENGTH ? `${line.slice(0, MAX_LINE_LENGTH)}…` : line);
@@ -28,7 +28,9 @@ export function compareOutput({ check, output }: CheckFailure, phrases: LabPhras
   return [phrases.expected(onOneLine(String(check.prints))), phrases.found(onOneLine(output))];
 }
 
-/** Returns the reasons at the end of a chain: the crashing container, rather than the Deployment that waits for it. */
+/**
+ * Returns the leaves of a tree of reasons, such as the crashing container instead of the Deployment that waits for it.
+ */
 const rootCauses = (reason: Reason): Reason[] =>
   reason.below.length > 0 ? reason.below.flatMap(rootCauses) : [reason];
 

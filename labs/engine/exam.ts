@@ -4,8 +4,9 @@ import { inLanguage, type Lab } from "./format.js";
 import type { Progress } from "./progress.js";
 
 export interface ExamResult extends ExamSummary {
-  /** The duration in minutes. */
+  /** The minutes that the learner took. */
   readonly took: number;
+  /** The time limit. */
   readonly minutes: number;
 }
 
@@ -19,6 +20,7 @@ export const minutesLeft = ({ minutes }: Lab, { started }: Progress): number =>
 export function computeExamResult(lab: Lab, { language, started, finished, score = [] }: Progress): ExamResult {
   const texts = inLanguage(lab, language).steps;
   const steps = lab.steps.map(({ points: taskPoints = 1, checks, lesson }, i) => {
+    // The indexes of the task's failed checks, or undefined if the task was never started.
     const failed = score[i];
     const isSolved = failed?.length === 0;
     return {
@@ -35,14 +37,15 @@ export function computeExamResult(lab: Lab, { language, started, finished, score
   const points = steps.reduce((sum, step) => sum + step.points, 0);
   const maxPoints = steps.reduce((sum, step) => sum + step.of, 0);
   const took = Math.ceil((finished - started) / MINUTE_MS);
-  const { minutes, exam: { pass } = { pass: 0 } } = lab;
+  const { minutes } = lab;
+  const passPercentage = lab.exam?.pass ?? 0;
   return {
-    passed: points * 100 >= maxPoints * pass && took <= minutes,
+    passed: points * 100 >= maxPoints * passPercentage && took <= minutes,
     points,
     all: maxPoints,
     took,
     minutes,
-    pass,
+    pass: passPercentage,
     steps,
   };
 }

@@ -27,7 +27,7 @@ export interface LabCheck {
   /** A command to run. Its entire output must equal `prints`. */
   readonly run?: string;
   readonly prints?: string;
-  /** Limits the evidence of a failure to error messages, where more would mislead or give the answer away. */
+  /** On failure, show only error messages. Use it where the output would mislead or reveal the answer. */
   readonly quiet?: boolean;
 }
 
@@ -60,7 +60,7 @@ export interface Lab {
   readonly minutes: number;
   /** The lab's position within its level. Labs without an order come last. */
   readonly order?: number;
-  /** An exam gives no help, and counts the points at the end. */
+  /** Makes the lab an exam, which gives no help and is scored at the end. `pass` is the percentage needed to pass. */
   readonly exam?: { readonly pass: number };
   readonly steps: readonly StepDefinition[];
   /** The texts by language. */

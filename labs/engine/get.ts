@@ -1,4 +1,7 @@
-/** Does `kubectl get WHAT -o json` without kubectl, because starting kubectl takes longer than the rest of a check. */
+/**
+ * Implements `kubectl get ARGS -o json` through the API, because starting kubectl takes longer than the rest of a
+ * check.
+ */
 import { kindNamed, type NamedKind } from "../../api/kinds/resource-name.js";
 import type { ClusterApi } from "../../client/remote/cluster-api.js";
 
@@ -14,6 +17,7 @@ export interface GetRequest {
   readonly type: string;
   readonly name?: string;
   readonly namespace?: string;
+  /** Set by `--all-namespaces`. */
   readonly everywhere?: true;
   readonly labels?: string;
   readonly fields?: string;
@@ -61,8 +65,13 @@ async function discoverKinds(api: ClusterApi): Promise<readonly ServedKind[]> {
       for (const { version, resources = [] } of versions)
         for (const { resource, singularResource, shortNames, scope, responseKind } of resources)
           kinds.push({
-            ...{ group: metadata?.name ?? "", version, resource, singular: singularResource, shortNames },
-            ...{ kind: responseKind.kind, isNamespaced: scope === "Namespaced" },
+            group: metadata?.name ?? "",
+            version,
+            resource,
+            singular: singularResource,
+            shortNames,
+            kind: responseKind.kind,
+            isNamespaced: scope === "Namespaced",
           });
   }
   return kinds;
@@ -70,6 +79,7 @@ async function discoverKinds(api: ClusterApi): Promise<readonly ServedKind[]> {
 
 /** Fetches objects as `kubectl get` would. Returns undefined if the arguments need the real kubectl. */
 export async function get(api: ClusterApi, text: string): Promise<GetResult | undefined> {
+  // Match several types followed only by flags, as in `pods,services -n shop`.
   const [, types, flags = ""] = /^([\w.]+(?:,[\w.]+)+)( +-.*)?$/.exec(text.trim()) ?? [];
   if (!types) return getOneType(api, text);
   const items: unknown[] = [];

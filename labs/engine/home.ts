@@ -7,7 +7,10 @@ import path from "node:path";
 import type { ScriptResult } from "./commands.js";
 
 export interface LearnerHome {
-  /** Returns what a check's script needs and the terminal lacks, such as `python3`. Learners cannot influence this. */
+  /**
+   * Returns the reason that the terminal cannot run a check's script, such as a missing `python3`, or undefined if it
+   * can. Learners cannot influence the result.
+   */
   findUnsupported(script: string): Promise<string | undefined>;
   /** Runs a check's script in the sandbox. Its kubectl ignores the learner's kubeconfig. */
   runCheck(script: string): Promise<ScriptResult>;

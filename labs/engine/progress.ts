@@ -14,10 +14,11 @@ export interface Progress {
   readonly step: number;
   /** The number of steps whose check has passed. Neither a reset nor a later failure lowers it. */
   readonly passedSteps: number;
-  /** The tasks of an exam that are prepared. */
+  /** The indexes of the exam tasks whose setup commands have run. */
   readonly prepared: readonly number[];
   /** When the step was last started or reset, in milliseconds since the epoch. */
   readonly begun: number;
+  /** The number of hints opened in the current step. */
   readonly hints: number;
   readonly language: string;
   /** The folder with the learner's files. */
@@ -34,6 +35,7 @@ export interface Progress {
 export type ExamScore = readonly (readonly number[] | undefined)[];
 
 const NOT_BEGUN = "-";
+/** Separates tasks with ";" and their failed checks with ",". `;0,2;-` is a solved, a failed and an unstarted task. */
 const formatScore = (score: ExamScore): string => score.map((failed) => failed?.join(",") ?? NOT_BEGUN).join(";");
 const readScore = (text: string): ExamScore =>
   text.split(";").map((failed) => (failed === NOT_BEGUN ? undefined : failed.split(",").filter(Boolean).map(Number)));

@@ -78,6 +78,7 @@ async function describeCheck(session: LabSession, failures: readonly CheckFailur
 
 /** Keeps the result of the last check, for pages that are reloaded or switch their language. */
 function createLastCheck() {
+  // Identifies one attempt at a step. It changes when the step is reset.
   const attemptOf = ({ lab, progress }: LabSession): string => `${progress.step} ${progress.begun} ${lab.folder}`;
   let last: { attempt: string; failures: readonly CheckFailure[] } | undefined;
   const byLanguage = new Map<string, CheckResult>();
@@ -92,6 +93,7 @@ function createLastCheck() {
       if (check?.attempt !== attemptOf(session)) return undefined;
       const { language } = localized(session);
       const result = byLanguage.get(language) ?? (await describeCheck(session, check.failures));
+      // Do not cache the result if a newer check was recorded during the wait.
       if (check === last) byLanguage.set(language, result);
       return result;
     },

@@ -4,8 +4,8 @@ import { quote } from "../../testing/process/shell-quote.js";
 import type { ShellInvocation } from "../../ui/server/terminal.js";
 
 /**
- * Prepares the learner's own shell for a lab. KUBECONFIG is set after the shell's startup file, where many users point
- * it at a real cluster. `bin` goes first in PATH, and `folder` holds the generated startup files.
+ * Prepares the learner's own shell for a lab. KUBECONFIG is set after the user's startup file has run, because that
+ * file often points it at a real cluster. `bin` goes first in PATH, and `folder` holds the generated startup files.
  */
 export async function shellFor(
   shell: string,

@@ -78,6 +78,7 @@ export async function openLab(
   if (pagePort !== undefined) await assertPortFree({ port: pagePort });
   if (again) await discardProgress(folder);
   await makeFolder(folder);
+  // The learner's working folder, which the session and the saved progress call the desk.
   const desk = path.join(folder, "files");
   const isNew = !existsSync(desk);
   const { startCluster } = await import("../../cluster/index.js");

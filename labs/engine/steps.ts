@@ -25,7 +25,10 @@ export const stepAt = ({ lab, progress }: LabSession): StepDefinition | undefine
 /** Returns the context for checking the given step, which need not be the current one. */
 const atStep = (session: LabSession, step: number): LabCheckContext => ({ ...session, progress: { step } });
 
-/** Runs the commands that prepare a step, and records its objects. The namespace of an exam's task is recreated. */
+/**
+ * Runs a step's setup commands, then records its objects for checks that compare with the start of the step. An exam
+ * task's namespace is first deleted and recreated.
+ */
 export async function prepareStep(session: LabSession, step: number): Promise<void> {
   const { desk, home, lab } = session;
   const { before = "", namespace } = lab.steps[step] ?? {};
@@ -58,6 +61,10 @@ export async function beginStep(session: LabSession, step: number): Promise<LabS
   return { ...session, progress };
 }
 
+/**
+ * Polls the current step's checks, and returns those that still fail. If the record of the step's initial objects is
+ * missing, it is recreated, and the check that needs it is reported as failed.
+ */
 export async function waitForStep(
   session: LabSession,
   timeoutMs: number,
@@ -72,7 +79,8 @@ export async function waitForStep(
 
 /** Returns the indexes of an exam task's failed checks. */
 async function scoreTask(step: StepDefinition, context: LabCheckContext): Promise<readonly number[]> {
-  // Nothing can be repeated after an exam, so without a record the objects count as unchanged.
+  // If the record of the task's initial objects is missing, record the current ones, so that they count as unchanged.
+  // The learner cannot redo a task after the exam.
   await replaceMissingRecord(step, context);
   const failures = await pollChecks(step, context, 0);
   return failures.map(({ check }) => step.checks.indexOf(check));

@@ -1,4 +1,4 @@
-/** Finds the objects that a step is about, so that the map can show them. Pure. */
+/** Finds the objects that a step is about, so that the web UI's cluster map can show them. Pure. */
 import { keyOf } from "../../ui/history/summary.js";
 import type { StepDefinition } from "./format.js";
 import { parseGetArgs } from "./get.js";

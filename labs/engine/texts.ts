@@ -6,7 +6,7 @@ export interface StepTexts {
   readonly title: string;
   readonly text: string;
   readonly hints: readonly string[];
-  /** Why the solution works, for a learner who has found it. */
+  /** An explanation of the solution, for a learner who has solved the step. */
   readonly why?: string;
   /** The messages of failing checks, by the name of the check. */
   readonly missing: ReadonlyMap<string, string>;

@@ -1,4 +1,7 @@
-/** Tests labs by playing them, as a learner does alone and in a class. */
+/**
+ * Tests labs by running their solutions and checks, both for a single learner ("alone") and under the restrictions of a
+ * class.
+ */
 import { createLimiter } from "../../client/limiter.js";
 import { isDone } from "../engine/check.js";
 import type { Lab } from "../engine/format.js";
@@ -6,7 +9,7 @@ import { beginStep } from "../engine/steps.js";
 import { type ClassConditions, type LabStage, withStage } from "./stage.js";
 import { testHalfFinished, testOtherAnswers, testSolution } from "./step.js";
 
-/** This is generous, because the cluster's clock skips idle time. */
+/** The time that a step's checks get to pass. It is ample, because the cluster's clock skips idle time. */
 const CHECK_TIMEOUT_MS = 10_000;
 /** One lab can proceed while the other waits for its commands. */
 const CONCURRENT_LABS = 2;
@@ -46,7 +49,7 @@ async function playOnce(lab: Lab, { timeoutMs = CHECK_TIMEOUT_MS, isQuick, inCla
       const halfFinished = isQuick ? [] : await testHalfFinished(trial);
       const unsolved = await testSolution(trial);
       problems.push(...unsolved.map(locate));
-      // A solution that never works needs no second report.
+      // If the solution fails even from a clean start, its failures after partial work add nothing.
       if (unsolved.length === 0) warnings.push(...halfFinished.map(locate));
     }
   }

@@ -21,7 +21,7 @@ export interface StepTrial extends LabStage {
   readonly timeoutMs: number;
 }
 
-/** Plays the near misses and the alternative solutions. */
+/** Tests that the checks reject the step's wrong answers (`wrong`) and accept its alternative solutions (`also`). */
 export async function testOtherAnswers({
   step,
   session,
@@ -52,6 +52,7 @@ export async function testOtherAnswers({
 export function prefixesOf(script: string): string[] {
   const lines = script.trimEnd().split("\n");
   const startLines = new Set(parseScript(script, true)?.map(({ first }) => first.commands[0].line));
+  // Each prefix ends just before the line on which the next command starts. Line numbers are 1-based.
   const lengths = [...startLines].slice(1).map((line) => line - 1);
   return [...lengths, lines.length].map((length) => lines.slice(0, length).join("\n"));
 }

@@ -7,14 +7,17 @@ import type { OpenApiDocuments } from "./openapi/documents.js";
 import type { RenderedDocument } from "./openapi/rendered.js";
 import { plainNotFound } from "./plain-text.js";
 
-/** The v2 document, including aggregated APIs. */
+/** A cached v2 document that includes aggregated APIs, with the inputs that it was merged from. */
 interface MergedOpenApi {
   readonly local: RenderedDocument;
   readonly aggregated: readonly AggregatedOpenApi[];
   readonly document: Promise<RenderedDocument>;
 }
 
-/** Documents by their kinds. Clusters with the same kinds, such as forks, share them. */
+/**
+ * Caches documents by the array of kinds, compared by reference. Clusters that share the array, such as forks, share
+ * the documents.
+ */
 const documentsByKinds = new WeakMap<readonly Kind[], OpenApiDocuments>();
 
 /**
@@ -27,6 +30,7 @@ export function openApiHandler(
 ): NonResourceHandler {
   let cached: { readonly kinds: readonly Kind[]; readonly documents: OpenApiDocuments } | undefined;
   let merged: MergedOpenApi | undefined;
+  // Merges aggregated APIs into the local v2 document. The result is reused until an input changes.
   const withOthers = (local: RenderedDocument, others: readonly AggregatedOpenApi[]): Promise<RenderedDocument> => {
     if (others.length === 0) return Promise.resolve(local);
     const isSame =
@@ -39,7 +43,8 @@ export function openApiHandler(
   return async (call) => {
     const [, version] = call.parts;
     const { pathname, reply } = call;
-    if (version === "v2" ? pathname !== "/openapi/v2" : version !== "v3") return plainNotFound(reply);
+    const isOpenApiPath = version === "v2" ? pathname === "/openapi/v2" : version === "v3";
+    if (!isOpenApiPath) return plainNotFound(reply);
     const [{ createOpenApiDocuments }, { serveIndex, serveV2, serveV3 }] = await Promise.all([
       import("./openapi/documents.js"),
       import("./openapi/serve.js"),
@@ -57,6 +62,7 @@ export function openApiHandler(
     if (pathname === "/openapi/v3")
       return serveIndex(documents, new Map(aggregated.flatMap(({ urls }) => [...urls])), call);
     const name = pathname.slice("/openapi/v3/".length);
+    // A local document takes precedence over an aggregated API's document of the same name.
     const other = documents.v3(name) ? undefined : aggregated.find(({ urls }) => urls.has(name));
     if (other) return aggregator?.serve(other.group, other.version, call);
     serveV3(documents, name, call);

@@ -53,7 +53,7 @@ export function list(
   if (kind.computed) return listComputed(services, kind, namespace, selection);
   const prefix = storagePrefix(kind) + (kind.namespaced && namespace ? `${namespace}/` : "");
   const { store } = services;
-  // from the watch cache (version 0) a limit is not honoured
+  // Upstream serves resourceVersion "0" from its watch cache, which ignores the limit. A limit of 0 means none.
   const limit = parameters.limit > 0 && (kind.uncached || parameters.resourceVersion !== "0") ? parameters.limit : 0;
   const single = parameters.continue === "" ? singleKey(kind, namespace, selection.name) : undefined;
   let readRevision: number | undefined;
@@ -166,8 +166,8 @@ function buildPage(
 }
 
 /**
- * Returns the start key of the next page. Tokens from upstream's watch cache have a leading slash; those from etcd do
- * not.
+ * Returns the start key of the next page: the last key plus NUL, which is the smallest greater key. Tokens from
+ * upstream's watch cache have a leading slash; those from etcd do not.
  */
 const nextStart = (kind: Kind, prefix: string, { key }: KeyValue): string =>
   `${kind.uncached ? "" : "/"}${key.slice(prefix.length)}\0`;
@@ -186,6 +186,10 @@ const TOKEN_FIELDS = [
   ["start", "string"],
 ] as const;
 
+/**
+ * Decodes a continue token, which is JSON in unpadded base64url. Errors have the wording of Go's base64 and JSON
+ * decoders.
+ */
 function decodeContinue(token: string): { rv: number; start: string } {
   let value: { v?: unknown; rv?: unknown; start?: unknown };
   if (!/^[A-Za-z0-9_-]*$/.test(token))
@@ -193,7 +197,8 @@ function decodeContinue(token: string): { rv: number; start: string } {
   if (token.length % 4 === 1) throw badContinue(`illegal base64 data at input byte ${token.length - 1}`);
   const bytes = Buffer.from(token, "base64url");
   const [first = 0] = bytes;
-  // Go's scanner reports the single byte, even if it starts a UTF-8 sequence
+  // A non-ASCII first byte is reported alone, as Go's scanner does, even if it starts a UTF-8 sequence. Bytes below
+  // 0xa0 are control characters, and are escaped.
   if (first >= 0x80)
     throw badContinue(
       `invalid character '${first < 0xa0 ? `\\u00${first.toString(16)}` : String.fromCharCode(first)}' looking for beginning of value`,
@@ -225,7 +230,7 @@ function decodeContinue(token: string): { rv: number; start: string } {
     throw badContinue("incorrect encoded start resourceVersion (version meta.k8s.io/v1)");
   if (typeof value.start !== "string" || value.start === "")
     throw badContinue("encoded start key empty (version meta.k8s.io/v1)");
-  // no path may climb out of the prefix
+  // Reject path traversal: the start key must stay under the prefix.
   const path = value.start.startsWith("/") ? value.start : `/${value.start}`;
   if (
     path

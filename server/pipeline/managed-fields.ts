@@ -10,7 +10,7 @@ import { getFieldRules } from "./strategy.js";
 import type { DecisionServices, ReadServices, RequestContext, RequestTarget } from "./types.js";
 import { convertInDecision } from "./webhook-conversion.js";
 
-/** Returns the manager a request writes as: the `fieldManager` parameter, else the head of the user agent. */
+/** Returns a request's field manager: the `fieldManager` parameter, or else the first part of the user agent. */
 export const getFieldManager = (ctx: RequestContext): string => ctx.fieldManager || defaultManager(ctx.userAgent);
 
 /** Formats a GroupVersionKind as Go does, such as `apps/v1, Kind=Deployment`. */
@@ -37,7 +37,8 @@ export function createVersionConverter(
   kind: Kind,
 ): Pick<WriteContext, "convert" | "isForm"> {
   const { kinds } = services;
-  // a version that is no longer served is assumed to have the current version's fields
+  // `isForm` recognizes a version of this kind that is no longer served. Such a version is assumed to have the current
+  // version's fields.
   const isForm = (apiVersion: string): boolean => isRetiredKindVersion(kind, apiVersion);
   if (!kind.versions && !kinds.hasMultipleVersions(kind)) return { isForm };
   return {
@@ -46,8 +47,8 @@ export function createVersionConverter(
       const version =
         (kind.versions ? kind.versions.find(apiVersion) : kinds.findVersion(kind, apiVersion)) ??
         (isForm(apiVersion) ? kind : undefined);
-      // upstream's converter of custom objects does not report a removed version as missing, so that an apply fails
-      // until the managers of that version are removed
+      // For a removed version of a custom resource, upstream's converter fails rather than reporting the version as
+      // missing. An apply therefore fails until that version's managers are removed.
       if (!version && kind.versions)
         throw bareError(`request to convert CR to an invalid group/version: ${apiVersion}`);
       if (!version) return undefined;

@@ -77,6 +77,7 @@ export function mutateInTransaction(
   commitInTransaction(services, target.kind, key, (current) => planUpdate(services, ctx, target, change, current));
 }
 
+/** Runs the steps listed at `mutate`, and returns whether to store, delete or keep the object. */
 function planUpdate(
   services: DecisionServices,
   ctx: RequestContext,
@@ -130,7 +131,8 @@ function planUpdate(
 }
 
 /**
- * Source: storage.Preconditions.Check and storeerr.InterpretUpdateError. In a dry run, the key lacks the etcd prefix.
+ * Builds the 409 for a failed UID precondition. Source: storage.Preconditions.Check and storeerr.InterpretUpdateError.
+ * In a dry run, the key lacks the etcd prefix.
  */
 function uidPrecondition(
   target: RequestTarget,
@@ -146,6 +148,7 @@ function uidPrecondition(
   );
 }
 
+/** Throws unless the object's resourceVersion is current. For an unconditional update, it fills in the current one. */
 function checkVersion(target: RequestTarget, object: ApiObject, current: ApiObject): void {
   const { kind } = target;
   const version = object.metadata.resourceVersion ?? "";
@@ -168,6 +171,10 @@ function checkVersion(target: RequestTarget, object: ApiObject, current: ApiObje
     throw conflict(resourceName(kind), target.name, OPTIMISTIC_LOCK);
 }
 
+/**
+ * Applies the kind's update strategy, restores server-owned metadata, validates and warns. Returns the canonical
+ * object.
+ */
 function beforeUpdate(
   services: DecisionServices,
   ctx: RequestContext,

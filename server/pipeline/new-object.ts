@@ -36,7 +36,7 @@ export function initializeNewObject(
 }
 
 /**
- * Describes a new object for admission. A name that is yet to be generated shows as its prefix. Source:
+ * Builds the admission attributes of a new object. If it has no name yet, `generateName` is used as the name. Source:
  * admission.extractResourceName.
  */
 export function newObjectAttributes({ kind, namespace }: RequestTarget, object: ApiObject): NewObjectAttributes {
@@ -44,7 +44,7 @@ export function newObjectAttributes({ kind, namespace }: RequestTarget, object: 
   return { operation: "CREATE", kind, subresource: "", namespace, name, object, old: undefined };
 }
 
-/** Runs mutating admission. Returns whether it has written into the object. */
+/** Runs mutating admission. Returns whether admission modified the object. */
 export function mutateNewObject(
   services: DecisionServices,
   ctx: RequestContext,

@@ -1,3 +1,8 @@
+/**
+ * Converts between store entries and API objects, with caching. An entry's `memo` is its parsed object. Up to three API
+ * versions are involved: the served version, which the request asked for; the storage version, which new writes use;
+ * and, for a custom object, the written version, which was the storage version at its last write.
+ */
 import { sameJson } from "../../api/kinds/go-fmt.js";
 import {
   apiVersionOf,
@@ -43,7 +48,10 @@ function parseEntry(entry: KeyValue, kind: Kind): ApiObject {
   return kind.schema.builtIn ? object : (canonical(kind.schema, object) as ApiObject);
 }
 
-/** An incremental parser for each kind. Informers read a large store in key order, where neighbours are similar. */
+/**
+ * An incremental parser for each kind. It pays off because informers read a large store in key order, and consecutive
+ * objects are similar.
+ */
 const parsers = new WeakMap<Kind, IncrementalJsonParser>();
 
 function parsedText({ isOnDisk }: KeyValue, content: Buffer | string, kind: Kind): unknown {
@@ -84,7 +92,7 @@ interface ParsedEntry {
   readonly entry: KeyValue;
 }
 
-/** Converted entries, only the latest for each version. */
+/** Caches the conversions of each stored entry, at most one for each API version. */
 const convertedEntries = new WeakMap<KeyValue, readonly ParsedEntry[]>();
 /**
  * The schema that each custom object was written with. It is keyed by the stored bytes, because parsed objects may be
@@ -101,7 +109,7 @@ function cacheConverted(stored: KeyValue, converted: ParsedEntry): KeyValue {
   return converted.entry;
 }
 
-/** Whether the current schema is the one with which a custom object was written. */
+/** Whether a custom object was written with the requested version's current schema, so that it needs no conversion. */
 const isAsWritten = (entry: KeyValue, kind: Kind): boolean =>
   !kind.storedAs && writeSchemas.get(entry.bytes) === kind.schema;
 
@@ -153,7 +161,7 @@ function writtenVersion(object: ApiObject, kind: Kind): Kind {
   return version;
 }
 
-/** Whether an object can be read: the version in which it was written may no longer be in the definition. */
+/** Returns false for a custom object whose written version has been removed from its CRD. */
 export const isReadable = (entry: KeyValue, kind: Kind): boolean =>
   kind.schema.builtIn || findVersion(readWrittenObject(entry, kind), kind) !== undefined;
 
@@ -174,7 +182,10 @@ function readWithSchema(entry: KeyValue, kind: Kind, stored: ApiObject): KeyValu
 const readAs = (entry: KeyValue, kind: Kind, object: ApiObject): KeyValue =>
   new ServedEntry(entry, coerceConverted(kind, object), kind.schema);
 
-/** Source: customresource_handler.go schemaCoercingConverter, whose errors have no reason. */
+/**
+ * Decodes a converted object with the kind's schema, pruning unknown fields. Source: customresource_handler.go
+ * schemaCoercingConverter, whose errors have no reason.
+ */
 function coerceConverted(kind: Kind, converted: ApiObject): ApiObject {
   try {
     return decodeLoosely(kind.schema, converted);
@@ -274,6 +285,9 @@ function serializeForStorage(object: unknown): string {
   return storedText(stored);
 }
 
+/**
+ * Tells the store how to serialize a parsed built-in object, and how to share its identical parts with other objects.
+ */
 const PARSED: ParsedForm = { text: serializeForStorage, share: shareParts };
 
 /** Encodes a storage-version object at a revision, returning its bytes and a parsed copy. The input is not retained. */
@@ -332,7 +346,7 @@ export function canonicalize(
 export const pruneUnknownFields = ({ schema }: Kind, object: ApiObject): ApiObject =>
   schema.builtIn ? object : decodeLoosely(schema, object);
 
-/** Returns the members that both objects share, by identity. */
+/** Returns the top-level values, such as `spec`, that both objects share by reference. */
 function sharedMembers(object: Unstructured, stored: Unstructured): ReadonlySet<unknown> {
   const common = new Set<unknown>();
   for (const name in stored) {
@@ -375,14 +389,14 @@ export function equalIgnoringEmpty(a: unknown, b: unknown): boolean {
 }
 
 /**
- * Returns the kind in errors about an invalid object: upstream uses the internal type, which has the group of the
- * stored version.
+ * Returns the group and kind to name in an Invalid error. Upstream names its internal type, which has the storage
+ * version's group.
  */
 export const invalidKind = (kind: Kind): { readonly group: string; readonly kind: string } => storedKind(kind);
 
 export const resourceName = (kind: Kind): GroupResource => ({ group: kind.group, resource: kind.resource });
 
-// the last second is cached, because there are many writes in one second
+// The most recent result of `timestamp` is cached, because many writes fall in the same second.
 let cachedSecond = Number.NaN;
 let cachedTimestamp = "";
 

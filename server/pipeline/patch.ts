@@ -1,3 +1,7 @@
+/**
+ * The PATCH verb: JSON patch, merge patch, strategic merge patch and server-side apply. The merge algorithms are in
+ * patch/. This file selects one, decodes its result and builds upstream's error messages.
+ */
 import { goPlain, isObject } from "../../api/kinds/go-fmt.js";
 import { apiVersionOf, convert, type Kind } from "../../api/kinds/kind.js";
 import type { ApiObject } from "../../api/kinds/object.js";
@@ -63,7 +67,7 @@ export function patch(
 ): Promise<VerbResponse> {
   const { kind, subresource } = target;
   const applying = request.type === "application/apply-patch+yaml";
-  // in-process clients bypass this check in the HTTP layer
+  // The HTTP layer also checks this, but in-process clients do not pass through it.
   if (request.type === "application/strategic-merge-patch+json" && !kind.schema.builtIn)
     throw unsupportedMediaType(CUSTOM_PATCH_TYPES);
   if (subresource === "scale")
@@ -142,7 +146,8 @@ function applyPatch(
     else if (checkPatched(value, { ...parseGvk(current), schema }) === "versioned")
       decoded = decodeForRelease(release, () => decodeInOrder(decode, value, patchForMessage));
     else {
-      // upstream decodes into a type that has none of these fields, so even the name is lost
+      // The patch changed the object's type. Upstream decodes into a type that has none of these fields, so even the
+      // name is lost.
       const unknown = Object.keys(value as object).filter((key) => key !== "kind" && key !== "apiVersion");
       decoded = { object: { metadata: {} }, strictErrors: unknown.sort().map((key) => `unknown field ${quote(key)}`) };
     }
@@ -227,7 +232,8 @@ function applyServerSide(
     );
   ensureNamespace(decoded, kind, target.namespace);
   checkName(decoded, target);
-  // an unchanged object is not defaulted, although one converted from another version may lack defaults
+  // Apply defaults only if the apply changed or created the object, even though an unchanged object converted from
+  // another version may lack them.
   if (merged || !current) kind.defaults?.(decoded, services.kinds.release, services.now());
   return decoded;
 }
@@ -275,6 +281,7 @@ function decodeApplied(kind: Kind, patchObject: ApiObject, merged: ApiObject): A
   }
 }
 
+/** Throws a 400 if the applied configuration names another apiVersion or kind. */
 function checkApplied(kind: Pick<Kind, "group" | "version" | "kind">, object: ApiObject): void {
   const expected = apiVersionOf(kind);
   if ((object.apiVersion ?? expected) === expected && (object.kind ?? kind.kind) === kind.kind) return;
@@ -290,6 +297,7 @@ function checkApplied(kind: Pick<Kind, "group" | "version" | "kind">, object: Ap
   throw badRequest(`invalid object type: ${group}/${version}, Kind=${text(object.kind)}`);
 }
 
+/** A tree of the keys that a patch descends through. */
 type TouchedPaths = { [key: string]: TouchedPaths } | undefined;
 
 /** Returns the nested objects that a patch descends into. Upstream's library decodes only those into maps. */
@@ -300,8 +308,9 @@ function touchedPaths(type: PatchType, patch: unknown): TouchedPaths {
   for (const op of Array.isArray(patch) ? patch : [])
     for (const pointer of [op?.path, op?.from]) {
       let node = root;
-      for (const key of typeof pointer === "string" ? pointer.split("/").slice(1, -1) : [])
-        node = node[key.replaceAll("~1", "/").replaceAll("~0", "~")] ??= empty();
+      // Take the JSON Pointer's segments except the last. In a segment, ~1 stands for "/" and ~0 for "~".
+      const parentKeys = typeof pointer === "string" ? pointer.split("/").slice(1, -1) : [];
+      for (const key of parentKeys) node = node[key.replaceAll("~1", "/").replaceAll("~0", "~")] ??= empty();
     }
   return root;
 }
@@ -317,5 +326,9 @@ function patchedText(value: unknown, touched: TouchedPaths): string {
   const fields = Object.entries(value)
     .filter(([, value]) => value !== undefined)
     .sort(([a], [b]) => (a < b ? -1 : a > b ? 1 : 0));
-  return `{${fields.map(([k, value]) => `${stringify(k)}:${patchedText(value, Object.hasOwn(touched, k) ? touched[k] : undefined)}`).join(",")}}`;
+  const members = fields.map(([key, value]) => {
+    const touchedBelow = Object.hasOwn(touched, key) ? touched[key] : undefined;
+    return `${stringify(key)}:${patchedText(value, touchedBelow)}`;
+  });
+  return `{${members.join(",")}}`;
 }

@@ -1,7 +1,7 @@
 /**
- * The limit on the number of pods. The API accepts `replicas: 2147483647`, and a controller then creates pods until
- * something refuses. All of a cluster lives in one heap, so the refusal must come before that is full. It is a 403, as
- * from a ResourceQuota, which controllers report as a FailedCreate event.
+ * Limits the number of pods. The API accepts `replicas: 2147483647`, and a controller would then create pods until the
+ * heap is exhausted. A pod over the limit is rejected with a 403, as by a ResourceQuota, and controllers report that as
+ * a FailedCreate event.
  */
 import type { Store } from "../../storage/store.js";
 import { forbidden } from "../errors.js";
@@ -9,8 +9,8 @@ import { forbidden } from "../errors.js";
 export interface PodLimit {
   readonly maxPods: number;
   /**
-   * Pods differ in size by orders of magnitude, and a process can hold many clusters, so a count alone does not protect
-   * the heap.
+   * Whether the heap is nearly full. `maxPods` alone cannot prevent that, because pod sizes vary by orders of magnitude
+   * and a process can hold many clusters.
    */
   isHeapLow(): boolean;
 }
@@ -20,8 +20,8 @@ const PODS = "/registry/pods/";
 const GUARANTEED_PODS = 100;
 
 /**
- * Returns a check for the key of each new object. Writes of the same commit do not count each other, so a burst can
- * pass the limit by a few pods.
+ * Returns a function that takes a new object's storage key, and throws if it is a pod over the limit. Pods in the same
+ * commit are not counted yet, so a burst can exceed the limit slightly.
  */
 export const podLimitCheck =
   (store: Pick<Store, "count">, { maxPods, isHeapLow }: PodLimit) =>

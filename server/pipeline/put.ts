@@ -57,6 +57,8 @@ function editToChange(ctx: RequestContext, target: RequestTarget, edit: Edit): O
     transform(current: Unstructured | undefined, services) {
       const next: Unstructured | undefined = edit(current as ApiObject);
       if (!next || next === current) return current as ApiObject;
+      // If a status update leaves the spec unchanged, the spec is neither copied nor defaulted. The loop below restores
+      // it.
       const skipsSpec = subresource === "status" && kind.defaultsWithoutSpec && next.spec === current?.spec;
       // copy first, because `next` may share parts with `current` and later steps edit in place
       const object: Unstructured = copyToEdit(skipsSpec ? { ...next, spec: undefined } : next);

@@ -32,7 +32,10 @@ function snapshotStore(store: Store): Store {
   };
 }
 
-/** Runs a read when the objects are up to date, and repeats it until all of them are converted. */
+/**
+ * Runs a read, first refreshing any lazily updated objects. If the kind has a conversion webhook, the read is retried
+ * until all of its objects are converted.
+ */
 export function read<T>(
   services: Services,
   kind: Kind,

@@ -13,7 +13,7 @@ import { logOptions } from "./options.js";
 import type { LogStream } from "./pods.js";
 import { openWebSocket } from "./websocket.js";
 
-/** The most data in one WebSocket message. Source: wsstream messageCopy. */
+/** The maximum payload of one WebSocket message. Source: wsstream messageCopy. */
 const MESSAGE_BYTES = 2048;
 
 export async function sendLog(call: PodCall): Promise<void> {

@@ -29,7 +29,8 @@ export class MessageWriter {
   close(): void {
     this.previous = this.previous.then(() => {
       this.socket.close(NORMAL_CLOSURE);
-      // only our half is closed: unread input would cause a reset, which can discard the last messages
+      // Half-close the connection. A full close with unread input would send a TCP reset, which can discard the last
+      // messages.
       this.connection.end();
     });
   }

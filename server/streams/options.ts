@@ -49,7 +49,7 @@ function logErrors(
     errors.push(forbidden(EMPTY_PATH, "at most one of `sinceTime` or `sinceSeconds` may be specified"));
   else if (sinceSeconds !== undefined && sinceSeconds < 1)
     errors.push(invalidField("sinceSeconds", sinceSeconds, "must be greater than 0"));
-  // a single stream needs PodLogsQuerySplitStreams, which is off by default
+  // Selecting only stdout or stderr needs the PodLogsQuerySplitStreams feature gate, which is off by default.
   if (hasStream) errors.push(forbidden("stream", "may not be specified"));
   return errors;
 }

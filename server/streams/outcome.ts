@@ -7,8 +7,8 @@
 export type CommandOutcome = { readonly code: number } | { readonly error: string };
 
 /**
- * The remote command protocol version, which determines how the result is reported. Version 4 sends a Status with the
- * exit code, version 5 wraps version 4's messages again, and older versions send only a failure message.
+ * The remote command protocol version, which determines how the result is reported. Versions 1 to 3 send only a failure
+ * message. Versions 4 and 5 send a Status with the exit code, and differ in the wording of its message.
  */
 export type StreamVersion = 1 | 2 | 3 | 4 | 5;
 

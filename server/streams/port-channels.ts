@@ -41,7 +41,7 @@ export async function forwardChannels(
     } catch (failure) {
       channels.send(error, Buffer.from(publicMessage(failure)));
     }
-    // the port can close while its last data still waits for a slow client
+    // The pod's connection can close while data is still buffered for a slow client.
     await flush(sink);
   };
   await Promise.all(ports.map(forward));

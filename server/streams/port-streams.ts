@@ -18,8 +18,8 @@ interface StreamPair {
 }
 
 /**
- * Each connection of the client is a pair of streams: one for data, one for errors. Source: portforward
- * httpStreamHandler.
+ * Forwards ports over SPDY. For each forwarded connection, the client opens a data stream and an error stream with the
+ * same request ID. Forwarding starts once both exist. Source: portforward httpStreamHandler.
  */
 export class PortStreams implements SpdyHandler {
   private readonly pairs = new Map<string, StreamPair>();
@@ -40,7 +40,8 @@ export class PortStreams implements SpdyHandler {
 
   open(stream: SpdyStream): void {
     const type = stream.headers.get("streamtype") as "data" | "error";
-    // old clients send no request ID, but create the error stream first and the data stream next
+    // Old clients send no request ID, so use the error stream's ID. They open the data stream directly after it, and
+    // client stream IDs increase by 2.
     const request = stream.headers.get("requestid") || String(type === "error" ? stream.id : stream.id - 2);
     const pair = this.pairs.get(request) ?? this.begin(request);
     if (pair[type]) {

@@ -25,7 +25,7 @@ import { openSpdy } from "./spdy/upgrade.js";
 import { openWebSocket, requestedProtocols, toDuplex } from "./websocket.js";
 
 const PROTOCOL = "portforward.k8s.io";
-/** The protocol for SPDY in the messages of a WebSocket. */
+/** The prefix of WebSocket subprotocols that tunnel SPDY through WebSocket messages. */
 const TUNNEL = "SPDY/3.1+";
 
 export async function portForward(call: PodCall): Promise<void> {

@@ -36,7 +36,7 @@ async function drain(stream: Readable | undefined, clock: WireClock): Promise<vo
 }
 
 /**
- * Runs a session, and reports its outcome to the client. `failure` prefixes the error if the session cannot start.
+ * Runs a session, and reports its outcome to the client. `errorPrefix` prefixes the error if the session cannot start.
  * `terminal` is set only with a TTY.
  */
 export async function run(

@@ -22,7 +22,7 @@ const ERROR = 3;
 const RESIZE = 4;
 const CHANNELS = 5;
 const V5 = "v5.channel.k8s.io";
-/** The protocols of container runtimes. */
+/** The subprotocols before v5, which are the ones that container runtimes support. */
 const OLDER = ["", "channel.k8s.io", "base64.channel.k8s.io", "v4.channel.k8s.io", "v4.base64.channel.k8s.io"];
 
 /**
@@ -48,7 +48,7 @@ export async function socketClient(
     stdout: output(options.stdout, STDOUT),
     stderr: output(options.stderr, STDERR),
   };
-  // an empty message tells the client that the connection is ready
+  // An empty message on the first available output channel tells the client that the connection is ready.
   channels.send(options.stdout ? STDOUT : options.stderr ? STDERR : ERROR, Buffer.alloc(0));
   const stop = (): void => socket.terminate();
   open.add(stop);

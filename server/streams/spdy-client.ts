@@ -24,6 +24,7 @@ export function spdyClient(
   const opened = openSpdy(call, connection, PROTOCOLS);
   if (!opened) return Promise.resolve(undefined);
   const { wire, protocol } = opened;
+  // `PROTOCOLS` lists the versions from 4 down to 1.
   const version = (PROTOCOLS.length - PROTOCOLS.indexOf(protocol)) as StreamVersion;
   const needed: Readonly<Record<StreamType, boolean>> = {
     error: true,

@@ -26,8 +26,11 @@ export class TerminalSizes {
   readonly onResize = (size: TerminalSize): void => {
     this.resolveFirst(size);
     if (this.session) this.session.resize(size);
-    // to request a redraw, clients send another size and then the right one
-    else if (this.pendingSizes.push(size) > 2) this.pendingSizes.shift();
+    else {
+      // Keep the last two sizes, because clients force a redraw by sending a wrong size followed by the real one.
+      this.pendingSizes.push(size);
+      if (this.pendingSizes.length > 2) this.pendingSizes.shift();
+    }
   };
 
   attach(session: { resize(size: TerminalSize): void }): void {

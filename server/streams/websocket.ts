@@ -48,7 +48,7 @@ export async function openWebSocket(
     maxPayload: MAX_MESSAGE_BYTES,
     skipUTF8Validation: true,
   });
-  // the library refuses names with a slash, such as the tunnel's, so it must not see the header
+  // `ws` rejects subprotocol names with a slash, such as "SPDY/3.1+portforward.k8s.io", so hide the header from it.
   delete response.req.headers["sec-websocket-protocol"];
   if (protocol) server.on("headers", (headers) => headers.push(`Sec-WebSocket-Protocol: ${protocol}`));
   let opened: WebSocket | undefined;

@@ -34,6 +34,7 @@ const ESCAPED = /[^A-Za-z0-9\-_.~$&+,/:;=@]/g;
 
 /** Normalizes a path, removing double slashes, dot segments and the trailing slash. */
 function cleanPath(path: string): string {
+  // In latin1, each character is one byte, so percent-decoding and escaping work byte by byte.
   const bytes = Buffer.from(path).toString("latin1");
   const plain = posix.join(
     "/",

@@ -1,7 +1,7 @@
 /**
- * Calls webhooks over HTTPS, with the limits and the exact errors of upstream's client. It does not know the content of
- * requests.
- * Sources: apiserver pkg/util/webhook/client.go, client-go rest/request.go and with_retry.go, Go's net/http Client.
+ * Calls webhooks over HTTPS, with the limits and the exact errors of upstream's client. Request bodies are opaque to
+ * this module. Sources: apiserver pkg/util/webhook/client.go, client-go rest/request.go and with_retry.go, Go's
+ * net/http Client.
  */
 
 import { publicMessage } from "../../api/machinery/engine-errors.js";
@@ -35,21 +35,23 @@ export type FindService = (namespace: string, name: string, port: number) => Ser
 
 export interface WebhookClient {
   /**
-   * Sends JSON and resolves with the text of a successful answer. Rejects with a WebhookError: a SimulatedServiceError
-   * when the pods cannot answer.
+   * Posts JSON, and resolves with the body of a successful response. Rejects with a WebhookError, which is a
+   * SimulatedServiceError if the Service's pods are only simulated.
    */
   post(to: WebhookAddress, body: string, timeoutSeconds: number): Promise<string>;
   close(): void;
 }
 
+/** The maximum number of requests in one chain of redirects. */
 const MAX_REQUESTS = 10;
 const MAX_RETRIES = 10;
 /** The timeout of Go's HTTP client. */
 const CLIENT_SECONDS = 30;
 
 /**
- * Creates the webhook client. `isClosed` forbids all URL webhooks. `findProxy` applies only to URLs. kube-apiserver
- * also proxies Services unless NO_PROXY has `.svc`, but here they are in-process.
+ * Creates the webhook client. With `servicesOnly`, webhooks configured by URL are unreachable. `findProxy` applies only
+ * to those webhooks, because Services are reached in-process. (kube-apiserver also proxies Services, unless NO_PROXY
+ * has `.svc`.)
  */
 export function createWebhookClient(
   findService: FindService,
@@ -140,6 +142,7 @@ class RetryingWebhookRequest {
       }
       location = resolveRedirect(location, headers.location);
       this.lastUrl = formatUrl(location);
+      // 301, 302 and 303 turn the request into a GET. 307 and 308 repeat it unchanged.
       if (code < 307) call = { method: "GET", body: "" };
     }
   }
@@ -156,6 +159,7 @@ class RetryingWebhookRequest {
   private resolvePeer({ protocol, host }: UrlParts): ConnectionPeer {
     if (protocol !== "https:" && protocol !== "http:")
       throw new Error(`unsupported protocol scheme ${JSON.stringify(protocol.slice(0, -1))}`);
+    // Split off an optional ":port", then remove the brackets of an IPv6 address.
     const [, name = "", port] = /^(.*?)(?::(\d*))?$/.exec(host) ?? [];
     const to = { host: name.replace(/^\[|\]$/g, ""), port: Number(port || (protocol === "https:" ? 443 : 80)) };
     return protocol === "https:" ? { ...to, name: to.host, trust: this.trust } : to;

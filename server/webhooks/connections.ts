@@ -15,7 +15,7 @@ export interface ConnectionPeer {
   readonly trust?: WebhookTrust;
   /** The proxy for the connection. */
   readonly proxy?: URL;
-  /** Creates the connection, if it does not use a socket of the machine, or goes through a proxy. */
+  /** Opens the connection in place of a direct TCP connection, to reach a simulated pod or go through a proxy. */
   connect?(): Promise<Duplex>;
 }
 
@@ -52,7 +52,7 @@ export class WebhookAgent extends Agent {
 /** An error that already has Go's message. */
 export class GoDialError extends Error {}
 
-/** The error on a machine that may not connect to others. */
+/** Builds Go's "network is unreachable" error, for clusters that may not connect to other hosts. */
 export const unreachable = (address: string, port: number): GoDialError =>
   new GoDialError(
     goError(Object.assign(new Error(), { code: "ENETUNREACH", syscall: "connect", address, port }), address, ""),

@@ -22,7 +22,10 @@ import { parseWebhookResponse } from "./response.js";
 
 const TIMEOUT_SECONDS = 30;
 
-/** Creates the function that converts with a webhook. It rejects with upstream's errors, which have no reason. */
+/**
+ * Returns a function that converts a custom object through its CRD's webhook. As upstream, its errors have no Status
+ * `reason`.
+ */
 export function createWebhookConverter(
   client: WebhookClient,
   { clientConfig, conversionReviewVersions }: WebhookConversion,

@@ -1,4 +1,4 @@
-/** Why a webhook gave no response. */
+/** A failed call to a webhook. */
 export class WebhookError extends Error {
   override name = "WebhookError";
 }

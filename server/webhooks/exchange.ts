@@ -140,10 +140,11 @@ const bodyErrorText = (code = ""): string => BODY_ERRORS[code] ?? "unexpected EO
 /** How much of an oversized response is kept for the error message. */
 const BEGINNING_BYTES = 16 * 1024;
 const BRACE = 0x7b;
-/** The maximum that is read in one turn, so that a long response does not delay other clients. */
+/** Reading yields to the event loop after this many bytes, so that a long response does not delay other clients. */
 const TURN_BYTES = 256 * 1024;
 const nextTurn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
+/** Whether a byte is ASCII whitespace: a space, or tab through carriage return. */
 const isSpace = (byte: number): boolean => byte === 0x20 || (byte >= 0x09 && byte <= 0x0d);
 
 /** Returns the offset of the first byte that is not white space. */
@@ -153,7 +154,10 @@ function skipWhitespace(bytes: Buffer): number {
   return index;
 }
 
-/** Reads a response body without leading whitespace. An oversized body is truncated if it is invalid anyway. */
+/**
+ * Reads a response body, dropping leading whitespace. An oversized body throws if it could be a valid JSON response.
+ * Otherwise its beginning is returned, for the caller's error message.
+ */
 export async function readResponseBody(
   response: Readable,
   headers: IncomingHttpHeaders,
@@ -186,6 +190,7 @@ export async function readResponseBody(
     if (code === "Z_BUF_ERROR" && gunzip?.bytesWritten === 0) return "";
     throw error instanceof WebhookError ? error : readBodyError(bodyErrorText(code));
   }
+  // A body of only whitespace is returned as one space, to distinguish it from an empty body.
   return size === 0 && isBlank ? " " : decodeUtf8(Buffer.concat(parts));
 }
 

@@ -39,6 +39,7 @@ const formatAddress = (address = "", port = 0): string => `${address.includes(":
  * has the local and remote addresses.
  */
 export function goError(failure: NodeJS.ErrnoException, host: string, socketAddresses: string): string {
+  // If the host had several addresses, report the error of the first.
   const { errors: [first = failure as SocketFailure] = [] } = failure as SocketFailure;
   const { code = "", message, syscall, address = host, port, reason, rawPacket } = first;
   if (syscall === "connect" && Object.hasOwn(CONNECTING, code))
@@ -51,6 +52,7 @@ export function goError(failure: NodeJS.ErrnoException, host: string, socketAddr
     return "http: server gave HTTP response to HTTPS client";
   if (code.startsWith("ERR_SSL_") || code === "EPROTO")
     return `remote error: tls: ${ALERTS[code] ?? (reason ?? message).toLowerCase()}`;
+  // Codes that start with HPE_ come from Node's HTTP parser.
   if (code === "HPE_HEADER_OVERFLOW")
     return `${BROKEN}net/http: server response headers exceeded ${MAX_HEADER_BYTES} bytes; aborted`;
   return code.startsWith("HPE_") ? BROKEN + describeMalformedResponse(rawPacket?.toString("latin1") ?? "") : message;

@@ -1,6 +1,7 @@
 /** Checks whether a certificate is valid for a host. Source: Go's crypto/x509 VerifyHostname. */
 import { isIP } from "node:net";
 
+/** Normalizes the spelling of an IPv6 address, so that addresses can be compared as strings. */
 const canonical = (address: string): string =>
   address.includes(":") ? new URL(`http://[${address}]`).hostname : address;
 

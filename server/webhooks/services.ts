@@ -18,7 +18,10 @@ const SERVICE_NAME = "kubernetes.io/service-name";
 
 /** How to reach services. */
 export interface ServiceRouting {
-  /** Programs behind services, by `NAME.NAMESPACE`, or `NAME.NAMESPACE:PORT` for one port. */
+  /**
+   * The addresses of programs outside the cluster that act as Service backends. The key is `NAME.NAMESPACE`, or
+   * `NAME.NAMESPACE:PORT` for one port.
+   */
   readonly programs?: ReadonlyMap<string, ProgramAddress>;
   /** Whether simulated pods refuse connections. By default, callers get a SimulatedServiceError instead. */
   readonly strict?: boolean;
@@ -95,7 +98,7 @@ export function createServiceResolver(
     if (!running) throw noBackendError();
     const connect = async (): Promise<Duplex> => {
       const connection = await running.connect(host, port).catch(({ code }: NodeJS.ErrnoException) => {
-        // an endpoint that is not a pod stands for a server outside
+        // EHOSTUNREACH means that the endpoint is not a pod, so it represents a server outside the cluster.
         throw code === "EHOSTUNREACH"
           ? noBackendError()
           : new GoDialError(goError(connectionError(code, host, port), host, ""));

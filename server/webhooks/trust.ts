@@ -1,6 +1,6 @@
 /**
- * Verifies the certificates of webhooks. Sources: client-go transport rootCertPool; Go's crypto/x509
- * Certificate.Verify, whose order and errors these are.
+ * Verifies the certificates of webhooks, with Go's order of checks and error messages. Sources: client-go transport
+ * rootCertPool; Go's crypto/x509 Certificate.Verify.
  */
 import { X509Certificate } from "node:crypto";
 import { createSecureContext, type SecureContext, type TLSSocket } from "node:tls";
@@ -83,8 +83,8 @@ export function verifyServerCertificate(
     validateValidityPeriod(certificate, now) ?? verifyHostname(host, subjectaltname, String(subject.CN ?? ""));
   if (error !== undefined || socket.authorized) return error;
   const reason = String(socket.authorizationError);
-  // OpenSSL treats a certificate with its CA's subject as self-signed, while Go checks the signature. Knative issues
-  // such certificates
+  // If a certificate has the same subject as its CA, OpenSSL rejects it as self-signed, while Go checks the signature.
+  // Knative issues such certificates.
   const isSigned =
     reason === "DEPTH_ZERO_SELF_SIGNED_CERT" && bundle.some((authority) => hasSigned(authority, certificate, now));
   if (isSigned && (certificate.keyUsage?.some((purpose) => SERVER_USAGES.includes(purpose)) ?? true)) return undefined;
@@ -92,7 +92,7 @@ export function verifyServerCertificate(
   return `x509: certificate signed by unknown authority${wrongAuthorityHint(certificate, bundle, now)}`;
 }
 
-/** The extended key usages serverAuth and any. */
+/** The OIDs of the extended key usages `serverAuth` and `anyExtendedKeyUsage`. */
 const SERVER_USAGES = ["1.3.6.1.5.5.7.3.1", "2.5.29.37.0"];
 
 const hasSigned = (authority: X509Certificate, certificate: X509Certificate, now: Date): boolean =>

@@ -59,8 +59,13 @@ export function startBoard(root: HTMLElement, server: PageApi, signal = new Abor
       void act(server.request<ResultsFile>("/board/results").then(({ csv }) => saveFile("results.csv", csv))),
   };
   async function poll(): Promise<void> {
-    while (!signal.aborted && (document.hidden || (await refresh())))
+    while (!signal.aborted) {
+      if (!document.hidden) {
+        const isTokenValid = await refresh();
+        if (!isTokenValid) return;
+      }
       await new Promise((resolve) => setTimeout(resolve, POLL_MS));
+    }
   }
   void poll();
 }

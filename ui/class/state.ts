@@ -26,7 +26,7 @@ export interface LearnerRow {
   readonly exam?: { readonly points: number; readonly all: number; readonly passed: boolean };
   /** The learner's cluster is not ready for the lab yet. */
   readonly isStarting?: boolean;
-  /** Why the lab did not start for this learner. */
+  /** The error that prevented the lab from starting for this learner. */
   readonly error?: string;
 }
 
@@ -64,7 +64,7 @@ export interface JoinResponse {
   readonly waitMs?: number;
 }
 
-/** The response to `GET kit`, with what learners need to work locally. */
+/** The response to `GET kit`: the files that learners need to use kubectl on their own machines. */
 export interface Kit {
   readonly learner: string;
   readonly kubeconfig: string;

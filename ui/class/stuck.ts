@@ -13,7 +13,8 @@ export const isFinished = (learner: LearnerRow, { steps }: Pick<Board, "steps">)
  * learners who have not joined or have finished.
  */
 export function isStuck(learner: LearnerRow, { steps, minutes }: Pick<Board, "steps" | "minutes">): boolean {
-  const { missing, vain, quietMs, hasCome } = learner;
-  if (!hasCome || isFinished(learner, { steps }) || missing?.length === 0) return false;
-  return vain >= MAX_FAILED_CHECKS || quietMs > (STEP_TIME_FACTOR * minutes * MINUTE_MS) / steps;
+  const { missing, vain: failedChecks, quietMs, hasCome } = learner;
+  const hasPassedStep = missing?.length === 0;
+  if (!hasCome || isFinished(learner, { steps }) || hasPassedStep) return false;
+  return failedChecks >= MAX_FAILED_CHECKS || quietMs > (STEP_TIME_FACTOR * minutes * MINUTE_MS) / steps;
 }

@@ -17,6 +17,7 @@ export type ClusterSnapshot = ReadonlyMap<string, ObjectSummary>;
 
 /** The first message of the history stream. Later messages contain only changes. */
 export interface HistoryStart {
+  /** The time of the initial snapshot. */
   readonly at: number;
   /** The initial snapshot. */
   readonly scene: readonly (readonly [string, ObjectSummary])[];

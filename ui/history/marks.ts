@@ -8,7 +8,7 @@ import type { ObjectSummary } from "./summary.js";
 export const MAX_MARKS = 60;
 
 export interface SliderMark {
-  /** The slider position, as an index into the stops. The position after the last stop is the live view. */
+  /** The slider position, as an index into the times from `timelineStops`. One past the last index is the live view. */
   readonly position: number;
   /** The name of an object that started failing at this position. */
   readonly failed?: string;
@@ -20,7 +20,7 @@ function isFailing(object: ObjectSummary | undefined): boolean {
   return object?.kind === "PersistentVolumeClaim" && object.status === "Lost";
 }
 
-/** Returns the first object that began to fail at each place of the slider. */
+/** Maps slider positions to the name of the first object that began to fail there. `stops` has each position's time. */
 export function findFailures(
   { first, changes }: ClusterHistory,
   stops: readonly number[],

@@ -8,12 +8,17 @@ const PAUSE_MS = 10_000;
 /** The minimum number of changes in a series. Shorter series are usually image pull retries rather than rollouts. */
 const MIN_SERIES_LENGTH = 5;
 
+/**
+ * Returns the times of the changes in the shown namespaces. A rapid run of changes counts as one, at the time of its
+ * last.
+ */
 export function findChangeTimes(changes: readonly HistoryChange[], isShown: (namespace: string) => boolean): number[] {
   const moments: number[] = [];
   for (const { at, key } of changes) {
-    // Skip Events, which only report other changes. Avoid fully parsing the key, because this runs on thousands of
-    // changes per frame.
+    // Keys have the form `Kind/namespace/name`. They are not fully parsed, because this runs on thousands of changes
+    // per frame.
     const from = key.indexOf("/") + 1;
+    // Skip Events, which only report other changes.
     if (key.startsWith("Event/") || !isShown(key.slice(from, key.indexOf("/", from)))) continue;
     const last = moments.length - 1;
     if (last >= 0 && at - (moments[last] as number) < MERGE_WINDOW_MS) moments[last] = at;

@@ -48,6 +48,7 @@ export function createLabActions(
     const course = await requestLab<LabCourse>("/lab");
     if (requestNumber !== sequence) return course;
     const { lab } = get();
+    // | lab.course.begun | A new `begun` time means that a step was started or reset.
     if (!lab || lab.course.begun !== course.begun) showStep(course);
     else if (JSON.stringify(course) !== JSON.stringify(lab.course)) change({ course });
     return course;
@@ -59,14 +60,14 @@ export function createLabActions(
     change({ result });
   }
   /**
-   * Reloads the lab, and then the result if the exam has finished. The order matters, because the class may have moved
-   * to another exam, which requesting the result would end.
+   * Reloads the lab, and then the result if the exam has finished. Requesting a result ends a running exam, so the
+   * reload comes first, in case the class has moved to another exam.
    */
   async function refresh(isResultStale = false): Promise<void> {
     const { exam } = await load();
     if (exam?.finished && (isResultStale || !get().lab?.result)) await showResult();
   }
-  /** Runs one action at a time. */
+  /** Wraps an action so that it is ignored while another one runs, and so that its error is shown in the panel. */
   const exclusive = (work: () => Promise<void>) => (): void => {
     if (get().lab?.isBusy) return;
     sequence++;

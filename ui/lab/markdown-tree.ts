@@ -8,7 +8,8 @@ export interface MarkdownNode {
 }
 
 const parser = markdownIt({ html: false });
-// Other links stay text. That includes relative ones, because the page's URL fragment holds the learner's token.
+// Only http, https and mailto URLs become links. Relative URLs do not, because the page's URL fragment holds the
+// learner's token.
 parser.validateLink = (url) => /^(?:https?:\/\/|mailto:)/i.test(url);
 
 /** Nests markdown-it's flat list of opening and closing tokens. */

@@ -34,7 +34,7 @@ function renderNode({ token, children }: MarkdownNode, onCode?: MarkdownProps["o
           {content.length > 0 ? content : urlOf(token)}
         </a>
       );
-    // The step's title is the second level.
+    // Every heading becomes an h3, because the step's title is an h2.
     case "heading_open":
       return <h3>{content}</h3>;
     // The paragraphs of a tight list are marked as hidden.

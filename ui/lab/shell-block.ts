@@ -3,7 +3,9 @@
 /** The languages of blocks that contain shell commands. This includes blocks without a language. */
 const SHELL_LANGUAGE = /^(?:|sh|bash|zsh|ksh|shell|shell-?script|console|terminal|(?:sh|shell)-?session)$/i;
 const PROMPT = "$ ";
+/** Captures the delimiter of a here-document, as in `<<EOF` or `<<-'EOF'`, but not of a `<<<` here-string. */
 const HERE_DOCUMENT = /(?<!<)<<-?\s*['"\\]?(\w+)/;
+/** Matches a line that ends in a backslash, `|` or `&&`. */
 const CONTINUED_LINE = /(?:\\|\||&&)\s*$/;
 
 /** Removes the prompts and the output from a transcript. */

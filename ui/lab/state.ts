@@ -59,14 +59,14 @@ export interface CheckMessage {
   readonly text: string;
   /** An error message, or the expected and the actual output. */
   readonly found?: string;
-  /** What the checked object is waiting for. */
+  /** The reasons that the checked object is not ready, from `mockube why`. */
   readonly why?: string;
 }
 
 /** The response to `POST lab/check`. */
 export interface CheckResult {
   readonly missing: readonly CheckMessage[];
-  /** Why the solution works, when nothing is missing. */
+  /** An explanation of the solution. Set only if all checks passed. */
   readonly why?: string;
 }
 

@@ -22,13 +22,14 @@ export function terminalTabs(
   set: (change: Pick<PageState, "terminals">) => void,
 ): TerminalActions {
   const screens = new Map<number, Promise<TerminalScreen>>();
-  /** What to paste into each added terminal once it is open. */
+  /** The commands to paste into each new terminal once it has opened, by terminal ID. */
   const pending = new Map<number, string>();
   /** The ID of the terminal last opened for a command, until the user types in it. */
   let unused: number | undefined;
   let lastId = FIRST_TAB.shown;
 
   function addTerminal(commands = ""): void {
+    // A terminal opened for commands replaces the previous such terminal, unless the user has typed in that one.
     const ids = get().terminals.ids.filter((id) => !commands || id !== unused);
     const id = ++lastId;
     if (commands) unused = id;

@@ -37,9 +37,9 @@ const readyEndpoints = (object: ObjectSummary | undefined): number =>
 function stateOf(object: ObjectSummary | undefined): string {
   if (object?.kind === "PersistentVolumeClaim") return object.status;
   if (object?.kind === "Node") return nodeProblem(object) ? "NotReady" : "Ready";
-  return object && object.kind !== "ReplicaSet" && "ready" in object && typeof object.ready === "number"
-    ? `${object.ready}/${object.wanted ?? "?"}`
-    : "";
+  if (!object || object.kind === "ReplicaSet") return "";
+  // Only workloads have a numeric `ready`.
+  return "ready" in object && typeof object.ready === "number" ? `${object.ready}/${object.wanted ?? "?"}` : "";
 }
 
 function describeChange(

@@ -31,6 +31,7 @@ export function findFailingPod({ slots, wanted, ready }: WorkloadModel): FaultMo
 /** Extracts the kubelet's message from a wait reason, such as `configmap "settings" not found`. */
 export function kubeletMessage({ slot }: FaultModel, reason = ""): string {
   const status = slot.pod?.status ?? "";
+  // Take the text after the first ": " that follows the pod's status.
   const [, ...details] = reason.slice(Math.max(0, reason.indexOf(status))).split(": ");
   return details.join(": ") || status;
 }

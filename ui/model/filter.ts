@@ -1,4 +1,7 @@
-/** Filters the view model by a search query, or to the objects with problems. Pure. */
+/**
+ * Filters the view model by a search query, or to the objects with problems. In the model, `groups` are workloads, a
+ * slot is an existing or expected pod, and `look` is its display state. Pure.
+ */
 import { keyOf, type ObjectSummary, summaryKey } from "../history/summary.js";
 import type { ShownReason } from "../history/wait-reasons.js";
 import { nodeProblem } from "./nodes.js";
@@ -81,6 +84,7 @@ export function search(model: ViewModel, query: string): ViewModel {
     for (const { key, service } of model.services) if (service.dnsName && matches(service.dnsName)) keys.add(key);
   }
 
+  // Extend the matches: from Ingresses to their Services, and from Services, storage and workloads to their pods.
   for (const { key, routes } of model.ingresses) if (keys.has(key)) for (const { to } of routes) if (to) keys.add(to);
   for (const { key, endpoints } of model.services)
     if (keys.has(key)) for (const pod of endpoints) if (pod.key) keys.add(pod.key);

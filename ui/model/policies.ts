@@ -69,16 +69,14 @@ function resolvePeer(
     for (const [key, pod] of namespacePods) {
       if (!matchesValidSelector(podSelector, pod.labels)) continue;
       const top = rootOwner(snapshot, pod) ?? key;
-      sources.set(`${namespace === policyNamespace ? "" : `${namespace}/`}${parseSummaryKey(top).name}`, top);
+      const namespacePrefix = namespace === policyNamespace ? "" : `${namespace}/`;
+      sources.set(namespacePrefix + parseSummaryKey(top).name, top);
     }
   }
   if (sources.size > 0) return sources;
-  return new Map([
-    [
-      [formatSelector(podSelector), namespaceSelector && formatSelector(namespaceSelector)].filter(Boolean).join(" · "),
-      undefined,
-    ],
-  ]);
+  // No pod matches, so show the selectors themselves.
+  const selectors = [formatSelector(podSelector), namespaceSelector && formatSelector(namespaceSelector)];
+  return new Map([[selectors.filter(Boolean).join(" · "), undefined]]);
 }
 
 export function buildPolicyModels(

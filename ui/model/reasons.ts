@@ -7,9 +7,13 @@ import { displayStateOf } from "./pods.js";
 /** The fields of a reason that the page uses. */
 export interface ReasonSummary {
   readonly about?: { readonly kind: string; readonly namespace?: string; readonly name: string };
+  /** The cause alone, without the object's name. */
   readonly because: string;
+  /** The Kubernetes rule that makes the object wait. */
   readonly rule?: string;
+  /** The event or action that would end the wait. */
   readonly unblocks?: string;
+  /** The full explanation, which contains `because`. */
   readonly sentence: string;
   /** The next scheduled event, such as a retry. */
   readonly next?: object;
@@ -58,7 +62,7 @@ const REDUNDANT_FINDINGS: ReadonlySet<string> = new Set(["NotReady", "Failed", "
 export const summarizeFindings = ({ findings = [] }: Explained): string[] =>
   findings.filter(({ code }) => !REDUNDANT_FINDINGS.has(code)).map(({ message, fix }) => `${message}\n${fix}`);
 
-/** What an object waits for. */
+/** The reason that an object is waiting, prepared for display. */
 export interface WaitReason {
   readonly text: string;
   /** The cause without the object's name, for narrow layouts. */

@@ -20,6 +20,7 @@ function ingressesByService(snapshot: ClusterSnapshot): ReadonlyMap<string, read
 /** Yields groups of related keys, one per pod, plus groups for objects without pods. */
 function* relatedGroups(snapshot: ClusterSnapshot): Iterable<readonly string[]> {
   const entrances = ingressesByService(snapshot);
+  // For each pod, the keys of the policies, Services and Ingresses in front of it.
   const upstream = new Map<string, string[]>();
   for (const { key, pods, allowed } of buildPolicyModels(snapshot, everywhere)) {
     yield [key, ...allowed];
@@ -45,6 +46,7 @@ function* relatedGroups(snapshot: ClusterSnapshot): Iterable<readonly string[]> 
       const of = keyOf("PersistentVolumeClaim", namespace, claim.name);
       return storageByClaim.get(of) ?? [of];
     };
+    // Standalone pods are in an unnamed group, which has no workload.
     const top = name === "" ? [] : [key];
     yield top;
     for (const claim of retainedClaims) yield [...top, ...storageOf(claim)];

@@ -40,6 +40,7 @@ const OWNERS = [
 const ROUTING_KINDS = ["Ingress", "Service", "NetworkPolicy"];
 const STORAGE = ["PersistentVolumeClaim", "PersistentVolume"];
 
+/** Returns the relation to read as "`kind` … `other`", as in "Pod runsOn Node". */
 function relationByKind(kind: string, other: string): Relation {
   if (ROUTING_KINDS.includes(kind))
     return ROUTING_KINDS.includes(other) && ROUTING_KINDS.indexOf(other) < ROUTING_KINDS.indexOf(kind)
@@ -57,6 +58,7 @@ function relationByKind(kind: string, other: string): Relation {
 function isAllowedPeer(snapshot: ClusterSnapshot, policy: string, key: string): boolean {
   const networkPolicy = snapshot.get(policy);
   const object = snapshot.get(key);
+  // Apart from pods, only workloads have both `ready` and `labels`.
   return (
     networkPolicy?.kind === "NetworkPolicy" &&
     object?.kind !== "Pod" &&
@@ -75,6 +77,7 @@ function classifyRelation(snapshot: ClusterSnapshot, key: string, other: string)
 
 /** The sort order of related objects. Pods precede their workloads, because long lists are truncated. */
 const ORDER = [...ROUTING_KINDS, "Pod", ...OWNERS, "Node", ...STORAGE];
+/** Sorts by kind, then by key. Adding 10 gives every index two digits, so that they compare correctly as text. */
 const sortKey = (key: string): string => `${ORDER.indexOf(parseSummaryKey(key).kind) + 10} ${key}`;
 
 /** Groups the keys of related objects by relation. */

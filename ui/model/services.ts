@@ -38,6 +38,7 @@ function dnsNameOf(service: ServiceSummary, { address, hostname, ready }: SliceE
   if (!ready || !service.dnsName || service.type === "ExternalName") return undefined;
   // Omit IP-based names unless the Service is headless, because they are rarely used.
   if (!hostname && !isHeadless(service)) return undefined;
+  // A DNS label cannot end in a dash, so an IPv6 address that ends in "::" gets a trailing 0.
   return `${hostname ?? address.replaceAll(/[.:]/g, "-").replace(/-$/, "-0")}.${service.dnsName}`;
 }
 
@@ -59,14 +60,15 @@ export function buildServiceModels(
   isShown: (namespace: string) => boolean,
   only?: string,
 ): readonly ServiceModel[] {
+  const isWanted = (serviceName: string): boolean => only === undefined || only === serviceName;
   const answers = new Map<string, SliceEndpointSummary[]>();
   const pods = new Map<string, PodSummary[]>();
   const services: [string, ServiceSummary][] = [];
   for (const [key, object] of snapshot) {
     if (!isShown(object.namespace)) continue;
-    if (object.kind === "Service" && (only ?? object.name) === object.name) services.push([key, object]);
+    if (object.kind === "Service" && isWanted(object.name)) services.push([key, object]);
     else if (object.kind === "Pod") addTo(pods, object.namespace, object);
-    else if (object.kind === "EndpointSlice" && (only ?? object.service) === object.service)
+    else if (object.kind === "EndpointSlice" && isWanted(object.service))
       for (const answer of object.answers) addTo(answers, keyOf("Service", object.namespace, object.service), answer);
   }
   return services
@@ -125,9 +127,8 @@ export const selectorOf = ({ selector = {} }: ServiceSummary): readonly string[]
   Object.entries(selector).map(([name, value]) => `${name}=${value}`);
 
 /**
- * Compares a pod's labels with a Service's selector. Returns an empty list unless the pod matches or nearly matches. A
- * near miss can explain a missing endpoint: the pod matches at least one label. If the Service selects no pods, having
- * one of the selector's keys is enough.
+ * Compares a pod's labels with a Service's selector, to explain a missing endpoint. Returns an empty list unless the
+ * pod matches at least one label or, if the Service selects no pods, has at least one of the selector's keys.
  */
 export function compareLabels({ service, condition }: ServiceModel, pod: PodSummary): readonly LabelMatch[] {
   if (pod.namespace !== service.namespace) return [];

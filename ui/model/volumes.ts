@@ -3,6 +3,10 @@ import type { ClusterSnapshot } from "../history/history.js";
 import { type ClaimSummary, keyOf, parseSummaryKey, type VolumeSummary } from "../history/summary.js";
 
 type ClaimCondition = "bound" | "lost" | "leaving" | "waitsForPod" | "unbound";
+/**
+ * The state of an unbound volume: `kept` after its claim was deleted, `reserved` for a named claim, or `leaving` while
+ * it is being deleted.
+ */
 export type VolumeCondition = "kept" | "free" | "reserved" | "failed" | "leaving";
 
 export interface ClaimModel {

@@ -88,6 +88,9 @@ function ordinalSlots(snapshot: ClusterSnapshot, set: WorkloadSummary, pods: rea
   return [...slots.values()].sort((a, b) => ordinalOf(a.name) - ordinalOf(b.name));
 }
 
+/**
+ * Returns the claims that are named like the StatefulSet's (`TEMPLATE-SET-ORDINAL`), but belong to none of its slots.
+ */
 function keptClaims(
   claims: readonly ClaimSummary[],
   { claims: templates = [], name }: WorkloadSummary,
@@ -109,6 +112,7 @@ export function buildWorkloadModels(
   for (const [key, object] of snapshot) {
     if (!isShown(object.namespace)) continue;
     if (object.kind === "Pod") {
+      // The pods without an owner share one group per namespace, whose name is empty.
       const top = rootOwner(snapshot, object) ?? keyOf("Pod", object.namespace, "");
       addTo(pods, top, object);
       if (!workloads.has(top)) workloads.set(top, undefined);
@@ -126,6 +130,7 @@ export function buildWorkloadModels(
     const ready = workload ? workload.ready : own.filter((pod) => pod.ready).length;
     return { key, kind, namespace, name, wanted: workload?.wanted, ready, slots, retainedClaims };
   });
+  // Kinds that are not in `KIND_ORDER` get the rank 9, and so come last.
   const order = (group: WorkloadModel): string =>
     `${ORDER.indexOf(group.kind) + 1 || 9} ${group.namespace} ${group.name}`;
   return groups.sort((a, b) => (order(a) < order(b) ? -1 : 1));

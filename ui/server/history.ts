@@ -33,7 +33,8 @@ export function recordHistory({ informers }: Pick<Cluster, "informers">): Histor
   }
   // Batches the changes of one event loop turn into one line.
   function record(change: HistoryChange): void {
-    if (pending.push(change) === 1 && history) setImmediate(flush);
+    pending.push(change);
+    if (pending.length === 1 && history) setImmediate(flush);
   }
 
   const handlers = WATCHED_RESOURCES.map(({ resource, summarize }) => {
@@ -56,7 +57,7 @@ export function recordHistory({ informers }: Pick<Cluster, "informers">): Histor
     });
   });
 
-  // Existing objects form the initial snapshot.
+  // The informers have just delivered the existing objects to `pending`. They form the initial snapshot.
   const initial = new ClusterHistory({
     at: Date.now(),
     scene: pending.flatMap(({ key, now }) => (now ? [[key, now] as const] : [])),

@@ -10,7 +10,8 @@ const hostnameOf = (host: string): string =>
 
 /**
  * Whether a Host header is acceptable for a server that listens on `host`. Unknown names are rejected to prevent DNS
- * rebinding, which cannot use an IP address. A server on a wildcard address accepts any name.
+ * rebinding. IP addresses are accepted, because that attack needs a name. A server on a wildcard address accepts any
+ * name.
  */
 export function isAllowedHost(host: string, header = ""): boolean {
   const name = hostnameOf(header);

@@ -28,7 +28,10 @@ interface ClusterSite extends PageSite {
   stop(): void;
 }
 
-/** Creates a cluster's routes. Recording starts at the first history request. */
+/**
+ * Creates a cluster's routes. `GET film` streams the history of changes, whose recording starts at the first such
+ * request.
+ */
 export function createClusterSite(cluster: Cluster, more: ControlRoutes = {}): ClusterSite {
   let stream: HistoryStream | undefined;
   return {

@@ -84,6 +84,7 @@ function summarizePod(pod: Pod): ObjectSummary {
   };
 }
 
+/** Creates the summarizer of a workload kind. `counts` extracts the fields that differ between kinds. */
 const workload =
   <T extends TemplateOwner | CronJob>(
     kind: WorkloadSummary["kind"],

@@ -13,6 +13,7 @@ const PAGE_SIZE = 50;
 /** Whether to list an Event. Normal node Events are hidden, because they would crowd out pod Events. */
 const isNoteworthy = ({ about, warning }: EventSummary): boolean => warning === true || !about.startsWith("Node/");
 
+/** Returns Events, newest first: those about the object with the key `about`, or else those in the shown namespaces. */
 export function latestEvents(state: PageState, about?: string): EventSummary[] {
   const isShown = namespaceFilter(state);
   const events: EventSummary[] = [];

@@ -14,6 +14,7 @@ interface LogProps {
 function scrollToEnd(log: HTMLElement): void {
   log.style.paddingBottom = "";
   const hidden = log.scrollHeight - log.clientHeight;
+  // Walk backwards to the first line that is fully visible when scrolled to the end.
   let first = log.lastElementChild as HTMLElement | null;
   for (
     let before = first;
@@ -43,6 +44,7 @@ export function Log({ of, pod: { containers, status, restarts }, texts, follow }
   }, [lines]);
   const noticeEnd = (): void => {
     const { scrollTop = 0, clientHeight = 0, scrollHeight = 0 } = element.current ?? {};
+    // Within 20 pixels of the bottom counts as the end.
     isAtEnd.current = scrollTop + clientHeight > scrollHeight - 20;
   };
   return (

@@ -1,4 +1,7 @@
-/** Finds the columns of a class list that contain the names. Pure. */
+/**
+ * Finds the columns of a class list that contain the names: by English or Korean headings (`findByHeading`), by the
+ * cells' contents (`findByContent`) or by the user's choice (`findChosen`). Pure.
+ */
 import type { ListRow } from "./rows.js";
 
 export interface NameColumns {
@@ -8,11 +11,13 @@ export interface NameColumns {
   readonly choices: readonly (readonly number[])[];
 }
 
-/** Titles and notes may come before the header. */
+/** How many rows are searched for the header, which may come after titles and notes. */
 const MAX_HEADER_ROW = 30;
 
+/** English and Korean words for a learner. */
 const ROLE = "(?:student|learner|participant|attendee|trainee|학생|수강생|교육생|참가자|참석자|학습자)s?";
 const PERSON = new RegExp(`^${ROLE}$`);
+/** Matches a full-name heading, such as "Name" or "Student full name", after `normalizeHeading`. */
 const FULL = new RegExp(`^(?:(?:${ROLE}|your)?(?:full)?(?:names?|이름|성명|성함)|${ROLE}명)$`);
 const GIVEN = new RegExp(`^(?:${ROLE}|legal)?(?:(?:first|given|fore)names?|first)$`);
 const MIDDLE = new RegExp(`^(?:${ROLE}|legal)?middlenames?$`);
@@ -25,23 +30,26 @@ const OTHER = new RegExp(
   `^(?:#|(?:${ROLE})?(?:no|nr|number|id)|e?mail(?:address)?|phone|timestamp|번호|순번|연번|학번|사번|이메일|연락처|타임스탬프)$`,
 );
 
+/** Lowercases a heading, and keeps only its letters, digits and "#". */
 export const normalizeHeading = (cell: string): string =>
   cell
     .normalize("NFKC")
     .toLowerCase()
     .replace(/[^\p{L}\p{N}#]/gu, "");
+/** Removes remarks in parentheses or square brackets, as in "Name (required)". */
 const withoutRemark = (cell: string): string => cell.replace(/[([][^()[\]]*[)\]]/g, "").trim();
 const keyOf = (cell: string): string => normalizeHeading(withoutRemark(cell));
 
 const indexesOf = (row: ListRow, test: (cell: string, column: number) => boolean): number[] =>
   row.flatMap((cell, column) => (test(cell, column) ? column : []));
+/** Makes each column a choice of its own, instead of joining them into one name. */
 const separately = (columns: readonly number[]): number[][] => columns.map((column) => [column]);
 
 export const hasLetters = (cell = ""): boolean => /\p{L}/u.test(cell);
 
 /**
- * Whether a row has a non-name heading, such as "No" or "Email". "No" is also a common answer, so numbers or addresses
- * must follow below it.
+ * Whether a row has a non-name heading, such as "No" or "Email". "No" can also be an answer in a data row, so the row
+ * itself must have no number or email address, and one must appear in the two rows below.
  */
 function hasOtherHeading(rows: readonly ListRow[], index: number): boolean {
   const row = rows[index];
@@ -59,6 +67,7 @@ function areDistinct(rows: readonly ListRow[], columns: readonly number[]): bool
 
 /** Finds the columns whose headings unambiguously denote a person's name or a part of it. */
 function personColumns(header: ListRow, rows: readonly ListRow[]): number[][] {
+  // Each of these arrays holds the first matching column, or is empty.
   const [given, middle, family] = [GIVEN, MIDDLE, FAMILY].map((part) =>
     indexesOf(header, (cell) => part.test(keyOf(cell))).slice(0, 1),
   );
@@ -69,10 +78,12 @@ function personColumns(header: ListRow, rows: readonly ListRow[]): number[][] {
   const isPart = sides === 1 && full.length === 1 && /^(?:name|이름)$/.test(keyOf(header[full[0]]));
   if (full.length > 0 && !isPart) return separately(full);
   const parts = [...given, ...middle, ...family, ...full].sort((a, b) => a - b);
+  // A lone "First" or "Last", without the word "name", is not enough.
   if (sides === 0 || (parts.length === 1 && !/name/i.test(header[parts[0]]))) return [];
+  // With Korean headings (성 means family name), the family name comes first.
   if (family.length > 0 && /^성/.test(keyOf(header[family[0]]))) return [[...new Set([...family, ...parts])]];
-  // Earlier releases read "Name" without "Surname". Keep that if the names are distinct, because learners' folders
-  // derive from their names.
+  // Earlier releases read only headings that end in the word "name", and so skipped "Surname". Keep doing that if the
+  // names are still distinct, because learners' folders are named after them.
   const earlier = parts.filter((column) => ENDS_IN_NAME.test(header[column]));
   return [earlier.length > 0 && areDistinct(rows, earlier) ? earlier : parts];
 }
@@ -104,7 +115,10 @@ export function findByHeading(rows: readonly ListRow[]): NameColumns | undefined
 const findOtherHeader = (rows: readonly ListRow[]): number =>
   rows.slice(0, MAX_HEADER_ROW).findIndex((_, index) => hasOtherHeading(rows, index));
 
-/** Uses the first column, unless it has row numbers or a group, and other columns look like names. */
+/**
+ * Guesses the name columns from the cells. The first column wins if its cells are distinct and mostly contain letters.
+ * Otherwise, every column that looks like names is a candidate.
+ */
 export function findByContent(rows: readonly ListRow[]): NameColumns {
   const header = findOtherHeader(rows);
   const body = rows.slice(header + 1);

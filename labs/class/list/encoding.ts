@@ -22,6 +22,7 @@ const count = (text: string, pattern: RegExp): number => text.match(pattern)?.le
  */
 function tryDecodeKorean(bytes: Uint8Array): ListText | undefined {
   const text = new TextDecoder("euc-kr").decode(bytes);
+  // Require two adjacent Hangul syllables, and that at least 80% of the non-ASCII letters are Hangul.
   const isHangul = /[가-힣]{2}/.test(text) && count(text, /[가-힣]/g) >= 0.8 * count(text, /(?=\p{L})\P{ASCII}/gu);
   return isHangul && !/[\x80-\x9f\ufffd]/.test(text) ? { text, guessed: "CP949" } : undefined;
 }
@@ -31,9 +32,12 @@ function tryDecodeKorean(bytes: Uint8Array): ListText | undefined {
  * O’Brien.
  */
 function tryDecodeWestern(bytes: Uint8Array): ListText | undefined {
+  // 0x92 is the typographic apostrophe in Windows-1252.
   const text = Buffer.from(bytes)
     .toString("latin1")
     .replace(/(?<=[A-Z])\x92/g, "’");
+  // Signs of another encoding: a control character or symbol, three accented letters in a row, or two with no ASCII
+  // letter beside them.
   const isLatin = !/[\x80-\x9f\xa1-\xbf]|[À-ÿ]{3}|(?<![a-z])[À-ÿ]{2}(?![a-z])/i.test(text);
   return isLatin ? { text, guessed: "Windows-1252" } : undefined;
 }

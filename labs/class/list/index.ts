@@ -9,10 +9,13 @@ interface ClassList {
   readonly headings: readonly string[];
 }
 
+/** Matches the start of a summary cell, such as "Total" or "Average", in English or Korean. */
 const TOTAL_LABEL =
   /^(?:(?:grand |sub)?totals?|count|average|points possible|(?:총|합|소)?\s?계|총\s?(?:원|인원)?|인원|평균)/i;
 const HEAD_COUNT = /^\d+\s?(?:명|students|learners|participants|people)$/i;
+/** Matches the text that may follow `TOTAL_LABEL`, such as " students: 30". */
 const TOTAL_REST = /^\s?(?:students|learners|participants)?[\s:]*(?:\d+\s?(?:명|students|learners|participants)?)?$/i;
+/** Matches the start of a footnote or an export date. */
 const FOOTNOTE = /^(?:※|[*#]+\s|(?:notes?|source)\s?:|(?:exported|generated|printed)\b|출력일|작성일)/i;
 /** Matches a title row. "Table 1" is the default table name in Apple Numbers. */
 const TITLE = /명단|명렬|출석부|\b(?:roster|(?:class|student) list)\b|^(?:table|표) 1$/i;
@@ -23,12 +26,14 @@ const isTotal = (cell: string): boolean =>
 /** Joins a row's name columns. Korean names get no space after the family name. */
 function joinNameColumns(row: ListRow, columns: readonly number[], header: ListRow): string {
   const parts = columns.map((column) => row[column]).filter(Boolean);
+  // 성 and 성씨 are the Korean headings for the family name.
   const isKorean = /^성씨?$/.test(normalizeHeading(header[columns[0]] ?? "")) && !/[a-z]/i.test(parts.join(""));
   return parts.join(isKorean ? "" : " ");
 }
 
 function withoutTitle(rows: readonly ListRow[]): readonly ListRow[] {
   const [first = [], second = []] = rows.slice(0, 2).map((row) => row.filter(Boolean));
+  // If "Table 2" follows, then "Table 1" is an entry of the list and not its title.
   const isTitle = first.length === 1 && TITLE.test(first[0]) && !/^(?:table|표) 2$/i.test(second[0] ?? "");
   return isTitle ? rows.slice(1) : rows;
 }
@@ -42,8 +47,14 @@ function extractNames(rows: readonly ListRow[], { header, choices: [columns] }: 
     const isSummary = isTotal(name) || (isTotal(first) && !hasLetters(name));
     return name === "" || name === repeatedHeader || isSummary || FOOTNOTE.test(name) ? [] : name;
   });
+  // Drop a last row that holds only the number of names above it.
   const endsWithCount = names.at(-1) === String(names.length - 1) && names.slice(0, -1).every(hasLetters);
   return endsWithCount ? names.slice(0, -1) : names;
+}
+
+function hasMultiColumnHeader(rows: readonly ListRow[]): boolean {
+  const nameColumns = findByHeading(rows);
+  return nameColumns !== undefined && rows[nameColumns.header].length > 1;
 }
 
 function describeChoices(rows: readonly ListRow[], { header, choices }: NameColumns): readonly string[] {
@@ -60,7 +71,7 @@ function splitRows(text: string, file: string, isChosen: boolean): readonly List
   if (isChosen || /\.(csv|tsv)$/i.test(file)) return parseRows(text, file);
   const lines = text.split(/[\r\n]/).flatMap((line) => line.trim() || []);
   const cells = lines.map((line) => line.split(/[,;]/));
-  const isTable = lines.some((line) => line.includes("\t")) || cells[findByHeading(cells)?.header ?? -1]?.length > 1;
+  const isTable = lines.some((line) => line.includes("\t")) || hasMultiColumnHeader(cells);
   return isTable ? parseRows(text, file) : lines.map((line) => [line]);
 }
 

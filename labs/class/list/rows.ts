@@ -4,7 +4,7 @@ import { UserError } from "../../../client/user-error.js";
 
 export type ListRow = readonly string[];
 
-/** Excel's way to declare the delimiter, in the first line. */
+/** Matches a first line such as `sep=;`, with which Excel declares the delimiter. */
 const DECLARATION = /^"?sep=(.)"?[,;\t]*(?=\n|$)/i;
 
 /** Returns the delimiter that occurs in most lines. A tie goes to the one that is less likely to be part of a cell. */

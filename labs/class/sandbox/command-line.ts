@@ -28,9 +28,10 @@ function countsThreadsPerNamespace(release: string): boolean {
 }
 
 /**
- * Builds the command that runs kubectl in the sandbox, preserving the working directory. It first enters the owner's
- * user namespace, which permits entering the other namespaces. It then enters the learner's, which drops all
- * capabilities. `unshare` stays outside to wait for kubectl, even after Ctrl-C.
+ * Builds the command that runs kubectl in the sandbox, preserving the working directory. `owner` and `learner` are the
+ * PIDs of the processes that hold the namespaces. The first `nsenter` joins the owner's user namespace, which permits
+ * joining the others. The second joins the learner's, which drops all capabilities. `unshare` stays outside to wait for
+ * kubectl, even after Ctrl-C.
  */
 export function sandboxCommandLine(
   { setpriv, prlimit, nsenter, unshare }: SandboxTools,

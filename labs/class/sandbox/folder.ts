@@ -6,7 +6,7 @@ import { closeSync, constants, openSync, readlinkSync } from "node:fs";
 import path from "node:path";
 
 const { O_DIRECTORY = 0, O_NOFOLLOW = 0 } = constants;
-/** As many links as Linux follows in one path. */
+/** Linux's limit on the symbolic links in one path. */
 const MAX_SYMLINKS = 40;
 
 /** Opens a subfolder and returns its descriptor. For a symbolic link, returns its target instead. */

@@ -24,6 +24,7 @@ const COMMAND_TIMEOUT_MS = 60 * 60 * 1000;
 
 interface OpenedSandbox {
   readonly namespaces: SandboxNamespaces;
+  /** Opens sockets inside the sandbox's network namespace. */
   readonly broker: SocketBroker;
   readonly servers: readonly Server[];
 }
@@ -74,6 +75,7 @@ export function createSandbox(tools: SandboxTools, options: SandboxOptions, slot
   async function start({ args, folder, env, terminal }: SandboxedCommand, nice: number): Promise<SandboxedProcess> {
     opened ??= startOpening();
     const { namespaces } = await opened;
+    // Pass the working directory by file descriptor, so that the host never follows a learner's symlinks.
     const descriptor = openFolder(`/proc/${namespaces.owner}/root`, folder);
     const command = {
       words: [...sandboxCommandLine(tools, namespaces, release()), ...args],

@@ -5,7 +5,7 @@ import type { SandboxedProcess } from "./types.js";
 
 const { priority } = constants;
 
-/** A command line, with its folder on this machine and its variables. */
+/** A command to spawn on the host. */
 export interface SandboxStart {
   readonly words: readonly string[];
   readonly folder: string;
@@ -48,8 +48,9 @@ export function lowerPriority(pid: number, nice: number): void {
 }
 
 /**
- * Provides `signal` and `exited`. `group` is the process group of kubectl and its wrappers. The wrappers must outlive
- * kubectl, because the namespaces cannot end until all their processes are reaped.
+ * Provides `signal` and `exited`. Signals go to `group`, the process group of kubectl and its wrapper programs. SIGKILL
+ * goes only to kubectl, so that the wrappers survive to reap it: a namespace cannot end until all of its processes are
+ * reaped.
  */
 export function createProcessControls(
   group: number,

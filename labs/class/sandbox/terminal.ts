@@ -22,6 +22,7 @@ export async function startOnTerminal(
   size: WindowSize,
 ): Promise<SandboxedProcess> {
   const { spawn } = await import("@lydell/node-pty");
+  // The script prints this unique mark and the exit code when kubectl ends.
   const mark = `\u001e${randomUUID()}:`;
   const shell = {
     name: env.TERM || "xterm-256color",
@@ -32,6 +33,7 @@ export async function startOnTerminal(
     encoding: null,
   };
   const pty = spawn("/bin/sh", ["-c", SCRIPT, mark, folder, ...words], shell);
+  // kubectl is the shell's grandchild: the shell runs `unshare`, which forks it.
   const kubectl = (): readonly number[] => childrenOf(pty.pid).flatMap(childrenOf);
   let isPaused = false;
   /** Stops kubectl while the reader is slow. */

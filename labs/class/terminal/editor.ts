@@ -31,6 +31,7 @@ export function createEditorBridge(port: number, folder: string): EditorBridge {
 
   async function edit(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const file = decodeURI(request.url ?? "");
+    // KUBE_EDITOR passes the session's ID with `--as`, which kubectl sends as the Impersonate-User header.
     const process = waiting.get(String(request.headers["impersonate-user"]));
     // some versions of kubectl first ask for the version of the server
     if (!process || !file.startsWith(`${folder}/`)) return void response.writeHead(404).end();

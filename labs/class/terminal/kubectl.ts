@@ -30,6 +30,7 @@ function pipeInput({ source }: Descriptor, child: SandboxedProcess): () => void 
   void (async () => {
     while (!isDone) {
       const bytes = await next();
+      // If piping stopped during the wait, push the bytes back for the next reader.
       if (isDone && bytes) source?.untake(bytes);
       else if (!child.write(bytes)) await child.ready();
       if (!bytes) return;
@@ -108,12 +109,14 @@ export const createKubectlProgram =
         if (error instanceof SandboxBusy) return error.message;
         throw error;
       });
+      // A string is the message of a sandbox that refused to start kubectl.
       if (typeof child === "string") return await fail(process, child);
       const code = await attach(process, child, hasTerminal);
       isDone = true;
       return code;
     } finally {
       editing.close();
+      // If the simulated process ended first, kill the real kubectl.
       if (!isDone)
         started.then(
           (child) => child.signal("SIGKILL"),

@@ -62,6 +62,7 @@ export const DISCARD: Sink = {
 /** Builds an NXDOMAIN response. Source: RFC 1035, 4.1.1. */
 export function nxdomain(question: Uint8Array): Uint8Array {
   const answer = Uint8Array.from(question);
+  // Turn the query into a response: set the QR bit, and set the low four bits of the flags (RCODE) to 3.
   answer[2] |= 0x80;
   answer[3] = (answer[3] & 0xf0) | 3;
   return answer;
@@ -96,6 +97,7 @@ function proxyTo(connection: Duplex, host: string, port: number): void {
 
 export function createLaptop(owner: LaptopOwner, { folder, address, containers, openSandbox }: LaptopParts): Laptop {
   const { learner, cluster } = owner;
+  // Remove the brackets around an IPv6 address.
   const host = new URL(cluster.url).hostname.replace(/^\[(.*)\]$/, "$1");
   const home = `/home/${learner.id}`;
   const editors = createEditorBridge(EDITOR_PORT, `${home}/.kube/tmp`);

@@ -63,8 +63,11 @@ export function createLaptops(folder: string, openSandbox: OpenSandbox): Laptops
     time: systemClock,
     memory: DEFAULT_PROGRAM_MEMORY,
     state: path.dirname(folder),
+    // Every DNS query fails.
     ask: async (question) => nxdomain(question),
+    // A laptop may connect only to its own address.
     lets: (from, to) => from === to.address,
+    // Ports that no simulated program listens on lead to the API server or to the sandbox's port-forwards.
     beyond: async (address, port) => laptops.get(address)?.connect(port),
     laptop: {
       kubectl: createKubectlProgram(laptopOf),
@@ -82,14 +85,14 @@ export function createLaptops(folder: string, openSandbox: OpenSandbox): Laptops
         openSandbox,
       });
       laptops.set(address, laptop);
-      let open = 0;
+      let terminalCount = 0;
       const terminals: Terminals = (socket) => {
-        if (open === MAX_TERMINALS) {
-          socket.send(`You already have ${open} terminals open: close one first.\r\n`);
+        if (terminalCount === MAX_TERMINALS) {
+          socket.send(`You already have ${terminalCount} terminals open: close one first.\r\n`);
           return socket.close();
         }
-        open++;
-        socket.on("close", () => open--);
+        terminalCount++;
+        socket.on("close", () => terminalCount--);
         // Hold back the browser's messages until the shell exists.
         socket.pause();
         laptop

@@ -7,7 +7,10 @@ import { type Texts, textsFor } from "../../../ui/texts/index.js";
 import { phrasesFor } from "../../engine/phrases.js";
 import type { LaptopOwner } from "./laptop.js";
 
-/** The `mockube lab` commands that lessons mention, which have buttons with the same keys in `Texts`. */
+/**
+ * The `mockube lab` subcommands that a class replaces with buttons. Each is also the key of its button's label in
+ * `Texts`.
+ */
 const BUTTONS = ["check", "hint", "solution", "finish"] as const;
 
 function usage([, command, action]: readonly string[], words: Texts): string {
@@ -37,6 +40,7 @@ export const createMockubeProgram =
       return 0;
     }
     const at = words.findIndex((word) => /^(?:-n|--namespace)$/.test(word));
+    // Remove the flag and its value from the arguments.
     const [, namespaceArg] = at < 0 ? [] : words.splice(at, 2);
     if (command !== "why" || words.length === 0 || words.some((word) => word.startsWith("-"))) {
       await stderr.write(`${usage(args, textsFor(language))}\n`);

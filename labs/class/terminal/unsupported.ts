@@ -17,7 +17,7 @@ import { makeHome } from "./home.js";
 import { DISCARD, nxdomain } from "./laptop.js";
 import { runScript } from "./script.js";
 
-/** A dry run that takes longer is waiting for the cluster, which it does not have. */
+/** The time limit of a dry run. It has no cluster, so a script that waits for one would never end. */
 const DRY_RUN_MS = 3000;
 const DRY_RUN_PROGRAMS: Readonly<Record<string, Program>> = {
   kubectl: async () => 0,
@@ -81,7 +81,7 @@ async function dryRun(script: string, files: string): Promise<string> {
 export async function findUnsupported(script: string, files: string): Promise<string | undefined> {
   const program = findMissingProgram(script);
   if (program) return `the terminal has no ${program}`;
-  // Only running the script reveals unsupported options, and what the scripts among the lab's files call.
+  // Unsupported options, and programs called by the lab's own script files, show up only when the script runs.
   const errors = await dryRun(script, files);
   return errors.split("\n").find(isNotSimulatedError);
 }

@@ -16,7 +16,10 @@ const CONFIG_MAP_PATH = `/api/v1/namespaces/kube-system/configmaps/${NAME}`;
 const keyOf = (step: number, get: string): string =>
   `${step}-${createHash("sha256").update(get).digest("hex").slice(0, 12)}`;
 
-/** Saves the UIDs in each `get` result. An undefined result means that nothing was found. */
+/**
+ * Saves the UIDs of the objects in `results`, which maps a check's `kubectl get` arguments to the object or list that
+ * they returned, or to undefined if nothing was found.
+ */
 export async function saveUids(api: ClusterApi, step: number, results: ReadonlyMap<string, unknown>): Promise<void> {
   const data: Record<string, string> = {};
   for (const [get, result] of results) {

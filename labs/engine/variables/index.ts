@@ -49,6 +49,10 @@ async function listPods(object: ApiObject, api: ClusterApi): Promise<Pod[]> {
   return controlledPods(uid, pods, object.kind === "Deployment" ? await list(api, ["ReplicaSet"], namespace) : []);
 }
 
+/**
+ * Returns the workload behind a Service, such as `Deployment/web`. Returns "" if there is none, or if the Service has
+ * an EndpointSlice that the EndpointSlice controller does not manage.
+ */
 async function backend(service: ApiObject, api: ClusterApi): Promise<string> {
   const { namespace, name } = service.metadata;
   const [slices, workloads, pods, sets] = await Promise.all([
@@ -82,6 +86,7 @@ export function dailyTime(text: string): string {
   if (first >= start + DAY_MS) return "";
   // Check four years, so that a leap day is included.
   for (let at = first; at < start + 4 * 366 * DAY_MS; at += DAY_MS) if (schedule.next(at) !== at + DAY_MS) return "";
+  // Take HH:MM from the ISO timestamp.
   return new Date(first).toISOString().slice(11, 16);
 }
 

@@ -5,7 +5,7 @@ import { bootstrapPolicy } from "../../../api/kinds/rbac/policy/parse.js";
 import { getRelease, NEWEST_VERSION } from "../../../api/kinds/releases/index.js";
 import type { PolicyRule, RoleBinding, Subject } from "../../../api/kinds/schema/api/rbac.v1.js";
 
-/** What one binding grants to one subject. */
+/** The permissions that one binding grants to one subject. */
 export interface GrantedPermissions {
   /** A user name, `system:serviceaccount:NAMESPACE:NAME` or `group:NAME`. */
   readonly subject: string;
@@ -21,11 +21,12 @@ export interface GrantedPermissions {
 }
 
 /**
- * Limits the expansion of rules into actions, which multiplies their lists and may run on the teacher's machine. A role
- * or policy that exceeds the limits counts as allowing everything.
+ * Limits the work on the teacher's machine: a rule expands to every combination of its verbs, groups, resources and
+ * names. A role or policy over these limits counts as allowing everything.
  */
 const MAX_ACTIONS = 2000;
 const MAX_GRANTS = 500;
+/** Any verb on any resource in any group. */
 const EVERYTHING = ["* *.*"];
 const COMPONENT = /^system:(kube-|serviceaccount:kube-system:)/;
 
@@ -35,6 +36,7 @@ function expandActions(rules: readonly PolicyRule[]): string[] {
     const names = resourceNames.length > 0 ? resourceNames.map((name) => ` ${name}`) : [""];
     const count = (verbs?.length ?? 0) * (apiGroups.length * resources.length * names.length + nonResourceURLs.length);
     if (actions.length + count > MAX_ACTIONS) return EVERYTHING;
+    // Each target has the form `resource[.group][ name]`.
     const targets = apiGroups.flatMap((group) =>
       resources.flatMap((resource) => names.map((name) => `${resource}${group && `.${group}`}${name}`)),
     );

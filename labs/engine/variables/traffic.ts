@@ -24,6 +24,7 @@ interface TrafficCluster {
   readonly policies: readonly NetworkPolicy[];
 }
 
+/** A made-up namespace name and label value for hypothetical pods. */
 const OTHER = "other";
 /** Sample addresses from a range reserved for documentation, so that no real pod has them. */
 const [OUTSIDE_ADDRESS, NEW_POD_ADDRESS] = ["203.0.113.1", "203.0.113.2"];
@@ -33,6 +34,7 @@ const PORTS = [53, 80, 64_999];
 const MAX_SAMPLES = 20;
 const MAX_TARGET_PODS = 5;
 
+/** Removes duplicates, and keeps at most `MAX_SAMPLES` values. */
 const sample = <T>(values: readonly T[]): T[] =>
   [...new Map(values.map((value) => [JSON.stringify(value), value])).values()].slice(0, MAX_SAMPLES);
 
@@ -45,6 +47,10 @@ function labelsFor({ podSelector }: NetworkPolicyPeer): Record<string, string>[]
   return sets;
 }
 
+/**
+ * Tries every combination of candidate peer, port and protocol, and returns those that the policies allow for at least
+ * one of `targetPods`.
+ */
 export function allowedTraffic(
   direction: "ingress" | "egress",
   targetPods: readonly Pod[],
@@ -54,7 +60,10 @@ export function allowedTraffic(
   const peerIn = (namespace: string, labels: Readonly<Record<string, string>>, pod?: Pod): PolicyPeer => ({
     address: pod?.status?.podIP ?? NEW_POD_ADDRESS,
     pod: {
-      ...{ namespace, labels, name: pod?.metadata.name ?? "", nodeAddress: undefined },
+      namespace,
+      labels,
+      name: pod?.metadata.name ?? "",
+      nodeAddress: undefined,
       namespaceLabels: labelsOf.get(namespace) ?? { "kubernetes.io/metadata.name": namespace },
       port: (name, protocol) => pod && namedPort(pod, name, protocol),
     },
@@ -70,6 +79,7 @@ export function allowedTraffic(
   const rulePeers = rules.flatMap(({ peers }) => peers);
   const labelSets = sample([{}, ...rulePeers.flatMap(labelsFor)]);
   const addresses = sample([OUTSIDE_ADDRESS, ...rulePeers.flatMap(({ ipBlock }) => ipBlock?.cidr.split("/")[0] ?? [])]);
+  // The candidates are existing pods, a hypothetical pod for each namespace and label set, and plain IP addresses.
   const candidatePeers: PolicyPeer[] = [
     ...pods.filter(hasAddress).slice(0, MAX_SAMPLES).map(peerOf),
     ...sample([OTHER, ...labelsOf.keys()]).flatMap((name) => labelSets.map((labels) => peerIn(name, labels))),
@@ -84,8 +94,9 @@ export function allowedTraffic(
   const ports = sample([...PORTS, ...numbers.filter((port) => typeof port === "number")]);
 
   const targetPeers = targetPods.filter(hasAddress).slice(0, MAX_TARGET_PODS).map(peerOf);
-  // Ignore the peer's own policies, because a new peer might have none.
-  const [type, flip] = direction === "ingress" ? ["Ingress", true] : ["Egress", false];
+  const isIngress = direction === "ingress";
+  const type = isIngress ? "Ingress" : "Egress";
+  // Keep only this direction's rules. That ignores the peer's own policies, which a new peer might not have.
   const relevant = policies
     .filter(({ spec }) => spec?.policyTypes?.includes(type))
     .map((policy) => ({ ...policy, spec: { ...policy.spec, policyTypes: [type] } }) as NetworkPolicy);
@@ -95,7 +106,10 @@ export function allowedTraffic(
       (["TCP", "UDP", "SCTP"] as const).flatMap((protocol) => {
         const isAllowed = (end: PolicyPeer): boolean =>
           end.address !== other.address &&
-          !findBlockingPolicy({ from: flip ? other : end, to: flip ? end : other, port, protocol }, policiesIn);
+          !findBlockingPolicy(
+            { from: isIngress ? other : end, to: isIngress ? end : other, port, protocol },
+            policiesIn,
+          );
         const { namespace = "", labels = {} } = other.pod ?? {};
         return targetPeers.some(isAllowed) ? [{ namespace, labels, address: other.address, port, protocol }] : [];
       }),

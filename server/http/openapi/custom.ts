@@ -1,3 +1,4 @@
+/** Builds the OpenAPI operations and schema definitions of custom resources. */
 import { ALL_VERBS, type Kind } from "../../../api/kinds/kind.js";
 import type { CustomSchema } from "../../../api/kinds/schema/schema.js";
 import { CODES, type OpenApiDocument, type OpenApiOperation, type Param, type Payload } from "./model.js";
@@ -15,6 +16,7 @@ const PATCH_TYPES: readonly string[] = [
 const CONVENTIONS = "https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md";
 
 const listKind = (kind: Kind): string => kind.listKind ?? `${kind.kind}List`;
+/** Returns the name of the list's definition: the kind's definition name with the list kind after the last dot. */
 const listName = (kind: Kind): string => kind.schema.name.replace(/[^.]+$/, listKind(kind));
 
 interface CustomOperation
@@ -96,6 +98,7 @@ export function customRoutes(kind: Kind, text: ParamText): OpenApiOperation[] {
     response: status,
     codes: [200],
   });
+  // Adds GET, PUT and PATCH for a subresource, or for the object itself if `subresource` is empty.
   const addItemRoutes = (sub: string, response: Payload, body: OpenApiOperation["body"]): void => {
     const path = `${collection}/{name}${sub && `/${sub}`}`;
     const noun = namespaced + kind.kind + sub.charAt(0).toUpperCase() + sub.slice(1);
@@ -180,6 +183,7 @@ export function defineCustom(
   const metadata = {
     metadata: reference(`${META}.ObjectMeta`, `Standard object's metadata. More info: ${CONVENTIONS}#metadata`),
   };
+  // The properties that are added to every schema marked x-kubernetes-embedded-resource.
   const embedded = (): OpenApiDocument => ({
     apiVersion: {
       description: `apiVersion defines the versioned schema of this representation of an object. More info: ${CONVENTIONS}#resources`,
@@ -193,7 +197,7 @@ export function defineCustom(
   });
 
   const schema = structural?.props as OpenApiDocument | undefined;
-  // publish no properties for an open schema, or kubectl would reject all unlisted fields
+  // If the schema accepts unknown fields, publish no properties, or kubectl would reject all unlisted fields.
   const open = schema === undefined || (version === 2 && schema[PRESERVE] === true);
   const published = open ? { type: "object" } : toPublishedSchema(schema, version, embedded);
   if (!open)
@@ -228,6 +232,7 @@ const KEYWORDS = new Set(
     /\s+/,
   ),
 );
+/** The sort key of each keyword: its zero-padded position, which sorts before the name of any extension. */
 const KEYWORD_ORDER = new Map([...KEYWORDS].map((keyword, i) => [keyword, String(i).padStart(2, "0")]));
 
 /** Sorts the keys of a map, as Go writes them. */
@@ -266,12 +271,13 @@ function toPublishedSchema(schema: OpenApiDocument, version: 2 | 3, native: () =
   return inOrder(result);
 }
 
+/** Removes the parts of `result` that v2 cannot express for nullable values and values that preserve unknown fields. */
 function restrictForV2(schema: OpenApiDocument, result: OpenApiDocument): void {
   if (schema.nullable === true || schema[PRESERVE] === true) {
     delete result.items;
     delete result.properties;
   }
-  // kubectl reads neither arrays without items nor objects that may hold anything
+  // Omit the type: kubectl cannot read an array without `items`, or an object that preserves unknown fields.
   if (
     schema.nullable === true ||
     (result.items === undefined && schema.type === "array") ||

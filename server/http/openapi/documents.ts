@@ -1,3 +1,7 @@
+/**
+ * Builds and caches the OpenAPI documents: one v2 document for all kinds, and a v3 document for each group version,
+ * group and root path.
+ */
 import type { Kind } from "../../../api/kinds/kind.js";
 import { DEFAULT_RELEASE, DEFAULT_VERSION, type Release } from "../../../api/kinds/releases/index.js";
 import { getBuiltInKinds } from "../../../api/kinds/releases/kinds.js";
@@ -18,7 +22,7 @@ import { documentV3 } from "./v3.js";
 
 /** The OpenAPI documents of a fixed set of kinds. Each is made at its first request. */
 export interface OpenApiDocuments {
-  /** The existing document with this name, if it was made for these kinds. */
+  /** Returns the named document if it has already been built from the same kinds. Never builds one. */
   built(name: string, kinds: readonly Kind[]): RenderedDocument | undefined;
   v2(): RenderedDocument;
   /** Names of the v3 documents (`api/v1`, `apis/apps/v1`, `version` …), sorted. */
@@ -72,7 +76,10 @@ function buildDocument(
   return scope.version === 2 ? documentV2(routes, schemas) : documentV3(routes, schemas, custom);
 }
 
-/** Builds a group version's v3 document. It retains no other data, because it may outlive its document set. */
+/**
+ * Builds a group version's v3 document. It may outlive its `OpenApiDocuments`, so it holds no reference to other
+ * documents' data.
+ */
 function versionDocument(gv: GroupVersion, sources: DocumentSources): OpenApiDocument {
   // documents of custom resources list all versions of DeleteOptions in the scheme, other documents only those of their
   // own group version
@@ -94,14 +101,15 @@ export const renderV2 = (document: OpenApiDocument, now: Date): RenderedDocument
     (doc) => encode(V2_MESSAGES, "Document", doc),
   );
 
-/** Whether the group version has all kinds of kube-apiserver. */
+/** Whether the group version has exactly the built-in kinds of the release. */
 const hasAllUpstreamKinds = ({ group, version, kinds }: GroupVersion, release: Release): boolean =>
+  /** Compares kinds by reference, which is enough because kinds are immutable. */
   sameKinds(
     kinds,
     getBuiltInKinds(release).filter((kind) => kind.group === group && kind.version === version),
   );
 
-/** The documents of these kinds in their current state. */
+/** Creates the lazily built documents for a list of kinds. */
 export function createOpenApiDocuments(kinds: readonly Kind[], options: DocumentOptions = {}): OpenApiDocuments {
   const { now = () => new Date(), release = DEFAULT_RELEASE, text = descriptions(release), before } = options;
   const sources = { text, release };
@@ -120,6 +128,7 @@ export function createOpenApiDocuments(kinds: readonly Kind[], options: Document
   groups.delete("");
 
   const builders = new Map<string, () => RenderedDocument>();
+  // The precomputed hashes are valid only for the default version with the default descriptions.
   const knownHash = (name: string): string | undefined =>
     options.text || release.version !== DEFAULT_VERSION ? undefined : HASHES[name];
   const build = (name: string, document: () => OpenApiDocument, hash = knownHash(name)): unknown =>
@@ -135,6 +144,7 @@ export function createOpenApiDocuments(kinds: readonly Kind[], options: Document
 
   const kindsOf = (name: string): readonly Kind[] => (name === "v2" ? kinds : (groupVersions.get(name)?.kinds ?? []));
   const rendered = new Map<string, RenderedDocument>();
+  // Reuse the previous documents whose kinds are unchanged.
   for (const name of builders.keys()) {
     const kept = before?.built(name, kindsOf(name));
     if (kept) rendered.set(name, kept);

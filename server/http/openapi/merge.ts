@@ -20,7 +20,10 @@ function mapRefs<T>(value: T, visit: (ref: string) => string): T {
   ) as T;
 }
 
-/** The paths with a prefix, and the definitions that they refer to. */
+/**
+ * Returns the paths that start with `prefix`, and all definitions and parameters that they refer to, directly or
+ * indirectly.
+ */
 function filterByPrefix(
   spec: OpenApiDocument,
   prefix: string,
@@ -45,6 +48,7 @@ function filterByPrefix(
     }
     return ref;
   };
+  // `mapRefs` is used here only to visit the references. Its result is discarded.
   while (pending.length > 0) mapRefs(pending.pop(), visit);
   return { paths: kept, definitions: used[DEFINITIONS], parameters: used[PARAMETERS] };
 }
@@ -52,7 +56,10 @@ function filterByPrefix(
 const equalIgnoringKinds = ({ [KINDS]: _, ...a }: OpenApiDocument, { [KINDS]: __, ...b }: OpenApiDocument): boolean =>
   isDeepStrictEqual(a, b);
 
-/** Renames conflicting definitions to `NAME_v2` and so on. */
+/**
+ * Picks a new name (`NAME_v2`, `NAME_v3`, …) for each added definition that conflicts with a current one. Returns the
+ * new names by old name.
+ */
 function chooseNames(current: OpenApiSection, added: OpenApiSection): ReadonlyMap<string, string> {
   const names = new Map<string, string>();
   for (const [name, definition] of Object.entries(added)) {

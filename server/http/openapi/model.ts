@@ -103,8 +103,8 @@ function identifier(text: string, capitalise: boolean): string {
 }
 
 /**
- * The ID and tag of an operation: the path's group and version are between verb and noun. Source: apiserver
- * pkg/endpoints/openapi GetOperationIDAndTags.
+ * Returns an operation's ID, such as `listAppsV1NamespacedDeployment`, and its tag, such as `apps_v1`. Source:
+ * apiserver pkg/endpoints/openapi GetOperationIDAndTags.
  */
 export function operationId(route: OpenApiOperation): { readonly id: string; readonly tag: string } {
   let parts = route.path.split("/").filter((segment) => segment !== "");

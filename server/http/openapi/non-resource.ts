@@ -31,7 +31,7 @@ export const versionRoute = (root: string): OpenApiOperation =>
 export const groupRoute = (group: string): OpenApiOperation =>
   documentRoute(`/apis/${group}/`, "APIGroup", "get information of a group", { ref: `${META}.APIGroup` }, MEDIA_TYPES);
 
-/** Documents of no group, by the name under which /openapi/v3 lists them. */
+/** The routes outside any API group, keyed by the name of their document in the /openapi/v3 index. */
 export const ROOT_DOCUMENTS: Readonly<Record<string, OpenApiOperation>> = {
   ".well-known/openid-configuration": documentRoute(
     "/.well-known/openid-configuration/",

@@ -1,7 +1,7 @@
 import { fieldsOf } from "../../../api/kinds/schema/index.js";
 import type { Param } from "./model.js";
 
-/** The description of a query parameter; undefined if there is none. */
+/** Looks up the description of parameter `name` of an options type, such as `ListOptions`. */
 export type ParamText = (options: string, name: string) => string | undefined;
 
 /**
@@ -24,7 +24,7 @@ const META_OPTIONS = {
   },
 } as const;
 
-/** Query parameters of one of metav1's options, without `except`. */
+/** Returns the query parameters of a metav1 options type, omitting those named in `except`. */
 export function metaParams(
   options: keyof typeof META_OPTIONS,
   text: ParamText,

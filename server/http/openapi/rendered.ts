@@ -10,7 +10,9 @@ export interface RenderedDocument {
   protobuf(): Buffer;
   /** Compresses the JSON or protobuf encoding, and caches the result. */
   gzip(encoded: Buffer): Promise<Buffer>;
-  /** SHA-512 of the JSON in upper-case hex: the ETag without quotes, for both forms. */
+  /**
+   * The SHA-512 of the JSON in upper-case hex. In quotes, it is the ETag of both the JSON and the protobuf encoding.
+   */
   readonly hash: string;
   readonly lastModified: Date;
 }
@@ -47,8 +49,8 @@ export function render(
 }
 
 /**
- * Renders a document without retaining it for long. The index needs only each document's hash, and there may be
- * hundreds of CRDs.
+ * Like `render`, but holds the JSON only through a weak reference, and renders it again after garbage collection. The
+ * index needs only each document's hash, and there may be hundreds of CRDs.
  */
 export function renderOnDemand(
   serialize: () => string,

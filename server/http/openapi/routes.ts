@@ -1,3 +1,6 @@
+/**
+ * Lists the OpenAPI operations of a built-in kind: those on its collection, on a single object and on its subresources.
+ */
 import { ALL_VERBS, type Kind, type Verb } from "../../../api/kinds/kind.js";
 import { gvkType } from "../../../api/kinds/schema/index.js";
 import { getSubresourceView } from "../../pipeline/strategy.js";
@@ -5,8 +8,8 @@ import { CODES, type OpenApiMethod, type OpenApiOperation, type Param, type Payl
 import { metaParams, objectParams, type ParamText, pathParam, prettyParam } from "./options.js";
 
 /**
- * The media types of responses, and those of watch events. Source: negotiation.MediaTypesForSerializer with the default
- * serializers.
+ * The media types of responses. `STREAM_TYPES` adds those of watch events. Source: negotiation.MediaTypesForSerializer
+ * with the default serializers.
  */
 export const MEDIA_TYPES: readonly string[] = [
   "application/json",
@@ -44,7 +47,7 @@ const article = (noun: string): string => {
   return /^[aeiou]/i.test(noun) ? " an " : " a ";
 };
 
-/** The definitions for a kind. */
+/** The names of the schema definitions of a kind and its list. */
 interface Definitions {
   readonly object: string;
   readonly list: string;
@@ -56,8 +59,8 @@ const definitionsOf = (kind: Kind): Definitions => ({
 });
 
 /**
- * Whether the document says that a deletion returns the object. The deletion of a namespace does return it, but its
- * storage does not declare so (rest.MayReturnFullObjectDeleter).
+ * Whether the documented response of a DELETE is the object rather than a Status. Deleting a namespace does return the
+ * object, but upstream's storage does not declare that (rest.MayReturnFullObjectDeleter).
  */
 const declaresObject = (kind: Kind): boolean =>
   kind.returnDeletedObject === true && !(kind.group === "" && kind.resource === "namespaces");
@@ -68,17 +71,21 @@ interface RouteContext {
   readonly text: ParamText;
   /** The group version's path, such as `/apis/apps/v1`. */
   readonly root: string;
+  /** Collects the generated operations. */
   readonly out: OpenApiOperation[];
 }
 
-/** The common parts of a route: its object and its path. */
+/** The properties shared by all operations on one path. */
 interface RoutePath {
   readonly path: string;
   readonly params: readonly Param[];
   /** The kind of the route's own object; a subresource may have another kind than its parent. */
   readonly gvk: { readonly group: string; readonly version: string; readonly kind: string };
+  /** The name of the subresource. */
   readonly sub?: string;
+  /** The text before the kind in operation IDs. */
   readonly scope: "Namespaced" | "";
+  /** The text at the end of operation IDs, such as `ForAllNamespaces`. */
   readonly suffix?: string;
 }
 

@@ -42,6 +42,7 @@ const SPECIAL_DEFINITIONS: Readonly<Record<string, VersionedDefinition>> = {
   [`${APIEXTENSIONS}.JSONSchemaPropsOrStringArray`]: ANY,
 };
 
+/** Maps a special type's short name, such as `Time`, to its full definition name. */
 const SPECIAL_NAMES = new Map(
   Object.keys(SPECIAL_DEFINITIONS).map((name) => [name.slice(name.lastIndexOf(".") + 1), name]),
 );
@@ -89,7 +90,7 @@ export class Schemas {
     this.prefix = scope.version === 2 ? "#/definitions/" : "#/components/schemas/";
   }
 
-  /** A reference to a definition; `all()` will contain it and all definitions that it refers to. */
+  /** Returns a `$ref` to a definition, and adds the definition and its dependencies to the output of `toDocument`. */
   ref(name: string): OpenApiDocument {
     this.add(name);
     return { $ref: this.prefix + name };
@@ -142,7 +143,10 @@ export class Schemas {
     if (struct.unions) doc["x-kubernetes-unions"] = struct.unions;
   }
 
-  /** Source: apiserver pkg/server/routes filterScopedGVKs, for the kinds that every group version has. */
+  /**
+   * Returns a definition's x-kubernetes-group-version-kind. For `COMMON_KINDS`, it depends on the document's scope.
+   * Source: apiserver pkg/server/routes filterScopedGVKs, for the kinds that every group version has.
+   */
   private groupVersionKinds(name: string, struct: StructFact): OpenApiDocument[] | undefined {
     if (!COMMON_KINDS.has(name)) return struct.gvk?.map(({ group, version, kind }) => ({ group, kind, version }));
     const kind = struct.go;
@@ -161,9 +165,9 @@ export class Schemas {
     const { $ref, type, format, items, additionalProperties, ...rest } = this.type(field.type);
     const withItemEnum = (item: unknown) =>
       item && field.itemEnum ? { ...(item as OpenApiDocument), enum: field.itemEnum } : item;
-    const fallback =
-      field.default !== undefined ? field.default : field.type.k === "struct" && !field.pointer ? {} : undefined;
-    // in v3 a reference may not have other keys beside it
+    const implicitDefault = field.type.k === "struct" && !field.pointer ? {} : undefined;
+    const fallback = field.default !== undefined ? field.default : implicitDefault;
+    // In v3, `$ref` may not have sibling keys, so it is wrapped in `allOf`.
     const wrap =
       this.scope.version === 3 && $ref !== undefined && (description !== undefined || fallback !== undefined);
     const doc: OpenApiDocument = {
@@ -204,8 +208,9 @@ export class Schemas {
   }
 
   /**
-   * An item of a list or a value of a map. In v3 it has its Go zero value as default unless it is a pointer; a
-   * reference may not have other keys beside it, so it moves into allOf (kube-openapi builder3/util WrapRefs).
+   * Returns the schema of a list item or map value. In v3, the default of a non-pointer element is its Go zero value. A
+   * `$ref` with a default is wrapped in `allOf`, because it may not have sibling keys (kube-openapi builder3/util
+   * WrapRefs).
    */
   private element(ref: TypeRef): OpenApiDocument {
     const doc = this.type(ref);

@@ -76,9 +76,8 @@ export async function serveIndex(
 ): Promise<void> {
   const paths: Record<string, { readonly serverRelativeURL: string }> = {};
   let startTime = performance.now();
-  for (const name of aggregated.size > 0
-    ? [...new Set([...documents.names, ...aggregated.keys()])].sort()
-    : documents.names) {
+  const names = aggregated.size > 0 ? [...new Set([...documents.names, ...aggregated.keys()])].sort() : documents.names;
+  for (const name of names) {
     const local = documents.v3(name);
     paths[name] = { serverRelativeURL: local ? urlOf(name, local) : (aggregated.get(name) as string) };
     if (performance.now() - startTime < TIME_SLICE_MS) continue;
@@ -111,6 +110,7 @@ export function serveV3(
     return;
   }
   reply.header("etag", `"${document.hash}"`);
+  // A URL with the current hash may be cached for a year. A URL with an outdated hash redirects to the current one.
   const hash = query.get("hash");
   if (hash) {
     if (hash !== document.hash) {
@@ -135,6 +135,7 @@ function sendContent(reply: FastifyReply, type: string, modified: Date, body: Bu
   reply.header("last-modified", modified.toUTCString()).header("accept-ranges", "bytes");
   const ifNoneMatch = request.headers["if-none-match"];
   const since = request.headers["if-modified-since"];
+  // If-None-Match takes precedence, and ignores the weak prefix `W/`. If-Modified-Since is compared in whole seconds.
   const fresh =
     ifNoneMatch !== undefined
       ? hash !== undefined &&

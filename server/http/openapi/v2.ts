@@ -2,7 +2,9 @@ import { buildPaths, type OpenApiDocument, type OpenApiOperation, operationId, t
 import type { Schemas } from "./schemas.js";
 import { buildInfo } from "./v3.js";
 
-/** The order of keys matters, because the names of shared parameters contain a hash of them. */
+/**
+ * Builds a path or query parameter. Key order matters, because a shared parameter's name contains a hash of its JSON.
+ */
 function buildParameter(param: Param): OpenApiDocument {
   return {
     uniqueItems: true,
@@ -67,8 +69,8 @@ class SharedParameters {
 }
 
 /**
- * Sorts the GVK's keys, because upstream's aggregator decodes documents into maps. Only the aggregator's kinds keep
- * struct order.
+ * Orders the keys of a group, version and kind as upstream does. They are alphabetical, because its aggregator decodes
+ * documents into maps. Only the aggregator's own group keeps the order of the Go struct.
  */
 const orderGvkKeys = ({ group, version, kind }: NonNullable<OpenApiOperation["gvk"]>): OpenApiDocument =>
   group === "apiregistration.k8s.io" ? { group, version, kind } : { group, kind, version };

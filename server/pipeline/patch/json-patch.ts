@@ -11,8 +11,8 @@ import { badRequest, customError } from "../../errors.js";
 const MAX_OPERATIONS = 10_000;
 
 /**
- * Upstream's limit for the size of copies in one patch (server.Config.JSONPatchMaxCopyBytes): a few doublings could
- * otherwise fill the memory.
+ * Upstream's limit on the bytes that one patch's `copy` operations add (server.Config.JSONPatchMaxCopyBytes). Each copy
+ * can double the document, so a short patch could otherwise exhaust memory.
  */
 const MAX_COPIED_BYTES = 3 * 1024 * 1024;
 
@@ -23,12 +23,12 @@ type PatchContainer = Record<string, unknown> | unknown[];
  * from a webhook.
  */
 export class JsonPatchError extends Error {}
-/** A test operation whose value differs. */
+/** Thrown when a `test` operation finds an unexpected value. */
 export class JsonPatchTestError extends JsonPatchError {}
 
 /**
- * Whether the patch was decoded with `fieldValidation=Ignore`, which skips the checks of Warn and Strict and has other
- * errors.
+ * Options for decoding a patch. `fieldValidation=Ignore` skips the checks of Warn and Strict, and changes the error
+ * messages.
  */
 export interface PatchDecoding {
   readonly fieldValidation?: string;
@@ -58,8 +58,8 @@ export function patchValue(patch: unknown, prefix: string): unknown {
 const OP_FIELDS = ["op", "path", "from"] as const;
 
 /**
- * Throws the type errors that Go reports when decoding the patch into the handler's own operation struct, or into
- * json-patch's when validation is off.
+ * Throws the type errors that Go reports when it decodes a patch. They name the handler's own types, or those of the
+ * json-patch library if field validation is off.
  */
 function checkShape(patch: unknown, ignore: boolean): void {
   const prefix = ignore ? "" : "error decoding patch: ";
@@ -119,7 +119,7 @@ export function applyJsonPatch<T>(doc: T, patch: unknown, options: PatchDecoding
   try {
     return applyOperations(doc, list);
   } catch (error) {
-    // a copy that is nested too deep also counts as a failing operation
+    // Copying a value that is nested too deeply throws a RangeError, which also counts as a failed operation.
     if (error instanceof JsonPatchError || error instanceof RangeError) throw rejectedError();
     throw error;
   }
@@ -133,12 +133,13 @@ export function applyOperations<T>(doc: T, operations: readonly (Readonly<Record
   return state.root as T;
 }
 
+/** Unescapes one segment of a JSON Pointer. */
 const decodeToken = (token: string): string => token.replaceAll("~1", "/").replaceAll("~0", "~");
 
-/** The document while it is patched: objects and lists are copied at the first write to them. */
+/** Applies operations with copy-on-write: an object or list is copied when it is first modified. */
 class JsonPatcher {
   private readonly mutableCopies = new WeakSet<object>();
-  /** The number of bytes in the copies so far. */
+  /** The total size of the values that `copy` operations have added. */
   private copiedBytes = 0;
   constructor(public root: PatchContainer) {}
 
@@ -242,8 +243,8 @@ class JsonPatcher {
   }
 
   /**
-   * Resolves a JSON pointer to its parent container and last token, or undefined. As upstream, text before the first
-   * slash is ignored.
+   * Resolves a JSON Pointer to its parent container and last token, or undefined. With `forWrite`, the containers on
+   * the path are replaced by mutable copies. As upstream, text before the first slash is ignored.
    */
   private findParent(path: string, write: boolean): [PatchContainer, string] | undefined {
     const tokens = path.split("/");
@@ -276,6 +277,7 @@ class JsonPatcher {
   }
 }
 
+// Fragments of evanphx/json-patch's error messages.
 const MISSING = "missing value";
 const NO_PATH = `operation missing path field: ${MISSING}`;
 const NO_FROM = `operation, missing from field: ${MISSING}`;
@@ -332,6 +334,7 @@ function add(container: PatchContainer, key: string, value: unknown): void {
     setOwnProperty(container, key, value);
     return;
   }
+  // The index "-" means the end of the list.
   if (key === "-") {
     container.push(value);
     return;

@@ -5,9 +5,9 @@ import type { PatchDocument } from "./apply/values.js";
 import { checkNumbers, type PatchDecoding, patchValue } from "./json-patch.js";
 
 /**
- * Applies an RFC 7386 patch as evanphx/json-patch v4 does, and returns the patched document; the given one is not
- * modified, and shares its unchanged parts. Nulls are dropped from added values, also within lists. Throws a 400 for a
- * patch that is not a JSON object (without validation an array replaces the document, as upstream).
+ * Applies an RFC 7386 patch as evanphx/json-patch v4 does. `doc` is not modified, and the result shares its unchanged
+ * parts. Null fields are dropped from added values, even inside lists. Throws a 400 unless the patch is a JSON object.
+ * The exception, as upstream, is that an array replaces the document if field validation is off.
  */
 export function applyMergePatch<T>(doc: T, patch: unknown, options: PatchDecoding = {}): T {
   const ignore = options.fieldValidation === "Ignore";

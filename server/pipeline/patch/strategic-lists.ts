@@ -37,8 +37,9 @@ export function sliceElementType(...lists: readonly (readonly PatchItem[])[]): I
 }
 
 /**
- * Computes the union of two scalar lists, which the caller orders. Like upstream's deduplicateScalars, it replaces a
- * duplicate with the last item. Positions are indexed, because pairwise comparison takes minutes for the longest lists.
+ * Returns the union of two scalar lists. Like upstream's deduplicateScalars, it removes a duplicate by moving the last
+ * item into its slot, so the caller must reorder the result. Duplicates are found through an index, because pairwise
+ * comparison takes minutes for the longest lists.
  */
 export function mergeScalars(original: readonly PatchItem[], patch: readonly PatchItem[]): PatchItem[] {
   const items = [...original, ...patch];
@@ -58,6 +59,7 @@ export function mergeScalars(original: readonly PatchItem[], patch: readonly Pat
     for (const position of duplicates) {
       // the item that fills the gap may be another duplicate
       while (position <= last && items[position] === items[i]) {
+        // Move the last item into the duplicate's slot, and update the recorded positions of both values.
         const moved = positions.get(items[last]);
         moved?.delete(last);
         itemPositions.delete(position);
@@ -115,7 +117,7 @@ function createIndexLookup(list: readonly PatchItem[], mergeKey: string, kind: I
   return (item) => firstIndexes.get(nameOf(item)) ?? -1;
 }
 
-/** Sorts by position in `order`. */
+/** Sorts items by their position in `order`. Items marked `$patch: delete` go last. */
 function sortBy(
   items: readonly PatchItem[],
   order: readonly PatchItem[],
@@ -156,8 +158,8 @@ interface ItemIdentity {
 }
 
 /**
- * Orders the patch's items by `patchOrder`, the server's by `serverOrder`, and interleaves them: a server item goes
- * before a patch item it preceded.
+ * Sorts the patched items by `patchOrder` and the server-only items by `serverOrder`, then merges both lists. A
+ * server-only item goes before a patched item only if it also precedes that item in `serverOrder`.
  */
 export function normalizeOrder(
   patch: readonly PatchItem[],

@@ -1,3 +1,7 @@
+/**
+ * Strategic merge patch. It works like a JSON merge patch, except that the schema can make a list merge item by item,
+ * matched by a merge key such as `name`. Keys that start with `$` are directives, which control the merge.
+ */
 import { goPlain, goTypeOf, isObject, jsonKind } from "../../../api/kinds/go-fmt.js";
 import { fieldsOf, structFact } from "../../../api/kinds/schema/index.js";
 import type { BuiltInSchema } from "../../../api/kinds/schema/schema.js";
@@ -68,6 +72,7 @@ function mergeMap(original: PatchDocument, patchIn: PatchDocument, schema: Patch
       continue;
     }
     const current = Object.hasOwn(result, key) ? result[key] : undefined;
+    // The field is new or has changed type, so there is nothing to merge with.
     if (current === undefined || goTypeOf(current) !== goTypeOf(value)) {
       if (!deletion) set(result, key, removeDirectives(withoutNulls(value)));
       continue;
@@ -167,7 +172,10 @@ interface ListMeta {
   readonly mergeKey: string;
 }
 
-/** Merges a patch list into a list, in the order that `normalizeOrder` defines. */
+/**
+ * Merges a patch list into a list, in the order that `normalizeOrder` defines. With `isScalarDeletion`, the patch lists
+ * the scalars to remove (`$deleteFromPrimitiveList`).
+ */
 function mergeList(
   original: readonly PatchItem[],
   patch: readonly PatchItem[],
@@ -195,10 +203,12 @@ function mergeList(
     if (!Object.hasOwn(item, meta.mergeKey)) throw noMergeKey(item, meta.mergeKey);
     const key = item[meta.mergeKey];
     const index = positions.get(key);
-    if (index === undefined) positions.set(key, merged.push(item) - 1);
-    else {
+    if (index === undefined) {
+      positions.set(key, merged.length);
+      merged.push(item);
+    } else {
       merged[index] = mergeMap(merged[index], item, meta.type);
-      // a null in the patch takes the key away, too
+      // A null merge key has just been deleted from the item, so later patch items cannot match it.
       if (key === null) positions.delete(key);
     }
   }
@@ -241,7 +251,7 @@ function applyItemDirectives(
   ];
 }
 
-/** reflect.Kind of a type, as error texts name it. */
+/** Returns the name of a type's Go reflect.Kind, for error messages. */
 function kindName(schema: PatchSchema): string {
   if (!schema) return "interface";
   if (schema.ptr) return "ptr";

@@ -49,7 +49,7 @@ function resolveParamResource(
   return { group, resource: found?.resource ?? "*", known: found !== undefined };
 }
 
-/** Formats a user like Go's user.DefaultInfo. */
+/** Formats a user as Go prints a pointer to user.DefaultInfo: `&{name uid [groups] map[key:[values]]}`. */
 function formatUser({ name, uid = "", groups, extra = {} }: UserInfo): string {
   const entries = Object.keys(extra)
     .sort()
@@ -89,6 +89,7 @@ const checkBinding =
       policyName,
     );
     const kind: ParamKind | undefined = policy?.spec?.paramKind;
+    // Without a paramKind to resolve, the user needs the permission on all resources.
     const { group, resource, known } = kind
       ? resolveParamResource(kind, services)
       : { group: "*", resource: "*", known: true };

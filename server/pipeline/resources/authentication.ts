@@ -36,7 +36,7 @@ const tokenReview: ResourceHook<TokenReview> = {
     const { token = "", audiences = [] }: Partial<TokenReviewSpec> = object.spec ?? {};
     if (token === "") throw badRequest("token is required for TokenReview in authentication");
     const [status] = services.callExternal([{ text: "", run: () => review(services, token, audiences) }]);
-    // upstream writes its result into the status that was sent, whose other fields stay
+    // As upstream, merge the result into the status that the client sent.
     return { ...object, status: { user: {}, ...object.status, ...status } };
   },
 };

@@ -73,6 +73,7 @@ function selectorErrors({ fieldSelector, labelSelector }: v1.ResourceAttributes 
   return [...ignoredWarning("fieldSelector", field), ...ignoredWarning("labelSelector", label)].join("; ");
 }
 
+/** Returns whether "all" or only "some" of a selector's requirements are invalid, or undefined if it is valid. */
 function validateSelector(
   selector: { rawSelector?: string; requirements?: readonly LabelSelectorRequirement[] } | undefined,
   parse: (raw: string) => unknown,

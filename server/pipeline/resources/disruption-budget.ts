@@ -95,6 +95,7 @@ function checkAndDecrement(
   const condition = status.conditions?.find((condition) => condition.type === DISRUPTION_ALLOWED);
   if (allowed === 0) throw budgetViolationError(name, status, condition);
   const next = { ...status, disruptionsAllowed: allowed - 1, disruptedPods: { ...status.disruptedPods, [pod]: now } };
+  // The DisruptionAllowed condition changes only when the last allowed disruption is used.
   if (allowed > 1) return next;
   return {
     ...next,

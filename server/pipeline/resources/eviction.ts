@@ -157,7 +157,7 @@ async function addConditionAndDeletePod(
       (current, attempt) => {
         if (!current) throw notFound({ group: "", resource: "pods" }, target.name);
         const { uid, resourceVersion } = options.preconditions ?? {};
-        // empty preconditions apply only to the deletion
+        // A precondition that is an empty string is skipped here, and checked by the deletion below.
         checkPreconditions(target.kind, current, {
           preconditions: { uid: uid || undefined, resourceVersion: resourceVersion || undefined },
         });
@@ -175,6 +175,7 @@ async function addConditionAndDeletePod(
         return { action: "put", object: canonicalize(target.kind, pod) };
       },
     );
+    // Adding the condition changed the resourceVersion, so update the precondition.
     if (options.preconditions?.resourceVersion !== undefined)
       deleteOptions = {
         ...options,
@@ -184,6 +185,6 @@ async function addConditionAndDeletePod(
   // as upstream, the options are validated only after the condition is written
   const errors = validateDeleteOptions(deleteOptions);
   if (errors.length) throw invalid({ group: "meta.k8s.io", kind: "DeleteOptions" }, "", errors);
-  // the deletion has no admission of its own, as the eviction was admitted
+  // Skip admission, because the Eviction itself has already passed it.
   await remove(services, ctx, target, deleteOptions, { skipAdmission: true });
 }

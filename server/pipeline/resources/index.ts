@@ -25,7 +25,7 @@ interface ResourceOptions {
   readonly usage?: UsageSource;
 }
 
-/** Returns the resources that need more than the generic store. */
+/** Returns the hooks of resources with special behaviour, keyed by `group/resource`. */
 export const resourceHooks = ({
   ranges = DEFAULT_RANGES,
   controllers = true,

@@ -8,8 +8,8 @@ const MAX_OFFSET = 128;
 const STEP = 32;
 
 /**
- * Returns the number of ports at the start of the range that are reserved for Services that name their port. Source:
- * calculateRangeOffset.
+ * Returns the size of the static band: the ports at the start of the range that are kept for Services that request a
+ * specific port. It is 1/32 of the range, within fixed bounds. Source: calculateRangeOffset.
  */
 export function staticBand([first, last]: PortRange): number {
   const size = last - first + 1;
@@ -17,7 +17,7 @@ export function staticBand([first, last]: PortRange): number {
   return Math.min(MAX_OFFSET, Math.max(MIN_OFFSET, Math.floor(size / STEP)));
 }
 
-/** The first port in the response of a dry run; it is outside of the usual range. */
+/** A dry run's placeholder ports start after this one, outside the usual range. */
 const DRY_RUN_PORT = 32768;
 
 /**
@@ -57,6 +57,7 @@ export class PortOperation {
     return this.allocateRandom(first + band, last - first - band + 1) ?? this.allocateRandom(first, band);
   }
 
+  /** Takes the first free port from a random offset, wrapping around at the end of the range. */
   private allocateRandom(base: number, size: number): number | undefined {
     const start = Math.floor(this.random() * size);
     for (let i = 0; i < size; i++) {
@@ -67,6 +68,7 @@ export class PortOperation {
     return undefined;
   }
 
+  /** Takes the port after the highest one allocated so far. Only ports below 100 are checked for conflicts. */
   private allocateDryRun(): number {
     const latest = this.allocated.size > 0 ? this.dryRunPort : DRY_RUN_PORT;
     for (let port = latest + 1; port < 100; port++) if (this.allocate(port) === undefined) return port;

@@ -7,7 +7,10 @@ import { collectErrors, forbidden, quote } from "../../../api/machinery/field.js
 import { isAuthorizedForSigner } from "../admission/certificates.js";
 import type { ResourceHook } from "./types.js";
 
-/** A signer may use the cluster's clock or the machine's, which differ after time was skipped. Returns the closer one. */
+/**
+ * Returns the cluster's time or the machine's, whichever is closer to the certificate's notBefore. A signer may use
+ * either clock, and they differ once the cluster's clock has been advanced.
+ */
 function signerTime({ status }: PodCertificateRequest, clusterTime: number): number {
   const notBefore = Date.parse(status?.notBefore ?? "");
   const machineTime = Date.now();

@@ -76,8 +76,8 @@ function checkBoundAnnotations({ metadata: { annotations }, spec }: Pod, old: Po
 }
 
 /**
- * POST to pods/NAME/binding, with which the scheduler assigns a pod to a node. `requestTarget` is the target of the request.
- * Source: BindingREST.
+ * Handles POST pods/NAME/binding, which assigns a pod to a node. `target` is the pod. Admission sees `requestTarget`,
+ * which differs only for the legacy `bindings` resource. Source: BindingREST.
  */
 async function bind(
   input: Binding,

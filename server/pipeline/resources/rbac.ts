@@ -113,14 +113,14 @@ function confirmNoEscalation(
   if (missing.length === 0) return;
   const { name, groups } = ctx.user;
   const userLabel = `user ${quote(name)} (groups=${quoteAll(groups)})`;
-  // the reason may be a binding whose role does not exist
+  // Also report bindings to roles that do not exist, because they may explain the missing permissions.
   const errors = held.errors.map((missed) => `${qualifiedResource(resourceName(kind))} ${quote(missed)} not found`);
   const tail = errors.length ? `; resolution errors: [${aggregate(errors)}]` : "";
   const reason = `${userLabel} is attempting to grant RBAC permissions not currently held:\n${describeMissing(missing)}${tail}`;
   throw forbidden(resourceName(kind), object.metadata.name ?? "", reason);
 }
 
-/** Returns the current rules of the user, and the roles that were not found. */
+/** Returns the user's current rules. `errors` has the names of bound roles that do not exist. */
 function getUserRules(
   { user }: RequestContext,
   { store }: DecisionServices,

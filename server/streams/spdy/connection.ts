@@ -26,6 +26,10 @@ export interface SpdyHandler {
   close(): void;
 }
 
+/** The ID of the server's pings, which must be even. */
+const SERVER_PING_ID = 2;
+const GOAWAY_OK = 0;
+const GOAWAY_PROTOCOL_ERROR = 1;
 const MAX_STREAMS = 10_000;
 /** The maximum size of responses that the client has not read. */
 const MAX_UNREAD_BYTES = 16 * 1024 * 1024;
@@ -45,7 +49,11 @@ export class SpdyConnection implements SpdyTransport {
     private readonly clock: WireClock,
   ) {
     this.backpressure = new Backpressure(
-      { pause: () => wire.pause(), resume: () => wire.resume(), ping: () => this.sendControl(pingFrame(2)) },
+      {
+        pause: () => wire.pause(),
+        resume: () => wire.resume(),
+        ping: () => this.sendControl(pingFrame(SERVER_PING_ID)),
+      },
       clock,
     );
     const reader = new FrameReader({
@@ -61,14 +69,14 @@ export class SpdyConnection implements SpdyTransport {
         reader.feed(bytes);
       } catch (error) {
         if (!(error instanceof SpdyError)) throw error;
-        this.close(1);
+        this.close(GOAWAY_PROTOCOL_ERROR);
         this.handler.close();
       }
     });
   }
 
-  /** Closes the connection after all data is sent. `status` is 1 when the client violated the protocol. */
-  close(status = 0): void {
+  /** Sends a GOAWAY frame with `status`, and closes the connection after all data is sent. */
+  close(status = GOAWAY_OK): void {
     if (this.isClosed) return;
     this.sendControl(goAwayFrame(this.lastStreamId, status));
     this.teardown();
@@ -135,6 +143,7 @@ export class SpdyConnection implements SpdyTransport {
 
   /** Returns the RST_STREAM status for a new stream that must be rejected, or undefined to accept it. */
   private resetStatusFor(id: number, headers: SpdyHeaders): number | undefined {
+    // A client's stream IDs must be odd and increasing.
     if (id % 2 === 0 || id <= this.lastStreamId) return RESET.protocolError;
     this.lastStreamId = id;
     if (this.streams.size >= MAX_STREAMS) return RESET.refused;

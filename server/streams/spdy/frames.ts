@@ -1,4 +1,8 @@
-/** Encodes and decodes frames of SPDY/3.1. Source: moby/spdystream, which Kubernetes uses. */
+/**
+ * Encodes and decodes frames of SPDY/3.1. A frame has an 8-byte header: a 32-bit word, a byte of flags and a 24-bit
+ * body length. In a data frame, the word is the stream ID. In a control frame, it holds the control bit, a 15-bit
+ * version and a 16-bit type. Source: moby/spdystream, which Kubernetes uses.
+ */
 import { HeaderReader, type HeaderWriter, SpdyError, type SpdyHeaders } from "./headers.js";
 
 export type SpdyFrame =
@@ -10,6 +14,7 @@ export type SpdyFrame =
   /** SETTINGS, HEADERS and WINDOW_UPDATE frames are ignored, because peers do not use flow control. */
   | { readonly type: "other" };
 
+/** The status codes of RST_STREAM frames. */
 export const RESET = { protocolError: 1, refused: 3, cancel: 5 } as const;
 
 const VERSION = 3;
@@ -18,6 +23,17 @@ const HEAD_BYTES = 8;
 /** A longer control frame ends the connection. */
 const MAX_CONTROL_BYTES = 64 * 1024;
 const FLAG_FIN = 1;
+const STREAM_ID_MASK = 0x7fffffff;
+const FRAME_TYPE = {
+  synStream: 1,
+  synReply: 2,
+  rstStream: 3,
+  settings: 4,
+  ping: 6,
+  goAway: 7,
+  headers: 8,
+  windowUpdate: 9,
+};
 
 interface FrameHandler {
   control(frame: SpdyFrame): void;
@@ -37,6 +53,7 @@ export class FrameReader {
   feed(bytes: Buffer): void {
     let data = this.rest.length > 0 ? Buffer.concat([this.rest, bytes]) : bytes;
     this.rest = Buffer.alloc(0);
+    // The second condition delivers an empty data frame, which may carry the FIN flag.
     while (data.length > 0 || this.partialFrame?.left === 0) {
       if (this.partialFrame) {
         const part = data.subarray(0, this.partialFrame.left);
@@ -72,35 +89,37 @@ export class FrameReader {
       if (!isValid) throw new SpdyError(`control frame ${type} is malformed`);
     };
     const id = (): number => {
-      const value = body.readUInt32BE(0) & 0x7fffffff;
+      const value = body.readUInt32BE(0) & STREAM_ID_MASK;
       check(value !== 0);
       return value;
     };
     switch (type) {
-      case 1:
+      case FRAME_TYPE.synStream:
+        // The headers follow the stream ID (4 bytes), an associated stream ID (4), and the priority and slot (2).
         check(body.length > 10);
         return { type: "stream", id: id(), headers: this.headers.read(body.subarray(10)), isLast };
-      case 2:
+      case FRAME_TYPE.synReply:
         check(body.length > 4);
         return { type: "reply", id: id(), headers: this.headers.read(body.subarray(4)), isLast };
-      case 3:
+      case FRAME_TYPE.rstStream:
         check(body.length === 8 && body.readUInt32BE(4) !== 0);
         return { type: "reset", id: id(), status: body.readUInt32BE(4) };
-      case 4:
+      case FRAME_TYPE.settings:
+        // The body is a 4-byte count, followed by 8 bytes for each setting.
         check(body.length >= 4 && body.length === 4 + 8 * body.readUInt32BE(0));
         return { type: "other" };
-      case 6:
+      case FRAME_TYPE.ping:
         check(body.length === 4 && flags === 0 && body.readUInt32BE(0) !== 0);
         return { type: "ping", id: body.readUInt32BE(0) };
-      case 7:
+      case FRAME_TYPE.goAway:
         check(body.length === 8 && flags === 0);
         return { type: "goaway", last: body.readUInt32BE(0), status: body.readUInt32BE(4) };
-      case 8:
+      case FRAME_TYPE.headers:
         check(body.length > 4);
         // decode ignored headers too, because all header blocks share one zlib stream
         this.headers.read(body.subarray(4));
         return { type: "other" };
-      case 9:
+      case FRAME_TYPE.windowUpdate:
         check(body.length === 8 && flags === 0);
         return { type: "other" };
       default:
@@ -109,6 +128,10 @@ export class FrameReader {
   }
 }
 
+/** Returns the second word of a header: the flags in the top byte, and the body length below. */
+const flagsAndLength = (isLast: boolean, length: number): number => (isLast ? FLAG_FIN << 24 : 0) + length;
+
+/** Encodes a control frame. Numbers in `body` are written as 32-bit words. */
 function frame(type: number, isLast: boolean, ...body: readonly (number | Buffer)[]): Buffer {
   const bytes = body.map((part) => {
     if (typeof part !== "number") return part;
@@ -119,23 +142,22 @@ function frame(type: number, isLast: boolean, ...body: readonly (number | Buffer
   const head = Buffer.alloc(HEAD_BYTES);
   head.writeUInt16BE(0x8000 | VERSION, 0);
   head.writeUInt16BE(type, 2);
-  head.writeUInt32BE(
-    bytes.reduce((sum, { length }) => sum + length, isLast ? FLAG_FIN << 24 : 0),
-    4,
-  );
+  const bodyLength = bytes.reduce((sum, { length }) => sum + length, 0);
+  head.writeUInt32BE(flagsAndLength(isLast, bodyLength), 4);
   return Buffer.concat([head, ...bytes]);
 }
 
 export const streamFrame = (id: number, headers: SpdyHeaders, writer: HeaderWriter, isLast = false): Buffer =>
-  frame(1, isLast, id, 0, Buffer.alloc(2), writer.write(headers));
-export const replyFrame = (id: number, writer: HeaderWriter): Buffer => frame(2, false, id, writer.write(new Map()));
-export const resetFrame = (id: number, status: number): Buffer => frame(3, false, id, status);
-export const pingFrame = (id: number): Buffer => frame(6, false, id);
-export const goAwayFrame = (last: number, status: number): Buffer => frame(7, false, last, status);
+  frame(FRAME_TYPE.synStream, isLast, id, 0, Buffer.alloc(2), writer.write(headers));
+export const replyFrame = (id: number, writer: HeaderWriter): Buffer =>
+  frame(FRAME_TYPE.synReply, false, id, writer.write(new Map()));
+export const resetFrame = (id: number, status: number): Buffer => frame(FRAME_TYPE.rstStream, false, id, status);
+export const pingFrame = (id: number): Buffer => frame(FRAME_TYPE.ping, false, id);
+export const goAwayFrame = (last: number, status: number): Buffer => frame(FRAME_TYPE.goAway, false, last, status);
 
 export function dataFrame(id: number, bytes: Uint8Array, isLast: boolean): Buffer {
   const head = Buffer.alloc(HEAD_BYTES);
   head.writeUInt32BE(id, 0);
-  head.writeUInt32BE(bytes.length + (isLast ? FLAG_FIN << 24 : 0), 4);
+  head.writeUInt32BE(flagsAndLength(isLast, bytes.length), 4);
   return Buffer.concat([head, bytes]);
 }

@@ -19,6 +19,7 @@ const WINDOW = 32 * 1024;
  * synchronously with the previous output as its dictionary.
  */
 export class HeaderReader {
+  /** The most recent output, which later blocks may refer back to. Undefined before the first block. */
   private window: Buffer | undefined;
 
   read(block: Buffer): SpdyHeaders {
@@ -37,10 +38,12 @@ export class HeaderReader {
     return parse(text);
   }
 
-  /** Reads the zlib stream header. Source: RFC 1950. */
+  /** Checks the zlib header at the start of the first block, and returns the bytes after it. Source: RFC 1950. */
   private readZlibHeader(block: Buffer): Buffer {
+    // The low 4 bits must be 8 (deflate), and the first two bytes must be a multiple of 31 (a checksum).
     if (block.length < 6 || (block[0] & 15) !== 8 || block.readUInt16BE(0) % 31 !== 0)
       throw new SpdyError("headers: no zlib stream");
+    // If the FDICT bit is set, a 4-byte dictionary ID follows.
     const hasDictionary = (block[1] & 32) !== 0;
     if (hasDictionary && block.readUInt32BE(2) !== DICTIONARY_ID) throw new SpdyError("headers: unknown dictionary");
     this.window = hasDictionary ? DICTIONARY : Buffer.alloc(0);
@@ -90,7 +93,7 @@ export class HeaderWriter {
       count,
       ...[...headers].flatMap(([name, value]) => [encodeWithLength(name), encodeWithLength(value)]),
     ]);
-    // a stored block of deflate
+    // The header of an uncompressed deflate block: a zero byte, the length, and the length's one's complement.
     const block = Buffer.alloc(5);
     block.writeUInt16LE(text.length, 1);
     block.writeUInt16LE(~text.length & 0xffff, 3);

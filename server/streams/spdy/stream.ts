@@ -8,6 +8,7 @@ export interface SpdyTransport {
   /** Called when the stream's buffer is full. `resumeFor` is called when it has room again. */
   pauseFor(stream: SpdyStream): void;
   resumeFor(stream: SpdyStream): void;
+  /** Removes a destroyed stream from the connection. With `isReset`, it also sends RST_STREAM. */
   forget(stream: SpdyStream, isReset: boolean): void;
 }
 
@@ -15,7 +16,7 @@ export interface SpdyTransport {
 const HIGH_WATER_MARK = 256 * 1024;
 const EMPTY = new Uint8Array();
 
-/** One stream of a connection. Destroying it resets it. */
+/** One stream of a SPDY connection. Destroying it before both sides have finished sends RST_STREAM. */
 export class SpdyStream extends Duplex {
   private isComplete = false;
 
@@ -41,6 +42,7 @@ export class SpdyStream extends Duplex {
   }
 
   override _write(bytes: Buffer, _encoding: string, done: (error?: Error | null) => void): void {
+    // Split a large write into frames, and send each frame after the previous one is written.
     const rest = bytes.subarray(COPY_BUFFER_BYTES);
     const next =
       rest.length > 0 ? (error?: Error | null) => (error ? done(error) : this._write(rest, _encoding, done)) : done;

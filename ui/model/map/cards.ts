@@ -11,6 +11,7 @@ export interface MapCard {
   readonly top: number;
   /** The card's height, including the gap below it. */
   readonly height: number;
+  /** The keys of the objects, if the card stands for several. */
   readonly folded?: readonly string[];
 }
 
@@ -69,6 +70,7 @@ export function placeServicesAndIngresses(
   const visibleServices = services.filter(targetsPods).slice(0, MAX_CARDS);
   const targets = visibleServices.map(({ key, service, condition, endpoints }): CardTargets => {
     const middles = endpoints.flatMap((pod) => middleOf(pod.key) ?? []);
+    // A card has an extra line if its Service is not serving. The selected Service also lists its selector.
     const lines =
       Number(condition !== "serving") + (key === selected?.key ? Math.max(1, selectorOf(service).length) : 0);
     return {

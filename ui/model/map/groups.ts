@@ -1,4 +1,8 @@
-/** Lays out a map's pods vertically, in one box per workload. Lengths are in rem. */
+/**
+ * Lays out a map's pods vertically. Each workload is a box (a group), with one section for each owner, such as a
+ * ReplicaSet, and one slot for each pod. A folded group shows its pods as symbols or counts instead of named cards.
+ * Lengths are in rem.
+ */
 import type { ClusterSnapshot } from "../../history/history.js";
 import { keyOf } from "../../history/summary.js";
 import type { ShownReason } from "../../history/wait-reasons.js";
@@ -37,6 +41,7 @@ export interface MapSlot {
   readonly top: number;
   /** The height of the pod's card. */
   readonly height: number;
+  /** Whether the slot is a placeholder for a removed StatefulSet pod whose claims remain. */
   readonly isKept: boolean;
   /** The lines below the pod's name. Undefined if the pod is collapsed. */
   readonly notes: PodNotes | undefined;
@@ -58,7 +63,7 @@ export interface MapSection {
 export interface MapGroup {
   readonly group: WorkloadModel;
   readonly policies: readonly PolicyModel[];
-  /** What the workload waits for. */
+  /** The reason that the workload is not ready. */
   readonly reason: ShownReason | undefined;
   /** The failing pod that blocks the workload. */
   readonly fault: FaultModel | undefined;
@@ -66,8 +71,9 @@ export interface MapGroup {
   readonly causeLines: number;
   readonly top: number;
   readonly height: number;
-  /** The vertical centre of the title, which names the workload and its policies. */
+  /** The vertical centre of the workload's title. */
   readonly titleMiddle: number;
+  /** The vertical centre of the row that lists the workload's NetworkPolicies. */
   readonly reachMiddle: number;
   readonly sections: readonly MapSection[];
   readonly canFold: boolean;
@@ -93,6 +99,7 @@ function keptSlots({ namespace, name, retainedClaims }: WorkloadModel): PodSlot[
   return [...slots.values()];
 }
 
+/** Returns a workload's wait reason. The unnamed group of standalone pods uses the first reason among its pods. */
 const reasonOf = (
   { key, name, slots }: WorkloadModel,
   waits: ReadonlyMap<string, ShownReason>,
@@ -117,13 +124,13 @@ function closestLabels({ selected }: ViewModel, slots: readonly PodSlot[]): read
   return all.find((labels) => labels.every(({ isMatch }) => isMatch)) ?? all[0] ?? [];
 }
 
-/** Lays out a workload's sections starting at position `from`, oldest revision first. */
+/** Lays out a workload's sections starting at `sectionsTop`, oldest revision first. */
 function layOutSections(model: ViewModel, group: WorkloadModel, from: number, form: PodsForm): MapSection[] {
   const { snapshot } = model;
   const owners = new Map<string, PodSlot[]>();
   for (const slot of group.slots) addTo(owners, slot.pod?.owner ?? group.key, slot);
-  const retainedClaims = new Set(keptSlots(group));
-  if (retainedClaims.size > 0) owners.set(group.key, [...(owners.get(group.key) ?? []), ...retainedClaims]);
+  const placeholders = new Set(keptSlots(group));
+  if (placeholders.size > 0) owners.set(group.key, [...(owners.get(group.key) ?? []), ...placeholders]);
   let nextTop = from;
   const sorted = [...owners].sort(([a], [b]) => revisionOf(snapshot, a) - revisionOf(snapshot, b));
   return sorted.map(([key, slots]): MapSection => {
@@ -135,12 +142,13 @@ function layOutSections(model: ViewModel, group: WorkloadModel, from: number, fo
     const places = slots.map((slot): MapSlot => {
       const notes = form === "names" ? buildPodNotes(model, slot) : undefined;
       const height = ROW + (notes ? countCardLines(slot, notes) * LINE_HEIGHT : 0);
-      const place = { slot, top: next, height: height - CARD_GAP, isKept: retainedClaims.has(slot), notes };
+      const place = { slot, top: next, height: height - CARD_GAP, isKept: placeholders.has(slot), notes };
       // a pod with several claims has a row for each of them
       if (notes) next += Math.max(height, ROW * slot.claims.length);
       return place;
     });
     const labels = form === "names" ? [] : closestLabels(model, slots);
+    // Counts are shown two states to a row.
     const rows = form === "signs" ? Math.ceil(slots.length / DOTS_IN_LINE) : Math.ceil(countStates(slots) / 2);
     const height = form === "names" ? next - top : DOT * rows + labels.length * LINE_HEIGHT;
     nextTop = top + height + (form === "names" ? 0 : END);
@@ -179,9 +187,14 @@ function countCauseLines(fault: FaultModel | undefined, reason: ShownReason | un
   return Math.min(CAUSE.lines, Math.ceil(text.length / CAUSE.characters));
 }
 
+function foldThresholdFor({ groups, pods }: GroupLayoutInput["size"]): number {
+  if (groups > LARGE_MAP) return FOLDS_FROM.crowded;
+  return pods > LARGE_MAP ? FOLDS_FROM.large : FOLDS_FROM.small;
+}
+
 export function placeGroups({ model, size, waits, toggled }: GroupLayoutInput): readonly MapGroup[] {
   const { groups, policies } = model;
-  const foldThreshold = FOLDS_FROM[size.groups > LARGE_MAP ? "crowded" : size.pods > LARGE_MAP ? "large" : "small"];
+  const foldThreshold = foldThresholdFor(size);
   let top = 0;
   return groups.map((group): MapGroup => {
     const groupPolicies = policies.filter(
@@ -191,7 +204,9 @@ export function placeGroups({ model, size, waits, toggled }: GroupLayoutInput): 
     const fault = findFailingPod(group);
     const causeLines = countCauseLines(fault, reason);
     const isHuge = group.slots.length > MAX_SYMBOLS.together;
-    const folds = isHuge || group.slots.length > foldThreshold !== toggled.has(group.key);
+    const foldsByDefault = group.slots.length > foldThreshold;
+    // The user's toggle inverts the default, but a huge workload is always folded.
+    const folds = isHuge || foldsByDefault !== toggled.has(group.key);
     const folded = areCounted(group.slots.length, size.pods) ? "counts" : "signs";
     const from =
       top +

@@ -8,6 +8,7 @@ import { type MapGroup, ROW } from "./groups.js";
 export interface MapAnchor {
   readonly id: string;
   readonly column: number;
+  /** The vertical centre. */
   readonly middle: number;
   /** The keys of the objects that the anchor represents. */
   readonly keys: readonly string[];
@@ -30,10 +31,10 @@ export function podAnchors(groups: readonly MapGroup[], column: number): MapAnch
   for (const { sections } of groups)
     for (const { key, top, height, form, slots } of sections) {
       const all: MapAnchor = { id: key, column, middle: top + height / 2, keys: slots.map(({ slot }) => slot.key) };
-      for (const { slot, top: own } of slots)
+      for (const { slot, top: slotTop } of slots)
         ends.set(
           slot.key,
-          form !== "names" ? all : { id: slot.key, column, middle: own + (ROW - GAP) / 2, keys: [slot.key] },
+          form !== "names" ? all : { id: slot.key, column, middle: slotTop + (ROW - GAP) / 2, keys: [slot.key] },
         );
     }
   return ends;

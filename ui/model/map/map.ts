@@ -1,4 +1,8 @@
-/** Lays out a namespace's map: its pods, the objects that route to them, and their storage. Pure. */
+/**
+ * Lays out a namespace's map: its pods, the objects that route to them, and their storage. A small map is a single
+ * sheet of columns. A dense map has one sheet for each connected component, and sheets with the same columns form a
+ * band. Pure.
+ */
 import { parseSummaryKey } from "../../history/summary.js";
 import type { ShownReason } from "../../history/wait-reasons.js";
 import { addTo } from "../lists.js";
@@ -21,6 +25,7 @@ export interface MapSheet {
   readonly height: number;
   readonly groups: readonly MapGroup[];
   readonly cards: Readonly<Record<Exclude<MapColumn, "pods">, readonly MapCard[]>>;
+  /** The lines to draw in the gap after each column. */
   readonly tracks: readonly (readonly MapStroke[])[];
 }
 
@@ -51,6 +56,7 @@ const COLUMNS: readonly MapColumn[] = ["ingresses", "services", "pods", "claims"
 /** Filters the view model to one namespace. */
 function inNamespace(model: ViewModel, namespace: string): ViewModel {
   const begin = `${namespace}/`;
+  // Keys have the form `Kind/namespace/name`.
   const isInNamespace = ({ key }: { readonly key: string }): boolean => key.startsWith(begin, key.indexOf("/") + 1);
   const { claims, unbound } = model.volumes;
   return {
@@ -129,6 +135,7 @@ function layOutMap(namespace: string, input: MapLayoutInput, max: number, isDens
   const orderedModel = { ...namespaceModel, groups };
   const size = { pods: countPods(input.model.groups), groups: input.model.groups.length };
   const bands = new Map<string, MapSheet[]>();
+  // The budget goes negative by the number of items that did not fit.
   let remaining = max;
   for (const part of isDense ? splitIntoComponents(orderedModel, backends) : [orderedModel]) {
     if (remaining > 0) {

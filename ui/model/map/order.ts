@@ -14,11 +14,12 @@ type WorkloadsByService = ReadonlyMap<string, readonly WorkloadModel[]>;
 
 /** Returns the labels of the pods that a workload makes. */
 function labelsOf(snapshot: ClusterSnapshot, { key, slots }: WorkloadModel): readonly LabelPairs[] {
-  const own = snapshot.get(key);
-  if (own && "labels" in own && own.labels) return [own.labels];
+  const workload = snapshot.get(key);
+  if (workload && "labels" in workload && workload.labels) return [workload.labels];
   return slots.flatMap(({ pod }) => (pod?.labels ? [pod.labels] : []));
 }
 
+/** Workloads with the labels of their pods. */
 type Labelled = readonly { readonly group: WorkloadModel; readonly labels: readonly LabelPairs[] }[];
 
 /**
@@ -31,8 +32,8 @@ function createWorkloadFinder(all: Labelled): (selector: LabelPairs) => readonly
     for (const labels of entry.labels)
       for (const name in labels) {
         const pair = `${name}=${labels[name]}`;
-        const own = byPair.get(pair);
-        if (own) own.add(entry);
+        const entries = byPair.get(pair);
+        if (entries) entries.add(entry);
         else byPair.set(pair, new Set([entry]));
       }
   return (selector) => {
@@ -99,13 +100,16 @@ export function orderWorkloads(model: ViewModel): MapOrder {
   const backends = findBackends(model, all);
   const reaches = findPolicyReaches(snapshot, policies, all);
   const isBehind = new Set([...backends.values()].flat());
+  // The workloads that a policy opens to at least one other workload.
   const isReached = new Set(
     reaches.flatMap(({ from, to }) => to.filter((workload) => from.size > (from.has(workload) ? 1 : 0))),
   );
+  // Lower ranks come first. In order of importance: behind a Service, not a policy's target, not a StatefulSet.
   const rank = (workload: WorkloadModel): number =>
     (isBehind.has(workload) ? 0 : 4) + (isReached.has(workload) ? 2 : 0) + (workload.kind === "StatefulSet" ? 1 : 0);
   const placed = new Set<WorkloadModel>();
   const open = new Set(reaches);
+  // Places workloads and then, breadth-first, those that policies let them connect to. The queue grows during the loop.
   const placeWithReached = (begin: readonly WorkloadModel[]): void => {
     const next = [...begin];
     for (const workload of next) {

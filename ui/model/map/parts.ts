@@ -21,6 +21,7 @@ function rootFinder(links: Iterable<readonly [string, string]>): (key: string) =
   return rootOf;
 }
 
+/** Yields pairs of keys that belong in the same component. A pod is represented by its workload. */
 function* findLinks(model: ViewModel, backends: MapOrder["backends"]): Iterable<readonly [string, string]> {
   const used = new Set<string>();
   const groupOf = new Map<string, string>();
@@ -47,6 +48,7 @@ function* findLinks(model: ViewModel, backends: MapOrder["backends"]): Iterable<
 export function splitIntoComponents(model: ViewModel, backends: MapOrder["backends"]): readonly ViewModel[] {
   const rootOf = rootFinder(findLinks(model, backends));
   const roots = new Set<string>();
+  // Groups items by component, and returns a lookup by root. It also adds the roots to `roots`, which sets their order.
   const byRoot = <T extends { readonly key: string }>(all: readonly T[]): ((root: string) => readonly T[]) => {
     const lists = new Map<string, T[]>();
     for (const item of all) addTo(lists, rootOf(item.key), item);

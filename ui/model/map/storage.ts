@@ -16,6 +16,9 @@ interface StorageCards {
 /** Above this count, cards for unused storage are collapsed into one card. */
 const MAX_UNUSED_CARDS = 12;
 
+/**
+ * Stacks one card per key downwards from `top`, or makes a single folded card with `foldedKey` if there are too many.
+ */
 function stack(name: string, keys: readonly string[], top: number): readonly RowCard[] {
   return keys.length > MAX_UNUSED_CARDS
     ? [{ key: name, top, folded: keys }]
@@ -45,7 +48,7 @@ function claimsOfPods(groups: readonly MapGroup[]): {
   return { cards, placed };
 }
 
-/** Lays out claims and volumes. Unused storage starts at the vertical position `below`. */
+/** Lays out claims and volumes. Unused storage starts at the vertical position `unusedTop`. */
 export function placeStorage(
   { volumes: { claims, unbound } }: ViewModel,
   groups: readonly MapGroup[],

@@ -1,4 +1,4 @@
-/** The pods of a workload in a map. */
+/** Renders a workload's box on the map, with its pods. The CSS class `said` marks text that only screen readers get. */
 import { parseSummaryKey } from "../../history/summary.js";
 import { LINE_HEIGHT } from "../../model/map/cards.js";
 import type { MapGroup, MapSection, MapSlot } from "../../model/map/groups.js";
@@ -82,13 +82,16 @@ function Section({
   const { kind, name } = parseSummaryKey(key);
   const owner = model.snapshot.get(key);
   const revision = owner && "revision" in owner ? owner.revision : undefined;
+  // A ReplicaSet is labelled without its Deployment's name.
+  const workloadPrefix = `${group.group.name}-`;
+  const shortName = name.startsWith(workloadPrefix) ? name.slice(workloadPrefix.length) : name;
   const positionAt = (absoluteTop: number) => ({ top: lengthOf(absoluteTop - group.top) });
   return (
     <>
       {labelTop !== undefined && (
         <ObjectButton objectKey={key} class="owner" style={positionAt(labelTop)}>
           <span class="kind">{kind} </span>
-          <b>{name.startsWith(`${group.group.name}-`) ? name.slice(group.group.name.length + 1) : name}</b>
+          <b>{shortName}</b>
           {revision !== undefined && ` · ${texts.revision(revision)}`}
         </ObjectButton>
       )}
@@ -118,6 +121,7 @@ function Section({
 export function Group({ of, model, texts, onToggle }: GroupProps) {
   const { group, policies, reason, fault, causeLines, top, height, sections, canFold } = of;
   const { key, kind, name, ready, wanted } = group;
+  const isStandalonePods = name === "";
   const isFolded = sections.some(({ form }) => form !== "names");
   const isDegraded = reason !== undefined || (wanted !== undefined && ready < wanted);
   return (
@@ -127,12 +131,12 @@ export function Group({ of, model, texts, onToggle }: GroupProps) {
     >
       <p class="title">
         <Icon of={kind} />
-        {name === "" ? <b>{texts.loosePods}</b> : <ObjectButton objectKey={key}>{name}</ObjectButton>}{" "}
+        {isStandalonePods ? <b>{texts.loosePods}</b> : <ObjectButton objectKey={key}>{name}</ObjectButton>}{" "}
         <small class="note">
           <span />
-          <span>{name !== "" && kind}</span>
+          <span>{!isStandalonePods && kind}</span>
         </small>
-        {name !== "" && kind !== "CronJob" && (
+        {!isStandalonePods && kind !== "CronJob" && (
           <span class={isDegraded ? "count lacks" : "count"}>
             {wanted === undefined ? ready : `${ready}/${wanted}`}
           </span>

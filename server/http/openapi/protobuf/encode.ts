@@ -1,3 +1,7 @@
+/**
+ * Encodes an OpenAPI document in the protobuf format of Google's gnostic library. The tables in v2.ts and v3.ts map
+ * JSON keys to protobuf fields.
+ */
 import { emitYaml } from "../../../codec/yaml-out.js";
 import type { OpenApiDocument } from "../model.js";
 import { OpenApiWriter } from "./wire.js";
@@ -55,10 +59,11 @@ function writeMessage(messages: Messages, writer: OpenApiWriter, name: string, v
       fields.push([rest[0], () => writer.nested(rest[0], () => writeNamed(messages, writer, key, rest[1], entry))]);
     else throw new Error(`${name} has no field ${key}`);
   }
-  // Go writes fields by their numbers
+  // Write the fields in order of field number, as Go does.
   for (const [, put] of fields.sort(([a], [b]) => a - b)) put();
 }
 
+/** Writes a map entry, with the key in field 1 and the value in field 2. */
 function writeNamed(messages: Messages, writer: OpenApiWriter, key: string, type: FieldType, value: unknown): void {
   writer.string(1, key);
   write(messages, writer, 2, type, value);
@@ -79,12 +84,14 @@ function write(messages: Messages, writer: OpenApiWriter, field: number, type: F
   }
 }
 
+/** Strings that YAML reads as a boolean or null unless they are quoted. */
 const AMBIGUOUS = /^(y|n|yes|no|on|off|true|false|null|~)$/i;
 
 /** A value as block-style YAML with a trailing newline, which is how gnostic stores untyped values. */
 export function yaml(value: unknown, indent: string): string {
   if (Array.isArray(value)) {
     if (value.length === 0) return `${indent}[]\n`;
+    // Render each item one level deeper, then replace the extra indentation of its first line with "- ".
     return value.map((item) => `${indent}- ${yaml(item, `${indent}  `).slice(indent.length + 2)}`).join("");
   }
   if (typeof value === "object" && value !== null) {
@@ -93,7 +100,8 @@ export function yaml(value: unknown, indent: string): string {
     return entries
       .map(([key, value]) => {
         const nested = typeof value === "object" && value !== null && Object.keys(value).length > 0;
-        return `${indent}${formatYamlScalar(key)}:${nested ? `\n${yaml(value, `${indent}  `)}` : ` ${yaml(value, "")}`}`;
+        const label = `${indent}${formatYamlScalar(key)}:`;
+        return label + (nested ? `\n${yaml(value, `${indent}  `)}` : ` ${yaml(value, "")}`);
       })
       .join("");
   }

@@ -5,7 +5,10 @@ import { messageType, operations, orBool, orReference, repeated, restrictions } 
 
 const schema = messageType("Schema");
 
-/** Parameters of query and path differ only in the numbers after `name`. */
+/**
+ * The message of a query or path parameter. They differ only in the field numbers after `name`, which are offset by
+ * `shift`.
+ */
 const nonBody = (shift: number): MessageType => ({
   fields: {
     required: [1, "bool"],
@@ -33,7 +36,7 @@ const parameter: FieldType = {
 };
 const parameters = repeated(orReference(parameter, "JsonReference"));
 const schemaItem: FieldType = { pick: () => ({ field: 1, type: schema }) };
-/** A message with one repeated field, for one value or several. */
+/** A wrapper message with one repeated field. The JSON value may be a single item or an array. */
 const oneOrMore = (type: FieldType): FieldType => ({
   pick: (value) => ({ field: 1, type: Array.isArray(value) ? repeated(type) : type }),
 });

@@ -7,7 +7,9 @@ const orRef = (name: string): FieldType => orReference(messageType(name), "Refer
 
 const schema = orRef("Schema");
 const itemsItem: FieldType = { pick: () => ({ field: 1, type: schema }) };
-/** Only scalars can be encoded: an object becomes an empty message, as upstream. */
+/**
+ * The encoding of a schema's `default`. Only scalars are supported: an object becomes an empty message, as upstream.
+ */
 const defaultType: FieldType = {
   pick: (value) => {
     if (typeof value === "number") return { field: 1, type: "double" };

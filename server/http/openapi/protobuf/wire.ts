@@ -1,4 +1,11 @@
 const MAX_VARINT_BYTES = 10;
+const WIRE_TYPE = { varint: 0, fixed64: 1, lengthDelimited: 2 };
+
+/** Returns a field's tag: the field number, followed by the wire type in the low three bits. */
+const tag = (field: number, wireType: number): number => field * 8 + wireType;
+
+/** Returns the size in bytes of a 32-bit number as a varint, which holds 7 bits per byte. */
+const varintSize = (value: number): number => Math.max(1, Math.ceil((32 - Math.clz32(value)) / 7));
 
 /** Writes a protobuf message, field by field. */
 export class OpenApiWriter {
@@ -12,32 +19,32 @@ export class OpenApiWriter {
 
   string(field: number, value: string): void {
     const size = Buffer.byteLength(value, "utf8");
-    this.varint(field * 8 + 2);
+    this.varint(tag(field, WIRE_TYPE.lengthDelimited));
     this.varint(size);
     this.reserve(size);
     this.length += this.buffer.write(value, this.length, "utf8");
   }
 
   bool(field: number, value: boolean): void {
-    this.varint(field * 8);
+    this.varint(tag(field, WIRE_TYPE.varint));
     this.varint(value ? 1 : 0);
   }
 
   /** Writes a non-negative integer. OpenAPI documents contain no negative integers. */
   int(field: number, value: number): void {
-    this.varint(field * 8);
+    this.varint(tag(field, WIRE_TYPE.varint));
     this.varint(value);
   }
 
   double(field: number, value: number): void {
-    this.varint(field * 8 + 1);
+    this.varint(tag(field, WIRE_TYPE.fixed64));
     this.reserve(8);
     this.length = this.buffer.writeDoubleLE(value, this.length);
   }
 
   message(field: number, value: OpenApiWriter): void {
     const bytes = value.finish();
-    this.varint(field * 8 + 2);
+    this.varint(tag(field, WIRE_TYPE.lengthDelimited));
     this.varint(bytes.length);
     this.reserve(bytes.length);
     this.length += bytes.copy(this.buffer, this.length);
@@ -45,17 +52,18 @@ export class OpenApiWriter {
 
   /** Writes a nested message using `write`, then shifts it to insert the length prefix. */
   nested(field: number, write: () => void): void {
-    this.varint(field * 8 + 2);
+    this.varint(tag(field, WIRE_TYPE.lengthDelimited));
     const start = this.length;
     write();
     const size = this.length - start;
     this.reserve(MAX_VARINT_BYTES);
-    this.buffer.copyWithin(start + Math.max(1, Math.ceil((32 - Math.clz32(size)) / 7)), start, this.length);
+    this.buffer.copyWithin(start + varintSize(size), start, this.length);
     this.length = start;
     this.varint(size);
     this.length += size;
   }
 
+  /** Writes 7 bits per byte, lowest first. A byte's top bit (128) is set if more bytes follow. */
   private varint(value: number): void {
     this.reserve(MAX_VARINT_BYTES);
     let rest = value;

@@ -51,11 +51,13 @@ export interface ApplyContext extends WriteContext {
 }
 
 export interface ServerSideApplyResult {
-  /** The object that is then defaulted, admitted, validated and stored. */
+  /** The merged object, before defaulting, admission and validation. */
   readonly object: ApiObject;
-  /** Whether it differs from the live object, apart from times in managedFields. */
+  /**
+   * Whether `object` differs from the live object, including ownership but ignoring the timestamps in managedFields.
+   */
   readonly changed: boolean;
-  /** Whether the configuration changed a field. */
+  /** Whether the configuration changed the value of a field. */
   readonly merged: boolean;
 }
 
@@ -111,6 +113,7 @@ interface ApplyState {
 
 /** Normalizes the live object and decodes its managers. If it has none, one manager is created to own all fields. */
 function initialApplyState(context: ApplyContext, type: MergeType, kind: string): ApplyState {
+  // The Go view of a built-in object has the fields that its Go struct would serialize.
   const toGoView = (object: ApiObject): ApiObject => (type.go ? (goView(type, object) as ApiObject) : object);
   const live = toGoView(context.live ?? createEmptyObject(context.apiVersion, kind));
   let managed: ManagedFields;
@@ -188,11 +191,10 @@ function tryApply(context: ApplyContext, type: MergeType, state: ApplyState, for
   }
   const manager = context.manager || "unknown";
   const subresource = context.subresource ?? "";
-  // versions of built-in kinds have nearly the same fields
-  const to =
-    type.go || ![...managed.values()].some((item) => item.apiVersion !== apiVersion)
-      ? undefined
-      : createManagerConverter(context);
+  // Only custom kinds are converted for pruning. The versions of a built-in kind (`type.go`) have nearly the same
+  // fields.
+  const needsConversion = !type.go && [...managed.values()].some((item) => item.apiVersion !== apiVersion);
+  const converter = needsConversion ? createManagerConverter(context) : undefined;
   let next: ApiObject | undefined;
   try {
     next = applyConfiguration({
@@ -212,7 +214,10 @@ function tryApply(context: ApplyContext, type: MergeType, state: ApplyState, for
           compare(baseType, from, to, isManagedFields),
         )(version),
       force,
-      pruneAcross: to && ((merged, now, last) => pruneAcrossVersions(merged as ApiObject, now, last, apiVersion, to)),
+      pruneAcross:
+        converter &&
+        ((merged, managers, lastApplied) =>
+          pruneAcrossVersions(merged as ApiObject, managers, lastApplied, apiVersion, converter)),
     }) as ApiObject | undefined;
   } catch (error) {
     if (error instanceof VersionConversionError) throw bareError(error.message);

@@ -40,10 +40,16 @@ export function compare(
   return walk.result();
 }
 
+/**
+ * Walks the old value (`lhs`) and the new value (`rhs`) together, and records the paths that differ. A leaf is a value
+ * that is compared as a whole: a scalar, or an atomic or empty collection. `inLeaf` is true inside a leaf, where paths
+ * are not recorded.
+ */
 class FieldComparison {
   private removed: FieldSetBuilder | undefined;
   private modified: FieldSetBuilder | undefined;
   private added: FieldSetBuilder | undefined;
+  /** The path of the values being compared. */
   private readonly path: string[] = [];
 
   constructor(private readonly skip?: (path: readonly string[]) => boolean) {}
@@ -77,6 +83,7 @@ class FieldComparison {
       this.compareAs(type, formOrDefault(type, lhs), lhs, rhs, leaf);
       leaf = this.compareAs(type, formOrDefault(type, rhs), lhs, rhs, leaf);
     }
+    // A leaf has already been recorded. For a collection, only its contents have, so record the collection itself.
     if (leaf) return;
     if (lhs === undefined) this.insertAdded();
     else if (rhs === undefined) this.insertRemoved();
@@ -88,6 +95,7 @@ class FieldComparison {
       const map = type.map as MapType;
       const left = isObject(lhs) ? lhs : undefined;
       const right = isObject(rhs) ? rhs : undefined;
+      // Fast path for a new map of scalars, such as labels.
       if (lhs === undefined && right && !inLeaf && isScalarMap(map))
         return this.addScalarMap(right) ? inLeaf : this.compareLeaf(type, lhs, rhs, inLeaf);
       // two empty maps are a leaf, which distinguishes null from {}
@@ -107,6 +115,7 @@ class FieldComparison {
     return this.compareLeaf(type, lhs, rhs, inLeaf);
   }
 
+  /** Records whether a leaf was added, removed or modified. Always returns true, meaning "treated as a leaf". */
   private compareLeaf(type: MergeType, lhs: unknown, rhs: unknown, inLeaf: boolean): boolean {
     if (inLeaf) return true;
     if (lhs === undefined) this.insertAdded();
@@ -190,9 +199,11 @@ class FieldComparison {
     } else if (left.length >= 2 && right.length >= 2) {
       if (left.length !== right.length || !sameItems(list.of, left, right)) this.insertModified();
     } else if (left.length >= 2) {
+      // The duplicates were removed, or replaced by a single item.
       if (right.length) this.compareValues(list.of, undefined, right[0], inLeaf);
       this.insertRemoved();
     } else {
+      // Duplicates were added, possibly replacing a single item.
       if (left.length) this.compareValues(list.of, left[0], undefined, inLeaf);
       this.insertAdded();
     }

@@ -8,14 +8,19 @@ import { parseJson } from "../../../codec/json.js";
 import type { MergeType } from "./types.js";
 
 export interface FieldSet {
+  /** The last elements of the paths that end at this node of the trie. */
   readonly members: ReadonlySet<string>;
+  /** The paths that continue below this node, by their next element. */
   readonly children: ReadonlyMap<string, FieldSet>;
 }
 export type FieldSetPath = readonly string[];
 
 export const EMPTY: FieldSet = { members: new Set(), children: new Map() };
 
-/** A node under construction; its set and map are made only when needed, because most nodes need only one of them. */
+/**
+ * A node under construction. `members` and `children` start as shared empty constants and are allocated on first write,
+ * because most nodes need only one of them.
+ */
 interface MutableFieldSet {
   members: ReadonlySet<string>;
   children: ReadonlyMap<string, MutableFieldSet>;
@@ -37,7 +42,7 @@ function descend(node: MutableFieldSet, element: string): MutableFieldSet {
   return child;
 }
 
-/** A set under construction; it must not be changed after it was returned. */
+/** Builds a set. The builder itself serves as the resulting `FieldSet`, so do not insert after handing it out. */
 export class FieldSetBuilder implements MutableFieldSet {
   members: ReadonlySet<string> = EMPTY.members;
   children: ReadonlyMap<string, MutableFieldSet> = NO_CHILDREN;
@@ -223,6 +228,7 @@ export function iterate(set: FieldSet, visit: (path: string[]) => void, prefix: 
   }
 }
 
+/** The sort order of path elements, by their prefix letter. */
 const RANK: Readonly<Record<string, number>> = { f: 0, k: 1, v: 2, i: 3 };
 
 /**
@@ -256,7 +262,7 @@ const MAX_PARSED = 4096;
 export function keyFields(element: string): KeyFields {
   const cached = parsedKeys.get(element);
   if (cached) return cached;
-  // most have one key with a simple string
+  // Fast path for the common case: a single key whose string has no escapes, such as k:{"name":"web"}.
   const simple = /^k:\{"(\w+)":"([^"\\]*)"\}$/.exec(element);
   if (simple) return [[simple[1], simple[2]]];
   const fields = parseJson(element.slice(2));
@@ -278,8 +284,10 @@ interface RankedElement {
 function rankElement(element: string): RankedElement {
   const kind = element[0];
   const rest = element.slice(2);
-  const value =
-    kind === "k" ? keyFields(element) : kind === "v" ? parseJson(rest) : kind === "i" ? Number(rest) : element;
+  let value: unknown = element;
+  if (kind === "k") value = keyFields(element);
+  else if (kind === "v") value = parseJson(rest);
+  else if (kind === "i") value = Number(rest);
   return { element, rank: RANK[kind] ?? 4, value };
 }
 
@@ -300,8 +308,8 @@ function compareRanked(a: RankedElement, b: RankedElement): number {
 }
 
 /**
- * The order of path elements in encoded sets and in errors: fields by name, then keyed items, values (numbers by size),
- * indexes.
+ * Orders path elements for encoded sets and errors: fields by name, then keyed items, then set values (numbers
+ * numerically), then indexes.
  */
 export function compareElements(a: string, b: string): number {
   if (a === b) return 0;
@@ -309,6 +317,7 @@ export function compareElements(a: string, b: string): number {
   if (a.charCodeAt(0) === FIELD_PREFIX_CODE && b.charCodeAt(0) === FIELD_PREFIX_CODE) return a < b ? -1 : 1;
   return compareRanked(rankElement(a), rankElement(b));
 }
+/** The character code of the "f" in `f:name`. */
 const FIELD_PREFIX_CODE = 0x66;
 
 /** Sorts path elements in place, with a fast path for the common case that they are already sorted. */
