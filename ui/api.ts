@@ -21,7 +21,7 @@ export class PageRequestError extends Error {
 
 export function createPageApi(token: string, base: string): PageApi {
   const headers = { authorization: `Bearer ${token}` };
-  async function get(path: string, init: RequestInit): Promise<Response> {
+  async function fetchOrThrow(path: string, init: RequestInit): Promise<Response> {
     const response = await fetch(base + path, { ...init, headers: { ...headers, ...init.headers } });
     if (response.ok) return response;
     const text = await response.text();
@@ -35,10 +35,10 @@ export function createPageApi(token: string, base: string): PageApi {
   }
   return {
     request: async <T>(path: string, body?: object) =>
-      (await get(path, body ? { method: "POST", body: JSON.stringify(body) } : {})).json() as Promise<T>,
-    text: async (path, accept) => (await get(path, { headers: { accept } })).text(),
+      (await fetchOrThrow(path, body ? { method: "POST", body: JSON.stringify(body) } : {})).json() as Promise<T>,
+    text: async (path, accept) => (await fetchOrThrow(path, { headers: { accept } })).text(),
     async *lines(path, signal) {
-      const response = await get(path, { signal });
+      const response = await fetchOrThrow(path, { signal });
       const reader = (response.body as ReadableStream<Uint8Array>).getReader();
       const decoder = new TextDecoder();
       // Collect chunks in an array, because a large cluster's first line arrives in about a hundred pieces.
@@ -48,12 +48,12 @@ export function createPageApi(token: string, base: string): PageApi {
           const { done, value } = await reader.read();
           if (done) break;
           // The text before the first newline continues the current line. The text after the last one starts the next.
-          const [end = "", ...rest] = decoder.decode(value, { stream: true }).split("\n");
-          chunks.push(end);
-          if (rest.length === 0) continue;
+          const [continuation = "", ...laterLines] = decoder.decode(value, { stream: true }).split("\n");
+          chunks.push(continuation);
+          if (laterLines.length === 0) continue;
           yield chunks.join("");
-          chunks = [rest.pop() ?? ""];
-          yield* rest;
+          chunks = [laterLines.pop() ?? ""];
+          yield* laterLines;
         }
       } finally {
         // ends the request if the caller stops reading

@@ -52,8 +52,8 @@ function initialState(token: string): PageState {
 export function startApp(root: HTMLElement, server: PageApi, signal = new AbortController().signal, token = ""): void {
   let state = initialState(token);
   /** The language that was set with `--language`. */
-  let preset: string | undefined;
-  let isRefused = false;
+  let presetLanguage: string | undefined;
+  let isTokenRejected = false;
   let isRenderScheduled = false;
 
   /** Schedules one render for the next animation frame. */
@@ -63,20 +63,20 @@ export function startApp(root: HTMLElement, server: PageApi, signal = new AbortC
     requestAnimationFrame(() => {
       isRenderScheduled = false;
       const focused = document.activeElement as HTMLElement | null;
-      render(isRefused ? <Notice text={state.texts.noToken} /> : <Page state={state} actions={actions} />, root);
+      render(isTokenRejected ? <Notice text={state.texts.noToken} /> : <Page state={state} actions={actions} />, root);
       // Restore the focus, which an element loses when it is moved.
       if (focused?.isConnected && focused !== document.activeElement) focused.focus({ preventScroll: true });
     });
   }
 
-  function set(change: Partial<PageState>): void {
+  function setState(change: Partial<PageState>): void {
     const old = state;
     state = { ...state, ...change };
     if (state.lab && state.lab.course.name !== old.lab?.course.name) {
       // Reset the view when the class moves to another lab, which has different objects and files.
       if (old.lab) state = { ...state, namespace: "", details: undefined };
       // The kit is the kubeconfig and lab files that a learner in a class can download.
-      if (hasKit(token)) server.request<Kit>("/kit").then((kit) => set({ kit }), ignore);
+      if (hasKit(token)) server.request<Kit>("/kit").then((kit) => setState({ kit }), ignore);
     }
     const { namespace, details } = state;
     if (token && (namespace !== old.namespace || details?.key !== old.details?.key))
@@ -86,7 +86,7 @@ export function startApp(root: HTMLElement, server: PageApi, signal = new AbortC
 
   const pollWaitReasons = createWaitPoller(server, (reasonLog) => {
     const { history } = state;
-    set({
+    setState({
       reasonLog: appendReasons(state.reasonLog, {
         at: history.changes.at(-1)?.at ?? history.startTime,
         waitReasons: reasonLog,
@@ -96,16 +96,16 @@ export function startApp(root: HTMLElement, server: PageApi, signal = new AbortC
   const refreshReasons = (): void => {
     if (state.moment === undefined) pollWaitReasons(state.history.now, namespaceFilter(state), state.texts);
   };
-  async function inspect(key: string): Promise<void> {
+  async function updateDetails(key: string): Promise<void> {
     // If the request fails, keep the previous details.
     const details = await loadDetails(server, key, state.texts).catch(() => undefined);
     if (details && state.details?.key === key && JSON.stringify(details) !== JSON.stringify(state.details))
-      set({ details });
+      setState({ details });
   }
-  const inspectAgain = throttle(inspect, 500);
+  const updateDetailsThrottled = throttle(updateDetails, 500);
   function refresh(): void {
     refreshReasons();
-    if (state.details && state.moment === undefined) inspectAgain(state.details.key);
+    if (state.details && state.moment === undefined) updateDetailsThrottled(state.details.key);
   }
   // Refresh periodically, because explanations contain countdowns.
   const timer = setInterval(() => {
@@ -114,44 +114,44 @@ export function startApp(root: HTMLElement, server: PageApi, signal = new AbortC
   signal.addEventListener("abort", () => clearInterval(timer));
 
   let previousFocus: Element | null = null;
-  const player = createPlayer(() => state, set, signal);
-  const lab = createLabActions(server, () => state, set, signal);
+  const player = createPlayer(() => state, setState, signal);
+  const lab = createLabActions(server, () => state, setState, signal);
   const actions: Actions = {
     ...lab,
     ...player,
-    ...terminalTabs(server, () => state, set),
+    ...terminalTabs(server, () => state, setState),
     setLanguage(language) {
-      saveLanguage({ language, overrides: preset });
-      set(applyLanguage(language));
+      saveLanguage({ language, overrides: presetLanguage });
+      setState(applyLanguage(language));
       lab.translate();
       refresh();
     },
     select(key) {
       if (key === undefined) {
-        set({ details: undefined });
+        setState({ details: undefined });
         (previousFocus as HTMLElement | null)?.focus();
         return;
       }
       if (!state.details) previousFocus = document.activeElement;
-      set({ details: { key } });
+      setState({ details: { key } });
       // Wait until the details panel has rendered.
       requestAnimationFrame(() => document.getElementById("details")?.focus());
-      void inspect(key);
+      void updateDetails(key);
     },
     showNamespace(namespace) {
-      set({ namespace });
+      setState({ namespace });
       refreshReasons();
     },
     goTo(moment) {
       player.pause();
-      set({ moment });
+      setState({ moment });
     },
-    followLog: (asked) => followLog(server, asked),
+    followLog: (request) => followLog(server, request),
     async queryDns(name, from, type) {
       const lookup = await server
         .request<DnsLookup>(`/mockube/dns/query?${new URLSearchParams({ name, from, type })}`)
         .catch((error: Error) => ({ answers: [], tried: [], rule: error.message }));
-      set({ dnsLookup: { ...lookup, name, from, type } });
+      setState({ dnsLookup: { ...lookup, name, from, type } });
     },
   };
 
@@ -168,26 +168,30 @@ export function startApp(root: HTMLElement, server: PageApi, signal = new AbortC
 
   const listener: HistoryListener = {
     begin(history) {
-      isRefused = false;
+      isTokenRejected = false;
       const { moment } = state;
-      set({ history, isLive: true, moment: moment !== undefined && moment >= history.startTime ? moment : undefined });
+      setState({
+        history,
+        isLive: true,
+        moment: moment !== undefined && moment >= history.startTime ? moment : undefined,
+      });
       refresh();
     },
     changed() {
       scheduleRender();
       refresh();
     },
-    lost: () => set({ isLive: false }),
+    lost: () => setState({ isLive: false }),
     refused() {
-      isRefused = true;
+      isTokenRejected = true;
       scheduleRender();
     },
   };
   whileVisible((visible) => void subscribe(server, visible, listener), signal);
   lab
     .begin((course) => {
-      preset = presetOf(course);
-      set(applyLanguage(initialLanguage(course)));
+      presetLanguage = presetOf(course);
+      setState(applyLanguage(initialLanguage(course)));
     })
     .catch(ignore);
 }

@@ -36,18 +36,20 @@ const containersOf = ({ spec }: PodResponse): readonly PodContainer[] =>
 export async function loadDetails(server: PageApi, key: string, texts: Texts): Promise<Details> {
   const path = pathOf(key);
   // Always request the explanation, because even an object that does not exist yet can have one.
-  const [why, yaml, pod] = await Promise.all([
+  const [explanation, yaml, pod] = await Promise.all([
     unlessRejected(server.request<Explained>(whyPath(key, texts.language))),
     path && unlessRejected(server.text(path, "application/yaml")),
     path && key.startsWith("Pod/") ? unlessRejected(server.request<PodResponse>(path)) : undefined,
   ]);
   return {
     key,
-    ...(why ? { why: summarizeReasons(why, texts) || why.text, isSettled: why.reasons.length === 0 } : {}),
-    ...(why?.findings ? { findings: summarizeFindings(why) } : {}),
-    ...(why?.skipped ? { skipped: why.skipped } : {}),
+    ...(explanation
+      ? { why: summarizeReasons(explanation, texts) || explanation.text, isSettled: explanation.reasons.length === 0 }
+      : {}),
+    ...(explanation?.findings ? { findings: summarizeFindings(explanation) } : {}),
+    ...(explanation?.skipped ? { skipped: explanation.skipped } : {}),
     ...(yaml ? { yaml: yaml.replace(MANAGED_FIELDS, "") } : {}),
     ...(pod ? { containers: containersOf(pod) } : {}),
-    ...(why || yaml ? {} : { gone: texts.gone }),
+    ...(explanation || yaml ? {} : { gone: texts.gone }),
   };
 }

@@ -7,7 +7,7 @@ import { pathOf } from "./paths.js";
 /** The maximum number of log lines shown. Older lines are dropped. */
 const MAX_LINES = 500;
 const TAIL_LINES = 200;
-const PAUSE_MS = 100;
+const FLUSH_DELAY_MS = 100;
 
 export interface LogRequest {
   /** The key of the pod. */
@@ -20,7 +20,7 @@ export interface LogRequest {
 
 /** Streams a container's log until the container exits. Returns a function that cancels the stream. */
 export function followLog(server: PageApi, { pod, container, onLines }: LogRequest): () => void {
-  const end = new AbortController();
+  const controller = new AbortController();
   const query = new URLSearchParams({
     follow: "true",
     tailLines: String(TAIL_LINES),
@@ -28,23 +28,23 @@ export function followLog(server: PageApi, { pod, container, onLines }: LogReque
   });
   async function read(visible: AbortSignal): Promise<void> {
     let lines: string[] = [];
-    let isDue = false;
+    let isFlushScheduled = false;
     const flush = (): void => {
-      isDue = false;
-      if (!end.signal.aborted) onLines(lines);
+      isFlushScheduled = false;
+      if (!controller.signal.aborted) onLines(lines);
     };
     try {
       for await (const line of server.lines(`${pathOf(pod)}/log?${query}`, visible)) {
         lines.push(line);
         if (lines.length > MAX_LINES * 2) lines = lines.slice(-MAX_LINES);
         // Batch updates, because a container can write faster than the page can render.
-        if (!isDue) setTimeout(flush, PAUSE_MS);
-        isDue = true;
+        if (!isFlushScheduled) setTimeout(flush, FLUSH_DELAY_MS);
+        isFlushScheduled = true;
       }
     } catch (error) {
       if (!visible.aborted) onLines([(error as Error).message]);
     }
   }
-  whileVisible((visible) => void read(visible), end.signal);
-  return () => end.abort();
+  whileVisible((visible) => void read(visible), controller.signal);
+  return () => controller.abort();
 }

@@ -26,8 +26,8 @@ export const isLocal = ({ host }: ClassAddress): boolean => isLoopback(host);
 /** Determines the listen address for a host. Throws UserError for a wildcard address, which browsers cannot open. */
 export function resolveClassAddress(host: string, localAddresses = externalAddresses()): ClassAddress {
   if (isUnspecifiedAddress(host)) {
-    const choice = localAddresses.length > 0 ? `: --host ${localAddresses.join(", or --host ")}` : "";
-    throw new UserError(`the links need an address at which learners can reach this machine${choice}`);
+    const suggestion = localAddresses.length > 0 ? `: --host ${localAddresses.join(", or --host ")}` : "";
+    throw new UserError(`the links need an address at which learners can reach this machine${suggestion}`);
   }
   if (isLoopback(host) || localAddresses.includes(host)) return { host, listen: host };
   // For a host name or a forwarded address, the local interface is unknown, so listen on all of them.

@@ -24,14 +24,14 @@ interface BoardParts {
 }
 
 export function boardRoutes({ token, classroom, learners, enrolled, codes, url }: BoardParts): ControlRoutes {
-  const { lab: first, language } = classroom.round.lesson;
-  let offered: Promise<readonly Lab[]> | undefined;
+  const { lab: initialLab, language } = classroom.round.lesson;
+  let offeredLabs: Promise<readonly Lab[]> | undefined;
   /** Lists the built-in labs in course order, preceded by the teacher's custom lab if the class started with one. */
   function labs(): Promise<readonly Lab[]> {
-    offered ??= builtInLabs().then((builtIn) =>
-      builtIn.some(({ folder }) => folder === first.folder) ? builtIn : [first, ...builtIn],
+    offeredLabs ??= builtInLabs().then((builtIn) =>
+      builtIn.some(({ folder }) => folder === initialLab.folder) ? builtIn : [initialLab, ...builtIn],
     );
-    return offered;
+    return offeredLabs;
   }
   async function board(): Promise<Board> {
     const choices = (await labs()).map((lab) => ({ id: labReference(lab), title: inLanguage(lab, language).title }));

@@ -102,33 +102,33 @@ export async function openClass({
   const names = wanted ?? roster?.names ?? [];
   if (names.length === 0)
     throw new UserError("specify the learners by number, as in --learners 30, or by name, as in --names ana,ben");
-  const all = assignLearnerIds(names);
+  const learnerNames = assignLearnerIds(names);
   const lab = await chooseLab(wantedLab, roster, again);
-  const ports = await assignPorts(all, port, roster, address.listen);
+  const ports = await assignPorts(learnerNames, port, roster, address.listen);
 
-  const homes = path.join(folder, "homes");
-  const schedule = createCheckLimiter();
-  const preparing = createLimiter(MAX_CONCURRENT_SETUPS);
+  const homesFolder = path.join(folder, "homes");
+  const checkLimiter = createCheckLimiter();
+  const setupLimiter = createLimiter(MAX_CONCURRENT_SETUPS);
   const roundFor = (lab: Lab, number: number): ClassRound => ({
     number,
-    lesson: { lab, language, isLanguageSet, schedule, preparing },
-    laptops: sandbox && createLaptops(homes, sandbox),
+    lesson: { lab, language, isLanguageSet, schedule: checkLimiter, preparing: setupLimiter },
+    laptops: sandbox && createLaptops(homesFolder, sandbox),
   });
-  const first = roundFor(lab, (roster?.round ?? 0) + (again ? 1 : 0));
+  const firstRound = roundFor(lab, (roster?.round ?? 0) + (again ? 1 : 0));
   // Save the new round before any work is deleted, so that an interrupted start resumes with the new lab.
-  if (roster && again) await writeRoster(folder, { ...roster, lab: labReference(lab), round: first.number });
-  const starting = createLimiter(MAX_CONCURRENT_STARTS);
+  if (roster && again) await writeRoster(folder, { ...roster, lab: labReference(lab), round: firstRound.number });
+  const startLimiter = createLimiter(MAX_CONCURRENT_STARTS);
   let ready = 0;
-  let pages: PageServer | undefined;
-  const url = (): string => `http://${urlHost(address.host)}:${pages?.port}/`;
-  const link = (token: string): string | undefined => pages && `${url()}#${token}`;
+  let pageServer: PageServer | undefined;
+  const url = (): string => `http://${urlHost(address.host)}:${pageServer?.port}/`;
+  const link = (token: string): string | undefined => pageServer && `${url()}#${token}`;
   const enrolled = await Promise.all(
-    all.map(async (learner, i) => {
-      const folders = { folder: path.join(folder, "learners", learner.id), home: path.join(homes, learner.id) };
+    learnerNames.map(async (learner, i) => {
+      const folders = { folder: path.join(folder, "learners", learner.id), home: path.join(homesFolder, learner.id) };
       const seat = { learner, ...folders, address, port: ports.clusters[i] ?? 0, pace, link };
-      const enrollment = await enroll(seat, first.number);
-      await starting(() => enrollment.join(first, again));
-      if (!enrollment.error) onProgress?.(++ready, all.length);
+      const enrollment = await enroll(seat, firstRound.number);
+      await startLimiter(() => enrollment.join(firstRound, again));
+      if (!enrollment.error) onProgress?.(++ready, learnerNames.length);
       return enrollment;
     }),
   );
@@ -138,18 +138,18 @@ export async function openClass({
   const token = roster?.token ?? boardToken(randomBytes(24).toString("base64url"));
   // Learners who are not running this time keep their ports in the roster.
   const absentLearnerPorts = roster?.ports.filter(({ id }) => !learners.some((learner) => learner.id === id)) ?? [];
-  const commit = (lab: Lab, round: number): Promise<void> =>
+  const saveRoster = (lab: Lab, round: number): Promise<void> =>
     writeRoster(folder, {
       token,
-      port: pages?.port ?? ports.pages,
+      port: pageServer?.port ?? ports.pages,
       lab: labReference(lab),
       round,
       names,
       ports: [...absentLearnerPorts, ...started.map(({ learner: { id }, port }) => ({ id, port }))],
     });
-  const classroom = createClassroom({ learners, first, roundFor, commit });
+  const classroom = createClassroom({ learners, first: firstRound, roundFor, commit: saveRoster });
   const stop = (): Promise<void> => {
-    pages?.close();
+    pageServer?.close();
     return classroom.stop();
   };
   try {
@@ -157,13 +157,13 @@ export async function openClass({
     // Listen only once the clusters are ready, because pages from the previous run reconnect immediately.
     const codes = deriveJoinCodes(started.map((entry) => entry.token));
     const routes = boardRoutes({ token, classroom, learners, enrolled, codes, url });
-    const tokens = new Map(codes.map((code, i) => [code, started[i].token]));
-    pages = await openPages(
+    const tokensByCode = new Map(codes.map((code, i) => [code, started[i].token]));
+    pageServer = await openPages(
       address.listen,
       ports.pages,
-      createSiteFinder({ token, board: { routes }, learners: started, codes: tokens }),
+      createSiteFinder({ token, board: { routes }, learners: started, codes: tokensByCode }),
     );
-    await commit(lab, first.number);
+    await saveRoster(lab, firstRound.number);
     return {
       lab,
       url: url(),

@@ -12,7 +12,7 @@ export interface Classroom {
    * Starts a new lab for everyone, but only if `expectedRound` is still the current round. A double click or a stale board
    * therefore discards no work. Learners whose lab fails to start get an `error`.
    */
-  startLab(lab: Lab, after: number): Promise<void>;
+  startLab(lab: Lab, expectedRound: number): Promise<void>;
   /** Starts the lab again for the learners who have an `error`. */
   retry(): Promise<void>;
   stop(): Promise<void>;
@@ -47,14 +47,14 @@ export function createClassroom({ learners, first, roundFor, commit }: Classroom
     get isStarting() {
       return isStarting;
     },
-    startLab: (lab, after) =>
+    startLab: (lab, expectedRound) =>
       whileStarting(async () => {
-        if (after !== round.number) throw new UserError("another lab was started in the meantime");
+        if (expectedRound !== round.number) throw new UserError("another lab was started in the meantime");
         await forEachLearner((learner) => learner.saveResults());
         // The commit point: nothing is deleted before it, and a restart after it continues with the new lab.
-        await commit(lab, after + 1);
+        await commit(lab, expectedRound + 1);
         const { laptops } = round;
-        round = roundFor(lab, after + 1);
+        round = roundFor(lab, expectedRound + 1);
         await forEachLearner((learner) => learner.leave());
         await laptops?.close();
         await forEachLearner((learner) => learner.join(round));

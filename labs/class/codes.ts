@@ -9,8 +9,8 @@ const LENGTH = 6;
 export function deriveJoinCodes(tokens: readonly string[]): readonly string[] {
   const taken = new Set<string>();
   return tokens.map((token) => {
-    for (let round = 0; ; round++) {
-      const bytes = createHmac("sha256", token).update(`code ${round}`).digest();
+    for (let attempt = 0; ; attempt++) {
+      const bytes = createHmac("sha256", token).update(`code ${attempt}`).digest();
       const characters = Array.from(
         { length: LENGTH },
         (_, i) => ALPHABET[bytes.readUInt32BE(4 * i) % ALPHABET.length],

@@ -46,7 +46,7 @@ interface EnrollmentSeat extends Omit<LearnerSeat, keyof ClassRound | "round" | 
   readonly home: string;
 }
 
-const NOTES = "notes.json";
+const NOTES_FILE = "notes.json";
 /**
  * While the lab is being changed, these routes wait for the new lab. Other requests are refused, because they were
  * meant for the previous lab.
@@ -55,8 +55,8 @@ const WAITING_ROUTES = ["GET lab", "GET kit", "GET film"];
 
 export async function enroll(seat: EnrollmentSeat, currentRound: number): Promise<Enrollment> {
   const { learner, folder, home } = seat;
-  const notebook = await openNotebook(path.join(folder, NOTES), currentRound);
-  const requests = new Set<Promise<unknown>>();
+  const notebook = await openNotebook(path.join(folder, NOTES_FILE), currentRound);
+  const pendingRequests = new Set<Promise<unknown>>();
   let running: Learner | undefined;
   let access: LearnerAccess | undefined;
   let error: Error | undefined;
@@ -66,12 +66,12 @@ export async function enroll(seat: EnrollmentSeat, currentRound: number): Promis
   let endTransition = (): void => {};
 
   async function start({ number, lesson, laptops }: ClassRound, again: boolean): Promise<Learner> {
-    const { round, lab, hasCome, isPreparing } = notebook.now;
+    const { round, lab, hasCome, isPreparing } = notebook.current;
     // After an interrupted start, the cluster may be half prepared, or prepared for another lab. `hasCome` means that
     // the learner has opened the page.
     const isForOtherLab = round === number && !hasCome && lab !== undefined && lab.name !== lesson.lab.name;
     if (again || round < number || isPreparing || isForOtherLab) {
-      await clearClusterState(folder, (name) => name !== NOTES);
+      await clearClusterState(folder, (name) => name !== NOTES_FILE);
       await rm(home, { recursive: true, force: true });
       // Record the round last, so that after a crash the next start repeats the deletion.
       await notebook.save((notes, now) =>
@@ -86,8 +86,8 @@ export async function enroll(seat: EnrollmentSeat, currentRound: number): Promis
     if (error) throw new UserError(`the lab did not start, so ask your teacher to retry: ${describeError(error)}`);
     if (!running) throw new UserError("the next lab is starting");
     const request = Promise.resolve(running).then(work);
-    requests.add(request);
-    return request.finally(() => requests.delete(request));
+    pendingRequests.add(request);
+    return request.finally(() => pendingRequests.delete(request));
   }
 
   const routeFor =
@@ -119,7 +119,7 @@ export async function enroll(seat: EnrollmentSeat, currentRound: number): Promis
     },
     async saveResults() {
       // a cluster that the learner has broken must not hold up the class
-      if (notebook.now.hasCome) await running?.finishExam().catch(() => {});
+      if (notebook.current.hasCome) await running?.finishExam().catch(() => {});
       if (running) await notebook.save();
     },
     async leave() {
@@ -128,7 +128,7 @@ export async function enroll(seat: EnrollmentSeat, currentRound: number): Promis
       transition = new Promise((resolve) => {
         endTransition = resolve;
       });
-      await Promise.allSettled(requests);
+      await Promise.allSettled(pendingRequests);
       // Ignore errors here. If the cluster keeps running, the next `join` fails and reports it.
       await previous?.stop().catch(() => {});
     },
@@ -140,10 +140,10 @@ export async function enroll(seat: EnrollmentSeat, currentRound: number): Promis
     row() {
       if (!running) {
         // `vain` counts the checks without progress, and `quietMs` is the time since the last progress.
-        const idle = { step: 0, vain: 0, quietMs: 0, hasCome: false, hints: 0, solutions: 0 };
-        return { ...learner, ...idle, ...(error ? { error: describeError(error) } : { isStarting: true }) };
+        const noProgress = { step: 0, vain: 0, quietMs: 0, hasCome: false, hints: 0, solutions: 0 };
+        return { ...learner, ...noProgress, ...(error ? { error: describeError(error) } : { isStarting: true }) };
       }
-      const { step, passedSteps, missing, vain, hasCome, exam, since } = notebook.now;
+      const { step, passedSteps, missing, vain, hasCome, exam, since } = notebook.current;
       return {
         ...learner,
         step,
@@ -152,11 +152,11 @@ export async function enroll(seat: EnrollmentSeat, currentRound: number): Promis
         vain,
         hasCome,
         exam,
-        ...countHelp(notebook.now),
+        ...countHelp(notebook.current),
         quietMs: Date.now() - since,
       };
     },
-    records: () => recordsOf(notebook.now),
+    records: () => recordsOf(notebook.current),
     reset: () => withLearner(({ reset }) => reset()),
     async stop() {
       await running?.stop();

@@ -24,19 +24,19 @@ export function createCodeGuard(now: () => number = () => performance.now()): Co
   /** The time at which each address's bucket is full again. */
   const refilledAt = new Map<string, number>();
   const budgetOf = (address: string): Budget => (address === GLOBAL_KEY ? GLOBAL_BUDGET : ADDRESS_BUDGET);
-  const wait = (address: string): number => {
+  const waitMs = (address: string): number => {
     const { burst, refillMs } = budgetOf(address);
     // An attempt needs one token. The bucket has one once it is within `burst - 1` refills of being full.
     return Math.max(0, (refilledAt.get(address) ?? 0) - now() - (burst - 1) * refillMs);
   };
-  const charge = (address: string): void =>
+  const takeToken = (address: string): void =>
     void refilledAt.set(address, Math.max(refilledAt.get(address) ?? 0, now()) + budgetOf(address).refillMs);
   return {
-    waitFor: (address) => Math.max(wait(GLOBAL_KEY), wait(address)),
+    waitFor: (address) => Math.max(waitMs(GLOBAL_KEY), waitMs(address)),
     recordFailure(address) {
       for (const [key, time] of refilledAt) if (time <= now()) refilledAt.delete(key);
-      charge(GLOBAL_KEY);
-      charge(address);
+      takeToken(GLOBAL_KEY);
+      takeToken(address);
     },
   };
 }

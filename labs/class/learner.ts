@@ -75,7 +75,7 @@ export async function startLearner(seat: LearnerSeat): Promise<Learner> {
   });
   token = learnerToken(pageToken(cluster));
   try {
-    return await withLab(cluster, token, seat);
+    return await attachLab(cluster, token, seat);
   } catch (error) {
     await cluster.stop();
     throw error;
@@ -86,7 +86,7 @@ export async function startLearner(seat: LearnerSeat): Promise<Learner> {
  * Starts or resumes the lab in a running cluster, mirrors its progress into the notebook, and builds the learner's and
  * the teacher's versions of the page.
  */
-async function withLab(
+async function attachLab(
   cluster: Cluster,
   token: string,
   { learner, folder, address, lesson, round, notebook, laptops }: LearnerSeat,
@@ -94,23 +94,23 @@ async function withLab(
   let { language } = lesson;
   const files = path.join(lesson.lab.folder, "files");
   const laptop = laptops?.open({ learner, cluster, files, language: () => language, resetStep });
-  const session = await openLesson(cluster, folder, lesson, {
+  const loadSession = await openLesson(cluster, folder, lesson, {
     home: laptop?.home,
     onPrepare: () => notebook.save((notes) => ({ ...notes, isPreparing: true })),
   });
   const { name, steps, exam } = lesson.lab;
   const lab = { name, steps: steps.length, isExam: exam !== undefined };
   await notebook.save((notes) => ({ ...notes, lab, round, isPreparing: undefined }));
-  async function finish(): Promise<void> {
+  async function finishAndRecordExam(): Promise<void> {
     if (!exam) return;
-    const result = await finishExam(await session());
+    const result = await finishExam(await loadSession());
     await notebook.change((notes) => recordExam(notes, result));
   }
-  const resumed = await session();
+  const resumed = await loadSession();
   // Migration: earlier releases stored an exam's result only in the cluster, so copy it to the notebook.
-  if (exam && resumed.progress.score) await finish();
+  if (exam && resumed.progress.score) await finishAndRecordExam();
   // Migration: earlier releases stored a passed check only in the notebook, so copy it to the cluster.
-  if ((notebook.now.passedSteps ?? 0) > resumed.progress.step) await recordPass(resumed);
+  if ((notebook.current.passedSteps ?? 0) > resumed.progress.step) await recordPass(resumed);
   const noteStep = ({ step, passedSteps, begun }: StepProgress): void =>
     void notebook.change((notes, now) => {
       const atStep = recordStep(notes, { step: clampCount(step, steps.length), begun: clampCount(begun) }, now);
@@ -118,8 +118,8 @@ async function withLab(
     });
   // The lab's progress is stored in a ConfigMap.
   const onConfigMap = (object: Parameters<typeof parseStep>[0]): void => {
-    const found = parseStep(object);
-    if (found) noteStep(found);
+    const progress = parseStep(object);
+    if (progress) noteStep(progress);
   };
   const unsubscribe = cluster.informers.informer(CONFIG_MAPS).handle({ add: onConfigMap, update: onConfigMap });
   const kubeconfig = renderKubeconfig({
@@ -133,11 +133,11 @@ async function withLab(
     return restarted;
   };
   async function resetStep(): Promise<void> {
-    noteStep((await reset(await session())).progress);
+    noteStep((await reset(await loadSession())).progress);
   }
   const pages = createClusterSite(cluster, {
     ...labRoutes({
-      session,
+      session: loadSession,
       reset,
       isLanguageSet: lesson.isLanguageSet,
       terminal: laptop !== undefined,
@@ -152,17 +152,17 @@ async function withLab(
     }),
   });
   const site = { ...pages, routes: recordingExam(pages.routes, notebook), terminals: laptop?.terminals };
-  const ownRoutes = recordingLanguage(recordingHelp(site.routes, notebook, session), (chosen) => {
+  const learnerRoutes = recordingLanguage(recordingHelp(site.routes, notebook, loadSession), (chosen) => {
     language = chosen;
   });
-  const ownSite = { ...site, routes: ownRoutes };
-  const teacherSite = { ...site, routes: withTeacherHints(site.routes, session) };
+  const learnerSite = { ...site, routes: learnerRoutes };
+  const teacherSite = { ...site, routes: withTeacherHints(site.routes, loadSession) };
   return {
     token,
     port: cluster.port,
     kubeconfig,
-    site: (isTeacher) => (isTeacher ? teacherSite : ownSite),
-    finishExam: finish,
+    site: (isTeacher) => (isTeacher ? teacherSite : learnerSite),
+    finishExam: finishAndRecordExam,
     reset: resetStep,
     async stop() {
       unsubscribe();

@@ -51,7 +51,7 @@ export async function openLesson(
   const kubeconfig = path.join(folder, "kubeconfig");
   const files = path.join(folder, "files");
   const api = await connect(kubeconfig, true);
-  const fresh: LabSession = {
+  const initialSession: LabSession = {
     api,
     lab,
     desk: { folder: files, env: environmentFor(cluster, kubeconfig), schedule },
@@ -63,14 +63,14 @@ export async function openLesson(
     if (lab.steps[0].before) await onPrepare();
     await rm(files, { recursive: true, force: true });
     await copyLabFiles(lab, files);
-    await beginStep({ ...fresh, desk: { ...fresh.desk, schedule: preparing } }, 0);
+    await beginStep({ ...initialSession, desk: { ...initialSession.desk, schedule: preparing } }, 0);
   } else if (!(await hasStepSnapshot(api))) await snapshotStep(api);
-  const progressSaved = keepProgress(cluster, api);
+  const waitUntilProgressSaved = keepProgress(cluster, api);
   return async () => {
-    await progressSaved();
+    await waitUntilProgressSaved();
     const { step, passedSteps, prepared, begun, hints, started, finished, score } = await loadProgress(api);
     const progress: Progress = {
-      ...fresh.progress,
+      ...initialSession.progress,
       step: clampCount(step, lab.steps.length),
       passedSteps: clampCount(passedSteps, lab.steps.length),
       prepared: prepared.slice(0, lab.steps.length).map((index) => clampCount(index, lab.steps.length)),
@@ -80,7 +80,7 @@ export async function openLesson(
       finished: clampCount(finished),
       ...(score ? { score } : {}),
     };
-    return { ...fresh, progress };
+    return { ...initialSession, progress };
   };
 }
 

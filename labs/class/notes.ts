@@ -110,7 +110,7 @@ export const recordExam = (notes: LearnerNotes, { points, all, passed }: Require
 
 /** Holds a learner's notes in memory, and writes each change to the file. */
 export interface Notebook {
-  readonly now: LearnerNotes;
+  readonly current: LearnerNotes;
   /** Updates and saves the notes. Write errors are ignored, because the board works without the file. */
   change(change: (notes: LearnerNotes, now: number) => LearnerNotes): Promise<void>;
   /** Like `change`, but rejects if the file cannot be written. */
@@ -125,31 +125,31 @@ export interface Notebook {
  */
 export async function openNotebook(file: string, round: number): Promise<Notebook> {
   const schedule = createLimiter();
-  const kept = await readFile(file, "utf8")
+  const saved = await readFile(file, "utf8")
     .then((text) => JSON.parse(text) as Partial<LearnerNotes>)
     .catch(() => undefined);
   // the files of earlier releases have no round
-  let notes: LearnerNotes = { ...emptyNotes(kept ? 0 : round, 0), ...kept, since: Date.now() };
+  let notes: LearnerNotes = { ...emptyNotes(saved ? 0 : round, 0), ...saved, since: Date.now() };
   // Earlier releases noted a passed check only as an empty list of failures.
   if (notes.missing?.length === 0 && notes.lab?.isExam === false && notes.passedSteps === undefined)
     notes = recordPassedSteps(notes, notes.step + 1);
-  let last = Promise.resolve();
+  let lastWrite = Promise.resolve();
   function write(next: LearnerNotes): Promise<void> {
     notes = next;
     const written = schedule(() => writeFileAtomic(file, JSON.stringify(next)));
-    last = written.catch(() => {});
+    lastWrite = written.catch(() => {});
     return written;
   }
   return {
-    get now() {
+    get current() {
       return notes;
     },
     change(change) {
       const next = change(notes, Date.now());
       if (next !== notes) void write(next);
-      return last;
+      return lastWrite;
     },
     save: (change) => write(change?.(notes, Date.now()) ?? notes),
-    flush: () => last,
+    flush: () => lastWrite,
   };
 }

@@ -25,24 +25,25 @@ const isFree = (host: string, port: number): Promise<boolean> =>
  */
 export async function assignPorts(
   learners: readonly LearnerName[],
-  wanted: number | undefined,
+  requestedPort: number | undefined,
   roster: Roster | undefined,
   host: string,
 ): Promise<ClassPorts> {
-  const pages = wanted ?? roster?.port ?? DEFAULT_PORT;
+  const pages = requestedPort ?? roster?.port ?? DEFAULT_PORT;
   if (pages !== 0 && !(await isFree(host, pages)))
     throw new UserError(
       `port ${pages} is in use: this class may already be running. Otherwise choose another with --port (0 picks a free port)`,
     );
-  const taken = new Map(roster?.ports.map(({ id, port }) => [id, port]));
-  const used = new Set(taken.values());
+  const savedPortsById = new Map(roster?.ports.map(({ id, port }) => [id, port]));
+  const reservedPorts = new Set(savedPortsById.values());
   const clusters: number[] = [];
-  let next = pages + 1;
+  let nextPort = pages + 1;
   for (const { id } of learners) {
     // For a new learner, skip the ports that are reserved or in use.
-    while (pages !== 0 && !taken.has(id) && (used.has(next) || !(await isFree(host, next)))) next++;
-    if (next > 65535) throw new UserError(`there are not enough free ports above ${pages}: choose a lower --port`);
-    clusters.push(taken.get(id) ?? (pages === 0 ? 0 : next++));
+    while (pages !== 0 && !savedPortsById.has(id) && (reservedPorts.has(nextPort) || !(await isFree(host, nextPort))))
+      nextPort++;
+    if (nextPort > 65535) throw new UserError(`there are not enough free ports above ${pages}: choose a lower --port`);
+    clusters.push(savedPortsById.get(id) ?? (pages === 0 ? 0 : nextPort++));
   }
   return { pages, clusters };
 }

@@ -24,8 +24,8 @@ export function createSiteFinder({ token, board, learners, codes }: ClassSites):
   const guard = createCodeGuard();
   const find = createSiteLookup([
     [token, () => board],
-    ...learners.flatMap(({ learner, token: own }) => [
-      [own, () => learner.site(false)] as const,
+    ...learners.flatMap(({ learner, token: learnerToken }) => [
+      [learnerToken, () => learner.site(false)] as const,
       [visitToken(token, learner.id), () => learner.site(true)] as const,
     ]),
   ]);
@@ -42,5 +42,5 @@ export function createSiteFinder({ token, board, learners, codes }: ClassSites):
       },
     },
   });
-  return (presented, address) => (presented === "" ? joinSiteFor(address) : find(presented));
+  return (presentedToken, address) => (presentedToken === "" ? joinSiteFor(address) : find(presentedToken));
 }

@@ -78,11 +78,11 @@ async function runCheck(script: string, { desk, home }: LabCheckContext): Promis
   return home.runCheck(script);
 }
 
-async function getObjects(what: string, { api, desk }: LabCheckContext): Promise<GetResult> {
-  const result = await get(api, what);
+async function getObjects(getArgs: string, { api, desk }: LabCheckContext): Promise<GetResult> {
+  const result = await get(api, getArgs);
   if (result) return result;
   // The built-in `get` does not support these arguments, so use the real kubectl.
-  const { code, stdout, stderr } = await run(`kubectl get ${what} -o json`, desk);
+  const { code, stdout, stderr } = await run(`kubectl get ${getArgs} -o json`, desk);
   return code === 0 ? { object: JSON.parse(stdout) } : { error: stderr.trim() };
 }
 
@@ -113,7 +113,7 @@ export async function replaceMissingRecord(
   return undefined;
 }
 
-async function isTrue(
+async function expressionHolds(
   { get = "", holds = "false" }: LabCheck,
   object: unknown,
   context: LabCheckContext,
@@ -138,7 +138,7 @@ async function evaluateCheck(check: LabCheck, context: LabCheckContext): Promise
   }
   const result = await getObjects(check.get ?? "", context);
   if ("error" in result) return { check, error: result.error };
-  return (await isTrue(check, result.object, context)) ? undefined : { check };
+  return (await expressionHolds(check, result.object, context)) ? undefined : { check };
 }
 
 /** Whether all checks succeed at this moment. Stops at the first that fails. */
@@ -174,15 +174,15 @@ export async function pollChecks(
 ): Promise<readonly CheckFailure[]> {
   const { desk } = context;
   const deadline = performance.now() + timeoutMs;
-  let last = { revision: "", since: 0 };
-  for (let pause = MIN_POLL_MS; performance.now() < deadline; pause = Math.min(1.5 * pause, MAX_POLL_MS)) {
+  let lastChange = { revision: "", since: 0 };
+  for (let pauseMs = MIN_POLL_MS; performance.now() < deadline; pauseMs = Math.min(1.5 * pauseMs, MAX_POLL_MS)) {
     if (await withLimit(desk, () => isDone(step, context))) return [];
     if (quietMs !== undefined) {
       const revision = await fetchRevision(context);
-      if (revision !== last.revision) last = { revision, since: performance.now() };
-      else if (performance.now() - last.since >= quietMs) break;
+      if (revision !== lastChange.revision) lastChange = { revision, since: performance.now() };
+      else if (performance.now() - lastChange.since >= quietMs) break;
     }
-    await sleep(pause);
+    await sleep(pauseMs);
   }
   return withLimit(desk, () => failuresNow(step, context));
 }

@@ -68,8 +68,8 @@ export interface Lab {
 }
 
 const LEVELS = ["beginner", "intermediate", "advanced"];
-const LAB = new Set(["level", "minutes", "order", "exam", "steps"]);
-const STEP = new Set([
+const LAB_FIELDS = new Set(["level", "minutes", "order", "exam", "steps"]);
+const STEP_FIELDS = new Set([
   "points",
   "namespace",
   "lesson",
@@ -81,11 +81,11 @@ const STEP = new Set([
   "partial",
   "show",
 ]);
-const CHECK = new Set(["name", "get", "holds", "run", "prints", "quiet"]);
+const CHECK_FIELDS = new Set(["name", "get", "holds", "run", "prints", "quiet"]);
 
 type LabFields = Readonly<Record<string, unknown>>;
-const isText = (value: unknown): value is string => typeof value === "string" && value !== "";
-const isFields = (value: unknown): value is LabFields =>
+const isNonEmptyString = (value: unknown): value is string => typeof value === "string" && value !== "";
+const isMapping = (value: unknown): value is LabFields =>
   typeof value === "object" && value !== null && !Array.isArray(value);
 
 type LabFieldPath = readonly (string | number)[];
@@ -99,38 +99,40 @@ function* unknownFields(fields: LabFields, known: ReadonlySet<string>, at: LabFi
 
 function* validateLab(lab: LabFields): Generator<LabProblem> {
   const { level, minutes, exam, steps } = lab;
-  yield* unknownFields(lab, LAB, []);
-  if (exam !== undefined && !(isFields(exam) && Number(exam.pass) > 0 && Number(exam.pass) <= 100))
+  yield* unknownFields(lab, LAB_FIELDS, []);
+  if (exam !== undefined && !(isMapping(exam) && Number(exam.pass) > 0 && Number(exam.pass) <= 100))
     yield [["exam", "pass"], "must be the percentage of points needed to pass"];
   if (!LEVELS.includes(level as string)) yield [["level"], `must be one of ${LEVELS.join(", ")}`];
   if (!(Number(minutes) > 0)) yield [["minutes"], "must be a number"];
   if (lab.order !== undefined && !(Number(lab.order) > 0)) yield [["order"], "must be a number"];
   if (!Array.isArray(steps) || steps.length === 0) return yield [["steps"], "must be a list of steps"];
   for (const [i, step] of steps.entries()) {
-    const where = ["steps", i];
-    if (!isFields(step)) return yield [where, "must be a mapping"];
-    yield* unknownFields(step, STEP, where);
-    if (step.points !== undefined && !(Number(step.points) > 0)) yield [[...where, "points"], "must be a number"];
+    const stepPath = ["steps", i];
+    if (!isMapping(step)) return yield [stepPath, "must be a mapping"];
+    yield* unknownFields(step, STEP_FIELDS, stepPath);
+    if (step.points !== undefined && !(Number(step.points) > 0)) yield [[...stepPath, "points"], "must be a number"];
     if (step.namespace !== undefined && !/^[a-z0-9-]{1,63}$/.test(String(step.namespace)))
-      yield [[...where, "namespace"], "must be a namespace name"];
-    if (step.show !== undefined && !(isText(step.show) && mapKeyOf(step.show)))
-      yield [[...where, "show"], "must name an object on the map, such as deployment/web -n shop"];
-    if (!isText(step.solution)) yield [[...where, "solution"], "must contain the commands that solve the step"];
+      yield [[...stepPath, "namespace"], "must be a namespace name"];
+    if (step.show !== undefined && !(isNonEmptyString(step.show) && mapKeyOf(step.show)))
+      yield [[...stepPath, "show"], "must name an object on the map, such as deployment/web -n shop"];
+    if (!isNonEmptyString(step.solution))
+      yield [[...stepPath, "solution"], "must contain the commands that solve the step"];
     for (const key of ["also", "wrong", "partial"])
-      if (step[key] !== undefined && !(Array.isArray(step[key]) && step[key].every(isText)))
-        yield [[...where, key], "must be a list of commands"];
+      if (step[key] !== undefined && !(Array.isArray(step[key]) && step[key].every(isNonEmptyString)))
+        yield [[...stepPath, key], "must be a list of commands"];
     if (!Array.isArray(step.checks) || step.checks.length === 0)
-      yield [[...where, "checks"], "must be a list of checks"];
+      yield [[...stepPath, "checks"], "must be a list of checks"];
     for (const [j, check] of (Array.isArray(step.checks) ? step.checks : []).entries()) {
-      const at = [...where, "checks", j];
-      if (!isFields(check)) return yield [at, "must be a mapping"];
-      yield* unknownFields(check, CHECK, at);
-      if (!isText(check.name)) yield [[...at, "name"], "is missing"];
+      const checkPath = [...stepPath, "checks", j];
+      if (!isMapping(check)) return yield [checkPath, "must be a mapping"];
+      yield* unknownFields(check, CHECK_FIELDS, checkPath);
+      if (!isNonEmptyString(check.name)) yield [[...checkPath, "name"], "is missing"];
       if (check.quiet !== undefined && typeof check.quiet !== "boolean")
-        yield [[...at, "quiet"], "must be true or false"];
-      if (isText(check.get) === isText(check.run)) yield [at, "must have either get and holds, or run and prints"];
-      else if (isText(check.get) ? !isText(check.holds) : check.prints === undefined)
-        yield [at, `has no expected result: ${check.get ? "holds" : "prints"} is missing`];
+        yield [[...checkPath, "quiet"], "must be true or false"];
+      if (isNonEmptyString(check.get) === isNonEmptyString(check.run))
+        yield [checkPath, "must have either get and holds, or run and prints"];
+      else if (isNonEmptyString(check.get) ? !isNonEmptyString(check.holds) : check.prints === undefined)
+        yield [checkPath, `has no expected result: ${check.get ? "holds" : "prints"} is missing`];
     }
   }
 }
@@ -168,23 +170,24 @@ function keepPrintsAsText(document: Document): void {
 function parseDefinition(text: string): { readonly fields?: LabFields; readonly mistakes: string[] } {
   const lineCounter = new LineCounter();
   const document = parseDocument(text, { lineCounter, prettyErrors: false });
-  const at = (offset: number, message: string): string =>
+  const withLine = (offset: number, message: string): string =>
     `lab.yaml, line ${lineCounter.linePos(offset).line}: ${message}`;
   // later syntax errors usually follow from the first
   const [error] = document.errors;
-  if (error) return { mistakes: [at(error.pos[0], error.message)] };
+  if (error) return { mistakes: [withLine(error.pos[0], error.message)] };
   const mistakes: string[] = [];
   visit(document, {
     Alias(_, alias) {
-      if (!alias.resolve(document)) mistakes.push(at(alias.range?.[0] ?? 0, `there is no anchor &${alias.source}`));
+      if (!alias.resolve(document))
+        mistakes.push(withLine(alias.range?.[0] ?? 0, `there is no anchor &${alias.source}`));
     },
   });
   if (mistakes.length > 0) return { mistakes };
   keepPrintsAsText(document);
   const fields: unknown = document.toJS();
-  if (!isFields(fields)) return { mistakes: [at(offsetOf(document, []), "must be a mapping")] };
+  if (!isMapping(fields)) return { mistakes: [withLine(offsetOf(document, []), "must be a mapping")] };
   for (const [field, problem] of validateLab(fields))
-    mistakes.push(at(offsetOf(document, field), `${formatField(field)} ${problem}`));
+    mistakes.push(withLine(offsetOf(document, field), `${formatField(field)} ${problem}`));
   return { fields, mistakes };
 }
 
@@ -229,8 +232,9 @@ const isLab = (folder: string): boolean => existsSync(path.join(folder, "lab.yam
 export async function findLab(name: string): Promise<Lab> {
   const folder = path.resolve(name);
   // earlier releases shipped the lessons as labs/NAME, and scripts may still use that path
-  const moved = path.dirname(folder) === path.dirname(LESSONS) ? [path.join(LESSONS, path.basename(folder))] : [];
-  const found = [path.join(LESSONS, name), folder, ...moved].find(isLab);
+  const relocatedFolders =
+    path.dirname(folder) === path.dirname(LESSONS) ? [path.join(LESSONS, path.basename(folder))] : [];
+  const found = [path.join(LESSONS, name), folder, ...relocatedFolders].find(isLab);
   if (found) return readLab(found);
   const names = (await builtInLabs()).map((lab) => lab.name);
   throw new UserError(`there is no lab "${name}"; available labs: ${names.join(", ")}`);

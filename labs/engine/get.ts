@@ -38,18 +38,18 @@ const FLAGS: Readonly<Record<string, (value: string) => Partial<GetRequest>>> = 
 export function parseGetArgs(text: string): GetRequest | undefined {
   if (!/^[\w\s./=,:-]+$/.test(text)) return undefined;
   const words = text.trim().split(/\s+/);
-  const plain: string[] = [];
+  const positionals: string[] = [];
   const request: Partial<GetRequest> = {};
   while (words.length > 0) {
     const word = words.shift() as string;
     const [flag, value] = /^(--[\w-]+)=(.+)$/.exec(word)?.slice(1) ?? [word];
     if (word === "-A" || word === "--all-namespaces") Object.assign(request, { everywhere: true });
-    else if (!word.startsWith("-")) plain.push(...word.split("/"));
+    else if (!word.startsWith("-")) positionals.push(...word.split("/"));
     else if (Object.hasOwn(FLAGS, flag)) Object.assign(request, FLAGS[flag](value ?? words.shift() ?? ""));
     else return undefined;
   }
-  const [type, name] = plain;
-  return !type || plain.length > 2 || plain.some((part) => part === "" || part.includes(","))
+  const [type, name] = positionals;
+  return !type || positionals.length > 2 || positionals.some((part) => part === "" || part.includes(","))
     ? undefined
     : { ...request, type, ...(name ? { name } : {}) };
 }

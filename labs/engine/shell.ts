@@ -13,7 +13,7 @@ export async function shellFor(
   bin: string,
   folder: string,
 ): Promise<ShellInvocation> {
-  const exported = `export KUBECONFIG=${quote(env.KUBECONFIG ?? "")} PATH=${quote(bin)}:"$PATH"\n`;
+  const exportCommand = `export KUBECONFIG=${quote(env.KUBECONFIG ?? "")} PATH=${quote(bin)}:"$PATH"\n`;
   const write = async (file: string, text: string): Promise<string> => {
     await mkdir(path.dirname(file), { recursive: true });
     await writeFile(file, text);
@@ -25,14 +25,14 @@ export async function shellFor(
         words: [
           shell,
           "--rcfile",
-          await write(path.join(folder, "bashrc"), `[ -f ~/.bashrc ] && . ~/.bashrc\n${exported}`),
+          await write(path.join(folder, "bashrc"), `[ -f ~/.bashrc ] && . ~/.bashrc\n${exportCommand}`),
         ],
         env,
       };
     case "zsh": {
       const files = path.join(folder, "zsh");
       await write(path.join(files, ".zshenv"), "[ -f ~/.zshenv ] && . ~/.zshenv\n");
-      await write(path.join(files, ".zshrc"), `ZDOTDIR=$HOME\n[ -f ~/.zshrc ] && . ~/.zshrc\n${exported}`);
+      await write(path.join(files, ".zshrc"), `ZDOTDIR=$HOME\n[ -f ~/.zshrc ] && . ~/.zshrc\n${exportCommand}`);
       return { words: [shell], env: { ...env, ZDOTDIR: files } };
     }
     case "fish":
@@ -46,6 +46,6 @@ export async function shellFor(
       };
     default:
       // POSIX shells read the file that ENV names.
-      return { words: [shell], env: { ...env, ENV: await write(path.join(folder, "shrc"), exported) } };
+      return { words: [shell], env: { ...env, ENV: await write(path.join(folder, "shrc"), exportCommand) } };
   }
 }

@@ -79,8 +79,8 @@ export async function openLab(
   if (again) await discardProgress(folder);
   await makeFolder(folder);
   // The learner's working folder, which the session and the saved progress call the desk.
-  const desk = path.join(folder, "files");
-  const isNew = !existsSync(desk);
+  const workDir = path.join(folder, "files");
+  const isNew = !existsSync(workDir);
   const { startCluster } = await import("../../cluster/index.js");
   const kubeconfig = path.join(folder, "kubeconfig");
   let page: ClusterPage | undefined;
@@ -98,26 +98,36 @@ export async function openLab(
     await cluster.stop();
   };
   try {
-    if (isNew) await copyLabFiles(lab, desk);
+    if (isNew) await copyLabFiles(lab, workDir);
     const bin = await createBin(folder, executable);
     const PATH = [bin, process.env.PATH].join(path.delimiter);
     const env = { ...environmentFor(cluster, kubeconfig), PATH };
     const api = await connect(kubeconfig, true);
-    const fresh: LabSession = { api, lab, desk: { folder: desk, env }, progress: firstStep(lab, desk, language) };
+    const initialSession: LabSession = {
+      api,
+      lab,
+      desk: { folder: workDir, env },
+      progress: firstStep(lab, workDir, language),
+    };
     // Progress may be missing if the first start was interrupted.
     const saved = isNew ? undefined : await loadProgress(api).catch(() => undefined);
     const progress = saved
-      ? { ...saved, lab: fresh.progress.lab, desk, language: isLanguageChosen ? language : saved.language }
-      : (await beginStep(fresh, 0)).progress;
+      ? {
+          ...saved,
+          lab: initialSession.progress.lab,
+          desk: workDir,
+          language: isLanguageChosen ? language : saved.language,
+        }
+      : (await beginStep(initialSession, 0)).progress;
     if (saved && !isDeepStrictEqual(saved, progress)) await saveProgress(api, progress);
-    const progressSaved = keepProgress(cluster, api);
+    const waitUntilProgressSaved = keepProgress(cluster, api);
     const shellEnv = { ...env, MOCKUBE_LANGUAGE: progress.language };
     const shell = await shellFor(process.env.SHELL || "sh", shellEnv, bin, path.join(folder, "shell"));
-    const terminals = await terminalsFor(shell, desk);
+    const terminals = await terminalsFor(shell, workDir);
     page = await openPage(cluster, {
       port: pagePort,
       more: labRoutes({
-        session: () => progressSaved().then(() => loadSession(api, env)),
+        session: () => waitUntilProgressSaved().then(() => loadSession(api, env)),
         // A resumed lab may have saved a language that was chosen in an earlier run.
         isLanguageSet: isLanguageChosen || progress.language !== language,
         terminal: terminals !== undefined,

@@ -32,11 +32,11 @@ const atStep = (session: LabSession, step: number): LabCheckContext => ({ ...ses
 export async function prepareStep(session: LabSession, step: number): Promise<void> {
   const { desk, home, lab } = session;
   const { before = "", namespace } = lab.steps[step] ?? {};
-  const recreate = namespace
+  const recreateCommands = namespace
     ? `kubectl delete namespace ${namespace} --ignore-not-found\nkubectl create namespace ${namespace}\n`
     : "";
-  if (recreate || before) {
-    const setUp = () => run(recreate + before, desk);
+  if (recreateCommands || before) {
+    const setUp = () => run(recreateCommands + before, desk);
     const { code, stderr } = await withLimit(desk, () => (home ? shareSetupFiles(desk.folder, home, setUp) : setUp()));
     if (code !== 0) throw new UserError(`step ${step + 1} could not be prepared: ${stderr.trim()}`);
   }
@@ -72,8 +72,8 @@ export async function waitForStep(
 ): Promise<readonly CheckFailure[]> {
   const step = stepAt(session);
   if (!step) return [];
-  const unrecorded = await replaceMissingRecord(step, session);
-  if (unrecorded) return [{ check: unrecorded, wasRecordMissing: true }];
+  const checkWithoutRecord = await replaceMissingRecord(step, session);
+  if (checkWithoutRecord) return [{ check: checkWithoutRecord, wasRecordMissing: true }];
   return pollChecks(step, session, timeoutMs, quietMs);
 }
 

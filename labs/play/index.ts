@@ -43,14 +43,14 @@ async function playOnce(lab: Lab, { timeoutMs = CHECK_TIMEOUT_MS, isQuick, inCla
     for (const [i, step] of lab.steps.entries()) {
       session = await beginStep(session, i);
       const trial = { ...stage, session, step, timeoutMs };
-      const locate = (finding: string): string => `${lab.name}, step ${i + 1}${conditions}: ${finding}`;
-      if (await isDone(step, session)) problems.push(locate("its checks pass before anything is done"));
-      if (!isQuick) problems.push(...(await testOtherAnswers(trial)).map(locate));
-      const halfFinished = isQuick ? [] : await testHalfFinished(trial);
-      const unsolved = await testSolution(trial);
-      problems.push(...unsolved.map(locate));
+      const withLocation = (finding: string): string => `${lab.name}, step ${i + 1}${conditions}: ${finding}`;
+      if (await isDone(step, session)) problems.push(withLocation("its checks pass before anything is done"));
+      if (!isQuick) problems.push(...(await testOtherAnswers(trial)).map(withLocation));
+      const halfFinishedProblems = isQuick ? [] : await testHalfFinished(trial);
+      const solutionProblems = await testSolution(trial);
+      problems.push(...solutionProblems.map(withLocation));
       // If the solution fails even from a clean start, its failures after partial work add nothing.
-      if (unsolved.length === 0) warnings.push(...halfFinished.map(locate));
+      if (solutionProblems.length === 0) warnings.push(...halfFinishedProblems.map(withLocation));
     }
   }
   await withStage(lab, inClass, playSteps).catch(({ message }: Error) => {

@@ -11,7 +11,7 @@ import type { LabStage } from "./stage.js";
  * How long to check a wrong solution, unless the cluster settles sooner. It might wrongly pass only after its pods have
  * started.
  */
-const NEAR_MISS_MS = 2000;
+const WRONG_ANSWER_TIMEOUT_MS = 2000;
 const QUIET_MS = 300;
 
 /** A stage whose session is at the start of `step`. */
@@ -33,7 +33,7 @@ export async function testOtherAnswers({
   for (const commands of step.wrong ?? [])
     await tryAndUndo(async () => {
       await runAsLearner(commands);
-      const failures = await waitForStep(session, NEAR_MISS_MS, QUIET_MS);
+      const failures = await waitForStep(session, WRONG_ANSWER_TIMEOUT_MS, QUIET_MS);
       if (failures.length === 0) problems.push(`its checks accept a wrong answer: ${commands.trim()}`);
     });
   for (const commands of step.also ?? [])
@@ -53,8 +53,8 @@ export function prefixesOf(script: string): string[] {
   const lines = script.trimEnd().split("\n");
   const startLines = new Set(parseScript(script, true)?.map(({ first }) => first.commands[0].line));
   // Each prefix ends just before the line on which the next command starts. Line numbers are 1-based.
-  const lengths = [...startLines].slice(1).map((line) => line - 1);
-  return [...lengths, lines.length].map((length) => lines.slice(0, length).join("\n"));
+  const lineCounts = [...startLines].slice(1).map((line) => line - 1);
+  return [...lineCounts, lines.length].map((length) => lines.slice(0, length).join("\n"));
 }
 
 /** Plays a learner who gets partway, and then pastes the whole solution. */

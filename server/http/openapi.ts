@@ -31,13 +31,16 @@ export function openApiHandler(
   let cached: { readonly kinds: readonly Kind[]; readonly documents: OpenApiDocuments } | undefined;
   let merged: MergedOpenApi | undefined;
   // Merges aggregated APIs into the local v2 document. The result is reused until an input changes.
-  const withOthers = (local: RenderedDocument, others: readonly AggregatedOpenApi[]): Promise<RenderedDocument> => {
+  const withAggregatedApis = (
+    local: RenderedDocument,
+    others: readonly AggregatedOpenApi[],
+  ): Promise<RenderedDocument> => {
     if (others.length === 0) return Promise.resolve(local);
-    const isSame =
+    const hasSameInputs =
       merged?.local === local &&
       merged.aggregated.length === others.length &&
       others.every((other, i) => merged?.aggregated[i] === other);
-    if (!merged || !isSame) merged = { local, aggregated: others, document: merge(local, others) };
+    if (!merged || !hasSameInputs) merged = { local, aggregated: others, document: merge(local, others) };
     return merged.document;
   };
   return async (call) => {
@@ -58,7 +61,7 @@ export function openApiHandler(
       cached = { kinds: kinds.all, documents };
     }
     const { documents } = cached;
-    if (version === "v2") return serveV2(() => withOthers(documents.v2(), aggregated), call);
+    if (version === "v2") return serveV2(() => withAggregatedApis(documents.v2(), aggregated), call);
     if (pathname === "/openapi/v3")
       return serveIndex(documents, new Map(aggregated.flatMap(({ urls }) => [...urls])), call);
     const name = pathname.slice("/openapi/v3/".length);

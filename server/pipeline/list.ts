@@ -55,7 +55,7 @@ export function list(
   const { store } = services;
   // Upstream serves resourceVersion "0" from its watch cache, which ignores the limit. A limit of 0 means none.
   const limit = parameters.limit > 0 && (kind.uncached || parameters.resourceVersion !== "0") ? parameters.limit : 0;
-  const single = parameters.continue === "" ? singleKey(kind, namespace, selection.name) : undefined;
+  const onlyKey = parameters.continue === "" ? singleKey(kind, namespace, selection.name) : undefined;
   let readRevision: number | undefined;
   let from: string | undefined;
   if (parameters.continue) {
@@ -70,24 +70,24 @@ export function list(
   );
   if (from === undefined && version > 0) {
     if (version > store.revision) throw tooLargeResourceVersion(BigInt(parameters.resourceVersion), store.revision);
-    const exact =
+    const readsExactRevision =
       parameters.resourceVersionMatch === "Exact" ||
-      (parameters.resourceVersionMatch === "" && limit > 0 && single === undefined);
-    if (exact) readRevision = version;
+      (parameters.resourceVersionMatch === "" && limit > 0 && onlyKey === undefined);
+    if (readsExactRevision) readRevision = version;
   }
   try {
-    return single === undefined
+    return onlyKey === undefined
       ? listPage(services, kind, prefix, { from, limit, at: readRevision }, selection)
-      : listSingle(services, kind, single, readRevision, selection);
+      : listSingle(services, kind, onlyKey, readRevision, selection);
   } catch (error) {
     if (error instanceof FutureRevisionError) throw tooLargeResourceVersion(error.requested, error.current);
     if (!(error instanceof CompactedError)) throw error;
     if (from === undefined) throw expired("The resourceVersion for the provided list is too old.");
     // the new token continues from the same key at the latest revision
-    const fresh = encodeContinue(from.slice(prefix.length), -1);
+    const replacementToken = encodeContinue(from.slice(prefix.length), -1);
     throw expired(
       "The provided continue parameter is too old to display a consistent list result. You can start a new list without the continue parameter, or use the continue token in this response to retrieve the remainder of the results. Continuing with the provided token results in an inconsistent list - objects that were created, modified, or deleted between the time the first chunk was returned and now may show up in the list.",
-      fresh,
+      replacementToken,
     );
   }
 }
@@ -196,12 +196,12 @@ function decodeContinue(token: string): { rv: number; start: string } {
     throw badContinue(`illegal base64 data at input byte ${token.search(/[^A-Za-z0-9_-]/)}`);
   if (token.length % 4 === 1) throw badContinue(`illegal base64 data at input byte ${token.length - 1}`);
   const bytes = Buffer.from(token, "base64url");
-  const [first = 0] = bytes;
+  const [firstByte = 0] = bytes;
   // A non-ASCII first byte is reported alone, as Go's scanner does, even if it starts a UTF-8 sequence. Bytes below
   // 0xa0 are control characters, and are escaped.
-  if (first >= 0x80)
+  if (firstByte >= 0x80)
     throw badContinue(
-      `invalid character '${first < 0xa0 ? `\\u00${first.toString(16)}` : String.fromCharCode(first)}' looking for beginning of value`,
+      `invalid character '${firstByte < 0xa0 ? `\\u00${firstByte.toString(16)}` : String.fromCharCode(firstByte)}' looking for beginning of value`,
     );
   try {
     value = parseJson(bytes.toString("latin1")) as typeof value;

@@ -88,12 +88,13 @@ function planUpdate(
   const { kind, subresource } = target;
   if (!current) {
     if (!change.allowCreate) throw notFound(resourceName(kind), target.name);
-    if (change.uid) throw uidPrecondition(target, ctx.dryRun, change.uid, undefined);
+    if (change.uid) throw uidPreconditionError(target, ctx.dryRun, change.uid, undefined);
     const object = change.transform(undefined, services);
     ensureNamespace(object, kind, target.namespace);
     return createByUpdate(services, ctx, target, object);
   }
-  if (change.uid && change.uid !== current.metadata.uid) throw uidPrecondition(target, ctx.dryRun, change.uid, current);
+  if (change.uid && change.uid !== current.metadata.uid)
+    throw uidPreconditionError(target, ctx.dryRun, change.uid, current);
   const hook = getResourceHook(services, kind);
   const restored = hook?.restoreHiddenFields?.(current) ?? current;
   const object = change.transform(restored, services);
@@ -113,7 +114,7 @@ function planUpdate(
   const isMutated = !admissionView && services.admission.admit(attributes, ctx, services);
   dedupOwnerReferences(object, ctx, true);
   hook?.authorizeUpdate?.(object, current, target, ctx, services);
-  checkVersion(target, object, current);
+  ensureCurrentResourceVersion(target, object, current);
   hook?.beginUpdate?.(object, current, subresource, ctx, services);
   const next = beforeUpdate(services, ctx, target, object, current);
   const viewAttributes = admissionView
@@ -134,7 +135,7 @@ function planUpdate(
  * Builds the 409 for a failed UID precondition. Source: storage.Preconditions.Check and storeerr.InterpretUpdateError.
  * In a dry run, the key lacks the etcd prefix.
  */
-function uidPrecondition(
+function uidPreconditionError(
   target: RequestTarget,
   dryRun: boolean,
   expectedUid: string,
@@ -149,7 +150,7 @@ function uidPrecondition(
 }
 
 /** Throws unless the object's resourceVersion is current. For an unconditional update, it fills in the current one. */
-function checkVersion(target: RequestTarget, object: ApiObject, current: ApiObject): void {
+function ensureCurrentResourceVersion(target: RequestTarget, object: ApiObject, current: ApiObject): void {
   const { kind } = target;
   const version = object.metadata.resourceVersion ?? "";
   const versionError = version === "" ? undefined : validateResourceVersion(version);

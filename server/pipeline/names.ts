@@ -6,13 +6,13 @@ import type { Services, VerbResponse } from "./types.js";
 
 // the API server's own alphabet: no vowels and no look-alikes (k8s.io/apimachinery/pkg/util/rand)
 const ALPHABET = "bcdfghjklmnpqrstvwxz2456789";
-const MAX_GENERATED = 63;
-const SUFFIX = 5;
+const MAX_NAME_LENGTH = 63;
+const SUFFIX_LENGTH = 5;
 
 /** Appends five random characters to `base`, truncating it to fit. Source: names.SimpleNameGenerator. */
 export function generateName(base: string, random: () => number): string {
-  let name = base.slice(0, MAX_GENERATED - SUFFIX);
-  for (let i = 0; i < SUFFIX; i++) name += ALPHABET[Math.floor(random() * ALPHABET.length)];
+  let name = base.slice(0, MAX_NAME_LENGTH - SUFFIX_LENGTH);
+  for (let i = 0; i < SUFFIX_LENGTH; i++) name += ALPHABET[Math.floor(random() * ALPHABET.length)];
   return name;
 }
 

@@ -42,7 +42,7 @@ function parseEntry(entry: KeyValue, kind: Kind): ApiObject {
   const content = entry.content ?? entry.bytes;
   const stored = isInexact(content)
     ? decodeExact(content.toString(), kind.schema)
-    : (parsedText(entry, content, kind) as object);
+    : (parseContent(entry, content, kind) as object);
   const object = { kind: kind.kind, apiVersion: apiVersionOf(kind), ...stored } as ApiObject;
   // custom objects are stored with sorted keys, but returned with metadata in the struct's order
   return kind.schema.builtIn ? object : (canonical(kind.schema, object) as ApiObject);
@@ -54,7 +54,7 @@ function parseEntry(entry: KeyValue, kind: Kind): ApiObject {
  */
 const parsers = new WeakMap<Kind, IncrementalJsonParser>();
 
-function parsedText({ isOnDisk }: KeyValue, content: Buffer | string, kind: Kind): unknown {
+function parseContent({ isOnDisk }: KeyValue, content: Buffer | string, kind: Kind): unknown {
   if (!isOnDisk || typeof content === "string" || !kind.schema.builtIn) return JSON.parse(content.toString());
   const parser = parsers.get(kind) ?? new IncrementalJsonParser();
   parsers.set(kind, parser);
@@ -87,13 +87,13 @@ class ServedEntry implements KeyValue {
 /** Whether all entries of a kind are served in their stored form. */
 export const isServedAsStored = (kind: Kind): boolean => kind.schema.builtIn && !kind.storedAs;
 
-interface ParsedEntry {
+interface ConvertedEntry {
   readonly kind: Kind;
   readonly entry: KeyValue;
 }
 
 /** Caches the conversions of each stored entry, at most one for each API version. */
-const convertedEntries = new WeakMap<KeyValue, readonly ParsedEntry[]>();
+const convertedEntries = new WeakMap<KeyValue, readonly ConvertedEntry[]>();
 /**
  * The schema that each custom object was written with. It is keyed by the stored bytes, because parsed objects may be
  * dropped.
@@ -101,7 +101,7 @@ const convertedEntries = new WeakMap<KeyValue, readonly ParsedEntry[]>();
 const writeSchemas = new WeakMap<Buffer, KindSchema>();
 
 /** Caches a converted entry, replacing any for an earlier definition of the same version. */
-function cacheConverted(stored: KeyValue, converted: ParsedEntry): KeyValue {
+function cacheConverted(stored: KeyValue, converted: ConvertedEntry): KeyValue {
   convertedEntries.set(stored, [
     ...(convertedEntries.get(stored) ?? []).filter(({ kind }) => kind.schema.name !== converted.kind.schema.name),
     converted,
@@ -110,7 +110,7 @@ function cacheConverted(stored: KeyValue, converted: ParsedEntry): KeyValue {
 }
 
 /** Whether a custom object was written with the requested version's current schema, so that it needs no conversion. */
-const isAsWritten = (entry: KeyValue, kind: Kind): boolean =>
+const wasWrittenWithSchema = (entry: KeyValue, kind: Kind): boolean =>
   !kind.storedAs && writeSchemas.get(entry.bytes) === kind.schema;
 
 const findConverted = (entry: KeyValue, kind: Kind): KeyValue | undefined =>
@@ -122,7 +122,7 @@ const findConverted = (entry: KeyValue, kind: Kind): KeyValue | undefined =>
  */
 export function toServedEntry(entry: KeyValue, kind: Kind): KeyValue {
   if (isServedAsStored(kind) || entry instanceof ServedEntry) return entry;
-  if (isAsWritten(entry, kind)) return entry;
+  if (wasWrittenWithSchema(entry, kind)) return entry;
   const converted = findConverted(entry, kind);
   if (converted) return converted;
   if (kind.schema.builtIn)
@@ -136,7 +136,7 @@ export function toServedEntry(entry: KeyValue, kind: Kind): KeyValue {
   if (usesConversionWebhook(kind)) throw new PendingDecision(() => convertEntry(entry, kind));
   return cacheConverted(entry, {
     kind,
-    entry: readAs(entry, kind, { ...decodeEntry(entry, version), apiVersion: apiVersionOf(kind) }),
+    entry: wrapConverted(entry, kind, { ...decodeEntry(entry, version), apiVersion: apiVersionOf(kind) }),
   });
 }
 
@@ -146,7 +146,7 @@ export const readWrittenObject = (entry: KeyValue, kind: Kind): ApiObject =>
 
 /** Whether an entry contains this object, with the same version and schema. `object` is in its stored form. */
 export const isStored = (entry: KeyValue, kind: Kind, object: ApiObject): boolean =>
-  kind.schema.builtIn || isAsWritten(entry, kind) || sameContent(readWrittenObject(entry, kind), object);
+  kind.schema.builtIn || wasWrittenWithSchema(entry, kind) || sameContent(readWrittenObject(entry, kind), object);
 
 const findVersion = ({ apiVersion = "" }: ApiObject, kind: Kind): Kind | undefined =>
   apiVersion === apiVersionOf(kind) ? kind : kind.versions?.find(apiVersion);
@@ -170,16 +170,16 @@ export const isReadable = (entry: KeyValue, kind: Kind): boolean =>
  * customresource_handler.go crdConversionRESTOptionsGetter.
  */
 function readWithSchema(entry: KeyValue, kind: Kind, stored: ApiObject): KeyValue {
-  const read = decodeLoosely(kind.schema, stored);
-  defaultCustomObject(kind, read);
-  return sameJson(read, stored) ? entry : new ServedEntry(entry, read, kind.schema);
+  const decoded = decodeLoosely(kind.schema, stored);
+  defaultCustomObject(kind, decoded);
+  return sameJson(decoded, stored) ? entry : new ServedEntry(entry, decoded, kind.schema);
 }
 
 /**
  * Wraps a converted object as an entry, pruning unknown fields. It is not defaulted again, because the storage version
  * already was.
  */
-const readAs = (entry: KeyValue, kind: Kind, object: ApiObject): KeyValue =>
+const wrapConverted = (entry: KeyValue, kind: Kind, object: ApiObject): KeyValue =>
   new ServedEntry(entry, coerceConverted(kind, object), kind.schema);
 
 /**
@@ -212,19 +212,19 @@ export async function convertUncached(entry: KeyValue, kind: Kind): Promise<void
   if (version !== kind)
     cacheConverted(entry, {
       kind,
-      entry: readAs(entry, kind, await convertByWebhook(decodeEntry(entry, version), kind)),
+      entry: wrapConverted(entry, kind, await convertByWebhook(decodeEntry(entry, version), kind)),
     });
 }
 
 /** Starts concurrent webhook conversions for the entries. Throws PendingDecision until all have finished. */
 export function ensureConverted(entries: readonly KeyValue[], kind: Kind): void {
   if (!usesConversionWebhook(kind)) return;
-  const isMissing = (entry: KeyValue): boolean =>
-    !(entry instanceof ServedEntry || isAsWritten(entry, kind) || findConverted(entry, kind)) &&
+  const needsWebhook = (entry: KeyValue): boolean =>
+    !(entry instanceof ServedEntry || wasWrittenWithSchema(entry, kind) || findConverted(entry, kind)) &&
     writtenVersion(readWrittenObject(entry, kind), kind) !== kind;
-  const missing = entries.filter(isMissing);
-  if (missing.length > 0)
-    throw new PendingDecision(() => forEachConcurrently(missing, (entry) => convertEntry(entry, kind)));
+  const unconverted = entries.filter(needsWebhook);
+  if (unconverted.length > 0)
+    throw new PendingDecision(() => forEachConcurrently(unconverted, (entry) => convertEntry(entry, kind)));
 }
 
 /** Converts an object to its storage version. */
@@ -288,13 +288,13 @@ function serializeForStorage(object: unknown): string {
 /**
  * Tells the store how to serialize a parsed built-in object, and how to share its identical parts with other objects.
  */
-const PARSED: ParsedForm = { text: serializeForStorage, share: shareParts };
+const BUILT_IN_FORM: ParsedForm = { text: serializeForStorage, share: shareParts };
 
 /** Encodes a storage-version object at a revision, returning its bytes and a parsed copy. The input is not retained. */
 export function encodeAt(object: ApiObject, revision: number, schema?: KindSchema): EncodedValue {
   const memo: ApiObject = { ...object, metadata: withResourceVersion(object.metadata, String(revision)) };
   if (schema?.builtIn !== false) {
-    return { bytes: serializeForStorage(memo), memo, form: PARSED };
+    return { bytes: serializeForStorage(memo), memo, form: BUILT_IN_FORM };
   }
   // custom objects are stored with their version, because the storage version may change
   const bytes = Buffer.from(storedText(withSortedKeys(memo)));
@@ -314,13 +314,13 @@ export function encodeDeleted(entry: KeyValue, object: ApiObject, revision: numb
   return {
     bytes,
     memo: { ...object, metadata: { ...object.metadata, resourceVersion: String(revision) } },
-    form: PARSED,
+    form: BUILT_IN_FORM,
   };
 }
 
 /** Wraps JSON produced by an API server replica as a value for the store. */
 export function fromReplicaText(kind: Kind | undefined, text: string): EncodedValue {
-  if (!kind || kind.schema.builtIn) return { bytes: text, form: PARSED };
+  if (!kind || kind.schema.builtIn) return { bytes: text, form: BUILT_IN_FORM };
   const bytes = Buffer.from(text);
   writeSchemas.set(bytes, storedKind(kind).schema);
   return { bytes };
@@ -418,16 +418,16 @@ class StoredResponse<T extends ApiObject> implements VerbResponse<T> {
   readonly entry: KeyValue;
   constructor(
     readonly code: VerbResponse["code"],
-    private readonly of: Kind<T>,
+    private readonly servedKind: Kind<T>,
     private readonly stored: KeyValue,
   ) {
-    this.apiVersion = apiVersionOf(of);
-    this.kind = of.kind;
-    this.entry = toServedEntry(stored, of);
+    this.apiVersion = apiVersionOf(servedKind);
+    this.kind = servedKind.kind;
+    this.entry = toServedEntry(stored, servedKind);
   }
 
   get object(): T {
-    return decodeEntry(this.stored, this.of);
+    return decodeEntry(this.stored, this.servedKind);
   }
 }
 

@@ -66,22 +66,22 @@ export function patch(
   request: PatchBody,
 ): Promise<VerbResponse> {
   const { kind, subresource } = target;
-  const applying = request.type === "application/apply-patch+yaml";
+  const isApply = request.type === "application/apply-patch+yaml";
   // The HTTP layer also checks this, but in-process clients do not pass through it.
   if (request.type === "application/strategic-merge-patch+json" && !kind.schema.builtIn)
     throw unsupportedMediaType(CUSTOM_PATCH_TYPES);
   if (subresource === "scale")
     return writeScale(services, ctx, target, {
-      applied: applying,
+      applied: isApply,
       next: (scale, attempt) =>
-        applying
+        isApply
           ? applyScale(attempt, ctx, target, scale, request)
           : applyPatch(ctx, { schema: SCALE_SCHEMA }, scale, request),
     });
   return mutate(services, ctx, target, {
-    allowCreate: (applying && subresource === "") || kind.allowCreateOnUpdate === true,
+    allowCreate: (isApply && subresource === "") || kind.allowCreateOnUpdate === true,
     transform(current, services) {
-      if (applying) return applyServerSide(services, ctx, target, current, request);
+      if (isApply) return applyServerSide(services, ctx, target, current, request);
       if (!current) throw notFound(resourceName(kind), target.name);
       const { kinds } = services;
       const next = applyPatch(ctx, { schema: kind.schema, release: kinds.release }, current, request, (input) =>
@@ -121,16 +121,16 @@ function applyPatch(
   decode = (input: ApiObject): Decoded => decodeValue(schema, input),
 ): ApiObject {
   const { type, body } = request;
-  const strict: string[] = [...(request.strictErrors ?? [])];
+  const patchStrictErrors: string[] = [...(request.strictErrors ?? [])];
   let value: unknown;
   if (type === "application/json-patch+json") {
     value = applyJsonPatch(current, body, { fieldValidation: ctx.fieldValidation });
-    strict.push(...jsonPatchStrictErrors(parsePatch(body)));
+    patchStrictErrors.push(...jsonPatchStrictErrors(parsePatch(body)));
   } else if (type === "application/merge-patch+json")
     value = applyMergePatch(current, body, { fieldValidation: ctx.fieldValidation });
   else value = applyStrategicMergePatch(schema as BuiltInSchema, current, body);
   if (type !== "application/json-patch+json" && body instanceof Uint8Array && ctx.fieldValidation !== "Ignore")
-    strict.push(...findDuplicateFields(body));
+    patchStrictErrors.push(...findDuplicateFields(body));
   // upstream quotes the patched document, or for a strategic patch the patch itself
   const patchForMessage = (): string => {
     if (type === "application/strategic-merge-patch+json") return goPlain(parsePatch(body));
@@ -138,28 +138,31 @@ function applyPatch(
   };
   const invalidPatch = (reason: string): ApiError =>
     invalid({ group: "", kind: "" }, "", [invalidValue("patch", patchForMessage(), reason)]);
-  const strategic = type === "application/strategic-merge-patch+json";
+  const isStrategic = type === "application/strategic-merge-patch+json";
   let decoded: Decoded;
   try {
     // a strategic patch keeps the object's type, whatever its apiVersion and kind say
-    if (strategic) decoded = decodeForRelease(release, () => fromUnstructured(schema, value));
+    if (isStrategic) decoded = decodeForRelease(release, () => fromUnstructured(schema, value));
     else if (checkPatched(value, { ...parseGvk(current), schema }) === "versioned")
       decoded = decodeForRelease(release, () => decodeInOrder(decode, value, patchForMessage));
     else {
       // The patch changed the object's type. Upstream decodes into a type that has none of these fields, so even the
       // name is lost.
-      const unknown = Object.keys(value as object).filter((key) => key !== "kind" && key !== "apiVersion");
-      decoded = { object: { metadata: {} }, strictErrors: unknown.sort().map((key) => `unknown field ${quote(key)}`) };
+      const unknownKeys = Object.keys(value as object).filter((key) => key !== "kind" && key !== "apiVersion");
+      decoded = {
+        object: { metadata: {} },
+        strictErrors: unknownKeys.sort().map((key) => `unknown field ${quote(key)}`),
+      };
     }
   } catch (error) {
     if (error instanceof DecodeError) throw invalidPatch(error.message);
     throw error;
   }
-  const errors = [...strict, ...decoded.strictErrors];
+  const errors = [...patchStrictErrors, ...decoded.strictErrors];
   if (errors.length && ctx.fieldValidation === "Strict")
     throw invalidPatch(`strict decoding error: ${errors.join(", ")}`);
   notePrunedFields(ctx, schema, decoded.strictErrors);
-  if (ctx.fieldValidation === "Warn") for (const f of errors) ctx.warn(f);
+  if (ctx.fieldValidation === "Warn") for (const message of errors) ctx.warn(message);
   return decoded.object;
 }
 
@@ -197,7 +200,7 @@ function applyServerSide(
 ): ApiObject {
   const { kind, subresource } = target;
   const patchObject = request.body as ApiObject;
-  checkApplied(kind, patchObject);
+  checkAppliedType(kind, patchObject);
   const { object, merged } = apply({
     schema: kind.schema,
     release: services.kinds.release,
@@ -247,7 +250,7 @@ function applyScale(
   request: PatchBody,
 ): ApiObject {
   const patchObject = request.body as ApiObject;
-  checkApplied(SCALE_KIND, patchObject);
+  checkAppliedType(SCALE_KIND, patchObject);
   const isCustom = !target.kind.schema.builtIn;
   if (isCustom && !scale.metadata.managedFields?.length)
     throw bareError(`failed to create manager for existing fields: ${conversionErrorText("live")}`);
@@ -282,7 +285,7 @@ function decodeApplied(kind: Kind, patchObject: ApiObject, merged: ApiObject): A
 }
 
 /** Throws a 400 if the applied configuration names another apiVersion or kind. */
-function checkApplied(kind: Pick<Kind, "group" | "version" | "kind">, object: ApiObject): void {
+function checkAppliedType(kind: Pick<Kind, "group" | "version" | "kind">, object: ApiObject): void {
   const expected = apiVersionOf(kind);
   if ((object.apiVersion ?? expected) === expected && (object.kind ?? kind.kind) === kind.kind) return;
   // a value that is not a string counts as empty

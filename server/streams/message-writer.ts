@@ -8,7 +8,7 @@ const NORMAL_CLOSURE = 1000;
  * client that polls the TCP socket before each frame, like the official Python client, would see only the first.
  */
 export class MessageWriter {
-  private previous: Promise<unknown> = Promise.resolve();
+  private lastWrite: Promise<unknown> = Promise.resolve();
 
   constructor(
     private readonly socket: WebSocket,
@@ -17,7 +17,7 @@ export class MessageWriter {
 
   /** `done` is called when the message is written, or with an error if the connection has closed. */
   send(message: Uint8Array | string, done?: (error?: Error) => void): void {
-    this.previous = this.previous
+    this.lastWrite = this.lastWrite
       .then(() => new Promise<Error | undefined>((resolve) => this.socket.send(message, resolve)))
       .then(done);
   }
@@ -27,7 +27,7 @@ export class MessageWriter {
    * x/net/websocket Conn.Close.
    */
   close(): void {
-    this.previous = this.previous.then(() => {
+    this.lastWrite = this.lastWrite.then(() => {
       this.socket.close(NORMAL_CLOSURE);
       // Half-close the connection. A full close with unread input would send a TCP reset, which can discard the last
       // messages.

@@ -31,12 +31,12 @@ export function logOptions(query: URLSearchParams, pod: string): PodLogOptions {
     limitBytes: integerParameter(query, "limitBytes"),
     insecureSkipTLSVerifyBackend: booleanParameter(query, "insecureSkipTLSVerifyBackend") === true,
   };
-  const errors = logErrors(options, query.has("stream"));
+  const errors = validateLogOptions(options, query.has("stream"));
   if (errors.length > 0) throw invalid({ group: "", kind: "PodLogOptions" }, pod, errors);
   return options;
 }
 
-function logErrors(
+function validateLogOptions(
   { tailLines, limitBytes, sinceSeconds, sinceTime }: PodLogOptions,
   hasStream: boolean,
 ): FieldError[] {

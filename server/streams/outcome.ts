@@ -12,7 +12,7 @@ export type CommandOutcome = { readonly code: number } | { readonly error: strin
  */
 export type StreamVersion = 1 | 2 | 3 | 4 | 5;
 
-const status = (fields: object): string => JSON.stringify({ metadata: {}, ...fields });
+const statusJson = (fields: object): string => JSON.stringify({ metadata: {}, ...fields });
 
 const internalErrorStatus = (error: string): object => ({
   status: "Failure",
@@ -41,15 +41,15 @@ export function outcomeText(
   if ("error" in outcome) {
     const { error } = outcome;
     if (version < 4) return `Internal error occurred: ${error}`;
-    return status(internalErrorStatus(version === 5 ? `Internal error occurred: ${error}` : error));
+    return statusJson(internalErrorStatus(version === 5 ? `Internal error occurred: ${error}` : error));
   }
   const { code } = outcome;
-  if (code === 0) return version < 4 ? undefined : status({ status: "Success" });
+  if (code === 0) return version < 4 ? undefined : statusJson({ status: "Success" });
   const fields = exitCodeStatus(
     code,
     version === 5
       ? `command terminated with exit code ${code}`
       : `error executing command [${command.join(" ")}], exit code ${code}`,
   );
-  return version < 4 ? fields.message : status(fields);
+  return version < 4 ? fields.message : statusJson(fields);
 }

@@ -28,18 +28,18 @@ export async function forwardChannels(
   socket.on("close", () => open.delete(stop));
   const channels = new Channels(opened, 2 * ports.length, clock);
   const forward = async (port: number, index: number): Promise<void> => {
-    const data = 2 * index;
-    const error = 2 * index + 1;
-    const source = channels.reader(data);
-    const sink = channels.writer(data);
-    const number = Buffer.alloc(2);
-    number.writeUInt16LE(port);
-    channels.send(data, number);
-    channels.send(error, number);
+    const dataChannel = 2 * index;
+    const errorChannel = 2 * index + 1;
+    const source = channels.reader(dataChannel);
+    const sink = channels.writer(dataChannel);
+    const portBytes = Buffer.alloc(2);
+    portBytes.writeUInt16LE(port);
+    channels.send(dataChannel, portBytes);
+    channels.send(errorChannel, portBytes);
     try {
       await pump({ source, sink }, await pods.forward(pod, port), clock);
     } catch (failure) {
-      channels.send(error, Buffer.from(publicMessage(failure)));
+      channels.send(errorChannel, Buffer.from(publicMessage(failure)));
     }
     // The pod's connection can close while data is still buffered for a slow client.
     await flush(sink);

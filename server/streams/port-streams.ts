@@ -9,7 +9,7 @@ import type { SpdyStream } from "./spdy/stream.js";
 export type PodReference = Omit<ContainerReference, "container">;
 
 /** The timeout for the second stream of a pair. Source: DefaultStreamCreationTimeout. */
-const CREATION_MS = 30_000;
+const PAIRING_TIMEOUT_MS = 30_000;
 
 interface StreamPair {
   data?: SpdyStream;
@@ -22,7 +22,7 @@ interface StreamPair {
  * same request ID. Forwarding starts once both exist. Source: portforward httpStreamHandler.
  */
 export class PortStreams implements SpdyHandler {
-  private readonly pairs = new Map<string, StreamPair>();
+  private readonly pendingPairs = new Map<string, StreamPair>();
 
   constructor(
     private readonly pods: StreamingRuntime,
@@ -42,38 +42,38 @@ export class PortStreams implements SpdyHandler {
     const type = stream.headers.get("streamtype") as "data" | "error";
     // Old clients send no request ID, so use the error stream's ID. They open the data stream directly after it, and
     // client stream IDs increase by 2.
-    const request = stream.headers.get("requestid") || String(type === "error" ? stream.id : stream.id - 2);
-    const pair = this.pairs.get(request) ?? this.begin(request);
+    const requestId = stream.headers.get("requestid") || String(type === "error" ? stream.id : stream.id - 2);
+    const pair = this.pendingPairs.get(requestId) ?? this.addPendingPair(requestId);
     if (pair[type]) {
-      pair.error?.write(`error processing stream for request ${request}: ${type} stream already assigned`);
+      pair.error?.write(`error processing stream for request ${requestId}: ${type} stream already assigned`);
       return;
     }
     pair[type] = stream;
     if (type === "error") stream.resume();
     const { data, error } = pair;
     if (!data || !error) return;
-    this.end(request);
+    this.removePendingPair(requestId);
     void this.forward(data, error);
   }
 
   close(): void {
-    for (const request of this.pairs.keys()) this.end(request);
+    for (const requestId of this.pendingPairs.keys()) this.removePendingPair(requestId);
   }
 
-  private begin(request: string): StreamPair {
+  private addPendingPair(requestId: string): StreamPair {
     const pair: StreamPair = {};
     pair.timer = this.clock.setTimeout(() => {
-      this.end(request);
-      pair.error?.end(`(request=${request}) timed out waiting for streams`);
+      this.removePendingPair(requestId);
+      pair.error?.end(`(request=${requestId}) timed out waiting for streams`);
       pair.data?.destroy();
-    }, CREATION_MS);
-    this.pairs.set(request, pair);
+    }, PAIRING_TIMEOUT_MS);
+    this.pendingPairs.set(requestId, pair);
     return pair;
   }
 
-  private end(request: string): void {
-    this.clock.clearTimeout(this.pairs.get(request)?.timer);
-    this.pairs.delete(request);
+  private removePendingPair(requestId: string): void {
+    this.clock.clearTimeout(this.pendingPairs.get(requestId)?.timer);
+    this.pendingPairs.delete(requestId);
   }
 
   private async forward(data: SpdyStream, error: SpdyStream): Promise<void> {

@@ -26,7 +26,7 @@ import { openWebSocket, requestedProtocols, toDuplex } from "./websocket.js";
 
 const PROTOCOL = "portforward.k8s.io";
 /** The prefix of WebSocket subprotocols that tunnel SPDY through WebSocket messages. */
-const TUNNEL = "SPDY/3.1+";
+const TUNNEL_PREFIX = "SPDY/3.1+";
 
 export async function portForward(call: PodCall): Promise<void> {
   const { services, namespace, name, query, request } = call;
@@ -43,7 +43,7 @@ export async function portForward(call: PodCall): Promise<void> {
 }
 
 const isTunnelRequest = ({ reply }: StreamCall): boolean =>
-  requestedProtocols(reply.raw).some((protocol) => protocol.startsWith(TUNNEL) && protocol.endsWith(".k8s.io"));
+  requestedProtocols(reply.raw).some((protocol) => protocol.startsWith(TUNNEL_PREFIX) && protocol.endsWith(".k8s.io"));
 
 /** Whether a client uses WebSocket channels, and not SPDY in a WebSocket. */
 export const isChannelRequest = (call: StreamCall): boolean =>
@@ -58,13 +58,13 @@ export async function forwardTo(call: StreamCall, pod: Pod, requestedPorts: read
   const target = { namespace, pod: name, uid };
   if (isChannelRequest(call)) return forwardChannels(call, connection, target, requestedPorts);
   const isTunnel = getWebSocketConnection(call.request.raw) !== undefined;
-  const wire = isTunnel ? await tunnel(call, connection) : openSpdy(call, connection, [PROTOCOL])?.wire;
+  const wire = isTunnel ? await openTunnel(call, connection) : openSpdy(call, connection, [PROTOCOL])?.wire;
   if (wire) forwardStreams(call, wire, target);
 }
 
-async function tunnel({ reply }: StreamCall, connection: UpgradeConnection): Promise<Duplex | undefined> {
+async function openTunnel({ reply }: StreamCall, connection: UpgradeConnection): Promise<Duplex | undefined> {
   reply.hijack();
-  const opened = await openWebSocket(reply.raw, connection, [TUNNEL + PROTOCOL]);
+  const opened = await openWebSocket(reply.raw, connection, [TUNNEL_PREFIX + PROTOCOL]);
   return opened && toDuplex(opened.socket);
 }
 

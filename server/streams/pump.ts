@@ -2,7 +2,7 @@ import type { Duplex, Readable, Writable } from "node:stream";
 import type { WireClock } from "./call.js";
 
 /** The idle timeout after one side has closed. Source: containerd's portForward. */
-const QUIET_MS = 1000;
+const IDLE_TIMEOUT_MS = 1000;
 
 /**
  * Passes data between client and port until both have ended. Rejects with the error that broke the port's connection.
@@ -15,15 +15,15 @@ export function pump(
   const { source, sink } = client;
   return new Promise((resolve, reject) => {
     let timer: unknown;
-    let hasMoved = false;
+    let hadActivity = false;
     const restartIdleTimer = (): void => {
-      hasMoved = false;
+      hadActivity = false;
       clock.clearTimeout(timer);
-      timer = clock.setTimeout(() => (hasMoved ? restartIdleTimer() : port.destroy()), QUIET_MS);
+      timer = clock.setTimeout(() => (hadActivity ? restartIdleTimer() : port.destroy()), IDLE_TIMEOUT_MS);
     };
     let failure: Error | undefined;
     const markActivity = (): void => {
-      hasMoved = true;
+      hadActivity = true;
     };
     source.on("data", markActivity).on("end", restartIdleTimer);
     port.on("data", markActivity).on("end", restartIdleTimer);

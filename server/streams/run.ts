@@ -42,7 +42,7 @@ async function drain(stream: Readable | undefined, clock: WireClock): Promise<vo
 export async function run(
   client: StreamClient,
   start: (streams: CommandStreams) => Promise<ContainerSession>,
-  failure: string,
+  errorPrefix: string,
   clock: WireClock,
   terminal?: TerminalSizes,
 ): Promise<void> {
@@ -60,7 +60,7 @@ export async function run(
     else terminal?.attach(session);
     outcome = { code: await session.exited };
   } catch (error) {
-    outcome = { error: `${failure}: ${publicMessage(error)}` };
+    outcome = { error: `${errorPrefix}: ${publicMessage(error)}` };
   }
   if (isClosed) return;
   const { stdin, stdout, stderr } = client.streams;

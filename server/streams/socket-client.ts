@@ -20,10 +20,16 @@ const STDOUT = 1;
 const STDERR = 2;
 const ERROR = 3;
 const RESIZE = 4;
-const CHANNELS = 5;
+const CHANNEL_COUNT = 5;
 const V5 = "v5.channel.k8s.io";
 /** The subprotocols before v5, which are the ones that container runtimes support. */
-const OLDER = ["", "channel.k8s.io", "base64.channel.k8s.io", "v4.channel.k8s.io", "v4.base64.channel.k8s.io"];
+const PRE_V5_PROTOCOLS = [
+  "",
+  "channel.k8s.io",
+  "base64.channel.k8s.io",
+  "v4.channel.k8s.io",
+  "v4.base64.channel.k8s.io",
+];
 
 /**
  * Accepts a WebSocket client. Returns undefined if the handshake is rejected. Source: remotecommand
@@ -36,11 +42,15 @@ export async function socketClient(
   command: readonly string[],
 ): Promise<StreamClient | undefined> {
   reply.hijack();
-  const opened = await openWebSocket(reply.raw, connection, requestedProtocols(reply.raw).includes(V5) ? [V5] : OLDER);
+  const opened = await openWebSocket(
+    reply.raw,
+    connection,
+    requestedProtocols(reply.raw).includes(V5) ? [V5] : PRE_V5_PROTOCOLS,
+  );
   if (!opened) return undefined;
   const { socket, messages, protocol } = opened;
   const version: StreamVersion = protocol === V5 ? 5 : protocol.startsWith("v4.") ? 4 : 1;
-  const channels = new Channels(opened, CHANNELS, clock);
+  const channels = new Channels(opened, CHANNEL_COUNT, clock);
   const output = (isWanted: boolean, channel: number): Writable | undefined =>
     isWanted ? channels.writer(channel) : undefined;
   const streams = {

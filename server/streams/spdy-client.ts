@@ -12,7 +12,7 @@ const PROTOCOLS = ["v4.channel.k8s.io", "v3.channel.k8s.io", "v2.channel.k8s.io"
 const TYPES = ["error", "stdin", "stdout", "stderr", "resize"] as const;
 type StreamType = (typeof TYPES)[number];
 /** The timeout for the client to create its streams. Source: DefaultStreamCreationTimeout. */
-const CREATION_MS = 30_000;
+const CREATION_TIMEOUT_MS = 30_000;
 
 /** Accepts a SPDY client and waits for its streams. Returns undefined on rejection, disconnect or timeout. */
 export function spdyClient(
@@ -32,10 +32,10 @@ export function spdyClient(
     resize: options.tty && version >= 3,
   };
   const streams = new Map<string, SpdyStream>();
-  const closing: (() => void)[] = [];
+  const closeListeners: (() => void)[] = [];
   const { clock, open } = call;
   return new Promise((resolve) => {
-    const timer = clock.setTimeout(() => spdy.close(), CREATION_MS);
+    const timer = clock.setTimeout(() => spdy.close(), CREATION_TIMEOUT_MS);
     const stop = (): void => void wire.destroy();
     open.add(stop);
     wire.on("close", () => {
@@ -57,7 +57,7 @@ export function spdyClient(
           resolve(client);
         },
         close: () => {
-          for (const run of closing) run();
+          for (const run of closeListeners) run();
         },
       },
       clock,
@@ -68,7 +68,7 @@ export function spdyClient(
         return { stdin: streamIfNeeded("stdin"), stdout: streamIfNeeded("stdout"), stderr: streamIfNeeded("stderr") };
       },
       onResize: (run) => void streamIfNeeded("resize")?.on("data", createResizeDecoder(run)),
-      onClose: (run) => void closing.push(run),
+      onClose: (run) => void closeListeners.push(run),
       finish: (outcome) =>
         void streams.get("error")?.end(outcomeText(outcome, version, command) ?? "", () => spdy.close()),
     };

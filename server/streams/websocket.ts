@@ -10,7 +10,7 @@ const MAX_MESSAGE_BYTES = 32 * 1024 * 1024;
 /** The interval of TCP keep-alive probes. Source: net.ListenConfig. */
 const KEEP_ALIVE_MS = 15_000;
 
-const library = loadOnce(() => import("ws"));
+const loadWs = loadOnce(() => import("ws"));
 
 /** Returns the client's protocols, best first. */
 export const requestedProtocols = (response: ServerResponse): string[] => {
@@ -34,7 +34,7 @@ export async function openWebSocket(
   { socket, head }: UpgradeConnection,
   supported: readonly string[],
 ): Promise<NegotiatedWebSocket | undefined> {
-  const { WebSocketServer } = await library();
+  const { WebSocketServer } = await loadWs();
   const offered = requestedProtocols(response);
   const protocol = (offered.length > 0 ? offered : [""]).find((name) => supported.includes(name));
   response.detachSocket(socket);
@@ -63,6 +63,6 @@ export async function openWebSocket(
 
 /** Wraps a WebSocket as a duplex byte stream. */
 export async function toDuplex(socket: WebSocket): Promise<Duplex> {
-  const { createWebSocketStream } = await library();
+  const { createWebSocketStream } = await loadWs();
   return createWebSocketStream(socket);
 }

@@ -36,11 +36,11 @@ const ESCAPED = /[^A-Za-z0-9\-_.~$&+,/:;=@]/g;
 function cleanPath(path: string): string {
   // In latin1, each character is one byte, so percent-decoding and escaping work byte by byte.
   const bytes = Buffer.from(path).toString("latin1");
-  const plain = posix.join(
+  const decoded = posix.join(
     "/",
     bytes.replace(/%([0-9a-f]{2})/gi, (_, hex: string) => String.fromCharCode(Number.parseInt(hex, 16))),
   );
-  const escaped = plain.replace(
+  const escaped = decoded.replace(
     ESCAPED,
     (char) => `%${char.charCodeAt(0).toString(16).toUpperCase().padStart(2, "0")}`,
   );

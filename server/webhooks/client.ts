@@ -17,7 +17,7 @@ import { formatUrl, resolveRedirect, type UrlParts, type WebhookAddress, webhook
 import { type ConnectionPeer, dial, unreachable, WebhookAgent } from "./connections.js";
 import { SimulatedServiceError, WebhookError } from "./errors.js";
 import { type Deadline, exchange, HEADERS, type WebhookCall, type WebhookReply } from "./exchange.js";
-import { exchangeOverHttp2, isForHttp2 } from "./http2.js";
+import { canRetryOverHttp2, exchangeOverHttp2 } from "./http2.js";
 import { responseErrorText } from "./status.js";
 import { TrustCache, type WebhookTrust } from "./trust.js";
 
@@ -46,7 +46,7 @@ export interface WebhookClient {
 const MAX_REQUESTS = 10;
 const MAX_RETRIES = 10;
 /** The timeout of Go's HTTP client. */
-const CLIENT_SECONDS = 30;
+const CLIENT_TIMEOUT_SECONDS = 30;
 
 /**
  * Creates the webhook client. With `servicesOnly`, webhooks configured by URL are unreachable. `findProxy` applies only
@@ -55,11 +55,11 @@ const CLIENT_SECONDS = 30;
  */
 export function createWebhookClient(
   findService: FindService,
-  isClosed = false,
+  servicesOnly = false,
   findProxy: FindProxy = proxyFromEnvironment(process.env),
 ): WebhookClient {
   const agent = new WebhookAgent();
-  const transports: WebhookTransports = { agent, isClosed, findProxy };
+  const transports: WebhookTransports = { agent, servicesOnly, findProxy };
   const trusts = new TrustCache();
   return {
     async post(to, body, timeoutSeconds) {
@@ -67,7 +67,7 @@ export function createWebhookClient(
       const location = webhookUrl(to, timeoutSeconds);
       const deadline = {
         at: performance.now() + timeoutSeconds * 1000,
-        isClientTimeout: timeoutSeconds >= CLIENT_SECONDS,
+        isClientTimeout: timeoutSeconds >= CLIENT_TIMEOUT_SECONDS,
       };
       const { service } = to;
       const request = new RetryingWebhookRequest(transports, trust, location, body, deadline);
@@ -89,7 +89,7 @@ export function createWebhookClient(
 interface WebhookTransports {
   readonly agent: WebhookAgent;
   /** Whether only services of the cluster can be reached. */
-  readonly isClosed: boolean;
+  readonly servicesOnly: boolean;
   readonly findProxy: FindProxy;
 }
 
@@ -101,33 +101,33 @@ class RetryingWebhookRequest {
   constructor(
     private readonly transports: WebhookTransports,
     private readonly trust: WebhookTrust,
-    private readonly first: UrlParts,
+    private readonly initialUrl: UrlParts,
     private readonly body: string,
     private readonly deadline: Deadline,
   ) {
-    this.lastUrl = formatUrl(first);
+    this.lastUrl = formatUrl(initialUrl);
   }
 
   /** Sends the request, with retries. `serviceAddress` is dialed instead of the first URL's host. */
   async send(serviceAddress: ServiceAddress | undefined): Promise<string> {
     for (let retries = 0; ; retries++) {
       const response = await this.followRedirects(serviceAddress);
-      const wait = response.headers["retry-after"] ?? "";
-      const isBusy = (response.code === 429 || response.code >= 500) && /^\d+$/.test(wait);
+      const retryAfter = response.headers["retry-after"] ?? "";
+      const isBusy = (response.code === 429 || response.code >= 500) && /^\d+$/.test(retryAfter);
       if (!isBusy || retries === MAX_RETRIES) return bodyOrThrow(response);
-      await this.pause(Number(wait) * 1000);
+      await this.pause(Number(retryAfter) * 1000);
     }
   }
 
   private async followRedirects(serviceAddress: ServiceAddress | undefined): Promise<WebhookReply> {
-    let location = this.first;
+    let location = this.initialUrl;
     let call: Pick<WebhookCall, "method" | "body"> = { method: "POST", body: this.body };
     this.lastUrl = formatUrl(location);
     for (let requests = 1; ; requests++) {
       const { host, path } = location;
       const to = this.resolvePeer(location);
-      const isService = serviceAddress !== undefined && host === this.first.host;
-      if (this.transports.isClosed && !isService) throw unreachable(to.host, to.port);
+      const isService = serviceAddress !== undefined && host === this.initialUrl.host;
+      if (this.transports.servicesOnly && !isService) throw unreachable(to.host, to.port);
       const response = await this.exchange({
         ...call,
         host,
@@ -151,7 +151,7 @@ class RetryingWebhookRequest {
     try {
       return await exchange(this.transports.agent, call, this.deadline);
     } catch (error) {
-      if (isForHttp2(error, call)) return exchangeOverHttp2(call, this.deadline);
+      if (canRetryOverHttp2(error, call)) return exchangeOverHttp2(call, this.deadline);
       throw error;
     }
   }
@@ -179,8 +179,8 @@ class RetryingWebhookRequest {
   }
 
   private async pause(ms: number): Promise<void> {
-    const left = this.deadline.at - performance.now();
-    await new Promise((resolve) => setTimeout(resolve, Math.min(ms, left)).unref());
+    const remainingMs = this.deadline.at - performance.now();
+    await new Promise((resolve) => setTimeout(resolve, Math.min(ms, remainingMs)).unref());
     if (performance.now() >= this.deadline.at) throw new Error("context deadline exceeded");
   }
 }

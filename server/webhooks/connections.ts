@@ -22,7 +22,7 @@ export interface ConnectionPeer {
 const DIAL_MS = 30_000;
 const HANDSHAKE_MS = 10_000;
 const IDLE_MS = 90_000;
-const MAX_IDLE = 25;
+const MAX_IDLE_SOCKETS = 25;
 
 const peerOf = (options: ClientRequestArgs | undefined): ConnectionPeer =>
   (options as unknown as { readonly peer: ConnectionPeer }).peer;
@@ -30,7 +30,7 @@ const peerOf = (options: ClientRequestArgs | undefined): ConnectionPeer =>
 /** Creates the connections for `request({ agent, peer })`. Errors already have Go's message. */
 export class WebhookAgent extends Agent {
   constructor() {
-    super({ keepAlive: true, timeout: IDLE_MS, maxFreeSockets: MAX_IDLE });
+    super({ keepAlive: true, timeout: IDLE_MS, maxFreeSockets: MAX_IDLE_SOCKETS });
   }
 
   override getName(options?: ClientRequestArgs): string {
@@ -63,7 +63,7 @@ export async function dial(
   { host, port, name, trust, connect: customConnect }: ConnectionPeer,
   protocol = "http/1.1",
 ): Promise<Socket> {
-  const existing = (await customConnect?.()) as Socket | undefined;
+  const customSocket = (await customConnect?.()) as Socket | undefined;
   return new Promise((resolve, reject) => {
     let socketAddresses = "";
     const fail = (reason: string): void => {
@@ -71,28 +71,28 @@ export async function dial(
       socket.destroy();
       reject(new GoDialError(reason));
     };
-    const ready = (): void => {
+    const onReady = (): void => {
       clearTimeout(timer);
-      socket.off("error", failed);
+      socket.off("error", onError);
       resolve(socket);
     };
-    const failed = (error: Error): void => fail(goError(error, host, socketAddresses));
+    const onError = (error: Error): void => fail(goError(error, host, socketAddresses));
     let timer = setTimeout(() => fail(`dial tcp ${host}:${port}: i/o timeout`), DIAL_MS);
     const useTls = name !== undefined && trust !== undefined;
-    const to = existing ? { socket: existing } : { host, port };
+    const to = customSocket ? { socket: customSocket } : { host, port };
     const socket = useTls
-      ? handshake(to, name, trust, protocol, (error) => (error === undefined ? ready() : fail(error)))
-      : (existing ?? connect({ host, port }));
+      ? handshake(to, name, trust, protocol, (error) => (error === undefined ? onReady() : fail(error)))
+      : (customSocket ?? connect({ host, port }));
     const onConnected = (): void => {
       socketAddresses = formatSocketAddresses(socket);
       clearTimeout(timer);
       if (useTls) timer = setTimeout(() => fail("net/http: TLS handshake timeout"), HANDSHAKE_MS);
-      else ready();
+      else onReady();
     };
     // Close the socket when the pod's server ends it, so that it leaves the keep-alive pool.
     socket.allowHalfOpen = false;
-    socket.on("error", failed);
-    if (existing) onConnected();
+    socket.on("error", onError);
+    if (customSocket) onConnected();
     else socket.once("connect", onConnected);
   });
 }

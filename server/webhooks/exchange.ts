@@ -79,7 +79,7 @@ export function exchange(agent: WebhookAgent, call: WebhookCall, deadline: Deadl
     const fail = (error: Error): void =>
       end(() => {
         reject(error);
-        sent.destroy();
+        clientRequest.destroy();
       });
     const timer = setTimeout(
       () => fail(createTimeoutError(deadline, hasResponse)),
@@ -99,12 +99,12 @@ export function exchange(agent: WebhookAgent, call: WebhookCall, deadline: Deadl
         ...(method === "POST" ? { "content-length": Buffer.byteLength(body) } : {}),
       },
     };
-    const sent: ClientRequest = request(options);
-    sent.on("socket", (socket) => {
+    const clientRequest: ClientRequest = request(options);
+    clientRequest.on("socket", (socket) => {
       socketAddresses = formatSocketAddresses(socket);
     });
-    sent.on("error", (error: NodeJS.ErrnoException) => {
-      if (!hasResponse && sent.reusedSocket && error.code === "ECONNRESET")
+    clientRequest.on("error", (error: NodeJS.ErrnoException) => {
+      if (!hasResponse && clientRequest.reusedSocket && error.code === "ECONNRESET")
         end(() => exchange(agent, call, deadline).then(resolve, reject));
       else if (hasResponse) fail(readBodyError(bodyErrorText(error.code)));
       else
@@ -122,12 +122,12 @@ export function exchange(agent: WebhookAgent, call: WebhookCall, deadline: Deadl
         (error: Error) => fail(error),
       );
     };
-    sent.on("response", onResponse);
-    sent.on("upgrade", (response, socket) => {
+    clientRequest.on("response", onResponse);
+    clientRequest.on("upgrade", (response, socket) => {
       socket.destroy();
       onResponse(response);
     });
-    sent.end(body);
+    clientRequest.end(body);
   });
 }
 
@@ -138,8 +138,8 @@ const BODY_ERRORS: Readonly<Record<string, string>> = {
 const bodyErrorText = (code = ""): string => BODY_ERRORS[code] ?? "unexpected EOF";
 
 /** How much of an oversized response is kept for the error message. */
-const BEGINNING_BYTES = 16 * 1024;
-const BRACE = 0x7b;
+const EXCERPT_BYTES = 16 * 1024;
+const OPENING_BRACE = 0x7b;
 /** Reading yields to the event loop after this many bytes, so that a long response does not delay other clients. */
 const TURN_BYTES = 256 * 1024;
 const nextTurn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
@@ -166,23 +166,23 @@ export async function readResponseBody(
   const gunzip = headers["content-encoding"]?.toLowerCase() === "gzip" ? response.pipe(createGunzip()) : undefined;
   const parts: Buffer[] = [];
   let size = 0;
-  let isBlank = false;
-  let pause = TURN_BYTES;
+  let skippedWhitespace = false;
+  let nextYieldAt = TURN_BYTES;
   try {
     for await (const chunk of (gunzip ?? response) as AsyncIterable<Buffer>) {
       const part = size === 0 ? chunk.subarray(skipWhitespace(chunk)) : chunk;
-      isBlank ||= part.length < chunk.length;
+      skippedWhitespace ||= part.length < chunk.length;
       if (part.length === 0) continue;
       parts.push(part);
       size += part.length;
-      if (size > pause) {
-        pause = size + TURN_BYTES;
+      if (size > nextYieldAt) {
+        nextYieldAt = size + TURN_BYTES;
         await nextTurn();
       }
       if (size <= MAX_RESPONSE_BYTES) continue;
       response.destroy();
-      if (isSuccess && parts[0]?.[0] === BRACE) throw readBodyError(`more than ${MAX_RESPONSE_BYTES} bytes`);
-      return decodeUtf8(Buffer.concat(parts).subarray(0, BEGINNING_BYTES));
+      if (isSuccess && parts[0]?.[0] === OPENING_BRACE) throw readBodyError(`more than ${MAX_RESPONSE_BYTES} bytes`);
+      return decodeUtf8(Buffer.concat(parts).subarray(0, EXCERPT_BYTES));
     }
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
@@ -191,7 +191,7 @@ export async function readResponseBody(
     throw error instanceof WebhookError ? error : readBodyError(bodyErrorText(code));
   }
   // A body of only whitespace is returned as one space, to distinguish it from an empty body.
-  return size === 0 && isBlank ? " " : decodeUtf8(Buffer.concat(parts));
+  return size === 0 && skippedWhitespace ? " " : decodeUtf8(Buffer.concat(parts));
 }
 
 /** Decodes UTF-8, stripping a byte order mark, which upstream also accepts. */

@@ -4,7 +4,7 @@
  */
 import { quote } from "../../api/machinery/field.js";
 
-const CONNECTING: Readonly<Record<string, string>> = {
+const CONNECT_ERRORS: Readonly<Record<string, string>> = {
   ECONNREFUSED: "connect: connection refused",
   EHOSTUNREACH: "connect: no route to host",
   ENETUNREACH: "connect: network is unreachable",
@@ -42,8 +42,8 @@ export function goError(failure: NodeJS.ErrnoException, host: string, socketAddr
   // If the host had several addresses, report the error of the first.
   const { errors: [first = failure as SocketFailure] = [] } = failure as SocketFailure;
   const { code = "", message, syscall, address = host, port, reason, rawPacket } = first;
-  if (syscall === "connect" && Object.hasOwn(CONNECTING, code))
-    return `dial tcp ${formatAddress(address, port)}: ${CONNECTING[code]}`;
+  if (syscall === "connect" && Object.hasOwn(CONNECT_ERRORS, code))
+    return `dial tcp ${formatAddress(address, port)}: ${CONNECT_ERRORS[code]}`;
   if (syscall === "getaddrinfo") return `dial tcp: lookup ${host}: no such host`;
   if (code === "ECONNRESET" && syscall === "read" && socketAddresses)
     return `read tcp ${socketAddresses}: read: connection reset by peer`;
@@ -54,11 +54,13 @@ export function goError(failure: NodeJS.ErrnoException, host: string, socketAddr
     return `remote error: tls: ${ALERTS[code] ?? (reason ?? message).toLowerCase()}`;
   // Codes that start with HPE_ come from Node's HTTP parser.
   if (code === "HPE_HEADER_OVERFLOW")
-    return `${BROKEN}net/http: server response headers exceeded ${MAX_HEADER_BYTES} bytes; aborted`;
-  return code.startsWith("HPE_") ? BROKEN + describeMalformedResponse(rawPacket?.toString("latin1") ?? "") : message;
+    return `${CONNECTION_BROKEN_PREFIX}net/http: server response headers exceeded ${MAX_HEADER_BYTES} bytes; aborted`;
+  return code.startsWith("HPE_")
+    ? CONNECTION_BROKEN_PREFIX + describeMalformedResponse(rawPacket?.toString("latin1") ?? "")
+    : message;
 }
 
-const BROKEN = "net/http: HTTP/1.x transport connection broken: ";
+const CONNECTION_BROKEN_PREFIX = "net/http: HTTP/1.x transport connection broken: ";
 
 /** The maximum size of a response's headers. Go accepts ten times as much, which would block Node for a second. */
 export const MAX_HEADER_BYTES = 1024 * 1024;
@@ -75,13 +77,13 @@ const ALERTS: Readonly<Record<string, string>> = {
 
 /** Returns Go's error for a malformed status line or header. */
 function describeMalformedResponse(text: string): string {
-  const [first = "", ...headers] = text.split(/\r?\n/);
-  const [, version = "", code = ""] = /^(\S*) +(\S*)/.exec(first) ?? [];
-  if (!first.includes(" ")) return `malformed HTTP response ${quote(first)}`;
+  const [statusLine = "", ...headers] = text.split(/\r?\n/);
+  const [, version = "", code = ""] = /^(\S*) +(\S*)/.exec(statusLine) ?? [];
+  if (!statusLine.includes(" ")) return `malformed HTTP response ${quote(statusLine)}`;
   if (!/^\d{3}$/.test(code)) return `malformed HTTP status code ${quote(code)}`;
   if (!/^HTTP\/\d\.\d$/.test(version)) return `malformed HTTP version ${quote(version)}`;
-  const bare = headers.slice(0, headers.indexOf("")).find((line) => !line.includes(":"));
-  return bare === undefined
-    ? `malformed HTTP response ${quote(first)}`
-    : `malformed MIME header: missing colon: ${quote(bare)}`;
+  const lineWithoutColon = headers.slice(0, headers.indexOf("")).find((line) => !line.includes(":"));
+  return lineWithoutColon === undefined
+    ? `malformed HTTP response ${quote(statusLine)}`
+    : `malformed MIME header: missing colon: ${quote(lineWithoutColon)}`;
 }

@@ -2,7 +2,7 @@
 import { isIP } from "node:net";
 
 /** Normalizes the spelling of an IPv6 address, so that addresses can be compared as strings. */
-const canonical = (address: string): string =>
+const canonicalIp = (address: string): string =>
   address.includes(":") ? new URL(`http://[${address}]`).hostname : address;
 
 /** Matches a name against a certificate pattern, whose wildcard covers only the first label. */
@@ -14,16 +14,16 @@ const matchesPattern = (pattern: string, name: string): boolean =>
  * Returns an error message unless `host` matches a subject alternative name (in Node's format). The common name is
  * never accepted.
  */
-export function verifyHostname(host: string, alternatives = "", commonName = ""): string | undefined {
-  const names = alternatives.split(", ").filter(Boolean);
+export function verifyHostname(host: string, subjectAltNames = "", commonName = ""): string | undefined {
+  const names = subjectAltNames.split(", ").filter(Boolean);
   const namesOfType = (type: string): string[] =>
     names.flatMap((name) => (name.startsWith(type) ? [name.slice(type.length)] : []));
   const isAddress = isIP(host) !== 0;
   const validNames = namesOfType(isAddress ? "IP Address:" : "DNS:");
-  const normalizedHost = isAddress ? canonical(host) : host.toLowerCase().replace(/\.$/, "");
+  const normalizedHost = isAddress ? canonicalIp(host) : host.toLowerCase().replace(/\.$/, "");
   if (
     validNames.some((name) =>
-      isAddress ? canonical(name) === normalizedHost : matchesPattern(name.toLowerCase(), normalizedHost),
+      isAddress ? canonicalIp(name) === normalizedHost : matchesPattern(name.toLowerCase(), normalizedHost),
     )
   )
     return undefined;

@@ -16,7 +16,7 @@ import {
 import { isLoopbackAddress } from "./programs.js";
 
 /** Whether a request that failed with this error can be repeated over HTTP/2. */
-export const isForHttp2 = (error: unknown, { peer }: WebhookCall): boolean =>
+export const canRetryOverHttp2 = (error: unknown, { peer }: WebhookCall): boolean =>
   error instanceof GoDialError &&
   error.message.endsWith("tls: no application protocol") &&
   peer.name === peer.host &&

@@ -14,10 +14,11 @@ export const SERVED_AT = "mockube.dev/served-at";
 
 /** Parses `127.0.0.1:9443`, `[::1]:9443` or `localhost:9443`; undefined for other text. */
 export function parseProgramAddress(text: string): ProgramAddress | undefined {
-  const [, address, name = "", port = ""] = /^(?:\[([^\]]+)\]|([^:[\]]+)):(\d{1,5})$/.exec(text) ?? [];
-  const host = address ?? name;
-  const isHost = address === undefined ? /^[a-z0-9]([a-z0-9._-]*[a-z0-9])?$/i.test(name) : isIP(address) === 6;
-  return isHost && Number(port) > 0 && Number(port) < 65536 ? { host, port: Number(port) } : undefined;
+  const [, ipv6Address, name = "", port = ""] = /^(?:\[([^\]]+)\]|([^:[\]]+)):(\d{1,5})$/.exec(text) ?? [];
+  const host = ipv6Address ?? name;
+  const isValidHost =
+    ipv6Address === undefined ? /^[a-z0-9]([a-z0-9._-]*[a-z0-9])?$/i.test(name) : isIP(ipv6Address) === 6;
+  return isValidHost && Number(port) > 0 && Number(port) < 65536 ? { host, port: Number(port) } : undefined;
 }
 
 export const isLoopbackAddress = ({ host }: ProgramAddress): boolean =>

@@ -87,17 +87,17 @@ export function createServiceResolver(
     if (isExternal && isClosed) throw unreachable(host, port);
     if (isExternal) return { host, port };
     const noBackendError = (): Error => {
-      const refused = goError(connectionError("ECONNREFUSED", host, port), host, "");
+      const refusedMessage = goError(connectionError("ECONNREFUSED", host, port), host, "");
       return strict
-        ? new GoDialError(refused)
-        : new SimulatedServiceError(refused, simulatedWarning(`${name}.${namespace}`));
+        ? new GoDialError(refusedMessage)
+        : new SimulatedServiceError(refusedMessage, simulatedWarning(`${name}.${namespace}`));
     };
     if (!hasEndpoints(store, namespace, name))
       throw new GoDialError(goError(connectionError("ECONNREFUSED", host, port), host, ""));
-    const running = pods?.();
-    if (!running) throw noBackendError();
+    const podRuntime = pods?.();
+    if (!podRuntime) throw noBackendError();
     const connect = async (): Promise<Duplex> => {
-      const connection = await running.connect(host, port).catch(({ code }: NodeJS.ErrnoException) => {
+      const connection = await podRuntime.connect(host, port).catch(({ code }: NodeJS.ErrnoException) => {
         // EHOSTUNREACH means that the endpoint is not a pod, so it represents a server outside the cluster.
         throw code === "EHOSTUNREACH"
           ? noBackendError()

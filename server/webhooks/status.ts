@@ -4,7 +4,7 @@
  */
 import { quote } from "../../api/machinery/field.js";
 
-const TEXTS: Readonly<Record<number, string>> = {
+const MESSAGES_BY_CODE: Readonly<Record<number, string>> = {
   400: "the server rejected our request for an unknown reason",
   401: "the server has asked for the client to provide credentials",
   404: "the server could not find the requested resource",
@@ -17,7 +17,7 @@ const TEXTS: Readonly<Record<number, string>> = {
 };
 
 /** The maximum length of a body in an error. */
-const MAX_TEXT = 2048;
+const MAX_BODY_LENGTH = 2048;
 
 /** Extracts the message from a failure Status. Returns undefined for any other body. */
 function statusMessage(body: string): string | undefined {
@@ -36,17 +36,17 @@ function statusMessage(body: string): string | undefined {
 export function responseErrorText(code: number, type: string | undefined, body: string, about?: string): string {
   const message = statusMessage(body);
   if (message !== undefined) return message;
-  return about === undefined ? generalText(code, type, body) : `${generalText(code, type, body)} (${about})`;
+  return about === undefined ? genericMessage(code, type, body) : `${genericMessage(code, type, body)} (${about})`;
 }
 
-function generalText(code: number, type: string | undefined, body: string): string {
-  const bodyText = !type || type.startsWith("text/") ? body.slice(0, MAX_TEXT).trim() : "unknown";
+function genericMessage(code: number, type: string | undefined, body: string): string {
+  const bodyText = !type || type.startsWith("text/") ? body.slice(0, MAX_BODY_LENGTH).trim() : "unknown";
   if (code === 403 || code === 415) return bodyText;
   if (code === 406)
     return bodyText === "" || bodyText === "unknown"
       ? "the server was unable to respond with a content type that the client supports"
       : bodyText;
-  const standardText = TEXTS[code];
+  const standardText = MESSAGES_BY_CODE[code];
   if (standardText) return standardText;
   return code >= 500
     ? `an error on the server (${quote(bodyText)}) has prevented the request from succeeding`

@@ -85,10 +85,11 @@ export function verifyServerCertificate(
   const reason = String(socket.authorizationError);
   // If a certificate has the same subject as its CA, OpenSSL rejects it as self-signed, while Go checks the signature.
   // Knative issues such certificates.
-  const isSigned =
+  const isSignedByBundle =
     reason === "DEPTH_ZERO_SELF_SIGNED_CERT" && bundle.some((authority) => hasSigned(authority, certificate, now));
-  if (isSigned && (certificate.keyUsage?.some((purpose) => SERVER_USAGES.includes(purpose)) ?? true)) return undefined;
-  if (isSigned || reason === "INVALID_PURPOSE") return "x509: certificate specifies an incompatible key usage";
+  if (isSignedByBundle && (certificate.keyUsage?.some((purpose) => SERVER_USAGES.includes(purpose)) ?? true))
+    return undefined;
+  if (isSignedByBundle || reason === "INVALID_PURPOSE") return "x509: certificate specifies an incompatible key usage";
   return `x509: certificate signed by unknown authority${wrongAuthorityHint(certificate, bundle, now)}`;
 }
 
@@ -105,11 +106,11 @@ function validateValidityPeriod({ validFrom, validTo }: X509Certificate, now: Da
   const from = new Date(validFrom);
   const to = new Date(validTo);
   if (now >= from && now <= to) return undefined;
-  const where = now > to ? `after ${timeText(to)}` : `before ${timeText(from)}`;
-  return `x509: certificate has expired or is not yet valid: current time ${timeText(now)} is ${where}`;
+  const violatedBound = now > to ? `after ${timeText(to)}` : `before ${timeText(from)}`;
+  return `x509: certificate has expired or is not yet valid: current time ${timeText(now)} is ${violatedBound}`;
 }
 
-const FAILURES: Readonly<Record<string, string>> = {
+const SIGNATURE_ERRORS_BY_KEY_TYPE: Readonly<Record<string, string>> = {
   ec: "x509: ECDSA verification failure",
   ed25519: "x509: Ed25519 verification failure",
 };
@@ -121,7 +122,9 @@ function wrongAuthorityHint(certificate: X509Certificate, bundle: readonly X509C
   let reason: string;
   if (!candidate.ca) reason = "x509: invalid signature: parent certificate cannot sign this kind of certificate";
   else if (certificate.verify(candidate.publicKey)) reason = validateValidityPeriod(candidate, now) ?? "";
-  else reason = FAILURES[candidate.publicKey.asymmetricKeyType ?? ""] ?? "crypto/rsa: verification error";
+  else
+    reason =
+      SIGNATURE_ERRORS_BY_KEY_TYPE[candidate.publicKey.asymmetricKeyType ?? ""] ?? "crypto/rsa: verification error";
   if (reason === "") return "";
   const name = /^(?:CN|O)=(.*)$/m.exec(candidate.subject)?.[1] ?? "";
   return ` (possibly because of ${quote(reason)} while trying to verify candidate authority certificate ${quote(name)})`;

@@ -14,7 +14,7 @@ const POLL_MS = 2000;
 export function startBoard(root: HTMLElement, server: PageApi, signal = new AbortController().signal): void {
   let state: BoardState = { texts: textsFor(navigator.language), board: undefined, problem: undefined };
   /** The last action's error message, shown until the next action. */
-  let failure: string | undefined;
+  let actionError: string | undefined;
   const set = (change: Partial<BoardState>): void => {
     state = { ...state, ...change };
     document.documentElement.lang = state.texts.language;
@@ -25,7 +25,7 @@ export function startBoard(root: HTMLElement, server: PageApi, signal = new Abor
   async function refresh(): Promise<boolean> {
     try {
       const board = await server.request<Board>("/board");
-      set({ board, texts: textsFor(board.language), problem: failure });
+      set({ board, texts: textsFor(board.language), problem: actionError });
     } catch (error) {
       if (error instanceof PageRequestError && error.code === 401) {
         render(<Notice text={state.texts.refused} />, root);
@@ -35,28 +35,30 @@ export function startBoard(root: HTMLElement, server: PageApi, signal = new Abor
     }
     return true;
   }
-  async function act(request: Promise<unknown>): Promise<void> {
-    failure = undefined;
+  async function runAction(request: Promise<unknown>): Promise<void> {
+    actionError = undefined;
     await request.catch((error: Error) => {
-      failure = error.message;
+      actionError = error.message;
     });
     await refresh();
   }
   const actions: BoardActions = {
     reset({ id, name }) {
       if (confirm(state.texts.sure(name)))
-        void act(server.request(`/board/reset?${new URLSearchParams({ learner: id })}`, {}));
+        void runAction(server.request(`/board/reset?${new URLSearchParams({ learner: id })}`, {}));
     },
     start({ id, title }) {
       const board = state.board as Board;
-      const working = board.learners.filter((learner) => learner.hasCome && !isFinished(learner, board)).length;
-      if (!confirm(state.texts.sureToStart(title, working, board.isExam))) return;
+      const unfinishedCount = board.learners.filter((learner) => learner.hasCome && !isFinished(learner, board)).length;
+      if (!confirm(state.texts.sureToStart(title, unfinishedCount, board.isExam))) return;
       set({ board: { ...board, isStarting: true } });
-      void act(server.request(`/board/start?${new URLSearchParams({ lab: id, round: String(board.round) })}`, {}));
+      void runAction(
+        server.request(`/board/start?${new URLSearchParams({ lab: id, round: String(board.round) })}`, {}),
+      );
     },
-    retry: () => void act(server.request("/board/retry", {})),
+    retry: () => void runAction(server.request("/board/retry", {})),
     download: () =>
-      void act(server.request<ResultsFile>("/board/results").then(({ csv }) => saveFile("results.csv", csv))),
+      void runAction(server.request<ResultsFile>("/board/results").then(({ csv }) => saveFile("results.csv", csv))),
   };
   async function poll(): Promise<void> {
     while (!signal.aborted) {

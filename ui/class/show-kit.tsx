@@ -8,14 +8,14 @@ import type { Kit } from "./state.js";
 /**
  * The storage key that records that the learner has downloaded the kubeconfig, and no longer needs the instructions.
  */
-const SAVED = "kubeconfig-saved";
+const KUBECONFIG_SAVED_KEY = "kubeconfig-saved";
 
 function save(name: string, text: string): void {
   saveFile(name, text);
-  if (name === KUBECONFIG) saveChoice("localStorage", SAVED, true);
+  if (name === KUBECONFIG) saveChoice("localStorage", KUBECONFIG_SAVED_KEY, true);
 }
 
 export function KitBar({ of, language }: { readonly of: Kit; readonly language: string }) {
-  const [isKnown] = useState(() => loadChoice("localStorage", SAVED) === true);
+  const [isKnown] = useState(() => loadChoice("localStorage", KUBECONFIG_SAVED_KEY) === true);
   return <KitView of={{ ...of, language }} isKnown={isKnown} save={save} />;
 }

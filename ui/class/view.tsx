@@ -17,29 +17,29 @@ export interface BoardActions {
 }
 
 interface LearnerProps {
-  readonly of: LearnerRow;
+  readonly learner: LearnerRow;
   readonly board: Board;
   readonly texts: BoardTexts;
   readonly actions: BoardActions;
 }
 
-function Step({ of, board, texts }: Omit<LearnerProps, "actions">) {
-  const { step, exam, isStarting, error } = of;
+function Step({ learner, board, texts }: Omit<LearnerProps, "actions">) {
+  const { step, exam, isStarting, error } = learner;
   if (isStarting || error) return <td class="quiet">{isStarting && texts.starting}</td>;
   if (exam)
     return <td class={exam.passed ? "step done" : "step"}>{texts.score(exam.points, exam.all, exam.passed)}</td>;
   return (
     <td class="step">
-      <progress max={board.steps} value={completionOf(of, board.steps).stepsDone} aria-hidden="true" />{" "}
-      {isFinished(of, board) ? <span class="done">✓ {texts.finished}</span> : texts.stepOf(step + 1, board.steps)}
+      <progress max={board.steps} value={completionOf(learner, board.steps).stepsDone} aria-hidden="true" />{" "}
+      {isFinished(learner, board) ? <span class="done">✓ {texts.finished}</span> : texts.stepOf(step + 1, board.steps)}
     </td>
   );
 }
 
-function LastCheck({ of, board, texts }: Omit<LearnerProps, "actions">) {
-  const { missing, hasCome, isStarting, error } = of;
+function LastCheck({ learner, board, texts }: Omit<LearnerProps, "actions">) {
+  const { missing, hasCome, isStarting, error } = learner;
   if (error) return <td class="undone">{error}</td>;
-  if (isStarting || isFinished(of, board)) return <td />;
+  if (isStarting || isFinished(learner, board)) return <td />;
   if (!missing) return <td class="quiet">{hasCome ? texts.notChecked : texts.notCome}</td>;
   if (missing.length === 0) return <td class="done">✓ {texts.found}</td>;
   return (
@@ -53,10 +53,10 @@ function LastCheck({ of, board, texts }: Omit<LearnerProps, "actions">) {
   );
 }
 
-function Learner({ of, board, texts, actions }: LearnerProps) {
-  const { name, code, page, quietMs, hasCome, hints, solutions, isStarting, error } = of;
-  const isDone = isFinished(of, board);
-  const stuck = isStuck(of, board);
+function Learner({ learner, board, texts, actions }: LearnerProps) {
+  const { name, code, page, quietMs, hasCome, hints, solutions, isStarting, error } = learner;
+  const isDone = isFinished(learner, board);
+  const stuck = isStuck(learner, board);
   const help = [hints > 0 && texts.hints(hints), solutions > 0 && texts.solutions(solutions)].filter(Boolean);
   return (
     <tr class={stuck ? "stuck" : isDone ? "finished" : undefined}>
@@ -64,8 +64,8 @@ function Learner({ of, board, texts, actions }: LearnerProps) {
         {name} <code>{code}</code>
         {stuck && <span class="sign"> ▲ {texts.stuck}</span>}
       </th>
-      <Step of={of} board={board} texts={texts} />
-      <LastCheck of={of} board={board} texts={texts} />
+      <Step learner={learner} board={board} texts={texts} />
+      <LastCheck learner={learner} board={board} texts={texts} />
       {!board.isExam && <td class="short">{help.join(", ") || undefined}</td>}
       <td class="short quiet" data-label={texts.quiet}>
         {!isDone && hasCome && texts.minutes(Math.floor(quietMs / MINUTE_MS))}
@@ -76,7 +76,7 @@ function Learner({ of, board, texts, actions }: LearnerProps) {
             {texts.look}
           </a>
           {!isDone && !isStarting && !error && (
-            <button type="button" aria-label={texts.resetOf(name)} onClick={() => actions.reset(of)}>
+            <button type="button" aria-label={texts.resetOf(name)} onClick={() => actions.reset(learner)}>
               {texts.reset}
             </button>
           )}
@@ -89,22 +89,26 @@ function Learner({ of, board, texts, actions }: LearnerProps) {
 /**
  * Renders the controls for starting another lab and downloading the results. The next lab in the course is preselected.
  */
-function ClassControls({ board, texts, actions }: Omit<LearnerProps, "of">) {
+function ClassControls({ board, texts, actions }: Omit<LearnerProps, "learner">) {
   const { labs, isStarting } = board;
-  const [chosen, choose] = useState<string>();
-  const following = labs[(labs.findIndex(({ id }) => id === board.lab) + 1) % labs.length];
-  const next = labs.find(({ id }) => id === chosen) ?? following;
+  const [chosenId, setChosenId] = useState<string>();
+  const followingLab = labs[(labs.findIndex(({ id }) => id === board.lab) + 1) % labs.length];
+  const selectedLab = labs.find(({ id }) => id === chosenId) ?? followingLab;
   return (
     <div class="buttons">
       <label for="next-lab">{texts.nextLab}</label>
-      <select id="next-lab" value={next.id} onChange={({ currentTarget }) => choose(currentTarget.value)}>
+      <select id="next-lab" value={selectedLab.id} onChange={({ currentTarget }) => setChosenId(currentTarget.value)}>
         {labs.map(({ id, title }) => (
           <option key={id} value={id}>
             {title}
           </option>
         ))}
       </select>
-      <button type="button" aria-disabled={isStarting || undefined} onClick={() => isStarting || actions.start(next)}>
+      <button
+        type="button"
+        aria-disabled={isStarting || undefined}
+        onClick={() => isStarting || actions.start(selectedLab)}
+      >
         {isStarting ? texts.starting : texts.start}
       </button>
       <button type="button" onClick={actions.download}>
@@ -114,7 +118,7 @@ function ClassControls({ board, texts, actions }: Omit<LearnerProps, "of">) {
   );
 }
 
-function Failures({ board, texts, actions }: Omit<LearnerProps, "of">) {
+function Failures({ board, texts, actions }: Omit<LearnerProps, "learner">) {
   const names = board.learners.filter(({ error }) => error).map(({ name }) => name);
   if (names.length === 0 || board.isStarting) return null;
   return (
@@ -178,7 +182,7 @@ export function BoardPage({ texts, board, problem, actions }: BoardState & Pick<
             </thead>
             <tbody>
               {learners.map((learner) => (
-                <Learner key={learner.id} of={learner} board={board} texts={texts} actions={actions} />
+                <Learner key={learner.id} learner={learner} board={board} texts={texts} actions={actions} />
               ))}
             </tbody>
           </table>

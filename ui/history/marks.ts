@@ -31,10 +31,11 @@ export function findFailures(
   let position = 0;
   for (const { at, key, now } of changes) {
     while (position < stops.length && (stops[position] as number) < at) position++;
-    const before = failing.get(key) ?? isFailing(first.get(key));
-    const after = isFailing(now);
-    if (after !== before) failing.set(key, after);
-    if (now && after && !before && isShown(now.namespace) && !failures.has(position)) failures.set(position, now.name);
+    const wasFailing = failing.get(key) ?? isFailing(first.get(key));
+    const isFailingNow = isFailing(now);
+    if (isFailingNow !== wasFailing) failing.set(key, isFailingNow);
+    if (now && isFailingNow && !wasFailing && isShown(now.namespace) && !failures.has(position))
+      failures.set(position, now.name);
   }
   return failures;
 }

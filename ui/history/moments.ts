@@ -17,9 +17,9 @@ export function findChangeTimes(changes: readonly HistoryChange[], isShown: (nam
   for (const { at, key } of changes) {
     // Keys have the form `Kind/namespace/name`. They are not fully parsed, because this runs on thousands of changes
     // per frame.
-    const from = key.indexOf("/") + 1;
+    const namespaceStart = key.indexOf("/") + 1;
     // Skip Events, which only report other changes.
-    if (key.startsWith("Event/") || !isShown(key.slice(from, key.indexOf("/", from)))) continue;
+    if (key.startsWith("Event/") || !isShown(key.slice(namespaceStart, key.indexOf("/", namespaceStart)))) continue;
     const last = moments.length - 1;
     if (last >= 0 && at - (moments[last] as number) < MERGE_WINDOW_MS) moments[last] = at;
     else moments.push(at);
@@ -37,11 +37,11 @@ export const timelineStops = (
 
 /** Returns the stop before the last long series of changes, which is where a replay begins. */
 export function lastSeries(stops: readonly number[]): number | undefined {
-  let end = stops.length;
+  let seriesEnd = stops.length;
   for (let i = stops.length - 1; i > 0; i--) {
     if ((stops[i] as number) - (stops[i - 1] as number) < PAUSE_MS) continue;
-    if (end - i >= MIN_SERIES_LENGTH) return stops[i - 1];
-    end = i;
+    if (seriesEnd - i >= MIN_SERIES_LENGTH) return stops[i - 1];
+    seriesEnd = i;
   }
   return stops[0];
 }

@@ -30,10 +30,10 @@ export function createLabActions(
   signal: AbortSignal,
 ): LabActions {
   /** A request counter, which prevents a stale response from overwriting a newer one. */
-  let sequence = 0;
+  let latestRequest = 0;
   const requestLab = <T>(path: string, body?: object, query: Record<string, string> = {}): Promise<T> =>
     server.request<T>(`${path}?${new URLSearchParams({ ...query, language: get().language })}`, body);
-  const change = (part: Partial<LabState>): void => {
+  const updateLab = (part: Partial<LabState>): void => {
     const { lab } = get();
     if (lab) set({ lab: { ...lab, ...part } });
   };
@@ -44,20 +44,20 @@ export function createLabActions(
   };
 
   async function load(): Promise<LabCourse> {
-    const requestNumber = ++sequence;
+    const requestNumber = ++latestRequest;
     const course = await requestLab<LabCourse>("/lab");
-    if (requestNumber !== sequence) return course;
+    if (requestNumber !== latestRequest) return course;
     const { lab } = get();
     // | lab.course.begun | A new `begun` time means that a step was started or reset.
     if (!lab || lab.course.begun !== course.begun) showStep(course);
-    else if (JSON.stringify(course) !== JSON.stringify(lab.course)) change({ course });
+    else if (JSON.stringify(course) !== JSON.stringify(lab.course)) updateLab({ course });
     return course;
   }
   /** Ends an exam, or shows the result of a finished one again. */
   async function showResult(): Promise<void> {
     const result = await requestLab<ExamSummary>("/lab/finish", {});
     await load();
-    change({ result });
+    updateLab({ result });
   }
   /**
    * Reloads the lab, and then the result if the exam has finished. Requesting a result ends a running exam, so the
@@ -70,17 +70,17 @@ export function createLabActions(
   /** Wraps an action so that it is ignored while another one runs, and so that its error is shown in the panel. */
   const exclusive = (work: () => Promise<void>) => (): void => {
     if (get().lab?.isBusy) return;
-    sequence++;
-    change({ isBusy: true, problem: undefined });
+    latestRequest++;
+    updateLab({ isBusy: true, problem: undefined });
     void work()
       .catch((error: Error) =>
-        change({ problem: error instanceof PageRequestError ? error.message : get().texts.noResponse }),
+        updateLab({ problem: error instanceof PageRequestError ? error.message : get().texts.noResponse }),
       )
-      .finally(() => change({ isBusy: false }));
+      .finally(() => updateLab({ isBusy: false }));
   };
-  const move = async (path: string, query?: Record<string, string>): Promise<void> => {
+  const moveToStep = async (path: string, query?: Record<string, string>): Promise<void> => {
     const course = await requestLab<LabCourse>(path, {}, query);
-    sequence++;
+    latestRequest++;
     showStep(course);
   };
 
@@ -99,13 +99,13 @@ export function createLabActions(
     },
     translate() {
       if (!get().lab) return;
-      change({ problem: undefined });
+      updateLab({ problem: undefined });
       refresh(true).catch(() => {});
     },
     check: exclusive(async () => {
       const checked = await requestLab<CheckResult>("/lab/check", {});
       const { lab } = get();
-      if (lab) change({ course: { ...lab.course, checked }, checks: (lab.checks ?? 0) + 1 });
+      if (lab) updateLab({ course: { ...lab.course, checked }, checks: (lab.checks ?? 0) + 1 });
       // A pass changes the progress, and may finish the lab.
       if (checked.missing.length === 0) await load();
     }),
@@ -114,12 +114,12 @@ export function createLabActions(
       await load();
     }),
     solution: exclusive(async () =>
-      change({ solution: (await requestLab<{ commands: string }>("/lab/solution")).commands }),
+      updateLab({ solution: (await requestLab<{ commands: string }>("/lab/solution")).commands }),
     ),
-    next: exclusive(() => move("/lab/next")),
-    goToTask: (number) => exclusive(() => move("/lab/step", { number: String(number) }))(),
+    next: exclusive(() => moveToStep("/lab/next")),
+    goToTask: (number) => exclusive(() => moveToStep("/lab/step", { number: String(number) }))(),
     reset() {
-      if (!get().lab?.isBusy && confirm(get().texts.sureToReset)) exclusive(() => move("/lab/reset"))();
+      if (!get().lab?.isBusy && confirm(get().texts.sureToReset)) exclusive(() => moveToStep("/lab/reset"))();
     },
     finish() {
       if (confirm(get().texts.sureToFinish)) exclusive(showResult)();

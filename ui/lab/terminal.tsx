@@ -10,9 +10,9 @@ interface ScreenProps {
 }
 
 function Screen({ id, isShown, open }: ScreenProps) {
-  const place = useRef<HTMLDivElement>(null);
-  useEffect(() => open(id, place.current as HTMLElement), [id, open]);
-  return <div ref={place} class="screen" hidden={!isShown} />;
+  const container = useRef<HTMLDivElement>(null);
+  useEffect(() => open(id, container.current as HTMLElement), [id, open]);
+  return <div ref={container} class="screen" hidden={!isShown} />;
 }
 
 interface TerminalProps {

@@ -23,17 +23,17 @@ export function terminalTabs(
 ): TerminalActions {
   const screens = new Map<number, Promise<TerminalScreen>>();
   /** The commands to paste into each new terminal once it has opened, by terminal ID. */
-  const pending = new Map<number, string>();
+  const pendingCommands = new Map<number, string>();
   /** The ID of the terminal last opened for a command, until the user types in it. */
-  let unused: number | undefined;
+  let untouchedId: number | undefined;
   let lastId = FIRST_TAB.shown;
 
   function addTerminal(commands = ""): void {
     // A terminal opened for commands replaces the previous such terminal, unless the user has typed in that one.
-    const ids = get().terminals.ids.filter((id) => !commands || id !== unused);
+    const ids = get().terminals.ids.filter((id) => !commands || id !== untouchedId);
     const id = ++lastId;
-    if (commands) unused = id;
-    pending.set(id, commands.trim());
+    if (commands) untouchedId = id;
+    pendingCommands.set(id, commands.trim());
     set({ terminals: { ids: [...ids, id], shown: id } });
   }
   function showTerminal(id: number, ids = get().terminals.ids): void {
@@ -50,20 +50,20 @@ export function terminalTabs(
       const last = rest.at(-1);
       if (last !== undefined) showTerminal(id === shown ? last : shown, rest);
     },
-    openTerminal(id, place) {
+    openTerminal(id, container) {
       const opened = import("../terminal/index.js").then(({ openScreen }) =>
-        openScreen(place, {
+        openScreen(container, {
           connect: () => server.socket("/terminal"),
           texts: () => get().texts,
           onInput() {
-            if (unused === id) unused = undefined;
+            if (untouchedId === id) untouchedId = undefined;
           },
         }),
       );
       screens.set(id, opened);
-      const commands = pending.get(id);
+      const commands = pendingCommands.get(id);
       if (commands !== undefined) void opened.then((screen) => screen.paste(commands));
-      pending.delete(id);
+      pendingCommands.delete(id);
       return () => {
         screens.delete(id);
         void opened.then((screen) => screen.close());
@@ -72,7 +72,7 @@ export function terminalTabs(
     async paste(commands) {
       const { shown } = get().terminals;
       // an unused terminal already has a command at its prompt, so it is replaced
-      const screen = shown === unused ? undefined : await screens.get(shown);
+      const screen = shown === untouchedId ? undefined : await screens.get(shown);
       if (!screen || screen.isFullScreen() || (screen.isBusy() && FOR_LAB_SHELL.test(commands))) addTerminal(commands);
       else screen.paste(commands.trim());
     },

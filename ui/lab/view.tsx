@@ -90,10 +90,10 @@ interface ChecksProps extends Omit<LabProps, "actions"> {
 }
 
 /** Scrolls its content into view when it appears, and whenever `version` changes. */
-function Revealed({ version, children }: { readonly version?: unknown; readonly children: ComponentChildren }) {
-  const place = useRef<HTMLDivElement>(null);
-  useEffect(() => place.current?.scrollIntoView({ block: "nearest" }), [version]);
-  return <div ref={place}>{children}</div>;
+function ScrollIntoView({ version, children }: { readonly version?: unknown; readonly children: ComponentChildren }) {
+  const container = useRef<HTMLDivElement>(null);
+  useEffect(() => container.current?.scrollIntoView({ block: "nearest" }), [version]);
+  return <div ref={container}>{children}</div>;
 }
 
 /** Renders the hints, the solution and the result of the check. Screen readers read only what is new. */
@@ -102,22 +102,22 @@ function Checks({ of: { course, checks, solution, problem }, texts, onCode }: Ch
   return (
     <div role="status" aria-atomic={false} class="checks">
       {hints.map((hint) => (
-        <Revealed key={hint}>
+        <ScrollIntoView key={hint}>
           <div class="hint">
             <strong>{texts.hint}</strong>
             <Markdown text={hint} onCode={onCode} />
           </div>
-        </Revealed>
+        </ScrollIntoView>
       ))}
       {solution && (
-        <Revealed>
+        <ScrollIntoView>
           <strong>{texts.solution}</strong>
           <Code text={solution}>{onCode(solution)}</Code>
           <small>{texts.solutionAfterReset}</small>
-        </Revealed>
+        </ScrollIntoView>
       )}
       {checked && (
-        <Revealed version={checks}>
+        <ScrollIntoView version={checks}>
           {checked.missing.length === 0 && <p class="done">✓ {texts.done}</p>}
           {checked.why && <Markdown text={checked.why} onCode={onCode} />}
           {checked.missing.map(({ text, found, why }) => (
@@ -127,12 +127,12 @@ function Checks({ of: { course, checks, solution, problem }, texts, onCode }: Ch
               {why && <p class="why">{why}</p>}
             </div>
           ))}
-        </Revealed>
+        </ScrollIntoView>
       )}
       {problem && (
-        <Revealed version={problem}>
+        <ScrollIntoView version={problem}>
           <p class="undone">{problem}</p>
-        </Revealed>
+        </ScrollIntoView>
       )}
     </div>
   );
@@ -141,7 +141,7 @@ function Checks({ of: { course, checks, solution, problem }, texts, onCode }: Ch
 /** Renders the lab panel. Only its text scrolls, so the heading and buttons stay visible. */
 export function Lab({ of, texts, actions }: LabProps) {
   const { course, result } = of;
-  const { title, intro, step, steps, now, exam, terminal } = course;
+  const { title, intro, step, steps, now: currentStep, exam, terminal } = course;
   const onCode: OnCode = (code) =>
     terminal && (
       <button type="button" class="use" onClick={() => actions.paste(code)}>
@@ -157,33 +157,33 @@ export function Lab({ of, texts, actions }: LabProps) {
           {renderInline(title)}
         </p>
         <div class="lab-progress">
-          {now && <p>{texts.step(stepNumber, steps)}</p>}
+          {currentStep && <p>{texts.step(stepNumber, steps)}</p>}
           <progress max={steps} value={exam ? stepNumber : stepsDone} aria-label={texts.step(stepNumber, steps)} />
           {exam && <p>{exam.finished ? texts.examOver : texts.minutesLeft(exam.minutesLeft)}</p>}
         </div>
-        <h2 id="lab">{now && !isFinished ? renderInline(now.title) : `✓ ${texts.finished}`}</h2>
+        <h2 id="lab">{currentStep && !isFinished ? renderInline(currentStep.title) : `✓ ${texts.finished}`}</h2>
       </div>
       {/* biome-ignore lint/a11y/noNoninteractiveTabindex: what scrolls has to be reached with the keyboard */}
       <div key={course.begun} class="lab-text" tabIndex={0}>
-        {now && step === 0 && intro && (
+        {currentStep && step === 0 && intro && (
           <div class="intro">
             <Markdown text={intro} onCode={onCode} />
           </div>
         )}
-        {now && <Markdown text={now.text} onCode={onCode} />}
+        {currentStep && <Markdown text={currentStep.text} onCode={onCode} />}
         <Checks of={of} texts={texts} onCode={onCode} />
         {isFinished && !exam && (
-          <Revealed>
+          <ScrollIntoView>
             <Recap course={course} texts={texts} />
-          </Revealed>
+          </ScrollIntoView>
         )}
         {result && (
-          <Revealed>
+          <ScrollIntoView>
             <Result of={result} restartCommand={course.again} texts={texts} />
-          </Revealed>
+          </ScrollIntoView>
         )}
       </div>
-      {(now || exam) && (
+      {(currentStep || exam) && (
         <div class="lab-actions">
           {exam && <Tasks of={of} texts={texts} actions={actions} />}
           <Buttons of={of} texts={texts} actions={actions} />

@@ -9,7 +9,7 @@ export interface FaultModel {
   readonly name: FaultName | undefined;
 }
 
-const NAMES: ReadonlyMap<string, FaultName> = new Map([
+const FAULTS_BY_STATUS: ReadonlyMap<string, FaultName> = new Map([
   ["ErrImagePull", "image"],
   ["ImagePullBackOff", "image"],
   ["InvalidImageName", "imageName"],
@@ -25,7 +25,7 @@ const NAMES: ReadonlyMap<string, FaultName> = new Map([
 export function findFailingPod({ slots, wanted, ready }: WorkloadModel): FaultModel | undefined {
   const isComplete = wanted !== undefined && ready >= wanted;
   const slot = slots.find(({ look, pod }) => look === "failing" && !(isComplete && pod?.ended));
-  return slot && { slot, name: NAMES.get(slot.pod?.status.replace("Init:", "") ?? "") };
+  return slot && { slot, name: FAULTS_BY_STATUS.get(slot.pod?.status.replace("Init:", "") ?? "") };
 }
 
 /** Extracts the kubelet's message from a wait reason, such as `configmap "settings" not found`. */

@@ -68,9 +68,9 @@ function resolvePeer(
     if (!matchesNamespace(namespace)) continue;
     for (const [key, pod] of namespacePods) {
       if (!matchesValidSelector(podSelector, pod.labels)) continue;
-      const top = rootOwner(snapshot, pod) ?? key;
+      const workloadKey = rootOwner(snapshot, pod) ?? key;
       const namespacePrefix = namespace === policyNamespace ? "" : `${namespace}/`;
-      sources.set(namespacePrefix + parseSummaryKey(top).name, top);
+      sources.set(namespacePrefix + parseSummaryKey(workloadKey).name, workloadKey);
     }
   }
   if (sources.size > 0) return sources;
@@ -88,14 +88,14 @@ export function buildPolicyModels(
   for (const [key, policy] of snapshot) {
     if (policy.kind !== "NetworkPolicy" || !isShown(policy.namespace)) continue;
     pods ??= groupPodsByNamespace(snapshot);
-    const all = pods;
-    const selected = (all.get(policy.namespace) ?? []).filter(([, { labels }]) =>
+    const podsByNamespace = pods;
+    const selected = (podsByNamespace.get(policy.namespace) ?? []).filter(([, { labels }]) =>
       matchesValidSelector(policy.pods, labels),
     );
     const allowed = new Set<string>();
     const sources = policy.ingress?.flatMap(({ from = [], ports }) =>
       from.flatMap((peer) =>
-        [...resolvePeer(snapshot, all, policy.namespace, peer)].map(([name, source]) => {
+        [...resolvePeer(snapshot, podsByNamespace, policy.namespace, peer)].map(([name, source]) => {
           if (source) allowed.add(source);
           return [name, ...ports].join(" ");
         }),

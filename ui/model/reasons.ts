@@ -30,8 +30,8 @@ export interface Explained {
 }
 
 /** Returns the root causes at the end of a chain of reasons. */
-const causes = (reason: ReasonSummary): ReasonSummary[] =>
-  reason.below.length === 0 ? [reason] : reason.below.flatMap(causes);
+const rootCauses = (reason: ReasonSummary): ReasonSummary[] =>
+  reason.below.length === 0 ? [reason] : reason.below.flatMap(rootCauses);
 
 /** Returns a reason's sentence without its nested reasons. */
 function ownSentence({ sentence, because, rule }: ReasonSummary): string {
@@ -45,7 +45,7 @@ export function summarizeReasons(
   { continues }: Pick<Texts, "continues">,
 ): string {
   const lines = reasons.flatMap((reason) => [
-    ...causes(reason).flatMap(({ sentence, unblocks }) => [sentence, ...(unblocks ? [continues(unblocks)] : [])]),
+    ...rootCauses(reason).flatMap(({ sentence, unblocks }) => [sentence, ...(unblocks ? [continues(unblocks)] : [])]),
     // without a rule, the line would only repeat what the map shows
     ...(reason.below.length > 0 && reason.rule ? [ownSentence(reason)] : []),
   ]);
@@ -82,11 +82,11 @@ export function waitReason(
   explained: Explained,
   { snapshot, texts }: { readonly snapshot: ClusterSnapshot; readonly texts: Pick<Texts, "continues"> },
 ): WaitReason {
-  const all = explained.reasons.flatMap(causes);
-  const pods = all.flatMap(({ about }) =>
+  const allCauses = explained.reasons.flatMap(rootCauses);
+  const pods = allCauses.flatMap(({ about }) =>
     about?.kind === "Pod" ? keyOf("Pod", about.namespace ?? "", about.name) : [],
   );
-  const [first] = all;
+  const [first] = allCauses;
   const short = (first?.because ?? "").replace(/\.$/, "");
   return {
     text: summarizeReasons(explained, texts),

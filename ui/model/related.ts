@@ -7,33 +7,34 @@ import { buildServiceModels } from "./services.js";
 import { buildVolumesModel } from "./volumes.js";
 import { buildWorkloadModels } from "./workloads.js";
 
-const everywhere = (): boolean => true;
+const anyNamespace = (): boolean => true;
 
 /** Maps each Service's key to a list of that key and the keys of its Ingresses. */
 function ingressesByService(snapshot: ClusterSnapshot): ReadonlyMap<string, readonly string[]> {
-  const entrances = new Map<string, string[]>();
-  for (const { key, routes } of buildIngressModels(snapshot, everywhere))
-    for (const { to } of routes) if (to) entrances.set(to, [...(entrances.get(to) ?? [to]), key]);
-  return entrances;
+  const routingKeysByService = new Map<string, string[]>();
+  for (const { key, routes } of buildIngressModels(snapshot, anyNamespace))
+    for (const { to } of routes) if (to) routingKeysByService.set(to, [...(routingKeysByService.get(to) ?? [to]), key]);
+  return routingKeysByService;
 }
 
 /** Yields groups of related keys, one per pod, plus groups for objects without pods. */
 function* relatedGroups(snapshot: ClusterSnapshot): Iterable<readonly string[]> {
-  const entrances = ingressesByService(snapshot);
+  const routingKeysByService = ingressesByService(snapshot);
   // For each pod, the keys of the policies, Services and Ingresses in front of it.
-  const upstream = new Map<string, string[]>();
-  for (const { key, pods, allowed } of buildPolicyModels(snapshot, everywhere)) {
+  const routingKeysByPod = new Map<string, string[]>();
+  for (const { key, pods, allowed } of buildPolicyModels(snapshot, anyNamespace)) {
     yield [key, ...allowed];
-    for (const pod of pods) upstream.set(pod, [...(upstream.get(pod) ?? []), key]);
+    for (const pod of pods) routingKeysByPod.set(pod, [...(routingKeysByPod.get(pod) ?? []), key]);
   }
-  for (const { key, endpoints } of buildServiceModels(snapshot, everywhere)) {
-    const entrance = entrances.get(key) ?? [key];
-    yield entrance;
-    for (const pod of endpoints) upstream.set(pod.key, [...(upstream.get(pod.key) ?? []), ...entrance]);
+  for (const { key, endpoints } of buildServiceModels(snapshot, anyNamespace)) {
+    const routingKeys = routingKeysByService.get(key) ?? [key];
+    yield routingKeys;
+    for (const pod of endpoints)
+      routingKeysByPod.set(pod.key, [...(routingKeysByPod.get(pod.key) ?? []), ...routingKeys]);
   }
 
   const storageByClaim = new Map<string, readonly string[]>();
-  const { claims, unbound } = buildVolumesModel(snapshot, everywhere);
+  const { claims, unbound } = buildVolumesModel(snapshot, anyNamespace);
   for (const { key, claim } of claims) {
     const storage = claim.volume ? [key, keyOf("PersistentVolume", "", claim.volume)] : [key];
     storageByClaim.set(key, storage);
@@ -41,18 +42,24 @@ function* relatedGroups(snapshot: ClusterSnapshot): Iterable<readonly string[]> 
   }
   for (const { key, volume } of unbound) yield volume.claim ? [key, volume.claim] : [key];
 
-  for (const { key, namespace, name, slots, retainedClaims } of buildWorkloadModels(snapshot, everywhere)) {
+  for (const { key, namespace, name, slots, retainedClaims } of buildWorkloadModels(snapshot, anyNamespace)) {
     const storageOf = (claim: { readonly name: string }): readonly string[] => {
-      const of = keyOf("PersistentVolumeClaim", namespace, claim.name);
-      return storageByClaim.get(of) ?? [of];
+      const claimKey = keyOf("PersistentVolumeClaim", namespace, claim.name);
+      return storageByClaim.get(claimKey) ?? [claimKey];
     };
     // Standalone pods are in an unnamed group, which has no workload.
-    const top = name === "" ? [] : [key];
-    yield top;
-    for (const claim of retainedClaims) yield [...top, ...storageOf(claim)];
-    for (const { key: own, pod, claims: used } of slots) {
+    const workloadKeys = name === "" ? [] : [key];
+    yield workloadKeys;
+    for (const claim of retainedClaims) yield [...workloadKeys, ...storageOf(claim)];
+    for (const { key: podKey, pod, claims: podClaims } of slots) {
       const ownerAndNode = [...(pod?.owner ? [pod.owner] : []), ...(pod?.node ? [keyOf("Node", "", pod.node)] : [])];
-      yield [...top, own, ...ownerAndNode, ...used.flatMap(storageOf), ...(upstream.get(own) ?? [])];
+      yield [
+        ...workloadKeys,
+        podKey,
+        ...ownerAndNode,
+        ...podClaims.flatMap(storageOf),
+        ...(routingKeysByPod.get(podKey) ?? []),
+      ];
     }
   }
 }
@@ -68,11 +75,11 @@ export function relatedFinder(snapshot: ClusterSnapshot): (key: string) => Reado
   let lists: readonly (readonly string[])[] | undefined;
   return (key) => {
     lists ??= [...relatedGroups(snapshot)];
-    const kind = key.slice(0, key.indexOf("/") + 1);
+    const kindPrefix = key.slice(0, key.indexOf("/") + 1);
     const relatedKeys = new Set<string>();
     for (const group of lists)
       if (group.includes(key))
-        for (const other of group) if (other === key || !other.startsWith(kind)) relatedKeys.add(other);
+        for (const other of group) if (other === key || !other.startsWith(kindPrefix)) relatedKeys.add(other);
     return relatedKeys;
   };
 }

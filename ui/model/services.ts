@@ -61,7 +61,7 @@ export function buildServiceModels(
   only?: string,
 ): readonly ServiceModel[] {
   const isWanted = (serviceName: string): boolean => only === undefined || only === serviceName;
-  const answers = new Map<string, SliceEndpointSummary[]>();
+  const endpointsByService = new Map<string, SliceEndpointSummary[]>();
   const pods = new Map<string, PodSummary[]>();
   const services: [string, ServiceSummary][] = [];
   for (const [key, object] of snapshot) {
@@ -69,16 +69,17 @@ export function buildServiceModels(
     if (object.kind === "Service" && isWanted(object.name)) services.push([key, object]);
     else if (object.kind === "Pod") addTo(pods, object.namespace, object);
     else if (object.kind === "EndpointSlice" && isWanted(object.service))
-      for (const answer of object.answers) addTo(answers, keyOf("Service", object.namespace, object.service), answer);
+      for (const endpoint of object.answers)
+        addTo(endpointsByService, keyOf("Service", object.namespace, object.service), endpoint);
   }
   return services
     .map(([key, service]): ServiceModel => {
-      const serviceEndpoints = answers.get(key) ?? [];
-      const endpoints = serviceEndpoints.map((answer) => ({
-        key: answer.pod ? keyOf("Pod", service.namespace, answer.pod) : "",
-        name: answer.pod ?? answer.address,
-        ready: answer.ready,
-        dnsName: dnsNameOf(service, answer),
+      const serviceEndpoints = endpointsByService.get(key) ?? [];
+      const endpoints = serviceEndpoints.map((endpoint) => ({
+        key: endpoint.pod ? keyOf("Pod", service.namespace, endpoint.pod) : "",
+        name: endpoint.pod ?? endpoint.address,
+        ready: endpoint.ready,
+        dnsName: dnsNameOf(service, endpoint),
       }));
       return {
         key,

@@ -60,7 +60,7 @@ function unboundVolumeCondition({ deleting, status, claim }: VolumeSummary): Vol
 }
 
 export function buildVolumesModel(snapshot: ClusterSnapshot, isShown: (namespace: string) => boolean): VolumesModel {
-  const users = new Map<string, string[]>();
+  const podsByClaim = new Map<string, string[]>();
   const claims: [string, ClaimSummary][] = [];
   const volumes: [string, VolumeSummary][] = [];
   const boundVolumes = new Set<string>();
@@ -68,8 +68,8 @@ export function buildVolumesModel(snapshot: ClusterSnapshot, isShown: (namespace
     if (object.kind === "Pod")
       for (const name of object.claims) {
         const claim = keyOf("PersistentVolumeClaim", object.namespace, name);
-        const claimUsers = users.get(claim) ?? [];
-        users.set(claim, claimUsers);
+        const claimUsers = podsByClaim.get(claim) ?? [];
+        podsByClaim.set(claim, claimUsers);
         claimUsers.push(key);
       }
     else if (object.kind === "PersistentVolume") volumes.push([key, object]);
@@ -79,7 +79,7 @@ export function buildVolumesModel(snapshot: ClusterSnapshot, isShown: (namespace
     }
   }
   const claimModels = claims.map(([key, claim]): ClaimModel => {
-    const pods = sortNaturally(users.get(key) ?? [], (pod) => pod);
+    const pods = sortNaturally(podsByClaim.get(key) ?? [], (pod) => pod);
     return { key, claim, condition: claimCondition(snapshot, claim, pods), pods };
   });
   const unbound = volumes

@@ -44,14 +44,14 @@ const isWorkload = (object: ObjectSummary | undefined): object is WorkloadSummar
 
 /** Returns the topmost owner that the page shows: the Deployment, not its ReplicaSet. */
 export function rootOwner(snapshot: ClusterSnapshot, { owner }: ObjectSummary): string | undefined {
-  let top = owner;
+  let rootKey = owner;
   // Limit the depth, because invalid owner references can form a cycle.
   for (let i = 0; i < 5; i++) {
-    const next = snapshot.get(top ?? "")?.owner;
+    const next = snapshot.get(rootKey ?? "")?.owner;
     if (next === undefined || !snapshot.has(next)) break;
-    top = next;
+    rootKey = next;
   }
-  return top;
+  return rootKey;
 }
 
 function buildSlot(snapshot: ClusterSnapshot, pod: PodSummary): PodSlot {
@@ -75,15 +75,20 @@ function ordinalSlots(snapshot: ClusterSnapshot, set: WorkloadSummary, pods: rea
   const { namespace, name, first = 0, wanted = 0, claims = [] } = set;
   const slots = new Map(pods.map((pod) => [pod.name, buildSlot(snapshot, pod)]));
   for (let i = first; i < first + Math.min(wanted, MAX_SLOTS); i++) {
-    const missing = `${name}-${i}`;
-    if (slots.has(missing)) continue;
-    const own = claims.flatMap((template) => {
-      const claim = snapshot.get(keyOf("PersistentVolumeClaim", namespace, `${template}-${missing}`)) as
+    const podName = `${name}-${i}`;
+    if (slots.has(podName)) continue;
+    const existingClaims = claims.flatMap((template) => {
+      const claim = snapshot.get(keyOf("PersistentVolumeClaim", namespace, `${template}-${podName}`)) as
         | ClaimSummary
         | undefined;
       return claim ? { name: claim.name, claim } : [];
     });
-    slots.set(missing, { key: keyOf("Pod", namespace, missing), name: missing, look: "missing", claims: own });
+    slots.set(podName, {
+      key: keyOf("Pod", namespace, podName),
+      name: podName,
+      look: "missing",
+      claims: existingClaims,
+    });
   }
   return [...slots.values()].sort((a, b) => ordinalOf(a.name) - ordinalOf(b.name));
 }
@@ -91,14 +96,14 @@ function ordinalSlots(snapshot: ClusterSnapshot, set: WorkloadSummary, pods: rea
 /**
  * Returns the claims that are named like the StatefulSet's (`TEMPLATE-SET-ORDINAL`), but belong to none of its slots.
  */
-function keptClaims(
+function findRetainedClaims(
   claims: readonly ClaimSummary[],
   { claims: templates = [], name }: WorkloadSummary,
   slots: readonly PodSlot[],
 ): ClaimSummary[] {
   const used = new Set(slots.flatMap((slot) => slot.claims.map((claim) => claim.name)));
-  const own = new Set(templates.map((template) => `${template}-${name}`));
-  return claims.filter((claim) => !used.has(claim.name) && own.has(claim.name.replace(/-\d+$/, "")));
+  const claimPrefixes = new Set(templates.map((template) => `${template}-${name}`));
+  return claims.filter((claim) => !used.has(claim.name) && claimPrefixes.has(claim.name.replace(/-\d+$/, "")));
 }
 
 /** Returns all workloads in the visible namespaces, sorted by kind, namespace and name. */
@@ -113,27 +118,27 @@ export function buildWorkloadModels(
     if (!isShown(object.namespace)) continue;
     if (object.kind === "Pod") {
       // The pods without an owner share one group per namespace, whose name is empty.
-      const top = rootOwner(snapshot, object) ?? keyOf("Pod", object.namespace, "");
-      addTo(pods, top, object);
-      if (!workloads.has(top)) workloads.set(top, undefined);
+      const rootKey = rootOwner(snapshot, object) ?? keyOf("Pod", object.namespace, "");
+      addTo(pods, rootKey, object);
+      if (!workloads.has(rootKey)) workloads.set(rootKey, undefined);
     } else if (object.kind === "PersistentVolumeClaim") addTo(claims, object.namespace, object);
     else if (isWorkload(object) && !snapshot.has(object.owner ?? "")) workloads.set(key, object);
   }
   const groups = [...workloads].map(([key, workload]): WorkloadModel => {
     const { kind, namespace, name } = parseSummaryKey(key);
-    const own = pods.get(key) ?? [];
-    const isNumbered = workload?.kind === "StatefulSet";
-    const slots = isNumbered
-      ? ordinalSlots(snapshot, workload, own)
-      : own.map((pod) => buildSlot(snapshot, pod)).sort((a, b) => (a.name < b.name ? -1 : 1));
-    const retainedClaims = isNumbered ? keptClaims(claims.get(namespace) ?? [], workload, slots) : [];
-    const ready = workload ? workload.ready : own.filter((pod) => pod.ready).length;
+    const workloadPods = pods.get(key) ?? [];
+    const isStatefulSet = workload?.kind === "StatefulSet";
+    const slots = isStatefulSet
+      ? ordinalSlots(snapshot, workload, workloadPods)
+      : workloadPods.map((pod) => buildSlot(snapshot, pod)).sort((a, b) => (a.name < b.name ? -1 : 1));
+    const retainedClaims = isStatefulSet ? findRetainedClaims(claims.get(namespace) ?? [], workload, slots) : [];
+    const ready = workload ? workload.ready : workloadPods.filter((pod) => pod.ready).length;
     return { key, kind, namespace, name, wanted: workload?.wanted, ready, slots, retainedClaims };
   });
   // Kinds that are not in `KIND_ORDER` get the rank 9, and so come last.
-  const order = (group: WorkloadModel): string =>
-    `${ORDER.indexOf(group.kind) + 1 || 9} ${group.namespace} ${group.name}`;
-  return groups.sort((a, b) => (order(a) < order(b) ? -1 : 1));
+  const sortKey = (group: WorkloadModel): string =>
+    `${KIND_ORDER.indexOf(group.kind) + 1 || 9} ${group.namespace} ${group.name}`;
+  return groups.sort((a, b) => (sortKey(a) < sortKey(b) ? -1 : 1));
 }
 
 const isSettled = ({ look }: PodSlot): boolean => look === "ready" || look === "ended";
@@ -149,7 +154,7 @@ export function findWaitingKeys(groups: readonly WorkloadModel[]): string[] {
   });
 }
 
-const ORDER = [
+const KIND_ORDER = [
   "StatefulSet",
   "Deployment",
   "ReplicaSet",

@@ -17,7 +17,7 @@ export interface HistoryStream {
 /** Starts recording. Changes that do not affect an object's summary, such as node heartbeats, are skipped. */
 export function recordHistory({ informers }: Pick<Cluster, "informers">): HistoryStream {
   let history: ClusterHistory | undefined;
-  const texts = new Map<string, string>();
+  const summaryJsonByKey = new Map<string, string>();
   const readers = new Set<Readable>();
   let pending: HistoryChange[] = [];
 
@@ -37,13 +37,13 @@ export function recordHistory({ informers }: Pick<Cluster, "informers">): Histor
     if (pending.length === 1 && history) setImmediate(flush);
   }
 
-  const handlers = WATCHED_RESOURCES.map(({ resource, summarize }) => {
+  const unsubscribers = WATCHED_RESOURCES.map(({ resource, summarize }) => {
     const onObject = (object: Parameters<typeof summarize>[0]): void => {
       const now = summarize(object);
       const key = summaryKey(now);
       const text = JSON.stringify(now);
-      if (texts.get(key) === text) return;
-      texts.set(key, text);
+      if (summaryJsonByKey.get(key) === text) return;
+      summaryJsonByKey.set(key, text);
       record({ at: Date.now(), key, now });
     };
     return informers.informer(resource).handle({
@@ -51,7 +51,7 @@ export function recordHistory({ informers }: Pick<Cluster, "informers">): Histor
       update: onObject,
       delete(object) {
         const key = summaryKey(summarize(object));
-        texts.delete(key);
+        summaryJsonByKey.delete(key);
         record({ at: Date.now(), key });
       },
     });
@@ -81,7 +81,7 @@ export function recordHistory({ informers }: Pick<Cluster, "informers">): Histor
       return lines;
     },
     stop() {
-      for (const end of handlers) end();
+      for (const unsubscribe of unsubscribers) unsubscribe();
       for (const reader of readers) reader.push(null);
     },
   };

@@ -67,7 +67,7 @@ export async function openPage(
 ): Promise<ClusterPage> {
   const token = pageToken(cluster);
   const site = { ...createClusterSite(cluster, more), terminals };
-  const open = (at: number) => openPages(host, at, createSiteLookup([[token, () => site]]));
+  const open = (portToTry: number) => openPages(host, portToTry, createSiteLookup([[token, () => site]]));
   const pages = await open(port ?? DEFAULT_PORT).catch((error: NodeJS.ErrnoException) => {
     if (port !== undefined || error.code !== "EADDRINUSE") throw error;
     return open(0);

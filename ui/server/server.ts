@@ -56,10 +56,10 @@ export async function openPages(host: string, port: number, siteOf: SiteFinder):
   });
   const endSockets = acceptSockets(server, host, siteOf);
   await new Promise<void>((resolve, reject) => server.once("error", reject).listen({ host, port }, resolve));
-  const { port: taken } = server.address() as AddressInfo;
+  const { port: boundPort } = server.address() as AddressInfo;
   return {
-    port: taken,
-    link: (token) => `http://${urlHost(host)}:${taken}/#${token}`,
+    port: boundPort,
+    link: (token) => `http://${urlHost(host)}:${boundPort}/#${token}`,
     close() {
       server.close();
       endSockets();

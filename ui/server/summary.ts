@@ -54,7 +54,7 @@ function summarizeMetadata({ metadata }: ApiObject): SummaryBase {
   };
 }
 
-const isTrue = (object: ConventionalObject, type: string): boolean =>
+const hasTrueCondition = (object: ConventionalObject, type: string): boolean =>
   (object.status?.conditions ?? []).some((condition) => condition.type === type && condition.status === "True");
 
 const claimsOf = (pod: Pod): string[] =>
@@ -72,7 +72,7 @@ function summarizePod(pod: Pod): ObjectSummary {
     ...summarizeMetadata(pod),
     kind: "Pod",
     status,
-    ready: isTrue(pod, "Ready"),
+    ready: hasTrueCondition(pod, "Ready"),
     ...(phase === "Succeeded" || phase === "Failed" ? { ended: true } : {}),
     restarts: containerStatuses.reduce((sum, { restartCount = 0 }) => sum + restartCount, 0),
     node: nodeName || undefined,
@@ -85,7 +85,7 @@ function summarizePod(pod: Pod): ObjectSummary {
 }
 
 /** Creates the summarizer of a workload kind. `counts` extracts the fields that differ between kinds. */
-const workload =
+const workloadSummarizer =
   <T extends TemplateOwner | CronJob>(
     kind: WorkloadSummary["kind"],
     counts: (object: T) => Omit<WorkloadSummary, keyof SummaryBase | "kind">,
@@ -135,7 +135,7 @@ function summarizeIngress(ingress: Ingress): ObjectSummary {
   };
 }
 
-const portsOf = ({ port = "", endPort, protocol = "TCP" }: NetworkPolicyPort): string =>
+const formatPolicyPort = ({ port = "", endPort, protocol = "TCP" }: NetworkPolicyPort): string =>
   `${port}${endPort ? `-${endPort}` : ""}/${protocol}`;
 
 function summarizePolicy(policy: NetworkPolicy): ObjectSummary {
@@ -143,7 +143,7 @@ function summarizePolicy(policy: NetworkPolicy): ObjectSummary {
   // an empty list of peers allows all connections, as a missing one does
   const rules = ingress.map(({ from, ports = [] }) => ({
     from: from?.length ? from : undefined,
-    ports: ports.map(portsOf),
+    ports: ports.map(formatPolicyPort),
   }));
   return {
     ...summarizeMetadata(policy),
@@ -189,7 +189,7 @@ export const WATCHED_RESOURCES: readonly {
     summarize: (node: Node) => ({
       ...summarizeMetadata(node),
       kind: "Node",
-      ready: isTrue(node, "Ready"),
+      ready: hasTrueCondition(node, "Ready"),
       ...(isStopped(node) ? { stopped: true } : {}),
       ...(node.spec?.unschedulable ? { cordoned: true } : {}),
     }),
@@ -197,36 +197,36 @@ export const WATCHED_RESOURCES: readonly {
   { resource: PODS, summarize: summarizePod },
   {
     resource: STATEFUL_SETS,
-    summarize: workload("StatefulSet", (set: StatefulSet) => ({
+    summarize: workloadSummarizer("StatefulSet", (set: StatefulSet) => ({
       ...replicas(set),
       first: set.spec?.ordinals?.start ?? 0,
       claims: (set.spec?.volumeClaimTemplates ?? []).map((template) => template.metadata.name ?? ""),
     })),
   },
-  { resource: DEPLOYMENTS, summarize: workload("Deployment", replicas) },
+  { resource: DEPLOYMENTS, summarize: workloadSummarizer("Deployment", replicas) },
   {
     resource: REPLICA_SETS,
-    summarize: workload("ReplicaSet", (set) => ({
+    summarize: workloadSummarizer("ReplicaSet", (set) => ({
       ...replicas(set),
       revision: Number(set.metadata.annotations?.[REVISION]) || undefined,
     })),
   },
-  { resource: REPLICATION_CONTROLLERS, summarize: workload("ReplicationController", replicas) },
+  { resource: REPLICATION_CONTROLLERS, summarize: workloadSummarizer("ReplicationController", replicas) },
   {
     resource: DAEMON_SETS,
-    summarize: workload("DaemonSet", ({ status }: DaemonSet) => ({
+    summarize: workloadSummarizer("DaemonSet", ({ status }: DaemonSet) => ({
       wanted: status?.desiredNumberScheduled ?? 0,
       ready: status?.numberReady ?? 0,
     })),
   },
   {
     resource: JOBS,
-    summarize: workload("Job", ({ spec, status }: Job) => ({
+    summarize: workloadSummarizer("Job", ({ spec, status }: Job) => ({
       wanted: spec?.completions ?? undefined,
       ready: status?.succeeded ?? 0,
     })),
   },
-  { resource: CRON_JOBS, summarize: workload("CronJob", () => ({ ready: 0 })) },
+  { resource: CRON_JOBS, summarize: workloadSummarizer("CronJob", () => ({ ready: 0 })) },
   {
     resource: CLAIMS,
     summarize: (claim: PersistentVolumeClaim) => ({

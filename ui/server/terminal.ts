@@ -24,18 +24,18 @@ export interface TerminalShell {
 
 /** Connects a page with a shell until one of them ends. */
 export function attachShell(socket: WebSocket, shell: TerminalShell): void {
-  let unread = 0;
+  let unacknowledged = 0;
   shell.onData((text) => {
     socket.send(text);
-    unread += text.length;
-    if (unread > MAX_UNACKNOWLEDGED) shell.pause();
+    unacknowledged += text.length;
+    if (unacknowledged > MAX_UNACKNOWLEDGED) shell.pause();
   });
   shell.onExit(() => socket.close());
   const handle = (message: TerminalMessage): void => {
     if ("keys" in message) shell.write(message.keys);
     else if ("read" in message) {
-      unread -= message.read;
-      if (unread <= MAX_UNACKNOWLEDGED) shell.resume();
+      unacknowledged -= message.read;
+      if (unacknowledged <= MAX_UNACKNOWLEDGED) shell.resume();
     } else shell.resize(message.columns, message.rows);
   };
   socket.on("error", () => {});

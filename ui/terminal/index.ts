@@ -30,17 +30,17 @@ interface ScreenOptions {
  * such text (CoreBrowserTerminal _inputEvent).
  */
 function acceptInsertedText(terminal: Terminal): void {
-  let isTyped = false;
+  let isKeyDown = false;
   const field = terminal.textarea as HTMLTextAreaElement;
   field.addEventListener("keydown", () => {
-    isTyped = true;
+    isKeyDown = true;
   });
   field.addEventListener("keyup", () => {
-    isTyped = false;
+    isKeyDown = false;
   });
   field.addEventListener("input", (event) => {
     const { inputType, data } = event as InputEvent;
-    if (inputType === "insertText" && data && !isTyped) terminal.input(data);
+    if (inputType === "insertText" && data && !isKeyDown) terminal.input(data);
   });
 }
 
@@ -91,7 +91,7 @@ export function openScreen(element: HTMLElement, { connect, texts, onInput }: Sc
   const sendSize = (): void => send({ columns: terminal.cols, rows: terminal.rows });
 
   /** Starts a shell and resolves at its first prompt. Text pasted earlier would run immediately. */
-  function begin(): Promise<void> {
+  function startShell(): Promise<void> {
     if (terminal.buffer.active.type === "alternate") terminal.write(LEAVE_FULL_SCREEN);
     const socket = connect();
     shell = socket;
@@ -113,11 +113,11 @@ export function openScreen(element: HTMLElement, { connect, texts, onInput }: Sc
         });
     });
   }
-  let prompt = begin();
+  let firstPrompt = startShell();
   terminal.onData((keys) => {
     hasPasted = false;
     if (shell) return send({ keys });
-    prompt = begin();
+    firstPrompt = startShell();
     // Forward only printable input, because a control key such as Ctrl-D would exit the new shell.
     if (keys >= " ") send({ keys });
   });
@@ -133,12 +133,12 @@ export function openScreen(element: HTMLElement, { connect, texts, onInput }: Sc
   };
   addEventListener("beforeunload", protectEditor);
   terminal.onResize(sendSize);
-  const sizes = new ResizeObserver(refit);
-  sizes.observe(element);
+  const resizeObserver = new ResizeObserver(refit);
+  resizeObserver.observe(element);
   return {
     paste(text) {
-      if (!shell) prompt = begin();
-      if (text) void prompt.then(() => insert(text));
+      if (!shell) firstPrompt = startShell();
+      if (text) void firstPrompt.then(() => insert(text));
       terminal.focus();
       // on a phone, the terminal may be far from the button
       element.scrollIntoView({ block: "nearest" });
@@ -147,7 +147,7 @@ export function openScreen(element: HTMLElement, { connect, texts, onInput }: Sc
     isBusy: () => shell !== undefined && marksPrompt && !terminal.modes.bracketedPasteMode,
     focus: () => terminal.focus(),
     close() {
-      sizes.disconnect();
+      resizeObserver.disconnect();
       removeEventListener("beforeunload", protectEditor);
       if (shell) {
         shell.onclose = null;

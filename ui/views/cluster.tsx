@@ -105,17 +105,17 @@ function Empty({ view, state: { texts, lab, moment }, filter, onClear }: EmptyPr
       </div>
     );
   }
-  const strings = {
+  const emptyMessages = {
     services: texts.noServices,
     volumes: texts.noVolumes,
     nodes: texts.noNodes,
     events: texts.noEvents,
   };
-  const isOfPods = view === "map" || view === "workloads";
+  const isPodView = view === "map" || view === "workloads";
   return (
     <div class="nothing">
-      <p>{isOfPods ? texts.noWorkloads : strings[view]}</p>
-      {isOfPods && !lab && moment === undefined && (
+      <p>{isPodView ? texts.noWorkloads : emptyMessages[view]}</p>
+      {isPodView && !lab && moment === undefined && (
         <Code text="kubectl create deployment web --image nginx --replicas 3" />
       )}
     </div>

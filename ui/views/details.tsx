@@ -83,7 +83,7 @@ export function Details({
   const object = history.now.get(key);
   const objectEvents = latestEvents(state, key).slice(0, MAX_EVENTS);
   // The explanation and YAML are always current, so label them when a past moment is shown.
-  const present = moment !== undefined && <small> ({texts.now})</small>;
+  const nowLabel = moment !== undefined && <small> ({texts.now})</small>;
   return (
     <section class="details" aria-labelledby="details">
       <button
@@ -108,7 +108,7 @@ export function Details({
         <>
           <h3>
             {texts.why}
-            {present}
+            {nowLabel}
           </h3>
           <Reason text={why} isFault={object?.kind === "Pod" && displayStateOf(object) === "failing"} />
         </>
@@ -121,8 +121,8 @@ export function Details({
           {sentence}
         </p>
       ))}
-      {lab?.course.terminal && object && <Commands of={key} texts={texts} type={actions.addTerminal} />}
-      {object?.kind === "Pod" && <Log key={key} of={key} pod={object} texts={texts} follow={actions.followLog} />}
+      {lab?.course.terminal && object && <Commands objectKey={key} texts={texts} pasteCommand={actions.addTerminal} />}
+      {object?.kind === "Pod" && <Log key={key} podKey={key} pod={object} texts={texts} follow={actions.followLog} />}
       <RelatedObjects of={key} state={state} />
       {objectEvents.length > 0 && (
         <>
@@ -134,7 +134,7 @@ export function Details({
         <>
           <h3>
             {texts.yaml}
-            {present}
+            {nowLabel}
           </h3>
           {/* biome-ignore lint/a11y/noNoninteractiveTabindex: what scrolls has to be reached with the keyboard */}
           <pre class="yaml" tabIndex={0}>

@@ -4,7 +4,7 @@ import type { PodSummary } from "../history/summary.js";
 import type { Texts } from "../texts/index.js";
 
 interface LogProps {
-  readonly of: string;
+  readonly podKey: string;
   readonly pod: PodSummary;
   readonly texts: Texts;
   readonly follow: Actions["followLog"];
@@ -13,36 +13,37 @@ interface LogProps {
 /** Scrolls to the end, and pads the bottom so that the first visible line is not cut off. */
 function scrollToEnd(log: HTMLElement): void {
   log.style.paddingBottom = "";
-  const hidden = log.scrollHeight - log.clientHeight;
+  const maxScrollTop = log.scrollHeight - log.clientHeight;
   // Walk backwards to the first line that is fully visible when scrolled to the end.
-  let first = log.lastElementChild as HTMLElement | null;
+  let firstVisibleLine = log.lastElementChild as HTMLElement | null;
   for (
-    let before = first;
-    before && before.offsetTop >= hidden;
-    before = before.previousElementSibling as HTMLElement | null
+    let line = firstVisibleLine;
+    line && line.offsetTop >= maxScrollTop;
+    line = line.previousElementSibling as HTMLElement | null
   )
-    first = before;
-  if (first && hidden > 0) log.style.paddingBottom = `${Math.max(0, first.offsetTop - hidden)}px`;
+    firstVisibleLine = line;
+  if (firstVisibleLine && maxScrollTop > 0)
+    log.style.paddingBottom = `${Math.max(0, firstVisibleLine.offsetTop - maxScrollTop)}px`;
   log.scrollTop = log.scrollHeight;
 }
 
 /** Shows a pod's live log. */
-export function Log({ of, pod: { containers, status, restarts }, texts, follow }: LogProps) {
+export function Log({ podKey, pod: { containers, status, restarts }, texts, follow }: LogProps) {
   const [lines, setLines] = useState<readonly string[]>([]);
-  const [chosen, choose] = useState<string>();
-  const container = chosen ?? containers?.[0];
+  const [chosenContainer, setChosenContainer] = useState<string>();
+  const container = chosenContainer ?? containers?.[0];
   const element = useRef<HTMLPreElement>(null);
   const isAtEnd = useRef(true);
   // A log ends with its container, so reconnect when the status or the restart count changes.
   useEffect(
-    () => follow({ pod: of, container, onLines: (now) => setLines([...now]) }),
-    [follow, of, container, status, restarts],
+    () => follow({ pod: podKey, container, onLines: (newLines) => setLines([...newLines]) }),
+    [follow, podKey, container, status, restarts],
   );
   useEffect(() => {
     const { current } = element;
     if (current && isAtEnd.current) scrollToEnd(current);
   }, [lines]);
-  const noticeEnd = (): void => {
+  const updateIsAtEnd = (): void => {
     const { scrollTop = 0, clientHeight = 0, scrollHeight = 0 } = element.current ?? {};
     // Within 20 pixels of the bottom counts as the end.
     isAtEnd.current = scrollTop + clientHeight > scrollHeight - 20;
@@ -55,7 +56,7 @@ export function Log({ of, pod: { containers, status, restarts }, texts, follow }
           <select
             aria-label={texts.container}
             value={container}
-            onChange={(event) => choose(event.currentTarget.value)}
+            onChange={(event) => setChosenContainer(event.currentTarget.value)}
           >
             {containers.map((name) => (
               <option key={name} value={name}>
@@ -74,7 +75,7 @@ export function Log({ of, pod: { containers, status, restarts }, texts, follow }
         tabIndex={0}
         aria-label={texts.log}
         lang="en"
-        onScroll={noticeEnd}
+        onScroll={updateIsAtEnd}
       >
         {lines.length > 0
           ? lines.map((line, i) => (

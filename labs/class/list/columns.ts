@@ -16,17 +16,17 @@ const MAX_HEADER_ROW = 30;
 
 /** English and Korean words for a learner. */
 const ROLE = "(?:student|learner|participant|attendee|trainee|학생|수강생|교육생|참가자|참석자|학습자)s?";
-const PERSON = new RegExp(`^${ROLE}$`);
+const ROLE_HEADING = new RegExp(`^${ROLE}$`);
 /** Matches a full-name heading, such as "Name" or "Student full name", after `normalizeHeading`. */
-const FULL = new RegExp(`^(?:(?:${ROLE}|your)?(?:full)?(?:names?|이름|성명|성함)|${ROLE}명)$`);
-const GIVEN = new RegExp(`^(?:${ROLE}|legal)?(?:(?:first|given|fore)names?|first)$`);
-const MIDDLE = new RegExp(`^(?:${ROLE}|legal)?middlenames?$`);
-const FAMILY = new RegExp(`^(?:${ROLE}|legal)?(?:(?:last|family|sur)names?|last|성|성씨)$`);
+const FULL_NAME_HEADING = new RegExp(`^(?:(?:${ROLE}|your)?(?:full)?(?:names?|이름|성명|성함)|${ROLE}명)$`);
+const GIVEN_NAME_HEADING = new RegExp(`^(?:${ROLE}|legal)?(?:(?:first|given|fore)names?|first)$`);
+const MIDDLE_NAME_HEADING = new RegExp(`^(?:${ROLE}|legal)?middlenames?$`);
+const FAMILY_NAME_HEADING = new RegExp(`^(?:${ROLE}|legal)?(?:(?:last|family|sur)names?|last|성|성씨)$`);
 /** A fallback pattern for headings such as "Display name" or "영문 이름". */
 const ANY_NAME = /(?:^|[^a-z]|user|nick)name$|(?:이름|성명|닉네임)$/i;
 const ENDS_IN_NAME = /(?:^|[^a-z])name$/i;
 /** Headings of other columns, which identify a header row. */
-const OTHER = new RegExp(
+const NON_NAME_HEADING = new RegExp(
   `^(?:#|(?:${ROLE})?(?:no|nr|number|id)|e?mail(?:address)?|phone|timestamp|번호|순번|연번|학번|사번|이메일|연락처|타임스탬프)$`,
 );
 
@@ -38,12 +38,12 @@ export const normalizeHeading = (cell: string): string =>
     .replace(/[^\p{L}\p{N}#]/gu, "");
 /** Removes remarks in parentheses or square brackets, as in "Name (required)". */
 const withoutRemark = (cell: string): string => cell.replace(/[([][^()[\]]*[)\]]/g, "").trim();
-const keyOf = (cell: string): string => normalizeHeading(withoutRemark(cell));
+const headingKey = (cell: string): string => normalizeHeading(withoutRemark(cell));
 
 const indexesOf = (row: ListRow, test: (cell: string, column: number) => boolean): number[] =>
   row.flatMap((cell, column) => (test(cell, column) ? column : []));
 /** Makes each column a choice of its own, instead of joining them into one name. */
-const separately = (columns: readonly number[]): number[][] => columns.map((column) => [column]);
+const asSeparateChoices = (columns: readonly number[]): number[][] => columns.map((column) => [column]);
 
 export const hasLetters = (cell = ""): boolean => /\p{L}/u.test(cell);
 
@@ -56,7 +56,10 @@ function hasOtherHeading(rows: readonly ListRow[], index: number): boolean {
   const below = rows.slice(index + 1, index + 3);
   return (
     row.every((cell) => !/^\d+$|@/.test(cell)) &&
-    row.some((cell, column) => OTHER.test(keyOf(cell)) && below.some((next) => /[\d@]/.test(next[column] ?? "")))
+    row.some(
+      (cell, column) =>
+        NON_NAME_HEADING.test(headingKey(cell)) && below.some((next) => /[\d@]/.test(next[column] ?? "")),
+    )
   );
 }
 
@@ -68,24 +71,25 @@ function areDistinct(rows: readonly ListRow[], columns: readonly number[]): bool
 /** Finds the columns whose headings unambiguously denote a person's name or a part of it. */
 function personColumns(header: ListRow, rows: readonly ListRow[]): number[][] {
   // Each of these arrays holds the first matching column, or is empty.
-  const [given, middle, family] = [GIVEN, MIDDLE, FAMILY].map((part) =>
-    indexesOf(header, (cell) => part.test(keyOf(cell))).slice(0, 1),
+  const [given, middle, family] = [GIVEN_NAME_HEADING, MIDDLE_NAME_HEADING, FAMILY_NAME_HEADING].map((part) =>
+    indexesOf(header, (cell) => part.test(headingKey(cell))).slice(0, 1),
   );
-  const exact = indexesOf(header, (cell) => FULL.test(normalizeHeading(cell)));
-  const full = exact.length > 0 ? exact : indexesOf(header, (cell) => FULL.test(keyOf(cell)));
-  const sides = given.length + family.length;
+  const exact = indexesOf(header, (cell) => FULL_NAME_HEADING.test(normalizeHeading(cell)));
+  const full = exact.length > 0 ? exact : indexesOf(header, (cell) => FULL_NAME_HEADING.test(headingKey(cell)));
+  const givenAndFamilyCount = given.length + family.length;
   // In "Name, Surname" or "성, 이름", the plain "Name" column holds only the other part of the name.
-  const isPart = sides === 1 && full.length === 1 && /^(?:name|이름)$/.test(keyOf(header[full[0]]));
-  if (full.length > 0 && !isPart) return separately(full);
+  const isNameColumnPartial =
+    givenAndFamilyCount === 1 && full.length === 1 && /^(?:name|이름)$/.test(headingKey(header[full[0]]));
+  if (full.length > 0 && !isNameColumnPartial) return asSeparateChoices(full);
   const parts = [...given, ...middle, ...family, ...full].sort((a, b) => a - b);
   // A lone "First" or "Last", without the word "name", is not enough.
-  if (sides === 0 || (parts.length === 1 && !/name/i.test(header[parts[0]]))) return [];
+  if (givenAndFamilyCount === 0 || (parts.length === 1 && !/name/i.test(header[parts[0]]))) return [];
   // With Korean headings (성 means family name), the family name comes first.
-  if (family.length > 0 && /^성/.test(keyOf(header[family[0]]))) return [[...new Set([...family, ...parts])]];
+  if (family.length > 0 && /^성/.test(headingKey(header[family[0]]))) return [[...new Set([...family, ...parts])]];
   // Earlier releases read only headings that end in the word "name", and so skipped "Surname". Keep doing that if the
   // names are still distinct, because learners' folders are named after them.
-  const earlier = parts.filter((column) => ENDS_IN_NAME.test(header[column]));
-  return [earlier.length > 0 && areDistinct(rows, earlier) ? earlier : parts];
+  const legacyColumns = parts.filter((column) => ENDS_IN_NAME.test(header[column]));
+  return [legacyColumns.length > 0 && areDistinct(rows, legacyColumns) ? legacyColumns : parts];
 }
 
 /**
@@ -95,9 +99,12 @@ function likelyColumns(rows: readonly ListRow[], index: number): number[][] {
   const row = rows[index];
   const isFirst = index === 0;
   const isHeader = hasOtherHeading(rows, index);
-  const people = indexesOf(row, (cell, column) => PERSON.test(keyOf(cell)) && (isHeader || (isFirst && column === 0)));
-  if (people.length > 0) return separately(people);
-  return isHeader || isFirst ? separately(indexesOf(row, (cell) => ANY_NAME.test(withoutRemark(cell)))) : [];
+  const people = indexesOf(
+    row,
+    (cell, column) => ROLE_HEADING.test(headingKey(cell)) && (isHeader || (isFirst && column === 0)),
+  );
+  if (people.length > 0) return asSeparateChoices(people);
+  return isHeader || isFirst ? asSeparateChoices(indexesOf(row, (cell) => ANY_NAME.test(withoutRemark(cell)))) : [];
 }
 
 export function findByHeading(rows: readonly ListRow[]): NameColumns | undefined {
@@ -122,22 +129,25 @@ const findOtherHeader = (rows: readonly ListRow[]): number =>
 export function findByContent(rows: readonly ListRow[]): NameColumns {
   const header = findOtherHeader(rows);
   const body = rows.slice(header + 1);
-  const mostly = (column: number, test: (cell: string) => boolean): boolean =>
+  const mostCellsMatch = (column: number, test: (cell: string) => boolean): boolean =>
     body.filter((row) => test(row[column] ?? "")).length > body.length / 2;
-  const isOther = (column: number): boolean => OTHER.test(keyOf(rows[header]?.[column] ?? ""));
-  if (!isOther(0) && mostly(0, hasLetters) && areDistinct(body, [0])) return { header, choices: [[0]] };
-  const widest = body.reduce((a, b) => (b.length > a.length ? b : a), []);
+  const hasNonNameHeading = (column: number): boolean =>
+    NON_NAME_HEADING.test(headingKey(rows[header]?.[column] ?? ""));
+  if (!hasNonNameHeading(0) && mostCellsMatch(0, hasLetters) && areDistinct(body, [0]))
+    return { header, choices: [[0]] };
+  const widestRow = body.reduce((a, b) => (b.length > a.length ? b : a), []);
   const columns = indexesOf(
-    widest,
-    (_, column) => mostly(column, (cell) => hasLetters(cell) && !/[\d@]/.test(cell)) && !isOther(column),
+    widestRow,
+    (_, column) =>
+      mostCellsMatch(column, (cell) => hasLetters(cell) && !/[\d@]/.test(cell)) && !hasNonNameHeading(column),
   );
   const distinct = columns.filter((column) => areDistinct(body, [column]));
   // Keep the first column even if it has duplicates. A repeated name should be reported, rather than make us read a
   // notes column.
   const candidates = distinct.length === 0 || columns[0] === 0 ? columns : distinct;
-  if (candidates.length > 0) return { header, choices: separately(candidates) };
+  if (candidates.length > 0) return { header, choices: asSeparateChoices(candidates) };
   // The list has only numbers and addresses. These can serve as names, unless they are row numbers.
-  return { header, choices: separately(body[0]?.[0] === "1" ? indexesOf(widest, Boolean) : [0]) };
+  return { header, choices: asSeparateChoices(body[0]?.[0] === "1" ? indexesOf(widestRow, Boolean) : [0]) };
 }
 
 /** Finds the columns that the user chose by heading or one-based number. Returns undefined if they do not exist. */

@@ -12,9 +12,9 @@ interface ListText {
 }
 
 /** The first bytes of an .xls file. Newer workbooks are zip archives. */
-const XLS = "d0cf11e0";
+const XLS_SIGNATURE = "d0cf11e0";
 
-const count = (text: string, pattern: RegExp): number => text.match(pattern)?.length ?? 0;
+const countMatches = (text: string, pattern: RegExp): number => text.match(pattern)?.length ?? 0;
 
 /**
  * Decodes CP949 if the result is mostly Hangul, which rules out Chinese and Japanese code pages. Gives up on control or
@@ -23,7 +23,8 @@ const count = (text: string, pattern: RegExp): number => text.match(pattern)?.le
 function tryDecodeKorean(bytes: Uint8Array): ListText | undefined {
   const text = new TextDecoder("euc-kr").decode(bytes);
   // Require two adjacent Hangul syllables, and that at least 80% of the non-ASCII letters are Hangul.
-  const isHangul = /[가-힣]{2}/.test(text) && count(text, /[가-힣]/g) >= 0.8 * count(text, /(?=\p{L})\P{ASCII}/gu);
+  const isHangul =
+    /[가-힣]{2}/.test(text) && countMatches(text, /[가-힣]/g) >= 0.8 * countMatches(text, /(?=\p{L})\P{ASCII}/gu);
   return isHangul && !/[\x80-\x9f\ufffd]/.test(text) ? { text, guessed: "CP949" } : undefined;
 }
 
@@ -44,7 +45,7 @@ function tryDecodeWestern(bytes: Uint8Array): ListText | undefined {
 
 /** Decodes a class list. Throws a descriptive error for a workbook or an unknown encoding. */
 export function decodeList(bytes: Uint8Array, file: string): ListText {
-  if (compressionOf(bytes) === "zip" || Buffer.from(bytes.subarray(0, 4)).toString("hex") === XLS)
+  if (compressionOf(bytes) === "zip" || Buffer.from(bytes.subarray(0, 4)).toString("hex") === XLS_SIGNATURE)
     throw new UserError(`${file}: this is a workbook or an archive, not a text file. Export the list as CSV`);
   try {
     return { text: textOfFile(bytes, file) };

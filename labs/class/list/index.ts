@@ -67,8 +67,8 @@ function describeChoices(rows: readonly ListRow[], { header, choices }: NameColu
 /**
  * Splits a list into rows. A text file without headings or tabs has one name per line, including any commas and quotes.
  */
-function splitRows(text: string, file: string, isChosen: boolean): readonly ListRow[] {
-  if (isChosen || /\.(csv|tsv)$/i.test(file)) return parseRows(text, file);
+function splitRows(text: string, file: string, hasChosenColumns: boolean): readonly ListRow[] {
+  if (hasChosenColumns || /\.(csv|tsv)$/i.test(file)) return parseRows(text, file);
   const lines = text.split(/[\r\n]/).flatMap((line) => line.trim() || []);
   const cells = lines.map((line) => line.split(/[,;]/));
   const isTable = lines.some((line) => line.includes("\t")) || hasMultiColumnHeader(cells);

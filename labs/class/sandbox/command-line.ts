@@ -22,8 +22,8 @@ const MAX_THREADS = 1000;
  * Whether the kernel counts threads per user namespace, as it does since Linux 5.14. Older kernels count all of the
  * user's threads.
  */
-function countsThreadsPerNamespace(release: string): boolean {
-  const [major = 0, minor = 0] = release.split(".").map(Number.parseFloat);
+function countsThreadsPerNamespace(kernelRelease: string): boolean {
+  const [major = 0, minor = 0] = kernelRelease.split(".").map(Number.parseFloat);
   return major > 5 || (major === 5 && minor >= 14);
 }
 
@@ -36,11 +36,11 @@ function countsThreadsPerNamespace(release: string): boolean {
 export function sandboxCommandLine(
   { setpriv, prlimit, nsenter, unshare }: SandboxTools,
   { owner, learner }: SandboxNamespaces,
-  release: string,
+  kernelRelease: string,
 ): readonly string[] {
   const limits = Object.entries({
     ...LIMITS,
-    ...(countsThreadsPerNamespace(release) ? { nproc: MAX_THREADS } : {}),
+    ...(countsThreadsPerNamespace(kernelRelease) ? { nproc: MAX_THREADS } : {}),
   }).map(([name, limit]) => `--${name}=${limit}`);
   return [
     ...[setpriv, "--no-new-privs"],

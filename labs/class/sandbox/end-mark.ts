@@ -14,12 +14,15 @@ export interface MarkedOutput {
 export function createEndFinder(mark: string): (chunk: Uint8Array) => MarkedOutput {
   let pending = Buffer.alloc(0);
   return (chunk) => {
-    const all = Buffer.concat([pending, chunk]);
-    const markIndex = all.lastIndexOf(mark[0] ?? "");
-    const rest = markIndex < 0 ? "" : all.toString("latin1", markIndex);
-    const isPart = rest !== "" && (mark.startsWith(rest) || rest.startsWith(mark));
-    pending = isPart ? all.subarray(markIndex) : Buffer.alloc(0);
-    const [, code] = /^(\d+);/.exec(isPart ? rest.slice(mark.length) : "") ?? [];
-    return { bytes: isPart ? all.subarray(0, markIndex) : all, ...(code === undefined ? {} : { code: Number(code) }) };
+    const buffered = Buffer.concat([pending, chunk]);
+    const markIndex = buffered.lastIndexOf(mark[0] ?? "");
+    const tail = markIndex < 0 ? "" : buffered.toString("latin1", markIndex);
+    const mayBeMark = tail !== "" && (mark.startsWith(tail) || tail.startsWith(mark));
+    pending = mayBeMark ? buffered.subarray(markIndex) : Buffer.alloc(0);
+    const [, code] = /^(\d+);/.exec(mayBeMark ? tail.slice(mark.length) : "") ?? [];
+    return {
+      bytes: mayBeMark ? buffered.subarray(0, markIndex) : buffered,
+      ...(code === undefined ? {} : { code: Number(code) }),
+    };
   };
 }

@@ -45,11 +45,12 @@ function walk(root: string, folder: string): number | string {
  * so they cannot escape the sandbox.
  */
 export function openFolder(root: string, folder: string): number {
-  let found: number | string = path.posix.resolve("/", folder);
+  let descriptorOrPath: number | string = path.posix.resolve("/", folder);
   try {
-    for (let links = 0; typeof found === "string" && links <= MAX_SYMLINKS; links++) found = walk(root, found);
+    for (let links = 0; typeof descriptorOrPath === "string" && links <= MAX_SYMLINKS; links++)
+      descriptorOrPath = walk(root, descriptorOrPath);
   } catch {
     // the folder is missing, or is a file
   }
-  return typeof found === "number" ? found : openSync(root, O_DIRECTORY);
+  return typeof descriptorOrPath === "number" ? descriptorOrPath : openSync(root, O_DIRECTORY);
 }

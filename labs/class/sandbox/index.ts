@@ -14,7 +14,7 @@ import type { Sandbox, SandboxOptions } from "./types.js";
 export { SandboxBusy } from "./types.js";
 
 /** Runs kubectl once as a learner would. Returns an explanation if that fails. */
-async function tryOnce(tools: SandboxTools, kubectl: string): Promise<string | undefined> {
+async function probeSandbox(tools: SandboxTools, kubectl: string): Promise<string | undefined> {
   const folder = temporaryFolder();
   const sandbox = createSandbox(
     tools,
@@ -57,8 +57,8 @@ export async function sandboxFor(
   if (!(await import("@lydell/node-pty").catch(() => undefined)))
     return "the optional package @lydell/node-pty is missing, or does not support this machine";
   const program = path.resolve(kubectl);
-  const why = await tryOnce(tools, program);
-  if (why !== undefined) return why;
+  const failure = await probeSandbox(tools, program);
+  if (failure !== undefined) return failure;
   const createSlots = createCommandSlots();
   return async (options) => createSandbox(tools, { ...options, kubectl: program }, createSlots());
 }

@@ -7,7 +7,7 @@ import type { SandboxedProcess } from "./types.js";
 
 /** Spawns a sandboxed command. Rejects with a system error, such as E2BIG, on failure. */
 export async function startPiped(
-  { words: [program = "", ...args], folder, env }: SandboxStart,
+  { argv: [program = "", ...args], cwd: folder, env }: SandboxStart,
   nice: number,
 ): Promise<SandboxedProcess> {
   const child = spawn(program, args, { cwd: folder, env, stdio: "pipe", detached: true });

@@ -30,7 +30,7 @@ interface OpenedSandbox {
 }
 
 /** Disables Nagle's algorithm and ignores socket errors, because kubectl may drop a connection at any time. */
-const prepare = (connection: Socket): Socket => connection.setNoDelay().on("error", () => {});
+const configureSocket = (connection: Socket): Socket => connection.setNoDelay().on("error", () => {});
 
 async function open(
   tools: SandboxTools,
@@ -41,10 +41,10 @@ async function open(
   try {
     // No command has run yet, so the path cannot contain a learner's symlink.
     if (checkKubeconfig) writeFileSync(`/proc/${namespaces.owner}/root${CHECK_KUBECONFIG}`, checkKubeconfig);
-    const wanted = Object.entries(ports);
-    const servers = await Promise.all(wanted.map(([port]) => broker.listen(Number(port)))).finally(broker.close);
-    for (const [i, [, enter]] of wanted.entries())
-      servers[i]?.on("connection", (connection) => enter(prepare(connection))).on("error", () => {});
+    const portHandlers = Object.entries(ports);
+    const servers = await Promise.all(portHandlers.map(([port]) => broker.listen(Number(port)))).finally(broker.close);
+    for (const [i, [, handleConnection]] of portHandlers.entries())
+      servers[i]?.on("connection", (connection) => handleConnection(configureSocket(connection))).on("error", () => {});
     return { namespaces, broker, servers };
   } catch (error) {
     await namespaces.close();
@@ -78,8 +78,8 @@ export function createSandbox(tools: SandboxTools, options: SandboxOptions, slot
     // Pass the working directory by file descriptor, so that the host never follows a learner's symlinks.
     const descriptor = openFolder(`/proc/${namespaces.owner}/root`, folder);
     const command = {
-      words: [...sandboxCommandLine(tools, namespaces, release()), ...args],
-      folder: `/proc/${process.pid}/fd/${descriptor}`,
+      argv: [...sandboxCommandLine(tools, namespaces, release()), ...args],
+      cwd: `/proc/${process.pid}/fd/${descriptor}`,
       env: sandboxEnvironment(env),
     };
     try {
@@ -110,12 +110,12 @@ export function createSandbox(tools: SandboxTools, options: SandboxOptions, slot
     },
     async connect(port) {
       opened ??= startOpening();
-      return prepare(await (await opened).broker.connect(port));
+      return configureSocket(await (await opened).broker.connect(port));
     },
     async close() {
       isClosed = true;
-      const closing = await opened?.catch(() => undefined);
-      await closing?.namespaces.close();
+      const sandbox = await opened?.catch(() => undefined);
+      await sandbox?.namespaces.close();
     },
   };
 }

@@ -7,8 +7,8 @@ const { priority } = constants;
 
 /** A command to spawn on the host. */
 export interface SandboxStart {
-  readonly words: readonly string[];
-  readonly folder: string;
+  readonly argv: readonly string[];
+  readonly cwd: string;
   readonly env: Record<string, string>;
 }
 
@@ -54,15 +54,15 @@ export function lowerPriority(pid: number, nice: number): void {
  */
 export function createProcessControls(
   group: number,
-  kubectl: () => readonly number[],
+  findKubectlPids: () => readonly number[],
   ended: Promise<number>,
 ): Pick<SandboxedProcess, "signal" | "exited"> {
   let isKilled = false;
   return {
     signal(name) {
       isKilled ||= name === "SIGKILL";
-      const alone = isKilled ? kubectl() : [];
-      signalAll(alone.length > 0 ? alone : [-group], name);
+      const kubectlPids = isKilled ? findKubectlPids() : [];
+      signalAll(kubectlPids.length > 0 ? kubectlPids : [-group], name);
     },
     // `unshare` re-raises the signal that ended kubectl, except SIGKILL.
     exited: ended.then((code) => (isKilled ? 128 + constants.signals.SIGKILL : code)),

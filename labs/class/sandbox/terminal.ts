@@ -18,13 +18,13 @@ const SCRIPT = `trap : INT QUIT TERM; cd "$1" || exit; shift; "$@"; printf '%s;'
 
 /** Starts a command on a pseudoterminal. Rejects on platforms that node-pty does not support. */
 export async function startOnTerminal(
-  { words, folder, env }: SandboxStart,
+  { argv: words, cwd: folder, env }: SandboxStart,
   size: WindowSize,
 ): Promise<SandboxedProcess> {
   const { spawn } = await import("@lydell/node-pty");
   // The script prints this unique mark and the exit code when kubectl ends.
   const mark = `\u001e${randomUUID()}:`;
-  const shell = {
+  const ptyOptions = {
     name: env.TERM || "xterm-256color",
     cwd: "/",
     env,
@@ -32,25 +32,25 @@ export async function startOnTerminal(
     rows: size.rows,
     encoding: null,
   };
-  const pty = spawn("/bin/sh", ["-c", SCRIPT, mark, folder, ...words], shell);
+  const pty = spawn("/bin/sh", ["-c", SCRIPT, mark, folder, ...words], ptyOptions);
   // kubectl is the shell's grandchild: the shell runs `unshare`, which forks it.
-  const kubectl = (): readonly number[] => childrenOf(pty.pid).flatMap(childrenOf);
+  const findKubectlPids = (): readonly number[] => childrenOf(pty.pid).flatMap(childrenOf);
   let isPaused = false;
   /** Stops kubectl while the reader is slow. */
-  function setPaused(wanted: boolean): void {
-    if (isPaused === wanted) return;
-    isPaused = wanted;
-    signalAll(kubectl(), wanted ? "SIGSTOP" : "SIGCONT");
+  function setPaused(shouldPause: boolean): void {
+    if (isPaused === shouldPause) return;
+    isPaused = shouldPause;
+    signalAll(findKubectlPids(), shouldPause ? "SIGSTOP" : "SIGCONT");
   }
   const stdout = new Readable({ highWaterMark: MAX_UNREAD_BYTES, read: () => setPaused(false) });
   const ended = new Promise<number>((resolve) => {
-    const find = createEndFinder(mark);
+    const findEndMark = createEndFinder(mark);
     const end = (code: number): void => {
       stdout.push(null);
       resolve(code);
     };
     pty.onData((chunk) => {
-      const { bytes, code } = find(chunk as unknown as Uint8Array);
+      const { bytes, code } = findEndMark(chunk as unknown as Uint8Array);
       if (bytes.length > 0 && !stdout.push(bytes)) setPaused(true);
       if (code === undefined) return;
       end(code);
@@ -59,7 +59,7 @@ export async function startOnTerminal(
     // the shell itself was killed
     pty.onExit(({ exitCode, signal }) => end(signal ? 128 + signal : exitCode));
   });
-  const { signal, exited } = createProcessControls(pty.pid, kubectl, ended);
+  const { signal, exited } = createProcessControls(pty.pid, findKubectlPids, ended);
   return {
     stdout,
     write(bytes) {

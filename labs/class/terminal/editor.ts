@@ -26,13 +26,13 @@ export interface EditorBridge {
 
 /** Creates the editor bridge. kubectl writes the files to edit into `folder`, which the shell can also access. */
 export function createEditorBridge(port: number, folder: string): EditorBridge {
-  const waiting = new Map<string, Process>();
-  let last = 0;
+  const processesBySession = new Map<string, Process>();
+  let lastSessionId = 0;
 
   async function edit(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const file = decodeURI(request.url ?? "");
     // KUBE_EDITOR passes the session's ID with `--as`, which kubectl sends as the Impersonate-User header.
-    const process = waiting.get(String(request.headers["impersonate-user"]));
+    const process = processesBySession.get(String(request.headers["impersonate-user"]));
     // some versions of kubectl first ask for the version of the server
     if (!process || !file.startsWith(`${folder}/`)) return void response.writeHead(404).end();
     const editor = process.env.get("KUBE_EDITOR") || process.env.get("EDITOR") || "vi";
@@ -50,14 +50,14 @@ export function createEditorBridge(port: number, folder: string): EditorBridge {
     port,
     accept: (connection) => void server.emit("connection", connection),
     open(process) {
-      const id = String(++last);
+      const id = String(++lastSessionId);
       const { files } = process;
       for (const directory of [path.posix.dirname(folder), folder])
         if (!files.kind(directory)) files.makeFolder(directory);
-      waiting.set(id, process);
+      processesBySession.set(id, process);
       return {
         env: { KUBE_EDITOR: `kubectl --server=http://127.0.0.1:${port} --as=${id} get --raw`, TMPDIR: folder },
-        close: () => void waiting.delete(id),
+        close: () => void processesBySession.delete(id),
       };
     },
     close: () => void server.closeAllConnections(),

@@ -59,15 +59,15 @@ async function attach(process: Process, child: SandboxedProcess, hasTerminal: bo
   process.on("INT", () => child.signal("SIGINT"));
   process.on("TERM", () => child.signal("SIGTERM"));
   process.on("WINCH", () => terminal && hasTerminal && child.resize(terminal));
-  const isReader = readsInput(process.args);
-  const stop = isReader && input ? pipeInput(input, child) : undefined;
+  const readsStdin = readsInput(process.args);
+  const stopPiping = readsStdin && input ? pipeInput(input, child) : undefined;
   if (hasTerminal && terminal) terminal.raw = true;
-  else if (!isReader) child.write(undefined);
+  else if (!readsStdin) child.write(undefined);
   try {
     await Promise.all([copy(process, child.stdout, process.stdout), copy(process, child.stderr, process.stderr)]);
     return await process.until(child.exited);
   } finally {
-    stop?.();
+    stopPiping?.();
     if (hasTerminal && terminal) terminal.raw = false;
   }
 }
@@ -76,8 +76,8 @@ async function attach(process: Process, child: SandboxedProcess, hasTerminal: bo
 const isOutside = ({ files }: Process, home: string, file: string): boolean =>
   files.kind(file) !== undefined && !isBelow(home, file.startsWith("/") ? file : files.folder);
 
-async function fail({ stderr }: Process, why: string): Promise<number> {
-  await stderr.write(`kubectl: ${why}\n`);
+async function fail({ stderr }: Process, message: string): Promise<number> {
+  await stderr.write(`kubectl: ${message}\n`);
   return 1;
 }
 
@@ -94,16 +94,16 @@ export const createKubectlProgram =
     const { terminal } = process.descriptors.get(0) ?? {};
     const hasTerminal =
       terminal !== undefined && process.descriptors.get(1)?.terminal === terminal && needsTerminal(args);
-    const editing = editors.open(process);
+    const editorSession = editors.open(process);
     const started = host.sandbox().then((sandbox) =>
       sandbox.run({
         args,
         folder: isBelow(home, process.files.folder) ? process.files.folder : home,
-        env: { ...Object.fromEntries(process.env), ...editing.env },
+        env: { ...Object.fromEntries(process.env), ...editorSession.env },
         ...(hasTerminal ? { terminal: { columns: terminal.columns, rows: terminal.rows } } : {}),
       }),
     );
-    let isDone = false;
+    let hasExited = false;
     try {
       const child = await process.until(started).catch(async (error: Error) => {
         if (error instanceof SandboxBusy) return error.message;
@@ -112,12 +112,12 @@ export const createKubectlProgram =
       // A string is the message of a sandbox that refused to start kubectl.
       if (typeof child === "string") return await fail(process, child);
       const code = await attach(process, child, hasTerminal);
-      isDone = true;
+      hasExited = true;
       return code;
     } finally {
-      editing.close();
+      editorSession.close();
       // If the simulated process ended first, kill the real kubectl.
-      if (!isDone)
+      if (!hasExited)
         started.then(
           (child) => child.signal("SIGKILL"),
           () => {},

@@ -13,9 +13,9 @@ import type { LaptopOwner } from "./laptop.js";
  */
 const BUTTONS = ["check", "hint", "solution", "finish"] as const;
 
-function usage([, command, action]: readonly string[], words: Texts): string {
+function usage([, command, action]: readonly string[], texts: Texts): string {
   const button = command === "lab" && BUTTONS.find((name) => name === action);
-  return button ? words.useButton(words[button]) : words.onlyWhy;
+  return button ? texts.useButton(texts[button]) : texts.onlyWhy;
 }
 
 /** Returns the namespace of the learner's current context. */
@@ -39,9 +39,9 @@ export const createMockubeProgram =
       await stdout.write(`${phrasesFor({ language }).stepRestarted}\n`);
       return 0;
     }
-    const at = words.findIndex((word) => /^(?:-n|--namespace)$/.test(word));
+    const namespaceFlagIndex = words.findIndex((word) => /^(?:-n|--namespace)$/.test(word));
     // Remove the flag and its value from the arguments.
-    const [, namespaceArg] = at < 0 ? [] : words.splice(at, 2);
+    const [, namespaceArg] = namespaceFlagIndex < 0 ? [] : words.splice(namespaceFlagIndex, 2);
     if (command !== "why" || words.length === 0 || words.some((word) => word.startsWith("-"))) {
       await stderr.write(`${usage(args, textsFor(language))}\n`);
       return 1;

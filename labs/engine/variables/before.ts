@@ -6,15 +6,15 @@ import { createHash } from "node:crypto";
 import type { ApiObject } from "../../../api/kinds/object.js";
 import { type ClusterApi, requireSuccess } from "../../../client/remote/cluster-api.js";
 
-const NAME = "mockube-lab-uids";
-const CONFIG_MAP_PATH = `/api/v1/namespaces/kube-system/configmaps/${NAME}`;
+const CONFIG_MAP_NAME = "mockube-lab-uids";
+const CONFIG_MAP_PATH = `/api/v1/namespaces/kube-system/configmaps/${CONFIG_MAP_NAME}`;
 
 /**
  * Builds a record's key from the `get` arguments rather than the check's position, because a lab may be edited while in
  * progress.
  */
-const keyOf = (step: number, get: string): string =>
-  `${step}-${createHash("sha256").update(get).digest("hex").slice(0, 12)}`;
+const keyOf = (step: number, getArgs: string): string =>
+  `${step}-${createHash("sha256").update(getArgs).digest("hex").slice(0, 12)}`;
 
 /**
  * Saves the UIDs of the objects in `results`, which maps a check's `kubectl get` arguments to the object or list that
@@ -22,11 +22,11 @@ const keyOf = (step: number, get: string): string =>
  */
 export async function saveUids(api: ClusterApi, step: number, results: ReadonlyMap<string, unknown>): Promise<void> {
   const data: Record<string, string> = {};
-  for (const [get, result] of results) {
+  for (const [getArgs, result] of results) {
     const objects = result ? ((result as { items?: ApiObject[] }).items ?? [result as ApiObject]) : [];
-    data[keyOf(step, get)] = objects.map(({ metadata }) => metadata.uid).join(" ");
+    data[keyOf(step, getArgs)] = objects.map(({ metadata }) => metadata.uid).join(" ");
   }
-  const object = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: NAME }, data };
+  const object = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: CONFIG_MAP_NAME }, data };
   // Use one field manager per step, so that one exam task's apply does not remove another's records.
   const route = `${CONFIG_MAP_PATH}?fieldManager=mockube-lab-${step}&force=true`;
   await requireSuccess(api.ask("PATCH", route, object, "application/apply-patch+yaml"));
@@ -36,7 +36,7 @@ export async function saveUids(api: ClusterApi, step: number, results: ReadonlyM
  * Returns the UIDs recorded when a step began. Returns undefined if the learner deleted the record, or an earlier
  * release wrote none.
  */
-export async function savedUids(api: ClusterApi, step: number, get: string): Promise<string[] | undefined> {
+export async function savedUids(api: ClusterApi, step: number, getArgs: string): Promise<string[] | undefined> {
   const { body } = await api.ask("GET", CONFIG_MAP_PATH);
-  return body.data?.[keyOf(step, get)]?.split(" ").filter(Boolean);
+  return body.data?.[keyOf(step, getArgs)]?.split(" ").filter(Boolean);
 }

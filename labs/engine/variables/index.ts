@@ -55,7 +55,7 @@ async function listPods(object: ApiObject, api: ClusterApi): Promise<Pod[]> {
  */
 async function backend(service: ApiObject, api: ClusterApi): Promise<string> {
   const { namespace, name } = service.metadata;
-  const [slices, workloads, pods, sets] = await Promise.all([
+  const [slices, workloads, pods, replicaSets] = await Promise.all([
     list(api, ["EndpointSlice"], namespace),
     list<CheckedWorkload>(api, ["Deployment", "StatefulSet"], namespace),
     list<Pod>(api, ["Pod"], namespace),
@@ -66,7 +66,7 @@ async function backend(service: ApiObject, api: ClusterApi): Promise<string> {
       labels?.["kubernetes.io/service-name"] === name &&
       labels?.["endpointslice.kubernetes.io/managed-by"] !== "endpointslice-controller.k8s.io",
   );
-  return hasOtherEndpoints ? "" : findBackend(service as Service, workloads, pods, sets);
+  return hasOtherEndpoints ? "" : findBackend(service as Service, workloads, pods, replicaSets);
 }
 
 const traffic = (direction: "ingress" | "egress") => async (object: ApiObject, api: ClusterApi) =>
@@ -82,12 +82,12 @@ const DAY_MS = 86_400_000;
 export function dailyTime(text: string): string {
   const schedule = parseSchedule(text);
   const start = Date.UTC(2024, 0, 1);
-  const first = schedule.next(start - 1000) ?? Number.POSITIVE_INFINITY;
-  if (first >= start + DAY_MS) return "";
+  const firstRun = schedule.next(start - 1000) ?? Number.POSITIVE_INFINITY;
+  if (firstRun >= start + DAY_MS) return "";
   // Check four years, so that a leap day is included.
-  for (let at = first; at < start + 4 * 366 * DAY_MS; at += DAY_MS) if (schedule.next(at) !== at + DAY_MS) return "";
+  for (let at = firstRun; at < start + 4 * 366 * DAY_MS; at += DAY_MS) if (schedule.next(at) !== at + DAY_MS) return "";
   // Take HH:MM from the ISO timestamp.
-  return new Date(first).toISOString().slice(11, 16);
+  return new Date(firstRun).toISOString().slice(11, 16);
 }
 
 export const VARIABLES: Readonly<Record<string, (object: ApiObject, api: ClusterApi) => unknown>> = {

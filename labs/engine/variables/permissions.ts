@@ -28,17 +28,18 @@ const MAX_ACTIONS = 2000;
 const MAX_GRANTS = 500;
 /** Any verb on any resource in any group. */
 const EVERYTHING = ["* *.*"];
-const COMPONENT = /^system:(kube-|serviceaccount:kube-system:)/;
+const CONTROL_PLANE_SUBJECT = /^system:(kube-|serviceaccount:kube-system:)/;
 
 function expandActions(rules: readonly PolicyRule[]): string[] {
   const actions: string[] = [];
   for (const { verbs, apiGroups = [], resources = [], resourceNames = [], nonResourceURLs = [] } of rules) {
-    const names = resourceNames.length > 0 ? resourceNames.map((name) => ` ${name}`) : [""];
-    const count = (verbs?.length ?? 0) * (apiGroups.length * resources.length * names.length + nonResourceURLs.length);
+    const nameSuffixes = resourceNames.length > 0 ? resourceNames.map((name) => ` ${name}`) : [""];
+    const count =
+      (verbs?.length ?? 0) * (apiGroups.length * resources.length * nameSuffixes.length + nonResourceURLs.length);
     if (actions.length + count > MAX_ACTIONS) return EVERYTHING;
     // Each target has the form `resource[.group][ name]`.
     const targets = apiGroups.flatMap((group) =>
-      resources.flatMap((resource) => names.map((name) => `${resource}${group && `.${group}`}${name}`)),
+      resources.flatMap((resource) => nameSuffixes.map((name) => `${resource}${group && `.${group}`}${name}`)),
     );
     for (const verb of verbs ?? [])
       for (const target of [...targets, ...nonResourceURLs]) actions.push(`${verb} ${target}`);
@@ -60,8 +61,11 @@ function collectGrants(objects: readonly RbacObject[]): GrantedPermissions[] {
     if (!roleRef || subjects.length === 0) return [];
     const { namespace } = object.metadata;
     const role = `${roleRef.kind}/${roleRef.name}`;
-    const found = rules.get(`${roleRef.kind === "Role" ? namespace : ""}/${role}`) as PolicyRule[] | null | undefined;
-    const actions = expandActions(found ?? []);
+    const roleRules = rules.get(`${roleRef.kind === "Role" ? namespace : ""}/${role}`) as
+      | PolicyRule[]
+      | null
+      | undefined;
+    const actions = expandActions(roleRules ?? []);
     return subjects.map((subject) => ({
       subject: subjectName(subject, namespace),
       namespace: namespace ?? "*",
@@ -73,15 +77,15 @@ function collectGrants(objects: readonly RbacObject[]): GrantedPermissions[] {
 
 /** Finds the permissions that a cluster's roles and bindings grant beyond the defaults. */
 export function addedPermissions(objects: readonly RbacObject[]): GrantedPermissions[] {
-  const grants = objects.reduce((sum, { subjects }) => sum + ((subjects as Subject[] | undefined)?.length ?? 0), 0);
-  if (grants > MAX_GRANTS) return [{ subject: "*", namespace: "*", role: "*", actions: EVERYTHING }];
+  const grantCount = objects.reduce((sum, { subjects }) => sum + ((subjects as Subject[] | undefined)?.length ?? 0), 0);
+  if (grantCount > MAX_GRANTS) return [{ subject: "*", namespace: "*", role: "*", actions: EVERYTHING }];
   const key = ({ subject, namespace, role }: GrantedPermissions): string => `${namespace} ${role} ${subject}`;
   const defaults = new Map(
     collectGrants(bootstrapPolicy(getRelease(NEWEST_VERSION))).map((grant) => [key(grant), new Set(grant.actions)]),
   );
   return collectGrants(objects).flatMap((grant) => {
     // Ignore control plane components, whose default roles vary between Kubernetes versions.
-    if (grant.role.includes("/system:") && COMPONENT.test(grant.subject)) return [];
+    if (grant.role.includes("/system:") && CONTROL_PLANE_SUBJECT.test(grant.subject)) return [];
     const defaultActions = defaults.get(key(grant));
     const actions = defaultActions ? grant.actions.filter((action) => !defaultActions.has(action)) : grant.actions;
     return actions.length > 0 ? [{ ...grant, actions }] : [];

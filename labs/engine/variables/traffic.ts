@@ -25,7 +25,7 @@ interface TrafficCluster {
 }
 
 /** A made-up namespace name and label value for hypothetical pods. */
-const OTHER = "other";
+const PLACEHOLDER = "other";
 /** Sample addresses from a range reserved for documentation, so that no real pod has them. */
 const [OUTSIDE_ADDRESS, NEW_POD_ADDRESS] = ["203.0.113.1", "203.0.113.2"];
 /** The ports to try: DNS, HTTP, and a high port that stands for any port not named in a rule. */
@@ -41,7 +41,7 @@ const sample = <T>(values: readonly T[]): T[] =>
 /** Returns the smallest sets of labels that a peer's pod selector matches. */
 function labelsFor({ podSelector }: NetworkPolicyPeer): Record<string, string>[] {
   let sets = [{ ...podSelector?.matchLabels }];
-  for (const { key, operator, values = [OTHER] } of podSelector?.matchExpressions ?? [])
+  for (const { key, operator, values = [PLACEHOLDER] } of podSelector?.matchExpressions ?? [])
     if (operator === "In" || operator === "Exists")
       sets = sample(sets.flatMap((labels) => values.map((value) => ({ [key]: value, ...labels }))));
   return sets;
@@ -56,7 +56,7 @@ export function allowedTraffic(
   targetPods: readonly Pod[],
   { pods, namespaces, policies }: TrafficCluster,
 ): AllowedTraffic[] {
-  const labelsOf = new Map(namespaces.map(({ metadata }) => [metadata.name ?? "", metadata.labels ?? {}]));
+  const labelsByNamespace = new Map(namespaces.map(({ metadata }) => [metadata.name ?? "", metadata.labels ?? {}]));
   const peerIn = (namespace: string, labels: Readonly<Record<string, string>>, pod?: Pod): PolicyPeer => ({
     address: pod?.status?.podIP ?? NEW_POD_ADDRESS,
     pod: {
@@ -64,7 +64,7 @@ export function allowedTraffic(
       labels,
       name: pod?.metadata.name ?? "",
       nodeAddress: undefined,
-      namespaceLabels: labelsOf.get(namespace) ?? { "kubernetes.io/metadata.name": namespace },
+      namespaceLabels: labelsByNamespace.get(namespace) ?? { "kubernetes.io/metadata.name": namespace },
       port: (name, protocol) => pod && namedPort(pod, name, protocol),
     },
   });
@@ -82,36 +82,39 @@ export function allowedTraffic(
   // The candidates are existing pods, a hypothetical pod for each namespace and label set, and plain IP addresses.
   const candidatePeers: PolicyPeer[] = [
     ...pods.filter(hasAddress).slice(0, MAX_SAMPLES).map(peerOf),
-    ...sample([OTHER, ...labelsOf.keys()]).flatMap((name) => labelSets.map((labels) => peerIn(name, labels))),
+    ...sample([PLACEHOLDER, ...labelsByNamespace.keys()]).flatMap((name) =>
+      labelSets.map((labels) => peerIn(name, labels)),
+    ),
     ...addresses.map((address) => ({ address })),
   ];
-  const numbers = [
+  const mentionedPorts = [
     ...rules.flatMap(({ ports }) => ports.flatMap(({ port, endPort }) => [port, endPort])),
     ...targetPods.flatMap(({ spec }) =>
       spec.containers.flatMap(({ ports = [] }) => ports.map((port) => port.containerPort)),
     ),
   ];
-  const ports = sample([...PORTS, ...numbers.filter((port) => typeof port === "number")]);
+  const ports = sample([...PORTS, ...mentionedPorts.filter((port) => typeof port === "number")]);
 
   const targetPeers = targetPods.filter(hasAddress).slice(0, MAX_TARGET_PODS).map(peerOf);
   const isIngress = direction === "ingress";
   const type = isIngress ? "Ingress" : "Egress";
   // Keep only this direction's rules. That ignores the peer's own policies, which a new peer might not have.
-  const relevant = policies
+  const relevantPolicies = policies
     .filter(({ spec }) => spec?.policyTypes?.includes(type))
     .map((policy) => ({ ...policy, spec: { ...policy.spec, policyTypes: [type] } }) as NetworkPolicy);
-  const policiesIn = (name: string): NetworkPolicy[] => relevant.filter(({ metadata }) => metadata.namespace === name);
-  return candidatePeers.flatMap((other) =>
+  const policiesIn = (name: string): NetworkPolicy[] =>
+    relevantPolicies.filter(({ metadata }) => metadata.namespace === name);
+  return candidatePeers.flatMap((peer) =>
     ports.flatMap((port) =>
       (["TCP", "UDP", "SCTP"] as const).flatMap((protocol) => {
-        const isAllowed = (end: PolicyPeer): boolean =>
-          end.address !== other.address &&
+        const isAllowed = (target: PolicyPeer): boolean =>
+          target.address !== peer.address &&
           !findBlockingPolicy(
-            { from: isIngress ? other : end, to: isIngress ? end : other, port, protocol },
+            { from: isIngress ? peer : target, to: isIngress ? target : peer, port, protocol },
             policiesIn,
           );
-        const { namespace = "", labels = {} } = other.pod ?? {};
-        return targetPeers.some(isAllowed) ? [{ namespace, labels, address: other.address, port, protocol }] : [];
+        const { namespace = "", labels = {} } = peer.pod ?? {};
+        return targetPeers.some(isAllowed) ? [{ namespace, labels, address: peer.address, port, protocol }] : [];
       }),
     ),
   );

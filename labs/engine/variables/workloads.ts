@@ -20,8 +20,15 @@ const isReady = ({ metadata, status }: Pod): boolean =>
   );
 
 /** Returns the pods that an object controls, directly or through ReplicaSets, without those that are terminating. */
-export function controlledPods(uid: string | undefined, pods: readonly Pod[], sets: readonly ApiObject[]): Pod[] {
-  const owners = new Set([uid, ...sets.filter((set) => controllerOf(set) === uid).map(({ metadata }) => metadata.uid)]);
+export function controlledPods(
+  uid: string | undefined,
+  pods: readonly Pod[],
+  replicaSets: readonly ApiObject[],
+): Pod[] {
+  const owners = new Set([
+    uid,
+    ...replicaSets.filter((set) => controllerOf(set) === uid).map(({ metadata }) => metadata.uid),
+  ]);
   return pods.filter((pod) => isAlive(pod) && owners.has(controllerOf(pod)));
 }
 
@@ -62,14 +69,14 @@ export function findBackend(
   service: Service,
   workloads: readonly CheckedWorkload[],
   pods: readonly Pod[],
-  sets: readonly ApiObject[],
+  replicaSets: readonly ApiObject[],
 ): string {
   const selected = selectedPods(service, pods);
   const backend = workloads.find(
     ({ metadata, spec }) =>
       isSelected(service, spec?.template.metadata?.labels) &&
       selected.length === spec?.replicas &&
-      controlledPods(metadata.uid, selected, sets).filter(isReady).length === selected.length,
+      controlledPods(metadata.uid, selected, replicaSets).filter(isReady).length === selected.length,
   );
   return backend && selected.length > 0 ? `${backend.kind}/${backend.metadata.name}` : "";
 }

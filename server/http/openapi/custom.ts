@@ -6,7 +6,7 @@ import { metaParams, type ParamText, pathParam, prettyParam } from "./options.js
 import type { Schemas, SchemaText } from "./schemas.js";
 
 const META = "io.k8s.apimachinery.pkg.apis.meta.v1";
-const TYPES: readonly string[] = ["application/json", "application/yaml"];
+const MEDIA_TYPES: readonly string[] = ["application/json", "application/yaml"];
 const PATCH_TYPES: readonly string[] = [
   "application/json-patch+json",
   "application/merge-patch+json",
@@ -34,7 +34,7 @@ export function customRoutes(kind: Kind, text: ParamText): OpenApiOperation[] {
   const kindPayload: Payload = { ref: kind.schema.name };
   const list: Payload = { ref: listName(kind) };
   const status: Payload = { ref: `${META}.Status` };
-  const namespaced = kind.namespaced ? "Namespaced" : "";
+  const scopePrefix = kind.namespaced ? "Namespaced" : "";
   const root = `/apis/${kind.group}/${kind.version}`;
   const scopeParams = kind.namespaced ? [pathParam("namespace", text("request", "namespace"))] : [];
   const collection = kind.namespaced ? `${root}/namespaces/{namespace}/${kind.resource}` : `${root}/${kind.resource}`;
@@ -51,63 +51,63 @@ export function customRoutes(kind: Kind, text: ParamText): OpenApiOperation[] {
     result.push({
       ...operation,
       params: [prettyParam(text), ...params],
-      consumes: operation.method === "patch" ? PATCH_TYPES : TYPES,
-      produces: TYPES,
+      consumes: operation.method === "patch" ? PATCH_TYPES : MEDIA_TYPES,
+      produces: MEDIA_TYPES,
       responses: codes.map((code) => ({ code, description: CODES[code] ?? "", payload: response })),
       gvk,
     });
   };
-  const lists = metaParams("ListOptions", text);
+  const listParams = metaParams("ListOptions", text);
   const article = /^[aeiou]/i.test(kind.kind) ? "an" : "a";
-  const write = { payload: kindPayload, required: true };
-  const patch = { payload: { ref: `${META}.Patch` }, required: true };
-  const objects = `list objects of kind ${kind.kind}`;
+  const objectBody = { payload: kindPayload, required: true };
+  const patchBody = { payload: { ref: `${META}.Patch` }, required: true };
+  const listDescription = `list objects of kind ${kind.kind}`;
   if (verbs.includes("list")) {
     const listing = {
       method: "get",
       action: "list",
       verb: "list",
-      description: objects,
+      description: listDescription,
       response: list,
       codes: [200],
     } as const;
     if (kind.namespaced)
-      add({ ...listing, path: `${root}/${kind.resource}`, noun: `${kind.kind}ForAllNamespaces`, params: lists });
-    add({ ...listing, path: collection, noun: namespaced + kind.kind, params: [...lists, ...scopeParams] });
+      add({ ...listing, path: `${root}/${kind.resource}`, noun: `${kind.kind}ForAllNamespaces`, params: listParams });
+    add({ ...listing, path: collection, noun: scopePrefix + kind.kind, params: [...listParams, ...scopeParams] });
   }
   add({
     path: collection,
     method: "post",
     action: "post",
     verb: "create",
-    noun: namespaced + kind.kind,
+    noun: scopePrefix + kind.kind,
     description: `create ${article} ${kind.kind}`,
     params: [...metaParams("CreateOptions", text), ...scopeParams],
     response: kindPayload,
     codes: [200, 201, 202],
-    body: write,
+    body: objectBody,
   });
   add({
     path: collection,
     method: "delete",
     action: "deletecollection",
     verb: "delete",
-    noun: `Collection${namespaced}${kind.kind}`,
+    noun: `Collection${scopePrefix}${kind.kind}`,
     description: `delete collection of ${kind.kind}`,
-    params: [...lists, ...scopeParams],
+    params: [...listParams, ...scopeParams],
     response: status,
     codes: [200],
   });
   // Adds GET, PUT and PATCH for a subresource, or for the object itself if `subresource` is empty.
-  const addItemRoutes = (sub: string, response: Payload, body: OpenApiOperation["body"]): void => {
-    const path = `${collection}/{name}${sub && `/${sub}`}`;
-    const noun = namespaced + kind.kind + sub.charAt(0).toUpperCase() + sub.slice(1);
-    const subject = `${sub ? `${sub} of ` : ""}the specified ${kind.kind}`;
-    const about = { path, noun, response };
-    const updating = [...metaParams("UpdateOptions", text), ...itemParams];
-    const patching = [...metaParams("PatchOptions", text), ...itemParams];
+  const addItemRoutes = (subresource: string, response: Payload, body: OpenApiOperation["body"]): void => {
+    const path = `${collection}/{name}${subresource && `/${subresource}`}`;
+    const noun = scopePrefix + kind.kind + subresource.charAt(0).toUpperCase() + subresource.slice(1);
+    const subject = `${subresource ? `${subresource} of ` : ""}the specified ${kind.kind}`;
+    const commonFields = { path, noun, response };
+    const updateParams = [...metaParams("UpdateOptions", text), ...itemParams];
+    const patchParams = [...metaParams("PatchOptions", text), ...itemParams];
     add({
-      ...about,
+      ...commonFields,
       method: "get",
       action: "get",
       verb: "read",
@@ -116,40 +116,40 @@ export function customRoutes(kind: Kind, text: ParamText): OpenApiOperation[] {
       codes: [200],
     });
     add({
-      ...about,
+      ...commonFields,
       method: "put",
       action: "put",
       verb: "replace",
       description: `replace ${subject}`,
-      params: updating,
+      params: updateParams,
       codes: [200, 201],
       body,
     });
     add({
-      ...about,
+      ...commonFields,
       method: "patch",
       action: "patch",
       verb: "patch",
       description: `partially update ${subject}`,
-      params: patching,
+      params: patchParams,
       codes: [200],
-      body: patch,
+      body: patchBody,
     });
   };
-  addItemRoutes("", kindPayload, write);
+  addItemRoutes("", kindPayload, objectBody);
   add({
     path: `${collection}/{name}`,
     method: "delete",
     action: "delete",
     verb: "delete",
-    noun: namespaced + kind.kind,
+    noun: scopePrefix + kind.kind,
     description: `delete ${article} ${kind.kind}`,
     params: [...metaParams("DeleteOptions", text), ...itemParams],
     response: status,
     codes: [200, 202],
     body: { payload: { ref: `${META}.DeleteOptions` }, required: false },
   });
-  if (kind.status) addItemRoutes("status", kindPayload, write);
+  if (kind.status) addItemRoutes("status", kindPayload, objectBody);
   const scale: Payload = { ref: "io.k8s.api.autoscaling.v1.Scale" };
   if (kind.scale) addItemRoutes("scale", scale, { payload: scale, required: true });
   return result;
@@ -184,7 +184,7 @@ export function defineCustom(
     metadata: reference(`${META}.ObjectMeta`, `Standard object's metadata. More info: ${CONVENTIONS}#metadata`),
   };
   // The properties that are added to every schema marked x-kubernetes-embedded-resource.
-  const embedded = (): OpenApiDocument => ({
+  const embeddedProperties = (): OpenApiDocument => ({
     apiVersion: {
       description: `apiVersion defines the versioned schema of this representation of an object. More info: ${CONVENTIONS}#resources`,
       type: "string",
@@ -198,16 +198,16 @@ export function defineCustom(
 
   const schema = structural?.props as OpenApiDocument | undefined;
   // If the schema accepts unknown fields, publish no properties, or kubectl would reject all unlisted fields.
-  const open = schema === undefined || (version === 2 && schema[PRESERVE] === true);
-  const published = open ? { type: "object" } : toPublishedSchema(schema, version, embedded);
-  if (!open)
+  const acceptsUnknownFields = schema === undefined || (version === 2 && schema[PRESERVE_UNKNOWN_FIELDS] === true);
+  const published = acceptsUnknownFields ? { type: "object" } : toPublishedSchema(schema, version, embeddedProperties);
+  if (!acceptsUnknownFields)
     published.properties = sortKeys({
       ...(published.properties as OpenApiDocument | undefined),
       ...typeMeta(),
       ...metadata,
     });
-  const own = schemas.put(name, inOrder({ ...published, ...extensions(kind.kind) }));
-  const items = { description: `List of ${kind.resource}. More info: ${CONVENTIONS}`, type: "array", items: own };
+  const kindRef = schemas.put(name, sortKeywords({ ...published, ...extensions(kind.kind) }));
+  const items = { description: `List of ${kind.resource}. More info: ${CONVENTIONS}`, type: "array", items: kindRef };
   schemas.put(listName(kind), {
     description: `${listKind(kind)} is a list of ${kind.kind}`,
     type: "object",
@@ -222,8 +222,8 @@ export function defineCustom(
 }
 
 const optionalDescription = (description: string | undefined): OpenApiDocument => (description ? { description } : {});
-const PRESERVE = "x-kubernetes-preserve-unknown-fields";
-const EMBEDDED = "x-kubernetes-embedded-resource";
+const PRESERVE_UNKNOWN_FIELDS = "x-kubernetes-preserve-unknown-fields";
+const EMBEDDED_RESOURCE = "x-kubernetes-embedded-resource";
 
 /** Keywords of a structural schema that are published, in the order of kube-openapi's struct. */
 const KEYWORDS = new Set(
@@ -238,42 +238,47 @@ const KEYWORD_ORDER = new Map([...KEYWORDS].map((keyword, i) => [keyword, String
 /** Sorts the keys of a map, as Go writes them. */
 const sortKeys = (map: OpenApiDocument, sortKey = (key: string): string => key): OpenApiDocument =>
   Object.fromEntries(Object.entries(map).sort(([a], [b]) => (sortKey(a) < sortKey(b) ? -1 : 1)));
-const inOrder = (schema: OpenApiDocument): OpenApiDocument => sortKeys(schema, (key) => KEYWORD_ORDER.get(key) ?? key);
+const sortKeywords = (schema: OpenApiDocument): OpenApiDocument =>
+  sortKeys(schema, (key) => KEYWORD_ORDER.get(key) ?? key);
 const ONLY_V3 = new Set(["allOf", "oneOf", "anyOf", "not", "nullable", "default"]);
 
 /**
  * Converts a structural schema for publishing. For v2, it drops what OpenAPI 2 or kubectl does not support. Source:
  * apiextensions pkg/controller/openapi/v2 ToStructuralOpenAPIV2.
  */
-function toPublishedSchema(schema: OpenApiDocument, version: 2 | 3, native: () => OpenApiDocument): OpenApiDocument {
+function toPublishedSchema(
+  schema: OpenApiDocument,
+  version: 2 | 3,
+  embeddedProperties: () => OpenApiDocument,
+): OpenApiDocument {
   const result: OpenApiDocument = {};
   const publishAll = (map: unknown): OpenApiDocument =>
     Object.fromEntries(
       Object.entries(map as Record<string, OpenApiDocument>).map(([key, document]) => [
         key,
-        toPublishedSchema(document, version, native),
+        toPublishedSchema(document, version, embeddedProperties),
       ]),
     );
   for (const [key, value] of Object.entries(schema)) {
     if (!(KEYWORDS.has(key) || key.startsWith("x-kubernetes-")) || (version === 2 && ONLY_V3.has(key))) continue;
     if (key === "properties") result[key] = publishAll(value);
     else if ((key === "items" || key === "additionalProperties") && typeof value === "object" && value !== null)
-      result[key] = toPublishedSchema(value as OpenApiDocument, version, native);
+      result[key] = toPublishedSchema(value as OpenApiDocument, version, embeddedProperties);
     else result[key] = value;
   }
   if (version === 3 && schema["x-kubernetes-int-or-string"] === true && !schema.anyOf && !schema.allOf)
     result.anyOf = [{ type: "integer" }, { type: "string" }];
   if (version === 2) restrictForV2(schema, result);
-  if (schema[EMBEDDED] === true && !(version === 2 && schema[PRESERVE] === true)) {
-    result.properties = sortKeys({ ...(result.properties as OpenApiDocument | undefined), ...native() });
+  if (schema[EMBEDDED_RESOURCE] === true && !(version === 2 && schema[PRESERVE_UNKNOWN_FIELDS] === true)) {
+    result.properties = sortKeys({ ...(result.properties as OpenApiDocument | undefined), ...embeddedProperties() });
     result.required = [...new Set([...((result.required as string[] | undefined) ?? []), "kind", "apiVersion"])];
   }
-  return inOrder(result);
+  return sortKeywords(result);
 }
 
 /** Removes the parts of `result` that v2 cannot express for nullable values and values that preserve unknown fields. */
 function restrictForV2(schema: OpenApiDocument, result: OpenApiDocument): void {
-  if (schema.nullable === true || schema[PRESERVE] === true) {
+  if (schema.nullable === true || schema[PRESERVE_UNKNOWN_FIELDS] === true) {
     delete result.items;
     delete result.properties;
   }
@@ -281,14 +286,14 @@ function restrictForV2(schema: OpenApiDocument, result: OpenApiDocument): void {
   if (
     schema.nullable === true ||
     (result.items === undefined && schema.type === "array") ||
-    (schema[PRESERVE] === true && schema.type === "object")
+    (schema[PRESERVE_UNKNOWN_FIELDS] === true && schema.type === "object")
   )
     delete result.type;
-  const nullable = Object.entries((schema.properties as Record<string, OpenApiDocument> | undefined) ?? {}).filter(
-    ([, document]) => document.nullable === true,
-  );
+  const nullableProperties = Object.entries(
+    (schema.properties as Record<string, OpenApiDocument> | undefined) ?? {},
+  ).filter(([, document]) => document.nullable === true);
   const required = ((schema.required as string[] | undefined) ?? []).filter(
-    (name) => !nullable.some(([n]) => n === name),
+    (name) => !nullableProperties.some(([n]) => n === name),
   );
   if (required.length) result.required = required;
   else delete result.required;

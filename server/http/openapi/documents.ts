@@ -88,10 +88,10 @@ function versionDocument(gv: GroupVersion, sources: DocumentSources): OpenApiDoc
 }
 
 const customDocument = (gv: GroupVersion, sources: DocumentSources, now: Date): RenderedDocument =>
-  renderOnDemand(() => writeDocument(versionDocument(gv, sources)), now, protobufV3);
+  renderOnDemand(() => serializeDocument(versionDocument(gv, sources)), now, protobufV3);
 
 const protobufV3 = (document: OpenApiDocument): Buffer => encode(V3_MESSAGES, "Document", document);
-const writeDocument = (document: OpenApiDocument): string => escaped(JSON.stringify(document));
+const serializeDocument = (document: OpenApiDocument): string => escaped(JSON.stringify(document));
 
 /** Renders the OpenAPI v2 document. Unlike v3, it leaves <, > and & unescaped. */
 export const renderV2 = (document: OpenApiDocument, now: Date): RenderedDocument =>
@@ -131,15 +131,20 @@ export function createOpenApiDocuments(kinds: readonly Kind[], options: Document
   // The precomputed hashes are valid only for the default version with the default descriptions.
   const knownHash = (name: string): string | undefined =>
     options.text || release.version !== DEFAULT_VERSION ? undefined : HASHES[name];
-  const build = (name: string, document: () => OpenApiDocument, hash = knownHash(name)): unknown =>
-    builders.set(name, () => render(() => writeDocument(document()), now(), protobufV3, hash));
+  const registerBuilder = (name: string, document: () => OpenApiDocument, hash = knownHash(name)): unknown =>
+    builders.set(name, () => render(() => serializeDocument(document()), now(), protobufV3, hash));
   for (const [name, route] of Object.entries(ROOT_DOCUMENTS))
-    build(name, () => buildDocument(sources, [route], { version: 3 }));
-  for (const group of groups) build(`apis/${group}`, () => buildDocument(sources, [groupRoute(group)], { version: 3 }));
+    registerBuilder(name, () => buildDocument(sources, [route], { version: 3 }));
+  for (const group of groups)
+    registerBuilder(`apis/${group}`, () => buildDocument(sources, [groupRoute(group)], { version: 3 }));
   for (const [name, gv] of groupVersions) {
     if (gv.custom) builders.set(name, () => customDocument(gv, sources, now()));
     else
-      build(name, () => versionDocument(gv, sources), hasAllUpstreamKinds(gv, release) ? knownHash(name) : undefined);
+      registerBuilder(
+        name,
+        () => versionDocument(gv, sources),
+        hasAllUpstreamKinds(gv, release) ? knownHash(name) : undefined,
+      );
   }
 
   const kindsOf = (name: string): readonly Kind[] => (name === "v2" ? kinds : (groupVersions.get(name)?.kinds ?? []));
@@ -149,20 +154,20 @@ export function createOpenApiDocuments(kinds: readonly Kind[], options: Document
     const kept = before?.built(name, kindsOf(name));
     if (kept) rendered.set(name, kept);
   }
-  const once = (key: string, build: () => RenderedDocument): RenderedDocument => {
+  const getOrBuild = (key: string, build: () => RenderedDocument): RenderedDocument => {
     const found = rendered.get(key) ?? build();
     rendered.set(key, found);
     return found;
   };
   return {
-    built: (name, of) => (sameKinds(kindsOf(name), of) ? rendered.get(name) : undefined),
+    built: (name, expectedKinds) => (sameKinds(kindsOf(name), expectedKinds) ? rendered.get(name) : undefined),
     names: [...builders.keys()].sort(),
     v3(name) {
       const build = builders.get(name);
-      return build && once(name, build);
+      return build && getOrBuild(name, build);
     },
     v2: () =>
-      once("v2", () => {
+      getOrBuild("v2", () => {
         const routes = [
           ...Object.values(ROOT_DOCUMENTS),
           ...[...groups].map(groupRoute),

@@ -4,7 +4,7 @@ import type { OpenApiDocument } from "./model.js";
 
 type OpenApiSection = Record<string, OpenApiDocument>;
 
-const KINDS = "x-kubernetes-group-version-kind";
+const GVK_EXTENSION = "x-kubernetes-group-version-kind";
 const DEFINITIONS = "#/definitions/";
 const PARAMETERS = "#/parameters/";
 
@@ -53,8 +53,10 @@ function filterByPrefix(
   return { paths: kept, definitions: used[DEFINITIONS], parameters: used[PARAMETERS] };
 }
 
-const equalIgnoringKinds = ({ [KINDS]: _, ...a }: OpenApiDocument, { [KINDS]: __, ...b }: OpenApiDocument): boolean =>
-  isDeepStrictEqual(a, b);
+const equalIgnoringKinds = (
+  { [GVK_EXTENSION]: _, ...a }: OpenApiDocument,
+  { [GVK_EXTENSION]: __, ...b }: OpenApiDocument,
+): boolean => isDeepStrictEqual(a, b);
 
 /**
  * Picks a new name (`NAME_v2`, `NAME_v3`, …) for each added definition that conflicts with a current one. Returns the
@@ -65,9 +67,9 @@ function chooseNames(current: OpenApiSection, added: OpenApiSection): ReadonlyMa
   for (const [name, definition] of Object.entries(added)) {
     const isTaken = (newName: string): boolean =>
       current[newName] !== undefined && !equalIgnoringKinds(current[newName], definition);
-    let next = name;
-    for (let i = 2; isTaken(next) || (next !== name && added[next]); i++) next = `${name}_v${i}`;
-    if (next !== name) names.set(name, next);
+    let candidate = name;
+    for (let i = 2; isTaken(candidate) || (candidate !== name && added[candidate]); i++) candidate = `${name}_v${i}`;
+    if (candidate !== name) names.set(name, candidate);
   }
   return names;
 }
@@ -82,10 +84,10 @@ function mergeSection(
   for (const [name, definition] of Object.entries(added)) {
     const newName = names.get(name) ?? name;
     const existing = merged[newName];
-    const kinds = [...((existing?.[KINDS] as object[] | undefined) ?? [])];
-    for (const kind of (definition[KINDS] as object[] | undefined) ?? [])
+    const kinds = [...((existing?.[GVK_EXTENSION] as object[] | undefined) ?? [])];
+    for (const kind of (definition[GVK_EXTENSION] as object[] | undefined) ?? [])
       if (!kinds.some((known) => isDeepStrictEqual(known, kind))) kinds.push(kind);
-    merged[newName] = { ...(existing ?? definition), ...(kinds.length > 0 ? { [KINDS]: kinds } : {}) };
+    merged[newName] = { ...(existing ?? definition), ...(kinds.length > 0 ? { [GVK_EXTENSION]: kinds } : {}) };
   }
   return merged;
 }

@@ -45,8 +45,8 @@ export const CODES: Readonly<Record<number, string>> = { 200: "OK", 201: "Create
 /** The order of methods in a path item. */
 export const METHODS: readonly OpenApiMethod[] = ["get", "put", "post", "delete", "options", "head", "patch"];
 
-const byText = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
-const byNameAndLocation = (a: Param, b: Param): number => byText(a.name, b.name) || byText(a.in, b.in);
+const compareStrings = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
+const byNameAndLocation = (a: Param, b: Param): number => compareStrings(a.name, b.name) || compareStrings(a.in, b.in);
 const keyOf = (param: Param): string => `${param.in} ${param.name}`;
 
 /**
@@ -61,7 +61,7 @@ export function buildPaths(
   const paths = new Map<string, OpenApiOperation[]>();
   for (const route of routes) paths.set(route.path, [...(paths.get(route.path) ?? []), route]);
   const items = [...paths]
-    .sort(([a], [b]) => byText(a, b))
+    .sort(([a], [b]) => compareStrings(a, b))
     .map(([path, pathRoutes]): [string, OpenApiDocument] => {
       const usages = new Map<string, { param: Param; count: number }>();
       for (const param of pathRoutes.flatMap((operation) => operation.params))
@@ -69,14 +69,14 @@ export function buildPaths(
       const common = [...usages.values()]
         .filter((usage) => usage.count === pathRoutes.length)
         .map((usage) => usage.param);
-      const isCommon = new Set(common.map(keyOf));
+      const commonKeys = new Set(common.map(keyOf));
       const item: OpenApiDocument = {};
       for (const method of METHODS) {
         const route = pathRoutes.find((operation) => operation.method === method);
         if (route)
           item[method] = operation(
             route,
-            route.params.filter((param) => !isCommon.has(keyOf(param))).sort(byNameAndLocation),
+            route.params.filter((param) => !commonKeys.has(keyOf(param))).sort(byNameAndLocation),
           );
       }
       if (common.length) item.parameters = common.sort(byNameAndLocation).map(parameter);
@@ -89,14 +89,14 @@ export function buildPaths(
  * Converts a string to a camel-case identifier of letters, digits and underscores. Source: apiserver
  * pkg/endpoints/openapi ToValidOperationID.
  */
-function identifier(text: string, capitalise: boolean): string {
+function identifier(text: string, capitalizeFirst: boolean): string {
   let result = "";
-  let upper = capitalise;
+  let capitalizeNext = capitalizeFirst;
   for (const [i, char] of [...text].entries()) {
-    if (!/[\p{L}_]/u.test(char) && !(i > 0 && /[0-9]/.test(char))) upper = true;
+    if (!/[\p{L}_]/u.test(char) && !(i > 0 && /[0-9]/.test(char))) capitalizeNext = true;
     else {
-      result += upper ? char.toUpperCase() : char;
-      upper = false;
+      result += capitalizeNext ? char.toUpperCase() : char;
+      capitalizeNext = false;
     }
   }
   return result;

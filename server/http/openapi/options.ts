@@ -48,8 +48,13 @@ export function objectParams(schema: string, text: ParamText): Param[] {
     if (field.inlineOf) continue;
     const type = field.type.k === "list" ? field.type.of : field.type;
     if (type.k !== "scalar") continue;
-    const json = type.name === "string" ? "string" : type.name === "bool" ? "boolean" : "integer";
-    params.push({ name, in: "query", type: json, description: text(schema.slice(schema.lastIndexOf(".") + 1), name) });
+    const jsonType = type.name === "string" ? "string" : type.name === "bool" ? "boolean" : "integer";
+    params.push({
+      name,
+      in: "query",
+      type: jsonType,
+      description: text(schema.slice(schema.lastIndexOf(".") + 1), name),
+    });
   }
   return params;
 }

@@ -62,7 +62,7 @@ const definitionsOf = (kind: Kind): Definitions => ({
  * Whether the documented response of a DELETE is the object rather than a Status. Deleting a namespace does return the
  * object, but upstream's storage does not declare that (rest.MayReturnFullObjectDeleter).
  */
-const declaresObject = (kind: Kind): boolean =>
+const deleteReturnsObject = (kind: Kind): boolean =>
   kind.returnDeletedObject === true && !(kind.group === "" && kind.resource === "namespaces");
 
 interface RouteContext {
@@ -103,23 +103,23 @@ export function resourceRoutes(kind: Kind, text: ParamText): OpenApiOperation[] 
   const collection = kind.namespaced ? `namespaces/{namespace}/${kind.resource}` : kind.resource;
   const itemParams = [...scopeParams, pathParam("name", `name of the ${kind.kind}`)];
   const verbs = kind.verbs ?? ALL_VERBS;
-  const lists: RoutePath = { path: collection, params: scopeParams, gvk, scope };
-  const items: RoutePath = { path: `${collection}/{name}`, params: itemParams, gvk, scope };
-  collectionRoutes(ctx, lists, verbs);
-  itemRoutes(ctx, items, verbs, { ref: definitions.object });
+  const collectionTarget: RoutePath = { path: collection, params: scopeParams, gvk, scope };
+  const itemTarget: RoutePath = { path: `${collection}/{name}`, params: itemParams, gvk, scope };
+  addCollectionRoutes(ctx, collectionTarget, verbs);
+  addItemRoutes(ctx, itemTarget, verbs, { ref: definitions.object });
   if (kind.namespaced)
-    collectionRoutes(
+    addCollectionRoutes(
       ctx,
       { path: kind.resource, params: [], gvk, scope: "", suffix: "ForAllNamespaces" },
-      verbs.filter(readsMany),
+      verbs.filter(isListOrWatch),
     );
-  subresourceRoutes(ctx, scopeParams, items.path);
+  addSubresourceRoutes(ctx, scopeParams, itemTarget.path);
   return ctx.out;
 }
 
-const readsMany = (verb: Verb): boolean => verb === "list" || verb === "watch";
+const isListOrWatch = (verb: Verb): boolean => verb === "list" || verb === "watch";
 
-function add(
+function addOperation(
   ctx: RouteContext,
   target: RoutePath,
   action: string,
@@ -142,13 +142,13 @@ function add(
 const buildResponses = (payload: Payload, ...codes: number[]): OpenApiOperation["responses"] =>
   codes.map((code) => ({ code, description: CODES[code] ?? "", payload }));
 
-function collectionRoutes(ctx: RouteContext, target: RoutePath, verbs: readonly Verb[]): void {
+function addCollectionRoutes(ctx: RouteContext, target: RoutePath, verbs: readonly Verb[]): void {
   const { kind, definitions, text } = ctx;
   const pretty = prettyParam(text);
   const list: Payload = { ref: definitions.list };
   const status: Payload = { ref: `${META}.Status` };
   if (verbs.includes("list"))
-    add(ctx, target, "list", {
+    addOperation(ctx, target, "list", {
       method: "get",
       verb: "list",
       description: `list ${verbs.includes("watch") ? "or watch " : ""}objects of kind ${kind.kind}`,
@@ -156,9 +156,9 @@ function collectionRoutes(ctx: RouteContext, target: RoutePath, verbs: readonly 
       produces: STREAM_TYPES,
       responses: buildResponses(list, 200),
     });
-  if (verbs.includes("create")) createRoute(ctx, target, { ref: definitions.object });
+  if (verbs.includes("create")) addCreateRoute(ctx, target, { ref: definitions.object });
   if (verbs.includes("deletecollection"))
-    add(ctx, target, "deletecollection", {
+    addOperation(ctx, target, "deletecollection", {
       method: "delete",
       verb: "delete",
       noun: `Collection${target.scope}${kind.kind}`,
@@ -173,7 +173,7 @@ function collectionRoutes(ctx: RouteContext, target: RoutePath, verbs: readonly 
       responses: buildResponses(status, 200),
     });
   if (verbs.includes("watch") && verbs.includes("list"))
-    add(ctx, { ...target, path: `watch/${target.path}` }, "watchlist", {
+    addOperation(ctx, { ...target, path: `watch/${target.path}` }, "watchlist", {
       method: "get",
       verb: "watch",
       noun: `${target.scope}${kind.kind}List${target.suffix ?? ""}`,
@@ -184,9 +184,9 @@ function collectionRoutes(ctx: RouteContext, target: RoutePath, verbs: readonly 
     });
 }
 
-function createRoute(ctx: RouteContext, target: RoutePath, payload: Payload): void {
+function addCreateRoute(ctx: RouteContext, target: RoutePath, payload: Payload): void {
   const { kind, text } = ctx;
-  add(ctx, target, "post", {
+  addOperation(ctx, target, "post", {
     method: "post",
     verb: "create",
     description: target.sub
@@ -199,12 +199,12 @@ function createRoute(ctx: RouteContext, target: RoutePath, payload: Payload): vo
   });
 }
 
-function itemRoutes(ctx: RouteContext, target: RoutePath, verbs: readonly string[], payload: Payload): void {
+function addItemRoutes(ctx: RouteContext, target: RoutePath, verbs: readonly string[], payload: Payload): void {
   const { kind, text } = ctx;
   const pretty = prettyParam(text);
   const subject = target.sub ? `${target.sub} of the specified` : "the specified";
   if (verbs.includes("get"))
-    add(ctx, target, "get", {
+    addOperation(ctx, target, "get", {
       method: "get",
       verb: "read",
       description: `read ${subject} ${kind.kind}`,
@@ -213,7 +213,7 @@ function itemRoutes(ctx: RouteContext, target: RoutePath, verbs: readonly string
       responses: buildResponses(payload, 200),
     });
   if (verbs.includes("update"))
-    add(ctx, target, "put", {
+    addOperation(ctx, target, "put", {
       method: "put",
       verb: "replace",
       description: `replace ${subject} ${kind.kind}`,
@@ -223,7 +223,7 @@ function itemRoutes(ctx: RouteContext, target: RoutePath, verbs: readonly string
       responses: buildResponses(payload, 200, 201),
     });
   if (verbs.includes("patch"))
-    add(ctx, target, "patch", {
+    addOperation(ctx, target, "patch", {
       method: "patch",
       verb: "patch",
       description: `partially update ${subject} ${kind.kind}`,
@@ -234,17 +234,17 @@ function itemRoutes(ctx: RouteContext, target: RoutePath, verbs: readonly string
       responses: buildResponses(payload, 200, 201),
     });
   if (verbs.includes("delete"))
-    add(ctx, target, "delete", {
+    addOperation(ctx, target, "delete", {
       method: "delete",
       verb: "delete",
       description: `delete${article(kind.kind)}${kind.kind}`,
       params: [pretty, ...metaParams("DeleteOptions", text)],
       body: { payload: { ref: `${META}.DeleteOptions` }, required: false },
       produces: MEDIA_TYPES,
-      responses: buildResponses(declaresObject(kind) ? payload : { ref: `${META}.Status` }, 200, 202),
+      responses: buildResponses(deleteReturnsObject(kind) ? payload : { ref: `${META}.Status` }, 200, 202),
     });
   if (verbs.includes("watch"))
-    add(ctx, { ...target, path: `watch/${target.path}` }, "watch", {
+    addOperation(ctx, { ...target, path: `watch/${target.path}` }, "watch", {
       method: "get",
       verb: "watch",
       description: `watch changes to an object of kind ${kind.kind}. deprecated: use the 'watch' parameter with a list operation instead, filtered to a single item with the 'fieldSelector' parameter.`,
@@ -254,7 +254,7 @@ function itemRoutes(ctx: RouteContext, target: RoutePath, verbs: readonly string
     });
 }
 
-function subresourceRoutes(ctx: RouteContext, scopeParams: readonly Param[], itemPath: string): void {
+function addSubresourceRoutes(ctx: RouteContext, scopeParams: readonly Param[], itemPath: string): void {
   const { kind, definitions } = ctx;
   const scope = kind.namespaced ? "Namespaced" : "";
   const ownGvk = { group: kind.group, version: kind.version, kind: kind.kind };
@@ -270,28 +270,28 @@ function subresourceRoutes(ctx: RouteContext, scopeParams: readonly Param[], ite
     ...(kind.views ?? []).map((subresource) => subresource.name),
   ]) {
     const view = getSubresourceView(kind, name);
-    if (view) itemRoutes(ctx, target(name, ownGvk), view.verbs, { ref: definitions.object });
+    if (view) addItemRoutes(ctx, target(name, ownGvk), view.verbs, { ref: definitions.object });
   }
   if (kind.scale) {
     const gvk = { group: "autoscaling", version: "v1", kind: "Scale" };
-    itemRoutes(ctx, target("scale", gvk), ["get", "patch", "update"], { ref: "io.k8s.api.autoscaling.v1.Scale" });
+    addItemRoutes(ctx, target("scale", gvk), ["get", "patch", "update"], { ref: "io.k8s.api.autoscaling.v1.Scale" });
   }
   for (const sub of kind.connect ?? []) {
     const gvk = { group: sub.group ?? kind.group, version: sub.version ?? kind.version, kind: sub.kind };
     const path = target(sub.name, gvk);
-    if (sub.name === "log") logRoute(ctx, path);
-    else if (CONNECT_METHODS[sub.name] && sub.kind.endsWith("Options")) connectRoutes(ctx, path);
+    if (sub.name === "log") addLogRoute(ctx, path);
+    else if (CONNECT_METHODS[sub.name] && sub.kind.endsWith("Options")) addConnectRoutes(ctx, path);
     else {
       const schema = gvkType(gvk.group, gvk.version, gvk.kind);
-      if (schema) createRoute(ctx, path, { ref: schema });
+      if (schema) addCreateRoute(ctx, path, { ref: schema });
     }
   }
 }
 
 /** A pod's log is read like an object, but the response is text. */
-function logRoute(ctx: RouteContext, target: RoutePath): void {
+function addLogRoute(ctx: RouteContext, target: RoutePath): void {
   const options = objectParams("io.k8s.api.core.v1.PodLogOptions", ctx.text);
-  add(ctx, target, "get", {
+  addOperation(ctx, target, "get", {
     method: "get",
     verb: "read",
     description: `read ${target.sub} of the specified ${ctx.kind.kind}`,
@@ -301,19 +301,19 @@ function logRoute(ctx: RouteContext, target: RoutePath): void {
   });
 }
 
-function connectRoutes(ctx: RouteContext, target: RoutePath): void {
+function addConnectRoutes(ctx: RouteContext, target: RoutePath): void {
   const { kind, text } = ctx;
   const sub = target.sub ?? "";
   const options = objectParams(gvkType(target.gvk.group, target.gvk.version, target.gvk.kind) ?? "", text);
-  const rest: RoutePath = {
+  const targetWithSubpath: RoutePath = {
     ...target,
     path: `${target.path}/{path}`,
     suffix: "WithPath",
     params: [...target.params, pathParam("path", text("request", "path"))],
   };
-  for (const path of sub === "proxy" ? [target, rest] : [target])
+  for (const path of sub === "proxy" ? [target, targetWithSubpath] : [target])
     for (const method of CONNECT_METHODS[sub] ?? [])
-      add(ctx, path, "connect", {
+      addOperation(ctx, path, "connect", {
         method,
         verb: "connect",
         noun: `${capitalize(method)}${path.scope}${kind.kind}${capitalize(sub)}${path.suffix ?? ""}`,

@@ -79,7 +79,7 @@ export type OpenApiScope =
 
 /** Builds OpenAPI definitions and their dependencies from the generated schema. */
 export class Schemas {
-  private readonly found = new Map<string, OpenApiDocument>();
+  private readonly definitions = new Map<string, OpenApiDocument>();
   private readonly prefix: string;
 
   constructor(
@@ -103,21 +103,21 @@ export class Schemas {
 
   /** Adds a custom resource's definition. */
   put(name: string, definition: OpenApiDocument): OpenApiDocument {
-    this.found.set(name, definition);
+    this.definitions.set(name, definition);
     return { $ref: this.prefix + name };
   }
 
   /** All definitions so far, by name. */
   toDocument(): OpenApiDocument {
-    return Object.fromEntries([...this.found].sort(([a], [b]) => (a < b ? -1 : 1)));
+    return Object.fromEntries([...this.definitions].sort(([a], [b]) => (a < b ? -1 : 1)));
   }
 
   private add(name: string): void {
-    if (this.found.has(name)) return;
+    if (this.definitions.has(name)) return;
     const special = SPECIAL_DEFINITIONS[name];
     const description = this.text.definition(name);
     if (special) {
-      this.found.set(name, {
+      this.definitions.set(name, {
         ...(description ? { description } : {}),
         ...(this.scope.version === 2 ? special.v2 : special.v3),
       });
@@ -127,7 +127,7 @@ export class Schemas {
     if (!struct) throw new Error(`no schema facts of ${name}`);
     const doc: OpenApiDocument = {};
     // register the definition before building its properties, because types may be recursive
-    this.found.set(name, doc);
+    this.definitions.set(name, doc);
     if (description) doc.description = description;
     doc.type = "object";
     const fields = struct.fields.filter((field) => !this.release.unknownFields[name]?.includes(field.name));
@@ -166,21 +166,21 @@ export class Schemas {
     const withItemEnum = (item: unknown) =>
       item && field.itemEnum ? { ...(item as OpenApiDocument), enum: field.itemEnum } : item;
     const implicitDefault = field.type.k === "struct" && !field.pointer ? {} : undefined;
-    const fallback = field.default !== undefined ? field.default : implicitDefault;
+    const defaultValue = field.default !== undefined ? field.default : implicitDefault;
     // In v3, `$ref` may not have sibling keys, so it is wrapped in `allOf`.
-    const wrap =
-      this.scope.version === 3 && $ref !== undefined && (description !== undefined || fallback !== undefined);
+    const needsAllOf =
+      this.scope.version === 3 && $ref !== undefined && (description !== undefined || defaultValue !== undefined);
     const doc: OpenApiDocument = {
       description,
       type,
       format: field.format ?? format,
-      default: this.scope.version === 3 ? fallback : undefined,
+      default: this.scope.version === 3 ? defaultValue : undefined,
       enum: field.enum,
       items: withItemEnum(items),
-      allOf: wrap ? [{ $ref }] : undefined,
+      allOf: needsAllOf ? [{ $ref }] : undefined,
       additionalProperties: withItemEnum(additionalProperties),
       ...rest,
-      $ref: wrap ? undefined : $ref,
+      $ref: needsAllOf ? undefined : $ref,
       "x-kubernetes-embedded-resource": field.embeddedResource,
       "x-kubernetes-list-map-keys": field.listMapKeys,
       "x-kubernetes-list-type": field.listType,
@@ -215,7 +215,7 @@ export class Schemas {
   private element(ref: TypeRef): OpenApiDocument {
     const doc = this.type(ref);
     if (this.scope.version === 2 || ref.ptr || this.release.features.OpenAPIItemsWithoutDefaults) return doc;
-    const zero = zeroOf(ref);
+    const zero = goZeroValue(ref);
     if (zero === undefined) return doc;
     const { $ref, ...rest } = doc;
     return $ref === undefined ? { ...rest, default: zero } : { default: zero, allOf: [{ $ref }] };
@@ -228,7 +228,7 @@ function dropUndefined(doc: OpenApiDocument): OpenApiDocument {
   return doc;
 }
 
-function zeroOf(ref: TypeRef): unknown {
+function goZeroValue(ref: TypeRef): unknown {
   if (ref.k === "struct") return {};
   if (ref.k !== "scalar" || ref.name === "bytes") return undefined;
   if (ref.name === "string") return "";

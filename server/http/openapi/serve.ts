@@ -50,7 +50,7 @@ export async function serveV2(
   reply.header("vary", "Accept-Encoding, Accept");
   const format = negotiateFormat(request.headers.accept, V2_FORMATS);
   if (!format) {
-    empty(reply, 406);
+    sendEmpty(reply, 406);
     return;
   }
   const document = await documentOf();
@@ -100,13 +100,13 @@ export function serveV3(
 ): void {
   const document = documents.v3(name);
   if (!document) {
-    empty(reply, 404);
+    sendEmpty(reply, 404);
     return;
   }
   reply.header("vary", "Accept");
   const format = negotiateFormat(request.headers.accept, V3_FORMATS);
   if (!format) {
-    empty(reply, 406);
+    sendEmpty(reply, 406);
     return;
   }
   reply.header("etag", `"${document.hash}"`);
@@ -115,7 +115,7 @@ export function serveV3(
   if (hash) {
     if (hash !== document.hash) {
       reply.header("content-type", format.contentType).header("location", urlOf(name, document));
-      empty(reply, 301);
+      sendEmpty(reply, 301);
       return;
     }
     const expires = new Date();
@@ -125,7 +125,7 @@ export function serveV3(
   sendContent(reply, format.contentType, document.lastModified, format.bytes(document), document.hash);
 }
 
-function empty(reply: FastifyReply, code: number): void {
+function sendEmpty(reply: FastifyReply, code: number): void {
   reply.code(code).header("content-length", "0").send();
 }
 
@@ -134,14 +134,14 @@ function sendContent(reply: FastifyReply, type: string, modified: Date, body: Bu
   const { request } = reply;
   reply.header("last-modified", modified.toUTCString()).header("accept-ranges", "bytes");
   const ifNoneMatch = request.headers["if-none-match"];
-  const since = request.headers["if-modified-since"];
+  const ifModifiedSince = request.headers["if-modified-since"];
   // If-None-Match takes precedence, and ignores the weak prefix `W/`. If-Modified-Since is compared in whole seconds.
-  const fresh =
+  const isNotModified =
     ifNoneMatch !== undefined
       ? hash !== undefined &&
         ifNoneMatch.split(",").some((tag) => [`"${hash}"`, "*"].includes(tag.trim().replace(/^W\//, "")))
-      : since !== undefined && Math.floor(modified.getTime() / 1000) * 1000 <= Date.parse(since);
-  if (fresh && (request.method === "GET" || request.method === "HEAD")) {
+      : ifModifiedSince !== undefined && Math.floor(modified.getTime() / 1000) * 1000 <= Date.parse(ifModifiedSince);
+  if (isNotModified && (request.method === "GET" || request.method === "HEAD")) {
     reply.code(304).send();
     return;
   }

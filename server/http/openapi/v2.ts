@@ -40,8 +40,8 @@ function shortHash(text: string): string {
  * collectSharedParameters.
  */
 class SharedParameters {
-  private readonly names = new Map<string, string>();
-  private readonly byKey = new Map<string, OpenApiDocument>();
+  private readonly keysByJson = new Map<string, string>();
+  private readonly parametersByKey = new Map<string, OpenApiDocument>();
 
   toReference(param: OpenApiDocument): OpenApiDocument {
     const { name, in: location } = param as { name: string; in: string };
@@ -54,17 +54,17 @@ class SharedParameters {
     )
       return param;
     const text = JSON.stringify(param);
-    let key = this.names.get(text);
+    let key = this.keysByJson.get(text);
     if (key === undefined) {
       key = `${name}-${shortHash(text)}`;
-      this.names.set(text, key);
-      this.byKey.set(key, param);
+      this.keysByJson.set(text, key);
+      this.parametersByKey.set(key, param);
     }
     return { $ref: `#/parameters/${key}` };
   }
 
   toDocument(): OpenApiDocument {
-    return Object.fromEntries([...this.byKey].sort(([a], [b]) => (a < b ? -1 : 1)));
+    return Object.fromEntries([...this.parametersByKey].sort(([a], [b]) => (a < b ? -1 : 1)));
   }
 }
 

@@ -61,10 +61,10 @@ const OP_FIELDS = ["op", "path", "from"] as const;
  * Throws the type errors that Go reports when it decodes a patch. They name the handler's own types, or those of the
  * json-patch library if field validation is off.
  */
-function checkShape(patch: unknown, ignore: boolean): void {
-  const prefix = ignore ? "" : "error decoding patch: ";
-  const listType = ignore ? "jsonpatch.Patch" : "[]handlers.jsonPatchOp";
-  const itemType = ignore ? "jsonpatch.Operation" : "handlers.jsonPatchOp";
+function checkShape(patch: unknown, skipsValidation: boolean): void {
+  const prefix = skipsValidation ? "" : "error decoding patch: ";
+  const listType = skipsValidation ? "jsonpatch.Patch" : "[]handlers.jsonPatchOp";
+  const itemType = skipsValidation ? "jsonpatch.Operation" : "handlers.jsonPatchOp";
   if (patch === null || patch === undefined) return;
   if (!Array.isArray(patch))
     throw badRequest(`${prefix}json: cannot unmarshal ${jsonKind(patch)} into Go value of type ${listType}`);
@@ -72,7 +72,7 @@ function checkShape(patch: unknown, ignore: boolean): void {
     if (op === null) continue;
     if (!isObject(op))
       throw badRequest(`${prefix}json: cannot unmarshal ${jsonKind(op)} into Go value of type ${itemType}`);
-    if (ignore) continue;
+    if (skipsValidation) continue;
     checkNumbers(op.value, prefix, "struct field jsonPatchOp.value");
     for (const name of OP_FIELDS) {
       const value = op[name];
@@ -105,9 +105,9 @@ export function jsonPatchStrictErrors(patch: unknown): string[] {
  * Throws a 400 for an invalid patch, a 413 for too many operations, a 422 for a failing operation.
  */
 export function applyJsonPatch<T>(doc: T, patch: unknown, options: PatchDecoding = {}): T {
-  const ignore = options.fieldValidation === "Ignore";
-  const ops = patchValue(patch, ignore ? "" : "error decoding patch: ");
-  checkShape(ops, ignore);
+  const skipsValidation = options.fieldValidation === "Ignore";
+  const ops = patchValue(patch, skipsValidation ? "" : "error decoding patch: ");
+  checkShape(ops, skipsValidation);
   const list = (ops ?? []) as (Record<string, unknown> | null)[];
   if (list.length > MAX_OPERATIONS) {
     throw customError(
@@ -127,10 +127,10 @@ export function applyJsonPatch<T>(doc: T, patch: unknown, options: PatchDecoding
 
 /** Applies operations that are already validated. Throws JsonPatchError. */
 export function applyOperations<T>(doc: T, operations: readonly (Readonly<Record<string, unknown>> | null)[]): T {
-  const state = new JsonPatcher(doc as PatchContainer);
-  for (const op of operations) state.run(op ?? {});
-  if (nestsTooDeep(state.root)) throw new JsonPatchError("exceeded max depth");
-  return state.root as T;
+  const patcher = new JsonPatcher(doc as PatchContainer);
+  for (const op of operations) patcher.run(op ?? {});
+  if (nestsTooDeep(patcher.root)) throw new JsonPatchError("exceeded max depth");
+  return patcher.root as T;
 }
 
 /** Unescapes one segment of a JSON Pointer. */
@@ -146,7 +146,7 @@ class JsonPatcher {
   run(op: Readonly<Record<string, unknown>>): void {
     switch (op.op) {
       case "add": {
-        const path = pointer(op.path, `add operation failed to decode path: ${MISSING}`);
+        const path = requirePointer(op.path, `add operation failed to decode path: ${MISSING}`);
         const [container, key] =
           this.findParent(path, true) ??
           fail(`add operation does not apply: doc is missing path: "${path}": ${MISSING}`);
@@ -154,7 +154,7 @@ class JsonPatcher {
         break;
       }
       case "remove": {
-        const path = pointer(op.path, `remove operation failed to decode path: ${MISSING}`);
+        const path = requirePointer(op.path, `remove operation failed to decode path: ${MISSING}`);
         const [container, key] =
           this.findParent(path, true) ??
           fail(`remove operation does not apply: doc is missing path: "${path}": ${MISSING}`);
@@ -162,10 +162,10 @@ class JsonPatcher {
         break;
       }
       case "replace":
-        this.replace(pointer(op.path, `replace operation failed to decode path: ${NO_PATH}`), op);
+        this.replace(requirePointer(op.path, `replace operation failed to decode path: ${NO_PATH}`), op);
         break;
       case "move": {
-        const source = pointer(op.from, `move operation failed to decode from: ${NO_FROM}`);
+        const source = requirePointer(op.from, `move operation failed to decode from: ${NO_FROM}`);
         const [from, key] =
           this.findParent(source, true) ??
           fail(`move operation does not apply: doc is missing from path: ${source}: ${MISSING}`);
@@ -174,7 +174,7 @@ class JsonPatcher {
           remove(from, key);
           return found;
         });
-        const path = pointer(op.path, `move operation failed to decode path: ${NO_PATH}`);
+        const path = requirePointer(op.path, `move operation failed to decode path: ${NO_PATH}`);
         const [to, target] =
           this.findParent(path, true) ??
           fail(`move operation does not apply: doc is missing destination path: ${path}: ${MISSING}`);
@@ -185,7 +185,7 @@ class JsonPatcher {
         this.copy(op);
         break;
       case "test":
-        this.test(pointer(op.path, `test operation failed to decode path: ${NO_PATH}`), op);
+        this.test(requirePointer(op.path, `test operation failed to decode path: ${NO_PATH}`), op);
         break;
       default:
         throw new JsonPatchError(`Unexpected kind: ${typeof op.op === "string" ? op.op : "unknown"}`);
@@ -193,12 +193,12 @@ class JsonPatcher {
   }
 
   private copy(op: Readonly<Record<string, unknown>>): void {
-    const source = pointer(op.from, `copy operation failed to decode from: ${NO_FROM}`);
+    const source = requirePointer(op.from, `copy operation failed to decode from: ${NO_FROM}`);
     const [from, key] =
       this.findParent(source, false) ??
       fail(`copy operation does not apply: doc is missing from path: ${source}: ${MISSING}`);
     const copied = withErrorContext(`error in copy for from: '${source}'`, () => get(from, key));
-    const path = pointer(op.path, `copy operation failed to decode path: ${MISSING}`);
+    const path = requirePointer(op.path, `copy operation failed to decode path: ${MISSING}`);
     const [to, target] =
       this.findParent(path, true) ??
       fail(`copy operation does not apply: doc is missing destination path: ${path}: ${MISSING}`);
@@ -246,16 +246,16 @@ class JsonPatcher {
    * Resolves a JSON Pointer to its parent container and last token, or undefined. With `forWrite`, the containers on
    * the path are replaced by mutable copies. As upstream, text before the first slash is ignored.
    */
-  private findParent(path: string, write: boolean): [PatchContainer, string] | undefined {
+  private findParent(path: string, forWrite: boolean): [PatchContainer, string] | undefined {
     const tokens = path.split("/");
     if (tokens.length < 2) return undefined;
-    if (write) this.root = this.copyOnWrite(this.root);
+    if (forWrite) this.root = this.copyOnWrite(this.root);
     let parent = this.root;
     for (let i = 1; i < tokens.length - 1; i++) {
       const key = decodeToken(tokens[i]);
-      const next = find(parent, key);
+      const next = tryGet(parent, key);
       if (typeof next !== "object" || next === null) return undefined;
-      if (!write) {
+      if (!forWrite) {
         parent = next as PatchContainer;
         continue;
       }
@@ -296,7 +296,8 @@ function withErrorContext<T>(errorContext: string, run: () => T): T {
   }
 }
 
-const pointer = (value: unknown, otherwise: string): string => (typeof value === "string" ? value : fail(otherwise));
+const requirePointer = (value: unknown, errorMessage: string): string =>
+  typeof value === "string" ? value : fail(errorMessage);
 
 const value = (op: Readonly<Record<string, unknown>>): unknown => op.value ?? null;
 
@@ -320,7 +321,7 @@ function get(container: PatchContainer, key: string): unknown {
 }
 
 /** Like `get`, but returns undefined for an invalid index. */
-function find(container: PatchContainer, key: string): unknown {
+function tryGet(container: PatchContainer, key: string): unknown {
   try {
     return get(container, key);
   } catch (error) {

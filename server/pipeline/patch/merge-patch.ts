@@ -10,11 +10,11 @@ import { checkNumbers, type PatchDecoding, patchValue } from "./json-patch.js";
  * The exception, as upstream, is that an array replaces the document if field validation is off.
  */
 export function applyMergePatch<T>(doc: T, patch: unknown, options: PatchDecoding = {}): T {
-  const ignore = options.fieldValidation === "Ignore";
-  const patchDocument = ignore ? readUnchecked(patch) : patchValue(patch, "error decoding patch: ");
-  if (!ignore) checkNumbers(patchDocument, "error decoding patch: ", "value");
+  const skipsValidation = options.fieldValidation === "Ignore";
+  const patchDocument = skipsValidation ? readUnchecked(patch) : patchValue(patch, "error decoding patch: ");
+  if (!skipsValidation) checkNumbers(patchDocument, "error decoding patch: ", "value");
   if (isObject(patchDocument)) return merge(doc as PatchDocument, patchDocument) as T;
-  if (patchDocument !== null && patchDocument !== undefined && !ignore) {
+  if (patchDocument !== null && patchDocument !== undefined && !skipsValidation) {
     throw badRequest(
       `error decoding patch: json: cannot unmarshal ${jsonKind(patchDocument)} into Go value of type map[string]interface {}`,
     );

@@ -47,9 +47,9 @@ export function mergeScalars(original: readonly PatchItem[], patch: readonly Pat
   /** The positions of the values that occur more than once. */
   const positions = new Map<PatchItem, Set<number>>();
   items.forEach((item, i) => {
-    const before = firstIndexes.get(item);
-    if (before === undefined) firstIndexes.set(item, i);
-    else positions.set(item, (positions.get(item) ?? new Set([before])).add(i));
+    const firstIndex = firstIndexes.get(item);
+    if (firstIndex === undefined) firstIndexes.set(item, i);
+    else positions.set(item, (positions.get(item) ?? new Set([firstIndex])).add(i));
   });
   let last = items.length - 1;
   for (let i = 0; i < last; i++) {
@@ -60,10 +60,10 @@ export function mergeScalars(original: readonly PatchItem[], patch: readonly Pat
       // the item that fills the gap may be another duplicate
       while (position <= last && items[position] === items[i]) {
         // Move the last item into the duplicate's slot, and update the recorded positions of both values.
-        const moved = positions.get(items[last]);
-        moved?.delete(last);
+        const lastItemPositions = positions.get(items[last]);
+        lastItemPositions?.delete(last);
         itemPositions.delete(position);
-        if (position < last) moved?.add(position);
+        if (position < last) lastItemPositions?.add(position);
         items[position] = items[last--];
       }
     }
@@ -73,8 +73,8 @@ export function mergeScalars(original: readonly PatchItem[], patch: readonly Pat
 
 /** Applies the `$deleteFromPrimitiveList` directive. */
 export function deleteScalars(original: readonly PatchItem[], removed: readonly PatchItem[]): PatchItem[] {
-  const result = new Set(removed);
-  return original.filter((item) => !result.has(item));
+  const removedItems = new Set(removed);
+  return original.filter((item) => !removedItems.has(item));
 }
 
 const keyOf = (item: PatchItem, mergeKey: string): unknown => (isObject(item) ? item[mergeKey] : undefined);
@@ -96,25 +96,25 @@ export function partition(
   for (const item of merged) {
     if (!isObject(item)) throw notAMapError(item);
     if (!Object.hasOwn(item, mergeKey)) throw missingMergeKeyError(item, mergeKey);
-    keys ??= new Set(patchItems.map((other, i) => (isObject(other) ? other[mergeKey] : notMap(i))));
+    keys ??= new Set(patchItems.map((other, i) => (isObject(other) ? other[mergeKey] : throwNotAMap(i))));
     (keys.has(item[mergeKey]) ? inPatch : rest).push(item);
   }
   return [inPatch, rest];
 }
 
-function notMap(i: number): never {
+function throwNotAMap(i: number): never {
   throw bareError(`value for key ${i} is not a map`);
 }
 
 /** Returns a function that finds the index of an item in a list, by merge key for maps; -1 when it is not there. */
 function createIndexLookup(list: readonly PatchItem[], mergeKey: string, kind: ItemKind): (item: PatchItem) => number {
-  const nameOf = (item: PatchItem): unknown => (kind === "map" ? keyOf(item, mergeKey) : item);
+  const identityOf = (item: PatchItem): unknown => (kind === "map" ? keyOf(item, mergeKey) : item);
   const firstIndexes = new Map<unknown, number>();
   list.forEach((item, i) => {
-    const name = nameOf(item);
-    if (!firstIndexes.has(name)) firstIndexes.set(name, i);
+    const identity = identityOf(item);
+    if (!firstIndexes.has(identity)) firstIndexes.set(identity, i);
   });
-  return (item) => firstIndexes.get(nameOf(item)) ?? -1;
+  return (item) => firstIndexes.get(identityOf(item)) ?? -1;
 }
 
 /** Sorts items by their position in `order`. Items marked `$patch: delete` go last. */
@@ -168,19 +168,23 @@ export function normalizeOrder(
   serverOrder: readonly PatchItem[],
   { mergeKey, kind }: ItemIdentity,
 ): PatchItem[] {
-  const right = sortBy(patch, patchOrder, mergeKey, kind);
-  const left = sortBy(serverOnly, serverOrder, mergeKey, kind);
+  const patchItems = sortBy(patch, patchOrder, mergeKey, kind);
+  const serverItems = sortBy(serverOnly, serverOrder, mergeKey, kind);
   const serverPosition = createIndexLookup(serverOrder, mergeKey, kind);
   const result: PatchItem[] = [];
   let i = 0;
   let j = 0;
-  while (i < left.length || j < right.length) {
-    if (i >= left.length) result.push(right[j++]);
-    else if (j >= right.length) result.push(left[i++]);
+  while (i < serverItems.length || j < patchItems.length) {
+    if (i >= serverItems.length) result.push(patchItems[j++]);
+    else if (j >= patchItems.length) result.push(serverItems[i++]);
     else {
-      const leftPosition = serverPosition(left[i]);
-      const rightPosition = serverPosition(right[j]);
-      result.push(leftPosition >= 0 && rightPosition >= 0 && leftPosition < rightPosition ? left[i++] : right[j++]);
+      const serverItemPosition = serverPosition(serverItems[i]);
+      const patchItemPosition = serverPosition(patchItems[j]);
+      result.push(
+        serverItemPosition >= 0 && patchItemPosition >= 0 && serverItemPosition < patchItemPosition
+          ? serverItems[i++]
+          : patchItems[j++],
+      );
     }
   }
   return result;

@@ -45,28 +45,28 @@ export function applyStrategicMergePatch<T>(schema: BuiltInSchema, doc: T, patch
   return mergeMap(doc as PatchDocument, patchDocument, { k: "struct", name: schema.name }) as T;
 }
 
-const badArgType = (expected: string, actual: unknown) =>
+const wrongTypeError = (expected: string, actual: unknown) =>
   bareError(`expected a ${expected}, but received a ${goTypeOf(actual) ?? "%!s(<nil>)"}`);
-const noMergeKey = (item: PatchDocument, key: string) =>
+const missingMergeKeyError = (item: PatchDocument, key: string) =>
   bareError(`map: ${goPlain(item)} does not contain declared merge key: ${key}`);
-const badPatchType = (directive: unknown, item: PatchDocument) =>
+const unknownDirectiveError = (directive: unknown, item: PatchDocument) =>
   bareError(`unknown patch type: ${goPlain(directive)} in map: ${goPlain(item)}`);
 
 /** Merges a patch map into a map of the given type. */
-function mergeMap(original: PatchDocument, patchIn: PatchDocument, schema: PatchSchema): PatchDocument {
-  if (Object.hasOwn(patchIn, DIRECTIVE)) {
-    const { [DIRECTIVE]: directive, ...rest } = patchIn;
+function mergeMap(original: PatchDocument, inputPatch: PatchDocument, schema: PatchSchema): PatchDocument {
+  if (Object.hasOwn(inputPatch, DIRECTIVE)) {
+    const { [DIRECTIVE]: directive, ...rest } = inputPatch;
     if (directive === "replace") return rest;
     if (directive === "delete") return {};
-    throw badPatchType(directive, patchIn);
+    throw unknownDirectiveError(directive, inputPatch);
   }
-  const patch = { ...patchIn };
+  const patch = { ...inputPatch };
   const result = retainKeys(original, patch);
   applyElementOrder(result, patch, schema);
 
   for (const [patchKey, value] of Object.entries(patch)) {
-    const deletion = patchKey.startsWith(DELETE_PRIMITIVES);
-    const key = deletion ? listName(patchKey, DELETE_PRIMITIVES, "primitive list") : patchKey;
+    const isScalarDeletion = patchKey.startsWith(DELETE_PRIMITIVES);
+    const key = isScalarDeletion ? listName(patchKey, DELETE_PRIMITIVES, "primitive list") : patchKey;
     if (value === null || value === undefined) {
       delete result[key];
       continue;
@@ -74,11 +74,11 @@ function mergeMap(original: PatchDocument, patchIn: PatchDocument, schema: Patch
     const current = Object.hasOwn(result, key) ? result[key] : undefined;
     // The field is new or has changed type, so there is nothing to merge with.
     if (current === undefined || goTypeOf(current) !== goTypeOf(value)) {
-      if (!deletion) set(result, key, removeDirectives(withoutNulls(value)));
+      if (!isScalarDeletion) setOrDelete(result, key, removeDirectives(withoutNulls(value)));
       continue;
     }
     if (isObject(value)) {
-      const meta = lookup(schema, key);
+      const meta = lookupField(schema, key);
       setOwnProperty(
         result,
         key,
@@ -86,7 +86,7 @@ function mergeMap(original: PatchDocument, patchIn: PatchDocument, schema: Patch
       );
     } else if (Array.isArray(value)) {
       const meta = lookupList(schema, key);
-      result[key] = mergeList(current as PatchItem[], value, meta, deletion);
+      result[key] = mergeList(current as PatchItem[], value, meta, isScalarDeletion);
     } else {
       setOwnProperty(result, key, value);
     }
@@ -94,7 +94,7 @@ function mergeMap(original: PatchDocument, patchIn: PatchDocument, schema: Patch
   return result;
 }
 
-function set(result: PatchDocument, key: string, value: unknown): void {
+function setOrDelete(result: PatchDocument, key: string, value: unknown): void {
   if (value === undefined) delete result[key];
   else setOwnProperty(result, key, value);
 }
@@ -131,12 +131,12 @@ function applyElementOrder(result: PatchDocument, patch: PatchDocument, schema: 
     if (!key.startsWith(ELEMENT_ORDER)) continue;
     const order = patch[key];
     delete patch[key];
-    if (!Array.isArray(order)) throw badArgType("[]interface {}", order);
+    if (!Array.isArray(order)) throw wrongTypeError("[]interface {}", order);
     const name = listName(key, ELEMENT_ORDER, "setElementOrder list");
     const current = result[name];
     const patched = patch[name];
-    if (Object.hasOwn(result, name) && !Array.isArray(current)) throw badArgType("[]interface {}", current);
-    if (Object.hasOwn(patch, name) && !Array.isArray(patched)) throw badArgType("[]interface {}", patched);
+    if (Object.hasOwn(result, name) && !Array.isArray(current)) throw wrongTypeError("[]interface {}", current);
+    if (Object.hasOwn(patch, name) && !Array.isArray(patched)) throw wrongTypeError("[]interface {}", patched);
     const live = current as PatchItem[] | undefined;
     const patchItems = patched as PatchItem[] | undefined;
     const meta = lookupList(schema, name);
@@ -180,18 +180,18 @@ function mergeList(
   original: readonly PatchItem[],
   patch: readonly PatchItem[],
   meta: ListMeta,
-  deletion: boolean,
+  isScalarDeletion: boolean,
 ): PatchItem[] {
-  if (meta.strategy !== "merge" && !deletion) return patch as PatchItem[];
+  if (meta.strategy !== "merge" && !isScalarDeletion) return patch as PatchItem[];
   if (original.length === 0 && patch.length === 0) return original as PatchItem[];
   const kind = sliceElementType(original, patch);
   if (kind !== "map") {
-    if (deletion) return deleteScalars(original, patch);
+    if (isScalarDeletion) return deleteScalars(original, patch);
     const merged = mergeScalars(original, patch);
     const [inPatch, serverOnly] = partition(merged, patch, meta.mergeKey);
     return normalizeOrder(inPatch, serverOnly, patch, original, { mergeKey: meta.mergeKey, kind });
   }
-  if (meta.mergeKey === "") throw bareError(`cannot merge lists without merge key for ${kindName(meta.type)}`);
+  if (meta.mergeKey === "") throw bareError(`cannot merge lists without merge key for ${goKindName(meta.type)}`);
   const [live, patchItems] = applyItemDirectives(original as PatchDocument[], patch as PatchDocument[], meta.mergeKey);
   const merged = live.slice();
   const positions = new Map<unknown, number>();
@@ -200,7 +200,7 @@ function mergeList(
       positions.set(item[meta.mergeKey], i);
   });
   for (const item of patchItems) {
-    if (!Object.hasOwn(item, meta.mergeKey)) throw noMergeKey(item, meta.mergeKey);
+    if (!Object.hasOwn(item, meta.mergeKey)) throw missingMergeKeyError(item, meta.mergeKey);
     const key = item[meta.mergeKey];
     const index = positions.get(key);
     if (index === undefined) {
@@ -232,14 +232,14 @@ function applyItemDirectives(
     }
     const directive = item[DIRECTIVE];
     if (directive === "delete") {
-      if (!Object.hasOwn(item, mergeKey)) throw noMergeKey(item, mergeKey);
+      if (!Object.hasOwn(item, mergeKey)) throw missingMergeKeyError(item, mergeKey);
       deletedKeys.add(item[mergeKey]);
     } else if (directive === "replace") {
       replace = true;
     } else if (directive === "merge") {
       throw bareError("merging lists cannot yet be specified in the patch");
     } else {
-      throw badPatchType(directive, item);
+      throw unknownDirectiveError(directive, item);
     }
   }
   if (replace) return [withoutDirectives, []];
@@ -252,7 +252,7 @@ function applyItemDirectives(
 }
 
 /** Returns the name of a type's Go reflect.Kind, for error messages. */
-function kindName(schema: PatchSchema): string {
+function goKindName(schema: PatchSchema): string {
   if (!schema) return "interface";
   if (schema.ptr) return "ptr";
   if (schema.k === "list") return "slice";
@@ -274,10 +274,10 @@ function strategyOf(field: FieldFact): string {
  * Looks up a field's patch metadata. Like encoding/json the lookup falls back to a match that ignores case. Source:
  * forked json LookupPatchMetadataForStruct.
  */
-function lookup(schema: PatchSchema, key: string): FieldMeta {
+function lookupField(schema: PatchSchema, key: string): FieldMeta {
   if (schema && schema.k !== "struct" && schema.k !== "special") {
     throw bareError(
-      `merging an object in json but data type is not struct, instead is: ${kindName({ ...schema, ptr: undefined } as TypeRef)}`,
+      `merging an object in json but data type is not struct, instead is: ${goKindName({ ...schema, ptr: undefined } as TypeRef)}`,
     );
   }
   const fields = schema?.k === "struct" ? fieldsOf(schema.name) : undefined;
@@ -294,10 +294,10 @@ function lookup(schema: PatchSchema, key: string): FieldMeta {
 }
 
 function lookupList(schema: PatchSchema, key: string): ListMeta {
-  const meta = lookup(schema, key);
+  const meta = lookupField(schema, key);
   if (meta.type.k !== "list") {
     if (meta.type.k === "scalar" && meta.type.name === "bytes") return { ...meta, type: undefined };
-    throw bareError(`expected slice or array type, but got: ${kindName(schema)}`);
+    throw bareError(`expected slice or array type, but got: ${goKindName(schema)}`);
   }
   if (meta.type.of.k === "list") throw bareError("unexpected slice of slice");
   return { type: meta.type.of, strategy: meta.strategy, mergeKey: meta.mergeKey };

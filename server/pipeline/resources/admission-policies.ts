@@ -22,7 +22,7 @@ type PolicyPermissionCheck<T> = (
 ) => string | undefined;
 
 /** Creates a validation hook for a permission check. A denial is reported only if the object is otherwise valid. */
-const hook = <T extends ApiObject>(path: string, check: PolicyPermissionCheck<T>): ResourceHook<T> => ({
+const createPermissionHook = <T extends ApiObject>(path: string, check: PolicyPermissionCheck<T>): ResourceHook<T> => ({
   validate(
     object: T,
     old: T | undefined,
@@ -31,11 +31,11 @@ const hook = <T extends ApiObject>(path: string, check: PolicyPermissionCheck<T>
     services: DecisionServices,
   ): FieldError[] {
     if (subresource !== "" || ctx.trusted || isPrivileged(ctx.user)) return [];
-    const text = check(object, old, ctx, services);
-    if (text === undefined) return [];
+    const denial = check(object, old, ctx, services);
+    if (denial === undefined) return [];
     const { release } = services.kinds;
     const errors = old ? kind.validateUpdate?.(object, old, release) : kind.validate?.(object, release);
-    return errors?.length ? [] : [forbidden(path, text)];
+    return errors?.length ? [] : [forbidden(path, denial)];
   },
 });
 
@@ -58,8 +58,8 @@ function formatUser({ name, uid = "", groups, extra = {} }: UserInfo): string {
 }
 
 const checkPolicy: PolicyPermissionCheck<PolicyObject> = (object, old, { user }, services) => {
-  const [kind, before]: readonly (ParamKind | undefined)[] = [object.spec?.paramKind, old?.spec?.paramKind];
-  if (!kind || (before?.kind === kind.kind && before?.apiVersion === kind.apiVersion)) return undefined;
+  const [kind, oldParamKind]: readonly (ParamKind | undefined)[] = [object.spec?.paramKind, old?.spec?.paramKind];
+  if (!kind || (oldParamKind?.kind === kind.kind && oldParamKind?.apiVersion === kind.apiVersion)) return undefined;
   const { group, resource } = resolveParamResource(kind, services);
   // a permission for one namespace or for some names is not enough
   if (
@@ -76,7 +76,7 @@ const checkPolicy: PolicyPermissionCheck<PolicyObject> = (object, old, { user },
  */
 const checkBinding =
   (
-    policies: string,
+    policyResource: string,
     formatDenial: (user: string, verb: string) => string,
   ): PolicyPermissionCheck<PolicyBindingObject> =>
   (object, _old, { user }, services) => {
@@ -85,7 +85,7 @@ const checkBinding =
     const policyName: string = object.spec?.policyName ?? "";
     const policy = lookupObject(
       services,
-      typedResource<PolicyObject>("admissionregistration.k8s.io", policies),
+      typedResource<PolicyObject>("admissionregistration.k8s.io", policyResource),
       policyName,
     );
     const kind: ParamKind | undefined = policy?.spec?.paramKind;
@@ -105,27 +105,35 @@ const checkBinding =
     };
     if (services.authorizer.authorize(attributes).allowed) return undefined;
     const userLabel = formatUser(user);
-    const all = `to determine minimum required permissions and user ${userLabel} does not have "${verb}" permission for all groups, versions and resources`;
-    if (!policy) return `unable to get policy ${policyName} ${all}`;
-    if (!known) return `unable to resolve paramKind &{${kind?.apiVersion} ${kind?.kind}} ${all}`;
+    const messageSuffix = `to determine minimum required permissions and user ${userLabel} does not have "${verb}" permission for all groups, versions and resources`;
+    if (!policy) return `unable to get policy ${policyName} ${messageSuffix}`;
+    if (!known) return `unable to resolve paramKind &{${kind?.apiVersion} ${kind?.kind}} ${messageSuffix}`;
     return formatDenial(userLabel, verb);
   };
 
-const POLICIES = hook("spec.paramKind", checkPolicy);
-const bindings = (policies: string, formatDenial: (user: string, verb: string) => string): ResourceHook =>
-  hook("spec.paramRef", checkBinding(policies, formatDenial));
-const ON_OBJECT = "permission on the object referenced by paramRef";
+const POLICY_HOOK = createPermissionHook("spec.paramKind", checkPolicy);
+const createBindingHook = (
+  policyResource: string,
+  formatDenial: (user: string, verb: string) => string,
+): ResourceHook => createPermissionHook("spec.paramRef", checkBinding(policyResource, formatDenial));
+const DENIAL_SUFFIX = "permission on the object referenced by paramRef";
 
 export const admissionPolicyHooks: readonly (readonly [string, ResourceHook])[] = [
-  ["admissionregistration.k8s.io/validatingadmissionpolicies", POLICIES],
-  ["admissionregistration.k8s.io/mutatingadmissionpolicies", POLICIES],
+  ["admissionregistration.k8s.io/validatingadmissionpolicies", POLICY_HOOK],
+  ["admissionregistration.k8s.io/mutatingadmissionpolicies", POLICY_HOOK],
   [
     "admissionregistration.k8s.io/validatingadmissionpolicybindings",
-    bindings("validatingadmissionpolicies", (user, verb) => `user ${user} does not have "${verb}" ${ON_OBJECT}`),
+    createBindingHook(
+      "validatingadmissionpolicies",
+      (user, verb) => `user ${user} does not have "${verb}" ${DENIAL_SUFFIX}`,
+    ),
   ],
   [
     "admissionregistration.k8s.io/mutatingadmissionpolicybindings",
     // upstream swaps the user and the verb in this message
-    bindings("mutatingadmissionpolicies", (user, verb) => `user ${verb} does not have "${user}" ${ON_OBJECT}`),
+    createBindingHook(
+      "mutatingadmissionpolicies",
+      (user, verb) => `user ${verb} does not have "${user}" ${DENIAL_SUFFIX}`,
+    ),
   ],
 ];

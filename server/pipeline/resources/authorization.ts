@@ -60,26 +60,31 @@ function attributesFromSpec(
  * Source: BuildEvaluationError.
  */
 function selectorErrors({ fieldSelector, labelSelector }: v1.ResourceAttributes = {}): string {
-  const field = validateSelector(fieldSelector, parseFieldSelector, ({ operator, values }) => {
+  const invalidInFields = findInvalidPortion(fieldSelector, parseFieldSelector, ({ operator, values }) => {
     if (values?.length !== 1 || !["In", "NotIn"].includes(operator)) throw new Error("not supported");
   });
-  const label = validateSelector(labelSelector, parseLabelSelector, (requirement) =>
+  const invalidInLabels = findInvalidPortion(labelSelector, parseLabelSelector, (requirement) =>
     labelSelectorAsSelector({ matchExpressions: [requirement] }),
   );
-  const ignoredWarning = (name: string, found: string | undefined): string[] =>
-    found
-      ? [`spec.resourceAttributes.${name} ${found === "some" ? "partially ignored" : "ignored"} due to parse error`]
+  const ignoredWarning = (name: string, invalidPortion: string | undefined): string[] =>
+    invalidPortion
+      ? [
+          `spec.resourceAttributes.${name} ${invalidPortion === "some" ? "partially ignored" : "ignored"} due to parse error`,
+        ]
       : [];
-  return [...ignoredWarning("fieldSelector", field), ...ignoredWarning("labelSelector", label)].join("; ");
+  return [
+    ...ignoredWarning("fieldSelector", invalidInFields),
+    ...ignoredWarning("labelSelector", invalidInLabels),
+  ].join("; ");
 }
 
 /** Returns whether "all" or only "some" of a selector's requirements are invalid, or undefined if it is valid. */
-function validateSelector(
+function findInvalidPortion(
   selector: { rawSelector?: string; requirements?: readonly LabelSelectorRequirement[] } | undefined,
   parse: (raw: string) => unknown,
   check: (requirement: LabelSelectorRequirement) => unknown,
 ): "all" | "some" | undefined {
-  const fails = (run: () => unknown): boolean => {
+  const throws = (run: () => unknown): boolean => {
     try {
       run();
       return false;
@@ -89,8 +94,8 @@ function validateSelector(
   };
   const requirements = selector?.requirements ?? [];
   if (!requirements.length)
-    return selector?.rawSelector && fails(() => parse(selector.rawSelector as string)) ? "all" : undefined;
-  const invalid = requirements.filter((requirement) => fails(() => check(requirement))).length;
+    return selector?.rawSelector && throws(() => parse(selector.rawSelector as string)) ? "all" : undefined;
+  const invalid = requirements.filter((requirement) => throws(() => check(requirement))).length;
   if (invalid === 0) return undefined;
   return invalid === requirements.length ? "all" : "some";
 }

@@ -13,11 +13,11 @@ const status = (name: string, healthy: boolean, message: string): ComponentStatu
 });
 
 /** Reports component health. etcd is always healthy, and the other components are healthy if `controllersEnabled` is true. */
-export const componentStatuses = (controllers: boolean): ResourceHook => ({
+export const componentStatuses = (controllersEnabled: boolean): ResourceHook => ({
   computed: () =>
     [
       ...Object.entries(PORTS).map(([name, port]) =>
-        controllers
+        controllersEnabled
           ? status(name, true, "ok")
           : status(
               name,

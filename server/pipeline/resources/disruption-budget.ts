@@ -21,12 +21,12 @@ import type { RequestContext, Services } from "../types.js";
  */
 
 const RESOURCE = { group: "policy", resource: "poddisruptionbudget" };
-const TOO_MANY = "Cannot evict pod as it would violate the pod's disruption budget.";
+const VIOLATION_MESSAGE = "Cannot evict pod as it would violate the pod's disruption budget.";
 /** The maximum number of approved evictions that the controller has not observed yet. */
 const MAX_DISRUPTED_PODS = 2000;
 
 const tooManyRequests = (message: string, retryAfterSeconds?: number): ApiError =>
-  customError(429, "TooManyRequests", TOO_MANY, {
+  customError(429, "TooManyRequests", VIOLATION_MESSAGE, {
     causes: [{ reason: "DisruptionBudget", message }],
     ...(retryAfterSeconds ? { retryAfterSeconds } : {}),
   });
@@ -51,14 +51,14 @@ function budgetViolationError(
   condition: Condition | undefined,
 ): ApiError {
   const { currentHealthy: healthy = 0, desiredHealthy: desired = 0 } = status;
-  const blocking = condition?.status === "False" && condition.message ? condition : undefined;
-  if (blocking?.reason === "SyncFailed")
+  const blockingCondition = condition?.status === "False" && condition.message ? condition : undefined;
+  if (blockingCondition?.reason === "SyncFailed")
     return tooManyRequests(
-      `The disruption budget ${name} does not allow evicting pods currently because it failed sync: ${blocking.message}`,
+      `The disruption budget ${name} does not allow evicting pods currently because it failed sync: ${blockingCondition.message}`,
     );
   if (healthy <= desired)
     return tooManyRequests(`The disruption budget ${name} needs ${desired} healthy pods and has ${healthy} currently`);
-  const reason = blocking ? ` (${blocking.reason}): ${blocking.message}` : "";
+  const reason = blockingCondition ? ` (${blockingCondition.reason}): ${blockingCondition.message}` : "";
   return tooManyRequests(`The disruption budget ${name} does not allow evicting pods currently${reason}`);
 }
 
@@ -83,8 +83,8 @@ function checkAndDecrement(
   const status: PodDisruptionBudgetStatus = budget.status ?? emptyStruct();
   const allowed = status.disruptionsAllowed ?? 0;
   if ((status.observedGeneration ?? 0) < (budget.metadata.generation ?? 0)) throw createBudgetBusyError(name);
-  const negative = "pdb disruptions allowed is negative";
-  if (allowed < 0) throw budgetForbiddenError(name, negative, negative, release);
+  const negativeMessage = "pdb disruptions allowed is negative";
+  if (allowed < 0) throw budgetForbiddenError(name, negativeMessage, negativeMessage, release);
   if (Object.keys(status.disruptedPods ?? {}).length > MAX_DISRUPTED_PODS)
     throw budgetForbiddenError(
       name,
@@ -116,14 +116,14 @@ export async function takeDisruption(
     checkAndDecrement(budget, pod, now, services.kinds.release);
     return;
   }
-  const self: RequestContext = {
+  const apiServerContext: RequestContext = {
     ...ctx,
     user: { name: "system:apiserver", groups: ["system:masters"] },
     userAgent: "kube-apiserver",
     fieldManager: "",
   };
   const kind = services.kinds.require(POD_DISRUPTION_BUDGETS);
-  await modify(services, self, { kind, namespace, name, subresource: "status" }, (current) => ({
+  await modify(services, apiServerContext, { kind, namespace, name, subresource: "status" }, (current) => ({
     ...current,
     status: checkAndDecrement(current, pod, now, services.kinds.release),
   }));

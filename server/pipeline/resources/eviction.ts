@@ -16,7 +16,7 @@ import { withPodCondition } from "./pod-conditions.js";
 
 type EvictionOptions = DeleteParameters & { readonly dryRun?: readonly string[] };
 
-const SUBJECT = { group: "policy", kind: "Eviction" };
+const EVICTION_KIND = { group: "policy", kind: "Eviction" };
 /** Limits the retries after a conflict, for a pod that needs no budget check. */
 const MAX_ATTEMPTS = 20;
 
@@ -33,7 +33,7 @@ export async function evict(
   const { options, ctx } = await decideWithoutWrite(services, (attempt) =>
     readEviction(input, target, request, attempt),
   );
-  const pinned = options.preconditions?.resourceVersion !== undefined;
+  const hasVersionPrecondition = options.preconditions?.resourceVersion !== undefined;
   for (let attempt = 1; ; attempt++) {
     const pod = get(services, target).object;
     if (!canIgnoreBudget(pod)) {
@@ -46,11 +46,11 @@ export async function evict(
         services,
         ctx,
         target,
-        isTerminalOrDeleting(pod) || pinned ? options : withVersionPrecondition(options, pod),
+        isTerminalOrDeleting(pod) || hasVersionPrecondition ? options : withVersionPrecondition(options, pod),
       );
       break;
     } catch (error) {
-      if (pinned || !isConflict(error) || attempt >= MAX_ATTEMPTS) throw error;
+      if (hasVersionPrecondition || !isConflict(error) || attempt >= MAX_ATTEMPTS) throw error;
     }
   }
   return objectResponse(201, {
@@ -73,7 +73,7 @@ function readEviction(
   if (body.metadata.name !== target.name) throw badRequest("name in URL does not match name in Eviction object");
   const options: EvictionOptions = body.deleteOptions ?? {};
   if (body.deleteOptions?.ignoreStoreReadErrorWithClusterBreakingPotential)
-    throw invalid(SUBJECT, target.name, [
+    throw invalid(EVICTION_KIND, target.name, [
       invalidField(
         "deleteOptions.ignoreStoreReadErrorWithClusterBreakingPotential",
         true,

@@ -3,9 +3,9 @@
 /** The first and the last port, both included. */
 export type PortRange = readonly [first: number, last: number];
 
-const MIN_OFFSET = 16;
-const MAX_OFFSET = 128;
-const STEP = 32;
+const MIN_BAND_SIZE = 16;
+const MAX_BAND_SIZE = 128;
+const BAND_DIVISOR = 32;
 
 /**
  * Returns the size of the static band: the ports at the start of the range that are kept for Services that request a
@@ -13,8 +13,8 @@ const STEP = 32;
  */
 export function staticBand([first, last]: PortRange): number {
   const size = last - first + 1;
-  if (size <= MIN_OFFSET) return 0;
-  return Math.min(MAX_OFFSET, Math.max(MIN_OFFSET, Math.floor(size / STEP)));
+  if (size <= MIN_BAND_SIZE) return 0;
+  return Math.min(MAX_BAND_SIZE, Math.max(MIN_BAND_SIZE, Math.floor(size / BAND_DIVISOR)));
 }
 
 /** A dry run's placeholder ports start after this one, outside the usual range. */
@@ -27,7 +27,7 @@ const DRY_RUN_PORT = 32768;
 export class PortOperation {
   private readonly taken: Set<number>;
   private readonly allocated = new Set<number>();
-  private dryRunPort = DRY_RUN_PORT;
+  private highestPort = DRY_RUN_PORT;
 
   constructor(
     private readonly range: PortRange,
@@ -70,13 +70,13 @@ export class PortOperation {
 
   /** Takes the port after the highest one allocated so far. Only ports below 100 are checked for conflicts. */
   private allocateDryRun(): number {
-    const latest = this.allocated.size > 0 ? this.dryRunPort : DRY_RUN_PORT;
-    for (let port = latest + 1; port < 100; port++) if (this.allocate(port) === undefined) return port;
-    return this.take(latest + 1);
+    const highest = this.allocated.size > 0 ? this.highestPort : DRY_RUN_PORT;
+    for (let port = highest + 1; port < 100; port++) if (this.allocate(port) === undefined) return port;
+    return this.take(highest + 1);
   }
 
   private take(port: number): number {
-    this.dryRunPort = Math.max(this.allocated.size > 0 ? this.dryRunPort : 0, port);
+    this.highestPort = Math.max(this.allocated.size > 0 ? this.highestPort : 0, port);
     this.allocated.add(port);
     return port;
   }

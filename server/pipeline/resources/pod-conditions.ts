@@ -12,10 +12,10 @@ export function withPodCondition(
   const next: PodCondition = { ...condition, lastProbeTime: null as never, lastTransitionTime: now };
   const index = conditions.findIndex((c) => c.type === condition.type);
   if (index < 0) return [...conditions, next];
-  const was = conditions[index];
+  const previous = conditions[index];
   return conditions.map((condition, i) =>
     i === index
-      ? { ...next, lastTransitionTime: was.status === next.status ? was.lastTransitionTime : now }
+      ? { ...next, lastTransitionTime: previous.status === next.status ? previous.lastTransitionTime : now }
       : condition,
   );
 }

@@ -99,7 +99,7 @@ async function bind(
       // upstream checks the name only when it looks up the pod, after all other checks (NamespaceKeyFunc)
       if (target.name === "") throw badRequest("Name parameter required.");
       if (!current) throw notFound({ group: "", resource: "pods" }, target.name);
-      const refuse = (reason: string): Error => conflict(BINDING, target.name, reason);
+      const bindingConflict = (reason: string): Error => conflict(BINDING, target.name, reason);
       const { uid, resourceVersion } = body.metadata;
       if (uid && uid !== current.metadata.uid)
         throw conflict(
@@ -108,12 +108,13 @@ async function bind(
           `StorageError: invalid object, Code: 4, Key: ${storageKey(target.kind, target.namespace, target.name)}, ResourceVersion: 0, AdditionalErrorMsg: Precondition failed: UID in precondition: ${uid}, UID in object meta: ${current.metadata.uid}`,
         );
       if (resourceVersion && resourceVersion !== current.metadata.resourceVersion)
-        throw refuse("the object has been modified");
+        throw bindingConflict("the object has been modified");
       if (current.metadata.deletionTimestamp)
-        throw refuse(`pod ${target.name} is being deleted, cannot be assigned to a host`);
+        throw bindingConflict(`pod ${target.name} is being deleted, cannot be assigned to a host`);
       if (current.spec.nodeName)
-        throw refuse(`pod ${target.name} is already assigned to node ${quote(current.spec.nodeName)}`);
-      if (current.spec.schedulingGates?.length) throw refuse(`pod ${target.name} has non-empty .spec.schedulingGates`);
+        throw bindingConflict(`pod ${target.name} is already assigned to node ${quote(current.spec.nodeName)}`);
+      if (current.spec.schedulingGates?.length)
+        throw bindingConflict(`pod ${target.name} has non-empty .spec.schedulingGates`);
       const pod = copyToEdit(current);
       pod.spec.nodeName = body.target.name;
       if (body.metadata.annotations)

@@ -32,7 +32,7 @@ type EscalationCheck<T> = (
   services: DecisionServices,
 ) => void;
 
-const hook = <T extends ApiObject>(guard: EscalationCheck<T>): ResourceHook<T> => ({
+const createEscalationHook = <T extends ApiObject>(guard: EscalationCheck<T>): ResourceHook<T> => ({
   authorizeCreate: (object, target, ctx, services) => {
     if (!ctx.trusted && !isPrivileged(ctx.user)) guard(object, undefined, target, ctx, services);
   },
@@ -56,7 +56,7 @@ export function isOnlyMutatingGCFields(object: ApiObject, old: ApiObject): boole
 
 const guardRole: EscalationCheck<ClusterRole> = (object, old, target, ctx, services) => {
   const { kind, namespace, name } = target;
-  const escalate = {
+  const escalateAttributes = {
     user: ctx.user,
     verb: "escalate",
     group: kind.group,
@@ -65,7 +65,7 @@ const guardRole: EscalationCheck<ClusterRole> = (object, old, target, ctx, servi
     namespace,
     name,
   };
-  if (services.authorizer.authorize(escalate).allowed) return;
+  if (services.authorizer.authorize(escalateAttributes).allowed) return;
   confirmNoEscalation(object.rules ?? [], object, target, ctx, services);
   if (!isAggregated(object) && !isAggregated(old)) return;
   if (findUncoveredRules(getUserRules(ctx, services, "").rules, FULL_AUTHORITY).length)
@@ -84,7 +84,7 @@ const guardBinding: EscalationCheck<RoleBinding> = (object, _old, target, ctx, s
   const ref: RoleRef = object.roleRef;
   const resource = ({ ClusterRole: "clusterroles", Role: "roles" } as Readonly<Record<string, string>>)[ref.kind];
   if (resource) {
-    const bind = {
+    const bindAttributes = {
       user: ctx.user,
       verb: "bind",
       group: ref.apiGroup ?? "",
@@ -93,7 +93,7 @@ const guardBinding: EscalationCheck<RoleBinding> = (object, _old, target, ctx, s
       namespace,
       name: ref.name ?? "",
     };
-    if (services.authorizer.authorize(bind).allowed) return;
+    if (services.authorizer.authorize(bindAttributes).allowed) return;
   } else throw bareError(`unsupported role reference kind: ${quote(ref.kind ?? "")}`);
   const rules = getRoleReferenceRules(services.store, ref, namespace);
   // upstream looks the role up in the request's own registry, so the error names the request's resource
@@ -114,9 +114,9 @@ function confirmNoEscalation(
   const { name, groups } = ctx.user;
   const userLabel = `user ${quote(name)} (groups=${quoteAll(groups)})`;
   // Also report bindings to roles that do not exist, because they may explain the missing permissions.
-  const errors = held.errors.map((missed) => `${qualifiedResource(resourceName(kind))} ${quote(missed)} not found`);
-  const tail = errors.length ? `; resolution errors: [${aggregate(errors)}]` : "";
-  const reason = `${userLabel} is attempting to grant RBAC permissions not currently held:\n${describeMissing(missing)}${tail}`;
+  const errors = held.errors.map((roleName) => `${qualifiedResource(resourceName(kind))} ${quote(roleName)} not found`);
+  const errorSuffix = errors.length ? `; resolution errors: [${aggregate(errors)}]` : "";
+  const reason = `${userLabel} is attempting to grant RBAC permissions not currently held:\n${describeMissing(missing)}${errorSuffix}`;
   throw forbidden(resourceName(kind), object.metadata.name ?? "", reason);
 }
 
@@ -136,8 +136,8 @@ function getUserRules(
 const key = (resource: Kind["resource"]): string => `rbac.authorization.k8s.io/${resource}`;
 
 export const rbacHooks: readonly (readonly [string, ResourceHook])[] = [
-  [key("roles"), hook(guardRole)],
-  [key("clusterroles"), hook(guardRole)],
-  [key("rolebindings"), hook(guardBinding)],
-  [key("clusterrolebindings"), hook(guardBinding)],
+  [key("roles"), createEscalationHook(guardRole)],
+  [key("clusterroles"), createEscalationHook(guardRole)],
+  [key("rolebindings"), createEscalationHook(guardBinding)],
+  [key("clusterrolebindings"), createEscalationHook(guardBinding)],
 ];

@@ -18,8 +18,8 @@ export type SpdyFrame =
 export const RESET = { protocolError: 1, refused: 3, cancel: 5 } as const;
 
 const VERSION = 3;
-const CONTROL = 0x80000000;
-const HEAD_BYTES = 8;
+const CONTROL_BIT = 0x80000000;
+const HEADER_BYTES = 8;
 /** A longer control frame ends the connection. */
 const MAX_CONTROL_BYTES = 64 * 1024;
 const FLAG_FIN = 1;
@@ -43,7 +43,7 @@ interface FrameHandler {
 
 /** Splits the bytes of a connection into frames. Throws SpdyError. */
 export class FrameReader {
-  private rest: Buffer = Buffer.alloc(0);
+  private unparsed: Buffer = Buffer.alloc(0);
   /** The data frame that is not complete yet. */
   private partialFrame: { id: number; left: number; isLast: boolean } | undefined;
   private readonly headers = new HeaderReader();
@@ -51,8 +51,8 @@ export class FrameReader {
   constructor(private readonly handler: FrameHandler) {}
 
   feed(bytes: Buffer): void {
-    let data = this.rest.length > 0 ? Buffer.concat([this.rest, bytes]) : bytes;
-    this.rest = Buffer.alloc(0);
+    let data = this.unparsed.length > 0 ? Buffer.concat([this.unparsed, bytes]) : bytes;
+    this.unparsed = Buffer.alloc(0);
     // The second condition delivers an empty data frame, which may carry the FIN flag.
     while (data.length > 0 || this.partialFrame?.left === 0) {
       if (this.partialFrame) {
@@ -64,23 +64,23 @@ export class FrameReader {
         this.handler.data(id, part, left === 0 && isLast);
         continue;
       }
-      if (data.length < HEAD_BYTES) break;
-      const first = data.readUInt32BE(0);
+      if (data.length < HEADER_BYTES) break;
+      const firstWord = data.readUInt32BE(0);
       const flags = data[4];
       const length = data.readUIntBE(5, 3);
-      if (first < CONTROL) {
-        if (first === 0) throw new SpdyError("data of no stream");
-        this.partialFrame = { id: first, left: length, isLast: (flags & FLAG_FIN) !== 0 };
-        data = data.subarray(HEAD_BYTES);
+      if (firstWord < CONTROL_BIT) {
+        if (firstWord === 0) throw new SpdyError("data of no stream");
+        this.partialFrame = { id: firstWord, left: length, isLast: (flags & FLAG_FIN) !== 0 };
+        data = data.subarray(HEADER_BYTES);
         continue;
       }
       if (length > MAX_CONTROL_BYTES) throw new SpdyError("a control frame is too long");
-      if (data.length < HEAD_BYTES + length) break;
-      if (first >>> 16 !== ((CONTROL >>> 16) | VERSION)) throw new SpdyError("not SPDY/3");
-      this.handler.control(this.parse(first & 0xffff, flags, data.subarray(HEAD_BYTES, HEAD_BYTES + length)));
-      data = data.subarray(HEAD_BYTES + length);
+      if (data.length < HEADER_BYTES + length) break;
+      if (firstWord >>> 16 !== ((CONTROL_BIT >>> 16) | VERSION)) throw new SpdyError("not SPDY/3");
+      this.handler.control(this.parse(firstWord & 0xffff, flags, data.subarray(HEADER_BYTES, HEADER_BYTES + length)));
+      data = data.subarray(HEADER_BYTES + length);
     }
-    this.rest = data;
+    this.unparsed = data;
   }
 
   private parse(type: number, flags: number, body: Buffer): SpdyFrame {
@@ -132,14 +132,14 @@ export class FrameReader {
 const flagsAndLength = (isLast: boolean, length: number): number => (isLast ? FLAG_FIN << 24 : 0) + length;
 
 /** Encodes a control frame. Numbers in `body` are written as 32-bit words. */
-function frame(type: number, isLast: boolean, ...body: readonly (number | Buffer)[]): Buffer {
+function controlFrame(type: number, isLast: boolean, ...body: readonly (number | Buffer)[]): Buffer {
   const bytes = body.map((part) => {
     if (typeof part !== "number") return part;
     const word = Buffer.alloc(4);
     word.writeUInt32BE(part);
     return word;
   });
-  const head = Buffer.alloc(HEAD_BYTES);
+  const head = Buffer.alloc(HEADER_BYTES);
   head.writeUInt16BE(0x8000 | VERSION, 0);
   head.writeUInt16BE(type, 2);
   const bodyLength = bytes.reduce((sum, { length }) => sum + length, 0);
@@ -148,15 +148,16 @@ function frame(type: number, isLast: boolean, ...body: readonly (number | Buffer
 }
 
 export const streamFrame = (id: number, headers: SpdyHeaders, writer: HeaderWriter, isLast = false): Buffer =>
-  frame(FRAME_TYPE.synStream, isLast, id, 0, Buffer.alloc(2), writer.write(headers));
+  controlFrame(FRAME_TYPE.synStream, isLast, id, 0, Buffer.alloc(2), writer.write(headers));
 export const replyFrame = (id: number, writer: HeaderWriter): Buffer =>
-  frame(FRAME_TYPE.synReply, false, id, writer.write(new Map()));
-export const resetFrame = (id: number, status: number): Buffer => frame(FRAME_TYPE.rstStream, false, id, status);
-export const pingFrame = (id: number): Buffer => frame(FRAME_TYPE.ping, false, id);
-export const goAwayFrame = (last: number, status: number): Buffer => frame(FRAME_TYPE.goAway, false, last, status);
+  controlFrame(FRAME_TYPE.synReply, false, id, writer.write(new Map()));
+export const resetFrame = (id: number, status: number): Buffer => controlFrame(FRAME_TYPE.rstStream, false, id, status);
+export const pingFrame = (id: number): Buffer => controlFrame(FRAME_TYPE.ping, false, id);
+export const goAwayFrame = (last: number, status: number): Buffer =>
+  controlFrame(FRAME_TYPE.goAway, false, last, status);
 
 export function dataFrame(id: number, bytes: Uint8Array, isLast: boolean): Buffer {
-  const head = Buffer.alloc(HEAD_BYTES);
+  const head = Buffer.alloc(HEADER_BYTES);
   head.writeUInt32BE(id, 0);
   head.writeUInt32BE(flagsAndLength(isLast, bytes.length), 4);
   return Buffer.concat([head, bytes]);

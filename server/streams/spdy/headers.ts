@@ -12,7 +12,7 @@ export type SpdyHeaders = ReadonlyMap<string, string>;
 const MAX_BYTES = 64 * 1024;
 const MAX_HEADERS = 100;
 /** The size of zlib's window. */
-const WINDOW = 32 * 1024;
+const WINDOW_BYTES = 32 * 1024;
 
 /**
  * Decompresses header blocks in frame order. Each flushed block ends on a byte boundary, so it can be inflated
@@ -34,7 +34,7 @@ export class HeaderReader {
     } catch (error) {
       throw new SpdyError(`headers: ${publicMessage(error)}`);
     }
-    this.window = Buffer.concat([this.window ?? DICTIONARY, text]).subarray(-WINDOW);
+    this.window = Buffer.concat([this.window ?? DICTIONARY, text]).subarray(-WINDOW_BYTES);
     return parse(text);
   }
 
@@ -97,8 +97,8 @@ export class HeaderWriter {
     const block = Buffer.alloc(5);
     block.writeUInt16LE(text.length, 1);
     block.writeUInt16LE(~text.length & 0xffff, 3);
-    const begin = this.isFirst ? [Buffer.of(0x78, 0x01)] : [];
+    const zlibHeader = this.isFirst ? [Buffer.of(0x78, 0x01)] : [];
     this.isFirst = false;
-    return Buffer.concat([...begin, block, text, FLUSH]);
+    return Buffer.concat([...zlibHeader, block, text, FLUSH]);
   }
 }

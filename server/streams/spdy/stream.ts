@@ -18,7 +18,7 @@ const EMPTY = new Uint8Array();
 
 /** One stream of a SPDY connection. Destroying it before both sides have finished sends RST_STREAM. */
 export class SpdyStream extends Duplex {
-  private isComplete = false;
+  private hasReceivedFin = false;
 
   constructor(
     readonly id: number,
@@ -30,10 +30,10 @@ export class SpdyStream extends Duplex {
   }
 
   receive(bytes: Buffer, isLast: boolean): void {
-    if (this.isComplete || this.destroyed) return;
+    if (this.hasReceivedFin || this.destroyed) return;
     if (bytes.length > 0 && !this.push(bytes)) this.transport.pauseFor(this);
     if (!isLast) return;
-    this.isComplete = true;
+    this.hasReceivedFin = true;
     this.push(null);
   }
 
@@ -55,7 +55,7 @@ export class SpdyStream extends Duplex {
 
   override _destroy(error: Error | null, done: (error?: Error | null) => void): void {
     this.transport.resumeFor(this);
-    this.transport.forget(this, !(this.isComplete && this.writableFinished));
+    this.transport.forget(this, !(this.hasReceivedFin && this.writableFinished));
     done(error);
   }
 }

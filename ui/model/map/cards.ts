@@ -27,7 +27,7 @@ export const targetsPods = ({ endpoints }: ServiceModel): boolean =>
   endpoints.length === 0 || endpoints.some(({ key }) => key !== "");
 
 /** Places cards as close as possible to their preferred positions, preserving their order. */
-function spread(
+function placeWithoutOverlap(
   cards: readonly { readonly key: string; readonly middle: number; readonly height: number }[],
 ): MapCard[] {
   let nextFreeTop = 0;
@@ -53,11 +53,11 @@ function placeBeside(cards: readonly CardTargets[]): MapCard[] {
   const connected = cards.flatMap((card) =>
     card.middles.length > 0 ? { ...card, middle: mean([...new Set(card.middles)]) } : [],
   );
-  const rest = cards.flatMap((card) => (card.middles.length > 0 ? [] : { ...card, middle: 0 }));
-  return spread([...connected.sort((a, b) => a.middle - b.middle), ...rest]);
+  const unconnected = cards.flatMap((card) => (card.middles.length > 0 ? [] : { ...card, middle: 0 }));
+  return placeWithoutOverlap([...connected.sort((a, b) => a.middle - b.middle), ...unconnected]);
 }
 
-interface PodPlaces {
+interface PodPositions {
   readonly middleOf: (pod: string) => number | undefined;
   /** The vertical centres of a Service's workloads, including those without pods. */
   readonly middlesBehind: (service: string) => readonly number[];
@@ -65,26 +65,26 @@ interface PodPlaces {
 
 export function placeServicesAndIngresses(
   { services, ingresses, selected }: ViewModel,
-  { middleOf, middlesBehind }: PodPlaces,
+  { middleOf, middlesBehind }: PodPositions,
 ) {
   const visibleServices = services.filter(targetsPods).slice(0, MAX_CARDS);
   const targets = visibleServices.map(({ key, service, condition, endpoints }): CardTargets => {
     const middles = endpoints.flatMap((pod) => middleOf(pod.key) ?? []);
     // A card has an extra line if its Service is not serving. The selected Service also lists its selector.
-    const lines =
+    const extraLines =
       Number(condition !== "serving") + (key === selected?.key ? Math.max(1, selectorOf(service).length) : 0);
     return {
       key,
-      height: TALL_CARD_HEIGHT + lines * LINE_HEIGHT,
+      height: TALL_CARD_HEIGHT + extraLines * LINE_HEIGHT,
       middles: middles.length > 0 ? middles : middlesBehind(key),
     };
   });
   const placed = placeBeside(targets);
   const serviceMiddles = new Map(placed.map(({ key, top, height }) => [key, top + (height - GAP) / 2]));
-  const routes = ingresses.slice(0, MAX_CARDS).map((ingress) => ({
+  const ingressTargets = ingresses.slice(0, MAX_CARDS).map((ingress) => ({
     key: ingress.key,
     height: TALL_CARD_HEIGHT,
     middles: ingress.routes.flatMap(({ to }) => serviceMiddles.get(to ?? "") ?? []),
   }));
-  return { services: placed, ingresses: placeBeside(routes) };
+  return { services: placed, ingresses: placeBeside(ingressTargets) };
 }

@@ -18,18 +18,18 @@ import { GAP as CARD_GAP, LINE_HEIGHT } from "./cards.js";
 
 /** The height of a pod's row. */
 export const ROW = 1.95;
-const TITLE = 2.1;
-const LABEL = 1.35;
+const TITLE_HEIGHT = 2.1;
+const LABEL_HEIGHT = 1.35;
 /** Layout limits for a failure cause: characters per line on a phone, and the maximum line count. */
 const CAUSE = { characters: 26, lines: 5, padding: 0.3 };
-const DOT = 1.6;
-const END = 0.4;
+const SYMBOL_ROW_HEIGHT = 1.6;
+const BOTTOM_PADDING = 0.4;
 const GAP = 0.8;
 
 /** The number of pod symbols per line. */
-const DOTS_IN_LINE = 10;
+const SYMBOLS_PER_ROW = 10;
 /** A workload with more pods than this is folded. The threshold depends on the size of the map. */
-const FOLDS_FROM = { small: 8, large: 3, crowded: 1 };
+const FOLD_THRESHOLDS = { small: 8, large: 3, crowded: 1 };
 /** A map is "large" with more pods than this, and "crowded" with more workloads than this. */
 const LARGE_MAP = 24;
 
@@ -125,34 +125,34 @@ function closestLabels({ selected }: ViewModel, slots: readonly PodSlot[]): read
 }
 
 /** Lays out a workload's sections starting at `sectionsTop`, oldest revision first. */
-function layOutSections(model: ViewModel, group: WorkloadModel, from: number, form: PodsForm): MapSection[] {
+function layOutSections(model: ViewModel, group: WorkloadModel, sectionsTop: number, form: PodsForm): MapSection[] {
   const { snapshot } = model;
-  const owners = new Map<string, PodSlot[]>();
-  for (const slot of group.slots) addTo(owners, slot.pod?.owner ?? group.key, slot);
+  const slotsByOwner = new Map<string, PodSlot[]>();
+  for (const slot of group.slots) addTo(slotsByOwner, slot.pod?.owner ?? group.key, slot);
   const placeholders = new Set(keptSlots(group));
-  if (placeholders.size > 0) owners.set(group.key, [...(owners.get(group.key) ?? []), ...placeholders]);
-  let nextTop = from;
-  const sorted = [...owners].sort(([a], [b]) => revisionOf(snapshot, a) - revisionOf(snapshot, b));
+  if (placeholders.size > 0) slotsByOwner.set(group.key, [...(slotsByOwner.get(group.key) ?? []), ...placeholders]);
+  let nextTop = sectionsTop;
+  const sorted = [...slotsByOwner].sort(([a], [b]) => revisionOf(snapshot, a) - revisionOf(snapshot, b));
   return sorted.map(([key, slots]): MapSection => {
     // When pods are collapsed, labelling a Deployment's only ReplicaSet adds no information.
-    const hasLabel = key !== group.key && group.name !== "" && (form === "names" || owners.size > 1);
+    const hasLabel = key !== group.key && group.name !== "" && (form === "names" || slotsByOwner.size > 1);
     const labelTop = hasLabel ? nextTop : undefined;
-    const top = nextTop + (hasLabel ? LABEL : 0);
-    let next = top;
-    const places = slots.map((slot): MapSlot => {
+    const top = nextTop + (hasLabel ? LABEL_HEIGHT : 0);
+    let nextSlotTop = top;
+    const placedSlots = slots.map((slot): MapSlot => {
       const notes = form === "names" ? buildPodNotes(model, slot) : undefined;
       const height = ROW + (notes ? countCardLines(slot, notes) * LINE_HEIGHT : 0);
-      const place = { slot, top: next, height: height - CARD_GAP, isKept: placeholders.has(slot), notes };
+      const placedSlot = { slot, top: nextSlotTop, height: height - CARD_GAP, isKept: placeholders.has(slot), notes };
       // a pod with several claims has a row for each of them
-      if (notes) next += Math.max(height, ROW * slot.claims.length);
-      return place;
+      if (notes) nextSlotTop += Math.max(height, ROW * slot.claims.length);
+      return placedSlot;
     });
     const labels = form === "names" ? [] : closestLabels(model, slots);
     // Counts are shown two states to a row.
-    const rows = form === "signs" ? Math.ceil(slots.length / DOTS_IN_LINE) : Math.ceil(countStates(slots) / 2);
-    const height = form === "names" ? next - top : DOT * rows + labels.length * LINE_HEIGHT;
-    nextTop = top + height + (form === "names" ? 0 : END);
-    return { key, labelTop, top, height, form, slots: places, labels };
+    const rows = form === "signs" ? Math.ceil(slots.length / SYMBOLS_PER_ROW) : Math.ceil(countStates(slots) / 2);
+    const height = form === "names" ? nextSlotTop - top : SYMBOL_ROW_HEIGHT * rows + labels.length * LINE_HEIGHT;
+    nextTop = top + height + (form === "names" ? 0 : BOTTOM_PADDING);
+    return { key, labelTop, top, height, form, slots: placedSlots, labels };
   });
 }
 
@@ -188,8 +188,8 @@ function countCauseLines(fault: FaultModel | undefined, reason: ShownReason | un
 }
 
 function foldThresholdFor({ groups, pods }: GroupLayoutInput["size"]): number {
-  if (groups > LARGE_MAP) return FOLDS_FROM.crowded;
-  return pods > LARGE_MAP ? FOLDS_FROM.large : FOLDS_FROM.small;
+  if (groups > LARGE_MAP) return FOLD_THRESHOLDS.crowded;
+  return pods > LARGE_MAP ? FOLD_THRESHOLDS.large : FOLD_THRESHOLDS.small;
 }
 
 export function placeGroups({ model, size, waits, toggled }: GroupLayoutInput): readonly MapGroup[] {
@@ -206,16 +206,16 @@ export function placeGroups({ model, size, waits, toggled }: GroupLayoutInput): 
     const isHuge = group.slots.length > MAX_SYMBOLS.together;
     const foldsByDefault = group.slots.length > foldThreshold;
     // The user's toggle inverts the default, but a huge workload is always folded.
-    const folds = isHuge || foldsByDefault !== toggled.has(group.key);
-    const folded = areCounted(group.slots.length, size.pods) ? "counts" : "signs";
-    const from =
+    const isFolded = isHuge || foldsByDefault !== toggled.has(group.key);
+    const foldedForm = areCounted(group.slots.length, size.pods) ? "counts" : "signs";
+    const sectionsTop =
       top +
-      TITLE +
-      (groupPolicies.length > 0 ? LABEL : 0) +
+      TITLE_HEIGHT +
+      (groupPolicies.length > 0 ? LABEL_HEIGHT : 0) +
       (causeLines > 0 ? causeLines * LINE_HEIGHT + CAUSE.padding : 0);
-    const sections = layOutSections(model, group, from, folds ? folded : "names");
+    const sections = layOutSections(model, group, sectionsTop, isFolded ? foldedForm : "names");
     const last = sections.at(-1);
-    const height = (last ? last.top + last.height : from) + END - top;
+    const height = (last ? last.top + last.height : sectionsTop) + BOTTOM_PADDING - top;
     const placed = {
       group,
       policies: groupPolicies,
@@ -224,10 +224,10 @@ export function placeGroups({ model, size, waits, toggled }: GroupLayoutInput): 
       causeLines,
       top,
       height,
-      titleMiddle: top + TITLE / 2,
-      reachMiddle: top + TITLE + LABEL / 2,
+      titleMiddle: top + TITLE_HEIGHT / 2,
+      reachMiddle: top + TITLE_HEIGHT + LABEL_HEIGHT / 2,
       sections,
-      canFold: group.slots.length > Math.min(foldThreshold, FOLDS_FROM.large) && !isHuge,
+      canFold: group.slots.length > Math.min(foldThreshold, FOLD_THRESHOLDS.large) && !isHuge,
     };
     top += height + GAP;
     return placed;

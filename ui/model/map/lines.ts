@@ -27,44 +27,51 @@ export type MapAnchors = ReadonlyMap<string, MapAnchor>;
 
 /** Returns the line anchors of pods, by pod key. */
 export function podAnchors(groups: readonly MapGroup[], column: number): MapAnchors {
-  const ends = new Map<string, MapAnchor>();
+  const anchors = new Map<string, MapAnchor>();
   for (const { sections } of groups)
     for (const { key, top, height, form, slots } of sections) {
-      const all: MapAnchor = { id: key, column, middle: top + height / 2, keys: slots.map(({ slot }) => slot.key) };
+      const sectionAnchor: MapAnchor = {
+        id: key,
+        column,
+        middle: top + height / 2,
+        keys: slots.map(({ slot }) => slot.key),
+      };
       for (const { slot, top: slotTop } of slots)
-        ends.set(
+        anchors.set(
           slot.key,
-          form !== "names" ? all : { id: slot.key, column, middle: slotTop + (ROW - GAP) / 2, keys: [slot.key] },
+          form !== "names"
+            ? sectionAnchor
+            : { id: slot.key, column, middle: slotTop + (ROW - GAP) / 2, keys: [slot.key] },
         );
     }
-  return ends;
+  return anchors;
 }
 
 export function cardAnchors(cards: readonly MapCard[], column: number): MapAnchors {
-  const ends = new Map<string, MapAnchor>();
+  const anchors = new Map<string, MapAnchor>();
   for (const { key, top, height, folded } of cards) {
-    const end: MapAnchor = { id: key, column, middle: top + (height - GAP) / 2, keys: folded ?? [key] };
-    for (const member of end.keys) ends.set(member, end);
+    const anchor: MapAnchor = { id: key, column, middle: top + (height - GAP) / 2, keys: folded ?? [key] };
+    for (const member of anchor.keys) anchors.set(member, anchor);
   }
-  return ends;
+  return anchors;
 }
 
 export function linesBetween(
   { ingresses, services, volumes }: ViewModel,
   groups: readonly MapGroup[],
-  ends: MapAnchors,
+  anchors: MapAnchors,
 ): readonly MapLine[] {
   // Nested maps, because building a string key for each of thousands of folded pods would be slow.
   const lines = new Map<MapAnchor, Map<MapAnchor, MapLine>>();
   const draw = (fromKey: string, toKey: string, isUnready = false): void => {
-    const from = ends.get(fromKey);
-    const to = ends.get(toKey);
+    const from = anchors.get(fromKey);
+    const to = anchors.get(toKey);
     if (!from || !to) return;
-    const own = lines.get(from) ?? new Map<MapAnchor, MapLine>();
-    if (own.size === 0) lines.set(from, own);
-    const drawn = own.get(to);
+    const linesByTarget = lines.get(from) ?? new Map<MapAnchor, MapLine>();
+    if (linesByTarget.size === 0) lines.set(from, linesByTarget);
+    const existing = linesByTarget.get(to);
     // A line to folded pods is solid if any of them is ready.
-    if (!drawn || (drawn.isUnready && !isUnready)) own.set(to, { from, to, isUnready });
+    if (!existing || (existing.isUnready && !isUnready)) linesByTarget.set(to, { from, to, isUnready });
   };
   for (const { key, routes } of ingresses) for (const { to } of routes) if (to) draw(key, to);
   for (const { key, endpoints } of services) for (const pod of endpoints) draw(key, pod.key, !pod.ready);
@@ -74,7 +81,7 @@ export function linesBetween(
       for (const { slot } of slots)
         for (const { name } of slot.claims)
           draw(slot.key, keyOf("PersistentVolumeClaim", group.namespace, name), !slot.pod);
-  return [...lines.values()].flatMap((own) => [...own.values()]);
+  return [...lines.values()].flatMap((linesByTarget) => [...linesByTarget.values()]);
 }
 
 /** Builds lines from each policy's allowed source workloads to the workloads that it selects. */
@@ -118,13 +125,13 @@ export function buildStrokes(lines: readonly MapLine[], columns: number): readon
   const tracks: MapStroke[][] = Array.from({ length: columns }, () => []);
   for (const line of lines) {
     const { from, to } = line;
-    const begin = rounded(from.middle);
+    const startY = rounded(from.middle);
     const end = rounded(to.middle);
     // A line within one column loops out to the right and back.
     const path =
       from.column === to.column
-        ? `M0 ${begin}C70 ${begin} 70 ${end} 0 ${end}`
-        : `M0 ${begin}C50 ${begin} 50 ${end} 100 ${end}`;
+        ? `M0 ${startY}C70 ${startY} 70 ${end} 0 ${end}`
+        : `M0 ${startY}C50 ${startY} 50 ${end} 100 ${end}`;
     tracks[from.column]?.push({ id: `${from.id} ${to.id}`, path, line });
   }
   return tracks;

@@ -46,7 +46,7 @@ export interface NamespaceMap {
 
 const MAX_MAPS = 20;
 /** The number of workloads per page, shared among the large maps. */
-const PAGE = 48;
+const WORKLOADS_PER_PAGE = 48;
 /** A map with more workloads is split into its unconnected parts. */
 const FEW_GROUPS = 4;
 /** The gap above claims and volumes that no pod uses. */
@@ -55,9 +55,10 @@ const COLUMNS: readonly MapColumn[] = ["ingresses", "services", "pods", "claims"
 
 /** Filters the view model to one namespace. */
 function inNamespace(model: ViewModel, namespace: string): ViewModel {
-  const begin = `${namespace}/`;
+  const namespacePrefix = `${namespace}/`;
   // Keys have the form `Kind/namespace/name`.
-  const isInNamespace = ({ key }: { readonly key: string }): boolean => key.startsWith(begin, key.indexOf("/") + 1);
+  const isInNamespace = ({ key }: { readonly key: string }): boolean =>
+    key.startsWith(namespacePrefix, key.indexOf("/") + 1);
   const { claims, unbound } = model.volumes;
   return {
     ...model,
@@ -95,14 +96,14 @@ function layOutSheet(input: GroupLayoutInput, backends: MapOrder["backends"]): M
   const columns = COLUMNS.filter((column) => sizes[column] > 0);
   const columnIndex = (column: MapColumn): number => columns.indexOf(column);
   const pods = podAnchors(groups, columnIndex("pods"));
-  const boxes = new Map(groups.map(({ group, top, height }) => [group, top + height / 2]));
+  const groupMiddles = new Map(groups.map(({ group, top, height }) => [group, top + height / 2]));
   const middleOf = (key: string): number | undefined => pods.get(key)?.middle;
   const middlesBehind = (service: string): readonly number[] =>
-    (backends.get(service) ?? []).flatMap((group) => boxes.get(group) ?? []);
+    (backends.get(service) ?? []).flatMap((group) => groupMiddles.get(group) ?? []);
   const cards = { ...placeServicesAndIngresses(model, { middleOf, middlesBehind }), ...storage };
-  const all = Object.values(cards).flat();
-  const height = all.reduce((max, card) => Math.max(max, card.top + card.height), bottom);
-  const ends = new Map([
+  const allCards = Object.values(cards).flat();
+  const height = allCards.reduce((max, card) => Math.max(max, card.top + card.height), bottom);
+  const anchors = new Map([
     ...pods,
     ...cardAnchors(cards.ingresses, columnIndex("ingresses")),
     ...cardAnchors(cards.services, columnIndex("services")),
@@ -110,10 +111,10 @@ function layOutSheet(input: GroupLayoutInput, backends: MapOrder["backends"]): M
     ...cardAnchors(cards.volumes, columnIndex("volumes")),
   ]);
   const tracks = buildStrokes(
-    [...linesBetween(model, groups, ends), ...reachLines(groups, columnIndex("pods"))],
+    [...linesBetween(model, groups, anchors), ...reachLines(groups, columnIndex("pods"))],
     columns.length,
   );
-  return { key: groups[0]?.group.key ?? all[0]?.key ?? "", model, columns, height, groups, cards, tracks };
+  return { key: groups[0]?.group.key ?? allCards[0]?.key ?? "", model, columns, height, groups, cards, tracks };
 }
 
 /** Leaves out the workloads beyond a limit, with the Services and claims that only they use. */
@@ -182,8 +183,11 @@ export function layOutMaps(input: MapLayoutInput): AllMaps {
   // A small namespace passes its unused share of the page to the other namespaces.
   const sizes = new Map<string, number>();
   for (const { namespace } of groups) sizes.set(namespace, (sizes.get(namespace) ?? 0) + 1);
-  const large = shown.filter((namespace) => (sizes.get(namespace) ?? 0) > PAGE / shown.length).length;
-  const max = (input.pages ?? 1) * Math.max(FEW_GROUPS, Math.floor(PAGE / Math.max(1, large)));
+  const largeNamespaceCount = shown.filter(
+    (namespace) => (sizes.get(namespace) ?? 0) > WORKLOADS_PER_PAGE / shown.length,
+  ).length;
+  const max =
+    (input.pages ?? 1) * Math.max(FEW_GROUPS, Math.floor(WORKLOADS_PER_PAGE / Math.max(1, largeNamespaceCount)));
   const maps = shown.map((namespace) => layOutMap(namespace, input, max, isDense));
   return { maps, isDense, hidden: namespaces.size - maps.length };
 }

@@ -20,42 +20,42 @@ function labelsOf(snapshot: ClusterSnapshot, { key, slots }: WorkloadModel): rea
 }
 
 /** Workloads with the labels of their pods. */
-type Labelled = readonly { readonly group: WorkloadModel; readonly labels: readonly LabelPairs[] }[];
+type LabelledWorkloads = readonly { readonly group: WorkloadModel; readonly labels: readonly LabelPairs[] }[];
 
 /**
  * Creates a function that finds workloads by pod labels. For speed, it checks only the workloads that have the
  * selector's rarest label.
  */
-function createWorkloadFinder(all: Labelled): (selector: LabelPairs) => readonly WorkloadModel[] {
-  const byPair = new Map<string, Set<Labelled[number]>>();
-  for (const entry of all)
+function createWorkloadFinder(workloads: LabelledWorkloads): (selector: LabelPairs) => readonly WorkloadModel[] {
+  const workloadsByLabel = new Map<string, Set<LabelledWorkloads[number]>>();
+  for (const entry of workloads)
     for (const labels of entry.labels)
       for (const name in labels) {
         const pair = `${name}=${labels[name]}`;
-        const entries = byPair.get(pair);
+        const entries = workloadsByLabel.get(pair);
         if (entries) entries.add(entry);
-        else byPair.set(pair, new Set([entry]));
+        else workloadsByLabel.set(pair, new Set([entry]));
       }
   return (selector) => {
-    const sharing = Object.entries(selector).map(
-      ([name, value]) => byPair.get(`${name}=${value}`) ?? new Set<Labelled[number]>(),
+    const candidatesPerLabel = Object.entries(selector).map(
+      ([name, value]) => workloadsByLabel.get(`${name}=${value}`) ?? new Set<LabelledWorkloads[number]>(),
     );
-    const [rarest = []] = sharing.sort((a, b) => a.size - b.size);
+    const [rarest = []] = candidatesPerLabel.sort((a, b) => a.size - b.size);
     return [...rarest]
-      .filter(({ labels }) => labels.some((own) => matchesValidSelector({ matchLabels: selector }, own)))
+      .filter(({ labels }) => labels.some((podLabels) => matchesValidSelector({ matchLabels: selector }, podLabels)))
       .map(({ group }) => group);
   };
 }
 
 /** Returns the workloads behind each Service, by the key of the Service. */
-function findBackends({ services }: ViewModel, all: Labelled): WorkloadsByService {
-  const find = createWorkloadFinder(all);
+function findBackends({ services }: ViewModel, workloads: LabelledWorkloads): WorkloadsByService {
+  const find = createWorkloadFinder(workloads);
   let byPod: ReadonlyMap<string, WorkloadModel> | undefined;
   return new Map(
     services.map(({ key, service: { selector }, endpoints }) => {
       if (selector) return [key, find(selector)];
       // A Service without a selector has manually managed endpoints, so look up their pods instead.
-      byPod ??= new Map(all.flatMap(({ group }) => group.slots.map((slot) => [slot.key, group] as const)));
+      byPod ??= new Map(workloads.flatMap(({ group }) => group.slots.map((slot) => [slot.key, group] as const)));
       const pods = byPod;
       return [key, [...new Set(endpoints.flatMap((pod) => pods.get(pod.key) ?? []))]];
     }),
@@ -71,16 +71,21 @@ interface PolicyReach {
 function findPolicyReaches(
   snapshot: ClusterSnapshot,
   policies: readonly PolicyModel[],
-  all: Labelled,
+  workloads: LabelledWorkloads,
 ): readonly PolicyReach[] {
   const selectedBy = (selector: LabelSelector) =>
-    all.filter(({ labels }) => labels.some((own) => matchesValidSelector(selector, own))).map(({ group }) => group);
+    workloads
+      .filter(({ labels }) => labels.some((podLabels) => matchesValidSelector(selector, podLabels)))
+      .map(({ group }) => group);
   return policies.map(({ policy: { namespace, pods, ingress = [] } }) => {
     const peers = ingress.flatMap(({ from = [] }) => from).filter(({ ipBlock }) => !ipBlock);
-    const near = peers.filter(({ namespaceSelector }) =>
+    const sameNamespacePeers = peers.filter(({ namespaceSelector }) =>
       peerNamespaces(snapshot, namespace, namespaceSelector)(namespace),
     );
-    return { from: new Set(near.flatMap(({ podSelector = {} }) => selectedBy(podSelector))), to: selectedBy(pods) };
+    return {
+      from: new Set(sameNamespacePeers.flatMap(({ podSelector = {} }) => selectedBy(podSelector))),
+      to: selectedBy(pods),
+    };
   });
 }
 
@@ -96,29 +101,31 @@ export interface MapOrder {
 /** Orders the workloads of a single namespace. */
 export function orderWorkloads(model: ViewModel): MapOrder {
   const { snapshot, groups, ingresses, policies } = model;
-  const all = groups.map((group) => ({ group, labels: labelsOf(snapshot, group) }));
-  const backends = findBackends(model, all);
-  const reaches = findPolicyReaches(snapshot, policies, all);
-  const isBehind = new Set([...backends.values()].flat());
+  const workloads = groups.map((group) => ({ group, labels: labelsOf(snapshot, group) }));
+  const backends = findBackends(model, workloads);
+  const reaches = findPolicyReaches(snapshot, policies, workloads);
+  const serviceBackends = new Set([...backends.values()].flat());
   // The workloads that a policy opens to at least one other workload.
-  const isReached = new Set(
+  const policyTargets = new Set(
     reaches.flatMap(({ from, to }) => to.filter((workload) => from.size > (from.has(workload) ? 1 : 0))),
   );
   // Lower ranks come first. In order of importance: behind a Service, not a policy's target, not a StatefulSet.
   const rank = (workload: WorkloadModel): number =>
-    (isBehind.has(workload) ? 0 : 4) + (isReached.has(workload) ? 2 : 0) + (workload.kind === "StatefulSet" ? 1 : 0);
+    (serviceBackends.has(workload) ? 0 : 4) +
+    (policyTargets.has(workload) ? 2 : 0) +
+    (workload.kind === "StatefulSet" ? 1 : 0);
   const placed = new Set<WorkloadModel>();
-  const open = new Set(reaches);
+  const unvisitedReaches = new Set(reaches);
   // Places workloads and then, breadth-first, those that policies let them connect to. The queue grows during the loop.
-  const placeWithReached = (begin: readonly WorkloadModel[]): void => {
-    const next = [...begin];
-    for (const workload of next) {
+  const placeWithReached = (roots: readonly WorkloadModel[]): void => {
+    const queue = [...roots];
+    for (const workload of queue) {
       if (placed.has(workload)) continue;
       placed.add(workload);
-      for (const reach of open) {
+      for (const reach of unvisitedReaches) {
         if (!reach.from.has(workload)) continue;
-        open.delete(reach);
-        next.push(...reach.to);
+        unvisitedReaches.delete(reach);
+        queue.push(...reach.to);
       }
     }
   };

@@ -23,25 +23,26 @@ function rootFinder(links: Iterable<readonly [string, string]>): (key: string) =
 
 /** Yields pairs of keys that belong in the same component. A pod is represented by its workload. */
 function* findLinks(model: ViewModel, backends: MapOrder["backends"]): Iterable<readonly [string, string]> {
-  const used = new Set<string>();
-  const groupOf = new Map<string, string>();
+  const usedClaims = new Set<string>();
+  const workloadByPod = new Map<string, string>();
   for (const { key, namespace, slots, retainedClaims } of model.groups) {
-    for (const slot of slots) groupOf.set(slot.key, key);
+    for (const slot of slots) workloadByPod.set(slot.key, key);
     const claims = slots.flatMap((slot) =>
       slot.claims.map(({ name }) => keyOf("PersistentVolumeClaim", namespace, name)),
     );
     for (const claim of [...claims, ...retainedClaims.map(summaryKey)]) {
-      used.add(claim);
+      usedClaims.add(claim);
       yield [key, claim];
     }
   }
   for (const { key, endpoints } of model.services) {
     for (const group of backends.get(key) ?? []) yield [group.key, key];
-    for (const group of new Set(endpoints.map((pod) => groupOf.get(pod.key) ?? key))) yield [group, key];
+    for (const group of new Set(endpoints.map((pod) => workloadByPod.get(pod.key) ?? key))) yield [group, key];
   }
   for (const { key, pods, allowed } of model.policies)
-    if (allowed.size > 0) for (const other of [...pods, ...allowed]) yield [groupOf.get(other) ?? other, key];
-  for (const { key } of [...model.volumes.claims, ...model.volumes.unbound]) if (!used.has(key)) yield [UNUSED, key];
+    if (allowed.size > 0) for (const other of [...pods, ...allowed]) yield [workloadByPod.get(other) ?? other, key];
+  for (const { key } of [...model.volumes.claims, ...model.volumes.unbound])
+    if (!usedClaims.has(key)) yield [UNUSED, key];
 }
 
 /** Splits a map into connected components, in workload order. Components without a workload come last. */
@@ -49,14 +50,16 @@ export function splitIntoComponents(model: ViewModel, backends: MapOrder["backen
   const rootOf = rootFinder(findLinks(model, backends));
   const roots = new Set<string>();
   // Groups items by component, and returns a lookup by root. It also adds the roots to `roots`, which sets their order.
-  const byRoot = <T extends { readonly key: string }>(all: readonly T[]): ((root: string) => readonly T[]) => {
+  const groupByComponent = <T extends { readonly key: string }>(
+    all: readonly T[],
+  ): ((root: string) => readonly T[]) => {
     const lists = new Map<string, T[]>();
     for (const item of all) addTo(lists, rootOf(item.key), item);
     for (const root of lists.keys()) roots.add(root);
     return (root) => lists.get(root) ?? [];
   };
-  const groups = byRoot(model.groups);
-  const services = byRoot(model.services);
+  const groups = groupByComponent(model.groups);
+  const services = groupByComponent(model.services);
   // Repeat an Ingress in each part that it routes to. Treating it as a link would often merge all parts into one.
   const ingresses = new Map<string, IngressModel[]>();
   for (const ingress of model.ingresses) {
@@ -68,8 +71,8 @@ export function splitIntoComponents(model: ViewModel, backends: MapOrder["backen
       roots.add(root);
     }
   }
-  const claims = byRoot(model.volumes.claims);
-  const unbound = byRoot(model.volumes.unbound);
+  const claims = groupByComponent(model.volumes.claims);
+  const unbound = groupByComponent(model.volumes.unbound);
   return [...roots].map((root) => ({
     ...model,
     groups: groups(root),

@@ -19,9 +19,9 @@ const MAX_UNUSED_CARDS = 12;
 /**
  * Stacks one card per key downwards from `top`, or makes a single folded card with `foldedKey` if there are too many.
  */
-function stack(name: string, keys: readonly string[], top: number): readonly RowCard[] {
+function stack(foldedKey: string, keys: readonly string[], top: number): readonly RowCard[] {
   return keys.length > MAX_UNUSED_CARDS
-    ? [{ key: name, top, folded: keys }]
+    ? [{ key: foldedKey, top, folded: keys }]
     : keys.map((key, i) => ({ key, top: top + i * ROW }));
 }
 
@@ -33,7 +33,7 @@ function claimsOfPods(groups: readonly MapGroup[]): {
   const cards: RowCard[] = [];
   const placed = new Set<string>();
   for (const { group, sections } of groups)
-    for (const { key: section, top: begins, height, form, slots } of sections) {
+    for (const { key: section, top: sectionTop, height, form, slots } of sections) {
       const folded: string[] = [];
       for (const { slot, top } of slots)
         for (const [i, { name }] of slot.claims.entries()) {
@@ -43,7 +43,8 @@ function claimsOfPods(groups: readonly MapGroup[]): {
           if (form === "names") cards.push({ key, top: top + i * ROW });
           else folded.push(key);
         }
-      if (folded.length > 0) cards.push({ key: `${section} claims`, top: begins + (height - ROW + GAP) / 2, folded });
+      if (folded.length > 0)
+        cards.push({ key: `${section} claims`, top: sectionTop + (height - ROW + GAP) / 2, folded });
     }
   return { cards, placed };
 }
@@ -52,28 +53,28 @@ function claimsOfPods(groups: readonly MapGroup[]): {
 export function placeStorage(
   { volumes: { claims, unbound } }: ViewModel,
   groups: readonly MapGroup[],
-  below: number,
+  unusedTop: number,
 ): StorageCards {
   const { cards, placed } = claimsOfPods(groups);
   const unused = claims.filter(({ key }) => !placed.has(key)).map(({ key }) => key);
-  const beside = [...cards, ...stack("claims", unused, below)];
+  const claimCards = [...cards, ...stack("claims", unused, unusedTop)];
   const volumeOf = new Map(
     claims.map(({ key, claim }) => [key, claim.volume && keyOf("PersistentVolume", "", claim.volume)]),
   );
-  const bound = beside.flatMap(({ key, top, folded }): RowCard[] => {
+  const boundVolumeCards = claimCards.flatMap(({ key, top, folded }): RowCard[] => {
     const volumes = (folded ?? [key]).flatMap((claim) => volumeOf.get(claim) || []);
     if (folded) return volumes.length > 0 ? [{ key: `${key} volumes`, top, folded: volumes }] : [];
     return volumes.map((volume) => ({ key: volume, top }));
   });
-  const free = below + Math.min(unused.length, MAX_UNUSED_CARDS) * ROW;
+  const unboundTop = unusedTop + Math.min(unused.length, MAX_UNUSED_CARDS) * ROW;
   return {
-    claims: beside.map(withHeight),
+    claims: claimCards.map(withHeight),
     volumes: [
-      ...bound,
+      ...boundVolumeCards,
       ...stack(
         "volumes",
         unbound.map(({ key }) => key),
-        free,
+        unboundTop,
       ),
     ].map(withHeight),
   };

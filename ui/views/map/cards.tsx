@@ -18,25 +18,25 @@ interface CardsProps {
 }
 
 /** Returns the card text for a claim that a pod references but that does not exist. */
-const missing = (texts: Texts): CardText => ({ detail: texts.notThere, look: "failing" });
+const missingClaimText = (texts: Texts): CardText => ({ detail: texts.notThere, look: "failing" });
 
 function Card({
-  of,
+  objectKey,
   text,
   model,
   texts,
-}: { readonly of: string; readonly text: CardText } & Pick<CardsProps, "model" | "texts">) {
-  const { kind, name } = parseSummaryKey(of);
+}: { readonly objectKey: string; readonly text: CardText } & Pick<CardsProps, "model" | "texts">) {
+  const { kind, name } = parseSummaryKey(objectKey);
   const { detail, look = "", icon = kind, ports, warning, selector } = text;
   const isTall = kind === "Service" || kind === "Ingress";
   return (
-    <ObjectButton objectKey={of} class={`tile ${isTall ? "tall" : "flat"} ${look}`} title={name}>
+    <ObjectButton objectKey={objectKey} class={`tile ${isTall ? "tall" : "flat"} ${look}`} title={name}>
       <span class="line">
         <Icon of={icon} />
         <strong>
-          <ShortName of={of} snapshot={model.snapshot} />
+          <ShortName of={objectKey} snapshot={model.snapshot} />
         </strong>{" "}
-        {!isTall && <small>{volumeFacts(model.snapshot, of)?.storageClass ?? detail}</small>}
+        {!isTall && <small>{volumeFacts(model.snapshot, objectKey)?.storageClass ?? detail}</small>}
       </span>
       {isTall && (
         <small class="note">
@@ -59,16 +59,16 @@ function Card({
 }
 
 export function Cards({ column, cards, model, texts }: CardsProps) {
-  const strings = textsOf(column, model, texts);
-  const count = column === "claims" ? texts.claimCount : texts.volumeCount;
+  const textsByKey = textsOf(column, model, texts);
+  const formatCount = column === "claims" ? texts.claimCount : texts.volumeCount;
   return (
     <List class="cards" label={texts.mapColumns[column]}>
       {cards.map(({ key, top, height, folded }) => (
         <li key={key} style={{ top: lengthOf(top), height: lengthOf(height - GAP) }}>
           {folded ? (
-            <div class="tile">{count(folded.length)}</div>
+            <div class="tile">{formatCount(folded.length)}</div>
           ) : (
-            <Card of={key} text={strings.get(key) ?? missing(texts)} model={model} texts={texts} />
+            <Card objectKey={key} text={textsByKey.get(key) ?? missingClaimText(texts)} model={model} texts={texts} />
           )}
         </li>
       ))}

@@ -63,7 +63,7 @@ export interface ServerSideApplyResult {
 
 const LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration";
 const BEFORE_FIRST_APPLY = "before-first-apply";
-const MAX_ANNOTATIONS = 256 * 1024;
+const MAX_ANNOTATIONS_BYTES = 256 * 1024;
 
 /** Formats a GroupVersionKind, such as `apps/v1, Kind=Deployment` or `/v1, Kind=ConfigMap`. */
 function gvkText(object: { apiVersion?: unknown; kind?: unknown }): string {
@@ -97,10 +97,10 @@ export function apply(context: ApplyContext): ServerSideApplyResult {
     if (context.manager !== "kubectl") throw conflictError(error.list);
     // kubectl takes over the fields of client-side apply: unchanged values from the last-applied annotation cause no
     // conflicts
-    const allowed = ownedByLastApplied(type, state.live, context.apiVersion);
-    if (!allowed) throw conflictError(error.list);
-    const rest = error.list.filter((conflict) => !has(allowed, conflict.path));
-    if (rest.length) throw conflictError(rest);
+    const clientSideFields = ownedByLastApplied(type, state.live, context.apiVersion);
+    if (!clientSideFields) throw conflictError(error.list);
+    const remainingConflicts = error.list.filter((conflict) => !has(clientSideFields, conflict.path));
+    if (remainingConflicts.length) throw conflictError(remainingConflicts);
     result = tryApply(context, type, state, true);
   }
   return buildApplyResult(context, type, state, result);
@@ -242,14 +242,14 @@ function buildApplyResult(
   state: ApplyState,
   result: ApiObject | undefined,
 ): ServerSideApplyResult {
-  const before = context.live?.metadata?.managedFields;
+  const liveEntries = context.live?.metadata?.managedFields;
   let object = result ?? context.live ?? state.live;
   const encoded = encodeManaged(state.managed);
-  const entries = encoded && before ? sameEntries(encoded, before) : encoded;
+  const entries = encoded && liveEntries ? sameEntries(encoded, liveEntries) : encoded;
   object = withManagedFields(object, entries);
   if (context.manager === "kubectl" && object.metadata.annotations?.[LAST_APPLIED])
     object = withLastApplied(object, context.patchObject);
-  const changed = result !== undefined || !equalIgnoringTimestamps(before, entries) || !context.live;
+  const changed = result !== undefined || !equalIgnoringTimestamps(liveEntries, entries) || !context.live;
   return { object, changed, merged: result !== undefined };
 }
 
@@ -295,7 +295,7 @@ function withLastApplied(object: ApiObject, applied: ApiObject): ApiObject {
   const annotations: Record<string, string> = { ...object.metadata.annotations, [LAST_APPLIED]: `${goJson(config)}\n` };
   let size = 0;
   for (const [name, value] of Object.entries(annotations)) size += Buffer.byteLength(name) + Buffer.byteLength(value);
-  if (size > MAX_ANNOTATIONS) delete annotations[LAST_APPLIED];
+  if (size > MAX_ANNOTATIONS_BYTES) delete annotations[LAST_APPLIED];
   return { ...object, metadata: { ...object.metadata, annotations } };
 }
 

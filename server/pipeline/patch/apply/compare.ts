@@ -74,24 +74,24 @@ class FieldComparison {
   /** Compares two values, one of which may be absent (undefined). */
   compareValues(type: MergeType, lhs: unknown, rhs: unknown, inLeaf: boolean): void {
     if (lhs === rhs) return;
-    let leaf = inLeaf;
-    if (rhs === undefined) leaf = this.compareAs(type, formOrDefault(type, lhs), lhs, rhs, leaf);
+    let isLeaf = inLeaf;
+    if (rhs === undefined) isLeaf = this.compareAs(type, formOrDefault(type, lhs), lhs, rhs, isLeaf);
     else if (lhs === undefined || !allowsSeveralForms(type) || formOf(type, lhs) === formOf(type, rhs))
-      leaf = this.compareAs(type, formOrDefault(type, rhs), lhs, rhs, leaf);
+      isLeaf = this.compareAs(type, formOrDefault(type, rhs), lhs, rhs, isLeaf);
     else {
       // the value changed between scalar, list and map, so treat it as a removal plus an addition
-      this.compareAs(type, formOrDefault(type, lhs), lhs, rhs, leaf);
-      leaf = this.compareAs(type, formOrDefault(type, rhs), lhs, rhs, leaf);
+      this.compareAs(type, formOrDefault(type, lhs), lhs, rhs, isLeaf);
+      isLeaf = this.compareAs(type, formOrDefault(type, rhs), lhs, rhs, isLeaf);
     }
     // A leaf has already been recorded. For a collection, only its contents have, so record the collection itself.
-    if (leaf) return;
+    if (isLeaf) return;
     if (lhs === undefined) this.insertAdded();
     else if (rhs === undefined) this.insertRemoved();
   }
 
   /** Compares two values as scalars, lists or maps. Returns whether they were treated as a leaf. */
-  private compareAs(type: MergeType, compareAs: ValueForm, lhs: unknown, rhs: unknown, inLeaf: boolean): boolean {
-    if (compareAs === "map") {
+  private compareAs(type: MergeType, form: ValueForm, lhs: unknown, rhs: unknown, inLeaf: boolean): boolean {
+    if (form === "map") {
       const map = type.map as MapType;
       const left = isObject(lhs) ? lhs : undefined;
       const right = isObject(rhs) ? rhs : undefined;
@@ -104,7 +104,7 @@ class FieldComparison {
       this.compareMap(map, left, right, inLeaf);
       return inLeaf;
     }
-    if (compareAs === "list") {
+    if (form === "list") {
       const list = type.list as ListType;
       const left = Array.isArray(lhs) ? lhs : undefined;
       const right = Array.isArray(rhs) ? rhs : undefined;
@@ -135,21 +135,20 @@ class FieldComparison {
   }
 
   private compareMap(
-    compareMap: MapType,
+    map: MapType,
     lhs: PatchDocument | undefined,
     rhs: PatchDocument | undefined,
     inLeaf: boolean,
   ): void {
-    if (lhs) for (const name in lhs) this.compareField(compareMap, name, lhs, rhs, inLeaf);
+    if (lhs) for (const name in lhs) this.compareField(map, name, lhs, rhs, inLeaf);
     if (rhs)
-      for (const name in rhs)
-        if (getOwnValue(lhs, name) === undefined) this.compareField(compareMap, name, lhs, rhs, inLeaf);
-    if (!compareMap.always) return;
+      for (const name in rhs) if (getOwnValue(lhs, name) === undefined) this.compareField(map, name, lhs, rhs, inLeaf);
+    if (!map.always) return;
     // a struct that is added or removed as a whole includes the fields that Go always writes
     if (lhs === undefined || rhs === undefined) {
-      for (const field of compareMap.always)
+      for (const field of map.always)
         if (lhs?.[field.name] === undefined && rhs?.[field.name] === undefined)
-          this.compareField(compareMap, field.name, lhs, rhs, inLeaf);
+          this.compareField(map, field.name, lhs, rhs, inLeaf);
     }
   }
 
@@ -176,13 +175,15 @@ class FieldComparison {
     this.path.pop();
   }
 
-  private compareList(compareList: ListType, lhs: readonly unknown[], rhs: readonly unknown[], inLeaf: boolean): void {
+  private compareList(list: ListType, lhs: readonly unknown[], rhs: readonly unknown[], inLeaf: boolean): void {
     // most lists are unchanged, and comparing them is faster than computing item keys
-    if (lhs.length === rhs.length && sameItems(compareList.of, lhs, rhs)) return;
-    const left = groupItemsByKey(compareList, lhs);
-    const right = groupItemsByKey(compareList, rhs);
-    for (const [element, l] of left) this.compareItem(compareList, element, l, right.get(element) ?? NONE, inLeaf);
-    for (const [element, r] of right) if (!left.has(element)) this.compareItem(compareList, element, NONE, r, inLeaf);
+    if (lhs.length === rhs.length && sameItems(list.of, lhs, rhs)) return;
+    const left = groupItemsByKey(list, lhs);
+    const right = groupItemsByKey(list, rhs);
+    for (const [element, leftItems] of left)
+      this.compareItem(list, element, leftItems, right.get(element) ?? NO_ITEMS, inLeaf);
+    for (const [element, rightItems] of right)
+      if (!left.has(element)) this.compareItem(list, element, NO_ITEMS, rightItems, inLeaf);
   }
 
   /** Compares the items that share one key. Duplicates are compared and owned as a unit. */
@@ -211,7 +212,7 @@ class FieldComparison {
   }
 }
 
-const NONE: readonly unknown[] = [];
+const NO_ITEMS: readonly unknown[] = [];
 
 /** Whether a map has arbitrary keys and scalar values. */
 const isScalarMap = ({ atomic, fields, of, always }: MapType): boolean =>

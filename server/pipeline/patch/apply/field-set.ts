@@ -256,7 +256,7 @@ type KeyFields = readonly (readonly [string, unknown])[];
  * Caches parsed list item keys. Real objects have few distinct keys, and the size limit guards against malicious input.
  */
 const parsedKeys = new Map<string, KeyFields>();
-const MAX_PARSED = 4096;
+const MAX_CACHED_KEYS = 4096;
 
 /** Parses the fields of a `k:` element, sorted by name. Throws an Error when it is invalid. */
 export function keyFields(element: string): KeyFields {
@@ -269,7 +269,7 @@ export function keyFields(element: string): KeyFields {
   if (typeof fields !== "object" || fields === null || Array.isArray(fields))
     throw new Error(`expect { or n in ${element}`);
   const result = Object.entries(fields).sort(([a], [b]) => (a < b ? -1 : 1));
-  if (parsedKeys.size >= MAX_PARSED) parsedKeys.clear();
+  if (parsedKeys.size >= MAX_CACHED_KEYS) parsedKeys.clear();
   parsedKeys.set(element, result);
   return result;
 }
@@ -326,11 +326,11 @@ export function sortElements(elements: string[]): string[] {
     for (let i = 1; i < elements.length; i++) if (elements[i - 1] > elements[i]) return elements.sort();
     return elements;
   }
-  const sorted = elements.map(rankElement);
-  for (let i = 1; i < sorted.length; i++) {
-    if (compareRanked(sorted[i - 1], sorted[i]) <= 0) continue;
-    sorted.sort(compareRanked);
-    for (let index = 0; index < sorted.length; index++) elements[index] = sorted[index].element;
+  const ranked = elements.map(rankElement);
+  for (let i = 1; i < ranked.length; i++) {
+    if (compareRanked(ranked[i - 1], ranked[i]) <= 0) continue;
+    ranked.sort(compareRanked);
+    for (let index = 0; index < ranked.length; index++) elements[index] = ranked[index].element;
     break;
   }
   return elements;
