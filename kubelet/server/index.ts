@@ -63,9 +63,9 @@ const ROUTES: Readonly<Record<string, KubeletHandler>> = {
   configz: (host) => json(JSON.stringify(buildKubeletConfig(host))),
   logs: (host, _rest, _query, path) => logs(host, path.slice("/logs/".length)),
   metrics(host, [endpoint]) {
-    const render =
-      endpoint === undefined ? kubeletMetrics : { cadvisor: cadvisorMetrics, resource: resourceMetrics }[endpoint];
-    return render ? metrics(render(host)) : NOT_FOUND;
+    if (endpoint === undefined) return metrics(kubeletMetrics(host));
+    if (endpoint === "cadvisor") return metrics(cadvisorMetrics(host));
+    return endpoint === "resource" ? metrics(resourceMetrics(host)) : NOT_FOUND;
   },
   async containerLogs(host, [namespace = "", pod = "", container = "", ...extraParts], query) {
     if (!container || extraParts.length > 0) return text("404: Page Not Found", 404);

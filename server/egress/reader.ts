@@ -6,8 +6,9 @@ export class ProxyResponseReader {
   #error: Error | undefined;
   readonly #timer: NodeJS.Timeout;
   readonly #onReadable = (): void => this.#wake();
-  readonly #end = (error?: Error): void => {
-    this.#error ??= error ?? new Error("EOF");
+  /** The `close` event passes a boolean instead of an error. */
+  readonly #end = (error?: Error | boolean): void => {
+    this.#error ??= error instanceof Error ? error : new Error("EOF");
     this.#wake();
   };
 

@@ -58,7 +58,7 @@ export function checkEbsModify(handle: string, parameters: Parameters): void {
 /** EC2's error for a volume that is too large for its type; undefined if it fits. */
 function sizeError(operation: string, bytes: number, parameters: Parameters): string | undefined {
   const sizeGiB = Math.ceil(bytes / 2 ** 30);
-  const maxGiB = MAX_GIB.get(typeOf(parameters)) ?? DEFAULT_MAX_GIB;
+  const maxGiB = MAX_GIB.get(typeOf(parameters).toLowerCase()) ?? DEFAULT_MAX_GIB;
   if (sizeGiB <= maxGiB) return undefined;
   return `operation error EC2: ${operation}, api error InvalidParameterValue: Volume of ${sizeGiB}GiB is too large; maximum is ${maxGiB}GiB.`;
 }

@@ -36,6 +36,7 @@ describe("kubelet API through nodes/proxy", () => {
     ],
     ["/healthz/syncloop", 200, "text/plain; charset=utf-8", /^ok$/],
     ["/healthz/other", 404, "text/plain; charset=utf-8", /^404 page not found\n$/],
+    ["/metrics/toString", 404, "text/plain; charset=utf-8", /^404 page not found\n$/],
     ["/containerLogs/default/talk/main", 200, "text/plain; charset=utf-8", /^out\nerr\n$/],
     ["/containerLogs/default/talk/main?tail=1", 200, "text/plain; charset=utf-8", /^err\n$/],
     [

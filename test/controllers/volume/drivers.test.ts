@@ -42,6 +42,7 @@ describe("a provisioner", () => {
       'Could not parse invalid iops: strconv.ParseInt: parsing "3k"',
     ],
     ["a gp2 disk above 16Ti", EBS, { type: "gp2" }, sized("17Ti"), "17408GiB is too large; maximum is 16384GiB."],
+    ["a GP2 disk above 16Ti", EBS, { type: "GP2" }, sized("17Ti"), "17408GiB is too large; maximum is 16384GiB."],
     ["a GCE disk above 64Ti", "pd.csi.storage.gke.io", {}, sized("65Ti"), "code = OutOfRange"],
     ["an Azure disk of 32Ti", "disk.csi.azure.com", {}, sized("32Ti"), "code = OutOfRange"],
     ["a misspelt reserved key", RBD, { [`${CSI}/fsType`]: "xfs" }, {}, `unknown parameter key "${CSI}/fsType"`],
