@@ -1,4 +1,8 @@
-/** The container runtime's interface. The kubelet imports only this file and syntax.ts. */
+/**
+ * The container runtime's interface. The kubelet imports only this file and syntax.ts. Programs are simulated, and one
+ * that mockube cannot simulate is "skipped". A "placeholder" is a program that runs in place of a container's command
+ * when that command cannot be simulated.
+ */
 import type { Readable, Writable } from "node:stream";
 import type { CapabilityChanges } from "./files/capabilities.js";
 import type { ByteSink } from "./kernel/descriptor.js";
@@ -60,7 +64,7 @@ export interface FilesSource {
   readonly kind: "files";
   files(): readonly VolumeFile[];
   readonly group?: number;
-  /** The files are not on the node's disk. */
+  /** Whether the files are held in memory instead of on the node's disk. */
   readonly isInMemory?: boolean;
 }
 
@@ -114,7 +118,10 @@ export type StandIn = (config: ContainerConfig) => Program;
  */
 export type OnSkipped = (missing: string | undefined) => void;
 
-/** Starts the `missing` text of a database whose init scripts lost rows. A list of tables and scripts follows. */
+/**
+ * The prefix of `OnSkipped`'s `missing` argument when a database's init scripts could not load some rows. The affected
+ * tables and scripts follow it.
+ */
 export const INCOMPLETE_DATA_PREFIX = "loading the rows of ";
 
 export interface ContainerConfig {
@@ -171,7 +178,7 @@ export interface ContainerConfig {
   readonly terminationMessagePath?: string;
   /** The container's start time on the cluster's clock, in milliseconds. Its programs may start later, on demand. */
   readonly startedAt: number;
-  /** The command is background work, so its timers do not count as pending work when the clock is advanced. */
+  /** Whether the command is background work, whose timers do not count as pending when the clock is advanced. */
   readonly isRoutine?: boolean;
   readonly skipped?: OnSkipped;
   /** Called when a placeholder takes over, because the result of the container's command is unknown. */
@@ -272,7 +279,7 @@ export interface Containers {
     image: string,
     command: readonly string[] | undefined,
     args: readonly string[] | undefined,
-    where?: CommandContext,
+    context?: CommandContext,
   ): ProgramActivity;
   /** Whether the user has registered a program for the image. */
   isOwn(image: string): boolean;
@@ -313,7 +320,7 @@ export interface Containers {
    */
   dial(address: string, port: number, from: string): Promise<Connected>;
   /** Binds an ephemeral UDP port at an address that belongs to no container. */
-  bind(address: string, hear: (message: Uint8Array) => void): Datagrams;
+  bind(address: string, onMessage: (message: Uint8Array) => void): Datagrams;
   /** Whether a program is listening at the address. Does not wake a container that starts on demand. */
   listens(address: string): boolean;
 }

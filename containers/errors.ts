@@ -50,7 +50,7 @@ export class SystemError extends Error {
   }
 }
 
-/** A container cannot be created because a volume cannot be mounted. */
+/** Thrown when a container cannot be created because a volume cannot be mounted. */
 export class MountError extends SystemError {
   constructor(
     code: Errno,
@@ -61,8 +61,8 @@ export class MountError extends SystemError {
 }
 
 /**
- * A program needs a single value that is larger than mockube allows. If it is not caught, the OOM killer ends the
- * container.
+ * Thrown when a program needs a single value that exceeds mockube's size limit. If it is not caught, the container is
+ * OOM-killed.
  */
 export class OutOfMemory extends Error {
   constructor() {

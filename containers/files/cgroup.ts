@@ -17,7 +17,11 @@ const CPU_PERIOD_MICROS = 100_000;
 /** The memory usage reported for each process, in bytes. mockube does not measure it. */
 const BYTES_PER_PROCESS = 4 * 1024 * 1024;
 
-/** Source: github.com/opencontainers/cgroups ConvertCPUSharesToCgroupV2Value. */
+/**
+ * Converts cgroup v1 CPU shares (2 to 262144) to a cgroup v2 weight (1 to 10000). The curve is quadratic on a
+ * logarithmic scale, and maps 1024 shares to a weight of 100. Source: github.com/opencontainers/cgroups
+ * ConvertCPUSharesToCgroupV2Value.
+ */
 function sharesToWeight(shares: number): number {
   if (shares <= 2) return 1;
   if (shares >= 262_144) return 10_000;

@@ -80,7 +80,10 @@ interface DiskPath {
   readonly hostPath: string;
 }
 
-/** A host folder that acts as one disk. */
+/**
+ * A host folder that acts as one disk. The owners and modes that containers see are recorded in a journal file beside
+ * the folder.
+ */
 class DiskRoot {
   readonly owners: Owners;
   /** Modes of folders that no program has changed yet. */
@@ -120,6 +123,7 @@ class DiskRoot {
     return new DiskVolume(this, anchor, anchor.value, deviceInfo);
   }
 
+  /** Returns a folder's anchor, which follows the folder across renames and holds its space accounting. */
   anchor(path: string): Anchor<DiskSpace> {
     const anchor = this.anchors.getOrCreate(path, () => new DiskSpace(() => this.measureSize(anchor.path)));
     return anchor;
@@ -170,8 +174,8 @@ class DiskRoot {
     if (kind !== "link") callHost(() => chmodSync(hostPath, hostMode(mode, kind === "directory")));
     // A root-owned file needs no journal entry if the host stores its mode exactly. Read the mode back to check,
     // because some file systems ignore chmod.
-    const stats =
-      uid === 0 && gid === 0 && !this.initialModes.has(path) && !this.owners.isShared(path) && lstatIfExists(hostPath);
+    const mayOmitEntry = uid === 0 && gid === 0 && !this.initialModes.has(path) && !this.owners.isShared(path);
+    const stats = mayOmitEntry && lstatIfExists(hostPath);
     if (stats && this.defaultMode(stats) === mode) this.owners.forget(path);
     else this.owners.set(path, { uid, gid, mode });
   }
@@ -201,6 +205,7 @@ class DiskRoot {
     return Math.abs(now - Date.now()) < 1000 ? undefined : now;
   }
 
+  /** Sets a file's modification time. By default, it does so only if the cluster's time differs from the host's. */
   touch({ hostPath }: DiskPath, modified = this.clusterTime()): void {
     if (modified !== undefined) callHost(() => lutimesSync(hostPath, modified / 1000, modified / 1000));
   }
@@ -251,6 +256,7 @@ class DiskSpace {
     return { size: this.limit() ?? DEFAULT_CAPACITY, used: this.usedBytes };
   }
 
+  /** Adds to the usage, or frees space if `bytes` is negative. Throws ENOSPC if the capacity would be exceeded. */
   reserve(bytes: number): void {
     const { size, used } = this.space();
     if (bytes > 0 && used + bytes > size) throw new SystemError("ENOSPC");
@@ -335,6 +341,7 @@ class DiskFile extends DiskNode implements FileNode {
       read(position, length) {
         const bytes = new Uint8Array(Math.max(0, Math.min(length, size() - position)));
         let read = 0;
+        // Repeat partial reads until the buffer is full or a read returns 0 bytes.
         for (let chunkLength = 1; chunkLength > 0 && read < bytes.length; read += chunkLength)
           chunkLength = callHost(() => readSync(file, bytes, read, bytes.length - read, position + read));
         return read < bytes.length ? bytes.subarray(0, read) : bytes;
@@ -445,6 +452,7 @@ class DiskFolder extends DiskNode implements FolderNode {
   /** Locates a file that is about to be created. Throws ENAMETOOLONG if its path is too deep or its name too long. */
   private entryForCreate(name: string): DiskPath & HostEntry {
     const entry = this.childEntry(name);
+    // The first comparison only avoids splitting a path that is too short to be too deep.
     if (entry.path.length > MAX_DEPTH && entry.path.split("/").length > MAX_DEPTH)
       throw new SystemError("ENAMETOOLONG");
     if (!fitsHost(entry)) throw new SystemError("ENAMETOOLONG", "once escaped for the host's file system");
@@ -500,7 +508,7 @@ const JOURNAL = /^\.(.+)\.owners$/;
 
 /**
  * The disks of a cluster. Each folder two levels below the state folder is a disk, such as `volumes/pvc-1` or
- * `nodes/worker`. All users of a disk share one object.
+ * `nodes/worker`. Its parent folder (`volumes`, `nodes`) is its "group". All users of a disk share one `DiskRoot`.
  */
 export class Disks {
   private readonly cleanedGroups = new Set<string>();
@@ -583,8 +591,8 @@ export class Disks {
   private isSameFolder(before: DiskRoot["identity"], now: Stats): boolean {
     if (before.ino !== now.ino) return false;
     if (before.birthtimeMs === now.birthtimeMs) return true;
-    // A recreated folder can reuse the inode. Birth times distinguish the two, but some file systems report the ctime
-    // instead.
+    // Different birth times mean that a recreated folder has reused the inode, unless the file system reports the ctime
+    // as the birth time. Check the state folder for that case.
     const root = lstatIfExists(this.root);
     return root?.birthtimeMs === root?.ctimeMs;
   }

@@ -1,4 +1,4 @@
-/** Images that contain only a program that mockube does not have: no shell, no commands. */
+/** Images without a shell or standard commands. Each has one main program, which mockube usually does not simulate. */
 
 import { executable, file, folder, nested } from "../files/layer.js";
 import { unsimulatedStub } from "../kernel/unsimulated.js";

@@ -53,7 +53,10 @@ const legacyBusybox = (): Image => {
   return { ...base, layer: layers(base.layer, folder({ bin: folder({ nslookup: executable(nslookup128) }) })) };
 };
 
-const byTag = (tag: string): Image => (/^1\.(?:1?\d|2[0-8])(?!\d)/.test(tag) ? legacyBusybox() : busybox());
+/** Matches the tags of versions 1.0 to 1.28. */
+const LEGACY_TAG = /^1\.(?:1?\d|2[0-8])(?!\d)/;
+
+const byTag = (tag: string): Image => (LEGACY_TAG.test(tag) ? legacyBusybox() : busybox());
 
 export const BUSYBOX: ImageCatalogue = {
   busybox: byTag,

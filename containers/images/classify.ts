@@ -1,6 +1,7 @@
 /**
- * Recognizes idle containers, whose programs need not start until a client interacts with them. This is only an
- * optimization: any other command starts at once, under containers/supervision.
+ * Recognizes idle containers, whose programs need not start until a client interacts with them. A command is classified
+ * as `waits` (idle), `none` (skipped, because its program is not simulated) or `acts` (anything else). This is only an
+ * optimization: `acts` commands start at once, under containers/supervision.
  */
 import { posix } from "node:path";
 import type { ProgramActivity } from "../container.js";
@@ -68,7 +69,7 @@ export function listPrograms(layer: FolderEntry): ProgramNames {
 
 const baseName = (path: string): string => path.slice(path.lastIndexOf("/") + 1);
 
-/** Whether the command is a long sleep. */
+/** Whether the command is a long `sleep`, or `tail -f /dev/null`. */
 function isLongSleep([name = "", ...args]: readonly string[]): boolean {
   if (baseName(name) === "tail")
     return args.some((word) => /^-[a-zA-Z0-9]*[fF]/.test(word)) && args.at(-1) === "/dev/null";
@@ -88,6 +89,8 @@ function isLongSleep([name = "", ...args]: readonly string[]): boolean {
 function isSkipped(image: Image, words: readonly string[], mountPaths: readonly string[]): boolean {
   const [path = ""] = words;
   const name = baseName(path);
+  // An absolute path must be under the mount. Otherwise, assume a match if the mount has the program's name or is a bin
+  // folder, or if the path has a slash and the mount is outside /var/run.
   const isInVolume = (mountPath: string): boolean =>
     path.startsWith("/")
       ? `${path}/`.startsWith(posix.join(mountPath, "/"))
@@ -97,11 +100,13 @@ function isSkipped(image: Image, words: readonly string[], mountPaths: readonly 
   if (name === "$" || name === "nvidia-smi" || isBuiltin(name) || mountPaths.some(isInVolume)) return false;
   if (image.unsimulatedPrograms?.has(name)) return !image.canRun?.(words);
   const { known, stubs: unsimulated } = listPrograms(image.layer);
+  // The pattern accepts a bare name, or a file in a bin folder under /usr.
   return image.isComplete || image.hasUnsimulated
     ? /^(?:\/usr\/.*bin\/)?[^/]+$/.test(path) && unsimulated.has(name)
     : !known.has(name);
 }
 
+/** Classifies a `sh -c` script. It is idle if it only sleeps in a loop, or at most logs before a long sleep. */
 function classifyScript(image: Image, text: string, isBash: boolean, mountPaths: readonly string[]): ProgramActivity {
   const script = readScript(text, isBash);
   if (!script || script.hasSideEffects) return "acts";

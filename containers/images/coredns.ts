@@ -42,7 +42,8 @@ export const coredns: Program = async (process) => {
   if (corefile === "" || !serveNames) return simulated(process);
   // the process may have exited by the time a query is logged
   const print = (line: string): void => void process.stdout.write(`${line}\n`).catch(() => {});
-  // not wrapped in `process.until`, so the process counts as busy and clients wait for its ports
+  // Resolves to a server or an error message. It is not wrapped in `process.until`, so the process counts as busy and
+  // clients wait for its ports.
   const names = await serveNames({
     corefile,
     hosts: readTextFile(process, "/etc/hosts"),

@@ -1,4 +1,4 @@
-/** The ownership of data directories, which the entry points of database images give to the server's account. */
+/** Makes a database server's account the owner of its data directory, as the entry points of database images do. */
 import { posix } from "node:path";
 import type { ProcessFiles } from "../files/files.js";
 import { readUsers } from "../shell/users.js";

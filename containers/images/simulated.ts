@@ -1,3 +1,7 @@
+/**
+ * Stand-ins for programs that mockube cannot run. A skipped command only prints a message. A placeholder replaces a
+ * container's main command: it keeps the container running, and answers HTTP on unused ports.
+ */
 import type { Duplex } from "node:stream";
 import { SystemError } from "../errors.js";
 import { DEV_NULL } from "../kernel/descriptor.js";
@@ -10,6 +14,8 @@ import { writeAndReturn } from "./write.js";
 const MAX_COMMAND_LENGTH = 200;
 /** The limit on a request's headers. */
 const MAX_REQUEST_LENGTH = 65_536;
+
+const SIGINT_EXIT_CODE = 130;
 
 export const formatCommandLine = ({ args }: Pick<Process, "args">): string =>
   args.join(" ").replace(/\s+/g, " ").slice(0, MAX_COMMAND_LENGTH);
@@ -41,7 +47,9 @@ function respondAsPlaceholder(connection: Duplex, text: string): void {
 
 /** Waits until the user ends the session with ^C, or the input ends. */
 async function waitForDetach(process: Process): Promise<number> {
-  const interrupted = process.until(new Promise<number>((resolve) => process.on("INT", () => resolve(130))));
+  const interrupted = process.until(
+    new Promise<number>((resolve) => process.on("INT", () => resolve(SIGINT_EXIT_CODE))),
+  );
   const read = async (): Promise<number> => {
     while (await process.stdin.read());
     return 0;

@@ -40,7 +40,8 @@ const xtrabackup: Program = async (process) => {
   } finally {
     channel.close();
   }
-  for (const [name, bytes] of contents.set(MARKER, Buffer.from("backup_type = full-backuped\n"))) {
+  contents.set(MARKER, Buffer.from("backup_type = full-backuped\n"));
+  for (const [name, bytes] of contents) {
     process.allocate(bytes.length);
     if (options.has("stream")) await stdout.write(Buffer.concat([Buffer.from(`${name} ${bytes.length}\n`), bytes]));
     else extract(process, `${target}/${name}`, bytes);

@@ -29,7 +29,9 @@ export class UdpNetwork {
 
   constructor(private readonly options: VirtualNetworkOptions) {}
 
-  /** Binds a UDP port. Throws SystemError EADDRINUSE if the port is in use. */
+  /**
+   * Binds a UDP port, or an ephemeral one if `requestedPort` is 0. Throws SystemError EADDRINUSE if the port is in use.
+   */
   bind(address: string, requestedPort: number, onMessage: DatagramListener): Datagrams {
     const local = { address, port: requestedPort || this.findFreePort(address) };
     const key = socketKey(local);
@@ -64,6 +66,7 @@ export class UdpNetwork {
     throw new SystemError("EADDRINUSE");
   }
 
+  /** Delivers a datagram. Returns false if it is refused, and true if it is delivered or silently dropped ("lost"). */
   private async send(
     bytes: Uint8Array,
     local: NetworkAddress,
@@ -76,6 +79,7 @@ export class UdpNetwork {
     const destination = isLocal ? { address: local.address, port: to.port } : endpoint;
     const isReply = this.sockets.get(socketKey(destination))?.conntrack.has(socketKey(local));
     if (!isLocal && !isReply && this.options.lets?.(local.address, destination, "UDP") === false) return true;
+    // Evict the oldest entry when the table is full.
     if (conntrack.size === MAX_TRACKED_ENDPOINTS) conntrack.delete(conntrack.keys().next().value as string);
     conntrack.set(socketKey(destination), to);
     const builtInServer = this.options.answers?.(destination);
@@ -84,6 +88,7 @@ export class UdpNetwork {
       if (reply) onMessage(reply, to);
       return true;
     }
+    // Start the destination's container if it starts on demand. If there is none, the datagram is dropped.
     if (!this.sockets.has(socketKey(destination)) && (await this.options.wake?.(destination.address)) === false)
       return true;
     const socket = this.sockets.get(socketKey(destination));

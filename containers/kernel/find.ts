@@ -1,3 +1,4 @@
+/** Resolves a command line to a simulated program, through PATH and `#!` lines. */
 import { SystemError } from "../errors.js";
 import type { ProcessFiles } from "../files/files.js";
 import { unobserved } from "../files/observer.js";
@@ -23,6 +24,7 @@ function loadExecutable(files: ProcessFiles, path: string, args: readonly string
   const head = Buffer.from(files.read(path, 256)).toString("latin1");
   // An ELF file without a simulated program is a real binary or a copy of a built-in one. Neither can run.
   if (head.startsWith("\x7fELF")) return { program: unsimulatedStub, args };
+  // Parse `#!interpreter [argument]`.
   const [, interpreter, argument] = /^#![ \t]*(\S+)(?:[ \t]+(.*?))?[ \t]*\n/.exec(head) ?? [];
   if (interpreter === undefined) throw new SystemError("ENOEXEC");
   if (depth === MAX_INTERPRETERS) throw new SystemError("ELOOP");
@@ -74,6 +76,7 @@ export function findExecutableOrStub(
   env: ReadonlyMap<string, string>,
   args: readonly string[],
 ): Executable {
+  // The observer tracks the file accesses of a supervised command. It is suspended during the lookup.
   const { observer } = files;
   return unobserved(files, () => {
     try {
@@ -81,6 +84,8 @@ export function findExecutableOrStub(
     } catch (error) {
       if (!(error instanceof SystemError)) throw error;
       const [name = ""] = args;
+      // Decide whether the command might work in a real container. A "foreign" program is a file that a skipped program
+      // might have made executable.
       const mayRun =
         error.code === "ENOENT"
           ? (observer?.mayHaveProgram(name) ?? mayExist(files, name))

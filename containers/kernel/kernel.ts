@@ -66,6 +66,7 @@ const PROCESS_BYTES = 32 * 1024;
 const FREE_PROCESSES = 16;
 /** Below this usage the memory limit is not checked. */
 const NEGLIGIBLE_BYTES = 1024 * 1024;
+const SIGKILL_EXIT_CODE = 137;
 
 /** The processes of one container. When the main process exits, the others are killed. */
 export class Kernel implements ContainerMachine {
@@ -85,6 +86,7 @@ export class Kernel implements ContainerMachine {
   private readonly connections = new ContainerConnections();
 
   constructor(private readonly options: KernelOptions) {
+    // Wrap the network stack to track ports and connections, so that `kill` can close them.
     const network = guardNetwork(options.network, (error) => this.fail(error));
     const listen: NetworkStack["listen"] = (port, accept) => {
       const stop = network.listen(port, (connection) => accept(this.connections.keep(connection)));
@@ -107,6 +109,7 @@ export class Kernel implements ContainerMachine {
     const connect: NetworkStack["connect"] = async (address, port) => {
       const wasRunning = this.tasks.size > 0;
       const connection = this.connections.keep(await network.connect(address, port));
+      // The container exited while the connection was being opened.
       if (wasRunning && this.tasks.size === 0) connection.destroy();
       return connection;
     };
@@ -122,6 +125,7 @@ export class Kernel implements ContainerMachine {
     return this.options.capabilities ?? DEFAULT_CAPABILITIES;
   }
 
+  /** The PID of the container's main process. */
   get first(): number {
     return this.firstPid ?? 1;
   }
@@ -173,7 +177,7 @@ export class Kernel implements ContainerMachine {
     return task;
   }
 
-  /** Ends the processes of an abandoned command, as if they had succeeded. */
+  /** Ends all processes of a supervisor's command with exit code 0. */
   endSupervised(supervisor: Supervisor): void {
     for (const task of [...this.tasks.values()]) if (task.trace?.supervisor === supervisor) task.end(0);
   }
@@ -185,6 +189,7 @@ export class Kernel implements ContainerMachine {
     const { program, args, owner }: Executable = start.program
       ? { program: start.program, args: start.args }
       : findExecutableOrStub(inheritedFiles, env, start.args);
+    // A setuid program runs as its file's owner, unless no_new_privs (`isBound`) is set.
     const files =
       owner === undefined || this.options.isBound
         ? inheritedFiles
@@ -203,6 +208,7 @@ export class Kernel implements ContainerMachine {
     });
     if (parent?.trace) task.trace?.inheritFrom(parent.trace);
     this.tasks.set(pid, task);
+    // Check the memory limits again, because the new process counts toward them.
     this.allocate(0);
     return task;
   }
@@ -228,7 +234,7 @@ export class Kernel implements ContainerMachine {
     if (this.options.killsSingleProcess) {
       const task = culprit ?? [...this.tasks.values()].reduce((a, b) => (b.memory >= a.memory ? b : a));
       task.endedBy = "KILL";
-      task.end(137);
+      task.end(SIGKILL_EXIT_CODE);
     } else {
       this.isOomKilled = true;
       this.kill();
@@ -255,6 +261,7 @@ export class Kernel implements ContainerMachine {
     }));
   }
 
+  /** Signals a process, or the process group `-pid` if `pid` is negative. Returns whether any process matched. */
   signal(pid: number, signal: Signal): boolean {
     const all = [...this.pids.kernels].flatMap(({ tasks }) => [...tasks.values()]);
     const targets = all.filter((task) => (pid < 0 ? task.group === -pid : task.pid === pid));
@@ -262,6 +269,10 @@ export class Kernel implements ContainerMachine {
     return targets.length > 0;
   }
 
+  /**
+   * Returns the root folder of another container's process in this PID namespace. Returns undefined for this
+   * container's own processes.
+   */
   rootOf(pid: number): FolderNode | undefined {
     return this.tasks.has(pid) ? undefined : [...this.pids.kernels].find(({ tasks }) => tasks.has(pid))?.root;
   }
@@ -279,7 +290,7 @@ export class Kernel implements ContainerMachine {
    * Kills all processes. Ports are released synchronously, because the next container may bind them in the same turn.
    */
   kill(): void {
-    for (const task of [...this.tasks.values()]) task.end(137);
+    for (const task of [...this.tasks.values()]) task.end(SIGKILL_EXIT_CODE);
     for (const stop of this.portClosers) stop();
     this.portClosers.clear();
     this.connections.closeAll();
@@ -308,6 +319,7 @@ export class Kernel implements ContainerMachine {
    * process.
    */
   removeTask(task: Task): void {
+    // `replaceMainProcess` may have given the PID to a new task.
     const isReplaced = this.tasks.get(task.pid) !== task;
     if (!isReplaced) this.tasks.delete(task.pid);
     this.recordMemoryUsage(-task.memory);

@@ -17,7 +17,7 @@ export class MemoryPool {
   constructor(private readonly size = Number.POSITIVE_INFINITY) {}
 
   /**
-   * Records what a container uses now. If the pool is exhausted, the largest consumers are killed, as on a Linux node.
+   * Records a container's current usage in bytes. If the pool is exhausted, the largest consumers are killed, as on a Linux node.
    */
   update(consumer: MemoryConsumer, bytes: number): void {
     const growth = bytes - (this.consumers.get(consumer) ?? 0);

@@ -13,6 +13,7 @@ export interface SocketPeer {
 /** Makes a stream capture the rejections of async event listeners, so that guard.ts can handle them. */
 const CAPTURE_REJECTIONS: DuplexOptions & { captureRejections: true } = { captureRejections: true };
 
+/** One end of an in-memory TCP connection. Writes go to the peer's read buffer, and wait while it is full. */
 class ConnectionEnd extends Duplex {
   peer!: ConnectionEnd;
   private resumeWrite: (() => void) | undefined;
@@ -58,6 +59,7 @@ function createConnectionPair(caller: SocketPeer): [near: Duplex, far: Duplex & 
 
 type Accept = (connection: Duplex & SocketPeer) => void;
 
+/** A function that finds a connection handler for a port that has no listener. */
 type Relay = Parameters<NetworkStack["relay"]>[0];
 
 /** Linux's default range of ephemeral ports (ip_local_port_range). */
@@ -66,7 +68,10 @@ const LOOPBACK = "127.0.0.1";
 const DNS_PORT = 53;
 const MAX_TCP_PORT = 65_535;
 
-/** Stands in for the Unix socket of a server. It is a port beyond TCP's range, which only the same pod can reach. */
+/**
+ * Returns the pseudo-port that represents a server's Unix socket. It is above TCP's range, and only the same pod can
+ * reach it.
+ */
 export const unixSocketPort = (tcpPort: number): number => MAX_TCP_PORT + tcpPort;
 
 /**
@@ -136,7 +141,7 @@ export class VirtualNetwork {
 
   /**
    * Creates a container's network stack. `ask` sends a query to its DNS server. If several pods share the address,
-   * `others` restricts a catch-all listener to the container's ports.
+   * `catchAllPorts` restricts a catch-all listener to the container's ports.
    */
   at(address: string, ask: NetworkStack["ask"], others?: readonly number[]): NetworkStack {
     return {
@@ -187,6 +192,7 @@ export class VirtualNetwork {
    * Connects from the address `from` to a pod or Service. Throws SystemError ECONNREFUSED, EHOSTUNREACH or ETIMEDOUT.
    */
   async dial(to: string, port: number, from: string): Promise<Connected> {
+    // A Unix socket: see `unixSocketPort`.
     if (port > MAX_TCP_PORT) {
       if (!isLoopback(to) || !this.listenersByAddress.get(from)?.has(port)) throw new SystemError("ECONNREFUSED");
       return this.connect(from, port);
@@ -222,6 +228,10 @@ export class VirtualNetwork {
     return this.connectToEndpoints({ places: [{ address, port }] }, from);
   }
 
+  /**
+   * Connects to the first endpoint that accepts. For each endpoint, it tries the port's listener, a built-in server, a
+   * relay, the catch-all listener and an external program, in that order.
+   */
   private async connectToEndpoints(
     { places, as }: ServiceRoute,
     from: string,
@@ -235,6 +245,7 @@ export class VirtualNetwork {
       const findListener = (): Accept | undefined =>
         this.listenersByAddress.get(destination.address)?.get(destination.port) ??
         this.options.host?.(destination.address, destination.port, from);
+      // Without a listener, wake the container and then look again.
       hostExists = findListener() !== undefined || ((await this.options.wake?.(destination.address)) ?? true);
       const exactListener =
         findListener() ??

@@ -73,6 +73,7 @@ const MAX_LINKS = 40;
 /** The descriptor that a path such as `/dev/stdout` refers to. */
 function descriptorAt(process: Process, path: string): Descriptor | undefined {
   if (Object.hasOwn(DEVICES, path)) return DEVICES[path]();
+  // Matches /dev/fd/N, /proc/self/fd/N and /proc/PID/fd/N.
   const [, pid, number] = /^\/(?:dev|proc\/(self|\d+))\/fd\/(\d+)$/.exec(path) ?? [];
   const fd = number === undefined ? STREAMS.indexOf(path) : Number(number);
   if (path === "/dev/tty") {

@@ -7,7 +7,7 @@ export class PidAllocator {
   /** The kernels of the containers in this namespace. */
   readonly kernels = new Set<Kernel>();
 
-  /** `pauseProcess` is only listed. It runs no program. */
+  /** `pauseProcess` appears in process listings, but runs no program. */
   constructor(readonly pauseProcess?: ProcessInfo) {
     if (pauseProcess) this.lastPid = pauseProcess.pid;
   }

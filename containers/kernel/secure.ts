@@ -36,6 +36,7 @@ function toTlsError(error: NodeJS.ErrnoException): TlsError {
   const { code = "", message } = error;
   if (code === "ERR_TLS_CERT_ALTNAME_INVALID") return new TlsError(message, "name");
   if (VERIFY_ERRORS.test(code)) return new TlsError(message, "chain");
+  // Extract the code and reason from OpenSSL's `error:<code>:SSL routines:<function>:<reason>`.
   const [, number, reason] = /error:([0-9A-F]{8}):SSL routines:[^:]*:([^:\n]+)/.exec(message) ?? [];
   return new TlsError(number === undefined ? message : `error:${number}:SSL routines::${reason}`);
 }
@@ -47,6 +48,7 @@ export function connectTls(
   { ca, cert, key, verify, isOpen = false }: TlsTrust = {},
 ): Promise<Duplex> {
   return new Promise((resolve, reject) => {
+    // SNI is sent only for host names, not for IP addresses.
     const isName = !/^[\d.]+$|:/.test(host);
     const fail = (error: NodeJS.ErrnoException): void => {
       stream.destroy();

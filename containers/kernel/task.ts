@@ -38,6 +38,10 @@ function describeValue(value: unknown): string {
   }
 }
 
+/**
+ * A simulated process: it runs a program, and implements the system calls that `Process` documents. It counts as busy
+ * unless it is blocked in `wait`. When it exits, its pending waits reject with ProcessEnded.
+ */
 export class Task implements Process, Child {
   args: readonly string[];
   title?: string;
@@ -57,6 +61,7 @@ export class Task implements Process, Child {
   private resolveExited!: (code: number) => void;
   private hasExited = false;
   private isBusy = true;
+  /** Run at exit, to cancel pending waits, timers and checkpoint handlers. */
   private readonly waitCancellers = new Set<() => void>();
   private readonly signalActions = new Map<Signal, (() => void) | "ignore">();
 
@@ -158,6 +163,7 @@ export class Task implements Process, Child {
   async become(args: readonly string[], env: ReadonlyMap<string, string> = this.env): Promise<number> {
     this.assertRunning();
     const executable = findExecutableOrStub(this.files, env, args);
+    // Copy first, because `env` may be `this.env`.
     const variables = [...env];
     this.env.clear();
     for (const [name, value] of variables) this.env.set(name, value);
@@ -261,7 +267,8 @@ export class Task implements Process, Child {
     if (!sink) throw new SystemError("EBADF");
     if (typeof data === "string") this.trace?.onOutput(data);
     const bytes = typeof data === "string" ? Buffer.from(data) : data;
-    if (await this.wait<boolean>((done) => sink.put(bytes, done))) return;
+    const isReaderOpen = await this.wait<boolean>((done) => sink.put(bytes, done));
+    if (isReaderOpen) return;
     this.signal("PIPE");
     this.assertRunning();
     throw new SystemError("EPIPE");
@@ -289,6 +296,7 @@ export class Task implements Process, Child {
         (value: V): void => {
           if (isSettled) return;
           isSettled = true;
+          // `stop` is registered only if the process blocked, so a synchronous result leaves the busy state alone.
           if (this.waitCancellers.delete(stop)) this.setBusy(true);
           settle(value);
         };

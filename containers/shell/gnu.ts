@@ -2,11 +2,12 @@
 
 type GnuWording = readonly [busybox: RegExp, gnu: string];
 
+/** Compiles pairs of a busybox pattern and its GNU replacement. A string pattern is a regex anchored at the start. */
 const rules = (...all: readonly (readonly [string | RegExp, string])[]): readonly GnuWording[] =>
   all.map(([from, to]) => [typeof from === "string" ? new RegExp(`^${from}`, "s") : from, to]);
 
 const OPEN = "can't open '(.*)': (.*)$";
-/** Matches a message of the form `path: reason`. */
+/** Matches `path: Reason`. The lookahead excludes other messages that contain a colon. */
 const PATH_AND_REASON = "(?!bad |cannot |'|missing |extra |invalid |unknown |unrecognized |option )(.*): ([A-Z][^:]*)$";
 const CANNOT_EXECUTE = "can't execute '(.*)': (.*)$";
 const NUMBER = "invalid number '(.*)'$";

@@ -14,6 +14,7 @@ interface NodeProps {
   readonly texts: Texts;
 }
 
+/** Renders a node with its pods. An empty `name` stands for the pods that have no node. */
 function Node({ of: { key, name, node, pods }, podsInView, texts }: NodeProps) {
   const problem = node && nodeProblem(node);
   return (

@@ -19,8 +19,8 @@ interface PageProps {
 const NONE: ReadonlySet<string> = new Set();
 
 /**
- * Returns the keys related to the selection. Returns the previous set if it is equal, because a new one re-renders
- * every name.
+ * Returns the keys related to the selection. The same Set instance is returned while its contents are equal, because a
+ * new context value re-renders every `ObjectButton`.
  */
 function useRelatedKeys(state: PageState): ReadonlySet<string> {
   const before = useRef(NONE);

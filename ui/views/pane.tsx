@@ -28,6 +28,7 @@ interface PaneProps {
 export function Pane({ name, label, children }: PaneProps) {
   const { edge, initial, min, max } = PANES[name];
   const id = `${name}-pane`;
+  /** Rounds a size to one decimal place, and limits it to the pane's range. */
   const clamp = (percent: number): number => Math.min(Math.max(Math.round(percent * 10) / 10, min), max);
   const [size, setSize] = useState(() => clamp(Number(loadChoice("localStorage", id)) || initial));
   /** The pointer's position and the size when the drag began. */

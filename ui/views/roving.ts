@@ -2,7 +2,7 @@
 import { createContext, type RefObject } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
 
-/** Whether the buttons below take part in a roving tabindex. */
+/** Whether descendant buttons take part in a roving tabindex. */
 export const Roving = createContext(false);
 
 const ITEMS = "button[tabindex]";
@@ -22,13 +22,15 @@ function positionOf(element: Element): readonly [x: number, y: number] {
   return [left, top + height / 2];
 }
 
+/** Returns the closest item in the direction of the unit vector `[dx, dy]`. */
 function nearest(from: Element, items: readonly HTMLElement[], [dx, dy]: readonly [number, number]) {
   const [x, y] = positionOf(from);
   let best: { readonly to: HTMLElement; readonly distance: number } | undefined;
   for (const to of items) {
     const [tx, ty] = positionOf(to);
     const ahead = (tx - x) * dx + (ty - y) * dy;
-    const distance = ahead + OFF_AXIS_PENALTY * Math.abs((tx - x) * dy + (ty - y) * dx);
+    const sideways = Math.abs((tx - x) * dy + (ty - y) * dx);
+    const distance = ahead + OFF_AXIS_PENALTY * sideways;
     if (ahead > ALIGNMENT_PX && distance < (best?.distance ?? Number.POSITIVE_INFINITY)) best = { to, distance };
   }
   return best?.to;
@@ -39,6 +41,7 @@ function targetOf(key: string, from: HTMLElement, items: readonly HTMLElement[])
   const direction = DIRECTIONS[key];
   if (!direction) return undefined;
   const [dx, dy] = direction;
+  // `dx + dy` is 1 for Right and Down, and -1 for Left and Up.
   const next = items[items.indexOf(from) + dx + dy];
   // In a map, Left and Right move to the nearest button in that direction. Elsewhere they follow the reading order.
   return dx !== 0 && !from.closest(".sheet") ? next : (nearest(from, items, direction) ?? next);

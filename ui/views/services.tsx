@@ -45,6 +45,7 @@ interface ServiceProps {
 function Service({ of: { key, service, condition, endpoints }, state }: ServiceProps) {
   const { texts } = state;
   const { name, namespace, ip, type, ports } = service;
+  // List the endpoints that are not ready first.
   const shown = endpoints.toSorted((a, b) => Number(a.ready) - Number(b.ready)).slice(0, MAX_ENDPOINTS);
   return (
     <li>

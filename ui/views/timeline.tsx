@@ -1,3 +1,7 @@
+/**
+ * The timeline, which replays the cluster's history. A stop is the timestamp of a change. `moment` is the selected
+ * timestamp, or undefined in the live view.
+ */
 import type { TargetedMouseEvent } from "preact";
 import { useEffect } from "preact/hooks";
 import type { Actions } from "../actions.js";
@@ -15,6 +19,9 @@ import { ObjectButton } from "./object-button.js";
 const CLOCK = new Intl.DateTimeFormat(undefined, { timeStyle: "medium" });
 export const clockTime = (moment: number): string => CLOCK.format(moment);
 
+const PAUSE_ICON_PATH = "M2 1h2v8H2zM6 1h2v8H6z";
+const PLAY_ICON_PATH = "M2 1l7 4-7 4z";
+
 interface TimeProps {
   readonly state: PageState;
   readonly actions: Actions;
@@ -28,6 +35,7 @@ export function TimeLine({ state, actions }: TimeProps) {
   const { texts, history, moment, isLive, isPlaying } = state;
   const stops = timelineStops(history, namespaceFilter(state));
   const stopIndex = moment === undefined ? -1 : stops.findIndex((stop) => stop >= moment);
+  // The position after the last stop is the live view.
   const position = stopIndex < 0 ? stops.length : stopIndex;
   const failures = findFailures(history, stops, namespaceFilter(state));
   const failed = failures.get(position);
@@ -49,7 +57,7 @@ export function TimeLine({ state, actions }: TimeProps) {
         onClick={isPlaying ? actions.pause : actions.play}
       >
         <svg viewBox="0 0 10 10" aria-hidden="true">
-          <path d={isPlaying ? "M2 1h2v8H2zM6 1h2v8H6z" : "M2 1l7 4-7 4z"} />
+          <path d={isPlaying ? PAUSE_ICON_PATH : PLAY_ICON_PATH} />
         </svg>
       </button>
       <div class={moment === undefined ? "time" : "time past"}>
@@ -147,7 +155,7 @@ export function ChangeCaption({ state, actions, moment }: TimeProps & { readonly
           ))}
         </select>
       </label>
-      {/* biome-ignore lint/a11y/noNoninteractiveTabindex: what scrolls has to be reached with the keyboard */}
+      {/* biome-ignore lint/a11y/noNoninteractiveTabindex: a scrollable element must be focusable */}
       <p class="caption" tabIndex={0}>
         {changes.length + events.length === 0 && (before === undefined ? texts.recordingBegins : texts.minorChange)}
         {changes.map((change) => (

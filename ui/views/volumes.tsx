@@ -96,7 +96,7 @@ function Volume({ of: { key, volume, condition }, state }: VolumeProps) {
   );
 }
 
-/** Renders the claims with their volumes, and below them the volumes that no claim has. */
+/** Renders the claims with their volumes, followed by the unbound volumes. */
 export function Volumes({ state, model }: { readonly state: PageState; readonly model: ViewModel }) {
   const { texts } = state;
   const { claims, unbound } = model.volumes;

@@ -53,13 +53,10 @@ function Workload({ workload, state, model, maxCards, podsInView, waitReasons }:
   const { texts } = state;
   const isFault = findFailingPod(workload) !== undefined;
   const reasons = findWaitingKeys([workload]).flatMap((waiting) => waitReasons.get(waiting) ?? []);
+  const isIncomplete = reasons.length > 0 || (wanted !== undefined && ready < wanted);
   return (
     <section class={`group ${kind}`}>
-      <Title
-        workload={workload}
-        state={state}
-        countClass={isFault ? "lost" : reasons.length > 0 || (wanted !== undefined && ready < wanted) ? "lacks" : ""}
-      />
+      <Title workload={workload} state={state} countClass={isFault ? "lost" : isIncomplete ? "lacks" : ""} />
       {reasons.map(({ text, isOld }) => (
         <Reason key={text} text={text} isOld={isOld} isFault={isFault} />
       ))}

@@ -20,7 +20,7 @@ const V1 = "stable.example.com/v1";
 const V2 = "stable.example.com/v2";
 const REVIEWS = ["apiextensions.k8s.io/v1", "apiextensions.k8s.io/v1beta1"];
 
-/** A failed conversion, as a Status. */
+/** A conversion failure, which the response reports as a Status. */
 class AgnhostConversionError extends Error {}
 
 type Custom = ApiObject & { readonly hostPort?: string; readonly host?: string; readonly port?: string };
@@ -82,7 +82,7 @@ async function convert(process: Process, type: string, body: string): Promise<We
 const ACCOUNT = "/var/run/secrets/kubernetes.io/serviceaccount/token";
 
 /**
- * The error of client-go's in-cluster configuration, if the pod lacks something that it needs. Source:
+ * Returns the error that client-go reports if the pod lacks the API server's address or a token. Source:
  * rest.InClusterConfig.
  */
 function inClusterConfigError({ env, files }: Process): string | undefined {

@@ -7,6 +7,7 @@ import { trapStopSignals } from "../signals.js";
 import { writeAndReturn } from "../write.js";
 import type { AgnhostCommand } from "./servers.js";
 
+/** Accepts one connection, checks the client's data, and replies in chunks. Environment variables configure it. */
 export const portForwardTester: AgnhostCommand = async (process) => {
   const printLine = (text: string, code = 0): Promise<number> => writeAndReturn(process.stdout, `${text}\n`, code);
   const port = Number(process.env.get("BIND_PORT"));
@@ -66,6 +67,7 @@ export const portForwardTester: AgnhostCommand = async (process) => {
   }
 };
 
+/** Destroys each connection as soon as the client sends data. */
 export const tcpReset: AgnhostCommand = async (process, words) => {
   const { flags } = readFlags(words, { port: 8080 });
   const close = process.machine.network.listen(flags.port, (connection) => {

@@ -1,4 +1,7 @@
-/** Source: test/images/agnhost/guestbook. */
+/**
+ * A key-value store over HTTP. Replicas register with the primary, which forwards each write to them. `/guestbook` is
+ * the frontend. Source: test/images/agnhost/guestbook.
+ */
 import { ProcessEnded } from "../../errors.js";
 import type { Process } from "../../program.js";
 import { readFlags } from "../go/flags.js";

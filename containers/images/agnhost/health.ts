@@ -17,16 +17,23 @@ const FLAGS = {
   "tls-cert-file": "",
   "tls-private-key-file": "",
 };
+// Values of HealthCheckResponse.status.
 const SERVING = 1;
 const NOT_SERVING = 2;
+// gRPC status codes.
 const OK = 0;
 const NOT_FOUND = 5;
 const UNIMPLEMENTED = 12;
+/** A gRPC message starts with a compression flag (1 byte) and its length (4 bytes). */
 const PREFIX = 5;
+/** The protobuf tag of field 1 as a string: HealthCheckRequest.service. */
+const SERVICE_TAG = 0x0a;
+/** The protobuf tag of field 1 as a varint: HealthCheckResponse.status. */
+const STATUS_TAG = 0x08;
 
-/** Extracts the service name from a HealthCheckRequest, skipping gRPC's five-byte message prefix. */
+/** Extracts the service name from a HealthCheckRequest. The name follows the prefix, a tag byte and a length byte. */
 const parseServiceName = (message: Buffer): string =>
-  message[PREFIX] === 0x0a ? message.subarray(PREFIX + 2, PREFIX + 2 + message[PREFIX + 1]).toString() : "";
+  message[PREFIX] === SERVICE_TAG ? message.subarray(PREFIX + 2, PREFIX + 2 + message[PREFIX + 1]).toString() : "";
 
 function respond(stream: ServerHttp2Stream, code: number, text: string, status?: number): void {
   const trailers = { "grpc-status": String(code), ...(text ? { "grpc-message": text } : {}) };
@@ -36,7 +43,8 @@ function respond(stream: ServerHttp2Stream, code: number, text: string, status?:
   }
   stream.on("wantTrailers", () => stream.sendTrailers(trailers));
   stream.respond({ ":status": 200, "content-type": "application/grpc" }, { waitForTrailers: true });
-  stream.end(Buffer.of(0, 0, 0, 0, 2, 0x08, status));
+  // The prefix of an uncompressed two-byte message, then the message.
+  stream.end(Buffer.of(0, 0, 0, 0, 2, STATUS_TAG, status));
 }
 
 export const grpcHealthChecking: AgnhostCommand = async (process, words) => {

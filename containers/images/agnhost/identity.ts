@@ -33,6 +33,7 @@ export async function loadTlsIdentity(
     for (const [description, text] of Object.entries({ certificate: identity.cert, key: identity.key }))
       if (!Buffer.from(text).includes("-----BEGIN "))
         throw new Error(`tls: failed to find any PEM data in ${description} input`);
+    // Called only for validation: it throws if the key pair is unusable.
     createTlsAcceptor(identity, () => {});
     return identity;
   } catch (error) {

@@ -1,4 +1,7 @@
-/** Source: test/images/agnhost/mounttest. */
+/**
+ * Creates files and prints their type, mode, owner or content. Each string flag names a path to test. Source:
+ * test/images/agnhost/mounttest.
+ */
 import { quote } from "../../../api/machinery/field.js";
 import { SystemError } from "../../errors.js";
 import type { Process } from "../../program.js";
@@ -48,7 +51,10 @@ export async function mounttest(process: Process, words: readonly string[]): Pro
   const { flags } = readFlags(words, FLAGS);
   const { files, stdout } = process;
   let code = 0;
-  /** Prints the result of `inspect`, or its error as formatted by `formatError`. */
+  /**
+   * Prints the result of `inspect`. If it throws, prints the error and sets the exit code. Does nothing for an empty
+   * path.
+   */
   const step = async (
     path: string,
     inspect: () => string,

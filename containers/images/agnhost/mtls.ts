@@ -14,7 +14,7 @@ import type { WebHandler, WebResponse } from "../web/http.js";
 import type { AgnhostCommand } from "./servers.js";
 import { serve } from "./serving.js";
 
-/** Go's default purpose, which the server applies even to its clients. */
+/** The OID of the serverAuth extended key usage. It is Go's default, so the server requires it of clients too. */
 const SERVER_AUTH = "1.3.6.1.5.5.7.3.1";
 const POLL_INTERVAL_MS = 10_000;
 
@@ -37,7 +37,10 @@ async function wrapError<T>(prefix: string, step: () => T | Promise<T>): Promise
 const readAuthorities = ({ files }: Process, path: string): Certificate[] =>
   parsePem(Buffer.from(files.read(path)).toString()).flatMap(({ bytes }) => tryParseCertificate(bytes) ?? []);
 
-/** Verifies a peer as Go does. OpenSSL cannot build a chain of certificates with empty subjects, which signers issue. */
+/**
+ * Verifies a peer's chain as Go does. OpenSSL is not used, because it cannot chain the certificates with empty subjects
+ * that signers issue.
+ */
 function findChainError(chain: readonly Buffer[], authorities: readonly Certificate[]): string | undefined {
   const certificates = chain.flatMap((der) => tryParseCertificate(der) ?? []);
   const [certificate, ...intermediates] = certificates;

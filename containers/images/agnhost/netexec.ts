@@ -1,4 +1,7 @@
-/** Source: test/images/agnhost/netexec. */
+/**
+ * An HTTP and UDP server for network tests. Its routes echo request details, contact other servers, run shell commands
+ * and stop the server. Source: test/images/agnhost/netexec.
+ */
 
 import { goPlain } from "../../../api/kinds/go-fmt.js";
 import { formatDuration } from "../../../api/kinds/time.js";
@@ -39,8 +42,12 @@ const readInt = (text: string): number | undefined => (/^[-+]?\d+$/.test(text) ?
 /** Formats the time as Go does: `2026-01-02 03:04:05.678 +0000 UTC m=+1.234`. */
 function nowText(process: Process, since: number): string {
   const timestamp = new Date(process.now()).toISOString();
+  // The milliseconds, such as `.678`, without trailing zeros.
   const fraction = timestamp.slice(19, 23).replace(/\.?0+$/, "");
-  return `${timestamp.slice(0, 10)} ${timestamp.slice(11, 19)}${fraction} +0000 UTC m=+${((process.now() - since) / 1000).toFixed(9)}`;
+  const date = timestamp.slice(0, 10);
+  const time = timestamp.slice(11, 19);
+  const uptimeSeconds = (process.now() - since) / 1000;
+  return `${date} ${time}${fraction} +0000 UTC m=+${uptimeSeconds.toFixed(9)}`;
 }
 
 /** Runs a shell command. Returns its combined output, and Go's error message if it fails. */
@@ -60,6 +67,7 @@ async function shell(process: Process, command: string): Promise<{ output?: stri
   return { ...(output ? { output } : {}), ...(code ? { error: `exit status ${code}` } : {}) };
 }
 
+/** Handles `/dial`: sends a request to another server `tries` times, and reports the responses and errors. */
 async function dial(process: Process, request: WebRequest): Promise<WebResponse> {
   const [host, port, path, protocol, tries] = ["host", "port", "request", "protocol", "tries"].map(
     (name) => request.query.get(name) ?? "",
@@ -103,6 +111,7 @@ function extractUpload({ headers, body }: WebRequest): Buffer | undefined {
   if (boundary === undefined) return undefined;
   const text = body.toString("latin1");
   for (const part of text.split(`--${boundary}`)) {
+    // A part consists of headers, a blank line, the content and a final CRLF.
     const start = part.indexOf("\r\n\r\n");
     if (start >= 0 && /name="file"/.test(part.slice(0, start))) return Buffer.from(part.slice(start + 4, -2), "latin1");
   }

@@ -43,6 +43,7 @@ const increment = (counts: Record<string, number> | null, name: string): Record<
 });
 const sizeOf = (counts: object | null): number => Object.keys(counts ?? {}).length;
 
+/** Waits until the Service has `peers` endpoints or the timeout passes, then writes to each endpoint `ROUNDS` times. */
 async function contactOthers(
   process: Process,
   state: NettestState,

@@ -1,7 +1,7 @@
 import { kindText } from "../../../api/kinds/reviews.js";
 
 /**
- * Parses a review request of the given kind and versions, or returns an error message. `undecoded` formats the message
+ * Parses a review request of the given kind and versions, or returns an error message. `formatDecodeError` formats the message
  * for a body that is not a JSON object.
  */
 export function readReview<T extends { readonly kind?: string; readonly apiVersion?: string }>(

@@ -7,18 +7,23 @@ import type { TlsIdentity } from "../../kernel/secure.js";
 const ECDSA_WITH_SHA256 = sequence([oid("1.2.840.10045.4.3.2")]);
 const ORGANIZATION = "2.5.4.10";
 const ALTERNATIVE_NAMES = "2.5.29.17";
+// The tags of a GeneralName (RFC 5280).
 const DNS_NAME = 2;
 const ADDRESS = 7;
+
+const UTF8_STRING_TAG = 12;
 
 const text = (tag: number, value: string): Buffer => element(tag, [Buffer.from(value)]);
 
 export function selfSigned(): TlsIdentity {
   const { publicKey, privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
-  const name = sequence([set([sequence([oid(ORGANIZATION), text(12, "Acme Co")])])]);
+  const name = sequence([set([sequence([oid(ORGANIZATION), text(UTF8_STRING_TAG, "Acme Co")])])]);
   const names = sequence([
     ...["localhost", "example.com"].map((name) => context(DNS_NAME, Buffer.from(name))),
     context(ADDRESS, Buffer.from([127, 0, 0, 1])),
   ]);
+  // The fields are: version (2 means v3), serial number, signature algorithm, issuer, validity, subject, public key and
+  // extensions.
   const tbs = sequence([
     context(0, unsigned(Buffer.from([2])), true),
     unsigned(Buffer.from([1])),

@@ -115,6 +115,7 @@ const PORT = /^SERVE_(?:TCP_|(TLS_))?PORT_(\d+)$/;
 
 const UDP_PORT = /^SERVE_UDP_PORT_(\d+)$/;
 
+/** Serves the value of each `SERVE_…PORT_<n>` environment variable on port n. */
 export const porter: AgnhostCommand = async (process, words) => {
   const { flags } = readFlags(words, { "json-response": false });
   const { env, files } = process;

@@ -9,7 +9,7 @@ import { serveHttp, type WebHandler } from "../web/http.js";
 /** The exit code of Go's runtime after a signal that the program does not handle. */
 const UNHANDLED_SIGNAL_CODE = 2;
 
-/** Serves until a signal stops it, or `end` returns the exit code. */
+/** Serves HTTP on the ports until `waitForExit` returns an exit code. By default, it waits for a stop signal. */
 export async function serve(
   process: Process,
   ports: Iterable<readonly [port: number, answer: WebHandler, identity?: TlsIdentity]>,

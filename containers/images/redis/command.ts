@@ -15,7 +15,7 @@ export interface RedisCall {
   propagateAs?: readonly string[];
 }
 
-/** Undefined if the command has no reply. */
+/** A handler's reply, or undefined if the command sends none. */
 export type RedisResult = RedisReply | undefined | Promise<RedisReply>;
 export type RedisHandler = (call: RedisCall, ...words: string[]) => RedisResult;
 
@@ -34,10 +34,11 @@ export interface CommandGroup {
 
 export interface RedisCommand {
   readonly name: string;
+  /** The minimum and maximum numbers of arguments. */
   readonly min: number;
   readonly max: number;
   readonly kind: keyof CommandGroup;
-  /** Its first argument is a key. */
+  /** Whether the command's first argument is a key. */
   readonly hasKey: boolean;
   readonly run: RedisHandler;
 }
@@ -107,6 +108,7 @@ export function parseCommandOptions(
   for (let i = 0; i < words.length; i++) {
     const name = words[i].toUpperCase();
     if (!Object.hasOwn(arities, name) && isRealOption(name)) throw unsimulatedError(`the option ${name}`);
+    // Infinity makes an unknown option fail the next check.
     const count = Object.hasOwn(arities, name) ? arities[name] : Number.POSITIVE_INFINITY;
     if (i + count >= words.length) throw syntaxError();
     found.set(name, words.slice(i + 1, i + 1 + count));

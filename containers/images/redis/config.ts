@@ -43,7 +43,10 @@ const DEFAULTS: Readonly<Record<string, string>> = {
   "tcp-keepalive": "300",
   timeout: "0",
 };
-/** Settings that have no effect, with the values that match the simulated behavior. */
+/**
+ * Settings that are stored but have no effect. Each pattern matches the values that agree with how the simulated server
+ * behaves anyway.
+ */
 const ONLY_STORED: Readonly<Record<string, RegExp>> = {
   bind: /\*|0\.0\.0\.0/,
   maxclients: /^10000$/,

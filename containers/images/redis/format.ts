@@ -11,7 +11,7 @@ const LETTERS: Readonly<Record<string, string>> = {
   "\\": "\\\\",
 };
 
-/** Quotes a string, escaping non-ASCII bytes. */
+/** Quotes a string, escaping `"`, `\` and every byte that is not printable ASCII. */
 const quoted = (text: string): string =>
   `"${text.replace(/[^ !#-[\]-~]/g, (letter) => LETTERS[letter] ?? `\\x${letter.charCodeAt(0).toString(16).padStart(2, "0")}`)}"`;
 

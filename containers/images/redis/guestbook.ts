@@ -32,7 +32,7 @@ ask({ cmd: "get", key: "messages" }).then(({ data }) => { messages = data; show(
 </html>
 `;
 
-/** The host of a tutorial's server, from its name or its variables. */
+/** Returns a Service's host: `<NAME>_SERVICE_HOST` if `GET_HOSTS_FROM` is `env`, and otherwise the Service's name. */
 export const hostOf = ({ env }: Process, name: string): string =>
   (env.get("GET_HOSTS_FROM") === "env" && env.get(`${name.toUpperCase().replaceAll("-", "_")}_SERVICE_HOST`)) || name;
 

@@ -42,6 +42,7 @@ const isEmpty = (data: RedisData): boolean =>
 export class RedisKeyspace {
   private readonly items = new Map<string, RedisEntry>();
   private expiring = 0;
+  /** The estimated memory use in bytes. */
   size = 0;
   /** Incremented by every change. */
   changes = 0;

@@ -132,6 +132,7 @@ export function serveHttp(
     };
     try {
       const { exited } = process.run({ args: process.args, program: handleRequest, supervisor: null });
+      // Close the connection if the handler's process exits without responding.
       process.background(exited.then(() => response.headersSent || response.destroy()));
     } catch (error) {
       if (error instanceof SystemError) send(response, { status: 503 }, process.now());

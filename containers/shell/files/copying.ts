@@ -8,6 +8,7 @@ const CHUNK = 262_144;
 
 export const join = (folder: string, name: string): string =>
   folder.endsWith("/") ? folder + name : `${folder}/${name}`;
+/** Returns a path's parent as `dirname` does, ignoring trailing slashes. */
 export const parentOf = (path: string): string => {
   const trimmed = path.replace(/(?<=.)\/+$/, "");
   if (!trimmed.includes("/")) return ".";
@@ -100,18 +101,19 @@ async function copyFile(
 
 /** Whether a path is, or would be, below a folder. */
 function isBelow(files: ProcessFiles, path: string, folder: string): boolean {
+  // Check the path itself if it exists, and otherwise its parent.
   const parent = files.kind(path) ? path : path.replace(/\/+$/, "").replace(/[^/]+$/, "") || ".";
   return (
     files.kind(parent) !== undefined && `${files.real(parent)}/`.startsWith(`${files.real(folder).replace(/\/$/, "")}/`)
   );
 }
 
-/** Copies a directory recursively. `over` describes the existing target, if any. */
+/** Copies a directory recursively. `existing` describes the existing target, if any. */
 async function copyFolder(
   process: Process,
   from: string,
   to: string,
-  { stat, over: existing }: { readonly stat: Stat; readonly over?: Stat },
+  { stat, existing }: { readonly stat: Stat; readonly existing?: Stat },
   options: CopyFileOptions,
 ): Promise<number> {
   const { files } = process;
@@ -124,6 +126,7 @@ async function copyFolder(
     return 1;
   }
   const names = await tryOrReport(process, `can't create directory '${to}'`, () => {
+    // Give the owner full access while the folder is filled. Its final mode is set below.
     if (!existing) files.makeFolder(to, stat.mode | 0o700);
     return files.names(from);
   });
@@ -136,8 +139,15 @@ async function copyFolder(
   return code;
 }
 
-function createLink(files: ProcessFiles, from: string, to: string, existing: boolean, options: CopyFileOptions): void {
-  if (existing) files.remove(to);
+/** Links `to` to `from` if `options.link` is set. Otherwise, copies the symlink `from`. */
+function createLink(
+  files: ProcessFiles,
+  from: string,
+  to: string,
+  replacesTarget: boolean,
+  options: CopyFileOptions,
+): void {
+  if (replacesTarget) files.remove(to);
   if (options.link === "hard") files.hardLink(to, from);
   else files.makeLink(to, options.link ? from : files.readLink(from));
 }
@@ -150,10 +160,11 @@ export async function copy(process: Process, from: string, to: string, options: 
     options.follow ? files.stat(from) : files.lstat(from),
   );
   if (!stat) return 1;
-  const target = await tryOrReport(process, `can't stat '${to}'`, () => ({ over: lstatIfExists(files, to) }));
+  // The result is wrapped in an object, to tell a missing target from a reported error.
+  const target = await tryOrReport(process, `can't stat '${to}'`, () => ({ existing: lstatIfExists(files, to) }));
   if (!target) return 1;
-  const { over: existing } = target;
-  if (stat.kind === "directory") return copyFolder(process, from, to, { stat, over: existing }, options);
+  const { existing } = target;
+  if (stat.kind === "directory") return copyFolder(process, from, to, { stat, existing }, options);
   if (existing && files.kind(to) && files.stat(to).inode === stat.inode && files.real(to) === files.real(from)) {
     await printError(process, `'${from}' and '${to}' are the same file`);
     return 1;

@@ -6,6 +6,10 @@ import { formatGnuSize, formatHumanSize, roundUpToBlocks } from "../sizes.js";
 import { isGnu } from "../users.js";
 import { findMount } from "./stat.js";
 
+/** Column indexes in GNU's table. The columns between these two are numbers. */
+const TYPE_COLUMN = 1;
+const MOUNT_POINT_COLUMN = 6;
+
 const blockSize = (options: CommandOptions): number => (options.has("m") ? 1024 ** 2 : 1024);
 
 /** Returns the used percentage. GNU rounds up, and busybox rounds to the nearest integer. */
@@ -18,8 +22,11 @@ function formatBusyboxTable(mounts: readonly MountInfo[], options: CommandOption
   const size = (bytes: number): string =>
     (options.has("h") ? formatHumanSize(bytes) : String(Math.ceil(bytes / blockSize(options)))).padStart(9);
   const blocks = options.has("h") ? "     Size" : options.has("m") ? "1M-blocks" : "1K-blocks";
-  const head = `Filesystem           ${options.has("T") ? "Type       " : ""}${blocks}      Used Available ${options.has("P") ? "Capacity" : "Use%"} Mounted on\n`;
+  const typeHeading = options.has("T") ? "Type       " : "";
+  const percentHeading = options.has("P") ? "Capacity" : "Use%";
+  const head = `Filesystem           ${typeHeading}${blocks}      Used Available ${percentHeading} Mounted on\n`;
   const rows = mounts.map((mount) => {
+    // Without -P, a device name that is too long for its column gets its own line.
     const device =
       mount.device.length > 20 && !options.has("P") ? `${mount.device}\n${" ".repeat(20)}` : mount.device.padEnd(20);
     const free = Math.max(0, mount.size - mount.used);
@@ -59,13 +66,14 @@ function formatGnuTable(mounts: readonly MountInfo[], options: CommandOptions): 
   const table = [head, ...rows];
   const widths = minWidths.map((width, i) => Math.max(width, ...table.map((row) => row[i].length)));
   const cell = (text: string, i: number): string => {
-    if (i === 6) return text;
-    return i < 2 ? text.padEnd(widths[i]) : text.padStart(widths[i]);
+    if (i === MOUNT_POINT_COLUMN) return text;
+    return i <= TYPE_COLUMN ? text.padEnd(widths[i]) : text.padStart(widths[i]);
   };
-  const isColumnVisible = (_: string, i: number): boolean => i !== 1 || options.has("T");
+  const isColumnVisible = (_: string, i: number): boolean => i !== TYPE_COLUMN || options.has("T");
   return table.map((row) => `${row.map(cell).filter(isColumnVisible).join(" ")}\n`).join("");
 }
 
+/** Returns the mounts to show, with undefined for each operand whose error was reported. */
 async function selectMounts(process: Process, options: CommandOptions): Promise<readonly (MountInfo | undefined)[]> {
   const { files } = process;
   const mounts = files.mounts();

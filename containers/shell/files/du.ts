@@ -19,6 +19,7 @@ class DiskUsage {
     return String(options.has("b") ? bytes : Math.ceil(bytes / (options.has("m") ? 1024 ** 2 : 1024)));
   }
 
+  /** Returns the size of a file or tree in bytes, and prints the lines that the options ask for. */
   async measure(path: string, depth = 0): Promise<number> {
     const { files } = this.process;
     await this.process.turn();

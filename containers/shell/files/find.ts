@@ -49,6 +49,7 @@ export const find: Program = async (process) => {
   const words = process.args.slice(1);
   const followLinks = words[0] === "-L" || words.includes("-follow");
   if (/^-[HLP]$/.test(words[0] ?? "")) words.shift();
+  // The expression starts at the first option, `!` or `(`. The arguments before it are paths.
   const first = words.findIndex((word) => /^-.|^[!(]$/.test(word));
   const paths = first < 0 ? words.splice(0) : words.splice(0, first);
   const walk: FindWalk = {
@@ -62,6 +63,7 @@ export const find: Program = async (process) => {
     finalizers: [],
   };
   const predicate = readExpression(process, words, walk);
+  // With -xdev, do not enter mount points, except those that are starting points.
   const excludedDirs = new Set(walk.isOneDevice ? process.files.mounts().map(({ path }) => path) : []);
   for (const path of paths.length > 0 ? paths : ["."]) {
     if (walk.shouldQuit) break;

@@ -11,6 +11,7 @@ const OPTIONS = "c,stdout d,decompress,uncompress f,force k,keep t,test q,quiet 
 async function convert(process: Process, path: string, options: CommandOptions, decompress: boolean): Promise<void> {
   const input = openInput(process, path);
   const engine = decompress ? createGunzip() : createGzip({ level: Number([..."123456789"].find(options.has) ?? 6) });
+  // `-` is stdout. Decompressing turns `x.gz` into `x`, and `x.tgz` into `x.tar`.
   let target: string;
   if (path === "-" || options.has("c")) target = "-";
   else if (decompress) target = path.replace(/\.gz$|(?<=\.t)gz$/, "").replace(/\.t$/, ".tar");

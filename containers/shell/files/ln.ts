@@ -24,6 +24,7 @@ export const ln: Program = async (process) => {
     targets,
     async (target) => {
       const path = pathOf(target);
+      // Throws if the target of a hard link is missing, before -f removes anything.
       if (!isSoft) files.lstat(target);
       if (options.has("f") && lstatIfExists(files, path)) files.remove(path);
       if (isSoft)

@@ -1,3 +1,4 @@
+/** `ls`, with the output format of GNU coreutils or of busybox, depending on the image. */
 import type { Stat } from "../../files/files.js";
 import type { Process, Program } from "../../program.js";
 import { forEachOperand } from "../complain.js";
@@ -23,7 +24,19 @@ const OPTIONS = `
 `;
 const GNU_OPTIONS = "B,ignore-backups --time-style: mNZ";
 const HALF_A_YEAR = (3600 * 24 * 365 * 1000) / 2;
+/** A file that is dated further in the future shows its year instead of its time. */
+const FUTURE_TOLERANCE_MS = 15 * 60_000;
 const COLUMNS = 80;
+
+// Mode bits.
+const ANY_EXECUTE = 0o111;
+const OTHERS_WRITE = 0o2;
+const STICKY = 0o1000;
+const SETUID = 0o4000;
+
+/** How a folder's `path:` heading is printed: not at all, at the start of the output, or after a blank line. */
+type LsHeading = "none" | "first" | "next";
+
 /** Device numbers, which `ls` shows in the place of the size. */
 const DEVICES: Readonly<Record<string, readonly [major: number, minor: number]>> = {
   ...{ full: [1, 7], null: [1, 3], random: [1, 8], tty: [5, 0], urandom: [1, 9], zero: [1, 5] },
@@ -66,7 +79,7 @@ function typeIndicator({ kind, mode }: Stat, options: CommandOptions): string {
   if (kind === "directory") return options.has("F") || options.has("p") ? "/" : "";
   if (!options.has("F")) return "";
   if (kind === "link") return "@";
-  return mode & 0o111 ? "*" : "";
+  return mode & ANY_EXECUTE ? "*" : "";
 }
 
 /**
@@ -77,15 +90,15 @@ function colourOf({ kind, mode, pipe }: Stat, isGnu: boolean): string | undefine
   if (kind === "link") return isGnu ? "01;36" : "1;36";
   if (!isGnu) {
     if (kind === "directory") return "1;34";
-    return mode & 0o111 ? "1;32" : "0;0";
+    return mode & ANY_EXECUTE ? "1;32" : "0;0";
   }
   if (kind === "directory") {
-    if (mode & 0o2) return mode & 0o1000 ? "30;42" : "34;42";
-    return mode & 0o1000 ? "37;44" : "01;34";
+    if (mode & OTHERS_WRITE) return mode & STICKY ? "30;42" : "34;42";
+    return mode & STICKY ? "37;44" : "01;34";
   }
   if (pipe) return "33";
-  if (mode & 0o4000) return "37;41";
-  return mode & 0o111 ? "01;32" : undefined;
+  if (mode & SETUID) return "37;41";
+  return mode & ANY_EXECUTE ? "01;32" : undefined;
 }
 
 class Listing {
@@ -113,6 +126,7 @@ class Listing {
     this.columns =
       Number(options.value("w")) ||
       (terminal && terminal.columns > 1 ? terminal.columns : COLUMNS) - (this.isGnu ? 0 : 1);
+    // A bare `--color` means always. Without the option, only busybox uses colours on a terminal.
     this.isColoured =
       colour === "always" ||
       colour === "" ||
@@ -150,11 +164,12 @@ class Listing {
     if (style === "full-iso") return strftime("%Y-%m-%d %H:%M:%S.%N %z", modified, this.zone);
     if (this.options.has("full-time")) return strftime("%Y-%m-%d %H:%M:%S %z", modified, this.zone);
     const age = this.process.now() - modified;
-    return strftime(age < HALF_A_YEAR && age > -15 * 60_000 ? "%b %e %H:%M" : "%b %e  %Y", modified, this.zone);
+    return strftime(age < HALF_A_YEAR && age > -FUTURE_TOLERANCE_MS ? "%b %e %H:%M" : "%b %e  %Y", modified, this.zone);
   }
 
   private size({ name, stat }: LsFile): LsColumn {
     const numbers = stat.isDevice ? DEVICES[name.slice(name.lastIndexOf("/") + 1)] : undefined;
+    // busybox pads the major number to 4 characters, and the minor to 3.
     if (numbers) return cell(numbers.map((number, i) => String(number).padStart(this.isGnu ? 0 : 4 - i)).join(", "), 9);
     return this.options.has("h") ? cell(this.humanSize(stat.size), 7) : cell(stat.size, 9);
   }
@@ -219,11 +234,12 @@ class Listing {
   private formatTotal(items: readonly LsFile[]): string {
     if (!this.isLong && !this.options.has("s")) return "";
     const bytes = items.reduce((sum, { stat }) => sum + (stat.kind === "link" ? 0 : roundUpToBlocks(stat.size)), 0);
-    return `total ${this.options.has("h") ? (this.isGnu ? formatGnuSize(bytes) : formatRoundedSize(bytes).padEnd(7)) : bytes / 1024}\n`;
+    if (!this.options.has("h")) return `total ${bytes / 1024}\n`;
+    return `total ${this.isGnu ? formatGnuSize(bytes) : formatRoundedSize(bytes).padEnd(7)}\n`;
   }
 
   /** Lists a folder, and with `-R` all folders below it. */
-  async listFolder(path: string, heading: "none" | "first" | "next"): Promise<void> {
+  async listFolder(path: string, heading: LsHeading): Promise<void> {
     const { process, options } = this;
     const items = this.readEntries(path);
     const head = heading === "none" ? "" : `${heading === "next" ? "\n" : ""}${path}:\n`;
@@ -234,7 +250,7 @@ class Listing {
     await this.listFolders(subfolders, "next");
   }
 
-  async listFolders(items: readonly LsFile[], first: "none" | "first" | "next"): Promise<void> {
+  async listFolders(items: readonly LsFile[], first: LsHeading): Promise<void> {
     let heading = first;
     const code = await forEachOperand(
       this.process,
@@ -273,5 +289,6 @@ export const ls: Program = async (process) => {
   const heading = paths.length === 1 && !options.has("R") ? "none" : files.length > 0 ? "next" : "first";
   await listing.listFolders(listFolders, heading);
   const worst = Math.max(code, listing.code);
+  // GNU's exit code for errors is 2, and busybox's is 1.
   return listing.isGnu ? worst * 2 : worst;
 };

@@ -20,5 +20,6 @@ export const mountpoint: Program = async (process) => {
   const isMounted = files.mounts().some((mount) => mount.path === real);
   if (!options.has("q")) await process.stdout.write(`${path} is ${isMounted ? "" : "not "}a mountpoint\n`);
   if (isMounted) return 0;
+  // The exit code for "not a mountpoint" is 32 in GNU images, and 1 in busybox.
   return isGnu(files) ? 32 : 1;
 };

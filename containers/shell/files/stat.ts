@@ -73,6 +73,7 @@ const DEFAULT_FORMAT = [
   "",
 ].join("\n");
 
+/** Expands directives such as `%s`, `%-10s` (left-aligned) and `%04a` (zero-padded). */
 function applyFormat(format: string, values: Readonly<Record<string, () => string | number>>): string {
   return format.replace(
     /%(-?)(0?)(\d*)([a-zA-Z%])/g,

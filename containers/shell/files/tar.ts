@@ -30,6 +30,9 @@ function expandOldStyleOptions(args: readonly string[]): readonly string[] {
   ];
 }
 
+const trimTrailingSlashes = (path: string): string => path.replace(/(?<=.)\/+$/, "");
+
+/** Formats an archive member as a line of a listing. The kind `join` is a hard link. */
 function formatMember(member: Member, isLong: boolean, text: (ms: number) => string): string {
   if (!isLong) return `${member.name}\n`;
   const kind = member.kind === "join" ? "file" : member.kind;
@@ -49,7 +52,7 @@ async function readListFiles(process: Process, options: CommandOptions, letter: 
 
 /** Returns a predicate that excludes a path if a pattern matches any run of its components. */
 function createExcludeFilter(patterns: readonly string[]): (path: string) => boolean {
-  const tests = patterns.map((pattern) => wildcard(pattern.replace(/(?<=.)\/+$/, "")));
+  const tests = patterns.map((pattern) => wildcard(trimTrailingSlashes(pattern)));
   return (path) => {
     const names = path.split("/").filter((name) => name !== "");
     return tests.some(
@@ -90,7 +93,7 @@ async function create(
   return code;
 }
 
-/** Unpacks an archive if its first bytes show that it is compressed. */
+/** Decompresses the input if it starts with gzip's magic number, 1f 8b. */
 async function gunzipIfNeeded(process: Process, input: ProgramInput): Promise<ProgramInput> {
   const first = await input.read();
   if (first) input.unread(first);
@@ -104,7 +107,7 @@ async function extractOrList(
   archive: ProgramInput,
 ): Promise<number> {
   const requestedNames = [...options.rest, ...(await readListFiles(process, options, "T"))].map((name) =>
-    name.replace(/(?<=.)\/+$/, ""),
+    trimTrailingSlashes(name),
   );
   const seen = new Set<string>();
   const strip = Number(options.value("strip-components") ?? 0);
@@ -118,7 +121,7 @@ async function extractOrList(
   });
   let code = 0;
   await readArchive(await gunzipIfNeeded(process, archive), async (member, bytes) => {
-    const name = member.name.replace(/(?<=.)\/+$/, "");
+    const name = trimTrailingSlashes(member.name);
     const matchedName = requestedNames.find((prefix) => name === prefix || name.startsWith(`${prefix}/`));
     if ((requestedNames.length > 0 && matchedName === undefined) || isExcluded(name)) return;
     if (matchedName !== undefined) seen.add(matchedName);
@@ -149,7 +152,7 @@ async function run(process: Process): Promise<number> {
   const isCreating = options.has("c");
   const zone = parseTimeZone(process.env.get("TZ"));
   const verbose = options.values("v").length;
-  // print names to stderr if the archive goes to stdout
+  // List the members on stderr if stdout carries the archive or the extracted contents.
   const names =
     (isCreating || options.has("O")) && (path === "-" || options.has("O")) ? process.stderr : process.stdout;
   const job: TarTask = {

@@ -5,6 +5,7 @@ import { isGnu } from "../users.js";
 
 export interface Targets {
   readonly sources: readonly string[];
+  /** The destination: the value of `-t`, or else the last operand. */
   readonly last: string;
   /** The target is a folder for the sources. */
   readonly isFolder: boolean;

@@ -1,4 +1,7 @@
-/** Evaluates `$((…))` with C's operators on 64-bit integers. */
+/**
+ * Evaluates `$((…))` with C's operators on 64-bit integers. A recursive descent parser compiles the text to closures. A
+ * variable's value can itself be an expression; `lookupDepth` counts how deeply such evaluations are nested.
+ */
 import { memoize } from "../memoize.js";
 import { ShellError } from "./errors.js";
 
@@ -21,6 +24,7 @@ interface ArithmeticVariable {
   readonly set: (numbers: ArithmeticContext, value: bigint) => bigint;
 }
 
+/** The binary operators, from lowest to highest precedence. */
 const LEVELS: readonly (readonly string[])[] = [
   ["||"],
   ["&&"],
@@ -33,10 +37,12 @@ const LEVELS: readonly (readonly string[])[] = [
   ["+", "-"],
   ["*", "/", "%"],
 ];
+// Both patterns match one token, and capture it as a number, a name or an operator.
 const DASH_TOKEN =
   /\s*(?:(0[xX][0-9a-fA-F]+|0[0-7]*|[1-9]\d*)|([A-Za-z_]\w*)|(<<=|>>=|&&|\|\||[-+*/%&^|<>=!]=|<<|>>|[-+*/%&^|<>=!~?:()]))/y;
 const TOKEN =
   /\s*(?:(\d+#[\w@]+|0[xX][0-9a-fA-F]+|\d+)|([A-Za-z_]\w*)|(<<=|>>=|\*\*|\+\+|--|&&|\|\||[-+*/%&^|<>=!]=|<<|>>|[-+*/%&^|<>=!~?:,()[\]]))/y;
+const DIGIT_NINE = "9".charCodeAt(0);
 const MAX_DEPTH = 100;
 /** The recursion limit for variables whose values are themselves expressions. */
 const MAX_LOOKUPS = 100;
@@ -83,6 +89,7 @@ function combine(operator: string, a: bigint, b: bigint, from: number): bigint {
   return wrap(OPERATIONS[operator](a, b));
 }
 
+/** Exponentiation by squaring, wrapping at 64 bits. */
 function power(base: bigint, exponent: bigint): bigint {
   let result = 1n;
   let square = base;
@@ -97,7 +104,7 @@ function power(base: bigint, exponent: bigint): bigint {
 /** Parses an integer literal such as `10`, `0x1f`, `017` or `2#101`. Returns undefined if it is invalid. */
 function parseLiteral(text: string): bigint | undefined {
   // a fast path: most expressions begin with a name, not a digit
-  if (text.charCodeAt(0) > 57) return undefined;
+  if (text.charCodeAt(0) > DIGIT_NINE) return undefined;
   const [, base, digits] = /^(\d+)#(\w+)$/.exec(text) ?? [];
   if (base === undefined) {
     if (/^0[0-7]+$/.test(text)) return wrap(BigInt(`0o${text.slice(1)}`));
@@ -248,6 +255,7 @@ class ArithmeticParser {
         return value;
       };
     }
+    // | | Unless an assignment operator such as `=` or `+=` follows, the variable is only read.
     if (sign === undefined || !/^(?:[-+*/%&^|]|<<|>>)?=$/.test(sign)) return variable.get;
     this.advance();
     if (++this.depth > MAX_DEPTH) throw this.unexpectedToken();
@@ -296,6 +304,7 @@ const [compileCached, compileCachedForDash] = [false, true].map((isDash) =>
 
 function evaluateExpression(text: string, context: ArithmeticContext, lookups: number): bigint {
   try {
+    // Only top-level expressions are cached, because a compiled expression captures its lookup depth.
     if (lookups === 1) return (context.isDash ? compileCachedForDash : compileCached)(text)(context);
     return new ArithmeticParser(text, context.isDash, lookups).parse()(context);
   } catch (error) {

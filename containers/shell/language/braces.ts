@@ -7,6 +7,7 @@ import type { ShellWord, WordPart } from "./tree.js";
 type Atom = string | WordPart;
 
 const MAX_WORDS = 100_000;
+/** Matches `1..5` or `a..e`, with an optional `..step`. */
 const SEQUENCE = /^(?:(-?\d+)\.\.(-?\d+)|([A-Za-z])\.\.([A-Za-z]))(?:\.\.(-?\d+))?$/;
 
 export function expandBraces(word: ShellWord): readonly ShellWord[] {
@@ -30,16 +31,22 @@ function expandAtoms(atoms: readonly Atom[]): Atom[][] {
   return [[...atoms]];
 }
 
+/**
+ * Expands the group that opens at `from`. Returns its alternatives and the index of its `}`, or undefined if it is
+ * neither a list nor a sequence.
+ */
 function parseBraceGroup(
   atoms: readonly Atom[],
   from: number,
 ): { readonly choices: readonly Atom[][]; readonly end: number } | undefined {
+  // The index before each alternative: the opening brace, then each top-level comma.
   const commas = [from];
   let open = 0;
   for (let index = from + 1; index < atoms.length; index++) {
     if (atoms[index] === "{") open++;
     else if (atoms[index] === "," && open === 0) commas.push(index);
-    else if (atoms[index] === "}" && open-- === 0) {
+    else if (atoms[index] === "}" && open > 0) open--;
+    else if (atoms[index] === "}") {
       if (commas.length > 1)
         return {
           choices: commas.flatMap((comma, i) => expandAtoms(atoms.slice(comma + 1, commas[i + 1] ?? index))),

@@ -1,4 +1,8 @@
-/** The shell's parser. Commands are parsed one at a time, so the lines before a syntax error still run. */
+/**
+ * The shell's recursive descent parser. Commands are parsed one at a time, so the lines before a syntax error still
+ * run. `this.token` caches the lookahead token, so setting it to undefined consumes that token. A "sign" is an operator
+ * token, a newline or the end of the input. A chain is a series of pipelines joined by `&&` or `||`.
+ */
 import { expandBraces } from "./braces.js";
 import { createWord } from "./scanner.js";
 import { parseTestExpression, type TestWords } from "./test-words.js";
@@ -16,6 +20,7 @@ import type {
 } from "./tree.js";
 
 const ASSIGNMENT = /^([A-Za-z_]\w*)(\+?)=/;
+/** For shells without `+=`. The empty group gives it the same captures as ASSIGNMENT. */
 const PLAIN_ASSIGNMENT = /^([A-Za-z_]\w*)()=/;
 const ELEMENT = /^([A-Za-z_]\w*)\[/;
 /** Words that end a list of commands. */
@@ -135,6 +140,7 @@ export class ShellParser extends ShellLexer {
     const common = { line, redirections: [] };
     if (this.isSign("(")) {
       const { from } = this.peek();
+      // Try `((…))` as an arithmetic command. If that fails, backtrack and parse nested subshells.
       if (this.isBash && this.text[from + 1] === "(") {
         const before = this.line;
         this.position = from + 2;
@@ -206,6 +212,7 @@ export class ShellParser extends ShellLexer {
     return { branches, otherwise };
   }
 
+  /** Parses `for name in …`, or bash's `for ((start; test; step))`, whose kind is `count`. */
   private parseFor() {
     if (this.isBash && this.isSign("(") && this.text[this.peek().from + 1] === "(") {
       this.position = this.peek().from + 2;
@@ -319,11 +326,12 @@ export class ShellParser extends ShellLexer {
 
   private readonly expandedAliases = new Set<string>();
 
+  /** If the token is an alias, splices its text into the script, to be read next. Returns whether it did. */
   private replaceAlias(token: ShellToken): boolean {
     const { aliases } = this.language;
     const bare = aliases?.size ? this.literalText(token) : undefined;
     const text = bare === undefined ? undefined : aliases?.get(bare);
-    // aliases are not expanded recursively
+    // Expand an alias only once at each position, so that `alias ls='ls -l'` does not recurse.
     const place = `${token.from} ${bare}`;
     if (text === undefined || this.expandedAliases.has(place)) return false;
     this.expandedAliases.add(place);
@@ -350,12 +358,14 @@ export class ShellParser extends ShellLexer {
     return { name, isAdded: plus === "+", value: createWord(parts), ...(items ? { items } : {}) };
   }
 
+  /** Parses `name[index]=value`. The word's parts belong to the index up to the first unquoted `]=` or `]+=`. */
   private parseElementAssignment(parts: readonly WordPart[], name: string | undefined): Assignment | undefined {
     if (name === undefined) return undefined;
     const index: WordPart[] = [];
     for (const [i, part] of parts.entries()) {
-      const text =
-        part.kind === "text" && !part.isQuoted ? (i === 0 ? part.text.slice(name.length + 1) : part.text) : undefined;
+      // Skip `name[` in the first part.
+      const textStart = i === 0 ? name.length + 1 : 0;
+      const text = part.kind === "text" && !part.isQuoted ? part.text.slice(textStart) : undefined;
       const [, before, plus, after] = (text !== undefined && /^(.*?)\](\+?)=(.*)$/s.exec(text)) || [];
       if (before === undefined) {
         index.push(text === undefined ? part : { kind: "text", text, isQuoted: true });
@@ -373,6 +383,7 @@ export class ShellParser extends ShellLexer {
     return undefined;
   }
 
+  /** Parses the `(…)` of an array assignment. */
   private items(): readonly ShellWord[] {
     this.token = undefined;
     this.position++;

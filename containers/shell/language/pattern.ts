@@ -44,8 +44,10 @@ function parseBracketExpression(
   const isNegated = text[index] === "!" || text[index] === "^";
   if (isNegated) index++;
   const tests: ((char: string) => boolean)[] = [];
+  // A `]` in the first position is a literal.
   for (let isFirst = true; isFirst || text[index] !== "]"; isFirst = false) {
     if (index >= text.length) return undefined;
+    // A named class such as `[:alpha:]`. An unknown class matches no character.
     const [match, name] = /^\[:([a-z]+):\]/.exec(text.slice(index, index + 12)) ?? [];
     if (name !== undefined) {
       const classPattern = Object.hasOwn(CLASSES, name) ? CLASSES[name] : /$^/;
@@ -138,7 +140,10 @@ function search(
   return undefined;
 }
 
-/** The end of a match that starts at `from`. Returns -1 if there is none, and -2 if no later start can match either. */
+/**
+ * Returns the end of the longest or shortest match that starts at `from`. Returns -1 if there is none, and -2 if no
+ * later start can match either.
+ */
 export function prefixEnd({ segments, ends }: GlobPattern, text: string, from: number, isLongest: boolean): number {
   if (ends) {
     const matchEnds = [...ends(text, from)];
@@ -166,6 +171,8 @@ export function suffixStart({ segments, ends }: GlobPattern, text: string, isLon
   if (final.text !== undefined) start = text.endsWith(final.text) ? text.length - final.text.length : -1;
   else start = matchAtEnd(final, text);
   if (start < 0) return -1;
+  // Match the other segments from right to left, each as late as possible. For the longest suffix, the first segment
+  // matches as early as possible instead.
   for (let i = segments.length - 2; i >= 0; i--) {
     const head = text.slice(0, start);
     const found = search(segments[i], head, 0, !(isLongest && i === 0));
@@ -175,10 +182,12 @@ export function suffixStart({ segments, ends }: GlobPattern, text: string, isLon
   return start;
 }
 
+/** Returns the start of the segment if it matches at the end of the text, or -1. */
 function matchAtEnd(segment: Segment, text: string): number {
   let start = text.length;
   for (const _ of segment.units) {
     if (start <= 0) return -1;
+    // Step back one code point, which is two code units for a surrogate pair.
     start -= start > 1 && (text.codePointAt(start - 2) as number) > 0xffff ? 2 : 1;
   }
   return matchSegment(segment, text, start) === text.length ? start : -1;
@@ -188,6 +197,7 @@ export function matches(pattern: GlobPattern, text: string): boolean {
   const { segments, ends } = pattern;
   if (ends) return ends(text, 0).has(text.length);
   if (segments.length === 1) return matchSegment(segments[0], text, 0) === text.length;
+  // The last segment must match at the end, and the others from the start, without overlapping it.
   const start = suffixStart({ segments: segments.slice(-1) }, text, false);
   if (start < 0) return false;
   const end = prefixEnd({ segments: segments.slice(0, -1) }, text, 0, false);

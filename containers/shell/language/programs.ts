@@ -18,6 +18,7 @@ export async function findProgram(
     if (error.code === "ENOEXEC") {
       const path = locate(files, name, env.get("PATH"));
       const head = files.read(path, 80);
+      // A NUL byte marks a binary file.
       if (!head.includes(0)) return findExecutableOrStub(files, env, ["/bin/sh", path, ...args.slice(1)]);
     }
     const isMissing = error.code === "ENOENT" || error.code === "ENOTDIR";

@@ -10,7 +10,7 @@ import { isSocket, openSocket } from "./sockets.js";
 import { type Steps, wait } from "./steps.js";
 import type { Redirection } from "./tree.js";
 
-/** The status after a failed redirection. */
+/** The status after a failed redirection, in dash, ash and bash. */
 const FAILED = [2, 1, 1] as const;
 const CREATE: Opening = { write: true, create: true, truncate: true };
 const OPEN_MODES: Readonly<Record<string, Opening>> = {
@@ -66,6 +66,7 @@ function* resolveRedirection(
   if (operator === "<<" || operator === "<<<") return [[targetFd, textStream(operator === "<<<" ? `${text}\n` : text)]];
   if (operator === "<&" || operator === ">&") {
     if (text === "-") return [[targetFd, undefined]];
+    // `>&3` duplicates descriptor 3, and `>&3-` also closes it.
     const [, from, moves] = /^(\d+)(-?)$/.exec(text) ?? [];
     if (from !== undefined) {
       const stream = shell.process.descriptors.get(Number(from));
@@ -103,6 +104,8 @@ export function* redirect(shell: Shell, redirections: readonly Redirection[], is
     for (const redirection of redirections) {
       let changes = yield* resolveRedirection(shell, redirection);
       if (redirection.variable !== undefined) {
+        // `{name}>file` takes the first free descriptor from 10, and stores its number in the variable. `{name}>&-`
+        // closes that descriptor.
         let free = 10;
         while (process.descriptors.has(free)) free++;
         const closes = changes[0][1] === undefined;

@@ -1,4 +1,8 @@
-/** Runs commands: lists, pipelines and compound commands. */
+/**
+ * Runs commands: lists, pipelines and compound commands. The functions are coroutines (see steps.ts). Branches and
+ * loops are reported to the supervisor, which stops simulating a script whose result depends on an unsimulated program
+ * (see supervised.ts).
+ */
 import { DEV_NULL } from "../../kernel/descriptor.js";
 import { pipe } from "../../kernel/pipe.js";
 import { describeSignal } from "../../kernel/signals.js";
@@ -35,6 +39,7 @@ function* runChain(shell: Shell, { first, rest }: Pick<Chain, "first" | "rest">,
     if (shell.pendingJump) return;
     // A final `a && exit 1` fails regardless of the status of `a`, so a final `&&` does not count as a branch.
     if (!isLast || !isAnd) supervisorOf(shell)?.recordBranch();
+    // `&&` runs only after a success, and `||` only after a failure.
     if (isAnd !== (shell.status === 0)) continue;
     if (i === rest.length - 1) yield* runPipeline(shell, pipeline, isLast);
     else yield* runCondition(shell, () => runPipeline(shell, pipeline, false));
@@ -51,6 +56,7 @@ function* runCondition<T>(shell: Shell, run: () => Steps<T>): Steps<T> {
   }
 }
 
+/** Starts a chain in the background (`&`). */
 function* startJob(shell: Shell, chain: Chain): Steps<void> {
   const { process, isInteractive } = shell;
   if (process.trace) process.trace.supervisor.hasBackgroundJobs = true;
@@ -84,7 +90,10 @@ function* startJob(shell: Shell, chain: Chain): Steps<void> {
   if (isInteractive && shell.isBash) yield* wait(shell.print(`[${job.number}] ${shell.jobs.lastPid}\n`));
 }
 
-/** Starts each command of a pipeline in a subshell. */
+/**
+ * Starts each command of a pipeline in a subshell. Only background jobs pass `prepare`; in an interactive shell, their
+ * subshells become process group leaders.
+ */
 function startPipeline(
   shell: Shell,
   commands: readonly ShellCommand[],
@@ -176,6 +185,7 @@ function* runPipeline(shell: Shell, { commands, isNegated, isTimed }: Pipeline, 
   if (isTimed) yield* wait(shell.print(formatElapsed(shell.process.now() - from, shell.isBash)));
   if (shell.traps.isPending) yield* runTraps(shell);
   shell.traps.throwIfInterrupted();
+  // The rest handles failures that trigger the ERR trap and `set -e`.
   if (
     status === 0 ||
     shell.pendingJump ||
@@ -249,10 +259,8 @@ function* runCompound(
       return command.otherwise ? yield* runList(shell, command.otherwise, isLast) : 0;
     case "while": {
       const shouldContinue = function* (): Steps<boolean> {
-        return (
-          ((yield* runCondition(shell, () => runList(shell, command.test))) === 0) !== command.isUntil &&
-          !shell.pendingJump
-        );
+        const hasSucceeded = (yield* runCondition(shell, () => runList(shell, command.test))) === 0;
+        return hasSucceeded !== command.isUntil && !shell.pendingJump;
       };
       return yield* runLoop(shell, command, shouldContinue);
     }
@@ -307,7 +315,10 @@ function* runLoop(shell: Shell, command: Loop, next: () => Steps<boolean> | bool
       watch?.endRound();
       const { pendingJump: skip } = shell;
       if (!skip) continue;
-      if (skip.kind === "return" || --skip.levels > 0) break;
+      if (skip.kind === "return") break;
+      skip.levels--;
+      // If levels remain, as after `break 2`, the jump stays pending for an outer loop.
+      if (skip.levels > 0) break;
       shell.pendingJump = undefined;
       if (skip.kind === "break") break;
     }
@@ -338,6 +349,7 @@ function* runCase(
     if (!isMatched) continue;
     status = yield* runList(shell, body, isLast && end === ";;");
     if (end === ";;" || shell.pendingJump) return status;
+    // `;&` falls through to the next body, and `;;&` goes on to test the next patterns.
     isMatched = end === ";&";
   }
   return status;

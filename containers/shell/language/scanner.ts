@@ -1,4 +1,7 @@
-/** Reads the words of a script: quotes, parameters and substitutions. */
+/**
+ * Reads the words of a script into parts: text, quotes, parameters and substitutions. The kinds of substitution are
+ * `output` for `$(…)`, `number` for `$((…))`, and `stream` for `<(…)` and `>(…)`.
+ */
 import type { Dialect } from "./dialect.js";
 import { ShellSyntaxError } from "./errors.js";
 import { expandEscapes } from "./escapes.js";
@@ -131,6 +134,7 @@ export abstract class ShellScanner {
         continue;
       }
       if (WORD_DELIMITERS.has(char)) {
+        // Inside an extglob group or a regex, some delimiters are ordinary characters of the word.
         if (nesting > 0 ? /[|() ]/.test(char) : isRegex && /[|(]/.test(char)) {
           nesting += char === "(" ? 1 : char === ")" ? -1 : 0;
           parts.addText(char);
@@ -291,14 +295,18 @@ export abstract class ShellScanner {
 
   /** Reads an arithmetic expression up to the delimiter `end`. Returns undefined if its parentheses are unbalanced. */
   protected expression(end: string): ShellWord | undefined {
+    const [opener, closer] = end === "]" ? ["[", "]"] : ["(", ")"];
     let nesting = 0;
     const parts = new PartCollector(true);
     for (;;) {
       const char = this.text[this.position];
       if (char === undefined) throw this.unterminatedError("Missing '))'", ")");
       if (nesting === 0 && this.skip(end)) break;
-      if (char === (end === "]" ? "]" : ")") && nesting-- === 0) return undefined;
-      if (char === (end === "]" ? "[" : "(")) nesting++;
+      if (char === closer) {
+        if (nesting === 0) return undefined;
+        nesting--;
+      }
+      if (char === opener) nesting++;
       if (char === "\n") this.line++;
       const part = char === "$" || char === "`" ? this.readExpansion(true) : undefined;
       if (part) parts.add(...part);
@@ -313,8 +321,9 @@ export abstract class ShellScanner {
 
   /** Reads the part after `${`. */
   private readBracedParameter(isQuoted: boolean): Parameter {
-    // In `${#}` and `${!}`, the character is the parameter's name, not a prefix operator.
     const from = this.position;
+    // Match the prefix `#` (length) or bash's `!` (indirection), if a parameter's name follows. In `${#}` and `${!}`,
+    // the character is itself the name.
     const prefix = this.match(
       this.isBash ? /#(?=[A-Za-z0-9_@*]|[#?$!-]\})|!(?=[A-Za-z0-9_]|[#@*]\})/y : /#(?=[A-Za-z0-9_@*]|[#?$!-]\})/y,
     );
@@ -332,7 +341,8 @@ export abstract class ShellScanner {
     const parameter = { kind: "parameter", name, index, operator: (operator ?? "") + found } as const;
     if (/^[#%]/.test(found)) return { ...parameter, word: this.patternWord() };
     if (found.startsWith("/")) {
-      // `${x/#/y}` adds a prefix; `${x///y}` replaces a slash
+      // The pattern may be empty only after `/#` and `/%`: `${x/#/y}` adds a prefix, but `${x///y}` starts its pattern
+      // with a slash.
       const word = this.patternWord("/", found.length === 2 && found !== "//");
       return this.text[this.position - 1] === "/" ? { ...parameter, word, second: until("}") } : { ...parameter, word };
     }
@@ -383,7 +393,8 @@ export abstract class ShellScanner {
         continue;
       }
       this.position++;
-      nesting += char === "(" || char === "?" ? 1 : char === ")" || (char === ":" && nesting > 0) ? -1 : 0;
+      if (char === "(" || char === "?") nesting++;
+      else if (char === ")" || (char === ":" && nesting > 0)) nesting--;
       if (char === ":" && nesting === 0 && parts.length === 1) parts.push(new PartCollector(true));
       else parts.at(-1)?.addText(char);
     }
@@ -395,6 +406,7 @@ export abstract class ShellScanner {
 /** Characters that are special when unquoted. */
 const SPECIAL_CHARACTERS = /[*?[~\\]|[+@!]\(/;
 
+/** Creates a word. If it needs no expansion, `plain` is its literal text. */
 export function createWord(parts: readonly WordPart[]): ShellWord {
   let literal = "";
   for (const part of parts) {

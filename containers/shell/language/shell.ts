@@ -80,7 +80,7 @@ export class Shell {
   positional: readonly string[] = [];
   /** The script or shell name (`$0`). */
   name: string;
-  /** The shell runs a file or has a name, so errors include the line number. */
+  /** Whether the shell runs a script file or was given a name. If so, errors include the line number. */
   isNamed = false;
   isInteractive = false;
   /** Set in an interactive shell and its subshells, whose errors have no line number. */
@@ -91,6 +91,7 @@ export class Shell {
   textName: string | undefined;
   /** The file that `.` runs, which bash names in errors. */
   fileName: string | undefined;
+  /** Whether a sourced file is running. */
   isInFile = false;
   /** The exit status of the last command (`$?`). */
   status = 0;
@@ -111,12 +112,13 @@ export class Shell {
   conditionDepth = 0;
   /** The running built-in command, for errors. */
   command: string | undefined;
+  /** The current nesting depth of functions, sourced files and `eval`. */
   depth = 0;
   /** Set while a DEBUG or RETURN trap is running. */
   isInHook = false;
-  /** What the user has typed, in an interactive shell. */
+  /** The command history of an interactive shell. */
   history: CommandHistory | undefined;
-  /** How TAB completes the arguments of commands, by their names. */
+  /** The tab completion rules, by command name. */
   readonly completions: Map<string, CompletionRule>;
   /** The directory stack, most recent first. */
   directoryStack: readonly string[] = [];
@@ -182,14 +184,14 @@ export class Shell {
   async printError(message: PerDialect<string>, line = this.line, name = this.command): Promise<void> {
     const command = name === undefined ? "" : `${name}: `;
     const prefix = this.isTyped ? "" : `line ${line}: `;
+    // The prefixes of dash, ash and bash.
     const prefixes = [
       `${line}: ${command}`,
       `${command}${this.isNamed || command ? prefix : ""}`,
       `${prefix}${command}`,
     ] as const;
-    await this.print(
-      `${(this.isTyped ? undefined : this.fileName) ?? this.name}: ${forDialect(prefixes, this.dialect)}${forDialect(message, this.dialect)}\n`,
-    );
+    const scriptName = (this.isTyped ? undefined : this.fileName) ?? this.name;
+    await this.print(`${scriptName}: ${forDialect(prefixes, this.dialect)}${forDialect(message, this.dialect)}\n`);
   }
 
   private async printSyntaxError({
@@ -202,10 +204,11 @@ export class Shell {
     if (!this.isBash) return this.printError(words, line, command);
     const isPlain = this.isTyped && file === undefined;
     const name = this.isTyped && !isPlain ? `${this.name}: ${file}` : (this.fileName ?? this.name);
-    const text = `${name}: ${this.textName === undefined ? "" : `${this.textName}: `}${isPlain ? "" : `line ${line}: `}`;
-    await this.print(
-      `${text}${forDialect(words, "bash")}\n${place === undefined || isPlain ? "" : `${text}\`${place}'\n`}`,
-    );
+    const sourcePrefix = this.textName === undefined ? "" : `${this.textName}: `;
+    const linePrefix = isPlain ? "" : `line ${line}: `;
+    const location = `${name}: ${sourcePrefix}${linePrefix}`;
+    const quotedSource = place === undefined || isPlain ? "" : `${location}\`${place}'\n`;
+    await this.print(`${location}${forDialect(words, "bash")}\n${quotedSource}`);
   }
 
   /** Prints an error, and returns the status. */
@@ -376,6 +379,7 @@ export class Shell {
   /** Starts a process substitution, `<(…)` or `>(…)`, and returns its path. */
   substituteProcess({ isRead, body }: WordPart & { readonly kind: "stream" }): string {
     const { reader, writer } = pipe();
+    // Take the highest free descriptor up to 63.
     let number = 63;
     while (this.process.descriptors.has(number)) number--;
     this.fork(

@@ -52,6 +52,7 @@ export function* runSimple(shell: Shell, command: Simple, isLast: boolean): Step
     const status = shellFunction
       ? yield* callFunction(shell, shellFunction.body, args)
       : yield* callBuiltin(shell, builtin as ShellBuiltin, args);
+    // An array argument, as in `declare a=(1 2)`, is passed by name only, and assigned after the command.
     for (const { assignment } of command.words) if (assignment?.items) yield* assign(shell, assignment);
     return status;
   } finally {
@@ -101,12 +102,16 @@ function* expandAssignedValue(shell: Shell, { name, value, isAdded }: Assignment
   return isAdded ? (shell.get(name) ?? "") + text : text;
 }
 
-/** Performs a variable assignment. Throws ShellError. */
+/**
+ * Assigns a whole array (`items`), one element (`index`) or a scalar. `isAdded` means `+=`. A variable with `hasKeys`
+ * is an associative array. Throws ShellError.
+ */
 function* assign(shell: Shell, assignment: Assignment): Steps<void> {
   const { name, index, items, isAdded } = assignment;
   const { variables } = shell;
   if (items) {
     const old = variables.find(name);
+    // `+=` keeps the existing elements. An existing scalar becomes element 0.
     const all = new Map(isAdded ? (old?.items ?? (old?.value === undefined ? [] : [["0", old.value]])) : []);
     // `declare -A m=(a 1 b 2)` alternates keys and values
     if (
@@ -117,6 +122,7 @@ function* assign(shell: Shell, assignment: Assignment): Steps<void> {
       for (let i = 0; i < fields.length; i += 2) all.set(fields[i], fields[i + 1] ?? "");
       return variables.setItems(name, all);
     }
+    // Items without an explicit `[key]=` continue after the highest existing index.
     let next = isAdded ? Math.max(-1, ...[...all.keys()].map(Number).filter(Number.isFinite)) + 1 : 0;
     for (const word of items) {
       const [, key, text] =
@@ -143,6 +149,7 @@ function* assign(shell: Shell, assignment: Assignment): Steps<void> {
   if (shell.options.has("allexport")) variables.export(name);
 }
 
+/** Runs a command that has only assignments and redirections. */
 function* assignAll(shell: Shell, { assignments, redirections }: Simple): Steps<number> {
   for (const assignment of assignments) {
     yield* assign(shell, assignment);
@@ -156,7 +163,9 @@ function* assignAll(shell: Shell, { assignments, redirections }: Simple): Steps<
   }
   if (redirections.length === 0) return shell.substitutionStatus;
   try {
-    (yield* redirect(shell, redirections))();
+    // The redirections only open or create their files.
+    const undo = yield* redirect(shell, redirections);
+    undo();
     return shell.substitutionStatus;
   } catch (error) {
     return yield* reportFailure(shell, error);
@@ -255,11 +264,11 @@ function* runExec(shell: Shell, command: Simple, args: readonly string[]): Steps
   const env = yield* buildEnvironment(shell, command);
   const before = shell.command;
   shell.command = "exec";
-  const status = yield* wait(findProgram(shell, rest, env));
+  const programOrStatus = yield* wait(findProgram(shell, rest, env));
   shell.command = before;
-  if (typeof status !== "number") throw new ExecRequest(status.args, env);
-  if (shell.isInteractive) return status;
-  throw new ShellExit(status);
+  if (typeof programOrStatus !== "number") throw new ExecRequest(programOrStatus.args, env);
+  if (shell.isInteractive) return programOrStatus;
+  throw new ShellExit(programOrStatus);
 }
 
 function* buildEnvironment(shell: Shell, { assignments }: Simple): Steps<ReadonlyMap<string, string>> {

@@ -10,6 +10,8 @@ import type { Shell } from "./shell.js";
 import { drive } from "./steps.js";
 import type { CommandList } from "./tree.js";
 
+const NEWLINE = 10;
+
 const createParser = (shell: Shell, text: string, line = 1): ShellParser =>
   new ShellParser(text, { dialect: shell.dialect, aliases: shell.aliases, extras: shell.extras }, line);
 
@@ -64,7 +66,7 @@ async function readText(process: Process, input: ProgramInput): Promise<string |
 /** Reads all complete lines that are available. */
 async function readAvailableLines(process: Process, input: ProgramInput): Promise<string | undefined> {
   const bytes = await input.read();
-  if (!bytes || bytes.at(-1) === 10) return bytes && decode(bytes);
+  if (!bytes || bytes.at(-1) === NEWLINE) return bytes && decode(bytes);
   return decode(bytes) + ((await readText(process, input)) ?? "");
 }
 
@@ -94,6 +96,7 @@ export async function runInput(shell: Shell): Promise<number> {
     try {
       const list = parser.next();
       const { rest } = parser;
+      // Bash returns the unparsed text to stdin. Other shells keep it, and parse it before they read more.
       if (rest !== "" && shell.isBash) stdin.unread(encode(rest));
       line = parser.currentLine;
       text = shell.isBash ? "" : rest;

@@ -1,4 +1,7 @@
-/** Reports a script's branches, loops and failures to its supervisor (supervision/supervisor.ts). */
+/**
+ * Reports a script's branches, loops and failures to its supervisor (supervision/supervisor.ts). A "gap" is a point
+ * where the simulation cannot tell what a real container would do. To "abandon" a command is to stop simulating it.
+ */
 import type { Supervisor } from "../../supervision/supervisor.js";
 import type { Shell } from "./shell.js";
 import type { CommandList, ShellCommand, ShellWord } from "./tree.js";
@@ -50,6 +53,7 @@ const extractNames = (text: string): string[] => text.match(/[\w-]+/g) ?? [];
 /** Whether a loop's body, or a function that it calls, can leave the loop. */
 function canLeave({ functions }: Shell, body: CommandList): boolean {
   const names = new Set(extractNames(textOf(body)));
+  // The loop also visits the names that it adds, so it follows nested calls.
   for (const name of names) for (const inner of extractNames(functions.get(name)?.text ?? "")) names.add(inner);
   return ["break", "exit", "return", "exec"].some((name) => names.has(name));
 }
@@ -92,12 +96,11 @@ export class LoopWatch {
     this.unknownIterations = isUnknown && this.dependsOnResult() ? this.unknownIterations + 1 : 0;
     const hasWaited = !this.isFirst && shell.process.now() - this.iterationStartedAt >= MIN_WAIT_MS;
     const isBounded = loop.kind !== "while";
-    if (
-      hasWaited
-        ? this.unknownIterations >= (isBounded ? MAX_RETRIES : 1)
-        : !isBounded && this.unknownIterations >= MAX_BUSY_ROUNDS
-    )
-      abandon(shell);
+    const maxWaitingIterations = isBounded ? MAX_RETRIES : 1;
+    const isStuck = hasWaited
+      ? this.unknownIterations >= maxWaitingIterations
+      : !isBounded && this.unknownIterations >= MAX_BUSY_ROUNDS;
+    if (isStuck) abandon(shell);
     this.countsAtIterationStart = { ...counts };
     this.iterationStartedAt = shell.process.now();
     this.isFirst = false;
@@ -113,6 +116,7 @@ export class LoopWatch {
     // an infinite loop around a skipped program is a restart loop for a server, which would still be running
     if (/^(?:true|false|:|sleep \S+|\[ \w+ \])$/.test(condition))
       return options.isServer === true && counts.skippedPrograms > this.countsAtIterationStart.skippedPrograms;
+    // If the condition's variables change between iterations, the loop is counting.
     const previous = this.conditionValues;
     this.conditionValues = JSON.stringify([
       shell.positional.length,

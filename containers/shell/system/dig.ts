@@ -16,6 +16,9 @@ import { readRequest, recordText, serverFor } from "./dns/request.js";
 import { query, resolverConfig, searchCandidates } from "./dns/resolver.js";
 
 const NO_ANSWER = ";; connection timed out; no servers could be reached\n";
+const NO_REPLY_EXIT_CODE = 9;
+const RCODE_SERVFAIL = 2;
+
 const toFqdn = (name: string): string => (name.endsWith(".") ? name : `${name}.`);
 /** For each record type, the indexes of the fields that hold domain names. */
 const NAME_FIELDS: Readonly<Record<string, readonly number[]>> = {
@@ -64,7 +67,7 @@ interface DigOptions {
   readonly ignored: readonly string[];
 }
 
-/** The query options that are implemented, or do not change the answer. */
+/** Matches the `+` options that are either implemented or irrelevant to the answer. Others cause a warning. */
 const DIG_FLAGS =
   /^\+(?:short|search|noall|answer|(?:no)?(?:tcp|vc|cmd|recurse|edns|cookie)|nosearch|(?:time|timeout|tries|retry)=\d+)$/;
 
@@ -126,7 +129,7 @@ export const dig: Program = async (process) => {
     const answer = found?.answer ?? (address === undefined ? undefined : await query(process, name, type, address));
     if (!answer || address === undefined) {
       await process.stdout.write(NO_ANSWER);
-      return 9;
+      return NO_REPLY_EXIT_CODE;
     }
     let text: string;
     if (flags.has("short")) text = answer.answers.map((record) => `${formatRecordData(record)}\n`).join("");
@@ -177,7 +180,7 @@ export const host: Program = async (process) => {
   const failure =
     last?.rcode === 0
       ? `${name} has no ${types[0]} record\n`
-      : `Host ${name} not found: ${last?.rcode}(${rcodeName(last?.rcode ?? 2)})\n`;
+      : `Host ${name} not found: ${last?.rcode}(${rcodeName(last?.rcode ?? RCODE_SERVFAIL)})\n`;
   await process.stdout.write(text || failure);
   return text ? 0 : 1;
 };
@@ -190,7 +193,8 @@ export async function bindNslookup(process: Process): Promise<number> {
   let text = "";
   let last: LookupAnswer | undefined;
   try {
-    for (const type of types.length > 0 ? types : reverse ? (["PTR"] as const) : (["A", "AAAA"] as const)) {
+    const defaultTypes: RecordType[] = reverse ? ["PTR"] : ["A", "AAAA"];
+    for (const type of types.length > 0 ? types : defaultTypes) {
       const found = address === undefined ? undefined : await queryWithSearch(process, reverse ?? name, type, address);
       last = found?.answer ?? last;
       text += found?.answer.answers.map(recordText).join("") ?? "";

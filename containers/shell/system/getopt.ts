@@ -2,8 +2,12 @@
 import type { Program } from "../../program.js";
 import { type CommandOptionRule, parseOptionSpec, readOptions, UsageError } from "../options.js";
 
+/**
+ * Option rules by name. A rule's `takes` is "" for no argument, ":" for a required one and "::" for an optional one.
+ */
 type OptionNames = ReadonlyMap<string, CommandOptionRule>;
 
+/** Parses the comma-separated lists of `-l`, such as `help,file:`. */
 const longNames = (lists: readonly string[]): OptionNames =>
   parseOptionSpec(lists.join(" ").replace(/,?([^,\s]+)/g, " --$1"));
 const quoted = (text: string): string => `'${text.replaceAll("'", "'\\''")}'`;
@@ -21,6 +25,7 @@ function parseArguments(
   long: OptionNames,
   quote: (text: string) => string,
 ): GetoptResult {
+  // A leading `+` stops parsing at the first operand. A leading `-` leaves operands in place among the options.
   const [, mode, names] = /^([-+]?)(.*)$/s.exec(letters) ?? [];
   const shortOptions = parseOptionSpec(names);
   const left = [...words];
@@ -37,13 +42,13 @@ function parseArguments(
         `option '${word}' is ambiguous; possibilities:${matches.map((candidate) => ` '--${candidate}'`).join("")}`,
       );
     else if (name === undefined) errors.push(`unrecognized option '--${typedName}'`);
-    else if (long.get(name)?.takes === "")
-      value === undefined ? options.push(`--${name}`) : errors.push(`option '--${name}' doesn't allow an argument`);
-    else {
+    else if (long.get(name)?.takes === "") {
+      if (value === undefined) options.push(`--${name}`);
+      else errors.push(`option '--${name}' doesn't allow an argument`);
+    } else {
       const argument = value ?? (long.get(name)?.takes === "::" ? "" : left.shift());
-      argument === undefined
-        ? errors.push(`option '--${name}' requires an argument`)
-        : options.push(`--${name}`, quote(argument));
+      if (argument === undefined) errors.push(`option '--${name}' requires an argument`);
+      else options.push(`--${name}`, quote(argument));
     }
   };
   const addShort = (word: string): void => {
@@ -53,9 +58,8 @@ function parseArguments(
       else if (takes === "") options.push(`-${word[i]}`);
       else {
         const argument = word.slice(i + 1) || (takes === "::" ? "" : left.shift());
-        argument === undefined
-          ? errors.push(`option requires an argument -- '${word[i]}'`)
-          : options.push(`-${word[i]}`, quote(argument));
+        if (argument === undefined) errors.push(`option requires an argument -- '${word[i]}'`);
+        else options.push(`-${word[i]}`, quote(argument));
         return;
       }
     }
@@ -79,6 +83,7 @@ export const getopt: Program = async (process) => {
     isOld ? [] : process.args,
     "+ a,alternative l,longoptions: n,name: o,options: q,quiet Q,quiet-output s,shell: T,test u,unquoted",
   );
+  // Exit code 4 tells scripts that this is the enhanced getopt.
   if (getoptOptions.has("T")) return 4;
   const words = isOld ? process.args.slice(1) : [...getoptOptions.rest];
   const letters = getoptOptions.value("o") ?? words.shift();

@@ -60,12 +60,13 @@ const throwConnectionReset = (): never => {
 /** The longest line of a header. */
 const MAX_LINE_LENGTH = 65_536;
 const MAX_HEADERS = 1000;
+const NEWLINE = 10;
 
 /** Reads a line. Throws HttpProtocolError, or SystemError if the connection is lost. */
 async function readHttpLine(input: ProgramInput): Promise<string> {
   const line = (await takeLine(input, MAX_LINE_LENGTH)) ?? throwConnectionReset();
   if (line.length > MAX_LINE_LENGTH) throw new HttpProtocolError("a line without end");
-  return line.at(-1) === 10 ? line.toString("latin1").replace(/\r?\n$/, "") : throwConnectionReset();
+  return line.at(-1) === NEWLINE ? line.toString("latin1").replace(/\r?\n$/, "") : throwConnectionReset();
 }
 
 async function readHeaders(input: ProgramInput): Promise<readonly (readonly [string, string])[]> {
@@ -87,6 +88,7 @@ async function* readChunkedBody(input: ProgramInput): AsyncGenerator<Uint8Array,
     yield* takeBytes(input, length, throwConnectionReset);
     await readHttpLine(input);
   }
+  // Discard the trailers.
   await readHeaders(input);
 }
 
@@ -123,13 +125,11 @@ export async function sendRequest(
       responseHeaders.find(([headerName]) => headerName.toLowerCase() === name.toLowerCase())?.[1];
     const length = header("content-length");
     const isEmpty = method === "HEAD" || status === 204 || status === 304;
-    const bytes = isEmpty
-      ? takeBytes(input, 0)
-      : /\bchunked\b/i.test(header("transfer-encoding") ?? "")
-        ? readChunkedBody(input)
-        : length === undefined
-          ? readChunks(input)
-          : takeBytes(input, Number(length), throwConnectionReset);
+    let bytes: AsyncIterable<Uint8Array>;
+    if (isEmpty) bytes = takeBytes(input, 0);
+    else if (/\bchunked\b/i.test(header("transfer-encoding") ?? "")) bytes = readChunkedBody(input);
+    else if (length === undefined) bytes = readChunks(input);
+    else bytes = takeBytes(input, Number(length), throwConnectionReset);
     const readBody = async function* (): AsyncGenerator<Uint8Array, void> {
       try {
         yield* bytes;

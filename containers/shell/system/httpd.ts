@@ -96,6 +96,7 @@ function fileResponse({ files }: Process, path: string, request: WebRequest, { t
 async function runScript(process: Process, { home }: Settings, request: WebRequest): Promise<WebResponse> {
   const { files } = process;
   const steps = request.path.split("/").slice(1);
+  // The script is the first path segment that is not a folder. The segments after it become PATH_INFO.
   const length =
     steps.findIndex((_, i) => files.kind(`${home}/${steps.slice(0, i + 1).join("/")}`) !== "directory") + 1;
   const name = `/${steps.slice(0, length).join("/")}`;
@@ -137,6 +138,7 @@ async function runScript(process: Process, { home }: Settings, request: WebReque
   return scriptResponse(text);
 }
 
+/** Parses a CGI script's output: an optional status line, headers, a blank line and the body. */
 function scriptResponse(text: Buffer): WebResponse {
   const [head = ""] = /^(?:[^\r\n]+\r?\n)*\r?\n/.exec(text.toString("latin1")) ?? [];
   const lines = head.split(/\r?\n/).filter(Boolean);
@@ -181,6 +183,7 @@ export const httpd: Program = async (process) => {
   const settings = readSettings(process, options.value("c") ?? "/etc/httpd.conf", files.real(home).replace(/\/$/, ""));
   const verbosity = options.values("v").length;
   const handleRequest: WebHandler = async (request, child) => {
+    // The client as an IPv4-mapped IPv6 address: `[::ffff:10.244.1.3]:41000`.
     const peer = `[::ffff:${request.from.replace(/:(\d+)$/, "]:$1")}`;
     if (verbosity > 1) await child.stderr.write(`${peer}: url:${request.path}\n`);
     const response = await respond(child, settings, request);

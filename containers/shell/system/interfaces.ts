@@ -11,6 +11,7 @@ export interface InterfaceInfo {
   readonly gateway: string;
   readonly net: string;
   readonly broadcast: string;
+  /** The MAC address. */
   readonly hardware: string;
 }
 

@@ -47,6 +47,7 @@ function parseIpOptions(args: readonly string[]): IpOptions {
   let index = 1;
   for (; args[index]?.startsWith("-"); index++) {
     const name = args[index].replace(/^--?/, "");
+    // The first pattern matches every abbreviation of `oneline`.
     if (/^o(?:n(?:e(?:l(?:i(?:ne?)?)?)?)?)?$/.test(name)) isOneLine = true;
     else if (/^br(?:ief)?$/.test(name)) isBrief = true;
     else if (/^(?:4|6|0)$/.test(name)) family = { 4: "inet", 6: "inet6", 0: "link" }[name];
@@ -62,6 +63,7 @@ const LIFETIME = "       valid_lft forever preferred_lft forever";
 function formatDevice(device: NetworkDevice, { isOneLine, isBrief, family }: IpOptions, withAddress: boolean): string {
   const { name, index, title, link, inet } = device;
   if (isBrief) {
+    // The brief format has the name, the state, and either the IP address or the MAC address and flags.
     const [, state] = /state (\w+)/.exec(title) ?? [];
     const rest = withAddress ? (inet?.split(" ")[0] ?? "") : `${link.split(" ")[1]} <${/<(.*)>/.exec(title)?.[1]}>`;
     return `${(/^[^:]+/.exec(title)?.[0] ?? name).padEnd(16)} ${state?.padEnd(14)} ${rest} \n`;
@@ -105,7 +107,9 @@ export const ip: Program = async (process) => {
     (name) => object !== "" && name.startsWith(object),
   );
   if (kind === undefined) throw new CommandError(unsimulatedOrUnknown(`the object '${object}'`));
-  if (!/^(?:s(?:h(?:ow?)?)?|l(?:i(?:st?)?|s)?)$/.test(command) && !(kind === "route" && command === "get")) {
+  // Matches `ls`, and every abbreviation of `show` or `list`.
+  const isShow = /^(?:s(?:h(?:ow?)?)?|l(?:i(?:st?)?|s)?)$/.test(command);
+  if (!isShow && !(kind === "route" && command === "get")) {
     const problem =
       kind === "link" ? changeLinks(process, command, rest) : "RTNETLINK answers: Operation not permitted";
     if (problem === undefined) return 0;

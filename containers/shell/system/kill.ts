@@ -49,7 +49,7 @@ function listSignals(words: readonly string[]): string {
     .join("");
 }
 
-/** Implements both the `kill` program and the shell builtin. */
+/** Implements the `kill` program, and `killall -l`. */
 async function killWith(process: Process, words: readonly string[]): Promise<number> {
   if (words[0] === "-l") {
     await process.stdout.write(listSignals(words.slice(1)));

@@ -92,6 +92,10 @@ async function serve(process: Process, connection: ClientConnection, args: reado
   connection.end();
 }
 
+/**
+ * Accepts one client, or one after another with `-k` or `-ll`. Connects it to `command` if given, or else to the
+ * standard streams.
+ */
 export async function listen(
   process: Process,
   options: CommandOptions,

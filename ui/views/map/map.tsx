@@ -1,4 +1,8 @@
-/** The map of each namespace: objects in columns, and lines between those that belong together. */
+/**
+ * Renders the map of each namespace: objects in columns, and lines between related objects. A sheet is one set of
+ * columns. A track is the gap after a column, where the lines are drawn. A band shows sheets with the same columns side
+ * by side.
+ */
 import { useContext, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import type { ShownReason } from "../../history/wait-reasons.js";
 import type { MapColumn } from "../../model/map/cards.js";
@@ -61,10 +65,11 @@ const longestAddress = (sheets: readonly MapSheet[]): number =>
     .reduce((max, { service: { ip, ports } }) => Math.max(max, ip ? `${ip} · ${ports.join(", ")}`.length : 0), 0);
 
 /**
- * Computes a band's CSS column widths from the minimums in `ui/map.css`. The pods column is always followed by a track,
- * for policy arrows.
+ * Returns the CSS variables that size a band's grid. `ui/map.css` defines each column's minimum width as `--<name>` and
+ * its maximum as `--<name>-most`.
  */
 function widthsOf({ columns, characters, sheets }: MapBand) {
+  // `between` is a track. The pods column has one even if it is the last column, for NetworkPolicy arrows.
   const names = columns.flatMap((column, i) =>
     i < columns.length - 1 || column === "pods" ? [column, "between"] : column,
   );
@@ -78,6 +83,7 @@ function widthsOf({ columns, characters, sheets }: MapBand) {
   };
 }
 
+/** Renders the headings in the odd grid columns, because the even ones are tracks. */
 const ColumnHeadings = ({ columns, texts }: { readonly columns: readonly MapColumn[]; readonly texts: Texts }) => (
   <div class="heads" aria-hidden="true">
     {columns.map((column, i) => (
@@ -128,6 +134,7 @@ function NamespaceSection({
   onToggle,
   onMore,
 }: NamespaceSectionProps) {
+  // The width of the widest band in columns, with half a column added for each sheet.
   const mostColumns = Math.max(...bands.map(({ columns, sheets }) => (columns.length + 0.5) * sheets.length));
   return (
     <div class="land" style={{ "--most-columns": mostColumns }}>
@@ -171,6 +178,7 @@ function useHovered() {
 export function NamespaceMaps({ model, waitReasons, texts, showsNamespaces }: MapProps) {
   const chosen = useContext(RelatedKeys);
   const { pointed, ...pointer } = useHovered();
+  // Highlight the objects related to the selection or, without a selection, to the hovered object.
   const lit =
     chosen.size === 0 && pointed && model.snapshot.size < MAX_OBJECTS_FOR_HOVER
       ? relatedTo(model.snapshot, pointed)

@@ -13,8 +13,9 @@ function reveal(button: Element): void {
  * object appears, so that the learner is free to look elsewhere.
  */
 export function useRevealSubject(panel: RefObject<HTMLElement | null>, course: LabCourse | undefined): void {
+  // The keys of the objects that the current step is about, most important first.
   const subjects = course?.now?.subjects ?? [];
-  /** The subjects that are more important than the one that was last revealed. */
+  /** The object keys that can still trigger a scroll: those before the last revealed one in `subjects`. */
   const awaited = useRef(subjects);
   const shownMap = useRef<Element | null | undefined>(undefined);
   useEffect(() => {

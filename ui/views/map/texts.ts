@@ -63,7 +63,7 @@ const IN_COLUMN: Readonly<Record<Exclude<MapColumn, "pods">, (model: ViewModel, 
   ],
 };
 
-/** Returns the texts of a column, by key. */
+/** Returns the texts of a column's cards, by object key. */
 export const textsOf = (
   column: Exclude<MapColumn, "pods">,
   model: ViewModel,

@@ -18,7 +18,8 @@ export function Track({ strokes, height }: TrackProps) {
   const related = useContext(RelatedKeys);
   const isEndLit = ({ keys }: MapAnchor): boolean => keys.some((key) => related.has(key));
   const isLit = ({ line: { from, to } }: MapStroke): boolean => related.size > 0 && isEndLit(from) && isEndLit(to);
-  // Draw one arrowhead per target. Arrowheads are outside the SVG, because it is stretched.
+  // Each target of a policy line gets one arrowhead. Arrowheads are HTML elements, because the stretched SVG would
+  // distort them.
   const tips = new Map<string, { readonly top: number; readonly isLit: boolean }>();
   for (const stroke of strokes) {
     const { to, isPolicy } = stroke.line;

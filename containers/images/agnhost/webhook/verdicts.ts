@@ -7,7 +7,7 @@ interface GroupVersionResource {
   readonly resource: string;
 }
 
-/** The fields that the webhooks read, of a pod, a ConfigMap or a custom resource. */
+/** The fields of a pod, ConfigMap or custom resource that the webhooks read. */
 type ReviewedObject = ConfigMap & Partial<Pick<Pod, "spec">>;
 type ContainerList = "containers" | "initContainers";
 

@@ -13,7 +13,7 @@ const butLast = (words: readonly string[]): readonly string[] => words.slice(0, 
 const byName = (names: string, keys: typeof allArgs): [string, typeof allArgs][] =>
   names.split(" ").map((name) => [name, keys]);
 
-/** Commands with more than one key. */
+/** Maps each multi-key command to a function that picks the keys from its arguments. */
 const MULTI_KEY_COMMANDS = new Map([
   ...byName("DEL EXISTS UNLINK TOUCH MGET SDIFF SINTER SUNION SDIFFSTORE SINTERSTORE SUNIONSTORE", allArgs),
   ...byName("RENAME RENAMENX LMOVE RPOPLPUSH SMOVE", firstTwo),
@@ -27,7 +27,7 @@ export const extractKeys = ({ name, hasKey }: RedisCommand, args: readonly strin
 interface RoutedRequest {
   readonly keys: readonly string[];
   readonly isWrite: boolean;
-  /** The client has sent `ASKING` just before. */
+  /** Whether the client's previous command was `ASKING`. */
   readonly isAsking: boolean;
   /** The client has sent `READONLY`: a replica may answer. */
   readonly isReading: boolean;

@@ -5,6 +5,7 @@ export const SLOTS = 16_384;
 /** The first and the last slot. */
 export type SlotRange = readonly [from: number, to: number];
 
+/** The lookup table of CRC-16/XMODEM, whose polynomial is 0x1021. */
 const TABLE = Uint16Array.from({ length: 256 }, (_, byte) => {
   let crc = byte << 8;
   for (let bit = 0; bit < 8; bit++) crc = crc & 0x8000 ? (crc << 1) ^ 0x1021 : crc << 1;
@@ -39,7 +40,7 @@ export function rangesByOwner(owners: readonly (string | undefined)[]): Readonly
   return found;
 }
 
-/** Which node has which slot. */
+/** Maps each slot to the ID of the node that owns it. */
 export class SlotOwners {
   private readonly owners = new Array<string | undefined>(SLOTS).fill(undefined);
   private ranges: ReadonlyMap<string, readonly SlotRange[]> | undefined;

@@ -1,6 +1,8 @@
 /**
  * A node's view of a Redis Cluster: slot ownership, failure detection and failover. Nodes send each other their whole
- * view when it changes. Source: cluster_legacy.c.
+ * view when it changes. In a node's record, `main` is the ID of its master (undefined for a master), and `missing`
+ * lists the peers that it considers unhealthy. `health` is "" (healthy), "fail?" (timed out) or "fail" (confirmed by a
+ * quorum). An epoch is a logical clock: the master with the higher one wins a slot conflict. Source: cluster_legacy.c.
  */
 import type { Ballot, ClusterMessage, RedisNode, RedisNodeInfo, RedisNodeReport } from "./messages.js";
 import { SLOTS, SlotOwners, sizeOfRanges } from "./slots.js";
@@ -8,10 +10,10 @@ import { SLOTS, SlotOwners, sizeOfRanges } from "./slots.js";
 export interface ClusterRules {
   /** The node timeout in milliseconds. */
   readonly timeout: number;
-  /** The cluster fails when a slot has no master. */
+  /** Whether the cluster fails when any slot has no master. */
   readonly needsAllSlots: boolean;
   readonly mayFailOver: boolean;
-  /** The random jitter before an election. */
+  /** Returns a random number from 0 to 1, which scales the jitter before an election. */
   delay(): number;
   log(text: string): void;
 }
@@ -32,11 +34,14 @@ export class ClusterView {
   /** The highest epoch in the cluster. */
   epoch = 0;
   state: "ok" | "fail" = "fail";
-  /** Slots that move to another node, or come from one. */
+  /** The ID of the destination node, for each slot that is leaving this node. */
   readonly migrating = new Map<number, string>();
+  /** The ID of the source node, for each slot that is moving to this node. */
   readonly importing = new Map<number, string>();
   readonly slots = new SlotOwners();
+  /** For each forgotten node's ID, the time until which gossip cannot add it again. */
   private readonly forgotten = new Map<string, number>();
+  /** This replica's election. `at` is its start time, and `epoch` is set once it has started. */
   private election: (Partial<Ballot> & { readonly at: number }) | undefined;
   private myId: string;
 
@@ -105,7 +110,10 @@ export class ClusterView {
     return { epoch: this.epoch, nodes: [this.me, ...this.peers].map(report), candidacy, vote: this.me.vote };
   }
 
-  /** Whether the sender may be in this cluster. */
+  /**
+   * Whether to process a message. It must come from another node. If it names a recipient, that must be this node, and
+   * the sender must not be currently forgotten.
+   */
   accepts({ to, nodes: [{ id }] }: ClusterMessage, now: number): boolean {
     if (to === undefined) return id !== this.myId;
     return to === this.myId && id !== to && (this.nodes.has(id) || (this.forgotten.get(id) ?? 0) <= now);
@@ -169,6 +177,7 @@ export class ClusterView {
         hasLostSlot ||= owner?.id === shardMasterId;
         this.slots.assign(slot, id);
       }
+    // Follow the node that took this shard's last slot, or the master's own master if it has become a replica.
     const mastersMaster = this.master?.main;
     if (hasLostSlot && this.slots.rangesFor(shardMasterId).length === 0) this.becomeReplicaOf(id);
     else if (mastersMaster && mastersMaster !== this.myId) this.becomeReplicaOf(mastersMaster);
@@ -241,7 +250,10 @@ export class ClusterView {
     return 2 * Math.max(2 * this.rules.timeout, 2000);
   }
 
-  /** Source: clusterHandleSlaveFailover. */
+  /**
+   * Advances this replica's election: schedules it, starts it in a new epoch, and promotes the replica at a quorum.
+   * Source: clusterHandleSlaveFailover.
+   */
   private runElection(now: number, quorum: number): void {
     const { master, me, rules } = this;
     const isForced = this.election?.isForced === true;
@@ -253,6 +265,7 @@ export class ClusterView {
       this.election = undefined;
     if (!isDue) return;
     if (!this.election) {
+      // Wait one more second for each replica that has more data, so that the most up-to-date one goes first.
       const rank = this.peers.filter(
         (node) => node.main === master.id && node.isLinked && node.offset > me.offset,
       ).length;

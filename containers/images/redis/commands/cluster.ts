@@ -1,4 +1,7 @@
-/** The commands of Redis Cluster. Source: clusterCommand in cluster.c, clusterCommandSpecial in cluster_legacy.c. */
+/**
+ * The commands of Redis Cluster. A node's `main` is the ID of its master, so it is set only on replicas. Source:
+ * clusterCommand in cluster.c, clusterCommandSpecial in cluster_legacy.c.
+ */
 
 import type { RedisNode } from "../cluster/messages.js";
 import { describeNode, describeNodes } from "../cluster/nodes-file.js";
@@ -32,7 +35,10 @@ function requireNode(view: ClusterView, id: string, otherwise = `ERR Unknown nod
 const keysInSlot = ({ db }: RedisCall, number: number): string[] =>
   [...db.entries().keys()].filter((key) => hashSlot(key) === number);
 
-/** Creates the handler for `CLUSTER ADDSLOTS` or `DELSLOTS`. */
+/**
+ * Creates the handler for `CLUSTER ADDSLOTS` or `DELSLOTS`. With `isRange`, the arguments are pairs of first and last
+ * slots.
+ */
 const assign =
   (isAdded: boolean, isRange = false): ClusterHandler =>
   ({ view }, ...words) => {
@@ -50,6 +56,7 @@ const assign =
       : numbers;
     const seen = new Set<number>();
     for (const slotNumber of selected) {
+      // Only an unowned slot can be added, and only an owned one deleted.
       if (isAdded === (view.ownerOf(slotNumber) !== undefined))
         throw new RedisError(`ERR Slot ${slotNumber} is already ${isAdded ? "busy" : "unassigned"}`);
       if (seen.has(slotNumber)) throw new RedisError(`ERR Slot ${slotNumber} specified multiple times`);
@@ -83,7 +90,9 @@ const setSlot: ClusterHandler = (call, text, action = "", id = "") => {
       );
     view.migrating.delete(number);
     view.slots.assign(number, id);
+    // After an import, take a new epoch, so that this node's claim to the slot wins.
     if (node === me && view.importing.delete(number)) view.bumpEpoch();
+    // A master that gives away its last slot becomes a replica of the new owner.
     if (isOurs && node !== me && view.slots.rangesFor(me.id).length === 0) view.updateNode(me.id, { main: id });
   }
   return OK;
@@ -145,7 +154,10 @@ const reset: ClusterHandler = ({ view, db, server }, word = "soft") => {
   return OK;
 };
 
-const meet: ClusterHandler = ({ server }, host, port, busPort = String(Number(port) + 10_000)) => {
+/** The default distance between a node's client port and its cluster bus port. */
+const BUS_PORT_OFFSET = 10_000;
+
+const meet: ClusterHandler = ({ server }, host, port, busPort = String(Number(port) + BUS_PORT_OFFSET)) => {
   if (!/^\d+$/.test(port)) throw new RedisError(`ERR Invalid base port specified: ${port}`);
   if (!/^\d+$/.test(busPort)) throw new RedisError(`ERR Invalid bus port specified: ${busPort}`);
   if (!/^[\d.]+$|:/.test(host) || Number(busPort) > 65_535)

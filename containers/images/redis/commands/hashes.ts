@@ -19,6 +19,7 @@ function put(db: RedisKeyspace, key: string, field: string, value: string): bool
   return old === undefined;
 }
 
+/** Sets each field-value pair, and returns the number of new fields. */
 const fill = ({ db }: RedisCall, key: string, words: readonly string[], command: string): number =>
   toPairs(words, command).filter(([field, value]) => put(db, key, field, value)).length;
 

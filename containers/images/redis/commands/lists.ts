@@ -23,6 +23,7 @@ function parseListEnd(word: string): ListEnd {
 
 function push(db: RedisKeyspace, key: string, end: ListEnd, values: readonly string[]): number {
   const list = db.list(key) ?? db.createCollection<string[]>(key, []);
+  // If there are too many values to spread into `unshift`, a left push appends to the reversed list instead.
   const isMany = values.length > MAX_SPREAD_ARGUMENTS;
   if (end === "LEFT" && !isMany) list.unshift(...values.toReversed());
   else {
@@ -58,6 +59,7 @@ const popCommand =
   };
 
 function move({ db }: RedisCall, from: string, to: string, fromEnd: ListEnd, toEnd: ListEnd): string | null {
+  // Throws WRONGTYPE before the source is changed, if the destination is not a list.
   db.list(to);
   const value = pop(db, from, fromEnd);
   if (value !== null) push(db, to, toEnd, [value]);
@@ -78,6 +80,7 @@ const blockingPop =
     });
   };
 
+/** `LREM`: removes up to `count` matches from the head, from the tail if `count` is negative, or all if it is 0. */
 function remove({ db }: RedisCall, key: string, count: string, value: string): number {
   const list = db.list(key) ?? [];
   const max = parseInteger(count);

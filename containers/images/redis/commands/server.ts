@@ -29,6 +29,7 @@ function config({ server }: RedisCall, word: string, ...words: string[]): RedisR
       disk.scheduleSave();
       return OK;
     case "REWRITE":
+      // A config file is given as the first argument, which then does not start with a dash.
       if (!/^[^-]/.test(server.process.args[1] ?? ""))
         throw new RedisError("ERR The server is running without a config file");
       throw unsimulatedError("CONFIG REWRITE");

@@ -97,6 +97,7 @@ export const SETS: CommandGroup = {
     "SDIFFSTORE destination key ...": combineAndStoreCommand(diff),
     "SINTERSTORE destination key ...": combineAndStoreCommand(inter),
     "SMOVE source destination member": ({ db }, from, to, member) => {
+      // Throws WRONGTYPE before the source is changed, if the destination is not a set.
       db.set(to);
       if (remove(db, from, [member]) === 0) return 0;
       add(db, to, [member]);

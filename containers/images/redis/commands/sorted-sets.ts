@@ -30,6 +30,7 @@ function put(db: RedisKeyspace, key: string, member: string, score: number): boo
   return isNew;
 }
 
+/** `ZADD`: the arguments are flags, followed by pairs of a score and a member. */
 function add({ db }: RedisCall, key: string, ...words: string[]): RedisReply {
   const from = words.findIndex((word) => !/^(?:nx|xx|gt|lt|ch|incr)$/i.test(word));
   const options = parseCommandOptions(words.slice(0, from), { NX: 0, XX: 0, GT: 0, LT: 0, CH: 0, INCR: 0 });
@@ -60,7 +61,10 @@ function add({ db }: RedisCall, key: string, ...words: string[]): RedisReply {
   return options.has("CH") ? fresh + other : fresh;
 }
 
-/** Parses a score bound. `(5` is exclusive. */
+/**
+ * Parses a score bound such as `5`, or the exclusive `(5`. The returned function gives `score - bound`, or NaN for a
+ * score equal to an exclusive bound, so that both `>= 0` and `<= 0` are false.
+ */
 function limit(word: string): (score: number) => number {
   const isExclusive = word.startsWith("(");
   const at = parseDouble(word.slice(Number(isExclusive)), "ERR min or max is not a float");

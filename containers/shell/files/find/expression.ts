@@ -45,6 +45,7 @@ class FindParser {
   parse(): FindPredicate {
     const predicate = this.words.length > 0 ? this.parseOr() : () => true;
     if (this.words.length > 0) throw new UsageError(`unrecognized: ${this.words[0]}`);
+    // An expression without an action implies `-print`.
     return this.hasAction ? predicate : async (file) => (await predicate(file)) && this.print("\n")(file);
   }
 
@@ -174,6 +175,7 @@ class FindParser {
     };
   }
 
+  /** Parses `-exec … ;`, which runs once per file, or `-exec … {} +`, which runs once per batch of files. */
   private parseExec(): FindPredicate {
     const { process, walk } = this;
     const end = this.words.findIndex((word, i) => word === ";" || (word === "+" && this.words[i - 1] === "{}"));
@@ -195,7 +197,8 @@ class FindParser {
     };
     walk.finalizers.push(flush);
     return async ({ path }) => {
-      if (paths.push(path) >= MAX_PATHS) await flush();
+      paths.push(path);
+      if (paths.length >= MAX_PATHS) await flush();
       return true;
     };
   }

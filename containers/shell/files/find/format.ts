@@ -61,11 +61,14 @@ export function compilePrintf(process: Process, format: string): (file: FindEntr
     u: ({ stat }) => lookUpName(users, stat.uid) ?? stat.uid,
     U: ({ stat }) => stat.uid,
     y: ({ stat }) => LETTERS[stat.kind],
+    // The type of a symlink's target, or N if the link is broken.
     Y: ({ path, stat }) =>
       stat.kind === "link" ? LETTERS[files.kind(path) ?? "link"].replace("l", "N") : LETTERS[stat.kind],
   };
   return (file) =>
     format.replace(/\\([0-7]{3}|.)|%(-?)(\d*)(?:[ACT](.)|([act])|(.))/gs, (match: string, ...groups: string[]) => {
+      // The match is a backslash escape, or `%`, an optional `-` and width, and a directive. The directive is a time
+      // with a format letter (`%TY`), a time in the default format (`%t`), or any other letter.
       const [escaped, left, width, letter, plain, name] = groups;
       if (escaped !== undefined)
         return escaped.length === 3 ? String.fromCharCode(Number.parseInt(escaped, 8)) : (ESCAPES[escaped] ?? match);

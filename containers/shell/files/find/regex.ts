@@ -2,8 +2,8 @@ import { toBinaryString } from "../../text/bytes.js";
 import { Regex } from "../../text/regex.js";
 
 /**
- * Translates Emacs' syntax, GNU's default here, into POSIX's extended one: Emacs has a backslash before groups and `|`,
- * but none before `+` and `?`.
+ * Translates an Emacs regex (GNU find's default) to POSIX extended syntax. It unescapes `\(`, `\|` and `\)`, and
+ * escapes bare parentheses, braces and `|`. Bracket expressions, other escapes, `+` and `?` stay unchanged.
  */
 const emacsToExtended = (emacs: string): string =>
   emacs.replace(/\[\^?\]?[^\]]*\]|\\[(|)]|\\.|[(|){}]/gs, (part) => {

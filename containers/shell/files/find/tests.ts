@@ -45,6 +45,7 @@ function bySize(text: string, { files }: Process): FindTest {
   return ({ stat }) => matches(Math.ceil(stat.size / SIZES[unit]));
 }
 
+/** Compiles `-perm`: `-MODE` needs all of the bits, `/MODE` or `+MODE` any of them, and `MODE` an exact match. */
 function byPermissions(text: string): FindTest {
   const mode = applyModeSpec(text.replace(/^[-/+]/, ""), 0);
   if (mode === undefined) throw new UsageError(`invalid mode '${text}'`);

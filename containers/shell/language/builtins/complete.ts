@@ -1,4 +1,4 @@
-/** `complete`: how TAB completes the arguments of a command. */
+/** The `complete` builtin, which defines tab completion for a command's arguments. */
 
 import { readOptions } from "../../options.js";
 import type { Shell } from "../shell.js";

@@ -1,3 +1,7 @@
+/**
+ * Control-flow builtins: `exit`, `return`, `break`, `continue`, `eval`, `source`, `trap` and `times`. An array of three
+ * messages has the wordings of dash, ash and bash.
+ */
 import { SystemError } from "../../../errors.js";
 import { parseSignal, SIGNALS, type Signal } from "../../../kernel/signals.js";
 import { openInput, readAll } from "../../streams.js";
@@ -131,6 +135,7 @@ function parseTrapEvent(word: string, isBash: boolean): TrapEvent | undefined {
 export const trap: ShellBuiltin = async (shell, args) => {
   const words = args.slice(args[1] === "--" ? 2 : 1);
   if (words.length === 0 || words[0] === "-p") {
+    // List EXIT first, then signals by number, then bash's other events.
     const numberOf = (event: TrapEvent): number => {
       if (event in SIGNALS) return SIGNALS[event as Signal];
       return event === "EXIT" ? 0 : 99;
@@ -141,7 +146,7 @@ export const trap: ShellBuiltin = async (shell, args) => {
     await shell.process.stdout.write(lines.join(""));
     return 0;
   }
-  // with a single argument, reset the trap of that signal
+  // With a single argument, or a number as the first, all arguments are events whose traps are reset.
   const [action, ...events] = words.length === 1 || /^\d+$/.test(words[0]) ? ["-", ...words] : words;
   let status = 0;
   for (const word of events) {

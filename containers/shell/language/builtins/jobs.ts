@@ -1,3 +1,7 @@
+/**
+ * Job-control builtins. A job's last child determines its status. Arrays of three messages or exit codes have the
+ * variants of dash, ash and bash.
+ */
 import { describeSignal, parseSignal, SIGNALS, type Signal } from "../../../kernel/signals.js";
 import { sendSignal, splitSignal } from "../../system/kill.js";
 import { forDialect } from "../dialect.js";
@@ -53,6 +57,7 @@ export const jobs: ShellBuiltin = async (shell, args) => {
   const jobs = shell.jobs.list();
   for (const job of jobs) {
     const state = describeJobState(job);
+    // `+` marks the newest job, and `-` the one before it.
     const mark = job === jobs.at(-1) ? "+" : job === jobs.at(-2) ? "-" : " ";
     await shell.process.stdout.write(isNumbers ? `${job.children[0].pid}\n` : formatJobLine(shell, job, state, mark));
     if (job.status !== undefined) shell.jobs.remove(job);
@@ -85,6 +90,7 @@ export const background: ShellBuiltin = async (shell, args) => {
 
 export const disown: ShellBuiltin = (shell, args) => {
   const words = args.slice(1).filter((arg) => !/^-[ahr]+$/.test(arg));
+  // Disown the named jobs. Without names, any option selects all jobs, and no option the current job.
   const jobs =
     words.length > 0
       ? words.map((word) => shell.jobs.find(word))
@@ -100,6 +106,7 @@ export const kill: ShellBuiltin = async (shell, args) => {
   if (args[1] === "-l") {
     const number = args[2];
     const names = Object.keys(SIGNALS) as Signal[];
+    // The modulo also accepts an exit status, which is 128 plus the signal's number.
     const found =
       number === undefined ? names : names.filter((signalName) => SIGNALS[signalName] === Number(number) % 128);
     await stdout.write(found.map((signalName) => `${signalName}\n`).join(""));
@@ -130,7 +137,9 @@ export const kill: ShellBuiltin = async (shell, args) => {
     const job = word.startsWith("%") ? shell.jobs.find(word) : undefined;
     const targets = job ? job.children.map((child) => child.pid) : [Number(word)];
     for (const pid of targets) {
-      if (sendSignal(machine, pid === 0 && signal ? -groupOf(shell) : pid, signal) && Number.isInteger(pid)) continue;
+      // PID 0 means the shell's own process group, which is addressed by its negated ID.
+      const target = pid === 0 && signal ? -groupOf(shell) : pid;
+      if (sendSignal(machine, target, signal) && Number.isInteger(pid)) continue;
       await shell.printAppletError(
         Number.isInteger(pid)
           ? ["No such process\n", `can't kill pid ${pid}: No such process`, `(${pid}) - No such process`]

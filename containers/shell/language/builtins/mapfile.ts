@@ -5,7 +5,9 @@ import { quoteForTrace } from "../trace.js";
 import type { ShellBuiltin } from "./index.js";
 import { parseBuiltinOptions, readUpTo } from "./read.js";
 
+/** The default number of lines between calls of the `-C` callback. */
 const DEFAULT_QUANTUM = 5000;
+const NEWLINE = 10;
 
 /** `mapfile`, also called `readarray`: reads lines into an array. */
 export const mapfile: ShellBuiltin = async (shell, args) => {
@@ -26,7 +28,7 @@ export const mapfile: ShellBuiltin = async (shell, args) => {
   const name = options.rest[0] ?? "MAPFILE";
   const call = options.value("C");
   const delimiter = options.value("d");
-  const end = delimiter === undefined ? 10 : (Buffer.from(delimiter)[0] ?? 0);
+  const end = delimiter === undefined ? NEWLINE : (Buffer.from(delimiter)[0] ?? 0);
   // With `-O`, keep the array's existing elements.
   const lines = new Map(options.has("O") ? shell.variables.find(name)?.items : []);
   const memory = new Allocation(shell.process);

@@ -1,3 +1,4 @@
+/** Builtins that resolve or define command names, such as `type`, `command`, `hash` and `alias`. */
 import { locate } from "../../../kernel/find.js";
 import { tryCall } from "../../complain.js";
 import { ExecRequest, ShellError } from "../errors.js";

@@ -5,7 +5,10 @@ import { encode } from "../bytes.js";
 import type { Dialect, PerDialect } from "../dialect.js";
 import { expandEscapes } from "../escapes.js";
 
-/** Matches a `%` directive. The conversion letter is optional here, so that a missing letter can be reported. */
+/**
+ * Matches `%%`, bash's `%(format)T`, or `%[flags][width][.precision][length]letter`. The length is ignored. The letter
+ * is optional here, so that a missing one can be reported.
+ */
 const DIRECTIVE =
   /%(?:%|(\(([^)]*)\)T)|([-+ #0]*)(\*|\d+)?(?:\.(\*|-?\d*))?(?:hh|h|ll|l|j|z|t|L|q(?=[diouxX]))*([diouxXeEfFgGaAcsbq])?)/g;
 
@@ -51,6 +54,10 @@ function formatDate(format: string, value: string | undefined, process: PrintfCo
   return strftime(format || "%X", seconds < 0 ? process.now() : seconds * 1000, parseTimeZone(process.env.get("TZ")));
 }
 
+/**
+ * Applies the format repeatedly, until all arguments are used, a pass uses none, or `\c` or an invalid directive stops
+ * the output.
+ */
 export function formatPrintf(
   format: string,
   args: readonly string[],
@@ -79,19 +86,22 @@ export function formatPrintf(
       else if (date !== undefined && dialect === "bash") text += formatDate(dateFormat, remainingArgs.shift(), process);
       else if (letter === undefined || (letter === "q" && dialect !== "bash")) {
         const rest = format.slice(match.index);
-        const char = rest[directive.length - (letter ? 1 : 0)];
+        // The invalid character is the unsupported `q`, or else the character after the match.
+        const invalidIndex = directive.length - (letter ? 1 : 0);
+        const char = rest[invalidIndex];
         errors.push(
           char === undefined
             ? ["missing format character", "%: invalid format", "`%': missing format character"]
             : [
                 `${directive}${letter ? "" : char}: invalid directive`,
-                `%${rest.slice(directive.length - (letter ? 1 : 0))}: invalid format`,
+                `%${rest.slice(invalidIndex)}: invalid format`,
                 `\`${char}': invalid format character`,
               ],
         );
         status = dialect === "dash" ? 2 : 1;
         isStopped = true;
       } else {
+        // A width or precision of `*` is taken from the next argument.
         const resolveSize = (field: string | undefined): number | undefined =>
           field === undefined
             ? undefined
@@ -152,10 +162,9 @@ function formatDirective(
   if (letter === "q") return padded(shellQuote(value ?? ""), flags, width);
   const number = "diouxX".includes(letter) ? parseIntegerArg(value, errors, dialect) : parseFloatArg(value, errors);
   const precisionSpec = precision === undefined || precision < 0 ? "" : `.${precision}`;
-  return formatNumber(
-    `%${flags}${(width ?? 0) < 0 ? "-" : ""}${Math.abs(width ?? 0) || ""}${precisionSpec}${letter}`,
-    number,
-  );
+  const leftAlignFlag = (width ?? 0) < 0 ? "-" : "";
+  const widthSpec = Math.abs(width ?? 0) || "";
+  return formatNumber(`%${flags}${leftAlignFlag}${widthSpec}${precisionSpec}${letter}`, number);
 }
 
 function parseFloatArg(text: string | undefined, errors: PerDialect<string>[]): number {

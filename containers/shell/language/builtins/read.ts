@@ -12,7 +12,10 @@ import { setElement } from "./variables.js";
 
 /** The longest line that is accepted. */
 const MAX_LINE_LENGTH = 16 * 1024 * 1024;
+/** The exit status after a timeout: 128 plus SIGALRM. */
 const TIMED_OUT = 128 + 14;
+const NEWLINE = 10;
+const NO_DELIMITER = -1;
 
 interface InputLine {
   readonly text: string;
@@ -25,6 +28,7 @@ interface ReadLimits {
   readonly end: number;
   /** The maximum number of bytes to read. */
   readonly max: number;
+  /** A child process that exits when the timeout expires. */
   readonly timer?: Child | undefined;
 }
 
@@ -42,6 +46,7 @@ export async function readUpTo(shell: Shell, source: ByteSource, { end, max, tim
       stop = source.take((bytes) => resolve({ bytes }));
     });
     const next = await shell.traps.interruptible(timer ? Promise.race([pendingRead, timer.exited]) : pendingRead);
+    // `next` is undefined if a trapped signal interrupted the read, and a number if the timer exited.
     if (typeof next !== "object") {
       stop();
       return done(next === undefined ? shell.traps.status : TIMED_OUT);
@@ -126,21 +131,23 @@ export const read: ShellBuiltin = async (shell, args) => {
   const wasShown = terminal?.echo;
   if (terminal && options.has("s")) terminal.echo = false;
   const delimiter = options.value("d");
-  const end = delimiter === undefined ? 10 : (Buffer.from(delimiter)[0] ?? 0);
+  const end = delimiter === undefined ? NEWLINE : (Buffer.from(delimiter)[0] ?? 0);
   const max = Number(options.value("N") ?? options.value("n") ?? Number.POSITIVE_INFINITY);
   let line: InputLine = { text: "", status: 0 };
   try {
     for (let isContinued = true; isContinued; ) {
-      const next = await readUpTo(shell, source, { end: options.has("N") ? -1 : end, max, timer });
+      const next = await readUpTo(shell, source, { end: options.has("N") ? NO_DELIMITER : end, max, timer });
       line = { text: line.text + next.text, status: next.status };
-      // a trailing backslash continues the line
-      isContinued = !options.has("r") && next.status === 0 && /(?:^|[^\\])(?:\\\\)*\\$/.test(line.text) && end === 10;
+      // An unescaped trailing backslash continues the line.
+      isContinued =
+        !options.has("r") && next.status === 0 && /(?:^|[^\\])(?:\\\\)*\\$/.test(line.text) && end === NEWLINE;
       if (isContinued) line = { ...line, text: line.text.slice(0, -1) };
     }
   } finally {
     timer?.signal("KILL");
     if (terminal && wasShown !== undefined) terminal.echo = wasShown;
   }
+  // Mark each escaped character with `\0`, so that `splitLine` does not split on it.
   const text = options.has("r") ? line.text : line.text.replace(/\\(.)/gs, "\0$1");
   const separators = shell.get("IFS") ?? " \t\n";
   const array = options.value("a");

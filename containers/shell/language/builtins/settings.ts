@@ -1,3 +1,4 @@
+/** Builtins for the shell's settings and arguments: `set`, `shift`, `getopts`, `umask` and `ulimit`. */
 import { warnOfIgnored } from "../../../kernel/unsimulated.js";
 import { ShellError } from "../errors.js";
 import type { Option, Shell } from "../shell.js";
@@ -18,7 +19,10 @@ export const LETTERS: Readonly<Record<string, Option>> = {
 };
 const NAMES: readonly Option[] = [...Object.values(LETTERS), "pipefail", "vi"].sort() as Option[];
 
-/** Parses `-eu`, `+x` and `-o NAME`, and returns where the options end. Throws ShellError. */
+/**
+ * Applies options such as `-eu`, `+x` and `-o NAME`, starting at `args[from]`. Returns the index after them. Flags
+ * listed in `letters`, and an `-o` without a name, are left to the caller in `extraFlags`. Throws ShellError.
+ */
 export function setOptions(
   shell: Shell,
   args: readonly string[],
@@ -93,6 +97,7 @@ export const set: ShellBuiltin = async (shell, args) => {
   try {
     result = setOptions(shell, args, 1, "Eh");
   } catch (error) {
+    // | shell.dialect | In ash, an error in a command with `-o` is only reported, instead of thrown.
     if (!(error instanceof ShellError) || shell.dialect !== "ash" || !args.some((arg) => /^[-+]\w*o$/.test(arg)))
       throw error;
     return shell.reportError(error);
@@ -125,6 +130,10 @@ export const shift: ShellBuiltin = (shell, args) => {
   return 0;
 };
 
+/**
+ * Parses one option per call. `index` is OPTIND, the 1-based number of the current argument. `offset` is the position
+ * of the next letter in that argument, for bundled options such as `-abc`.
+ */
 export const getopts: ShellBuiltin = async (shell, args) => {
   const [, letters, name, ...explicitArgs] = args;
   if (name === undefined) throw new ShellError("usage: getopts optstring var [arg]");
@@ -169,6 +178,7 @@ export const getopts: ShellBuiltin = async (shell, args) => {
     shell.variables.unset("OPTARG");
     return end(letter, 0);
   }
+  // The option's value is the rest of this argument, or else the next argument.
   const value = offset < word.length ? word.slice(offset) : words[index++];
   index++;
   offset = 1;
@@ -189,6 +199,7 @@ export const umask: ShellBuiltin = async (shell, args) => {
   const [word] = args.slice(1).filter((arg) => arg !== "-S");
   if (word === undefined) {
     const rights = ["u", "g", "o"].map((userClass, i) => {
+      // The three permission bits that the umask leaves for this class.
       const bits = 7 & ~(files.umask >> (6 - 3 * i));
       return `${userClass}=${bits & 4 ? "r" : ""}${bits & 2 ? "w" : ""}${bits & 1 ? "x" : ""}`;
     });

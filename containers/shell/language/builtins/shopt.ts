@@ -32,6 +32,7 @@ export const shopt: ShellBuiltin = async (shell, args) => {
   const first = args.findIndex((arg, i) => i > 0 && !/^-./.test(arg));
   const letters = args.slice(1, first < 0 ? undefined : first).join("");
   const names = first < 0 ? [] : args.slice(first);
+  // `-s` enables and `-u` disables; without either, options are only shown. `-o` selects the options of `set -o`.
   const wanted = letters.includes("s") ? true : letters.includes("u") ? false : undefined;
   if (letters.includes("o") && wanted !== undefined) {
     for (const name of names) setOptions(shell, [wanted ? "-o" : "+o", name], 0);

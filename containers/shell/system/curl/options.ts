@@ -1,3 +1,4 @@
+/** Parses curl's options, and builds the HTTP request that they describe. */
 import type { TlsTrust } from "../../../kernel/secure.js";
 import { notSimulatedMessage, warnOfIgnored } from "../../../kernel/unsimulated.js";
 import type { Process } from "../../../program.js";
@@ -11,7 +12,7 @@ const OPTIONS = `
   0,http1.0 --http1.1,retry-connrefused #,progress-bar 4,ipv4 g,globoff N,no-buffer --fail-with-body --cacert: --key: --data-raw: --data-binary:
   --data-urlencode: --json: --connect-timeout: --retry: --retry-delay: --retry-max-time: --retry-all-errors --url: --interface: 6q
 `;
-/** What the real curl supports besides HTTP. */
+/** Matches the URL schemes that the real curl supports besides HTTP. */
 const OTHER_PROTOCOLS = /^(?:dict|file|scp|sftp|telnet|tftp|(?:ftp|gopher|imap|ldap|mqtt|pop3|rtsp|smb|smtp|ws)s?):$/;
 const DATA = ["d", "data-raw", "data-binary", "data-urlencode"];
 
@@ -121,11 +122,11 @@ export async function buildRequest(process: Process, options: CommandOptions, te
     "Content-Length": body ? String(body.length) : undefined,
     "Content-Type": body && upload === undefined ? type : undefined,
   };
-  // `-H 'Accept:'` removes a header
   const trust = url.protocol === "https:" ? { trust: loadTlsTrust(process, options) } : {};
   return {
     method,
     url,
+    // An empty value, as in `-H 'Accept:'`, removes the header.
     headers: joinHeaders(defaultHeaders, customHeaders).filter(([, value]) => value !== ""),
     body,
     ...trust,

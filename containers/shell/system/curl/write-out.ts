@@ -5,7 +5,9 @@ export interface Transfer {
   readonly url: URL;
   readonly method: string;
   readonly reply: HttpResponse | undefined;
+  /** The size of the response body in bytes. */
   readonly size: number;
+  /** The size of the request body in bytes. */
   readonly sent: number;
   readonly redirects: number;
   readonly seconds: number;

@@ -60,6 +60,7 @@ export function encodeQuestion(id: number, name: string, type: RecordType): Uint
   return Buffer.concat([
     header,
     ...bytes.flatMap((label) => [Buffer.of(label.length), label]),
+    // The name's terminating zero, then the 16-bit type and class (1 is IN).
     Buffer.of(0, 0, TYPES[type], 0, 1),
   ]);
 }
@@ -96,6 +97,7 @@ class AnswerReader {
         if (labels.length > 128) throw new DnsError("a name without end");
         continue;
       }
+      // A byte with its top two bits set starts a 14-bit pointer. It must point backwards.
       const to = ((length & 0x3f) << 8) | this.readUint(1);
       if (to >= this.offset - 2) throw new DnsError("a name without end");
       end ??= this.offset;
@@ -127,6 +129,7 @@ class AnswerReader {
     const name = this.name();
     const number = this.readUint(2);
     const type = (Object.keys(TYPES) as RecordType[]).find((typeName) => TYPES[typeName] === number) ?? `TYPE${number}`;
+    // Skip the class.
     this.offset += 2;
     const ttl = this.readUint(4);
     const length = this.readUint(2);
@@ -144,17 +147,18 @@ export function decodeAnswer(bytes: Uint8Array): LookupAnswer {
   const reader = new AnswerReader(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length));
   const [id, bits, questions, ...counts] = Array.from({ length: 6 }, () => reader.readUint(2));
   for (let i = 0; i < questions; i++) {
+    // Skip the question: its name, type and class.
     reader.name();
     reader.readBytes(4);
   }
-  // OPT records belong to the transport, and are not shown
+  // OPT records (type 41) belong to the transport, and are not shown
   const [answers, authorities, additional] = counts.map((count) =>
     Array.from({ length: count }, () => reader.record()).filter(({ type }) => type !== "TYPE41"),
   );
   return {
     id,
     rcode: bits & 15,
-    isAuthoritative: (bits & 0x0400) !== 0,
+    isAuthoritative: (bits & FLAGS.aa) !== 0,
     flags: Object.entries(FLAGS).flatMap(([name, bit]) => (bits & bit ? [name] : [])),
     answers,
     authorities,

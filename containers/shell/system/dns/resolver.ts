@@ -52,7 +52,7 @@ export function resolverConfig(files: ProcessFiles): ResolvConfSettings {
   };
 }
 
-/** The names to query, in order. */
+/** Returns the names to query, in order. A name with at least `ndots` dots is tried before the search domains. */
 export function searchCandidates(name: string, { search, ndots }: ResolvConfSettings): readonly string[] {
   if (name.endsWith(".")) return [name.slice(0, -1)];
   const longer = search.map((domain) => `${name}.${domain.replace(/\.$/, "")}`);
