@@ -6,7 +6,7 @@ import type { FileQuota } from "./quota.js";
 
 /** The maximum size of one read from a device such as /dev/zero. */
 const MAX_READ_BYTES = 1024 * 1024;
-const SIZE = 64 * 1024 * 1024;
+const CAPACITY_BYTES = 64 * 1024 * 1024;
 
 const device = (read: DeviceEntry["read"], write: DeviceEntry["write"] = () => {}): DeviceEntry => ({
   kind: "device",
@@ -39,4 +39,4 @@ const DEVICES = folder({
 
 /** Creates `/dev`, with the devices that container runtimes provide. */
 export const devVolume = (now: () => number, quota?: FileQuota): ContainerVolume =>
-  memoryVolume({ layer: DEVICES, size: SIZE, quota, now });
+  memoryVolume({ layer: DEVICES, size: CAPACITY_BYTES, quota, now });

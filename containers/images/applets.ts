@@ -13,7 +13,7 @@ readahead readprofile reboot reformime remove-shell renice resize rtcwake seedrn
 setserial sha3sum showkey shred slattach smemcap ssl_client sulogin sum swapoff swapon switch_root syslogd taskset traceroute traceroute6 ts tsort \
 ttysize tunctl udhcpc udhcpc6 uevent unix2dos unlzma unshare unxz unzip uudecode uuencode vconfig vlock volname w watchdog who whois xzcat zcip`;
 /** The applets that Alpine's busybox build omits. */
-const REST = `\
+const NOT_IN_ALPINE = `\
 ar base32 bootchartd chat chpst cttyhack devmem dhcprelay dnsd dpkg dpkg-deb envdir envuidgid fakeidentd fgconsole flash_eraseall flash_lock \
 flash_unlock flashcp freeramdisk fsck.minix fsfreeze ftpd ftpget ftpput hexedit hush i2cdetect i2cdump i2cget i2cset i2ctransfer ifplugd inetd lpd lpq \
 lpr makedevs man mke2fs mkfs.ext2 mkfs.minix mt popmaildir resume rpm rpm2cpio run-init runlevel runsv runsvdir rx script scriptreplay setarch \
@@ -23,4 +23,4 @@ ubiupdatevol udhcpd udpsvd users wall xz`;
 const applets = (names: string): FolderEntry =>
   folder({ bin: folder(Object.fromEntries(names.split(" ").map((name) => [name, executable(unsimulatedStub)]))) });
 export const ALPINE_APPLETS = applets(COMMON);
-export const BUSYBOX_APPLETS = applets(`${COMMON} ${REST}`);
+export const BUSYBOX_APPLETS = applets(`${COMMON} ${NOT_IN_ALPINE}`);

@@ -13,7 +13,7 @@ import { inlineScriptOf } from "../syntax.js";
 import type { Image } from "./image.js";
 import { readScript } from "./script.js";
 
-const set = (words: string): ReadonlySet<string> => new Set(words.split(" "));
+const set = (argv: string): ReadonlySet<string> => new Set(argv.split(" "));
 const SHELLS = set("sh ash bash dash");
 /** Commands without a visible effect. */
 const SILENT_COMMANDS = set("sleep tail true : wait trap set exec export shift break continue");
@@ -22,14 +22,14 @@ const LOGGING_COMMANDS = set("echo printf date hostname id env printenv uname");
 /** Commands that may precede a server in a script, and that neither fail nor take time. */
 const PREAMBLE = set("echo export set trap");
 /** Signal handlers without a visible effect. */
-const WITHOUT_EFFECT = /^(?:-|:|exit(?: \d+)?)?$/;
+const SILENT_TRAP_HANDLER = /^(?:-|:|exit(?: \d+)?)?$/;
 /** Flags that make a server print information and exit. */
 const INFO_FLAGS = /^(?:-v|-V|-t|-T|-h|-{0,2}version|--help)$/;
 /**
  * A sleep of at least this length counts as idle. A shorter sleep must really run, because its container exits soon.
  */
 const LONG_SLEEP_SECONDS = 600;
-const UNITS: Readonly<Record<string, number>> = { "": 1, s: 1, m: 60, h: 3600, d: 86_400 };
+const SECONDS_PER_UNIT: Readonly<Record<string, number>> = { "": 1, s: 1, m: 60, h: 3600, d: 86_400 };
 
 interface ProgramNames {
   /** All known programs, including the commands of uninstalled packages. */
@@ -45,8 +45,8 @@ const programNamesCache = new WeakMap<FolderEntry, ProgramNames>();
 export function listPrograms(layer: FolderEntry): ProgramNames {
   const cached = programNamesCache.get(layer);
   if (cached) return cached;
-  const found = new Set<string>();
-  const missing = new Set<string>();
+  const known = new Set<string>();
+  const stubs = new Set<string>();
   const installed = new Set<string>();
   const links: [name: string, target: string][] = [];
   const walk = (entries: Readonly<Record<string, LayerEntry>>, path = ""): void => {
@@ -54,15 +54,15 @@ export function listPrograms(layer: FolderEntry): ProgramNames {
       if (entry.kind === "directory") walk(entry.entries, `${path}/${name}`);
       else if (entry.kind === "link") links.push([name, baseName(entry.target)]);
       else if (entry.kind === "file" && entry.program) {
-        (entry.program === unsimulatedStub ? missing : found).add(name);
+        (entry.program === unsimulatedStub ? stubs : known).add(name);
         if (path !== PACKAGE_FOLDER) installed.add(name);
       }
     }
   };
   walk(layer.entries);
-  for (const [name, target] of links) if (found.has(target)) for (const names of [found, installed]) names.add(name);
-  for (const name of found) missing.delete(name);
-  const names = { known: found, installed, stubs: missing };
+  for (const [name, target] of links) if (known.has(target)) for (const names of [known, installed]) names.add(name);
+  for (const name of known) stubs.delete(name);
+  const names = { known: known, installed, stubs: stubs };
   programNamesCache.set(layer, names);
   return names;
 }
@@ -76,7 +76,7 @@ function isLongSleep([name = "", ...args]: readonly string[]): boolean {
   if (baseName(name) !== "sleep") return false;
   const seconds = args.map((word) => {
     const [, number, unit = ""] = /^(\d+(?:\.\d+)?)([smhd]?)$/.exec(word) ?? [];
-    if (number !== undefined) return Number(number) * UNITS[unit];
+    if (number !== undefined) return Number(number) * SECONDS_PER_UNIT[unit];
     return /^inf(?:inity)?$/.test(word) ? Number.POSITIVE_INFINITY : 0;
   });
   return seconds.reduce((sum, duration) => sum + duration, 0) >= LONG_SLEEP_SECONDS;
@@ -86,19 +86,19 @@ function isLongSleep([name = "", ...args]: readonly string[]): boolean {
  * Whether the command is certain to be skipped. That is uncertain if a volume at one of `mountPaths` may provide the
  * program.
  */
-function isSkipped(image: Image, words: readonly string[], mountPaths: readonly string[]): boolean {
-  const [path = ""] = words;
+function isSkipped(image: Image, argv: readonly string[], mountPaths: readonly string[]): boolean {
+  const [path = ""] = argv;
   const name = baseName(path);
   // An absolute path must be under the mount. Otherwise, assume a match if the mount has the program's name or is a bin
   // folder, or if the path has a slash and the mount is outside /var/run.
-  const isInVolume = (mountPath: string): boolean =>
+  const mayProvideProgram = (mountPath: string): boolean =>
     path.startsWith("/")
       ? `${path}/`.startsWith(posix.join(mountPath, "/"))
       : baseName(mountPath) === name ||
         /\/s?bin\/?$/.test(mountPath) ||
         (name !== path && !mountPath.startsWith("/var/run/"));
-  if (name === "$" || name === "nvidia-smi" || isBuiltin(name) || mountPaths.some(isInVolume)) return false;
-  if (image.unsimulatedPrograms?.has(name)) return !image.canRun?.(words);
+  if (name === "$" || name === "nvidia-smi" || isBuiltin(name) || mountPaths.some(mayProvideProgram)) return false;
+  if (image.unsimulatedPrograms?.has(name)) return !image.canRun?.(argv);
   const { known, stubs: unsimulated } = listPrograms(image.layer);
   // The pattern accepts a bare name, or a file in a bin folder under /usr.
   return image.isComplete || image.hasUnsimulated
@@ -111,30 +111,26 @@ function classifyScript(image: Image, text: string, isBash: boolean, mountPaths:
   const script = readScript(text, isBash);
   if (!script || script.hasSideEffects) return "acts";
   const { commands, hasLoops, hasBranches } = script;
-  if (commands.some(([name, handler = ""]) => name === "trap" && !WITHOUT_EFFECT.test(handler))) return "acts";
+  if (commands.some(([name, handler = ""]) => name === "trap" && !SILENT_TRAP_HANDLER.test(handler))) return "acts";
   const names = commands.map(([name]) => baseName(name));
   if (hasLoops) return names.every((name) => SILENT_COMMANDS.has(name)) && names.includes("sleep") ? "waits" : "acts";
   const last = commands.at(-1) ?? [];
   if (isLongSleep(last))
     return names.every((name) => SILENT_COMMANDS.has(name) || LOGGING_COMMANDS.has(name)) ? "waits" : "acts";
-  const isReached = names.length > 0 && !hasBranches && names.slice(0, -1).every((name) => PREAMBLE.has(name));
-  return isReached && isSkipped(image, last, mountPaths) ? "none" : "acts";
+  const alwaysReachesLast = names.length > 0 && !hasBranches && names.slice(0, -1).every((name) => PREAMBLE.has(name));
+  return alwaysReachesLast && isSkipped(image, last, mountPaths) ? "none" : "acts";
 }
 
 /** Decides from a container's full command line when its program must start. */
-export function classifyCommand(
-  image: Image,
-  words: readonly string[],
-  mountPaths: readonly string[],
-): ProgramActivity {
-  const name = baseName(words[0] ?? "");
+export function classifyCommand(image: Image, argv: readonly string[], mountPaths: readonly string[]): ProgramActivity {
+  const name = baseName(argv[0] ?? "");
   const { known, installed } = listPrograms(image.layer);
   const isServer = (word = ""): boolean => image.servers?.has(baseName(word)) === true;
   // the server can be the word after the entry point
-  if (isServer(name) || (isServer(words[1]) && known.has(name) && !SHELLS.has(name)))
-    return words.some((word) => INFO_FLAGS.test(word)) || image.isBusy?.(words) ? "acts" : "waits";
-  if (isLongSleep(words)) return "waits";
-  const script = SHELLS.has(name) && installed.has(name) && inlineScriptOf(words.slice(1));
+  if (isServer(name) || (isServer(argv[1]) && known.has(name) && !SHELLS.has(name)))
+    return argv.some((word) => INFO_FLAGS.test(word)) || image.isBusy?.(argv) ? "acts" : "waits";
+  if (isLongSleep(argv)) return "waits";
+  const script = SHELLS.has(name) && installed.has(name) && inlineScriptOf(argv.slice(1));
   if (script) return classifyScript(image, script.text, name === "bash", mountPaths);
-  return isSkipped(image, words, mountPaths) ? "none" : "acts";
+  return isSkipped(image, argv, mountPaths) ? "none" : "acts";
 }

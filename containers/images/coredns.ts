@@ -20,19 +20,19 @@ function listen(process: Process, { answer, accept, pages }: PodNames): () => vo
   const socket = process.machine.network.bind(PORT, (message, from) => {
     process.background(answer(message, from).then((reply) => reply && socket.send(reply, from.address, from.port)));
   });
-  const ports = new Map(pages.map((page) => [page.port, pages.filter(({ port }) => port === page.port)]));
-  const closing = [
+  const pagesByPort = new Map(pages.map((page) => [page.port, pages.filter(({ port }) => port === page.port)]));
+  const closeFunctions = [
     () => socket.close(),
     acceptConnections(process, PORT, accept),
-    ...[...ports].map(([port, here]) =>
+    ...[...pagesByPort].map(([port, portPages]) =>
       serveHttp(process, port, ({ path }) => {
-        const page = here.find((candidate) => candidate.path === path);
+        const page = portPages.find((candidate) => candidate.path === path);
         return page ? { body: page.text() } : { status: 404, body: "404 page not found\n" };
       }),
     ),
   ];
   return () => {
-    for (const close of closing) close();
+    for (const close of closeFunctions) close();
   };
 }
 
@@ -44,7 +44,7 @@ export const coredns: Program = async (process) => {
   const print = (line: string): void => void process.stdout.write(`${line}\n`).catch(() => {});
   // Resolves to a server or an error message. It is not wrapped in `process.until`, so the process counts as busy and
   // clients wait for its ports.
-  const names = await serveNames({
+  const serverOrError = await serveNames({
     corefile,
     hosts: readTextFile(process, "/etc/hosts"),
     env: Object.fromEntries(process.env),
@@ -52,13 +52,13 @@ export const coredns: Program = async (process) => {
   });
   await process.turn();
   // a plugin that mockube does not support is not a configuration error
-  if (names === undefined || (typeof names === "string" && names.includes("is not supported")))
+  if (serverOrError === undefined || (typeof serverOrError === "string" && serverOrError.includes("is not supported")))
     return simulated(process);
-  if (typeof names === "string") {
-    await process.stdout.write(`${names}\n`);
+  if (typeof serverOrError === "string") {
+    await process.stdout.write(`${serverOrError}\n`);
     return 1;
   }
-  const close = listen(process, names);
+  const close = listen(process, serverOrError);
   const stopped = trapStopSignals(process);
   await process.stdout.write(".:53\nCoreDNS-1.15.0\n");
   try {

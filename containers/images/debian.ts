@@ -40,13 +40,13 @@ export function debianSystem(
   { users = [], groups = [] }: Accounts = {},
   preinstalled?: readonly string[],
 ): FolderEntry {
-  const names = Object.keys(RELEASES) as (keyof typeof RELEASES)[];
+  const codenames = Object.keys(RELEASES) as (keyof typeof RELEASES)[];
   const name =
-    names.find(
+    codenames.find(
       (codename) =>
         tag.includes(codename) || RELEASES[codename] === tag || tag.split("-")[0] === RELEASES[codename].split(".")[0],
-    ) ?? names[0];
-  const version = RELEASES[name].split(".")[0];
+    ) ?? codenames[0];
+  const majorVersion = RELEASES[name].split(".")[0];
   const base = system({
     shells: ["bash", "sh", "dash"],
     missingCommands: DEBIAN_LACKS,
@@ -56,10 +56,10 @@ export function debianSystem(
     etc: {
       debian_version: file(`${RELEASES[name]}\n`),
       "os-release": osReleaseFile({
-        PRETTY_NAME: `Debian GNU/Linux ${version} (${name})`,
+        PRETTY_NAME: `Debian GNU/Linux ${majorVersion} (${name})`,
         NAME: "Debian GNU/Linux",
-        VERSION_ID: version,
-        VERSION: `${version} (${name})`,
+        VERSION_ID: majorVersion,
+        VERSION: `${majorVersion} (${name})`,
         VERSION_CODENAME: name,
         ID: "debian",
         HOME_URL: "https://www.debian.org/",

@@ -50,11 +50,11 @@ async function waitForDetach(process: Process): Promise<number> {
   const interrupted = process.until(
     new Promise<number>((resolve) => process.on("INT", () => resolve(SIGINT_EXIT_CODE))),
   );
-  const read = async (): Promise<number> => {
+  const drainInput = async (): Promise<number> => {
     while (await process.stdin.read());
     return 0;
   };
-  return Promise.race([interrupted, read()]);
+  return Promise.race([interrupted, drainInput()]);
 }
 
 /**
@@ -104,8 +104,8 @@ export const simulated = (process: Process): Promise<number> => skipSupervised(p
 
 /** Replaces the program of an unknown image. With a terminal, it starts a shell so that the user can type. */
 export const simulatedImage: Program = async (process) => {
-  const isTyped = process.pid === process.machine.first && process.descriptors.get(0)?.terminal;
-  if (!isTyped || !process.skip()) return simulated(process);
+  const isInteractive = process.pid === process.machine.first && process.descriptors.get(0)?.terminal;
+  if (!isInteractive || !process.skip()) return simulated(process);
   await process.stdout.write(greetingOf(process.args));
   return process.become(["sh"]);
 };

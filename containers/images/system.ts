@@ -34,7 +34,7 @@ interface SystemOptions extends Accounts {
 /** The candidates for `sh`, in order of preference. */
 const SHELLS = ["dash", "ash", "bash"];
 const lines = (all: readonly string[]): string => all.map((line) => `${line}\n`).join("");
-const empty = (...names: readonly string[]): Record<string, LayerEntry> =>
+const emptyFolders = (...names: readonly string[]): Record<string, LayerEntry> =>
   Object.fromEntries(names.map((name) => [name, folder({})]));
 
 /** The text of `/etc/os-release`, with quotes where they are needed. */
@@ -89,13 +89,13 @@ export function system({
   const sh = COMMANDS[SHELLS.find((name) => shells.includes(name)) ?? "bash"];
   const programs = Object.entries<Program>({ ...COMMANDS, sh }).filter(([name]) => !missing.has(name));
   const bin = folder(Object.fromEntries(programs.map(([name, program]) => [name, executable(program)])));
-  const usr = { ...empty("lib", "sbin", "share"), local: folder(empty("bin", "lib", "sbin", "share")) };
+  const usr = { ...emptyFolders("lib", "sbin", "share"), local: folder(emptyFolders("bin", "lib", "sbin", "share")) };
   const top: Record<string, LayerEntry> = isSplit
-    ? { bin, ...empty("lib"), usr: folder({ ...usr, bin: folder({ env: link("/bin/env") }) }) }
+    ? { bin, ...emptyFolders("lib"), usr: folder({ ...usr, bin: folder({ env: link("/bin/env") }) }) }
     : { bin: link("usr/bin"), lib: link("usr/lib"), sbin: link("usr/sbin"), usr: folder({ ...usr, bin }) };
   return folder({
     ...top,
-    ...empty("home", ...folders),
+    ...emptyFolders("home", ...folders),
     etc: folder({
       group: file(lines(groups)),
       passwd: file(lines([`root:x:0:0:root:/root:/bin/${shells[0]}`, ...users])),
@@ -104,7 +104,7 @@ export function system({
     root: folder({}, { mode: 0o700 }),
     tmp: folder({}, { mode: 0o1777 }),
     var: folder({
-      ...empty("cache", "lib", "log", "spool"),
+      ...emptyFolders("cache", "lib", "log", "spool"),
       ...(folders.includes("run") ? { run: link("../run") } : {}),
       tmp: folder({}, { mode: 0o1777 }),
     }),

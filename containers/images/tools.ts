@@ -3,7 +3,7 @@ import { alpineSystem } from "./alpine.js";
 import type { ImageCatalogue } from "./image.js";
 import { ALL_PACKAGES } from "./packages.js";
 
-const withBash = (present?: readonly string[]) => alpineSystem("", {}, ["sh", "ash", "bash"], present);
+const withBash = (preinstalled?: readonly string[]) => alpineSystem("", {}, ["sh", "ash", "bash"], preinstalled);
 
 export const TOOLS: ImageCatalogue = {
   "curlimages/curl": () => ({

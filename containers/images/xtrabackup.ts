@@ -14,7 +14,7 @@ import { makeFolders, writeAndReturn } from "./write.js";
 /** This file is written last, so that only a complete backup looks like a data directory. */
 const MARKER = "mysql/xtrabackup_checkpoints";
 
-function extract({ files }: Process, path: string, bytes: Uint8Array, append = false): void {
+function writeWithParents({ files }: Process, path: string, bytes: Uint8Array, append = false): void {
   makeFolders(files, (path[0] === "/" ? path : `${files.folder}/${path}`).replace(/[^/]*$/, ""));
   files.write(path, bytes, { append });
 }
@@ -33,8 +33,8 @@ const xtrabackup: Program = async (process) => {
   const contents = new Map<string, Uint8Array>();
   try {
     const { binlog, source } = (await channel.request<{ binlog?: string; source?: string }>({ backup: true })) ?? {};
-    const data = readServerSettings(process).get("datadir");
-    for (const name of [SEED_FILE, DATA_FILE]) contents.set(name, files.read(`${data}/${name}`));
+    const dataDirectory = readServerSettings(process).get("datadir");
+    for (const name of [SEED_FILE, DATA_FILE]) contents.set(name, files.read(`${dataDirectory}/${name}`));
     if (binlog) contents.set("xtrabackup_binlog_info", Buffer.from(`${binlog}\n`));
     if (source && options.has("slave-info")) contents.set("xtrabackup_slave_info", Buffer.from(`${source}\n`));
   } finally {
@@ -44,7 +44,7 @@ const xtrabackup: Program = async (process) => {
   for (const [name, bytes] of contents) {
     process.allocate(bytes.length);
     if (options.has("stream")) await stdout.write(Buffer.concat([Buffer.from(`${name} ${bytes.length}\n`), bytes]));
-    else extract(process, `${target}/${name}`, bytes);
+    else writeWithParents(process, `${target}/${name}`, bytes);
   }
   return writeAndReturn(stderr, "completed OK!\n");
 };
@@ -56,11 +56,12 @@ const xbstream: Program = async (process) => {
     const [, name, size] = /^((?:mysql\/)?\w[\w.]*) (\d+)\n$/.exec(line.toString()) ?? [];
     if (!name) throw new CommandError("backups of real servers are not simulated by mockube");
     const path = `${options.value("C") ?? "."}/${name}`;
-    extract(process, path, new Uint8Array());
-    const early = (): never => {
+    writeWithParents(process, path, new Uint8Array());
+    const throwTruncated = (): never => {
       throw new CommandError("the stream ends too early");
     };
-    for await (const bytes of takeBytes(process.stdin, Number(size), early)) extract(process, path, bytes, true);
+    for await (const bytes of takeBytes(process.stdin, Number(size), throwTruncated))
+      writeWithParents(process, path, bytes, true);
   }
   return 0;
 };

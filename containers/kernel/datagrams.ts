@@ -16,8 +16,8 @@ interface UdpSocket {
 }
 
 const LOOPBACK = "127.0.0.1";
-const FIRST_PORT = 32_768;
-const LAST_PORT = 60_999;
+const FIRST_EPHEMERAL_PORT = 32_768;
+const LAST_EPHEMERAL_PORT = 60_999;
 /** The maximum number of conntrack entries per socket. */
 const MAX_TRACKED_ENDPOINTS = 1000;
 
@@ -25,7 +25,7 @@ const socketKey = ({ address, port }: NetworkAddress): string => `${address} ${p
 
 export class UdpNetwork {
   private readonly sockets = new Map<string, UdpSocket>();
-  private lastPort = LAST_PORT;
+  private lastPort = LAST_EPHEMERAL_PORT;
 
   constructor(private readonly options: VirtualNetworkOptions) {}
 
@@ -59,8 +59,8 @@ export class UdpNetwork {
   }
 
   private findFreePort(address: string): number {
-    for (let tries = FIRST_PORT; tries <= LAST_PORT; tries++) {
-      this.lastPort = this.lastPort === LAST_PORT ? FIRST_PORT : this.lastPort + 1;
+    for (let tries = FIRST_EPHEMERAL_PORT; tries <= LAST_EPHEMERAL_PORT; tries++) {
+      this.lastPort = this.lastPort === LAST_EPHEMERAL_PORT ? FIRST_EPHEMERAL_PORT : this.lastPort + 1;
       if (!this.sockets.has(socketKey({ address, port: this.lastPort }))) return this.lastPort;
     }
     throw new SystemError("EADDRINUSE");

@@ -58,9 +58,9 @@ export function mayExist(files: ProcessFiles, name: string): boolean {
   if (name === "" || files.kind(`${PACKAGE_FOLDER}/${name}`)) return false;
   // matches paths such as /usr/lib/postgresql/17/bin/pg_dump
   const [, folder, baseName] = /^(\/.+\/s?bin)\/([^/]+)$/.exec(name) ?? [];
-  const isElsewhere =
+  const isInPathInstead =
     folder && !files.kind(folder) && PATH.split(":").some((directory) => files.kind(`${directory}/${baseName}`));
-  return Boolean(isElsewhere || files.kind(INCOMPLETE_MARKER));
+  return Boolean(isInPathInstead || files.kind(INCOMPLETE_MARKER));
 }
 
 /** Finds the program of a command line. Throws like `locate`, and ENOEXEC for a file that is not a program. */

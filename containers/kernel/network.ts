@@ -143,7 +143,7 @@ export class VirtualNetwork {
    * Creates a container's network stack. `ask` sends a query to its DNS server. If several pods share the address,
    * `catchAllPorts` restricts a catch-all listener to the container's ports.
    */
-  at(address: string, ask: NetworkStack["ask"], others?: readonly number[]): NetworkStack {
+  at(address: string, ask: NetworkStack["ask"], catchAllPorts?: readonly number[]): NetworkStack {
     return {
       address,
       links: new Map(),
@@ -155,7 +155,7 @@ export class VirtualNetwork {
           for (const stopListening of stops) stopListening();
         };
         try {
-          for (const listenPort of port === "others" && others ? others : [port])
+          for (const listenPort of port === "others" && catchAllPorts ? catchAllPorts : [port])
             stops.push(this.listen(address, listenPort, accept));
         } catch (error) {
           stop();

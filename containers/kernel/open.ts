@@ -66,7 +66,7 @@ const DEVICES: Readonly<Record<string, () => Descriptor>> = {
   "/dev/urandom": () => endlessStream((bytes) => crypto.getRandomValues(bytes)),
   "/dev/random": () => endlessStream((bytes) => crypto.getRandomValues(bytes)),
 };
-const STREAMS = ["/dev/stdin", "/dev/stdout", "/dev/stderr"];
+const STANDARD_STREAM_PATHS = ["/dev/stdin", "/dev/stdout", "/dev/stderr"];
 /** The maximum number of symlinks to follow, as on Linux. */
 const MAX_LINKS = 40;
 
@@ -75,7 +75,7 @@ function descriptorAt(process: Process, path: string): Descriptor | undefined {
   if (Object.hasOwn(DEVICES, path)) return DEVICES[path]();
   // Matches /dev/fd/N, /proc/self/fd/N and /proc/PID/fd/N.
   const [, pid, number] = /^\/(?:dev|proc\/(self|\d+))\/fd\/(\d+)$/.exec(path) ?? [];
-  const fd = number === undefined ? STREAMS.indexOf(path) : Number(number);
+  const fd = number === undefined ? STANDARD_STREAM_PATHS.indexOf(path) : Number(number);
   if (path === "/dev/tty") {
     const terminal = [...process.descriptors.values()].find((descriptor) => descriptor.terminal);
     if (!terminal) throw new SystemError("ENOENT");

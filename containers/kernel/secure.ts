@@ -49,7 +49,7 @@ export function connectTls(
 ): Promise<Duplex> {
   return new Promise((resolve, reject) => {
     // SNI is sent only for host names, not for IP addresses.
-    const isName = !/^[\d.]+$|:/.test(host);
+    const isHostName = !/^[\d.]+$|:/.test(host);
     const fail = (error: NodeJS.ErrnoException): void => {
       stream.destroy();
       reject(toTlsError(error));
@@ -61,7 +61,7 @@ export function connectTls(
         ...credentials,
         socket: stream as Socket,
         host,
-        ...(isName ? { servername: host } : {}),
+        ...(isHostName ? { servername: host } : {}),
         rejectUnauthorized: !isOpen && !verify,
       });
       socket.once("error", fail);

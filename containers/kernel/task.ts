@@ -62,7 +62,7 @@ export class Task implements Process, Child {
   private hasExited = false;
   private isBusy = true;
   /** Run at exit, to cancel pending waits, timers and checkpoint handlers. */
-  private readonly waitCancellers = new Set<() => void>();
+  private readonly exitCleanups = new Set<() => void>();
   private readonly signalActions = new Map<Signal, (() => void) | "ignore">();
 
   constructor(
@@ -108,14 +108,14 @@ export class Task implements Process, Child {
   after(ms: number, run: () => void): () => void {
     if (this.hasExited) return () => {};
     const cancel = (): void => {
-      this.waitCancellers.delete(cancel);
+      this.exitCleanups.delete(cancel);
       stop();
     };
     const stop = this.kernel.schedule(() => {
-      this.waitCancellers.delete(cancel);
+      this.exitCleanups.delete(cancel);
       this.runCallback(run);
     }, ms);
-    this.waitCancellers.add(cancel);
+    this.exitCleanups.add(cancel);
     return cancel;
   }
 
@@ -152,7 +152,7 @@ export class Task implements Process, Child {
     this.assertRunning();
     const handler = (): void => this.runCallback(save);
     this.kernel.checkpointHandlers?.add(handler);
-    this.waitCancellers.add(() => this.kernel.checkpointHandlers?.delete(handler));
+    this.exitCleanups.add(() => this.kernel.checkpointHandlers?.delete(handler));
   }
 
   run(start: ProcessStart): Child {
@@ -174,12 +174,12 @@ export class Task implements Process, Child {
     return executable.program(this);
   }
 
-  assign(number: number, descriptor: Descriptor | undefined): void {
+  assign(fd: number, descriptor: Descriptor | undefined): void {
     if (this.hasExited) return;
     descriptor?.retain();
-    this.descriptors.get(number)?.release();
-    if (descriptor) this.descriptors.set(number, descriptor);
-    else this.descriptors.delete(number);
+    this.descriptors.get(fd)?.release();
+    if (descriptor) this.descriptors.set(fd, descriptor);
+    else this.descriptors.delete(fd);
   }
 
   ignored(): Signal[] {
@@ -203,8 +203,8 @@ export class Task implements Process, Child {
   end(code: number): void {
     if (this.hasExited) return;
     this.hasExited = true;
-    for (const stop of this.waitCancellers) stop();
-    this.waitCancellers.clear();
+    for (const stop of this.exitCleanups) stop();
+    this.exitCleanups.clear();
     this.files.close();
     for (const descriptor of this.descriptors.values()) descriptor.release();
     if (this.isBusy) this.kernel.markIdle();
@@ -254,16 +254,16 @@ export class Task implements Process, Child {
     if (this.hasExited) throw new ProcessEnded();
   }
 
-  private async read(number: number): Promise<Uint8Array | undefined> {
+  private async read(fd: number): Promise<Uint8Array | undefined> {
     await this.turn();
-    const source = this.descriptors.get(number)?.source;
+    const source = this.descriptors.get(fd)?.source;
     if (!source) throw new SystemError("EBADF");
     return this.wait((done) => source.take(done));
   }
 
-  private async write(number: number, data: string | Uint8Array): Promise<void> {
+  private async write(fd: number, data: string | Uint8Array): Promise<void> {
     await this.turn();
-    const sink = this.descriptors.get(number)?.sink;
+    const sink = this.descriptors.get(fd)?.sink;
     if (!sink) throw new SystemError("EBADF");
     if (typeof data === "string") this.trace?.onOutput(data);
     const bytes = typeof data === "string" ? Buffer.from(data) : data;
@@ -297,12 +297,12 @@ export class Task implements Process, Child {
           if (isSettled) return;
           isSettled = true;
           // `stop` is registered only if the process blocked, so a synchronous result leaves the busy state alone.
-          if (this.waitCancellers.delete(stop)) this.setBusy(true);
+          if (this.exitCleanups.delete(stop)) this.setBusy(true);
           settle(value);
         };
       const cancel = startWait(once(resolve), once(reject));
       if (isSettled) return;
-      this.waitCancellers.add(stop);
+      this.exitCleanups.add(stop);
       this.setBusy(false);
     });
     return waiting;

@@ -6,14 +6,14 @@ type GnuWording = readonly [busybox: RegExp, gnu: string];
 const rules = (...all: readonly (readonly [string | RegExp, string])[]): readonly GnuWording[] =>
   all.map(([from, to]) => [typeof from === "string" ? new RegExp(`^${from}`, "s") : from, to]);
 
-const OPEN = "can't open '(.*)': (.*)$";
+const CANNOT_OPEN = "can't open '(.*)': (.*)$";
 /** Matches `path: Reason`. The lookahead excludes other messages that contain a colon. */
 const PATH_AND_REASON = "(?!bad |cannot |'|missing |extra |invalid |unknown |unrecognized |option )(.*): ([A-Z][^:]*)$";
 const CANNOT_EXECUTE = "can't execute '(.*)': (.*)$";
-const NUMBER = "invalid number '(.*)'$";
+const INVALID_NUMBER = "invalid number '(.*)'$";
 
 const COMMON_RULES = rules(
-  [OPEN, "$1: $2"],
+  [CANNOT_OPEN, "$1: $2"],
   ["can't stat '", "cannot stat '"],
   ["can't create directory '", "cannot create directory '"],
   ["can't remove '", "cannot remove '"],
@@ -21,41 +21,41 @@ const COMMON_RULES = rules(
 );
 const HEAD_TAIL_RULES = rules(
   [/^can't open '(.*)': (Is a directory)$/s, "error reading '$1': $2"],
-  [OPEN, "cannot open '$1' for reading: $2"],
+  [CANNOT_OPEN, "cannot open '$1' for reading: $2"],
   ["(.*): (Is a directory)$", "error reading '$1': $2"],
   [PATH_AND_REASON, "cannot open '$1' for reading: $2"],
-  [NUMBER, "invalid number of lines: '$1'"],
+  [INVALID_NUMBER, "invalid number of lines: '$1'"],
 );
-const ACCESS = rules([PATH_AND_REASON, "cannot access '$1': $2"]);
+const ACCESS_RULES = rules([PATH_AND_REASON, "cannot access '$1': $2"]);
 const OWNERSHIP_RULES = rules(
   ["unknown user(?:/group)? (.*)$", "invalid user: '$1'"],
   ["unknown group (.*)$", "invalid group: '$1'"],
   [PATH_AND_REASON, "cannot access '$1': $2"],
 );
-const STAT = rules(["can't stat '(.*)': (.*)$", "$1: $2"]);
-const GZIP = rules(
+const STAT_RULES = rules(["can't stat '(.*)': (.*)$", "$1: $2"]);
+const GZIP_RULES = rules(
   ["(.*): unknown suffix - ignored$", "$1: unknown suffix -- ignored"],
   ["(.*): Is a directory$", "$1 is a directory -- ignored"],
 );
-const DURATION = rules([NUMBER, "invalid time interval '$1'"]);
+const DURATION_RULES = rules([INVALID_NUMBER, "invalid time interval '$1'"]);
 
 const RULES_BY_COMMAND: Readonly<Record<string, readonly GnuWording[]>> = {
   chgrp: OWNERSHIP_RULES,
   chmod: rules(["invalid mode '", "invalid mode: '"], [PATH_AND_REASON, "cannot access '$1': $2"]),
   chown: OWNERSHIP_RULES,
   cp: rules(
-    [OPEN, "cannot open '$1' for reading: $2"],
+    [CANNOT_OPEN, "cannot open '$1' for reading: $2"],
     ["can't create (?=')", "cannot create regular file "],
     ["can't create link", "cannot create hard link"],
     ["can't create symlink", "cannot create symbolic link"],
     ["omitting directory", "-r not specified; omitting directory"],
   ),
   cut: rules(["expected a list", "you must specify a list"]),
-  dd: rules([OPEN, "failed to open '$1': $2"], ["invalid argument '", "unrecognized operand '"]),
-  date: STAT,
+  dd: rules([CANNOT_OPEN, "failed to open '$1': $2"], ["invalid argument '", "unrecognized operand '"]),
+  date: STAT_RULES,
   df: rules([PATH_AND_REASON, "$1: $2"]),
-  diff: STAT,
-  du: ACCESS,
+  diff: STAT_RULES,
+  du: ACCESS_RULES,
   env: rules([CANNOT_EXECUTE, "'$1': $2"]),
   find: rules(
     ["unrecognized: (.*)$", "paths must precede expression: `$1'"],
@@ -65,20 +65,20 @@ const RULES_BY_COMMAND: Readonly<Record<string, readonly GnuWording[]>> = {
     ["invalid argument '(.*)' to '-type'$", "Unknown argument to -type: $1"],
     [PATH_AND_REASON, "'$1': $2"],
   ),
-  gunzip: GZIP,
-  gzip: GZIP,
+  gunzip: GZIP_RULES,
+  gzip: GZIP_RULES,
   head: HEAD_TAIL_RULES,
   id: rules(["unknown user (.*)$", "'$1': no such user"]),
   rm: rules(["'(.*)' is a directory$", "cannot remove '$1': Is a directory"]),
   rmdir: rules(["'", "failed to remove '"]),
   sed: rules([/^can't open '(.*)': (.*)$/s, "couldn't open file $1: $2"], [PATH_AND_REASON, "can't read $1: $2"]),
-  seq: rules([NUMBER, "invalid floating point argument: '$1'"]),
-  sleep: DURATION,
+  seq: rules([INVALID_NUMBER, "invalid floating point argument: '$1'"]),
+  sleep: DURATION_RULES,
   sort: rules([PATH_AND_REASON, "cannot read: $1: $2"]),
   stat: rules(["can't stat '", "cannot statx '"]),
   tail: HEAD_TAIL_RULES,
   tar: rules(
-    [OPEN, "$1: Cannot open: $2\ntar: Error is not recoverable: exiting now"],
+    [CANNOT_OPEN, "$1: Cannot open: $2\ntar: Error is not recoverable: exiting now"],
     ["error exit delayed from previous errors", "Exiting with failure status due to previous errors"],
     ["short read$", "This does not look like a tar archive\ntar: Exiting with failure status due to previous errors"],
     ["empty archive$", "Cowardly refusing to create an empty archive"],
@@ -89,18 +89,18 @@ const RULES_BY_COMMAND: Readonly<Record<string, readonly GnuWording[]>> = {
     ],
     [PATH_AND_REASON, "$1: Cannot stat: $2"],
   ),
-  timeout: DURATION,
+  timeout: DURATION_RULES,
   touch: rules([PATH_AND_REASON, "cannot touch '$1': $2"]),
   truncate: rules(["you must specify '-s'$", "you must specify either '--size' or '--reference'"]),
 };
 
 /** Translates an error message to GNU's wording, using the first matching rule. */
 export function toGnuMessage(command: string, text: string): string {
-  for (const [pattern, words] of [
+  for (const [pattern, replacement] of [
     ...(Object.hasOwn(RULES_BY_COMMAND, command) ? RULES_BY_COMMAND[command] : []),
     ...COMMON_RULES,
   ])
-    if (pattern.test(text)) return text.replace(pattern, words);
+    if (pattern.test(text)) return text.replace(pattern, replacement);
   return text;
 }
 

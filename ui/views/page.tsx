@@ -23,14 +23,15 @@ const NONE: ReadonlySet<string> = new Set();
  * new context value re-renders every `ObjectButton`.
  */
 function useRelatedKeys(state: PageState): ReadonlySet<string> {
-  const before = useRef(NONE);
+  const stableKeys = useRef(NONE);
   const snapshot = snapshotOf(state);
   const key = state.details?.key;
   // The live snapshot is mutated in place, so depend on the last change too.
-  const find = useMemo(() => relatedFinder(snapshot), [snapshot, state.history.changes.at(-1)]);
-  const now = useMemo(() => (key ? find(key) : NONE), [find, key]);
-  if (now.size !== before.current.size || [...now].some((key) => !before.current.has(key))) before.current = now;
-  return before.current;
+  const findRelated = useMemo(() => relatedFinder(snapshot), [snapshot, state.history.changes.at(-1)]);
+  const currentKeys = useMemo(() => (key ? findRelated(key) : NONE), [findRelated, key]);
+  if (currentKeys.size !== stableKeys.current.size || [...currentKeys].some((key) => !stableKeys.current.has(key)))
+    stableKeys.current = currentKeys;
+  return stableKeys.current;
 }
 
 export function Page({ state, actions }: PageProps) {

@@ -15,7 +15,7 @@ const ARROWS = {
   right: ["ArrowRight", "ArrowLeft"],
   bottom: ["ArrowDown", "ArrowUp"],
 } as const;
-const STEP = 3;
+const KEY_STEP_PERCENT = 3;
 
 interface PaneProps {
   readonly name: keyof typeof PANES;
@@ -32,7 +32,7 @@ export function Pane({ name, label, children }: PaneProps) {
   const clamp = (percent: number): number => Math.min(Math.max(Math.round(percent * 10) / 10, min), max);
   const [size, setSize] = useState(() => clamp(Number(loadChoice("localStorage", id)) || initial));
   /** The pointer's position and the size when the drag began. */
-  const dragged = useRef({ from: 0, size });
+  const dragStart = useRef({ from: 0, size });
   function resize(percent: number): void {
     setSize(clamp(percent));
     saveChoice("localStorage", id, clamp(percent));
@@ -44,10 +44,16 @@ export function Pane({ name, label, children }: PaneProps) {
   }
   function onKeyDown(event: KeyboardEvent): void {
     const [shrink, grow] = ARROWS[edge];
-    const wanted = { [shrink]: size - STEP, [grow]: size + STEP, Home: min, End: max, Enter: initial }[event.key];
-    if (wanted === undefined) return;
+    const newSize = {
+      [shrink]: size - KEY_STEP_PERCENT,
+      [grow]: size + KEY_STEP_PERCENT,
+      Home: min,
+      End: max,
+      Enter: initial,
+    }[event.key];
+    if (newSize === undefined) return;
     event.preventDefault();
-    resize(wanted);
+    resize(newSize);
   }
   const separator = (
     // biome-ignore lint/a11y/useSemanticElements: an <hr> is not interactive
@@ -65,11 +71,11 @@ export function Pane({ name, label, children }: PaneProps) {
       onDblClick={() => resize(initial)}
       onPointerDown={(event) => {
         event.currentTarget.setPointerCapture(event.pointerId);
-        dragged.current = { from: positionOf(event), size };
+        dragStart.current = { from: positionOf(event), size };
       }}
       onPointerMove={(event) => {
         if (event.currentTarget.hasPointerCapture(event.pointerId))
-          resize(dragged.current.size + positionOf(event) - dragged.current.from);
+          resize(dragStart.current.size + positionOf(event) - dragStart.current.from);
       }}
     />
   );

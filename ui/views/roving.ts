@@ -42,25 +42,25 @@ function targetOf(key: string, from: HTMLElement, items: readonly HTMLElement[])
   if (!direction) return undefined;
   const [dx, dy] = direction;
   // `dx + dy` is 1 for Right and Down, and -1 for Left and Up.
-  const next = items[items.indexOf(from) + dx + dy];
+  const adjacentItem = items[items.indexOf(from) + dx + dy];
   // In a map, Left and Right move to the nearest button in that direction. Elsewhere they follow the reading order.
-  return dx !== 0 && !from.closest(".sheet") ? next : (nearest(from, items, direction) ?? next);
+  return dx !== 0 && !from.closest(".sheet") ? adjacentItem : (nearest(from, items, direction) ?? adjacentItem);
 }
 
 /** Returns the listeners for the element that contains the buttons. */
 export function useRovingFocus(container: RefObject<HTMLElement | null>) {
-  const current = useRef<HTMLElement | null>(null);
-  const moveTo = (item: HTMLElement | null): void => {
-    current.current?.setAttribute("tabindex", "-1");
+  const tabStop = useRef<HTMLElement | null>(null);
+  const setTabStop = (item: HTMLElement | null): void => {
+    tabStop.current?.setAttribute("tabindex", "-1");
     item?.setAttribute("tabindex", "0");
-    current.current = item;
+    tabStop.current = item;
   };
   useLayoutEffect(() => {
-    if (!current.current?.isConnected) moveTo(container.current?.querySelector(ITEMS) ?? null);
+    if (!tabStop.current?.isConnected) setTabStop(container.current?.querySelector(ITEMS) ?? null);
   });
   return {
     onFocusIn({ target }: FocusEvent): void {
-      if ((target as Element).matches(ITEMS)) moveTo(target as HTMLElement);
+      if ((target as Element).matches(ITEMS)) setTabStop(target as HTMLElement);
     },
     onKeyDown(event: KeyboardEvent): void {
       const from = event.target as HTMLElement;

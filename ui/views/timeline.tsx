@@ -16,8 +16,8 @@ import type { Texts } from "../texts/index.js";
 import { ObjectButton } from "./object-button.js";
 
 /** One shared formatter, because creating a formatter is slow. */
-const CLOCK = new Intl.DateTimeFormat(undefined, { timeStyle: "medium" });
-export const clockTime = (moment: number): string => CLOCK.format(moment);
+const TIME_FORMAT = new Intl.DateTimeFormat(undefined, { timeStyle: "medium" });
+export const clockTime = (moment: number): string => TIME_FORMAT.format(moment);
 
 const PAUSE_ICON_PATH = "M2 1h2v8H2zM6 1h2v8H6z";
 const PLAY_ICON_PATH = "M2 1l7 4-7 4z";
@@ -40,9 +40,9 @@ export function TimeLine({ state, actions }: TimeProps) {
   const failures = findFailures(history, stops, namespaceFilter(state));
   const failed = failures.get(position);
   const time = moment === undefined ? texts.live : clockTime(moment);
-  const choose = (chosen: number): void => actions.goTo(stops[chosen]);
+  const goToPosition = (chosen: number): void => actions.goTo(stops[chosen]);
   // Returns to the live view. The button then disappears, so move the focus to the slider.
-  const goBack = (event: TargetedMouseEvent<HTMLButtonElement>): void => {
+  const returnToLive = (event: TargetedMouseEvent<HTMLButtonElement>): void => {
     event.currentTarget.closest(".time")?.querySelector("input")?.focus();
     actions.goTo(undefined);
   };
@@ -69,7 +69,7 @@ export function TimeLine({ state, actions }: TimeProps) {
             max={stops.length}
             value={position}
             aria-valuetext={failed ? `${time}, ${texts.failedHere(failed)}` : time}
-            onInput={(event) => choose(Number(event.currentTarget.value))}
+            onInput={(event) => goToPosition(Number(event.currentTarget.value))}
           />
           {/* Hidden from screen readers, because the slider offers the same positions. */}
           <div class="marks" aria-hidden="true">
@@ -80,7 +80,7 @@ export function TimeLine({ state, actions }: TimeProps) {
                 class={mark.failed ? "failure" : undefined}
                 title={mark.failed && texts.failedHere(mark.failed)}
                 style={{ left: `${(100 * mark.position) / stops.length}%` }}
-                onClick={() => choose(mark.position)}
+                onClick={() => goToPosition(mark.position)}
               />
             ))}
           </div>
@@ -88,7 +88,7 @@ export function TimeLine({ state, actions }: TimeProps) {
         <div class="shown">
           <span class="when">{moment === undefined ? isLive && `● ${texts.live}` : texts.past(time)}</span>
           {moment !== undefined && (
-            <button type="button" onClick={goBack}>
+            <button type="button" onClick={returnToLive}>
               {texts.backToLive}
             </button>
           )}
@@ -120,8 +120,8 @@ export function ChangeCaption({ state, actions, moment }: TimeProps & { readonly
   const { texts, history, speed, isPlaying } = state;
   const isShown = namespaceFilter(state);
   const stops = timelineStops(history, isShown);
-  const before = stops.findLast((stop) => stop < moment);
-  const from = before ?? history.startTime;
+  const previousStop = stops.findLast((stop) => stop < moment);
+  const from = previousStop ?? history.startTime;
   const { changes, events } = summarizeChanges(history, { from, moment, isShown });
   useScrollIntoView(changes[0]?.key, isPlaying);
   return (
@@ -131,7 +131,7 @@ export function ChangeCaption({ state, actions, moment }: TimeProps & { readonly
           type="button"
           aria-label={texts.stepBack}
           title={texts.stepBack}
-          aria-disabled={before === undefined || undefined}
+          aria-disabled={previousStop === undefined || undefined}
           onClick={() => actions.goTo(from)}
         >
           ◂
@@ -157,7 +157,8 @@ export function ChangeCaption({ state, actions, moment }: TimeProps & { readonly
       </label>
       {/* biome-ignore lint/a11y/noNoninteractiveTabindex: a scrollable element must be focusable */}
       <p class="caption" tabIndex={0}>
-        {changes.length + events.length === 0 && (before === undefined ? texts.recordingBegins : texts.minorChange)}
+        {changes.length + events.length === 0 &&
+          (previousStop === undefined ? texts.recordingBegins : texts.minorChange)}
         {changes.map((change) => (
           <ObjectButton key={change.key} objectKey={change.key} class={change.look}>
             {change.look && SYMBOLS[change.look]} <b>{change.name}</b> {formatChange(change, texts)}

@@ -83,14 +83,14 @@ interface VolumeProps {
 function Volume({ of: { key, volume, condition }, state }: VolumeProps) {
   const { texts } = state;
   const { name, size, storageClass, claim } = volume;
-  const before = parseSummaryKey(claim ?? "");
-  const text = texts.volumeStates[condition](before.name);
+  const claimRef = parseSummaryKey(claim ?? "");
+  const text = texts.volumeStates[condition](claimRef.name);
   return (
     <li>
       <ObjectButton objectKey={key} class="name">
         {name}
       </ObjectButton>{" "}
-      <small>{[namespaceShown(state, before.namespace), size, storageClass].filter(Boolean).join(" · ")}</small>{" "}
+      <small>{[namespaceShown(state, claimRef.namespace), size, storageClass].filter(Boolean).join(" · ")}</small>{" "}
       {claim ? <ObjectButton objectKey={claim}>{text}</ObjectButton> : text}
     </li>
   );

@@ -18,15 +18,15 @@ import { serve } from "./serving.js";
 
 const V1 = "stable.example.com/v1";
 const V2 = "stable.example.com/v2";
-const REVIEWS = ["apiextensions.k8s.io/v1", "apiextensions.k8s.io/v1beta1"];
+const REVIEW_VERSIONS = ["apiextensions.k8s.io/v1", "apiextensions.k8s.io/v1beta1"];
 
 /** A conversion failure, which the response reports as a Status. */
 class AgnhostConversionError extends Error {}
 
-type Custom = ApiObject & { readonly hostPort?: string; readonly host?: string; readonly port?: string };
+type CronTab = ApiObject & { readonly hostPort?: string; readonly host?: string; readonly port?: string };
 
 /** Converts between `hostPort` in v1, and `host` and `port` in v2. Throws AgnhostConversionError. */
-function convertObject(object: Custom, to: string): Custom {
+function convertObject(object: CronTab, to: string): CronTab {
   const { apiVersion: from = "", hostPort, host, port, ...rest } = object;
   if (to === from)
     throw new AgnhostConversionError(`conversion from a version to itself should not call the webhook: ${to}`);
@@ -46,7 +46,7 @@ function convertObject(object: Custom, to: string): Custom {
 interface ConversionReview {
   readonly kind?: string;
   readonly apiVersion?: string;
-  readonly request?: { readonly uid: string; readonly desiredAPIVersion: string; readonly objects: readonly Custom[] };
+  readonly request?: { readonly uid: string; readonly desiredAPIVersion: string; readonly objects: readonly CronTab[] };
 }
 
 /** Builds the response, with fields in Go's order and an empty request. */
@@ -68,18 +68,18 @@ function reviewResponse({ kind, apiVersion, request }: ConversionReview): WebRes
   );
 }
 
-async function convert(process: Process, type: string, body: string): Promise<WebResponse> {
+async function convert(process: Process, contentType: string, body: string): Promise<WebResponse> {
   const formatDecodeError = (reason: string): string => `failed to deserialize body (${body}) with error ${reason}`;
   const review =
-    type === "application/json"
-      ? readReview<ConversionReview>(body, "ConversionReview", REVIEWS, formatDecodeError)
-      : `invalid Content-Type header \`${type}\``;
+    contentType === "application/json"
+      ? readReview<ConversionReview>(body, "ConversionReview", REVIEW_VERSIONS, formatDecodeError)
+      : `invalid Content-Type header \`${contentType}\``;
   if (typeof review !== "string") return reviewResponse(review);
   await log(process, review, "E", "framework.go:139");
   return httpError(review, 400);
 }
 
-const ACCOUNT = "/var/run/secrets/kubernetes.io/serviceaccount/token";
+const TOKEN_PATH = "/var/run/secrets/kubernetes.io/serviceaccount/token";
 
 /**
  * Returns the error that client-go reports if the pod lacks the API server's address or a token. Source:
@@ -88,11 +88,11 @@ const ACCOUNT = "/var/run/secrets/kubernetes.io/serviceaccount/token";
 function inClusterConfigError({ env, files }: Process): string | undefined {
   if (!env.get("KUBERNETES_SERVICE_HOST") || !env.get("KUBERNETES_SERVICE_PORT"))
     return "unable to load in-cluster configuration, KUBERNETES_SERVICE_HOST and KUBERNETES_SERVICE_PORT must be defined";
-  return files.kind(ACCOUNT) === undefined ? `open ${ACCOUNT}: no such file or directory` : undefined;
+  return files.kind(TOKEN_PATH) === undefined ? `open ${TOKEN_PATH}: no such file or directory` : undefined;
 }
 
-export const crdConversionWebhook: AgnhostCommand = async (process, words) => {
-  const { flags } = readFlags(words, { ...TLS_FLAGS, ...LOG_FLAGS, port: 443 }, { v: "v" });
+export const crdConversionWebhook: AgnhostCommand = async (process, args) => {
+  const { flags } = readFlags(args, { ...TLS_FLAGS, ...LOG_FLAGS, port: 443 }, { v: "v" });
   const configError = inClusterConfigError(process);
   if (configError !== undefined) {
     await log(process, configError, "F", "config.go:31");

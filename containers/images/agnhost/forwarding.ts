@@ -54,10 +54,10 @@ export const portForwardTester: AgnhostCommand = async (process) => {
         );
       numbers.push(Number(text));
     }
-    const [chunks, size, interval] = numbers;
-    for (let i = 0; i < chunks; i++) {
-      await process.until(new Promise<void>((resolve) => connection.write("x".repeat(size), () => resolve())));
-      if (i + 1 < chunks) await process.sleep(interval);
+    const [chunkCount, chunkSize, intervalMs] = numbers;
+    for (let i = 0; i < chunkCount; i++) {
+      await process.until(new Promise<void>((resolve) => connection.write("x".repeat(chunkSize), () => resolve())));
+      if (i + 1 < chunkCount) await process.sleep(intervalMs);
     }
     await printLine("Shutting down connection");
     connection.end();
@@ -68,8 +68,8 @@ export const portForwardTester: AgnhostCommand = async (process) => {
 };
 
 /** Destroys each connection as soon as the client sends data. */
-export const tcpReset: AgnhostCommand = async (process, words) => {
-  const { flags } = readFlags(words, { port: 8080 });
+export const tcpReset: AgnhostCommand = async (process, args) => {
+  const { flags } = readFlags(args, { port: 8080 });
   const close = process.machine.network.listen(flags.port, (connection) => {
     connection.on("error", () => {});
     connection.once("data", () => connection.destroy());

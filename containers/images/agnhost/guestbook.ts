@@ -13,24 +13,28 @@ import type { WebHandler } from "../web/http.js";
 import type { AgnhostCommand } from "./servers.js";
 import { serve } from "./serving.js";
 
-const REGISTER_TIMEOUT = 15_000;
-const RETRY_INTERVAL = 1000;
+const REGISTER_TIMEOUT_MS = 15_000;
+const RETRY_INTERVAL_MS = 1000;
 
-export const guestbook: AgnhostCommand = async (process, words) => {
-  const { flags } = readFlags(words, { "http-port": "80", "backend-port": "6379", replicaof: "" });
-  const backend = Number(flags["backend-port"]);
+export const guestbook: AgnhostCommand = async (process, args) => {
+  const { flags } = readFlags(args, { "http-port": "80", "backend-port": "6379", replicaof: "" });
+  const backendPort = Number(flags["backend-port"]);
   const replicas: string[] = [];
   const store = new Map<string, string>();
   const fetchFromBackend = (child: Process, host: string, target: string): Promise<string> =>
-    fetchText(child, host, backend, target);
+    fetchText(child, host, backendPort, target);
 
   /** Registers with the primary server, and copies its data. */
   const register = async (child: Process): Promise<number> => {
     const primary = flags.replicaof;
-    for (const until = child.now() + REGISTER_TIMEOUT; child.now() < until; await child.sleep(RETRY_INTERVAL))
+    for (
+      const deadline = child.now() + REGISTER_TIMEOUT_MS;
+      child.now() < deadline;
+      await child.sleep(RETRY_INTERVAL_MS)
+    )
       try {
         const target = `register?host=${child.machine.network.address}`;
-        await log(child, `Registering to primary: ${primary}:${backend}/${target}`);
+        await log(child, `Registering to primary: ${primary}:${backendPort}/${target}`);
         const { data } = JSON.parse(await fetchFromBackend(child, primary, `/${target}`)) as {
           data: Record<string, string>;
         };

@@ -25,7 +25,7 @@ const OK = 0;
 const NOT_FOUND = 5;
 const UNIMPLEMENTED = 12;
 /** A gRPC message starts with a compression flag (1 byte) and its length (4 bytes). */
-const PREFIX = 5;
+const PREFIX_BYTES = 5;
 /** The protobuf tag of field 1 as a string: HealthCheckRequest.service. */
 const SERVICE_TAG = 0x0a;
 /** The protobuf tag of field 1 as a varint: HealthCheckResponse.status. */
@@ -33,26 +33,29 @@ const STATUS_TAG = 0x08;
 
 /** Extracts the service name from a HealthCheckRequest. The name follows the prefix, a tag byte and a length byte. */
 const parseServiceName = (message: Buffer): string =>
-  message[PREFIX] === SERVICE_TAG ? message.subarray(PREFIX + 2, PREFIX + 2 + message[PREFIX + 1]).toString() : "";
+  message[PREFIX_BYTES] === SERVICE_TAG
+    ? message.subarray(PREFIX_BYTES + 2, PREFIX_BYTES + 2 + message[PREFIX_BYTES + 1]).toString()
+    : "";
 
-function respond(stream: ServerHttp2Stream, code: number, text: string, status?: number): void {
-  const trailers = { "grpc-status": String(code), ...(text ? { "grpc-message": text } : {}) };
-  if (status === undefined) {
+function respond(stream: ServerHttp2Stream, grpcCode: number, text: string, servingStatus?: number): void {
+  const trailers = { "grpc-status": String(grpcCode), ...(text ? { "grpc-message": text } : {}) };
+  if (servingStatus === undefined) {
     stream.respond({ ":status": 200, "content-type": "application/grpc", ...trailers }, { endStream: true });
     return;
   }
   stream.on("wantTrailers", () => stream.sendTrailers(trailers));
   stream.respond({ ":status": 200, "content-type": "application/grpc" }, { waitForTrailers: true });
   // The prefix of an uncompressed two-byte message, then the message.
-  stream.end(Buffer.of(0, 0, 0, 0, 2, STATUS_TAG, status));
+  stream.end(Buffer.of(0, 0, 0, 0, 2, STATUS_TAG, servingStatus));
 }
 
-export const grpcHealthChecking: AgnhostCommand = async (process, words) => {
-  const { flags } = readFlags(words, FLAGS);
-  const since = process.now();
+export const grpcHealthChecking: AgnhostCommand = async (process, args) => {
+  const { flags } = readFlags(args, FLAGS);
+  const startedAt = process.now();
   const delay = flags["delay-unhealthy-sec"];
-  let isForced: boolean | undefined;
-  const isUnhealthy = (): boolean => isForced === true || (delay >= 0 && process.now() - since >= delay * 1000);
+  let isMarkedUnhealthy: boolean | undefined;
+  const isUnhealthy = (): boolean =>
+    isMarkedUnhealthy === true || (delay >= 0 && process.now() - startedAt >= delay * 1000);
 
   const { createServer } = await import("node:http2");
   const server = createServer();
@@ -70,8 +73,8 @@ export const grpcHealthChecking: AgnhostCommand = async (process, words) => {
 
   const setHealth = (isFailing: boolean) => async (child: Process) => {
     await log(child, isFailing ? "Mark as unhealthy" : "Mark as healthy");
-    isForced = isFailing;
-    return createTextResponse(formatDuration(child.now() - since));
+    isMarkedUnhealthy = isFailing;
+    return createTextResponse(formatDuration(child.now() - startedAt));
   };
   try {
     await log(process, `Http server starting to listen on :${flags["http-port"]}`);

@@ -22,8 +22,8 @@ const FLAGS = {
   retry_time: 180,
   break_on_expected_content: true,
 };
-const INITIAL = "mount-tester new file\n";
-const PAUSE = 2000;
+const NEW_FILE_CONTENT = "mount-tester new file\n";
+const RETRY_INTERVAL_MS = 2000;
 
 /** File system magic numbers for statfs. Unknown types get that of ext4. */
 const MAGIC: Readonly<Record<string, string>> = {
@@ -47,10 +47,10 @@ function fsType({ files }: Process, path: string): string {
   return MAGIC[type] ?? MAGIC.ext4;
 }
 
-export async function mounttest(process: Process, words: readonly string[]): Promise<number> {
-  const { flags } = readFlags(words, FLAGS);
+export async function mounttest(process: Process, args: readonly string[]): Promise<number> {
+  const { flags } = readFlags(args, FLAGS);
   const { files, stdout } = process;
-  let code = 0;
+  let exitCode = 0;
   /**
    * Prints the result of `inspect`. If it throws, prints the error and sets the exit code. Does nothing for an empty
    * path.
@@ -67,7 +67,7 @@ export async function mounttest(process: Process, words: readonly string[]): Pro
     } catch (error) {
       if (!(error instanceof SystemError)) throw error;
       text = formatError(error);
-      code = 1;
+      exitCode = 1;
     }
     await stdout.write(`${text}\n`);
   };
@@ -84,51 +84,60 @@ export async function mounttest(process: Process, words: readonly string[]): Pro
       `error from Stat(${quote(path)}): ${formatPathError("stat", path, error)}`;
   files.umask = 0;
 
-  const { fs_type: type, file_mode: mode, file_perm: perm, file_owner: owner } = flags;
+  const { fs_type: typePath, file_mode: modePath, file_perm: permPath, file_owner: ownerPath } = flags;
   await step(
-    type,
-    () => `mount type of ${quote(type)}: ${fsType(process, type)}`,
-    (error) => `error from statfs(${quote(type)}): ${error.message.toLowerCase()}`,
+    typePath,
+    () => `mount type of ${quote(typePath)}: ${fsType(process, typePath)}`,
+    (error) => `error from statfs(${quote(typePath)}): ${error.message.toLowerCase()}`,
   );
   for (const bits of ["0644", "0666", "0660", "0777"] as const) {
     const path = flags[`new_file_${bits}`];
     if (path === "") continue;
     try {
-      files.write(path, INITIAL, { mode: Number.parseInt(bits, 8) });
+      files.write(path, NEW_FILE_CONTENT, { mode: Number.parseInt(bits, 8) });
     } catch (error) {
       if (!(error instanceof SystemError)) throw error;
       await stdout.write(`error writing new file ${quote(path)}: ${formatPathError("open", path, error)}\n`);
-      code = 1;
+      exitCode = 1;
       continue;
     }
     await printContent(path);
   }
-  await step(mode, () => `mode of file ${quote(mode)}: ${formatGoMode(files.stat(mode))}`, statError(mode));
-  await step(perm, () => `perms of file ${quote(perm)}: ${formatGoPerm(files.stat(perm))}`, statError(perm));
   await step(
-    owner,
+    modePath,
+    () => `mode of file ${quote(modePath)}: ${formatGoMode(files.stat(modePath))}`,
+    statError(modePath),
+  );
+  await step(
+    permPath,
+    () => `perms of file ${quote(permPath)}: ${formatGoPerm(files.stat(permPath))}`,
+    statError(permPath),
+  );
+  await step(
+    ownerPath,
     () => {
-      const { uid, gid } = files.stat(owner);
-      return `owner UID of ${quote(owner)}: ${uid}\nowner GID of ${quote(owner)}: ${gid}`;
+      const { uid, gid } = files.stat(ownerPath);
+      return `owner UID of ${quote(ownerPath)}: ${uid}\nowner GID of ${quote(ownerPath)}: ${gid}`;
     },
-    (error) => `error from stat(${quote(owner)}): ${error.message.toLowerCase()}`,
+    (error) => `error from stat(${quote(ownerPath)}): ${error.message.toLowerCase()}`,
   );
   await printContent(flags.file_content);
 
   const path = flags.file_content_in_loop;
-  const until = process.now() + flags.retry_time * 1000;
-  while (path !== "" && process.now() < until) {
+  const deadline = process.now() + flags.retry_time * 1000;
+  while (path !== "" && process.now() < deadline) {
     let text: string;
     try {
       text = read(path);
       await stdout.write(`content of file ${quote(path)}: ${text}\n`);
-      if (flags.break_on_expected_content && text === INITIAL) break;
-      if (flags.break_on_expected_content) await stdout.write(`Unexpected content. Expected: ${INITIAL}. Retrying\n`);
+      if (flags.break_on_expected_content && text === NEW_FILE_CONTENT) break;
+      if (flags.break_on_expected_content)
+        await stdout.write(`Unexpected content. Expected: ${NEW_FILE_CONTENT}. Retrying\n`);
     } catch (error) {
       if (!(error instanceof SystemError)) throw error;
       await stdout.write(`Error reading file ${path}: ${formatPathError("open", path, error)}, retrying\n`);
     }
-    await process.sleep(PAUSE);
+    await process.sleep(RETRY_INTERVAL_MS);
   }
-  return code;
+  return exitCode;
 }

@@ -40,13 +40,13 @@ const formValue = ({ query, body, headers }: WebRequest, name: string): string =
 const readInt = (text: string): number | undefined => (/^[-+]?\d+$/.test(text) ? Number(text) : undefined);
 
 /** Formats the time as Go does: `2026-01-02 03:04:05.678 +0000 UTC m=+1.234`. */
-function nowText(process: Process, since: number): string {
+function nowText(process: Process, startedAt: number): string {
   const timestamp = new Date(process.now()).toISOString();
   // The milliseconds, such as `.678`, without trailing zeros.
   const fraction = timestamp.slice(19, 23).replace(/\.?0+$/, "");
   const date = timestamp.slice(0, 10);
   const time = timestamp.slice(11, 19);
-  const uptimeSeconds = (process.now() - since) / 1000;
+  const uptimeSeconds = (process.now() - startedAt) / 1000;
   return `${date} ${time}${fraction} +0000 UTC m=+${uptimeSeconds.toFixed(9)}`;
 }
 
@@ -112,15 +112,16 @@ function extractUpload({ headers, body }: WebRequest): Buffer | undefined {
   const text = body.toString("latin1");
   for (const part of text.split(`--${boundary}`)) {
     // A part consists of headers, a blank line, the content and a final CRLF.
-    const start = part.indexOf("\r\n\r\n");
-    if (start >= 0 && /name="file"/.test(part.slice(0, start))) return Buffer.from(part.slice(start + 4, -2), "latin1");
+    const headersEnd = part.indexOf("\r\n\r\n");
+    if (headersEnd >= 0 && /name="file"/.test(part.slice(0, headersEnd)))
+      return Buffer.from(part.slice(headersEnd + 4, -2), "latin1");
   }
   return undefined;
 }
 
-export async function netexec(process: Process, words: readonly string[]): Promise<number> {
-  const { flags } = readFlags(words, FLAGS);
-  const since = process.now();
+export async function netexec(process: Process, args: readonly string[]): Promise<number> {
+  const { flags } = readFlags(args, FLAGS);
+  const startedAt = process.now();
   const port = flags["http-port"];
   const isReady = flags["udp-port"] !== -1 || flags["sctp-port"] !== -1;
   let isStopping = false;
@@ -171,23 +172,23 @@ export async function netexec(process: Process, words: readonly string[]): Promi
       const timeout = formValue(request, "timeout");
       const wait = formValue(request, "wait");
       await log(child, `GET /exit?code=${code}&timeout=${timeout}&wait=${wait}`);
-      const ms = wait === "" ? 0 : readDuration(wait);
-      const number = code === "" ? 0 : readInt(code);
-      const allowed = timeout === "" ? 0 : readDuration(timeout);
-      if (allowed === undefined)
+      const waitMs = wait === "" ? 0 : readDuration(wait);
+      const exitCode = code === "" ? 0 : readInt(code);
+      const timeoutMs = timeout === "" ? 0 : readDuration(timeout);
+      if (timeoutMs === undefined)
         return createTextResponse(
           `argument 'timeout' must be a valid golang duration or empty, got ${quote(timeout)}\n`,
         );
-      if (ms === undefined)
+      if (waitMs === undefined)
         return createTextResponse(`argument 'wait' must be a valid golang duration or empty, got ${quote(wait)}\n`);
-      if (number === undefined)
+      if (exitCode === undefined)
         return createTextResponse(`argument 'code' must be an integer [0-127] or empty, got ${quote(code)}\n`);
       await log(
         child,
-        `Will begin shutdown in ${formatDuration(ms)}, allowing ${formatDuration(allowed)} for connections to close, then will exit with ${number}`,
+        `Will begin shutdown in ${formatDuration(waitMs)}, allowing ${formatDuration(timeoutMs)} for connections to close, then will exit with ${exitCode}`,
       );
-      if (ms > 0) await child.sleep(ms);
-      exit(number);
+      if (waitMs > 0) await child.sleep(waitMs);
+      exit(exitCode);
       return createTextResponse("");
     },
     async "/shutdown"(child) {
@@ -224,7 +225,7 @@ export async function netexec(process: Process, words: readonly string[]): Promi
   const route: Handler = async (child, request) => {
     if (Object.hasOwn(routes, request.path)) return routes[request.path](child, request);
     await log(child, "GET /");
-    return createTextResponse(`NOW: ${nowText(child, since)}`);
+    return createTextResponse(`NOW: ${nowText(child, startedAt)}`);
   };
   const override = flags["http-override"];
   const handleRequest: WebHandler = (request, child) => {

@@ -18,7 +18,7 @@ const FLAGS = { port: 8080, peers: 8, service: "nettest", namespace: "default", 
 const PAUSE_MS = 5000;
 const TIMEOUT_MS = 300_000;
 const ROUNDS = 15;
-const MAX_LINES = 500;
+const MAX_LOG_LINES = 500;
 
 /** The state that `/read` returns. To match Go's JSON, the fields keep this order and empty collections are null. */
 interface NettestState {
@@ -49,8 +49,8 @@ async function contactOthers(
   state: NettestState,
   { peers, service, namespace }: typeof FLAGS,
 ): Promise<void> {
-  const note = (text: string): void => {
-    state.Log = [...(state.Log ?? []), text].slice(-MAX_LINES);
+  const appendLog = (text: string): void => {
+    state.Log = [...(state.Log ?? []), text].slice(-MAX_LOG_LINES);
   };
   const findPeers = async (): Promise<readonly string[]> => {
     try {
@@ -62,12 +62,12 @@ async function contactOthers(
       );
     } catch (error) {
       if (error instanceof ProcessEnded) throw error;
-      note(`Unable to read the endpoints for ${namespace}/${service}: ${(error as Error).message}.`);
+      appendLog(`Unable to read the endpoints for ${namespace}/${service}: ${(error as Error).message}.`);
       return [];
     }
   };
   const contact = async (peer: string): Promise<void> => {
-    note(`Attempting to contact ${peer}`);
+    appendLog(`Attempting to contact ${peer}`);
     try {
       const { text } = await fetchPage(process, new URL(`${peer}/write`), {
         body: Buffer.from(marshalJson({ Dest: peer, Source: state.Hostname })),
@@ -75,13 +75,13 @@ async function contactOthers(
       state.Sent = increment(state.Sent, (JSON.parse(text) as { Hostname: string }).Hostname);
     } catch (error) {
       if (error instanceof ProcessEnded) throw error;
-      note(`Warning: unable to contact the endpoint "${peer}": ${(error as Error).message}`);
+      appendLog(`Warning: unable to contact the endpoint "${peer}": ${(error as Error).message}`);
     }
   };
   for (const since = process.now(); process.now() - since < TIMEOUT_MS; await process.sleep(PAUSE_MS)) {
     const found = await findPeers();
     if (found.length >= peers) break;
-    note(
+    appendLog(
       `${namespace}/${service} has ${found.length} endpoints ([${found.join(" ")}]), which is less than ${peers} as expected. Waiting for all endpoints to come up.`,
     );
   }
@@ -92,8 +92,8 @@ async function contactOthers(
   state.StillContactingPeers = false;
 }
 
-export const nettest: AgnhostCommand = async (process, words) => {
-  const { flags } = readFlags(words, FLAGS);
+export const nettest: AgnhostCommand = async (process, args) => {
+  const { flags } = readFlags(args, FLAGS);
   const state: NettestState = {
     Hostname: process.machine.hostname,
     Sent: null,
@@ -102,7 +102,7 @@ export const nettest: AgnhostCommand = async (process, words) => {
     Log: null,
     StillContactingPeers: true,
   };
-  const fail = (text: string): void => {
+  const recordError = (text: string): void => {
     state.Errors = [...(state.Errors ?? []), text];
   };
   let quit = (_: number): void => {};
@@ -122,10 +122,10 @@ export const nettest: AgnhostCommand = async (process, words) => {
     try {
       source = (JSON.parse(body.toString()) as { Source?: unknown } | null)?.Source;
     } catch (error) {
-      fail((error as Error).message);
+      recordError((error as Error).message);
     }
     if (typeof source === "string" && source !== "") state.Received = increment(state.Received, source);
-    else fail(`${state.Hostname}: Got request with no source`);
+    else recordError(`${state.Hostname}: Got request with no source`);
     return createTextResponse(`${marshalJson({ Hostname: state.Hostname })}\n`);
   };
   const waitForShutdown = async (): Promise<number> => {

@@ -6,19 +6,19 @@ import { kindText } from "../../../api/kinds/reviews.js";
  */
 export function readReview<T extends { readonly kind?: string; readonly apiVersion?: string }>(
   text: string,
-  wanted: string,
+  expectedKind: string,
   versions: readonly string[],
-  undecoded: (reason: string) => string,
+  formatDecodeError: (reason: string) => string,
 ): T | string {
   let value: T | null;
   try {
     value = JSON.parse(text) as T | null;
   } catch (error) {
-    return undecoded(`couldn't get version/kind; json parse error: ${(error as Error).message}`);
+    return formatDecodeError(`couldn't get version/kind; json parse error: ${(error as Error).message}`);
   }
   const { kind = "", apiVersion = "" } = value ?? {};
   for (const [name, given] of Object.entries({ Kind: kind, apiVersion }))
-    if (given === "") return undecoded(`Object '${name}' is missing in '${text}'`);
-  if (kind === wanted && versions.includes(apiVersion)) return value as T;
+    if (given === "") return formatDecodeError(`Object '${name}' is missing in '${text}'`);
+  if (kind === expectedKind && versions.includes(apiVersion)) return value as T;
   return `Unsupported group version kind: ${kindText(apiVersion, kind)}`;
 }

@@ -18,13 +18,13 @@ const text = (tag: number, value: string): Buffer => element(tag, [Buffer.from(v
 export function selfSigned(): TlsIdentity {
   const { publicKey, privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
   const name = sequence([set([sequence([oid(ORGANIZATION), text(UTF8_STRING_TAG, "Acme Co")])])]);
-  const names = sequence([
+  const alternativeNames = sequence([
     ...["localhost", "example.com"].map((name) => context(DNS_NAME, Buffer.from(name))),
     context(ADDRESS, Buffer.from([127, 0, 0, 1])),
   ]);
   // The fields are: version (2 means v3), serial number, signature algorithm, issuer, validity, subject, public key and
   // extensions.
-  const tbs = sequence([
+  const toBeSigned = sequence([
     context(0, unsigned(Buffer.from([2])), true),
     unsigned(Buffer.from([1])),
     ECDSA_WITH_SHA256,
@@ -32,9 +32,9 @@ export function selfSigned(): TlsIdentity {
     sequence([text(TAG.utcTime, "700101000000Z"), text(TAG.generalizedTime, "20840129160000Z")]),
     name,
     publicKey.export({ format: "der", type: "spki" }),
-    context(3, sequence([sequence([oid(ALTERNATIVE_NAMES), element(TAG.octetString, [names])])]), true),
+    context(3, sequence([sequence([oid(ALTERNATIVE_NAMES), element(TAG.octetString, [alternativeNames])])]), true),
   ]);
-  const der = sequence([tbs, ECDSA_WITH_SHA256, bitString(sign("sha256", tbs, privateKey))]);
+  const der = sequence([toBeSigned, ECDSA_WITH_SHA256, bitString(sign("sha256", toBeSigned, privateKey))]);
   const lines = der.toString("base64").match(/.{1,64}/g) ?? [];
   return {
     cert: `-----BEGIN CERTIFICATE-----\n${lines.join("\n")}\n-----END CERTIFICATE-----\n`,

@@ -12,18 +12,18 @@ import { contentTypeFor } from "../web/types.js";
 import { selfSigned } from "./self-signed.js";
 import { serve } from "./serving.js";
 
-export type AgnhostCommand = (process: Process, words: readonly string[]) => number | Promise<number>;
+export type AgnhostCommand = (process: Process, args: readonly string[]) => number | Promise<number>;
 
 /** The milliseconds after which `liveness` becomes unhealthy. */
 const HEALTHY_MS = 10_000;
 
 export const liveness: AgnhostCommand = (process) => {
-  const since = process.now();
+  const startedAt = process.now();
   return serve(process, [
     [
       8080,
       ({ path, query }) => {
-        const age = process.now() - since;
+        const age = process.now() - startedAt;
         if (path === "/started") return createTextResponse(formatDuration(age));
         if (path === "/healthz")
           return age > HEALTHY_MS ? createTextResponse(`error: ${age / 1000}`, 500) : createTextResponse("ok");
@@ -67,8 +67,8 @@ const CORS_HEADERS = {
   "Access-Control-Allow-Headers": "DNT,X-Mx-ReqToken,Keep-Alive,User-Agent,X-Requested-With,Cache-Control,Content-Type",
 };
 
-export const testWebserver: AgnhostCommand = (process, words) => {
-  const { flags } = readFlags(words, { port: 80 });
+export const testWebserver: AgnhostCommand = (process, args) => {
+  const { flags } = readFlags(args, { port: 80 });
   const handleRequest: WebHandler = ({ path }, child) => {
     const reply = fileReply(child, path);
     return { ...reply, headers: { ...CORS_HEADERS, ...reply.headers } };
@@ -76,14 +76,14 @@ export const testWebserver: AgnhostCommand = (process, words) => {
   return serve(process, [[flags.port, handleRequest]]);
 };
 
-export const serveHostname: AgnhostCommand = async (process, words) => {
-  const { flags } = readFlags(words, { tcp: false, udp: false, http: true, close: false, port: 9376 });
+export const serveHostname: AgnhostCommand = async (process, args) => {
+  const { flags } = readFlags(args, { tcp: false, udp: false, http: true, close: false, port: 9376 });
   if (flags.http && (flags.tcp || flags.udp)) {
     await log(process, "Can't server TCP/UDP mode and HTTP mode at the same time", "F");
     return 1;
   }
   const { hostname, network } = process.machine;
-  const end = async (): Promise<number> => {
+  const waitForExit = async (): Promise<number> => {
     const signal = await trapStopSignals(process)();
     await log(process, `Shutting down after receiving signal: ${signal === "TERM" ? "terminated" : "interrupt"}.\n`);
     await log(process, "Awaiting pod deletion.\n");
@@ -103,7 +103,7 @@ export const serveHostname: AgnhostCommand = async (process, words) => {
     : undefined;
   try {
     await log(process, `Serving on port ${flags.port}.\n`);
-    return await serve(process, flags.http ? [[flags.port, handleRequest]] : [], end);
+    return await serve(process, flags.http ? [[flags.port, handleRequest]] : [], waitForExit);
   } finally {
     close?.();
     udp?.close();
@@ -111,13 +111,13 @@ export const serveHostname: AgnhostCommand = async (process, words) => {
 };
 
 /** Matches variables such as `SERVE_PORT_8080` and `SERVE_TLS_PORT_8443`. */
-const PORT = /^SERVE_(?:TCP_|(TLS_))?PORT_(\d+)$/;
+const TCP_PORT_VARIABLE = /^SERVE_(?:TCP_|(TLS_))?PORT_(\d+)$/;
 
-const UDP_PORT = /^SERVE_UDP_PORT_(\d+)$/;
+const UDP_PORT_VARIABLE = /^SERVE_UDP_PORT_(\d+)$/;
 
 /** Serves the value of each `SERVE_…PORT_<n>` environment variable on port n. */
-export const porter: AgnhostCommand = async (process, words) => {
-  const { flags } = readFlags(words, { "json-response": false });
+export const porter: AgnhostCommand = async (process, args) => {
+  const { flags } = readFlags(args, { "json-response": false });
   const { env, files } = process;
   const cert = env.get("CERT_FILE");
   const key = env.get("KEY_FILE");
@@ -125,7 +125,7 @@ export const porter: AgnhostCommand = async (process, words) => {
   const getIdentity = (): TlsIdentity =>
     (identity ??= cert && key ? { cert: files.read(cert), key: files.read(key) } : selfSigned());
   const sites = [...env].flatMap(([name, value]): (readonly [number, WebHandler, TlsIdentity?])[] => {
-    const [, isSecure, port] = PORT.exec(name) ?? [];
+    const [, isSecure, port] = TCP_PORT_VARIABLE.exec(name) ?? [];
     const handleRequest: WebHandler = ({ method }) =>
       flags["json-response"]
         ? createTextResponse(marshalJson({ Method: method, Body: value }), 200, { "Content-Type": "application/json" })
@@ -133,7 +133,7 @@ export const porter: AgnhostCommand = async (process, words) => {
     return port === undefined ? [] : [[Number(port), handleRequest, isSecure ? getIdentity() : undefined]];
   });
   for (const [name, value] of env) {
-    const [, port] = UDP_PORT.exec(name) ?? [];
+    const [, port] = UDP_PORT_VARIABLE.exec(name) ?? [];
     if (port === undefined) continue;
     // The socket is never closed here, because the container closes it when this main program exits.
     const socket = process.machine.network.bind(

@@ -29,8 +29,8 @@ export function fetchFromApi(process: Process, path: string, token?: string): Pr
   );
 }
 
-export const inClusterClient: AgnhostCommand = async (process, words) => {
-  const { flags } = readFlags(words, { "poll-interval": 30 });
+export const inClusterClient: AgnhostCommand = async (process, args) => {
+  const { flags } = readFlags(args, { "poll-interval": 30 });
   const logLine = (text: string, level: "I" | "E" = "I"): Promise<void> => log(process, text, level, "main.go:61");
   await logLine("started");
   for (;;) {
@@ -55,21 +55,21 @@ interface AccountClaims {
   readonly exp: number;
 }
 
-const decoded = <T>(part = ""): T => JSON.parse(Buffer.from(part, "base64url").toString()) as T;
+const decodeJwtPart = <T>(part = ""): T => JSON.parse(Buffer.from(part, "base64url").toString()) as T;
 
 /** Verifies a token against its issuer's discovery documents, as go-oidc does. Throws an error with the reason. */
 async function validate(process: Process, token: string, audience: string): Promise<void> {
   const [head, body, signature] = token.split(".");
-  const { iss, aud, exp } = decoded<AccountClaims>(body);
-  const { alg, kid } = decoded<{ alg: string; kid: string }>(head);
+  const { iss, aud, exp } = decodeJwtPart<AccountClaims>(body);
+  const { alg, kid } = decodeJwtPart<{ alg: string; kid: string }>(head);
   await log(process, `OK: got issuer ${iss}`);
   const { status, text } = await fetchWithToken(process, `${iss}/.well-known/openid-configuration`);
   if (status !== 200) throw new Error(`${status}: ${text}`);
-  const { issuer, jwks_uri: keysAt } = JSON.parse(text) as { issuer: string; jwks_uri: string };
+  const { issuer, jwks_uri: jwksUrl } = JSON.parse(text) as { issuer: string; jwks_uri: string };
   if (issuer !== iss)
     throw new Error(`oidc: issuer did not match the issuer returned by provider, expected "${iss}" got "${issuer}"`);
   await log(process, `OK: Constructed OIDC provider for issuer ${iss}`);
-  const { keys } = JSON.parse((await fetchWithToken(process, keysAt)).text) as {
+  const { keys } = JSON.parse((await fetchWithToken(process, jwksUrl)).text) as {
     keys: (JsonWebKey & { kid: string })[];
   };
   const jwk = keys.find((key) => key.kid === kid);
@@ -86,8 +86,8 @@ async function validate(process: Process, token: string, audience: string): Prom
   await log(process, "OK: Got valid claims from token!");
 }
 
-export const issuerDiscovery: AgnhostCommand = async (process, words) => {
-  const { flags } = readFlags(words, { "token-path": "", audience: "" });
+export const issuerDiscovery: AgnhostCommand = async (process, args) => {
+  const { flags } = readFlags(args, { "token-path": "", audience: "" });
   const token = read(process, flags["token-path"]);
   await log(process, "OK: Got token");
   await log(process, "validating with in-cluster discovery");

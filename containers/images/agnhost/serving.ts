@@ -13,17 +13,17 @@ const UNHANDLED_SIGNAL_CODE = 2;
 export async function serve(
   process: Process,
   ports: Iterable<readonly [port: number, answer: WebHandler, identity?: TlsIdentity]>,
-  end = async (): Promise<number> => (await trapStopSignals(process)()) && UNHANDLED_SIGNAL_CODE,
+  waitForExit = async (): Promise<number> => (await trapStopSignals(process)()) && UNHANDLED_SIGNAL_CODE,
 ): Promise<number> {
-  const closing: (() => void)[] = [];
+  const closeFunctions: (() => void)[] = [];
   try {
-    for (const [port, answer, identity] of ports) closing.push(serveHttp(process, port, answer, { identity }));
-    return await end();
+    for (const [port, answer, identity] of ports) closeFunctions.push(serveHttp(process, port, answer, { identity }));
+    return await waitForExit();
   } catch (error) {
     if (!(error instanceof SystemError)) throw error;
     await log(process, `listen tcp: bind: ${error.message.toLowerCase()}`, "F");
     return 1;
   } finally {
-    for (const close of closing) close();
+    for (const close of closeFunctions) close();
   }
 }

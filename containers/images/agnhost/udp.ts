@@ -36,7 +36,7 @@ export async function serveUdp(process: Process, port: number): Promise<() => vo
 /** A UDP request got no reply. */
 export class UdpError extends Error {}
 
-const LIMIT_MS = 5000;
+const REPLY_TIMEOUT_MS = 5000;
 
 /** Sends a datagram and returns the reply, or undefined if nothing listens. Throws on a timeout or a SystemError. */
 export async function exchangeByUdp(
@@ -44,13 +44,13 @@ export async function exchangeByUdp(
   address: string,
   port: number,
   text: string,
-  limit: number | undefined,
+  timeoutMs: number | undefined,
 ): Promise<Uint8Array | undefined> {
   const stream = connectUdp(process, address, port);
   const { input, output } = wrapConnection(process, stream, address);
   try {
     await output.write(text);
-    return await withTimeout(process, limit, input.read());
+    return await withTimeout(process, timeoutMs, input.read());
   } finally {
     stream.destroy();
   }
@@ -65,7 +65,7 @@ export async function dialUdp(process: Process, host: string, port: number, text
       `reading from udp connection failed. err:'read udp ${process.machine.network.address}->${address}:${port}: ${reason}'`,
     );
   try {
-    const answer = await exchangeByUdp(process, address, port, text, LIMIT_MS);
+    const answer = await exchangeByUdp(process, address, port, text, REPLY_TIMEOUT_MS);
     if (answer) return Buffer.from(answer).toString();
   } catch (error) {
     if (error instanceof OperationTimeoutError) throw readError("i/o timeout");

@@ -43,26 +43,26 @@ export interface RedisCommand {
   readonly run: RedisHandler;
 }
 
-const KEY = /^(?:key|source|destination)$/;
+const KEY_PARAMETER = /^(?:key|source|destination)$/;
 
 export function buildCommandTable(groups: readonly CommandGroup[]): ReadonlyMap<string, RedisCommand> {
-  const all = new Map<string, RedisCommand>();
+  const commands = new Map<string, RedisCommand>();
   for (const group of groups)
     for (const kind of ["reads", "writes", "open"] as const)
       for (const [usage, run] of Object.entries(group[kind] ?? {})) {
         const [name, ...words] = usage.split(" ");
         const isVariadic = words.at(-1) === "...";
         const min = words.length - Number(isVariadic);
-        all.set(name, {
+        commands.set(name, {
           name,
           min,
           max: isVariadic ? Number.POSITIVE_INFINITY : min,
           kind,
-          hasKey: KEY.test(words[0] ?? ""),
+          hasKey: KEY_PARAMETER.test(words[0] ?? ""),
           run,
         });
       }
-  return all;
+  return commands;
 }
 
 export const syntaxError = (): RedisError => new RedisError("ERR syntax error");
@@ -109,10 +109,10 @@ export function parseCommandOptions(
     const name = words[i].toUpperCase();
     if (!Object.hasOwn(arities, name) && isRealOption(name)) throw unsimulatedError(`the option ${name}`);
     // Infinity makes an unknown option fail the next check.
-    const count = Object.hasOwn(arities, name) ? arities[name] : Number.POSITIVE_INFINITY;
-    if (i + count >= words.length) throw syntaxError();
-    found.set(name, words.slice(i + 1, i + 1 + count));
-    i += count;
+    const valueCount = Object.hasOwn(arities, name) ? arities[name] : Number.POSITIVE_INFINITY;
+    if (i + valueCount >= words.length) throw syntaxError();
+    found.set(name, words.slice(i + 1, i + 1 + valueCount));
+    i += valueCount;
   }
   return found;
 }

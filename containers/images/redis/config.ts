@@ -53,7 +53,7 @@ const ONLY_STORED: Readonly<Record<string, RegExp>> = {
   "protected-mode": /^no$/,
   timeout: /^0$/,
 };
-const UNITS: Readonly<Record<string, number>> = {
+const BYTES_PER_UNIT: Readonly<Record<string, number>> = {
   "": 1,
   b: 1,
   k: 1000,
@@ -63,7 +63,7 @@ const UNITS: Readonly<Record<string, number>> = {
   g: 1e9,
   gb: 1024 ** 3,
 };
-const SIZES = new Set(["maxmemory", "repl-backlog-size"]);
+const SIZE_SETTINGS = new Set(["maxmemory", "repl-backlog-size"]);
 /** Settings that accumulate when repeated. */
 const CUMULATIVE_SETTINGS = new Set(["save"]);
 
@@ -72,15 +72,15 @@ const normalizeName = (word: string): string => word.toLowerCase().replace("slav
 
 /** Normalizes a value: a size such as `2mb` becomes bytes. */
 function normalizeValue(name: string, text: string): string {
-  const [, number, unit = ""] = SIZES.has(name) ? (/^(\d+)([a-z]*)$/i.exec(text) ?? []) : [];
-  return number === undefined ? text : String(Number(number) * (UNITS[unit.toLowerCase()] ?? 1));
+  const [, number, unit = ""] = SIZE_SETTINGS.has(name) ? (/^(\d+)([a-z]*)$/i.exec(text) ?? []) : [];
+  return number === undefined ? text : String(Number(number) * (BYTES_PER_UNIT[unit.toLowerCase()] ?? 1));
 }
 
 const unquote = (word: string): string => word.replace(/^(["'])(.*)\1$/s, "$2");
 
 export class RedisConfig {
   private readonly values = new Map(Object.entries(DEFAULTS));
-  private readonly given = new Set<string>();
+  private readonly explicitNames = new Set<string>();
 
   get(name: string): string {
     return this.values.get(normalizeName(name)) ?? "";
@@ -99,7 +99,7 @@ export class RedisConfig {
   ignored(): string[] {
     const isIgnored = (name: string): boolean =>
       !Object.hasOwn(DEFAULTS, name) || (Object.hasOwn(ONLY_STORED, name) && !ONLY_STORED[name].test(this.get(name)));
-    return [...this.given].filter(isIgnored);
+    return [...this.explicitNames].filter(isIgnored);
   }
 
   /** Lists the names and values that match a pattern. Renamed settings appear under both names. */
@@ -115,8 +115,9 @@ export class RedisConfig {
   private put(word: string, words: readonly string[]): void {
     const name = normalizeName(word);
     const text = words.map(unquote).join(" ");
-    const before = CUMULATIVE_SETTINGS.has(name) && this.given.has(name) && text !== "" ? `${this.get(name)} ` : "";
-    this.given.add(name);
+    const before =
+      CUMULATIVE_SETTINGS.has(name) && this.explicitNames.has(name) && text !== "" ? `${this.get(name)} ` : "";
+    this.explicitNames.add(name);
     this.set(name, before + text);
   }
 

@@ -1,7 +1,7 @@
 /** Formats replies as redis-cli does. Source: redis-cli.c, cliFormatReplyTTY and cliFormatReplyRaw. */
 import { RedisError, type RedisReply, StatusReply } from "./protocol.js";
 
-const LETTERS: Readonly<Record<string, string>> = {
+const ESCAPES: Readonly<Record<string, string>> = {
   "\n": "\\n",
   "\r": "\\r",
   "\t": "\\t",
@@ -13,7 +13,7 @@ const LETTERS: Readonly<Record<string, string>> = {
 
 /** Quotes a string, escaping `"`, `\` and every byte that is not printable ASCII. */
 const quoted = (text: string): string =>
-  `"${text.replace(/[^ !#-[\]-~]/g, (letter) => LETTERS[letter] ?? `\\x${letter.charCodeAt(0).toString(16).padStart(2, "0")}`)}"`;
+  `"${text.replace(/[^ !#-[\]-~]/g, (letter) => ESCAPES[letter] ?? `\\x${letter.charCodeAt(0).toString(16).padStart(2, "0")}`)}"`;
 
 /** Formats a reply for a terminal. `indent` precedes every line but the first. */
 export function formatReply(reply: RedisReply, indent = ""): string {

@@ -7,9 +7,9 @@ type InfoSection = Readonly<Record<string, string | number>>;
 const seconds = (ms: number): number => Math.floor(ms / 1000);
 
 /** Formats a size, such as `1.05M`. */
-function human(bytes: number): string {
-  const unit = Math.min(3, Math.floor(Math.log2(Math.max(1, bytes)) / 10));
-  return unit === 0 ? `${bytes}B` : `${(bytes / 1024 ** unit).toFixed(2)}${" KMG"[unit]}`;
+function formatBytes(bytes: number): string {
+  const powerOf1024 = Math.min(3, Math.floor(Math.log2(Math.max(1, bytes)) / 10));
+  return powerOf1024 === 0 ? `${bytes}B` : `${(bytes / 1024 ** powerOf1024).toFixed(2)}${" KMG"[powerOf1024]}`;
 }
 
 /** How often a master pings its replicas. Only used in the report. Source: repl-ping-replica-period. */
@@ -18,7 +18,7 @@ const PING_SECONDS = 10;
 function replication({ link, stream, replicas, process, config }: RedisServer): InfoSection {
   const now = process.now();
   const isUp = link.state === "connected";
-  const main = link.master && {
+  const replicaFields = link.master && {
     master_host: link.master.host,
     master_port: link.master.port,
     master_link_status: isUp ? "up" : "down",
@@ -33,17 +33,17 @@ function replication({ link, stream, replicas, process, config }: RedisServer): 
     slave_read_only: config.get("replica-read-only") === "no" ? 0 : 1,
     replica_announced: 1,
   };
-  const list = replicas
+  const replicaEntries = replicas
     .list()
     .map(({ session, port, acknowledged }, i) => [
       `slave${i}`,
       `ip=${session.host},port=${port},state=online,offset=${acknowledged},lag=0`,
     ]);
   return {
-    role: main ? "slave" : "master",
-    ...main,
-    connected_slaves: list.length,
-    ...Object.fromEntries(list),
+    role: replicaFields ? "slave" : "master",
+    ...replicaFields,
+    connected_slaves: replicaEntries.length,
+    ...Object.fromEntries(replicaEntries),
     master_failover_state: "no-failover",
     master_replid: stream.id,
     master_replid2: stream.formerId,
@@ -81,10 +81,10 @@ const SECTIONS: Readonly<Record<string, (server: RedisServer) => InfoSection>> =
   }),
   Memory: ({ dataSize: memory, totalMemory: used, config }) => ({
     used_memory: used,
-    used_memory_human: human(used),
+    used_memory_human: formatBytes(used),
     used_memory_dataset: memory,
     maxmemory: config.get("maxmemory"),
-    maxmemory_human: human(Number(config.get("maxmemory"))),
+    maxmemory_human: formatBytes(Number(config.get("maxmemory"))),
     maxmemory_policy: config.get("maxmemory-policy"),
   }),
   Persistence: ({ disk, config }) => ({
@@ -121,9 +121,9 @@ const ALL = /^(?:all|default|everything)$/i;
 export function info(server: RedisServer, names: readonly string[]): string {
   const isSelected = (section: string): boolean =>
     names.length === 0 || names.some((name) => ALL.test(name) || name.toLowerCase() === section.toLowerCase());
-  const shown = Object.entries(SECTIONS).flatMap(([section, tell]) => {
+  const shown = Object.entries(SECTIONS).flatMap(([section, getFields]) => {
     if (!isSelected(section)) return [];
-    const lines = Object.entries(tell(server)).map(([name, value]) => `${name}:${value}\r\n`);
+    const lines = Object.entries(getFields(server)).map(([name, value]) => `${name}:${value}\r\n`);
     return [`# ${section}\r\n${lines.join("")}`];
   });
   return shown.join("\r\n");

@@ -25,9 +25,9 @@ const OVERHEAD = 16;
 
 /** Estimates the memory that the values use, in bytes. */
 export function estimateBytes(words: Iterable<string | number>): number {
-  let weight = 0;
-  for (const word of words) weight += OVERHEAD + (typeof word === "string" ? word.length : 0);
-  return weight;
+  let bytes = 0;
+  for (const word of words) bytes += OVERHEAD + (typeof word === "string" ? word.length : 0);
+  return bytes;
 }
 
 function sizeOf(data: RedisData): number {
@@ -41,7 +41,7 @@ const isEmpty = (data: RedisData): boolean =>
 
 export class RedisKeyspace {
   private readonly items = new Map<string, RedisEntry>();
-  private expiring = 0;
+  private expiringKeyCount = 0;
   /** The estimated memory use in bytes. */
   size = 0;
   /** Incremented by every change. */
@@ -58,14 +58,14 @@ export class RedisKeyspace {
 
   /** The items that have not expired. */
   entries(): Map<string, RedisEntry> {
-    if (this.expiring > 0) for (const key of this.items.keys()) this.find(key);
+    if (this.expiringKeyCount > 0) for (const key of this.items.keys()) this.find(key);
     return this.items;
   }
 
   /** The number of keys with an expiry. */
   get withExpiry(): number {
     this.entries();
-    return this.expiring;
+    return this.expiringKeyCount;
   }
 
   private getTyped<T extends RedisData>(key: string, type: new () => T): T | undefined {
@@ -89,7 +89,7 @@ export class RedisKeyspace {
   put(key: string, data: RedisData, until?: number): void {
     this.drop(key);
     this.items.set(key, { data, until });
-    if (until !== undefined) this.expiring++;
+    if (until !== undefined) this.expiringKeyCount++;
     this.size += estimateBytes([key]) + sizeOf(data);
     this.changes++;
   }
@@ -112,7 +112,7 @@ export class RedisKeyspace {
   expire(key: string, until: number | undefined): boolean {
     const item = this.find(key);
     if (!item) return false;
-    this.expiring += Number(until !== undefined) - Number(item.until !== undefined);
+    this.expiringKeyCount += Number(until !== undefined) - Number(item.until !== undefined);
     item.until = until;
     this.changes++;
     return true;
@@ -130,12 +130,12 @@ export class RedisKeyspace {
     this.changes += this.items.size;
     this.items.clear();
     this.size = 0;
-    this.expiring = 0;
+    this.expiringKeyCount = 0;
   }
 
   private removeEntry(key: string, { data, until }: RedisEntry): void {
     this.items.delete(key);
     this.size -= estimateBytes([key]) + sizeOf(data);
-    if (until !== undefined) this.expiring--;
+    if (until !== undefined) this.expiringKeyCount--;
   }
 }

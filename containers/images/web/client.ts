@@ -35,12 +35,12 @@ export async function fetchPage(
   url: URL,
   requestOptions: Pick<HttpRequest, "trust" | "body"> & { readonly headers?: HttpRequest["headers"] } = {},
 ): Promise<WebPage> {
-  const size = requestOptions.body ? { "Content-Length": String(requestOptions.body.length) } : {};
+  const lengthHeader = requestOptions.body ? { "Content-Length": String(requestOptions.body.length) } : {};
   const defaultHeaders = Object.entries({
     Host: url.host,
     "User-Agent": "Go-http-client/1.1",
     Connection: "close",
-    ...size,
+    ...lengthHeader,
   });
   const reply = await sendRequest(process, {
     method: requestOptions.body ? "POST" : "GET",

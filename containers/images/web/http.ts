@@ -43,7 +43,7 @@ export type WebHandler = (request: WebRequest, process: Process) => WebResponse 
 /** The largest body of a request. */
 const MAX_BODY_BYTES = 32 * 1024 * 1024;
 
-const decoded = (text: string): string => {
+const decodeIfValid = (text: string): string => {
   try {
     return decodeURIComponent(text);
   } catch {
@@ -80,7 +80,7 @@ function toWebRequest(message: IncomingMessage, body: Buffer): WebRequest {
   return {
     method,
     target: url,
-    path: decoded(path),
+    path: decodeIfValid(path),
     query: new URLSearchParams(query),
     headers,
     get fields() {
@@ -142,8 +142,10 @@ export function serveHttp(
   });
   server.keepAliveTimeout = 0;
   const acceptPlain = (connection: Duplex): void => void server.emit("connection", connection);
-  const begin = identity ? createTlsAcceptor(identity, acceptPlain, isMixed ? acceptPlain : undefined) : acceptPlain;
-  return acceptConnections(process, port, begin);
+  const onConnection = identity
+    ? createTlsAcceptor(identity, acceptPlain, isMixed ? acceptPlain : undefined)
+    : acceptPlain;
+  return acceptConnections(process, port, onConnection);
 }
 
 /** Serves until a signal stops the program. */
@@ -151,12 +153,12 @@ export async function serveUntilStopped(
   process: Process,
   port: number,
   handler: WebHandler,
-  code = 0,
+  exitCode = 0,
 ): Promise<number> {
   const close = serveHttp(process, port, handler);
   try {
     await trapStopSignals(process)();
-    return code;
+    return exitCode;
   } finally {
     close();
   }

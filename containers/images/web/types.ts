@@ -22,6 +22,6 @@ const TYPES: Readonly<Record<string, string>> = {
 
 /** Returns a file's content type, or undefined for an unknown extension. */
 export function contentTypeFor(path: string): string | undefined {
-  const end = path.slice(path.lastIndexOf(".") + 1).toLowerCase();
-  return Object.hasOwn(TYPES, end) ? TYPES[end] : undefined;
+  const extension = path.slice(path.lastIndexOf(".") + 1).toLowerCase();
+  return Object.hasOwn(TYPES, extension) ? TYPES[extension] : undefined;
 }

@@ -4,7 +4,7 @@ import type { Handle, ProcessFiles, Stat } from "../../files/files.js";
 import type { Process } from "../../program.js";
 import { printError, tryOrReport } from "../complain.js";
 
-const CHUNK = 262_144;
+const CHUNK_BYTES = 262_144;
 
 export const join = (folder: string, name: string): string =>
   folder.endsWith("/") ? folder + name : `${folder}/${name}`;
@@ -47,7 +47,7 @@ export interface CopyFileOptions {
 }
 
 async function copyBytes(process: Process, from: Handle, to: Handle): Promise<void> {
-  for (let bytes = from.read(CHUNK); bytes.length > 0; bytes = from.read(CHUNK)) {
+  for (let bytes = from.read(CHUNK_BYTES); bytes.length > 0; bytes = from.read(CHUNK_BYTES)) {
     to.write(bytes);
     await process.turn();
   }
@@ -102,9 +102,10 @@ async function copyFile(
 /** Whether a path is, or would be, below a folder. */
 function isBelow(files: ProcessFiles, path: string, folder: string): boolean {
   // Check the path itself if it exists, and otherwise its parent.
-  const parent = files.kind(path) ? path : path.replace(/\/+$/, "").replace(/[^/]+$/, "") || ".";
+  const pathToCheck = files.kind(path) ? path : path.replace(/\/+$/, "").replace(/[^/]+$/, "") || ".";
   return (
-    files.kind(parent) !== undefined && `${files.real(parent)}/`.startsWith(`${files.real(folder).replace(/\/$/, "")}/`)
+    files.kind(pathToCheck) !== undefined &&
+    `${files.real(pathToCheck)}/`.startsWith(`${files.real(folder).replace(/\/$/, "")}/`)
   );
 }
 

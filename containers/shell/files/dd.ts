@@ -7,7 +7,7 @@ import { formatHumanSize, parseSize } from "../sizes.js";
 import { openInput, openOutputFile } from "../streams.js";
 import { parseCount } from "../text/numbers.js";
 
-const KEYS = ["if", "of", "bs", "ibs", "obs", "count", "skip", "seek", "conv", "iflag", "oflag", "status"];
+const OPERAND_NAMES = ["if", "of", "bs", "ibs", "obs", "count", "skip", "seek", "conv", "iflag", "oflag", "status"];
 /** The largest block, as it is held in memory. */
 const MAX_BLOCK_SIZE = 64 * 1024 * 1024;
 
@@ -15,7 +15,7 @@ function parseOperands(args: readonly string[]): ReadonlyMap<string, string> {
   const found = new Map<string, string>();
   for (const word of args.slice(1)) {
     const [key, value] = word.split(/=(.*)/s);
-    if (!KEYS.includes(key) || value === undefined) throw new UsageError(`invalid argument '${word}'`);
+    if (!OPERAND_NAMES.includes(key) || value === undefined) throw new UsageError(`invalid argument '${word}'`);
     found.set(key, value);
   }
   return found;
@@ -49,24 +49,24 @@ async function* readBlocks(process: Process, path: string, size: number): AsyncG
 function openOutput(
   process: Process,
   path: string | undefined,
-  from: number,
+  offset: number,
   keepsRest: boolean,
 ): { write(bytes: Uint8Array): void | Promise<void>; close(): void } {
   if (path === undefined || path.startsWith("/dev/")) return openOutputFile(process, path ?? "-");
   const handle = process.files.open(path, { write: true, create: true });
-  if (!keepsRest) handle.truncate(from);
-  handle.seek(from);
+  if (!keepsRest) handle.truncate(offset);
+  handle.seek(offset);
   return handle;
 }
 
 export const dd: Program = async (process) => {
   const settings = parseOperands(process.args);
-  const numberOperand = (key: string, otherwise: number): number =>
-    settings.has(key) ? parseCount(settings.get(key) ?? "") : otherwise;
+  const numberOperand = (key: string, defaultValue: number): number =>
+    settings.has(key) ? parseCount(settings.get(key) ?? "") : defaultValue;
   const size = numberOperand("bs", numberOperand("ibs", 512));
   if (size < 1 || size > MAX_BLOCK_SIZE)
     throw new UsageError(`invalid number '${settings.get("bs") ?? settings.get("ibs")}'`);
-  const max = numberOperand("count", Number.POSITIVE_INFINITY);
+  const maxBlocks = numberOperand("count", Number.POSITIVE_INFINITY);
   const skip = numberOperand("skip", 0);
   const seek = numberOperand("seek", 0);
   const started = process.now();
@@ -79,14 +79,14 @@ export const dd: Program = async (process) => {
   let partialBlocks = 0;
   let bytes = 0;
   let blocksRead = 0;
-  if (max > 0)
+  if (maxBlocks > 0)
     for await (const block of readBlocks(process, source, size)) {
       if (blocksRead++ < skip) continue;
       await output.write(block);
       bytes += block.length;
       if (block.length === size) fullBlocks++;
       else partialBlocks++;
-      if (fullBlocks + partialBlocks >= max) break;
+      if (fullBlocks + partialBlocks >= maxBlocks) break;
     }
   output.close();
   const status = settings.get("status");

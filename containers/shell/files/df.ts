@@ -21,10 +21,10 @@ function usedPercent({ size, used }: MountInfo, round: (value: number) => number
 function formatBusyboxTable(mounts: readonly MountInfo[], options: CommandOptions): string {
   const size = (bytes: number): string =>
     (options.has("h") ? formatHumanSize(bytes) : String(Math.ceil(bytes / blockSize(options)))).padStart(9);
-  const blocks = options.has("h") ? "     Size" : options.has("m") ? "1M-blocks" : "1K-blocks";
+  const sizeHeading = options.has("h") ? "     Size" : options.has("m") ? "1M-blocks" : "1K-blocks";
   const typeHeading = options.has("T") ? "Type       " : "";
   const percentHeading = options.has("P") ? "Capacity" : "Use%";
-  const head = `Filesystem           ${typeHeading}${blocks}      Used Available ${percentHeading} Mounted on\n`;
+  const head = `Filesystem           ${typeHeading}${sizeHeading}      Used Available ${percentHeading} Mounted on\n`;
   const rows = mounts.map((mount) => {
     // Without -P, a device name that is too long for its column gets its own line.
     const device =
@@ -40,11 +40,13 @@ function formatBusyboxTable(mounts: readonly MountInfo[], options: CommandOption
 function formatGnuTable(mounts: readonly MountInfo[], options: CommandOptions): string {
   const size = (bytes: number): string =>
     options.has("h") ? formatGnuSize(bytes) : String(Math.ceil(bytes / blockSize(options)));
-  const blocks = options.has("h") ? "Size" : `${options.has("P") ? "1024" : options.has("m") ? "1M" : "1K"}-blocks`;
+  const sizeHeading = options.has("h")
+    ? "Size"
+    : `${options.has("P") ? "1024" : options.has("m") ? "1M" : "1K"}-blocks`;
   const head = [
     "Filesystem",
     "Type",
-    blocks,
+    sizeHeading,
     "Used",
     options.has("h") ? "Avail" : "Available",
     options.has("P") ? "Capacity" : "Use%",
@@ -65,12 +67,12 @@ function formatGnuTable(mounts: readonly MountInfo[], options: CommandOptions): 
   const minWidths = [14, 4, 5, 5, 5, 4, 0];
   const table = [head, ...rows];
   const widths = minWidths.map((width, i) => Math.max(width, ...table.map((row) => row[i].length)));
-  const cell = (text: string, i: number): string => {
+  const padCell = (text: string, i: number): string => {
     if (i === MOUNT_POINT_COLUMN) return text;
     return i <= TYPE_COLUMN ? text.padEnd(widths[i]) : text.padStart(widths[i]);
   };
   const isColumnVisible = (_: string, i: number): boolean => i !== TYPE_COLUMN || options.has("T");
-  return table.map((row) => `${row.map(cell).filter(isColumnVisible).join(" ")}\n`).join("");
+  return table.map((row) => `${row.map(padCell).filter(isColumnVisible).join(" ")}\n`).join("");
 }
 
 /** Returns the mounts to show, with undefined for each operand whose error was reported. */

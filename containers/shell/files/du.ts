@@ -28,8 +28,8 @@ class DiskUsage {
       let bytes = this.options.has("b") ? stat.size : stat.kind === "link" ? 0 : roundUpToBlocks(stat.size);
       const isFolder = stat.kind === "directory";
       if (isFolder) for (const name of files.names(path)) bytes += await this.measure(join(path, name), depth + 1);
-      const max = this.options.has("s") ? 0 : Number(this.options.value("d") ?? Number.POSITIVE_INFINITY);
-      if (depth <= max && (isFolder || depth === 0 || this.options.has("a")))
+      const maxDepth = this.options.has("s") ? 0 : Number(this.options.value("d") ?? Number.POSITIVE_INFINITY);
+      if (depth <= maxDepth && (isFolder || depth === 0 || this.options.has("a")))
         await this.process.stdout.write(`${this.formatSize(bytes)}\t${path}\n`);
       return bytes;
     });

@@ -7,14 +7,14 @@ interface VisitContext {
   readonly process: Process;
   readonly walk: FindWalk;
   readonly predicate: FindPredicate;
-  readonly top: string;
+  readonly startPath: string;
   readonly followLinks: boolean;
   /** Folders that the search does not enter. */
   readonly excluded: ReadonlySet<string>;
 }
 
 async function visit(context: VisitContext, path: string, depth: number): Promise<void> {
-  const { process, walk, predicate, top, followLinks: follow, excluded } = context;
+  const { process, walk, predicate, startPath, followLinks: follow, excluded } = context;
   const { files } = process;
   await process.turn();
   const stat = await tryOrReport(process, path, () =>
@@ -25,7 +25,7 @@ async function visit(context: VisitContext, path: string, depth: number): Promis
     return;
   }
   const evaluate = async (): Promise<void> => {
-    if (depth >= walk.minDepth) await predicate({ path, stat, depth, startPath: top });
+    if (depth >= walk.minDepth) await predicate({ path, stat, depth, startPath: startPath });
   };
   walk.isPruned = false;
   if (!walk.isDepthFirst) await evaluate();
@@ -46,12 +46,12 @@ async function visit(context: VisitContext, path: string, depth: number): Promis
 }
 
 export const find: Program = async (process) => {
-  const words = process.args.slice(1);
-  const followLinks = words[0] === "-L" || words.includes("-follow");
-  if (/^-[HLP]$/.test(words[0] ?? "")) words.shift();
+  const args = process.args.slice(1);
+  const followLinks = args[0] === "-L" || args.includes("-follow");
+  if (/^-[HLP]$/.test(args[0] ?? "")) args.shift();
   // The expression starts at the first option, `!` or `(`. The arguments before it are paths.
-  const first = words.findIndex((word) => /^-.|^[!(]$/.test(word));
-  const paths = first < 0 ? words.splice(0) : words.splice(0, first);
+  const expressionStart = args.findIndex((word) => /^-.|^[!(]$/.test(word));
+  const paths = expressionStart < 0 ? args.splice(0) : args.splice(0, expressionStart);
   const walk: FindWalk = {
     maxDepth: Number.POSITIVE_INFINITY,
     minDepth: 0,
@@ -62,13 +62,13 @@ export const find: Program = async (process) => {
     code: 0,
     finalizers: [],
   };
-  const predicate = readExpression(process, words, walk);
+  const predicate = readExpression(process, args, walk);
   // With -xdev, do not enter mount points, except those that are starting points.
   const excludedDirs = new Set(walk.isOneDevice ? process.files.mounts().map(({ path }) => path) : []);
   for (const path of paths.length > 0 ? paths : ["."]) {
     if (walk.shouldQuit) break;
     excludedDirs.delete(process.files.kind(path) ? process.files.real(path) : "");
-    await visit({ process, walk, predicate, top: path, followLinks, excluded: excludedDirs }, path, 0);
+    await visit({ process, walk, predicate, startPath: path, followLinks, excluded: excludedDirs }, path, 0);
   }
   for (const flush of walk.finalizers) await flush();
   return walk.code;

@@ -32,10 +32,10 @@ async function convert(process: Process, path: string, options: CommandOptions, 
 }
 
 const createGzipCommand =
-  (letters: string): Program =>
+  (impliedFlags: string): Program =>
   async (process) => {
     const options = readOptions(
-      [...process.args.slice(0, 1), ...(letters === "" ? [] : [`-${letters}`]), ...process.args.slice(1)],
+      [...process.args.slice(0, 1), ...(impliedFlags === "" ? [] : [`-${impliedFlags}`]), ...process.args.slice(1)],
       OPTIONS,
     );
     const decompress = options.has("d") || options.has("t");

@@ -33,19 +33,19 @@ export const install: Program = async (process) => {
     });
   const folder = options.value("t");
   const sources = folder === undefined ? options.rest.slice(0, -1) : options.rest;
-  const last = folder ?? options.rest.at(-1);
-  if (last === undefined || sources.length === 0) throw new UsageError("missing file operand");
+  const destination = folder ?? options.rest.at(-1);
+  if (destination === undefined || sources.length === 0) throw new UsageError("missing file operand");
   let code = 0;
   for (const from of sources) {
     const to =
-      folder !== undefined || sources.length > 1 || files.kind(last) === "directory"
-        ? join(last, baseName(from))
-        : last;
+      folder !== undefined || sources.length > 1 || files.kind(destination) === "directory"
+        ? join(destination, baseName(from))
+        : destination;
     const parentFolder = to.replace(/\/+[^/]*$/, "");
     if (options.has("D") && parentFolder !== to && parentFolder !== "") makeFolders(files, parentFolder);
-    const copied = await copy(process, from, to, { follow: true, force: true, preserve: options.has("p") });
-    if (copied === 0) applyAttributes(to);
-    code = Math.max(code, copied);
+    const copyExitCode = await copy(process, from, to, { follow: true, force: true, preserve: options.has("p") });
+    if (copyExitCode === 0) applyAttributes(to);
+    code = Math.max(code, copyExitCode);
   }
   return code;
 };

@@ -14,11 +14,11 @@ export const ln: Program = async (process) => {
   const { rest } = options;
   if (rest.length === 0) throw new UsageError("missing file operand");
   // with only one name, the link goes into the working directory
-  const [targets, last] = rest.length === 1 ? [rest, "."] : [rest.slice(0, -1), rest[rest.length - 1]];
-  const isLink = lstatIfExists(files, last)?.kind === "link";
-  const intoFolder = files.kind(last) === "directory" && !options.has("T") && !(options.has("n") && isLink);
+  const [targets, destination] = rest.length === 1 ? [rest, "."] : [rest.slice(0, -1), rest[rest.length - 1]];
+  const isLink = lstatIfExists(files, destination)?.kind === "link";
+  const intoFolder = files.kind(destination) === "directory" && !options.has("T") && !(options.has("n") && isLink);
   const isSoft = options.has("s");
-  const pathOf = (target: string): string => (intoFolder ? join(last, baseName(target)) : last);
+  const pathOf = (target: string): string => (intoFolder ? join(destination, baseName(target)) : destination);
   return forEachOperand(
     process,
     targets,

@@ -23,10 +23,10 @@ const OPTIONS = `
   1CxLHFplnsSXctukgoGUw:T:
 `;
 const GNU_OPTIONS = "B,ignore-backups --time-style: mNZ";
-const HALF_A_YEAR = (3600 * 24 * 365 * 1000) / 2;
+const HALF_A_YEAR_MS = (3600 * 24 * 365 * 1000) / 2;
 /** A file that is dated further in the future shows its year instead of its time. */
 const FUTURE_TOLERANCE_MS = 15 * 60_000;
-const COLUMNS = 80;
+const DEFAULT_LINE_WIDTH = 80;
 
 // Mode bits.
 const ANY_EXECUTE = 0o111;
@@ -125,7 +125,7 @@ class Listing {
     // busybox leaves the last column empty
     this.columns =
       Number(options.value("w")) ||
-      (terminal && terminal.columns > 1 ? terminal.columns : COLUMNS) - (this.isGnu ? 0 : 1);
+      (terminal && terminal.columns > 1 ? terminal.columns : DEFAULT_LINE_WIDTH) - (this.isGnu ? 0 : 1);
     // A bare `--color` means always. Without the option, only busybox uses colours on a terminal.
     this.isColoured =
       colour === "always" ||
@@ -164,13 +164,18 @@ class Listing {
     if (style === "full-iso") return strftime("%Y-%m-%d %H:%M:%S.%N %z", modified, this.zone);
     if (this.options.has("full-time")) return strftime("%Y-%m-%d %H:%M:%S %z", modified, this.zone);
     const age = this.process.now() - modified;
-    return strftime(age < HALF_A_YEAR && age > -FUTURE_TOLERANCE_MS ? "%b %e %H:%M" : "%b %e  %Y", modified, this.zone);
+    return strftime(
+      age < HALF_A_YEAR_MS && age > -FUTURE_TOLERANCE_MS ? "%b %e %H:%M" : "%b %e  %Y",
+      modified,
+      this.zone,
+    );
   }
 
   private size({ name, stat }: LsFile): LsColumn {
-    const numbers = stat.isDevice ? DEVICES[name.slice(name.lastIndexOf("/") + 1)] : undefined;
+    const deviceNumbers = stat.isDevice ? DEVICES[name.slice(name.lastIndexOf("/") + 1)] : undefined;
     // busybox pads the major number to 4 characters, and the minor to 3.
-    if (numbers) return cell(numbers.map((number, i) => String(number).padStart(this.isGnu ? 0 : 4 - i)).join(", "), 9);
+    if (deviceNumbers)
+      return cell(deviceNumbers.map((number, i) => String(number).padStart(this.isGnu ? 0 : 4 - i)).join(", "), 9);
     return this.options.has("h") ? cell(this.humanSize(stat.size), 7) : cell(stat.size, 9);
   }
 
@@ -250,15 +255,15 @@ class Listing {
     await this.listFolders(subfolders, "next");
   }
 
-  async listFolders(items: readonly LsFile[], first: LsHeading): Promise<void> {
-    let heading = first;
+  async listFolders(items: readonly LsFile[], firstHeading: LsHeading): Promise<void> {
+    let heading = firstHeading;
     const code = await forEachOperand(
       this.process,
       items.map((item) => item.path),
       async (path) => {
-        const now = heading;
+        const currentHeading = heading;
         if (heading !== "none") heading = "next";
-        await this.listFolder(path, now);
+        await this.listFolder(path, currentHeading);
       },
       (path, text) => `${this.isGnu ? "cannot open directory" : "can't open"} '${path}': ${text}`,
     );
@@ -284,10 +289,10 @@ export const ls: Program = async (process) => {
     found.filter((item) => !isFolder(item)),
     options,
   );
-  const listFolders = sortFiles(found.filter(isFolder), options);
+  const folders = sortFiles(found.filter(isFolder), options);
   if (files.length > 0) await process.stdout.write(listing.text(files));
   const heading = paths.length === 1 && !options.has("R") ? "none" : files.length > 0 ? "next" : "first";
-  await listing.listFolders(listFolders, heading);
+  await listing.listFolders(folders, heading);
   const worst = Math.max(code, listing.code);
   // GNU's exit code for errors is 2, and busybox's is 1.
   return listing.isGnu ? worst * 2 : worst;

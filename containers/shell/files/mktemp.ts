@@ -7,7 +7,7 @@ import { isGnu } from "../users.js";
 import { join } from "./copying.js";
 
 const LETTERS = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";
-const TRIES = 100;
+const MAX_ATTEMPTS = 100;
 
 export const mktemp: Program = async (process) => {
   const options = readOptions(process.args, "d,directory q,quiet u,dry-run p,tmpdir: t");
@@ -17,12 +17,12 @@ export const mktemp: Program = async (process) => {
     options.value("p") ?? (template === undefined || options.has("t") ? (env.get("TMPDIR") ?? "/tmp") : undefined);
   const name =
     folder === undefined ? (template ?? "") : join(folder, template ?? `tmp.${"X".repeat(isGnu(files) ? 10 : 6)}`);
-  const [, start, marks = ""] = /^(.*?)(X*)$/s.exec(name) ?? [];
+  const [, prefix, trailingXs = ""] = /^(.*?)(X*)$/s.exec(name) ?? [];
   const withGnu = isGnu(files);
-  if (withGnu && marks.length < 3) throw new UsageError(`too few X's in template '${template}'`);
+  if (withGnu && trailingXs.length < 3) throw new UsageError(`too few X's in template '${template}'`);
   let problem = new SystemError("EINVAL");
-  for (let i = 0; marks.length >= (withGnu ? 3 : 6) && i < TRIES; i++) {
-    const path = start + Array.from(marks, () => LETTERS[randomInt(LETTERS.length)]).join("");
+  for (let i = 0; trailingXs.length >= (withGnu ? 3 : 6) && i < MAX_ATTEMPTS; i++) {
+    const path = prefix + Array.from(trailingXs, () => LETTERS[randomInt(LETTERS.length)]).join("");
     try {
       if (options.has("u") && files.kind(path)) continue;
       if (!options.has("u") && options.has("d")) files.makeFolder(path, 0o700);

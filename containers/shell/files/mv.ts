@@ -16,14 +16,14 @@ export const mv: Program = async (process) => {
   const { sources, last, isFolder } = sourcesAndTarget(process, options);
   const withGnu = isGnu(files);
   const targetOf = (from: string): string => (isFolder ? join(last, baseName(from)) : last);
-  let failed = 0;
+  let failureCode = 0;
   const move = async (from: string): Promise<void> => {
     const to = targetOf(from);
     const source = files.lstat(from);
     const target = lstatIfExists(files, to);
     if (withGnu && target?.inode === source.inode && files.real(from) === files.real(to)) {
       await printError(process, `'${from}' and '${to}' are the same file`);
-      failed = 1;
+      failureCode = 1;
       return;
     }
     if (target && options.has("n")) return;
@@ -35,12 +35,12 @@ export const mv: Program = async (process) => {
       if (!(error instanceof SystemError) || error.code !== "EXDEV") throw error;
       // a move across file systems needs a copy
       if (target && (target.kind === "directory") !== (source.kind === "directory")) {
-        const [a, b] = target.kind === "directory" ? ["", "non-"] : ["non-", ""];
-        await printError(process, `can't overwrite ${a}directory with ${b}directory`);
-        failed = 1;
+        const [targetPrefix, sourcePrefix] = target.kind === "directory" ? ["", "non-"] : ["non-", ""];
+        await printError(process, `can't overwrite ${targetPrefix}directory with ${sourcePrefix}directory`);
+        failureCode = 1;
         return;
       }
-      failed ||=
+      failureCode ||=
         (await copy(process, from, to, { recursive: true, preserve: true, force: true })) ||
         (await remove(process, from, { recursive: true, force: true }));
     }
@@ -49,10 +49,10 @@ export const mv: Program = async (process) => {
   const code = await forEachOperand(process, sources, move, (from, text) => {
     if (!withGnu) return `can't rename '${from}': ${text}`;
     if (!lstatIfExists(files, from)) return `cannot stat '${from}': ${text}`;
-    const isBelow = text === new SystemError("EINVAL").message;
-    return isBelow
+    const isIntoItself = text === new SystemError("EINVAL").message;
+    return isIntoItself
       ? `cannot move '${from}' to a subdirectory of itself, '${targetOf(from)}'`
       : `cannot move '${from}' to '${targetOf(from)}': ${text}`;
   });
-  return Math.max(code, failed);
+  return Math.max(code, failureCode);
 };

@@ -14,10 +14,12 @@ export const basename = printingProgram((process) => {
   const [first, suffix, extra] = options.rest;
   if (first === undefined || (!hasMultiple && extra !== undefined))
     throw new UsageError(first === undefined ? "missing operand" : `extra operand '${extra}'`);
-  const end = options.value("s") ?? (hasMultiple ? "" : (suffix ?? ""));
+  const suffixToStrip = options.value("s") ?? (hasMultiple ? "" : (suffix ?? ""));
   const stripDirectoryAndSuffix = (path: string): string => {
     const name = baseName(path);
-    return end !== "" && name !== end && name.endsWith(end) ? name.slice(0, -end.length) : name;
+    return suffixToStrip !== "" && name !== suffixToStrip && name.endsWith(suffixToStrip)
+      ? name.slice(0, -suffixToStrip.length)
+      : name;
   };
   return (hasMultiple ? options.rest : [first]).map((path) => `${stripDirectoryAndSuffix(path)}\n`).join("");
 });
@@ -48,7 +50,7 @@ export function realPath(files: ProcessFiles, path: string, missing: MissingName
   return name === "." ? parent : join(parent, name);
 }
 
-const missingBy = (options: CommandOptions): MissingNames => {
+const allowedMissingNames = (options: CommandOptions): MissingNames => {
   if (options.has("e")) return "none";
   return options.has("m") ? "any" : "last";
 };
@@ -71,7 +73,7 @@ export const realpath: Program = async (process) => {
   const from = options.value("relative-to");
   if (options.rest.length === 0) throw new UsageError("missing operand");
   return forEachOperand(process, options.rest, async (path) => {
-    const found = realPath(files, path, missingBy(options));
+    const found = realPath(files, path, allowedMissingNames(options));
     await process.stdout.write(
       (from === undefined ? found : relativePath(realPath(files, from), found)) + (options.has("z") ? "\0" : "\n"),
     );
@@ -88,7 +90,9 @@ export const readlink: Program = async (process) => {
   let code = 0;
   for (const path of options.rest)
     try {
-      const text = ["f", "e", "m"].some(options.has) ? realPath(files, path, missingBy(options)) : files.readLink(path);
+      const text = ["f", "e", "m"].some(options.has)
+        ? realPath(files, path, allowedMissingNames(options))
+        : files.readLink(path);
       await process.stdout.write(text + (options.has("n") ? "" : "\n"));
     } catch (error) {
       if (!(error instanceof SystemError)) throw error;

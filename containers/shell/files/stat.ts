@@ -21,7 +21,7 @@ export function findMount(mounts: readonly MountInfo[], real: string): MountInfo
   return enclosingMounts.reduce((best, mount) => (mount.path.length >= best.path.length ? mount : best));
 }
 
-function directives(process: Process, path: string, stat: Stat): Readonly<Record<string, () => string | number>> {
+function fileDirectives(process: Process, path: string, stat: Stat): Readonly<Record<string, () => string | number>> {
   const { files } = process;
   const zone = parseTimeZone(process.env.get("TZ"));
   const time = (): string => strftime("%Y-%m-%d %H:%M:%S.%N %z", stat.modified, zone);
@@ -118,7 +118,7 @@ export const stat: Program = async (process) => {
     async (path) => {
       if (options.has("f")) return process.stdout.write(`${formatFileSystem(process, path, format)}\n`);
       const found = options.has("L") ? files.stat(path) : files.lstat(path);
-      const text = applyFormat(format ?? DEFAULT_FORMAT, directives(process, path, found));
+      const text = applyFormat(format ?? DEFAULT_FORMAT, fileDirectives(process, path, found));
       await process.stdout.write(
         options.has("printf") ? decodeSedEscapes(text) : format === undefined ? text : `${text}\n`,
       );

@@ -15,15 +15,15 @@ async function computeChecksum(input: ProgramInput, algorithm: string): Promise<
 async function verifyChecksums(process: Process, path: string, algorithm: string, isSilent: boolean): Promise<number> {
   let total = 0;
   let failures = 0;
-  const length = createHash(algorithm).digest().length * 2;
+  const hexLength = createHash(algorithm).digest().length * 2;
   for await (const { line } of readTextLines(process, openInput(process, path))) {
     const [, expected, name] = /^([\da-f]+) [ *](.*)$/i.exec(line) ?? [];
-    if (name === undefined || expected.length !== length) continue;
+    if (name === undefined || expected.length !== hexLength) continue;
     total++;
     const code = await eachInput(process, [name], async (input) => {
-      const isRight = (await computeChecksum(input, algorithm)) === expected.toLowerCase();
-      if (!isRight) failures++;
-      if (!isSilent) await process.stdout.write(`${name}: ${isRight ? "OK" : "FAILED"}\n`);
+      const isMatch = (await computeChecksum(input, algorithm)) === expected.toLowerCase();
+      if (!isMatch) failures++;
+      if (!isSilent) await process.stdout.write(`${name}: ${isMatch ? "OK" : "FAILED"}\n`);
     });
     if (code === 0) continue;
     failures++;
@@ -46,11 +46,11 @@ const createChecksumCommand =
   (algorithm: string): Program =>
   async (process) => {
     const options = readOptions(process.args, "c,check s,status b,binary t,text w");
-    const [list = "-"] = options.rest;
+    const [listPath = "-"] = options.rest;
     if (options.has("c"))
       return (
-        (await tryOrReport(process, `can't open '${list}'`, () =>
-          verifyChecksums(process, list, algorithm, options.has("s")),
+        (await tryOrReport(process, `can't open '${listPath}'`, () =>
+          verifyChecksums(process, listPath, algorithm, options.has("s")),
         )) ?? 1
       );
     return eachInput(process, options.rest, async (input, path) => {

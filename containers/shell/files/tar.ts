@@ -33,13 +33,13 @@ function expandOldStyleOptions(args: readonly string[]): readonly string[] {
 const trimTrailingSlashes = (path: string): string => path.replace(/(?<=.)\/+$/, "");
 
 /** Formats an archive member as a line of a listing. The kind `join` is a hard link. */
-function formatMember(member: Member, isLong: boolean, text: (ms: number) => string): string {
+function formatMember(member: Member, isLong: boolean, formatTime: (ms: number) => string): string {
   if (!isLong) return `${member.name}\n`;
   const kind = member.kind === "join" ? "file" : member.kind;
   const target =
     member.kind === "link" ? ` -> ${member.target}` : member.kind === "join" ? ` link to ${member.target}` : "";
   const owner = `${member.user || member.uid}/${member.group || member.gid}`;
-  return `${formatMode({ kind, mode: member.mode })} ${owner} ${String(member.size).padStart(9)} ${text(member.modified)} ${member.name}${target}\n`;
+  return `${formatMode({ kind, mode: member.mode })} ${owner} ${String(member.size).padStart(9)} ${formatTime(member.modified)} ${member.name}${target}\n`;
 }
 
 /** Reads the lines of the files that an option names. */
@@ -153,17 +153,17 @@ async function run(process: Process): Promise<number> {
   const zone = parseTimeZone(process.env.get("TZ"));
   const verbose = options.values("v").length;
   // List the members on stderr if stdout carries the archive or the extracted contents.
-  const names =
+  const listingOutput =
     (isCreating || options.has("O")) && (path === "-" || options.has("O")) ? process.stderr : process.stdout;
   const job: TarTask = {
     process,
     options,
     isExcluded: createExcludeFilter([...options.values("exclude"), ...(await readListFiles(process, options, "X"))]),
     onMember: async (member) => {
-      const level = verbose + (options.has("t") ? 1 : 0);
-      if (level > 0)
-        await names.write(
-          formatMember(member, level > 1, (ms) =>
+      const verbosity = verbose + (options.has("t") ? 1 : 0);
+      if (verbosity > 0)
+        await listingOutput.write(
+          formatMember(member, verbosity > 1, (ms) =>
             strftime(isGnu(process.files) ? "%Y-%m-%d %H:%M" : "%Y-%m-%d %H:%M:%S", ms, zone),
           ),
         );

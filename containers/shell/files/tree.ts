@@ -10,20 +10,21 @@ interface TreeTotals {
 interface Drawing {
   readonly process: Process;
   readonly count: TreeTotals;
-  readonly isAll: boolean;
+  readonly showsHidden: boolean;
   readonly isFoldersOnly: boolean;
   readonly depth: number;
 }
 
 async function draw(drawing: Drawing, path: string, indent: string, depth: number): Promise<void> {
-  const { process, count, isAll, isFoldersOnly } = drawing;
+  const { process, count, showsHidden, isFoldersOnly } = drawing;
   const { files } = process;
   if (depth >= drawing.depth) return;
   const visibleNames = files
     .names(path)
     .filter(
       (name) =>
-        (isAll || !name.startsWith(".")) && (!isFoldersOnly || files.lstat(join(path, name)).kind === "directory"),
+        (showsHidden || !name.startsWith(".")) &&
+        (!isFoldersOnly || files.lstat(join(path, name)).kind === "directory"),
     );
   for (const [i, name] of visibleNames.entries()) {
     const childPath = join(path, name);
@@ -46,7 +47,7 @@ export const tree: Program = async (process) => {
   const drawing = {
     process,
     count,
-    isAll: options.has("a"),
+    showsHidden: options.has("a"),
     isFoldersOnly: options.has("d"),
     depth: Number(options.value("L") ?? Number.POSITIVE_INFINITY),
   };

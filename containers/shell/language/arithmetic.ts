@@ -18,14 +18,14 @@ export interface ArithmeticContext {
   set(name: string, value: string, index?: ArrayIndex): void;
 }
 
-type ArithmeticExpression = (numbers: ArithmeticContext) => bigint;
+type ArithmeticExpression = (context: ArithmeticContext) => bigint;
 interface ArithmeticVariable {
   readonly get: ArithmeticExpression;
-  readonly set: (numbers: ArithmeticContext, value: bigint) => bigint;
+  readonly set: (context: ArithmeticContext, value: bigint) => bigint;
 }
 
 /** The binary operators, from lowest to highest precedence. */
-const LEVELS: readonly (readonly string[])[] = [
+const PRECEDENCE_LEVELS: readonly (readonly string[])[] = [
   ["||"],
   ["&&"],
   ["|"],
@@ -51,14 +51,14 @@ const MAX_LOOKUPS = 100;
 class ArithmeticError extends Error {
   constructor(
     readonly messages: readonly [dash: string, ash: string, bash: string],
-    readonly from: number,
+    readonly tokenStart: number,
   ) {
     super(messages[1]);
   }
 }
 
 const SYNTAX = "arithmetic syntax error";
-const wrap = (value: bigint): bigint => BigInt.asIntN(64, value);
+const toInt64 = (value: bigint): bigint => BigInt.asIntN(64, value);
 const fromBoolean = (value: boolean): bigint => (value ? 1n : 0n);
 
 export const OPERATIONS: Readonly<Record<string, (a: bigint, b: bigint) => bigint>> = {
@@ -81,22 +81,22 @@ export const OPERATIONS: Readonly<Record<string, (a: bigint, b: bigint) => bigin
   ">=": (a, b) => fromBoolean(a >= b),
 };
 
-function combine(operator: string, a: bigint, b: bigint, from: number): bigint {
+function combine(operator: string, a: bigint, b: bigint, tokenStart: number): bigint {
   if (b === 0n && (operator === "/" || operator === "%"))
-    throw new ArithmeticError(["division by zero", "divide by zero", "division by 0"], from);
+    throw new ArithmeticError(["division by zero", "divide by zero", "division by 0"], tokenStart);
   if (b < 0n && operator === "**")
-    throw new ArithmeticError(["", "exponent less than 0", "exponent less than 0"], from);
-  return wrap(OPERATIONS[operator](a, b));
+    throw new ArithmeticError(["", "exponent less than 0", "exponent less than 0"], tokenStart);
+  return toInt64(OPERATIONS[operator](a, b));
 }
 
 /** Exponentiation by squaring, wrapping at 64 bits. */
 function power(base: bigint, exponent: bigint): bigint {
   let result = 1n;
   let square = base;
-  let left = exponent;
-  for (; left > 0n; left >>= 1n) {
-    if (left & 1n) result = wrap(result * square);
-    square = wrap(square * square);
+  let remainingBits = exponent;
+  for (; remainingBits > 0n; remainingBits >>= 1n) {
+    if (remainingBits & 1n) result = toInt64(result * square);
+    square = toInt64(square * square);
   }
   return result;
 }
@@ -107,14 +107,14 @@ function parseLiteral(text: string): bigint | undefined {
   if (text.charCodeAt(0) > DIGIT_NINE) return undefined;
   const [, base, digits] = /^(\d+)#(\w+)$/.exec(text) ?? [];
   if (base === undefined) {
-    if (/^0[0-7]+$/.test(text)) return wrap(BigInt(`0o${text.slice(1)}`));
-    return /^(?:0[xX][0-9a-fA-F]+|0|[1-9]\d*)$/.test(text) ? wrap(BigInt(text)) : undefined;
+    if (/^0[0-7]+$/.test(text)) return toInt64(BigInt(`0o${text.slice(1)}`));
+    return /^(?:0[xX][0-9a-fA-F]+|0|[1-9]\d*)$/.test(text) ? toInt64(BigInt(text)) : undefined;
   }
   let value = 0n;
   for (const digit of Number(base) <= 36 ? digits.toLowerCase() : digits) {
     const digitValue = "0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ@_".indexOf(digit);
     if (digitValue < 0 || digitValue >= Number(base)) return undefined;
-    value = wrap(value * BigInt(base) + BigInt(digitValue));
+    value = toInt64(value * BigInt(base) + BigInt(digitValue));
   }
   return value;
 }
@@ -122,21 +122,24 @@ function parseLiteral(text: string): bigint | undefined {
 class ArithmeticParser {
   private position = 0;
   private token: string | undefined;
-  private from = 0;
+  private tokenStart = 0;
   private previousTokenStart = 0;
   private depth = 0;
 
   constructor(
     private readonly text: string,
     private readonly isDash: boolean,
-    private readonly lookups: number,
+    private readonly lookupDepth: number,
   ) {
     this.advance();
   }
 
   /** The error for an unexpected token. */
   private unexpectedToken(dash = "expecting primary", bash = "syntax error: operand expected"): ArithmeticError {
-    return new ArithmeticError([dash, SYNTAX, bash], this.token === undefined ? this.previousTokenStart : this.from);
+    return new ArithmeticError(
+      [dash, SYNTAX, bash],
+      this.token === undefined ? this.previousTokenStart : this.tokenStart,
+    );
   }
 
   parse(): ArithmeticExpression {
@@ -147,13 +150,17 @@ class ArithmeticParser {
   }
 
   private advance(): void {
-    this.previousTokenStart = this.from;
-    this.from = this.position + (/^\s*/.exec(this.text.slice(this.position, this.position + 100))?.[0].length ?? 0);
+    this.previousTokenStart = this.tokenStart;
+    this.tokenStart =
+      this.position + (/^\s*/.exec(this.text.slice(this.position, this.position + 100))?.[0].length ?? 0);
     const token = this.isDash ? DASH_TOKEN : TOKEN;
     token.lastIndex = this.position;
     const match = token.exec(this.text);
     if (!match && this.text.slice(this.position).trim() !== "")
-      throw new ArithmeticError(["expecting EOF", SYNTAX, "syntax error: invalid arithmetic operator"], this.from);
+      throw new ArithmeticError(
+        ["expecting EOF", SYNTAX, "syntax error: invalid arithmetic operator"],
+        this.tokenStart,
+      );
     this.token = match?.[1] ?? match?.[2] ?? match?.[3];
     if (match) this.position = token.lastIndex;
   }
@@ -191,17 +198,21 @@ class ArithmeticParser {
   }
 
   private binary(level: number): ArithmeticExpression {
-    if (level === LEVELS.length) return this.exponentiation();
+    if (level === PRECEDENCE_LEVELS.length) return this.exponentiation();
     let left = this.binary(level + 1);
-    for (let operator = this.token; operator !== undefined && LEVELS[level].includes(operator); operator = this.token) {
+    for (
+      let operator = this.token;
+      operator !== undefined && PRECEDENCE_LEVELS[level].includes(operator);
+      operator = this.token
+    ) {
       this.advance();
-      const { from } = this;
+      const { tokenStart } = this;
       const a = left;
       const b = this.binary(level + 1);
-      const by = operator;
-      if (by === "&&") left = (context) => fromBoolean(a(context) !== 0n && b(context) !== 0n);
-      else if (by === "||") left = (context) => fromBoolean(a(context) !== 0n || b(context) !== 0n);
-      else left = (context) => combine(by, a(context), b(context), from);
+      const currentOperator = operator;
+      if (currentOperator === "&&") left = (context) => fromBoolean(a(context) !== 0n && b(context) !== 0n);
+      else if (currentOperator === "||") left = (context) => fromBoolean(a(context) !== 0n || b(context) !== 0n);
+      else left = (context) => combine(currentOperator, a(context), b(context), tokenStart);
     }
     return left;
   }
@@ -209,9 +220,9 @@ class ArithmeticParser {
   private exponentiation(): ArithmeticExpression {
     const base = this.unary();
     if (!this.accept("**")) return base;
-    const { from } = this;
+    const { tokenStart } = this;
     const exponent = this.exponentiation();
-    return (context) => combine("**", base(context), exponent(context), from);
+    return (context) => combine("**", base(context), exponent(context), tokenStart);
   }
 
   private unary(): ArithmeticExpression {
@@ -223,11 +234,11 @@ class ArithmeticParser {
       const variable = this.parseVariable();
       const step = operator === "++" ? 1n : -1n;
       this.depth--;
-      return (context) => variable.set(context, wrap(variable.get(context) + step));
+      return (context) => variable.set(context, toInt64(variable.get(context) + step));
     }
     const value = this.unary();
     this.depth--;
-    if (operator === "-") return (context) => wrap(-value(context));
+    if (operator === "-") return (context) => toInt64(-value(context));
     if (operator === "!") return (context) => fromBoolean(value(context) === 0n);
     return operator === "~" ? (context) => ~value(context) : value;
   }
@@ -241,29 +252,33 @@ class ArithmeticParser {
     if (this.token !== undefined && /^\d/.test(this.token)) {
       const value = parseLiteral(this.token);
       if (value === undefined)
-        throw new ArithmeticError(["expecting EOF", SYNTAX, `${this.token}: value too great for base`], this.from);
+        throw new ArithmeticError(
+          ["expecting EOF", SYNTAX, `${this.token}: value too great for base`],
+          this.tokenStart,
+        );
       this.advance();
       return () => value;
     }
     const variable = this.parseVariable();
-    const sign = this.token;
-    if (sign === "++" || sign === "--") {
+    const nextOperator = this.token;
+    if (nextOperator === "++" || nextOperator === "--") {
       this.advance();
       return (context) => {
         const value = variable.get(context);
-        variable.set(context, wrap(value + (sign === "++" ? 1n : -1n)));
+        variable.set(context, toInt64(value + (nextOperator === "++" ? 1n : -1n)));
         return value;
       };
     }
     // | | Unless an assignment operator such as `=` or `+=` follows, the variable is only read.
-    if (sign === undefined || !/^(?:[-+*/%&^|]|<<|>>)?=$/.test(sign)) return variable.get;
+    if (nextOperator === undefined || !/^(?:[-+*/%&^|]|<<|>>)?=$/.test(nextOperator)) return variable.get;
     this.advance();
     if (++this.depth > MAX_DEPTH) throw this.unexpectedToken();
-    const { from } = this;
+    const { tokenStart } = this;
     const value = this.conditional();
     this.depth--;
-    if (sign === "=") return (context) => variable.set(context, value(context));
-    return (context) => variable.set(context, combine(sign.slice(0, -1), variable.get(context), value(context), from));
+    if (nextOperator === "=") return (context) => variable.set(context, value(context));
+    return (context) =>
+      variable.set(context, combine(nextOperator.slice(0, -1), variable.get(context), value(context), tokenStart));
   }
 
   private parseVariable(): ArithmeticVariable {
@@ -272,14 +287,14 @@ class ArithmeticParser {
     this.advance();
     let index: ((context: ArithmeticContext) => ArrayIndex) | undefined;
     if (this.accept("[")) {
-      const { from } = this;
+      const { tokenStart } = this;
       const value = this.comma();
-      const text = this.text.slice(from, this.from).trim();
+      const text = this.text.slice(tokenStart, this.tokenStart).trim();
       if (!this.accept("]")) throw this.unexpectedToken();
       index = (context) => ({ text, number: () => value(context) });
     }
     return {
-      get: (context) => evaluateValue(context.get(name, index?.(context)), context, this.lookups),
+      get: (context) => evaluateValue(context.get(name, index?.(context)), context, this.lookupDepth),
       set: (context, value) => {
         context.set(name, String(value), index?.(context));
         return value;
@@ -288,25 +303,25 @@ class ArithmeticParser {
   }
 }
 
-function evaluateValue(text: string | undefined, context: ArithmeticContext, lookups: number): bigint {
+function evaluateValue(text: string | undefined, context: ArithmeticContext, lookupDepth: number): bigint {
   const trimmed = text?.trim() ?? "";
   if (trimmed === "") return 0n;
   const value = parseLiteral(trimmed);
   if (value !== undefined) return value;
-  if (context.isDash && lookups > 0) throw new ShellError(`Illegal number: ${text}`);
-  if (lookups === MAX_LOOKUPS) throw new ShellError("expression recursion loop detected");
-  return evaluateExpression(trimmed, context, lookups + 1);
+  if (context.isDash && lookupDepth > 0) throw new ShellError(`Illegal number: ${text}`);
+  if (lookupDepth === MAX_LOOKUPS) throw new ShellError("expression recursion loop detected");
+  return evaluateExpression(trimmed, context, lookupDepth + 1);
 }
 
 const [compileCached, compileCachedForDash] = [false, true].map((isDash) =>
   memoize((text) => new ArithmeticParser(text, isDash, 1).parse()),
 );
 
-function evaluateExpression(text: string, context: ArithmeticContext, lookups: number): bigint {
+function evaluateExpression(text: string, context: ArithmeticContext, lookupDepth: number): bigint {
   try {
     // Only top-level expressions are cached, because a compiled expression captures its lookup depth.
-    if (lookups === 1) return (context.isDash ? compileCachedForDash : compileCached)(text)(context);
-    return new ArithmeticParser(text, context.isDash, lookups).parse()(context);
+    if (lookupDepth === 1) return (context.isDash ? compileCachedForDash : compileCached)(text)(context);
+    return new ArithmeticParser(text, context.isDash, lookupDepth).parse()(context);
   } catch (error) {
     if (!(error instanceof ArithmeticError)) throw error;
     const [dash, ash, bash] = error.messages;
@@ -314,7 +329,7 @@ function evaluateExpression(text: string, context: ArithmeticContext, lookups: n
     throw new ShellError([
       `arithmetic expression: ${dash}: "${text}"`,
       ash,
-      `${message} (error token is "${text.slice(error.from)}")`,
+      `${message} (error token is "${text.slice(error.tokenStart)}")`,
     ]);
   }
 }

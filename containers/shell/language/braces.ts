@@ -15,8 +15,8 @@ export function expandBraces(word: ShellWord): readonly ShellWord[] {
   const atoms = word.parts.flatMap((part): Atom[] =>
     part.kind === "text" && !part.isQuoted ? [...part.text] : [part],
   );
-  const spread = expandAtoms(atoms);
-  return spread.length === 1 ? [word] : spread.map((alternative) => createWord(toWordParts(alternative)));
+  const alternatives = expandAtoms(atoms);
+  return alternatives.length === 1 ? [word] : alternatives.map((alternative) => createWord(toWordParts(alternative)));
 }
 
 function expandAtoms(atoms: readonly Atom[]): Atom[][] {
@@ -40,16 +40,16 @@ function parseBraceGroup(
   from: number,
 ): { readonly choices: readonly Atom[][]; readonly end: number } | undefined {
   // The index before each alternative: the opening brace, then each top-level comma.
-  const commas = [from];
-  let open = 0;
+  const separators = [from];
+  let depth = 0;
   for (let index = from + 1; index < atoms.length; index++) {
-    if (atoms[index] === "{") open++;
-    else if (atoms[index] === "," && open === 0) commas.push(index);
-    else if (atoms[index] === "}" && open > 0) open--;
+    if (atoms[index] === "{") depth++;
+    else if (atoms[index] === "," && depth === 0) separators.push(index);
+    else if (atoms[index] === "}" && depth > 0) depth--;
     else if (atoms[index] === "}") {
-      if (commas.length > 1)
+      if (separators.length > 1)
         return {
-          choices: commas.flatMap((comma, i) => expandAtoms(atoms.slice(comma + 1, commas[i + 1] ?? index))),
+          choices: separators.flatMap((comma, i) => expandAtoms(atoms.slice(comma + 1, separators[i + 1] ?? index))),
           end: index,
         };
       const inside = atoms.slice(from + 1, index);
@@ -61,9 +61,10 @@ function parseBraceGroup(
 }
 
 function expandSequence(text: string): string[] | undefined {
-  const [match, first, last, from, to, stepText] = SEQUENCE.exec(text) ?? [];
+  const [match, first, last, firstLetter, lastLetter, stepText] = SEQUENCE.exec(text) ?? [];
   if (match === undefined) return undefined;
-  const [start, end] = from === undefined ? [Number(first), Number(last)] : [from.charCodeAt(0), to.charCodeAt(0)];
+  const [start, end] =
+    firstLetter === undefined ? [Number(first), Number(last)] : [firstLetter.charCodeAt(0), lastLetter.charCodeAt(0)];
   const step = Math.abs(Number(stepText ?? 1)) || 1;
   const count = Math.floor(Math.abs(end - start) / step) + 1;
   if (count > MAX_WORDS) throw new ShellError("brace expansion: failed to allocate memory");
@@ -71,7 +72,7 @@ function expandSequence(text: string): string[] | undefined {
   const width = isPadded ? Math.max(first.length, last.length) : 0;
   return Array.from({ length: count }, (_, i) => {
     const value = start + (end < start ? -i : i) * step;
-    if (from !== undefined) return String.fromCharCode(value);
+    if (firstLetter !== undefined) return String.fromCharCode(value);
     return value < 0 ? `-${String(-value).padStart(width - 1, "0")}` : String(value).padStart(width, "0");
   });
 }

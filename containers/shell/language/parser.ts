@@ -22,11 +22,11 @@ import type {
 const ASSIGNMENT = /^([A-Za-z_]\w*)(\+?)=/;
 /** For shells without `+=`. The empty group gives it the same captures as ASSIGNMENT. */
 const PLAIN_ASSIGNMENT = /^([A-Za-z_]\w*)()=/;
-const ELEMENT = /^([A-Za-z_]\w*)\[/;
+const ARRAY_ELEMENT_START = /^([A-Za-z_]\w*)\[/;
 /** Words that end a list of commands. */
 const CLOSERS = new Set(["then", "else", "elif", "fi", "do", "done", "esac", "}"]);
 /** Commands whose arguments can be assignments. */
-const DECLARES = new Set(["export", "readonly", "local", "declare", "typeset"]);
+const DECLARATION_COMMANDS = new Set(["export", "readonly", "local", "declare", "typeset"]);
 
 export class ShellParser extends ShellLexer {
   /** Parses the next line of commands, or returns undefined at the end. Throws ShellSyntaxError. */
@@ -142,13 +142,13 @@ export class ShellParser extends ShellLexer {
       const { from } = this.peek();
       // Try `((…))` as an arithmetic command. If that fails, backtrack and parse nested subshells.
       if (this.isBash && this.text[from + 1] === "(") {
-        const before = this.line;
+        const startLine = this.line;
         this.position = from + 2;
         this.token = undefined;
         const expression = this.expression("))");
         if (expression) return { kind: "number", expression, ...common };
         this.position = from + 1;
-        this.line = before;
+        this.line = startLine;
       }
       return { kind: "subshell", body: this.parseSubshellBody(), ...common };
     }
@@ -304,7 +304,7 @@ export class ShellParser extends ShellLexer {
         break;
       }
       if (words.length === 0 && this.replaceAlias(token)) continue;
-      const declares = words.length > 0 && DECLARES.has(words[0].plain ?? "");
+      const declares = words.length > 0 && DECLARATION_COMMANDS.has(words[0].plain ?? "");
       const assignment = words.length === 0 || declares ? this.assignment(token.word) : undefined;
       this.token = undefined;
       if (!assignment) words.push(...this.applyBraceExpansion(token.word));
@@ -329,12 +329,12 @@ export class ShellParser extends ShellLexer {
   /** If the token is an alias, splices its text into the script, to be read next. Returns whether it did. */
   private replaceAlias(token: ShellToken): boolean {
     const { aliases } = this.language;
-    const bare = aliases?.size ? this.literalText(token) : undefined;
-    const text = bare === undefined ? undefined : aliases?.get(bare);
+    const aliasName = aliases?.size ? this.literalText(token) : undefined;
+    const text = aliasName === undefined ? undefined : aliases?.get(aliasName);
     // Expand an alias only once at each position, so that `alias ls='ls -l'` does not recurse.
-    const place = `${token.from} ${bare}`;
-    if (text === undefined || this.expandedAliases.has(place)) return false;
-    this.expandedAliases.add(place);
+    const expansionKey = `${token.from} ${aliasName}`;
+    if (text === undefined || this.expandedAliases.has(expansionKey)) return false;
+    this.expandedAliases.add(expansionKey);
     this.text = this.text.slice(0, token.from) + text + this.text.slice(this.position);
     this.position = token.from;
     this.token = undefined;
@@ -351,9 +351,11 @@ export class ShellParser extends ShellLexer {
     if (first?.kind !== "text" || first.isQuoted) return undefined;
     const [head, name, plus] = (this.isBash ? ASSIGNMENT : PLAIN_ASSIGNMENT).exec(first.text) ?? [];
     if (head === undefined)
-      return this.isBash ? this.parseElementAssignment(word.parts, ELEMENT.exec(first.text)?.[1]) : undefined;
-    const left = first.text.slice(head.length);
-    const parts: WordPart[] = left === "" ? rest : [{ ...first, text: left }, ...rest];
+      return this.isBash
+        ? this.parseElementAssignment(word.parts, ARRAY_ELEMENT_START.exec(first.text)?.[1])
+        : undefined;
+    const valueText = first.text.slice(head.length);
+    const parts: WordPart[] = valueText === "" ? rest : [{ ...first, text: valueText }, ...rest];
     const items = this.isBash && parts.length === 0 && this.text[this.position] === "(" ? this.items() : undefined;
     return { name, isAdded: plus === "+", value: createWord(parts), ...(items ? { items } : {}) };
   }

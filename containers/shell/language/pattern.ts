@@ -85,8 +85,8 @@ export function parsePatternCharacter(
   const set = char === "[" ? parseBracketExpression(text, index) : undefined;
   if (set) return set;
   const from = char === "\\" && index + 1 < text.length ? index + 1 : index;
-  const code = String.fromCodePoint(text.codePointAt(from) ?? 0);
-  return { unit: code, end: from + code.length };
+  const literal = String.fromCodePoint(text.codePointAt(from) ?? 0);
+  return { unit: literal, end: from + literal.length };
 }
 
 export const compileGlob = memoize((text): GlobPattern => {

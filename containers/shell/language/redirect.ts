@@ -25,13 +25,13 @@ const OPEN_MODES: Readonly<Record<string, Opening>> = {
 
 /** Creates a descriptor that reads from a string. */
 function textStream(text: string): Descriptor {
-  const left = text === "" ? [] : [encode(text)];
+  const unreadChunks = text === "" ? [] : [encode(text)];
   return readableDescriptor({
     take(done) {
-      done(left.shift());
+      done(unreadChunks.shift());
       return () => {};
     },
-    untake: (bytes) => void left.unshift(bytes),
+    untake: (bytes) => void unreadChunks.unshift(bytes),
   });
 }
 
@@ -67,11 +67,11 @@ function* resolveRedirection(
   if (operator === "<&" || operator === ">&") {
     if (text === "-") return [[targetFd, undefined]];
     // `>&3` duplicates descriptor 3, and `>&3-` also closes it.
-    const [, from, moves] = /^(\d+)(-?)$/.exec(text) ?? [];
-    if (from !== undefined) {
-      const stream = shell.process.descriptors.get(Number(from));
-      if (!stream) throw new ShellError(`${from}: Bad file descriptor`, FAILED);
-      const closed = moves ? [[Number(from), undefined] as const] : [];
+    const [, sourceFd, moves] = /^(\d+)(-?)$/.exec(text) ?? [];
+    if (sourceFd !== undefined) {
+      const stream = shell.process.descriptors.get(Number(sourceFd));
+      if (!stream) throw new ShellError(`${sourceFd}: Bad file descriptor`, FAILED);
+      const closed = moves ? [[Number(sourceFd), undefined] as const] : [];
       return [[targetFd, stream], ...closed];
     }
     if (operator === "<&" || number !== undefined)
@@ -80,11 +80,11 @@ function* resolveRedirection(
         FAILED,
       );
   }
-  const numbers = operator.startsWith("&") || operator === ">&" ? [1, 2] : [targetFd];
+  const targetFds = operator.startsWith("&") || operator === ">&" ? [1, 2] : [targetFd];
   const stream = isSocket(shell, text)
     ? yield* wait(openSocket(shell, text))
     : openTarget(shell, text, operator === ">&" ? "&>" : operator);
-  return numbers.map((fd) => [fd, stream]);
+  return targetFds.map((fd) => [fd, stream]);
 }
 
 /**
@@ -106,11 +106,11 @@ export function* redirect(shell: Shell, redirections: readonly Redirection[], is
       if (redirection.variable !== undefined) {
         // `{name}>file` takes the first free descriptor from 10, and stores its number in the variable. `{name}>&-`
         // closes that descriptor.
-        let free = 10;
-        while (process.descriptors.has(free)) free++;
+        let freeFd = 10;
+        while (process.descriptors.has(freeFd)) freeFd++;
         const closes = changes[0][1] === undefined;
-        changes = [[closes ? Number(shell.get(redirection.variable)) : free, changes[0][1]]];
-        if (!closes) shell.variables.set(redirection.variable, String(free));
+        changes = [[closes ? Number(shell.get(redirection.variable)) : freeFd, changes[0][1]]];
+        if (!closes) shell.variables.set(redirection.variable, String(freeFd));
       }
       for (const [number, stream] of changes) {
         const old = process.descriptors.get(number);

@@ -67,13 +67,13 @@ function* startJob(shell: Shell, chain: Chain): Steps<void> {
   const gated = createTerminalGate(shell);
   // a background job must not consume the shell's input
   gated?.gate.setState("background");
-  const stdin =
+  const jobDescriptors =
     gated?.descriptors ??
     (isInteractive ? process.descriptors : new Map([...process.descriptors, [0, DEV_NULL] as const]));
   const { first, rest } = chain;
-  const isPlain = rest.length === 0 && !first.isNegated;
-  const children = isPlain
-    ? startPipeline(shell, first.commands, stdin, prepareBackground)
+  const isSinglePipeline = rest.length === 0 && !first.isNegated;
+  const children = isSinglePipeline
+    ? startPipeline(shell, first.commands, jobDescriptors, prepareBackground)
     : [
         shell.fork(
           function* (subshell) {
@@ -81,7 +81,7 @@ function* startJob(shell: Shell, chain: Chain): Steps<void> {
             yield* runChain(subshell, chain, true);
             return subshell.status;
           },
-          stdin,
+          jobDescriptors,
           isInteractive || undefined,
         ),
       ];
@@ -97,14 +97,14 @@ function* startJob(shell: Shell, chain: Chain): Steps<void> {
 function startPipeline(
   shell: Shell,
   commands: readonly ShellCommand[],
-  base = shell.process.descriptors,
+  baseDescriptors = shell.process.descriptors,
   prepare?: (subshell: Shell) => void,
 ): Child[] {
   const children: Child[] = [];
-  let input = base.get(0);
+  let input = baseDescriptors.get(0);
   for (const [i, command] of commands.entries()) {
     const next = i < commands.length - 1 ? pipe() : undefined;
-    const descriptors = new Map(base);
+    const descriptors = new Map(baseDescriptors);
     if (input) descriptors.set(0, input);
     if (next) descriptors.set(1, next.writer);
     const { conditionDepth } = shell;
@@ -170,7 +170,7 @@ export function* reportFatalSignal(shell: Shell, { endedBy, pid }: Child): Steps
 const ERREXIT_KINDS = new Set<ShellCommand["kind"]>(["simple", "subshell", "number", "test"]);
 
 function* runPipeline(shell: Shell, { commands, isNegated, isTimed }: Pipeline, isLast: boolean): Steps<void> {
-  const from = shell.process.now();
+  const startedAt = shell.process.now();
   const run = (): Steps<number> => {
     if (commands.length === 1) return runCommand(shell, commands[0], isLast && !isNegated && !isTimed);
     return shell.extras.has("lastpipe") && !shell.isInteractive
@@ -182,7 +182,7 @@ function* runPipeline(shell: Shell, { commands, isNegated, isTimed }: Pipeline, 
   const status = isNegated ? Number(result === 0) : result;
   shell.status = status;
   if (commands.length === 1) shell.pipeStatus = [status];
-  if (isTimed) yield* wait(shell.print(formatElapsed(shell.process.now() - from, shell.isBash)));
+  if (isTimed) yield* wait(shell.print(formatElapsed(shell.process.now() - startedAt, shell.isBash)));
   if (shell.traps.isPending) yield* runTraps(shell);
   shell.traps.throwIfInterrupted();
   // The rest handles failures that trigger the ERR trap and `set -e`.
@@ -248,10 +248,10 @@ function* runCompound(
     case "if":
       for (const { test, body } of command.branches) {
         const supervisor = supervisorOf(shell);
-        const skipped = supervisor?.counts.skippedPrograms;
+        const skippedBefore = supervisor?.counts.skippedPrograms;
         const status = yield* runCondition(shell, () => runList(shell, test));
         // the condition's result is unknown, and running the wrong branch could do harm
-        if (supervisor?.counts.skippedPrograms !== skipped) abandon(shell);
+        if (supervisor?.counts.skippedPrograms !== skippedBefore) abandon(shell);
         supervisor?.recordBranch();
         if (shell.pendingJump) return status;
         if (status === 0) return yield* runList(shell, body, isLast);
@@ -313,14 +313,14 @@ function* runLoop(shell: Shell, command: Loop, next: () => Steps<boolean> | bool
       shell.traps.throwIfInterrupted();
       status = yield* runList(shell, command.body);
       watch?.endRound();
-      const { pendingJump: skip } = shell;
-      if (!skip) continue;
-      if (skip.kind === "return") break;
-      skip.levels--;
+      const { pendingJump: jump } = shell;
+      if (!jump) continue;
+      if (jump.kind === "return") break;
+      jump.levels--;
       // If levels remain, as after `break 2`, the jump stays pending for an outer loop.
-      if (skip.levels > 0) break;
+      if (jump.levels > 0) break;
       shell.pendingJump = undefined;
-      if (skip.kind === "break") break;
+      if (jump.kind === "break") break;
     }
     // the condition itself may run `break` or `continue`
     if (shell.pendingJump && shell.pendingJump.kind !== "return" && shell.pendingJump.levels <= 0)

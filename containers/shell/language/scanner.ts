@@ -10,7 +10,7 @@ import type { CommandList, Parameter, ShellWord, WordPart } from "./tree.js";
 /** Characters that end a word without quotes. */
 const WORD_DELIMITERS = new Set(" \t\n;&|<>()");
 const NAME = /[A-Za-z_][A-Za-z0-9_]*/y;
-const SPECIAL = /[0-9@*#?$!-]/y;
+const SPECIAL_PARAMETER = /[0-9@*#?$!-]/y;
 /** The operators after a name in `${…}`. */
 const OPERATORS: Readonly<Record<Dialect, RegExp>> = {
   dash: /:?[-=?+]|##?|%%?/y,
@@ -81,12 +81,12 @@ export abstract class ShellScanner {
 
   /** Creates a syntax error. `message` uses dash's wording. */
   syntaxError(message: string, isUnfinished = false, bash = `syntax error: ${message}`): ShellSyntaxError {
-    const words = [
+    const messages = [
       `Syntax error: ${message}`,
       `syntax error: ${message[0].toLowerCase()}${message.slice(1)}`,
       bash,
     ] as const;
-    return new ShellSyntaxError(words, this.line, isUnfinished);
+    return new ShellSyntaxError(messages, this.line, isUnfinished);
   }
 
   /** The error for a quote or bracket that is not closed. */
@@ -254,7 +254,7 @@ export abstract class ShellScanner {
     if (this.skip("$(")) return [{ kind: "output", body: this.nested(() => this.parseSubshellBody()) }];
     if (this.skip("${")) return [this.nested(() => this.readBracedParameter(isQuoted))];
     this.position++;
-    const name = this.match(NAME) ?? this.match(SPECIAL);
+    const name = this.match(NAME) ?? this.match(SPECIAL_PARAMETER);
     if (name !== undefined) return [{ kind: "parameter", name }];
     this.position--;
     return undefined;
@@ -328,29 +328,31 @@ export abstract class ShellScanner {
       this.isBash ? /#(?=[A-Za-z0-9_@*]|[#?$!-]\})|!(?=[A-Za-z0-9_]|[#@*]\})/y : /#(?=[A-Za-z0-9_@*]|[#?$!-]\})/y,
     );
     const operator = prefix === "#" ? "length" : prefix;
-    const name = this.match(NAME) ?? this.match(/\d+/y) ?? this.match(SPECIAL);
+    const name = this.match(NAME) ?? this.match(/\d+/y) ?? this.match(SPECIAL_PARAMETER);
     if (name === undefined) return this.badSubstitution(from, isQuoted);
     const index = this.isBash && this.skip("[") ? createWord(this.parts({ end: "]", isQuoted: true })) : undefined;
     // `${!prefix*}` stands for names of variables
     if (operator === "!" && this.match(/[@*]\}/y)) return { kind: "parameter", name, operator: "!*" };
     if (this.skip("}")) return { kind: "parameter", name, index, operator };
     if (operator === "length") return this.badSubstitution(from, isQuoted);
-    const until = (end: string): ShellWord => createWord(this.parts({ end, isQuoted }));
-    const found = this.match(OPERATORS[this.dialect]);
-    if (found === undefined) return this.badSubstitution(from, isQuoted);
-    const parameter = { kind: "parameter", name, index, operator: (operator ?? "") + found } as const;
-    if (/^[#%]/.test(found)) return { ...parameter, word: this.patternWord() };
-    if (found.startsWith("/")) {
+    const readWordUntil = (end: string): ShellWord => createWord(this.parts({ end, isQuoted }));
+    const suffixOperator = this.match(OPERATORS[this.dialect]);
+    if (suffixOperator === undefined) return this.badSubstitution(from, isQuoted);
+    const parameter = { kind: "parameter", name, index, operator: (operator ?? "") + suffixOperator } as const;
+    if (/^[#%]/.test(suffixOperator)) return { ...parameter, word: this.patternWord() };
+    if (suffixOperator.startsWith("/")) {
       // The pattern may be empty only after `/#` and `/%`: `${x/#/y}` adds a prefix, but `${x///y}` starts its pattern
       // with a slash.
-      const word = this.patternWord("/", found.length === 2 && found !== "//");
-      return this.text[this.position - 1] === "/" ? { ...parameter, word, second: until("}") } : { ...parameter, word };
+      const word = this.patternWord("/", suffixOperator.length === 2 && suffixOperator !== "//");
+      return this.text[this.position - 1] === "/"
+        ? { ...parameter, word, second: readWordUntil("}") }
+        : { ...parameter, word };
     }
-    if (found === ":") {
-      const [word, more] = this.readSubstringRange();
-      return { ...parameter, word, second: more };
+    if (suffixOperator === ":") {
+      const [word, length] = this.readSubstringRange();
+      return { ...parameter, word, second: length };
     }
-    return { ...parameter, word: until("}") };
+    return { ...parameter, word: readWordUntil("}") };
   }
 
   /** Handles an invalid `${…}`. Busybox reports it while parsing, and other shells when it is expanded. */

@@ -43,7 +43,7 @@ interface ControlTransfer {
 }
 
 /** The longest output of a command substitution. */
-const MAX_OUTPUT = 32 * 1024 * 1024;
+const MAX_OUTPUT_BYTES = 32 * 1024 * 1024;
 /** The deepest nesting of functions, files and `eval`. */
 const MAX_DEPTH = 1000;
 const STACK_UNWIND_INTERVAL = 16;
@@ -183,12 +183,12 @@ export class Shell {
   /** Prints an error with the script name and line. */
   async printError(message: PerDialect<string>, line = this.line, name = this.command): Promise<void> {
     const command = name === undefined ? "" : `${name}: `;
-    const prefix = this.isTyped ? "" : `line ${line}: `;
+    const linePrefix = this.isTyped ? "" : `line ${line}: `;
     // The prefixes of dash, ash and bash.
     const prefixes = [
       `${line}: ${command}`,
-      `${command}${this.isNamed || command ? prefix : ""}`,
-      `${prefix}${command}`,
+      `${command}${this.isNamed || command ? linePrefix : ""}`,
+      `${linePrefix}${command}`,
     ] as const;
     const scriptName = (this.isTyped ? undefined : this.fileName) ?? this.name;
     await this.print(`${scriptName}: ${forDialect(prefixes, this.dialect)}${forDialect(message, this.dialect)}\n`);
@@ -202,12 +202,12 @@ export class Shell {
     command = this.command,
   }: ShellSyntaxError): Promise<void> {
     if (!this.isBash) return this.printError(words, line, command);
-    const isPlain = this.isTyped && file === undefined;
-    const name = this.isTyped && !isPlain ? `${this.name}: ${file}` : (this.fileName ?? this.name);
+    const isTypedAtPrompt = this.isTyped && file === undefined;
+    const name = this.isTyped && !isTypedAtPrompt ? `${this.name}: ${file}` : (this.fileName ?? this.name);
     const sourcePrefix = this.textName === undefined ? "" : `${this.textName}: `;
-    const linePrefix = isPlain ? "" : `line ${line}: `;
+    const linePrefix = isTypedAtPrompt ? "" : `line ${line}: `;
     const location = `${name}: ${sourcePrefix}${linePrefix}`;
-    const quotedSource = place === undefined || isPlain ? "" : `${location}\`${place}'\n`;
+    const quotedSource = place === undefined || isTypedAtPrompt ? "" : `${location}\`${place}'\n`;
     await this.print(`${location}${forDialect(words, "bash")}\n${quotedSource}`);
   }
 
@@ -356,7 +356,7 @@ export class Shell {
       const chunks: Uint8Array[] = [];
       for (let bytes = await this.readChunk(reader); bytes; bytes = await this.readChunk(reader)) {
         memory.grow(bytes.length);
-        if (memory.size > MAX_OUTPUT) throw new OutOfMemory();
+        if (memory.size > MAX_OUTPUT_BYTES) throw new OutOfMemory();
         chunks.push(bytes);
       }
       this.substitutionStatus = await this.process.until(child.exited);
@@ -380,15 +380,15 @@ export class Shell {
   substituteProcess({ isRead, body }: WordPart & { readonly kind: "stream" }): string {
     const { reader, writer } = pipe();
     // Take the highest free descriptor up to 63.
-    let number = 63;
-    while (this.process.descriptors.has(number)) number--;
+    let fd = 63;
+    while (this.process.descriptors.has(fd)) fd--;
     this.fork(
       (shell) => runList(shell, body, true),
       new Map([...this.process.descriptors, isRead ? [1, writer] : [0, reader]]),
     );
-    this.process.assign(number, isRead ? reader : writer);
-    this.substitutionFds.push(number);
-    return `/dev/fd/${number}`;
+    this.process.assign(fd, isRead ? reader : writer);
+    this.substitutionFds.push(fd);
+    return `/dev/fd/${fd}`;
   }
 
   /** Descriptors of process substitutions, closed after the current command. */

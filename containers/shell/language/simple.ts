@@ -112,27 +112,27 @@ function* assign(shell: Shell, assignment: Assignment): Steps<void> {
   if (items) {
     const old = variables.find(name);
     // `+=` keeps the existing elements. An existing scalar becomes element 0.
-    const all = new Map(isAdded ? (old?.items ?? (old?.value === undefined ? [] : [["0", old.value]])) : []);
+    const elements = new Map(isAdded ? (old?.items ?? (old?.value === undefined ? [] : [["0", old.value]])) : []);
     // `declare -A m=(a 1 b 2)` alternates keys and values
     if (
       old?.hasKeys &&
       !items[0]?.parts.some((part, i) => i === 0 && part.kind === "text" && part.text.startsWith("["))
     ) {
       const fields = yield* expandWords(shell, items);
-      for (let i = 0; i < fields.length; i += 2) all.set(fields[i], fields[i + 1] ?? "");
-      return variables.setItems(name, all);
+      for (let i = 0; i < fields.length; i += 2) elements.set(fields[i], fields[i + 1] ?? "");
+      return variables.setItems(name, elements);
     }
     // Items without an explicit `[key]=` continue after the highest existing index.
-    let next = isAdded ? Math.max(-1, ...[...all.keys()].map(Number).filter(Number.isFinite)) + 1 : 0;
+    let nextIndex = isAdded ? Math.max(-1, ...[...elements.keys()].map(Number).filter(Number.isFinite)) + 1 : 0;
     for (const word of items) {
       const [, key, text] =
         /^\[([^\]]*)\]=(.*)$/s.exec(word.parts.length > 0 ? yield* expandToString(shell, word) : "") ?? [];
       if (key !== undefined) {
-        all.set(old?.hasKeys ? key.replace(/^(["'])(.*)\1$/, "$2") : key, text);
-        next = Number(key) + 1;
-      } else for (const field of yield* expandWords(shell, [word])) all.set(String(next++), field);
+        elements.set(old?.hasKeys ? key.replace(/^(["'])(.*)\1$/, "$2") : key, text);
+        nextIndex = Number(key) + 1;
+      } else for (const field of yield* expandWords(shell, [word])) elements.set(String(nextIndex++), field);
     }
-    variables.setItems(name, all);
+    variables.setItems(name, elements);
   } else if (index) {
     const key = yield* expandSubscript(shell, name, index);
     const text = yield* expandToString(shell, assignment.value, true);
@@ -218,7 +218,7 @@ const SPECIAL_BUILTINS = new Set([
 ]);
 /** Built-in commands whose errors end a script. */
 const FATAL_BUILTINS = new Set([...SPECIAL_BUILTINS, "local"]);
-const RUNS_OTHERS = new Set([".", "builtin", "command", "eval", "source"]);
+const COMMAND_RUNNING_BUILTINS = new Set([".", "builtin", "command", "eval", "source"]);
 
 function* callBuiltin(shell: Shell, builtin: ShellBuiltin, args: readonly string[]): Steps<number> {
   const before = shell.command;
@@ -231,7 +231,7 @@ function* callBuiltin(shell: Shell, builtin: ShellBuiltin, args: readonly string
       error.command ??= shell.command;
       const isFatal = shell.isBash
         ? error instanceof ShellError && forDialect(error.status, "bash") === FATAL
-        : RUNS_OTHERS.has(args[0]) || FATAL_BUILTINS.has(args[0]);
+        : COMMAND_RUNNING_BUILTINS.has(args[0]) || FATAL_BUILTINS.has(args[0]);
       if (isFatal) throw error;
       return yield* wait(shell.reportError(error));
     }
@@ -287,12 +287,12 @@ function* runProgram(shell: Shell, command: Simple, args: readonly string[], isL
     const env = yield* buildEnvironment(shell, command);
     const replacesShell = isLast && shell.substitutionFds.length === 0;
     if (command.redirections.length > 0) undo = yield* redirect(shell, command.redirections, !replacesShell);
-    const found = yield* wait(findProgram(shell, args, env));
-    if (typeof found === "number") return found;
-    if (replacesShell) throw new ExecRequest(found.args, env);
+    const programOrStatus = yield* wait(findProgram(shell, args, env));
+    if (typeof programOrStatus === "number") return programOrStatus;
+    if (replacesShell) throw new ExecRequest(programOrStatus.args, env);
     const gated = createTerminalGate(shell);
     gate = gated?.gate;
-    child = shell.start({ ...found, env, ...(gated ? { descriptors: gated.descriptors, leads: true } : {}) });
+    child = shell.start({ ...programOrStatus, env, ...(gated ? { descriptors: gated.descriptors, leads: true } : {}) });
   } catch (error) {
     return yield* reportFailure(shell, error);
   } finally {

@@ -75,7 +75,7 @@ async function readAvailableLines(process: Process, input: ProgramInput): Promis
  * read ahead.
  */
 export async function runInput(shell: Shell): Promise<number> {
-  const next = shell.isBash ? readText : readAvailableLines;
+  const readMore = shell.isBash ? readText : readAvailableLines;
   const { stdin } = shell.process;
   let status = 0;
   let text = "";
@@ -85,7 +85,7 @@ export async function runInput(shell: Shell): Promise<number> {
   for (let linesToRead = 1; ; ) {
     // While a command is incomplete, read twice as many lines each time, to limit how often it is reparsed.
     for (let lines = 0; !isAtEof && lines < linesToRead; lines++) {
-      const more = await next(shell.process, stdin);
+      const more = await readMore(shell.process, stdin);
       if (more === undefined) isAtEof = true;
       else text += more;
       memory.resize(text.length);

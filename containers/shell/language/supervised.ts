@@ -63,7 +63,7 @@ export type Loop = ShellCommand & { readonly kind: "while" | "for" | "count" };
 /** Abandons a loop that polls for something that cannot happen in a simulation. */
 export class LoopWatch {
   private countsAtIterationStart: Supervisor["counts"];
-  private beforeCondition: Supervisor["counts"];
+  private countsBeforeCondition: Supervisor["counts"];
   private iterationStartedAt: number;
   private unknownIterations = 0;
   private isFirst = true;
@@ -76,12 +76,12 @@ export class LoopWatch {
     private readonly loop: Loop,
   ) {
     this.countsAtIterationStart = { ...supervisor.counts };
-    this.beforeCondition = this.countsAtIterationStart;
+    this.countsBeforeCondition = this.countsAtIterationStart;
     this.iterationStartedAt = shell.process.now();
   }
 
   endRound(): void {
-    this.beforeCondition = { ...this.supervisor.counts };
+    this.countsBeforeCondition = { ...this.supervisor.counts };
   }
 
   /** Called before each iteration. Throws ProcessEnded if the command is abandoned. */
@@ -89,7 +89,7 @@ export class LoopWatch {
     const { shell, supervisor, countsAtIterationStart, loop } = this;
     const { counts } = supervisor;
     if (counts.gaps === 0 && !supervisor.hasUnknownState) return;
-    if (counts.skippedPrograms > this.beforeCondition.skippedPrograms) abandon(shell);
+    if (counts.skippedPrograms > this.countsBeforeCondition.skippedPrograms) abandon(shell);
     const isUnknown =
       (counts.gaps > countsAtIterationStart.gaps || supervisor.hasUnknownState) &&
       counts.certainFailures === countsAtIterationStart.certainFailures;
@@ -110,7 +110,7 @@ export class LoopWatch {
   private dependsOnResult(): boolean {
     const { shell, loop } = this;
     const { counts, options } = this.supervisor;
-    if (counts.gaps > this.beforeCondition.gaps || canLeave(shell, loop.body)) return true;
+    if (counts.gaps > this.countsBeforeCondition.gaps || canLeave(shell, loop.body)) return true;
     if (loop.kind !== "while") return false;
     const condition = textOf(loop.test).trim();
     // an infinite loop around a skipped program is a restart loop for a server, which would still be running

@@ -9,16 +9,16 @@ interface UdpPeer {
 }
 
 /** Wraps a UDP socket as a stream in which each read or write is one datagram. */
-function streamTo(peer: UdpPeer, port: () => Datagrams): Duplex {
+function streamTo(peer: UdpPeer, getSocket: () => Datagrams): Duplex {
   const stream: Duplex = new Duplex({
     read() {},
     write(message: Uint8Array, _encoding, done) {
-      port()
+      getSocket()
         .send(message, peer.address, peer.port)
         .then((isHeard) => done(isHeard ? null : new SystemError("ECONNREFUSED")), done);
     },
     destroy(error, done) {
-      port().close();
+      getSocket().close();
       done(error);
     },
   });

@@ -4,7 +4,7 @@ import { parseTimeZone, strftime, UTC } from "../dates.js";
 import { CommandError, readOptions, UsageError } from "../options.js";
 import { parseDate } from "../parse-date.js";
 
-const ISO: Readonly<Record<string, string>> = {
+const ISO_FORMATS: Readonly<Record<string, string>> = {
   "": "%Y-%m-%d",
   date: "%Y-%m-%d",
   hours: "%Y-%m-%dT%H%:z",
@@ -38,12 +38,14 @@ export const date = printingProgram((process) => {
   if (reference !== undefined) ms = files.stat(reference).modified;
   else if (text !== undefined) ms = parseDate(text, ms, zone);
   if (ms === undefined) throw new UsageError(`invalid date '${text}'`);
-  const iso = options.value("I");
-  if (iso !== undefined && !Object.hasOwn(ISO, iso)) throw new UsageError(`invalid argument '${iso}' to '-I'`);
-  const rfc = options.value("rfc-3339");
+  const isoPrecision = options.value("I");
+  if (isoPrecision !== undefined && !Object.hasOwn(ISO_FORMATS, isoPrecision))
+    throw new UsageError(`invalid argument '${isoPrecision}' to '-I'`);
+  const rfcPrecision = options.value("rfc-3339");
   let outputFormat = format.slice(1);
-  if (rfc !== undefined) outputFormat = (ISO[rfc] ?? ISO.seconds).replace("T", " ").replace(",", ".");
-  else if (iso !== undefined) outputFormat = ISO[iso];
+  if (rfcPrecision !== undefined)
+    outputFormat = (ISO_FORMATS[rfcPrecision] ?? ISO_FORMATS.seconds).replace("T", " ").replace(",", ".");
+  else if (isoPrecision !== undefined) outputFormat = ISO_FORMATS[isoPrecision];
   else if (options.has("R")) outputFormat = "%a, %d %b %Y %H:%M:%S %z";
   return `${strftime(outputFormat, ms, zone)}\n`;
 });

@@ -71,7 +71,7 @@ interface DigOptions {
 const DIG_FLAGS =
   /^\+(?:short|search|noall|answer|(?:no)?(?:tcp|vc|cmd|recurse|edns|cookie)|nosearch|(?:time|timeout|tries|retry)=\d+)$/;
 
-function readDig(args: readonly string[]): DigOptions {
+function parseDigArguments(args: readonly string[]): DigOptions {
   const names: (readonly [string, RecordType])[] = [];
   const flags = new Set<string>();
   const ignored: string[] = [];
@@ -121,7 +121,7 @@ function formatDigOutput(
 }
 
 export const dig: Program = async (process) => {
-  const { names, server, flags, ignored } = readDig(process.args);
+  const { names, server, flags, ignored } = parseDigArguments(process.args);
   await warnOfIgnored(process, ignored);
   const address = await serverFor(process, server);
   for (const [name, type] of names) {
@@ -152,24 +152,24 @@ const HOST_FORMATS: Readonly<Record<string, (data: string) => string>> = {
 };
 
 export const host: Program = async (process) => {
-  const { names } = readDig(process.args);
+  const { names } = parseDigArguments(process.args);
   const [[name, type], ...servers] = names;
   await warnOfIgnored(
     process,
     servers.map(([server]) => `the server ${server}`),
   );
-  const reverse = reverseName(name);
+  const ptrName = reverseName(name);
   const hasExplicitType = process.args.includes("-t");
-  const types: readonly RecordType[] = reverse ? ["PTR"] : hasExplicitType ? [type] : ["A", "AAAA"];
+  const types: readonly RecordType[] = ptrName ? ["PTR"] : hasExplicitType ? [type] : ["A", "AAAA"];
   let text = "";
-  let last: LookupAnswer | undefined;
+  let lastAnswer: LookupAnswer | undefined;
   for (const recordType of types) {
-    const found = await queryWithSearch(process, reverse ?? name, recordType);
+    const found = await queryWithSearch(process, ptrName ?? name, recordType);
     if (!found) {
       await process.stdout.write(NO_ANSWER);
       return 1;
     }
-    last = found.answer;
+    lastAnswer = found.answer;
     text += found.answer.answers
       .map(
         (record) =>
@@ -178,9 +178,9 @@ export const host: Program = async (process) => {
       .join("");
   }
   const failure =
-    last?.rcode === 0
+    lastAnswer?.rcode === 0
       ? `${name} has no ${types[0]} record\n`
-      : `Host ${name} not found: ${last?.rcode}(${rcodeName(last?.rcode ?? RCODE_SERVFAIL)})\n`;
+      : `Host ${name} not found: ${lastAnswer?.rcode}(${rcodeName(lastAnswer?.rcode ?? RCODE_SERVFAIL)})\n`;
   await process.stdout.write(text || failure);
   return text ? 0 : 1;
 };
@@ -189,14 +189,14 @@ export const host: Program = async (process) => {
 export async function bindNslookup(process: Process): Promise<number> {
   const { name, server, types } = readRequest(process.args);
   const address = await serverFor(process, server);
-  const reverse = reverseName(name);
+  const ptrName = reverseName(name);
   let text = "";
-  let last: LookupAnswer | undefined;
+  let lastAnswer: LookupAnswer | undefined;
   try {
-    const defaultTypes: RecordType[] = reverse ? ["PTR"] : ["A", "AAAA"];
+    const defaultTypes: RecordType[] = ptrName ? ["PTR"] : ["A", "AAAA"];
     for (const type of types.length > 0 ? types : defaultTypes) {
-      const found = address === undefined ? undefined : await queryWithSearch(process, reverse ?? name, type, address);
-      last = found?.answer ?? last;
+      const found = address === undefined ? undefined : await queryWithSearch(process, ptrName ?? name, type, address);
+      lastAnswer = found?.answer ?? lastAnswer;
       text += found?.answer.answers.map(recordText).join("") ?? "";
     }
   } catch (error) {
@@ -204,15 +204,15 @@ export async function bindNslookup(process: Process): Promise<number> {
     await process.stdout.write(`nslookup: '${name}' is not a legal IDNA2008 name\n`);
     return 1;
   }
-  if (!last) {
+  if (!lastAnswer) {
     await process.stdout.write(NO_ANSWER);
     return 1;
   }
-  const authority = last.isAuthoritative || text === "" ? "" : "Non-authoritative answer:\n";
+  const authority = lastAnswer.isAuthoritative || text === "" ? "" : "Non-authoritative answer:\n";
   const failure =
-    last.rcode === 0
+    lastAnswer.rcode === 0
       ? `*** Can't find ${name}: No answer\n`
-      : `** server can't find ${name}: ${rcodeName(last.rcode)}\n`;
+      : `** server can't find ${name}: ${rcodeName(lastAnswer.rcode)}\n`;
   await process.stdout.write(`Server:\t\t${address}\nAddress:\t${address}#53\n\n${authority}${text || failure}\n`);
   return text ? 0 : 1;
 }

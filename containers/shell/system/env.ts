@@ -29,9 +29,9 @@ export const env: Program = async (process) => {
   ];
   const folder = options.value("C");
   if (folder !== undefined) process.files.enter(folder);
-  const isBare = options.has("i") || words[0] === "-";
+  const startsEmpty = options.has("i") || words[0] === "-";
   if (words[0] === "-") words.shift();
-  const variables = new Map(isBare ? [] : process.env);
+  const variables = new Map(startsEmpty ? [] : process.env);
   for (const name of options.values("u")) variables.delete(name);
   for (let word = words[0]; word?.includes("="); word = words[0]) {
     const index = word.indexOf("=");

@@ -8,25 +8,25 @@ import { isGnu } from "../users.js";
 import { parseDuration } from "./sleep.js";
 
 /** Opens the file on a free descriptor, so that the command inherits it and its lock. */
-function openHere(process: Process, path: string): OpenedFile | undefined {
-  let number = 3;
-  while (process.descriptors.has(number)) number++;
+function openInheritable(process: Process, path: string): OpenedFile | undefined {
+  let fd = 3;
+  while (process.descriptors.has(fd)) fd++;
   const isFolder = process.files.kind(path) === "directory";
   if (isFolder) throw new CommandError(notSimulatedMessage("locking a directory"));
   const stream = open(process, path, { read: true, create: process.files.kind(path) === undefined });
-  process.assign(number, stream);
+  process.assign(fd, stream);
   return stream.file;
 }
 
 /** Waits up to `ms` for the lock. Returns false on timeout. */
-async function lock(process: Process, file: OpenedFile, isShared: boolean, ms: number): Promise<boolean> {
-  const until = process.now() + ms;
+async function lock(process: Process, file: OpenedFile, isShared: boolean, timeoutMs: number): Promise<boolean> {
+  const deadline = process.now() + timeoutMs;
   while (!tryLock(file, isShared)) {
-    if (process.now() >= until) return false;
+    if (process.now() >= deadline) return false;
     const [changed, stop] = watchLock(file);
     let cancel = (): void => {};
     const timeout = new Promise<void>((resolve) => {
-      if (Number.isFinite(until)) cancel = process.after(until - process.now(), resolve);
+      if (Number.isFinite(deadline)) cancel = process.after(deadline - process.now(), resolve);
     });
     await process.until(Promise.race([changed, timeout]));
     stop();
@@ -36,17 +36,19 @@ async function lock(process: Process, file: OpenedFile, isShared: boolean, ms: n
 }
 
 export const flock: Program = async (process) => {
-  const gnu = isGnu(process.files) ? " w,wait,timeout: E,conflict-exit-code: o,close F,no-fork --verbose" : "";
-  const options = readOptions(process.args, `+ s,shared x,exclusive n,nonblock u,unlock e${gnu}`);
+  const gnuOptionSpec = isGnu(process.files)
+    ? " w,wait,timeout: E,conflict-exit-code: o,close F,no-fork --verbose"
+    : "";
+  const options = readOptions(process.args, `+ s,shared x,exclusive n,nonblock u,unlock e${gnuOptionSpec}`);
   const [target, ...rest] = options.rest;
   if (target === undefined) throw new UsageError("missing operand");
-  const isLine = rest[0] === "-c" || rest[0] === "--command";
-  if (isLine && rest.length !== 2)
+  const isShellCommand = rest[0] === "-c" || rest[0] === "--command";
+  if (isShellCommand && rest.length !== 2)
     throw new CommandError(rest.length < 2 ? "option requires an argument -- 'c'" : "-c takes only one argument");
   let file: OpenedFile | undefined;
   if (rest.length > 0)
     try {
-      file = openHere(process, target);
+      file = openInheritable(process, target);
     } catch (error) {
       if (!(error instanceof SystemError)) throw error;
       throw new CommandError(`can't open '${target}': ${error.message}`);
@@ -61,11 +63,11 @@ export const flock: Program = async (process) => {
   if (file && options.has("u")) unlock(file);
   else if (file) {
     const seconds = options.value("w");
-    const ms = options.has("n") ? 0 : seconds === undefined ? Number.POSITIVE_INFINITY : parseDuration(seconds);
-    if (!(await lock(process, file, options.has("s"), ms))) return Number(options.value("E") ?? 1);
+    const timeoutMs = options.has("n") ? 0 : seconds === undefined ? Number.POSITIVE_INFINITY : parseDuration(seconds);
+    if (!(await lock(process, file, options.has("s"), timeoutMs))) return Number(options.value("E") ?? 1);
   }
   if (rest.length === 0) return 0;
-  const args = isLine ? [process.env.get("SHELL") || "/bin/sh", "-c", rest[1]] : rest;
+  const args = isShellCommand ? [process.env.get("SHELL") || "/bin/sh", "-c", rest[1]] : rest;
   try {
     return await process.until(process.run({ args }).exited);
   } catch (error) {

@@ -21,32 +21,34 @@ interface GetoptResult {
 /** Separates options from operands. `quote` quotes each word so that a shell can parse it again. */
 function parseArguments(
   words: readonly string[],
-  letters: string,
-  long: OptionNames,
+  shortOptionSpec: string,
+  longOptions: OptionNames,
   quote: (text: string) => string,
 ): GetoptResult {
   // A leading `+` stops parsing at the first operand. A leading `-` leaves operands in place among the options.
-  const [, mode, names] = /^([-+]?)(.*)$/s.exec(letters) ?? [];
+  const [, mode, names] = /^([-+]?)(.*)$/s.exec(shortOptionSpec) ?? [];
   const shortOptions = parseOptionSpec(names);
-  const left = [...words];
+  const remaining = [...words];
   const options: string[] = [];
   const rest: string[] = [];
   const errors: string[] = [];
 
   const addLong = (word: string): void => {
     const [typedName = "", value] = word.slice(2).split(/=(.*)/s, 2);
-    const matches = long.has(typedName) ? [typedName] : [...long.keys()].filter((name) => name.startsWith(typedName));
+    const matches = longOptions.has(typedName)
+      ? [typedName]
+      : [...longOptions.keys()].filter((name) => name.startsWith(typedName));
     const [name] = matches;
     if (matches.length > 1)
       errors.push(
         `option '${word}' is ambiguous; possibilities:${matches.map((candidate) => ` '--${candidate}'`).join("")}`,
       );
     else if (name === undefined) errors.push(`unrecognized option '--${typedName}'`);
-    else if (long.get(name)?.takes === "") {
+    else if (longOptions.get(name)?.takes === "") {
       if (value === undefined) options.push(`--${name}`);
       else errors.push(`option '--${name}' doesn't allow an argument`);
     } else {
-      const argument = value ?? (long.get(name)?.takes === "::" ? "" : left.shift());
+      const argument = value ?? (longOptions.get(name)?.takes === "::" ? "" : remaining.shift());
       if (argument === undefined) errors.push(`option '--${name}' requires an argument`);
       else options.push(`--${name}`, quote(argument));
     }
@@ -57,7 +59,7 @@ function parseArguments(
       if (takes === undefined) errors.push(`invalid option -- '${word[i]}'`);
       else if (takes === "") options.push(`-${word[i]}`);
       else {
-        const argument = word.slice(i + 1) || (takes === "::" ? "" : left.shift());
+        const argument = word.slice(i + 1) || (takes === "::" ? "" : remaining.shift());
         if (argument === undefined) errors.push(`option requires an argument -- '${word[i]}'`);
         else options.push(`-${word[i]}`, quote(argument));
         return;
@@ -65,12 +67,12 @@ function parseArguments(
     }
   };
 
-  for (let word = left.shift(); word !== undefined; word = left.shift()) {
-    if (word === "--") rest.push(...left.splice(0));
+  for (let word = remaining.shift(); word !== undefined; word = remaining.shift()) {
+    if (word === "--") rest.push(...remaining.splice(0));
     else if (word.startsWith("--")) addLong(word);
     else if (word.startsWith("-") && word !== "-") addShort(word);
     else if (mode === "-") options.push(quote(word));
-    else rest.push(word, ...(mode === "+" ? left.splice(0) : []));
+    else rest.push(word, ...(mode === "+" ? remaining.splice(0) : []));
   }
   return { options, rest: rest.map(quote), errors };
 }
@@ -78,22 +80,22 @@ function parseArguments(
 export const getopt: Program = async (process) => {
   const [, first] = process.args;
   // The traditional syntax, `getopt OPTSTRING ARGS…`, prints its output unquoted.
-  const isOld = first !== undefined && !first.startsWith("-");
+  const isTraditional = first !== undefined && !first.startsWith("-");
   const getoptOptions = readOptions(
-    isOld ? [] : process.args,
+    isTraditional ? [] : process.args,
     "+ a,alternative l,longoptions: n,name: o,options: q,quiet Q,quiet-output s,shell: T,test u,unquoted",
   );
   // Exit code 4 tells scripts that this is the enhanced getopt.
   if (getoptOptions.has("T")) return 4;
-  const words = isOld ? process.args.slice(1) : [...getoptOptions.rest];
-  const letters = getoptOptions.value("o") ?? words.shift();
-  if (letters === undefined) throw new UsageError("missing optstring argument");
-  const isPlain = isOld || getoptOptions.has("u");
+  const words = isTraditional ? process.args.slice(1) : [...getoptOptions.rest];
+  const shortOptionSpec = getoptOptions.value("o") ?? words.shift();
+  if (shortOptionSpec === undefined) throw new UsageError("missing optstring argument");
+  const isUnquoted = isTraditional || getoptOptions.has("u");
   const { options, rest, errors } = parseArguments(
     words,
-    letters,
+    shortOptionSpec,
     longNames(getoptOptions.values("l")),
-    isPlain ? (text) => text : quoted,
+    isUnquoted ? (text) => text : quoted,
   );
   if (!getoptOptions.has("q"))
     for (const message of errors) await process.stderr.write(`${getoptOptions.value("n") ?? "getopt"}: ${message}\n`);

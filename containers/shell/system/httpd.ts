@@ -95,13 +95,13 @@ function fileResponse({ files }: Process, path: string, request: WebRequest, { t
 /** Runs a CGI script and converts its output to a response. */
 async function runScript(process: Process, { home }: Settings, request: WebRequest): Promise<WebResponse> {
   const { files } = process;
-  const steps = request.path.split("/").slice(1);
+  const segments = request.path.split("/").slice(1);
   // The script is the first path segment that is not a folder. The segments after it become PATH_INFO.
-  const length =
-    steps.findIndex((_, i) => files.kind(`${home}/${steps.slice(0, i + 1).join("/")}`) !== "directory") + 1;
-  const name = `/${steps.slice(0, length).join("/")}`;
+  const scriptDepth =
+    segments.findIndex((_, i) => files.kind(`${home}/${segments.slice(0, i + 1).join("/")}`) !== "directory") + 1;
+  const name = `/${segments.slice(0, scriptDepth).join("/")}`;
   const script = home + name;
-  if (length === 0 || files.kind(script) !== "file") return errorResponse(404);
+  if (scriptDepth === 0 || files.kind(script) !== "file") return errorResponse(404);
   if (!files.may(script, "execute")) return errorResponse(403);
   const [address, port] = request.from.split(/:(?=\d+$)/);
   const env = new Map([

@@ -21,15 +21,15 @@ export interface InterfaceInfo {
  */
 export function interfaceOf({ machine }: Process): InterfaceInfo {
   const { address } = machine.network;
-  const numbers = address.split(".").map(Number);
-  const withLastOctet = (last: number): string => [...numbers.slice(0, 3), last].join(".");
-  const hardware = ["0a", "58", ...numbers.map((number) => number.toString(16).padStart(2, "0"))].join(":");
+  const octets = address.split(".").map(Number);
+  const withLastOctet = (last: number): string => [...octets.slice(0, 3), last].join(".");
+  const hardware = ["0a", "58", ...octets.map((number) => number.toString(16).padStart(2, "0"))].join(":");
   return { address, gateway: withLastOctet(1), net: withLastOctet(0), broadcast: withLastOctet(255), hardware };
 }
 
 export const ifconfig = printingProgram((process) => {
   const { address, broadcast, hardware } = interfaceOf(process);
-  const cards: Readonly<Record<string, readonly string[]>> = {
+  const linesByInterface: Readonly<Record<string, readonly string[]>> = {
     eth0: [
       `eth0      Link encap:Ethernet  HWaddr ${hardware.toUpperCase()}  `,
       `          inet addr:${address}  Bcast:${broadcast}  Mask:255.255.255.0`,
@@ -44,13 +44,15 @@ export const ifconfig = printingProgram((process) => {
     ],
   };
   const [name, ...settings] = process.args.slice(1).filter((word) => word !== "-a");
-  if (settings.length > 0 || (name !== undefined && !Object.hasOwn(cards, name)))
+  if (settings.length > 0 || (name !== undefined && !Object.hasOwn(linesByInterface, name)))
     throw new CommandError(
       settings.length > 0
         ? "SIOCSIFADDR: Operation not permitted"
         : `${name}: error fetching interface information: Device not found`,
     );
-  return (name === undefined ? Object.values(cards) : [cards[name]]).map((lines) => `${lines.join("\n")}\n`).join("");
+  return (name === undefined ? Object.values(linesByInterface) : [linesByInterface[name]])
+    .map((lines) => `${lines.join("\n")}\n`)
+    .join("");
 });
 
 export const route = printingProgram((process) => {
@@ -86,7 +88,7 @@ export const getent: Program = async (process) => {
   const [database = "", ...keys] = process.args.slice(1);
   const { files } = process;
   const lines: string[] = [];
-  let isComplete = true;
+  let foundAllKeys = true;
   if (database === "passwd" || database === "group") {
     const list = database === "passwd" ? readUsers(files) : readGroups(files);
     const found =
@@ -94,7 +96,7 @@ export const getent: Program = async (process) => {
         ? list
         : keys.flatMap((key) => list.filter(({ name, id }) => name === key || String(id) === key));
     lines.push(...found.map(({ fields }) => fields.join(":")));
-    isComplete = found.length >= keys.length;
+    foundAllKeys = found.length >= keys.length;
   } else if (/^(?:hosts|ahosts(?:v[46])?)$/.test(database)) {
     if (keys.length === 0)
       for (const [address, ...names] of readHostsFile(files))
@@ -102,9 +104,9 @@ export const getent: Program = async (process) => {
     for (const key of keys) {
       const found = await hostLines(process, database, key);
       lines.push(...found);
-      isComplete &&= found.length > 0;
+      foundAllKeys &&= found.length > 0;
     }
   } else throw new CommandError(unsimulatedOrUnknown(`the database '${database}'`));
   await process.stdout.write(lines.map((line) => `${line}\n`).join(""));
-  return isComplete ? 0 : 2;
+  return foundAllKeys ? 0 : 2;
 };

@@ -77,16 +77,16 @@ function formatDevice(device: NetworkDevice, { isOneLine, isBrief, family }: IpO
 /** Filters the devices by the arguments of `ip … show`. */
 function selectDevices(process: Process, words: readonly string[]): readonly NetworkDevice[] {
   const allDevices: readonly NetworkDevice[] = [...listDevices(interfaceOf(process)), ...addedDevices(process)];
-  const scope = words.indexOf("scope");
-  const left = words.filter(
-    (word, i) => word !== "dev" && word !== "up" && !(scope >= 0 && (i === scope || i === scope + 1)),
+  const scopeIndex = words.indexOf("scope");
+  const deviceNames = words.filter(
+    (word, i) => word !== "dev" && word !== "up" && !(scopeIndex >= 0 && (i === scopeIndex || i === scopeIndex + 1)),
   );
-  const inScope = allDevices.filter(({ inet }) => scope < 0 || inet?.includes(` scope ${words[scope + 1]}`));
-  if (left.length === 0) return inScope;
-  const found = inScope.filter(({ name }) => name === left[0]);
-  if (found.length > 0 || allDevices.some(({ name }) => name === left[0])) return found;
+  const inScope = allDevices.filter(({ inet }) => scopeIndex < 0 || inet?.includes(` scope ${words[scopeIndex + 1]}`));
+  if (deviceNames.length === 0) return inScope;
+  const found = inScope.filter(({ name }) => name === deviceNames[0]);
+  if (found.length > 0 || allDevices.some(({ name }) => name === deviceNames[0])) return found;
   throw new CommandError(
-    isGnu(process.files) ? `Device "${left[0]}" does not exist.` : `can't find device '${left[0]}'`,
+    isGnu(process.files) ? `Device "${deviceNames[0]}" does not exist.` : `can't find device '${deviceNames[0]}'`,
   );
 }
 
@@ -96,8 +96,8 @@ function formatRoutes({ address, gateway, net }: InterfaceInfo, [command, ...wor
     return `default via ${gateway} dev eth0\n${isDefault ? "" : `${net}/24 dev eth0 scope link  src ${address}\n`}`;
   }
   const [target = ""] = words;
-  const isNear = target.startsWith(net.replace(/\d+$/, ""));
-  return `${target}${isNear ? "" : ` via ${gateway}`} dev eth0  src ${address}\n`;
+  const isInSubnet = target.startsWith(net.replace(/\d+$/, ""));
+  return `${target}${isInSubnet ? "" : ` via ${gateway}`} dev eth0  src ${address}\n`;
 }
 
 export const ip: Program = async (process) => {

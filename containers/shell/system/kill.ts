@@ -16,10 +16,13 @@ interface SignalArguments {
 /** Splits off a leading signal option, such as `-9`, `-TERM` or `-s TERM`. */
 export function splitSignal(words: readonly string[]): { readonly name: string; readonly rest: readonly string[] } {
   const [first = "", second = ""] = words;
-  const isNamed = first === "-s" || first === "-n";
-  const isGiven = isNamed || /^-[^-]/.test(first);
-  const rest = words.slice(isNamed ? 2 : isGiven ? 1 : 0);
-  return { name: isNamed ? second : isGiven ? first.slice(1) : "TERM", rest: rest[0] === "--" ? rest.slice(1) : rest };
+  const hasSeparateValue = first === "-s" || first === "-n";
+  const hasSignalOption = hasSeparateValue || /^-[^-]/.test(first);
+  const rest = words.slice(hasSeparateValue ? 2 : hasSignalOption ? 1 : 0);
+  return {
+    name: hasSeparateValue ? second : hasSignalOption ? first.slice(1) : "TERM",
+    rest: rest[0] === "--" ? rest.slice(1) : rest,
+  };
 }
 
 /** Parses the signal option and the remaining arguments. Throws UsageError. */

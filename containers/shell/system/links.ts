@@ -17,22 +17,22 @@ const BUILT_IN_LINKS = ["lo", "eth0"];
 
 /** The added interfaces, as `ip link` shows them. */
 export function addedDevices({ machine }: Process) {
-  const hardware = (index: number): string =>
+  const macAddress = (index: number): string =>
     [2, 0, 0, 0, 0, index].map((part) => (part & 255).toString(16).padStart(2, "0")).join(":");
   return [...machine.network.links].map(([name, { index, type, isUp }]) => ({
     name,
     index,
     title: `${name}: ${TYPES[type]?.[isUp ? "up" : "down"]}`,
-    link: `link/ether ${hardware(index)} brd ff:ff:ff:ff:ff:ff`,
+    link: `link/ether ${macAddress(index)} brd ff:ff:ff:ff:ff:ff`,
   }));
 }
 
 const netlinkError = (problem: string): string => `RTNETLINK answers: ${problem}`;
-const missing = (name: string): string => `can't find device '${name}'`;
+const notFoundMessage = (name: string): string => `can't find device '${name}'`;
 
 function add(links: Map<string, NetworkLink>, words: readonly string[]): string | undefined {
-  const at = words.indexOf("type");
-  const [name = "", type = ""] = [words[0] === "name" ? words[1] : words[0], at < 0 ? "" : words[at + 1]];
+  const typeIndex = words.indexOf("type");
+  const [name = "", type = ""] = [words[0] === "name" ? words[1] : words[0], typeIndex < 0 ? "" : words[typeIndex + 1]];
   if (BUILT_IN_LINKS.includes(name) || links.has(name)) return netlinkError("File exists");
   if (!Object.hasOwn(TYPES, type)) return netlinkError("Operation not supported");
   const index = Math.max(BUILT_IN_LINKS.length, ...[...links.values()].map((link) => link.index)) + 1;
@@ -43,7 +43,7 @@ function add(links: Map<string, NetworkLink>, words: readonly string[]): string 
 function set(links: Map<string, NetworkLink>, words: readonly string[]): string | undefined {
   const [name = "", ...settings] = words[0] === "dev" ? words.slice(1) : words;
   const link = links.get(name);
-  if (!link) return BUILT_IN_LINKS.includes(name) ? netlinkError("Operation not supported") : missing(name);
+  if (!link) return BUILT_IN_LINKS.includes(name) ? netlinkError("Operation not supported") : notFoundMessage(name);
   if (settings.some((word) => word !== "up" && word !== "down")) return netlinkError("Operation not supported");
   links.set(name, { ...link, isUp: settings.length > 0 ? settings.at(-1) === "up" : link.isUp });
   return undefined;
@@ -58,5 +58,5 @@ export function changeLinks(process: Process, command: string, words: readonly s
   if (!/^d(el(ete)?)?$/.test(command)) return netlinkError("Operation not supported");
   const name = (words[0] === "dev" ? words[1] : words[0]) ?? "";
   if (links.delete(name)) return undefined;
-  return BUILT_IN_LINKS.includes(name) ? netlinkError("Operation not supported") : missing(name);
+  return BUILT_IN_LINKS.includes(name) ? netlinkError("Operation not supported") : notFoundMessage(name);
 }

@@ -12,7 +12,7 @@ const ARCH = "x86_64";
 export const PROCESSORS = 4;
 /** The machine's total memory in bytes. */
 const MEMORY = 8 * 1024 ** 3;
-const USED = MEMORY / 4;
+const USED_MEMORY = MEMORY / 4;
 
 export const uname = printingProgram((process) => {
   const options = readOptions(
@@ -72,7 +72,7 @@ export const free = printingProgram((process) => {
       .map((size) => (options.has("h") ? formatHumanSize(size) : String(Math.floor(size / unit))).padStart(12))
       .join("");
   const head = ["total", "used", "free", "shared", "buff/cache", "available"].map((word) => word.padStart(12)).join("");
-  return `       ${head}\nMem:   ${row(MEMORY, USED, MEMORY - 2 * USED, 0, USED, MEMORY - USED)}\nSwap:  ${row(0, 0, 0)}\n`;
+  return `       ${head}\nMem:   ${row(MEMORY, USED_MEMORY, MEMORY - 2 * USED_MEMORY, 0, USED_MEMORY, MEMORY - USED_MEMORY)}\nSwap:  ${row(0, 0, 0)}\n`;
 });
 
 function formatTopScreen(process: Process): string {
@@ -83,7 +83,7 @@ function formatTopScreen(process: Process): string {
     return `${String(info.pid).padStart(5)} ${String(info.parent).padStart(5)} ${String(lookUpName(users, info.uid) ?? info.uid).padEnd(8)} ${state}     1024   0%   0   0% ${commandOf(info)}`;
   });
   return [
-    `Mem: ${kib(USED)}K used, ${kib(MEMORY - USED)}K free, 0K shrd, 0K buff, ${kib(USED)}K cached`,
+    `Mem: ${kib(USED_MEMORY)}K used, ${kib(MEMORY - USED_MEMORY)}K free, 0K shrd, 0K buff, ${kib(USED_MEMORY)}K cached`,
     "CPU:   0% usr   0% sys   0% nic 100% idle   0% io   0% irq   0% sirq",
     `Load average: 0.00 0.00 0.00 1/${rows.length} ${process.pid}`,
     "  PID  PPID USER     STAT   VSZ %VSZ CPU %CPU COMMAND",

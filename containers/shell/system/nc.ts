@@ -21,7 +21,7 @@ import { resolveAddresses } from "./dns/resolver.js";
 import { parseDuration } from "./sleep.js";
 
 /**
- * Relays stdin and stdout until the peer closes, or is idle for `timeoutMs`. `onStdinEnd` is called at the end of
+ * Relays stdin and stdout until the peer closes, or is idle for `timeoutText`. `onStdinEnd` is called at the end of
  * stdin.
  */
 export async function exchange(
@@ -68,13 +68,13 @@ async function relayUdp(
   }
   const stream = connectUdp(process, address, port);
   const connection = wrapConnection(process, stream, address);
-  const timeoutMs = options.value("w");
+  const timeoutText = options.value("w");
   try {
     if (options.has("v")) await process.stderr.write(`${host} (${address}:${port}) open\n`);
     if (!options.has("z"))
       await (command.length > 0
         ? serve(process, connection, command)
-        : relay(process, connection, timeoutMs === undefined ? undefined : parseDuration(timeoutMs)));
+        : relay(process, connection, timeoutText === undefined ? undefined : parseDuration(timeoutText)));
     return 0;
   } finally {
     stream.destroy();
@@ -144,11 +144,11 @@ async function connectTo(
   port: number,
   command: readonly string[],
 ): Promise<number> {
-  const timeoutMs = options.value("w");
+  const timeoutText = options.value("w");
   try {
     const connection = await withTimeout(
       process,
-      timeoutMs === undefined ? undefined : parseDuration(timeoutMs),
+      timeoutText === undefined ? undefined : parseDuration(timeoutText),
       connect(process, host, port),
     );
     if (options.has("v")) await process.stderr.write(`${host} (${connection.address}:${port}) open\n`);
@@ -175,9 +175,9 @@ export const parsePort = (text: string | undefined): number => {
 };
 
 export const nc: Program = async (process) => {
-  const index = process.args.indexOf("-e");
-  const command = index < 0 ? [] : process.args.slice(index + 1);
-  const options = readOptions(index < 0 ? process.args : process.args.slice(0, index), "lp:w:vzknuNi:s:q:4");
+  const execIndex = process.args.indexOf("-e");
+  const command = execIndex < 0 ? [] : process.args.slice(execIndex + 1);
+  const options = readOptions(execIndex < 0 ? process.args : process.args.slice(0, execIndex), "lp:w:vzknuNi:s:q:4");
   const [host, ...ports] = options.rest;
   if (options.has("l")) return listen(process, options, parsePort(options.value("p") ?? ports[0] ?? host), command);
   if (host === undefined || ports.length === 0) throw new UsageError("usage: nc [-lvz] [-w SEC] HOST PORT");

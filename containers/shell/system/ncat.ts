@@ -14,9 +14,10 @@ export const ncat: Program = withErrorReporting(async (process) => {
     "l,listen k,keep-open v,verbose u,udp c,sh-exec: e,exec: w,wait: i,idle-timeout: m,max-conns: p,source-port: n,nodns --recv-only --send-only 4 6 z",
   );
   const { stdout, stderr } = process;
-  const line = options.value("c");
+  const shellCommand = options.value("c");
   const program = options.value("e");
-  const command = line !== undefined ? ["/bin/sh", "-c", line] : program !== undefined ? program.split(" ") : [];
+  const command =
+    shellCommand !== undefined ? ["/bin/sh", "-c", shellCommand] : program !== undefined ? program.split(" ") : [];
   if (options.has("l")) {
     const port = parsePort(options.value("p") ?? options.rest.at(-1) ?? DEFAULT_PORT);
     return listen(process, options, port, command, `Ncat: Listening on 0.0.0.0:${port}`);
@@ -27,13 +28,13 @@ export const ncat: Program = withErrorReporting(async (process) => {
     connection = await connect(process, host, parsePort(port));
   } catch (error) {
     if (!(error instanceof NameError || error instanceof Unreachable)) throw error;
-    const isUnknown = error instanceof NameError;
+    const isUnknownHost = error instanceof NameError;
     await stderr.write(
-      isUnknown
+      isUnknownHost
         ? `Ncat: Could not resolve hostname "${host}": Name or service not known. QUITTING.\n`
         : `Ncat: ${error.message}.\n`,
     );
-    return isUnknown ? 2 : 1;
+    return isUnknownHost ? 2 : 1;
   }
   if (options.has("recv-only")) for await (const bytes of readChunks(connection.input)) await stdout.write(bytes);
   else if (!options.has("z")) await exchange(process, connection, undefined, connection.end);

@@ -70,16 +70,16 @@ const longestAddress = (sheets: readonly MapSheet[]): number =>
  */
 function widthsOf({ columns, characters, sheets }: MapBand) {
   // `between` is a track. The pods column has one even if it is the last column, for NetworkPolicy arrows.
-  const names = columns.flatMap((column, i) =>
+  const gridColumns = columns.flatMap((column, i) =>
     i < columns.length - 1 || column === "pods" ? [column, "between"] : column,
   );
   return {
     "--characters": characters,
     "--address": longestAddress(sheets),
-    "--columns": names
+    "--columns": gridColumns
       .map((name) => `minmax(var(--${name === "services" ? "services-fitted" : name}), var(--${name}-most))`)
       .join(" "),
-    "--narrowest": `calc(${names.map((name) => `var(--${name})`).join(" + ")})`,
+    "--narrowest": `calc(${gridColumns.map((name) => `var(--${name})`).join(" + ")})`,
   };
 }
 
@@ -169,20 +169,20 @@ interface MapProps {
 
 /** Tracks the object under the pointer, to highlight its related objects. */
 function useHovered() {
-  const [pointed, setPointed] = useState<string>();
+  const [hoveredKey, setHoveredKey] = useState<string>();
   const onHover = ({ target }: Event): void =>
-    setPointed((target as Element).closest("[data-choose]")?.getAttribute("data-choose") ?? undefined);
-  return { pointed, onPointerOver: onHover, onPointerLeave: () => setPointed(undefined) };
+    setHoveredKey((target as Element).closest("[data-choose]")?.getAttribute("data-choose") ?? undefined);
+  return { pointed: hoveredKey, onPointerOver: onHover, onPointerLeave: () => setHoveredKey(undefined) };
 }
 
 export function NamespaceMaps({ model, waitReasons, texts, showsNamespaces }: MapProps) {
-  const chosen = useContext(RelatedKeys);
-  const { pointed, ...pointer } = useHovered();
+  const selectionKeys = useContext(RelatedKeys);
+  const { pointed: hoveredKey, ...pointerListeners } = useHovered();
   // Highlight the objects related to the selection or, without a selection, to the hovered object.
-  const lit =
-    chosen.size === 0 && pointed && model.snapshot.size < MAX_OBJECTS_FOR_HOVER
-      ? relatedTo(model.snapshot, pointed)
-      : chosen;
+  const highlightedKeys =
+    selectionKeys.size === 0 && hoveredKey && model.snapshot.size < MAX_OBJECTS_FOR_HOVER
+      ? relatedTo(model.snapshot, hoveredKey)
+      : selectionKeys;
   const [toggled, setToggled] = useState<ReadonlySet<string>>(new Set());
   const [pages, setPages] = useState(1);
   const { maps, hidden, isDense } = useMemo(
@@ -193,8 +193,8 @@ export function NamespaceMaps({ model, waitReasons, texts, showsNamespaces }: Ma
     setToggled((before) => new Set(before.has(key) ? [...before].filter((other) => other !== key) : [...before, key]));
   const sheets = maps.flatMap(({ bands }) => bands.flatMap((band) => band.sheets));
   return (
-    <div class={isDense ? "map dense" : "map"} {...pointer}>
-      <RelatedKeys.Provider value={lit}>
+    <div class={isDense ? "map dense" : "map"} {...pointerListeners}>
+      <RelatedKeys.Provider value={highlightedKeys}>
         {isDense && (
           <Faults showsNamespaces={showsNamespaces} groups={model.groups} waitReasons={waitReasons} texts={texts} />
         )}
@@ -213,7 +213,7 @@ export function NamespaceMaps({ model, waitReasons, texts, showsNamespaces }: Ma
         </div>
       </RelatedKeys.Provider>
       {hidden > 0 && <p class="empty">{texts.moreNamespaces(hidden)}</p>}
-      <Legend sheets={sheets} hasSelection={chosen.size > 0} texts={texts} />
+      <Legend sheets={sheets} hasSelection={selectionKeys.size > 0} texts={texts} />
     </div>
   );
 }

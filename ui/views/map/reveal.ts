@@ -16,21 +16,21 @@ export function useRevealSubject(panel: RefObject<HTMLElement | null>, course: L
   // The keys of the objects that the current step is about, most important first.
   const subjects = course?.now?.subjects ?? [];
   /** The object keys that can still trigger a scroll: those before the last revealed one in `subjects`. */
-  const awaited = useRef(subjects);
+  const pendingKeys = useRef(subjects);
   const shownMap = useRef<Element | null | undefined>(undefined);
   useEffect(() => {
-    awaited.current = subjects;
+    pendingKeys.current = subjects;
   }, [course?.begun]);
   useEffect(() => {
     const map = panel.current?.querySelector(".map .lands");
     // The learner has returned from another view, which resets the scroll position.
-    if (map !== shownMap.current) awaited.current = subjects;
+    if (map !== shownMap.current) pendingKeys.current = subjects;
     shownMap.current = map;
-    for (const [i, key] of awaited.current.entries()) {
+    for (const [i, key] of pendingKeys.current.entries()) {
       const button = map?.querySelector(`[data-choose="${key}"]:not(.reach)`);
       if (!button) continue;
       reveal(button);
-      awaited.current = awaited.current.slice(0, i);
+      pendingKeys.current = pendingKeys.current.slice(0, i);
       return;
     }
   });

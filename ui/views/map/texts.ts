@@ -29,11 +29,11 @@ const VOLUME_LOOKS: Readonly<Record<VolumeCondition, string>> = {
 
 type CardTexts = readonly (readonly [key: string, text: CardText])[];
 
-const IN_COLUMN: Readonly<Record<Exclude<MapColumn, "pods">, (model: ViewModel, texts: Texts) => CardTexts>> = {
+const TEXT_BUILDERS: Readonly<Record<Exclude<MapColumn, "pods">, (model: ViewModel, texts: Texts) => CardTexts>> = {
   ingresses: ({ ingresses }, texts) =>
     ingresses.map(({ key, routes }) => {
-      const broken = routes.find(({ isMissing }) => isMissing);
-      if (broken) return [key, { detail: `${broken.name}: ${texts.notThere}`, look: "failing" }];
+      const brokenRoute = routes.find(({ isMissing }) => isMissing);
+      if (brokenRoute) return [key, { detail: `${brokenRoute.name}: ${texts.notThere}`, look: "failing" }];
       return [key, { detail: [...new Set(routes.map(({ from }) => from.split("/")[0]))].join(", ") }];
     }),
   services: ({ services, selected }, texts) =>
@@ -68,4 +68,4 @@ export const textsOf = (
   column: Exclude<MapColumn, "pods">,
   model: ViewModel,
   texts: Texts,
-): ReadonlyMap<string, CardText> => new Map(IN_COLUMN[column](model, texts));
+): ReadonlyMap<string, CardText> => new Map(TEXT_BUILDERS[column](model, texts));

@@ -4,9 +4,9 @@ import type { MapAnchor, MapStroke } from "../../model/map/lines.js";
 import { RelatedKeys } from "../object-button.js";
 import { lengthOf } from "./units.js";
 
-const classesOf = (all: Readonly<Record<string, boolean>>): string | undefined =>
-  Object.keys(all)
-    .filter((name) => all[name])
+const classesOf = (isEnabledByClass: Readonly<Record<string, boolean>>): string | undefined =>
+  Object.keys(isEnabledByClass)
+    .filter((name) => isEnabledByClass[name])
     .join(" ") || undefined;
 
 interface TrackProps {
@@ -20,10 +20,11 @@ export function Track({ strokes, height }: TrackProps) {
   const isLit = ({ line: { from, to } }: MapStroke): boolean => related.size > 0 && isEndLit(from) && isEndLit(to);
   // Each target of a policy line gets one arrowhead. Arrowheads are HTML elements, because the stretched SVG would
   // distort them.
-  const tips = new Map<string, { readonly top: number; readonly isLit: boolean }>();
+  const arrowheads = new Map<string, { readonly top: number; readonly isLit: boolean }>();
   for (const stroke of strokes) {
     const { to, isPolicy } = stroke.line;
-    if (isPolicy) tips.set(to.id, { top: to.middle, isLit: isLit(stroke) || tips.get(to.id)?.isLit === true });
+    if (isPolicy)
+      arrowheads.set(to.id, { top: to.middle, isLit: isLit(stroke) || arrowheads.get(to.id)?.isLit === true });
   }
   return (
     <div class="between">
@@ -40,8 +41,8 @@ export function Track({ strokes, height }: TrackProps) {
           />
         ))}
       </svg>
-      {[...tips].map(([id, tip]) => (
-        <span key={id} class={tip.isLit ? "tip lit-tip" : "tip"} style={{ top: lengthOf(tip.top) }} />
+      {[...arrowheads].map(([id, arrowhead]) => (
+        <span key={id} class={arrowhead.isLit ? "tip lit-tip" : "tip"} style={{ top: lengthOf(arrowhead.top) }} />
       ))}
     </div>
   );

@@ -12,7 +12,7 @@ import { serve } from "../serving.js";
 import * as verdicts from "./verdicts.js";
 
 const DELAY_MS = 5000;
-const REVIEWS = ["admission.k8s.io/v1", "admission.k8s.io/v1beta1"];
+const REVIEW_VERSIONS = ["admission.k8s.io/v1", "admission.k8s.io/v1beta1"];
 
 type AgnhostHandler = (
   request: verdicts.AdmissionRequest,
@@ -47,7 +47,7 @@ async function reply(process: Process, handler: AgnhostHandler, body: Buffer): P
   const review = readReview<AdmissionReview>(
     body.toString(),
     "AdmissionReview",
-    REVIEWS,
+    REVIEW_VERSIONS,
     (reason) => `Request could not be decoded: ${reason}`,
   );
   if (typeof review === "string") {
@@ -64,8 +64,8 @@ async function reply(process: Process, handler: AgnhostHandler, body: Buffer): P
   });
 }
 
-export const webhook: AgnhostCommand = async (process, words) => {
-  const { flags } = readFlags(words, { ...TLS_FLAGS, ...LOG_FLAGS, port: 443, "sidecar-image": "" }, { v: "v" });
+export const webhook: AgnhostCommand = async (process, args) => {
+  const { flags } = readFlags(args, { ...TLS_FLAGS, ...LOG_FLAGS, port: 443, "sidecar-image": "" }, { v: "v" });
   const identity = await loadTlsIdentity(process, flags, "config.go:34");
   if (!identity) return FATAL;
   const handlersByPath = handlers(flags["sidecar-image"]);

@@ -53,8 +53,9 @@ const allowWithPatch = (text: string | undefined): AgnhostVerdict =>
 /** Formats a JSON patch operation with upstream's whitespace. */
 const patchOperation = (path: string, value: string, op = "add"): string =>
   `[\n         { "op": "${op}", "path": "${path}", "value": ${value} }\n     ]`;
-const FIRST_LABEL = '[\n         { "op": "add", "path": "/metadata/labels", "value": {"added-label": "yes"}}\n     ]';
-const INIT_CONTAINER =
+const FIRST_LABEL_PATCH =
+  '[\n         { "op": "add", "path": "/metadata/labels", "value": {"added-label": "yes"}}\n     ]';
+const INIT_CONTAINER_PATCH =
   '[\n\t\t {"op":"add","path":"/spec/initContainers","value":[{"image":"webhook-added-image","name":"webhook-added-init-container","resources":{}}]}\n\t]';
 const sidecarPatch = (image: string): string =>
   `[\n\t\t{"op":"add", "path":"/spec/containers/-","value":{"image":"${image}","name":"webhook-added-sidecar","resources":{}}}\n\t]`;
@@ -74,7 +75,7 @@ export const addLabel: AgnhostRule = ({ object }) => {
   if (!object) return failed(EMPTY_OBJECT_ERROR);
   const labels = object.metadata?.labels ?? {};
   const label = labels["added-label"];
-  if (Object.keys(labels).length === 0) return allowWithPatch(FIRST_LABEL);
+  if (Object.keys(labels).length === 0) return allowWithPatch(FIRST_LABEL_PATCH);
   if (label === undefined) return allowWithPatch(patchOperation("/metadata/labels/added-label", '"yes"'));
   return allowWithPatch(
     label === "yes" ? undefined : patchOperation("/metadata/labels/added-label", '"yes"', "replace"),
@@ -89,17 +90,17 @@ const validateByData =
   (noun: string, unwanted: string): AgnhostRule =>
   ({ operation, object, oldObject }) => {
     const data = (operation === "DELETE" ? oldObject : object)?.data ?? {};
-    const found = data["webhook-e2e-test"];
+    const marker = data["webhook-e2e-test"];
     const refused = (reason: string): AgnhostVerdict => ({ allowed: false, status: { metadata: {}, reason } });
-    if (found === "webhook-disallow" && (operation === "CREATE" || operation === "UPDATE"))
+    if (marker === "webhook-disallow" && (operation === "CREATE" || operation === "UPDATE"))
       return refused(`the ${noun} contains unwanted ${unwanted}`);
-    if (found === "webhook-nondeletable" && operation === "DELETE")
+    if (marker === "webhook-nondeletable" && operation === "DELETE")
       return refused(`the ${noun} cannot be deleted because it contains unwanted key and value`);
     return { allowed: true };
   };
 
 /** A two-stage mutation: stage 2 applies only after stage 1, which may come from another webhook. */
-const stages: AgnhostRule = ({ object }) => {
+const mutateInStages: AgnhostRule = ({ object }) => {
   const data = object?.data ?? {};
   if (data["mutation-stage-1"] === "yes") return allowWithPatch(patchOperation("/data/mutation-stage-2", '"yes"'));
   return allowWithPatch(
@@ -113,17 +114,17 @@ const forConfigMapsOnly =
     isCoreResource(request, "configmaps") ? rule(request) : undefined;
 
 export const configMaps = forConfigMapsOnly(validateByData("configmap", "key and value"));
-export const mutateConfigMaps = forConfigMapsOnly(stages);
+export const mutateConfigMaps = forConfigMapsOnly(mutateInStages);
 export const customResources = validateByData("custom resource", "data");
 export const mutateCustomResources: AgnhostRule = (request) =>
-  request.object ? stages(request) : failed(EMPTY_OBJECT_ERROR);
+  request.object ? mutateInStages(request) : failed(EMPTY_OBJECT_ERROR);
 
-const DEFINITIONS = ["v1beta1", "v1"].map((version) => `{apiextensions.k8s.io ${version} customresourcedefinitions}`);
+const CRD_RESOURCES = ["v1beta1", "v1"].map((version) => `{apiextensions.k8s.io ${version} customresourcedefinitions}`);
 
 export const admitDefinition: AgnhostRule = ({ resource, object }) => {
   const actual = formatResource(resource);
-  if (!DEFINITIONS.includes(actual))
-    return failed(`expect resource to be one of [${DEFINITIONS.join(", ")}] but got ${actual}`);
+  if (!CRD_RESOURCES.includes(actual))
+    return failed(`expect resource to be one of [${CRD_RESOURCES.join(", ")}] but got ${actual}`);
   return object?.metadata?.labels?.["webhook-e2e-test"] === "webhook-disallow"
     ? verdictWithMessage(false, "the crd contains unwanted label")
     : { allowed: true };
@@ -156,7 +157,7 @@ export const mutatePods: AgnhostRule = (request) => {
   const isWanted =
     object?.metadata?.name === "webhook-to-be-mutated" &&
     !hasContainer(object, "initContainers", "webhook-added-init-container");
-  return allowWithPatch(isWanted ? INIT_CONTAINER : undefined);
+  return allowWithPatch(isWanted ? INIT_CONTAINER_PATCH : undefined);
 };
 
 export const addSidecar =

@@ -6,10 +6,10 @@ import type { RedisCommand } from "../command.js";
 import { hashSlot } from "./slots.js";
 import type { ClusterView } from "./view.js";
 
-const allArgs = (words: readonly string[]): readonly string[] => words;
-const firstTwo = (words: readonly string[]): readonly string[] => words.slice(0, 2);
-const everyOther = (words: readonly string[]): readonly string[] => words.filter((_, i) => i % 2 === 0);
-const butLast = (words: readonly string[]): readonly string[] => words.slice(0, -1);
+const allArgs = (args: readonly string[]): readonly string[] => args;
+const firstTwo = (args: readonly string[]): readonly string[] => args.slice(0, 2);
+const everyOther = (args: readonly string[]): readonly string[] => args.filter((_, i) => i % 2 === 0);
+const butLast = (args: readonly string[]): readonly string[] => args.slice(0, -1);
 const byName = (names: string, keys: typeof allArgs): [string, typeof allArgs][] =>
   names.split(" ").map((name) => [name, keys]);
 
@@ -46,14 +46,16 @@ export function findRedirection(
   if (keys.some((key) => hashSlot(key) !== slot)) return "CROSSSLOT Keys in request don't hash to the same slot";
   if (view.state === "fail") return "CLUSTERDOWN The cluster is down";
   const { me } = view;
-  const target = view.nodes.get(view.migrating.get(slot) ?? "");
-  const missing = keys.filter((key) => !has(key)).length;
-  if (target && missing > 0)
-    return missing < keys.length
+  const migrationTarget = view.nodes.get(view.migrating.get(slot) ?? "");
+  const missingKeyCount = keys.filter((key) => !has(key)).length;
+  if (migrationTarget && missingKeyCount > 0)
+    return missingKeyCount < keys.length
       ? "TRYAGAIN Multiple keys request during rehashing of slot"
-      : `ASK ${slot} ${target.host}:${target.port}`;
+      : `ASK ${slot} ${migrationTarget.host}:${migrationTarget.port}`;
   if (view.importing.has(slot) && isAsking)
-    return keys.length > 1 && missing > 0 ? "TRYAGAIN Multiple keys request during rehashing of slot" : undefined;
+    return keys.length > 1 && missingKeyCount > 0
+      ? "TRYAGAIN Multiple keys request during rehashing of slot"
+      : undefined;
   if (owner === me || (isReading && !isWrite && me.main === owner.id)) return undefined;
   return `MOVED ${slot} ${owner.host}:${owner.port}`;
 }

@@ -220,8 +220,10 @@ export class ClusterView {
     }
     this.vote();
     this.runElection(now, quorum);
-    const served = this.voters.filter(({ health }) => health !== "fail").flatMap(({ id }) => this.slots.rangesFor(id));
-    const hasSlotCoverage = !this.rules.needsAllSlots || sizeOfRanges(served) === SLOTS;
+    const servedRanges = this.voters
+      .filter(({ health }) => health !== "fail")
+      .flatMap(({ id }) => this.slots.rangesFor(id));
+    const hasSlotCoverage = !this.rules.needsAllSlots || sizeOfRanges(servedRanges) === SLOTS;
     const reachableVoters = this.voters.filter(({ health }) => health === "").length;
     const state = hasSlotCoverage && reachableVoters > this.voters.length / 2 ? "ok" : "fail";
     if (state !== this.state) log(`Cluster state changed: ${state}`);
@@ -233,9 +235,9 @@ export class ClusterView {
     for (const { id, main, candidacy } of this.peers) {
       const { me } = this;
       if (!candidacy || me.main || this.slots.rangesFor(me.id).length === 0) continue;
-      const isDue = candidacy.isForced || this.nodes.get(main ?? "")?.health === "fail";
+      const needsFailover = candidacy.isForced || this.nodes.get(main ?? "")?.health === "fail";
       if (
-        !isDue ||
+        !needsFailover ||
         this.slots.rangesFor(main ?? "").length === 0 ||
         candidacy.epoch < this.epoch ||
         candidacy.epoch <= (me.vote?.epoch ?? 0)
@@ -257,21 +259,21 @@ export class ClusterView {
   private runElection(now: number, quorum: number): void {
     const { master, me, rules } = this;
     const isForced = this.election?.isForced === true;
-    const isDue =
+    const needsFailover =
       master &&
       this.slots.rangesFor(master.id).length > 0 &&
       (isForced || (master.health === "fail" && rules.mayFailOver));
-    if (!isDue || (this.election?.epoch !== undefined && now >= this.election.at + this.retryMs))
+    if (!needsFailover || (this.election?.epoch !== undefined && now >= this.election.at + this.retryMs))
       this.election = undefined;
-    if (!isDue) return;
+    if (!needsFailover) return;
     if (!this.election) {
       // Wait one more second for each replica that has more data, so that the most up-to-date one goes first.
       const rank = this.peers.filter(
         (node) => node.main === master.id && node.isLinked && node.offset > me.offset,
       ).length;
-      const wait = 500 + Math.floor(rules.delay() * 500) + rank * 1000;
-      this.election = { at: now + wait };
-      rules.log(`Start of election delayed for ${wait} milliseconds (rank #${rank}, offset ${me.offset}).`);
+      const delayMs = 500 + Math.floor(rules.delay() * 500) + rank * 1000;
+      this.election = { at: now + delayMs };
+      rules.log(`Start of election delayed for ${delayMs} milliseconds (rank #${rank}, offset ${me.offset}).`);
     }
     if (now < this.election.at) return;
     if (this.election.epoch === undefined) {
@@ -299,12 +301,12 @@ export class ClusterView {
 
   /** The next time at which a timeout can change the view. */
   nextDeadline(): number {
-    const waits = this.peers
+    const peerDeadlines = this.peers
       .filter(({ isLinked, health }) => !isLinked && health === "")
       .map(({ since }) => since + this.rules.timeout);
     const { election } = this;
     return Math.min(
-      ...waits,
+      ...peerDeadlines,
       election ? election.at + (election.epoch === undefined ? 0 : this.retryMs) : Number.POSITIVE_INFINITY,
     );
   }

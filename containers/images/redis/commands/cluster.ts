@@ -21,25 +21,25 @@ interface ClusterCall extends RedisCall {
 type ClusterHandler = (call: ClusterCall, ...words: string[]) => RedisReply;
 
 function parseSlot(text: string): number {
-  const number = /^\d+$/.test(text) ? Number(text) : SLOTS;
-  if (number >= SLOTS) throw new RedisError("ERR Invalid or out of range slot");
-  return number;
+  const slot = /^\d+$/.test(text) ? Number(text) : SLOTS;
+  if (slot >= SLOTS) throw new RedisError("ERR Invalid or out of range slot");
+  return slot;
 }
 
-function requireNode(view: ClusterView, id: string, otherwise = `ERR Unknown node ${id}`): RedisNode {
+function requireNode(view: ClusterView, id: string, errorMessage = `ERR Unknown node ${id}`): RedisNode {
   const node = view.nodes.get(id);
-  if (!node) throw new RedisError(otherwise);
+  if (!node) throw new RedisError(errorMessage);
   return node;
 }
 
-const keysInSlot = ({ db }: RedisCall, number: number): string[] =>
-  [...db.entries().keys()].filter((key) => hashSlot(key) === number);
+const keysInSlot = ({ db }: RedisCall, slot: number): string[] =>
+  [...db.entries().keys()].filter((key) => hashSlot(key) === slot);
 
 /**
  * Creates the handler for `CLUSTER ADDSLOTS` or `DELSLOTS`. With `isRange`, the arguments are pairs of first and last
  * slots.
  */
-const assign =
+const slotAssignmentCommand =
   (isAdded: boolean, isRange = false): ClusterHandler =>
   ({ view }, ...words) => {
     const numbers = words.map(parseSlot);
@@ -70,28 +70,28 @@ const setSlot: ClusterHandler = (call, text, action = "", id = "") => {
   const { view } = call;
   const { me } = view;
   if (me.main) throw new RedisError("ERR Please use SETSLOT only with masters.");
-  const number = parseSlot(text);
-  const isOurs = view.ownerOf(number) === me;
-  const word = action.toLowerCase();
-  if (word === "stable") for (const map of [view.migrating, view.importing]) map.delete(number);
-  if (word === "stable") return OK;
-  if (!["migrating", "importing", "node"].includes(word) || id === "")
+  const slot = parseSlot(text);
+  const isOurs = view.ownerOf(slot) === me;
+  const lowerAction = action.toLowerCase();
+  if (lowerAction === "stable") for (const map of [view.migrating, view.importing]) map.delete(slot);
+  if (lowerAction === "stable") return OK;
+  if (!["migrating", "importing", "node"].includes(lowerAction) || id === "")
     throw new RedisError("ERR Invalid CLUSTER SETSLOT action or number of arguments. Try CLUSTER HELP");
-  if (word === "migrating" && !isOurs) throw new RedisError(`ERR I'm not the owner of hash slot ${number}`);
-  if (word === "importing" && isOurs) throw new RedisError(`ERR I'm already the owner of hash slot ${number}`);
-  const node = requireNode(view, id, word === "node" ? undefined : `ERR I don't know about node ${id}`);
+  if (lowerAction === "migrating" && !isOurs) throw new RedisError(`ERR I'm not the owner of hash slot ${slot}`);
+  if (lowerAction === "importing" && isOurs) throw new RedisError(`ERR I'm already the owner of hash slot ${slot}`);
+  const node = requireNode(view, id, lowerAction === "node" ? undefined : `ERR I don't know about node ${id}`);
   if (node.main) throw new RedisError("ERR Target node is not a master");
-  if (word === "migrating") view.migrating.set(number, id);
-  else if (word === "importing") view.importing.set(number, id);
+  if (lowerAction === "migrating") view.migrating.set(slot, id);
+  else if (lowerAction === "importing") view.importing.set(slot, id);
   else {
-    if (isOurs && node !== me && keysInSlot(call, number).length > 0)
+    if (isOurs && node !== me && keysInSlot(call, slot).length > 0)
       throw new RedisError(
-        `ERR Can't assign hashslot ${number} to a different node while I still hold keys for this hash slot.`,
+        `ERR Can't assign hashslot ${slot} to a different node while I still hold keys for this hash slot.`,
       );
-    view.migrating.delete(number);
-    view.slots.assign(number, id);
+    view.migrating.delete(slot);
+    view.slots.assign(slot, id);
     // After an import, take a new epoch, so that this node's claim to the slot wins.
-    if (node === me && view.importing.delete(number)) view.bumpEpoch();
+    if (node === me && view.importing.delete(slot)) view.bumpEpoch();
     // A master that gives away its last slot becomes a replica of the new owner.
     if (isOurs && node !== me && view.slots.rangesFor(me.id).length === 0) view.updateNode(me.id, { main: id });
   }
@@ -173,12 +173,12 @@ const replicas: ClusterHandler = ({ view, now }, id) => {
 
 /** Subcommands by their usage string. A word with a question mark is optional. */
 const SUBCOMMANDS: Readonly<Record<string, ClusterHandler>> = {
-  "ADDSLOTS ...": assign(true),
-  "ADDSLOTSRANGE ...": assign(true, true),
+  "ADDSLOTS ...": slotAssignmentCommand(true),
+  "ADDSLOTSRANGE ...": slotAssignmentCommand(true, true),
   BUMPEPOCH: ({ view }) => new StatusReply(`${view.bumpEpoch() ? "BUMPED" : "STILL"} ${view.me.epoch}`),
   "COUNTKEYSINSLOT slot": (call, text) => keysInSlot(call, parseSlot(text)).length,
-  "DELSLOTS ...": assign(false),
-  "DELSLOTSRANGE ...": assign(false, true),
+  "DELSLOTS ...": slotAssignmentCommand(false),
+  "DELSLOTSRANGE ...": slotAssignmentCommand(false, true),
   "FAILOVER option?": failover,
   FLUSHSLOTS: ({ view, db }) => {
     if (db.entries().size > 0) throw new RedisError("ERR DB must be empty to perform CLUSTER FLUSHSLOTS.");
@@ -221,17 +221,17 @@ const BY_NAME = new Map(
 function cluster(call: RedisCall, word: string, ...words: string[]): RedisReply {
   const { server } = call;
   if (!server.cluster) throw new RedisError("ERR This instance has cluster support disabled");
-  const found = BY_NAME.get(word.toUpperCase());
-  if (!found) throw unknownError(`CLUSTER ${word}`);
-  if (words.length < found.min || words.length > found.max)
+  const subcommand = BY_NAME.get(word.toUpperCase());
+  if (!subcommand) throw unknownError(`CLUSTER ${word}`);
+  if (words.length < subcommand.min || words.length > subcommand.max)
     throw new RedisError(`ERR wrong number of arguments for 'cluster|${word.toLowerCase()}' command`);
   const { view } = server.cluster;
-  const reply = found.run({ ...call, view, now: server.process.now() }, ...words);
+  const reply = subcommand.run({ ...call, view, now: server.process.now() }, ...words);
   server.cluster.onChange();
   return reply;
 }
 
-const reading =
+const readOnlyCommand =
   (isReading: boolean) =>
   ({ server, session }: RedisCall): RedisReply => {
     if (!server.cluster) throw new RedisError("ERR This instance has cluster support disabled");
@@ -248,8 +248,8 @@ export const CLUSTER: CommandGroup = {
     },
     "CLUSTER subcommand ...": cluster,
     "MIGRATE host port key db timeout ...": migrate,
-    READONLY: reading(true),
-    READWRITE: reading(false),
+    READONLY: readOnlyCommand(true),
+    READWRITE: readOnlyCommand(false),
   },
   writes: { "RESTORE key ttl value ...": restore },
 };

@@ -4,15 +4,16 @@ import { OK, RedisError, type RedisReply, StatusReply } from "../protocol.js";
 import type { RedisSession } from "../session.js";
 import { unknownError } from "../unsimulated.js";
 
-function auth({ server, session }: RedisCall, ...words: string[]): RedisReply {
+function auth({ server, session }: RedisCall, ...args: string[]): RedisReply {
   const password = server.config.get("requirepass");
-  if (words.length > 2) throw new RedisError("ERR syntax error");
-  if (password === "" && words.length === 1)
+  if (args.length > 2) throw new RedisError("ERR syntax error");
+  if (password === "" && args.length === 1)
     throw new RedisError(
       "ERR AUTH <password> called without any password configured for the default user. Are you sure your configuration is correct?",
     );
-  const isRight = (words.length === 1 || words[0] === "default") && (password === "" || words.at(-1) === password);
-  if (!isRight) throw new RedisError("WRONGPASS invalid username-password pair or user is disabled.");
+  const areCredentialsValid =
+    (args.length === 1 || args[0] === "default") && (password === "" || args.at(-1) === password);
+  if (!areCredentialsValid) throw new RedisError("WRONGPASS invalid username-password pair or user is disabled.");
   session.isAuthenticated = true;
   return OK;
 }
@@ -28,15 +29,15 @@ export const describeClient = (
   return `id=${id} addr=${address} laddr=${localAddress} fd=${id + 7} name=${name} age=${age} idle=0 flags=N db=${db} ${counts} cmd=${lastCommand} user=default resp=2`;
 };
 
-function client(call: RedisCall, word: string, ...words: string[]): RedisReply {
+function client(call: RedisCall, subcommand: string, ...args: string[]): RedisReply {
   const { server, session } = call;
-  switch (word.toUpperCase()) {
+  switch (subcommand.toUpperCase()) {
     case "ID":
       return session.id;
     case "GETNAME":
       return session.name === "" ? null : session.name;
     case "SETNAME":
-      session.name = words[0] ?? "";
+      session.name = args[0] ?? "";
       return OK;
     case "INFO":
       return `${describeClient(session, call)}\n`;
@@ -47,7 +48,7 @@ function client(call: RedisCall, word: string, ...words: string[]): RedisReply {
     case "NO-TOUCH":
       return OK;
     default:
-      throw unknownError(`CLIENT ${word}`);
+      throw unknownError(`CLIENT ${subcommand}`);
   }
 }
 
@@ -55,13 +56,13 @@ export const CONNECTION: CommandGroup = {
   open: {
     "AUTH password ...": auth,
     // clients that ask for RESP3 fall back to RESP2
-    "HELLO ...": (call, version = "2", ...words) => {
+    "HELLO ...": (call, version = "2", ...args) => {
       if (version !== "2")
         throw new RedisError(
           `NOPROTO unsupported protocol version${version === "3" ? `: ${notSimulatedMessage("RESP3")}` : ""}`,
         );
       const { server, session } = call;
-      if (words[0]?.toUpperCase() === "AUTH") auth(call, words[1], words[2]);
+      if (args[0]?.toUpperCase() === "AUTH") auth(call, args[1], args[2]);
       const role = server.link.master ? "replica" : "master";
       return [
         "server",

@@ -20,8 +20,8 @@ function put(db: RedisKeyspace, key: string, field: string, value: string): bool
 }
 
 /** Sets each field-value pair, and returns the number of new fields. */
-const fill = ({ db }: RedisCall, key: string, words: readonly string[], command: string): number =>
-  toPairs(words, command).filter(([field, value]) => put(db, key, field, value)).length;
+const putAll = ({ db }: RedisCall, key: string, args: readonly string[], command: string): number =>
+  toPairs(args, command).filter(([field, value]) => put(db, key, field, value)).length;
 
 export const HASHES: CommandGroup = {
   reads: {
@@ -31,8 +31,8 @@ export const HASHES: CommandGroup = {
     "HKEYS key": ({ db }, key) => [...(db.hash(key)?.keys() ?? [])],
     "HLEN key": ({ db }, key) => db.hash(key)?.size ?? 0,
     "HMGET key field ...": ({ db }, key, ...fields) => fields.map((field) => db.hash(key)?.get(field) ?? null),
-    "HSCAN key cursor ...": ({ db }, key, cursor, ...words) => {
-      const isSelected = scanFilter(cursor, words);
+    "HSCAN key cursor ...": ({ db }, key, cursor, ...args) => {
+      const isSelected = scanFilter(cursor, args);
       return ["0", [...(db.hash(key) ?? [])].filter(([field]) => isSelected(field)).flat()];
     },
     "HSTRLEN key field": ({ db }, key, field) => db.hash(key)?.get(field)?.length ?? 0,
@@ -63,11 +63,11 @@ export const HASHES: CommandGroup = {
       put(db, key, field, sum);
       return sum;
     },
-    "HMSET key field value ...": (call, key, ...words) => {
-      fill(call, key, words, "hmset");
+    "HMSET key field value ...": (call, key, ...args) => {
+      putAll(call, key, args, "hmset");
       return OK;
     },
-    "HSET key field value ...": (call, key, ...words) => fill(call, key, words, "hset"),
+    "HSET key field value ...": (call, key, ...args) => putAll(call, key, args, "hset"),
     "HSETNX key field value": ({ db }, key, field, value) =>
       Number(!db.hash(key)?.has(field) && put(db, key, field, value)),
   },

@@ -16,22 +16,22 @@ import { OK, RedisError, type RedisReply, StatusReply } from "../protocol.js";
  */
 const expire =
   (name: string, unit: number, isAbsolute = false): RedisHandler =>
-  (call, key, time, ...words) => {
+  (call, key, time, ...args) => {
     const { db } = call;
-    const options = parseCommandOptions(words, { NX: 0, XX: 0, GT: 0, LT: 0 });
-    const until = parseInteger(time) * unit + (isAbsolute ? 0 : db.now());
-    if (!Number.isSafeInteger(until)) throw new RedisError(`ERR invalid expire time in '${name}' command`);
+    const options = parseCommandOptions(args, { NX: 0, XX: 0, GT: 0, LT: 0 });
+    const expiresAt = parseInteger(time) * unit + (isAbsolute ? 0 : db.now());
+    if (!Number.isSafeInteger(expiresAt)) throw new RedisError(`ERR invalid expire time in '${name}' command`);
     const item = db.find(key);
-    const old = item?.until;
-    const mayNot =
-      (options.has("NX") && old !== undefined) ||
-      (options.has("XX") && old === undefined) ||
-      (options.has("GT") && until <= (old ?? Number.POSITIVE_INFINITY)) ||
-      (options.has("LT") && until >= (old ?? Number.POSITIVE_INFINITY));
-    if (!item || mayNot) return 0;
-    if (until > db.now()) db.expire(key, until);
+    const oldExpiry = item?.until;
+    const isConditionUnmet =
+      (options.has("NX") && oldExpiry !== undefined) ||
+      (options.has("XX") && oldExpiry === undefined) ||
+      (options.has("GT") && expiresAt <= (oldExpiry ?? Number.POSITIVE_INFINITY)) ||
+      (options.has("LT") && expiresAt >= (oldExpiry ?? Number.POSITIVE_INFINITY));
+    if (!item || isConditionUnmet) return 0;
+    if (expiresAt > db.now()) db.expire(key, expiresAt);
     else db.drop(key);
-    call.propagateAs = ["PEXPIREAT", key, String(until)];
+    call.propagateAs = ["PEXPIREAT", key, String(expiresAt)];
     return 1;
   };
 
@@ -44,13 +44,13 @@ const timeToLive =
     return item.until === undefined ? -1 : Math.round((item.until - (isAbsolute ? 0 : db.now())) / unit);
   };
 
-function rename({ db }: RedisCall, key: string, other: string, isSafe: boolean): RedisReply {
+function rename({ db }: RedisCall, key: string, newKey: string, onlyIfAbsent: boolean): RedisReply {
   const item = db.find(key);
   if (!item) throw new RedisError("ERR no such key");
-  if (isSafe && db.find(other)) return 0;
+  if (onlyIfAbsent && db.find(newKey)) return 0;
   db.drop(key);
-  db.put(other, item.data, item.until);
-  return isSafe ? 1 : OK;
+  db.put(newKey, item.data, item.until);
+  return onlyIfAbsent ? 1 : OK;
 }
 
 const drop: RedisHandler = ({ db }, ...keys) => keys.filter((key) => db.drop(key)).length;
@@ -68,9 +68,9 @@ export const KEYS: CommandGroup = {
       return keys[Math.floor(Math.random() * keys.length)] ?? null;
     },
     // the first reply has all keys, which the protocol allows
-    "SCAN cursor ...": ({ db }, cursor, ...words) => {
+    "SCAN cursor ...": ({ db }, cursor, ...args) => {
       if (!/^\d+$/.test(cursor)) throw new RedisError("ERR invalid cursor");
-      const options = parseCommandOptions(words, { MATCH: 1, COUNT: 1, TYPE: 1 });
+      const options = parseCommandOptions(args, { MATCH: 1, COUNT: 1, TYPE: 1 });
       if (parseInteger(options.get("COUNT")?.[0] ?? "1") < 1) throw syntaxError();
       const [type] = options.get("TYPE") ?? [];
       const isSelected = wildcard(options.get("MATCH")?.[0] ?? "*");
@@ -103,8 +103,8 @@ export const KEYS: CommandGroup = {
     "PERSIST key": ({ db }, key) => Number(db.find(key)?.until !== undefined && db.expire(key, undefined)),
     "PEXPIRE key milliseconds ...": expire("pexpire", 1),
     "PEXPIREAT key milliseconds ...": expire("pexpireat", 1, true),
-    "RENAME key newkey": (call, key, other) => rename(call, key, other, false),
-    "RENAMENX key newkey": (call, key, other) => rename(call, key, other, true),
+    "RENAME key newkey": (call, key, newKey) => rename(call, key, newKey, false),
+    "RENAMENX key newkey": (call, key, newKey) => rename(call, key, newKey, true),
     "UNLINK key ...": drop,
   },
 };

@@ -50,10 +50,10 @@ const pushCommand =
 
 const popCommand =
   (end: ListEnd): RedisHandler =>
-  ({ db }, key, ...words) => {
-    if (words.length === 0) return pop(db, key, end);
-    const count = parseInteger(words[0], "ERR value is out of range, must be positive");
-    if (count < 0 || words.length > 1) throw new RedisError("ERR value is out of range, must be positive");
+  ({ db }, key, ...args) => {
+    if (args.length === 0) return pop(db, key, end);
+    const count = parseInteger(args[0], "ERR value is out of range, must be positive");
+    if (count < 0 || args.length > 1) throw new RedisError("ERR value is out of range, must be positive");
     const length = db.list(key)?.length;
     return length === undefined ? null : Array.from({ length: Math.min(count, length) }, () => pop(db, key, end));
   };
@@ -69,11 +69,11 @@ function move({ db }: RedisCall, from: string, to: string, fromEnd: ListEnd, toE
 /** A blocking pop. Its timeout is in seconds, and 0 waits forever. */
 const blockingPop =
   (end: ListEnd): RedisHandler =>
-  ({ db, server, session }, ...words) => {
-    const seconds = parseDouble(words.pop() ?? "", "ERR timeout is not a float or out of range");
+  ({ db, server, session }, ...args) => {
+    const seconds = parseDouble(args.pop() ?? "", "ERR timeout is not a float or out of range");
     if (seconds < 0) throw new RedisError("ERR timeout is negative");
     return server.blockedClients.block(session, seconds * 1000, () => {
-      const key = words.find((candidate) => db.list(candidate));
+      const key = args.find((candidate) => db.list(candidate));
       return key === undefined
         ? undefined
         : [key, server.run(session, [end === "LEFT" ? "LPOP" : "RPOP", key]) as RedisReply];
@@ -83,14 +83,14 @@ const blockingPop =
 /** `LREM`: removes up to `count` matches from the head, from the tail if `count` is negative, or all if it is 0. */
 function remove({ db }: RedisCall, key: string, count: string, value: string): number {
   const list = db.list(key) ?? [];
-  const max = parseInteger(count);
-  let left = Math.abs(max) || list.length;
-  if (max < 0) list.reverse();
-  const kept = list.filter((element) => element !== value || left-- <= 0);
+  const signedCount = parseInteger(count);
+  let removalsLeft = Math.abs(signedCount) || list.length;
+  if (signedCount < 0) list.reverse();
+  const kept = list.filter((element) => element !== value || removalsLeft-- <= 0);
   const removed = list.length - kept.length;
   list.length = 0;
   for (const element of kept) list.push(element);
-  if (max < 0) list.reverse();
+  if (signedCount < 0) list.reverse();
   if (removed > 0) db.recordChange(key, -removed * estimateBytes([value]));
   return removed;
 }

@@ -70,11 +70,16 @@ async function sendInChild(
 
 export function migrate(call: RedisCall, ...args: string[]): RedisReply | Promise<RedisReply> {
   const [host, port, key, db, , ...words] = args;
-  const at = words.findIndex((word) => /^keys$/i.test(word));
-  if (at >= 0 && key !== "")
+  const keysIndex = words.findIndex((word) => /^keys$/i.test(word));
+  if (keysIndex >= 0 && key !== "")
     throw new RedisError("ERR When using MIGRATE KEYS option, the key argument must be set to the empty string");
-  const options = parseCommandOptions(at < 0 ? words : words.slice(0, at), { COPY: 0, REPLACE: 0, AUTH: 1, AUTH2: 2 });
-  const keys = (at < 0 ? [key] : words.slice(at + 1)).filter((name) => call.db.find(name));
+  const options = parseCommandOptions(keysIndex < 0 ? words : words.slice(0, keysIndex), {
+    COPY: 0,
+    REPLACE: 0,
+    AUTH: 1,
+    AUTH2: 2,
+  });
+  const keys = (keysIndex < 0 ? [key] : words.slice(keysIndex + 1)).filter((name) => call.db.find(name));
   if (keys.length === 0) return new StatusReply("NOKEY");
   const [user, password] = options.get("AUTH2") ?? [undefined, options.get("AUTH")?.[0]];
   const credentials = { ...(user === undefined ? {} : { user }), ...(password === undefined ? {} : { password }) };
@@ -97,14 +102,14 @@ export function migrate(call: RedisCall, ...args: string[]): RedisReply | Promis
 export function restore({ db }: RedisCall, key: string, ttl: string, value: string, ...words: string[]): RedisReply {
   const options = parseCommandOptions(words, { REPLACE: 0, ABSTTL: 0 });
   if (db.find(key) && !options.has("REPLACE")) throw new RedisError("BUSYKEY Target key name already exists.");
-  const found: RdbRecord[] = [];
+  const records: RdbRecord[] = [];
   try {
-    parseRdb(value, (record) => found.push(record));
+    parseRdb(value, (record) => records.push(record));
   } catch (error) {
     if (!(error instanceof RdbError)) throw error;
   }
-  if (found.length !== 1) throw new RedisError("ERR DUMP payload version or checksum are wrong");
-  const [{ data, until }] = found;
+  if (records.length !== 1) throw new RedisError("ERR DUMP payload version or checksum are wrong");
+  const [{ data, until }] = records;
   const time = parseInteger(ttl);
   db.put(key, data, time === 0 ? until : time + (options.has("ABSTTL") ? 0 : db.now()));
   return OK;

@@ -4,15 +4,15 @@ import { encode, type RedisReply } from "../protocol.js";
 
 /** Subscribes or unsubscribes. Each channel gets its own reply, and the last one is the command's result. */
 const subscriptionCommand =
-  (word: string, list: "channels" | "patterns", isIn: boolean): RedisHandler =>
+  (replyType: string, list: "channels" | "patterns", isSubscribing: boolean): RedisHandler =>
   ({ session }, ...names) => {
-    const all = names.length > 0 ? names : [...session[list]];
-    const replies = all.map((name): RedisReply => {
-      if (isIn) session[list].add(name);
+    const targets = names.length > 0 ? names : [...session[list]];
+    const replies = targets.map((name): RedisReply => {
+      if (isSubscribing) session[list].add(name);
       else session[list].delete(name);
-      return [word, name, session.channels.size + session.patterns.size];
+      return [replyType, name, session.channels.size + session.patterns.size];
     });
-    if (replies.length === 0) return [word, null, session.channels.size + session.patterns.size];
+    if (replies.length === 0) return [replyType, null, session.channels.size + session.patterns.size];
     for (const reply of replies.slice(0, -1)) session.send(encode(reply));
     return replies.at(-1);
   };

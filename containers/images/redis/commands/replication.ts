@@ -6,7 +6,7 @@ function replicaOf(call: RedisCall, host: string, port: string): RedisReply {
   const { server, session } = call;
   const { link, stream, log } = server;
   if (server.cluster) throw new RedisError("ERR REPLICAOF not allowed in cluster mode.");
-  const by = `(user request from '${describeClient(session, call)}')`;
+  const requesterNote = `(user request from '${describeClient(session, call)}')`;
   if (host.toUpperCase() === "NO" && port.toUpperCase() === "ONE") {
     if (!link.master) return OK;
     link.setMaster(undefined);
@@ -15,12 +15,12 @@ function replicaOf(call: RedisCall, host: string, port: string): RedisReply {
       "*",
       `Setting secondary replication ID to ${stream.formerId}, valid up to offset: ${stream.formerEnd}. New replication ID is ${stream.id}`,
     );
-    log("*", `MASTER MODE enabled ${by}`);
+    log("*", `MASTER MODE enabled ${requesterNote}`);
     return OK;
   }
-  const number = parseInteger(port, "ERR Invalid master port");
-  if (number < 0 || number > 65_535) throw new RedisError("ERR Invalid master port");
-  if (link.master?.host === host && link.master.port === number) {
+  const portNumber = parseInteger(port, "ERR Invalid master port");
+  if (portNumber < 0 || portNumber > 65_535) throw new RedisError("ERR Invalid master port");
+  if (link.master?.host === host && link.master.port === portNumber) {
     log(
       "*",
       "REPLICAOF would result into synchronization with the master we are already connected with. No operation performed.",
@@ -32,20 +32,20 @@ function replicaOf(call: RedisCall, host: string, port: string): RedisReply {
     const reason = "I may be able to synchronize with the new master with just a partial transfer.";
     log("*", `Before turning into a replica, using my own master parameters to synthesize a cached master: ${reason}`);
   }
-  link.setMaster({ host, port: number });
-  log("*", `REPLICAOF ${host}:${number} enabled ${by}`);
+  link.setMaster({ host, port: portNumber });
+  log("*", `REPLICAOF ${host}:${portNumber} enabled ${requesterNote}`);
   return OK;
 }
 
 /** `REPLCONF`: a replica reports its port and position. Acknowledgements get no reply. */
-function replconf({ server, session }: RedisCall, ...words: string[]): RedisReply | undefined {
-  for (let i = 0; i + 1 < words.length; i += 2) {
-    const name = words[i].toLowerCase();
+function replconf({ server, session }: RedisCall, ...args: string[]): RedisReply | undefined {
+  for (let i = 0; i + 1 < args.length; i += 2) {
+    const name = args[i].toLowerCase();
     if (name === "ack") {
-      server.replicas.acknowledge(session, parseInteger(words[i + 1]));
+      server.replicas.acknowledge(session, parseInteger(args[i + 1]));
       return undefined;
     }
-    if (name === "listening-port") session.replicaPort = parseInteger(words[i + 1]);
+    if (name === "listening-port") session.replicaPort = parseInteger(args[i + 1]);
   }
   return OK;
 }
@@ -82,9 +82,9 @@ export const REPLICATION: CommandGroup = {
         throw new RedisError(
           "ERR WAIT cannot be used with replica instances. Please also note that since Redis 4.0 if a replica is configured to be writable (which is not the default) writes to replicas are just local and are not propagated.",
         );
-      const time = parseInteger(ms, "ERR timeout is not an integer or out of range");
-      if (time < 0) throw new RedisError("ERR timeout is negative");
-      return server.replicas.waitForAcks(session, parseInteger(count), time);
+      const timeoutMs = parseInteger(ms, "ERR timeout is not an integer or out of range");
+      if (timeoutMs < 0) throw new RedisError("ERR timeout is negative");
+      return server.replicas.waitForAcks(session, parseInteger(count), timeoutMs);
     },
   },
 };

@@ -4,17 +4,17 @@ import { info } from "../info.js";
 import { OK, RedisError, type RedisReply, StatusReply } from "../protocol.js";
 import { unknownError, unsimulatedError } from "../unsimulated.js";
 
-function config({ server }: RedisCall, word: string, ...words: string[]): RedisReply {
+function config({ server }: RedisCall, word: string, ...args: string[]): RedisReply {
   const { config: settings, disk } = server;
   switch (word.toUpperCase()) {
     case "GET":
-      if (words.length === 1 && /^[\w-]+$/.test(words[0]) && !settings.has(words[0]))
-        throw unknownError(`the setting ${words[0]}`);
-      return words.flatMap((pattern) => settings.matching(pattern));
+      if (args.length === 1 && /^[\w-]+$/.test(args[0]) && !settings.has(args[0]))
+        throw unknownError(`the setting ${args[0]}`);
+      return args.flatMap((pattern) => settings.matching(pattern));
     case "SET":
-      for (const [name] of toPairs(words, "config|set"))
+      for (const [name] of toPairs(args, "config|set"))
         if (!settings.has(name)) throw unknownError(`the setting ${name}`);
-      for (const [name, value] of toPairs(words, "config|set")) settings.set(name, value);
+      for (const [name, value] of toPairs(args, "config|set")) settings.set(name, value);
       if (settings.get("appendonly") === "yes" && !disk.aof.isOpen)
         try {
           disk.startAof();
@@ -66,8 +66,8 @@ export const SERVER: CommandGroup = {
       if (!call.server.disk.save()) throw new RedisError("ERR");
       return OK;
     },
-    "SHUTDOWN ...": ({ server, session }, ...words) => {
-      const [word = ""] = words;
+    "SHUTDOWN ...": ({ server, session }, ...args) => {
+      const [word = ""] = args;
       if (/^abort$/i.test(word)) throw new RedisError("ERR No shutdown in progress.");
       if (/^nosave$/i.test(word)) server.config.set("save", "");
       else if (/^save$/i.test(word) && server.config.get("save") === "") server.config.set("save", "3600 1");

@@ -58,14 +58,14 @@ const combineAndStoreCommand =
     return members.length;
   };
 
-function pop(call: RedisCall, key: string, ...words: string[]): string | null | string[] {
+function pop(call: RedisCall, key: string, ...args: string[]): string | null | string[] {
   const { db } = call;
-  const count = parseInteger(words[0] ?? "1");
+  const count = parseInteger(args[0] ?? "1");
   if (count < 0) throw new RedisError("ERR value is out of range, must be positive");
   const chosen = randomMembers(db.set(key) ?? new Set(), count);
   remove(db, key, chosen);
   call.propagateAs = ["SREM", key, ...chosen];
-  return words.length > 0 ? chosen : (chosen[0] ?? null);
+  return args.length > 0 ? chosen : (chosen[0] ?? null);
 }
 
 export const SETS: CommandGroup = {
@@ -77,18 +77,18 @@ export const SETS: CommandGroup = {
     "SMEMBERS key": ({ db }, key) => [...(db.set(key) ?? [])],
     "SMISMEMBER key member ...": ({ db }, key, ...members) =>
       members.map((member) => Number(db.set(key)?.has(member) ?? false)),
-    "SRANDMEMBER key ...": ({ db }, key, ...words) => {
+    "SRANDMEMBER key ...": ({ db }, key, ...args) => {
       const set = db.set(key) ?? new Set<string>();
-      if (words.length === 0) return randomMembers(set, 1)[0] ?? null;
-      const count = parseInteger(words[0]);
+      if (args.length === 0) return randomMembers(set, 1)[0] ?? null;
+      const count = parseInteger(args[0]);
       // with a negative number, members can repeat
       return count >= 0
         ? randomMembers(set, count)
         : Array.from({ length: set.size > 0 ? Math.min(-count, 1_000_000) : 0 }, () => randomMembers(set, 1)[0]);
     },
-    "SSCAN key cursor ...": ({ db }, key, cursor, ...words) => [
+    "SSCAN key cursor ...": ({ db }, key, cursor, ...args) => [
       "0",
-      [...(db.set(key) ?? [])].filter(scanFilter(cursor, words)),
+      [...(db.set(key) ?? [])].filter(scanFilter(cursor, args)),
     ],
     "SUNION key ...": combineCommand(union),
   },

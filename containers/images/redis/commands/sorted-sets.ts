@@ -31,56 +31,56 @@ function put(db: RedisKeyspace, key: string, member: string, score: number): boo
 }
 
 /** `ZADD`: the arguments are flags, followed by pairs of a score and a member. */
-function add({ db }: RedisCall, key: string, ...words: string[]): RedisReply {
-  const from = words.findIndex((word) => !/^(?:nx|xx|gt|lt|ch|incr)$/i.test(word));
-  const options = parseCommandOptions(words.slice(0, from), { NX: 0, XX: 0, GT: 0, LT: 0, CH: 0, INCR: 0 });
-  const pairs = words.slice(from);
-  if (from < 0 || pairs.length % 2 !== 0 || (options.has("INCR") && pairs.length !== 2)) throw syntaxError();
+function add({ db }: RedisCall, key: string, ...args: string[]): RedisReply {
+  const pairsStart = args.findIndex((word) => !/^(?:nx|xx|gt|lt|ch|incr)$/i.test(word));
+  const options = parseCommandOptions(args.slice(0, pairsStart), { NX: 0, XX: 0, GT: 0, LT: 0, CH: 0, INCR: 0 });
+  const pairs = args.slice(pairsStart);
+  if (pairsStart < 0 || pairs.length % 2 !== 0 || (options.has("INCR") && pairs.length !== 2)) throw syntaxError();
   const entries = Array.from(
     { length: pairs.length / 2 },
     (_, i): ScoredMember => [pairs[2 * i + 1], parseDouble(pairs[2 * i])],
   );
-  let fresh = 0;
-  let other = 0;
+  let addedCount = 0;
+  let updatedCount = 0;
   for (const [member, given] of entries) {
     const old = db.scores(key)?.get(member);
     const score = options.has("INCR") ? given + (old ?? 0) : given;
-    const mayNot =
+    const isSkipped =
       old === undefined
         ? options.has("XX")
         : options.has("NX") ||
           (options.has("GT") && score <= old) ||
           (options.has("LT") && score >= old) ||
           score === old;
-    if (!mayNot) {
-      if (put(db, key, member, score)) fresh++;
-      else other++;
+    if (!isSkipped) {
+      if (put(db, key, member, score)) addedCount++;
+      else updatedCount++;
     }
-    if (options.has("INCR")) return mayNot && score !== old ? null : formatFloat(score);
+    if (options.has("INCR")) return isSkipped && score !== old ? null : formatFloat(score);
   }
-  return options.has("CH") ? fresh + other : fresh;
+  return options.has("CH") ? addedCount + updatedCount : addedCount;
 }
 
 /**
  * Parses a score bound such as `5`, or the exclusive `(5`. The returned function gives `score - bound`, or NaN for a
  * score equal to an exclusive bound, so that both `>= 0` and `<= 0` are false.
  */
-function limit(word: string): (score: number) => number {
+function parseBound(word: string): (score: number) => number {
   const isExclusive = word.startsWith("(");
-  const at = parseDouble(word.slice(Number(isExclusive)), "ERR min or max is not a float");
-  return (score) => (score === at && isExclusive ? Number.NaN : score - at);
+  const bound = parseDouble(word.slice(Number(isExclusive)), "ERR min or max is not a float");
+  return (score) => (score === bound && isExclusive ? Number.NaN : score - bound);
 }
 
 function membersInScoreRange(db: RedisKeyspace, key: string, min: string, max: string): ScoredMember[] {
-  const from = limit(min);
-  const to = limit(max);
+  const from = parseBound(min);
+  const to = parseBound(max);
   return sorted(db, key).filter(([, score]) => from(score) >= 0 && to(score) <= 0);
 }
 
 const byScore =
   (isReversed: boolean): RedisHandler =>
-  ({ db }, key, first, last, ...words) => {
-    const options = parseCommandOptions(words, { WITHSCORES: 0, LIMIT: 2 });
+  ({ db }, key, first, last, ...args) => {
+    const options = parseCommandOptions(args, { WITHSCORES: 0, LIMIT: 2 });
     const entries = isReversed
       ? membersInScoreRange(db, key, last, first).reverse()
       : membersInScoreRange(db, key, first, last);
@@ -102,8 +102,8 @@ const byRank = (
 
 const rank =
   (isReversed: boolean): RedisHandler =>
-  ({ db }, key, member, ...words) => {
-    parseCommandOptions(words, {});
+  ({ db }, key, member, ...args) => {
+    parseCommandOptions(args, {});
     const entries = sorted(db, key);
     const at = entries.findIndex(([name]) => name === member);
     if (at < 0) return null;
@@ -111,12 +111,12 @@ const rank =
   };
 
 const pop =
-  (isMost: boolean): RedisHandler =>
-  ({ db }, key, ...words) => {
-    const count = parseInteger(words[0] ?? "1");
+  (fromHighest: boolean): RedisHandler =>
+  ({ db }, key, ...args) => {
+    const count = parseInteger(args[0] ?? "1");
     if (count < 0) throw new RedisError("ERR value is out of range, must be positive");
     const entries = sorted(db, key);
-    const chosen = (isMost ? entries.reverse() : entries).slice(0, count);
+    const chosen = (fromHighest ? entries.reverse() : entries).slice(0, count);
     remove(db, key, formatMembers(chosen, false));
     return formatMembers(chosen, true);
   };
@@ -132,8 +132,8 @@ export const SORTED_SETS: CommandGroup = {
   reads: {
     "ZCARD key": ({ db }, key) => db.scores(key)?.size ?? 0,
     "ZCOUNT key min max": ({ db }, key, min, max) => membersInScoreRange(db, key, min, max).length,
-    "ZRANGE key start stop ...": (call, key, first, last, ...words) => {
-      const options = parseCommandOptions(words, { REV: 0, WITHSCORES: 0, BYSCORE: 0, LIMIT: 2 });
+    "ZRANGE key start stop ...": (call, key, first, last, ...args) => {
+      const options = parseCommandOptions(args, { REV: 0, WITHSCORES: 0, BYSCORE: 0, LIMIT: 2 });
       if (!options.has("BYSCORE"))
         return byRank(call, key, first, last, {
           isReversed: options.has("REV"),
@@ -144,15 +144,15 @@ export const SORTED_SETS: CommandGroup = {
         key,
         first,
         last,
-        ...words.filter((word) => !/^(?:rev|byscore)$/i.test(word)),
+        ...args.filter((word) => !/^(?:rev|byscore)$/i.test(word)),
       );
     },
     "ZRANGEBYSCORE key min max ...": byScore(false),
     "ZRANK key member ...": rank(false),
-    "ZREVRANGE key start stop ...": (call, key, first, last, ...words) =>
+    "ZREVRANGE key start stop ...": (call, key, first, last, ...args) =>
       byRank(call, key, first, last, {
         isReversed: true,
-        withScores: parseCommandOptions(words, { WITHSCORES: 0 }).has("WITHSCORES"),
+        withScores: parseCommandOptions(args, { WITHSCORES: 0 }).has("WITHSCORES"),
       }),
     "ZREVRANGEBYSCORE key max min ...": byScore(true),
     "ZREVRANK key member ...": rank(true),

@@ -14,8 +14,8 @@ import { OK, RedisError, type RedisReply } from "../protocol.js";
 
 /** The longest value that a server accepts. */
 const MAX_VALUE_LENGTH = 64 * 1024 * 1024;
-const UNITS = { EX: 1000, PX: 1, EXAT: 1000, PXAT: 1 } as const;
-type ExpiryUnit = keyof typeof UNITS;
+const MS_PER_UNIT = { EX: 1000, PX: 1, EXAT: 1000, PXAT: 1 } as const;
+type ExpiryUnit = keyof typeof MS_PER_UNIT;
 
 /** Computes the expiry time from a command's options, or returns undefined if they set none. */
 function expiryOf(
@@ -23,30 +23,30 @@ function expiryOf(
   options: ReadonlyMap<string, readonly string[]>,
   command: string,
 ): number | undefined {
-  const given = (Object.keys(UNITS) as ExpiryUnit[]).filter((unit) => options.has(unit));
+  const given = (Object.keys(MS_PER_UNIT) as ExpiryUnit[]).filter((unit) => options.has(unit));
   if (given.length === 0) return undefined;
   if (given.length > 1 || options.has("KEEPTTL") || options.has("PERSIST")) throw syntaxError();
   const [unit] = given;
   const count = parseInteger(options.get(unit)?.[0] ?? "");
-  const at = count * UNITS[unit] + (unit.endsWith("AT") ? 0 : db.now());
+  const at = count * MS_PER_UNIT[unit] + (unit.endsWith("AT") ? 0 : db.now());
   if (count <= 0 || !Number.isSafeInteger(at)) throw new RedisError(`ERR invalid expire time in '${command}' command`);
   return at;
 }
 
-function put(call: RedisCall, key: string, value: string, until?: number): void {
-  call.db.put(key, value, until);
-  if (until !== undefined) call.propagateAs = ["SET", key, value, "PXAT", String(until)];
+function put(call: RedisCall, key: string, value: string, expiresAt?: number): void {
+  call.db.put(key, value, expiresAt);
+  if (expiresAt !== undefined) call.propagateAs = ["SET", key, value, "PXAT", String(expiresAt)];
 }
 
-function set(call: RedisCall, key: string, value: string, ...words: string[]): RedisReply {
+function set(call: RedisCall, key: string, value: string, ...args: string[]): RedisReply {
   const { db } = call;
-  const options = parseCommandOptions(words, { NX: 0, XX: 0, GET: 0, KEEPTTL: 0, EX: 1, PX: 1, EXAT: 1, PXAT: 1 });
+  const options = parseCommandOptions(args, { NX: 0, XX: 0, GET: 0, KEEPTTL: 0, EX: 1, PX: 1, EXAT: 1, PXAT: 1 });
   if (options.has("NX") && options.has("XX")) throw syntaxError();
-  const until = expiryOf(db, options, "set");
+  const expiresAt = expiryOf(db, options, "set");
   const old = options.has("GET") ? (db.text(key) ?? null) : undefined;
   const exists = db.find(key) !== undefined;
   if (options.has("NX") ? exists : options.has("XX") && !exists) return old ?? null;
-  put(call, key, value, options.has("KEEPTTL") ? db.find(key)?.until : until);
+  put(call, key, value, options.has("KEEPTTL") ? db.find(key)?.until : expiresAt);
   return old === undefined ? OK : old;
 }
 
@@ -91,13 +91,13 @@ export const STRINGS: CommandGroup = {
       db.drop(key);
       return old;
     },
-    "GETEX key ...": (call, key, ...words) => {
+    "GETEX key ...": (call, key, ...args) => {
       const { db } = call;
-      const options = parseCommandOptions(words, { PERSIST: 0, EX: 1, PX: 1, EXAT: 1, PXAT: 1 });
+      const options = parseCommandOptions(args, { PERSIST: 0, EX: 1, PX: 1, EXAT: 1, PXAT: 1 });
       const old = db.text(key);
-      const until = expiryOf(db, options, "getex");
-      if (old !== undefined && options.size > 0) db.expire(key, until);
-      call.propagateAs = until === undefined ? ["PERSIST", key] : ["PEXPIREAT", key, String(until)];
+      const expiresAt = expiryOf(db, options, "getex");
+      if (old !== undefined && options.size > 0) db.expire(key, expiresAt);
+      call.propagateAs = expiresAt === undefined ? ["PERSIST", key] : ["PEXPIREAT", key, String(expiresAt)];
       return old ?? null;
     },
     "GETSET key value": ({ db }, key, value) => {
@@ -112,12 +112,12 @@ export const STRINGS: CommandGroup = {
       db.put(key, sum, db.find(key)?.until);
       return sum;
     },
-    "MSET key value ...": ({ db }, ...words) => {
-      for (const [key, value] of toPairs(words, "mset")) db.put(key, value);
+    "MSET key value ...": ({ db }, ...args) => {
+      for (const [key, value] of toPairs(args, "mset")) db.put(key, value);
       return OK;
     },
-    "MSETNX key value ...": ({ db }, ...words) => {
-      const pairs = toPairs(words, "msetnx");
+    "MSETNX key value ...": ({ db }, ...args) => {
+      const pairs = toPairs(args, "msetnx");
       if (pairs.some(([key]) => db.find(key))) return 0;
       for (const [key, value] of pairs) db.put(key, value);
       return 1;
@@ -137,8 +137,8 @@ export const STRINGS: CommandGroup = {
         throw new RedisError("ERR string exceeds maximum allowed size (proto-max-bulk-len)");
       const text = db.text(key) ?? "";
       if (value === "") return text.length;
-      const longer = text.padEnd(at, "\0");
-      const changed = longer.slice(0, at) + value + longer.slice(at + value.length);
+      const padded = text.padEnd(at, "\0");
+      const changed = padded.slice(0, at) + value + padded.slice(at + value.length);
       db.put(key, changed, db.find(key)?.until);
       return changed.length;
     },

@@ -181,9 +181,9 @@ class FindParser {
     const end = this.words.findIndex((word, i) => word === ";" || (word === "+" && this.words[i - 1] === "{}"));
     if (end < 1) throw new UsageError("missing argument to '-exec'");
     const args = this.words.slice(0, end);
-    const isMany = this.words[end] === "+";
+    const isBatched = this.words[end] === "+";
     this.words.splice(0, end + 1);
-    if (!isMany)
+    if (!isBatched)
       return async ({ path }) =>
         (await runCommand(
           process,

@@ -9,8 +9,8 @@ import { lookUpName, readGroups, readUsers } from "../../users.js";
 import { baseName, parentOf } from "../copying.js";
 import type { FindEntry } from "./tests.js";
 
-const HALF_A_YEAR = (3600 * 24 * 365 * 1000) / 2;
-const LETTERS: Readonly<Record<Stat["kind"], string>> = { file: "f", directory: "d", link: "l" };
+const HALF_A_YEAR_MS = (3600 * 24 * 365 * 1000) / 2;
+const TYPE_LETTERS: Readonly<Record<Stat["kind"], string>> = { file: "f", directory: "d", link: "l" };
 const ESCAPES: Readonly<Record<string, string>> = {
   a: "\x07",
   b: "\b",
@@ -23,7 +23,7 @@ const ESCAPES: Readonly<Record<string, string>> = {
   "\\": "\\",
 };
 
-const blocks = ({ kind, size }: Stat): number => (kind === "link" ? 0 : roundUpToBlocks(size) / 1024);
+const kibibytesUsed = ({ kind, size }: Stat): number => (kind === "link" ? 0 : roundUpToBlocks(size) / 1024);
 /** Formats a time as seconds with ten decimal places. */
 const seconds = (ms: number): string =>
   `${Math.floor(ms / 1000)}.${String(Math.floor(ms % 1000)).padStart(3, "0")}0000000`;
@@ -40,9 +40,9 @@ export function compilePrintf(process: Process, format: string): (file: FindEntr
     if (letter === "+") return `${strftime("%Y-%m-%d+%H:%M:%S", ms, zone)}.0000000000`;
     return letter === "S" ? `${strftime("%S", ms, zone)}.0000000000` : strftime(`%${letter}`, ms, zone);
   };
-  const parts: Readonly<Record<string, (file: FindEntry) => string | number>> = {
+  const directives: Readonly<Record<string, (file: FindEntry) => string | number>> = {
     "%": () => "%",
-    b: ({ stat }) => blocks(stat) * 2,
+    b: ({ stat }) => kibibytesUsed(stat) * 2,
     d: ({ depth }) => depth,
     f: ({ path }) => baseName(path),
     g: ({ stat }) => lookUpName(groups, stat.gid) ?? stat.gid,
@@ -50,7 +50,7 @@ export function compilePrintf(process: Process, format: string): (file: FindEntr
     h: ({ path }) => parentOf(path),
     H: ({ startPath: top }) => top,
     i: ({ stat }) => stat.inode,
-    k: ({ stat }) => blocks(stat),
+    k: ({ stat }) => kibibytesUsed(stat),
     l: ({ path, stat }) => (stat.kind === "link" ? files.readLink(path) : ""),
     m: ({ stat }) => stat.mode.toString(8),
     M: ({ stat }) => formatMode(stat),
@@ -60,22 +60,24 @@ export function compilePrintf(process: Process, format: string): (file: FindEntr
     s: ({ stat }) => stat.size,
     u: ({ stat }) => lookUpName(users, stat.uid) ?? stat.uid,
     U: ({ stat }) => stat.uid,
-    y: ({ stat }) => LETTERS[stat.kind],
+    y: ({ stat }) => TYPE_LETTERS[stat.kind],
     // The type of a symlink's target, or N if the link is broken.
     Y: ({ path, stat }) =>
-      stat.kind === "link" ? LETTERS[files.kind(path) ?? "link"].replace("l", "N") : LETTERS[stat.kind],
+      stat.kind === "link" ? TYPE_LETTERS[files.kind(path) ?? "link"].replace("l", "N") : TYPE_LETTERS[stat.kind],
   };
   return (file) =>
-    format.replace(/\\([0-7]{3}|.)|%(-?)(\d*)(?:[ACT](.)|([act])|(.))/gs, (match: string, ...groups: string[]) => {
+    format.replace(/\\([0-7]{3}|.)|%(-?)(\d*)(?:[ACT](.)|([act])|(.))/gs, (match: string, ...captures: string[]) => {
       // The match is a backslash escape, or `%`, an optional `-` and width, and a directive. The directive is a time
       // with a format letter (`%TY`), a time in the default format (`%t`), or any other letter.
-      const [escaped, left, width, letter, plain, name] = groups;
+      const [escaped, leftAlign, width, letter, defaultTimeDirective, name] = captures;
       if (escaped !== undefined)
         return escaped.length === 3 ? String.fromCharCode(Number.parseInt(escaped, 8)) : (ESCAPES[escaped] ?? match);
       const text =
-        name === undefined ? formatTime(file.stat.modified, plain === undefined ? letter : "") : parts[name]?.(file);
+        name === undefined
+          ? formatTime(file.stat.modified, defaultTimeDirective === undefined ? letter : "")
+          : directives[name]?.(file);
       if (text === undefined) return match;
-      return left
+      return leftAlign
         ? String(text).padEnd(checkedWidth(Number(width)))
         : String(text).padStart(checkedWidth(Number(width)));
     });
@@ -87,8 +89,8 @@ export function compileLs(process: Process): (file: FindEntry) => string {
   const zone = parseTimeZone(process.env.get("TZ"));
   return (file) => {
     const { stat, path } = file;
-    const isNew = Math.abs(process.now() - stat.modified) < HALF_A_YEAR;
+    const isRecent = Math.abs(process.now() - stat.modified) < HALF_A_YEAR_MS;
     const target = stat.kind === "link" ? ` -> ${process.files.readLink(path)}` : "";
-    return `${print(file)}${strftime(isNew ? "%b %e %H:%M" : "%b %e  %Y", stat.modified, zone)} ${path}${target}\n`;
+    return `${print(file)}${strftime(isRecent ? "%b %e %H:%M" : "%b %e  %Y", stat.modified, zone)} ${path}${target}\n`;
   };
 }

@@ -30,7 +30,15 @@ function parseComparison(text: string, option: string): (value: number) => boole
   };
 }
 
-const SIZES: Readonly<Record<string, number>> = { "": 512, b: 512, c: 1, w: 2, k: 1024, M: 1024 ** 2, G: 1024 ** 3 };
+const BYTES_PER_UNIT: Readonly<Record<string, number>> = {
+  "": 512,
+  b: 512,
+  c: 1,
+  w: 2,
+  k: 1024,
+  M: 1024 ** 2,
+  G: 1024 ** 3,
+};
 const KINDS: Readonly<Record<string, Stat["kind"]>> = { f: "file", d: "directory", l: "link" };
 
 /** GNU rounds sizes up to whole units, so that `-1k` matches only empty files; busybox compares bytes. */
@@ -38,11 +46,11 @@ function bySize(text: string, { files }: Process): FindTest {
   const [, sign, digits, unit = ""] = /^([-+]?)(\d+)([bcwkMG]?)$/.exec(text) ?? [];
   if (digits === undefined) throw new UsageError(`invalid number '${text}'`);
   if (!isGnu(files)) {
-    const matches = parseComparison(`${sign}${Number(digits) * SIZES[unit]}`, "-size");
+    const matches = parseComparison(`${sign}${Number(digits) * BYTES_PER_UNIT[unit]}`, "-size");
     return ({ stat }) => matches(stat.size);
   }
   const matches = parseComparison(sign + digits, "-size");
-  return ({ stat }) => matches(Math.ceil(stat.size / SIZES[unit]));
+  return ({ stat }) => matches(Math.ceil(stat.size / BYTES_PER_UNIT[unit]));
 }
 
 /** Compiles `-perm`: `-MODE` needs all of the bits, `/MODE` or `+MODE` any of them, and `MODE` an exact match. */

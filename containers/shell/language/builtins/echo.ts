@@ -8,17 +8,17 @@ import { expandEscapes } from "../escapes.js";
  */
 export function formatEcho(args: readonly string[], dialect: Dialect = "ash"): Uint8Array {
   const isDash = dialect === "dash";
-  const options = isDash ? /^-n$/ : /^-[neE]+$/;
-  let from = 1;
-  let hasEnd = true;
-  let isEscaped = isDash;
-  for (; options.test(args[from] ?? "") && !(isDash && from > 1); from++)
-    for (const letter of args[from].slice(1)) {
-      if (letter === "n") hasEnd = false;
-      else isEscaped = letter === "e";
+  const optionPattern = isDash ? /^-n$/ : /^-[neE]+$/;
+  let argIndex = 1;
+  let addsNewline = true;
+  let expandsEscapes = isDash;
+  for (; optionPattern.test(args[argIndex] ?? "") && !(isDash && argIndex > 1); argIndex++)
+    for (const letter of args[argIndex].slice(1)) {
+      if (letter === "n") addsNewline = false;
+      else expandsEscapes = letter === "e";
     }
-  const text = args.slice(from).join(" ");
-  if (!isEscaped) return encode(hasEnd ? `${text}\n` : text);
+  const text = args.slice(argIndex).join(" ");
+  if (!expandsEscapes) return encode(addsNewline ? `${text}\n` : text);
   const result = expandEscapes(text, "echo", dialect);
-  return encode(result.text + (hasEnd && !result.isStopped ? "\n" : ""));
+  return encode(result.text + (addsNewline && !result.isStopped ? "\n" : ""));
 }

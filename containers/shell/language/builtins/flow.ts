@@ -86,10 +86,10 @@ export const source: ShellBuiltin = async (shell, args) => {
   const [, name, ...words] = args[1] === "--" ? args.slice(1) : args;
   if (name === undefined) throw new ShellError("filename argument required");
   const { files } = shell.process;
-  const folders = name.includes("/")
+  const pathCandidates = name.includes("/")
     ? []
     : (shell.get("PATH") ?? "").split(":").map((folder) => `${folder || "."}/${name}`);
-  const path = [...folders, name].find((candidate) => files.kind(candidate) === "file") ?? name;
+  const path = [...pathCandidates, name].find((candidate) => files.kind(candidate) === "file") ?? name;
   let text: string;
   try {
     text = decode(await readAll(shell.process, openInput(shell.process, path)));
@@ -136,11 +136,11 @@ export const trap: ShellBuiltin = async (shell, args) => {
   const words = args.slice(args[1] === "--" ? 2 : 1);
   if (words.length === 0 || words[0] === "-p") {
     // List EXIT first, then signals by number, then bash's other events.
-    const numberOf = (event: TrapEvent): number => {
+    const sortKey = (event: TrapEvent): number => {
       if (event in SIGNALS) return SIGNALS[event as Signal];
       return event === "EXIT" ? 0 : 99;
     };
-    const traps = [...shell.traps.entries()].sort(([a], [b]) => numberOf(a) - numberOf(b));
+    const traps = [...shell.traps.entries()].sort(([a], [b]) => sortKey(a) - sortKey(b));
     const nameOf = (event: TrapEvent): string => (shell.isBash && event in SIGNALS ? `SIG${event}` : event);
     const lines = traps.map(([event, action]) => `trap -- '${action.replaceAll("'", "'\\''")}' ${nameOf(event)}\n`);
     await shell.process.stdout.write(lines.join(""));

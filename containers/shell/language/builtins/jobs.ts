@@ -53,13 +53,15 @@ export const wait: ShellBuiltin = async (shell, args) => {
 };
 
 export const jobs: ShellBuiltin = async (shell, args) => {
-  const isNumbers = args.includes("-p");
+  const printsPidsOnly = args.includes("-p");
   const jobs = shell.jobs.list();
   for (const job of jobs) {
     const state = describeJobState(job);
     // `+` marks the newest job, and `-` the one before it.
     const mark = job === jobs.at(-1) ? "+" : job === jobs.at(-2) ? "-" : " ";
-    await shell.process.stdout.write(isNumbers ? `${job.children[0].pid}\n` : formatJobLine(shell, job, state, mark));
+    await shell.process.stdout.write(
+      printsPidsOnly ? `${job.children[0].pid}\n` : formatJobLine(shell, job, state, mark),
+    );
     if (job.status !== undefined) shell.jobs.remove(job);
   }
   return 0;

@@ -18,30 +18,30 @@ export const mapfile: ShellBuiltin = async (shell, args) => {
       throw new ShellError(`${text}: invalid ${letter === "u" ? "file descriptor specification" : "line count"}`);
     return Number(text ?? fallback);
   };
-  const number = numericOption("u", 0);
-  const source = shell.process.descriptors.get(number)?.source;
-  if (!source) throw new ShellError(`${number}: invalid file descriptor: Bad file descriptor`, 1);
-  const skipped = numericOption("s", 0);
-  const origin = numericOption("O", 0);
+  const fd = numericOption("u", 0);
+  const source = shell.process.descriptors.get(fd)?.source;
+  if (!source) throw new ShellError(`${fd}: invalid file descriptor: Bad file descriptor`, 1);
+  const linesToSkip = numericOption("s", 0);
+  const firstIndex = numericOption("O", 0);
   const quantum = numericOption("c", DEFAULT_QUANTUM);
-  const max = numericOption("n", 0) || Number.POSITIVE_INFINITY;
+  const maxLines = numericOption("n", 0) || Number.POSITIVE_INFINITY;
   const name = options.rest[0] ?? "MAPFILE";
-  const call = options.value("C");
+  const callback = options.value("C");
   const delimiter = options.value("d");
-  const end = delimiter === undefined ? NEWLINE : (Buffer.from(delimiter)[0] ?? 0);
+  const delimiterByte = delimiter === undefined ? NEWLINE : (Buffer.from(delimiter)[0] ?? 0);
   // With `-O`, keep the array's existing elements.
   const lines = new Map(options.has("O") ? shell.variables.find(name)?.items : []);
   const memory = new Allocation(shell.process);
-  for (let read = 0; read < skipped + max; read++) {
-    const { text, status } = await readUpTo(shell, source, { end, max: Number.POSITIVE_INFINITY });
+  for (let read = 0; read < linesToSkip + maxLines; read++) {
+    const { text, status } = await readUpTo(shell, source, { end: delimiterByte, max: Number.POSITIVE_INFINITY });
     if (text === "" && status !== 0) break;
-    const index = read - skipped;
+    const index = read - linesToSkip;
     if (index < 0) continue;
-    const line = options.has("t") || status !== 0 ? text : text + decode(Uint8Array.of(end));
-    if (call !== undefined && (index + 1) % quantum === 0)
-      await shell.evaluate(`${call} ${origin + index} ${quoteForTrace(line, "bash")}`);
+    const line = options.has("t") || status !== 0 ? text : text + decode(Uint8Array.of(delimiterByte));
+    if (callback !== undefined && (index + 1) % quantum === 0)
+      await shell.evaluate(`${callback} ${firstIndex + index} ${quoteForTrace(line, "bash")}`);
     memory.grow(ENTRY_OVERHEAD + line.length);
-    lines.set(String(origin + index), line);
+    lines.set(String(firstIndex + index), line);
     if (status !== 0) break;
   }
   memory.free();

@@ -35,17 +35,20 @@ function describeCommand({ isBash, isDash }: Shell, { kind, text }: CommandMeani
 }
 
 export const type: ShellBuiltin = async (shell, args) => {
-  const isShort = args.includes("-t");
-  const isPath = args.includes("-p") || args.includes("-P");
+  const printsKindOnly = args.includes("-t");
+  const printsPathOnly = args.includes("-p") || args.includes("-P");
   let status = 0;
   for (const name of args.slice(1).filter((arg) => !/^-[tpPaf]+$/.test(arg))) {
     const found = lookUpCommand(shell, name);
     if (!found) {
       status = shell.isBash ? 1 : 127;
-      if (shell.isBash && !isShort && !isPath) await shell.printError(`${name}: not found`);
-      else if (!isShort && !isPath) await shell.process.stdout.write(`${name}: not found\n`);
-    } else if (isPath) await shell.process.stdout.write(found.kind === "file" ? `${found.text}\n` : "");
-    else await shell.process.stdout.write(`${isShort ? found.kind : `${name} is ${describeCommand(shell, found)}`}\n`);
+      if (shell.isBash && !printsKindOnly && !printsPathOnly) await shell.printError(`${name}: not found`);
+      else if (!printsKindOnly && !printsPathOnly) await shell.process.stdout.write(`${name}: not found\n`);
+    } else if (printsPathOnly) await shell.process.stdout.write(found.kind === "file" ? `${found.text}\n` : "");
+    else
+      await shell.process.stdout.write(
+        `${printsKindOnly ? found.kind : `${name} is ${describeCommand(shell, found)}`}\n`,
+      );
   }
   return status;
 };

@@ -75,11 +75,11 @@ export function formatPrintf(
     isStopped ||= result.isStopped;
   };
   do {
-    const before = remainingArgs.length;
-    let from = 0;
+    const argCountBefore = remainingArgs.length;
+    let literalStart = 0;
     for (const match of format.matchAll(DIRECTIVE)) {
-      appendLiteral(format.slice(from, match.index));
-      from = match.index + match[0].length;
+      appendLiteral(format.slice(literalStart, match.index));
+      literalStart = match.index + match[0].length;
       if (isStopped) break;
       const [directive, date, dateFormat = "", flags = "", width, precision, letter] = match;
       if (directive === "%%") text += "%";
@@ -123,8 +123,8 @@ export function formatPrintf(
       }
       if (isStopped) break;
     }
-    if (!isStopped) appendLiteral(format.slice(from));
-    if (remainingArgs.length === before) break;
+    if (!isStopped) appendLiteral(format.slice(literalStart));
+    if (remainingArgs.length === argCountBefore) break;
   } while (remainingArgs.length > 0 && !isStopped);
   return { bytes: encode(text), errors, status: status || (errors.length > 0 ? 1 : 0) };
 }

@@ -108,12 +108,16 @@ export const read: ShellBuiltin = async (shell, args) => {
     throw new ShellError(`Illegal option -${args.find((arg) => /^-[^rp]/.test(arg))?.[1]}`);
   const options = parseBuiltinOptions(shell, args, "+rsep:t:n:N:d:u:a:i:");
   if (isDash && options.rest.length === 0) throw new ShellError("arg count");
-  const invalid =
+  const invalidName =
     options.rest.find((name) => !isName(name) && !isBash) ??
     options.rest.find((name) => !/^[A-Za-z_]\w*(?:\[.*\])?$/.test(name));
-  if (invalid !== undefined)
+  if (invalidName !== undefined)
     throw new ShellError(
-      [`${invalid}: bad variable name`, `'${invalid}': bad variable name`, `\`${invalid}': not a valid identifier`],
+      [
+        `${invalidName}: bad variable name`,
+        `'${invalidName}': bad variable name`,
+        `\`${invalidName}': not a valid identifier`,
+      ],
       [2, 1, 1],
     );
   const descriptor = shell.process.descriptors.get(Number(options.value("u") ?? 0));
@@ -128,7 +132,7 @@ export const read: ShellBuiltin = async (shell, args) => {
           yield subshell.process.sleep(Number(seconds) * 1000);
           return 0;
         });
-  const wasShown = terminal?.echo;
+  const previousEcho = terminal?.echo;
   if (terminal && options.has("s")) terminal.echo = false;
   const delimiter = options.value("d");
   const end = delimiter === undefined ? NEWLINE : (Buffer.from(delimiter)[0] ?? 0);
@@ -145,7 +149,7 @@ export const read: ShellBuiltin = async (shell, args) => {
     }
   } finally {
     timer?.signal("KILL");
-    if (terminal && wasShown !== undefined) terminal.echo = wasShown;
+    if (terminal && previousEcho !== undefined) terminal.echo = previousEcho;
   }
   // Mark each escaped character with `\0`, so that `splitLine` does not split on it.
   const text = options.has("r") ? line.text : line.text.replace(/\\(.)/gs, "\0$1");

@@ -135,13 +135,13 @@ export const shift: ShellBuiltin = (shell, args) => {
  * of the next letter in that argument, for bundled options such as `-abc`.
  */
 export const getopts: ShellBuiltin = async (shell, args) => {
-  const [, letters, name, ...explicitArgs] = args;
+  const [, optionSpec, name, ...explicitArgs] = args;
   if (name === undefined) throw new ShellError("usage: getopts optstring var [arg]");
   const words = explicitArgs.length > 0 ? explicitArgs : shell.positional;
   let index = Number(shell.get("OPTIND") ?? 1);
   const scanPosition = shell.getoptsPosition;
   let offset = scanPosition.index === index ? scanPosition.offset : 1;
-  const end = (letter: string, code: number): number => {
+  const finish = (letter: string, code: number): number => {
     shell.variables.set(name, letter);
     shell.variables.set("OPTIND", String(index));
     shell.getoptsPosition = { index, offset };
@@ -156,27 +156,27 @@ export const getopts: ShellBuiltin = async (shell, args) => {
     if (word === "--") index++;
     shell.variables.unset("OPTARG");
     offset = 1;
-    return end("?", 1);
+    return finish("?", 1);
   }
   const letter = word[offset++];
-  const at = letter === ":" ? -1 : letters.indexOf(letter);
-  const isQuiet = letters.startsWith(":");
-  const step = (): void => {
+  const specIndex = letter === ":" ? -1 : optionSpec.indexOf(letter);
+  const isQuiet = optionSpec.startsWith(":");
+  const advanceIfWordDone = (): void => {
     if (offset < word.length) return;
     index++;
     offset = 1;
   };
-  if (at < 0) {
-    step();
+  if (specIndex < 0) {
+    advanceIfWordDone();
     if (isQuiet) shell.variables.set("OPTARG", letter);
     else
       await shell.print(shell.isBash ? `${shell.name}: illegal option -- ${letter}\n` : `Illegal option -${letter}\n`);
-    return end("?", 0);
+    return finish("?", 0);
   }
-  if (letters[at + 1] !== ":") {
-    step();
+  if (optionSpec[specIndex + 1] !== ":") {
+    advanceIfWordDone();
     shell.variables.unset("OPTARG");
-    return end(letter, 0);
+    return finish(letter, 0);
   }
   // The option's value is the rest of this argument, or else the next argument.
   const value = offset < word.length ? word.slice(offset) : words[index++];
@@ -184,14 +184,14 @@ export const getopts: ShellBuiltin = async (shell, args) => {
   offset = 1;
   if (value !== undefined) {
     shell.variables.set("OPTARG", value);
-    return end(letter, 0);
+    return finish(letter, 0);
   }
   if (isQuiet) shell.variables.set("OPTARG", letter);
   else
     await shell.print(
       shell.isBash ? `${shell.name}: option requires an argument -- ${letter}\n` : `No arg for -${letter} option\n`,
     );
-  return end(isQuiet ? ":" : "?", 0);
+  return finish(isQuiet ? ":" : "?", 0);
 };
 
 export const umask: ShellBuiltin = async (shell, args) => {

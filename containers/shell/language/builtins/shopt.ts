@@ -22,42 +22,44 @@ const UNSIMULATED =
 /** Whether a `shopt` option is on. The shell stores only options that differ from their defaults. */
 const isOn = ({ extras }: Shell, name: string): boolean => extras.has(name) !== DEFAULT_ON.has(name);
 
-function setShopt(shell: Shell, name: string, wanted: boolean): void {
-  if (wanted === DEFAULT_ON.has(name)) shell.extras.delete(name);
+function setShopt(shell: Shell, name: string, newState: boolean): void {
+  if (newState === DEFAULT_ON.has(name)) shell.extras.delete(name);
   else shell.extras.add(name);
 }
 
 /** `shopt`: bash's options. */
 export const shopt: ShellBuiltin = async (shell, args) => {
-  const first = args.findIndex((arg, i) => i > 0 && !/^-./.test(arg));
-  const letters = args.slice(1, first < 0 ? undefined : first).join("");
-  const names = first < 0 ? [] : args.slice(first);
+  const firstNameIndex = args.findIndex((arg, i) => i > 0 && !/^-./.test(arg));
+  const flags = args.slice(1, firstNameIndex < 0 ? undefined : firstNameIndex).join("");
+  const names = firstNameIndex < 0 ? [] : args.slice(firstNameIndex);
   // `-s` enables and `-u` disables; without either, options are only shown. `-o` selects the options of `set -o`.
-  const wanted = letters.includes("s") ? true : letters.includes("u") ? false : undefined;
-  if (letters.includes("o") && wanted !== undefined) {
-    for (const name of names) setOptions(shell, [wanted ? "-o" : "+o", name], 0);
+  const newState = flags.includes("s") ? true : flags.includes("u") ? false : undefined;
+  if (flags.includes("o") && newState !== undefined) {
+    for (const name of names) setOptions(shell, [newState ? "-o" : "+o", name], 0);
     return 0;
   }
   const isEnabled = (name: string): boolean =>
-    letters.includes("o") ? shell.options.has(name as never) : isOn(shell, name);
+    flags.includes("o") ? shell.options.has(name as never) : isOn(shell, name);
   let status = 0;
-  for (const name of letters.includes("o") ? [] : names) {
+  for (const name of flags.includes("o") ? [] : names) {
     if (KNOWN.has(name)) continue;
     if (UNSIMULATED.test(name)) throw unsimulatedError(`shopt ${name}`);
     await shell.reportError(new ShellError(`${name}: invalid shell option name`));
     status = 1;
   }
-  const validNames = names.filter((name) => KNOWN.has(name) || letters.includes("o"));
-  if (wanted !== undefined && names.length > 0) {
-    for (const name of validNames) setShopt(shell, name, wanted);
+  const validNames = names.filter((name) => KNOWN.has(name) || flags.includes("o"));
+  if (newState !== undefined && names.length > 0) {
+    for (const name of validNames) setShopt(shell, name, newState);
     return status;
   }
   const visibleNames =
-    names.length > 0 ? validNames : [...KNOWN].filter((name) => wanted === undefined || isOn(shell, name) === wanted);
+    names.length > 0
+      ? validNames
+      : [...KNOWN].filter((name) => newState === undefined || isOn(shell, name) === newState);
   const lineOf = (name: string): string =>
-    letters.includes("p")
+    flags.includes("p")
       ? `shopt ${isEnabled(name) ? "-s" : "-u"} ${name}\n`
       : `${name.padEnd(15)}\t${isEnabled(name) ? "on" : "off"}\n`;
-  if (!letters.includes("q")) await shell.process.stdout.write(visibleNames.map(lineOf).join(""));
+  if (!flags.includes("q")) await shell.process.stdout.write(visibleNames.map(lineOf).join(""));
   return status || (names.every(isEnabled) ? 0 : 1);
 };

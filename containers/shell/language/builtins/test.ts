@@ -44,14 +44,14 @@ class TestEvaluator {
     const [next] = this.words.slice(this.position);
     if (next === undefined) return result;
     const { length } = this.words;
-    let bash: string;
-    if (length === 2) bash = `${this.words[0]}: unary operator expected`;
-    else if (length === 3) bash = `${this.words[1]}: binary operator expected`;
-    else bash = "too many arguments";
+    let bashMessage: string;
+    if (length === 2) bashMessage = `${this.words[0]}: unary operator expected`;
+    else if (length === 3) bashMessage = `${this.words[1]}: binary operator expected`;
+    else bashMessage = "too many arguments";
     throw new TestSyntaxError([
       `${this.words[this.position - 1] ?? next}: unexpected operator`,
       `${next}: unknown operand`,
-      bash,
+      bashMessage,
     ]);
   }
 
@@ -59,12 +59,12 @@ class TestEvaluator {
     return parseBinaryOperators([["-o"], ["-a"]], {
       acceptOperator: (operators) =>
         operators.includes(this.words[this.position]) ? this.words[this.position++] : undefined,
-      parseOperand: () => this.not(),
+      parseOperand: () => this.parseNegation(),
       createNode: (operator, left, right) => (operator === "-o" ? left || right : left && right),
     });
   }
 
-  private not(): boolean {
+  private parseNegation(): boolean {
     let isNegated = false;
     while (
       this.words[this.position] === "!" &&

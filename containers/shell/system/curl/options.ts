@@ -14,7 +14,7 @@ const OPTIONS = `
 `;
 /** Matches the URL schemes that the real curl supports besides HTTP. */
 const OTHER_PROTOCOLS = /^(?:dict|file|scp|sftp|telnet|tftp|(?:ftp|gopher|imap|ldap|mqtt|pop3|rtsp|smb|smtp|ws)s?):$/;
-const DATA = ["d", "data-raw", "data-binary", "data-urlencode"];
+const DATA_OPTIONS = ["d", "data-raw", "data-binary", "data-urlencode"];
 
 export const readCurl = (args: readonly string[]): CommandOptions => readOptions(args, OPTIONS);
 
@@ -40,16 +40,16 @@ export class CurlError extends Error {
 }
 
 /** The file with the public CAs, in images that have it. */
-const BUNDLE = "/etc/ssl/certs/ca-certificates.crt";
+const CA_BUNDLE_PATH = "/etc/ssl/certs/ca-certificates.crt";
 
 /** Loads curl's TLS settings. Throws CurlError 58 or 77 if a file cannot be read. */
 function loadTlsTrust({ files, env }: Process, options: CommandOptions): TlsTrust {
   const caFile = options.value("cacert") ?? env.get("CURL_CA_BUNDLE") ?? env.get("SSL_CERT_FILE");
   const isReadable = (path: string): boolean => files.kind(path) === "file" && files.may(path, "read");
-  const isOpen = options.has("k");
-  if (caFile !== undefined && !isOpen && !(isReadable(caFile) && isPem(files.read(caFile))))
+  const skipsVerification = options.has("k");
+  if (caFile !== undefined && !skipsVerification && !(isReadable(caFile) && isPem(files.read(caFile))))
     throw new CurlError(77, `error adding trust anchors from file: ${caFile}`);
-  const ca = caFile ?? BUNDLE;
+  const ca = caFile ?? CA_BUNDLE_PATH;
   const [cert, key = cert] = [options.value("E"), options.value("key")];
   if (cert !== undefined && !isReadable(cert))
     throw new CurlError(
@@ -59,8 +59,8 @@ function loadTlsTrust({ files, env }: Process, options: CommandOptions): TlsTrus
   if (cert !== undefined && key !== undefined && !isReadable(key))
     throw new CurlError(58, `unable to set private key file: '${key}' type PEM`);
   return {
-    isOpen,
-    ...(!isOpen && isReadable(ca) ? { ca: files.read(ca) } : {}),
+    isOpen: skipsVerification,
+    ...(!skipsVerification && isReadable(ca) ? { ca: files.read(ca) } : {}),
     ...(cert !== undefined && key !== undefined ? { cert: files.read(cert), key: files.read(key) } : {}),
   };
 }
@@ -88,7 +88,7 @@ export async function buildRequest(process: Process, options: CommandOptions, te
   );
   checkInterface(process, options);
   const parts: Buffer[] = [];
-  for (const option of DATA)
+  for (const option of DATA_OPTIONS)
     for (const value of options.values(option)) parts.push(await readDataOption(process, option, value));
   const json = options.value("json");
   const upload = options.value("T");
@@ -108,19 +108,19 @@ export async function buildRequest(process: Process, options: CommandOptions, te
     const [, name = line, value = ""] = /^([^:;]*)[:;]\s*(.*)$/s.exec(line) ?? [];
     return [name, value] as const;
   });
-  const user =
+  const credentials =
     options.value("u") ??
     (url.username ? `${decodeURIComponent(url.username)}:${decodeURIComponent(url.password)}` : undefined);
-  const type = json !== undefined ? "application/json" : "application/x-www-form-urlencoded";
+  const contentType = json !== undefined ? "application/json" : "application/x-www-form-urlencoded";
   const defaultHeaders = {
     Host: url.host,
-    Authorization: user === undefined ? undefined : `Basic ${Buffer.from(user).toString("base64")}`,
+    Authorization: credentials === undefined ? undefined : `Basic ${Buffer.from(credentials).toString("base64")}`,
     "User-Agent": options.value("A") ?? "curl/8.14.1",
     Accept: json === undefined ? "*/*" : "application/json",
     Referer: options.value("e"),
     Cookie: options.value("b"),
     "Content-Length": body ? String(body.length) : undefined,
-    "Content-Type": body && upload === undefined ? type : undefined,
+    "Content-Type": body && upload === undefined ? contentType : undefined,
   };
   const trust = url.protocol === "https:" ? { trust: loadTlsTrust(process, options) } : {};
   return {

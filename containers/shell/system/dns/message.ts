@@ -90,7 +90,7 @@ class AnswerReader {
   /** Reads a name, following compression pointers. */
   name(): string {
     const labels: string[] = [];
-    let end: number | undefined;
+    let resumeOffset: number | undefined;
     for (let length = this.readUint(1); length > 0; length = this.readUint(1)) {
       if (length < 0xc0) {
         labels.push(this.readBytes(length).toString());
@@ -98,12 +98,12 @@ class AnswerReader {
         continue;
       }
       // A byte with its top two bits set starts a 14-bit pointer. It must point backwards.
-      const to = ((length & 0x3f) << 8) | this.readUint(1);
-      if (to >= this.offset - 2) throw new DnsError("a name without end");
-      end ??= this.offset;
-      this.offset = to;
+      const pointerTarget = ((length & 0x3f) << 8) | this.readUint(1);
+      if (pointerTarget >= this.offset - 2) throw new DnsError("a name without end");
+      resumeOffset ??= this.offset;
+      this.offset = pointerTarget;
     }
-    this.offset = end ?? this.offset;
+    this.offset = resumeOffset ?? this.offset;
     return labels.join(".") || ".";
   }
 
@@ -145,8 +145,8 @@ const FLAGS = { qr: 0x8000, aa: 0x0400, tc: 0x0200, rd: 0x0100, ra: 0x0080, ad: 
 /** Decodes a DNS response. Throws DnsError if it is malformed. */
 export function decodeAnswer(bytes: Uint8Array): LookupAnswer {
   const reader = new AnswerReader(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length));
-  const [id, bits, questions, ...counts] = Array.from({ length: 6 }, () => reader.readUint(2));
-  for (let i = 0; i < questions; i++) {
+  const [id, bits, questionCount, ...counts] = Array.from({ length: 6 }, () => reader.readUint(2));
+  for (let i = 0; i < questionCount; i++) {
     // Skip the question: its name, type and class.
     reader.name();
     reader.readBytes(4);

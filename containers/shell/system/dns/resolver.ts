@@ -41,13 +41,13 @@ export const readHostsFile = (files: ProcessFiles): readonly (readonly string[])
 
 export function resolverConfig(files: ProcessFiles): ResolvConfSettings {
   const lines = readConfigLines(files, "/etc/resolv.conf");
-  const last = (key: string): readonly string[] => lines.findLast(([word]) => word === key)?.slice(1) ?? [];
+  const lastSetting = (key: string): readonly string[] => lines.findLast(([word]) => word === key)?.slice(1) ?? [];
   const options = lines.filter(([word]) => word === "options").flat();
   const [, ndots = "1"] = options.map((option) => /^ndots:(\d+)$/.exec(option)).findLast((match) => match) ?? [];
-  const search = last("search");
+  const search = lastSetting("search");
   return {
     servers: lines.filter(([word]) => word === "nameserver").map(([, address]) => address),
-    search: search.length > 0 ? search : last("domain"),
+    search: search.length > 0 ? search : lastSetting("domain"),
     ndots: Number(ndots),
   };
 }
@@ -55,12 +55,12 @@ export function resolverConfig(files: ProcessFiles): ResolvConfSettings {
 /** Returns the names to query, in order. A name with at least `ndots` dots is tried before the search domains. */
 export function searchCandidates(name: string, { search, ndots }: ResolvConfSettings): readonly string[] {
   if (name.endsWith(".")) return [name.slice(0, -1)];
-  const longer = search.map((domain) => `${name}.${domain.replace(/\.$/, "")}`);
-  return name.split(".").length > ndots ? [name, ...longer] : [...longer, name];
+  const withSearchDomains = search.map((domain) => `${name}.${domain.replace(/\.$/, "")}`);
+  return name.split(".").length > ndots ? [name, ...withSearchDomains] : [...withSearchDomains, name];
 }
 
 /** How long a resolver waits for an answer, in milliseconds. */
-const TIMEOUT = 5000;
+const TIMEOUT_MS = 5000;
 
 /** Sends a query to a DNS server in a pod. Resolves to undefined if there is no response. */
 async function queryPod(process: Process, server: string, question: Uint8Array): Promise<Uint8Array | undefined> {
@@ -68,7 +68,7 @@ async function queryPod(process: Process, server: string, question: Uint8Array):
   let onMessage: (answer?: Uint8Array) => void = () => {};
   const reply = new Promise<Uint8Array | undefined>((resolve) => (onMessage = resolve));
   const socket = network.bind(0, (message) => onMessage(message));
-  const cancel = process.after(TIMEOUT, () => onMessage());
+  const cancel = process.after(TIMEOUT_MS, () => onMessage());
   process.background(socket.send(question, server, 53).then((isHeard) => isHeard || onMessage()));
   try {
     return await process.until(reply);
@@ -105,7 +105,7 @@ async function exchange(
     }
     const answer = await process.until(process.machine.network.ask(question));
     if (answer) return decodeAnswer(answer);
-    await process.sleep(TIMEOUT);
+    await process.sleep(TIMEOUT_MS);
     return undefined;
   } catch (error) {
     if (error instanceof ProcessEnded) throw error;
