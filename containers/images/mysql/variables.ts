@@ -8,7 +8,7 @@ import { expression, type SqlContext } from "../sql/expressions.js";
 import type { SqlServer } from "../sql/server.js";
 import type { SqlSession } from "../sql/session.js";
 import { isAtLeast, type SqlDialect } from "../sql/tokens.js";
-import { isTemporal, type SqlScalar } from "../sql/types.js";
+import { isTemporal, LARGE_UNSIGNED, type SqlScalar } from "../sql/types.js";
 import { replaceFile } from "../write.js";
 
 const GLOBAL_VARIABLES = /^(?:read_only|super_read_only|server_id)$/;
@@ -97,8 +97,8 @@ function assign(session: SqlSession, context: SqlContext, scope: string): string
   if (prefix === "@") {
     const value = expression(context);
     session.variables.set(`@${name}`, evaluate(session, isTemporal(value.type) ? asText(value) : value.sql));
-    const isRounded = value.type.kind === "decimal" && value.type.isUncertain;
-    session.variables.set(`kind of @${name}`, isRounded ? "integer" : value.type.kind);
+    const isInteger = value.type === LARGE_UNSIGNED || (value.type.kind === "decimal" && value.type.isUncertain);
+    session.variables.set(`kind of @${name}`, isInteger ? "integer" : value.type.kind);
     return [];
   }
   const isBareWord =

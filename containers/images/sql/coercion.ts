@@ -138,6 +138,7 @@ export function cast(context: SqlContext, value: SqlValue, target: SqlType): str
   if (context.tokens.dialect.product === "MariaDB" && sql.startsWith("date_or_null("))
     return cast(context, { ...value, sql: sql.replace("date_or_null", "convert_or_refuse") }, target);
   if (from.kind === type.kind && familyOf(from) === familyOf(type)) return sql;
+  if (from.name === "character") return converted(asText(value), type);
   if (from.name === "uuid") fail("notSimulated", `using a UUID as a ${type.kind}`);
   if (literal) return constantValue(convertOrRefuse(literal.text, type, context.tokens.dialect.product)).sql;
   return `${isPostgres ? "convert" : "convert_or_refuse"}(${sql}, ${typeText(type)})`;
@@ -190,6 +191,10 @@ export function assignable(context: SqlContext, value: SqlValue, { name, type }:
   }
   if (isNumeric(type) && isNumeric(from) && value.mapBranches)
     return assignable(context, { sql: cast(context, value, from), type: from }, { name, type });
+  // MySQL may append a time when it copies one column to another.
+  const isCopy = isColumn(value) || /^column\d+$/.test(sql);
+  if (isCopy && isNumeric(type) && from.kind === "date" && context.tokens.dialect.product === "MySQL")
+    return refuseIf(`${sql} IS NOT NULL`, "copying a DATE column to a numeric column", "NULL");
   if (isNumeric(type) && (isTemporal(from) || from.values || isMysqlJson(context, from)))
     return cast(context, value, DECIMAL);
   if (type.kind === "integer" && from.kind === "float") return `round_float(${sql}, 0)`;

@@ -7,6 +7,7 @@ import {
   commonType,
   comparisonType,
   converted,
+  enumPosition,
   explicitCast,
   isColumn,
   isNull,
@@ -119,9 +120,15 @@ function summationOrder(context: SqlContext, term: string, distinct: string, { m
 function sumOrAverage(context: SqlContext, name: string, distinct: string, argument: SqlValue): SqlValue {
   const { isPostgres } = context;
   if (isPostgres && argument.type.kind === "unknown") fail("other", `function ${name}(unknown) is not unique`);
-  const { sql, type: from } = numericOperand(context, name, argument);
+  // DISTINCT collects the results of a CASE before they become numbers.
+  const operand = distinct ? { ...argument, mapBranches: undefined } : argument;
+  const { sql, type: from } = numericOperand(context, name, operand);
   const isFloat = from.kind === "float";
-  const term = distinct ? withoutHiddenDigits({ sql, type: from }) : summedTerm(context, { sql, type: from });
+  // DISTINCT also rounds a computed float to its scale.
+  const hasHiddenDigits = from.hasHiddenDigits || (isFloat && from.scale !== undefined && !isColumn(argument));
+  const term = distinct
+    ? withoutHiddenDigits({ sql, type: { ...from, hasHiddenDigits } })
+    : summedTerm(context, { sql, type: from });
   // Unlike a conversion to text, quote() keeps all digits of a float.
   const terms = `${distinct} ${isFloat ? `nullif(quote(${term} * 1.0), 'NULL')` : term}${collation(context, from)}`;
   if (isPostgres && name === "sum" && isWhole(from) && from.bits !== 64) return { sql: `sum(${terms})`, type: BIGINT };
@@ -164,7 +171,10 @@ function aggregate(context: SqlContext, name: string): SqlValue {
       type = { ...FLOAT, scale: type.scale };
   }
   const compared = isTemporal(type) ? cast(context, value, type) : value.sql;
-  return { sql: `${name}(${compared}${collation(context, type, true)})`, type };
+  const sql = `${name}(${compared}${collation(context, type, true)})`;
+  if (!type.values || !value.mayBeIndexed) return { sql, type };
+  const differsInIndex = `${enumPosition({ sql, type })} <> ${name}(${enumPosition(value)})`;
+  return { sql: refuseIf(differsInIndex, `${name}() of an indexed ENUM`, sql), type };
 }
 
 function absolute(context: SqlContext, { sql, type }: SqlValue): SqlValue {

@@ -27,7 +27,7 @@ import {
 import { addDependencies, checkDistinctOrder, checkGrouping, needsTemporaryTable } from "./grouping.js";
 import { findTable, readTableName, sourceOf, sqliteName } from "./tables.js";
 import { quoteName, quoteText } from "./tokens.js";
-import { isTextual, type SqlType, TEXT } from "./types.js";
+import { type SqlType, TEXT } from "./types.js";
 
 /** In the translated SQL, the columns are named as those of VALUES are: column1, column2 and so on. */
 export interface SqlQuery {
@@ -44,7 +44,7 @@ const SYSTEM_TABLES: Readonly<Record<string, readonly [string, Readonly<Record<s
 };
 
 const AGGREGATE_CALL = /\b(?:count|sum_list|min|max)\(/;
-const FLOAT_LITERAL_AS_TEXT = /format_as\(convert\('[-\d.]+e/i;
+const FLOAT_LITERAL = /(?:^|format_as\()convert\('([-\d.]+e-?\d+)'/i;
 /** The least room that a float has in a text column of a MySQL UNION. */
 const UNION_TEXT = { ...TEXT, size: 22 };
 const JOINS = ["JOIN", "INNER JOIN", "CROSS JOIN", "LEFT JOIN", "LEFT OUTER JOIN", "RIGHT JOIN", "RIGHT OUTER JOIN"];
@@ -236,6 +236,14 @@ function readSelect(context: SqlContext, outer: SqlScope): SqlQuery {
   if (scope.dependsOnKeys && scope.keys.length > 0) columns = rereadColumns(context, start);
   scope.used.length = usedBefore;
   if (!context.isPostgres) scope.aliases = columns;
+  // With such an aggregate, MariaDB groups by the hidden digits too.
+  const hasDistinctAggregate = columns.some(({ sql }) => sql.includes("(DISTINCT "));
+  if (
+    hasDistinctAggregate &&
+    tokens.dialect.product === "MariaDB" &&
+    scope.keys.some(({ type }) => type.hasHiddenDigits)
+  )
+    fail("notSimulated", "a DISTINCT aggregate grouped by a quotient");
   const keys = scope.keys.map((key) => keySql(key) + collation(context, key.type));
   const group = keys.length > 0 ? ` GROUP BY ${keys}` : "";
   let having = readCondition(context, "HAVING");
@@ -252,15 +260,15 @@ function readSelect(context: SqlContext, outer: SqlScope): SqlQuery {
   return { sql, columns };
 }
 
-/** MySQL pads the decimals that pass through a temporary table. Aggregates do so only to be sorted. */
+/** MySQL pads the decimals that pass through a temporary table. Aggregates do so only for DISTINCT. */
 function padColumns(context: SqlContext, columns: SqlQuery["columns"], order: string): SqlQuery["columns"] {
   const { isDistinct, keys, sources } = context.scope;
   const sortsJoin = sources.filter(({ alias }) => order.includes(`${quoteName(alias)}.`)).length > 1;
   const isPadded = (column: SqlValue): boolean => {
     const isAggregate = AGGREGATE_CALL.test(column.sql);
     if (!column.type.isUnpadded || (isConstant(column) && !isAggregate)) return false;
-    if (sortsJoin || (isDistinct && needsTemporaryTable(context, columns))) return true;
-    return needsTemporaryTable(context, keys) && (order !== "" || !isAggregate);
+    if (isDistinct && needsTemporaryTable(context, columns)) return true;
+    return !isAggregate && (sortsJoin || needsTemporaryTable(context, keys));
   };
   return columns.map((column) => (isPadded(column) ? { ...column, type: padded(column.type) } : column));
 }
@@ -275,10 +283,10 @@ function castBranch(context: SqlContext, value: SqlValue, source: string, type: 
   }
   // How many digits these keep depends on the width of the other branches.
   const isNarrowFloat = kind === "float" && (bits === 32 || scale !== undefined);
-  const spellsFloat =
-    context.tokens.dialect.product === "MariaDB" && isTextual(value.type) && FLOAT_LITERAL_AS_TEXT.test(source);
-  if (hasHiddenDigits || isNarrowFloat || spellsFloat)
-    fail("notSimulated", "a UNION of text with a quotient or a FLOAT");
+  // MariaDB reserves only as much room for a float literal as its spelling takes.
+  const literal = context.tokens.dialect.product === "MariaDB" && FLOAT_LITERAL.exec(source)?.[1];
+  const mayBeCut = literal && String(Number(literal)).length > literal.length;
+  if (hasHiddenDigits || isNarrowFloat || mayBeCut) fail("notSimulated", "a UNION of text with a quotient or a FLOAT");
   return asStoredText(context, value, UNION_TEXT);
 }
 
@@ -318,7 +326,11 @@ export function translateQuery(context: SqlContext): SqlQuery {
   const { tokens, scope: outer } = context;
   const select = readSelect(context, outer);
   let { sql, columns } = tokens.key() === "UNION" ? readUnion(context, select, outer) : select;
+  const { used, keys, hasAggregate } = context.scope;
+  const usedBefore = used.length;
   const order = readOrder(context, columns);
+  // MySQL ignores the order of a single group.
+  if (!context.isPostgres && hasAggregate && keys.length === 0) used.length = usedBefore;
   sql += order;
   columns = padColumns(context, columns, order);
   checkGrouping(context);

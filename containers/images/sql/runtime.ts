@@ -52,6 +52,7 @@ function calculate(a: string, operator: string, b: string, type: SqlType, produc
   const result = formatDecimal(calculateDecimal(parseDecimal(a), operator, parseDecimal(b), isPostgres));
   if (product === "MariaDB" && operator === "%" && Number(a) < 0 && Number(result) === 0)
     fail("notSimulated", "a decimal remainder of minus zero");
+  if (product === "MariaDB" && operator === "/" && Number(a) === 0) return "0";
   if (product === "MySQL" && "/%".includes(operator) && Number(result) === 0) return "0";
   return isPostgres || result.length <= 65 ? result : fail("notSimulated", "a decimal of more than 65 digits");
 }

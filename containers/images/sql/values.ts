@@ -113,9 +113,16 @@ export function convertOrRefuse(value: SqlScalar, type: SqlType, product: SqlPro
   }
 }
 
+/** Unlike `toPrecision`, the servers round an exact tie to the even digit. */
+function toSignificant(value: number, digits: number): number {
+  const longer = value.toExponential(digits);
+  const isTieAboveEven = Number(longer) === value && /[02468]5e/.test(longer);
+  return Number(isTieAboveEven ? longer.replace("5e", "e") : value.toPrecision(digits));
+}
+
 /** MySQL prints 6 digits of a 32-bit number, and PostgreSQL as many as it takes to identify it. */
 function shortenSingle(value: number, isPostgres: boolean): number {
-  const candidates = [6, 7, 8, 9].map((digits) => Number(value.toPrecision(digits)));
+  const candidates = [6, 7, 8, 9].map((digits) => toSignificant(value, digits));
   return candidates.find((candidate) => !isPostgres || Math.fround(candidate) === value) ?? value;
 }
 

@@ -256,6 +256,27 @@ const RESULTS: readonly [string, Readonly<Record<string, string>>][] = [
     "CREATE TABLE t (a BIGINT UNSIGNED); INSERT INTO t VALUES (1); SELECT round(ifnull(a, 2), 1) FROM t",
     { mariadb: "1.0" },
   ],
+  ["SELECT CAST(17256.25 AS FLOAT), CAST(17256.75 AS FLOAT)", { mysql: "17256.2|17256.8", mariadb: "17256.2|17256.8" }],
+  [
+    "CREATE TABLE t (a INT); INSERT INTO t VALUES (1), (2); SELECT if(sum(a), 1.5, 1.25) FROM t GROUP BY a ORDER BY a",
+    { mysql: "1.5\n1.5" },
+  ],
+  [
+    "CREATE TABLE t (a INT); INSERT INTO t VALUES (1), (2); SELECT if(sum(a), 1.5, 1.25) FROM t GROUP BY a ORDER BY 1",
+    { mysql: "1.5\n1.5" },
+  ],
+  ["SET @v = 18446744073709551615; SELECT @v / @v", { mysql: "1.0000", mariadb: "1.0000" }],
+  [
+    "CREATE TABLE t (a INT, KEY (a)); INSERT INTO t VALUES (1), (2); SELECT if(sum(a), 1.5, 1.25) FROM t GROUP BY a ORDER BY 1",
+    { mysql: "1.5\n1.5" },
+  ],
+  ["SET @v = 0 / 3; SELECT @v", { mysql: "0", mariadb: "0" }],
+  ["SELECT 'a'::char(2)::bytea", { postgres: "\\x6120" }],
+  ["CREATE TABLE t (a INT); SELECT count(*) FROM t ORDER BY a", { mysql: "0", mariadb: "0", postgres: "ERROR" }],
+  [
+    "CREATE TABLE t (a FLOAT(9,2)); INSERT INTO t VALUES (19.99), (0.1); SELECT avg(DISTINCT a + 0.001), avg(DISTINCT a) FROM t",
+    { mysql: "10.0460000|10.045000", mariadb: "10.0460000|10.045000" },
+  ],
 ];
 
 const REFUSED = [
@@ -284,6 +305,14 @@ const REFUSED = [
   ["mysql", "SELECT '2024/01/01' IN (date('2024-01-01'), 0)"],
   ["mysql", "CREATE TABLE t (a INT UNSIGNED); INSERT INTO t VALUES (5); SELECT ceil(1.5) - a FROM t"],
   ["mysql", "CREATE TABLE t (a ENUM('x')); SELECT (SELECT a FROM t) + 0"],
+  [
+    "mariadb",
+    "CREATE TABLE t (a INT); INSERT INTO t VALUES (1), (2); SELECT count(DISTINCT a) FROM t GROUP BY a / 1000000",
+  ],
+  ["mysql", "CREATE TABLE t (a BIGINT, d DATE); INSERT INTO t VALUES (1, '2024-01-01'); UPDATE t SET a = d"],
+  ["mysql", "CREATE TABLE t (a ENUM('y','x'), KEY (a)); INSERT INTO t VALUES ('x'), ('y'); SELECT min(a) FROM t"],
+  ["mariadb", "SELECT 1e-5 UNION SELECT 'a'"],
+  ["mysql", "SELECT sum(DISTINCT if(TRUE, date('2024-01-01'), 0.2))"],
 ];
 
 describe.each(Object.entries(IMAGES))("SQL semantics of %s", (product, image) => {

@@ -46,7 +46,7 @@ describe("everyday statements", () => {
   });
 
   it.each([
-    ["mysql:8.4", "SELECT a, count(*) FROM (SELECT 1 AS a) x", "only_full_group_by"],
+    ["mysql:8.4", "SELECT a, count(*) FROM (SELECT 1 AS a) x", "with a derived table is not simulated"],
     ["mysql:8.4", "SELECT substr('hello', -2), substr('hello', 0), 'a' = 'A'", "lo\t\t1"],
     ["mysql:8.4", "SELECT (SELECT 1 UNION SELECT 2)", "Subquery returns more than 1 row"],
     ["mysql:8.4", "SET GLOBAL read_only = ON; SHOW VARIABLES LIKE 'read_o%'", "read_only\tON"],
