@@ -84,12 +84,15 @@ export function createContainers({
   return {
     classifyCommand(name, command, args, { places = [], restriction } = {}) {
       const image = resolveImage(name);
+      // The activity is "waits" for a command that only idles, "acts" for one that must be started now, and "none" for
+      // one that is not simulated.
       const activity = classifyCommand(
         image,
         resolveCommand(image, command, args),
         places.map(({ mountPath }) => mountPath),
       );
       const { settings, main } = image;
+      // Start an idle server now if it may fail, because of a mounted configuration or missing write access.
       if (
         activity === "waits" &&
         settings &&

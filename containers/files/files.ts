@@ -23,12 +23,15 @@ export interface Stat {
   readonly links: number;
   /** Set for devices such as `/dev/null`, which store nothing. */
   readonly isDevice?: true;
-  /** Set for a named pipe. The object's identity identifies the pipe. */
+  /**
+   * Set for a named pipe. It is an opaque token: two paths are the same pipe if their tokens are equal by reference.
+   */
   readonly pipe?: object;
   /** Set if the file is an executable that mockube implements. */
   readonly program?: Program;
 }
 
+/** The flags for opening a file. */
 export interface Opening {
   readonly read?: boolean;
   readonly write?: boolean;

@@ -7,6 +7,7 @@ const SETGID = 0o2000;
  * changeFilePermission.
  */
 export function fsGroupMode(mode: number, isFolder: boolean, isReadOnly: boolean): number {
+  // The owner and the group may read, write unless the volume is read-only, and enter folders (0o110).
   const bits = isReadOnly ? 0o440 : 0o660;
   return mode | bits | (isFolder ? SETGID | 0o110 : 0);
 }

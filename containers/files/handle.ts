@@ -7,7 +7,7 @@ export class OpenFile implements Handle {
   private position = 0;
   private isClosed = false;
 
-  /** `onClose` is called when the process closes the file. */
+  /** `onRelease` is called when the process stops owning the file, by `close` or by `keep`. */
   constructor(
     private readonly node: OpenNode,
     private readonly flags: Opening,

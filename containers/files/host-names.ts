@@ -35,12 +35,16 @@ export class HostNames {
   /** Looks up a file name in a host folder by exact match, ignoring aliases such as another case. */
   lookUp(folder: string, name: string): HostEntry {
     const hostPath = join(folder, name);
+    // A name that looks like an escaped name must itself be escaped.
     const isAllowed = this.isAllowed(name) && unescapeName(name) === name;
     const stats = isAllowed ? this.host.lstat(hostPath) : undefined;
     if (stats && this.isListed(hostPath)) return { hostPath, stats };
     const escaped = this.escapedEntry(folder, name);
     if (escaped.stats) return escaped;
+    // The host found a file that the cached listing lacks. Either the cache is stale, or the match is an alias of
+    // another file, and this name must be escaped.
     if (stats) return this.isInFreshListing(hostPath) ? { hostPath, stats } : escaped;
+    // The file does not exist. It would be created under its original name, unless the host might change that name.
     return isAllowed && (isPortableName(name) || !this.rules.changesNames) ? { hostPath } : escaped;
   }
 
@@ -110,6 +114,7 @@ export class HostNames {
     }
   }
 
+  /** Whether an existing path is spelled exactly as in its folder's listing, which may come from the cache. */
   private isListed(hostPath: string): boolean {
     if (!this.rules.hasAliases) return true;
     if (performance.now() > this.listingsExpireAt) {

@@ -4,7 +4,7 @@ import { existsSync, lstatSync, mkdirSync, readdirSync, rmSync, type Stats } fro
 import { join } from "node:path";
 
 export interface HostNameRules {
-  /** A file is also found under other names, which differ in case or in Unicode normalization. */
+  /** Whether the host ignores differences in case or Unicode normalization when it looks up a name. */
   readonly hasAliases: boolean;
   /** Names that are not portable may be refused or changed, as on FAT and HFS+. */
   readonly changesNames: boolean;
@@ -30,8 +30,10 @@ function probeNameRules(folder: string): HostNameRules | undefined {
   const probe = scratchPathIn(folder);
   try {
     mkdirSync(probe);
+    // Create "Aé", then look for it in lower case and with a decomposed accent.
     mkdirSync(join(probe, "A\u00e9"));
     const hasAliases = ["a\u00e9", "Ae\u0301"].some((name) => existsSync(join(probe, name)));
+    // This name has both forms of "é", a colon and a trailing dot.
     return { hasAliases, changesNames: !keepsName(probe, "\u00e9e\u0301:.") };
   } catch {
     return undefined;

@@ -1,3 +1,8 @@
+/**
+ * An in-memory overlay file system. An image's files are the shared, read-only lower layer. A node is created from that
+ * layer on first access, and a file's contents are copied ("copied up") on the first write. Only copied and new files
+ * count against the quota.
+ */
 import type { Stat } from "./files.js";
 import { type DeviceEntry, type FileEntry, type FolderEntry, folder, type LayerEntry } from "./layer.js";
 import type { ContainerVolume, FileNode, FileOwner, FolderNode, LinkNode, OpenNode } from "./node.js";
@@ -6,6 +11,8 @@ import { FileQuota } from "./quota.js";
 /** One counter for all in-memory file systems, so that inode numbers are unique. */
 let lastInode = 0;
 export const newInode = (): number => ++lastInode;
+
+const MAX_GROWTH_BYTES = 16 * 1024 * 1024;
 
 /** State shared by the nodes of one file system. */
 interface MemoryFsState {
@@ -116,9 +123,9 @@ class MemoryFile extends MemoryNode implements FileNode, OpenNode {
     this.space.quota.reserve(size - (this.isCopiedUp ? this.size : 0));
     const shouldShrink = size < this.bytes.length / 4;
     if (!this.isCopiedUp || size > this.bytes.length || shouldShrink) {
-      const resized = new Uint8Array(
-        size > this.size ? Math.max(size, Math.min(2 * this.size, this.size + 0x100_0000)) : size,
-      );
+      // A growing file gets spare capacity: twice its size, up to a limit.
+      const grownCapacity = Math.max(size, Math.min(2 * this.size, this.size + MAX_GROWTH_BYTES));
+      const resized = new Uint8Array(size > this.size ? grownCapacity : size);
       resized.set(this.bytes.subarray(0, Math.min(this.size, size)));
       this.bytes = resized;
       this.isCopiedUp = true;
@@ -247,7 +254,8 @@ class MemoryFolder extends MemoryNode implements FolderNode {
 
   removeChild(name: string): void {
     const node = this.child(name);
-    if (node && --node.links === 0 && node instanceof MemoryFile) node.freeIfUnused();
+    if (node) node.links--;
+    if (node instanceof MemoryFile && node.links === 0) node.freeIfUnused();
     this.removeEntry(name);
   }
 

@@ -99,6 +99,7 @@ function createVolume(
   return { ...volume, root: root.child("file") as ContainerVolume["root"] };
 }
 
+/** Creates a volume backed by a folder on one of the cluster's disks, creating the path if needed. */
 export function folderVolume(
   { folder: path, isFile, device = DISK.device, type = DISK.type, size, group, mode = 0o777, first }: FolderSource,
   disks: Disks,
@@ -137,6 +138,7 @@ function writeInitialFiles(disk: ContainerVolume, files: readonly InitialFile[])
  * pkg/volume/util/subpath.
  */
 function resolveSubPath(volume: ContainerVolume, subPath: string): ContainerVolume {
+  // Mount the volume in an otherwise empty tree. A path that leaves the volume then ends in another mount.
   const node = memoryVolume({ size: 0, now: () => 0 });
   const tree = new FileTree(node, [{ path: "/volume", volume }]);
   const resolved = ensurePath(tree, `/volume/${subPath}`, volume.root.stat().mode, "directory");
@@ -160,9 +162,10 @@ function exists(tree: FileTree, path: string): boolean {
 function ensurePath(tree: FileTree, path: string, mode: number, kind: "file" | "directory"): MountedNode {
   const components = path.split("/").filter((word) => word !== "");
   const pathAtDepth = (count: number): string => `/${components.slice(0, count).join("/")}`;
-  let [existingDepth, missingDepth] = exists(tree, path)
-    ? [components.length, components.length + 1]
-    : [0, components.length];
+  // Invariant: the first `existingDepth` components exist, and the first `missingDepth` do not.
+  const pathExists = exists(tree, path);
+  let existingDepth = pathExists ? components.length : 0;
+  let missingDepth = pathExists ? components.length + 1 : components.length;
   while (missingDepth - existingDepth > 1) {
     const middle = (existingDepth + missingDepth) >> 1;
     if (exists(tree, pathAtDepth(middle))) existingDepth = middle;
@@ -175,6 +178,7 @@ function ensurePath(tree: FileTree, path: string, mode: number, kind: "file" | "
   for (let i = existingDepth; folder && i < components.length; i++) {
     const { mode: parentMode, gid } = folder.stat();
     const owner = { uid: 0, gid: (parentMode & SETGID) !== 0 ? gid : 0 };
+    // `name` differs from the path's component if that component is a dangling symlink.
     const childName = i === existingDepth ? name : components[i];
     if (i < components.length - 1 || kind === "directory") folder = folder.makeFolder(childName, mode, owner);
     else folder.makeFile(childName, mode & 0o666, owner);

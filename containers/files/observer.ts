@@ -19,7 +19,7 @@ export interface FileObserver {
   onReadOnlyWrite(): void;
   /** Whether a real container may have a program that was not found. */
   mayHaveProgram(name: string): boolean;
-  /** Whether a skipped program might have made this file executable. */
+  /** Whether a command that mockube skipped, instead of simulating it, might have made this file executable. */
   isForeignProgram(name: string): boolean;
 }
 

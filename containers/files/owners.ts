@@ -140,11 +140,14 @@ function renameRecords(records: OwnerRecords, from: string, to: string): void {
 function replay(text: string): OwnerRecords {
   const records: OwnerRecords = new Map();
   for (const entry of text.split("\n")) {
-    const [path, second, gid, mode] = parseLine(entry);
+    const [path, ...fields] = parseLine(entry);
     if (typeof path !== "string") continue;
-    if (typeof second === "string") (gid === "join" ? linkRecord : renameRecords)(records, path, second);
-    else if (isNumber(second) && isNumber(gid) && isNumber(mode)) setRecord(records, path, { uid: second, gid, mode });
-    else if (second === undefined) records.delete(path);
+    const [otherPath, operation] = fields;
+    const [uid, gid, mode] = fields;
+    if (typeof otherPath === "string" && operation === "join") linkRecord(records, path, otherPath);
+    else if (typeof otherPath === "string") renameRecords(records, path, otherPath);
+    else if (isNumber(uid) && isNumber(gid) && isNumber(mode)) setRecord(records, path, { uid, gid, mode });
+    else if (fields.length === 0) records.delete(path);
   }
   return records;
 }

@@ -22,7 +22,9 @@ export interface ProcContext {
   /** The total memory in bytes. */
   readonly memory?: number;
   readonly isPrivileged?: boolean;
+  /** Whether a seccomp filter applies. */
   readonly isFiltered?: boolean;
+  /** Whether no_new_privs is set. */
   readonly isBound?: boolean;
   limits?(): Limits;
   /** Sysctl values that override the defaults. */
@@ -32,6 +34,7 @@ export interface ProcContext {
 const joinLines = (all: readonly string[]): string => all.map((line) => `${line}\n`).join("");
 const formatFields = (all: Readonly<Record<string, string | number>>): string =>
   joinLines(Object.entries(all).map(([name, value]) => `${name}:\t${value}`));
+/** Returns the program's base name, cut to Linux's limit of 15 characters. */
 const commandName = ({ args }: ProcessInfo): string => (args[0] ?? "").replace(/.*\//, "").slice(0, 15);
 const nulTerminated = (words: Iterable<string>): string => [...words].map((word) => `${word}\0`).join("");
 
@@ -46,6 +49,7 @@ const escapeOctal = (char: string): string => `\\${char.charCodeAt(0).toString(8
 
 function formatStatus(info: ProcessInfo, { machine, isFiltered, isBound }: ProcContext): string {
   const { pid, parent, user } = info;
+  // The real, effective, saved and file system IDs are all the same.
   const idColumns = (id: number): string => Array(4).fill(id).join("\t");
   const boundingSet = machine.capabilities.toString(16).padStart(16, "0");
   const capabilities = user.uid === 0 ? boundingSet : "0000000000000000";
@@ -75,11 +79,19 @@ function formatStatus(info: ProcessInfo, { machine, isFiltered, isBound }: ProcC
   });
 }
 
+/** Formats `/proc/PID/stat`. The comments use the field names of proc(5). */
 function formatStat(info: ProcessInfo, bootedAt: number): string {
   const { pid, parent, group, startedAt } = info;
   const start = Math.max(0, Math.floor(((startedAt - bootedAt) / 1000) * TICKS_PER_SECOND));
-  const rest = [4_509_696, 256, ...Array(28).fill(0)];
-  return `${pid} (${commandName(info)}) S ${[parent, group, group, 0, -1, 4_194_560, ...Array(8).fill(0), 20, 0, 1, 0, start, ...rest].join(" ")}\n`;
+  const fields = [
+    ...[parent, group, group], // ppid, pgrp, session
+    ...[0, -1, 4_194_560], // tty_nr, tpgid, flags
+    ...Array(8).fill(0), // page faults and CPU times
+    ...[20, 0, 1, 0], // priority, nice, num_threads, itrealvalue
+    ...[start, 4_509_696, 256], // starttime, vsize, rss
+    ...Array(28).fill(0),
+  ];
+  return `${pid} (${commandName(info)}) S ${fields.join(" ")}\n`;
 }
 
 function descriptorLinks({ machine }: ProcContext, pid: number): FolderContents {
@@ -121,6 +133,7 @@ function processFolder(context: ProcContext, info: ProcessInfo): FolderNode {
 
 function formatMeminfo(memory: number): string {
   const total = Math.floor(memory / KIB);
+  // Half of the memory is reported as free, and a quarter as cache.
   const parts = {
     MemTotal: total,
     MemFree: total >> 1,

@@ -9,6 +9,7 @@ import { memoryVolume } from "./memory.js";
 import { type ContainerVolume, DISK, MEMORY } from "./node.js";
 
 const DEFAULT_TMPFS_MODE = 0o1777;
+const SETGID = 0o2000;
 /** The volume's capacity, chosen to be larger than any API object. */
 const CAPACITY_BYTES = 64 * 1024 * 1024;
 
@@ -33,6 +34,7 @@ function isChanged(old: readonly VolumeFile[], now: readonly VolumeFile[]): bool
 /** Names the timestamped folder, such as `..2026_01_02_03_04_05.1234567890`. */
 function folderName(now: number, version: number): string {
   const time = new Date(now).toISOString().slice(0, 19).replace(/[-T:]/g, "_");
+  // Multiplicative hashing makes the suffix look random.
   return `..${time}.${(Math.imul(version, 0x9e3779b1) ^ (now % 1000)) >>> 0}`;
 }
 
@@ -78,7 +80,7 @@ function buildLayer(
   return mergeFolders(
     mountPoints,
     folder(entries, {
-      mode: (isInMemory ? DEFAULT_TMPFS_MODE : 0o777) | (ownership.hasFsGroup ? 0o2000 : 0),
+      mode: (isInMemory ? DEFAULT_TMPFS_MODE : 0o777) | (ownership.hasFsGroup ? SETGID : 0),
       gid: ownership.gid,
     }),
   );

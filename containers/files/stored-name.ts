@@ -11,7 +11,10 @@ const ESCAPED = /^(.+)~[0-9a-f]{16}$/;
 /** Whether a string is a valid Linux file name, excluding `.` and `..`. */
 export const isLinuxName = (name: string): boolean => !/^\.{0,2}$|[/\0]/.test(name);
 
-/** Whether Windows allows a name. Source: "Naming Files, Paths, and Namespaces" in the Win32 documentation. */
+/**
+ * Whether Windows allows a name: it has no control or reserved character, no trailing dot or space, and is not a device
+ * name. Source: "Naming Files, Paths, and Namespaces" in the Win32 documentation.
+ */
 export const isWindowsName = (name: string): boolean =>
   !/[^ -\uffff]|[<>:"/\\|?*]|[. ]$/.test(name) && !DEVICE.test(name);
 

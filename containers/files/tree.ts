@@ -36,6 +36,7 @@ export type MountedFolder = MountedNode & { readonly node: FolderNode };
 export interface DirectoryEntry {
   readonly folder: MountedFolder;
   readonly name: string;
+  /** The file with this name, or undefined if it does not exist. */
   readonly place: MountedNode | undefined;
 }
 
@@ -68,8 +69,12 @@ export function hasPermission(
 ): boolean {
   if (user.uid === 0 && (access !== "execute" || node.kind === "directory")) return true;
   const { mode, uid, gid } = node.stat();
+  // Even root can execute a file only if it has at least one execute bit.
   if (user.uid === 0) return (mode & 0o111) !== 0;
-  const shift = user.uid === uid ? 6 : user.gid === gid || user.groups.includes(gid) ? 3 : 0;
+  // The mode has three bits each for the owner, the group and all others.
+  let shift = 0;
+  if (user.uid === uid) shift = 6;
+  else if (user.gid === gid || user.groups.includes(gid)) shift = 3;
   return (mode & (PERMISSION_BITS[access] << shift)) !== 0;
 }
 
@@ -259,6 +264,7 @@ export class FileTree {
       if (location.node.kind !== "link") ancestors.push(location);
       else if (remaining.length > 0 || followLinks) {
         if (++links > MAX_LINKS) return "ELOOP";
+        // Continue with the link's target. An absolute target starts again at the root.
         const target = readLinkTarget(location.node, user);
         if (target.startsWith("/")) ancestors.length = 1;
         remaining.push(...splitPath(target));
@@ -296,7 +302,8 @@ export class FileTree {
     const location = locateOnDisk(mount, absolutePath);
     const volume = location?.mounts.get(location.path);
     const cached = this.propagated.get(absolutePath);
-    if (!volume || cached?.volume === volume) return volume && cached;
+    if (!volume) return undefined;
+    if (cached?.volume === volume) return cached;
     const propagatedMount = { path: absolutePath, volume };
     this.propagated.set(absolutePath, propagatedMount);
     return propagatedMount;

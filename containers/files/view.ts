@@ -19,8 +19,11 @@ const MAX_READ_BYTES = 256 * 1024 * 1024;
 /** The limit of `ulimit -n`. */
 const MAX_OPEN_FILES = 1024;
 
+const ALL_MODE_BITS = 0o7777;
+const SETUID = 0o4000;
 const SETGID = 0o2000;
 const STICKY = 0o1000;
+const MODE_BITS_WITHOUT_SET_IDS = ALL_MODE_BITS & ~(SETUID | SETGID);
 
 const stripTrailingSlash = (path: string): string => path.replace(/(?<=[^/])\/+$/, "");
 const hasDirectorySuffix = (path: string): boolean => path.endsWith("/");
@@ -36,6 +39,7 @@ export class FileTreeView implements ProcessFiles {
   umask = 0o022;
   pid = 0;
   newFileOwner: FileOwner | undefined;
+  /** Is notified of the files that the process opens, removes or fails to find. */
   observer: FileObserver | undefined;
   /** Cached, because every path lookup needs it. */
   private cachedCredentials: LookupCredentials | undefined;
@@ -196,7 +200,7 @@ export class FileTreeView implements ProcessFiles {
     const node = this.resolveOwned(path);
     const { gid } = node.stat();
     // a user may not set setgid for a group that they are not in
-    node.setMode(mode & (this.isInGroup(gid) ? 0o7777 : 0o5777));
+    node.setMode(mode & (this.isInGroup(gid) ? ALL_MODE_BITS : ALL_MODE_BITS & ~SETGID));
   }
 
   setOwner(path: string, uid: number, gid: number): void {
@@ -205,7 +209,9 @@ export class FileTreeView implements ProcessFiles {
     if (this.user.uid !== 0 && (uid !== old.uid || (gid !== old.gid && !this.isInGroup(gid))))
       throw new SystemError("EPERM");
     node.setOwner(uid, gid);
-    if (node.kind === "file" && old.mode > 0o1777) node.setMode(old.mode & 0o1777);
+    // Changing a file's owner clears its setuid and setgid bits.
+    if (node.kind === "file" && old.mode > MODE_BITS_WITHOUT_SET_IDS)
+      node.setMode(old.mode & MODE_BITS_WITHOUT_SET_IDS);
   }
 
   setTime(path: string, modified: number): void {
@@ -242,6 +248,7 @@ export class FileTreeView implements ProcessFiles {
     return this.below(path, true);
   }
 
+  /** Returns a view that is rooted at `path`, like chroot. */
   below(path: string, isNode = false): ProcessFiles {
     const place = this.resolveFolder(path);
     if (this.user.uid !== 0) throw new SystemError("EPERM");
@@ -299,7 +306,8 @@ export class FileTreeView implements ProcessFiles {
     if (place && flags.exclusive) throw new SystemError("EEXIST");
     if (place) return { ...place, isNew: false };
     if (hasDirectorySuffix(path)) throw new SystemError("EISDIR");
-    // a relative path depends on the image's WORKDIR, which may be in a volume
+    // Report only absolute paths. In the real image, a relative path might resolve to a writable volume through
+    // WORKDIR.
     if (folder.mount.readOnly && path.startsWith("/")) this.observer?.onReadOnlyWrite();
     this.checkFolderWritable(folder);
     const node = folder.node.makeFile(name, (flags.mode ?? 0o666) & ~this.umask, this.ownerForNewEntry(folder));
@@ -308,10 +316,10 @@ export class FileTreeView implements ProcessFiles {
 
   /** Resolves a path to create. It must not exist, and its folder must be writable. */
   private resolveForCreate(path: string): DirectoryEntry {
-    const name = this.tree.resolveEntry(this.credentials, this.folder, path, false, "EEXIST");
-    if (name.place) throw new SystemError("EEXIST");
-    this.checkFolderWritable(name.folder);
-    return name;
+    const entry = this.tree.resolveEntry(this.credentials, this.folder, path, false, "EEXIST");
+    if (entry.place) throw new SystemError("EEXIST");
+    this.checkFolderWritable(entry.folder);
+    return entry;
   }
 
   /** Resolves a path that the user must be allowed to remove. */

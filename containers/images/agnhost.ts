@@ -113,6 +113,7 @@ const image = (): Image => ({
 
 const createPetImage = (name: string): Image => {
   const picture = `${name}.jpg`;
+  // The picture is an empty JPEG, with only the start and end markers.
   const html = folder({
     [picture]: file(Uint8Array.of(0xff, 0xd8, 0xff, 0xd9)),
     "data.json": file(`{\n  "image": "${picture}"\n}\n`),

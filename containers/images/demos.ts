@@ -27,10 +27,13 @@ const canonicalHeaders = ({ headers }: WebRequest): (readonly [string, string])[
 /** The exit code of Go's runtime after a signal that the program does not handle. */
 const GO_STOPPED = 2;
 
+/** Rewrites Go's single-dash long flags, such as `-text`, to the `--text` that `readFlags` expects. */
+const withDoubleDashes = (args: readonly string[]): string[] => args.map((arg) => arg.replace(/^-(?=\w{2})/, "--"));
+
 /** Source: github.com/hashicorp/http-echo. */
 const httpEcho: Program = async (process) => {
-  const words = process.args.slice(1).map((arg) => arg.replace(/^-(?=\w{2})/, "--"));
-  const { flags } = readFlags(words, {
+  const args = withDoubleDashes(process.args.slice(1));
+  const { flags } = readFlags(args, {
     listen: ":5678",
     text: process.env.get("ECHO_TEXT") ?? "",
     version: false,
@@ -51,8 +54,8 @@ const httpEcho: Program = async (process) => {
 
 /** Source: github.com/traefik/whoami. */
 const whoami: Program = async (process) => {
-  const words = process.args.slice(1).map((arg) => arg.replace(/^-(?=\w{2})/, "--"));
-  const { flags } = readFlags(words, {
+  const args = withDoubleDashes(process.args.slice(1));
+  const { flags } = readFlags(args, {
     port: process.env.get("WHOAMI_PORT_NUMBER") ?? "80",
     name: process.env.get("WHOAMI_NAME") ?? "",
     verbose: false,
@@ -176,10 +179,10 @@ const hpaExample: Program = (process) =>
   serveUntilStopped(process, 80, () => ({ headers: { "Content-Type": "text/html; charset=UTF-8" }, body: "OK!" }));
 
 /** An image with only one program. */
-const singleProgramImage = (name: string, program: Program, port = name): Image => ({
+const singleProgramImage = (name: string, program: Program): Image => ({
   entrypoint: [`/${name}`],
   layer: folder({ [name]: executable(program) }),
-  servers: new Set([port]),
+  servers: new Set([name]),
   isComplete: true,
 });
 

@@ -87,7 +87,8 @@ function writePidFile(process: Process): readonly string[] | undefined {
     return undefined;
   } catch (error) {
     if (!(error instanceof SystemError)) throw error;
-    const reason = `(${error.code === "EROFS" ? 30 : 13})${error.message}`;
+    const errno = error.code === "EROFS" ? 30 : 13; // 13 is EACCES
+    const reason = `(${errno})${error.message}`;
     // the temporary file has a random suffix
     const temporary = `${PID_FILE}.${Math.floor(process.now()).toString(36).slice(-6)}`;
     return [
@@ -111,6 +112,7 @@ const httpd =
     if (has("v") || has("V")) return writeAndReturn(process.stdout, `Server version: ${server}\n`);
     const action = value("k") ?? value("D")?.match(/^DUMP_.*/)?.[0] ?? "start";
     if (action !== "start") throw new CommandError(notSimulatedMessage(action));
+    // The flags -C, -c, -d and -f change the configuration, and are ignored with a warning.
     const flags = [..."Ccdf"].filter(has).map((letter) => `-${letter}`);
     await warnOfIgnored(process, [...flags, ...ignoredDirectives(process.files)]);
     let listeners: readonly Listener[];
@@ -135,6 +137,7 @@ const httpd =
         const serverHeaders = { Date: new Date(child.now()).toUTCString(), Server: server };
         return { status, headers: { ...serverHeaders, ...reply.headers, "Content-Length": String(size) }, body };
       };
+    // Returns false if the port is in use.
     const open = (listener: Listener): boolean => {
       try {
         closing.push(
@@ -150,8 +153,8 @@ const httpd =
       process.stderr.write(
         `[${logTime(process.now())}] [${module}:${level}] [pid ${process.pid}:tid ${process.pid}] ${text}\n`,
       );
-    const name = `AH00558: httpd: Could not reliably determine the server's fully qualified domain name, using ${process.machine.network.address}. Set the 'ServerName' directive globally to suppress this message\n`;
-    await process.stderr.write(name + name);
+    const serverNameWarning = `AH00558: httpd: Could not reliably determine the server's fully qualified domain name, using ${process.machine.network.address}. Set the 'ServerName' directive globally to suppress this message\n`;
+    await process.stderr.write(serverNameWarning.repeat(2));
     const closing: (() => void)[] = [];
     try {
       for (const listener of listeners)

@@ -21,15 +21,15 @@ export interface Image {
   /** The base names of the image's server programs, which stay idle after startup. */
   readonly servers?: ReadonlySet<string>;
   /**
-   * Paths that the servers write at startup. A container without write access to them is started at once, so that it
-   * fails.
+   * Paths that the servers write at startup. If one is not writable, the server is run immediately instead of lazily,
+   * so that its failure shows.
    */
   readonly writes?: readonly string[];
   /** The ports that the servers listen on, used to detect conflicts between containers that share a network. */
   readonly ports?: readonly number[];
   /**
-   * The servers' configuration folder. If a volume is mounted there, the server is started at once to see whether it
-   * fails.
+   * The servers' configuration folder. If a volume is mounted there, the server is run immediately instead of lazily,
+   * because the configuration may be invalid.
    */
   readonly settings?: string;
   /** Whether this command line makes the server active without clients, as when it connects to peers. */
@@ -63,7 +63,10 @@ export type ImageCatalogue = Readonly<Record<string, (tag: string) => Image>>;
 export const nameSuffixes = (path: string): readonly string[] =>
   path.split("/").map((_, from, parts) => parts.slice(from).join("/"));
 
-/** Commands that cannot be mistaken for a subcommand, unlike `install` or `test`. */
+/**
+ * Matches system commands. It omits names such as `install` and `test`, which could be subcommands of the image's own
+ * program.
+ */
 const SYSTEM_COMMAND =
   /^(?:\/\S*\/)?(?:sh|ash|bash|dash|cat|curl|date|dig|echo|env|false|getent|hostname|id|ls|nslookup|ping|printenv|printf|ps|sleep|tail|true|wget|whoami)$/;
 

@@ -50,6 +50,7 @@ const CATALOGUE: ImageCatalogue = {
  * probably a server.
  */
 const SYSTEM_TOOLS = /^(?:curl|dig|jq|nc|nslookup|telnet|wget)$/;
+/** An unknown image named after one of these database clients gets the files of the image that contains the client. */
 const CLIENTS: Readonly<Record<string, string>> = {
   mongosh: "library/mongo",
   psql: "library/postgres",
@@ -65,6 +66,7 @@ const baseSystem = memoize((kind): FolderEntry => {
 
 /** The fallback for an unknown image. Its program is named after the image. */
 function unknownImage(name: string): Image {
+  // Take the last path segment without its tag or digest: `app` in `example.com/team/app:1.0`.
   const [program = ""] = /[^/:@]+(?=(?::[^/]*)?$)/.exec(name.replace(/@.*/, "")) ?? [];
   const isDebian = /debian|ubuntu|buster|bullseye|bookworm|trixie/.test(name);
   const system = baseSystem(name.includes("alpine") ? "alpine" : isDebian ? "debian" : "unknown");
@@ -84,6 +86,7 @@ function unknownImage(name: string): Image {
  */
 function lookUp(fullName: string): Image | undefined {
   const defaultTag = fullName.includes("@") ? UNKNOWN_TAG : "latest";
+  // Split `path[:tag][@digest]`.
   const [, path = "", tag = defaultTag] = /^(.*?)(?::(\w[\w.-]*))?(?:@.*)?$/.exec(fullName) ?? [];
   const name = nameSuffixes(path).find((suffix) => Object.hasOwn(CATALOGUE, suffix));
   if (name !== undefined) return withUnsimulatedPrograms(CATALOGUE[name](tag), name);

@@ -14,6 +14,7 @@ interface LanguageImage {
   readonly releases: readonly string[];
   /** The language's programs. The first is the image's default command. */
   readonly programs: readonly string[];
+  /** The environment variable that holds the version. */
   readonly variable?: string;
   /** The flag that asks for the version. */
   readonly flag: RegExp;

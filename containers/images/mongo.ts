@@ -27,6 +27,7 @@ function readConfigFile({ args, files }: Process): (name: string) => string | un
 
 interface MongodOptions {
   readonly port: number;
+  /** The name of the replica set, if any. */
   readonly set: string | undefined;
   readonly folder: string;
 }
@@ -53,6 +54,7 @@ const ignoredSettings = (process: Process): string[] => [
   ...listFiles(process.files, "/docker-entrypoint-initdb.d"),
 ];
 
+/** Logs a message with mongod's fields: the component, message ID, thread, text and attributes. */
 type MongoLog = (c: string, id: number, ctx: string, msg: string, attr?: object) => void;
 
 /** Creates a logger in mongod's padded JSON format. Writes are not awaited, but stay in order. */
@@ -60,9 +62,12 @@ function createLogger(process: Process): MongoLog {
   const sink = process.descriptors.get(1)?.sink;
   return (c, id, ctx, msg, attr) => {
     const at = new Date(process.now()).toISOString().replace("Z", "+00:00");
+    // The remaining fields, without the opening brace.
     const rest = JSON.stringify({ ctx, msg, ...(attr ? { attr } : {}) }).slice(1);
+    const componentColumn = `"${c}",`.padEnd(12);
+    const idColumn = `${id},`.padEnd(9);
     sink?.put(
-      Buffer.from(`{"t":{"$date":"${at}"},"s":"I",  "c":${`"${c}",`.padEnd(12)}"id":${`${id},`.padEnd(9)}${rest}\n`),
+      Buffer.from(`{"t":{"$date":"${at}"},"s":"I",  "c":${componentColumn}"id":${idColumn}${rest}\n`),
       () => {},
     );
   };
@@ -130,6 +135,7 @@ const mongod =
       writeLog("STORAGE", 20557, "initandlisten", "DBException in initAndListen, terminating", { error });
       return 100;
     }
+    // The server logs only role changes, in the form "SECONDARY to PRIMARY".
     const log = (text: string): void => {
       const [oldState, newState] = text.split(" to ");
       writeLog("REPL", 21358, "ReplCoord", "Replica set state transition", { newState, oldState });

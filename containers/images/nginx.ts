@@ -1,3 +1,7 @@
+/**
+ * The nginx images: the `nginx` command, Docker's entry point script and the image's files. The code in nginx/ parses
+ * the configuration and answers requests. A site is a `server` block.
+ */
 import { SystemError } from "../errors.js";
 import { executable, file, folder, link, mergeFolders } from "../files/layer.js";
 import { KERNEL_RELEASE } from "../files/sysctl.js";
@@ -95,6 +99,7 @@ async function readSetup(process: Process, path: string): Promise<NginxSetup> {
   };
 }
 
+/** Creates a port's request handler, which answers or proxies a request and writes the error and access logs. */
 const createHandler = ({ sites, identities, upstreams }: NginxSetup, port: number, server: string): WebHandler => {
   // The connection number for the error log. Counting requests is close enough, because most clients do not reuse
   // connections.
@@ -161,6 +166,10 @@ interface NginxBuild {
   readonly isAlpine: boolean;
 }
 
+/**
+ * Runs the master process: it opens the ports, reloads on SIGHUP and exits on a stop signal. Workers exist only in the
+ * log.
+ */
 async function serve(process: Process, path: string, { version, isAlpine }: NginxBuild): Promise<number> {
   const server = `nginx/${version}`;
   const workers = Array.from({ length: PROCESSORS }, (_, i) => FIRST_WORKER_PID + i);
@@ -249,6 +258,7 @@ const nginx =
       if (signal !== undefined) return await sendSignal(process, signal, path);
       if (!has("t")) {
         if (runsInForeground(process, path, value("g"))) return await serve(process, path, build);
+        // Daemonize: a child process keeps serving after this one exits.
         process.run({ args, program: (child) => serve(child, path, build), leads: true });
         return 0;
       }
@@ -311,21 +321,22 @@ const entrypoint =
     return process.become(words);
   };
 
+/** Whether a tag names a version before 1.`minor`. False for tags without a version, such as `latest`. */
 const isOlder = (tag: string, minor: number): boolean => Number(/^1\.(\d+)/.exec(tag)?.[1] ?? minor) < minor;
 const USER = { users: ["nginx:x:101:101:nginx user:/nonexistent:/bin/false"], groups: ["nginx:x:101:"] };
 
-/** Writable for any user in the root group. */
+/** The nginx user and the root group, which own the files of the unprivileged image. */
 const OWNER = { uid: 101, gid: 0 };
 const OPEN = { file: { ...OWNER, mode: 0o664 }, folder: { ...OWNER, mode: 0o775 } };
+
+const TEMP_PATH_DIRECTIVES = ["proxy", "client_body", "fastcgi", "uwsgi", "scgi"]
+  .map((name) => `    ${name}_temp_path /tmp/${name.replace("_body", "")}_temp;\n`)
+  .join("");
 
 /** The configuration for running as a non-root user. Source: github.com/nginx/docker-nginx-unprivileged. */
 const UNPRIVILEGED_CONFIG = CONFIG.replace("user  nginx;\n", "")
   .replace("/run/nginx.pid", "/tmp/nginx.pid")
-  .replace(
-    "http {\n",
-    (line) =>
-      `${line}${["proxy", "client_body", "fastcgi", "uwsgi", "scgi"].map((of) => `    ${of}_temp_path /tmp/${of.replace("_body", "")}_temp;\n`).join("")}`,
-  );
+  .replace("http {\n", (line) => line + TEMP_PATH_DIRECTIVES);
 
 interface Variant {
   /** The server may run as any user. */

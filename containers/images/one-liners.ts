@@ -19,11 +19,17 @@ function pi(digits: number): string {
   const spare = 10;
   const scale = 10n ** BigInt(digits - 1 + spare);
   const value = 4n * (4n * arcTangent(5n, scale) - arcTangent(239n, scale));
+  // Round half up, dropping the guard digits.
   const rounded = String((value + 5n * 10n ** BigInt(spare - 1)) / 10n ** BigInt(spare));
   return digits === 1 ? rounded : `${rounded[0]}.${rounded.slice(1)}`;
 }
 
+/** Matches a flag that is followed by inline code, such as `-e`, `-c` or `-wle`. */
 const FLAG = /^-\w*[ec]$|^--eval$/;
+/**
+ * Matches a single print statement. It captures the function's name and its argument: a double-quoted string and its
+ * final `\n`, a single-quoted string, an integer, or the digit count of perl's `bpi()`.
+ */
 const PRINTS =
   /^\s*(print|puts|say|console\.log|echo)\b\s*\(?\s*(?:"([^"\\$@#{}]*)(\\n)?"|'([^'\\]*)'|(-?\d+)|bpi\((\d+)\))\s*\)?\s*;?\s*$/;
 
@@ -34,7 +40,7 @@ export function evaluateOneLiner(command: readonly string[]): string | undefined
     PRINTS.exec(index < 1 ? "" : (command[index + 1] ?? "")) ?? [];
   if (verb === undefined || Number(digits) > MAX_DIGITS || Number(digits) === 0) return undefined;
   const text = double ?? single ?? number ?? pi(Number(digits));
-  // perl and php print no newline by themselves
+  // perl and php add no newline, except with perl's `say` or `-l`.
   const isPlain =
     /(?:^|\/)(?:perl|php)[\d.]*$/.test(command[0]) && verb !== "say" && !command.some((word) => /^-[a-z]*l/.test(word));
   return `${text}${end && "\n"}${isPlain ? "" : "\n"}`;

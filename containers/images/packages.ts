@@ -72,9 +72,11 @@ export function packages(preinstalled: readonly string[] = []): FolderEntry {
 
 /** Installs a package's commands. Returns false if mockube does not have the package. */
 function install({ files }: Process, name: string): boolean {
+  // Remove a version or release, as in `curl=7.88` or `curl/bookworm`.
   const wanted = name.replace(/[=~<>/].*$/s, "");
   if (NOT_NEEDED.test(wanted)) return true;
   if (!Object.hasOwn(PACKAGES, wanted)) {
+    // The package could contain any program, so a missing command is no longer certain to be "not found".
     files.write(INCOMPLETE_MARKER, "");
     return false;
   }
@@ -99,6 +101,7 @@ const permissionError = (isAlpine: boolean, { message, code }: SystemError): rea
 
 /** `apt-get`, `apt` and `apk`. They download nothing. */
 export const installer: Program = async (process) => {
+  // Drop the flags, their values and the program's name.
   const [command = "", ...wanted] = process.args
     .filter((word, i, all) => !word.startsWith("-") && !/^(?:-[otX]|--virtual|--repository)$/.test(all[i - 1]))
     .slice(1);

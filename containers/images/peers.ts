@@ -63,8 +63,8 @@ interface DialTarget {
 }
 
 /**
- * Connects to other servers. After a failure or disconnect, `onRetry` is called with increasing backoff. The dialing
- * processes stay blocked, so that they do not count as busy.
+ * Connects to other servers. After a failure or disconnect, it waits for an increasing backoff and calls `onRetry`. It
+ * reconnects only when `dial` is called again. The waiting process is blocked, so it does not count as busy.
  */
 class PeerDialer {
   private readonly targets = new Map<string, DialTarget>();
@@ -134,6 +134,7 @@ export interface PeerHandler {
 interface PeerLink {
   readonly send: SendValue;
   name?: string | undefined;
+  /** Whether this server has sent its first state message on the link. */
   isGreeted: boolean;
 }
 

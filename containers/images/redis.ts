@@ -1,3 +1,7 @@
+/**
+ * The Redis images, and the startup and shutdown of `redis-server`. Log levels are Redis's own marks: `*` is a notice
+ * and `#` a warning. `isSince(7, 2)` tests for version 7.2 or later.
+ */
 import { SystemError } from "../errors.js";
 import { folder } from "../files/layer.js";
 import type { Signal } from "../kernel/signals.js";
@@ -103,6 +107,7 @@ const redisServer =
         `Redis server v=${version} sha=00000000:0 malloc=jemalloc-5.3.0 bits=64 build=0\n`,
       );
     let config: RedisConfig;
+    // "C" is the role letter that the log shows until the server has started.
     const log = createLogger(process, () => "C");
     try {
       config = readConfig(process.files, args);

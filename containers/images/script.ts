@@ -20,6 +20,7 @@ export interface Script {
 const PREFIXES = new Set(["env", "exec", "nohup", "setsid"]);
 const NOWHERE = /^\/dev\/(?:null|stdout|stderr)$/;
 
+/** Walks a script's syntax tree, and collects the fields of `Script`. */
 class Outline implements Script {
   readonly commands: (readonly string[])[] = [];
   hasBranches = false;
@@ -27,6 +28,7 @@ class Outline implements Script {
   hasSideEffects = false;
 
   list(list: CommandList): void {
+    // Only the `||` operator counts as a branch.
     this.hasBranches ||= list.some(({ rest }) => rest.some(({ isAnd }) => !isAnd));
     for (const { first, rest } of list)
       for (const { commands } of [first, ...rest.map(({ pipeline }) => pipeline)])
@@ -34,6 +36,8 @@ class Outline implements Script {
   }
 
   private word(word: ShellWord | undefined): void {
+    // Command and process substitutions ("output", "stream") count as side effects, as does `${x?}`, which can end the
+    // script.
     const visit = (parts: ShellWord["parts"]): void => {
       for (const part of parts) {
         if (part.kind === "quotes") visit(part.parts);
@@ -49,6 +53,7 @@ class Outline implements Script {
   }
 
   private redirection({ operator, target }: Redirection): void {
+    // Duplicating a descriptor, as in `2>&1`, touches no file.
     if (!(operator.endsWith("&") || NOWHERE.test(target.plain ?? ""))) this.hasSideEffects = true;
     this.word(target);
   }
@@ -57,6 +62,7 @@ class Outline implements Script {
     const literalWords = words.map((word) => word.plain ?? "$");
     while (PREFIXES.has(literalWords[0]) && literalWords.length > 1) {
       literalWords.shift();
+      // Skip the wrapper's flags and variable assignments.
       while (/^-|^\w+=/.test(literalWords[0] ?? "")) literalWords.shift();
     }
     if (literalWords.length > 0) this.commands.push(literalWords);

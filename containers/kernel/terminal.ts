@@ -26,14 +26,20 @@ export interface OpenTerminal {
 /** The size of the input buffer. When it is full, the client is blocked. */
 const INPUT_CAPACITY = 65_536;
 const noop = (): void => {};
+/** The signals of Ctrl-C, Ctrl-\ and Ctrl-Z, by byte. */
 const SIGNALS: Readonly<Record<number, Signal>> = { 3: "INT", 28: "QUIT", 26: "TSTP" };
 const CTRL_D = 4;
 const BACKSPACE = 8;
+const TAB = 9;
 const NEWLINE = 10;
 const RETURN = 13;
 const KILL_LINE = 21;
 const KILL_WORD = 23;
+const SPACE = 32;
 const DELETE = 127;
+
+/** Shows a control character as `^` and a letter, such as `^C` for byte 3. */
+const caretNotation = (byte: number): string => `^${String.fromCharCode(byte + 64)}`;
 
 /** Converts LF to CRLF, like the ONLCR flag. */
 function toCrlf(bytes: Uint8Array): Uint8Array {
@@ -49,6 +55,10 @@ function toCrlf(bytes: Uint8Array): Uint8Array {
   return result;
 }
 
+/**
+ * Processes typed input. By default, it echoes and edits a line, delivers it at Enter, and turns control keys into
+ * signals. In raw mode, it passes all bytes through.
+ */
 class LineDiscipline implements Terminal, ByteSource, ByteSink {
   columns: number;
   rows: number;
@@ -60,6 +70,7 @@ class LineDiscipline implements Terminal, ByteSource, ByteSink {
   private isRaw = false;
   /** Input that is ready to be read. An undefined entry is an EOF typed with ^D. */
   private inputQueue: (Uint8Array | undefined)[] = [];
+  /** The number of bytes in `inputQueue`. */
   private size = 0;
   /** The characters of the line being typed. */
   private line: string[] = [];
@@ -176,7 +187,7 @@ class LineDiscipline implements Terminal, ByteSource, ByteSink {
       this.line = [];
       this.inputQueue = [];
       this.size = 0;
-      this.echoText(`^${String.fromCharCode(byte + 64)}`);
+      this.echoText(caretNotation(byte));
       if (SIGNALS[byte] === "TSTP" && this.stop) this.stop();
       else this.signal(SIGNALS[byte]);
     } else if (byte === NEWLINE || byte === RETURN) {
@@ -194,11 +205,12 @@ class LineDiscipline implements Terminal, ByteSource, ByteSink {
   private appendToLine(byte: number): void {
     this.partialChar.push(byte);
     const text = Buffer.from(this.partialChar).toString();
+    // Wait for the rest of a UTF-8 character, which has at most four bytes.
     if (byte >= 0x80 && text.includes("\ufffd") && this.partialChar.length < 4) return;
     this.partialChar = [];
     if (this.line.length >= INPUT_CAPACITY) return;
     this.line.push(text);
-    this.echoText(byte < 32 && byte !== 9 ? `^${String.fromCharCode(byte + 64)}` : text);
+    this.echoText(byte < SPACE && byte !== TAB ? caretNotation(byte) : text);
   }
 
   private erase(count: number): void {

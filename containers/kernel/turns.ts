@@ -28,6 +28,7 @@ export class ProgramTurns {
     const now = performance.now();
     const elapsed = now - this.sliceStart;
     if (elapsed < SLICE_MS) return undefined;
+    // A long gap since the last slice began ends the run of consecutive slices.
     this.consecutiveSlices = elapsed < 3 * SLICE_MS ? this.consecutiveSlices + 1 : 0;
     this.pause = new Promise((resolve) => {
       const resume = (): void => {

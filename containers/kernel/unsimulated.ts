@@ -25,6 +25,7 @@ export function skipSupervised(process: Process): Promise<number> | undefined {
   const [name] = process.args;
   // Assume that a script that is expected to exit waits for its background jobs, and so needs their results.
   const isAwaited = process.trace?.isBackground === true && !supervisor.options.isServer;
+  // Record the skipped program, and whether anything depends on its result.
   supervisor.addGap({ kind: "program", name }, supervisor.isCaptured(process) || process.parent === 0 || isAwaited);
   return process.stderr.write(`${notSimulatedMessage(name)}, and was skipped\n`).then(() => 0);
 }

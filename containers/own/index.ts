@@ -10,6 +10,7 @@ import type { PodProgram, Programs, WebProgram } from "./types.js";
 
 /** Builds the image for a user's program. A web program is idle until its first request, so it starts on demand. */
 function buildUserImage(name: string, program: PodProgram | WebProgram): Image {
+  // The command is the image's last path segment without its tag.
   const [command = name] = /[^/:]+(?=(?::[^/]*)?$)/.exec(name) ?? [];
   const run = wrapPodProgram(typeof program === "function" ? program : wrapWebProgram(program));
   const main: Program = (process) => {

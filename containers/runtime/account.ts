@@ -18,6 +18,7 @@ export function resolveAccount(
   files: ProcessFiles,
 ): ProcessAccount {
   const userId = uid ?? imageUid;
+  // The fields of /etc/passwd are name, password, UID, GID, comment and home.
   const [name = "", , , passwdGid = "0", , home = "/"] = readUsers(files).find(({ id }) => id === userId)?.fields ?? [];
   const primaryGid = gid ?? Number(passwdGid);
   const memberGroups = name === "" ? [] : findMemberGroups(files, name);

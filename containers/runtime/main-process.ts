@@ -1,4 +1,8 @@
-/** Starts a container's own command, and replaces it with a placeholder if its result is unknown. */
+/**
+ * Starts a container's main command under a supervisor, which records gaps: programs, file contents or results that
+ * mockube cannot simulate. If a gap makes the command's result unknown, the command is abandoned, and replaced by a
+ * placeholder that stands in for the real program.
+ */
 import type { ContainerConfig } from "../container.js";
 import { SystemError } from "../errors.js";
 import { type Image, resolveCommand } from "../images/image.js";
@@ -54,6 +58,7 @@ export class MainProcess {
     if (config.standIn) this.supervisor.handOver();
     else if (config.placeholder || program === noInterpreter) this.supervisor.release();
     this.task = kernel.start({ args: this.args, program }, { ...boot, supervisor: this.supervisor });
+    // If the command is abandoned, `this.task` is its replacement by the time that the first task has exited.
     this.exited = this.task.exited.then(() => this.task.exited);
   }
 
@@ -84,6 +89,8 @@ export class MainProcess {
       if (!(error instanceof SystemError)) throw error;
       if (this.supervisor.options.knowledge.isForeignProgram(files, name)) return image.main ?? simulated;
       if (error.code !== "ENOENT") throw error;
+      // If the image's programs are not known, assume that any bare command name exists. `nvidia-smi` exists only with
+      // GPUs.
       const isUnlisted = !image.isComplete && !image.hasUnsimulated && !name.includes("/") && name !== "nvidia-smi";
       if (isUnlisted || this.supervisor.options.knowledge.mayHaveProgram(files, env, name))
         return image.main ?? simulated;
@@ -100,6 +107,7 @@ export class MainProcess {
       this.closePorts ??= answerOtherPorts(this.kernel.network, this.args);
   }
 
+  /** Whether the real container might not have exited with this code. */
   private isUnknown(code: number): boolean {
     const { supervisor, config } = this;
     // The skipped program may be a server, in which case the real container would not have exited.

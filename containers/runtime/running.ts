@@ -22,6 +22,7 @@ const SIGKILL_EXIT_CODE = 137;
 interface ContainerParts {
   readonly kernel: Kernel;
   readonly main: MainProcess;
+  /** The environment, files and streams that the main process started with. */
   readonly boot: RootProcessState;
   /** The container's file system, as seen by root. */
   readonly root: ProcessFiles;
@@ -82,6 +83,7 @@ export class KernelContainer implements RunningContainer {
     const stdio = commandStdio(kernel, streams, size);
     const env = size ? new Map([["TERM", "xterm"], ...boot.env]) : boot.env;
     const initialState = { env, files: boot.files, descriptors: stdio.descriptors };
+    // Only probes and hooks pass `skipped`.
     const task = skipped
       ? startSupervised(kernel, main, args, initialState, skipped)
       : kernel.start({ args }, initialState);
@@ -111,7 +113,9 @@ export class KernelContainer implements RunningContainer {
     });
     // a client that closes its stdin is detached once the programs are idle, except with `stdinOnce`, where it keeps
     // receiving output
-    const onStdinEnd = (): void => void (isOnce || kernel.whenIdle().then(detach));
+    const onStdinEnd = (): void => {
+      if (!isOnce) void kernel.whenIdle().then(detach);
+    };
     const cleanups = [
       stdin && input?.attach(stdin, onStdinEnd),
       stdout && parts.stdout.attach(stdout),

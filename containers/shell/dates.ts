@@ -30,6 +30,7 @@ export function parseTimeZone(text: string | undefined): DateZone {
   const [, name, sign, hours, minutes = "0"] =
     /^([A-Za-z]{3,}|<[^>]+>)([-+]?)(\d{1,2})(?::(\d{2}))?/.exec(text ?? "") ?? [];
   if (name === undefined) return UTC;
+  // POSIX offsets are positive west of Greenwich, so the sign is inverted.
   const west = Number(hours) * 60 + Number(minutes);
   return { name: name.replace(/[<>]/g, ""), offset: sign === "-" ? west : -west };
 }
@@ -40,6 +41,7 @@ const abbreviate = (name: string): string => name.slice(0, 3);
 
 /** The ISO 8601 week of a day, and the year of that week. */
 function isoWeek(date: Date): { readonly week: number; readonly year: number } {
+  // A week belongs to the year of its Thursday, which is day 4 if Monday is 1 and Sunday is 7.
   const thursday = new Date(date.getTime() + (4 - (date.getUTCDay() || 7)) * DAY);
   const year = thursday.getUTCFullYear();
   return { week: Math.floor((thursday.getTime() - Date.UTC(year, 0, 1)) / DAY / 7) + 1, year };
@@ -77,6 +79,7 @@ const DIRECTIVES: Readonly<Record<string, DateFormatter>> = {
   S: (date) => zeroPad(date.getUTCSeconds()),
   t: () => "\t",
   u: (date) => date.getUTCDay() || 7,
+  // %U counts weeks from the year's first Sunday, and %W from its first Monday.
   U: (date) => zeroPad(Math.floor((yearDay(date) + 7 - date.getUTCDay()) / 7)),
   V: (date) => zeroPad(isoWeek(date).week),
   w: (date) => date.getUTCDay(),
@@ -103,6 +106,7 @@ export function strftime(format: string, ms: number, zone = UTC): string {
   const expanded = format.replace(/%%|%[EO]?([cDFrRTxX])/g, (all, letter: string | undefined) =>
     letter ? COMPOSITE_DIRECTIVES[letter] : all,
   );
+  // The flag `-` removes padding, `_` pads with spaces, and `^` uppercases. The modifiers `E` and `O` are ignored.
   return expanded.replace(/%(:z|[-_0^]?[EO]?([a-zA-Z%]))/g, (match, spec: string, letter: string) => {
     if (spec === ":z") return formatOffset(zone).replace(/(..)$/, ":$1");
     if (!Object.hasOwn(DIRECTIVES, letter)) return match;

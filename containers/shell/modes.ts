@@ -12,8 +12,10 @@ const SPECIAL = [
 /** Formats a mode, such as `drwxr-xr-x`. */
 export function formatMode({ kind, mode, pipe, isDevice }: Pick<Stat, "kind" | "mode" | "pipe" | "isDevice">): string {
   const text = SPECIAL.map(([bit, withX, withoutX], i) => {
+    // Move the owner's, the group's or the others' permissions into the low three bits.
     const bits = mode >> (6 - 3 * i);
-    const executeLetter = mode & bit ? (bits & 1 ? withX : withoutX) : bits & 1 ? "x" : "-";
+    let executeLetter = bits & 1 ? "x" : "-";
+    if (mode & bit) executeLetter = bits & 1 ? withX : withoutX;
     return `${bits & 4 ? "r" : "-"}${bits & 2 ? "w" : "-"}${executeLetter}`;
   });
   return (pipe ? "p" : isDevice ? "c" : KINDS[kind]) + text.join("");
@@ -42,15 +44,17 @@ export function applyModeSpec(text: string, mode: number, { umask = 0, isFolder 
       classes === "" ? 0o7777 & ~umask : [...classes].reduce((bits, letter) => bits | CLASS_MASKS[letter], 0);
     for (const [, sign, permissions] of actions.matchAll(/([-+=])([rwxXst]*|[ugo])(?=[-+=]|$)/g)) {
       const copiedBits = /^[ugo]$/.test(permissions) ? copyClassBits(result, permissions) : 0;
+      // `X` grants execute only to folders, and to files that someone can already execute.
+      const conditionalExecute = isFolder || result & 0o111 ? 0o111 : 0;
       const requestedBits =
         copiedBits ||
         [...permissions].reduce(
-          (bits, letter) =>
-            bits | (letter === "X" ? (isFolder || result & 0o111 ? 0o111 : 0) : (PERMISSION_BITS[letter] ?? 0)),
+          (bits, letter) => bits | (letter === "X" ? conditionalExecute : (PERMISSION_BITS[letter] ?? 0)),
           0,
         );
       if (sign === "+") result |= requestedBits & mask;
       else if (sign === "-") result &= ~(requestedBits & mask);
+      // `=` replaces the bits, but a folder keeps its setuid and setgid bits.
       else result = (result & ~(mask & (isFolder ? 0o1777 : 0o7777))) | (requestedBits & mask);
     }
   }

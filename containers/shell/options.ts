@@ -35,6 +35,8 @@ export interface CommandOptionRule {
 export const parseOptionSpec = memoize((spec): ReadonlyMap<string, CommandOptionRule> => {
   const rules = new Map<string, CommandOptionRule>();
   for (const [, names, takes] of spec.matchAll(/([^\s:+]+)(:*)/g)) {
+    // An entry with `--` or commas is one option. Otherwise each letter is an option, and only the last can take a
+    // value.
     if (/^--|,/.test(names)) {
       const spellings = names.replace("--", "").split(",");
       for (const name of spellings) rules.set(name, { name: spellings[0], takes });
@@ -67,7 +69,9 @@ export function readOptions(args: readonly string[], spec: string): CommandOptio
   const rest: string[] = [];
   const remaining = args.slice(1);
   const recordOption = (name: string, { name: first, takes }: CommandOptionRule, value: string | undefined): void => {
-    const text = takes === "" ? "" : (value ?? (takes === "::" ? "" : remaining.shift()));
+    let text: string | undefined = "";
+    if (takes === "::") text = value ?? "";
+    else if (takes !== "") text = value ?? remaining.shift();
     if (text === undefined) throw new UsageError(`option requires an argument -- '${name}'`);
     valuesByName.set(first, [...(valuesByName.get(first) ?? []), text]);
   };

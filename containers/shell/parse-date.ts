@@ -15,11 +15,14 @@ const UNIT_SECONDS: Readonly<Record<string, number>> = {
 /** Applies a relative date such as `2 days ago` or `+1 hour`. Returns undefined for any other text. */
 function applyRelative(from: number, text: string): number | undefined {
   let ms = from;
+  // Apply and remove each term of the form `[count] unit[s] [ago]`.
   const unparsed = text.replace(
     /([-+]?\s*\d*)\s*([a-z]+?)s?\b(\s+ago\b)?/gi,
     (match, count: string, unit: string, ago: string | undefined) => {
       const digits = count.replace(/\s/g, "");
-      const amount = (digits === "" || digits === "+" ? 1 : digits === "-" ? -1 : Number(digits)) * (ago ? -1 : 1);
+      // A missing number, with or without a sign, means 1.
+      const signedCount = Number(/\d/.test(digits) ? digits : `${digits}1`);
+      const amount = ago ? -signedCount : signedCount;
       if (Object.hasOwn(UNIT_SECONDS, unit.toLowerCase())) ms += amount * UNIT_SECONDS[unit.toLowerCase()] * 1000;
       else if (/^(month|year)$/i.test(unit)) {
         const date = new Date(ms);
@@ -33,11 +36,12 @@ function applyRelative(from: number, text: string): number | undefined {
   return unparsed.trim() === "" ? ms : undefined;
 }
 
+const DAY_MS = 86_400_000;
 const DAY_WORD_OFFSETS_MS: Readonly<Record<string, number>> = {
   now: 0,
   today: 0,
-  yesterday: -86_400_000,
-  tomorrow: 86_400_000,
+  yesterday: -DAY_MS,
+  tomorrow: DAY_MS,
 };
 
 /** Parses `MMDDhhmm[[CC]YY][.ss]`, the numeric format of `date`. */
@@ -45,6 +49,7 @@ function parseNumericDate(text: string, year: number): number | undefined {
   const [, month, day, hour, minute, century = "", yy, seconds = "0"] =
     /^(\d\d)(\d\d)(\d\d)(\d\d)(?:(\d\d)?(\d\d))?(?:\.(\d\d))?$/.exec(text) ?? [];
   if (month === undefined) return undefined;
+  // A two-digit year is between 1969 and 2068.
   const fullYear = yy === undefined ? year : Number(century ? century + yy : `${Number(yy) < 69 ? 20 : 19}${yy}`);
   return Date.UTC(fullYear, Number(month) - 1, Number(day), Number(hour), Number(minute), Number(seconds));
 }
@@ -55,7 +60,7 @@ export function parseDate(text: string, now: number, zone: DateZone): number | u
   const zoneOffsetMs = zone.offset * 60_000;
   const seconds = /^@(-?\d+)(?:\.\d+)?$/.exec(trimmed);
   if (seconds) return Number(seconds[1]) * 1000;
-  const midnight = Math.floor((now + zoneOffsetMs) / 86_400_000) * 86_400_000 - zoneOffsetMs;
+  const midnight = Math.floor((now + zoneOffsetMs) / DAY_MS) * DAY_MS - zoneOffsetMs;
   const numericDate = parseNumericDate(trimmed, new Date(now + zoneOffsetMs).getUTCFullYear());
   if (numericDate !== undefined) return numericDate - zoneOffsetMs;
   const [, dayWord = "", remainder = ""] = /^(now|today|yesterday|tomorrow)\b(.*)$/i.exec(trimmed) ?? [];
@@ -87,6 +92,7 @@ function parseZoneOffset(zone: string): number {
 function parseTextualDate(text: string, zoneOffsetMs: number): number | undefined {
   const month = MONTHS.findIndex((name) => new RegExp(`\\b${name.slice(0, 3)}`, "i").test(text));
   const day = /(?:^|\s)(\d{1,2})(?=[\s,]|$)/.exec(text);
+  // Remove a zone offset such as +0100 first, because it also has four digits.
   const year = /\b(\d{4})\b/.exec(text.replace(/[-+]\d{4}/, ""));
   if (month < 0 || !day || !year) return undefined;
   const time = /(\d{1,2}):(\d\d)(?::(\d\d))?/.exec(text);

@@ -1,4 +1,7 @@
-/** `sh`, also called `ash`, `dash` and `bash`. */
+/**
+ * The shell program: `sh`, `ash`, `dash` or `bash`. It runs the string after `-c`, a script file, or standard input,
+ * which is interactive on a terminal.
+ */
 import { SystemError } from "../errors.js";
 import { DEV_NULL } from "../kernel/descriptor.js";
 import type { Program } from "../program.js";
@@ -37,7 +40,9 @@ export const createShellProgram =
         shell.positional = positional;
         // an interactive shell handles ^C, so the signal reaches it even as process 1
         if (found.includes("i")) shell.traps.set("INT", "exit 130");
-        return runText(shell, text, true, shell.dialect !== "ash" || shell.isNamed ? 1 : 0);
+        // ash counts the lines of `-c` from 0, unless a name for `$0` follows.
+        const firstLine = shell.dialect !== "ash" || shell.isNamed ? 1 : 0;
+        return runText(shell, text, true, firstLine);
       }
       const [path, ...positional] = rest;
       if (path === undefined || found.includes("s")) {

@@ -8,6 +8,7 @@ export function formatHumanSize(bytes: number): string {
   let tenths = 0;
   let unit = 0;
   while (value >= 1024) {
+    // Convert the remainder to tenths of the next unit. Adding 512 rounds to the nearest.
     tenths = Math.floor(((value % 1024) * 10 + 512) / 1024);
     value = Math.floor(value / 1024);
     unit++;

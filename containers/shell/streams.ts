@@ -8,6 +8,8 @@ import { Allocation } from "./memory.js";
 import { fromBinaryString, lineBatches } from "./text/bytes.js";
 import { isGnu } from "./users.js";
 
+const NEWLINE = 10;
+
 /** Closes a stream that no other process holds. Otherwise it stays open until its process ends. */
 function closeIfUnused(stream: Descriptor): void {
   stream.retain();
@@ -103,11 +105,12 @@ export async function takeLine(input: ProgramInput, maxLength: number): Promise<
   const chunks: Uint8Array[] = [];
   let size = 0;
   for (let bytes = await input.read(); bytes; bytes = await input.read()) {
-    const end = bytes.indexOf(10) + 1 || bytes.length;
+    // Take up to and including the newline, or the whole chunk if it has none.
+    const end = bytes.indexOf(NEWLINE) + 1 || bytes.length;
     input.unread(bytes.subarray(end));
     chunks.push(bytes.subarray(0, end));
     size += end;
-    if (bytes[end - 1] === 10 || size > maxLength) break;
+    if (bytes[end - 1] === NEWLINE || size > maxLength) break;
   }
   return size === 0 ? undefined : Buffer.concat(chunks);
 }

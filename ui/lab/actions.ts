@@ -48,7 +48,7 @@ export function createLabActions(
     const course = await requestLab<LabCourse>("/lab");
     if (requestNumber !== latestRequest) return course;
     const { lab } = get();
-    // | lab.course.begun | A new `begun` time means that a step was started or reset.
+    // A new `begun` time means that a step was started or reset.
     if (!lab || lab.course.begun !== course.begun) showStep(course);
     else if (JSON.stringify(course) !== JSON.stringify(lab.course)) updateLab({ course });
     return course;

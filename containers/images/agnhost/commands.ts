@@ -65,6 +65,7 @@ export const logsGenerator: AgnhostCommand = async (process, words) => {
       "I",
       "logs_generator.go:76",
     );
+    // Spread the lines evenly over the duration.
     await process.sleep(Math.max(0, since + ((id + 1) * duration) / total - process.now()));
   }
   return 0;
@@ -99,6 +100,7 @@ export const connect: AgnhostCommand = async (process, words) => {
   const fail = (text: string): Promise<number> => writeAndReturn(process.stderr, `${text}\n`, 1);
   if (rest.length !== 1) return fail(`Error: accepts 1 arg(s), received ${rest.length}`);
   const [target] = rest;
+  // Split `host:port` or `[ipv6]:port`.
   const [, host, port] = /^(?:\[(?=.*\]))?(.*?)\]?:(\d+)$/.exec(target) ?? [];
   if (port === undefined) return fail(`UNKNOWN: address ${target}: missing port in address`);
   const [address] = await resolveAddresses(process, host);

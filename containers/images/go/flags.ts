@@ -32,6 +32,7 @@ export function readFlags<T extends Defaults>(
       continue;
     }
     const isLong = word.startsWith("--");
+    // A value may be attached to its flag, as in `--name=value`, `-n=value` or `-nvalue`.
     const [name = "", attached] = isLong
       ? word.slice(2).split(/=(.*)/s, 2)
       : [shorthands[word[1]] ?? "", word.length > 2 ? word.slice(2).replace(/^=/, "") : undefined];

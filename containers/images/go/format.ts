@@ -9,7 +9,13 @@ export const formatGoPerm = ({ mode }: Stat): string => formatMode({ kind: "file
 /** Formats a mode like Go's `fs.FileMode.String()`. */
 export function formatGoMode(stat: Stat): string {
   const { kind, mode } = stat;
-  const special = `${kind === "directory" ? "d" : kind === "link" ? "L" : ""}${mode & 0o4000 ? "u" : ""}${mode & 0o2000 ? "g" : ""}${mode & 0o1000 ? "t" : ""}`;
+  const special = [
+    kind === "directory" ? "d" : "",
+    kind === "link" ? "L" : "",
+    mode & 0o4000 ? "u" : "", // setuid
+    mode & 0o2000 ? "g" : "", // setgid
+    mode & 0o1000 ? "t" : "", // sticky
+  ].join("");
   return (special || "-") + formatGoPerm(stat).slice(1);
 }
 

@@ -28,6 +28,7 @@ const portOf = (address: string): number => Number(/(?:^|:)(\d+)$/.exec(address)
 function parseDirectives(text: string): readonly HttpdDirective[] {
   let host: number | undefined;
   return text.split("\n").flatMap((rawLine, i) => {
+    // Capture the directive's name, which starts with `<` or `</` for a section, and its first argument.
     const [, name, quoted, word = ""] = /^\s*(<?\/?[a-z]\w*)\s*(?:"([^"]*)"|([^\s">]*))/i.exec(rawLine) ?? [];
     if (name === undefined) return [];
     const directive = { name: name.toLowerCase(), value: quoted ?? word, line: i + 1, host };
@@ -39,7 +40,7 @@ function parseDirectives(text: string): readonly HttpdDirective[] {
 
 const absolute = (path: string): string => (path.startsWith("/") ? path : `${ROOT}/${path}`);
 
-/** Source: mod_ssl ssl_cmd_check_file. */
+/** Reads the certificate or key file that a directive names. Source: mod_ssl ssl_cmd_check_file. */
 function load(files: ProcessFiles, { line, value }: HttpdDirective, name: string): Uint8Array {
   const path = absolute(value);
   const text = files.kind(path) === "file" ? files.read(path) : new Uint8Array();
@@ -53,7 +54,10 @@ function load(files: ProcessFiles, { line, value }: HttpdDirective, name: string
 const readDirectives = (files: ProcessFiles): readonly HttpdDirective[] =>
   parseDirectives(files.kind(FILE) === "file" ? Buffer.from(files.read(FILE)).toString() : "");
 
-/** Implemented directives, sections, and directives that do not change a response. */
+/**
+ * Matches the directives that need no warning: sections, implemented directives, and those that do not affect
+ * responses.
+ */
 const ACCEPTED = /^(?:<|listen$|documentroot$|ssl(?:engine|certificate)|loadmodule$|server|user$|group$)|log/;
 
 export const ignoredDirectives = (files: ProcessFiles): string[] =>

@@ -1,4 +1,7 @@
-/** MongoDB's CRUD commands. */
+/**
+ * MongoDB's CRUD commands. Their short field names are MongoDB's own: `q` is a filter, `u` an update, and `n` the
+ * number of documents inserted, matched or deleted.
+ */
 import { notSimulatedMessage } from "../../kernel/unsimulated.js";
 import { applyUpdate, matches, sortDocuments } from "./documents.js";
 import { MongoError } from "./errors.js";
@@ -60,6 +63,7 @@ function update(call: MongoCall): MongoDocument {
     n += found.length;
     nModified += changes.length;
     if (found.length === 0 && upsert) {
+      // An upsert starts from the filter's plain equality conditions.
       const base = Object.fromEntries(
         Object.entries(asDocument(q)).filter(([name, value]) => !name.startsWith("$") && !isDocument(value)),
       );
@@ -88,6 +92,7 @@ const listCollectionNames = ({ server, db }: MongoCall): readonly string[] =>
     .filter((name) => name.startsWith(`${db}.`))
     .map((name) => name.slice(db.length + 1));
 
+/** A change without a key drops the whole collection. */
 const dropped = (collection: string): Omit<MongoChange, "id"> => ({ collection });
 
 export const READS: Readonly<Record<string, MongoHandler>> = {

@@ -3,13 +3,17 @@ import { notSimulatedMessage } from "../../kernel/unsimulated.js";
 import { MongoError } from "./errors.js";
 import { compare, isDocument, isSame, type MongoDocument, type MongoValue, specialType } from "./values.js";
 
-/** The values at a dotted path such as `address.city`, traversing arrays. */
+/**
+ * Returns the values at a dotted path such as `address.city`, traversing arrays. An array at the end of the path yields
+ * both itself and its items.
+ */
 function valuesAt(value: MongoValue, [name, ...rest]: readonly string[]): readonly MongoValue[] {
   if (name === undefined) return Array.isArray(value) ? [value, ...value] : [value];
   if (Array.isArray(value)) return value.flatMap((item) => valuesAt(item, [name, ...rest]));
   return isDocument(value) && Object.hasOwn(value, name) ? valuesAt(value[name], rest) : [];
 }
 
+/** Creates an operator such as `$gt`, which matches if `accepts` is true for the comparison result of any value. */
 const ordered =
   (isRight: (order: number) => boolean) =>
   (found: readonly MongoValue[], expected: MongoValue): boolean =>

@@ -1,6 +1,7 @@
 /**
- * A member's view of its replica set, and the election of the primary. Members send each other their state when it
- * changes. Source: topology_coordinator.cpp.
+ * A member's view of its replica set, and the election of the primary. Members send each other heartbeats when their
+ * state changes. If there is no primary, a secondary starts a new term as a candidate. The others vote in their
+ * heartbeats, and a majority makes it the primary. Source: topology_coordinator.cpp.
  */
 import type { MongoMember, MongoSetConfig } from "./config.js";
 
@@ -21,6 +22,7 @@ export interface MongoHeartbeat {
 
 interface KnownMember {
   readonly heartbeat: MongoHeartbeat;
+  /** The time at which the member connected. */
   readonly since: number;
 }
 
@@ -45,6 +47,7 @@ export class ReplicaSetView {
   private candidacy: { readonly term: number; readonly at: number } | undefined;
   /** When the primary was lost, and how long this member waits before it calls an election. */
   private withoutPrimary: { readonly since: number; readonly wait: number } | undefined;
+  /** This member calls no election before this time. */
   private frozenUntil = 0;
   /** When this primary lost contact with the majority. */
   private isolatedSince: number | undefined;
@@ -81,7 +84,9 @@ export class ReplicaSetView {
   installConfig(config: MongoSetConfig, host: string): void {
     this.config = config;
     this.host = host;
-    const role = !this.me ? "REMOVED" : this.me.arbiterOnly ? "ARBITER" : "SECONDARY";
+    let role: MongoRole = "REMOVED";
+    if (this.me) role = this.me.arbiterOnly ? "ARBITER" : "SECONDARY";
+    // A primary keeps its role, unless it was removed or made an arbiter.
     if (this.role !== "PRIMARY" || role !== "SECONDARY") this.setRole(role);
     for (const name of this.connected.keys())
       if (!this.members.some((member) => member.host === name)) this.connected.delete(name);
@@ -129,6 +134,7 @@ export class ReplicaSetView {
     if (this.role === "SECONDARY") this.runForElection(me, now, reachable >= this.majority);
   }
 
+  /** Steps down once this primary has been without a majority for the election timeout. */
   private checkMajority(now: number, hasMajority: boolean): void {
     this.isolatedSince = hasMajority ? undefined : (this.isolatedSince ?? now);
     if (this.isolatedSince === undefined || now < this.isolatedSince + this.timeout) return;
@@ -172,6 +178,7 @@ export class ReplicaSetView {
       this.withoutPrimary = undefined;
     } else if (now >= candidacy.at + RETRY_MS) {
       this.candidacy = undefined;
+      // The election failed. The next attempt starts after this member's stagger delay.
       this.frozenUntil = now;
     }
   }

@@ -18,11 +18,15 @@ import { isDocument, type MongoDocument } from "./values.js";
 
 /** A message between members: the sender's state, or the primary's oplog entries. */
 interface MemberMessage {
+  /** The sender's name. */
   readonly host: string;
+  /** The name by which the sender knows the recipient. */
   readonly to: string;
+  /** The sender's heartbeat. */
   readonly news?: MongoHeartbeat;
   /** The id of the sender's last change. */
   readonly last?: string;
+  /** The oplog position of the first entry in `changes`. */
   readonly from?: number;
   readonly changes?: readonly MongoChange[];
 }
@@ -99,7 +103,7 @@ export class MongoServer implements PeerHandler {
     this.onChange();
   }
 
-  /** Applies changes. Throws MongoError if this server is not the primary. */
+  /** Appends changes to the oplog, and sends them to the connected members. */
   write(changes: readonly Omit<MongoChange, "id">[]): void {
     if (changes.length === 0) return;
     const from = this.store.length;
@@ -110,7 +114,7 @@ export class MongoServer implements PeerHandler {
       this.links.send(to, { host: this.view.host, to, from, changes: all } satisfies MemberMessage);
   }
 
-  /** Handles a client's command. */
+  /** Handles a client's command. Returns false if the message is not a command. */
   serve(message: unknown, send: SendValue): boolean {
     const { db, command } = (message ?? {}) as Partial<MongoRequest>;
     if (typeof db !== "string" || !isDocument(command)) return false;
@@ -130,6 +134,7 @@ export class MongoServer implements PeerHandler {
   }
 
   private run(db: string, command: MongoDocument): MongoDocument | Promise<MongoDocument> {
+    // A command's first key is its name.
     const [[name, target] = [""]] = Object.entries(command);
     const call: MongoCall = { server: this, db, target, command };
     if (Object.hasOwn(SET_COMMANDS, name)) return SET_COMMANDS[name](call);
@@ -151,6 +156,10 @@ export class MongoServer implements PeerHandler {
     return { host: view.host, to, last: store.lastId, ...(heartbeat ? { news: heartbeat } : {}) };
   }
 
+  /**
+   * Handles another member's oplog entries or heartbeat. Returns the sender's name, or undefined if the message is
+   * rejected.
+   */
   onMessage(message: unknown): string | undefined {
     const { view, store, links } = this;
     if (!isMessage(message)) return undefined;
@@ -161,6 +170,7 @@ export class MongoServer implements PeerHandler {
       else links.send(host, this.stateFor(host));
       return host;
     }
+    // Reject a heartbeat from another replica set, or one that is addressed to another member.
     if (!heartbeat || heartbeat.config._id !== this.set || (view.config && view.host !== to && view.me))
       return undefined;
     view.onHeartbeat(heartbeat, to, this.process.now());
@@ -180,13 +190,17 @@ export class MongoServer implements PeerHandler {
     this.view.onDisconnect(host, this.process.now());
   }
 
-  /** Reacts to a possible change in the replica set view. */
+  /**
+   * Re-evaluates this member's role, dials missing members, broadcasts and saves changed state, and schedules the next
+   * evaluation.
+   */
   onChange(): void {
     const { view, links, process, store } = this;
     if (this.isClosed || !view.config) return;
     view.evaluate(process.now(), store.length);
     for (const { host } of view.members)
       if (view.me && host !== view.host && !view.connected.has(host)) links.dial(...splitHost(host), host);
+    // Use position 0, so that a write alone causes no broadcast.
     const heartbeat = JSON.stringify({ ...view.heartbeat(0) });
     if (heartbeat !== this.lastBroadcast) {
       this.lastBroadcast = heartbeat;

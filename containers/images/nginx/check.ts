@@ -4,7 +4,7 @@ import { DIRECTIVES } from "./directives.js";
 
 interface DirectiveRule {
   readonly blocks: ReadonlySet<string>;
-  /** The argument syntax, as a key in DIRECTIVES. */
+  /** The allowed arguments: `12` is one or two, `1+` at least one, `flag` is `on` or `off`, and `{` adds a block. */
   readonly syntax: string;
 }
 
@@ -24,8 +24,9 @@ function validateDirective({ name, args, block }: NginxDirective, context: strin
   const rule = candidates.find(({ blocks }) => blocks.has(context));
   if (!rule) return `"${name}" directive is not allowed here`;
   const syntax = rule.syntax.replace("{", "");
-  if (syntax === rule.syntax && block) return `directive "${name}" is not terminated by ";"`;
-  if (syntax !== rule.syntax && !block) return `directive "${name}" has no opening "{"`;
+  const takesBlock = rule.syntax.includes("{");
+  if (!takesBlock && block) return `directive "${name}" is not terminated by ";"`;
+  if (takesBlock && !block) return `directive "${name}" has no opening "{"`;
   let hasValidArgCount: boolean;
   if (syntax === "flag") hasValidArgCount = args.length === 1;
   else if (syntax.endsWith("+")) hasValidArgCount = args.length >= Number.parseInt(syntax, 10);

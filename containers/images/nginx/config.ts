@@ -19,7 +19,11 @@ interface NginxToken {
   readonly line: number;
 }
 
+/** One unit of an unquoted word: a variable in braces, an escaped character or an ordinary character. */
 const CHARACTER = /\$\{\w+\}|\\[\s\S]|[^\s{};\\]/.source;
+/**
+ * Matches whitespace or a comment, or captures a double-quoted string, a single-quoted string, punctuation or a word.
+ */
 const TOKEN = new RegExp(
   `\\s+|#[^\\n]*|"((?:[^"\\\\]|\\\\[\\s\\S])*)"|'((?:[^'\\\\]|\\\\[\\s\\S])*)'|([{};])|((?:${CHARACTER})+)`,
   "gy",
@@ -35,7 +39,7 @@ function* tokenize(text: string): Generator<NginxToken> {
   }
 }
 
-/** The maximum depth of nested includes. */
+/** The maximum depth of nested includes or blocks. */
 const MAX_DEPTH = 20;
 
 /** Expands a glob. `*` is supported only in the last path component. */
@@ -65,6 +69,7 @@ export function readConfig(files: ProcessFiles, path: string, depth = 0): readon
     text = Buffer.from(files.read(path)).toString();
   } catch (error) {
     if (!(error instanceof SystemError)) throw error;
+    // The numbers are the errno values of ENOENT and EACCES.
     throw new NginxConfigError(`open() "${path}" failed (${error.code === "ENOENT" ? "2" : "13"}: ${error.message})`);
   }
   const tokens = [...tokenize(text)];

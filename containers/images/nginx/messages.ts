@@ -52,7 +52,8 @@ export function accessLine(
   size: number,
 ): string {
   const timestamp = new Date(now).toUTCString();
-  return `${client} - - [${timestamp.slice(5, 16).replaceAll(" ", "/")}:${timestamp.slice(17, 25)} +0000] "${method} ${target} HTTP/${version}" ${status} ${size}`;
+  const [, day, month, year, time] = timestamp.split(" ");
+  return `${client} - - [${day}/${month}/${year}:${time} +0000] "${method} ${target} HTTP/${version}" ${status} ${size}`;
 }
 
 /** The template of the HTML pages that ship with nginx. */

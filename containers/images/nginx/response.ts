@@ -1,3 +1,8 @@
+/**
+ * Builds nginx's responses. `handleLocation` applies the matching location's `return`, `proxy_pass`, `try_files` or
+ * static files. `finalResponse` then adds error pages and headers. A site is a `server` block, whose own directives are
+ * the last entry of `outerDirectives`.
+ */
 import { SystemError } from "../../errors.js";
 import type { Process } from "../../program.js";
 import type { WebRequest, WebResponse } from "../web/http.js";
@@ -70,8 +75,9 @@ export function expand(
     const name = braced ?? bareName ?? "";
     if (Object.hasOwn(extraVariables, name)) return extraVariables[name];
     if (Object.hasOwn(VARIABLES, name)) return VARIABLES[name](context);
-    if (name.startsWith("arg_")) return context.request.query.get(name.slice(4)) ?? "";
-    if (name.startsWith("http_")) return String(context.request.headers[name.slice(5).replaceAll("_", "-")] ?? "");
+    if (name.startsWith("arg_")) return context.request.query.get(name.slice("arg_".length)) ?? "";
+    if (name.startsWith("http_"))
+      return String(context.request.headers[name.slice("http_".length).replaceAll("_", "-")] ?? "");
     const { site, request } = context;
     const scopes = [selectLocation(site, request.path)?.directives ?? [], site.outerDirectives.at(-1) ?? []];
     const set = scopes.flat().find((directive) => directive.name === "set" && directive.args[0] === `$${name}`);
@@ -85,7 +91,9 @@ function redirectUrl(context: NginxRequest, location: NginxLocation | undefined,
   const isOff = (name: string): boolean => effectiveDirectives(context.site, location, name)[0]?.args[0] === "off";
   if (!to.startsWith("/") || isOff("absolute_redirect")) return to;
   const isDefaultPort = context.port === (context.isSecure ? 443 : 80);
-  return `${context.isSecure ? "https" : "http"}://${hostOf(context)}${isDefaultPort || isOff("port_in_redirect") ? "" : `:${context.port}`}${to}`;
+  const scheme = context.isSecure ? "https" : "http";
+  const portSuffix = isDefaultPort || isOff("port_in_redirect") ? "" : `:${context.port}`;
+  return `${scheme}://${hostOf(context)}${portSuffix}${to}`;
 }
 
 /** Handles the `return` directive: `return 200 "text"`, `return 301 URL` or `return URL`. */
@@ -111,8 +119,9 @@ function fileReply(process: Process, path: string, type: string): NginxResponse 
   return { status: 200, headers, body: process.files.read(path) };
 }
 
-const reason = (error: SystemError): string =>
-  `(${error.code === "ENOENT" ? 2 : error.code === "ENOTDIR" ? 20 : 13}: ${error.message})`;
+const ERRNO: Readonly<Record<string, number>> = { ENOENT: 2, EACCES: 13, ENOTDIR: 20 };
+
+const reason = (error: SystemError): string => `(${ERRNO[error.code] ?? ERRNO.EACCES}: ${error.message})`;
 
 /** Serves the file or directory index for a path, or an error. */
 function serveStatic(
@@ -122,6 +131,7 @@ function serveStatic(
   type: string,
 ): NginxResponse {
   const { site, process } = context;
+  // Unlike `root`, `alias` is not inherited, and it replaces the location's prefix of the URI.
   const [alias] = effectiveDirectives({ ...site, outerDirectives: [] }, location, "alias");
   const [root] = effectiveDirectives(site, location, "root");
   const base = expand(alias?.args[0] ?? root?.args[0] ?? "/etc/nginx/html", context);
@@ -155,6 +165,10 @@ function directoryListing({ files }: Process, path: string, uri: string): NginxR
   };
 }
 
+/**
+ * Serves the first argument of `try_files` that exists. The last argument is the fallback: a URI, or a status such as
+ * `=404`.
+ */
 function tryFiles(
   context: NginxRequest,
   location: NginxLocation | undefined,
@@ -187,6 +201,7 @@ export function handleLocation(context: NginxRequest): LocationResult {
     location?.directives.find(({ name }) => name === "return");
   if (returnDirective) return { ...handleReturn(context, returnDirective, type), location };
   const pass = location?.directives.find(({ name }) => name === "proxy_pass");
+  // The status is a placeholder, because the caller proxies the request.
   if (pass) return { status: 502, location, pass };
   if (request.method !== "GET" && request.method !== "HEAD") return { status: 405, location };
   const [tries] = effectiveDirectives(site, location, "try_files");

@@ -10,6 +10,7 @@ export interface NginxLocation {
   readonly directives: readonly NginxDirective[];
 }
 
+/** A `server` block. */
 export interface NginxSite {
   /** The block's file and line, such as `/etc/nginx/conf.d/default.conf:1`. */
   readonly at: string;
@@ -17,7 +18,7 @@ export interface NginxSite {
   readonly securePorts: readonly number[];
   readonly isDefault: boolean;
   readonly names: readonly string[];
-  /** The directives outside of locations, the outermost first. */
+  /** The directives of the main, `http` and `server` blocks, in that order. */
   readonly outerDirectives: readonly (readonly NginxDirective[])[];
   readonly locations: readonly NginxLocation[];
 }
@@ -31,6 +32,7 @@ function parseListenPort(address: string): number | undefined {
 }
 
 function parseLocation({ args, block = [], at }: NginxDirective): NginxLocation {
+  // With two arguments, the first is a modifier: `=`, `^~`, `~` or `~*`.
   const [first = "", path = first] = args;
   if (first === "~" || first === "~*") {
     try {

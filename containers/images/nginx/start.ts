@@ -19,7 +19,7 @@ const TEMPORARY = {
   ...Object.fromEntries(["proxy", "fastcgi", "uwsgi", "scgi"].map((of) => [`${of}_temp_path`, `${of}_temp`])),
 };
 const CACHE = "/var/cache/nginx";
-const NUMBERS: Readonly<Record<string, number>> = { ENOENT: 2, EACCES: 13, ENOTDIR: 20, EROFS: 30 };
+const NUMBERS: Readonly<Record<string, number>> = { ENOENT: 2, EIO: 5, EACCES: 13, ENOTDIR: 20, EROFS: 30 };
 
 /** Converts a failed system call to NginxConfigError. */
 function attempt(call: string, path: string, work: () => void): void {
@@ -27,7 +27,7 @@ function attempt(call: string, path: string, work: () => void): void {
     work();
   } catch (error) {
     if (!(error instanceof SystemError)) throw error;
-    throw new NginxConfigError(`${call}() "${path}" failed (${NUMBERS[error.code] ?? 5}: ${error.message})`);
+    throw new NginxConfigError(`${call}() "${path}" failed (${NUMBERS[error.code] ?? NUMBERS.EIO}: ${error.message})`);
   }
 }
 

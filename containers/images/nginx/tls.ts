@@ -14,7 +14,7 @@ const NOT_OPENED: Readonly<Record<string, readonly [number: string, fault: strin
   EACCES: ["8000000D", "error:10080002:BIO routines::system lib"],
 };
 
-/** The end of OpenSSL's message. */
+/** The text that OpenSSL appends to a message, by the reason after the message's last `::`. */
 const EXPECTED: Readonly<Record<string, string>> = {
   "no start line": ":Expecting: TRUSTED CERTIFICATE",
   unsupported: ":No supported data to decode. Input type: PEM",

@@ -166,6 +166,7 @@ function classifyUpstreamError(error: unknown): Pick<LocationResult, "status" | 
   if (cause instanceof OperationTimeoutError || (cause instanceof SystemError && cause.code === "ETIMEDOUT"))
     return { status: 504, fault: "upstream timed out (110: Connection timed out) while connecting to upstream" };
   if (error instanceof Unreachable || error instanceof NameError) {
+    // 111 is ECONNREFUSED, and 113 is EHOSTUNREACH.
     const number = (cause as SystemError).code === "ECONNREFUSED" ? 111 : 113;
     return {
       status: 502,
@@ -192,10 +193,13 @@ export async function proxyRequest(
   if (typeof group === "string") return { status: 502, location, fault: group };
   const from = location?.kind === "regex" ? "" : (location?.path ?? "");
   const rest = request.target.startsWith(from) ? request.target.slice(from.length) : request.target;
-  const uri = target.uri === "" ? request.target : isFixed ? target.uri + rest : target.uri;
+  // A path in `proxy_pass` replaces the location's prefix or, if the URL has variables, the whole request URI.
+  let uri = request.target;
+  if (target.uri !== "") uri = isFixed ? target.uri + rest : target.uri;
   const headers = headersFor(context, location, target.host);
   const version = effectiveDirectives(site, location, "proxy_http_version")[0]?.args[0] ?? "1.0";
   let failure: LocationResult | undefined;
+  // Try each server at most once, in round-robin order.
   for (const _ of group.servers) {
     const { address, port } = group.servers[group.nextIndex++ % group.servers.length] as NetworkAddress;
     const url = new URL(`${target.scheme}://${address.includes(":") ? `[${address}]` : address}:${port}${uri}`);

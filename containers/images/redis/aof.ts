@@ -56,6 +56,7 @@ export class AppendOnlyFile {
     if (files.kind(index) !== "file") return undefined;
     const text = Buffer.from(files.read(index)).toString("latin1");
     if (!this.place.folder) return text;
+    // The manifest lists the base file as `file NAME seq N type b`.
     this.sequence = Number(/ seq (\d+) type b/.exec(text)?.[1] ?? 1);
     const parts = this.dataPaths().filter((path) => files.kind(path) === "file");
     return parts.map((path) => Buffer.from(files.read(path)).toString("latin1")).join("");

@@ -12,6 +12,7 @@ const logLine = (process: Process, level: string, text: string): Promise<void> =
 
 export const run: Program = async (process) => {
   const { env } = process;
+  // Returns the flag with its values, or nothing if a value is missing or empty.
   const option = (name: string, ...values: readonly (string | undefined)[]): readonly string[] =>
     values.every((value) => value) ? [name, ...(values as readonly string[])] : [];
   if (!env.get("REDIS_PASSWORD") && env.get("ALLOW_EMPTY_PASSWORD") !== "yes") {

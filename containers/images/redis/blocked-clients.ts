@@ -50,7 +50,10 @@ export class BlockedClients {
     });
   }
 
-  /** Retries all blocked clients, oldest first. */
+  /**
+   * Retries all blocked clients, oldest first. A retry can itself change data and call this again, which causes another
+   * pass.
+   */
   retryAll(): void {
     this.isChanged = true;
     if (this.isRetrying || this.waiters.size === 0) return;

@@ -11,6 +11,7 @@ import { type RedisOptions, readOptions } from "./options.js";
 import { RedisError, type RedisReply, splitCommandLine } from "./protocol.js";
 import { isUnsimulated } from "./unsimulated.js";
 
+/** Converts text to a binary string, with one character for each UTF-8 byte. */
 const toBinary = (text: string): string => Buffer.from(text).toString("latin1");
 
 /** Whether the reply is a multi-line report, which is printed unquoted. */
@@ -61,7 +62,7 @@ class RedisConsole {
       const reply = await this.sendCommand(words);
       await this.show(words, reply);
       if ((reply instanceof RedisError && options.isStrict) || isUnsimulated(reply)) code = 1;
-      // after this command, redis-cli only prints messages
+      // After SUBSCRIBE or PSUBSCRIBE, print published messages until the connection ends.
       if (/^p?subscribe$/i.test(words[0])) for (;;) await this.show(words, await client.next());
     }
     return code;
@@ -135,6 +136,7 @@ export const redisCli =
     try {
       if (options.isScan) return await scanKeys(process, client, options.pattern ?? "*");
       const words = options.command.map(toBinary);
+      // With `-x`, standard input is the last argument.
       if (options.isLastRead) words.push((await readAll(process, process.stdin)).toString("latin1"));
       if (words.length > 0) return await redisConsole.run(words);
       if (input?.terminal) {

@@ -56,7 +56,7 @@ export class ReplicationLink {
     }
   }
 
-  /** Connects to the master and replicates until the connection ends. Returns whether it was established. */
+  /** Connects to the master and replicates until the connection ends. Returns whether the initial sync completed. */
   private async connectOnce(master: MasterAddress): Promise<boolean> {
     const { process, log } = this.server;
     this.state = "connecting";
@@ -88,6 +88,10 @@ export class ReplicationLink {
     return wasThere;
   }
 
+  /**
+   * Performs the handshake (PING, AUTH, REPLCONF and PSYNC), synchronizes, and then applies the master's commands until
+   * the link is lost.
+   */
   private async replicate({ input, output }: ClientConnection): Promise<never> {
     const { config, log, stream, process } = this.server;
     const reader = new RedisReader();

@@ -91,15 +91,17 @@ export function readOptions(args: readonly string[], env: ReadonlyMap<string, st
     ...(password ? { password, isSilent: true } : {}),
   };
   let i = 1;
+  // Options end at the Redis command. After `--cluster`, options and operands can be mixed.
   for (; args[i]?.startsWith("-") || (options.cluster && i < args.length); i++) {
     const word = args[i];
     if (Object.hasOwn(FLAGS, word)) options = { ...options, ...FLAGS[word] };
     else if (Object.hasOwn(WITH_VALUE, word) && i + 1 < args.length)
       options = { ...options, ...WITH_VALUE[word](args[++i]) };
     else if (word === CLUSTER || !word.startsWith("-")) {
+      // Consume all operands up to the next option.
       const next = args.findIndex((candidate, at) => at > i && candidate.startsWith("-"));
       const words = args.slice(word === CLUSTER ? i + 1 : i, next < 0 ? args.length : next);
-      // addresses can follow other options
+      // The addresses may follow other options, so accept more operands until the subcommand has at least one.
       if ((options.cluster?.length ?? 0) < 2) options = { ...options, cluster: [...(options.cluster ?? []), ...words] };
       i += words.length - (word === CLUSTER ? 0 : 1);
     } else if (CLUSTER_FLAGS.has(word)) clusterOptions.set(word.slice(CLUSTER.length + 1), "");

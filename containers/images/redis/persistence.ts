@@ -1,4 +1,7 @@
-/** The files of a server: snapshots, and the append-only file. */
+/**
+ * Saves and loads a Redis server's data, as RDB snapshots and as an append-only file (AOF). In log calls, `*` is a
+ * notice, `#` a warning, and "C" the role letter of a child process.
+ */
 import { SystemError } from "../../errors.js";
 import type { Process } from "../../program.js";
 import { replaceFile } from "../write.js";
@@ -21,10 +24,12 @@ export class RedisDisk {
   isSaving = false;
   /** False from a failed background save until the next successful save. */
   lastSaveSucceeded = true;
-  /** Why the last write to the AOF failed. */
+  /** The error message of the last write to the AOF, if it failed. */
   aofError: string | undefined;
   private nextRetryAt = 0;
+  /** The server's change count at the last checkpoint. */
   private checkpointedChanges = 0;
+  /** The server's change count at the last save. */
   private savedChanges = 0;
   private timer: { readonly at: number; readonly stop: () => void } | undefined;
   readonly aof: AppendOnlyFile;
@@ -46,7 +51,7 @@ export class RedisDisk {
     return this.server.config.get("dbfilename");
   }
 
-  /** Serializes all data in RDB format. */
+  /** Serializes all data in RDB format. `isBase` marks it as the base of an AOF. */
   snapshot(isBase = false): string {
     const { databases, stream, process, version, link } = this.server;
     const position = { "repl-stream-db": "0", "repl-id": stream.id, "repl-offset": String(stream.offset) };
@@ -75,11 +80,11 @@ export class RedisDisk {
         loaded++;
       }
     });
-    const { auxFields: facts } = found;
-    log("*", `Loading RDB produced by version ${facts.get("redis-ver")}`);
-    log("*", `RDB age ${Math.max(0, Math.floor(process.now() / 1000) - Number(facts.get("ctime")))} seconds`);
-    log("*", `RDB memory usage when created ${(Number(facts.get("used-mem")) / 1024 ** 2).toFixed(2)} Mb`);
-    if (facts.get("aof-base") === "1") log("*", "RDB is base AOF");
+    const { auxFields } = found;
+    log("*", `Loading RDB produced by version ${auxFields.get("redis-ver")}`);
+    log("*", `RDB age ${Math.max(0, Math.floor(process.now() / 1000) - Number(auxFields.get("ctime")))} seconds`);
+    log("*", `RDB memory usage when created ${(Number(auxFields.get("used-mem")) / 1024 ** 2).toFixed(2)} Mb`);
+    if (auxFields.get("aof-base") === "1") log("*", "RDB is base AOF");
     log("*", `Done loading RDB, keys loaded: ${loaded}, keys expired: ${expired}.`);
     return found;
   }
@@ -90,9 +95,9 @@ export class RedisDisk {
     try {
       if (config.get("appendonly") === "yes") this.loadAof();
       else if (process.files.kind(this.path) === "file") {
-        const { auxFields: facts } = this.loadSnapshot(Buffer.from(process.files.read(this.path)).toString("latin1"));
-        const id = facts.get("repl-id");
-        const offset = Number(facts.get("repl-offset"));
+        const { auxFields } = this.loadSnapshot(Buffer.from(process.files.read(this.path)).toString("latin1"));
+        const id = auxFields.get("repl-id");
+        const offset = Number(auxFields.get("repl-offset"));
         if (id !== undefined) stream.adopt(id, offset);
         if (id !== undefined && !this.server.link.master) stream.rotateId();
         log("*", "DB loaded from disk: 0.000 seconds");
@@ -119,6 +124,7 @@ export class RedisDisk {
       this.startAof(" on server start");
       return;
     }
+    // The AOF may start with an RDB snapshot, which the commands follow.
     const end = found.startsWith("REDIS") ? this.loadSnapshot(found).end : 0;
     const reader = new RedisReader();
     for (const words of reader.push(Buffer.from(found.slice(end), "latin1")))
@@ -166,8 +172,8 @@ export class RedisDisk {
     if (this.aofError) throw new RedisError(`MISCONF Errors writing to the AOF file: ${this.aofError}`);
     if (this.lastSaveSucceeded || config.get("save") === "" || config.get("stop-writes-on-bgsave-error") === "no")
       return;
-    // The real image declares /data as a VOLUME, which stays writable under readOnlyRootFilesystem. mockube has no such
-    // volumes, so a real server would not have failed.
+    // Ignore a failure caused by readOnlyRootFilesystem. The real image declares /data as a VOLUME, which would stay
+    // writable, but mockube does not create such volumes.
     const dataMount = process.files.mounts().findLast(({ path }) => path === "/" || path === process.files.folder);
     if (process.files.folder === "/data" && dataMount?.path === "/" && dataMount.readOnly) return;
     const isRetryDue = this.nextSave !== undefined && process.now() >= Math.max(this.nextSave.at, this.nextRetryAt);
@@ -184,6 +190,7 @@ export class RedisDisk {
 
   /** The next `save` rule that will trigger a snapshot, and when. Source: serverCron. */
   private get nextSave(): { readonly at: number; readonly rule: string } | undefined {
+    // The `save` setting is a list of pairs of seconds and changes, such as "3600 1 300 100".
     const numbers = this.server.config.get("save").split(" ").filter(Boolean).map(Number);
     const rules = Array.from({ length: Math.floor(numbers.length / 2) }, (_, i) => ({
       seconds: numbers[2 * i],

@@ -38,6 +38,7 @@ interface ReplyItem {
   readonly value: RedisReply;
   /** The item is an array with this many values. */
   readonly count?: number;
+  /** The offset after the item. */
   readonly end: number;
 }
 
@@ -69,6 +70,10 @@ export function splitCommandLine(line: string): string[] | undefined {
   return words;
 }
 
+/**
+ * An incremental parser. It reads one item at a time, either a scalar or an array's header, and assembles arrays on a
+ * stack.
+ */
 export class RedisReader {
   private chunks: string[] = [];
   private bufferedLength = 0;
@@ -76,6 +81,7 @@ export class RedisReader {
   private neededLength = 0;
   /** The arrays that are not complete yet, the inner ones last. */
   private readonly openArrays: { readonly values: RedisReply[]; left: number }[] = [];
+  /** The number of bytes already parsed into the current top-level value. */
   private size = 0;
   /** Values that `next` has not returned yet. */
   readonly pendingReplies: RedisReply[] = [];
@@ -135,6 +141,7 @@ export class RedisReader {
     return completed;
   }
 
+  /** Parses the item at offset `from`. Returns undefined if more input is needed. */
   private item(text: string, from: number): ReplyItem | undefined {
     const stop = text.indexOf("\n", from);
     if (stop < 0) {
@@ -158,12 +165,14 @@ export class RedisReader {
       case "$": {
         const length = parseLength(rest, MAX_MESSAGE_LENGTH, "bulk");
         if (length < 0) return { value: null, end };
+        // The string is followed by two bytes of CRLF.
         this.neededLength = end + length + 2;
         return text.length < this.neededLength
           ? undefined
           : { value: text.slice(end, end + length), end: end + length + 2 };
       }
       default: {
+        // A line without a type prefix is an inline command, as typed into telnet.
         const words = splitCommandLine(line);
         if (!words) throw new RedisError("ERR Protocol error: unbalanced quotes in request");
         return { value: words, end };

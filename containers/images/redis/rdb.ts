@@ -3,11 +3,13 @@ import { Hash, type RedisData, type RedisEntry, Scores } from "./keyspace.js";
 
 /** Every Redis since version 5 reads this format. */
 const MAGIC = "REDIS0009";
+// The opcodes that can stand in place of a record's value type.
 const AUX = 0xfa;
 const RESIZE = 0xfb;
 const EXPIRES = 0xfc;
 const SELECT = 0xfe;
 const END = 0xff;
+/** The value types. `scores` is a sorted set. */
 const TYPES = { string: 0, list: 1, set: 2, hash: 4, scores: 5 } as const;
 
 /** The auxiliary fields of an RDB file. */
@@ -19,6 +21,9 @@ const packed = (size: number, write: (buffer: Buffer) => void): string => {
   return buffer.toString("latin1");
 };
 
+/**
+ * Encodes a length. The top two bits of the first byte select its size: 00 for 6 bits, 01 for 14 bits, 10 for 32 bits.
+ */
 function length(count: number): string {
   if (count < 64) return String.fromCharCode(count);
   if (count < 16_384) return String.fromCharCode(0x40 | (count >> 8), count & 0xff);
@@ -52,7 +57,7 @@ export function write(databases: readonly ReadonlyMap<string, RedisEntry>[], aux
       parts.push(code(type), text(key), content);
     }
   }
-  // 0 means no checksum
+  // An 8-byte checksum of zero disables verification.
   return `${parts.join("")}${code(END)}${"\0".repeat(8)}`;
 }
 
@@ -128,14 +133,18 @@ export function parseRdb(
   for (let type = reader.byte(); type !== END; type = reader.byte()) {
     if (type === AUX) auxFields.set(reader.text(), reader.text());
     else if (type === SELECT) db = reader.length();
-    else if (type === RESIZE) [reader.length(), reader.length()];
-    else if (type === EXPIRES) until = reader.moment();
+    else if (type === RESIZE) {
+      // Skip the counts of keys and of expiring keys.
+      reader.length();
+      reader.length();
+    } else if (type === EXPIRES) until = reader.moment();
     else {
       const key = reader.text();
       put({ db, key, data: reader.data(type), ...(until === undefined ? {} : { until }) });
       until = undefined;
     }
   }
+  // Skip the checksum.
   reader.take(8);
   return { auxFields, end: reader.at };
 }

@@ -63,7 +63,10 @@ export class RedisReplicas {
     const { stream, log, disk } = this.server;
     if (!stream.hasBacklog) {
       stream.rotateId();
-      [stream.formerId, stream.formerEnd, stream.hasBacklog] = ["0".repeat(40), -1, true];
+      // A new backlog has no previous replication ID.
+      stream.formerId = "0".repeat(40);
+      stream.formerEnd = -1;
+      stream.hasBacklog = true;
       log("*", `Replication backlog created, my new replication IDs are '${stream.id}' and '${stream.formerId}'`);
     }
     stream.reselect();

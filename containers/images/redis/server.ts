@@ -83,6 +83,7 @@ export class RedisServer {
     readonly version: string,
   ) {
     this.startedAt = process.now();
+    // The log shows the role as S for a replica and M for a master.
     this.log = createLogger(process, () => (this.link.master ? "S" : "M"));
     this.databases = Array.from(
       { length: Math.min(1024, Number(config.get("databases")) || 16) },
@@ -95,6 +96,7 @@ export class RedisServer {
     this.loader.isMaster = true;
   }
 
+  /** Whether the server's version is at least `major.minor`. */
   isSince = (major: number, minor = 0): boolean => {
     const [ours, second] = this.version.split(".").map(Number);
     return ours > major || (ours === major && second >= minor);
@@ -151,6 +153,7 @@ export class RedisServer {
     session.lastCommand = name.toLowerCase();
     if (args.length < command.min || args.length > command.max)
       throw new RedisError(`ERR wrong number of arguments for '${name.toLowerCase()}' command`);
+    // "open" commands need no authentication.
     if (
       command.kind !== "open" &&
       !session.isMaster &&
@@ -191,7 +194,7 @@ export class RedisServer {
     const before = this.changes;
     const reply = run(call, ...words.slice(1));
     if (this.changes === before) return reply;
-    // commands from the master are passed on unchanged
+    // The replication link propagates the master's commands itself, unchanged.
     if (!session.isMaster) this.propagate(this.stream.encodeCommand(session.db, call.propagateAs ?? words));
     this.blockedClients.retryAll();
     // Do not acknowledge a change that has not reached the AOF.

@@ -8,6 +8,7 @@ const WIDTH = 76;
 export const base64: Program = async (process) => {
   const options = readOptions(process.args, "d,decode i,ignore-garbage w,wrap:");
   const width = Number(options.value("w") ?? WIDTH);
+  // Matches a full line only if more text follows, so that the last line is left for the end.
   const fullLinePattern = new RegExp(`.{${Math.max(width, 1)}}(?=.)`, "g");
   let code = 0;
   const failed = await eachInput(process, options.rest.slice(0, 1), async (input) => {
@@ -26,6 +27,7 @@ export const base64: Program = async (process) => {
         text = text.slice(alignedLength);
         continue;
       }
+      // Encode in groups of three bytes, and keep the remainder for the next chunk.
       const data = Buffer.concat([leftover, bytes]);
       const alignedLength = data.length - (data.length % 3);
       leftover = data.subarray(alignedLength);

@@ -16,6 +16,7 @@ export function formatColumns(
   { width, isByRow, isGnu }: ColumnsOptions,
 ): string {
   const widest = Math.max(0, ...lengths) + GAP;
+  // Returns the indexes of the texts in each row.
   const split = (rows: number, columnCount: number): readonly (readonly number[])[] =>
     Array.from({ length: rows }, (_, row) =>
       Array.from({ length: columnCount }, (_, column) =>
@@ -29,6 +30,7 @@ export function formatColumns(
   const max = Math.max(1, Math.floor(width / widest));
   let rows = Math.ceil(texts.length / max);
   let lines = split(rows, max);
+  // Starting from the equal-width layout, GNU takes the fewest rows that fit. The last column needs no gap.
   for (let rowCount = 1; isGnu && rowCount < rows; rowCount++) {
     const candidate = split(rowCount, Math.ceil(texts.length / rowCount));
     if (widthsOf(candidate).reduce((sum, columnWidth) => sum + columnWidth, -GAP) >= width) continue;
@@ -36,10 +38,12 @@ export function formatColumns(
     rows = rowCount;
   }
   const widths = widthsOf(lines);
-  return lines
-    .map(
-      (line) =>
-        `${line.map((i, column) => texts[i] + (column < line.length - 1 ? " ".repeat(widths[column] - lengths[i]) : "")).join("")}\n`,
-    )
-    .join("");
+  const formatLine = (line: readonly number[]): string =>
+    line
+      .map((i, column) => {
+        const isLast = column === line.length - 1;
+        return isLast ? texts[i] : texts[i] + " ".repeat(widths[column] - lengths[i]);
+      })
+      .join("");
+  return lines.map((line) => `${formatLine(line)}\n`).join("");
 }

@@ -7,6 +7,7 @@ const SURROGATE_BASE = 0xdc00;
 const strict = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 const loose = new TextDecoder("utf-8", { ignoreBOM: true });
 
+/** Returns the length of the UTF-8 sequence that starts with this byte, or 0 if no sequence can. */
 function sequenceLength(leadByte: number): number {
   if (leadByte < 0x80) return 1;
   if (leadByte < 0xc2) return 0;
@@ -42,6 +43,8 @@ export function decode(bytes: Uint8Array): string {
 
 export function encode(text: string): Uint8Array {
   if (text.isWellFormed()) return Buffer.from(text);
+  // Split at the escaped bytes, which become the odd parts. The lookbehind excludes the second half of a surrogate
+  // pair.
   const parts = text.split(/([\udc80-\udcff])(?<![\ud800-\udbff]\1)/);
   return Buffer.concat(
     parts.map((part, i) => (i % 2 === 1 ? Buffer.of(part.charCodeAt(0) - SURROGATE_BASE) : Buffer.from(part))),

@@ -14,6 +14,10 @@ const SIMPLE: Readonly<Record<string, string>> = {
   "\\": "\\",
 };
 
+/**
+ * Matches an escape, and captures the digits of `\x`, `\u`, `\U` or an octal escape, or else the character. `\c` has no
+ * group, and consumes the rest of the text.
+ */
 const SEQUENCE = /\\(?:x([0-9A-Fa-f]{1,2})|u([0-9A-Fa-f]{1,4})|U([0-9A-Fa-f]{1,8})|(0?[0-7]{1,3})|c(?:.*)|(.))/gs;
 
 /**
@@ -30,7 +34,8 @@ export function expandEscapes(
   const isBash = dialect === "bash";
   const result = text.replace(SEQUENCE, (match: string, ...groups: (string | undefined)[]) => {
     const [hex, short, long, octal, char] = groups;
-    if (isStopped || (hex && dialect === "dash")) return isStopped ? "" : match;
+    if (isStopped) return "";
+    if (hex && dialect === "dash") return match;
     if (hex) return byteText(Number.parseInt(hex, 16));
     if (short || long) {
       const code = Number.parseInt(short || (long as string), 16);
@@ -44,6 +49,7 @@ export function expandEscapes(
         ? byteText(Number.parseInt(octal, 8) & 0xff)
         : byteText(Number.parseInt(octal.slice(0, 3), 8)) + octal.slice(3);
     }
+    // No group matched, so this is `\c`.
     if (char === undefined) {
       if (where === "quotes") return decodeControlEscape(match);
       isStopped = true;
@@ -55,6 +61,6 @@ export function expandEscapes(
   return { text: mergeEscapedBytes(result), isStopped };
 }
 
-/** Decodes a control-character escape, such as `\cA` in `$'…'`. */
+/** Decodes a leading `\cA` in `$'…'` to the control character with the letter's low five bits, and expands the rest. */
 const decodeControlEscape = (all: string): string =>
   all.length < 3 ? all : String.fromCharCode(all.charCodeAt(2) & 31) + expandEscapes(all.slice(3), "quotes").text;

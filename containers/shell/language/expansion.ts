@@ -81,6 +81,10 @@ export function resolveSubscript(shell: Shell, name: string, index: string): str
   return number < 0n ? resolveIndex(shell, name, number) : String(number);
 }
 
+/**
+ * Expands a word's parts into `collector`. `isInsideParameter` is set for the word in `${x:-word}`, whose unquoted
+ * literal text is also split into fields.
+ */
 function* expandParts(
   shell: Shell,
   parts: readonly WordPart[],
@@ -126,6 +130,7 @@ function* addParameter(shell: Shell, parameter: Parameter, collector: FieldColle
     else collector.split(value);
     return;
   }
+  // `"$*"` is one field, joined with the first character of IFS.
   if (isQuoted && isStar(parameter)) return collector.add(value.join((shell.get("IFS") ?? " ").slice(0, 1)), true);
   for (const [i, element] of value.entries()) {
     if (i > 0) collector.endField();
@@ -142,6 +147,7 @@ function expandTilde(shell: Shell, parts: readonly WordPart[], isAssigned: boole
   const result: WordPart[] = [];
   let from = 0;
   for (const match of first.text.matchAll(pattern)) {
+    // Do not expand if the user name continues in the next part, as in `~$user`.
     const isCompletePrefix = match.index + match[0].length < first.text.length || rest.length === 0;
     const home = isCompletePrefix ? lookUpHome(shell, match[2]) : undefined;
     if (home === undefined) continue;
@@ -157,5 +163,6 @@ function expandTilde(shell: Shell, parts: readonly WordPart[], isAssigned: boole
 function lookUpHome(shell: Shell, user: string): string | undefined {
   if (user === "") return shell.get("HOME");
   if (user === "+" || user === "-") return shell.get(user === "+" ? "PWD" : "OLDPWD");
+  // Field 5 of /etc/passwd is the home directory.
   return readUsers(shell.process.files).find(({ name }) => name === user)?.fields[5];
 }

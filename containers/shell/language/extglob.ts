@@ -50,7 +50,9 @@ function parseAlternatives(text: string, from: number, isInner: boolean): Patter
   return isInner && index >= text.length ? undefined : { choices, end: index };
 }
 
-/** Matches from a set of positions at once, which avoids backtracking. */
+/**
+ * Matches without backtracking. Each step maps the set of offsets where a node may start to the set where it can end.
+ */
 class GroupSearch {
   private steps = 0;
 
@@ -75,6 +77,7 @@ class GroupSearch {
         const code = this.text.codePointAt(index);
         const char = code === undefined ? undefined : String.fromCodePoint(code);
         const { unit } = node;
+        // A unit is a literal character, a test for a bracket expression, or absent for `?`.
         if (char !== undefined && (typeof unit === "string" ? unit === char : !unit || unit(char)))
           positions.add(index + char.length);
       }
@@ -95,6 +98,7 @@ class GroupSearch {
           return [...this.allFrom(index)].filter((end) => !taken.has(end));
         }),
       );
+    // For `+` and `*`, repeat the group until it reaches no new position.
     const found = once(from);
     for (let frontier: MatchPositions = found; frontier.size > 0; ) {
       frontier = new Set([...once(frontier)].filter((at) => !found.has(at)));

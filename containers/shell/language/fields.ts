@@ -25,7 +25,10 @@ export class FieldSplitter implements FieldCollector {
   private text = "";
   /** Whether a field has been started. It may still be empty, as for `""`. */
   private hasField = false;
-  /** Whitespace has just ended a field, so a following separator does not start another. */
+  /**
+   * Whitespace has just ended a field. A following non-whitespace separator belongs to the same delimiter, as in `a ,
+   * b`.
+   */
   private isInGap = false;
   private size = 0;
 
@@ -50,6 +53,7 @@ export class FieldSplitter implements FieldCollector {
         }
       } else if (this.isInGap) this.isInGap = false;
       else {
+        // A non-whitespace separator ends a field even if it is empty.
         this.hasField = true;
         this.endField();
       }

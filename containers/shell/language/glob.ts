@@ -14,6 +14,7 @@ export const isGlob = (shell: Shell, text: string): boolean =>
 export function expandGlob(shell: Shell, pattern: string): string[] {
   const { files } = shell.process;
   let paths = [pattern.startsWith("/") ? "/" : ""];
+  // Keep an empty last component, so that a trailing slash matches only folders.
   const components = pattern.split("/").filter((component, i, all) => component !== "" || i === all.length - 1);
   for (const [i, component] of components.entries()) {
     const isLast = i === components.length - 1;

@@ -1,4 +1,7 @@
-/** Evaluates `${…}`. */
+/**
+ * Evaluates `${…}`. Operators are stored as written, such as `:-` or `##`, except for "length" (`${#x}`) and "wrong"
+ * (invalid syntax). An error's three messages or statuses are those of dash, ash and bash.
+ */
 import { forDialect } from "./dialect.js";
 import { FATAL, ShellError, unsimulatedError } from "./errors.js";
 import { expandToNumber, expandToPattern, expandToString } from "./expansion.js";
@@ -23,6 +26,7 @@ export const unsetVariableError = (name: string): ShellError =>
     [2, 2, FATAL],
   );
 
+/** Whether the parameter is a whole list: `$@`, `$*`, `${a[@]}` or `${a[*]}`. */
 const isAll = ({ name, index }: Parameter): boolean =>
   name === "@" || name === "*" || index?.plain === "@" || index?.plain === "*";
 export const isStar = ({ name, index }: Parameter): boolean => name === "*" || index?.plain === "*";
@@ -66,6 +70,7 @@ export function resolveIndex(shell: Shell, name: string, number: bigint): string
 const mapValue = (value: ParameterValue, change: (text: string) => string): ParameterValue =>
   typeof value === "string" ? change(value) : value?.map(change);
 
+/** Replaces the first match (`/`), all matches (`//`), a prefix (`/#`) or a suffix (`/%`). */
 function replacePattern(text: string, pattern: GlobPattern, replacement: string, operator: string): string {
   if (operator === "/#") {
     const end = prefixEnd(pattern, text, 0, true);
@@ -79,6 +84,7 @@ function replacePattern(text: string, pattern: GlobPattern, replacement: string,
   let from = 0;
   for (let index = 0; index < text.length; ) {
     const end = prefixEnd(pattern, text, index, true);
+    // -2 means that the pattern cannot match at any later position either.
     if (end === -2) break;
     if (end <= index) {
       index++;
@@ -92,6 +98,7 @@ function replacePattern(text: string, pattern: GlobPattern, replacement: string,
   return result + text.slice(from);
 }
 
+/** Removes the shortest matching prefix (`#`) or suffix (`%`), or the longest if the operator is doubled. */
 function trimPattern(text: string, pattern: GlobPattern, operator: string): string {
   const isLongest = operator.length === 2;
   if (operator.startsWith("#")) {
@@ -112,7 +119,9 @@ function* sliceValue(shell: Shell, parameter: Parameter, value: ParameterValue):
     parameter.name === "@" || parameter.name === "*" ? [shell.name, ...(value as readonly string[])] : value;
   const start = from < 0 ? all.length + from : from;
   if (start < 0) return typeof all === "string" ? "" : [];
-  const end = length === undefined ? Math.max(start, all.length) : length < 0 ? all.length + length : start + length;
+  let end = Math.max(start, all.length);
+  // A negative length counts from the end.
+  if (length !== undefined) end = length < 0 ? all.length + length : start + length;
   if (end < start) throw new ShellError(`${length}: substring expression < 0`);
   return all.slice(start, end);
 }
@@ -121,6 +130,9 @@ const upper = (text: string): string => text.toUpperCase();
 const lower = (text: string): string => text.toLowerCase();
 const toggleCase = (text: string): string => (text === upper(text) ? lower(text) : upper(text));
 
+/**
+ * Uppercases (`^`), lowercases (`,`) or toggles (`~`) the first character, or all of them if the operator is doubled.
+ */
 function* convertCase(shell: Shell, { operator = "", word }: Parameter, value: ParameterValue): Steps<ParameterValue> {
   const change = operator.startsWith("^") ? upper : operator.startsWith("~") ? toggleCase : lower;
   const pattern =
@@ -149,8 +161,10 @@ export function* parameterValue(
 ): Steps<{ readonly value: ParameterValue } | { readonly word: ShellWord }> {
   const { name, operator, word } = parameter;
   if (operator === "wrong") throw new ShellError(["Bad substitution", "", `\${${name}}: bad substitution`]);
+  // `${!prefix*}` lists variable names.
   if (operator === "!*")
     return { value: shell.variables.names().filter((variableName) => variableName.startsWith(name)) };
+  // `${!a[@]}` lists an array's keys, and `${!x}` is an indirect reference.
   if (operator?.startsWith("!")) {
     const variable = shell.variables.find(name);
     if (parameter.index && isAll(parameter))
@@ -159,6 +173,7 @@ export function* parameterValue(
     return yield* parameterValue(shell, resolveIndirect(shell, parameter));
   }
   const value = yield* plainValue(shell, parameter);
+  // Use a default (`-`), assign it (`=`), fail (`?`) or use an alternative (`+`). With a colon, empty counts as unset.
   if (operator !== undefined && /^:?[-=?+]$/.test(operator)) {
     const isSet = value !== undefined && !(Array.isArray(value) && value.length === 0);
     const hasValue = operator.startsWith(":")

@@ -12,6 +12,7 @@ export const tty: Program = async (process) => {
 };
 
 export const clear = printingProgram(() => "\x1b[H\x1b[J");
+/** Resets the terminal, its character set and its colours, clears the screen and shows the cursor. */
 export const reset = printingProgram(() => "\x1bc\x1b(B\x1b[m\x1b[J\x1b[?25h");
 
 export const stty: Program = async (process) => {
@@ -37,6 +38,7 @@ export const stty: Program = async (process) => {
     // Restore settings that were saved with `stty -g`.
     else if (/^-?raw:-?echo$/.test(word))
       Object.assign(terminal, { raw: word.startsWith("raw"), echo: word.endsWith(":echo") });
+    // Ignore anything else that looks like a setting, a number or a control character such as `^H`.
     else if (!/^-?[a-z]+\d?$|^\d+$|^\^?.$/.test(word) || (i === 0 && /^\d/.test(word))) {
       await process.stderr.write(`stty: invalid argument '${word}'\n`);
       return 1;

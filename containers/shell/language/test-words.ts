@@ -67,6 +67,7 @@ export function parseTestExpression(words: TestWords): TestExpression {
     const following = unquotedText(words.peek());
     if (text !== undefined && /^-[a-zA-Z]$/.test(text) && following !== "]]" && !BINARY_OPERATORS.has(following ?? ""))
       return { kind: "unary", operator: text, word: next() };
+    // A word on its own tests for a non-empty string.
     if (following === undefined || !(BINARY_OPERATORS.has(following) || following === "<" || following === ">"))
       return { kind: "unary", operator: "-n", word: left };
     words.take();

@@ -41,8 +41,10 @@ const MORE_RESERVED: ReadonlySet<string> = new Set(["[[", "function", "time"]);
 /** Words of bash's grammar that mockube lacks. */
 const UNSIMULATED: ReadonlySet<string> = new Set(["coproc", "select"]);
 const SIGNS = /&&|\|\||;;|[;&|()]/y;
+/** dash's redirections: an optional file descriptor, then the operator. */
 const REDIRECTION = /(\d+)?(<<-|<<|<&|<>|<|>>|>&|>\||>)/y;
 const BASH_SIGNS = /&&|\|\||\|&|;;&|;;|;&|[;&|()]/y;
+/** Captures a file descriptor or a `{variable}`, then the operator. `&>` and `&>>` are in a fourth group. */
 const BASH_REDIRECTION = /(?:(\d+)|\{([A-Za-z_]\w*)\})?(<<<|<<-|<<|<&|<>|<|>>|>&|>\||>)|(&>>?)/y;
 const ASH_REDIRECTION = /(\d+)?(<<-|<<|<&|<>|<|>>|>&|>\||>|&>>?)/y;
 
@@ -54,6 +56,7 @@ interface ShellLanguage {
 }
 
 export abstract class ShellLexer extends ShellScanner {
+  /** The token that `peek` has read ahead. Clearing it consumes the token. */
   protected token: ShellToken | undefined;
   /** Here-documents whose text begins on the next line. */
   protected pendingHereDocs: { readonly redirection: Redirection; readonly isIndented: boolean }[] = [];
@@ -129,6 +132,7 @@ export abstract class ShellLexer extends ShellScanner {
     const redirection = isBash ? BASH_REDIRECTION : isDash ? REDIRECTION : ASH_REDIRECTION;
     redirection.lastIndex = from;
     const match = redirection.exec(this.text);
+    // `<(` and `>(` start a process substitution, which is a word.
     const isStream = !isDash && match?.[0].length === 1 && this.text[from + 1] === "(";
     if (match && !isStream) {
       this.position += match[0].length;

@@ -37,6 +37,7 @@ export interface ShellWord {
 export interface Assignment {
   readonly name: string;
   readonly index?: ShellWord;
+  /** Whether the operator is `+=`. */
   readonly isAdded: boolean;
   readonly value: ShellWord;
   /** The elements of an array assignment, `name=(…)`. */
@@ -58,7 +59,10 @@ interface CommandBase {
   readonly line: number;
 }
 
-/** A parsed command. `text` is its source code, kept for bash's `set -x`. */
+/**
+ * A parsed command. "count" is `for ((…;…;…))`, "number" is `((…))`, and "test" is `[[ … ]]`. `text` is source code,
+ * kept for bash's `set -x`.
+ */
 export type ShellCommand = CommandBase &
   (
     | { readonly kind: "simple"; readonly assignments: readonly Assignment[]; readonly words: readonly ShellWord[] }
@@ -109,6 +113,7 @@ export interface Pipeline {
   readonly commands: readonly ShellCommand[];
 }
 
+/** Pipelines joined by `&&` and `||`. */
 export interface Chain {
   readonly first: Pipeline;
   readonly rest: readonly { readonly isAnd: boolean; readonly pipeline: Pipeline }[];

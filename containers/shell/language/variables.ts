@@ -5,6 +5,7 @@ export interface Variable {
   value?: string;
   /** The elements of an array. An indexed array uses numbers as keys. */
   items?: Map<string, string>;
+  /** Whether the array is associative (`declare -A`). */
   hasKeys?: boolean;
   isExported?: boolean;
   isReadOnly?: boolean;
@@ -123,6 +124,7 @@ export class ShellVariables {
 
   unset(name: string): void {
     if (!this.find(name)) return;
+    // Throws for a read-only variable, and invalidates the cached environment.
     this.getWritable(name);
     this.byName.delete(this.resolveReference(name));
   }

@@ -6,6 +6,8 @@ import { lookUpId, readGroups, readUsers } from "../users.js";
 
 const PASSWD = "/etc/passwd";
 const GROUP = "/etc/group";
+/** The indexes of fields in a line of /etc/passwd. */
+export const PASSWD_FIELD = { uid: 2, gid: 3, home: 5, shell: 6 };
 const MAX_ID = 60_000;
 /** The ID range of system accounts. Regular accounts start above it. */
 const SYSTEM = [100, 999] as const;
@@ -32,7 +34,7 @@ interface IdRequest {
   readonly kind: "uid" | "gid";
   readonly wanted: string | undefined;
   readonly isSystem: boolean;
-  /** Debian gives system accounts the last free number. */
+  /** Gives a system account the highest free ID instead of the lowest, as Debian does. */
   readonly isLast?: boolean;
 }
 
@@ -109,6 +111,7 @@ export const adduser: Program = (process) => {
   const gid = groupName === undefined ? undefined : lookUpId(readGroups(files), groupName);
   if (groupName !== undefined && gid === undefined) throw new CommandError(`unknown group ${groupName}`);
   assertNameUnused(readUsers(files), "user", name);
+  // A user without a given group gets a new group with the same ID, so the ID must be free in both files.
   const lists = gid === undefined ? [readUsers(files), readGroups(files)] : [readUsers(files)];
   const uid = allocateId(lists, { kind: "uid", wanted: options.value("u"), isSystem });
   if (gid === undefined) assertNameUnused(readGroups(files), "group", name);
@@ -116,7 +119,9 @@ export const adduser: Program = (process) => {
     options.value("s") ??
     (isSystem
       ? "/bin/false"
-      : process.env.get("SHELL") || readUsers(files).find(({ id }) => id === 0)?.fields[6] || "/bin/sh");
+      : process.env.get("SHELL") ||
+        readUsers(files).find(({ id }) => id === 0)?.fields[PASSWD_FIELD.shell] ||
+        "/bin/sh");
   const user = {
     name,
     uid,
@@ -170,7 +175,7 @@ export const removeLine = (process: Process, path: string, name: string): void =
 function removeGroup(process: Process, name: string): void {
   const group = readGroups(process.files).find((account) => account.name === name);
   if (!group) throw new CommandError(`unknown group ${name}`);
-  const user = readUsers(process.files).find(({ fields }) => Number(fields[3]) === group.id);
+  const user = readUsers(process.files).find(({ fields }) => Number(fields[PASSWD_FIELD.gid]) === group.id);
   if (user) throw new CommandError(`'${user.name}' still has '${name}' as their primary group!`);
   removeLine(process, GROUP, name);
 }
@@ -192,7 +197,8 @@ export const deluser: Program = async (process) => {
   const { files } = process;
   const user = readUsers(files).find((account) => account.name === name);
   if (!user) throw new CommandError(`unknown user ${name}`);
-  if (options.has("remove-home")) await process.until(process.run({ args: ["rm", "-rf", user.fields[5]] }).exited);
+  if (options.has("remove-home"))
+    await process.until(process.run({ args: ["rm", "-rf", user.fields[PASSWD_FIELD.home]] }).exited);
   removeLine(process, PASSWD, name);
   removeFromGroups(process, name);
   if (readGroups(files).some((account) => account.name === name)) removeGroup(process, name);

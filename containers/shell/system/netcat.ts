@@ -39,6 +39,7 @@ async function relay(
 ): Promise<void> {
   try {
     await exchange(process, connection, limit, () => {
+      // With -N or -q, close the sending side when standard input ends.
       if (options.has("N") || options.has("q")) connection.end();
     });
   } finally {

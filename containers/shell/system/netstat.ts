@@ -1,4 +1,4 @@
-/** Which ports are open in the pod. Source: busybox networking/netstat.c. */
+/** `netstat`: lists the pod's listening ports. Source: busybox networking/netstat.c. */
 import { notSimulatedMessage, warnOfIgnored } from "../../kernel/unsimulated.js";
 import { printingProgram } from "../complain.js";
 import { readOptions } from "../options.js";

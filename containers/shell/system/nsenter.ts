@@ -43,6 +43,7 @@ export const nsenter: Program = async (process) => {
     await printError(process, `can't open '${file}': Permission denied`);
     return 1;
   }
+  // In a path such as /rootfs/proc/1/ns/mnt, the part before /proc is where the node's disk is mounted.
   const [, root, pid] = /^(.*)\/proc\/(\w+)\/ns\/mnt$/s.exec(file ?? "") ?? [];
   if (file !== undefined && (root === undefined || !process.files.kind(`${root}/proc/${pid}`))) {
     await printError(process, `can't open '${file}': No such file or directory`);

@@ -45,6 +45,7 @@ export const pgrep: Program = async (process) => {
 
 export const pkill: Program = async (process) => {
   const [name, first = "", ...rest] = process.args;
+  // The first argument may be a signal, such as -9 or -HUP.
   const signalArg = /^-(?:\d+|[A-Z][A-Z0-9]+)$/.test(first) ? parseSignal(first.slice(1)) : undefined;
   const options = readOptions(signalArg ? [name, ...rest] : process.args, OPTIONS);
   const signal = signalArg ?? parseSignal(options.value("s") ?? "TERM");

@@ -6,6 +6,7 @@ import { parseDuration } from "./sleep.js";
 
 /** No program listens at this port, so a refused connection shows that the host exists. */
 const NO_PORT = 0;
+const ICMP_HEADER_BYTES = 8;
 /** The reported round-trip time, in milliseconds. */
 const MS = "0.050";
 
@@ -48,7 +49,9 @@ export const ping: Program = async (process) => {
     sent++;
     if (!(await isReachable(process, address))) continue;
     if (!options.has("q"))
-      await process.stdout.write(`${size + 8} bytes from ${address}: seq=${received} ttl=64 time=${MS} ms\n`);
+      await process.stdout.write(
+        `${size + ICMP_HEADER_BYTES} bytes from ${address}: seq=${received} ttl=64 time=${MS} ms\n`,
+      );
     received++;
   }
   // Like the real ping, wait for a late reply before reporting packet loss.

@@ -20,6 +20,7 @@ function formatElapsed(ms: number): string {
 }
 
 export const commandOf = ({ args, title }: ProcessInfo): string => title ?? args.join(" ");
+/** Returns a process's name without its path or a login shell's leading dash, cut to Linux's limit of 15 characters. */
 export const shortName = ({ args }: Pick<ProcessInfo, "args">): string =>
   (args[0] ?? "").replace(/^-/, "").replace(/^.*\//s, "").slice(0, 15);
 
@@ -96,6 +97,7 @@ export const ps = printingProgram((process) => {
   const pids = options.value("p")?.split(",").map(Number);
   const rows = process.machine.processes().filter(({ pid }) => pids?.includes(pid) ?? true);
   const last = selected.length - 1;
+  // Titles are always left-aligned, and the last column gets no trailing padding.
   const head = selected.map(({ title, width }, i) => pad(title, i === last ? 0 : Math.abs(width))).join(" ");
   const lines = rows.map((info) =>
     selected.map((column, i) => pad(column.text(info), i === last && column.width > 0 ? 0 : column.width)).join(" "),

@@ -9,10 +9,13 @@ import {
   allocateId,
   changeLines,
   makeHome,
+  PASSWD_FIELD,
   removeFromGroups,
   removeLine,
 } from "./accounts.js";
 
+/** The ID of the group `users`. */
+const USERS_GID = 100;
 const ETC = { passwd: "/etc/passwd", group: "/etc/group" } as const;
 
 function checkNameAndPrivilege(process: Process, name: string | undefined, path: string): string {
@@ -55,7 +58,8 @@ N,no-user-group U,user-group o,non-unique l,no-log-init",
       : Number(requested);
   const extraGroups = (options.value("G") ?? "").split(",").filter(Boolean);
   for (const group of extraGroups) requireGroupId(process, group);
-  const gid = options.has("g") ? requireGroupId(process, options.value("g") ?? "") : options.has("N") ? 100 : uid;
+  const defaultGid = options.has("N") ? USERS_GID : uid;
+  const gid = options.has("g") ? requireGroupId(process, options.value("g") ?? "") : defaultGid;
   const home = options.value("d") ?? `/home/${name}`;
   const user = { name, uid, gid, comment: options.value("c") ?? "", home, shell: options.value("s") ?? "/bin/sh" };
   addUser(process, user);
@@ -94,9 +98,11 @@ export const usermod: Program = (process) => {
   const requested = (options.value("G") ?? "").split(",").filter(Boolean);
   for (const group of requested) requireGroupId(process, group);
   const fields = [...user.fields];
+  // These options set consecutive fields of /etc/passwd: UID, GID, comment, home and shell.
   for (const [i, letter] of ["u", "g", "c", "d", "s"].entries()) {
     const value = options.value(letter);
-    if (value !== undefined) fields[i + 2] = letter === "g" ? String(requireGroupId(process, value)) : value;
+    if (value !== undefined)
+      fields[PASSWD_FIELD.uid + i] = letter === "g" ? String(requireGroupId(process, value)) : value;
   }
   changeLines(process, ETC.passwd, (line) => (line.startsWith(`${name}:`) ? fields.join(":") : line));
   if (options.has("G") && !options.has("a")) removeFromGroups(process, name);
@@ -109,11 +115,12 @@ export const userdel: Program = async (process) => {
   const name = checkNameAndPrivilege(process, options.rest[0], ETC.passwd);
   const user = readUsers(process.files).find((account) => account.name === name);
   if (!user) throw new CommandError(`user '${name}' does not exist`);
-  if (options.has("r")) await process.until(process.run({ args: ["rm", "-rf", user.fields[5]] }).exited);
+  if (options.has("r"))
+    await process.until(process.run({ args: ["rm", "-rf", user.fields[PASSWD_FIELD.home]] }).exited);
   removeLine(process, ETC.passwd, name);
   removeFromGroups(process, name);
   const group = readGroups(process.files).find((account) => account.name === name);
-  if (group && !readUsers(process.files).some(({ fields }) => Number(fields[3]) === group.id))
+  if (group && !readUsers(process.files).some(({ fields }) => Number(fields[PASSWD_FIELD.gid]) === group.id))
     removeLine(process, ETC.group, name);
   return 0;
 };
@@ -122,7 +129,7 @@ export const groupdel: Program = (process) => {
   const options = readOptions(process.args, "f,force");
   const name = checkNameAndPrivilege(process, options.rest[0], ETC.group);
   const id = requireGroupId(process, name);
-  const user = readUsers(process.files).find(({ fields }) => Number(fields[3]) === id);
+  const user = readUsers(process.files).find(({ fields }) => Number(fields[PASSWD_FIELD.gid]) === id);
   if (user) throw new CommandError(`cannot remove the primary group of user '${user.name}'`);
   removeLine(process, ETC.group, name);
   return 0;

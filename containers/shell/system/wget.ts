@@ -59,7 +59,7 @@ function loadTlsTrust({ files, env }: Process, options: CommandOptions): TlsTrus
   return files.kind(path) === "file" && files.may(path, "read") ? { ca: files.read(path) } : {};
 }
 
-/** The error text of `ssl_client`. */
+/** Formats the error of `ssl_client`, busybox's TLS helper. The leading hex number stands for OpenSSL's thread ID. */
 const tlsErrorMessage = ({ verifyFailure, message }: TlsError): string =>
   `${verifyFailure ? "40B7E6C5F87F0000:error:0A000086:SSL routines:tls_post_process_server_certificate:certificate verify failed:ssl/statem/statem_clnt.c:2123:" : `40B7E6C5F87F0000:${message}:`}\nssl_client: SSL_connect\n`;
 

@@ -53,7 +53,8 @@ export const timeout: Program = async (process) => {
   for (const name of ["TERM", "INT", "HUP"] as const) process.on(name, () => child.signal(name));
   const code = await process.until(child.exited);
   timer?.signal("KILL");
-  // After a timeout, GNU exits with 124, whereas busybox passes on the command's exit code.
+  // After a timeout, GNU exits with 124 unless the command got SIGKILL (137). busybox passes on the command's exit
+  // code.
   return hasTimedOut && isGnu(process.files) && !options.has("p") && code !== 137 ? 124 : code;
 };
 

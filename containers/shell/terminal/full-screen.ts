@@ -23,6 +23,10 @@ export interface FullScreen {
   attach?(redraw: () => void): void;
 }
 
+const ALTERNATE_SCREEN = { on: "\x1b[?1049h", off: "\x1b[?1049l" };
+const ERASE_ROW = "\x1b[2K";
+const moveCursor = (row: number, column: number): string => `\x1b[${row + 1};${column + 1}H`;
+
 /** The escape sequences and text that update the screen from one frame to the next. */
 function diffFrames(old: ScreenFrame | undefined, next: ScreenFrame, height: number): string {
   let text = "";
@@ -33,11 +37,11 @@ function diffFrames(old: ScreenFrame | undefined, next: ScreenFrame, height: num
     // if text was only appended to a row, send just that
     const isLonger = old !== undefined && before !== "" && after.startsWith(before) && /^[ -~]*$/.test(after);
     text += isLonger
-      ? `\x1b[${row + 1};${before.length + 1}H${after.slice(before.length)}`
-      : `\x1b[${row + 1};1H\x1b[2K${after}`;
+      ? moveCursor(row, before.length) + after.slice(before.length)
+      : moveCursor(row, 0) + ERASE_ROW + after;
   }
   const [row, column] = next.cursor;
-  return `${text}\x1b[${row + 1};${column + 1}H`;
+  return text + moveCursor(row, column);
 }
 
 /** Finds a program's terminal, even if some of its streams are redirected. */
@@ -81,13 +85,14 @@ export async function runFullScreen(
     redraw();
   };
   try {
-    await write(`\x1b[?1049h${BRACKETED_PASTE.on}${renderChanges()}`);
+    await write(`${ALTERNATE_SCREEN.on}${BRACKETED_PASTE.on}${renderChanges()}`);
     screen.attach?.(redraw);
     while (screen.status === undefined) {
       const key = await keys.next();
       if (!key) return 1;
       if (key.name === "^L") lastFrame = undefined;
       screen.press(key.name, key.text);
+      // Put off drawing while more keys are waiting.
       if (keys.bufferedKey && screen.status === undefined) await process.turn();
       else await write(renderChanges());
     }
@@ -96,7 +101,7 @@ export async function runFullScreen(
     hasExited = true;
     terminal.redraw = undefined;
     keys.unreadBuffered();
-    sink.put(encode(`${BRACKETED_PASTE.off}\x1b[?1049l`), () => {});
+    sink.put(encode(`${BRACKETED_PASTE.off}${ALTERNATE_SCREEN.off}`), () => {});
     terminal.raw = wasRaw;
   }
 }

@@ -34,6 +34,7 @@ const KEYS_BY_SEQUENCE: Readonly<Record<string, string>> = {
 /** The markers of bracketed paste. */
 const [PASTE_START, PASTE_END] = ["\x1b[200~", "\x1b[201~"];
 export const BRACKETED_PASTE = { on: "\x1b[?2004h", off: "\x1b[?2004l" } as const;
+const ASCII = { backspace: 8, tab: 9, lineFeed: 10, carriageReturn: 13, escape: 27, space: 32, delete: 127 };
 const MAX_PASTED = 1024 * 1024;
 
 interface TerminalKey {
@@ -53,6 +54,7 @@ function parsePaste(bytes: Uint8Array): TerminalKey | undefined {
 
 function parseEscapeSequence(bytes: Uint8Array, hasAlt: boolean): TerminalKey | undefined {
   const text = Buffer.from(bytes.subarray(1, 12)).toString("latin1");
+  // A complete sequence after Escape is `[`, parameters and a final character, or `O` and a letter.
   const [sequence] = /^(?:\[[0-9;?>]*[A-Za-z~]|O[A-Z])/.exec(text) ?? [];
   if (sequence === "[200~") return parsePaste(bytes);
   if (sequence !== undefined)
@@ -61,6 +63,7 @@ function parseEscapeSequence(bytes: Uint8Array, hasAlt: boolean): TerminalKey | 
       name: Object.hasOwn(KEYS_BY_SEQUENCE, sequence) ? KEYS_BY_SEQUENCE[sequence] : "",
     };
   if (!hasAlt && !/^(?:\[[0-9;?>]*|O)$/.test(text)) return { length: 1, name: "escape" };
+  // Wait for more bytes if this may be the start of a sequence.
   if (text === "" || text === "[" || text === "O" || /^\[[0-9;?>]*$/.test(text)) return undefined;
   const [char] = text;
   return {
@@ -70,9 +73,10 @@ function parseEscapeSequence(bytes: Uint8Array, hasAlt: boolean): TerminalKey | 
 }
 
 function controlKeyName(code: number): string {
-  if (code === 13 || code === 10) return "enter";
-  if (code === 127 || code === 8) return "backspace";
-  return code === 9 ? "tab" : `^${String.fromCharCode(code + 64)}`;
+  if (code === ASCII.carriageReturn || code === ASCII.lineFeed) return "enter";
+  if (code === ASCII.delete || code === ASCII.backspace) return "backspace";
+  // Ctrl plus a letter sends the letter's code minus 64.
+  return code === ASCII.tab ? "tab" : `^${String.fromCharCode(code + 64)}`;
 }
 
 /**
@@ -81,8 +85,9 @@ function controlKeyName(code: number): string {
  */
 export function parseKey(bytes: Uint8Array, hasAlt = true): TerminalKey | undefined {
   const [first] = bytes;
-  if (first === 27) return parseEscapeSequence(bytes, hasAlt);
-  if (first < 32 || first === 127) return { length: 1, name: controlKeyName(first) };
+  if (first === ASCII.escape) return parseEscapeSequence(bytes, hasAlt);
+  if (first < ASCII.space || first === ASCII.delete) return { length: 1, name: controlKeyName(first) };
+  // The first byte of a UTF-8 character gives its length.
   const length = first < 0x80 ? 1 : first < 0xe0 ? 2 : first < 0xf0 ? 3 : 4;
   return bytes.length < length ? undefined : { length, name: decode(bytes.subarray(0, length)) };
 }

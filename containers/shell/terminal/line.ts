@@ -14,6 +14,11 @@ interface CursorPosition {
 const START: CursorPosition = { row: 0, column: 0 };
 const WORD = /[\p{L}\p{N}\p{M}]/u;
 
+const ERASE_TO_ROW_END = "\x1b[K";
+const ERASE_BELOW = "\x1b[J";
+const cursorUp = (rows: number): string => (rows > 0 ? `\x1b[${rows}A` : "");
+const cursorRight = (columns: number): string => (columns > 0 ? `\x1b[${columns}C` : "");
+
 export class LineEditor {
   private chars: string[] = [];
   private cursor = 0;
@@ -50,6 +55,7 @@ export class LineEditor {
     const added = [...text];
     const from = this.end ?? this.positionAt(this.chars.length);
     const end = this.positionAfter(added, from);
+    // Appending within the same row needs no redraw.
     if (this.isAtEnd && end.row === from.row && end.column < this.width) {
       this.chars.push(...added);
       this.cursor = this.chars.length;
@@ -156,10 +162,12 @@ export class LineEditor {
         continue;
       }
       const size = char === "\t" ? renderChar(char, column % width).length : charWidth(char);
-      const isTooWide = column + size > width;
-      if (isTooWide) row++;
-      // a tab wraps onto the next row
-      column = (isTooWide ? (char === "\t" ? column - width : 0) : column) + size;
+      if (column + size > width) {
+        row++;
+        // A tab is split across the two rows. Any other character moves to the next row whole.
+        column = char === "\t" ? column - width : 0;
+      }
+      column += size;
     }
     return { row, column };
   }
@@ -179,7 +187,7 @@ export class LineEditor {
         const { row, column } = position;
         position = this.positionAfter([char], position);
         const isFull = column >= this.width;
-        if (char === "\n") return isFull ? char : `\x1b[K${char}`;
+        if (char === "\n") return isFull ? char : ERASE_TO_ROW_END + char;
         // a wide character leaves the last column empty
         const gap = position.row > row && !isFull && char !== "\t" ? " " : "";
         return gap + renderChar(char, column % this.width);
@@ -187,6 +195,9 @@ export class LineEditor {
       .join("");
   }
 
+  /**
+   * Returns the text to print after the prompt, and in `after` the sequences that move the cursor back to its position.
+   */
   private renderLine(): { readonly text: string; readonly after: string } {
     const start = this.positionAfter(this.promptChars, START);
     const last = this.positionAfter(this.chars, start);
@@ -197,13 +208,14 @@ export class LineEditor {
     const text = this.renderChars(this.chars, start) + (last.column >= this.width ? "\n" : "");
     if (this.isAtEnd) return { text, after: "" };
     const up = end.row - position.row;
-    return { text, after: `${up > 0 ? `\x1b[${up}A` : ""}\r${position.column > 0 ? `\x1b[${position.column}C` : ""}` };
+    return { text, after: `${cursorUp(up)}\r${cursorRight(position.column)}` };
   }
 
   private updateAndRedraw(run: () => void): string {
     const { row } = this;
     run();
     const { text, after } = this.renderLine();
-    return `${row > 0 ? `\x1b[${row}A` : ""}\r${this.prompt.slice(this.prompt.lastIndexOf("\n") + 1)}${text}\x1b[J${after}`;
+    const lastPromptLine = this.prompt.slice(this.prompt.lastIndexOf("\n") + 1);
+    return `${cursorUp(row)}\r${lastPromptLine}${text}${ERASE_BELOW}${after}`;
   }
 }

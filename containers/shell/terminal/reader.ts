@@ -57,6 +57,7 @@ export class KeyReader {
     const interrupted = new Promise<undefined>((resolve) => {
       const readMore = (): void => {
         const onInput = (bytes: Uint8Array | undefined): void => {
+          // The end of input counts as an interrupt too.
           const interruptIndex = bytes?.indexOf(CTRL_C) ?? 0;
           if (bytes)
             this.buffered =

@@ -6,6 +6,7 @@ const WIDE =
 
 /** Returns a character's width in columns: 0, 1 or 2. Control characters are shown as `^A`. */
 export function charWidth(char: string): number {
+  // No character before U+0300 is combining or wide.
   if (char < "\u0300") return char < " " || char === "\x7f" ? 2 : 1;
   if (COMBINING.test(char)) return 0;
   return WIDE.test(char) ? 2 : 1;

@@ -1,4 +1,4 @@
-/** mongosh: runs scripts, the lines of a pipe, or a session. */
+/** mongosh, the MongoDB shell. It runs scripts, piped input or an interactive session. */
 
 import { SystemError } from "../../../errors.js";
 import type { Descriptor, Terminal } from "../../../kernel/descriptor.js";
@@ -29,8 +29,8 @@ class Quit extends Error {
   }
 }
 
-/** The maximum number of polls for a primary, and the interval between them. */
-const [MAX_PRIMARY_POLLS, PRIMARY_POLL_MS] = [20, 100];
+const MAX_PRIMARY_POLLS = 20;
+const PRIMARY_POLL_MS = 100;
 
 /** Connects to a server, or to the primary of a replica set. Throws NameError or MongoNetworkError. */
 async function connectToPrimary(process: Process, { hosts, isSet }: MongoshOptions): Promise<MongoClient> {
@@ -41,6 +41,7 @@ async function connectToPrimary(process: Process, { hosts, isSet }: MongoshOptio
       // Poll, because members that have just started may still be electing a primary.
       for (let i = 0; ; i++) {
         const { setName, primary, me } = await client.runCommand("admin", { hello: 1 });
+        // Stay on this server if it is standalone, is the primary, or was addressed directly.
         if (setName === undefined || primary === me || (primary !== undefined && !isSet)) return client;
         if (typeof primary === "string") {
           client.close();
@@ -175,9 +176,8 @@ class Mongosh implements ShellServer {
     await this.runLines(async (isOpen) => {
       const { setName, isWritablePrimary, secondary } = await this.client.runCommand("admin", { hello: 1 });
       const role = isWritablePrimary ? "primary" : secondary ? "secondary" : "other";
-      const line = await editor.read(
-        isOpen ? "... " : `${setName === undefined ? "" : `${String(setName)} [direct: ${role}] `}${this.db}> `,
-      );
+      const setPrefix = setName === undefined ? "" : `${String(setName)} [direct: ${role}] `;
+      const line = await editor.read(isOpen ? "... " : `${setPrefix}${this.db}> `);
       if (line === "interrupted") return undefined;
       if (line !== undefined) editor.remember(line);
       return line;

@@ -23,6 +23,7 @@ interface FormattedValue {
   readonly levels: number;
 }
 
+/** Quotes a string with the first of ', " and ` that it does not contain. */
 function quoted(text: string): string {
   const quote = !text.includes("'") ? "'" : !text.includes('"') ? '"' : "`";
   return quote + text.replace(/[\n\r\t\\]/g, (letter) => ESCAPES[letter]) + quote;
@@ -47,6 +48,8 @@ function format(value: ScriptValue, depth: number, indent: number): FormattedVal
   const childLevels = inner.filter((item) => item.levels > 0).at(-1)?.levels ?? 0;
   const levels = childLevels + 1;
   const texts = inner.map(({ text }) => text);
+  // Node's estimate of the single-line width: the entries, two characters to separate each, the indent, and a margin of
+  // 10.
   const width = texts.reduce((sum, { length }) => sum + length + 1, texts.length + indent + open.length + 10);
   if (childLevels < MAX_INLINE_LEVELS && width <= WIDTH && !texts.some((text) => text.includes("\n")))
     return { text: `${open} ${texts.join(", ")} ${close}`, levels };

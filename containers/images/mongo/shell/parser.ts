@@ -1,8 +1,12 @@
-/** Parses the JavaScript subset that mongosh scripts use. Node never evaluates it. */
+/**
+ * A recursive descent parser for the JavaScript subset that mongosh scripts use. Scripts are interpreted by run.ts, and
+ * never passed to Node.
+ */
 import { notSimulatedMessage } from "../../../kernel/unsimulated.js";
 import { type MongoshToken, ScriptSyntaxError, tokenize, unescaped } from "./tokens.js";
 import type { ScriptNode, ScriptStatement } from "./tree.js";
 
+/** The binary operators, from the lowest precedence to the highest. */
 const LEVELS = [
   ["??"],
   ["||"],
@@ -35,6 +39,7 @@ class MongoshParser {
   }
   private isAt = (text: string): boolean =>
     this.token.text === text && (this.token.kind === "sign" || this.token.kind === "name");
+  /** Consumes the current token if it is this keyword or punctuation, and returns whether it did. */
   private accept(text: string): boolean {
     if (!this.isAt(text)) return false;
     this.position++;
@@ -89,6 +94,7 @@ class MongoshParser {
       return { kind: "try", body, ...(name === undefined ? {} : { name }), otherwise: this.block() };
     }
     const statement = this.simple();
+    // A statement ends at a semicolon, a closing brace or a line break.
     if (!this.accept(";") && !this.isAt("}") && !this.token.isFirst) this.fail();
     return statement;
   }
@@ -146,6 +152,7 @@ class MongoshParser {
     this.depth--;
     const isTarget = left.kind === "name" || left.kind === "member";
     if (isTarget && this.accept("=")) return { kind: "assign", target: left, value: this.expression() };
+    // `x += y` and `x++` become plain assignments, as do `-=` and `--`.
     for (const sign of ["+", "-"]) {
       if (isTarget && this.accept(`${sign}=`))
         return { kind: "assign", target: left, value: { kind: "binary", sign, left, right: this.expression() } };
@@ -159,7 +166,7 @@ class MongoshParser {
     return left;
   }
 
-  /** Parses an arrow function. */
+  /** Parses an arrow function. Returns undefined, consuming nothing, unless `=>` follows the name or the next `)`. */
   private arrow(): ScriptNode | undefined {
     const end = this.isAt("(")
       ? this.tokens.findIndex(({ kind, text }, i) => i >= this.position && kind === "sign" && text === ")")
@@ -207,6 +214,7 @@ class MongoshParser {
     if (this.accept("!")) return { kind: "not", of: this.unary() };
     if (this.accept("-")) return { kind: "minus", of: this.unary() };
     if (this.accept("typeof")) return { kind: "typeof", of: this.unary() };
+    // `new` is ignored, so a constructor is called like a function.
     this.accept("new");
     let node = this.primary();
     for (;;) {
@@ -265,7 +273,7 @@ class MongoshParser {
   }
 }
 
-/** Parses a template literal. */
+/** Parses a template literal into a chain of `+`. After the split, the odd parts are the embedded expressions. */
 function parseTemplate(text: string): ScriptNode {
   const parts = text
     .split(/\$\{([^}]*)\}/)

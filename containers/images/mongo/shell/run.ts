@@ -1,4 +1,4 @@
-/** Runs scripts for mongosh. */
+/** Interprets the syntax tree of a mongosh script. */
 import { notSimulatedMessage } from "../../../kernel/unsimulated.js";
 import { isDocument } from "../values.js";
 import type { ScriptNode, ScriptStatement } from "./tree.js";
@@ -19,6 +19,9 @@ interface ReturnedValue {
   readonly value: ScriptValue;
 }
 
+/**
+ * Variables by name. An inner scope is a copy of the map, and values are boxed so that assignments reach all copies.
+ */
 type Scope = Map<string, { value: ScriptValue }>;
 
 /** The maximum length of an array or string, and the maximum call depth. */
@@ -145,7 +148,7 @@ export class ScriptRunner {
       }
       case "member": {
         const of = await this.evaluate(node.of, scope);
-        if (node.isOptional && (of ?? undefined) === undefined) return undefined;
+        if (node.isOptional && (of === null || of === undefined)) return undefined;
         return getMember(of, valueToString(await this.evaluate(node.name, scope)));
       }
       case "call": {

@@ -11,12 +11,17 @@ export class ScriptSyntaxError extends Error {
 }
 
 export interface MongoshToken {
+  /** A `text` is a string literal, and a `sign` is an operator or punctuation. */
   readonly kind: "number" | "text" | "template" | "name" | "sign" | "end";
   readonly text: string;
   /** The token is the first on its line. */
   readonly isFirst: boolean;
 }
 
+/**
+ * Matches leading whitespace and comments, then one token, in a group named after its kind. It is sticky, so
+ * `lastIndex` is the tokenizer's position.
+ */
 const TOKEN =
   /(?<space>(?:\s|\/\/[^\n]*|\/\*[\s\S]*?\*\/)*)(?:(?<number>\d+(?:\.\d+)?(?:e[+-]?\d+)?)|(?<text>"(?:[^"\\\n]|\\[\s\S])*"|'(?:[^'\\\n]|\\[\s\S])*')|`(?<template>(?:[^`\\]|\\[\s\S])*)`|(?<name>[\p{L}_$][\p{L}\p{N}_$]*)|(?<sign>=>|\?\.|\?\?|[=!]==?|<=|>=|&&|\|\||\+\+|--|\+=|-=|[-+*/%<>=!?:;,.(){}[\]]))/uy;
 const ESCAPES: Readonly<Record<string, string>> = { n: "\n", t: "\t", r: "\r" };
@@ -27,6 +32,7 @@ export const unescaped = (text: string): string =>
 export function tokenize(text: string): readonly MongoshToken[] {
   const tokens: MongoshToken[] = [];
   TOKEN.lastIndex = 0;
+  // Continue until only whitespace and comments remain.
   while (
     text
       .slice(TOKEN.lastIndex)
@@ -35,6 +41,7 @@ export function tokenize(text: string): readonly MongoshToken[] {
   ) {
     const at = TOKEN.lastIndex;
     const groups = TOKEN.exec(text)?.groups;
+    // An unclosed template literal counts as incomplete input.
     if (!groups)
       throw new ScriptSyntaxError(
         `Unexpected token: ${text.slice(at).trim().slice(0, 20)}`,

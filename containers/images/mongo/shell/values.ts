@@ -72,7 +72,10 @@ function listMethods(list: readonly ScriptValue[]): Readonly<Record<string, Meth
   return {
     async map(callback) {
       const results: ScriptValue[] = [];
-      await iterate(callback, (result) => results.push(result) > 0);
+      await iterate(callback, (result) => {
+        results.push(result);
+        return true;
+      });
       return results;
     },
     forEach: (callback) => iterate(callback),
@@ -109,12 +112,9 @@ export function getMember(object: ScriptValue, name: string): ScriptValue {
   if (name === "length" && (typeof object === "string" || Array.isArray(object))) return object.length;
   if (typeof object === "object" && Object.hasOwn(object, name))
     return (object as Readonly<Record<string, ScriptValue>>)[name];
-  const methods =
-    typeof object === "string"
-      ? textMethods(object)
-      : Array.isArray(object)
-        ? listMethods(object as readonly ScriptValue[])
-        : {};
+  let methods: Readonly<Record<string, Method>> = {};
+  if (typeof object === "string") methods = textMethods(object);
+  else if (Array.isArray(object)) methods = listMethods(object as readonly ScriptValue[]);
   if (Object.hasOwn(methods, name)) return methods[name];
   if (name === "toString" || name === "toISOString") return () => valueToString(object);
   if (name === "getTime" && isDocument(object)) return () => Date.parse(valueToString(object));

@@ -71,6 +71,7 @@ export class ClusterBus implements PeerHandler {
     this.links = new PeerLinks(process, this);
     this.decisionTimer = new NextDecision(process, () => this.onChange());
     for (const node of stored?.nodes ?? []) {
+      // Each saved node counts as unreachable ("fail?") until it connects.
       if (!node.isMe) this.view.add(node, process.now(), "fail?");
       for (const [from, to] of node.slots)
         for (let slot = from; slot <= to; slot++) this.view.slots.assign(slot, node.id);
@@ -175,6 +176,7 @@ export class ClusterBus implements PeerHandler {
     }
   }
 
+  /** Points replication at a new master, or promotes this server if `master` is undefined. */
   private replicateFrom(main: RedisNodeInfo | undefined): void {
     const { link, stream } = this.server;
     if (main?.host === link.master?.host && main?.port === link.master?.port) return;

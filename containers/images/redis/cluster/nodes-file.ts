@@ -59,13 +59,16 @@ export function readNodesFile(text: string): StoredCluster | undefined {
   for (const line of text.split("\n").filter(Boolean)) {
     const fields = line.trim().split(" ");
     if (fields[0] === "vars") {
+      // The line has alternating names and values.
       const vars = new Map(
         fields.slice(1).flatMap((word, i, all) => (i % 2 === 0 ? [[word, Number(all[i + 1])]] : [])),
       );
       [epoch, lastVote] = [vars.get("currentEpoch") ?? 0, vars.get("lastVoteEpoch") ?? 0];
       continue;
     }
+    // The skipped fields are the ping time, the pong time and the link state.
     const [id, address = "", flags = "", main = "-", , , configEpoch = "0", , ...ranges] = fields;
+    // The address has the form `host:port@busPort[,hostname]`.
     const [, host, port, busPort, hostname = ""] = /^(.*):(\d+)@(\d+)(?:,([^,]*))?/.exec(address) ?? [];
     if (!/^[\da-f]{40}$/.test(id) || host === undefined) return undefined;
     const slots = ranges.flatMap((range): SlotRange[] => {

@@ -26,6 +26,7 @@ export async function check(manager: ClusterManager, isQuiet = false): Promise<b
   if (await manager.isConsistent()) await manager.log("ok", "[OK] All nodes agree about slots configuration.");
   else await manager.report("[ERR] Nodes don't agree about configuration!");
   await manager.log("info", ">>> Check for open slots...");
+  // An open slot is one that is being moved. `CLUSTER NODES` shows it as `[SLOT->-ID]` or `[SLOT-<-ID]`.
   const open = new Set<string>();
   for (const node of nodes)
     for (const [sign, state] of [

@@ -38,8 +38,10 @@ async function allocate(
     await manager.print(`Master[${i}] -> Slots ${from} - ${to}\n`);
     for (let slot = from; slot <= to; slot++) masters[i].slots.add(slot);
   }
+  // Rotate the candidates by one, so that the first is assigned last.
   const left = [...others.slice(1), ...others.slice(0, 1)];
   const assignReplica = async (main: ManagedNode): Promise<void> => {
+    // Prefer a replica on another host than its master. Otherwise, take the first.
     const at = Math.max(
       0,
       left.findIndex(({ host }) => host !== main.host),

@@ -1,6 +1,6 @@
 /**
- * What `redis-cli --cluster` knows of the nodes that it talks to. Source: clusterManagerNodeLoadInfo and its neighbours
- * in redis-cli.c.
+ * The connections of `redis-cli --cluster` to the nodes, and its view of their state. Source:
+ * clusterManagerNodeLoadInfo and its neighbours in redis-cli.c.
  */
 import type { Process } from "../../../program.js";
 import { readLine } from "../../../shell/streams.js";
@@ -20,6 +20,7 @@ export interface ManagedNode {
   readonly slots: Set<number>;
   /** Migrating and importing slots, as `CLUSTER NODES` shows them. */
   readonly moves: readonly string[];
+  /** For a replica, the ID of its master. */
   main: string | undefined;
 }
 

@@ -45,6 +45,8 @@ async function move(
   for (;;) {
     const keys = await manager.request(source, "CLUSTER", "GETKEYSINSLOT", slot, PIPELINE);
     if (!Array.isArray(keys) || keys.length === 0) break;
+    // The arguments are the host, the port, an empty key (because KEYS follows), the database and a timeout in
+    // milliseconds.
     await manager.request(
       source,
       "MIGRATE",
@@ -143,12 +145,19 @@ export async function rebalance(manager: ClusterManager, words: readonly string[
   }
   const balances = involved.map((node) => ({ node, more: node.slots.size - expected }));
   let rest = balances.reduce((sum, { more }) => sum + more, 0);
-  while (rest > 0) for (const balance of balances) if (balance.more <= 0 && rest-- > 0) balance.more--;
+  // Rounding `expected` down leaves some slots over. Hand them out, one at a time, to the nodes without a surplus.
+  while (rest > 0)
+    for (const balance of balances) {
+      if (balance.more > 0 || rest === 0) continue;
+      balance.more--;
+      rest--;
+    }
   balances.sort((a, b) => a.more - b.more);
   await manager.log(
     "info",
     `>>> Rebalancing across ${involved.length} nodes. Total weight = ${involved.length.toFixed(2)}`,
   );
+  // Work inwards from both ends, moving slots from the largest surplus to the largest deficit.
   for (let [to, from] = [0, balances.length - 1]; to < from; ) {
     const target = balances[to];
     const source = balances[from];

@@ -82,5 +82,6 @@ export async function* createArchive(
       bytesWritten += bytes.length;
       if (bytes.length > 0) yield bytes;
     }
+  // End with two blocks of zeros, padded to a whole record.
   yield new Uint8Array(Math.ceil((bytesWritten + 2 * BLOCK) / RECORD) * RECORD - bytesWritten);
 }

@@ -35,6 +35,7 @@ async function createMember(files: ProcessFiles, path: string, member: Member, b
   if (existing?.kind === "directory") throw new SystemError("EISDIR");
   // unlink first, so that the write does not follow a symlink or change other hard links
   if (existing) files.remove(path);
+  // A "link" is a symbolic link, and a "join" a hard link.
   if (member.kind === "link") return files.makeLink(path, member.target);
   const handle = files.open(path, { write: true, create: true, exclusive: true, mode: member.mode & 0o777 });
   try {
@@ -66,20 +67,17 @@ export function createExtractor(
   return async (member, bytes) => {
     const path = stripComponents(member.name, options.strip);
     if (path === "" || (options.keepOld && lstatIfExists(files, path))) return true;
-    const done = await tryOrReport(
-      process,
-      `can't create ${member.kind === "directory" ? "directory" : member.kind === "file" ? "file" : "link"} '${path}'`,
-      async () => {
-        if (path.split("/").includes("..")) throw new SystemError("EINVAL");
-        if (path.includes("/")) makeFolders(files, path.replace(/\/[^/]*$/, ""));
-        if (member.kind === "join") {
-          if (lstatIfExists(files, path)) files.remove(path);
-          files.hardLink(path, stripComponents(member.target, options.strip));
-        } else await createMember(files, path, member, bytes);
-        restoreAttributes(path, member);
-        return true;
-      },
-    );
+    const noun = member.kind === "join" ? "link" : member.kind;
+    const done = await tryOrReport(process, `can't create ${noun} '${path}'`, async () => {
+      if (path.split("/").includes("..")) throw new SystemError("EINVAL");
+      if (path.includes("/")) makeFolders(files, path.replace(/\/[^/]*$/, ""));
+      if (member.kind === "join") {
+        if (lstatIfExists(files, path)) files.remove(path);
+        files.hardLink(path, stripComponents(member.target, options.strip));
+      } else await createMember(files, path, member, bytes);
+      restoreAttributes(path, member);
+      return true;
+    });
     return done ?? false;
   };
 }

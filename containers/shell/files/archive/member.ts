@@ -1,5 +1,6 @@
 /** The headers of a tar file's members. */
 
+/** A "link" is a symbolic link, and a "join" a hard link. */
 type MemberKind = "file" | "directory" | "link" | "join";
 
 export interface Member {
@@ -29,17 +30,36 @@ const KINDS: Readonly<Record<string, MemberKind>> = {
 };
 /** The longest text that fits into the fields for a name and a link's target. */
 const MAX_NAME_LENGTH = 100;
+/** The byte offsets of a header's fields. The name is at offset 0. */
+const OFFSET = {
+  mode: 100,
+  uid: 108,
+  gid: 116,
+  size: 124,
+  modified: 136,
+  checksum: 148,
+  flag: 156,
+  target: 157,
+  magic: 257,
+  version: 263,
+  user: 265,
+  group: 297,
+  prefix: 345,
+};
+const CHECKSUM_BYTES = 8;
+const SPACE = 32;
 
 const padding = (size: number): number => (BLOCK - (size % BLOCK)) % BLOCK;
 export const paddingBytes = (size: number): Uint8Array => new Uint8Array(padding(size));
 
 /** Computes a header's checksum, counting the checksum field itself as spaces. */
 function computeChecksum(header: Buffer): number {
-  let sum = 8 * 32;
-  for (let i = 0; i < BLOCK; i++) if (i < 148 || i >= 156) sum += header[i];
+  let sum = CHECKSUM_BYTES * SPACE;
+  for (let i = 0; i < BLOCK; i++) if (i < OFFSET.checksum || i >= OFFSET.checksum + CHECKSUM_BYTES) sum += header[i];
   return sum;
 }
 
+/** Writes a number in NUL-terminated octal, if it fits the field. */
 function writeNumber(header: Buffer, offset: number, length: number, value: number): void {
   if (value < 8 ** (length - 1)) header.write(`${value.toString(8).padStart(length - 1, "0")}\0`, offset, "latin1");
   else {
@@ -52,17 +72,17 @@ function writeNumber(header: Buffer, offset: number, length: number, value: numb
 function encodeHeaderBlock(member: Omit<Member, "kind">, flag: string): Buffer {
   const header = Buffer.alloc(BLOCK);
   header.write(member.name, 0, MAX_NAME_LENGTH);
-  writeNumber(header, 100, 8, member.mode & 0o7777);
-  writeNumber(header, 108, 8, member.uid);
-  writeNumber(header, 116, 8, member.gid);
-  writeNumber(header, 124, 12, member.size);
-  writeNumber(header, 136, 12, Math.max(0, Math.floor(member.modified / 1000)));
-  header.write(flag, 156, "latin1");
-  header.write(member.target, 157, MAX_NAME_LENGTH);
-  header.write("ustar  \0", 257, "latin1");
-  header.write(member.user.slice(0, 31), 265);
-  header.write(member.group.slice(0, 31), 297);
-  header.write(`${computeChecksum(header).toString(8).padStart(6, "0")}\0 `, 148, "latin1");
+  writeNumber(header, OFFSET.mode, 8, member.mode & 0o7777);
+  writeNumber(header, OFFSET.uid, 8, member.uid);
+  writeNumber(header, OFFSET.gid, 8, member.gid);
+  writeNumber(header, OFFSET.size, 12, member.size);
+  writeNumber(header, OFFSET.modified, 12, Math.max(0, Math.floor(member.modified / 1000)));
+  header.write(flag, OFFSET.flag, "latin1");
+  header.write(member.target, OFFSET.target, MAX_NAME_LENGTH);
+  header.write("ustar  \0", OFFSET.magic, "latin1");
+  header.write(member.user.slice(0, 31), OFFSET.user);
+  header.write(member.group.slice(0, 31), OFFSET.group);
+  header.write(`${computeChecksum(header).toString(8).padStart(6, "0")}\0 `, OFFSET.checksum, "latin1");
   return header;
 }
 
@@ -104,20 +124,21 @@ function readNumber(header: Buffer, offset: number, length: number): number {
 
 /** Parses a tar header. Returns undefined if the block is invalid. */
 export function readHeader(header: Buffer): MemberHeader | undefined {
-  if (readNumber(header, 148, 8) !== computeChecksum(header)) return undefined;
-  const prefix = header.toString("latin1", 257, 263) === "ustar\0" ? readString(header, 345, 155) : "";
+  if (readNumber(header, OFFSET.checksum, CHECKSUM_BYTES) !== computeChecksum(header)) return undefined;
+  const prefix =
+    header.toString("latin1", OFFSET.magic, OFFSET.version) === "ustar\0" ? readString(header, OFFSET.prefix, 155) : "";
   const name = readString(header, 0, MAX_NAME_LENGTH);
   return {
     name: prefix ? `${prefix}/${name}` : name,
-    flag: String.fromCharCode(header[156]),
-    mode: readNumber(header, 100, 8) & 0o7777,
-    uid: readNumber(header, 108, 8),
-    gid: readNumber(header, 116, 8),
-    size: readNumber(header, 124, 12),
-    modified: readNumber(header, 136, 12) * 1000,
-    target: readString(header, 157, MAX_NAME_LENGTH),
-    user: readString(header, 265, 32),
-    group: readString(header, 297, 32),
+    flag: String.fromCharCode(header[OFFSET.flag]),
+    mode: readNumber(header, OFFSET.mode, 8) & 0o7777,
+    uid: readNumber(header, OFFSET.uid, 8),
+    gid: readNumber(header, OFFSET.gid, 8),
+    size: readNumber(header, OFFSET.size, 12),
+    modified: readNumber(header, OFFSET.modified, 12) * 1000,
+    target: readString(header, OFFSET.target, MAX_NAME_LENGTH),
+    user: readString(header, OFFSET.user, 32),
+    group: readString(header, OFFSET.group, 32),
   };
 }
 

@@ -24,7 +24,7 @@ async function skip(input: ProgramInput, length: number): Promise<void> {
 function parsePaxRecords(text: Buffer): ReadonlyMap<string, string> {
   const records = new Map<string, string>();
   for (let index = 0; index < text.length; ) {
-    const space = text.indexOf(32, index);
+    const space = text.indexOf(" ", index);
     const length = Number(text.toString("latin1", index, space));
     if (space < 0 || !(length > space - index)) break;
     const [, name, value] = /^([^=]*)=(.*)\n$/s.exec(text.toString("utf8", space + 1, index + length)) ?? [];
@@ -78,6 +78,8 @@ export async function readArchive(
     }
     const header = readHeader(block);
     if (!header) throw new ArchiveError("invalid tar magic");
+    // These are extended headers: GNU's long name (L) and long link target (K), and pax records for the next member
+    // (x). Global pax records (g) are skipped.
     if ("LKxg".includes(header.flag)) {
       if (header.size > MAX_EXTENDED_HEADER_BYTES) throw new ArchiveError("invalid tar header");
       const bytes = await readExactly(input, header.size);

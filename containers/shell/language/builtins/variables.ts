@@ -1,3 +1,8 @@
+/**
+ * The builtins that manage variables: `export`, `readonly`, `unset`, `declare`, `local` and `let`. A variable with
+ * `items` is an array, which is associative if it has `hasKeys`. An error with three messages has one each for dash,
+ * ash and bash.
+ */
 import { evaluateArithmetic } from "../arithmetic.js";
 import { ShellError } from "../errors.js";
 import { arithmeticContext, resolveSubscript } from "../expansion.js";
@@ -46,13 +51,20 @@ async function printVariables(
     if (variable.items) value = `=(${items.join(" ")}${hasKeys && items.length > 0 ? " " : ""})`;
     else if (variable.value === undefined) value = "";
     else value = `=${quoteValue(variable.value)}`;
-    const letters = `${hasKeys ? "A" : variable.items ? "a" : ""}${isNumber ? "i" : ""}${isReadOnly ? "r" : ""}${isExported ? "x" : ""}`;
+    const indexedLetter = variable.items ? "a" : "";
+    const letters = [
+      hasKeys ? "A" : indexedLetter,
+      isNumber ? "i" : "",
+      isReadOnly ? "r" : "",
+      isExported ? "x" : "",
+    ].join("");
     text += `${shell.isBash ? `declare -${letters || "-"}` : command} ${name}${value}\n`;
   }
   await shell.process.stdout.write(text);
   return 0;
 }
 
+/** Splits arguments into the leading flags, joined into one string, and the operands. */
 const splitFlags = (args: readonly string[]): { readonly letters: string; readonly words: readonly string[] } => {
   const first = args.findIndex((arg, i) => i > 0 && !/^[-+]./.test(arg));
   const words = first < 0 ? [] : args.slice(first);
@@ -101,6 +113,7 @@ export const unset: ShellBuiltin = (shell, args) => {
   const { letters, words } = splitFlags(args);
   for (const word of words) {
     const [, name, index] = /^(\w+)\[(.*)\]$/s.exec(word) ?? [];
+    // Called only to throw for an invalid name.
     if (name === undefined && !letters.includes("f") && !shell.isBash) parseAssignment(word);
     if (name !== undefined && (index === "@" || index === "*")) shell.variables.find(name)?.items?.clear();
     else if (name !== undefined) shell.variables.find(name)?.items?.delete(resolveSubscript(shell, name, index));
@@ -138,11 +151,12 @@ const NON_ATTRIBUTE_FLAGS = "fFgInprtx";
 async function showFunctions(shell: Shell, names: readonly string[], hasBodies: boolean): Promise<number> {
   const { functions, process } = shell;
   const visibleNames = names.length > 0 ? names : [...functions.keys()].sort();
-  const texts = visibleNames.map(
-    (name) =>
-      functions.get(name) &&
-      (hasBodies ? `${name} () \n${functions.get(name)?.text}\n` : `${names.length > 0 ? "" : "declare -f "}${name}\n`),
-  );
+  const namePrefix = names.length > 0 ? "" : "declare -f ";
+  const texts = visibleNames.map((name) => {
+    const definition = functions.get(name);
+    if (!definition) return undefined;
+    return hasBodies ? `${name} () \n${definition.text}\n` : `${namePrefix}${name}\n`;
+  });
   await process.stdout.write(texts.join(""));
   return texts.every((text) => text) ? 0 : 1;
 }
@@ -172,6 +186,7 @@ export const declare: ShellBuiltin = async (shell, args) => {
   const { letters, words } = shell.isBash ? splitFlags(args) : { letters: "", words: args.slice(1) };
   if (command === "local" && shell.functionDepth === 0)
     throw new ShellError(["not in a function", "not in a function", "can only be used in a function"]);
+  // `-x` turns an attribute on, and `+x` turns it off.
   const signs = args
     .slice(1, args.length - words.length)
     .flatMap((arg) => [...arg.slice(1)].map((letter) => ({ letter, isOn: arg.startsWith("-") })));

@@ -26,6 +26,7 @@ export const completionArgs = (program: string, words: readonly string[]): reado
   ...words.slice(1),
 ];
 
+// The bits of cobra's directive, which the last line of output gives as `:NUMBER`.
 const ERROR = 1;
 const NO_SPACE = 2;
 const NO_FILES = 4;

@@ -10,6 +10,7 @@ import { typedWords } from "./words.js";
 
 /** With this many candidates, the shell asks before listing them. Source: readline's completion-query-items. */
 const QUERY_THRESHOLD = 100;
+const BELL = "\x07";
 
 const escaped = (text: string): string => text.replace(/[\s'"\\$&;|<>()`*?[\]#~!{}]/g, "\\$&");
 
@@ -20,15 +21,17 @@ function commonPrefix(words: readonly string[]): string {
 }
 
 function formatCandidates(found: readonly Suggestion[], columns: number): string {
+  // Show only the last path component, keeping a folder's trailing slash.
   const names = found.map(({ text }) => text.slice(text.lastIndexOf("/", text.length - 2) + 1));
   if (!found.some(({ about }) => about))
     return formatColumns(names, names.map(textWidth), { width: columns, isByRow: false, isGnu: false });
   const widest = Math.max(...names.map(textWidth));
   return found
-    .map(
-      ({ about }, i) =>
-        `${prefixWithin(about ? `${names[i]}${" ".repeat(widest - textWidth(names[i]))}  (${about})` : names[i], columns - 1)}\n`,
-    )
+    .map(({ about }, i) => {
+      const padding = " ".repeat(widest - textWidth(names[i]));
+      const line = about ? `${names[i]}${padding}  (${about})` : names[i];
+      return `${prefixWithin(line, columns - 1)}\n`;
+    })
     .join("");
 }
 
@@ -41,15 +44,17 @@ export async function complete(shell: Shell, line: LineEditor, ui: CompletionUi)
   // as in bash, only the part after `=` or `:` is completed: --file=x, A=x, a:x
   const start = quote === "" ? word.slice(word.search(/[^=:]*$/)) : word;
   const { all, isOpen } = await suggest(shell, typed, start, before, ui);
-  if (all.length === 0) return "\x07";
+  if (all.length === 0) return BELL;
   const completion = commonPrefix(all.map(({ text }) => text));
   const isOnly = all.length === 1;
   const space = line.textNearCursor(1) === " " ? "" : " ";
+  // After a complete word, close any open quote and add a space.
   const end = isOnly && !completion.endsWith("/") && !isOpen ? quote + space : "";
   const rest = completion.slice(start.length);
   const insertion = (quote !== "" || completion.startsWith("$") ? rest : escaped(rest)) + end;
   if (insertion !== "") return line.insert(insertion);
-  if (isOnly || !ui.isAgain) return "\x07";
+  // List the candidates only at the second TAB.
+  if (isOnly || !ui.isAgain) return BELL;
   const isWanted =
     all.length < QUERY_THRESHOLD || (await ui.confirm(`Display all ${all.length} possibilities? (y or n)`));
   return `\n${isWanted ? formatCandidates(all, ui.columns > 1 ? ui.columns : 80) : ""}${line.draw()}`;

@@ -8,7 +8,9 @@ import { prefixWithin } from "../../terminal/width.js";
 import { encode } from "../bytes.js";
 import { CommandHistory } from "./history.js";
 
-/** Keys that move in a line or change it. */
+const BELL = "\x07";
+
+/** Keys that move the cursor or edit the line. Each returns the terminal output. Negative lengths go backwards. */
 const KEYS: Readonly<Record<string, (line: LineEditor) => string>> = {
   left: (line) => line.moveBy(-1),
   "^B": (line) => line.moveBy(-1),
@@ -45,7 +47,7 @@ function recase(line: LineEditor, change: (word: string) => string): string {
   return line.replace(length, change(line.textNearCursor(length)));
 }
 
-/** What completion can do besides changing the line. */
+/** The terminal state and prompts available to a completion handler. */
 export interface CompletionUi {
   readonly columns: number;
   /** The previous key was also TAB, and changed nothing. */
@@ -151,7 +153,7 @@ export class Editor {
       const before = isTyped(key) && isTyped({ name: state.lastKey }) ? undefined : line.text;
       if (name === "^_") {
         const old = state.undoStack.pop();
-        await this.show(old === undefined ? "\x07" : line.set(old));
+        await this.show(old === undefined ? BELL : line.set(old));
       } else if (name === "^X") {
         if (await this.compose(state)) return line.text;
       } else if (name === "^R") await this.search(state);
@@ -176,7 +178,10 @@ export class Editor {
       const count = KILL_KEYS[name](line);
       const killed = line.textNearCursor(count);
       const isNext = Object.hasOwn(KILL_KEYS, state.lastKey);
-      this.killBuffer = !isNext ? killed : count < 0 ? killed + this.killBuffer : this.killBuffer + killed;
+      // Consecutive kills accumulate, in the order that the text had in the line.
+      if (!isNext) this.killBuffer = killed;
+      else if (count < 0) this.killBuffer = killed + this.killBuffer;
+      else this.killBuffer += killed;
       return line.replace(count);
     }
     if (Object.hasOwn(KEYS, name)) return KEYS[name](line);
@@ -204,7 +209,8 @@ export class Editor {
     const isAgain = lastKey === "Alt+." || lastKey === "Alt+_";
     const stepsBack = isAgain ? argument.back + 1 : 1;
     const before = this.history.lines.at(-stepsBack);
-    if (before === undefined) return "\x07";
+    if (before === undefined) return BELL;
+    // The last word, which may contain quoted or escaped spaces.
     const word = /(?:"[^"]*"|'[^']*'|\\.|[^\s"'\\])+(?=\s*$)/s.exec(before)?.[0] ?? "";
     state.argument = { back: stepsBack, length: [...word].length };
     return line.replace(isAgain ? -argument.length : 0, word);

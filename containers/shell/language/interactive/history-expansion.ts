@@ -2,10 +2,20 @@
 
 type ExpandedLine = { readonly text: string; readonly isOnlyShown: boolean } | { readonly error: string };
 
+/**
+ * Matches an event, which selects a history line: `!!`, `!N`, `!-N`, `!?substring?`, a bare `!` before a word
+ * designator, or `!prefix`.
+ */
 const EVENT = /!(?:(!)|(-?\d+)|\?([^?\n]*)\??|(?=[$^*:])|([^\s:^$*?!"'|;&()<>=][^\s:^$*'"|;&()<>]*))/y;
+/** Matches an optional word designator: `$`, `^`, `*`, `:N`, `:N-M`, `:N-$` or `:N*`. */
 const WORDS = /(?::?([$^*])|:(\d+)(?:-(\d+|\$)|(\*))?)?/y;
+/**
+ * Matches `:h` (directory), `:t` (file name), `:r` (without extension), `:e` (extension), `:p` (print only), or
+ * `:s/old/new/` and `:gs/old/new/` with any delimiter.
+ */
 const MODIFIER = /:(?:([hptre])|g?s(.)((?:(?!\2).)*)\2((?:(?!\2).)*)\2?)/y;
 
+/** Splits a line at whitespace that is neither quoted nor escaped. */
 const splitWords = (line: string): readonly string[] =>
   line.match(/(?:"(?:\\.|[^"\\])*"|'[^']*'|\\.|[^\s"'\\])+/gs) ?? [];
 
@@ -47,6 +57,7 @@ const match = (pattern: RegExp, text: string, index: number): RegExpExecArray | 
  * history entry.
  */
 export function expandEvents(line: string, lines: readonly string[], first = 1): ExpandedLine | undefined {
+  // `^old^new` repeats the last line with one substitution.
   const [quick, old, replacement] = /^\^([^^\n]+)\^([^^\n]*)\^?$/.exec(line) ?? [];
   if (quick !== undefined) {
     const last = lines.at(-1);
@@ -61,6 +72,7 @@ export function expandEvents(line: string, lines: readonly string[], first = 1):
   let isOnlyShown = false;
   for (let index = 0; index < line.length; ) {
     const char = line[index];
+    // `!` is literal in single quotes, after `[`, `$` or `${`, and before a closing double quote.
     const isEvent =
       char === "!" &&
       quote !== "'" &&

@@ -39,6 +39,7 @@ export function loadHistory(shell: Shell, history: CommandHistory): void {
   const path = shell.get("HISTFILE");
   const bytes = path ? tryCall(() => shell.process.files.read(path)) : undefined;
   if (!path || !bytes) return;
+  // Lines such as `#1700000000` are timestamps.
   const lines = decode(bytes)
     .split("\n")
     .filter((line) => line !== "" && !/^#\d+$/.test(line));
@@ -51,6 +52,7 @@ export function loadHistory(shell: Shell, history: CommandHistory): void {
 /** Joins a multi-line command into one line if that keeps its meaning, like bash's `cmdhist`. */
 export function onOneLine(text: string): string {
   const lines = text.split("\n").map((line) => line.trim());
+  // Lines cannot be joined after an unclosed quote, a here-document or a comment.
   const isOpen = (line: string): boolean =>
     (line.match(/'/g) ?? []).length % 2 === 1 || (line.match(/"/g) ?? []).length % 2 === 1 || /<<|#/.test(line);
   if (lines.length === 1 || lines.some(isOpen)) return text;
@@ -58,7 +60,9 @@ export function onOneLine(text: string): string {
     .filter((line) => line !== "")
     .reduce((joined, line) => {
       if (joined.endsWith("\\")) return `${joined.slice(0, -1)}${line}`;
-      return `${joined}${/(?:^|[\s;])(?:do|then|else|in|\{)$|[;&|(]$/.test(joined) ? " " : "; "}${line}`;
+      // No semicolon may follow an opening keyword or an operator.
+      const expectsCommand = /(?:^|[\s;])(?:do|then|else|in|\{)$|[;&|(]$/.test(joined);
+      return joined + (expectsCommand ? " " : "; ") + line;
     });
 }
 
@@ -67,11 +71,8 @@ export function onOneLine(text: string): string {
  * disconnect without notice.
  */
 export function rememberLine(shell: Shell, history: CommandHistory, text: string): void {
-  if (
-    !history.add(text, shell.isBash ? shell.get("HISTCONTROL") : undefined, sizeOf(shell, "HISTSIZE")) ||
-    !shell.isBash
-  )
-    return;
+  const isAdded = history.add(text, shell.isBash ? shell.get("HISTCONTROL") : undefined, sizeOf(shell, "HISTSIZE"));
+  if (!isAdded || !shell.isBash) return;
   const path = shell.get("HISTFILE");
   if (path) tryCall(() => shell.process.files.write(path, encode(`${text}\n`), { append: true, mode: 0o600 }));
 }

@@ -10,6 +10,7 @@ import { drive } from "../steps.js";
 export async function expandPrompt(shell: Shell, name: "PS1" | "PS2"): Promise<string> {
   const { machine, files } = shell.process;
   const isRoot = files.user.uid === 0;
+  // The default PS1 of dash, ash and bash.
   const fallback = [isRoot ? "# " : "$ ", "\\w \\$ ", "\\u@\\h:\\w\\$ "] as const;
   const text = shell.get(name) ?? (name === "PS1" ? forDialect(fallback, shell.dialect) : "> ");
   const displayedFolder = (): string => {
@@ -47,5 +48,6 @@ export async function expandPrompt(shell: Shell, name: "PS1" | "PS2"): Promise<s
         if (octal) return String.fromCharCode(Number.parseInt(octal, 8));
         return letter && Object.hasOwn(escapes, letter) ? escapes[letter]().replace(/[\\$`]/g, "\\$&") : match;
       });
+  // Expand variables and commands as in a here-document. The values inserted above were escaped to survive this.
   return drive(expandToString(shell, new ShellParser("", { dialect: shell.dialect }).parseHereDocBody(escaped)));
 }

@@ -16,6 +16,9 @@ import { expandEvents } from "./history-expansion.js";
 import { expandPrompt } from "./prompt.js";
 import { runStartupFiles, type StartupOptions } from "./startup.js";
 
+/** 128 + SIGINT. */
+const INTERRUPTED_STATUS = 130;
+
 /** Loads an interactive shell's history and startup files. */
 async function begin(shell: Shell, options: StartupOptions): Promise<CommandHistory> {
   const history = new CommandHistory();
@@ -86,7 +89,7 @@ async function readCommands(shell: Shell, stream: OpenedTerminal, options: Start
     if (line === undefined) {
       if (read === "interrupted") {
         text = "";
-        shell.status = 130;
+        shell.status = INTERRUPTED_STATUS;
       }
       continue;
     }
@@ -96,7 +99,9 @@ async function readCommands(shell: Shell, stream: OpenedTerminal, options: Start
     // Add the command to the history before it runs, so that `history` lists itself.
     const remember = (): void =>
       rememberLine(shell, history, shell.isBash ? onOneLine(command.trimEnd()) : command.trimEnd());
-    if (await runIfComplete(shell, text, typed + 2 - text.split("\n").length, remember)) text = "";
+    const commandLineCount = text.split("\n").length - 1;
+    const firstLineNumber = typed - commandLineCount + 1;
+    if (await runIfComplete(shell, text, firstLineNumber, remember)) text = "";
   }
 }
 
@@ -122,7 +127,7 @@ async function runPromptCommand(shell: Shell): Promise<void> {
   shell.status = status;
 }
 
-/** Runs the text, calling `begin` first. Returns false if it is an incomplete command. */
+/** Runs the text, calling `beforeRun` first. Returns false if it is an incomplete command. */
 async function runIfComplete(shell: Shell, text: string, line: number, begin = (): void => {}): Promise<boolean> {
   let hasBegun = false;
   const once = (): void => {
@@ -143,7 +148,7 @@ async function runIfComplete(shell: Shell, text: string, line: number, begin = (
     once();
     if (error instanceof Interrupted) {
       await shell.print("\n");
-      shell.status = 130;
+      shell.status = INTERRUPTED_STATUS;
     } else if (error instanceof ShellSyntaxError || error instanceof ShellError) {
       shell.status = await shell.reportError(error);
     } else throw error;

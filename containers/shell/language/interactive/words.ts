@@ -34,6 +34,7 @@ export function typedWords(text: string): TypedWords {
     else if (char === " " || char === "\t") finish();
     else if (/[;&|()`\n{}]/.test(char) && !(/[{}]/.test(char) && word !== undefined)) {
       finish();
+      // An operator starts a new command. Braces count only outside a word.
       words = [];
       isTarget = false;
     } else if (char === "<" || char === ">") {

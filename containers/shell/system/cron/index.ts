@@ -38,8 +38,8 @@ class Crond {
     for (const user of files.names(this.folder).filter((name) => users.has(name))) {
       const path = `${this.folder}/${user}`;
       if (files.kind(path) !== "file" || files.stat(path).uid !== 0) continue;
-      const { jobs: userJobs, invalidFields: wrong }: Crontab = readCrontab(Buffer.from(files.read(path)).toString());
-      for (const field of wrong) await this.log(`user ${user}: parse error at ${field}`);
+      const { jobs: userJobs, invalidFields }: Crontab = readCrontab(Buffer.from(files.read(path)).toString());
+      for (const field of invalidFields) await this.log(`user ${user}: parse error at ${field}`);
       jobs.push(...userJobs.map((job) => ({ ...job, user })));
     }
     return jobs;
@@ -75,10 +75,12 @@ class Crond {
 
   async run(): Promise<never> {
     const { process } = this;
+    // Jobs without a schedule are `@reboot` jobs.
     for (const job of await this.read()) if (!job.times) await this.start(job);
     for (let last = process.now(); ; ) {
       await process.sleep(MINUTE - (process.now() % MINUTE));
       const now = process.now();
+      // Collect every minute that has begun since the last pass, in case the clock has jumped.
       const minutes: number[] = [];
       for (let at = last - (last % MINUTE) + MINUTE; at <= now; at += MINUTE) minutes.push(at);
       last = now;

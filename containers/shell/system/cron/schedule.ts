@@ -22,6 +22,8 @@ export interface Crontab {
   readonly invalidFields: readonly string[];
 }
 
+/** The day of the month is parsed as 0 to 31. */
+const DAY_VALUE_COUNT = 32;
 const WEEKDAYS = "sun mon tue wed thu fri sat".split(" ");
 const MONTHS = "jan feb mar apr may jun jul aug sep oct nov dec".split(" ");
 const NAMED: Readonly<Record<string, string>> = {
@@ -64,7 +66,7 @@ function combineDayFields(
   days: ReadonlySet<number>,
   weekdays: ReadonlySet<number>,
 ): Pick<CronTimes, "days" | "weekdays"> {
-  const hasDays = days.size < 32;
+  const hasDays = days.size < DAY_VALUE_COUNT;
   const hasWeekdays = weekdays.size < 7;
   if (hasDays === hasWeekdays) return { days, weekdays };
   return hasDays ? { days, weekdays: new Set() } : { days: new Set(), weekdays };
@@ -82,7 +84,8 @@ export function readCrontab(text: string): Crontab {
     const jobEnv = { ...(shell === undefined ? {} : { shell }), ...(path === undefined ? {} : { path }) };
     const [, special, rest = ""] = /^@(\w+)\s+(.*)$/.exec(line) ?? [];
     if (special === "reboot") jobs.push({ times: undefined, command: rest, ...jobEnv });
-    const expanded = special === undefined ? line : Object.hasOwn(NAMED, special) ? `${NAMED[special]} ${rest}` : "";
+    if (special !== undefined && !Object.hasOwn(NAMED, special)) continue;
+    const expanded = special === undefined ? line : `${NAMED[special]} ${rest}`;
     const [, minute, hour, day, month, weekday, command] =
       /^(\S+)\s+(\S+)\s+(\S+)\s+(\S+)\s+(\S+)\s+(.+)$/.exec(expanded) ?? [];
     if (command === undefined) continue;
@@ -98,7 +101,7 @@ export function readCrontab(text: string): Crontab {
     const hours = read(hour, 24);
     const months = read(month, 12, 1, MONTHS);
     jobs.push({
-      times: { minutes, hours, months, ...combineDayFields(read(day, 32), read(weekday, 7, 0, WEEKDAYS)) },
+      times: { minutes, hours, months, ...combineDayFields(read(day, DAY_VALUE_COUNT), read(weekday, 7, 0, WEEKDAYS)) },
       command,
       ...jobEnv,
     });

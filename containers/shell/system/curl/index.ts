@@ -1,3 +1,4 @@
+/** The `curl` command. The first argument of a CurlError is curl's exit code. */
 import { SystemError } from "../../../errors.js";
 import { TlsError } from "../../../kernel/secure.js";
 import type { Process, Program, ProgramOutput } from "../../../program.js";
@@ -152,6 +153,7 @@ class Curl {
       }
       const { status, body } = this.reply;
       const isError = status >= 400 && (options.has("f") || options.has("fail-with-body"));
+      // `--fail` suppresses an error's body, and `--fail-with-body` does not.
       if (!(isError && options.has("f")))
         for await (const bytes of body) {
           await output.write(bytes);
@@ -193,6 +195,7 @@ async function runTransfer(process: Process, options: CommandOptions, request: H
   }
   const { path, size } = curl;
   const isShown = process.descriptors.get(1)?.terminal === undefined || path !== undefined;
+  // `-s` silences the progress and errors, and `-S` brings the errors back.
   if (!options.has("s") && isShown && !failure) await process.stderr.write(formatProgress(size));
   if (failure && (!options.has("s") || options.has("S"))) await printCurlError(process, failure);
   const code = failure?.code ?? 0;

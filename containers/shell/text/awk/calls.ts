@@ -11,6 +11,7 @@ import type { AwkExpression, AwkTarget } from "./tree.js";
 import { type AwkValue, InputText, requireArray, requireScalar } from "./values.js";
 
 type AwkCall = Extract<AwkExpression, { kind: "call" }>;
+/** `$0`, the default operand. */
 const RECORD: AwkTarget = { kind: "field", operand: { kind: "constant", value: 0 } };
 /** Parses a replacement: `&` is the match, `\&` an ampersand. */
 function parseReplacement(text: string): ReplacementPart[] {
@@ -112,6 +113,7 @@ function compileSubstitute(
     const regex = machine.regex(machine.stack.pop());
     const before = machine.text(storage ? storage.load(machine) : machine.pop());
     const result = replace(before, regex, { parts, isGlobal, nth: 1 });
+    // Storing pops the target's key or field number. If nothing was replaced, it must be popped here.
     if (result && storage) storage.store(machine, result.text);
     else if (storage && target.kind !== "name") machine.pop();
     machine.push(result?.count ?? 0);

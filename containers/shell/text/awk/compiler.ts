@@ -1,3 +1,4 @@
+/** Compiles awk expressions for a stack machine. Each instruction is a closure that takes the machine. */
 import { CommandError } from "../../options.js";
 import { compileCall } from "./calls.js";
 import type { AwkInstruction, AwkMachine } from "./machine.js";
@@ -31,7 +32,10 @@ interface AwkStorage {
 /** Compiles expressions into instructions. Each expression leaves its value on the stack. */
 export class ExpressionCompiler {
   readonly instructions: AwkInstruction[] = [];
-  /** The entry address and frame size of each user-defined function. */
+  /**
+   * The entry address of each user-defined function, and its number of locals. Both are Labels, because a call may be
+   * compiled before they are known.
+   */
   readonly functionEntries = new Map<string, Label & { readonly frameSize: Label }>();
   /** The local variable names of the function being compiled. */
   protected locals: string[] = [];
@@ -238,6 +242,7 @@ export class ExpressionCompiler {
     const hasKeyOnStack = to !== undefined && to.kind !== "name";
     if (from) this.compileExpression(from.source);
     this.emit(async (machine) => {
+      // `readLine` returns the line, or else getline's numeric result for the end of input or an error.
       const line = await machine.readLine(from?.kind ?? "main", from ? machine.popText() : "");
       if (typeof line === "object") storage.store(machine, line as InputText);
       else if (hasKeyOnStack) machine.pop();

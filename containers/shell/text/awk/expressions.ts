@@ -42,6 +42,7 @@ export class ExpressionParser {
     return this.tokens.isFollowedBy(pattern);
   }
 
+  /** Whether the current token is one of these operators ("mark") or keywords ("word"). */
   protected isAt(...texts: readonly string[]): boolean {
     return (this.token.kind === "mark" || this.token.kind === "word") && texts.includes(this.token.text);
   }
@@ -182,6 +183,7 @@ export class ExpressionParser {
     return result;
   }
 
+  /** Parses adjacent operands, which awk concatenates. The tree shows this as the operator " ". */
   private parseConcatenation(): AwkExpression {
     let left = this.parseArithmetic();
     while (this.beginsOperand()) left = { kind: "binary", operator: " ", left, right: this.parseArithmetic() };
