@@ -11,7 +11,7 @@ export class OpenFile implements Handle {
   constructor(
     private readonly node: OpenNode,
     private readonly flags: Opening,
-    private readonly onClose: (file: OpenFile) => void,
+    private readonly onRelease: (file: OpenFile) => void,
   ) {}
 
   stat(): Stat {
@@ -42,13 +42,13 @@ export class OpenFile implements Handle {
   }
 
   keep(): void {
-    this.onClose(this);
+    this.onRelease(this);
   }
 
   close(): void {
     if (this.isClosed) return;
     this.isClosed = true;
-    this.onClose(this);
+    this.onRelease(this);
     this.node.close();
   }
 

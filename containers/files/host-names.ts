@@ -36,8 +36,8 @@ export class HostNames {
   lookUp(folder: string, name: string): HostEntry {
     const hostPath = join(folder, name);
     // A name that looks like an escaped name must itself be escaped.
-    const isAllowed = this.isAllowed(name) && unescapeName(name) === name;
-    const stats = isAllowed ? this.host.lstat(hostPath) : undefined;
+    const canUseOriginalName = this.isAllowed(name) && unescapeName(name) === name;
+    const stats = canUseOriginalName ? this.host.lstat(hostPath) : undefined;
     if (stats && this.isListed(hostPath)) return { hostPath, stats };
     const escaped = this.escapedEntry(folder, name);
     if (escaped.stats) return escaped;
@@ -45,14 +45,14 @@ export class HostNames {
     // another file, and this name must be escaped.
     if (stats) return this.isInFreshListing(hostPath) ? { hostPath, stats } : escaped;
     // The file does not exist. It would be created under its original name, unless the host might change that name.
-    return isAllowed && (isPortableName(name) || !this.rules.changesNames) ? { hostPath } : escaped;
+    return canUseOriginalName && (isPortableName(name) || !this.rules.changesNames) ? { hostPath } : escaped;
   }
 
   /** Maps a pod's path, relative to `folder`, to a host path. The file need not exist, and links are not followed. */
-  path(folder: string, toHostPath: string): string {
+  path(folder: string, podPath: string): string {
     let hostPath = folder;
     let isFolder = true;
-    for (const name of toHostPath.split("/").filter((word) => word !== "")) {
+    for (const name of podPath.split("/").filter((word) => word !== "")) {
       const child: HostEntry | undefined = isFolder ? this.tryEntry(hostPath, name) : undefined;
       hostPath =
         child?.hostPath ??

@@ -216,7 +216,7 @@ class MemoryFolder extends MemoryNode implements FolderNode {
 
   child(name: string): MemoryEntry | undefined {
     if (this.upperLayer.has(name)) return this.upperLayer.get(name);
-    if (!this.isInLayer(name)) return undefined;
+    if (!this.isInLowerLayer(name)) return undefined;
     const node = nodeFromLayer(this.lowerLayer[name], this.space);
     this.upperLayer.set(name, node);
     return node;
@@ -268,18 +268,18 @@ class MemoryFolder extends MemoryNode implements FolderNode {
     this.removeEntry(name);
   }
 
-  private isInLayer(name: string): boolean {
+  private isInLowerLayer(name: string): boolean {
     return Object.hasOwn(this.lowerLayer, name);
   }
 
   private removeEntry(name: string): void {
-    if (this.isInLayer(name)) this.upperLayer.set(name, undefined);
+    if (this.isInLowerLayer(name)) this.upperLayer.set(name, undefined);
     else if (this.upperLayer.delete(name)) this.space.quota.reserve(0, -1);
     this.touch();
   }
 
   private addEntry<T extends MemoryEntry>(name: string, node: T): T {
-    if (!this.isInLayer(name) && !this.upperLayer.has(name)) this.space.quota.reserve(0, 1);
+    if (!this.isInLowerLayer(name) && !this.upperLayer.has(name)) this.space.quota.reserve(0, 1);
     this.upperLayer.set(name, node);
     this.touch();
     return node;

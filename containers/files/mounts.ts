@@ -101,12 +101,21 @@ function createVolume(
 
 /** Creates a volume backed by a folder on one of the cluster's disks, creating the path if needed. */
 export function folderVolume(
-  { folder: path, isFile, device = DISK.device, type = DISK.type, size, group, mode = 0o777, first }: FolderSource,
+  {
+    folder: path,
+    isFile,
+    device = DISK.device,
+    type = DISK.type,
+    size,
+    group,
+    mode = 0o777,
+    first: initialFiles,
+  }: FolderSource,
   disks: Disks,
 ): ContainerVolume {
   const { disk, path: pathOnDisk } = disks.locate(path);
   const deviceInfo = { device, type };
-  if (first && disk.isNew) writeInitialFiles(disk.volume("", deviceInfo), first());
+  if (initialFiles && disk.isNew) writeInitialFiles(disk.volume("", deviceInfo), initialFiles());
   // a pod can create symlinks on its node's disk, so they are resolved within that disk
   const { path: resolvedPath } = ensurePath(
     new FileTree(disk.volume("", deviceInfo)),
@@ -114,7 +123,7 @@ export function folderVolume(
     0o755,
     isFile ? "file" : "directory",
   );
-  if (!isFile && !first) disk.setInitialMode(resolvedPath.slice(1), mode);
+  if (!isFile && !initialFiles) disk.setInitialMode(resolvedPath.slice(1), mode);
   const volume = disk.volume(resolvedPath.slice(1), deviceInfo, size);
   if (group !== undefined) applyFsGroup(volume.root, group);
   return volume;

@@ -82,13 +82,13 @@ function formatStatus(info: ProcessInfo, { machine, isFiltered, isBound }: ProcC
 /** Formats `/proc/PID/stat`. The comments use the field names of proc(5). */
 function formatStat(info: ProcessInfo, bootedAt: number): string {
   const { pid, parent, group, startedAt } = info;
-  const start = Math.max(0, Math.floor(((startedAt - bootedAt) / 1000) * TICKS_PER_SECOND));
+  const startTicks = Math.max(0, Math.floor(((startedAt - bootedAt) / 1000) * TICKS_PER_SECOND));
   const fields = [
     ...[parent, group, group], // ppid, pgrp, session
     ...[0, -1, 4_194_560], // tty_nr, tpgid, flags
     ...Array(8).fill(0), // page faults and CPU times
     ...[20, 0, 1, 0], // priority, nice, num_threads, itrealvalue
-    ...[start, 4_509_696, 256], // starttime, vsize, rss
+    ...[startTicks, 4_509_696, 256], // starttime, vsize, rss
     ...Array(28).fill(0),
   ];
   return `${pid} (${commandName(info)}) S ${fields.join(" ")}\n`;
@@ -96,10 +96,9 @@ function formatStat(info: ProcessInfo, bootedAt: number): string {
 
 function descriptorLinks({ machine }: ProcContext, pid: number): FolderContents {
   const links: [string, ReturnType<typeof generatedLink>][] = [];
-  for (let number = 0; number < 256; number++) {
-    const stream = machine.descriptor(pid, number);
-    if (stream)
-      links.push([`${number}`, generatedLink(stream.terminal ? "/dev/pts/0" : `pipe:[${pid * 1000 + number}]`)]);
+  for (let fd = 0; fd < 256; fd++) {
+    const stream = machine.descriptor(pid, fd);
+    if (stream) links.push([`${fd}`, generatedLink(stream.terminal ? "/dev/pts/0" : `pipe:[${pid * 1000 + fd}]`)]);
   }
   return Object.fromEntries(links);
 }
@@ -162,7 +161,7 @@ const fixedFolder = (entries: FolderContents): FolderNode => generatedFolder(() 
 function procEntries(context: ProcContext): FolderContents {
   const { machine, cpus = CPUS, memory = 16 * 1024 ** 3 } = context;
   const processes = machine.processes();
-  const seconds = (): string => Math.max(0, (context.now() - context.startedAt) / 1000).toFixed(2);
+  const uptimeSeconds = (): string => Math.max(0, (context.now() - context.startedAt) / 1000).toFixed(2);
   return {
     ...Object.fromEntries(processes.map((info) => [`${info.pid}`, processFolder(context, info)])),
     cpuinfo: generatedFile(() => formatCpuinfo(cpus)),
@@ -171,7 +170,7 @@ function procEntries(context: ProcContext): FolderContents {
     mounts: generatedLink("self/mounts"),
     self: generatedLink("", (pid) => `${pid}`),
     sys: settingsFolder({ hostname: machine.hostname, settings: context.settings, isPrivileged: context.isPrivileged }),
-    uptime: generatedFile(() => `${seconds()} ${seconds()}\n`),
+    uptime: generatedFile(() => `${uptimeSeconds()} ${uptimeSeconds()}\n`),
     version: generatedFile(() => `Linux version ${KERNEL_RELEASE} (mockube) #1 SMP\n`),
   };
 }

@@ -19,14 +19,14 @@ const hasSameContent = (a: VolumeFile, b: VolumeFile): boolean =>
   a.content === b.content || Buffer.compare(toBytes(a.content), toBytes(b.content)) === 0;
 
 /** Whether the volume must be rewritten. As upstream, a change of mode alone does not count. */
-function isChanged(old: readonly VolumeFile[], now: readonly VolumeFile[]): boolean {
-  if (old === now) return false;
-  const before = new Map(old.map((volumeFile) => [volumeFile.path, volumeFile]));
+function isChanged(old: readonly VolumeFile[], current: readonly VolumeFile[]): boolean {
+  if (old === current) return false;
+  const oldByPath = new Map(old.map((volumeFile) => [volumeFile.path, volumeFile]));
   return (
-    before.size !== now.length ||
-    now.some(
+    oldByPath.size !== current.length ||
+    current.some(
       (volumeFile) =>
-        !before.has(volumeFile.path) || !hasSameContent(volumeFile, before.get(volumeFile.path) as VolumeFile),
+        !oldByPath.has(volumeFile.path) || !hasSameContent(volumeFile, oldByPath.get(volumeFile.path) as VolumeFile),
     )
   );
 }

@@ -138,8 +138,8 @@ export class FileTree {
    * Resolves a path, following a final symlink if `followLinks` is set. Throws ENOENT, ENOTDIR, EACCES, ELOOP or
    * ENAMETOOLONG.
    */
-  find(user: LookupCredentials, from: string, path: string, followLinks = true): MountedNode {
-    const { place } = this.walk(user, from, path, followLinks);
+  find(user: LookupCredentials, cwd: string, path: string, followLinks = true): MountedNode {
+    const { place } = this.walk(user, cwd, path, followLinks);
     if (!place) throw new SystemError("ENOENT");
     return place;
   }
@@ -150,12 +150,12 @@ export class FileTree {
    */
   resolveEntry(
     user: LookupCredentials,
-    from: string,
+    cwd: string,
     path: string,
     followLinks: boolean,
     noParentError: "EBUSY" | "EEXIST" | "EINVAL" | "EISDIR",
   ): DirectoryEntry {
-    const { folder, name, place } = this.walk(user, from, path, followLinks);
+    const { folder, name, place } = this.walk(user, cwd, path, followLinks);
     if (!folder) throw new SystemError(noParentError);
     return { folder, name, place };
   }
@@ -223,8 +223,8 @@ export class FileTree {
   }
 
   /** Resolves a path whose last component may be missing. Throws the same errors as `find`. */
-  walk(user: LookupCredentials, from: string, path: string, followLinks: boolean): PathEnd {
-    const result = this.tryWalk(user, from, path, followLinks);
+  walk(user: LookupCredentials, cwd: string, path: string, followLinks: boolean): PathEnd {
+    const result = this.tryWalk(user, cwd, path, followLinks);
     if (typeof result === "string") throw new SystemError(result);
     return result;
   }
@@ -233,15 +233,15 @@ export class FileTree {
    * Like `walk`, but returns errors instead of throwing them, because a PATH search misses often and exceptions are
    * slow.
    */
-  tryWalk(user: LookupCredentials, from: string, path: string, followLinks: boolean): PathEnd | Errno {
+  tryWalk(user: LookupCredentials, cwd: string, path: string, followLinks: boolean): PathEnd | Errno {
     if (path === "") return "ENOENT";
     if (path.includes("\0")) return "EINVAL";
     if (Buffer.byteLength(path) > PATH_MAX) return "ENAMETOOLONG";
-    const ancestors = path.startsWith("/") ? [mountRootOf(this.rootMount)] : this.ancestorsOf(from);
+    const ancestors = path.startsWith("/") ? [mountRootOf(this.rootMount)] : this.ancestorsOf(cwd);
     if (!ancestors) return "ENOENT";
     const remaining = splitPath(path);
     let result: PathEnd = { name: "", place: ancestors[ancestors.length - 1] };
-    let links = 0;
+    let linksFollowed = 0;
     for (let name = remaining.pop(); name !== undefined; name = remaining.pop()) {
       const current = ancestors[ancestors.length - 1];
       if (!isFolder(current)) return "ENOTDIR";
@@ -263,7 +263,7 @@ export class FileTree {
       }
       if (location.node.kind !== "link") ancestors.push(location);
       else if (remaining.length > 0 || followLinks) {
-        if (++links > MAX_LINKS) return "ELOOP";
+        if (++linksFollowed > MAX_LINKS) return "ELOOP";
         // Continue with the link's target. An absolute target starts again at the root.
         const target = readLinkTarget(location.node, user);
         if (target.startsWith("/")) ancestors.length = 1;

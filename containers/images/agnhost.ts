@@ -79,10 +79,10 @@ const UNSIMULATED_COMMANDS = new Set(
 );
 
 const agnhost: Program = async (process) => {
-  const [, name = "", ...words] = process.args;
+  const [, name = "", ...args] = process.args;
   if (UNSIMULATED_COMMANDS.has(name)) return simulated(process);
   try {
-    if (Object.hasOwn(COMMANDS, name)) return await COMMANDS[name](process, words);
+    if (Object.hasOwn(COMMANDS, name)) return await COMMANDS[name](process, args);
     await process.stderr.write(`Error: unknown command "${name}" for "app"\nRun 'app --help' for usage.\n`);
   } catch (error) {
     if (error instanceof ProcessEnded || !(error instanceof FlagError)) throw error;

@@ -25,7 +25,7 @@ const canonicalHeaders = ({ headers }: WebRequest): (readonly [string, string])[
   ]);
 
 /** The exit code of Go's runtime after a signal that the program does not handle. */
-const GO_STOPPED = 2;
+const GO_SIGNAL_EXIT_CODE = 2;
 
 /** Rewrites Go's single-dash long flags, such as `-text`, to the `--text` that `readFlags` expects. */
 const withDoubleDashes = (args: readonly string[]): string[] => args.map((arg) => arg.replace(/^-(?=\w{2})/, "--"));
@@ -80,14 +80,14 @@ const whoami: Program = async (process) => {
       ),
     );
   };
-  return serveUntilStopped(process, Number(flags.port), handleRequest, GO_STOPPED);
+  return serveUntilStopped(process, Number(flags.port), handleRequest, GO_SIGNAL_EXIT_CODE);
 };
 
 /** Source: github.com/kubernetes/ingress-nginx, images/echo. */
 const echoserver: Program = (process) =>
   serveUntilStopped(process, 8080, (request, { env, machine }) => {
     const { method, path, target, query, version, client, headers, body } = request;
-    const pod = [
+    const podInfoLines = [
       ["node name", env.get("NODE_NAME")],
       ["pod name", env.get("POD_NAME")],
       ["pod namespace", env.get("POD_NAMESPACE")],
@@ -99,7 +99,7 @@ const echoserver: Program = (process) =>
       `Hostname: ${machine.hostname}`,
       "",
       "Pod Information:",
-      ...(pod.length > 0 ? pod : ["\t-no pod information available-"]),
+      ...(podInfoLines.length > 0 ? podInfoLines : ["\t-no pod information available-"]),
       "",
       "Server values:",
       "\tserver_version=nginx: 1.13.3 - lua: 10008",
@@ -130,15 +130,15 @@ const echoserver: Program = (process) =>
 const bootcamp =
   (version: string): Program =>
   async (process) => {
-    const since = process.now();
+    const startTime = process.now();
     const host = process.machine.hostname;
     let requests = 0;
     await process.stdout.write(
-      `Kubernetes Bootcamp App Started At: ${new Date(since).toISOString()} | Running On:  ${host}\n\n`,
+      `Kubernetes Bootcamp App Started At: ${new Date(startTime).toISOString()} | Running On:  ${host}\n\n`,
     );
     return serveUntilStopped(process, 8080, async (_, child) => {
       requests++;
-      const uptime = (child.now() - since) / 1000;
+      const uptime = (child.now() - startTime) / 1000;
       await child.stdout.write(
         `Running On: ${host} | Total Requests: ${requests} | App Uptime: ${uptime} seconds | Log Time: ${new Date(child.now()).toISOString()}\n`,
       );
@@ -159,7 +159,7 @@ const helloApp =
       await logLine(child, `Serving request: ${path}`);
       return createTextResponse(`Hello, world!\nVersion: ${version}\nHostname: ${child.machine.hostname}\n`);
     };
-    return serveUntilStopped(process, Number(port), handleRequest, GO_STOPPED);
+    return serveUntilStopped(process, Number(port), handleRequest, GO_SIGNAL_EXIT_CODE);
   };
 
 /** The backend in "Connect a Frontend to a Backend Using Services" of kubernetes.io. */
@@ -168,7 +168,7 @@ const helloGo: Program = (process) =>
     process,
     80,
     () => ({ headers: { "Content-Type": "application/json" }, body: '{"message":"Hello"}\n' }),
-    GO_STOPPED,
+    GO_SIGNAL_EXIT_CODE,
   );
 
 const nodeHello: Program = (process) =>

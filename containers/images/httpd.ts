@@ -58,22 +58,22 @@ function serveFile({ files }: Process, { root, identity }: Listener, path: strin
   const kind = files.kind(filePath);
   if (kind === "directory" && !path.endsWith("/"))
     return errorPage(301, `${identity ? "https" : "http"}://${host}${path}/`);
-  const found = kind === "directory" ? `${filePath}index.html` : filePath;
-  if (files.kind(found) === undefined) {
+  const servedPath = kind === "directory" ? `${filePath}index.html` : filePath;
+  if (files.kind(servedPath) === undefined) {
     if (kind !== "directory") return errorPage(404);
     const items = files.names(filePath).map((name) => `<li><a href="${encodeURI(name)}"> ${name}</a></li>\n`);
     const text = `<html>\n <head>\n  <title>Index of ${path}</title>\n </head>\n <body>\n<h1>Index of ${path}</h1>\n<ul>${items.join("")}</ul>\n</body></html>\n`;
     return { headers: { "Content-Type": "text/html;charset=ISO-8859-1" }, body: text };
   }
   try {
-    const { modified, size } = files.stat(found);
-    const type = contentTypeFor(found);
+    const { modified, size } = files.stat(servedPath);
+    const type = contentTypeFor(servedPath);
     const headers = {
       "Last-Modified": new Date(modified).toUTCString(),
       ETag: `"${size.toString(16)}-${modified.toString(16)}"`,
       "Accept-Ranges": "bytes",
     };
-    return { headers: { ...headers, ...(type ? { "Content-Type": type } : {}) }, body: files.read(found) };
+    return { headers: { ...headers, ...(type ? { "Content-Type": type } : {}) }, body: files.read(servedPath) };
   } catch (error) {
     if (!(error instanceof SystemError)) throw error;
     return errorPage(403);
@@ -126,21 +126,23 @@ const httpd =
     const createHandler =
       (listener: Listener): WebHandler =>
       async (request, child) => {
-        const isPlain = listener.identity !== undefined && !request.isSecure;
+        const isPlainHttpOnTlsPort = listener.identity !== undefined && !request.isSecure;
         const {
           status = 200,
           body = "",
           ...reply
-        } = isPlain ? errorPage(400) : serveFile(child, listener, request.path, request.headers.host ?? "localhost");
+        } = isPlainHttpOnTlsPort
+          ? errorPage(400)
+          : serveFile(child, listener, request.path, request.headers.host ?? "localhost");
         const size = Buffer.byteLength(body);
         await child.stdout.write(`${accessLine(request, child.now(), status, size)}\n`);
         const serverHeaders = { Date: new Date(child.now()).toUTCString(), Server: server };
         return { status, headers: { ...serverHeaders, ...reply.headers, "Content-Length": String(size) }, body };
       };
     // Returns false if the port is in use.
-    const open = (listener: Listener): boolean => {
+    const tryListen = (listener: Listener): boolean => {
       try {
-        closing.push(
+        closeFunctions.push(
           serveHttp(process, listener.port, createHandler(listener), { identity: listener.identity, isMixed: true }),
         );
         return true;
@@ -155,11 +157,12 @@ const httpd =
       );
     const serverNameWarning = `AH00558: httpd: Could not reliably determine the server's fully qualified domain name, using ${process.machine.network.address}. Set the 'ServerName' directive globally to suppress this message\n`;
     await process.stderr.write(serverNameWarning.repeat(2));
-    const closing: (() => void)[] = [];
+    const closeFunctions: (() => void)[] = [];
     try {
       for (const listener of listeners)
-        if (!open(listener)) return await writeAndReturn(process.stderr, formatPortInUse(listener.port, isAlpine), 1);
-      const next = waitForSignals(process, "TERM", "INT", "WINCH");
+        if (!tryListen(listener))
+          return await writeAndReturn(process.stderr, formatPortInUse(listener.port, isAlpine), 1);
+      const nextSignal = waitForSignals(process, "TERM", "INT", "WINCH");
       const pidFileErrors = writePidFile(process);
       if (pidFileErrors) {
         for (const text of pidFileErrors) await logLine("core", text, "error");
@@ -167,7 +170,7 @@ const httpd =
       }
       await logLine("mpm_event", `AH00489: ${server} configured -- resuming normal operations`);
       await logLine("core", "AH00094: Command line: 'httpd -D FOREGROUND'");
-      const signal = await next();
+      const signal = await nextSignal();
       await logLine(
         "mpm_event",
         signal === "WINCH"
@@ -176,7 +179,7 @@ const httpd =
       );
       return 0;
     } finally {
-      for (const close of closing) close();
+      for (const close of closeFunctions) close();
     }
   };
 

@@ -17,7 +17,7 @@ interface LanguageImage {
   /** The environment variable that holds the version. */
   readonly variable?: string;
   /** The flag that asks for the version. */
-  readonly flag: RegExp;
+  readonly versionFlag: RegExp;
   versionText(version: string, program: string): string;
 }
 
@@ -26,26 +26,26 @@ const LANGUAGES: Readonly<Record<string, LanguageImage>> = {
     releases: ["1.25.5", "1.24.11", "1.23.12", "1.22.12", "1.21.13"],
     programs: ["go"],
     variable: "GOLANG_VERSION",
-    flag: /^version$/,
+    versionFlag: /^version$/,
     versionText: (version) => `go version go${version} linux/amd64`,
   },
   node: {
     releases: ["25.2.1", "24.12.0", "22.21.1", "20.19.6", "18.20.8", "16.20.2", "14.21.3"],
     programs: ["node", "nodejs", "npm", "npx", "yarn"],
     variable: "NODE_VERSION",
-    flag: /^(?:-v|--version)$/,
+    versionFlag: /^(?:-v|--version)$/,
     versionText: (version, program) => (program.startsWith("node") ? `v${version}` : "10.9.4"),
   },
   openjdk: {
     releases: ["21.0.9", "17.0.17", "11.0.29", "8.0.472"],
     programs: ["java", "javac"],
-    flag: /^--?version$/,
+    versionFlag: /^--?version$/,
     versionText: (version) => `openjdk version "${version}"`,
   },
   perl: {
     releases: ["5.42.0", "5.40.3", "5.38.5", "5.36.3", "5.34.3"],
     programs: ["perl"],
-    flag: /^(?:-v|--version)$/,
+    versionFlag: /^(?:-v|--version)$/,
     versionText: (version) =>
       `\nThis is perl 5, version ${version.split(".")[1]}, subversion ${version.split(".")[2]} (v${version}) built for x86_64-linux-gnu\n`,
   },
@@ -53,14 +53,14 @@ const LANGUAGES: Readonly<Record<string, LanguageImage>> = {
     releases: ["8.5.0", "8.4.15", "8.3.28", "8.2.29", "7.4.33"],
     programs: ["php"],
     variable: "PHP_VERSION",
-    flag: /^(?:-v|--version)$/,
+    versionFlag: /^(?:-v|--version)$/,
     versionText: (version) => `PHP ${version} (cli) (NTS)`,
   },
   python: {
     releases: ["3.14.2", "3.13.11", "3.12.12", "3.11.14", "3.10.19", "3.9.25", "3.8.20", "3.7.17", "2.7.18"],
     programs: ["python3", "python", "pip", "pip3"],
     variable: "PYTHON_VERSION",
-    flag: /^(?:-V|--version)$/,
+    versionFlag: /^(?:-V|--version)$/,
     versionText: (version, program) =>
       program.startsWith("python")
         ? `Python ${version}`
@@ -70,26 +70,28 @@ const LANGUAGES: Readonly<Record<string, LanguageImage>> = {
     releases: ["3.4.8", "3.3.10", "3.2.9"],
     programs: ["irb", "ruby"],
     variable: "RUBY_VERSION",
-    flag: /^(?:-v|--version)$/,
+    versionFlag: /^(?:-v|--version)$/,
     versionText: (version) => `ruby ${version} [x86_64-linux]`,
   },
   rust: {
     releases: ["1.92.0", "1.91.1", "1.90.0"],
     programs: ["cargo", "rustc"],
     variable: "RUST_VERSION",
-    flag: /^(?:-V|--version)$/,
+    versionFlag: /^(?:-V|--version)$/,
     versionText: (version, program) => `${program} ${version}`,
   },
 };
 /** Other names of the same image. */
 const ALIASES: Readonly<Record<string, string>> = { amazoncorretto: "openjdk", "eclipse-temurin": "openjdk" };
 /** The images whose default command is bash, rather than the language's interpreter. */
-const SHELLS = new Set(["golang", "openjdk", "rust"]);
+const BASH_BY_DEFAULT = new Set(["golang", "openjdk", "rust"]);
 
 const createRunner =
-  ({ flag, versionText }: LanguageImage, version: string, name: string): Program =>
+  ({ versionFlag, versionText }: LanguageImage, version: string, name: string): Program =>
   (process) => {
-    const text = flag.test(process.args[1] ?? "") ? `${versionText(version, name)}\n` : evaluateOneLiner(process.args);
+    const text = versionFlag.test(process.args[1] ?? "")
+      ? `${versionText(version, name)}\n`
+      : evaluateOneLiner(process.args);
     return text === undefined ? simulated(process) : writeAndReturn(process.stdout, text);
   };
 
@@ -100,10 +102,10 @@ function buildImage(name: string, tag: string): Image {
     language.programs.map((program) => [program, createRunner(language, version, program)]),
   );
   return {
-    command: SHELLS.has(name) ? ["bash"] : [language.programs[0]],
+    command: BASH_BY_DEFAULT.has(name) ? ["bash"] : [language.programs[0]],
     env: language.variable ? { [language.variable]: version } : {},
     unsimulatedPrograms: new Set(language.programs),
-    canRun: (command) => language.flag.test(command[1] ?? "") || evaluateOneLiner(command) !== undefined,
+    canRun: (command) => language.versionFlag.test(command[1] ?? "") || evaluateOneLiner(command) !== undefined,
     layer: layers(
       tag.includes("alpine")
         ? alpineSystem("", {}, ["sh", "ash", "bash"])

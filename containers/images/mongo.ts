@@ -34,8 +34,8 @@ interface MongodOptions {
 
 function readMongodOptions(process: Process): MongodOptions {
   const setting = readConfigFile(process);
-  const option = (name: string, inFile: string): string | undefined =>
-    findOptionValue(process.args, `-${name}`, name) ?? setting(inFile);
+  const option = (name: string, configKey: string): string | undefined =>
+    findOptionValue(process.args, `-${name}`, name) ?? setting(configKey);
   return {
     port: Number(option("port", "port") ?? DEFAULT_PORT),
     set: option("replSet", "replSetName"),
@@ -44,30 +44,32 @@ function readMongodOptions(process: Process): MongodOptions {
 }
 
 /** Flags that are implemented, or change nothing that a client can see. */
-const ACCEPTED =
+const ACCEPTED_FLAG =
   /^--(?:port|replSet|dbpath|config|bind_ip_all|noauth|quiet|smallfiles|noprealloc|oplogSize|wiredTiger\w+)$/;
 
 const ignoredSettings = (process: Process): string[] => [
-  ...process.args.map((word) => word.split("=")[0]).filter((name) => name.startsWith("--") && !ACCEPTED.test(name)),
+  ...process.args
+    .map((word) => word.split("=")[0])
+    .filter((name) => name.startsWith("--") && !ACCEPTED_FLAG.test(name)),
   ...["authorization", "keyFile", "certificateKeyFile", "clusterRole"].filter(readConfigFile(process)),
   ...[...process.env.keys()].filter((name) => name.startsWith("MONGO_INITDB_ROOT_")),
   ...listFiles(process.files, "/docker-entrypoint-initdb.d"),
 ];
 
 /** Logs a message with mongod's fields: the component, message ID, thread, text and attributes. */
-type MongoLog = (c: string, id: number, ctx: string, msg: string, attr?: object) => void;
+type MongoLog = (component: string, id: number, ctx: string, msg: string, attr?: object) => void;
 
 /** Creates a logger in mongod's padded JSON format. Writes are not awaited, but stay in order. */
 function createLogger(process: Process): MongoLog {
   const sink = process.descriptors.get(1)?.sink;
-  return (c, id, ctx, msg, attr) => {
-    const at = new Date(process.now()).toISOString().replace("Z", "+00:00");
+  return (component, id, ctx, msg, attr) => {
+    const timestamp = new Date(process.now()).toISOString().replace("Z", "+00:00");
     // The remaining fields, without the opening brace.
     const rest = JSON.stringify({ ctx, msg, ...(attr ? { attr } : {}) }).slice(1);
-    const componentColumn = `"${c}",`.padEnd(12);
+    const componentColumn = `"${component}",`.padEnd(12);
     const idColumn = `${id},`.padEnd(9);
     sink?.put(
-      Buffer.from(`{"t":{"$date":"${at}"},"s":"I",  "c":${componentColumn}"id":${idColumn}${rest}\n`),
+      Buffer.from(`{"t":{"$date":"${timestamp}"},"s":"I",  "c":${componentColumn}"id":${idColumn}${rest}\n`),
       () => {},
     );
   };
@@ -78,7 +80,7 @@ const STEP_DOWN_TIMEOUT_MS = 15_000;
 
 async function serve(process: Process, server: MongoServer, writeLog: MongoLog): Promise<number> {
   const { port, version, set } = server;
-  const stopped = trapStopSignals(process);
+  const waitForStopSignal = trapStopSignals(process);
   const host = process.machine.hostname;
   writeLog(
     "CONTROL",
@@ -104,7 +106,7 @@ async function serve(process: Process, server: MongoServer, writeLog: MongoLog):
     writeLog("NETWORK", 23015, "listener", "Listening on", { address });
   writeLog("NETWORK", 23016, "listener", "Waiting for connections", { port, ssl: "off" });
   server.onChange();
-  await stopped();
+  await waitForStopSignal();
   writeLog("CONTROL", 23377, "SignalHandler", "Received signal", { signal: 15, error: "Terminated" });
   await server.handOver(STEP_DOWN_TIMEOUT_MS);
   writeLog("CONTROL", 23138, "SignalHandler", "Shutting down", { exitCode: 0 });

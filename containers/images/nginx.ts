@@ -100,14 +100,25 @@ async function readSetup(process: Process, path: string): Promise<NginxSetup> {
 }
 
 /** Creates a port's request handler, which answers or proxies a request and writes the error and access logs. */
-const createHandler = ({ sites, identities, upstreams }: NginxSetup, port: number, server: string): WebHandler => {
+const createHandler = (
+  { sites, identities, upstreams }: NginxSetup,
+  port: number,
+  serverVersion: string,
+): WebHandler => {
   // The connection number for the error log. Counting requests is close enough, because most clients do not reuse
   // connections.
   let connections = 0;
   return async (request, process) => {
     connections++;
     const site = selectSite(sites, port, (request.headers.host ?? "").replace(/:\d+$/, "")) as NginxSite;
-    const context: NginxRequest = { site, port, isSecure: identities.has(port), request, process, server };
+    const context: NginxRequest = {
+      site,
+      port,
+      isSecure: identities.has(port),
+      request,
+      process,
+      server: serverVersion,
+    };
     const localResult = handleLocation(context);
     const result = localResult.pass
       ? await proxyRequest(context, localResult.pass, localResult.location, upstreams)
@@ -119,34 +130,34 @@ const createHandler = ({ sites, identities, upstreams }: NginxSetup, port: numbe
         ERROR_LOG,
         `${logTime(process.now())} [error] ${process.pid}#${process.pid}: *${connections} ${fault}, client: ${request.client}, server: ${site.names[0] ?? ""}, request: "${request.method} ${request.target} HTTP/${request.version}",${result.upstream ? ` upstream: "${result.upstream}",` : ""} host: "${request.headers.host ?? ""}"\n`,
       );
-    const [log] = effectiveDirectives(site, selectLocation(site, request.path), "access_log");
+    const [accessLog] = effectiveDirectives(site, selectLocation(site, request.path), "access_log");
     const size = Buffer.byteLength(body);
     const headerOrDash = (name: string): string => String(request.headers[name] ?? "-");
     // the `main` log format of the default configuration
     const clientFields = `${headerOrDash("referer")}" "${headerOrDash("user-agent")}" "${headerOrDash("x-forwarded-for")}`;
     const entry = `${accessLine(request, process.now(), status, request.method === "HEAD" ? 0 : size)} "${clientFields}"\n`;
-    if (log?.args[0] !== "off") await append(process, log?.args[0] ?? "/var/log/nginx/access.log", entry);
-    const { "Content-Type": type, ...others } = headers ?? {};
-    const fallback = {
-      Server: server,
+    if (accessLog?.args[0] !== "off") await append(process, accessLog?.args[0] ?? "/var/log/nginx/access.log", entry);
+    const { "Content-Type": type, ...otherHeaders } = headers ?? {};
+    const defaultHeaders = {
+      Server: serverVersion,
       Date: new Date(process.now()).toUTCString(),
       "Content-Type": type ?? "text/html",
       "Content-Length": String(size),
     };
-    return { status, headers: { ...fallback, ...others }, body };
+    return { status, headers: { ...defaultHeaders, ...otherHeaders }, body };
   };
 };
 
 /** Listens on all ports of the configuration. The returned function stops it. Throws AddressesTaken. */
-function listen(process: Process, setup: NginxSetup, server: string): () => void {
-  const closing: (() => void)[] = [];
+function listen(process: Process, setup: NginxSetup, serverVersion: string): () => void {
+  const closeFunctions: (() => void)[] = [];
   const close = (): void => {
-    for (const closeListener of closing.splice(0)) closeListener();
+    for (const closeListener of closeFunctions.splice(0)) closeListener();
   };
   for (const port of new Set(setup.sites.flatMap((site) => site.ports)))
     try {
-      closing.push(
-        serveHttp(process, port, createHandler(setup, port, server), {
+      closeFunctions.push(
+        serveHttp(process, port, createHandler(setup, port, serverVersion), {
           identity: setup.identities.get(port),
           isMixed: true,
         }),
@@ -171,43 +182,43 @@ interface NginxBuild {
  * log.
  */
 async function serve(process: Process, path: string, { version, isAlpine }: NginxBuild): Promise<number> {
-  const server = `nginx/${version}`;
-  const workers = Array.from({ length: PROCESSORS }, (_, i) => FIRST_WORKER_PID + i);
+  const serverVersion = `nginx/${version}`;
+  const workerPids = Array.from({ length: PROCESSORS }, (_, i) => FIRST_WORKER_PID + i);
   process.title = `nginx: master process ${process.args.join(" ")}`;
   const setup = await readSetup(process, path);
   makeTemporaryFolders(process, setup.config);
-  let close = await openPorts(process, () => listen(process, setup, server), isAlpine);
+  let close = await openPorts(process, () => listen(process, setup, serverVersion), isAlpine);
   try {
-    const next = waitForSignals(process, "TERM", "INT", "QUIT", "HUP", "USR1", "WINCH");
-    const first = [
+    const nextSignal = waitForSignals(process, "TERM", "INT", "QUIT", "HUP", "USR1", "WINCH");
+    const startupMessages = [
       'using the "epoll" event method',
-      server,
+      serverVersion,
       `built by ${compilerOf(version, isAlpine)}`,
       `OS: Linux ${KERNEL_RELEASE}`,
     ];
-    for (const text of [...first, "getrlimit(RLIMIT_NOFILE): 1048576:1048576"]) await notice(process, text);
+    for (const text of [...startupMessages, "getrlimit(RLIMIT_NOFILE): 1048576:1048576"]) await notice(process, text);
     writePid(process, setup.config);
-    for (const text of ["start worker processes", ...workers.map((worker) => `start worker process ${worker}`)])
+    for (const text of ["start worker processes", ...workerPids.map((worker) => `start worker process ${worker}`)])
       await notice(process, text);
     for (;;) {
-      const signal = await next();
+      const signal = await nextSignal();
       if (signal === "HUP") {
         await notice(process, "signal 1 (SIGHUP) received, reconfiguring");
         try {
-          const changed = await readSetup(process, path);
+          const newSetup = await readSetup(process, path);
           close();
-          close = await openPorts(process, () => listen(process, changed, server), isAlpine);
+          close = await openPorts(process, () => listen(process, newSetup, serverVersion), isAlpine);
         } catch (error) {
           if (!(error instanceof NginxConfigError)) throw error;
           await notice(process, error.message, "emerg");
         }
       } else if (signal === "QUIT" || signal === "TERM" || signal === "INT") {
-        const number = { QUIT: 3, TERM: 15, INT: 2 }[signal];
+        const signalNumber = { QUIT: 3, TERM: 15, INT: 2 }[signal];
         await notice(
           process,
-          `signal ${number} (SIG${signal}) received, ${signal === "QUIT" ? "shutting down" : "exiting"}`,
+          `signal ${signalNumber} (SIG${signal}) received, ${signal === "QUIT" ? "shutting down" : "exiting"}`,
         );
-        for (const worker of workers) {
+        for (const worker of workerPids) {
           await notice(process, `signal 17 (SIGCHLD) received from ${worker}`);
           await notice(process, `worker process ${worker} exited with code 0`);
         }
@@ -235,8 +246,8 @@ async function sendSignal(process: Process, signalName: string, path: string): P
 }
 
 /** Whether nginx stays in the foreground, because `-g` or the configuration says `daemon off`. */
-const runsInForeground = (process: Process, path: string, more = ""): boolean =>
-  /\bdaemon\s+off\b/.test(more) ||
+const runsInForeground = (process: Process, path: string, globalDirectives = ""): boolean =>
+  /\bdaemon\s+off\b/.test(globalDirectives) ||
   readConfig(process.files, path).some(({ name, args }) => name === "daemon" && args[0] === "off");
 
 const nginx =
@@ -300,8 +311,8 @@ function siteNotes(process: Process): readonly string[] {
 const entrypoint =
   (version: string): Program =>
   async (process) => {
-    const [, ...words] = process.args;
-    if (words[0] === "nginx" || words[0] === "nginx-debug") {
+    const [, ...command] = process.args;
+    if (command[0] === "nginx" || command[0] === "nginx-debug") {
       const printLine = (text: string): Promise<void> => process.stdout.write(`/docker-entrypoint.sh: ${text}\n`);
       await printLine("/docker-entrypoint.d/ is not empty, will attempt to perform configuration");
       await printLine("Looking for shell scripts in /docker-entrypoint.d/");
@@ -318,7 +329,7 @@ const entrypoint =
       );
       await printLine("Configuration complete; ready for start up");
     }
-    return process.become(words);
+    return process.become(command);
   };
 
 /** Whether a tag names a version before 1.`minor`. False for tags without a version, such as `latest`. */
@@ -327,7 +338,7 @@ const USER = { users: ["nginx:x:101:101:nginx user:/nonexistent:/bin/false"], gr
 
 /** The nginx user and the root group, which own the files of the unprivileged image. */
 const OWNER = { uid: 101, gid: 0 };
-const OPEN = { file: { ...OWNER, mode: 0o664 }, folder: { ...OWNER, mode: 0o775 } };
+const GROUP_WRITABLE = { file: { ...OWNER, mode: 0o664 }, folder: { ...OWNER, mode: 0o775 } };
 
 const TEMP_PATH_DIRECTIVES = ["proxy", "client_body", "fastcgi", "uwsgi", "scgi"]
   .map((name) => `    ${name}_temp_path /tmp/${name.replace("_body", "")}_temp;\n`)
@@ -350,7 +361,7 @@ interface Variant {
 function image(tag: string, { isUnprivileged, ownSite, isPlain = isOlder(tag, 19) }: Variant = {}): Image {
   const version = resolveVersion(tag, RELEASES);
   const site = ownSite ?? (isUnprivileged ? SITE.replaceAll("80;", "8080;") : SITE);
-  const permissions = isUnprivileged ? OPEN : { file: undefined, folder: undefined };
+  const permissions = isUnprivileged ? GROUP_WRITABLE : { file: undefined, folder: undefined };
   const conf = folder({ "default.conf": file(site, permissions.file) }, permissions.folder);
   const layer = folder({
     "docker-entrypoint.d": folder({}),

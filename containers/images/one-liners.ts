@@ -16,32 +16,32 @@ const MAX_DIGITS = 10_000;
 
 /** Pi as perl's bignum prints it, with this many digits in total. Source: John Machin's formula. */
 function pi(digits: number): string {
-  const spare = 10;
-  const scale = 10n ** BigInt(digits - 1 + spare);
+  const guardDigits = 10;
+  const scale = 10n ** BigInt(digits - 1 + guardDigits);
   const value = 4n * (4n * arcTangent(5n, scale) - arcTangent(239n, scale));
   // Round half up, dropping the guard digits.
-  const rounded = String((value + 5n * 10n ** BigInt(spare - 1)) / 10n ** BigInt(spare));
+  const rounded = String((value + 5n * 10n ** BigInt(guardDigits - 1)) / 10n ** BigInt(guardDigits));
   return digits === 1 ? rounded : `${rounded[0]}.${rounded.slice(1)}`;
 }
 
 /** Matches a flag that is followed by inline code, such as `-e`, `-c` or `-wle`. */
-const FLAG = /^-\w*[ec]$|^--eval$/;
+const INLINE_CODE_FLAG = /^-\w*[ec]$|^--eval$/;
 /**
  * Matches a single print statement. It captures the function's name and its argument: a double-quoted string and its
  * final `\n`, a single-quoted string, an integer, or the digit count of perl's `bpi()`.
  */
-const PRINTS =
+const PRINT_STATEMENT =
   /^\s*(print|puts|say|console\.log|echo)\b\s*\(?\s*(?:"([^"\\$@#{}]*)(\\n)?"|'([^'\\]*)'|(-?\d+)|bpi\((\d+)\))\s*\)?\s*;?\s*$/;
 
 /** The output of a recognized one-liner, or undefined if it needs a real interpreter. */
 export function evaluateOneLiner(command: readonly string[]): string | undefined {
-  const index = command.findIndex((word) => FLAG.test(word));
-  const [, verb, double, end = "", single, number, digits] =
-    PRINTS.exec(index < 1 ? "" : (command[index + 1] ?? "")) ?? [];
+  const index = command.findIndex((word) => INLINE_CODE_FLAG.test(word));
+  const [, verb, doubleQuoted, trailingNewline = "", singleQuoted, number, digits] =
+    PRINT_STATEMENT.exec(index < 1 ? "" : (command[index + 1] ?? "")) ?? [];
   if (verb === undefined || Number(digits) > MAX_DIGITS || Number(digits) === 0) return undefined;
-  const text = double ?? single ?? number ?? pi(Number(digits));
+  const text = doubleQuoted ?? singleQuoted ?? number ?? pi(Number(digits));
   // perl and php add no newline, except with perl's `say` or `-l`.
-  const isPlain =
+  const omitsNewline =
     /(?:^|\/)(?:perl|php)[\d.]*$/.test(command[0]) && verb !== "say" && !command.some((word) => /^-[a-z]*l/.test(word));
-  return `${text}${end && "\n"}${isPlain ? "" : "\n"}`;
+  return `${text}${trailingNewline && "\n"}${omitsNewline ? "" : "\n"}`;
 }

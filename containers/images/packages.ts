@@ -73,15 +73,15 @@ export function packages(preinstalled: readonly string[] = []): FolderEntry {
 /** Installs a package's commands. Returns false if mockube does not have the package. */
 function install({ files }: Process, name: string): boolean {
   // Remove a version or release, as in `curl=7.88` or `curl/bookworm`.
-  const wanted = name.replace(/[=~<>/].*$/s, "");
-  if (NOT_NEEDED.test(wanted)) return true;
-  if (!Object.hasOwn(PACKAGES, wanted)) {
+  const packageName = name.replace(/[=~<>/].*$/s, "");
+  if (NOT_NEEDED.test(packageName)) return true;
+  if (!Object.hasOwn(PACKAGES, packageName)) {
     // The package could contain any program, so a missing command is no longer certain to be "not found".
     files.write(INCOMPLETE_MARKER, "");
     return false;
   }
   // Link into /usr/bin, which precedes Alpine's /bin in PATH. Bash goes into /bin, where scripts expect it.
-  for (const command of PACKAGES[wanted]) {
+  for (const command of PACKAGES[packageName]) {
     const path = command === "bash" ? "/bin/bash" : `/usr/bin/${command}`;
     if (!files.kind(path)) files.makeLink(path, `${PACKAGE_FOLDER}/${command}`);
   }
@@ -102,14 +102,14 @@ const permissionError = (isAlpine: boolean, { message, code }: SystemError): rea
 /** `apt-get`, `apt` and `apk`. They download nothing. */
 export const installer: Program = async (process) => {
   // Drop the flags, their values and the program's name.
-  const [command = "", ...wanted] = process.args
+  const [command = "", ...packageNames] = process.args
     .filter((word, i, all) => !word.startsWith("-") && !/^(?:-[otX]|--virtual|--repository)$/.test(all[i - 1]))
     .slice(1);
   try {
     if (/^(?:add|install)$/.test(command)) {
       if (!process.files.may("/usr/bin", "write")) throw new SystemError("EACCES");
       process.trace?.installedPackages();
-      const unsupported = wanted.filter((name) => !install(process, name));
+      const unsupported = packageNames.filter((name) => !install(process, name));
       if (unsupported.length > 0) return await skipped(process, `installing ${unsupported.join(", ")}`);
     } else if (!/^(?:update|upgrade|clean|autoremove)$/.test(command)) return await skipped(process);
   } catch (error) {

@@ -105,12 +105,12 @@ class PeerDialer {
         if (!(error instanceof NameError || error instanceof Unreachable)) throw error;
       }
       const woken = new Promise<void>((resolve) => (target.wake = resolve));
-      const stop = process.after(backoffMs, () => {
+      const cancelBackoff = process.after(backoffMs, () => {
         target.isBackoffOver = true;
         this.onRetry();
       });
       await process.until(woken);
-      stop();
+      cancelBackoff();
       target.wake = undefined;
       target.isBackoffOver = false;
     }

@@ -52,10 +52,10 @@ async function shutDown(server: RedisServer, signal: Signal | undefined, level: 
       `${process.pid}:signal-handler (${Math.floor(process.now() / 1000)}) Received SIG${signal} scheduling shutdown...\n`,
     );
   log(level, "User requested shutdown...");
-  const all = replicas.list();
-  const inSync = all.filter(({ acknowledged }) => acknowledged === stream.offset);
-  if (all.length > 0 && server.isSince(7))
-    log("*", `${inSync.length} of ${all.length} replicas are in sync when shutting down.`);
+  const connectedReplicas = replicas.list();
+  const inSync = connectedReplicas.filter(({ acknowledged }) => acknowledged === stream.offset);
+  if (connectedReplicas.length > 0 && server.isSince(7))
+    log("*", `${inSync.length} of ${connectedReplicas.length} replicas are in sync when shutting down.`);
   if (disk.aof.isOpen) log("*", "Calling fsync() on the AOF file.");
   if (config.get("save") !== "") {
     log("*", "Saving the final RDB snapshot before exiting.");
@@ -123,9 +123,9 @@ const redisServer =
     const level = server.isSince(7, 2) ? "*" : "#";
     log(level, "oO0OoO0OoO0Oo Redis is starting oO0OoO0OoO0Oo");
     log(level, `Redis version=${version}, bits=64, commit=00000000, modified=0, pid=${process.pid}, just started`);
-    const note =
+    const noConfigWarning =
       "Warning: no config file specified, using the default config. In order to specify a config file use redis-server /path/to/redis.conf";
-    log(args.length > 0 ? level : "#", args.length > 0 ? "Configuration loaded" : note);
+    log(args.length > 0 ? level : "#", args.length > 0 ? "Configuration loaded" : noConfigWarning);
     return serve(server, level);
   };
 
@@ -139,8 +139,8 @@ const entrypoint = createEntrypoint(
  * Whether the arguments or a configuration file may make the server contact others, so that it is active without
  * clients.
  */
-const mayContactPeers = (words: readonly string[]): boolean =>
-  words.some((word) => /^--(?:(?:replica|slave)of|include|cluster-enabled)$|\.conf$/.test(word));
+const mayContactPeers = (args: readonly string[]): boolean =>
+  args.some((word) => /^--(?:(?:replica|slave)of|include|cluster-enabled)$|\.conf$/.test(word));
 
 function image(tag: string): Image {
   const version = resolveVersion(tag, RELEASES);

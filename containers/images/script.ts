@@ -17,8 +17,8 @@ export interface Script {
 }
 
 /** Wrapper commands that execute their arguments. */
-const PREFIXES = new Set(["env", "exec", "nohup", "setsid"]);
-const NOWHERE = /^\/dev\/(?:null|stdout|stderr)$/;
+const WRAPPER_COMMANDS = new Set(["env", "exec", "nohup", "setsid"]);
+const STANDARD_DEVICE = /^\/dev\/(?:null|stdout|stderr)$/;
 
 /** Walks a script's syntax tree, and collects the fields of `Script`. */
 class Outline implements Script {
@@ -54,13 +54,13 @@ class Outline implements Script {
 
   private redirection({ operator, target }: Redirection): void {
     // Duplicating a descriptor, as in `2>&1`, touches no file.
-    if (!(operator.endsWith("&") || NOWHERE.test(target.plain ?? ""))) this.hasSideEffects = true;
+    if (!(operator.endsWith("&") || STANDARD_DEVICE.test(target.plain ?? ""))) this.hasSideEffects = true;
     this.word(target);
   }
 
   private simple(words: readonly ShellWord[]): void {
     const literalWords = words.map((word) => word.plain ?? "$");
-    while (PREFIXES.has(literalWords[0]) && literalWords.length > 1) {
+    while (WRAPPER_COMMANDS.has(literalWords[0]) && literalWords.length > 1) {
       literalWords.shift();
       // Skip the wrapper's flags and variable assignments.
       while (/^-|^\w+=/.test(literalWords[0] ?? "")) literalWords.shift();

@@ -36,14 +36,14 @@ export class MainProcess {
     private readonly kernel: Kernel,
     private readonly config: ContainerConfig,
     private readonly image: Image,
-    private readonly boot: RootProcessState,
+    private readonly initialState: RootProcessState,
     readonly isStrict: boolean,
   ) {
     this.args = resolveCommand(image, config.command, config.args);
     this.isPlaceholder = config.placeholder !== undefined;
     this.supervisor = new Supervisor({
       knowledge: new ContainerKnowledge(image, config),
-      streams: boot.descriptors,
+      streams: initialState.descriptors,
       isServer: !config.mustEnd,
       // the user's program replaces any program that the image lacks
       stopsAtProgram: isStrict || image.main !== undefined,
@@ -57,7 +57,7 @@ export class MainProcess {
       (config.placeholder ? createPlaceholder({ isSilent: config.placeholder === "resumed" }) : this.findSubstitute());
     if (config.standIn) this.supervisor.handOver();
     else if (config.placeholder || program === noInterpreter) this.supervisor.release();
-    this.task = kernel.start({ args: this.args, program }, { ...boot, supervisor: this.supervisor });
+    this.task = kernel.start({ args: this.args, program }, { ...initialState, supervisor: this.supervisor });
     // If the command is abandoned, `this.task` is its replacement by the time that the first task has exited.
     this.exited = this.task.exited.then(() => this.task.exited);
   }
@@ -80,7 +80,7 @@ export class MainProcess {
   /** The replacement for a missing program, or undefined if the container has the program. */
   private findSubstitute(): Program | undefined {
     const { image, args } = this;
-    const { files, env } = this.boot;
+    const { files, env } = this.initialState;
     const [name = ""] = args;
     try {
       findExecutable(files, env, args);
@@ -126,7 +126,7 @@ export class MainProcess {
     const userProgram = supervisor.hasGap("program") || supervisor.hasGap("content") ? image.main : undefined;
     const program =
       userProgram ?? createPlaceholder({ isStrict, ends: config.mustEnd || isClient, hasNote: !isEntrypoint });
-    this.task = kernel.replaceMainProcess({ args, program }, this.boot);
+    this.task = kernel.replaceMainProcess({ args, program }, this.initialState);
     kernel.endSupervised(supervisor);
     if (userProgram) supervisor.handOver();
     else config.skipped?.(undefined);

@@ -57,12 +57,12 @@ export function startContainer(
     quota,
   });
   const { user, home } = resolveAccount(config, image.uid ?? 0, root);
-  const folder = config.workingDir || image.workingDir || "/";
+  const workingDir = config.workingDir || image.workingDir || "/";
   // runc creates the working directory before it makes the root read-only
-  makeFolders(writableRoot, folder);
+  makeFolders(writableRoot, workingDir);
   image.prepareFiles?.(writableRoot);
   const files = root.fork(user);
-  files.enter(folder);
+  files.enter(workingDir);
   const env = buildEnvironment(config, image, home);
   const hasStdin = config.stdin === true;
   const [stdout, stderr] = [
@@ -82,7 +82,7 @@ export function startContainer(
   };
   const boot = { env, files, descriptors: stdio.descriptors, skip };
   const main = new MainProcess(kernel, config, image, boot, isStrict);
-  const { changes } = quota;
+  const { changes: changesAtStart } = quota;
   quota.attach(storage.quota);
   void main.exited.then(() => quota.detach());
   setForeground(stdio, main.pid);
@@ -92,7 +92,7 @@ export function startContainer(
     main,
     boot,
     root,
-    hasWritten: () => quota.changes !== changes,
+    hasWritten: () => quota.changes !== changesAtStart,
     stdout,
     stderr,
     input,

@@ -10,13 +10,13 @@ const ROOT = { uid: 0, gid: 0, groups: [] };
 
 function checkWriteAccess(
   { layer, uid: imageUid = 0, writes = [] }: Image,
-  { uid, isRootReadOnly, open }: WriteRestriction,
+  { uid, isRootReadOnly, open: writableMounts }: WriteRestriction,
 ): boolean {
   const tree = new FileTree(memoryVolume({ layer, size: 0, now: () => 0 }));
   const root = new FileTreeView(tree, ROOT);
   const resolveLinks = (path: string): string => (root.kind(path) ? root.real(path) : path);
   const files = new FileTreeView(tree, resolveAccount(uid === undefined ? {} : { uid }, imageUid, root).user);
-  const writablePaths = new Set(open.map(resolveLinks));
+  const writablePaths = new Set(writableMounts.map(resolveLinks));
   return writes.every((path) => writablePaths.has(resolveLinks(path)) || (!isRootReadOnly && files.may(path, "write")));
 }
 

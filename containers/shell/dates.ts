@@ -15,7 +15,7 @@ export const MONTHS = [
   "November",
   "December",
 ];
-const DAY = 86_400_000;
+const DAY_MS = 86_400_000;
 
 export interface DateZone {
   readonly name: string;
@@ -31,8 +31,8 @@ export function parseTimeZone(text: string | undefined): DateZone {
     /^([A-Za-z]{3,}|<[^>]+>)([-+]?)(\d{1,2})(?::(\d{2}))?/.exec(text ?? "") ?? [];
   if (name === undefined) return UTC;
   // POSIX offsets are positive west of Greenwich, so the sign is inverted.
-  const west = Number(hours) * 60 + Number(minutes);
-  return { name: name.replace(/[<>]/g, ""), offset: sign === "-" ? west : -west };
+  const offsetMinutes = Number(hours) * 60 + Number(minutes);
+  return { name: name.replace(/[<>]/g, ""), offset: sign === "-" ? offsetMinutes : -offsetMinutes };
 }
 
 const zeroPad = (n: number): string => String(n).padStart(2, "0");
@@ -42,13 +42,13 @@ const abbreviate = (name: string): string => name.slice(0, 3);
 /** The ISO 8601 week of a day, and the year of that week. */
 function isoWeek(date: Date): { readonly week: number; readonly year: number } {
   // A week belongs to the year of its Thursday, which is day 4 if Monday is 1 and Sunday is 7.
-  const thursday = new Date(date.getTime() + (4 - (date.getUTCDay() || 7)) * DAY);
+  const thursday = new Date(date.getTime() + (4 - (date.getUTCDay() || 7)) * DAY_MS);
   const year = thursday.getUTCFullYear();
-  return { week: Math.floor((thursday.getTime() - Date.UTC(year, 0, 1)) / DAY / 7) + 1, year };
+  return { week: Math.floor((thursday.getTime() - Date.UTC(year, 0, 1)) / DAY_MS / 7) + 1, year };
 }
 
 type DateFormatter = (date: Date, zone: DateZone) => string | number;
-const yearDay = (date: Date): number => Math.floor((date.getTime() - Date.UTC(date.getUTCFullYear(), 0, 1)) / DAY);
+const yearDay = (date: Date): number => Math.floor((date.getTime() - Date.UTC(date.getUTCFullYear(), 0, 1)) / DAY_MS);
 const hour12 = (date: Date): number => date.getUTCHours() % 12 || 12;
 const formatOffset = ({ offset }: DateZone): string =>
   `${offset < 0 ? "-" : "+"}${zeroPad(Math.floor(Math.abs(offset) / 60))}${zeroPad(Math.abs(offset) % 60)}`;

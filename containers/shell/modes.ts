@@ -42,7 +42,7 @@ export function applyModeSpec(text: string, mode: number, { umask = 0, isFolder 
     if (actions === undefined) return undefined;
     const mask =
       classes === "" ? 0o7777 & ~umask : [...classes].reduce((bits, letter) => bits | CLASS_MASKS[letter], 0);
-    for (const [, sign, permissions] of actions.matchAll(/([-+=])([rwxXst]*|[ugo])(?=[-+=]|$)/g)) {
+    for (const [, operator, permissions] of actions.matchAll(/([-+=])([rwxXst]*|[ugo])(?=[-+=]|$)/g)) {
       const copiedBits = /^[ugo]$/.test(permissions) ? copyClassBits(result, permissions) : 0;
       // `X` grants execute only to folders, and to files that someone can already execute.
       const conditionalExecute = isFolder || result & 0o111 ? 0o111 : 0;
@@ -52,8 +52,8 @@ export function applyModeSpec(text: string, mode: number, { umask = 0, isFolder 
           (bits, letter) => bits | (letter === "X" ? conditionalExecute : (PERMISSION_BITS[letter] ?? 0)),
           0,
         );
-      if (sign === "+") result |= requestedBits & mask;
-      else if (sign === "-") result &= ~(requestedBits & mask);
+      if (operator === "+") result |= requestedBits & mask;
+      else if (operator === "-") result &= ~(requestedBits & mask);
       // `=` replaces the bits, but a folder keeps its setuid and setgid bits.
       else result = (result & ~(mask & (isFolder ? 0o1777 : 0o7777))) | (requestedBits & mask);
     }

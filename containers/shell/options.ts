@@ -54,7 +54,7 @@ function formatOptionHelp(rules: ReadonlyMap<string, CommandOptionRule>): readon
     names.set(rule.name, [...(names.get(rule.name) ?? []), name.length > 1 ? `--${name}` : `-${name}`]);
   const values: Readonly<Record<string, string>> = { ":": " VALUE", "::": " [VALUE]" };
   return [...names]
-    .map(([first, all]) => all.join(", ") + (values[rules.get(first)?.takes ?? ""] ?? ""))
+    .map(([canonicalName, all]) => all.join(", ") + (values[rules.get(canonicalName)?.takes ?? ""] ?? ""))
     .sort((a, b) => a.localeCompare(b));
 }
 
@@ -68,12 +68,16 @@ export function readOptions(args: readonly string[], spec: string): CommandOptio
   const valuesByName = new Map<string, string[]>();
   const rest: string[] = [];
   const remaining = args.slice(1);
-  const recordOption = (name: string, { name: first, takes }: CommandOptionRule, value: string | undefined): void => {
+  const recordOption = (
+    name: string,
+    { name: canonicalName, takes }: CommandOptionRule,
+    value: string | undefined,
+  ): void => {
     let text: string | undefined = "";
     if (takes === "::") text = value ?? "";
     else if (takes !== "") text = value ?? remaining.shift();
     if (text === undefined) throw new UsageError(`option requires an argument -- '${name}'`);
-    valuesByName.set(first, [...(valuesByName.get(first) ?? []), text]);
+    valuesByName.set(canonicalName, [...(valuesByName.get(canonicalName) ?? []), text]);
   };
   while (remaining.length > 0) {
     const word = remaining.shift() as string;

@@ -25,13 +25,13 @@ export const createShellProgram =
         return 0;
       }
       const { args, startup } = extractStartupOptions(process.args);
-      const { next, extraFlags: found } = setOptions(shell, args, 1, "cilsh");
-      const rest = args.slice(args[next] === "--" || args[next] === "-" ? next + 1 : next);
+      const { next, extraFlags: flags } = setOptions(shell, args, 1, "cilsh");
+      const operands = args.slice(args[next] === "--" || args[next] === "-" ? next + 1 : next);
       initializeVariables(shell);
       if (shell.isBash) await importFunctions(shell);
-      if (shell.isBash && found.includes("c")) shell.textName = "-c";
-      if (found.includes("c")) {
-        const [text, name, ...positional] = rest;
+      if (shell.isBash && flags.includes("c")) shell.textName = "-c";
+      if (flags.includes("c")) {
+        const [text, name, ...positional] = operands;
         if (text === undefined) throw new ShellError("-c requires an argument");
         if (name !== undefined) {
           shell.name = name;
@@ -39,26 +39,26 @@ export const createShellProgram =
         }
         shell.positional = positional;
         // an interactive shell handles ^C, so the signal reaches it even as process 1
-        if (found.includes("i")) shell.traps.set("INT", "exit 130");
+        if (flags.includes("i")) shell.traps.set("INT", "exit 130");
         // ash counts the lines of `-c` from 0, unless a name for `$0` follows.
         const firstLine = shell.dialect !== "ash" || shell.isNamed ? 1 : 0;
         return runText(shell, text, true, firstLine);
       }
-      const [path, ...positional] = rest;
-      if (path === undefined || found.includes("s")) {
-        shell.positional = rest;
+      const [path, ...positional] = operands;
+      if (path === undefined || flags.includes("s")) {
+        shell.positional = operands;
         const input = process.descriptors.get(0);
-        const errors = process.descriptors.get(2);
+        const stderr = process.descriptors.get(2);
         const { terminal } = input ?? {};
         // If the commands come from an attached user, end supervision, so that the user sees errors as under `kubectl
         // exec`.
         const supervisor = process.trace?.supervisor;
         if (input !== DEV_NULL && input === supervisor?.options.streams.get(0)) supervisor?.release();
-        if (input && terminal && (errors?.terminal || found.includes("i"))) {
+        if (input && terminal && (stderr?.terminal || flags.includes("i"))) {
           return runInteractive(
             shell,
             { ...input, terminal },
-            { ...startup, isLogin: startup.isLogin || found.includes("l") },
+            { ...startup, isLogin: startup.isLogin || flags.includes("l") },
           );
         }
         return runInput(shell);

@@ -29,8 +29,8 @@ export function formatGnuSize(bytes: number): string {
   let unit = 0;
   for (; value >= 1024; unit++) value /= 1024;
   if (unit === 0) return String(value);
-  const tenths = Math.ceil(value * 10) / 10;
-  return `${tenths < 10 ? tenths.toFixed(1) : Math.ceil(value)}${UNITS[unit]}`;
+  const roundedUp = Math.ceil(value * 10) / 10;
+  return `${roundedUp < 10 ? roundedUp.toFixed(1) : Math.ceil(value)}${UNITS[unit]}`;
 }
 
 const FACTORS: Readonly<Record<string, number>> = {

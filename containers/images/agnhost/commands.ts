@@ -12,16 +12,16 @@ import type { AgnhostCommand } from "./servers.js";
 import { exchangeByUdp } from "./udp.js";
 
 export const pause: AgnhostCommand = async (process) => {
-  const next = waitForSignals(process, "INT", "TERM");
+  const nextSignal = waitForSignals(process, "INT", "TERM");
   await process.stdout.write("Paused\nSignals registered\n");
-  const isTerm = (await next()) === "TERM";
-  const words = `exiting because of signal "${isTerm ? "terminated" : "interrupt"}"\n`;
+  const isTerm = (await nextSignal()) === "TERM";
+  const message = `exiting because of signal "${isTerm ? "terminated" : "interrupt"}"\n`;
   try {
-    process.files.write(process.env.get("TERMINATION_MESSAGE_PATH") || "/dev/termination-log", words);
+    process.files.write(process.env.get("TERMINATION_MESSAGE_PATH") || "/dev/termination-log", message);
   } catch (error) {
     if (!(error instanceof SystemError)) throw error;
   }
-  await process.stdout.write(words);
+  await process.stdout.write(message);
   return isTerm ? 2 : 1;
 };
 
@@ -34,9 +34,9 @@ const NAMESPACES = ["kube-system", "default", "ns"];
 const LETTERS = "bcdfghjklmnpqrstvwxz2456789";
 const randomBelow = (number: number): number => Math.floor(Math.random() * number);
 
-export const logsGenerator: AgnhostCommand = async (process, words) => {
+export const logsGenerator: AgnhostCommand = async (process, args) => {
   const { flags } = readFlags(
-    words,
+    args,
     { "log-lines-total": 0, "run-duration": "0s" },
     { t: "log-lines-total", d: "run-duration" },
   );
@@ -55,7 +55,7 @@ export const logsGenerator: AgnhostCommand = async (process, words) => {
     );
     return 255;
   }
-  const since = process.now();
+  const startTime = process.now();
   for (let id = 0; id < total; id++) {
     const name = Array.from({ length: 3 + randomBelow(2) }, () => LETTERS[randomBelow(LETTERS.length)]).join("");
     const path = `/api/v1/namespaces/${NAMESPACES[randomBelow(3)]}/pods/${name}`;
@@ -66,7 +66,7 @@ export const logsGenerator: AgnhostCommand = async (process, words) => {
       "logs_generator.go:76",
     );
     // Spread the lines evenly over the duration.
-    await process.sleep(Math.max(0, since + ((id + 1) * duration) / total - process.now()));
+    await process.sleep(Math.max(0, startTime + ((id + 1) * duration) / total - process.now()));
   }
   return 0;
 };
@@ -90,8 +90,8 @@ export const dnsServerList = resolverLine("nameserver");
 export const etcHosts: AgnhostCommand = (process) =>
   writeAndReturn(process.stdout, `${readTextFile(process, "/etc/hosts")}\n`);
 
-export const connect: AgnhostCommand = async (process, words) => {
-  const { flags, rest } = readFlags(words, {
+export const connect: AgnhostCommand = async (process, args) => {
+  const { flags, rest } = readFlags(args, {
     timeout: "0s",
     protocol: "tcp",
     "udp-data": "hostname",
@@ -105,14 +105,14 @@ export const connect: AgnhostCommand = async (process, words) => {
   if (port === undefined) return fail(`UNKNOWN: address ${target}: missing port in address`);
   const [address] = await resolveAddresses(process, host);
   if (address === undefined) return fail(`DNS: lookup ${host}: no such host`);
-  const limit = readDuration(flags.timeout) || undefined;
+  const timeoutMs = readDuration(flags.timeout) || undefined;
   if (!["tcp", "udp", ""].includes(flags.protocol)) return fail("TIMEOUT");
   try {
     if (flags.protocol === "udp")
-      return (await exchangeByUdp(process, address, Number(port), `${flags["udp-data"]}\n`, limit))
+      return (await exchangeByUdp(process, address, Number(port), `${flags["udp-data"]}\n`, timeoutMs))
         ? 0
         : await fail("REFUSED");
-    (await withTimeout(process, limit, dial(process, address, Number(port)))).destroy();
+    (await withTimeout(process, timeoutMs, dial(process, address, Number(port)))).destroy();
     return 0;
   } catch (error) {
     if (error instanceof OperationTimeoutError) return fail("TIMEOUT");

@@ -14,34 +14,34 @@ const readBoolean = (text: string): boolean | undefined =>
 
 /** Parses flags. `shorthands` maps shorthand letters to long names. Throws FlagError. */
 export function readFlags<T extends Defaults>(
-  words: readonly string[],
+  args: readonly string[],
   defaults: T,
   shorthands: Readonly<Record<string, string>> = {},
 ): { flags: GoFlags<T>; rest: string[] } {
   const flags: Record<string, string | number | boolean> = { ...defaults };
   const rest: string[] = [];
-  const remaining = [...words];
+  const remaining = [...args];
   while (remaining.length > 0) {
-    const word = remaining.shift() as string;
-    if (word === "--") {
+    const arg = remaining.shift() as string;
+    if (arg === "--") {
       rest.push(...remaining.splice(0));
       continue;
     }
-    if (!word.startsWith("-") || word === "-") {
-      rest.push(word);
+    if (!arg.startsWith("-") || arg === "-") {
+      rest.push(arg);
       continue;
     }
-    const isLong = word.startsWith("--");
+    const isLong = arg.startsWith("--");
     // A value may be attached to its flag, as in `--name=value`, `-n=value` or `-nvalue`.
-    const [name = "", attached] = isLong
-      ? word.slice(2).split(/=(.*)/s, 2)
-      : [shorthands[word[1]] ?? "", word.length > 2 ? word.slice(2).replace(/^=/, "") : undefined];
+    const [name = "", attachedValue] = isLong
+      ? arg.slice(2).split(/=(.*)/s, 2)
+      : [shorthands[arg[1]] ?? "", arg.length > 2 ? arg.slice(2).replace(/^=/, "") : undefined];
     if (!Object.hasOwn(defaults, name))
-      throw new FlagError(unsimulatedOrUnknown(`flag ${isLong ? `--${name}` : word.slice(0, 2)}`));
+      throw new FlagError(unsimulatedOrUnknown(`flag ${isLong ? `--${name}` : arg.slice(0, 2)}`));
     const kind = typeof defaults[name];
-    const text = attached ?? (kind === "boolean" ? "true" : remaining.shift());
+    const text = attachedValue ?? (kind === "boolean" ? "true" : remaining.shift());
     if (text === undefined)
-      throw new FlagError(`flag needs an argument: ${isLong ? `--${name}` : `'${word[1]}' in ${word}`}`);
+      throw new FlagError(`flag needs an argument: ${isLong ? `--${name}` : `'${arg[1]}' in ${arg}`}`);
     let value: string | number | boolean | undefined;
     if (kind === "boolean") value = readBoolean(text);
     else if (kind === "number") value = /^-?\d+$/.test(text) ? Number(text) : undefined;

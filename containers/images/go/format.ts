@@ -9,14 +9,14 @@ export const formatGoPerm = ({ mode }: Stat): string => formatMode({ kind: "file
 /** Formats a mode like Go's `fs.FileMode.String()`. */
 export function formatGoMode(stat: Stat): string {
   const { kind, mode } = stat;
-  const special = [
+  const prefix = [
     kind === "directory" ? "d" : "",
     kind === "link" ? "L" : "",
     mode & 0o4000 ? "u" : "", // setuid
     mode & 0o2000 ? "g" : "", // setgid
     mode & 0o1000 ? "t" : "", // sticky
   ].join("");
-  return (special || "-") + formatGoPerm(stat).slice(1);
+  return (prefix || "-") + formatGoPerm(stat).slice(1);
 }
 
 /** Parses a duration into milliseconds like Go's time.ParseDuration. Returns undefined if it is invalid. */
@@ -34,4 +34,4 @@ export const marshalJson = (value: unknown): string =>
     typeof part === "object" && part !== null && !Array.isArray(part)
       ? Object.fromEntries(Object.entries(part).sort(([a], [b]) => (a < b ? -1 : 1)))
       : part,
-  ).replace(/[<>&\u2028\u2029]/g, (sign) => `\\u${sign.charCodeAt(0).toString(16).padStart(4, "0")}`);
+  ).replace(/[<>&\u2028\u2029]/g, (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, "0")}`);

@@ -17,7 +17,7 @@ interface HttpdDirective {
   readonly value: string;
   readonly line: number;
   /** The port of the surrounding virtual host. */
-  readonly host: number | undefined;
+  readonly virtualHostPort: number | undefined;
 }
 
 const ROOT = "/usr/local/apache2";
@@ -26,14 +26,14 @@ const DEFAULT_PORT = 80;
 const portOf = (address: string): number => Number(/(?:^|:)(\d+)$/.exec(address)?.[1] ?? DEFAULT_PORT);
 
 function parseDirectives(text: string): readonly HttpdDirective[] {
-  let host: number | undefined;
+  let virtualHostPort: number | undefined;
   return text.split("\n").flatMap((rawLine, i) => {
     // Capture the directive's name, which starts with `<` or `</` for a section, and its first argument.
-    const [, name, quoted, word = ""] = /^\s*(<?\/?[a-z]\w*)\s*(?:"([^"]*)"|([^\s">]*))/i.exec(rawLine) ?? [];
+    const [, name, quoted, unquoted = ""] = /^\s*(<?\/?[a-z]\w*)\s*(?:"([^"]*)"|([^\s">]*))/i.exec(rawLine) ?? [];
     if (name === undefined) return [];
-    const directive = { name: name.toLowerCase(), value: quoted ?? word, line: i + 1, host };
-    if (directive.name === "<virtualhost") host = portOf(directive.value);
-    if (directive.name === "</virtualhost") host = undefined;
+    const directive = { name: name.toLowerCase(), value: quoted ?? unquoted, line: i + 1, virtualHostPort };
+    if (directive.name === "<virtualhost") virtualHostPort = portOf(directive.value);
+    if (directive.name === "</virtualhost") virtualHostPort = undefined;
     return [directive];
   });
 }
@@ -41,7 +41,7 @@ function parseDirectives(text: string): readonly HttpdDirective[] {
 const absolute = (path: string): string => (path.startsWith("/") ? path : `${ROOT}/${path}`);
 
 /** Reads the certificate or key file that a directive names. Source: mod_ssl ssl_cmd_check_file. */
-function load(files: ProcessFiles, { line, value }: HttpdDirective, name: string): Uint8Array {
+function readTlsFile(files: ProcessFiles, { line, value }: HttpdDirective, name: string): Uint8Array {
   const path = absolute(value);
   const text = files.kind(path) === "file" ? files.read(path) : new Uint8Array();
   if (text.length === 0)
@@ -69,14 +69,14 @@ export function readListeners(files: ProcessFiles): readonly Listener[] {
   const ports = new Set(directives.filter(({ name }) => name === "listen").map(({ value }) => portOf(value)));
   return [...(ports.size > 0 ? ports : [DEFAULT_PORT])].map((port): Listener => {
     const find = (name: string): HttpdDirective | undefined =>
-      directives.find((directive) => directive.name === name && directive.host === port) ??
-      directives.find((directive) => directive.name === name && directive.host === undefined);
+      directives.find((directive) => directive.name === name && directive.virtualHostPort === port) ??
+      directives.find((directive) => directive.name === name && directive.virtualHostPort === undefined);
     const root = absolute(find("documentroot")?.value ?? "htdocs");
     const cert = find("sslcertificatefile");
     if (find("sslengine")?.value.toLowerCase() !== "on" || !cert) return { port, root };
     const identity = {
-      cert: load(files, cert, "SSLCertificateFile"),
-      key: load(files, find("sslcertificatekeyfile") ?? cert, "SSLCertificateKeyFile"),
+      cert: readTlsFile(files, cert, "SSLCertificateFile"),
+      key: readTlsFile(files, find("sslcertificatekeyfile") ?? cert, "SSLCertificateKeyFile"),
     };
     try {
       createTlsContext(identity);

@@ -93,7 +93,7 @@ const listCollectionNames = ({ server, db }: MongoCall): readonly string[] =>
     .map((name) => name.slice(db.length + 1));
 
 /** A change without a key drops the whole collection. */
-const dropped = (collection: string): Omit<MongoChange, "id"> => ({ collection });
+const dropChange = (collection: string): Omit<MongoChange, "id"> => ({ collection });
 
 export const READS: Readonly<Record<string, MongoHandler>> = {
   count: (call) => ({ n: find(call, call.command.query).length, ok: 1 }),
@@ -143,11 +143,11 @@ export const WRITES: Readonly<Record<string, MongoHandler>> = {
   delete: remove,
   drop(call) {
     if (call.server.store.collections.has(collectionNamespace(call)))
-      call.server.write([dropped(collectionNamespace(call))]);
+      call.server.write([dropChange(collectionNamespace(call))]);
     return { ns: collectionNamespace(call), ok: 1 };
   },
   dropDatabase(call) {
-    call.server.write(listCollectionNames(call).map((name) => dropped(`${call.db}.${name}`)));
+    call.server.write(listCollectionNames(call).map((name) => dropChange(`${call.db}.${name}`)));
     return { dropped: call.db, ok: 1 };
   },
   insert,

@@ -14,12 +14,12 @@ function valuesAt(value: MongoValue, [name, ...rest]: readonly string[]): readon
 }
 
 /** Creates an operator such as `$gt`, which matches if `accepts` is true for the comparison result of any value. */
-const ordered =
-  (isRight: (order: number) => boolean) =>
+const comparisonOperator =
+  (accepts: (order: number) => boolean) =>
   (found: readonly MongoValue[], expected: MongoValue): boolean =>
     found.some((item) => {
       const order = compare(item, expected);
-      return order !== undefined && isRight(order);
+      return order !== undefined && accepts(order);
     });
 const equal = (found: readonly MongoValue[], expected: MongoValue): boolean =>
   (expected === null && found.length === 0) || found.some((item) => isSame(item, expected));
@@ -29,10 +29,10 @@ const isIn = (found: readonly MongoValue[], expected: MongoValue): boolean =>
 const QUERY_OPERATORS: Readonly<Record<string, (found: readonly MongoValue[], expected: MongoValue) => boolean>> = {
   $eq: equal,
   $ne: (found, expected) => !equal(found, expected),
-  $gt: ordered((order) => order > 0),
-  $gte: ordered((order) => order >= 0),
-  $lt: ordered((order) => order < 0),
-  $lte: ordered((order) => order <= 0),
+  $gt: comparisonOperator((order) => order > 0),
+  $gte: comparisonOperator((order) => order >= 0),
+  $lt: comparisonOperator((order) => order < 0),
+  $lte: comparisonOperator((order) => order <= 0),
   $in: isIn,
   $nin: (found, expected) => !isIn(found, expected),
   $exists: (found, expected) => found.length > 0 === Boolean(expected),
@@ -67,12 +67,12 @@ function withValue(
 ): MongoDocument {
   const old = Object.hasOwn(document, name) ? document[name] : undefined;
   const value = rest.length === 0 ? change(old) : withValue(isDocument(old) ? old : {}, rest, change);
-  const others = Object.entries(document);
+  const entries = Object.entries(document);
   const isNew = !Object.hasOwn(document, name);
-  const all: readonly [string, MongoValue][] = isNew
-    ? [...others, [name, value]]
-    : others.map(([key, fieldValue]) => [key, key === name ? value : fieldValue]);
-  return Object.fromEntries(all.filter(([, fieldValue]) => fieldValue !== undefined));
+  const newEntries: readonly [string, MongoValue][] = isNew
+    ? [...entries, [name, value]]
+    : entries.map(([key, fieldValue]) => [key, key === name ? value : fieldValue]);
+  return Object.fromEntries(newEntries.filter(([, fieldValue]) => fieldValue !== undefined));
 }
 
 const UPDATE_OPERATORS: Readonly<Record<string, (old: MongoValue, value: MongoValue) => MongoValue>> = {

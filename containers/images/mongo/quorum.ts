@@ -64,11 +64,11 @@ export async function checkQuorum(
     );
   }
   const failed = answers.filter(({ problem }) => problem);
-  const list = failed.map(({ host, problem }) => `${host} failed with ${problem}`).join(", ");
+  const failureList = failed.map(({ host, problem }) => `${host} failed with ${problem}`).join(", ");
   if (isInitial && failed.length > 0)
     throw new MongoError(
       "NodeNotFound",
-      `${command} quorum check failed because not all proposed set members responded affirmatively: ${list}`,
+      `${command} quorum check failed because not all proposed set members responded affirmatively: ${failureList}`,
     );
   if (2 * failed.length >= answers.length)
     throw new MongoError(
@@ -76,7 +76,7 @@ export async function checkQuorum(
       `${command} quorum check failed because not enough voting nodes responded; required ${Math.floor(answers.length / 2) + 1} but only the following ${answers.length - failed.length} voting nodes responded: ${answers
         .filter(({ problem }) => !problem)
         .map(({ host }) => host)
-        .join(", ")}; the following nodes did not respond affirmatively: ${list}`,
+        .join(", ")}; the following nodes did not respond affirmatively: ${failureList}`,
     );
   return me.host;
 }

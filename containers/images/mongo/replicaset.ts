@@ -27,8 +27,8 @@ interface KnownMember {
 }
 
 /** Staggers elections between members. Real members use random delays. */
-const STEP_MS = 200;
-const RETRY_MS = 1000;
+const ELECTION_STAGGER_MS = 200;
+const CANDIDACY_TIMEOUT_MS = 1000;
 
 const isNewer = (config: MongoSetConfig, other: MongoSetConfig | undefined): boolean =>
   !other || config.term > other.term || (config.term === other.term && config.version > other.version);
@@ -126,12 +126,12 @@ export class ReplicaSetView {
   evaluate(now: number, position: number): void {
     const { me } = this;
     if (!me) return;
-    const reachable = this.members.filter(
+    const reachableVoters = this.members.filter(
       ({ votes, host }) => votes > 0 && (host === me.host || this.connected.has(host)),
     ).length;
-    if (this.role === "PRIMARY") this.checkMajority(now, reachable >= this.majority);
+    if (this.role === "PRIMARY") this.checkMajority(now, reachableVoters >= this.majority);
     this.castVote(me, position);
-    if (this.role === "SECONDARY") this.runForElection(me, now, reachable >= this.majority);
+    if (this.role === "SECONDARY") this.runForElection(me, now, reachableVoters >= this.majority);
   }
 
   /** Steps down once this primary has been without a majority for the election timeout. */
@@ -176,7 +176,7 @@ export class ReplicaSetView {
       this.setRole("PRIMARY");
       this.electedAt = now;
       this.withoutPrimary = undefined;
-    } else if (now >= candidacy.at + RETRY_MS) {
+    } else if (now >= candidacy.at + CANDIDACY_TIMEOUT_MS) {
       this.candidacy = undefined;
       // The election failed. The next attempt starts after this member's stagger delay.
       this.frozenUntil = now;
@@ -186,17 +186,17 @@ export class ReplicaSetView {
   /** The time at which this member calls an election, or undefined if it has no reason to. */
   private electionTime(me: MongoMember, now: number): number | undefined {
     if (me.priority === 0) return undefined;
-    const ranks = [...this.members].sort((a, b) => b.priority - a.priority || a._id - b._id);
-    const step = ranks.indexOf(me) * STEP_MS;
+    const membersByPriority = [...this.members].sort((a, b) => b.priority - a.priority || a._id - b._id);
+    const staggerMs = membersByPriority.indexOf(me) * ELECTION_STAGGER_MS;
     const primary = this.members.find(({ host }) => host === this.primary);
     if (!primary) {
       this.withoutPrimary ??= { since: now, wait: 0 };
-      return Math.max(this.withoutPrimary.since + this.withoutPrimary.wait, this.frozenUntil) + step;
+      return Math.max(this.withoutPrimary.since + this.withoutPrimary.wait, this.frozenUntil) + staggerMs;
     }
     this.withoutPrimary = undefined;
     // a member with a higher priority takes over
     const since = this.connected.get(primary.host)?.since ?? now;
-    return me.priority > primary.priority ? Math.max(since + this.timeout, this.frozenUntil) + step : undefined;
+    return me.priority > primary.priority ? Math.max(since + this.timeout, this.frozenUntil) + staggerMs : undefined;
   }
 
   /** The next time at which a timeout can change this member's role. */
@@ -206,6 +206,6 @@ export class ReplicaSetView {
     const at = me && this.role === "SECONDARY" ? this.electionTime(me, now) : undefined;
     if (at === undefined) return Number.POSITIVE_INFINITY;
     if (now < at) return at;
-    return this.candidacy ? this.candidacy.at + RETRY_MS : Number.POSITIVE_INFINITY;
+    return this.candidacy ? this.candidacy.at + CANDIDACY_TIMEOUT_MS : Number.POSITIVE_INFINITY;
   }
 }

@@ -11,7 +11,7 @@ const STATES = { PRIMARY: 1, SECONDARY: 2, ARBITER: 7, DOWN: 8, REMOVED: 10 } as
 
 const timestamp = (ms: number): MongoDocument => ({ $timestamp: { t: Math.floor(ms / 1000), i: 1 } });
 
-function hello(word: "isWritablePrimary" | "ismaster"): MongoHandler {
+function hello(primaryField: "isWritablePrimary" | "ismaster"): MongoHandler {
   return ({ server }) => {
     const { view, set, process } = server;
     const { config, role, host } = view;
@@ -26,10 +26,10 @@ function hello(word: "isWritablePrimary" | "ismaster"): MongoHandler {
       readOnly: false,
       ok: 1,
     };
-    if (set === undefined) return { [word]: true, ...commonFields };
+    if (set === undefined) return { [primaryField]: true, ...commonFields };
     if (!config)
       return {
-        [word]: false,
+        [primaryField]: false,
         secondary: false,
         info: "Does not have a valid replica set config",
         isreplicaset: true,
@@ -41,7 +41,7 @@ function hello(word: "isWritablePrimary" | "ismaster"): MongoHandler {
       hosts,
       setName: set,
       setVersion: config.version,
-      [word]: role === "PRIMARY",
+      [primaryField]: role === "PRIMARY",
       secondary: role === "SECONDARY",
     };
     return { ...setFields, ...(primary === undefined ? {} : { primary }), me: host, ...commonFields };

@@ -31,10 +31,10 @@ const TOKEN = new RegExp(
 
 function* tokenize(text: string): Generator<NginxToken> {
   let line = 1;
-  for (const [matched, double, single, sign, word] of text.matchAll(TOKEN)) {
+  for (const [matched, double, single, punctuation, word] of text.matchAll(TOKEN)) {
     const quoted = double ?? single;
     if (quoted !== undefined) yield { text: quoted.replace(/\\(["'\\])/g, "$1"), isQuoted: true, line };
-    else if (sign ?? word) yield { text: sign ?? word, isQuoted: false, line };
+    else if (punctuation ?? word) yield { text: punctuation ?? word, isQuoted: false, line };
     line += matched.split("\n").length - 1;
   }
 }
@@ -45,10 +45,10 @@ const MAX_DEPTH = 20;
 /** Expands a glob. `*` is supported only in the last path component. */
 function expandGlob(files: ProcessFiles, pattern: string): readonly string[] {
   const slash = pattern.lastIndexOf("/");
-  const last = pattern.slice(slash + 1);
-  if (!last.includes("*")) return [pattern];
+  const namePattern = pattern.slice(slash + 1);
+  if (!namePattern.includes("*")) return [pattern];
   const folder = pattern.slice(0, slash);
-  const [before = "", after = ""] = last.split("*");
+  const [before = "", after = ""] = namePattern.split("*");
   if (files.kind(folder) !== "directory") return [];
   return files
     .names(folder)
@@ -73,40 +73,40 @@ export function readConfig(files: ProcessFiles, path: string, depth = 0): readon
     throw new NginxConfigError(`open() "${path}" failed (${error.code === "ENOENT" ? "2" : "13"}: ${error.message})`);
   }
   const tokens = [...tokenize(text)];
-  const last = text.split("\n").length;
-  let next = 0;
+  const lastLine = text.split("\n").length;
+  let tokenIndex = 0;
   const parseBlock = (level: number): readonly NginxDirective[] => {
     const directives: NginxDirective[] = [];
     let words: NginxToken[] = [];
     for (;;) {
-      const token = tokens[next++];
+      const token = tokens[tokenIndex++];
       if (!token) {
         if (words.length > 0 || level > 0)
           throw new NginxConfigError(
-            `unexpected end of file, expecting ${words.length > 0 ? '";" or "}"' : '"}"'} in ${path}:${last}`,
+            `unexpected end of file, expecting ${words.length > 0 ? '";" or "}"' : '"}"'} in ${path}:${lastLine}`,
           );
         return directives;
       }
-      const sign = token.isQuoted || !/^[{};]$/.test(token.text) ? undefined : token.text;
-      if (sign === undefined) {
+      const punctuation = token.isQuoted || !/^[{};]$/.test(token.text) ? undefined : token.text;
+      if (punctuation === undefined) {
         words.push(token);
         continue;
       }
-      if (sign === "}") {
+      if (punctuation === "}") {
         if (words.length > 0 || level === 0) throw new NginxConfigError(`unexpected "}" in ${path}:${token.line}`);
         return directives;
       }
-      if (words.length === 0) throw new NginxConfigError(`unexpected "${sign}" in ${path}:${token.line}`);
+      if (words.length === 0) throw new NginxConfigError(`unexpected "${punctuation}" in ${path}:${token.line}`);
       const [{ text: name, line }, ...args] = words;
       words = [];
       const directive = { name, args: args.map((arg) => arg.text), at: `${path}:${line}` };
-      if (sign === "{") {
+      if (punctuation === "{") {
         if (level > MAX_DEPTH) throw new NginxConfigError(`too many nested blocks in ${path}:${line}`);
         directives.push({ ...directive, block: parseBlock(level + 1) });
       } else if (name === "include" && directive.args.length === 1) {
         if (depth > MAX_DEPTH) throw new NginxConfigError(`too many nested includes in ${directive.at}`);
-        const wanted = directive.args[0].startsWith("/") ? directive.args[0] : `/etc/nginx/${directive.args[0]}`;
-        for (const file of expandGlob(files, wanted)) directives.push(...readConfig(files, file, depth + 1));
+        const pattern = directive.args[0].startsWith("/") ? directive.args[0] : `/etc/nginx/${directive.args[0]}`;
+        for (const file of expandGlob(files, pattern)) directives.push(...readConfig(files, file, depth + 1));
       } else directives.push(directive);
     }
   };

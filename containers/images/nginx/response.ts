@@ -97,23 +97,23 @@ function redirectUrl(context: NginxRequest, location: NginxLocation | undefined,
 }
 
 /** Handles the `return` directive: `return 200 "text"`, `return 301 URL` or `return URL`. */
-function handleReturn(context: NginxRequest, { args }: NginxDirective, type: string): NginxResponse {
+function handleReturn(context: NginxRequest, { args }: NginxDirective, defaultType: string): NginxResponse {
   const isCode = /^\d{3}$/.test(args[0] ?? "");
   const status = isCode ? Number(args[0]) : 302;
   const text = expand((isCode ? args[1] : args[0]) ?? "", context);
   if ([301, 302, 303, 307, 308].includes(status)) return { status, headers: { Location: text } };
-  return { status, headers: { "Content-Type": type }, ...(args.length > 1 ? { body: text } : {}) };
+  return { status, headers: { "Content-Type": defaultType }, ...(args.length > 1 ? { body: text } : {}) };
 }
 
-const ETAG_UNIT = 1000;
+const MS_PER_SECOND = 1000;
 
-function fileReply(process: Process, path: string, type: string): NginxResponse {
+function fileReply(process: Process, path: string, defaultType: string): NginxResponse {
   const { modified, size } = process.files.stat(path);
-  const tag = `"${Math.floor(modified / ETAG_UNIT).toString(16)}-${size.toString(16)}"`;
+  const etag = `"${Math.floor(modified / MS_PER_SECOND).toString(16)}-${size.toString(16)}"`;
   const headers = {
-    "Content-Type": contentTypeFor(path) ?? type,
+    "Content-Type": contentTypeFor(path) ?? defaultType,
     "Last-Modified": new Date(modified).toUTCString(),
-    ETag: tag,
+    ETag: etag,
     "Accept-Ranges": "bytes",
   };
   return { status: 200, headers, body: process.files.read(path) };
@@ -121,14 +121,14 @@ function fileReply(process: Process, path: string, type: string): NginxResponse 
 
 const ERRNO: Readonly<Record<string, number>> = { ENOENT: 2, EACCES: 13, ENOTDIR: 20 };
 
-const reason = (error: SystemError): string => `(${ERRNO[error.code] ?? ERRNO.EACCES}: ${error.message})`;
+const formatErrno = (error: SystemError): string => `(${ERRNO[error.code] ?? ERRNO.EACCES}: ${error.message})`;
 
 /** Serves the file or directory index for a path, or an error. */
 function serveStatic(
   context: NginxRequest,
   location: NginxLocation | undefined,
   uri: string,
-  type: string,
+  defaultType: string,
 ): NginxResponse {
   const { site, process } = context;
   // Unlike `root`, `alias` is not inherited, and it replaces the location's prefix of the URI.
@@ -138,19 +138,19 @@ function serveStatic(
   const path = alias && location ? base + uri.slice(location.path.length) : base + uri;
   const { files } = process;
   try {
-    if (files.kind(path) !== "directory") return fileReply(process, path, type);
+    if (files.kind(path) !== "directory") return fileReply(process, path, defaultType);
     if (!uri.endsWith("/")) return { status: 301, headers: { Location: `${uri}/` } };
     const names = effectiveDirectives(site, location, "index")[0]?.args ?? ["index.html"];
     const index = names
       .map((name) => (name.startsWith("/") ? base + name : path + name))
       .find((candidate) => files.kind(candidate) === "file");
-    if (index) return fileReply(process, index, type);
+    if (index) return fileReply(process, index, defaultType);
     if (effectiveDirectives(site, location, "autoindex")[0]?.args[0] === "on")
       return directoryListing(process, path, uri);
     return { status: 403, fault: `directory index of "${path}" is forbidden` };
   } catch (error) {
     if (!(error instanceof SystemError)) throw error;
-    return { status: error.code === "EACCES" ? 403 : 404, fault: `open() "${path}" failed ${reason(error)}` };
+    return { status: error.code === "EACCES" ? 403 : 404, fault: `open() "${path}" failed ${formatErrno(error)}` };
   }
 }
 
@@ -173,7 +173,7 @@ function tryFiles(
   context: NginxRequest,
   location: NginxLocation | undefined,
   { args }: NginxDirective,
-  type: string,
+  defaultType: string,
 ): NginxResponse {
   const [root] = effectiveDirectives(context.site, location, "root");
   const base = root?.args[0] ?? "/etc/nginx/html";
@@ -181,11 +181,11 @@ function tryFiles(
   const found = candidates.find(
     (uri) => context.process.files.kind(base + uri) === (uri.endsWith("/") ? "directory" : "file"),
   );
-  const last = expand(args.at(-1) ?? "=404", context);
-  if (found !== undefined) return serveStatic(context, location, found, type);
-  return last.startsWith("=")
-    ? { status: Number(last.slice(1)) }
-    : serveStatic(context, location, last.replace(/\?.*/s, ""), type);
+  const fallback = expand(args.at(-1) ?? "=404", context);
+  if (found !== undefined) return serveStatic(context, location, found, defaultType);
+  return fallback.startsWith("=")
+    ? { status: Number(fallback.slice(1)) }
+    : serveStatic(context, location, fallback.replace(/\?.*/s, ""), defaultType);
 }
 
 /** nginx's internal status for a request without TLS on a TLS port. The client sees 400. */
@@ -195,18 +195,20 @@ export function handleLocation(context: NginxRequest): LocationResult {
   const { site, request } = context;
   if (context.isSecure && !request.isSecure) return { status: HTTP_TO_HTTPS };
   const location = selectLocation(site, request.path);
-  const type = effectiveDirectives(site, location, "default_type")[0]?.args[0] ?? "text/plain";
+  const defaultType = effectiveDirectives(site, location, "default_type")[0]?.args[0] ?? "text/plain";
   const returnDirective =
     site.outerDirectives.at(-1)?.find(({ name }) => name === "return") ??
     location?.directives.find(({ name }) => name === "return");
-  if (returnDirective) return { ...handleReturn(context, returnDirective, type), location };
+  if (returnDirective) return { ...handleReturn(context, returnDirective, defaultType), location };
   const pass = location?.directives.find(({ name }) => name === "proxy_pass");
   // The status is a placeholder, because the caller proxies the request.
   if (pass) return { status: 502, location, pass };
   if (request.method !== "GET" && request.method !== "HEAD") return { status: 405, location };
-  const [tries] = effectiveDirectives(site, location, "try_files");
+  const [tryFilesDirective] = effectiveDirectives(site, location, "try_files");
   return {
-    ...(tries ? tryFiles(context, location, tries, type) : serveStatic(context, location, request.path, type)),
+    ...(tryFilesDirective
+      ? tryFiles(context, location, tryFilesDirective, defaultType)
+      : serveStatic(context, location, request.path, defaultType)),
     location,
   };
 }

@@ -54,8 +54,8 @@ function parseSite(
   { block = [], at }: NginxDirective,
 ): NginxSite {
   const listens = block.filter(({ name }) => name === "listen");
-  const portsOf = (some: readonly NginxDirective[]): readonly number[] => [
-    ...new Set(some.flatMap(({ args }) => parseListenPort(args[0] ?? "") ?? [])),
+  const portsOf = (directives: readonly NginxDirective[]): readonly number[] => [
+    ...new Set(directives.flatMap(({ args }) => parseListenPort(args[0] ?? "") ?? [])),
   ];
   return {
     at,
@@ -87,7 +87,7 @@ export function listenAddresses(sites: readonly NginxSite[], port: number): read
   return [...new Set(hosts.length > 0 ? hosts : ["0.0.0.0"])].map((host) => `${host}:${port}`);
 }
 
-const isNamed = (site: NginxSite, host: string): boolean =>
+const matchesServerName = (site: NginxSite, host: string): boolean =>
   site.names.some(
     (name) =>
       name === host ||
@@ -99,7 +99,7 @@ const sitesOnPort = (sites: readonly NginxSite[], port: number): readonly NginxS
   sites.filter(({ ports }) => ports.includes(port));
 
 export const namedSite = (sites: readonly NginxSite[], port: number, host: string): NginxSite | undefined =>
-  sitesOnPort(sites, port).find((site) => isNamed(site, host));
+  sitesOnPort(sites, port).find((site) => matchesServerName(site, host));
 
 export function defaultSite(sites: readonly NginxSite[], port: number): NginxSite | undefined {
   const candidates = sitesOnPort(sites, port);

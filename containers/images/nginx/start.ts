@@ -14,29 +14,31 @@ export async function logStartupError(process: Process, text: string, level = "e
 }
 
 /** The folders for temporary files, in the order in which nginx makes them. */
-const TEMPORARY = {
+const TEMP_FOLDERS_BY_DIRECTIVE = {
   client_body_temp_path: "client_temp",
-  ...Object.fromEntries(["proxy", "fastcgi", "uwsgi", "scgi"].map((of) => [`${of}_temp_path`, `${of}_temp`])),
+  ...Object.fromEntries(
+    ["proxy", "fastcgi", "uwsgi", "scgi"].map((moduleName) => [`${moduleName}_temp_path`, `${moduleName}_temp`]),
+  ),
 };
 const CACHE = "/var/cache/nginx";
-const NUMBERS: Readonly<Record<string, number>> = { ENOENT: 2, EIO: 5, EACCES: 13, ENOTDIR: 20, EROFS: 30 };
+const ERRNO: Readonly<Record<string, number>> = { ENOENT: 2, EIO: 5, EACCES: 13, ENOTDIR: 20, EROFS: 30 };
 
 /** Converts a failed system call to NginxConfigError. */
-function attempt(call: string, path: string, work: () => void): void {
+function withSyscallError(call: string, path: string, work: () => void): void {
   try {
     work();
   } catch (error) {
     if (!(error instanceof SystemError)) throw error;
-    throw new NginxConfigError(`${call}() "${path}" failed (${NUMBERS[error.code] ?? NUMBERS.EIO}: ${error.message})`);
+    throw new NginxConfigError(`${call}() "${path}" failed (${ERRNO[error.code] ?? ERRNO.EIO}: ${error.message})`);
   }
 }
 
 /** Creates nginx's temporary folders. Throws NginxConfigError on failure. Source: ngx_file.c ngx_create_paths. */
 export function makeTemporaryFolders({ files }: Process, config: readonly NginxDirective[]): void {
   const http = config.flatMap(({ name, block = [] }) => (name === "http" ? block : []));
-  for (const [directive, folder] of Object.entries(TEMPORARY)) {
+  for (const [directive, folder] of Object.entries(TEMP_FOLDERS_BY_DIRECTIVE)) {
     const path = http.find(({ name }) => name === directive)?.args[0] ?? `${CACHE}/${folder}`;
-    if (files.kind(path) === undefined) attempt("mkdir", path, () => files.makeFolder(path, 0o700));
+    if (files.kind(path) === undefined) withSyscallError("mkdir", path, () => files.makeFolder(path, 0o700));
   }
 }
 
@@ -45,7 +47,7 @@ export const pidFile = (config: readonly NginxDirective[]): string =>
 
 /** Writes the PID file. Throws NginxConfigError on failure. */
 export function writePid({ files, pid }: Process, config: readonly NginxDirective[]): void {
-  attempt("open", pidFile(config), () => files.write(pidFile(config), `${pid}\n`));
+  withSyscallError("open", pidFile(config), () => files.write(pidFile(config), `${pid}\n`));
 }
 
 /** Another program listens at these addresses. */

@@ -9,19 +9,19 @@ import { NginxConfigError } from "./config.js";
 import { defaultSite, effectiveDirectives, type NginxSite, namedSite } from "./sites.js";
 
 /** OpenSSL 3's error for a file that cannot be opened, by errno. */
-const NOT_OPENED: Readonly<Record<string, readonly [number: string, fault: string]>> = {
+const OPEN_ERRORS: Readonly<Record<string, readonly [number: string, fault: string]>> = {
   ENOENT: ["80000002", "error:10000080:BIO routines::no such file"],
   EACCES: ["8000000D", "error:10080002:BIO routines::system lib"],
 };
 
 /** The text that OpenSSL appends to a message, by the reason after the message's last `::`. */
-const EXPECTED: Readonly<Record<string, string>> = {
+const MESSAGE_SUFFIXES: Readonly<Record<string, string>> = {
   "no start line": ":Expecting: TRUSTED CERTIFICATE",
   unsupported: ":No supported data to decode. Input type: PEM",
 };
 
-const READING = { cert: "PEM_read_bio_X509_AUX", key: "PEM_read_bio_PrivateKey" } as const;
-const NAMES = { cert: "certificate", key: "certificate key" } as const;
+const PEM_READ_FUNCTIONS = { cert: "PEM_read_bio_X509_AUX", key: "PEM_read_bio_PrivateKey" } as const;
+const PART_LABELS = { cert: "certificate", key: "certificate key" } as const;
 
 /** Checks that OpenSSL accepts a certificate or key. `operation` names the failed step in nginx's error message. */
 function check(identity: Partial<TlsIdentity>, operation: string): void {
@@ -30,24 +30,26 @@ function check(identity: Partial<TlsIdentity>, operation: string): void {
   } catch (error) {
     if (!(error instanceof TlsError)) throw error;
     const { message } = error;
-    throw new NginxConfigError(`${operation} failed (SSL: ${message}${EXPECTED[message.replace(/^.*::/, "")] ?? ""})`);
+    throw new NginxConfigError(
+      `${operation} failed (SSL: ${message}${MESSAGE_SUFFIXES[message.replace(/^.*::/, "")] ?? ""})`,
+    );
   }
 }
 
 function load(files: ProcessFiles, part: "cert" | "key", path: string): Uint8Array {
-  const operation = `cannot load ${NAMES[part]} "${path}": `;
+  const operation = `cannot load ${PART_LABELS[part]} "${path}": `;
   let text: Uint8Array;
   try {
     // a folder can be opened, but has no text
     text = files.kind(path) === "directory" ? new Uint8Array() : files.read(path);
   } catch (error) {
     if (!(error instanceof SystemError)) throw error;
-    const [number, fault] = NOT_OPENED[error.code] ?? (NOT_OPENED.EACCES as readonly [string, string]);
+    const [number, fault] = OPEN_ERRORS[error.code] ?? (OPEN_ERRORS.EACCES as readonly [string, string]);
     throw new NginxConfigError(
       `${operation}BIO_new_file() failed (SSL: error:${number}:system library::${error.message}:calling fopen(${path}, r) ${fault})`,
     );
   }
-  check({ [part]: text }, `${operation}${READING[part]}()`);
+  check({ [part]: text }, `${operation}${PEM_READ_FUNCTIONS[part]}()`);
   return text;
 }
 

@@ -143,18 +143,18 @@ function headersFor(
     ({ args: [name = "", value = ""] }) => [name, expand(value, context, extraVariables)] as const,
   );
   const names = new Set(configured.map(([name]) => name.toLowerCase()));
-  const fallback = Object.entries({ Host: host, Connection: "close" }).filter(
+  const defaultHeaders = Object.entries({ Host: host, Connection: "close" }).filter(
     ([name]) => !names.has(name.toLowerCase()),
   );
-  const size = request.body.length > 0 ? [["Content-Length", String(request.body.length)] as const] : [];
+  const contentLength = request.body.length > 0 ? [["Content-Length", String(request.body.length)] as const] : [];
   const clientHeaders = request.fields.filter(
     ([name]) => !REPLACED_HEADERS.has(name.toLowerCase()) && !names.has(name.toLowerCase()),
   );
   // Drop the Upgrade header, so that the upstream connection stays plain HTTP.
   return [
-    ...fallback,
+    ...defaultHeaders,
     ...configured.filter(([name, value]) => value !== "" && name.toLowerCase() !== "upgrade"),
-    ...size,
+    ...contentLength,
     ...clientHeaders,
   ];
 }
@@ -167,10 +167,10 @@ function classifyUpstreamError(error: unknown): Pick<LocationResult, "status" | 
     return { status: 504, fault: "upstream timed out (110: Connection timed out) while connecting to upstream" };
   if (error instanceof Unreachable || error instanceof NameError) {
     // 111 is ECONNREFUSED, and 113 is EHOSTUNREACH.
-    const number = (cause as SystemError).code === "ECONNREFUSED" ? 111 : 113;
+    const errno = (cause as SystemError).code === "ECONNREFUSED" ? 111 : 113;
     return {
       status: 502,
-      fault: `connect() failed (${number}: ${(cause as Error).message}) while connecting to upstream`,
+      fault: `connect() failed (${errno}: ${(cause as Error).message}) while connecting to upstream`,
     };
   }
   return { status: 502, fault: "upstream prematurely closed connection while reading response header from upstream" };
@@ -185,17 +185,19 @@ export async function proxyRequest(
 ): Promise<LocationResult> {
   const { request, process, site } = context;
   const [rawUrl = ""] = args;
-  const isFixed = !rawUrl.includes("$");
+  const isStaticUrl = !rawUrl.includes("$");
   const expanded = expand(rawUrl, context);
   const target = parseProxyUrl(expanded);
   if (!target) return { status: 500, location, fault: `invalid URL prefix in "${expanded}"` };
   const group = upstreams.get(target.host) ?? (await resolveUpstream(context, location, target));
   if (typeof group === "string") return { status: 502, location, fault: group };
-  const from = location?.kind === "regex" ? "" : (location?.path ?? "");
-  const rest = request.target.startsWith(from) ? request.target.slice(from.length) : request.target;
+  const locationPrefix = location?.kind === "regex" ? "" : (location?.path ?? "");
+  const afterPrefix = request.target.startsWith(locationPrefix)
+    ? request.target.slice(locationPrefix.length)
+    : request.target;
   // A path in `proxy_pass` replaces the location's prefix or, if the URL has variables, the whole request URI.
   let uri = request.target;
-  if (target.uri !== "") uri = isFixed ? target.uri + rest : target.uri;
+  if (target.uri !== "") uri = isStaticUrl ? target.uri + afterPrefix : target.uri;
   const headers = headersFor(context, location, target.host);
   const version = effectiveDirectives(site, location, "proxy_http_version")[0]?.args[0] ?? "1.0";
   let failure: LocationResult | undefined;
@@ -242,8 +244,8 @@ function toProxiedResponse(
       headerName === "Location" && isRewritten && value.startsWith(upstreamPrefix)
         ? location.path + value.slice(upstreamPrefix.length)
         : value;
-    const before = headers[headerName];
-    headers[headerName] = before === undefined ? rewritten : [before, rewritten].flat();
+    const existing = headers[headerName];
+    headers[headerName] = existing === undefined ? rewritten : [existing, rewritten].flat();
   }
   const length = reply.header("content-length");
   if (request.method === "HEAD" && length !== undefined) headers["Content-Length"] = length;

@@ -27,12 +27,12 @@ export class AppendOnlyFile {
 
   constructor(
     private readonly process: Process,
-    private readonly place: AppendOnlyPath,
+    private readonly location: AppendOnlyPath,
   ) {}
 
-  private pathWithSuffix(end: string): string {
-    const { folder, name } = this.place;
-    return folder ? `${folder}/${name}${end}` : name;
+  private pathWithSuffix(suffix: string): string {
+    const { folder, name } = this.location;
+    return folder ? `${folder}/${name}${suffix}` : name;
   }
 
   private dataPaths(sequence = this.sequence): [base: string, incremental: string] {
@@ -52,10 +52,10 @@ export class AppendOnlyFile {
    */
   read(): string | undefined {
     const { files } = this.process;
-    const index = this.pathWithSuffix(this.place.folder ? ".manifest" : "");
-    if (files.kind(index) !== "file") return undefined;
-    const text = Buffer.from(files.read(index)).toString("latin1");
-    if (!this.place.folder) return text;
+    const entryFile = this.pathWithSuffix(this.location.folder ? ".manifest" : "");
+    if (files.kind(entryFile) !== "file") return undefined;
+    const text = Buffer.from(files.read(entryFile)).toString("latin1");
+    if (!this.location.folder) return text;
     // The manifest lists the base file as `file NAME seq N type b`.
     this.sequence = Number(/ seq (\d+) type b/.exec(text)?.[1] ?? 1);
     const parts = this.dataPaths().filter((path) => files.kind(path) === "file");
@@ -76,15 +76,15 @@ export class AppendOnlyFile {
    * names of new files. If a write fails, the old files stay in use.
    */
   rewrite(data: string): readonly string[] {
-    const { process, place } = this;
+    const { process, location } = this;
     const { files } = process;
     const sequence = this.sequence + 1;
     const [basePath, incrementalPath] = this.dataPaths(sequence);
-    if (place.folder && !files.kind(place.folder)) files.makeFolder(place.folder, 0o755);
+    if (location.folder && !files.kind(location.folder)) files.makeFolder(location.folder, 0o755);
     replaceFile(process, basePath, Buffer.from(data, "latin1"));
-    if (!place.folder) {
+    if (!location.folder) {
       this.open();
-      return [place.name];
+      return [location.name];
     }
     files.write(incrementalPath, "");
     const baseName = posix.basename(basePath);

@@ -4,7 +4,7 @@ import type { Process, Program } from "../../program.js";
 
 const DATA = "/bitnami/redis/data";
 
-const EMPTY =
+const EMPTY_PASSWORD_ERROR =
   "The REDIS_PASSWORD environment variable is empty or not set. Set the environment variable ALLOW_EMPTY_PASSWORD=yes to allow the container to be started with blank passwords. This is only recommended for development.";
 
 const logLine = (process: Process, level: string, text: string): Promise<void> =>
@@ -16,7 +16,7 @@ export const run: Program = async (process) => {
   const option = (name: string, ...values: readonly (string | undefined)[]): readonly string[] =>
     values.every((value) => value) ? [name, ...(values as readonly string[])] : [];
   if (!env.get("REDIS_PASSWORD") && env.get("ALLOW_EMPTY_PASSWORD") !== "yes") {
-    await logLine(process, "ERROR", EMPTY);
+    await logLine(process, "ERROR", EMPTY_PASSWORD_ERROR);
     return 1;
   }
   await logLine(process, "INFO", "** Starting Redis **");
@@ -34,12 +34,16 @@ export const run: Program = async (process) => {
   ]);
 };
 
-const open = { mode: 0o775, uid: 1001, gid: 0 };
+const GROUP_WRITABLE = { mode: 0o775, uid: 1001, gid: 0 };
 export const folders = folder({
   opt: folder({
     bitnami: folder({
-      redis: folder({ etc: folder({}, open), "mounted-etc": folder({}, open), tmp: folder({}, open) }),
+      redis: folder({
+        etc: folder({}, GROUP_WRITABLE),
+        "mounted-etc": folder({}, GROUP_WRITABLE),
+        tmp: folder({}, GROUP_WRITABLE),
+      }),
     }),
   }),
-  bitnami: folder({ redis: folder({ data: folder({}, open) }) }),
+  bitnami: folder({ redis: folder({ data: folder({}, GROUP_WRITABLE) }) }),
 });

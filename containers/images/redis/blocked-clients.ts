@@ -13,7 +13,7 @@ interface BlockedClient {
 export class BlockedClients {
   private readonly waiters = new Set<BlockedClient>();
   private isRetrying = false;
-  private isChanged = false;
+  private needsAnotherPass = false;
 
   constructor(private readonly process: Process) {}
 
@@ -40,11 +40,11 @@ export class BlockedClients {
         session,
         attempt,
         resolve(reply) {
-          stop?.();
+          cancelTimeout?.();
           resolve(reply);
         },
       };
-      const stop =
+      const cancelTimeout =
         ms > 0 ? this.process.after(ms, () => this.waiters.delete(waiter) && resolve(onTimeout())) : undefined;
       this.waiters.add(waiter);
     });
@@ -55,12 +55,12 @@ export class BlockedClients {
    * pass.
    */
   retryAll(): void {
-    this.isChanged = true;
+    this.needsAnotherPass = true;
     if (this.isRetrying || this.waiters.size === 0) return;
     this.isRetrying = true;
     try {
-      while (this.isChanged) {
-        this.isChanged = false;
+      while (this.needsAnotherPass) {
+        this.needsAnotherPass = false;
         for (const waiter of this.waiters) {
           const reply = waiter.session.isClosed ? null : waiter.attempt();
           if (reply === undefined) continue;

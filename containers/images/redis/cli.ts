@@ -15,10 +15,10 @@ import { isUnsimulated } from "./unsimulated.js";
 const toBinary = (text: string): string => Buffer.from(text).toString("latin1");
 
 /** Whether the reply is a multi-line report, which is printed unquoted. */
-const isReport = ([name = "", word = ""]: readonly string[]): boolean =>
+const isReport = ([name = "", subcommand = ""]: readonly string[]): boolean =>
   /^info$/i.test(name) ||
-  (/^cluster$/i.test(name) && /^(?:info|nodes)$/i.test(word)) ||
-  (/^client$/i.test(name) && /^(?:list|info)$/i.test(word));
+  (/^cluster$/i.test(name) && /^(?:info|nodes)$/i.test(subcommand)) ||
+  (/^client$/i.test(name) && /^(?:list|info)$/i.test(subcommand));
 
 class RedisConsole {
   private isInteractive = false;
@@ -32,51 +32,53 @@ class RedisConsole {
     private readonly isRaw: boolean,
   ) {}
 
-  private async show(words: readonly string[], reply: RedisReply): Promise<void> {
+  private async show(args: readonly string[], reply: RedisReply): Promise<void> {
     let text: string;
-    if (isReport(words) && typeof reply === "string") text = reply;
+    if (isReport(args) && typeof reply === "string") text = reply;
     else if (this.isRaw) text = `${formatRawReply(reply)}\n`;
     else text = formatReply(reply);
     if (isUnsimulated(reply)) this.process.trace?.onOutput(text);
     await this.process.stdout.write(Buffer.from(text, "latin1"));
   }
 
-  private async sendCommand(words: readonly string[]): Promise<RedisReply> {
+  private async sendCommand(args: readonly string[]): Promise<RedisReply> {
     const { client, options, process } = this;
     for (;;) {
-      const reply = await client.request(words);
-      const moved = options.isFollowing && (await client.followRedirect(reply));
-      if (!moved) return reply;
+      const reply = await client.request(args);
+      const redirect = options.isFollowing && (await client.followRedirect(reply));
+      if (!redirect) return reply;
       if (this.isInteractive)
-        await process.stdout.write(`-> Redirected to slot [${moved.slot}] located at ${client.host}:${client.port}\n`);
+        await process.stdout.write(
+          `-> Redirected to slot [${redirect.slot}] located at ${client.host}:${client.port}\n`,
+        );
     }
   }
 
   /** Runs a command as often as `-r` says, and returns the exit code. Throws RedisConnectionError. */
-  async run(words: readonly string[]): Promise<number> {
+  async run(args: readonly string[]): Promise<number> {
     const { client, options, process } = this;
     let code = 0;
     for (let i = 0; i < options.repeat; i++) {
       if (i > 0 && options.interval > 0) await process.sleep(options.interval * 1000);
       await client.ensureConnected();
-      const reply = await this.sendCommand(words);
-      await this.show(words, reply);
+      const reply = await this.sendCommand(args);
+      await this.show(args, reply);
       if ((reply instanceof RedisError && options.isStrict) || isUnsimulated(reply)) code = 1;
       // After SUBSCRIBE or PSUBSCRIBE, print published messages until the connection ends.
-      if (/^p?subscribe$/i.test(words[0])) for (;;) await this.show(words, await client.next());
+      if (/^p?subscribe$/i.test(args[0])) for (;;) await this.show(args, await client.next());
     }
     return code;
   }
 
   /** Runs an input line. Returns false if it ends the session. */
   async runLine(text: string): Promise<boolean> {
-    const words = splitCommandLine(toBinary(text));
-    if (!words) await this.process.stdout.write("Invalid argument(s)\n");
-    else if (/^(?:quit|exit)$/i.test(words[0] ?? "")) return false;
-    else if (/^clear$/i.test(words[0] ?? "")) await this.process.stdout.write("\x1b[H\x1b[2J");
-    else if (words.length > 0)
+    const args = splitCommandLine(toBinary(text));
+    if (!args) await this.process.stdout.write("Invalid argument(s)\n");
+    else if (/^(?:quit|exit)$/i.test(args[0] ?? "")) return false;
+    else if (/^clear$/i.test(args[0] ?? "")) await this.process.stdout.write("\x1b[H\x1b[2J");
+    else if (args.length > 0)
       try {
-        this.code = Math.max(this.code, await this.run(words));
+        this.code = Math.max(this.code, await this.run(args));
       } catch (error) {
         if (!(error instanceof RedisConnectionError)) throw error;
         await this.process.stderr.write(error.message);
@@ -111,7 +113,8 @@ async function scanKeys(process: Process, client: RedisClient, pattern: string):
   return 0;
 }
 
-const WARNING = "Warning: Using a password with '-a' or '-u' option on the command line interface may not be safe.\n";
+const PASSWORD_WARNING =
+  "Warning: Using a password with '-a' or '-u' option on the command line interface may not be safe.\n";
 
 export const redisCli =
   (version: string): Program =>
@@ -127,7 +130,7 @@ export const redisCli =
         process.stdout,
         `redis-cli ${version}\n${options.asks === "help" ? "\nUsage: redis-cli [OPTIONS] [cmd [arg [arg ...]]]\n" : ""}`,
       );
-    if (options.password !== undefined && !options.isSilent) await process.stderr.write(WARNING);
+    if (options.password !== undefined && !options.isSilent) await process.stderr.write(PASSWORD_WARNING);
     if (options.cluster) return manage(process, options, options.cluster);
     const client = new RedisClient(process, options);
     const input = process.descriptors.get(0);
@@ -135,10 +138,10 @@ export const redisCli =
     const redisConsole = new RedisConsole(process, options, client, isRaw);
     try {
       if (options.isScan) return await scanKeys(process, client, options.pattern ?? "*");
-      const words = options.command.map(toBinary);
+      const args = options.command.map(toBinary);
       // With `-x`, standard input is the last argument.
-      if (options.isLastRead) words.push((await readAll(process, process.stdin)).toString("latin1"));
-      if (words.length > 0) return await redisConsole.run(words);
+      if (options.isLastRead) args.push((await readAll(process, process.stdin)).toString("latin1"));
+      if (args.length > 0) return await redisConsole.run(args);
       if (input?.terminal) {
         await client.ensureConnected().catch((error: unknown) => {
           if (!(error instanceof RedisConnectionError)) throw error;

@@ -53,13 +53,13 @@ export class RedisClient {
 
   /** Follows a MOVED or ASK redirection. Returns undefined for any other reply. */
   async followRedirect(reply: RedisReply): Promise<{ readonly slot: string } | undefined> {
-    const [, word, slot, host, port] =
+    const [, redirectType, slot, host, port] =
       (reply instanceof RedisError && /^(MOVED|ASK) (\d+) (.*):(\d+)$/.exec(reply.message)) || [];
-    if (word === undefined) return undefined;
+    if (redirectType === undefined) return undefined;
     this.close();
     [this.host, this.port] = [host || this.host, Number(port)];
     await this.ensureConnected();
-    if (word === "ASK") await this.request(["ASKING"]);
+    if (redirectType === "ASK") await this.request(["ASKING"]);
     return { slot };
   }
 
@@ -72,12 +72,12 @@ export class RedisClient {
   }
 
   /** Sends a command and returns its reply. Throws RedisConnectionError. */
-  async request(words: readonly string[]): Promise<RedisReply> {
-    await this.connection?.output.write(Buffer.from(encode(words), "latin1"));
+  async request(args: readonly string[]): Promise<RedisReply> {
+    await this.connection?.output.write(Buffer.from(encode(args), "latin1"));
     const reply = await this.next();
-    const [name = ""] = words;
+    const [name = ""] = args;
     if (!(reply instanceof RedisError)) {
-      if (/^select$/i.test(name) && !this.isInTransaction) this.db = Number(words[1]);
+      if (/^select$/i.test(name) && !this.isInTransaction) this.db = Number(args[1]);
       if (/^multi$/i.test(name)) this.isInTransaction = true;
     }
     if (/^(?:exec|discard)$/i.test(name)) this.isInTransaction = false;

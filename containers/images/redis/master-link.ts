@@ -25,7 +25,7 @@ export class ReplicationLink {
   lastReceivedAt = 0;
   downSince: number | undefined;
   private connection: ClientConnection | undefined;
-  private changed: () => void = () => {};
+  private onMasterChanged: () => void = () => {};
 
   constructor(private readonly server: RedisServer) {
     const [, host, port] = /^(\S+)\s+(\d+)$/.exec(server.config.get("replicaof")) ?? [];
@@ -37,7 +37,7 @@ export class ReplicationLink {
     this.master = master;
     this.state = "connect";
     this.connection?.stream.destroy();
-    this.changed();
+    this.onMasterChanged();
   }
 
   /** Maintains the connection to the master for the server's lifetime. */
@@ -46,12 +46,12 @@ export class ReplicationLink {
     for (;;) {
       const { master } = this;
       if (!master) {
-        await process.until(new Promise<void>((resolve) => (this.changed = resolve)));
+        await process.until(new Promise<void>((resolve) => (this.onMasterChanged = resolve)));
         continue;
       }
       log("*", `Connecting to MASTER ${master.host}:${master.port}`);
-      const wasThere = await this.connectOnce(master);
-      if (wasThere && this.master === master) log("*", `Reconnecting to MASTER ${master.host}:${master.port}`);
+      const wasConnected = await this.connectOnce(master);
+      if (wasConnected && this.master === master) log("*", `Reconnecting to MASTER ${master.host}:${master.port}`);
       else if (this.master === master) await process.sleep(RECONNECT_MS);
     }
   }
@@ -78,14 +78,14 @@ export class ReplicationLink {
       this.connection?.stream.destroy();
       this.connection = undefined;
     }
-    const wasThere = (this.state as LinkState) === "connected";
-    if (wasThere) {
+    const wasConnected = (this.state as LinkState) === "connected";
+    if (wasConnected) {
       log("*", "Connection with master lost.");
       log("*", "Caching the disconnected master state.");
     }
     this.state = "connect";
     this.downSince ??= process.now();
-    return wasThere;
+    return wasConnected;
   }
 
   /**
@@ -95,15 +95,15 @@ export class ReplicationLink {
   private async replicate({ input, output }: ClientConnection): Promise<never> {
     const { config, log, stream, process } = this.server;
     const reader = new RedisReader();
-    const next = async (): Promise<RedisReply> => {
+    const nextReply = async (): Promise<RedisReply> => {
       const reply = await reader.next(input);
       if (reply === undefined) throw new LinkLostError();
       this.lastReceivedAt = process.now();
       return reply;
     };
-    const sendCommand = async (...words: readonly string[]): Promise<RedisReply> => {
-      await output.write(Buffer.from(encode(words), "latin1"));
-      return next();
+    const sendCommand = async (...args: readonly string[]): Promise<RedisReply> => {
+      await output.write(Buffer.from(encode(args), "latin1"));
+      return nextReply();
     };
     const pong = await sendCommand("PING");
     if (pong instanceof RedisError && !/^(?:NOAUTH|NOPERM)/.test(pong.message))
@@ -111,8 +111,8 @@ export class ReplicationLink {
     log("*", "Master replied to PING, replication can continue...");
     const user = config.get("masteruser");
     const password = config.get("masterauth");
-    const welcome = password === "" ? undefined : await sendCommand("AUTH", ...(user === "" ? [] : [user]), password);
-    if (welcome instanceof RedisError) throw new LinkLostError(`Unable to AUTH to MASTER: -${welcome.message}`);
+    const authReply = password === "" ? undefined : await sendCommand("AUTH", ...(user === "" ? [] : [user]), password);
+    if (authReply instanceof RedisError) throw new LinkLostError(`Unable to AUTH to MASTER: -${authReply.message}`);
     const portReply = await sendCommand("REPLCONF", "listening-port", config.get("port"));
     if (portReply instanceof RedisError)
       log("*", `(Non critical) Master does not understand REPLCONF listening-port: -${portReply.message}`);
@@ -120,12 +120,12 @@ export class ReplicationLink {
     const position = stream.offset + 1;
     if (stream.hasBacklog) log("*", `Trying a partial resynchronization (request ${stream.id}:${position}).`);
     else log("*", "Partial resynchronization not possible (no cached master)");
-    const answer = await sendCommand("PSYNC", ...(stream.hasBacklog ? [stream.id, String(position)] : ["?", "-1"]));
-    const [word, id, offset] = answer instanceof StatusReply ? answer.text.split(" ") : [];
-    if (word === "FULLRESYNC") this.fullSync(id, Number(offset), await this.receiveSnapshot(next));
-    else if (word === "CONTINUE") this.partialSync(id);
+    const psyncReply = await sendCommand("PSYNC", ...(stream.hasBacklog ? [stream.id, String(position)] : ["?", "-1"]));
+    const [syncType, id, offset] = psyncReply instanceof StatusReply ? psyncReply.text.split(" ") : [];
+    if (syncType === "FULLRESYNC") this.fullSync(id, Number(offset), await this.receiveSnapshot(nextReply));
+    else if (syncType === "CONTINUE") this.partialSync(id);
     else {
-      const text = answer instanceof RedisError ? answer.message : "";
+      const text = psyncReply instanceof RedisError ? psyncReply.message : "";
       log("#", `Unexpected reply to PSYNC from master: -${text}`);
       log("*", "Retrying with SYNC...");
       throw new LinkLostError(`MASTER aborted replication with an error: ${text}`);
@@ -137,15 +137,15 @@ export class ReplicationLink {
     for (;;) {
       // the master waits for the first acknowledgement
       await output.write(encode(["REPLCONF", "ACK", String(stream.offset)]));
-      do this.apply(master, await next());
+      do this.apply(master, await nextReply());
       while (reader.pendingReplies.length > 0);
       await process.turn();
     }
   }
 
-  private async receiveSnapshot(next: () => Promise<RedisReply>): Promise<string> {
+  private async receiveSnapshot(nextReply: () => Promise<RedisReply>): Promise<string> {
     this.state = "sync";
-    const data = await next();
+    const data = await nextReply();
     if (typeof data !== "string") throw new LinkLostError("Bad protocol from MASTER, the first byte is not '$'");
     return data;
   }
@@ -175,9 +175,9 @@ export class ReplicationLink {
     log("*", "MASTER <-> REPLICA sync: Master accepted a Partial Resynchronization.");
   }
 
-  private apply(master: RedisSession, words: RedisReply): void {
-    if (!Array.isArray(words)) return;
-    this.server.discard(this.server.handleCommand(master, words.map(String)));
-    this.server.propagate(encode(words));
+  private apply(master: RedisSession, args: RedisReply): void {
+    if (!Array.isArray(args)) return;
+    this.server.discard(this.server.handleCommand(master, args.map(String)));
+    this.server.propagate(encode(args));
   }
 }

@@ -33,7 +33,7 @@ export interface RedisOptions {
 
 type OptionSetter = (value: string) => Partial<RedisOptions>;
 
-function ofUrl(text: string): Partial<RedisOptions> {
+function optionsFromUrl(text: string): Partial<RedisOptions> {
   const { hostname, port, username, password, pathname } = new URL(text);
   return {
     host: hostname,
@@ -44,7 +44,7 @@ function ofUrl(text: string): Partial<RedisOptions> {
   };
 }
 
-const WITH_VALUE: Readonly<Record<string, OptionSetter>> = {
+const OPTIONS_WITH_VALUE: Readonly<Record<string, OptionSetter>> = {
   "-h": (host) => ({ host }),
   "-p": (port) => ({ port: Number(port) }),
   "-n": (db) => ({ db: Number(db) }),
@@ -55,7 +55,7 @@ const WITH_VALUE: Readonly<Record<string, OptionSetter>> = {
   "-i": (interval) => ({ interval: Number(interval) }),
   "--pattern": (pattern) => ({ pattern }),
   "-t": () => ({}),
-  "-u": ofUrl,
+  "-u": optionsFromUrl,
 };
 const FLAGS: Readonly<Record<string, Partial<RedisOptions>>> = {
   "--raw": { isRaw: true },
@@ -93,25 +93,26 @@ export function readOptions(args: readonly string[], env: ReadonlyMap<string, st
   let i = 1;
   // Options end at the Redis command. After `--cluster`, options and operands can be mixed.
   for (; args[i]?.startsWith("-") || (options.cluster && i < args.length); i++) {
-    const word = args[i];
-    if (Object.hasOwn(FLAGS, word)) options = { ...options, ...FLAGS[word] };
-    else if (Object.hasOwn(WITH_VALUE, word) && i + 1 < args.length)
-      options = { ...options, ...WITH_VALUE[word](args[++i]) };
-    else if (word === CLUSTER || !word.startsWith("-")) {
+    const arg = args[i];
+    if (Object.hasOwn(FLAGS, arg)) options = { ...options, ...FLAGS[arg] };
+    else if (Object.hasOwn(OPTIONS_WITH_VALUE, arg) && i + 1 < args.length)
+      options = { ...options, ...OPTIONS_WITH_VALUE[arg](args[++i]) };
+    else if (arg === CLUSTER || !arg.startsWith("-")) {
       // Consume all operands up to the next option.
-      const next = args.findIndex((candidate, at) => at > i && candidate.startsWith("-"));
-      const words = args.slice(word === CLUSTER ? i + 1 : i, next < 0 ? args.length : next);
+      const nextOptionIndex = args.findIndex((candidate, at) => at > i && candidate.startsWith("-"));
+      const operands = args.slice(arg === CLUSTER ? i + 1 : i, nextOptionIndex < 0 ? args.length : nextOptionIndex);
       // The addresses may follow other options, so accept more operands until the subcommand has at least one.
-      if ((options.cluster?.length ?? 0) < 2) options = { ...options, cluster: [...(options.cluster ?? []), ...words] };
-      i += words.length - (word === CLUSTER ? 0 : 1);
-    } else if (CLUSTER_FLAGS.has(word)) clusterOptions.set(word.slice(CLUSTER.length + 1), "");
-    else if (CLUSTER_VALUES.has(word) && i + 1 < args.length)
-      clusterOptions.set(word.slice(CLUSTER.length + 1), args[++i]);
-    else if (word !== QUIET)
+      if ((options.cluster?.length ?? 0) < 2)
+        options = { ...options, cluster: [...(options.cluster ?? []), ...operands] };
+      i += operands.length - (arg === CLUSTER ? 0 : 1);
+    } else if (CLUSTER_FLAGS.has(arg)) clusterOptions.set(arg.slice(CLUSTER.length + 1), "");
+    else if (CLUSTER_VALUES.has(arg) && i + 1 < args.length)
+      clusterOptions.set(arg.slice(CLUSTER.length + 1), args[++i]);
+    else if (arg !== QUIET)
       throw new Error(
-        Object.hasOwn(WITH_VALUE, word)
-          ? `Unrecognized option or bad number of args for: '${word}'`
-          : unsimulatedOrUnknown(`option ${word}`),
+        Object.hasOwn(OPTIONS_WITH_VALUE, arg)
+          ? `Unrecognized option or bad number of args for: '${arg}'`
+          : unsimulatedOrUnknown(`option ${arg}`),
       );
   }
   return { ...options, command: args.slice(i), ...(args.slice(1, i).includes(QUIET) ? { isSilent: true } : {}) };

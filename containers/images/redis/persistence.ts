@@ -11,7 +11,7 @@ import { RedisError, RedisReader } from "./protocol.js";
 import { parseRdb, RdbError, write } from "./rdb.js";
 import type { RedisServer } from "./server.js";
 
-const COPIED = "Fork CoW for RDB: current 0 MB, peak 0 MB, average 0 MB";
+const FORK_MEMORY_MESSAGE = "Fork CoW for RDB: current 0 MB, peak 0 MB, average 0 MB";
 /** The pause after a failed background save. Source: CONFIG_BGSAVE_RETRY_DELAY. */
 const SAVE_RETRY_MS = 5000;
 const SNAPSHOT_ERROR =
@@ -54,13 +54,13 @@ export class RedisDisk {
   /** Serializes all data in RDB format. `isBase` marks it as the base of an AOF. */
   snapshot(isBase = false): string {
     const { databases, stream, process, version, link } = this.server;
-    const position = { "repl-stream-db": "0", "repl-id": stream.id, "repl-offset": String(stream.offset) };
+    const replicationFields = { "repl-stream-db": "0", "repl-id": stream.id, "repl-offset": String(stream.offset) };
     const auxFields = {
       "redis-ver": version,
       "redis-bits": "64",
       ctime: String(Math.floor(process.now() / 1000)),
       "used-mem": String(this.server.totalMemory),
-      ...(stream.hasBacklog || link.master ? position : {}),
+      ...(stream.hasBacklog || link.master ? replicationFields : {}),
       "aof-base": isBase ? "1" : "0",
     };
     const entries = databases.map((db) => db.entries());
@@ -125,9 +125,9 @@ export class RedisDisk {
       return;
     }
     // The AOF may start with an RDB snapshot, which the commands follow.
-    const end = found.startsWith("REDIS") ? this.loadSnapshot(found).end : 0;
+    const commandsOffset = found.startsWith("REDIS") ? this.loadSnapshot(found).end : 0;
     const reader = new RedisReader();
-    for (const words of reader.push(Buffer.from(found.slice(end), "latin1")))
+    for (const words of reader.push(Buffer.from(found.slice(commandsOffset), "latin1")))
       if (Array.isArray(words)) this.server.discard(this.server.run(loader, words.map(String)));
     this.aof.open(reader.incompleteLength);
     if (reader.incompleteLength > 0) log("#", "AOF loaded anyway because aof-load-truncated is enabled");
@@ -135,7 +135,7 @@ export class RedisDisk {
   }
 
   /** `appendonly yes`: writes every change from now on. */
-  startAof(when = ""): void {
+  startAof(logSuffix = ""): void {
     const { log, isSince, databases } = this.server;
     let data: string;
     if (isSince(7)) data = this.snapshot(true);
@@ -143,7 +143,7 @@ export class RedisDisk {
     else data = "";
     const names = this.aof.rewrite(data);
     if (isSince(7))
-      for (const [i, name] of names.entries()) log("*", `Creating AOF ${["base", "incr"][i]} file ${name}${when}`);
+      for (const [i, name] of names.entries()) log("*", `Creating AOF ${["base", "incr"][i]} file ${name}${logSuffix}`);
     this.server.stream.reselect();
   }
 
@@ -196,11 +196,13 @@ export class RedisDisk {
       seconds: numbers[2 * i],
       changes: numbers[2 * i + 1],
     }));
-    const met = rules.filter(({ changes }) => this.changes >= changes).sort((a, b) => a.seconds - b.seconds)[0];
+    const earliestRule = rules
+      .filter(({ changes }) => this.changes >= changes)
+      .sort((a, b) => a.seconds - b.seconds)[0];
     return (
-      met && {
-        at: (this.savedAt + met.seconds + 1) * 1000,
-        rule: `${met.changes} changes in ${met.seconds} seconds. Saving...`,
+      earliestRule && {
+        at: (this.savedAt + earliestRule.seconds + 1) * 1000,
+        rule: `${earliestRule.changes} changes in ${earliestRule.seconds} seconds. Saving...`,
       }
     );
   }
@@ -213,9 +215,9 @@ export class RedisDisk {
     this.timer?.stop();
     const run = (): void => {
       this.timer = undefined;
-      const now = this.nextSave;
-      if (now && now.at <= process.now()) {
-        log("*", now.rule);
+      const dueSave = this.nextSave;
+      if (dueSave && dueSave.at <= process.now()) {
+        log("*", dueSave.rule);
         this.backgroundSave();
       } else this.scheduleSave();
     };
@@ -287,7 +289,7 @@ export class RedisDisk {
       args: [name, `*:${config.get("port")}`],
       program(self) {
         work(self);
-        createLogger(self, () => "C")("*", COPIED);
+        createLogger(self, () => "C")("*", FORK_MEMORY_MESSAGE);
         return 0;
       },
     });

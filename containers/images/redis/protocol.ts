@@ -59,13 +59,13 @@ const unescaped = (text: string): string =>
 /** Splits a command line into words, honouring quotes. Returns undefined if a quote is not closed. */
 export function splitCommandLine(line: string): string[] | undefined {
   const text = line.trim();
-  const word = /(?:"((?:[^"\\]|\\.)*)"|'((?:[^'\\]|\\.)*)'|([^\s"']\S*))(?:\s+|$)/sy;
+  const wordPattern = /(?:"((?:[^"\\]|\\.)*)"|'((?:[^'\\]|\\.)*)'|([^\s"']\S*))(?:\s+|$)/sy;
   const words: string[] = [];
-  while (word.lastIndex < text.length) {
-    const found = word.exec(text);
+  while (wordPattern.lastIndex < text.length) {
+    const found = wordPattern.exec(text);
     if (!found) return undefined;
-    const [, double, single, plain = ""] = found;
-    words.push(double === undefined ? (single?.replaceAll("\\'", "'") ?? plain) : unescaped(double));
+    const [, doubleQuoted, singleQuoted, plain = ""] = found;
+    words.push(doubleQuoted === undefined ? (singleQuoted?.replaceAll("\\'", "'") ?? plain) : unescaped(doubleQuoted));
   }
   return words;
 }
@@ -80,15 +80,15 @@ export class RedisReader {
   /** The minimum buffer length at which another value can be complete. */
   private neededLength = 0;
   /** The arrays that are not complete yet, the inner ones last. */
-  private readonly openArrays: { readonly values: RedisReply[]; left: number }[] = [];
+  private readonly openArrays: { readonly values: RedisReply[]; remaining: number }[] = [];
   /** The number of bytes already parsed into the current top-level value. */
-  private size = 0;
+  private parsedLength = 0;
   /** Values that `next` has not returned yet. */
   readonly pendingReplies: RedisReply[] = [];
 
   /** The number of bytes received since the last complete value. */
   get incompleteLength(): number {
-    return this.size + this.bufferedLength;
+    return this.parsedLength + this.bufferedLength;
   }
 
   /** Reads the next value from a connection. Returns undefined at EOF. */
@@ -108,33 +108,34 @@ export class RedisReader {
     if (this.bufferedLength < this.neededLength) return [];
     const text = this.chunks.join("");
     const found: RedisReply[] = [];
-    let at = 0;
+    let offset = 0;
     this.neededLength = 0;
-    for (let item = this.item(text, at); item; item = this.item(text, at)) {
-      this.size += item.end - at;
-      if (this.size > MAX_MESSAGE_LENGTH) throw new RedisError("ERR Protocol error: too big mbulk count string");
-      at = item.end;
+    for (let item = this.item(text, offset); item; item = this.item(text, offset)) {
+      this.parsedLength += item.end - offset;
+      if (this.parsedLength > MAX_MESSAGE_LENGTH)
+        throw new RedisError("ERR Protocol error: too big mbulk count string");
+      offset = item.end;
       const completed = this.put(item);
       if (completed === undefined) continue;
       found.push(completed);
-      this.size = 0;
+      this.parsedLength = 0;
     }
-    this.chunks = [text.slice(at)];
-    this.bufferedLength = text.length - at;
-    this.neededLength = Math.max(0, this.neededLength - at);
+    this.chunks = [text.slice(offset)];
+    this.bufferedLength = text.length - offset;
+    this.neededLength = Math.max(0, this.neededLength - offset);
     return found;
   }
 
   /** Adds an item to the innermost open array. Returns the top-level value once it is complete. */
   private put({ value, count }: ReplyItem): RedisReply | undefined {
     if (count) {
-      this.openArrays.push({ values: [], left: count });
+      this.openArrays.push({ values: [], remaining: count });
       return undefined;
     }
     let completed = value;
     for (let array = this.openArrays.at(-1); array; array = this.openArrays.at(-1)) {
       array.values.push(completed);
-      if (--array.left > 0) return undefined;
+      if (--array.remaining > 0) return undefined;
       completed = array.values;
       this.openArrays.pop();
     }
@@ -143,14 +144,14 @@ export class RedisReader {
 
   /** Parses the item at offset `from`. Returns undefined if more input is needed. */
   private item(text: string, from: number): ReplyItem | undefined {
-    const stop = text.indexOf("\n", from);
-    if (stop < 0) {
+    const newlineIndex = text.indexOf("\n", from);
+    if (newlineIndex < 0) {
       if (text.length - from > MAX_LINE_LENGTH) throw new RedisError("ERR Protocol error: too big inline request");
       return undefined;
     }
-    const line = text.slice(from, text[stop - 1] === "\r" ? stop - 1 : stop);
+    const line = text.slice(from, text[newlineIndex - 1] === "\r" ? newlineIndex - 1 : newlineIndex);
     const rest = line.slice(1);
-    const end = stop + 1;
+    const end = newlineIndex + 1;
     switch (line[0]) {
       case "+":
         return { value: new StatusReply(rest), end };

@@ -15,7 +15,7 @@ const TYPES = { string: 0, list: 1, set: 2, hash: 4, scores: 5 } as const;
 /** The auxiliary fields of an RDB file. */
 type RdbHeader = ReadonlyMap<string, string>;
 
-const packed = (size: number, write: (buffer: Buffer) => void): string => {
+const toBinaryString = (size: number, write: (buffer: Buffer) => void): string => {
   const buffer = Buffer.alloc(size);
   write(buffer);
   return buffer.toString("latin1");
@@ -24,41 +24,56 @@ const packed = (size: number, write: (buffer: Buffer) => void): string => {
 /**
  * Encodes a length. The top two bits of the first byte select its size: 00 for 6 bits, 01 for 14 bits, 10 for 32 bits.
  */
-function length(count: number): string {
+function encodeLength(count: number): string {
   if (count < 64) return String.fromCharCode(count);
   if (count < 16_384) return String.fromCharCode(0x40 | (count >> 8), count & 0xff);
-  return `\x80${packed(4, (buffer) => buffer.writeUInt32BE(count))}`;
+  return `\x80${toBinaryString(4, (buffer) => buffer.writeUInt32BE(count))}`;
 }
 
-const text = (value: string): string => length(value.length) + value;
-const code = (byte: number): string => String.fromCharCode(byte);
-const double = (value: number): string => packed(8, (buffer) => buffer.writeDoubleLE(value));
-const encodeTimestamp = (value: number): string => packed(8, (buffer) => buffer.writeBigInt64LE(BigInt(value)));
+const encodeString = (value: string): string => encodeLength(value.length) + value;
+const encodeByte = (byte: number): string => String.fromCharCode(byte);
+const encodeDouble = (value: number): string => toBinaryString(8, (buffer) => buffer.writeDoubleLE(value));
+const encodeTimestamp = (value: number): string => toBinaryString(8, (buffer) => buffer.writeBigInt64LE(BigInt(value)));
 
 /** Encodes a value as its RDB type and payload. */
 function encodeValue(data: RedisData): [type: number, content: string] {
-  if (typeof data === "string") return [TYPES.string, text(data)];
-  if (Array.isArray(data)) return [TYPES.list, length(data.length) + data.map(text).join("")];
-  if (data instanceof Set) return [TYPES.set, length(data.size) + [...data].map(text).join("")];
+  if (typeof data === "string") return [TYPES.string, encodeString(data)];
+  if (Array.isArray(data)) return [TYPES.list, encodeLength(data.length) + data.map(encodeString).join("")];
+  if (data instanceof Set) return [TYPES.set, encodeLength(data.size) + [...data].map(encodeString).join("")];
   if (data instanceof Hash)
-    return [TYPES.hash, length(data.size) + [...data].map(([field, value]) => text(field) + text(value)).join("")];
-  return [TYPES.scores, length(data.size) + [...data].map(([member, score]) => text(member) + double(score)).join("")];
+    return [
+      TYPES.hash,
+      encodeLength(data.size) + [...data].map(([field, value]) => encodeString(field) + encodeString(value)).join(""),
+    ];
+  return [
+    TYPES.scores,
+    encodeLength(data.size) + [...data].map(([member, score]) => encodeString(member) + encodeDouble(score)).join(""),
+  ];
 }
 
 export function write(databases: readonly ReadonlyMap<string, RedisEntry>[], auxFields: RdbHeader): string {
-  const parts = [MAGIC, ...[...auxFields].map(([name, value]) => code(AUX) + text(name) + text(value))];
-  for (const [number, items] of databases.entries()) {
+  const parts = [
+    MAGIC,
+    ...[...auxFields].map(([name, value]) => encodeByte(AUX) + encodeString(name) + encodeString(value)),
+  ];
+  for (const [dbIndex, items] of databases.entries()) {
     if (items.size === 0) continue;
     const expiring = [...items.values()].filter(({ until }) => until !== undefined).length;
-    parts.push(code(SELECT), length(number), code(RESIZE), length(items.size), length(expiring));
+    parts.push(
+      encodeByte(SELECT),
+      encodeLength(dbIndex),
+      encodeByte(RESIZE),
+      encodeLength(items.size),
+      encodeLength(expiring),
+    );
     for (const [key, { data, until }] of items) {
-      if (until !== undefined) parts.push(code(EXPIRES), encodeTimestamp(until));
+      if (until !== undefined) parts.push(encodeByte(EXPIRES), encodeTimestamp(until));
       const [type, content] = encodeValue(data);
-      parts.push(code(type), text(key), content);
+      parts.push(encodeByte(type), encodeString(key), content);
     }
   }
   // An 8-byte checksum of zero disables verification.
-  return `${parts.join("")}${code(END)}${"\0".repeat(8)}`;
+  return `${parts.join("")}${encodeByte(END)}${"\0".repeat(8)}`;
 }
 
 /** The file has another format, or is cut off. */
@@ -72,20 +87,20 @@ export interface RdbRecord {
 }
 
 class RdbReader {
-  at = MAGIC.length;
+  offset = MAGIC.length;
 
   constructor(private readonly contents: string) {}
 
   take(count: number): string {
-    if (this.at + count > this.contents.length)
+    if (this.offset + count > this.contents.length)
       throw new RdbError("Short read or OOM loading DB. Unrecoverable error, aborting now.");
-    this.at += count;
-    return this.contents.slice(this.at - count, this.at);
+    this.offset += count;
+    return this.contents.slice(this.offset - count, this.offset);
   }
 
   byte = (): number => this.take(1).charCodeAt(0);
   private bytes = (count: number): Buffer => Buffer.from(this.take(count), "latin1");
-  moment = (): number => Number(this.bytes(8).readBigInt64LE());
+  timestamp = (): number => Number(this.bytes(8).readBigInt64LE());
   double = (): number => this.bytes(8).readDoubleLE();
 
   length(): number {
@@ -98,7 +113,7 @@ class RdbReader {
 
   text = (): string => this.take(this.length());
 
-  private each(put: () => void): void {
+  private forEachItem(put: () => void): void {
     for (let left = this.length(); left > 0; left--) put();
   }
 
@@ -107,9 +122,9 @@ class RdbReader {
     const list: string[] = [];
     const hash = new Hash();
     const scores = new Scores();
-    if (type === TYPES.list || type === TYPES.set) this.each(() => list.push(this.text()));
-    else if (type === TYPES.hash) this.each(() => hash.set(this.text(), this.text()));
-    else if (type === TYPES.scores) this.each(() => scores.set(this.text(), this.double()));
+    if (type === TYPES.list || type === TYPES.set) this.forEachItem(() => list.push(this.text()));
+    else if (type === TYPES.hash) this.forEachItem(() => hash.set(this.text(), this.text()));
+    else if (type === TYPES.scores) this.forEachItem(() => scores.set(this.text(), this.double()));
     else throw new RdbError(`Unknown RDB encoding type ${type}`);
     if (type === TYPES.list) return list;
     if (type === TYPES.set) return new Set(list);
@@ -137,7 +152,7 @@ export function parseRdb(
       // Skip the counts of keys and of expiring keys.
       reader.length();
       reader.length();
-    } else if (type === EXPIRES) until = reader.moment();
+    } else if (type === EXPIRES) until = reader.timestamp();
     else {
       const key = reader.text();
       put({ db, key, data: reader.data(type), ...(until === undefined ? {} : { until }) });
@@ -146,5 +161,5 @@ export function parseRdb(
   }
   // Skip the checksum.
   reader.take(8);
-  return { auxFields, end: reader.at };
+  return { auxFields, end: reader.offset };
 }

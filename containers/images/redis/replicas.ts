@@ -14,13 +14,13 @@ interface RedisReplica {
 const nameOf = ({ session, port }: RedisReplica): string => `${session.host}:${port}`;
 
 export class RedisReplicas {
-  private readonly all = new Map<RedisSession, RedisReplica>();
+  private readonly bySession = new Map<RedisSession, RedisReplica>();
 
   constructor(private readonly server: RedisServer) {}
 
   /** The replicas that have completed their sync. */
   list(): readonly RedisReplica[] {
-    return [...this.all.values()];
+    return [...this.bySession.values()];
   }
 
   /** `PSYNC`: does a partial resync from the replica's offset if possible, and a full resync otherwise. */
@@ -50,16 +50,16 @@ export class RedisReplicas {
           "*",
           `Unable to partial resync with replica ${name} for lack of backlog (Replica request was: ${position}).`,
         );
-      this.begin(replica);
+      this.startFullResync(replica);
     }
-    this.all.set(session, replica);
+    this.bySession.set(session, replica);
     session.onClose(() => {
-      this.all.delete(session);
+      this.bySession.delete(session);
       log("*", `Connection with replica ${name} lost.`);
     });
   }
 
-  private begin(replica: RedisReplica): void {
+  private startFullResync(replica: RedisReplica): void {
     const { stream, log, disk } = this.server;
     if (!stream.hasBacklog) {
       stream.rotateId();
@@ -91,7 +91,7 @@ export class RedisReplicas {
 
   /** `REPLCONF ACK`: the replica has reached this position. */
   acknowledge(session: RedisSession, offset: number): void {
-    const replica = this.all.get(session);
+    const replica = this.bySession.get(session);
     if (!replica) return;
     replica.acknowledged = offset;
     this.server.blockedClients.retryAll();
@@ -100,12 +100,12 @@ export class RedisReplicas {
   /** Appends to the replication stream, and sends it to the replicas. */
   propagate(text: string): void {
     this.server.stream.add(text);
-    for (const session of this.all.keys()) session.send(text);
+    for (const session of this.bySession.keys()) session.send(text);
   }
 
   /** Ends the connections, so that the replicas start again. */
   disconnectAll(): void {
-    for (const session of this.all.keys()) session.close();
+    for (const session of this.bySession.keys()) session.close();
   }
 
   /** `WAIT`: blocks until `count` replicas have acknowledged the current offset, and returns how many have. */

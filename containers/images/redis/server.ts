@@ -51,7 +51,8 @@ const BASE_MEMORY_BYTES = 1_000_000;
 /** These commands run at once in a transaction; others are queued. */
 const UNQUEUED_COMMANDS = new Set(["EXEC", "DISCARD", "MULTI", "QUIT"]);
 /** These commands need no more memory, so they also run when the server is full. */
-const SHRINKING = /^(?:DEL|UNLINK|FLUSH|EXPIRE|PEXPIRE|PERSIST|GETDEL|[LR]POP|LREM|LTRIM|HDEL|SREM|SPOP|ZREM|ZPOP)/;
+const ALLOWED_WHEN_FULL =
+  /^(?:DEL|UNLINK|FLUSH|EXPIRE|PEXPIRE|PERSIST|GETDEL|[LR]POP|LREM|LTRIM|HDEL|SREM|SPOP|ZREM|ZPOP)/;
 
 export class RedisServer {
   readonly runId = newId();
@@ -98,8 +99,8 @@ export class RedisServer {
 
   /** Whether the server's version is at least `major.minor`. */
   isSince = (major: number, minor = 0): boolean => {
-    const [ours, second] = this.version.split(".").map(Number);
-    return ours > major || (ours === major && second >= minor);
+    const [ownMajor, ownMinor] = this.version.split(".").map(Number);
+    return ownMajor > major || (ownMajor === major && ownMinor >= minor);
   };
 
   get changes(): number {
@@ -123,10 +124,10 @@ export class RedisServer {
   }
 
   /** Runs a client's command, converting errors to error replies. */
-  handleCommand(session: RedisSession, words: readonly string[]): RedisResult {
+  handleCommand(session: RedisSession, argv: readonly string[]): RedisResult {
     this.commands++;
     try {
-      return this.run(session, words);
+      return this.run(session, argv);
     } catch (error) {
       // the server cannot write to its folder
       if (error instanceof SystemError) return new RedisError(`ERR ${error.message}`);
@@ -142,8 +143,8 @@ export class RedisServer {
   }
 
   /** Runs a command. Throws RedisError. */
-  run(session: RedisSession, words: readonly string[]): RedisResult {
-    const [name, ...args] = words;
+  run(session: RedisSession, argv: readonly string[]): RedisResult {
+    const [name, ...args] = argv;
     const command = COMMANDS.get(name.toUpperCase());
     if (!command && isRealCommand(name.toUpperCase())) throw unsimulatedError(name.slice(0, 128).toUpperCase());
     if (!command)
@@ -164,11 +165,11 @@ export class RedisServer {
     if (this.cluster && !session.isMaster) this.route(this.cluster, command, session, args);
     if (!session.isMaster && (command.kind === "writes" || command.name === "PING")) this.disk.assertWritable();
     if (session.queue && !UNQUEUED_COMMANDS.has(command.name)) {
-      session.queue.push(words);
+      session.queue.push(argv);
       return new StatusReply("QUEUED");
     }
     const call: RedisCall = { db: this.databases[session.db], server: this, session };
-    return command.kind === "writes" ? this.write(command, call, words) : command.run(call, ...args);
+    return command.kind === "writes" ? this.write(command, call, argv) : command.run(call, ...args);
   }
 
   /** Throws a redirection error if another cluster node owns the command's keys. */
@@ -186,16 +187,16 @@ export class RedisServer {
     if (error !== undefined) throw new RedisError(error);
   }
 
-  private write({ name, run }: RedisCommand, call: RedisCall, words: readonly string[]): RedisResult {
+  private write({ name, run }: RedisCommand, call: RedisCall, argv: readonly string[]): RedisResult {
     const { session } = call;
     if (this.link.master && !session.isMaster && this.config.get("replica-read-only") !== "no")
       throw new RedisError("READONLY You can't write against a read only replica.");
-    if (!session.isMaster && !SHRINKING.test(name)) this.evict();
-    const before = this.changes;
-    const reply = run(call, ...words.slice(1));
-    if (this.changes === before) return reply;
+    if (!session.isMaster && !ALLOWED_WHEN_FULL.test(name)) this.evict();
+    const changesBefore = this.changes;
+    const reply = run(call, ...argv.slice(1));
+    if (this.changes === changesBefore) return reply;
     // The replication link propagates the master's commands itself, unchanged.
-    if (!session.isMaster) this.propagate(this.stream.encodeCommand(session.db, call.propagateAs ?? words));
+    if (!session.isMaster) this.propagate(this.stream.encodeCommand(session.db, call.propagateAs ?? argv));
     this.blockedClients.retryAll();
     // Do not acknowledge a change that has not reached the AOF.
     if (!session.isMaster && this.disk.aofError) this.disk.assertWritable();
@@ -213,12 +214,12 @@ export class RedisServer {
     const max = Math.min(Number(this.config.get("maxmemory")) || MAX_DATA_BYTES, MAX_DATA_BYTES);
     if (this.dataSize <= max) return;
     const policy = this.config.get("maxmemory-policy");
-    for (const [number, db] of policy === "noeviction" ? [] : this.databases.entries())
+    for (const [dbIndex, db] of policy === "noeviction" ? [] : this.databases.entries())
       for (const [key, { until }] of db.entries()) {
         if (this.dataSize <= max) return;
         if (policy.startsWith("volatile") && until === undefined) continue;
         db.drop(key);
-        this.propagate(this.stream.encodeCommand(number, ["DEL", key]));
+        this.propagate(this.stream.encodeCommand(dbIndex, ["DEL", key]));
       }
     if (this.dataSize > max) throw new RedisError("OOM command not allowed when used memory > 'maxmemory'.");
   }

@@ -95,10 +95,10 @@ export class RedisSession {
       if (reply instanceof Promise) {
         this.isBusy = true;
         this.server.process.background(
-          reply.then((late: RedisReply) => {
+          reply.then((delayedReply: RedisReply) => {
             this.isBusy = false;
             this.runGuarded(() => {
-              this.send(encode(late));
+              this.send(encode(delayedReply));
               this.processRequests();
             });
           }),

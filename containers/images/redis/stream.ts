@@ -55,9 +55,9 @@ export class ReplicationStream {
     this.chunks.push(text);
     this.length += text.length;
     if (this.length < 2 * BACKLOG_SIZE) return;
-    const end = this.chunks.join("").slice(-BACKLOG_SIZE);
-    this.chunks = [end];
-    this.length = end.length;
+    const tail = this.chunks.join("").slice(-BACKLOG_SIZE);
+    this.chunks = [tail];
+    this.length = tail.length;
   }
 
   /**
@@ -66,8 +66,8 @@ export class ReplicationStream {
    */
   backlogSince(id: string, position: number): string | undefined {
     const isOurs = id === this.id || (id === this.formerId && position <= this.formerEnd);
-    const back = this.offset + 1 - position;
-    if (!this.hasBacklog || !isOurs || back < 0 || back > this.length) return undefined;
-    return back === 0 ? "" : this.chunks.join("").slice(-back);
+    const missedLength = this.offset + 1 - position;
+    if (!this.hasBacklog || !isOurs || missedLength < 0 || missedLength > this.length) return undefined;
+    return missedLength === 0 ? "" : this.chunks.join("").slice(-missedLength);
   }
 }

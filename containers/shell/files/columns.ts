@@ -17,7 +17,7 @@ export function formatColumns(
 ): string {
   const widest = Math.max(0, ...lengths) + GAP;
   // Returns the indexes of the texts in each row.
-  const split = (rows: number, columnCount: number): readonly (readonly number[])[] =>
+  const arrange = (rows: number, columnCount: number): readonly (readonly number[])[] =>
     Array.from({ length: rows }, (_, row) =>
       Array.from({ length: columnCount }, (_, column) =>
         isByRow ? row * columnCount + column : column * rows + row,
@@ -27,12 +27,12 @@ export function formatColumns(
     (lines[0] ?? []).map((_, column) =>
       isGnu ? GAP + Math.max(...lines.map((line) => lengths[line[column]] ?? 0)) : widest,
     );
-  const max = Math.max(1, Math.floor(width / widest));
-  let rows = Math.ceil(texts.length / max);
-  let lines = split(rows, max);
+  const equalWidthColumns = Math.max(1, Math.floor(width / widest));
+  let rows = Math.ceil(texts.length / equalWidthColumns);
+  let lines = arrange(rows, equalWidthColumns);
   // Starting from the equal-width layout, GNU takes the fewest rows that fit. The last column needs no gap.
   for (let rowCount = 1; isGnu && rowCount < rows; rowCount++) {
-    const candidate = split(rowCount, Math.ceil(texts.length / rowCount));
+    const candidate = arrange(rowCount, Math.ceil(texts.length / rowCount));
     if (widthsOf(candidate).reduce((sum, columnWidth) => sum + columnWidth, -GAP) >= width) continue;
     lines = candidate;
     rows = rowCount;

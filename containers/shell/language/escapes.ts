@@ -26,41 +26,41 @@ const SEQUENCE = /\\(?:x([0-9A-Fa-f]{1,2})|u([0-9A-Fa-f]{1,4})|U([0-9A-Fa-f]{1,8
  */
 export function expandEscapes(
   text: string,
-  where: "echo" | "quotes" | "format",
+  context: "echo" | "quotes" | "format",
   dialect: Dialect = "bash",
 ): { readonly text: string; readonly isStopped: boolean } {
   if (!text.includes("\\")) return { text, isStopped: false };
   let isStopped = false;
   const isBash = dialect === "bash";
   const result = text.replace(SEQUENCE, (match: string, ...groups: (string | undefined)[]) => {
-    const [hex, short, long, octal, char] = groups;
+    const [hex, unicode16, unicode32, octal, char] = groups;
     if (isStopped) return "";
     if (hex && dialect === "dash") return match;
     if (hex) return byteText(Number.parseInt(hex, 16));
-    if (short || long) {
-      const code = Number.parseInt(short || (long as string), 16);
+    if (unicode16 || unicode32) {
+      const code = Number.parseInt(unicode16 || (unicode32 as string), 16);
       return code > 0x10ffff || !isBash ? match : String.fromCodePoint(code);
     }
     if (octal !== undefined) {
-      if (where === "echo" && isBash && !octal.startsWith("0")) return match;
+      if (context === "echo" && isBash && !octal.startsWith("0")) return match;
       // only echo accepts four octal digits, the first being 0
-      const isLong = where === "echo" || !octal.startsWith("0") || octal.length < 4;
-      return isLong
+      const usesAllDigits = context === "echo" || !octal.startsWith("0") || octal.length < 4;
+      return usesAllDigits
         ? byteText(Number.parseInt(octal, 8) & 0xff)
         : byteText(Number.parseInt(octal.slice(0, 3), 8)) + octal.slice(3);
     }
     // No group matched, so this is `\c`.
     if (char === undefined) {
-      if (where === "quotes") return decodeControlEscape(match);
+      if (context === "quotes") return decodeControlEscape(match);
       isStopped = true;
       return "";
     }
     if (Object.hasOwn(SIMPLE, char) && (isBash || char !== "E")) return SIMPLE[char];
-    return /['"?]/.test(char) && where !== "echo" && isBash ? char : match;
+    return /['"?]/.test(char) && context !== "echo" && isBash ? char : match;
   });
   return { text: mergeEscapedBytes(result), isStopped };
 }
 
 /** Decodes a leading `\cA` in `$'…'` to the control character with the letter's low five bits, and expands the rest. */
-const decodeControlEscape = (all: string): string =>
-  all.length < 3 ? all : String.fromCharCode(all.charCodeAt(2) & 31) + expandEscapes(all.slice(3), "quotes").text;
+const decodeControlEscape = (text: string): string =>
+  text.length < 3 ? text : String.fromCharCode(text.charCodeAt(2) & 31) + expandEscapes(text.slice(3), "quotes").text;

@@ -37,10 +37,10 @@ export function* expandWords(shell: Shell, words: readonly ShellWord[]): Steps<s
 }
 
 /** Expands a word without field splitting or globbing. */
-export function* expandToString(shell: Shell, word: ShellWord, isAssigned = false): Steps<string> {
+export function* expandToString(shell: Shell, word: ShellWord, isAssignment = false): Steps<string> {
   if (word.plain !== undefined) return word.plain;
   const text = new FieldJoiner();
-  yield* expandParts(shell, expandTilde(shell, word.parts, isAssigned), text, false);
+  yield* expandParts(shell, expandTilde(shell, word.parts, isAssignment), text, false);
   return text.result;
 }
 
@@ -90,11 +90,11 @@ function* expandParts(
   parts: readonly WordPart[],
   collector: FieldCollector,
   isQuoted: boolean,
-  isInner = false,
+  isInsideParameter = false,
 ): Steps<void> {
   for (const part of parts) {
     if (part.kind === "text") {
-      if (isInner && !part.isQuoted && !isQuoted) collector.split(part.text);
+      if (isInsideParameter && !part.isQuoted && !isQuoted) collector.split(part.text);
       else collector.add(part.text, isQuoted || part.isQuoted);
     } else if (part.kind === "quotes") {
       if (part.parts.length === 0) collector.add("", true);
@@ -140,10 +140,10 @@ function* addParameter(shell: Shell, parameter: Parameter, collector: FieldColle
 }
 
 /** Replaces `~` and `~/x` at the beginning of a word, and in assignments also after colons. */
-function expandTilde(shell: Shell, parts: readonly WordPart[], isAssigned: boolean): readonly WordPart[] {
+function expandTilde(shell: Shell, parts: readonly WordPart[], isAssignment: boolean): readonly WordPart[] {
   const [first, ...rest] = parts;
   if (first?.kind !== "text" || first.isQuoted || !first.text.includes("~")) return parts;
-  const pattern = isAssigned ? /(^|:)~([^/:]*)(?=[/:]|$)/g : /(^)~([^/]*)(?=\/|$)/g;
+  const pattern = isAssignment ? /(^|:)~([^/:]*)(?=[/:]|$)/g : /(^)~([^/]*)(?=\/|$)/g;
   const result: WordPart[] = [];
   let from = 0;
   for (const match of first.text.matchAll(pattern)) {

@@ -7,7 +7,7 @@ import type { Shell } from "./shell.js";
 type PatternNode =
   | { readonly kind: "character"; readonly unit: PatternCharacter }
   | { readonly kind: "star" }
-  | { readonly kind: "group"; readonly sign: string; readonly choices: readonly (readonly PatternNode[])[] };
+  | { readonly kind: "group"; readonly operator: string; readonly choices: readonly (readonly PatternNode[])[] };
 
 type MatchPositions = ReadonlySet<number>;
 
@@ -29,21 +29,21 @@ function parseAlternatives(text: string, from: number, isInner: boolean): Patter
   const choices: PatternNode[][] = [[]];
   let index = from;
   while (index < text.length && !(isInner && text[index] === ")")) {
-    const last = choices[choices.length - 1];
+    const currentChoice = choices[choices.length - 1];
     if (/[?*+@!]/.test(text[index]) && text[index + 1] === "(") {
       const group = parseAlternatives(text, index + 2, true);
       if (!group) return undefined;
-      last.push({ kind: "group", sign: text[index], choices: group.choices });
+      currentChoice.push({ kind: "group", operator: text[index], choices: group.choices });
       index = group.end + 1;
     } else if (isInner && text[index] === "|") {
       choices.push([]);
       index++;
     } else if (text[index] === "*") {
-      last.push({ kind: "star" });
+      currentChoice.push({ kind: "star" });
       index++;
     } else {
       const { unit, end } = parsePatternCharacter(text, index);
-      last.push({ kind: "character", unit });
+      currentChoice.push({ kind: "character", unit });
       index = end;
     }
   }
@@ -83,28 +83,28 @@ class GroupSearch {
       }
       return positions;
     }
-    return this.group(node.sign, node.choices, from);
+    return this.group(node.operator, node.choices, from);
   }
 
-  private group(sign: string, choices: readonly (readonly PatternNode[])[], from: MatchPositions): MatchPositions {
-    const once = (positions: MatchPositions): Set<number> =>
+  private group(operator: string, choices: readonly (readonly PatternNode[])[], from: MatchPositions): MatchPositions {
+    const matchOnce = (positions: MatchPositions): Set<number> =>
       new Set(choices.flatMap((nodes) => [...this.matchSequence(nodes, positions)]));
-    if (sign === "@") return once(from);
-    if (sign === "?") return new Set([...from, ...once(from)]);
-    if (sign === "!")
+    if (operator === "@") return matchOnce(from);
+    if (operator === "?") return new Set([...from, ...matchOnce(from)]);
+    if (operator === "!")
       return new Set(
         [...from].flatMap((index) => {
-          const taken = once(new Set([index]));
-          return [...this.allFrom(index)].filter((end) => !taken.has(end));
+          const matchedEnds = matchOnce(new Set([index]));
+          return [...this.allFrom(index)].filter((end) => !matchedEnds.has(end));
         }),
       );
     // For `+` and `*`, repeat the group until it reaches no new position.
-    const found = once(from);
+    const found = matchOnce(from);
     for (let frontier: MatchPositions = found; frontier.size > 0; ) {
-      frontier = new Set([...once(frontier)].filter((at) => !found.has(at)));
+      frontier = new Set([...matchOnce(frontier)].filter((at) => !found.has(at)));
       for (const at of frontier) found.add(at);
     }
-    return sign === "*" ? new Set([...from, ...found]) : found;
+    return operator === "*" ? new Set([...from, ...found]) : found;
   }
 
   private allFrom(start: number): MatchPositions {

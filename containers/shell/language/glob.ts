@@ -18,16 +18,16 @@ export function expandGlob(shell: Shell, pattern: string): string[] {
   const components = pattern.split("/").filter((component, i, all) => component !== "" || i === all.length - 1);
   for (const [i, component] of components.entries()) {
     const isLast = i === components.length - 1;
-    const end = isLast ? "" : "/";
+    const separator = isLast ? "" : "/";
     if (component === "**" && shell.extras.has("globstar"))
       paths = paths
         .flatMap((folder) => [folder, ...expandGlobstar(shell, folder, isLast)])
         .filter((path) => path !== "" || !isLast);
     else if (isGlob(shell, component))
       paths = paths.flatMap((folder) =>
-        matchNames(shell, folder || ".", component, isLast).map((name) => folder + name + end),
+        matchNames(shell, folder || ".", component, isLast).map((name) => folder + name + separator),
       );
-    else paths = paths.map((folder) => folder + unquoted(component) + end);
+    else paths = paths.map((folder) => folder + unquoted(component) + separator);
     if (paths.length > MAX_MATCHES) throw new OutOfMemory();
   }
   return paths.filter((path) => tryCall(() => files.lstat(path)));
@@ -38,9 +38,9 @@ function matchNames(shell: Shell, folder: string, component: string, isLast: boo
   const { files } = process;
   const ignoresCase = extras.has("nocaseglob");
   const pattern = compileShellPattern(shell, ignoresCase ? component.toLowerCase() : component);
-  const isHidden = component.startsWith(".") || component.startsWith("\\.");
+  const wantsHidden = component.startsWith(".") || component.startsWith("\\.");
   const isSelected = (name: string): boolean =>
-    (name.startsWith(".") === isHidden || extras.has("dotglob")) &&
+    (name.startsWith(".") === wantsHidden || extras.has("dotglob")) &&
     matches(pattern, ignoresCase ? name.toLowerCase() : name);
   const names = (tryCall(() => files.names(folder)) ?? []).filter(isSelected);
   return isLast ? names : names.filter((name) => files.kind(`${folder}/${name}`) === "directory");

@@ -27,7 +27,7 @@ export const unsetVariableError = (name: string): ShellError =>
   );
 
 /** Whether the parameter is a whole list: `$@`, `$*`, `${a[@]}` or `${a[*]}`. */
-const isAll = ({ name, index }: Parameter): boolean =>
+const isWholeList = ({ name, index }: Parameter): boolean =>
   name === "@" || name === "*" || index?.plain === "@" || index?.plain === "*";
 export const isStar = ({ name, index }: Parameter): boolean => name === "*" || index?.plain === "*";
 
@@ -37,11 +37,11 @@ function* plainValue(shell: Shell, parameter: Parameter): Steps<ParameterValue> 
   if (name === "@" || name === "*") return shell.positional;
   if (!index) return shell.get(name);
   if (name === "PIPESTATUS")
-    return isAll(parameter) ? shell.pipeStatus.map(String) : String(shell.pipeStatus[Number(index.plain)] ?? "");
+    return isWholeList(parameter) ? shell.pipeStatus.map(String) : String(shell.pipeStatus[Number(index.plain)] ?? "");
   const variable = shell.variables.find(name);
   if (name === "FUNCNAME")
-    return isAll(parameter) ? shell.calls : shell.calls[Number(yield* expandToNumber(shell, index))];
-  if (isAll(parameter)) {
+    return isWholeList(parameter) ? shell.calls : shell.calls[Number(yield* expandToNumber(shell, index))];
+  if (isWholeList(parameter)) {
     if (!variable?.items) return variable?.value === undefined ? [] : [variable.value];
     return keysOf(variable).map((key) => variable.items?.get(key) ?? "");
   }
@@ -167,7 +167,7 @@ export function* parameterValue(
   // `${!a[@]}` lists an array's keys, and `${!x}` is an indirect reference.
   if (operator?.startsWith("!")) {
     const variable = shell.variables.find(name);
-    if (parameter.index && isAll(parameter))
+    if (parameter.index && isWholeList(parameter))
       return { value: variable?.items ? keysOf(variable) : variable?.value === undefined ? [] : ["0"] };
     if (operator === "!" && shell.variables.isReference(name)) return { value: shell.variables.resolveReference(name) };
     return yield* parameterValue(shell, resolveIndirect(shell, parameter));
@@ -202,7 +202,7 @@ export function* parameterValue(
     return { value: text };
   }
   if (value === undefined) shell.process.trace?.missedVariable(parameter.name);
-  if (value === undefined && shell.options.has("nounset") && !isAll(parameter))
+  if (value === undefined && shell.options.has("nounset") && !isWholeList(parameter))
     throw unsetVariableError(
       parameter.index ? `${name}[${parameter.index.plain ?? (yield* expandToString(shell, parameter.index))}]` : name,
     );

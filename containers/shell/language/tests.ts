@@ -119,7 +119,7 @@ export function* evaluateTest(shell: Shell, test: TestExpression): Steps<boolean
   }
 }
 
-const [regular, caseless] = [false, true].map((ignoreCase) =>
+const [compileRegex, compileCaselessRegex] = [false, true].map((ignoreCase) =>
   memoize((source) => new Regex(fromBytes(encode(source)), { extended: true, ignoreCase })),
 );
 
@@ -132,7 +132,9 @@ function* matchesRegex(shell: Shell, text: string, word: ShellWord): Steps<boole
     source += isQuoted ? value.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&") : value;
   }
   try {
-    const match = (shell.extras.has("nocasematch") ? caseless : regular)(source).find(fromBytes(encode(text)));
+    const match = (shell.extras.has("nocasematch") ? compileCaselessRegex : compileRegex)(source).find(
+      fromBytes(encode(text)),
+    );
     const groups = Array.from(match?.groups ?? [], (group, i) => [String(i), decode(toBytes(group ?? ""))] as const);
     shell.variables.setItems("BASH_REMATCH", new Map(groups));
     return match !== undefined;

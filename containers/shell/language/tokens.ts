@@ -37,7 +37,7 @@ const RESERVED: ReadonlySet<string> = new Set([
   "in",
 ]);
 /** Reserved words that dash does not have. */
-const MORE_RESERVED: ReadonlySet<string> = new Set(["[[", "function", "time"]);
+const NON_DASH_RESERVED: ReadonlySet<string> = new Set(["[[", "function", "time"]);
 /** Words of bash's grammar that mockube lacks. */
 const UNSIMULATED: ReadonlySet<string> = new Set(["coproc", "select"]);
 const SIGNS = /&&|\|\||;;|[;&|()]/y;
@@ -133,8 +133,8 @@ export abstract class ShellLexer extends ShellScanner {
     redirection.lastIndex = from;
     const match = redirection.exec(this.text);
     // `<(` and `>(` start a process substitution, which is a word.
-    const isStream = !isDash && match?.[0].length === 1 && this.text[from + 1] === "(";
-    if (match && !isStream) {
+    const isProcessSubstitution = !isDash && match?.[0].length === 1 && this.text[from + 1] === "(";
+    if (match && !isProcessSubstitution) {
       this.position += match[0].length;
       const [, number] = match;
       const [variable, operator] = isBash ? [match[2], match[3] ?? match[4]] : [undefined, match[2]];
@@ -146,7 +146,7 @@ export abstract class ShellLexer extends ShellScanner {
         ...(number === undefined ? {} : { number: Number(number) }),
       };
     }
-    const sign = isStream ? undefined : this.match(isBash ? BASH_SIGNS : SIGNS);
+    const sign = isProcessSubstitution ? undefined : this.match(isBash ? BASH_SIGNS : SIGNS);
     if (sign) return { kind: "sign", sign, from };
     return { kind: "word", word: this.word(), from };
   }
@@ -160,7 +160,7 @@ export abstract class ShellLexer extends ShellScanner {
 
   protected peekReservedWord(): string | undefined {
     const literal = this.literalText();
-    return literal !== undefined && (RESERVED.has(literal) || (!this.isDash && MORE_RESERVED.has(literal)))
+    return literal !== undefined && (RESERVED.has(literal) || (!this.isDash && NON_DASH_RESERVED.has(literal)))
       ? literal
       : undefined;
   }
@@ -195,12 +195,18 @@ export abstract class ShellLexer extends ShellScanner {
     const hint = expected === undefined ? "" : ` (expecting "${expected}")`;
     const line = token.kind === "sign" && token.sign === "newline" ? this.line - 1 : this.line;
     const sourceText = this.text.slice(token.from, this.position).trim() || "newline";
-    const bash = isEnd ? "syntax error: unexpected end of file" : `syntax error near unexpected token \`${sourceText}'`;
-    const words = [`Syntax error: ${name} unexpected${hint}`, `syntax error: unexpected ${name}${hint}`, bash] as const;
+    const bashMessage = isEnd
+      ? "syntax error: unexpected end of file"
+      : `syntax error near unexpected token \`${sourceText}'`;
+    const messages = [
+      `Syntax error: ${name} unexpected${hint}`,
+      `syntax error: unexpected ${name}${hint}`,
+      bashMessage,
+    ] as const;
     // Bash reports an unexpected EOF on the line after the last.
-    if (isEnd) return new ShellSyntaxError(words, this.isBash && !this.text.endsWith("\n") ? line + 1 : line, true);
+    if (isEnd) return new ShellSyntaxError(messages, this.isBash && !this.text.endsWith("\n") ? line + 1 : line, true);
     const start = this.text.lastIndexOf("\n", token.from - 1) + 1;
-    return new ShellSyntaxError(words, line, false, this.text.slice(start).split("\n", 1)[0]);
+    return new ShellSyntaxError(messages, line, false, this.text.slice(start).split("\n", 1)[0]);
   }
 
   protected skipNewlines(): void {
@@ -211,7 +217,7 @@ export abstract class ShellLexer extends ShellScanner {
   protected readHereDocs(): void {
     for (const { redirection, isIndented } of this.pendingHereDocs.splice(0)) {
       const isQuoted = redirection.target.parts.some((part) => part.kind !== "text" || part.isQuoted);
-      const end = redirection.target.parts
+      const delimiter = redirection.target.parts
         .map((part) => {
           if (part.kind === "text") return part.text;
           return part.kind === "quotes" ? joinLiteralParts(part.parts) : "";
@@ -224,13 +230,13 @@ export abstract class ShellLexer extends ShellScanner {
           if (this.mayGrow) throw this.syntaxError("end of file unexpected", true);
           break;
         }
-        const stop = this.text.indexOf("\n", this.position);
-        let line = this.text.slice(this.position, stop < 0 ? this.text.length : stop);
-        this.position = stop < 0 ? this.text.length : stop + 1;
+        const newlineIndex = this.text.indexOf("\n", this.position);
+        let line = this.text.slice(this.position, newlineIndex < 0 ? this.text.length : newlineIndex);
+        this.position = newlineIndex < 0 ? this.text.length : newlineIndex + 1;
         this.line++;
         if (isIndented) line = line.replace(/^\t+/, "");
-        if (line === end) break;
-        text += stop < 0 ? line : `${line}\n`;
+        if (line === delimiter) break;
+        text += newlineIndex < 0 ? line : `${line}\n`;
       }
       redirection.target = isQuoted
         ? createWord([{ kind: "quotes", parts: [{ kind: "text", text, isQuoted: true }] }])

@@ -10,9 +10,9 @@ const GROUP = "/etc/group";
 export const PASSWD_FIELD = { uid: 2, gid: 3, home: 5, shell: 6 };
 const MAX_ID = 60_000;
 /** The ID range of system accounts. Regular accounts start above it. */
-const SYSTEM = [100, 999] as const;
+const SYSTEM_ID_RANGE = [100, 999] as const;
 
-type List = ReturnType<typeof readUsers>;
+type AccountList = ReturnType<typeof readUsers>;
 
 const readFileLines = ({ files }: Process, path: string): string[] =>
   Buffer.from(files.read(path)).toString().split("\n").filter(Boolean);
@@ -26,7 +26,7 @@ function assertRoot({ files }: Process): void {
   if (files.user.uid !== 0) throw new CommandError("permission denied (are you root?)");
 }
 
-function assertNameUnused(list: List, kind: string, name: string): void {
+function assertNameUnused(list: AccountList, kind: string, name: string): void {
   if (list.some((account) => account.name === name)) throw new CommandError(`${kind} '${name}' in use`);
 }
 
@@ -39,7 +39,10 @@ interface IdRequest {
 }
 
 /** Returns the requested ID, or the first free one. */
-export function allocateId(lists: readonly List[], { kind, wanted, isSystem, isLast = false }: IdRequest): number {
+export function allocateId(
+  lists: readonly AccountList[],
+  { kind, wanted, isSystem, isLast = false }: IdRequest,
+): number {
   const isTaken = (id: number): boolean => lists.some((list) => list.some((account) => account.id === id));
   if (wanted !== undefined) {
     const id = Number(wanted);
@@ -48,7 +51,7 @@ export function allocateId(lists: readonly List[], { kind, wanted, isSystem, isL
     if (isTaken(id)) throw new CommandError(`${kind} '${wanted}' in use`);
     return id;
   }
-  const [first, last] = isSystem ? SYSTEM : [SYSTEM[1] + 1, MAX_ID];
+  const [first, last] = isSystem ? SYSTEM_ID_RANGE : [SYSTEM_ID_RANGE[1] + 1, MAX_ID];
   for (let i = 0; i <= last - first; i++) {
     const id = isLast && isSystem ? last - i : first + i;
     if (!isTaken(id)) return id;
@@ -160,8 +163,8 @@ export function removeFromGroups(process: Process, user: string, group?: string)
   changeLines(process, GROUP, (line) => {
     const [name, password, id, members = ""] = line.split(":");
     if (group !== undefined && name !== group) return line;
-    const left = members.split(",").filter((member) => member !== user);
-    return [name, password, id, left.join(",")].join(":");
+    const remaining = members.split(",").filter((member) => member !== user);
+    return [name, password, id, remaining.join(",")].join(":");
   });
 }
 

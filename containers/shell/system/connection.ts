@@ -89,16 +89,16 @@ export async function dialHost(
 ): Promise<DialResult> {
   const addresses = await resolveAddresses(process, host.replace(/^\[(.*)\]$/, "$1"));
   if (addresses.length === 0) throw new NameError(host);
-  let problem: Unreachable | undefined;
+  let lastError: Unreachable | undefined;
   for (const address of addresses)
     try {
       await onAttempt(address);
       return { stream: await dial(process, address, port), address };
     } catch (error) {
       if (!(error instanceof SystemError)) throw error;
-      problem = new Unreachable(address, error);
+      lastError = new Unreachable(address, error);
     }
-  throw problem;
+  throw lastError;
 }
 
 /** Like `dialHost`, but returns program streams. */

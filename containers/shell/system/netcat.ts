@@ -35,10 +35,10 @@ async function relay(
   process: Process,
   options: CommandOptions,
   connection: ClientConnection,
-  limit: number | undefined,
+  timeoutMs: number | undefined,
 ): Promise<void> {
   try {
-    await exchange(process, connection, limit, () => {
+    await exchange(process, connection, timeoutMs, () => {
       // With -N or -q, close the sending side when standard input ends.
       if (options.has("N") || options.has("q")) connection.end();
     });
@@ -55,8 +55,8 @@ async function connectTo(process: Process, options: CommandOptions, host: string
   const logVerbose = async (text: string): Promise<void> => {
     if (options.has("v")) await process.stderr.write(`${text}\n`);
   };
-  const wait = options.value("w");
-  const limit = wait === undefined ? undefined : parseDuration(wait);
+  const timeoutOption = options.value("w");
+  const timeoutMs = timeoutOption === undefined ? undefined : parseDuration(timeoutOption);
   for (const address of await resolveAddresses(process, host)) {
     const hostLabel = address === host ? host : `${host} (${address})`;
     if (options.has("u")) {
@@ -65,18 +65,18 @@ async function connectTo(process: Process, options: CommandOptions, host: string
       if (options.has("v") && !(await isUdpPortOpen(process, stream))) return false;
       await logVerbose(`Connection to ${hostLabel} ${port} port [udp/${SERVICES[port] ?? "*"}] succeeded!`);
       if (options.has("z")) stream.destroy();
-      else await relay(process, options, wrapConnection(process, stream, address), limit);
+      else await relay(process, options, wrapConnection(process, stream, address), timeoutMs);
       return true;
     }
     try {
       const connection = wrapConnection(
         process,
-        await withTimeout(process, limit, dial(process, address, port)),
+        await withTimeout(process, timeoutMs, dial(process, address, port)),
         address,
       );
       await logVerbose(`Connection to ${hostLabel} ${port} port [tcp/${SERVICES[port] ?? "*"}] succeeded!`);
       if (options.has("z")) connection.stream.destroy();
-      else await relay(process, options, connection, limit);
+      else await relay(process, options, connection, timeoutMs);
       return true;
     } catch (error) {
       if (error instanceof OperationTimeoutError)

@@ -16,29 +16,29 @@ interface NsenterOptions {
   readonly command: readonly string[];
 }
 
-function read(words: readonly string[]): NsenterOptions {
+function parseArguments(args: readonly string[]): NsenterOptions {
   let target: string | undefined;
   let file: string | undefined;
   let entersMounts = false;
   let index = 0;
-  for (; index < words.length; index++) {
-    const word = words[index];
-    const [, attached] = /^(?:-t|--target=)(\d+)$/.exec(word) ?? [];
-    if (word === "-t" || word === "--target") target = words[++index];
-    else if (attached !== undefined) target = attached;
+  for (; index < args.length; index++) {
+    const word = args[index];
+    const [, attachedPid] = /^(?:-t|--target=)(\d+)$/.exec(word) ?? [];
+    if (word === "-t" || word === "--target") target = args[++index];
+    else if (attachedPid !== undefined) target = attachedPid;
     else if (NAMESPACE.test(word)) {
       const mountFile = /^--mount=(.*)$/s.exec(word)?.[1];
       file = mountFile ?? file;
       entersMounts ||= /^-[a-zA-Z]*[ma]/.test(word) || /^--(?:mount|all)\b/.test(word);
     } else break;
   }
-  if (words[index] === "--") index++;
-  return { file: entersMounts ? (file ?? `/proc/${target ?? "self"}/ns/mnt`) : undefined, command: words.slice(index) };
+  if (args[index] === "--") index++;
+  return { file: entersMounts ? (file ?? `/proc/${target ?? "self"}/ns/mnt`) : undefined, command: args.slice(index) };
 }
 
 export const nsenter: Program = async (process) => {
-  const { file, command } = read(process.args.slice(1));
-  const words = command.length > 0 ? command : [process.env.get("SHELL") || "/bin/sh", "-i"];
+  const { file, command } = parseArguments(process.args.slice(1));
+  const args = command.length > 0 ? command : [process.env.get("SHELL") || "/bin/sh", "-i"];
   if (!hasCapability(process, "SYS_ADMIN") && file !== undefined) {
     await printError(process, `can't open '${file}': Permission denied`);
     return 1;
@@ -49,6 +49,6 @@ export const nsenter: Program = async (process) => {
     await printError(process, `can't open '${file}': No such file or directory`);
     return 1;
   }
-  const child = await startOrReport(process, words, root ? process.files.onNode(root) : undefined);
+  const child = await startOrReport(process, args, root ? process.files.onNode(root) : undefined);
   return typeof child === "number" ? child : process.until(child.exited);
 };

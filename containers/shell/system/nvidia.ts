@@ -6,8 +6,8 @@ import type { Program } from "../../program.js";
 import { parseTimeZone, strftime } from "../dates.js";
 
 const VERSION = "570.124.06";
-const LINE = `+${"-".repeat(89)}+`;
-const COLUMNS = `+${"-".repeat(41)}+${"-".repeat(24)}+${"-".repeat(22)}+`;
+const BORDER = `+${"-".repeat(89)}+`;
+const COLUMN_BORDER = `+${"-".repeat(41)}+${"-".repeat(24)}+${"-".repeat(22)}+`;
 
 const formatBusId = (index: number): string => `00000000:${index.toString(16).toUpperCase().padStart(2, "0")}:00.0`;
 
@@ -15,26 +15,26 @@ const formatGpuRows = ({ model, memoryMiB }: ContainerGPU, index: number): strin
   `| ${String(index).padStart(3)}  ${model.slice(0, 30).padEnd(30)} On  |   ${formatBusId(index)} Off |                    0 |`,
   `| N/A   30C    P0             60W /  400W | ${`0MiB / ${String(memoryMiB).padStart(6)}MiB`.padStart(22)} |      0%      Default |`,
   "|                                         |                        |             Disabled |",
-  COLUMNS,
+  COLUMN_BORDER,
 ];
 
 const formatTable = (gpus: readonly ContainerGPU[]): string[] => [
-  LINE,
+  BORDER,
   `| NVIDIA-SMI ${VERSION.padEnd(22)}Driver Version: ${VERSION.padEnd(16)}CUDA Version: 12.8     |`,
-  COLUMNS.replace("+", "|"),
+  COLUMN_BORDER.replace("+", "|"),
   "| GPU  Name                 Persistence-M | Bus-Id          Disp.A | Volatile Uncorr. ECC |",
   "| Fan  Temp   Perf          Pwr:Usage/Cap |           Memory-Usage | GPU-Util  Compute M. |",
   "|                                         |                        |               MIG M. |",
   `|${"=".repeat(41)}+${"=".repeat(24)}+${"=".repeat(22)}|`,
   ...gpus.flatMap(formatGpuRows),
   "",
-  LINE,
+  BORDER,
   `| ${"Processes:".padEnd(88)}|`,
   "|  GPU   GI   CI              PID   Type   Process name                        GPU Memory |",
   "|        ID   ID                                                               Usage      |",
   `|${"=".repeat(89)}|`,
   `|  ${"No running processes found".padEnd(87)}|`,
-  LINE,
+  BORDER,
 ];
 
 /** The fields that `--query-gpu` supports. */
@@ -66,10 +66,10 @@ function formatGpuQuery(
   const unknown = names.find((name) => !Object.hasOwn(FIELDS, name));
   if (unknown !== undefined) return unsimulatedOrUnknown(`the field ${unknown}`);
   if (!format.includes("csv")) return '"--format=" must be specified as "csv" with "--query-" option.';
-  const isPlain = format.includes("nounits");
+  const omitsUnits = format.includes("nounits");
   const formatField = (name: string, gpu: ContainerGPU, index: number): string => {
     const value = FIELDS[name](gpu, index);
-    return isPlain && name in UNITS ? value.replace(/ .*/, "") : value;
+    return omitsUnits && name in UNITS ? value.replace(/ .*/, "") : value;
   };
   const rows = gpus.map((gpu, index) => names.map((name) => formatField(name, gpu, index)).join(", "));
   return format.includes("noheader") ? rows : [names.map((name) => `${name}${UNITS[name] ?? ""}`).join(", "), ...rows];

@@ -8,7 +8,7 @@ import { parseDuration } from "./sleep.js";
 const NO_PORT = 0;
 const ICMP_HEADER_BYTES = 8;
 /** The reported round-trip time, in milliseconds. */
-const MS = "0.050";
+const ROUND_TRIP_MS = "0.050";
 
 async function isReachable(process: Process, address: string): Promise<boolean> {
   try {
@@ -29,8 +29,8 @@ export const ping: Program = async (process) => {
   if (address === undefined) throw new CommandError(`bad address '${host}'`);
   const count = Number(options.value("c") ?? Number.POSITIVE_INFINITY);
   const size = Number(options.value("s") ?? 56);
-  const wait = parseDuration(options.value("i") ?? "1");
-  const end = process.now() + parseDuration(options.value("w") ?? "infinity");
+  const intervalMs = parseDuration(options.value("i") ?? "1");
+  const deadline = process.now() + parseDuration(options.value("w") ?? "infinity");
   let sent = 0;
   let received = 0;
   let isStopped = false;
@@ -43,27 +43,28 @@ export const ping: Program = async (process) => {
     stop();
   });
   await process.stdout.write(`PING ${host} (${address}): ${size} data bytes\n`);
-  while (sent < count && !isStopped && process.now() < end) {
-    if (sent > 0) await Promise.race([process.sleep(wait), stopped]);
-    if (isStopped || process.now() >= end) break;
+  while (sent < count && !isStopped && process.now() < deadline) {
+    if (sent > 0) await Promise.race([process.sleep(intervalMs), stopped]);
+    if (isStopped || process.now() >= deadline) break;
     sent++;
     if (!(await isReachable(process, address))) continue;
     if (!options.has("q"))
       await process.stdout.write(
-        `${size + ICMP_HEADER_BYTES} bytes from ${address}: seq=${received} ttl=64 time=${MS} ms\n`,
+        `${size + ICMP_HEADER_BYTES} bytes from ${address}: seq=${received} ttl=64 time=${ROUND_TRIP_MS} ms\n`,
       );
     received++;
   }
   // Like the real ping, wait for a late reply before reporting packet loss.
   if (received < sent && !isStopped)
     await Promise.race([
-      process.sleep(Math.min(parseDuration(options.value("W") ?? "10"), Math.max(0, end - process.now()))),
+      process.sleep(Math.min(parseDuration(options.value("W") ?? "10"), Math.max(0, deadline - process.now()))),
       stopped,
     ]);
-  const lost = sent === 0 ? 0 : Math.floor((100 * (sent - received)) / sent);
-  const roundTripLine = received > 0 ? `round-trip min/avg/max = ${MS}/${MS}/${MS} ms\n` : "";
+  const lossPercent = sent === 0 ? 0 : Math.floor((100 * (sent - received)) / sent);
+  const roundTripLine =
+    received > 0 ? `round-trip min/avg/max = ${ROUND_TRIP_MS}/${ROUND_TRIP_MS}/${ROUND_TRIP_MS} ms\n` : "";
   await process.stdout.write(
-    `\n--- ${host} ping statistics ---\n${sent} packets transmitted, ${received} packets received, ${lost}% packet loss\n${roundTripLine}`,
+    `\n--- ${host} ping statistics ---\n${sent} packets transmitted, ${received} packets received, ${lossPercent}% packet loss\n${roundTripLine}`,
   );
   return received > 0 ? 0 : 1;
 };

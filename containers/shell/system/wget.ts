@@ -70,9 +70,9 @@ async function fetchResponse(
   timeoutMs: number | undefined,
   logProgress: (text: string) => Promise<void>,
 ): Promise<{ readonly url: URL; readonly reply: HttpResponse }> {
-  const first = parseUrl(text);
-  if (!first) throw new CommandError(`bad address '${text}'`);
-  let url = first;
+  const initialUrl = parseUrl(text);
+  if (!initialUrl) throw new CommandError(`bad address '${text}'`);
+  let url = initialUrl;
   let authority = authorityOf(text);
   for (let i = 0; i <= MAX_REDIRECTS; i++) {
     if (url.protocol === "ftp:") throw new CommandError(notSimulatedMessage("the protocol ftp://"));
@@ -109,7 +109,7 @@ async function fetchResponse(
 const progressBar = (name: string, size: number): string =>
   `${name.slice(0, 20).padEnd(20)} 100% |${"*".repeat(32)}| ${String(size).padStart(5)}  0:00:00 ETA\n`;
 
-async function fetch(
+async function download(
   process: Process,
   options: CommandOptions,
   text: string,
@@ -118,12 +118,12 @@ async function fetch(
   const logProgress = async (line: string): Promise<void> => {
     if (!options.has("q")) await process.stderr.write(line);
   };
-  const { reply, url: last } = await fetchResponse(process, options, text, timeoutMs, logProgress);
+  const { reply, url: finalUrl } = await fetchResponse(process, options, text, timeoutMs, logProgress);
   if (reply.status >= 400)
     throw new CommandError(`server returned error: HTTP/${reply.version} ${reply.status} ${reply.reason}`);
   if (options.has("spider")) return logProgress("remote file exists\n");
   const folder = options.value("P");
-  const fileName = last.pathname.endsWith("/") ? "index.html" : baseName(decodeURI(last.pathname));
+  const fileName = finalUrl.pathname.endsWith("/") ? "index.html" : baseName(decodeURI(finalUrl.pathname));
   const path = options.value("O") ?? (folder === undefined ? fileName : `${folder}/${fileName}`);
   if (options.value("O") === undefined && process.files.kind(path))
     throw new CommandError(`can't open '${path}': File exists`);
@@ -163,7 +163,7 @@ export const wget: Program = async (process) => {
   const seconds = options.value("T");
   for (const text of options.rest)
     try {
-      await fetch(process, options, text, seconds === undefined ? undefined : parseDuration(seconds));
+      await download(process, options, text, seconds === undefined ? undefined : parseDuration(seconds));
     } catch (error) {
       const text = describeNetworkError(error);
       throw text === undefined ? error : new CommandError(text);

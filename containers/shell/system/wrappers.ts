@@ -24,8 +24,8 @@ export async function startOrReport(
   }
 }
 
-const requireCommand = (process: Process, letters: string): readonly string[] => {
-  const { rest: words } = readOptions(process.args, `+${letters}`);
+const requireCommand = (process: Process, optionSpec: string): readonly string[] => {
+  const { rest: words } = readOptions(process.args, `+${optionSpec}`);
   if (words.length === 0) throw new UsageError("missing operand");
   return words;
 };
@@ -61,11 +61,11 @@ export const timeout: Program = async (process) => {
 export const time: Program = async (process) => {
   const options = readOptions(process.args, "+p");
   if (options.rest.length === 0) throw new UsageError("missing operand");
-  const from = process.now();
+  const startTime = process.now();
   const child = await startOrReport(process, options.rest);
   if (typeof child === "number") return child;
   const code = await process.until(child.exited);
-  const seconds = (process.now() - from) / 1000;
+  const seconds = (process.now() - startTime) / 1000;
   const text = options.has("p") ? seconds.toFixed(2) : `${Math.floor(seconds / 60)}m ${(seconds % 60).toFixed(2)}s`;
   const zero = options.has("p") ? "0.00" : "0m 0.00s";
   const gap = options.has("p") ? " " : "\t";

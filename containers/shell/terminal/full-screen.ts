@@ -35,8 +35,8 @@ function diffFrames(old: ScreenFrame | undefined, next: ScreenFrame, height: num
     const after = next.rows[row] ?? "";
     if (old && before === after) continue;
     // if text was only appended to a row, send just that
-    const isLonger = old !== undefined && before !== "" && after.startsWith(before) && /^[ -~]*$/.test(after);
-    text += isLonger
+    const isAppendOnly = old !== undefined && before !== "" && after.startsWith(before) && /^[ -~]*$/.test(after);
+    text += isAppendOnly
       ? moveCursor(row, before.length) + after.slice(before.length)
       : moveCursor(row, 0) + ERASE_ROW + after;
   }

@@ -109,12 +109,12 @@ export class LineEditor {
 
   /** Returns the distance from the cursor to the next or previous word boundary. */
   wordLength(isForward: boolean, endsOnlyAtSpace = false): number {
-    const isPart = (char: string | undefined): boolean =>
+    const isWordChar = (char: string | undefined): boolean =>
       char !== undefined && (endsOnlyAtSpace ? !/\s/.test(char) : WORD.test(char));
     const direction = isForward ? 1 : -1;
     let index = isForward ? this.cursor : this.cursor - 1;
-    while (index >= 0 && index < this.chars.length && !isPart(this.chars[index])) index += direction;
-    while (isPart(this.chars[index])) index += direction;
+    while (index >= 0 && index < this.chars.length && !isWordChar(this.chars[index])) index += direction;
+    while (isWordChar(this.chars[index])) index += direction;
     return isForward ? index - this.cursor : this.cursor - index - 1;
   }
 

@@ -75,25 +75,33 @@ class Collection extends ShellObject {
     return all.map(({ _id }) => _id);
   }
 
-  private async update(q: ScriptValue, u: ScriptValue, options: ScriptValue, multi: boolean): Promise<MongoDocument> {
+  private async update(
+    filter: ScriptValue,
+    change: ScriptValue,
+    options: ScriptValue,
+    multi: boolean,
+  ): Promise<MongoDocument> {
     const upsert = asDocument(options).upsert === true;
     const { n, nModified, upserted } = await this.server.runCommand(this.db, {
       update: this.name,
-      updates: [{ q: asDocument(q), u: asDocument(u), multi, upsert }],
+      updates: [{ q: asDocument(filter), u: asDocument(change), multi, upsert }],
     });
-    const [made] = Array.isArray(upserted) ? upserted : [];
-    const count = isDocument(made) ? 1 : 0;
+    const [upsertedEntry] = Array.isArray(upserted) ? upserted : [];
+    const count = isDocument(upsertedEntry) ? 1 : 0;
     return {
       acknowledged: true,
-      insertedId: isDocument(made) ? made._id : null,
+      insertedId: isDocument(upsertedEntry) ? upsertedEntry._id : null,
       matchedCount: Number(n) - count,
       modifiedCount: nModified,
       upsertedCount: count,
     };
   }
 
-  private async remove(q: ScriptValue, limit: number): Promise<MongoDocument> {
-    const { n } = await this.server.runCommand(this.db, { delete: this.name, deletes: [{ q: asDocument(q), limit }] });
+  private async remove(filter: ScriptValue, limit: number): Promise<MongoDocument> {
+    const { n } = await this.server.runCommand(this.db, {
+      delete: this.name,
+      deletes: [{ q: asDocument(filter), limit }],
+    });
     return { acknowledged: true, deletedCount: n };
   }
 

@@ -34,7 +34,7 @@ const PRIMARY_POLL_MS = 100;
 
 /** Connects to a server, or to the primary of a replica set. Throws NameError or MongoNetworkError. */
 async function connectToPrimary(process: Process, { hosts, isSet }: MongoshOptions): Promise<MongoClient> {
-  let problem: unknown;
+  let lastError: unknown;
   for (const host of hosts)
     try {
       const client = await MongoClient.connect(process, ...splitHost(host));
@@ -52,9 +52,9 @@ async function connectToPrimary(process: Process, { hosts, isSet }: MongoshOptio
       }
     } catch (error) {
       if (!(error instanceof NameError || error instanceof Unreachable)) throw error;
-      problem = error;
+      lastError = error;
     }
-  throw problem;
+  throw lastError;
 }
 
 class Mongosh implements ShellServer {
@@ -155,9 +155,9 @@ class Mongosh implements ShellServer {
   }
 
   /** Runs input line by line. An incomplete statement continues on the next line. */
-  async runLines(next: (isOpen: boolean) => Promise<string | undefined>): Promise<void> {
+  async runLines(readLine: (isContinuation: boolean) => Promise<string | undefined>): Promise<void> {
     let text = "";
-    for (let line = await next(false); line !== undefined; line = await next(text !== "")) {
+    for (let line = await readLine(false); line !== undefined; line = await readLine(text !== "")) {
       text += `${line}\n`;
       if (/^\s*(?:exit|quit)\s*;?\s*$/.test(text)) return;
       try {
@@ -173,11 +173,11 @@ class Mongosh implements ShellServer {
 
   async runInteractive(terminal: Descriptor & { readonly terminal: Terminal }): Promise<void> {
     const editor = new Editor(this.process, terminal);
-    await this.runLines(async (isOpen) => {
+    await this.runLines(async (isContinuation) => {
       const { setName, isWritablePrimary, secondary } = await this.client.runCommand("admin", { hello: 1 });
       const role = isWritablePrimary ? "primary" : secondary ? "secondary" : "other";
       const setPrefix = setName === undefined ? "" : `${String(setName)} [direct: ${role}] `;
-      const line = await editor.read(isOpen ? "... " : `${setPrefix}${this.db}> `);
+      const line = await editor.read(isContinuation ? "... " : `${setPrefix}${this.db}> `);
       if (line === "interrupted") return undefined;
       if (line !== undefined) editor.remember(line);
       return line;

@@ -5,12 +5,12 @@
 import { isDocument, specialType } from "../values.js";
 import { ScriptObject, type ScriptValue } from "./values.js";
 
-const WIDTH = 80;
+const MAX_LINE_WIDTH = 80;
 /** An object nested deeper than this is printed on several lines. */
 const MAX_INLINE_LEVELS = 3;
 const MAX_DEPTH = 6;
 const ESCAPES: Readonly<Record<string, string>> = { "\n": "\\n", "\r": "\\r", "\t": "\\t", "\\": "\\\\" };
-const TYPES: Readonly<Record<string, (inner: ScriptValue) => string>> = {
+const SPECIAL_TYPE_FORMATTERS: Readonly<Record<string, (inner: ScriptValue) => string>> = {
   $oid: (inner) => `ObjectId('${String(inner)}')`,
   $date: (inner) => `ISODate('${String(inner)}')`,
   $numberLong: (inner) => `Long('${String(inner)}')`,
@@ -36,7 +36,7 @@ function format(value: ScriptValue, depth: number, indent: number): FormattedVal
   if (typeof value === "function" || value instanceof ScriptObject) return { text: "[Function]", levels: 0 };
   if (typeof value !== "object" || value === null) return { text: String(value), levels: 0 };
   const type = isDocument(value) ? specialType(value) : undefined;
-  if (type) return { text: TYPES[type](Object.values(value)[0]), levels: 0 };
+  if (type) return { text: SPECIAL_TYPE_FORMATTERS[type](Object.values(value)[0]), levels: 0 };
   const isList = Array.isArray(value);
   const [open, close] = isList ? "[]" : "{}";
   if (depth > MAX_DEPTH) return { text: isList ? "[Array]" : "[Object]", levels: 0 };
@@ -51,10 +51,10 @@ function format(value: ScriptValue, depth: number, indent: number): FormattedVal
   // Node's estimate of the single-line width: the entries, two characters to separate each, the indent, and a margin of
   // 10.
   const width = texts.reduce((sum, { length }) => sum + length + 1, texts.length + indent + open.length + 10);
-  if (childLevels < MAX_INLINE_LEVELS && width <= WIDTH && !texts.some((text) => text.includes("\n")))
+  if (childLevels < MAX_INLINE_LEVELS && width <= MAX_LINE_WIDTH && !texts.some((text) => text.includes("\n")))
     return { text: `${open} ${texts.join(", ")} ${close}`, levels };
-  const line = `\n${" ".repeat(indent)}`;
-  return { text: `${open}${line}  ${texts.join(`,${line}  `)}${line}${close}`, levels };
+  const newline = `\n${" ".repeat(indent)}`;
+  return { text: `${open}${newline}  ${texts.join(`,${newline}  `)}${newline}${close}`, levels };
 }
 
 /** Formats a value for printing. A top-level string is not quoted. */

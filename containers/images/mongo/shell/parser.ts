@@ -7,7 +7,7 @@ import { type MongoshToken, ScriptSyntaxError, tokenize, unescaped } from "./tok
 import type { ScriptNode, ScriptStatement } from "./tree.js";
 
 /** The binary operators, from the lowest precedence to the highest. */
-const LEVELS = [
+const PRECEDENCE_LEVELS = [
   ["??"],
   ["||"],
   ["&&"],
@@ -16,7 +16,7 @@ const LEVELS = [
   ["+", "-"],
   ["*", "/", "%"],
 ];
-const WORDS: Readonly<Record<string, boolean | null | undefined>> = {
+const LITERALS: Readonly<Record<string, boolean | null | undefined>> = {
   true: true,
   false: false,
   null: null,
@@ -35,7 +35,7 @@ class MongoshParser {
   constructor(private readonly tokens: readonly MongoshToken[]) {}
 
   private get token(): MongoshToken {
-    return this.tokens[this.position] ?? { kind: "end", text: "end of the script", isFirst: true };
+    return this.tokens[this.position] ?? { kind: "end", text: "end of the script", startsLine: true };
   }
   private isAt = (text: string): boolean =>
     this.token.text === text && (this.token.kind === "sign" || this.token.kind === "name");
@@ -78,12 +78,12 @@ class MongoshParser {
   private statement(): ScriptStatement {
     if (this.isAt("{")) return this.block();
     if (this.accept("if")) {
-      const test = this.inBrackets();
+      const test = this.parenthesized();
       const yes = this.statement();
       this.accept(";");
       return { kind: "if", test, yes, ...(this.accept("else") ? { no: this.statement() } : {}) };
     }
-    if (this.accept("while")) return { kind: "while", test: this.inBrackets(), body: this.statement() };
+    if (this.accept("while")) return { kind: "while", test: this.parenthesized(), body: this.statement() };
     if (this.accept("for")) return this.loop();
     if (this.accept("try")) {
       const body = this.block();
@@ -93,9 +93,9 @@ class MongoshParser {
       if (name !== undefined) this.expect(")");
       return { kind: "try", body, ...(name === undefined ? {} : { name }), otherwise: this.block() };
     }
-    const statement = this.simple();
+    const statement = this.simpleStatement();
     // A statement ends at a semicolon, a closing brace or a line break.
-    if (!this.accept(";") && !this.isAt("}") && !this.token.isFirst) this.fail();
+    if (!this.accept(";") && !this.isAt("}") && !this.token.startsLine) this.fail();
     return statement;
   }
 
@@ -109,7 +109,7 @@ class MongoshParser {
       this.expect(")");
       return { kind: "each", name: name.text, list, body: this.statement() };
     }
-    const first = this.simple();
+    const first = this.simpleStatement();
     this.expect(";");
     const test = this.expression();
     this.expect(";");
@@ -118,7 +118,7 @@ class MongoshParser {
     return { kind: "block", body: [first, { kind: "while", test, step, body: this.statement() }] };
   }
 
-  private simple(): ScriptStatement {
+  private simpleStatement(): ScriptStatement {
     if (this.accept("var") || this.accept("let") || this.accept("const")) {
       const name = this.name();
       return {
@@ -139,7 +139,7 @@ class MongoshParser {
     };
   }
 
-  private inBrackets(): ScriptNode {
+  private parenthesized(): ScriptNode {
     this.expect("(");
     const inner = this.expression();
     this.expect(")");
@@ -200,11 +200,11 @@ class MongoshParser {
   }
 
   private binary(level: number): ScriptNode {
-    if (level === LEVELS.length) return this.unary();
+    if (level === PRECEDENCE_LEVELS.length) return this.unary();
     let left = this.binary(level + 1);
     for (;;) {
       const sign = this.token.text;
-      if (this.token.kind !== "sign" || !LEVELS[level].includes(sign)) return left;
+      if (this.token.kind !== "sign" || !PRECEDENCE_LEVELS[level].includes(sign)) return left;
       this.position++;
       left = { kind: "binary", sign, left, right: this.binary(level + 1) };
     }
@@ -245,7 +245,7 @@ class MongoshParser {
 
   private primary(): ScriptNode {
     const { kind, text } = this.token;
-    if (this.isAt("(")) return this.inBrackets();
+    if (this.isAt("(")) return this.parenthesized();
     if (kind === "end" || UNSUPPORTED_KEYWORDS.test(text)) return this.fail();
     this.position++;
     if (kind === "number") return { kind: "value", value: Number(text) };
@@ -253,7 +253,7 @@ class MongoshParser {
     if (kind === "template") return parseTemplate(text);
     if (kind === "name" && text === "function") return this.plainFunction();
     if (kind === "name")
-      return Object.hasOwn(WORDS, text) ? { kind: "value", value: WORDS[text] } : { kind: "name", name: text };
+      return Object.hasOwn(LITERALS, text) ? { kind: "value", value: LITERALS[text] } : { kind: "name", name: text };
     if (text === "[") return { kind: "list", items: this.items("]") };
     if (text === "{") return { kind: "object", entries: this.entries() };
     this.position--;

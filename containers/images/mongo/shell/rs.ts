@@ -37,13 +37,13 @@ export class ReplicaSetHelper extends ShellObject {
   private remove = async (host: ScriptValue): Promise<MongoDocument> => {
     const config = await this.config();
     const members = Array.isArray(config.members) ? config.members.filter(isDocument) : [];
-    const left = members.filter((existing) => existing.host !== host);
-    if (left.length === members.length)
+    const remaining = members.filter((existing) => existing.host !== host);
+    if (remaining.length === members.length)
       throw new ScriptError(
         "MongoshInvalidInputError",
         `Couldn't find ${String(host)} in ${JSON.stringify(members.map((existing) => existing.host))}. Is ${String(host)} a member of this replset?`,
       );
-    return this.reconfigure({ ...config, members: left });
+    return this.reconfigure({ ...config, members: remaining });
   };
 
   protected readonly methods: Readonly<Record<string, MongoshFunction>> = {

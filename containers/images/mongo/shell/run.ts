@@ -3,11 +3,11 @@ import { notSimulatedMessage } from "../../../kernel/unsimulated.js";
 import { isDocument } from "../values.js";
 import type { ScriptNode, ScriptStatement } from "./tree.js";
 import {
-  call,
   getMember,
-  isTrue,
+  isTruthy,
   numberOf,
   OPERATORS,
+  requireFunction,
   ScriptError,
   ScriptObject,
   type ScriptValue,
@@ -48,10 +48,10 @@ export class ScriptRunner {
   /** Runs statements, and returns the value of the last expression. Throws ScriptError. */
   async run(statements: readonly ScriptStatement[]): Promise<ScriptValue> {
     let last: ScriptValue;
-    const show = (value: ScriptValue): void => {
+    const onValue = (value: ScriptValue): void => {
       last = value;
     };
-    for (const statement of statements) if (await this.statement(statement, this.globals, show)) break;
+    for (const statement of statements) if (await this.statement(statement, this.globals, onValue)) break;
     return last;
   }
 
@@ -59,23 +59,23 @@ export class ScriptRunner {
   private async statement(
     statement: ScriptStatement,
     scope: Scope,
-    show: (value: ScriptValue) => void = () => {},
+    onValue: (value: ScriptValue) => void = () => {},
   ): Promise<ReturnedValue | undefined> {
     await this.turn();
     switch (statement.kind) {
       case "expression":
-        show(await this.evaluate(statement.value, scope));
+        onValue(await this.evaluate(statement.value, scope));
         return undefined;
       case "declare":
         scope.set(statement.name, { value: await this.evaluate(statement.value, scope) });
         return undefined;
       case "if": {
-        const next = isTrue(await this.evaluate(statement.test, scope)) ? statement.yes : statement.no;
-        return next && this.statement(next, scope, show);
+        const next = isTruthy(await this.evaluate(statement.test, scope)) ? statement.yes : statement.no;
+        return next && this.statement(next, scope, onValue);
       }
       case "while":
-        while (isTrue(await this.evaluate(statement.test, scope))) {
-          const returned = await this.statement(statement.body, scope, show);
+        while (isTruthy(await this.evaluate(statement.test, scope))) {
+          const returned = await this.statement(statement.body, scope, onValue);
           if (returned) return returned;
           if (statement.step) await this.evaluate(statement.step, scope);
         }
@@ -84,14 +84,14 @@ export class ScriptRunner {
         const list = await this.evaluate(statement.list, scope);
         if (!Array.isArray(list)) throw new ScriptError("TypeError", "the value after 'of' is not iterable");
         for (const value of list as readonly ScriptValue[]) {
-          const returned = await this.statement(statement.body, new Map(scope).set(statement.name, { value }), show);
+          const returned = await this.statement(statement.body, new Map(scope).set(statement.name, { value }), onValue);
           if (returned) return returned;
         }
         return undefined;
       }
       case "block":
         for (const inner of statement.body) {
-          const returned = await this.statement(inner, scope, show);
+          const returned = await this.statement(inner, scope, onValue);
           if (returned) return returned;
         }
         return undefined;
@@ -107,13 +107,13 @@ export class ScriptRunner {
       }
       case "try":
         try {
-          return await this.statement(statement.body, scope, show);
+          return await this.statement(statement.body, scope, onValue);
         } catch (error) {
           if (!(error instanceof ScriptError) || !statement.otherwise) throw error;
           this.depth = 0;
           if (statement.name !== undefined)
             scope.set(statement.name, { value: { message: error.message, ...error.properties } });
-          return this.statement(statement.otherwise, scope, show);
+          return this.statement(statement.otherwise, scope, onValue);
         }
     }
   }
@@ -147,18 +147,18 @@ export class ScriptRunner {
         return Object.fromEntries(node.entries.map(([name], i) => [name, values[i]]));
       }
       case "member": {
-        const of = await this.evaluate(node.of, scope);
-        if (node.isOptional && (of === null || of === undefined)) return undefined;
-        return getMember(of, valueToString(await this.evaluate(node.name, scope)));
+        const object = await this.evaluate(node.of, scope);
+        if (node.isOptional && (object === null || object === undefined)) return undefined;
+        return getMember(object, valueToString(await this.evaluate(node.name, scope)));
       }
       case "call": {
         const callee = await this.evaluate(node.callee, scope);
         return checkLength(
-          await call(callee, describeCallee(node.callee))(...(await this.evaluateAll(node.args, scope))),
+          await requireFunction(callee, describeCallee(node.callee))(...(await this.evaluateAll(node.args, scope))),
         );
       }
       case "not":
-        return !isTrue(await this.evaluate(node.of, scope));
+        return !isTruthy(await this.evaluate(node.of, scope));
       case "minus":
         return -numberOf(await this.evaluate(node.of, scope));
       case "typeof":
@@ -168,7 +168,7 @@ export class ScriptRunner {
       case "binary":
         return this.binary(node, scope);
       case "choice":
-        return this.evaluate(isTrue(await this.evaluate(node.test, scope)) ? node.yes : node.no, scope);
+        return this.evaluate(isTruthy(await this.evaluate(node.test, scope)) ? node.yes : node.no, scope);
       case "assign":
         return this.assign(node.target, await this.evaluate(node.value, scope), scope);
       case "function":
@@ -187,19 +187,19 @@ export class ScriptRunner {
     scope: Scope,
   ): Promise<ScriptValue> {
     const first = await this.evaluate(left, scope);
-    if (sign === "&&") return isTrue(first) ? this.evaluate(right, scope) : first;
-    if (sign === "||") return isTrue(first) ? first : this.evaluate(right, scope);
+    if (sign === "&&") return isTruthy(first) ? this.evaluate(right, scope) : first;
+    if (sign === "||") return isTruthy(first) ? first : this.evaluate(right, scope);
     if (sign === "??") return first ?? this.evaluate(right, scope);
     return checkLength(OPERATORS[sign](first, await this.evaluate(right, scope)));
   }
 
   private async assign(target: ScriptNode, value: ScriptValue, scope: Scope): Promise<ScriptValue> {
     if (target.kind === "member") {
-      const of = await this.evaluate(target.of, scope);
-      if (typeof of !== "object" || of === null || of instanceof ScriptObject)
+      const object = await this.evaluate(target.of, scope);
+      if (typeof object !== "object" || object === null || object instanceof ScriptObject)
         throw new ScriptError("TypeError", "Cannot set properties of this value");
       // a plain assignment could change the prototype
-      Object.defineProperty(of, valueToString(await this.evaluate(target.name, scope)), {
+      Object.defineProperty(object, valueToString(await this.evaluate(target.name, scope)), {
         value,
         writable: true,
         enumerable: true,

@@ -15,7 +15,7 @@ export interface MongoshToken {
   readonly kind: "number" | "text" | "template" | "name" | "sign" | "end";
   readonly text: string;
   /** The token is the first on its line. */
-  readonly isFirst: boolean;
+  readonly startsLine: boolean;
 }
 
 /**
@@ -48,12 +48,14 @@ export function tokenize(text: string): readonly MongoshToken[] {
         /^\s*`/.test(text.slice(at)),
       );
     const { space, number, text: quoted, template, name, sign } = groups;
-    const isFirst = space.includes("\n");
-    if (number !== undefined) tokens.push({ kind: "number", text: number, isFirst });
-    else if (quoted !== undefined) tokens.push({ kind: "text", text: unescaped(quoted.slice(1, -1)), isFirst });
-    else if (template !== undefined) tokens.push({ kind: "template", text: template, isFirst });
+    const startsLine = space.includes("\n");
+    if (number !== undefined) tokens.push({ kind: "number", text: number, startsLine });
+    else if (quoted !== undefined) tokens.push({ kind: "text", text: unescaped(quoted.slice(1, -1)), startsLine });
+    else if (template !== undefined) tokens.push({ kind: "template", text: template, startsLine });
     else
-      tokens.push(name === undefined ? { kind: "sign", text: sign, isFirst } : { kind: "name", text: name, isFirst });
+      tokens.push(
+        name === undefined ? { kind: "sign", text: sign, startsLine } : { kind: "name", text: name, startsLine },
+      );
   }
   return tokens;
 }

@@ -36,7 +36,7 @@ export class ScriptError extends Error {
   }
 }
 
-export const isTrue = (value: ScriptValue): boolean => Boolean(value);
+export const isTruthy = (value: ScriptValue): boolean => Boolean(value);
 export const valueToString = (value: ScriptValue): string => {
   if (value instanceof ScriptObject) return value.text();
   if (typeof value === "object" && value !== null)
@@ -44,7 +44,7 @@ export const valueToString = (value: ScriptValue): string => {
   return String(value);
 };
 
-export const call = (value: ScriptValue, name: string): MongoshFunction => {
+export const requireFunction = (value: ScriptValue, name: string): MongoshFunction => {
   if (typeof value !== "function") throw new ScriptError("TypeError", unsimulatedOrUnknown(`${name}()`));
   return value;
 };
@@ -58,13 +58,13 @@ function listMethods(list: readonly ScriptValue[]): Readonly<Record<string, Meth
     shouldContinue: (result: ScriptValue, item: ScriptValue) => boolean = () => true,
   ): Promise<undefined> => {
     for (const [i, item] of list.entries())
-      if (!shouldContinue(await call(callback, "callback")(item, i), item)) return undefined;
+      if (!shouldContinue(await requireFunction(callback, "callback")(item, i), item)) return undefined;
     return undefined;
   };
-  const pick = async (callback: ScriptValue, stopsAtFirst: boolean): Promise<readonly ScriptValue[]> => {
+  const collectMatches = async (callback: ScriptValue, stopsAtFirst: boolean): Promise<readonly ScriptValue[]> => {
     const found: ScriptValue[] = [];
     await iterate(callback, (result, item) => {
-      if (isTrue(result)) found.push(item);
+      if (isTruthy(result)) found.push(item);
       return !(stopsAtFirst && found.length > 0);
     });
     return found;
@@ -79,10 +79,10 @@ function listMethods(list: readonly ScriptValue[]): Readonly<Record<string, Meth
       return results;
     },
     forEach: (callback) => iterate(callback),
-    filter: (callback) => pick(callback, false),
-    find: async (callback) => (await pick(callback, true))[0],
-    some: async (callback) => (await pick(callback, true)).length > 0,
-    every: async (callback) => (await pick(callback, false)).length === list.length,
+    filter: (callback) => collectMatches(callback, false),
+    find: async (callback) => (await collectMatches(callback, true))[0],
+    some: async (callback) => (await collectMatches(callback, true)).length > 0,
+    every: async (callback) => (await collectMatches(callback, false)).length === list.length,
     includes: (item) => list.includes(item),
     indexOf: (item) => list.indexOf(item),
     join: (separator = ",") => list.map(valueToString).join(valueToString(separator)),

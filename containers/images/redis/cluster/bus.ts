@@ -177,11 +177,11 @@ export class ClusterBus implements PeerHandler {
   }
 
   /** Points replication at a new master, or promotes this server if `master` is undefined. */
-  private replicateFrom(main: RedisNodeInfo | undefined): void {
+  private replicateFrom(master: RedisNodeInfo | undefined): void {
     const { link, stream } = this.server;
-    if (main?.host === link.master?.host && main?.port === link.master?.port) return;
-    if (main && !link.master) stream.hasBacklog = true;
-    link.setMaster(main && { host: main.host, port: main.port });
-    if (!main) stream.rotateId();
+    if (master?.host === link.master?.host && master?.port === link.master?.port) return;
+    if (master && !link.master) stream.hasBacklog = true;
+    link.setMaster(master && { host: master.host, port: master.port });
+    if (!master) stream.rotateId();
   }
 }

@@ -84,11 +84,11 @@ export function readNodesFile(text: string): StoredCluster | undefined {
       epoch: Number(configEpoch),
       ...(main === "-" ? {} : { main }),
     };
-    const words = flags.split(",");
+    const flagList = flags.split(",");
     nodes.push({
       ...info,
-      isMe: words.includes("myself"),
-      flags: words,
+      isMe: flagList.includes("myself"),
+      flags: flagList,
       slots,
       moves: ranges.filter((range) => range.startsWith("[")),
     });

@@ -10,14 +10,14 @@ interface MessageCounts {
 }
 
 export function clusterInfo(view: ClusterView, { sent, received }: MessageCounts): string {
-  const sizeOf = (health: (state: string) => boolean): number =>
+  const countSlots = (health: (state: string) => boolean): number =>
     sizeOfRanges(view.voters.filter((node) => health(node.health)).flatMap(({ id }) => view.slots.rangesFor(id)));
   const lines = {
     state: view.state,
-    slots_assigned: sizeOf(() => true),
-    slots_ok: sizeOf((health) => health === ""),
-    slots_pfail: sizeOf((health) => health === "fail?"),
-    slots_fail: sizeOf((health) => health === "fail"),
+    slots_assigned: countSlots(() => true),
+    slots_ok: countSlots((health) => health === ""),
+    slots_pfail: countSlots((health) => health === "fail?"),
+    slots_fail: countSlots((health) => health === "fail"),
     known_nodes: view.nodes.size,
     size: view.voters.length,
     current_epoch: view.epoch,
@@ -61,10 +61,10 @@ export const clusterShards = (view: ClusterView): RedisReply =>
     view.slots.rangesFor(nodes[0].id).flat(),
     "nodes",
     nodes.map(({ id, port, host, hostname, main, offset, health }) => {
-      const name = hostname === "" ? [] : ["hostname", hostname];
-      const place = ["id", id, "port", port, "ip", host, "endpoint", host, ...name];
+      const hostnameFields = hostname === "" ? [] : ["hostname", hostname];
+      const addressFields = ["id", id, "port", port, "ip", host, "endpoint", host, ...hostnameFields];
       return [
-        ...place,
+        ...addressFields,
         "role",
         main ? "replica" : "master",
         "replication-offset",

@@ -10,7 +10,7 @@ export async function showSummary(manager: ClusterManager): Promise<void> {
   for (const node of manager.masters) {
     const count = Number(await manager.request(node, "DBSIZE"));
     keys += count;
-    const summary = `${count} keys | ${node.slots.size} slots | ${manager.replicasOf(node.id)} slaves.`;
+    const summary = `${count} keys | ${node.slots.size} slots | ${manager.countReplicas(node.id)} slaves.`;
     await manager.print(`${hostPortOf(node)} (${node.id.slice(0, 8)}...) -> ${summary}\n`);
   }
   await manager.log("ok", `[OK] ${keys} keys in ${manager.masters.length} masters.`);
@@ -20,28 +20,29 @@ export async function showSummary(manager: ClusterManager): Promise<void> {
 /** Checks the cluster, and returns false if it has problems. */
 export async function check(manager: ClusterManager, isQuiet = false): Promise<boolean> {
   const { nodes } = manager;
-  const before = manager.errors;
+  const errorsBefore = manager.errors;
   await manager.log("info", `>>> Performing Cluster Check (using node ${hostPortOf(nodes[0])})`);
   if (!isQuiet) await manager.print(nodes.map((node) => manager.describe(node)).join(""));
   if (await manager.isConsistent()) await manager.log("ok", "[OK] All nodes agree about slots configuration.");
-  else await manager.report("[ERR] Nodes don't agree about configuration!");
+  else await manager.reportError("[ERR] Nodes don't agree about configuration!");
   await manager.log("info", ">>> Check for open slots...");
   // An open slot is one that is being moved. `CLUSTER NODES` shows it as `[SLOT->-ID]` or `[SLOT-<-ID]`.
-  const open = new Set<string>();
+  const openSlots = new Set<string>();
   for (const node of nodes)
-    for (const [sign, state] of [
+    for (const [arrow, state] of [
       ["->-", "migrating"],
       ["-<-", "importing"],
     ]) {
-      const slots = node.moves.filter((move) => move.includes(sign)).map((move) => move.slice(1, move.indexOf(sign)));
-      for (const slot of slots) open.add(slot);
+      const slots = node.moves.filter((move) => move.includes(arrow)).map((move) => move.slice(1, move.indexOf(arrow)));
+      for (const slot of slots) openSlots.add(slot);
       if (slots.length > 0)
-        await manager.report(`[WARNING] Node ${hostPortOf(node)} has slots in ${state} state ${slots.join()}.`);
+        await manager.reportError(`[WARNING] Node ${hostPortOf(node)} has slots in ${state} state ${slots.join()}.`);
     }
-  if (open.size > 0) await manager.log("error", `[WARNING] The following slots are open: ${[...open].join()}.`);
+  if (openSlots.size > 0)
+    await manager.log("error", `[WARNING] The following slots are open: ${[...openSlots].join()}.`);
   await manager.log("info", ">>> Check slots coverage...");
   const covered = new Set(nodes.flatMap(({ slots }) => [...slots])).size;
   if (covered === SLOTS) await manager.log("ok", `[OK] All ${SLOTS} slots covered.`);
-  else await manager.report(`[ERR] Not all ${SLOTS} slots are covered by nodes.\n`);
-  return manager.errors === before;
+  else await manager.reportError(`[ERR] Not all ${SLOTS} slots are covered by nodes.\n`);
+  return manager.errors === errorsBefore;
 }

@@ -7,10 +7,10 @@ import { type ClusterManager, hostPortOf, type ManagedNode, ManagerError } from 
 
 /** Divides the slots evenly between the masters. */
 export function shareSlots(masters: number): readonly (readonly [from: number, to: number])[] {
-  const each = SLOTS / masters;
+  const slotsPerMaster = SLOTS / masters;
   let first = 0;
   return Array.from({ length: masters }, (_, i) => {
-    const last = i === masters - 1 ? SLOTS - 1 : Math.round(each * (i + 1) - 1);
+    const last = i === masters - 1 ? SLOTS - 1 : Math.round(slotsPerMaster * (i + 1) - 1);
     const range = [first, last] as const;
     first = last + 1;
     return range;
@@ -32,28 +32,28 @@ async function allocate(
   manager: ClusterManager,
   masters: readonly ManagedNode[],
   others: readonly ManagedNode[],
-  replicas: number,
+  replicasPerMaster: number,
 ): Promise<void> {
   for (const [i, [from, to]] of shareSlots(masters.length).entries()) {
     await manager.print(`Master[${i}] -> Slots ${from} - ${to}\n`);
     for (let slot = from; slot <= to; slot++) masters[i].slots.add(slot);
   }
   // Rotate the candidates by one, so that the first is assigned last.
-  const left = [...others.slice(1), ...others.slice(0, 1)];
-  const assignReplica = async (main: ManagedNode): Promise<void> => {
+  const unassigned = [...others.slice(1), ...others.slice(0, 1)];
+  const assignReplica = async (master: ManagedNode): Promise<void> => {
     // Prefer a replica on another host than its master. Otherwise, take the first.
-    const at = Math.max(
+    const index = Math.max(
       0,
-      left.findIndex(({ host }) => host !== main.host),
+      unassigned.findIndex(({ host }) => host !== master.host),
     );
-    const [replica] = left.splice(at, 1);
+    const [replica] = unassigned.splice(index, 1);
     if (!replica) return;
-    replica.main = main.id;
-    await manager.print(`Adding replica ${hostPortOf(replica)} to ${hostPortOf(main)}\n`);
+    replica.main = master.id;
+    await manager.print(`Adding replica ${hostPortOf(replica)} to ${hostPortOf(master)}\n`);
   };
-  for (const main of masters) for (let i = 0; i < replicas; i++) await assignReplica(main);
-  if (left.length > 0) await manager.print("Adding extra replicas...\n");
-  while (left.length > 0) for (const main of masters) await assignReplica(main);
+  for (const master of masters) for (let i = 0; i < replicasPerMaster; i++) await assignReplica(master);
+  if (unassigned.length > 0) await manager.print("Adding extra replicas...\n");
+  while (unassigned.length > 0) for (const master of masters) await assignReplica(master);
 }
 
 const addressOf = async ({ process }: ClusterManager, host: string): Promise<string> => {
@@ -66,19 +66,19 @@ export async function create(manager: ClusterManager, endpoints: readonly string
   for (const endpoint of endpoints)
     manager.nodes.push(await manager.loadEmpty(...parseAddress([endpoint], `Invalid address format: ${endpoint}\n`)));
   const { nodes } = manager;
-  const replicas = Number(manager.option("replicas") ?? 0);
-  const count = Math.floor(nodes.length / (replicas + 1));
-  if (count < 3) {
-    const reason = `*** Redis Cluster requires at least 3 master nodes.\n*** This is not possible with ${nodes.length} nodes and ${replicas} replicas per node.`;
+  const replicasPerMaster = Number(manager.option("replicas") ?? 0);
+  const masterCount = Math.floor(nodes.length / (replicasPerMaster + 1));
+  if (masterCount < 3) {
+    const reason = `*** Redis Cluster requires at least 3 master nodes.\n*** This is not possible with ${nodes.length} nodes and ${replicasPerMaster} replicas per node.`;
     await manager.log(
       "error",
-      `*** ERROR: Invalid configuration for cluster creation.\n${reason}\n*** At least ${3 * (replicas + 1)} nodes are required.`,
+      `*** ERROR: Invalid configuration for cluster creation.\n${reason}\n*** At least ${3 * (replicasPerMaster + 1)} nodes are required.`,
     );
     return false;
   }
   await manager.log("info", `>>> Performing hash slots allocation on ${nodes.length} nodes...`);
   const order = interleaved(nodes);
-  await allocate(manager, order.slice(0, count), order.slice(count), replicas);
+  await allocate(manager, order.slice(0, masterCount), order.slice(masterCount), replicasPerMaster);
   await manager.print(nodes.map((node) => manager.describe(node, "", true)).join(""));
   if (
     manager.option("yes") === undefined &&
@@ -107,22 +107,26 @@ export async function addNode(manager: ClusterManager, [endpoint, ...existing]: 
   await manager.load(...seedAddress);
   if (!(await check(manager))) return false;
   const isReplica = manager.option("slave") !== undefined;
-  const wanted = manager.option("master-id");
-  const main = isReplica ? (wanted === undefined ? manager.masterWithFewestReplicas : manager.find(wanted)) : undefined;
-  if (isReplica && !main) {
-    await manager.log("error", `[ERR] No such master ID ${wanted}`);
+  const masterId = manager.option("master-id");
+  const master = isReplica
+    ? masterId === undefined
+      ? manager.masterWithFewestReplicas
+      : manager.find(masterId)
+    : undefined;
+  if (isReplica && !master) {
+    await manager.log("error", `[ERR] No such master ID ${masterId}`);
     return false;
   }
-  if (main && wanted === undefined) await manager.print(`Automatically selected master ${hostPortOf(main)}\n`);
+  if (master && masterId === undefined) await manager.print(`Automatically selected master ${hostPortOf(master)}\n`);
   const [first] = manager.nodes;
   const node = await manager.loadEmpty(host, port);
   manager.nodes.push(node);
   await manager.log("info", `>>> Send CLUSTER MEET to node ${hostPortOf(node)} to make it join the cluster.`);
   await manager.request(node, "CLUSTER", "MEET", await addressOf(manager, first.host), first.port);
-  if (main) {
+  if (master) {
     await manager.waitForJoin();
-    await manager.log("info", `>>> Configure node as replica of ${hostPortOf(main)}.`);
-    await manager.request(node, "CLUSTER", "REPLICATE", main.id);
+    await manager.log("info", `>>> Configure node as replica of ${hostPortOf(master)}.`);
+    await manager.request(node, "CLUSTER", "REPLICATE", master.id);
   }
   await manager.log("ok", "[OK] New node added correctly.");
   return true;
@@ -144,10 +148,10 @@ export async function deleteNode(manager: ClusterManager, [endpoint, id]: readon
   manager.nodes = manager.nodes.filter((peer) => peer !== node);
   for (const peer of manager.nodes) {
     if (peer.main === id) {
-      const main = manager.masterWithFewestReplicas;
-      await manager.log("info", `>>> ${hostPortOf(peer)} as replica of ${hostPortOf(main)}`);
-      await manager.request(peer, "CLUSTER", "REPLICATE", main.id);
-      peer.main = main.id;
+      const master = manager.masterWithFewestReplicas;
+      await manager.log("info", `>>> ${hostPortOf(peer)} as replica of ${hostPortOf(master)}`);
+      await manager.request(peer, "CLUSTER", "REPLICATE", master.id);
+      peer.main = master.id;
     }
     await manager.request(peer, "CLUSTER", "FORGET", id);
   }

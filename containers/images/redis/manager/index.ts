@@ -12,18 +12,19 @@ import { ClusterManager, hostPortOf, ManagerError } from "./nodes.js";
 import { rebalance, reshard } from "./reshard.js";
 
 interface ManagerCommand {
+  /** The minimum number of arguments. `max` is the maximum, if there is one. */
   readonly min: number;
   readonly max?: number;
   /** Returning false sets exit code 1. */
-  run(manager: ClusterManager, words: readonly string[]): Promise<boolean>;
+  run(manager: ClusterManager, args: readonly string[]): Promise<boolean>;
 }
 
-async function call(manager: ClusterManager, [place, ...words]: readonly string[]): Promise<boolean> {
-  await manager.load(...parseAddress([place]));
-  await manager.print(`>>> Calling ${words.join(" ")}\n`);
+async function call(manager: ClusterManager, [address, ...args]: readonly string[]): Promise<boolean> {
+  await manager.load(...parseAddress([address]));
+  await manager.print(`>>> Calling ${args.join(" ")}\n`);
   for (const node of manager.nodes) {
     if (manager.option(node.main ? "only-masters" : "only-replicas") !== undefined) continue;
-    await manager.print(`${hostPortOf(node)}: ${formatRawReply(await node.client.request(words))}\n`);
+    await manager.print(`${hostPortOf(node)}: ${formatRawReply(await node.client.request(args))}\n`);
   }
   return true;
 }
@@ -32,16 +33,16 @@ const COMMANDS: Readonly<Record<string, ManagerCommand>> = {
   create: { min: 1, run: create },
   check: {
     min: 1,
-    async run(manager, words) {
-      await manager.load(...parseAddress(words));
+    async run(manager, args) {
+      await manager.load(...parseAddress(args));
       await showSummary(manager);
       return check(manager);
     },
   },
   info: {
     min: 1,
-    async run(manager, words) {
-      await manager.load(...parseAddress(words));
+    async run(manager, args) {
+      await manager.load(...parseAddress(args));
       await showSummary(manager);
       return true;
     },
@@ -53,23 +54,23 @@ const COMMANDS: Readonly<Record<string, ManagerCommand>> = {
   call: { min: 2, run: call },
 };
 /** Subcommands of the real redis-cli that mockube does not have. */
-const MISSING = new Set(["fix", "set-timeout", "import", "backup", "help"]);
+const UNSIMULATED_SUBCOMMANDS = new Set(["fix", "set-timeout", "import", "backup", "help"]);
 
 /** Runs a `--cluster` subcommand and returns the exit code. */
 export async function manage(
   process: Process,
   options: RedisOptions,
-  [name, ...words]: readonly string[],
+  [name, ...args]: readonly string[],
 ): Promise<number> {
-  if (MISSING.has(name))
+  if (UNSIMULATED_SUBCOMMANDS.has(name))
     return writeAndReturn(process.stderr, `redis-cli: ${notSimulatedMessage(`--cluster ${name}`)}\n`, 1);
   const command = Object.hasOwn(COMMANDS, name) ? COMMANDS[name] : undefined;
   if (!command) return writeAndReturn(process.stderr, "Unknown --cluster subcommand\n", 1);
-  if (words.length < command.min || words.length > (command.max ?? Number.POSITIVE_INFINITY))
+  if (args.length < command.min || args.length > (command.max ?? Number.POSITIVE_INFINITY))
     return writeAndReturn(process.stderr, "[ERR] Wrong number of arguments for specified --cluster sub command\n", 1);
   const manager = new ClusterManager(process, options);
   try {
-    return (await command.run(manager, words)) ? 0 : 1;
+    return (await command.run(manager, args)) ? 0 : 1;
   } catch (error) {
     if (!(error instanceof ManagerError || error instanceof RedisConnectionError)) throw error;
     return writeAndReturn(process.stderr, error.message, 1);

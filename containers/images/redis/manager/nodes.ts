@@ -31,7 +31,7 @@ export class ManagerError extends Error {}
 
 export const hostPortOf = ({ host, port }: Pick<ManagedNode, "host" | "port">): string => `${host}:${port}`;
 
-const numbersOf = ({ slots }: StoredNode): Set<number> =>
+const expandSlotRanges = ({ slots }: StoredNode): Set<number> =>
   new Set(slots.flatMap(([from, to]) => Array.from({ length: to - from + 1 }, (_, i) => from + i)));
 
 export class ClusterManager {
@@ -61,7 +61,7 @@ export class ClusterManager {
     await this.print(isColoured ? `\x1b[${COLOURS[kind]}${text}\n\x1b[0m` : `${text}\n`);
   }
 
-  async report(text: string): Promise<void> {
+  async reportError(text: string): Promise<void> {
     this.errors++;
     await this.log("error", text);
   }
@@ -102,7 +102,7 @@ export class ClusterManager {
     const me = all.find(({ isMe }) => isMe);
     if (!me) throw new ManagerError("Error: invalid CLUSTER NODES reply\n");
     const flags = me.flags.filter((flag) => flag !== "myself");
-    const node = { client, host, port, id: me.id, flags, slots: numbersOf(me), moves: me.moves, main: me.main };
+    const node = { client, host, port, id: me.id, flags, slots: expandSlotRanges(me), moves: me.moves, main: me.main };
     return { node, peers: all.filter((peer) => peer !== me) };
   }
 
@@ -110,10 +110,10 @@ export class ClusterManager {
   async load(host: string, port: number): Promise<void> {
     const { node, peers } = await this.connect(host, port);
     this.nodes = [node];
-    for (const friend of peers) {
-      if (friend.flags.some((flag) => flag === "fail" || flag === "noaddr")) continue;
+    for (const peer of peers) {
+      if (peer.flags.some((flag) => flag === "fail" || flag === "noaddr")) continue;
       try {
-        this.nodes.push((await this.connect(friend.host, friend.port)).node);
+        this.nodes.push((await this.connect(peer.host, peer.port)).node);
       } catch (error) {
         if (!(error instanceof RedisConnectionError)) throw error;
         await this.process.stderr.write(error.message);
@@ -138,9 +138,9 @@ export class ClusterManager {
     return this.nodes.filter(({ main }) => !main);
   }
   find = (id: string): ManagedNode | undefined => this.nodes.find((node) => node.id === id);
-  replicasOf = (id: string): number => this.nodes.filter(({ main }) => main === id).length;
+  countReplicas = (id: string): number => this.nodes.filter(({ main }) => main === id).length;
   get masterWithFewestReplicas(): ManagedNode {
-    return this.masters.reduce((min, node) => (this.replicasOf(node.id) < this.replicasOf(min.id) ? node : min));
+    return this.masters.reduce((min, node) => (this.countReplicas(node.id) < this.countReplicas(min.id) ? node : min));
   }
 
   /**
@@ -151,13 +151,13 @@ export class ClusterManager {
     if (isPlanned && main) return `${indent}S: ${id} ${hostPortOf(node)}\n${indent}   replicates ${main}\n`;
     const ranges =
       rangesByOwner(Array.from({ length: SLOTS }, (_, slot) => (slots.has(slot) ? id : undefined))).get(id) ?? [];
-    const shown = ranges.map(([from, to]) => (from === to ? `[${from}]` : `[${from}-${to}]`)).join(",");
-    const replicas = this.replicasOf(id);
-    let more: string;
-    if (main) more = `${indent}   replicates ${main}\n`;
-    else if (replicas > 0 && !isPlanned) more = `${indent}   ${replicas} additional replica(s)\n`;
-    else more = "";
-    return `${indent}${main ? "S" : "M"}: ${id} ${hostPortOf(node)}\n${indent}   slots:${shown} (${slots.size} slots) ${flags.join(",")}\n${more}`;
+    const rangesText = ranges.map(([from, to]) => (from === to ? `[${from}]` : `[${from}-${to}]`)).join(",");
+    const replicas = this.countReplicas(id);
+    let lastLine: string;
+    if (main) lastLine = `${indent}   replicates ${main}\n`;
+    else if (replicas > 0 && !isPlanned) lastLine = `${indent}   ${replicas} additional replica(s)\n`;
+    else lastLine = "";
+    return `${indent}${main ? "S" : "M"}: ${id} ${hostPortOf(node)}\n${indent}   slots:${rangesText} (${slots.size} slots) ${flags.join(",")}\n${lastLine}`;
   }
 
   /** Whether all nodes know the same masters for the same slots. */

@@ -8,7 +8,7 @@ import { check } from "./check.js";
 import { type ClusterManager, hostPortOf, type ManagedNode, ManagerError } from "./nodes.js";
 
 /** How many keys move at a time. */
-const PIPELINE = 10;
+const KEYS_PER_BATCH = 10;
 /** The default imbalance that triggers a rebalance, in percent. */
 const THRESHOLD = 2;
 
@@ -36,14 +36,14 @@ async function move(
   target: ManagedNode,
   isQuiet: boolean,
 ): Promise<void> {
-  const set = (node: ManagedNode, ...words: readonly string[]): Promise<unknown> =>
-    manager.request(node, "CLUSTER", "SETSLOT", slot, ...words);
+  const setSlot = (node: ManagedNode, ...args: readonly string[]): Promise<unknown> =>
+    manager.request(node, "CLUSTER", "SETSLOT", slot, ...args);
   if (!isQuiet) await manager.print(`Moving slot ${slot} from ${hostPortOf(source)} to ${hostPortOf(target)}: `);
-  await set(target, "importing", source.id);
-  await set(source, "migrating", target.id);
-  const password = manager.password === undefined ? [] : ["AUTH", manager.password];
+  await setSlot(target, "importing", source.id);
+  await setSlot(source, "migrating", target.id);
+  const authArgs = manager.password === undefined ? [] : ["AUTH", manager.password];
   for (;;) {
-    const keys = await manager.request(source, "CLUSTER", "GETKEYSINSLOT", slot, PIPELINE);
+    const keys = await manager.request(source, "CLUSTER", "GETKEYSINSLOT", slot, KEYS_PER_BATCH);
     if (!Array.isArray(keys) || keys.length === 0) break;
     // The arguments are the host, the port, an empty key (because KEYS follows), the database and a timeout in
     // milliseconds.
@@ -55,7 +55,7 @@ async function move(
       "",
       0,
       60_000,
-      ...password,
+      ...authArgs,
       "KEYS",
       ...keys.map(String),
     );
@@ -65,7 +65,7 @@ async function move(
   // a source that loses its last slot becomes a replica, and gets further updates from its master
   const isLast = source.slots.size === 1;
   for (const node of [target, source, ...manager.masters.filter((peer) => peer !== source && peer !== target)])
-    if (node !== source || !isLast) await set(node, "node", target.id);
+    if (node !== source || !isLast) await setSlot(node, "node", target.id);
   source.slots.delete(slot);
   target.slots.add(slot);
 }
@@ -94,8 +94,8 @@ async function sourcesOf(manager: ClusterManager, target: ManagedNode): Promise<
   }
 }
 
-export async function reshard(manager: ClusterManager, words: readonly string[]): Promise<boolean> {
-  await manager.load(...parseAddress(words));
+export async function reshard(manager: ClusterManager, args: readonly string[]): Promise<boolean> {
+  await manager.load(...parseAddress(args));
   if (!(await check(manager))) throw new ManagerError("*** Please fix your cluster problems before resharding\n");
   let count = Number(manager.option("slots") ?? 0);
   while (!(count > 0 && count <= SLOTS))
@@ -123,8 +123,8 @@ export async function reshard(manager: ClusterManager, words: readonly string[])
   return true;
 }
 
-export async function rebalance(manager: ClusterManager, words: readonly string[]): Promise<boolean> {
-  await manager.load(...parseAddress(words));
+export async function rebalance(manager: ClusterManager, args: readonly string[]): Promise<boolean> {
+  await manager.load(...parseAddress(args));
   const involved = manager.masters.filter(
     ({ slots }) => slots.size > 0 || manager.option("use-empty-masters") !== undefined,
   );
@@ -144,13 +144,13 @@ export async function rebalance(manager: ClusterManager, words: readonly string[
     return true;
   }
   const balances = involved.map((node) => ({ node, more: node.slots.size - expected }));
-  let rest = balances.reduce((sum, { more }) => sum + more, 0);
+  let leftoverSlots = balances.reduce((sum, { more: surplus }) => sum + surplus, 0);
   // Rounding `expected` down leaves some slots over. Hand them out, one at a time, to the nodes without a surplus.
-  while (rest > 0)
+  while (leftoverSlots > 0)
     for (const balance of balances) {
-      if (balance.more > 0 || rest === 0) continue;
+      if (balance.more > 0 || leftoverSlots === 0) continue;
       balance.more--;
-      rest--;
+      leftoverSlots--;
     }
   balances.sort((a, b) => a.more - b.more);
   await manager.log(

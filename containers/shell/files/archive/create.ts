@@ -12,9 +12,9 @@ export interface ArchiveOptions {
   warn(text: string): Promise<void>;
 }
 
-const CHUNK = 65_536;
+const CHUNK_BYTES = 65_536;
 /** The size of a tape record: the length of an archive is a multiple of it. */
-const RECORD = 20 * BLOCK;
+const RECORD_BYTES = 20 * BLOCK;
 
 /** Strips the leading components that would escape the extraction folder. */
 function safeName(path: string): string {
@@ -65,10 +65,10 @@ export async function* createArchive(
     yield encodeHeader(member);
     try {
       // Write exactly as many bytes as the header says, even if the file's size has changed since.
-      for (let left = member.size; handle && left > 0; ) {
-        const bytes = handle.read(Math.min(left, CHUNK));
-        yield bytes.length > 0 ? bytes : new Uint8Array(Math.min(left, CHUNK));
-        left -= bytes.length || Math.min(left, CHUNK);
+      for (let remaining = member.size; handle && remaining > 0; ) {
+        const bytes = handle.read(Math.min(remaining, CHUNK_BYTES));
+        yield bytes.length > 0 ? bytes : new Uint8Array(Math.min(remaining, CHUNK_BYTES));
+        remaining -= bytes.length || Math.min(remaining, CHUNK_BYTES);
       }
     } finally {
       handle?.close();
@@ -83,5 +83,5 @@ export async function* createArchive(
       if (bytes.length > 0) yield bytes;
     }
   // End with two blocks of zeros, padded to a whole record.
-  yield new Uint8Array(Math.ceil((bytesWritten + 2 * BLOCK) / RECORD) * RECORD - bytesWritten);
+  yield new Uint8Array(Math.ceil((bytesWritten + 2 * BLOCK) / RECORD_BYTES) * RECORD_BYTES - bytesWritten);
 }

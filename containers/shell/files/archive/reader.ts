@@ -41,7 +41,7 @@ interface ArchiveExtension {
 }
 
 function applyExtensions(header: MemberHeader, { name, target, pax }: ArchiveExtension): Member | undefined {
-  const number = (key: string, factor = 1): number | undefined =>
+  const paxNumber = (key: string, factor = 1): number | undefined =>
     pax?.has(key) ? Math.floor(Number(pax.get(key)) * factor) : undefined;
   const full = {
     ...header,
@@ -53,10 +53,10 @@ function applyExtensions(header: MemberHeader, { name, target, pax }: ArchiveExt
   return {
     ...full,
     kind,
-    size: kind === "file" ? (number("size") ?? header.size) : 0,
-    modified: number("mtime", 1000) ?? header.modified,
-    uid: number("uid") ?? header.uid,
-    gid: number("gid") ?? header.gid,
+    size: kind === "file" ? (paxNumber("size") ?? header.size) : 0,
+    modified: paxNumber("mtime", 1000) ?? header.modified,
+    uid: paxNumber("uid") ?? header.uid,
+    gid: paxNumber("gid") ?? header.gid,
   };
 }
 
@@ -93,14 +93,14 @@ export async function readArchive(
     const member = applyExtensions(header, extensions);
     extensions = {};
     const size = member?.size ?? header.size;
-    let left = size;
+    let unreadBytes = size;
     const bytes = (async function* () {
       for await (const piece of takeBytes(input, size, throwTruncated)) {
-        left -= piece.length;
+        unreadBytes -= piece.length;
         yield piece;
       }
     })();
     if (member) await consume(member, bytes);
-    await skip(input, left + paddingBytes(size).length);
+    await skip(input, unreadBytes + paddingBytes(size).length);
   }
 }

@@ -13,7 +13,7 @@ import type { ShellBuiltin } from "./index.js";
 const quoted = (text: string): string => `'${text.replaceAll("'", "'\\''")}'`;
 
 /** Parses `x`, `x=1` or `x+=1`. Throws ShellError. */
-function parseAssignment(word: string): { readonly name: string; readonly value?: string; readonly isAdded: boolean } {
+function parseAssignment(word: string): { readonly name: string; readonly value?: string; readonly isAppend: boolean } {
   const [, name = word, plus, value] = /^([^=+]*)(\+?)=(.*)$/s.exec(word) ?? [];
   if (!isName(name))
     throw new ShellError([
@@ -21,14 +21,14 @@ function parseAssignment(word: string): { readonly name: string; readonly value?
       `${name}: bad variable name`,
       `\`${word}': not a valid identifier`,
     ]);
-  return { name, value, isAdded: plus === "+" };
+  return { name, value, isAppend: plus === "+" };
 }
 
 function applyAssignment(shell: Shell, word: string): string {
-  const { name, value, isAdded } = parseAssignment(word);
+  const { name, value, isAppend } = parseAssignment(word);
   if (value === undefined) return name;
   const isNumber = shell.variables.find(name)?.isNumber;
-  const text = isAdded ? (shell.get(name) ?? "") + value : value;
+  const text = isAppend ? (shell.get(name) ?? "") + value : value;
   shell.variables.set(name, isNumber ? String(evaluateArithmetic(text, arithmeticContext(shell))) : text);
   return name;
 }
@@ -66,9 +66,9 @@ async function printVariables(
 
 /** Splits arguments into the leading flags, joined into one string, and the operands. */
 const splitFlags = (args: readonly string[]): { readonly letters: string; readonly words: readonly string[] } => {
-  const first = args.findIndex((arg, i) => i > 0 && !/^[-+]./.test(arg));
-  const words = first < 0 ? [] : args.slice(first);
-  return { letters: args.slice(1, first < 0 ? undefined : first).join(""), words };
+  const firstOperand = args.findIndex((arg, i) => i > 0 && !/^[-+]./.test(arg));
+  const words = firstOperand < 0 ? [] : args.slice(firstOperand);
+  return { letters: args.slice(1, firstOperand < 0 ? undefined : firstOperand).join(""), words };
 };
 
 /** Exports functions to child shells, for `export -f`. Source: bash's variables.c, BASHFUNC_PREFIX. */
@@ -187,10 +187,10 @@ export const declare: ShellBuiltin = async (shell, args) => {
   if (command === "local" && shell.functionDepth === 0)
     throw new ShellError(["not in a function", "not in a function", "can only be used in a function"]);
   // `-x` turns an attribute on, and `+x` turns it off.
-  const signs = args
+  const flags = args
     .slice(1, args.length - words.length)
     .flatMap((arg) => [...arg.slice(1)].map((letter) => ({ letter, isOn: arg.startsWith("-") })));
-  const invalid = signs.find(
+  const invalid = flags.find(
     ({ letter }) => !Object.hasOwn(ATTRIBUTES, letter) && !NON_ATTRIBUTE_FLAGS.includes(letter) && letter !== "-",
   );
   if (invalid && shell.isBash) throw new ShellError(`-${invalid.letter}: invalid option`, 2);
@@ -206,9 +206,9 @@ export const declare: ShellBuiltin = async (shell, args) => {
       continue;
     }
     const variable = shell.variables.getWritable(name);
-    for (const { letter, isOn } of signs) if (Object.hasOwn(ATTRIBUTES, letter)) ATTRIBUTES[letter](variable, isOn);
+    for (const { letter, isOn } of flags) if (Object.hasOwn(ATTRIBUTES, letter)) ATTRIBUTES[letter](variable, isOn);
     applyAssignment(shell, word);
-    for (const { letter, isOn } of signs) if (letter === "x") shell.variables.export(name, isOn);
+    for (const { letter, isOn } of flags) if (letter === "x") shell.variables.export(name, isOn);
     if (letters.includes("r")) variable.isReadOnly = true;
   }
   return 0;

@@ -42,20 +42,20 @@ export async function complete(shell: Shell, line: LineEditor, ui: CompletionUi)
   const { quote } = typed;
   const word = typed.words.at(-1) ?? "";
   // as in bash, only the part after `=` or `:` is completed: --file=x, A=x, a:x
-  const start = quote === "" ? word.slice(word.search(/[^=:]*$/)) : word;
-  const { all, isOpen } = await suggest(shell, typed, start, before, ui);
+  const prefix = quote === "" ? word.slice(word.search(/[^=:]*$/)) : word;
+  const { all, isOpen } = await suggest(shell, typed, prefix, before, ui);
   if (all.length === 0) return BELL;
   const completion = commonPrefix(all.map(({ text }) => text));
-  const isOnly = all.length === 1;
+  const isUnique = all.length === 1;
   const space = line.textNearCursor(1) === " " ? "" : " ";
   // After a complete word, close any open quote and add a space.
-  const end = isOnly && !completion.endsWith("/") && !isOpen ? quote + space : "";
-  const rest = completion.slice(start.length);
-  const insertion = (quote !== "" || completion.startsWith("$") ? rest : escaped(rest)) + end;
+  const terminator = isUnique && !completion.endsWith("/") && !isOpen ? quote + space : "";
+  const rest = completion.slice(prefix.length);
+  const insertion = (quote !== "" || completion.startsWith("$") ? rest : escaped(rest)) + terminator;
   if (insertion !== "") return line.insert(insertion);
   // List the candidates only at the second TAB.
-  if (isOnly || !ui.isAgain) return BELL;
-  const isWanted =
+  if (isUnique || !ui.isAgain) return BELL;
+  const shouldList =
     all.length < QUERY_THRESHOLD || (await ui.confirm(`Display all ${all.length} possibilities? (y or n)`));
-  return `\n${isWanted ? formatCandidates(all, ui.columns > 1 ? ui.columns : 80) : ""}${line.draw()}`;
+  return `\n${shouldList ? formatCandidates(all, ui.columns > 1 ? ui.columns : 80) : ""}${line.draw()}`;
 }

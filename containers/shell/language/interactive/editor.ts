@@ -74,7 +74,7 @@ interface LineEditState {
   readonly keys: KeyReader;
   /** An editable copy of the history, with the new line at the end. */
   readonly entries: string[];
-  entry: number;
+  entryIndex: number;
   /** The previous key; empty after a completion. */
   lastKey: string;
   hasCompleted: boolean;
@@ -87,7 +87,7 @@ interface LineEditState {
   argument: { readonly back: number; readonly length: number };
 }
 
-const isTyped = ({ name }: { readonly name: string }): boolean => [...name].length === 1;
+const isCharacterKey = ({ name }: { readonly name: string }): boolean => [...name].length === 1;
 
 export class Editor {
   private readonly history: CommandHistory;
@@ -130,7 +130,7 @@ export class Editor {
       line,
       keys,
       entries,
-      entry: entries.length - 1,
+      entryIndex: entries.length - 1,
       lastKey: "",
       hasCompleted: false,
       undoStack: [],
@@ -150,7 +150,7 @@ export class Editor {
         return name === "^C" ? "interrupted" : line.text;
       }
       // consecutive typed characters are one undo step
-      const before = isTyped(key) && isTyped({ name: state.lastKey }) ? undefined : line.text;
+      const before = isCharacterKey(key) && isCharacterKey({ name: state.lastKey }) ? undefined : line.text;
       if (name === "^_") {
         const old = state.undoStack.pop();
         await this.show(old === undefined ? BELL : line.set(old));
@@ -166,9 +166,9 @@ export class Editor {
 
   /** Handles a key press, and returns the terminal output. */
   private async press(state: LineEditState, name: string): Promise<string> {
-    const { line, keys, entry } = state;
-    if (name === "up" || name === "^P") return this.recall(state, entry - 1);
-    if (name === "down" || name === "^N") return this.recall(state, entry + 1);
+    const { line, keys, entryIndex } = state;
+    if (name === "up" || name === "^P") return this.recall(state, entryIndex - 1);
+    if (name === "down" || name === "^N") return this.recall(state, entryIndex + 1);
     if (name === "Alt+<") return this.recall(state, 0);
     if (name === "Alt+>") return this.recall(state, state.entries.length - 1);
     if (name === "Alt+." || name === "Alt+_") return this.lastArgument(state);
@@ -177,18 +177,18 @@ export class Editor {
     if (Object.hasOwn(KILL_KEYS, name)) {
       const count = KILL_KEYS[name](line);
       const killed = line.textNearCursor(count);
-      const isNext = Object.hasOwn(KILL_KEYS, state.lastKey);
+      const followsKill = Object.hasOwn(KILL_KEYS, state.lastKey);
       // Consecutive kills accumulate, in the order that the text had in the line.
-      if (!isNext) this.killBuffer = killed;
+      if (!followsKill) this.killBuffer = killed;
       else if (count < 0) this.killBuffer = killed + this.killBuffer;
       else this.killBuffer += killed;
       return line.replace(count);
     }
     if (Object.hasOwn(KEYS, name)) return KEYS[name](line);
-    if (!isTyped({ name })) return "";
+    if (!isCharacterKey({ name })) return "";
     let text = name;
     // buffered characters are echoed in one write
-    for (let next = keys.bufferedKey; next && isTyped(next); next = keys.bufferedKey) {
+    for (let next = keys.bufferedKey; next && isCharacterKey(next); next = keys.bufferedKey) {
       text += next.name;
       keys.consume(next);
     }
@@ -196,10 +196,10 @@ export class Editor {
   }
 
   private recall(state: LineEditState, to: number): string {
-    const { line, entries, entry } = state;
+    const { line, entries, entryIndex } = state;
     if (to < 0 || to >= entries.length) return "";
-    entries[entry] = line.text;
-    state.entry = to;
+    entries[entryIndex] = line.text;
+    state.entryIndex = to;
     return line.set(entries[to]);
   }
 
@@ -265,7 +265,7 @@ export class Editor {
       if (!key) return;
       if (key.name === "^R") stepsBack++;
       else if (key.name === "backspace") query = query.slice(0, -1);
-      else if (isTyped(key)) query += key.name;
+      else if (isCharacterKey(key)) query += key.name;
       else {
         if (key.name === "^G") keys.consume(key);
         return this.show(line.set(key.name === "^G" ? before : (hit ?? before)));

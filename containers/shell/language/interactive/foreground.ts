@@ -6,7 +6,7 @@ import type { Shell } from "../shell.js";
 import { TerminalGate } from "./gate.js";
 
 /** 128 + SIGTSTP. */
-const STOPPED = 148;
+const STOPPED_STATUS = 148;
 
 /** Creates the streams for a program that ^Z can suspend. Undefined if the shell has no terminal. */
 export function createTerminalGate({
@@ -18,8 +18,8 @@ export function createTerminalGate({
   if (!isInteractive || !terminalDescriptor?.terminal) return undefined;
   const { terminal } = terminalDescriptor;
   const gate = new TerminalGate({ ...terminalDescriptor, terminal });
-  const gated = [...descriptors].map(([number, descriptor]): [number, Descriptor] => [
-    number,
+  const gated = [...descriptors].map(([fd, descriptor]): [number, Descriptor] => [
+    fd,
     descriptor.terminal === terminal ? gate.descriptor : descriptor,
   ]);
   return { gate, descriptors: new Map(gated) };
@@ -33,7 +33,7 @@ export async function waitInForeground(
   text: string,
 ): Promise<number> {
   const { terminal } = gate.descriptor;
-  const before = terminal.stop;
+  const previousStopHandler = terminal.stop;
   const last = children[children.length - 1];
   for (const { pid } of children) terminal.groups.add(pid);
   gate.setState("foreground");
@@ -46,9 +46,9 @@ export async function waitInForeground(
     gate.setState("stopped");
     const job = shell.jobs.list().find((candidate) => candidate.gate === gate) ?? shell.jobs.add(children, text, gate);
     await shell.print(`\n${formatJobLine(shell, job, describeJobState(job), "+")}`);
-    return STOPPED;
+    return STOPPED_STATUS;
   } finally {
     for (const { pid } of children) terminal.groups.delete(pid);
-    terminal.stop = before;
+    terminal.stop = previousStopHandler;
   }
 }

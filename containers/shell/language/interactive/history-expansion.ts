@@ -8,7 +8,7 @@ type ExpandedLine = { readonly text: string; readonly isOnlyShown: boolean } | {
  */
 const EVENT = /!(?:(!)|(-?\d+)|\?([^?\n]*)\??|(?=[$^*:])|([^\s:^$*?!"'|;&()<>=][^\s:^$*'"|;&()<>]*))/y;
 /** Matches an optional word designator: `$`, `^`, `*`, `:N`, `:N-M`, `:N-$` or `:N*`. */
-const WORDS = /(?::?([$^*])|:(\d+)(?:-(\d+|\$)|(\*))?)?/y;
+const WORD_DESIGNATOR = /(?::?([$^*])|:(\d+)(?:-(\d+|\$)|(\*))?)?/y;
 /**
  * Matches `:h` (directory), `:t` (file name), `:r` (without extension), `:e` (extension), `:p` (print only), or
  * `:s/old/new/` and `:gs/old/new/` with any delimiter.
@@ -22,11 +22,11 @@ const splitWords = (line: string): readonly string[] =>
 function findEvent(
   lines: readonly string[],
   first: number,
-  [, last, number, part, start]: readonly (string | undefined)[],
+  [, last, number, substring, prefix]: readonly (string | undefined)[],
 ): string | undefined {
   if (number !== undefined) return number.startsWith("-") ? lines.at(Number(number)) : lines[Number(number) - first];
-  if (part !== undefined) return lines.findLast((line) => line.includes(part));
-  return last === undefined && start !== undefined ? lines.findLast((line) => line.startsWith(start)) : lines.at(-1);
+  if (substring !== undefined) return lines.findLast((line) => line.includes(substring));
+  return last === undefined && prefix !== undefined ? lines.findLast((line) => line.startsWith(prefix)) : lines.at(-1);
 }
 
 function selectWords(line: string, [, sign, from, to, rest]: readonly (string | undefined)[]): string | undefined {
@@ -58,12 +58,12 @@ const match = (pattern: RegExp, text: string, index: number): RegExpExecArray | 
  */
 export function expandEvents(line: string, lines: readonly string[], first = 1): ExpandedLine | undefined {
   // `^old^new` repeats the last line with one substitution.
-  const [quick, old, replacement] = /^\^([^^\n]+)\^([^^\n]*)\^?$/.exec(line) ?? [];
-  if (quick !== undefined) {
+  const [quickSubstitution, old, replacement] = /^\^([^^\n]+)\^([^^\n]*)\^?$/.exec(line) ?? [];
+  if (quickSubstitution !== undefined) {
     const last = lines.at(-1);
     return last?.includes(old)
       ? { text: last.replace(old, () => replacement), isOnlyShown: false }
-      : { error: `:s${quick}: substitution failed` };
+      : { error: `:s${quickSubstitution}: substitution failed` };
   }
   if (!line.includes("!")) return undefined;
   let text = "";
@@ -86,7 +86,7 @@ export function expandEvents(line: string, lines: readonly string[], first = 1):
       index += length;
       continue;
     }
-    const words = match(WORDS, line, EVENT.lastIndex) ?? [""];
+    const words = match(WORD_DESIGNATOR, line, EVENT.lastIndex) ?? [""];
     let end = index + event[0].length + words[0].length;
     const found = findEvent(lines, first, event);
     if (found === undefined) return { error: `${line.slice(index, end)}: event not found` };

@@ -53,9 +53,9 @@ export function loadHistory(shell: Shell, history: CommandHistory): void {
 export function onOneLine(text: string): string {
   const lines = text.split("\n").map((line) => line.trim());
   // Lines cannot be joined after an unclosed quote, a here-document or a comment.
-  const isOpen = (line: string): boolean =>
+  const needsLineBreak = (line: string): boolean =>
     (line.match(/'/g) ?? []).length % 2 === 1 || (line.match(/"/g) ?? []).length % 2 === 1 || /<<|#/.test(line);
-  if (lines.length === 1 || lines.some(isOpen)) return text;
+  if (lines.length === 1 || lines.some(needsLineBreak)) return text;
   return lines
     .filter((line) => line !== "")
     .reduce((joined, line) => {

@@ -20,7 +20,7 @@ import { runStartupFiles, type StartupOptions } from "./startup.js";
 const INTERRUPTED_STATUS = 130;
 
 /** Loads an interactive shell's history and startup files. */
-async function begin(shell: Shell, options: StartupOptions): Promise<CommandHistory> {
+async function initializeSession(shell: Shell, options: StartupOptions): Promise<CommandHistory> {
   const history = new CommandHistory();
   shell.isInteractive = true;
   shell.isTyped = true;
@@ -67,7 +67,7 @@ export async function runInteractive(
 }
 
 async function readCommands(shell: Shell, stream: OpenedTerminal, options: StartupOptions): Promise<number> {
-  const history = await begin(shell, options);
+  const history = await initializeSession(shell, options);
   const editor = new Editor(shell.process, stream, {
     history,
     complete: (line, ui) => complete(shell, line, ui),
@@ -76,31 +76,31 @@ async function readCommands(shell: Shell, stream: OpenedTerminal, options: Start
     marksPastes: () => shell.isBash && (shell.get("TERM") ?? "dumb") !== "dumb",
   });
   let text = "";
-  let typed = 0;
+  let linesTyped = 0;
   for (;;) {
     await reportFinishedJobs(shell);
     if (text === "" && shell.isBash) await runPromptCommand(shell);
-    const read = await editor.read(await expandPrompt(shell, text === "" ? "PS1" : "PS2"));
-    if (read === undefined) {
+    const input = await editor.read(await expandPrompt(shell, text === "" ? "PS1" : "PS2"));
+    if (input === undefined) {
       await shell.print(shell.isBash ? "exit\n" : "\n");
       return shell.status;
     }
-    const line = read === "interrupted" ? undefined : await expandHistory(shell, history, read);
+    const line = input === "interrupted" ? undefined : await expandHistory(shell, history, input);
     if (line === undefined) {
-      if (read === "interrupted") {
+      if (input === "interrupted") {
         text = "";
         shell.status = INTERRUPTED_STATUS;
       }
       continue;
     }
     text += `${line}\n`;
-    typed += line.split("\n").length;
+    linesTyped += line.split("\n").length;
     const command = text;
     // Add the command to the history before it runs, so that `history` lists itself.
     const remember = (): void =>
       rememberLine(shell, history, shell.isBash ? onOneLine(command.trimEnd()) : command.trimEnd());
     const commandLineCount = text.split("\n").length - 1;
-    const firstLineNumber = typed - commandLineCount + 1;
+    const firstLineNumber = linesTyped - commandLineCount + 1;
     if (await runIfComplete(shell, text, firstLineNumber, remember)) text = "";
   }
 }
@@ -128,24 +128,24 @@ async function runPromptCommand(shell: Shell): Promise<void> {
 }
 
 /** Runs the text, calling `beforeRun` first. Returns false if it is an incomplete command. */
-async function runIfComplete(shell: Shell, text: string, line: number, begin = (): void => {}): Promise<boolean> {
+async function runIfComplete(shell: Shell, text: string, line: number, beforeRun = (): void => {}): Promise<boolean> {
   let hasBegun = false;
-  const once = (): void => {
-    if (!hasBegun) begin();
+  const notifyOnce = (): void => {
+    if (!hasBegun) beforeRun();
     hasBegun = true;
   };
   try {
     const parser = new ShellParser(text, { dialect: shell.dialect, aliases: shell.aliases }, line);
     parser.mayGrow = true;
     for (let list = parser.next(); list; list = parser.next()) {
-      once();
+      notifyOnce();
       await drive(runList(shell, list));
       shell.pendingJump = undefined;
     }
     await runTraps(shell);
   } catch (error) {
     if (error instanceof ShellSyntaxError && error.isUnfinished) return false;
-    once();
+    notifyOnce();
     if (error instanceof Interrupted) {
       await shell.print("\n");
       shell.status = INTERRUPTED_STATUS;

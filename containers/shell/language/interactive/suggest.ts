@@ -31,18 +31,18 @@ function suggestPaths(
   { hasFolders = false, extensions }: Omit<Suggestions, "all"> = {},
 ): Suggestion[] {
   const { files } = shell.process;
-  const cut = start.lastIndexOf("/") + 1;
-  const head = start.slice(0, cut);
-  const folder = head.replace(/^~(?=\/)/, shell.get("HOME") ?? "~") || ".";
-  const name = start.slice(cut);
+  const nameStart = start.lastIndexOf("/") + 1;
+  const folderPrefix = start.slice(0, nameStart);
+  const folder = folderPrefix.replace(/^~(?=\/)/, shell.get("HOME") ?? "~") || ".";
+  const name = start.slice(nameStart);
   const isFolder = (entry: string): boolean => files.kind(`${folder}/${entry}`) === "directory";
   const isWanted = (entry: string): boolean => !extensions || extensions.some((end) => entry.endsWith(`.${end}`));
-  const links = /^\.\.?$/.test(name) ? [name] : [];
-  return [...links, ...(tryCall(() => files.names(folder)) ?? [])]
+  const dotEntries = /^\.\.?$/.test(name) ? [name] : [];
+  return [...dotEntries, ...(tryCall(() => files.names(folder)) ?? [])]
     .filter((entry) => entry.startsWith(name) && (name.startsWith(".") || !entry.startsWith(".")))
     .map((entry) => ({ entry, isFolder: isFolder(entry) }))
     .filter((item) => item.isFolder || (!hasFolders && isWanted(item.entry)))
-    .map((item) => ({ text: head + item.entry + (item.isFolder ? "/" : "") }));
+    .map((item) => ({ text: folderPrefix + item.entry + (item.isFolder ? "/" : "") }));
 }
 
 /** Runs a completion program and returns its output. ^C interrupts it. */
@@ -115,10 +115,10 @@ export async function suggest(
   ui: CompletionUi,
 ): Promise<Suggestions> {
   const { words, isTarget } = typed;
-  const [, sign, name] = /^(\$\{?)(\w*)$/.exec(start) ?? [];
+  const [, opener, name] = /^(\$\{?)(\w*)$/.exec(start) ?? [];
   if (name !== undefined && typed.quote !== "'") {
     const names = shell.variables.names().filter((variableName) => variableName.startsWith(name));
-    return { all: toSuggestions(names.map((variableName) => `${sign}${variableName}${sign === "$" ? "" : "}"}`)) };
+    return { all: toSuggestions(names.map((variableName) => `${opener}${variableName}${opener === "$" ? "" : "}"}`)) };
   }
   if (words.length === 1 && !isTarget && !/[/=]/.test(words[0])) return { all: suggestCommands(shell, start) };
   const found = isTarget || words.length === 1 ? undefined : await suggestFromRule(shell, words, line, ui);

@@ -17,7 +17,7 @@ export function typedWords(text: string): TypedWords {
   let word: string | undefined;
   let quote: TypedWords["quote"] = "";
   let isTarget = false;
-  const finish = (): void => {
+  const finishWord = (): void => {
     if (word !== undefined && !isTarget) words.push(word);
     if (word !== undefined) isTarget = false;
     word = undefined;
@@ -31,19 +31,19 @@ export function typedWords(text: string): TypedWords {
       quote = char;
       word ??= "";
     } else if (quote !== "") word = (word ?? "") + char;
-    else if (char === " " || char === "\t") finish();
+    else if (char === " " || char === "\t") finishWord();
     else if (/[;&|()`\n{}]/.test(char) && !(/[{}]/.test(char) && word !== undefined)) {
-      finish();
+      finishWord();
       // An operator starts a new command. Braces count only outside a word.
       words = [];
       isTarget = false;
     } else if (char === "<" || char === ">") {
       // the digit in `2>` is not a word
-      if (!/^\d$/.test(word ?? "")) finish();
+      if (!/^\d$/.test(word ?? "")) finishWord();
       word = undefined;
       isTarget = true;
     } else word = (word ?? "") + char;
   }
-  const first = words.findIndex((candidate) => !ASSIGNMENT.test(candidate));
-  return { words: [...(first < 0 ? [] : words.slice(first)), word ?? ""], quote, isTarget };
+  const commandIndex = words.findIndex((candidate) => !ASSIGNMENT.test(candidate));
+  return { words: [...(commandIndex < 0 ? [] : words.slice(commandIndex)), word ?? ""], quote, isTarget };
 }

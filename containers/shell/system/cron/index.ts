@@ -10,7 +10,7 @@ import { findAccount, runAs } from "../su.js";
 import { type Crontab, type CrontabJob, isDue, readCrontab } from "./schedule.js";
 
 const FOLDER = "/var/spool/cron/crontabs";
-const MINUTE = 60_000;
+const MINUTE_MS = 60_000;
 /** The default log level. Higher levels print less. */
 const DEFAULT_LOG_LEVEL = 8;
 
@@ -78,11 +78,11 @@ class Crond {
     // Jobs without a schedule are `@reboot` jobs.
     for (const job of await this.read()) if (!job.times) await this.start(job);
     for (let last = process.now(); ; ) {
-      await process.sleep(MINUTE - (process.now() % MINUTE));
+      await process.sleep(MINUTE_MS - (process.now() % MINUTE_MS));
       const now = process.now();
       // Collect every minute that has begun since the last pass, in case the clock has jumped.
       const minutes: number[] = [];
-      for (let at = last - (last % MINUTE) + MINUTE; at <= now; at += MINUTE) minutes.push(at);
+      for (let at = last - (last % MINUTE_MS) + MINUTE_MS; at <= now; at += MINUTE_MS) minutes.push(at);
       last = now;
       for (const job of await this.read()) if (minutes.some((at) => isDue(job, at))) await this.start(job);
     }

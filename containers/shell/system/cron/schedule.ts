@@ -26,7 +26,7 @@ export interface Crontab {
 const DAY_VALUE_COUNT = 32;
 const WEEKDAYS = "sun mon tue wed thu fri sat".split(" ");
 const MONTHS = "jan feb mar apr may jun jul aug sep oct nov dec".split(" ");
-const NAMED: Readonly<Record<string, string>> = {
+const NAMED_SCHEDULES: Readonly<Record<string, string>> = {
   yearly: "0 0 1 1 *",
   annually: "0 0 1 1 *",
   monthly: "0 0 1 * *",
@@ -66,10 +66,10 @@ function combineDayFields(
   days: ReadonlySet<number>,
   weekdays: ReadonlySet<number>,
 ): Pick<CronTimes, "days" | "weekdays"> {
-  const hasDays = days.size < DAY_VALUE_COUNT;
-  const hasWeekdays = weekdays.size < 7;
-  if (hasDays === hasWeekdays) return { days, weekdays };
-  return hasDays ? { days, weekdays: new Set() } : { days: new Set(), weekdays };
+  const restrictsDays = days.size < DAY_VALUE_COUNT;
+  const restrictsWeekdays = weekdays.size < 7;
+  if (restrictsDays === restrictsWeekdays) return { days, weekdays };
+  return restrictsDays ? { days, weekdays: new Set() } : { days: new Set(), weekdays };
 }
 
 export function readCrontab(text: string): Crontab {
@@ -84,8 +84,8 @@ export function readCrontab(text: string): Crontab {
     const jobEnv = { ...(shell === undefined ? {} : { shell }), ...(path === undefined ? {} : { path }) };
     const [, special, rest = ""] = /^@(\w+)\s+(.*)$/.exec(line) ?? [];
     if (special === "reboot") jobs.push({ times: undefined, command: rest, ...jobEnv });
-    if (special !== undefined && !Object.hasOwn(NAMED, special)) continue;
-    const expanded = special === undefined ? line : `${NAMED[special]} ${rest}`;
+    if (special !== undefined && !Object.hasOwn(NAMED_SCHEDULES, special)) continue;
+    const expanded = special === undefined ? line : `${NAMED_SCHEDULES[special]} ${rest}`;
     const [, minute, hour, day, month, weekday, command] =
       /^(\S+)\s+(\S+)\s+(\S+)\s+(\S+)\s+(\S+)\s+(.+)$/.exec(expanded) ?? [];
     if (command === undefined) continue;

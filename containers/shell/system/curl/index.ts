@@ -15,7 +15,7 @@ const MAX_REDIRECTS = 50;
 /** The exit codes that `--retry` retries: DNS failure, connection failure and timeout. */
 const RETRYABLE_CODES: ReadonlySet<number> = new Set([6, 7, 28]);
 
-const UNTRUSTED = `
+const UNTRUSTED_CERTIFICATE_HELP = `
 More details here: https://curl.se/docs/sslcerts.html
 
 curl failed to verify the legitimacy of the server and therefore could not
@@ -25,11 +25,12 @@ how to fix it, please visit the webpage mentioned above.`;
 /** Source: curl's lib/vtls/openssl.c. */
 function toCurlTlsError({ verifyFailure, message }: TlsError, host: string): CurlError {
   if (verifyFailure === undefined) return new CurlError(35, `TLS connect error: ${message}`);
-  if (verifyFailure === "chain") return new CurlError(60, `SSL certificate problem: ${message}${UNTRUSTED}`);
+  if (verifyFailure === "chain")
+    return new CurlError(60, `SSL certificate problem: ${message}${UNTRUSTED_CERTIFICATE_HELP}`);
   const hostKind = /^[\d.]+$/.test(host) ? "ipv4 address" : host.startsWith("[") ? "ipv6 address" : "host name";
   return new CurlError(
     60,
-    `SSL: no alternative certificate subject name matches target ${hostKind} '${host}'${UNTRUSTED}`,
+    `SSL: no alternative certificate subject name matches target ${hostKind} '${host}'${UNTRUSTED_CERTIFICATE_HELP}`,
   );
 }
 
@@ -183,27 +184,27 @@ const printCurlError = (process: Process, { code, message }: CurlError): Promise
 
 async function runTransfer(process: Process, options: CommandOptions, request: HttpRequest): Promise<number> {
   const curl = new Curl(process, options, request);
-  const from = process.now();
+  const startTime = process.now();
   const limit = options.value("m") ?? options.value("connect-timeout");
   const ms = limit === undefined ? undefined : parseDuration(limit);
   let failure: CurlError | undefined;
   try {
     await withTimeout(process, ms, curl.transfer());
   } catch (error) {
-    failure = toCurlError(error, curl.request, curl.stage, process.now() - from);
+    failure = toCurlError(error, curl.request, curl.stage, process.now() - startTime);
     if (!failure) throw error;
   }
   const { path, size } = curl;
-  const isShown = process.descriptors.get(1)?.terminal === undefined || path !== undefined;
+  const showsProgress = process.descriptors.get(1)?.terminal === undefined || path !== undefined;
   // `-s` silences the progress and errors, and `-S` brings the errors back.
-  if (!options.has("s") && isShown && !failure) await process.stderr.write(formatProgress(size));
+  if (!options.has("s") && showsProgress && !failure) await process.stderr.write(formatProgress(size));
   if (failure && (!options.has("s") || options.has("S"))) await printCurlError(process, failure);
   const code = failure?.code ?? 0;
   const format = options.value("w");
   if (format === undefined) return code;
   const { reply, redirects } = curl;
   const { url, method } = curl.request;
-  const seconds = (process.now() - from) / 1000;
+  const seconds = (process.now() - startTime) / 1000;
   const transfer: Transfer = {
     url,
     method,
@@ -225,14 +226,14 @@ async function runTransfer(process: Process, options: CommandOptions, request: H
  * src/tool_operate.c retrycheck.
  */
 async function getWithRetries(process: Process, options: CommandOptions, request: HttpRequest): Promise<number> {
-  const [tries, delay, seconds] = ["retry", "retry-delay", "retry-max-time"].map((name) =>
+  const [maxRetries, delay, seconds] = ["retry", "retry-delay", "retry-max-time"].map((name) =>
     Number(options.value(name) ?? 0),
   );
-  const until = seconds > 0 ? process.now() + seconds * 1000 : Number.POSITIVE_INFINITY;
+  const deadline = seconds > 0 ? process.now() + seconds * 1000 : Number.POSITIVE_INFINITY;
   for (let i = 0; ; i++) {
     const code = await runTransfer(process, options, request);
     const isRetryable = options.has("retry-all-errors") ? code !== 0 : RETRYABLE_CODES.has(code);
-    if (!isRetryable || !(i < tries) || process.now() >= until) return code;
+    if (!isRetryable || !(i < maxRetries) || process.now() >= deadline) return code;
     await process.sleep(1000 * (delay || Math.min(2 ** i, 600)));
   }
 }

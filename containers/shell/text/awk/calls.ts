@@ -56,9 +56,9 @@ export function compileCall(compiler: ExpressionCompiler, { name, args, line }: 
 
 function compileLength(compiler: ExpressionCompiler, [operand = RECORD]: readonly AwkExpression[]): void {
   if (operand.kind === "name") {
-    const cell = compiler.resolveVariable(operand.name);
+    const getVariable = compiler.resolveVariable(operand.name);
     compiler.emit((machine) => {
-      const variable = cell(machine);
+      const variable = getVariable(machine);
       machine.push(variable.value instanceof Map ? variable.value.size : machine.text(requireScalar(variable)).length);
     });
     return;
@@ -69,7 +69,7 @@ function compileLength(compiler: ExpressionCompiler, [operand = RECORD]: readonl
 
 function compileSplit(compiler: ExpressionCompiler, [text, target, separator]: readonly AwkExpression[]): void {
   if (target.kind !== "name") throw new CommandError("split: second argument is no array");
-  const cell = compiler.resolveVariable(target.name);
+  const getVariable = compiler.resolveVariable(target.name);
   compiler.compileExpression(text);
   if (separator) compiler.compilePattern(separator);
   compiler.emit((machine) => {
@@ -78,7 +78,7 @@ function compileSplit(compiler: ExpressionCompiler, [text, target, separator]: r
       machine.popText(),
       fieldSeparator instanceof Regex ? fieldSeparator : machine.text(fieldSeparator as AwkValue),
     );
-    const array = requireArray(cell(machine));
+    const array = requireArray(getVariable(machine));
     array.clear();
     for (const [i, part] of parts.entries()) machine.setElement(array, String(i + 1), new InputText(part));
     machine.push(parts.length);

@@ -132,14 +132,14 @@ export class ExpressionCompiler {
       case "or": {
         const shortCircuitLabel = { at: 0 };
         const end = { at: 0 };
-        const shortcut = node.kind === "or";
+        const shortCircuitValue = node.kind === "or";
         this.compileExpression(node.left);
-        this.jumpIf(shortcut, shortCircuitLabel);
+        this.jumpIf(shortCircuitValue, shortCircuitLabel);
         this.compileExpression(node.right);
         this.emit((machine) => machine.push(isTrue(machine.pop()) ? 1 : 0));
         this.jump(end);
         this.bindLabel(shortCircuitLabel);
-        this.emit((machine) => machine.push(shortcut ? 1 : 0));
+        this.emit((machine) => machine.push(shortCircuitValue ? 1 : 0));
         this.bindLabel(end);
         return;
       }

@@ -280,10 +280,10 @@ export class ExpressionParser {
 
   /** Parses the inside of parentheses, where `>` is a comparison even in a `print` statement. */
   private parenthesized<T>(read: () => T): T {
-    const before = this.isInPrint;
+    const wasInPrint = this.isInPrint;
     this.isInPrint = false;
     const result = read();
-    this.isInPrint = before;
+    this.isInPrint = wasInPrint;
     return result;
   }
 }
