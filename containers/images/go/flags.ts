@@ -10,7 +10,7 @@ type GoFlags<T extends Defaults> = {
 
 /** Parses a boolean like Go's strconv.ParseBool. Returns undefined if it is invalid. */
 const readBoolean = (text: string): boolean | undefined =>
-  /^(?:1|t|true|True|TRUE)$/.test(text) || (/^(?:0|f|false|False|FALSE)$/.test(text) ? false : undefined);
+  /^(?:1|t|T|true|True|TRUE)$/.test(text) || (/^(?:0|f|F|false|False|FALSE)$/.test(text) ? false : undefined);
 
 /** Parses flags. `shorthands` maps shorthand letters to long names. Throws FlagError. */
 export function readFlags<T extends Defaults>(

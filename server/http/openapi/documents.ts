@@ -103,7 +103,6 @@ export const renderV2 = (document: OpenApiDocument, now: Date): RenderedDocument
 
 /** Whether the group version has exactly the built-in kinds of the release. */
 const hasAllUpstreamKinds = ({ group, version, kinds }: GroupVersion, release: Release): boolean =>
-  /** Compares kinds by reference, which is enough because kinds are immutable. */
   sameKinds(
     kinds,
     getBuiltInKinds(release).filter((kind) => kind.group === group && kind.version === version),
@@ -131,20 +130,17 @@ export function createOpenApiDocuments(kinds: readonly Kind[], options: Document
   // The precomputed hashes are valid only for the default version with the default descriptions.
   const knownHash = (name: string): string | undefined =>
     options.text || release.version !== DEFAULT_VERSION ? undefined : HASHES[name];
-  const registerBuilder = (name: string, document: () => OpenApiDocument, hash = knownHash(name)): unknown =>
+  const registerBuilder = (name: string, document: () => OpenApiDocument, matchesUpstream = true): void => {
+    const hash = matchesUpstream ? knownHash(name) : undefined;
     builders.set(name, () => render(() => serializeDocument(document()), now(), protobufV3, hash));
+  };
   for (const [name, route] of Object.entries(ROOT_DOCUMENTS))
     registerBuilder(name, () => buildDocument(sources, [route], { version: 3 }));
   for (const group of groups)
     registerBuilder(`apis/${group}`, () => buildDocument(sources, [groupRoute(group)], { version: 3 }));
   for (const [name, gv] of groupVersions) {
     if (gv.custom) builders.set(name, () => customDocument(gv, sources, now()));
-    else
-      registerBuilder(
-        name,
-        () => versionDocument(gv, sources),
-        hasAllUpstreamKinds(gv, release) ? knownHash(name) : undefined,
-      );
+    else registerBuilder(name, () => versionDocument(gv, sources), hasAllUpstreamKinds(gv, release));
   }
 
   const kindsOf = (name: string): readonly Kind[] => (name === "v2" ? kinds : (groupVersions.get(name)?.kinds ?? []));
@@ -178,6 +174,6 @@ export function createOpenApiDocuments(kinds: readonly Kind[], options: Document
   };
 }
 
-/** Kinds are never modified: a changed kind is another object. */
+/** Compares kinds by reference, which is enough because kinds are immutable. */
 const sameKinds = (a: readonly Kind[], b: readonly Kind[]): boolean =>
   a === b || (a.length === b.length && a.every((kind, i) => kind === b[i]));

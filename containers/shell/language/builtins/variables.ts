@@ -214,16 +214,16 @@ export const declare: ShellBuiltin = async (shell, args) => {
   return 0;
 };
 
+/** Selects the variables that `declare` lists: those of the requested array type with any requested attribute. */
 const createAttributeFilter =
   (letters: string) =>
-  ({ items, hasKeys, isNumber, isExported, isReadOnly }: Variable): boolean =>
-    [
-      items && !hasKeys ? "a" : "",
-      hasKeys ? "A" : "",
-      isNumber ? "i" : "",
-      isExported ? "x" : "",
-      isReadOnly ? "r" : "",
-    ].some((letter) => letters.includes(letter)) || !/[aAirx]/.test(letters);
+  ({ items, hasKeys, isNumber, isExported, isReadOnly }: Variable): boolean => {
+    if (letters.includes("a") && (!items || hasKeys)) return false;
+    if (letters.includes("A") && !hasKeys) return false;
+    const attributes = Object.entries({ i: isNumber, x: isExported, r: isReadOnly });
+    const requested = attributes.filter(([letter]) => letters.includes(letter));
+    return requested.length === 0 || requested.some(([, isSet]) => isSet);
+  };
 
 export const letBuiltin: ShellBuiltin = (shell, args) => {
   if (args.length < 2) throw new ShellError("expression expected");

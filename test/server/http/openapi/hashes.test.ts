@@ -18,6 +18,10 @@ describe("OpenAPI document hashes", () => {
   it("matches kube-apiserver for every v3 document", () => {
     expect(Object.fromEntries(documents.names.map((name) => [name, documents.v3(name)!.hash]))).toEqual(HASHES);
   });
+  it("computes the hash of a group version that lacks one of its kinds", () => {
+    const kinds = getBuiltInKinds(DEFAULT_RELEASE).filter(({ kind }) => kind !== "DaemonSet");
+    expect(createOpenApiDocuments(kinds).v3("apis/apps/v1")!.hash).not.toBe(HASHES["apis/apps/v1"]);
+  });
   it("matches kube-apiserver for v2", () => {
     expect(documents.v2().hash.slice(0, 16)).toBe(V2.json);
   });
