@@ -20,7 +20,7 @@ type OffloadedRequest = Pick<OffloadedWrite, "method" | "type" | "isWhole"> & {
 const MERGE = "application/merge-patch+json";
 const JSON_TYPE = "application/json";
 
-/** The user that writes, and the resource. */
+/** The identity, services and kind that offloaded writes use. */
 interface OffloadContext extends Pick<OffloadedWrite, "user" | "userAgent"> {
   readonly services: Services;
   readonly replicas: PipelineReplicas;
@@ -63,7 +63,10 @@ export class OffloadingResourceClient implements ResourceClient {
     return this.put(namespace, object, "status", options) ?? this.inner.updateStatus(namespace, object, options);
   }
 
-  /** Sends an update as a patch if the new object was derived from the currently stored object. */
+  /**
+   * Offloads an update as a patch, if the stored object is large and has the same resourceVersion. Otherwise returns
+   * undefined, and the caller uses the wrapped client.
+   */
   private put(
     namespace: string,
     object: ApiObject,
@@ -76,14 +79,12 @@ export class OffloadingResourceClient implements ResourceClient {
     return this.writeAsPatch(namespace, name, entry, object, { ...options, subresource });
   }
 
-  async modify(
-    ...[namespace, name, writeAsPatch, options = {}]: Parameters<ResourceClient["modify"]>
-  ): Promise<ApiObject> {
+  async modify(...[namespace, name, change, options = {}]: Parameters<ResourceClient["modify"]>): Promise<ApiObject> {
     for (;;) {
       const entry = this.findLargeEntry(namespace, name, options);
-      if (!entry) return this.inner.modify(namespace, name, writeAsPatch, options);
+      if (!entry) return this.inner.modify(namespace, name, change, options);
       const current = decodeEntry(entry, this.writer.kind());
-      const next = writeAsPatch(current);
+      const next = change(current);
       if (!next || next === current) return current;
       try {
         return await this.writeAsPatch(namespace, name, entry, next, options);
@@ -134,6 +135,7 @@ export class OffloadingResourceClient implements ResourceClient {
     return entry ? decodeEntry(entry, this.writer.kind()) : response;
   }
 
+  /** Sends only the difference between `entry` and `next`, with the entry's revision as a precondition. */
   private async writeAsPatch(
     namespace: string,
     name: string,

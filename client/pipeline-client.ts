@@ -39,7 +39,7 @@ export function createClient(
   };
 }
 
-/** Whether the client makes objects that the server needs to start. */
+/** `starting` is set for the client that creates the server's bootstrap objects. */
 type StartPhase = Pick<RequestContext, "starting">;
 
 interface ClientContext {

@@ -251,7 +251,10 @@ function addNodeFault(plane: ControlPlane, options: NodeFault): Promise<Fault> {
   });
 }
 
-/** How to connect into each cluster. A worker thread needs this for `fetch`, whose `Response` cannot leave a thread. */
+/**
+ * The function that opens connections into each cluster. Clusters in worker threads need it for `fetch`, because a
+ * `Response` cannot be passed between threads.
+ */
 export const clusterDialers = new WeakMap<Cluster, DialCluster>();
 
 /** Creates the public `Cluster` for a control plane whose API server listens on `port`. */

@@ -172,6 +172,7 @@ export function createControlPlane(
   });
   shutdown.add(() => server.stop());
   const { services } = server;
+  // The parts depend on each other. Closures such as `() => client` defer each reference until that part exists.
   const activity = createActivity(ensureStarted);
   const { waitForComponents, waitForQuiet } = createStartupGates(
     planeOptions,

@@ -12,14 +12,15 @@ import { getHeapStatistics, setFlagsFromString } from "node:v8";
 export interface IdleSample {
   /** The share of time since the last measurement in which the event loop was busy, 0 to 1. */
   readonly busy: number;
-  /** Size of the heap in bytes, and how much of it was in use after the last full garbage collection. */
+  /** The heap's size in bytes. */
   readonly total: number;
+  /** The bytes in use after the last full garbage collection. */
   readonly live: number;
 }
 
 const SAMPLE_INTERVAL_MS = 1000;
 /**
- * Measurements in a row that must show an idle process. V8 shrinks the young generation (16 MB) only if less than 1,000
+ * The consecutive idle samples needed before a release. V8 shrinks the young generation (16 MB) only if less than 1,000
  * bytes a millisecond were allocated since the last collection (Heap::ReduceNewSpaceSize).
  */
 const MIN_IDLE_SAMPLES = 18;
@@ -137,7 +138,7 @@ export function releaseMemory(): Promise<void> {
       resolve();
     });
     try {
-      // the buffer is never written to, so the system reserves no memory for it
+      // This allocation triggers the collection. It is never written to, so it takes no physical memory.
       new ArrayBuffer(MARKING_BYTES);
     } catch {
       // the allocation failed, so V8 collects on its own schedule

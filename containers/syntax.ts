@@ -28,6 +28,7 @@ export function parseScript(text: string, isBash: boolean): CommandList | undefi
 export function inlineScriptOf(
   args: readonly string[],
 ): { readonly text: string; readonly options: string } | undefined {
+  // The script is the first argument that is neither an option nor the value of `-o`.
   const operand = args.findIndex((word, i) => !word.startsWith("-") && !/^-[a-z]*o$/.test(args[i - 1] ?? ""));
   const options = args
     .slice(0, Math.max(0, operand))

@@ -14,10 +14,11 @@ export const systemClock: Clock = {
     const timer: RealTimer = {};
     const due = Date.now() + ms;
     const arm = (delay: number): void => {
-      timer.handle = setTimeout(
-        () => (due - Date.now() > 0 && delay === MAX_DELAY ? arm(Math.min(due - Date.now(), MAX_DELAY)) : run()),
-        delay,
-      );
+      timer.handle = setTimeout(() => {
+        const needsAnotherTimer = due - Date.now() > 0 && delay === MAX_DELAY;
+        if (needsAnotherTimer) arm(Math.min(due - Date.now(), MAX_DELAY));
+        else run();
+      }, delay);
       timer.handle.unref();
     };
     arm(Math.min(Math.max(ms, 0), MAX_DELAY));

@@ -28,6 +28,8 @@ export function createActivity(onWait: () => unknown = () => {}): ActivityTracke
       for (const resolve of wake) resolve();
     });
   };
+  // Runs the deferred tasks once no other work remains. Each deferred task has called `begin` and so holds one count:
+  // `count > deferred.size` means that other work is still running.
   const releaseDeferred = (): void => {
     if (releasing || deferred.size === 0 || count > deferred.size) return;
     releasing = true;

@@ -17,7 +17,7 @@ export interface NamedObject {
   readonly name: string;
 }
 
-/** Why something has not happened yet. It is shown as "`about` `state`: `because`; `rule`". */
+/** An explanation of why something has not happened yet. It is shown as "<about> <state>: <because>; <rule>". */
 export interface DecisionStatement {
   readonly about: NamedObject;
   /** The object whose controller makes the statement. Defaults to the queried object. */
@@ -45,7 +45,7 @@ export interface DecisionStatement {
 
 /** A statement as the journal keeps it. */
 export interface ControllerDecision extends DecisionStatement {
-  /** The component, by the name in its Events. */
+  /** The component's name, as it appears in Events. */
   readonly by: string;
   /** The object that the component reconciled. */
   readonly of: NamedObject;

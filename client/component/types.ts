@@ -37,8 +37,7 @@ export interface Logger {
 }
 
 /**
- * Writes core/v1 Events as client-go's recorder and correlator do. Never throws, never waits: an Event that cannot be
- * written is lost, as upstream.
+ * Writes core/v1 Events as client-go's recorder and correlator do. Recording never throws or blocks. As upstream, an Event that cannot be written is lost.
  */
 export interface EventRecorder {
   /** Records an Event. `fieldPath` identifies a part of the object, such as `spec.containers{nginx}`. */

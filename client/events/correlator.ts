@@ -45,6 +45,7 @@ export class EventCorrelator {
       : joinKey(reference.kind, reference.namespace, reference.name, "", reference.apiVersion, event.type);
     const spamKey = digest(involved);
     const group = digest(joinKey(involved, event.reason));
+    // Aggregate: once an object has AGGREGATE_AFTER distinct recent messages for one reason, they share one Event.
     const record = this.groups.get(group);
     const message = digest(event.message ?? "");
     let messages = record && now - record.time <= AGGREGATE_WINDOW_MS ? [record.value].flat() : [];
@@ -71,6 +72,7 @@ export class EventCorrelator {
       };
     }
 
+    // Deduplicate: a repeated Event becomes a patch that increments the count.
     const before = this.seenEvents.get(key);
     let patch: EventCorrelateResult["patch"];
     if (before) {
@@ -100,6 +102,10 @@ export class EventCorrelator {
     if (seen) this.seenEvents.set(key, seen.time, typeof seen.value === "string" ? name : { ...seen.value, name });
   }
 
+  /**
+   * Takes a token from a bucket, if one is left. Each token taken postpones the time at which the bucket is full by
+   * SPAM_REFILL_MS.
+   */
   private passesSpamFilter(spamKey: Digest, now: number): boolean {
     const refilledAt = Math.max(now, this.spamBuckets.get(spamKey)?.time ?? now);
     const accepted = refilledAt - now <= (SPAM_BURST - 1) * SPAM_REFILL_MS;

@@ -13,6 +13,7 @@ export function digest(text: string): Digest {
     b = Math.imul(b ^ unit, 0x85ebca6b);
     b ^= b >>> 13;
   }
+  // Concatenate all 32 bits of the first hash (FNV-1a) and the top 20 bits of the second.
   return (a >>> 0) * 2 ** 20 + (b >>> 12);
 }
 
@@ -93,6 +94,7 @@ export class DigestLruCache<V> {
     }
     const slot = this.#oldest;
     this.#unlink(slot);
+    // Remove the evicted slot from its bucket's chain.
     let link = this.#bucketHeadIndex(this.#keys[slot]);
     while (this.#links[link] !== slot) link = this.#links[link] * LINKS_PER_SLOT + NEXT_IN_BUCKET;
     this.#links[link] = this.#links[slot * LINKS_PER_SLOT + NEXT_IN_BUCKET];

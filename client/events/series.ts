@@ -28,6 +28,7 @@ interface SeriesRecord {
   readonly note: string;
   /** The Event's name, once it is written. */
   name: string | Promise<string>;
+  /** The time of the latest occurrence, in epoch milliseconds. */
   last: number;
   repeated: boolean;
 }

@@ -35,6 +35,7 @@ const toAttachableVolume = (driver: string | undefined, handle: string): Attacha
 /** Builds the CSI handle of a GCE disk, which includes the volume's zone or region. */
 function gceHandle(volume: PersistentVolume, disk: string): string {
   const labels = volume.metadata.labels ?? {};
+  // A regional disk has several zones, joined by `__`. Its region is a zone's name without the last segment.
   const zones = (labels[ZONE] ?? labels[BETA_ZONE] ?? "").split("__");
   if (zones.length === 1) return `projects/UNSPECIFIED/zones/${zones[0] || "UNSPECIFIED"}/disks/${disk}`;
   return `projects/UNSPECIFIED/regions/${zones[0].replace(/-[^-]*$/, "")}/disks/${disk}`;

@@ -11,7 +11,7 @@ import { type KubeconfigSelection, selectContext } from "./select-context.js";
 
 /** How to reach an API server, and as which user. `client/remote/transport.ts` connects with it. */
 export interface ServerAccess {
-  /** `https://host:port`, with the path that all requests begin with, if there is one. */
+  /** The server's URL: `https://host:port`, with an optional path prefix for all requests. */
   readonly url: string;
   readonly ca?: string | Buffer;
   readonly insecure?: boolean;
@@ -109,7 +109,7 @@ async function loadUserCredentials(
   const { "client-certificate": certFile, "client-key": keyFile } = user;
   const certificateFiles = certFile && keyFile ? { cert: certFile, key: keyFile } : undefined;
   const plugin = user.exec && execPlugin(user.exec, cluster, ca);
-  // the command is needed only if there are no other credentials
+  // the exec plugin is used only if there are no other credentials
   return {
     token: token || undefined,
     tokenFile: tokenFile || undefined,

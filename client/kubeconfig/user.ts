@@ -4,6 +4,7 @@ import { findByName, itemFields, type KubeconfigItem } from "./entries.js";
 import { KubeconfigError } from "./error.js";
 import { contextName, type UserCertificate, userFields } from "./render.js";
 
+/** Whether the kubeconfig has a current context. */
 export const hasCurrent = (text: string): boolean => Boolean(openKubeconfig(text).config().current);
 
 /**

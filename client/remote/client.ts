@@ -27,7 +27,7 @@ export interface ObjectCache {
 export interface RemoteClientOptions extends RestClientOptions {
   /** The cache that `modify` reads. Without it, `modify` fetches the object from the server. */
   readonly informers?: ObjectCache;
-  /** The field manager and User-Agent until `as` names another; "mockube" by default. */
+  /** The initial field manager and User-Agent. Defaults to "mockube". */
   readonly fieldManager?: string;
 }
 

@@ -4,7 +4,7 @@ import type { InformerHandler } from "../client.js";
 import { IndexedInformer, type InformerChange } from "../indexed-informer.js";
 
 /**
- * Whether a resourceVersion is later than another. Source: apimachinery pkg/util/resourceversion
+ * Whether a resourceVersion is later than another. Both are decimal numbers, so the longer one is greater. Source: apimachinery pkg/util/resourceversion
  * CompareResourceVersion.
  */
 export const isNewerResourceVersion = (version = "", than = ""): boolean =>
@@ -37,9 +37,10 @@ export class RemoteInformer extends IndexedInformer {
 
   list(namespace = ""): readonly ApiObject[] {
     if (namespace) return this.#sorted(namespace);
+    // The appended slash sorts namespaces in the order of their `namespace/name` keys.
     this.#all ??= [...this.#objects.keys()]
       .sort((a, b) => compareKeys(`${a}/`, `${b}/`))
-      .flatMap((byName) => this.#sorted(byName));
+      .flatMap((eachNamespace) => this.#sorted(eachNamespace));
     return this.#all;
   }
 

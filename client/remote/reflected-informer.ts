@@ -74,6 +74,7 @@ export class ReflectedInformer {
     const reflector = this.#reflectors.get(this.primary || this.selection.namespace ? namespace : "");
     // if the watch has passed this version, the object may have been deleted since
     if (!reflector?.hasNotReached(resourceVersion)) return;
+    // Selectors are not evaluated here. With one, only objects that are already cached are updated.
     const isSelected =
       !(this.selection.fieldSelector || this.selection.labelSelector) ||
       this.informer.get(namespace, name) !== undefined;

@@ -32,7 +32,7 @@ interface ReceivedEvent {
 const BACKOFF_INITIAL_MS = 800;
 const BACKOFF_MAX_MS = 30_000;
 const BACKOFF_RESET_MS = 120_000;
-/** Source: defaultMinWatchTimeout. As much is added at random, so that not all watches end at once. */
+/** Each watch lasts a random 1 to 2 times this long, so that not all end at once. Source: defaultMinWatchTimeout. */
 const MIN_WATCH_TIMEOUT_SECONDS = 300;
 /** A watch that is silent for this long is assumed dead, because bookmarks arrive about once a minute. */
 const WATCH_IDLE_TIMEOUT_MS = 180_000;

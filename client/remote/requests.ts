@@ -72,6 +72,7 @@ export function createRequestSender(
         return undefined;
       });
       if (response && response.code < 300) return decodeResponse(response, request);
+      // Without a response, the connection was reset: retry after one second.
       const seconds = response ? retryAfterSeconds(response) : 1;
       if (response && (isLast || seconds === undefined)) throw errorFromResponse(response, request);
       await pause((seconds ?? 0) * 1000, request.signal);

@@ -68,25 +68,27 @@ export function createTransport(
   const contexts = cachingSecureContext(access);
   const getToken = cachingTokenSource(access);
   const getCertificate = cachingCertificateLoader(access);
+  // Returns the current credential from the exec plugin or the certificate files. It is called `issued` below.
   const credentials = (): Promise<ExecCredential | undefined> => access.plugin?.getCredential() ?? getCertificate();
 
+  // Opens a TCP or TLS socket to the server or to a proxy. With `tunnel`, TLS runs over that existing socket.
   const open = async (
-    { host: to, port: proxyPort, isSecure }: ProxyEndpoint,
+    { host: peerHost, port: peerPort, isSecure }: ProxyEndpoint,
     issued: ExecCredential | undefined,
     over?: Socket,
   ): Promise<Socket> => {
-    const name = access.servername ?? to;
+    const name = access.servername ?? peerHost;
     const socket = isSecure
       ? connectTls({
-          ...(over ? { socket: over } : { host: to, port: proxyPort }),
+          ...(over ? { socket: over } : { host: peerHost, port: peerPort }),
           secureContext: contexts(issued),
           rejectUnauthorized: !access.insecure,
           servername: isIP(name) ? "" : name,
           checkServerIdentity: (_, certificate) => checkServerIdentity(name, certificate),
           ALPNProtocols: ["http/1.1"],
         })
-      : connectTcp({ host: to, port: proxyPort });
-    const timeoutError = Object.assign(new Error(`${to}:${proxyPort} does not answer`), { code: "ETIMEDOUT" });
+      : connectTcp({ host: peerHost, port: peerPort });
+    const timeoutError = Object.assign(new Error(`${peerHost}:${peerPort} does not answer`), { code: "ETIMEDOUT" });
     const timer = setTimeout(() => socket.destroy(timeoutError), DIAL_TIMEOUT_MS);
     try {
       await once(socket, isSecure ? "secureConnect" : "connect");

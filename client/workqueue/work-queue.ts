@@ -55,7 +55,7 @@ export function createWorkQueue(
   /** The waiting keys that are exempt from `batchDelayMs`. */
   const urgent = new Set<string>();
   const delayed = new Map<string, { due: number; timer: Timer; repeats?: RecurringTimerKind }>();
-  /** Whether processing is scheduled for the end of this turn, for the next idle moment, or both. */
+  /** Whether processing is scheduled for the end of this turn (`soon`), and for when the cluster is idle (`quiet`). */
   const scheduled = { soon: false, quiet: false };
   let stopped = false;
 
@@ -85,6 +85,7 @@ export function createWorkQueue(
     if (options.canDelay?.(key) === false) urgent.add(key);
   };
 
+  // Queues a key. The key of a large workload is delayed first, so that one reconcile covers many changes.
   const enqueue = (key: string): void => {
     const size = options.sizeOf?.(key) ?? 0;
     if (size < LARGE_WORKLOAD_PODS) {
@@ -137,7 +138,11 @@ export function createWorkQueue(
       metrics.adds++;
       metrics.depth++;
       if (batchDelayMs === undefined) ctx.activity.begin();
-    } else if (isOld || !waiting.removeLowPriority(key)) return;
+    } else {
+      // The key is already queued. Continue only to promote it from low to normal priority.
+      const isPromoted = !isOld && waiting.removeLowPriority(key);
+      if (!isPromoted) return;
+    }
     // A key that is being reconciled is requeued when it finishes.
     if (running.has(key)) return;
     if (isOld) waiting.addLowPriority(key);
@@ -152,6 +157,7 @@ export function createWorkQueue(
       add(key);
       return;
     }
+    // Each key keeps only its earliest timer.
     const earlier = delayed.get(key);
     // a scheduled timer replaces a periodic one, because callers may wait for it
     const becomesScheduled = earlier?.repeats === "periodic" && periodic === "scheduled";

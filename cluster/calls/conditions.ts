@@ -179,7 +179,7 @@ const CHECKS_BY_KIND: Readonly<Record<string, Readonly<Partial<Record<string, Wa
   Node: { ready: checkCondition("Ready") },
 };
 
-/** States that every kind with conditions may have. */
+/** Checks for the states that apply to any kind with status conditions. */
 const GENERIC_CHECKS: Readonly<Record<string, WaitCheck>> = {
   ready: checkCondition("Ready"),
   available: checkCondition("Available"),

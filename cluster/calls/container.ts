@@ -62,7 +62,6 @@ export async function findContainer(
 ): Promise<PodTarget> {
   const pod = await resolvePod(context, reference, namespace);
   const { name = "", namespace: podNamespace = "", uid = "", annotations } = pod.metadata;
-  const found = pod;
-  const chosen = resolveContainer(found, container ?? annotations?.[DEFAULT_CONTAINER] ?? pod.spec.containers[0].name);
-  return { pod: found, target: { namespace: podNamespace, pod: name, uid, container: chosen } };
+  const chosen = resolveContainer(pod, container ?? annotations?.[DEFAULT_CONTAINER] ?? pod.spec.containers[0].name);
+  return { pod, target: { namespace: podNamespace, pod: name, uid, container: chosen } };
 }

@@ -1,4 +1,4 @@
-/** Finds the field that a misspelt field in a manifest probably stands for. Pure. */
+/** Suggests the intended name for a misspelt field in a manifest. */
 import type { Structural } from "../../api/kinds/apiextensions/structural.js";
 import { didYouMean } from "../../api/kinds/nearest.js";
 import { fieldsOf } from "../../api/kinds/schema/index.js";

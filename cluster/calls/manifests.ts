@@ -1,4 +1,4 @@
-/** Reads what `apply` is given: text, files, folders or objects. */
+/** Loads the input of `apply`: text, files, folders or objects. */
 import { fileURLToPath } from "node:url";
 import type { ApiObject } from "../../api/kinds/object.js";
 import { jsonText } from "../../api/machinery/exact.js";

@@ -15,6 +15,7 @@ export type PortForwardCall = (
   options?: NamespacedOptions,
 ) => Promise<number>;
 
+/** Accepts a port number, or a port name, which contains at least one letter. */
 function parsePort(given: number | string): number | string {
   if (typeof given === "string" && /^[a-z\d-]*[a-z][a-z\d-]*$/.test(given)) return given;
   const port = /^\d+$/.test(String(given)) ? Number(given) : 0;

@@ -79,6 +79,8 @@ const OBJECT_ARGUMENT: Readonly<Record<string, number>> = {
   createSubresource: 3,
 };
 
+const PATCH_BODY_ARGUMENT = 3;
+
 /** Creates `cluster.client`. Its methods can be destructured, as in `const { get } = client.resource(pods)`. */
 export function createPublicClient(client: Client, plane: Stoppable): ClusterClient {
   const resource = (ref: ResourceRef): object => {
@@ -87,7 +89,8 @@ export function createPublicClient(client: Client, plane: Stoppable): ClusterCli
       async (...args: unknown[]) => {
         const index = OBJECT_ARGUMENT[name];
         if (index !== undefined) args[index] = { metadata: {}, ...(toPlainJson(args[index]) as object) };
-        else if (name === "patch" && !ArrayBuffer.isView(args[3])) args[3] = toPlainJson(args[3]);
+        else if (name === "patch" && !ArrayBuffer.isView(args[PATCH_BODY_ARGUMENT]))
+          args[PATCH_BODY_ARGUMENT] = toPlainJson(args[PATCH_BODY_ARGUMENT]);
         return await guardCall(plane, () => method(...args));
       },
     ]);

@@ -8,7 +8,7 @@ import { createLogsCall } from "./logs.js";
 import type { ObjectTarget } from "./targets.js";
 import type { Explanation, Reason } from "./why.js";
 
-/** Names the namespaces that have an object of this name, or similar objects in the same namespace. */
+/** Names another namespace that has an object of this name, or else lists the kind's objects in this namespace. */
 function notFoundHint({ informers }: CallContext, target: ObjectTarget): string {
   const { kind, namespace, name } = target;
   const candidates = informers.informer(kind).list();

@@ -21,12 +21,12 @@ import { METRICS_SERVER_OBJECTS } from "./metrics-server.js";
 const SYSTEM_NAMESPACES = ["default", "kube-system", "kube-public", "kube-node-lease"];
 const ref = (group: string, resource: string) => ({ group, version: "v1", resource });
 
-/** What a new cluster contains. */
+/** The settings that determine a new cluster's initial objects. */
 interface BootstrapOptions {
   readonly environment: Environment;
   /** The number of identical nodes, or the node pools. */
   readonly nodes: number | readonly NodePool[];
-  /** Whether the cluster has metrics about the resources that pods use. */
+  /** Whether to register the resource metrics API. */
   readonly metrics: boolean;
   /** If set, the cluster gets kubeadm's add-ons for this release, and the binding for its administrator. */
   readonly kubeadm?: Release;
@@ -110,7 +110,7 @@ export async function bootstrap(client: Client, options: BootstrapOptions): Prom
   await Promise.all(SYSTEM_NAMESPACES.map(namespace));
   await Promise.all([
     createIfMissing("", "services", "default", kubernetesService(options)),
-    // at every start, because the kubeconfig is useless without it
+    // ensured at every start, because the administrator's kubeconfig depends on this binding
     options.kubeadm && createIfMissing("rbac.authorization.k8s.io", "clusterrolebindings", "", ADMIN_BINDING),
     reconcileApiEndpoints(client, options),
     publishClientCas(client, options.clientCa, options.ownCa, options.now),

@@ -45,7 +45,7 @@ import type { Drivers } from "../../controllers/volume/driver/driver.js";
 import { createVolumeController, driversOf, type Environment } from "../../controllers/volume/index.js";
 import type { ServiceRanges } from "../../server/pipeline/resources/services.js";
 
-/** What the components need from the cluster. */
+/** The dependencies that the cluster provides to its controllers. */
 export interface ControllerDeps {
   readonly kinds: KindCatalogue;
   readonly caCert: string;

@@ -55,7 +55,10 @@ function* preloadObjects({ store, server }: ControlPlane, resources: readonly st
     for (const entry of store.list(storagePrefix(kind)).entries) yield decodeEntry(entry, kind);
 }
 
-/** `ready` resolves when the cluster has reported readiness. */
+/**
+ * Creates the deferred start of a large cluster. It begins once `ready` resolves, when the cluster has reported
+ * readiness.
+ */
 export function createDeferredStart(store: Store, ready: Promise<void>, shutdown: ShutdownStack): DeferredStart {
   const initialSync = new DeferredInitialSync(store);
   const acceptingWork = createDeferred();
@@ -83,6 +86,7 @@ export function createDeferredStart(store: Store, ready: Promise<void>, shutdown
     await runInTimeSlices(preloadObjects(plane, REQUIRED_RESOURCES));
     if (isStopped) return;
     const components = [...componentStartSteps(plane)];
+    // Controllers that read every kind (`readsAll`) start last, after the others have handled new work.
     await startEach(components.filter(({ readsAll }) => !readsAll));
     acceptingWork.fulfill();
     if (isStopped) return;

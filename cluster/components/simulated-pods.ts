@@ -102,15 +102,19 @@ export interface SimulatedPods {
 /** The source address of queries from pods, which does not affect the answers. */
 const PEER = { address: "127.0.0.1", port: 0 };
 
+/** A DNS response code is the low four bits of the header's fourth byte. */
+const RCODE_OFFSET = 3;
+const RCODE_MASK = 0x0f;
+
 /**
  * Changes a DNS answer to what a pod would get on a real cluster. If the Corefile forwards nothing, mockube's DNS
  * refuses names outside the cluster. A real cluster forwards such queries, and an unknown name gives NXDOMAIN.
  */
 export function toForwardedAnswer(response: Uint8Array): Uint8Array {
-  if ((response[3] & 15) !== RCODE.REFUSED) return response;
+  if ((response[RCODE_OFFSET] & RCODE_MASK) !== RCODE.REFUSED) return response;
   // Modify a copy, because the DNS server caches the response bytes.
   const changed = Uint8Array.from(response);
-  changed[3] = (changed[3] & ~15) | RCODE.NXDOMAIN;
+  changed[RCODE_OFFSET] = (changed[RCODE_OFFSET] & ~RCODE_MASK) | RCODE.NXDOMAIN;
   return changed;
 }
 

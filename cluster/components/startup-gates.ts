@@ -31,7 +31,7 @@ interface StartupGates {
 
 const sleep = (ms: number): Promise<void> => new Promise((resolve) => systemClock.setTimeout(resolve, ms));
 
-/** `isKnown` returns whether the kubelet has synced a pod. */
+/** Creates the gates. `hasSyncedPod` returns whether the kubelet has synced the pod with a UID. */
 export function createStartupGates(
   { ensureStarted, deferredStart }: DeferredComponents,
   activity: ActivityTracker,

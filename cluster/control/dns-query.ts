@@ -28,6 +28,10 @@ export interface DnsQueryResult {
   readonly objects: readonly string[];
 }
 
+const RECURSION_DESIRED = 0x0100;
+/** The bytes of a query besides its name's text: the header (12), the name's framing (2), and the type and class (4). */
+const QUERY_OVERHEAD_BYTES = 18;
+
 function endpointLine({ addresses, hostname, conditions, targetRef }: Endpoint): string {
   const target = targetRef?.name ? `, ${targetRef.kind} ${targetRef.name}` : "";
   return `${(addresses ?? []).join(" ")}${hostname ? ` ${hostname}` : ""} ${conditions?.ready === false ? "not ready" : "ready"}${target}`;
@@ -85,6 +89,7 @@ export async function dnsQuery(
   const type = typeNumber(query.get("type") ?? "A");
   if (name === "") throw badRequest("parameter name is required");
   if (type === undefined) throw badRequest(`unknown record type ${query.get("type")}`);
+  // Reject a label that is too long or empty, and a name that is too long.
   if (splitLabels(name).some(({ length }) => length > 63) || /\.\.|^\../.test(name) || name.length > 254)
     throw badRequest(`${name} is not a valid DNS name`);
   const [namespace, pod] = (query.get("from") || "default").split("/");
@@ -139,11 +144,11 @@ async function lookUp(dns: DnsResponder, name: string, type: number): Promise<Dn
     question,
     name: joinLabels(labels).toLowerCase(),
     id: 0,
-    flags: 0x0100,
+    flags: RECURSION_DESIRED,
     edns: undefined,
     transport: "tcp",
     peer: { address: "127.0.0.1", port: 0 },
-    size: name.length + 18,
+    size: name.length + QUERY_OVERHEAD_BYTES,
     depth: 0,
   });
 }

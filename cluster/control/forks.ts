@@ -33,6 +33,7 @@ function parseViaParameter(query: URLSearchParams): string | undefined {
 
 export function forkRoutes(plane: ControlPlane): ControlRoutes {
   const { forkLease, forks } = plane;
+  // A cluster shares this counter with all its nested forks, so that MAX_FORKS limits their total.
   const family = forkLease?.family ?? { size: 0 };
   let lastId = 0;
   plane.shutdown.add(() => Promise.all([...forks.values()].map(({ end: stopFork }) => stopFork())));

@@ -37,6 +37,7 @@ async function runWithFaults<R>(faults: RequestFaults, target: FaultTarget, run:
   const chosen = faults.choose(target);
   if (!chosen) return run();
   const { fault } = chosen.effect;
+  // A `committed` fault lets the request take effect before the delay or error.
   const done = fault.committed ? { answer: await run() } : undefined;
   const { delay } = fault;
   if (delay !== undefined) await new Promise((resolve) => setTimeout(resolve, parseDelay(delay)).unref());

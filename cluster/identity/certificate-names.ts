@@ -24,11 +24,13 @@ const CONTAINER_HOST_NAMES = ["host.docker.internal", "host.containers.internal"
 export function normalizeHost(text: string): string {
   // the fast path for almost all clusters
   if (isIPv4(text)) return text;
-  // a link-local address: the zone is only for the socket
+  // Remove brackets, and split off the zone of a link-local address (`fe80::1%eth0`).
   const [address, zone] = text.replace(/^\[(.*)\]$/, "$1").split("%");
   if (isIP(address) === 6) return new URL(`http://[${address}]`).hostname.slice(1, -1) + (zone ? `%${zone}` : "");
+  // URL parsing lowercases a host name, and converts Unicode to Punycode.
   const name =
     URL.canParse(`http://${text}`) && !/[^\p{L}\p{M}\p{N}.*_-]/u.test(text) ? new URL(`http://${text}`).hostname : "";
+  // Accept dot-separated labels, with an optional leading `*.`.
   if (/^(\*\.)?[a-z0-9_]([a-z0-9_-]*[a-z0-9_])?(\.[a-z0-9_]([a-z0-9_-]*[a-z0-9_])?)*$/.test(name)) return name;
   throw new Error(`"${text}" is neither an IP address nor a host name`);
 }

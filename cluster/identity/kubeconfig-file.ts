@@ -54,6 +54,7 @@ function pointsToServer(server: string, file: string, { context }: ContextChange
   if (file.includes(path.delimiter)) return false;
   try {
     const text = readFileSync(file, "utf8");
+    // The URL must occur without a digit after it, so that port 6443 does not match 64430.
     const [, ...suffixes] = text.split(server);
     return CURRENT_CONTEXT.exec(text)?.[1] === context && suffixes.some((rest) => !/^\d/.test(rest));
   } catch {

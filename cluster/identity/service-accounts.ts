@@ -72,7 +72,8 @@ export async function tokenSettings(options: ServiceAccountOptions, clusterKey: 
   const verificationKeys = (await Promise.all(files.map((name) => readKeyFile(name, "public", publicKeys)))).flat();
   let cachedKey = providedKey;
   const signing = () => (cachedKey ??= signingKey(clusterKey));
-  // provided verification keys suffice only with a provided signing key. Otherwise the signing key is added below
+  // If the user gave both kinds of key, only their verification keys are used. Otherwise the signing key is added on
+  // first use.
   let all: readonly PublicKey[] | undefined = providedKey && verificationKeys.length > 0 ? verificationKeys : undefined;
   const keys: TokenSettings["keys"] = { signing, public: () => (all ??= [signing(), ...verificationKeys]) };
   return { issuers, audiences: options.apiAudiences?.length ? options.apiAudiences : issuers, keys, jwksUri };

@@ -1,4 +1,8 @@
-/** Decides whether a real container may have a file or program that the simulated container lacks. */
+/**
+ * Decides whether a real container may have a file or program that the simulated container lacks. A "skipped" program
+ * is one that mockube cannot simulate, and did not run. A mount of kind `files` is projected from API objects, such as
+ * a ConfigMap.
+ */
 import { posix } from "node:path";
 import type { ContainerConfig, Mount } from "../container.js";
 import type { ProcessFiles } from "../files/files.js";
@@ -6,9 +10,9 @@ import type { FileAccess } from "../files/observer.js";
 import type { Image } from "../images/image.js";
 import { INCOMPLETE_MARKER, mayExist, PACKAGE_FOLDER, PATH } from "../kernel/find.js";
 
-/** Images ship nothing directly in these folders. */
+/** Matches temporary folders and their direct children, where images ship no files. */
 const RUNTIME_FILE = /^\/(?:tmp|run|var\/run|var\/tmp)(?:\/[^/]+)?$/;
-/** Where packages put their files. */
+/** Matches paths in the folders that packages install into. */
 const PACKAGE_FILE = /^\/(?:s?bin|etc|lib|opt|usr)\//;
 /** Matches library and certificate files. A real image has many that the simulated image lacks. */
 const LIBRARY_FILE = /^\/(?:etc\/(?:ssl|pki)|usr\/(?:local\/)?(?:lib|share))\/(?!nginx\/html)/;
@@ -27,7 +31,7 @@ export const isInternetHost = (name: string): boolean =>
   /\.(?:com|org|net|io|co|sh|edu|gov)\.?$/.test(name) && !/(?:^|\.)example\.\w+\.?$/.test(name);
 
 export class ContainerKnowledge {
-  /** The user's program has replaced the image, so any file that it has not written is certainly missing. */
+  /** Set when the user's program has replaced the image. A file that it has not written is then certainly missing. */
   hasOwnProgram = false;
   /**
    * Set after apt or apk has installed packages. mockube knows only each package's main programs, so any other program
@@ -80,6 +84,7 @@ export class ContainerKnowledge {
     return this.isForeign({ mount: this.findMount(absolutePath) });
   }
 
+  /** Whether a file that was not found may exist in the real container. */
   mayHaveFile(files: ProcessFiles, access: FileAccess): boolean {
     const { path, isInImage } = access;
     if (this.hasOwnProgram || this.changedPaths.has(path)) return false;
@@ -121,6 +126,7 @@ export class ContainerKnowledge {
     return this.hasSkippedInstaller || (this.hasInstalledPackages && !files.kind(`${PACKAGE_FOLDER}/${name}`));
   }
 
+  /** Whether the path is a library, certificate or entrypoint file, which incomplete simulated images leave out. */
   private isOmittedFromImage(path: string): boolean {
     const { isComplete, entrypoint } = this.image;
     return !isComplete && (LIBRARY_FILE.test(path) || (entrypoint !== undefined && ENTRYPOINT_FILE.test(path)));

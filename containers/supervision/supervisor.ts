@@ -48,14 +48,16 @@ export class Supervisor {
   /** Running totals, which a shell compares before and after a condition or loop iteration. */
   readonly counts = { gaps: 0, skippedPrograms: 0, certainFailures: 0 };
   isActive = true;
-  /** A script has evaluated a condition after a gap. */
+  /** Whether a script has evaluated a condition after a gap. */
   hasBranched = false;
   hasBackgroundJobs = false;
   private readonly gapKinds = new Set<Gap["kind"]>();
   private latentGap: Gap | undefined;
   /** A script has captured the output of a program that could not find a file, so any later argument may be wrong. */
   private hasUnknownData = false;
-  /** Why the latest command failed, if it would also have failed on a real node. */
+  /**
+   * Set if the latest command would also have failed on a real node. "exit" is a deliberate failure, such as `exit 1`.
+   */
   private certainFailureCause: "error" | "exit" | undefined;
 
   constructor(readonly options: SupervisorOptions) {}
@@ -69,6 +71,7 @@ export class Supervisor {
     return this.hasGap("program") || this.hasUnknownData;
   }
 
+  /** Whether a failure at this point may be due to a gap. */
   get isFailureUncertain(): boolean {
     return (this.gapKinds.size > 0 || this.hasGap("program")) && this.certainFailureCause === undefined;
   }

@@ -1,6 +1,7 @@
 /**
- * Records what a supervised process has accessed. Programs probe for many optional files, so a missing file is usually
- * reported to the supervisor only if the process then fails.
+ * Records what a supervised process has accessed, to tell whether its failure is certain (it would also occur on a real
+ * node) or due to a gap (something that mockube lacks; see supervisor.ts). Programs probe for many optional files, so a
+ * missing file is usually reported to the supervisor only if the process then fails.
  */
 import type { Duplex } from "node:stream";
 import { type FileAccess, type FileObserver, unobserved } from "../files/observer.js";
@@ -63,9 +64,14 @@ export class ProcessTrace implements FileObserver {
   }
 
   onFileMissing(access: FileAccess): void {
-    if (this.missingFiles.push(access) > MAX_MISSES) this.missingFiles.shift();
+    this.missingFiles.push(access);
+    if (this.missingFiles.length > MAX_MISSES) this.missingFiles.shift();
   }
 
+  /**
+   * Records writes, and reads of files that may differ on a real node: those in a volume that a skipped program could
+   * have written ("foreign"), and generic files that stand in for an unknown image ("substitute").
+   */
   onFileOpened(access: FileAccess, isWrite: boolean): void {
     const { knowledge } = this;
     const { path } = access;
@@ -149,6 +155,10 @@ export class ProcessTrace implements FileObserver {
     this.hasCertainError = false;
   }
 
+  /**
+   * Reports a failure as certain, or blames it on a gap. The candidates are, in order: a missing file that the real
+   * container may have, an uncertain input, and a missing account or variable.
+   */
   private classifyFailure(): void {
     const { supervisor, knowledge, process, uncertainInput } = this;
     const { files } = process;

@@ -11,14 +11,14 @@ export function describeDroppedFields({ recordedRequests }: Pick<CallContext, "r
     if ((responseStatus?.code ?? 0) >= 400 || verb === "get") continue;
     const { apiGroup, apiVersion, resource, namespace, name, subresource } = objectRef;
     const { [PRUNED_FIELDS]: pruned, [IGNORED_STATUS]: ignored } = annotations;
-    // a gap in a schema is reported once, however many objects it affects
+    // the key omits the object's name, so each pruned field is reported once per resource
     if (pruned)
       entries.set(
         `pruned ${resource}.${apiGroup} ${pruned}`,
         `${describeRequest(event)}: the API server pruned ${pruned}, which the CRD's schema for ${apiVersion} does not declare`,
       );
     const statusKey = `status ${resource}.${apiGroup} ${namespace}/${name}`;
-    // some clients send the same object to both endpoints
+    // a later write to /status clears the finding, because some clients write to both endpoints
     if (subresource === "status") entries.delete(statusKey);
     if (ignored)
       entries.set(

@@ -24,6 +24,7 @@ export function createValueCodec(stored: () => readonly Kind[]): ValueCodec {
     if (cache?.list !== list)
       cache = { list, byPrefix: new Map(list.map((kind) => [storagePrefix(kind), storedKind(kind)])) };
     const parts = key.split("/");
+    // A kind's prefix has one or two segments after `/registry/`.
     for (const length of [3, 4]) {
       const kind = cache.byPrefix.get(`${parts.slice(0, length).join("/")}/`);
       if (kind) return kind;

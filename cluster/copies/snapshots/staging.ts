@@ -8,8 +8,8 @@
  * 3. The objects are committed together with the key `/mockube/restores/ID`. This is the commit point.
  * 4. `.restore-ID` is removed, and then the key.
  *
- * So the files in a staging folder without its key belong back in their place, and those in a staging folder with its
- * key are garbage. Everything that needs space or permissions happens before the commit.
+ * After a crash, a staging folder is rolled back if its key is missing, and is simply deleted if the key
+ * exists. Everything that needs space or permissions happens before the commit.
  *
  * A rename cannot cross mounts, so a folder such as `volumes` on another mount gets a `.restore-ID` of its own.
  */
@@ -65,6 +65,7 @@ const inPlace =
   (part) =>
     path.join(folder, part);
 
+/** Locates the old or new files of a restore. A pod data folder on another mount has its own staging folder. */
 const stagingLocation =
   (folder: string, id: string, side: "old" | "new"): Location =>
   (part) => {

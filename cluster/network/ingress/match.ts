@@ -21,7 +21,10 @@ const PATTERN_SUFFIXES: readonly (readonly [end: string, groups: (rest: string) 
   ["(.*)", (rest) => [rest]],
 ];
 
-/** Returns the capture groups, or undefined if the path does not match. Matching is case-insensitive, as in nginx. */
+/**
+ * Returns the capture groups, or undefined if the path does not match. Matching is case-insensitive, as in nginx.
+ * Groups are captured only for a literal prefix followed by one of PATTERN_SUFFIXES; other patterns return none.
+ */
 function matchPattern(pattern: string, path: string): readonly string[] | undefined {
   const suffix = PATTERN_SUFFIXES.find(([end]) => pattern.endsWith(end));
   const start = suffix ? pattern.slice(0, -suffix[0].length) : pattern;

@@ -149,6 +149,7 @@ export function createGateway({ sites, endpoints, connect, securePort }: Gateway
     const responseHeaders = parseRawHeaders(
       "response" in upstreamResponse ? upstreamResponse.response.rawHeaders : upstreamResponse.rawHeaders,
     );
+    // This shape means that the backend has switched protocols (101).
     if ("response" in upstreamResponse) {
       if (!upgrade) return void upstreamResponse.connection.destroy();
       return completeUpgrade(response, upgrade, upstreamResponse.connection, upstreamResponse.head, responseHeaders);

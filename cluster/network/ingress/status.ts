@@ -11,7 +11,7 @@ const ref = (resource: string): ResourceRef => ({ group: "networking.k8s.io", ve
 const INGRESSES = ref("ingresses");
 const CLASSES = ref("ingressclasses");
 
-/** The class of ingress-nginx, because requests are answered as ingress-nginx does. */
+/** The controller name of ingress-nginx, whose behavior mockube imitates. */
 const CONTROLLER = "k8s.io/ingress-nginx";
 const NAME = "nginx";
 const OLD_ANNOTATION = "kubernetes.io/ingress.class";

@@ -32,6 +32,7 @@ export interface IngressHost {
   readonly fallback?: Pick<IngressPath, "maxBodyBytes"> & { readonly backend: ServiceBackend };
   /** `namespace/name` of the Secret with the certificate. */
   readonly secret?: string;
+  /** Whether HTTP requests are redirected to HTTPS. */
   readonly isRedirected: boolean;
 }
 

@@ -18,6 +18,8 @@ export const fromBinaryString = (text: string): string => toBytes(text).toString
 /** The longest line, and the longest value in sed, awk and jq. */
 export const MAX_VALUE_LENGTH = 64 * 1024 * 1024;
 
+const NEWLINE = 10;
+
 export interface Lines {
   /** The lines without newlines. */
   readonly lines: readonly string[];
@@ -53,7 +55,7 @@ export async function* lineBatches(process: Process, input: ProgramInput, end = 
 
 export function countLines(bytes: Uint8Array): number {
   let lines = 0;
-  for (let at = bytes.indexOf(10); at >= 0; at = bytes.indexOf(10, at + 1)) lines++;
+  for (let at = bytes.indexOf(NEWLINE); at >= 0; at = bytes.indexOf(NEWLINE, at + 1)) lines++;
   return lines;
 }
 

@@ -9,11 +9,11 @@ function showNonPrinting(line: string, withTabs: boolean): string {
   for (let i = 0; i < line.length; i++) {
     const code = line.charCodeAt(i);
     const low = code & 127;
-    if (code === 9 && !withTabs) text += "\t";
-    else
-      text +=
-        (code > 127 ? "M-" : "") +
-        (low < 32 || low === 127 ? `^${String.fromCharCode(low ^ 64)}` : String.fromCharCode(low));
+    const metaPrefix = code > 127 ? "M-" : "";
+    const isControl = low < 32 || low === 127;
+    // Flipping bit 6 gives the caret notation: 1 is ^A, and 127 is ^?.
+    const visible = isControl ? `^${String.fromCharCode(low ^ 64)}` : String.fromCharCode(low);
+    text += line[i] === "\t" && !withTabs ? "\t" : metaPrefix + visible;
   }
   return text;
 }
@@ -36,9 +36,10 @@ async function printFormatted(
         isEmpty = line === "";
         const prefix = has("b") ? line !== "" : has("n");
         const text = isVisible ? showNonPrinting(line, tabs) : tabs ? line.replaceAll("\t", "^I") : line;
-        await output.add(
-          `${prefix ? `${String(++number).padStart(6)}\t` : ""}${text}${endsWithNewline ? `${showsLineEnds ? "$" : ""}\n` : ""}`,
-        );
+        if (prefix) number++;
+        const numberColumn = prefix ? `${String(number).padStart(6)}\t` : "";
+        const lineEnd = endsWithNewline ? `${showsLineEnds ? "$" : ""}\n` : "";
+        await output.add(numberColumn + text + lineEnd);
       }
       await output.flush();
     }

@@ -18,6 +18,7 @@ export const cksum: Program = (process) =>
       for (const byte of bytes) sum = next(sum, byte);
       size += bytes.length;
     }
+    // The checksum also covers the size, least significant byte first.
     for (let left = size; left > 0; left = Math.floor(left / 256)) sum = next(sum, left & 255);
     await process.stdout.write(`${~sum >>> 0} ${size}${path === "-" ? "" : ` ${path}`}\n`);
   });

@@ -4,6 +4,8 @@ import { readOptions, UsageError } from "../options.js";
 import { openInput, takeBytes } from "../streams.js";
 import { parseCount } from "./numbers.js";
 
+const NEWLINE = 10;
+
 export const cmp: Program = withErrorExitCode(2, async (process) => {
   const options = readOptions(process.args, "l,verbose s,quiet,silent n,bytes:");
   const [leftPath, rightPath = "-", ...skips] = options.rest;
@@ -14,6 +16,7 @@ export const cmp: Program = withErrorExitCode(2, async (process) => {
   for (const [i, path] of [leftPath, rightPath].entries()) {
     const input = await tryOrReport(process, path, () => openInput(process, path));
     if (!input) return 2;
+    // Discard the bytes that this file's skip operand asks for.
     for await (const _ of takeBytes(input, parseCount(skips[i] ?? "0")));
     inputs.push(input);
   }
@@ -41,7 +44,7 @@ export const cmp: Program = withErrorExitCode(2, async (process) => {
         const [a, b] = [first[i], second[i]].map((byte) => byte.toString(8).padStart(3));
         await process.stdout.write(`${index} ${a} ${b}\n`);
       }
-      if (first[i] === 10) line++;
+      if (first[i] === NEWLINE) line++;
     }
     left -= length;
     inputs[0].unread(first.subarray(length));

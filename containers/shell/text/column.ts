@@ -3,6 +3,8 @@ import { readOptions } from "../options.js";
 import { allLines, eachFile, fromBinaryString, toBinaryString, toBytes } from "./bytes.js";
 import { parseCount } from "./numbers.js";
 
+const TAB_WIDTH = 8;
+
 const widthOf = (text: string): number => [...fromBinaryString(text)].length;
 const padded = (text: string, width: number): string => text + " ".repeat(Math.max(0, width - widthOf(text)));
 
@@ -26,13 +28,13 @@ function formatTable(lines: readonly string[], separators: string | undefined, o
 
 /** Arranges lines in as many columns as fit, filling each from top to bottom. */
 function fillColumns(lines: readonly string[], width: number): string[] {
-  const columnWidth = (Math.floor(Math.max(0, ...lines.map(widthOf)) / 8) + 1) * 8;
+  const columnWidth = (Math.floor(Math.max(0, ...lines.map(widthOf)) / TAB_WIDTH) + 1) * TAB_WIDTH;
   const height = Math.ceil(lines.length / Math.max(1, Math.floor(width / columnWidth)));
   return Array.from({ length: height }, (_, i) => {
     const row = lines.filter((_, at) => at % height === i);
     return row
       .map((cell, at) =>
-        at === row.length - 1 ? cell : cell + "\t".repeat(Math.ceil((columnWidth - widthOf(cell)) / 8)),
+        at === row.length - 1 ? cell : cell + "\t".repeat(Math.ceil((columnWidth - widthOf(cell)) / TAB_WIDTH)),
       )
       .join("");
   });

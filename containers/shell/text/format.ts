@@ -1,5 +1,6 @@
 /** Numbers in the format of C's printf. */
 
+/** Matches `%[flags][width][.precision][length]type`. The length is ignored. */
 const SPEC = /%([-+ #0]*)(\d*)(?:\.(\d*))?[hlLqjzt]*([diouxXeEfFgGaA])/;
 
 /** Larger widths and precisions are reduced to this. */
@@ -9,7 +10,7 @@ export const MAX_WIDTH = 1_000_000;
 const BASES: Readonly<Record<string, number>> = { d: 10, i: 10, u: 10, o: 8, x: 16 };
 const PREFIXES: Readonly<Record<string, string>> = { o: "0", x: "0x" };
 
-/** `%g`: the shorter of `%e` and `%f`, without zeros at the end. */
+/** `%g`: uses `%e` if the exponent is below -4 or at least the precision, and otherwise `%f`. Drops trailing zeros. */
 function formatGeneral(value: number, precision: number, keepsZeros: boolean): string {
   const digits = precision || 1;
   const exponent = value === 0 ? 0 : Number(value.toExponential(digits - 1).split("e")[1]);
@@ -77,7 +78,10 @@ export function formatNumber(format: string, value: number | bigint): string {
       text = formatFloat(Math.abs(number), type, Math.min(100, decimals ?? 6), isAlternateForm);
       if (!Number.isFinite(number)) padFlags = flags.replaceAll("0", "");
     }
-    const sign = isNegative ? "-" : !isSigned ? "" : flags.includes("+") ? "+" : flags.includes(" ") ? " " : "";
+    let sign = "";
+    if (isNegative) sign = "-";
+    else if (isSigned && flags.includes("+")) sign = "+";
+    else if (isSigned && flags.includes(" ")) sign = " ";
     return padded(kind === type ? text : text.toUpperCase(), Math.min(MAX_WIDTH, Number(width || 0)), padFlags, sign);
   });
 }

@@ -46,6 +46,7 @@ export const join: Program = async (process) => {
   const print = async (left: JoinRow | undefined, right: JoinRow | undefined): Promise<void> => {
     const key = (left ?? right)?.key ?? "";
     const otherFields = [left, right].flatMap((row, i) => row?.fields.filter((_, at) => at !== fields[i]) ?? []);
+    // Each `-o` entry is `0` for the key, or `FILE.FIELD` with both counted from 1.
     const chosen = list?.map((name) =>
       name === "0" ? key : ([left, right][Number(name[0]) - 1]?.fields[Number(name.slice(2)) - 1] ?? empty),
     );

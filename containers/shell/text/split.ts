@@ -4,11 +4,14 @@ import { openOutputFile } from "../streams.js";
 import { requireInput } from "./bytes.js";
 import { parseCount } from "./numbers.js";
 
+const NEWLINE = 10;
+const LETTER_A = "a".charCodeAt(0);
+
 /** Returns an output file's suffix: `aa`, `ab`, … `zz`. */
 function suffix(index: number, length: number): string {
   let text = "";
   for (let left = index, i = 0; i < length; i++, left = Math.floor(left / 26))
-    text = String.fromCharCode(97 + (left % 26)) + text;
+    text = String.fromCharCode(LETTER_A + (left % 26)) + text;
   return text;
 }
 
@@ -37,7 +40,7 @@ export const split: Program = async (process) => {
         left -= to - from;
       } else
         while (left > 0 && to < bytes.length) {
-          const end = bytes.indexOf(10, to);
+          const end = bytes.indexOf(NEWLINE, to);
           if (end >= 0) left--;
           to = end < 0 ? bytes.length : end + 1;
         }

@@ -23,7 +23,8 @@ export const strings: Program = (process) => {
     for (let bytes = await input.read(); bytes; bytes = await input.read()) {
       for (const byte of bytes) {
         index++;
-        if ((byte >= 32 && byte < 127) || byte === 9) {
+        const isPrintableOrTab = (byte >= 32 && byte < 127) || byte === 9;
+        if (isPrintableOrTab) {
           if (text === "" && !isShown) start = index - 1;
           text += String.fromCharCode(byte);
           if (text.length < min && !isShown) continue;

@@ -64,12 +64,13 @@ async function printLast(input: ProgramInput, process: Process, { amount, inByte
   const rest = Buffer.concat(chunks.map((chunk) => chunk.bytes));
   if (inBytes) return process.stdout.write(rest.subarray(Math.max(0, rest.length - amount)));
   let index = rest.length;
-  // the newline at the end of the last line starts no new line
+  // Step back one line at a time. `index - 2` skips the newline that ends the line itself.
   for (let left = amount; left > 0 && index > 0; left--)
     index = index < 2 ? 0 : rest.lastIndexOf(NEWLINE, index - 2) + 1;
   if (index < rest.length) await process.stdout.write(rest.subarray(index));
 }
 
+/** Opens a regular file. Returns undefined for stdin, pipes, and paths in /proc or /dev other than /dev/shm. */
 function openRegularFile(process: Process, path: string): Handle | undefined {
   const isPlain =
     path !== "-" &&

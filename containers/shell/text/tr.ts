@@ -21,6 +21,7 @@ function expand(word: string): number[] {
     return ESCAPES[text[index - 1]] ?? text.charCodeAt(index - 1);
   };
   while (index < text.length) {
+    // Matches `[:class:]`, `[=c=]` or `[c*count]`. Without a count, c is repeated enough to cover all 256 bytes.
     const [bracket, name, equivalent, repeated, repeatCount] =
       /^\[(?::(\w+):|=(.)=|(.)\*(\d*))\]/s.exec(text.slice(index)) ?? [];
     if (bracket) {

@@ -6,9 +6,15 @@ import { openInput } from "../streams.js";
 import { isGnu } from "../users.js";
 import { countLines } from "./bytes.js";
 
-/** The counts that `wc` can print, in output order. */
+/** The counts by option letter, in output order: lines, words, characters, bytes and the longest line's width. */
 const COLUMNS = ["l", "w", "m", "c", "L"] as const;
 type WordCounts = Record<(typeof COLUMNS)[number], number>;
+
+const TAB = 9;
+const NEWLINE = 10;
+const FORM_FEED = 12;
+const CARRIAGE_RETURN = 13;
+const SPACE = 32;
 
 const none = (): WordCounts => ({ l: 0, w: 0, m: 0, c: 0, L: 0 });
 
@@ -24,14 +30,16 @@ async function measure(input: ProgramInput, needsMore: boolean): Promise<WordCou
     }
     for (const byte of bytes) {
       // UTF-8 continuation bytes start with the bits 10
-      if ((byte & 0xc0) !== 0x80) counts.m++;
-      const isSpace = byte === 32 || (byte >= 9 && byte <= 13);
-      if (!isSpace && byte > 32 && !isInWord) counts.w++;
-      isInWord = !isSpace && (isInWord || byte > 32);
-      if (byte === 10) counts.l++;
-      if (byte === 10 || byte === 13 || byte === 12) width = 0;
-      else if (byte === 9) width += 8 - (width % 8);
-      else if ((byte & 0xc0) !== 0x80 && byte >= 32) width++;
+      const startsCharacter = (byte & 0xc0) !== 0x80;
+      if (startsCharacter) counts.m++;
+      const isSpace = byte === SPACE || (byte >= TAB && byte <= CARRIAGE_RETURN);
+      // Other bytes below SPACE neither start nor end a word.
+      if (!isSpace && byte > SPACE && !isInWord) counts.w++;
+      isInWord = !isSpace && (isInWord || byte > SPACE);
+      if (byte === NEWLINE) counts.l++;
+      if (byte === NEWLINE || byte === CARRIAGE_RETURN || byte === FORM_FEED) width = 0;
+      else if (byte === TAB) width += 8 - (width % 8);
+      else if (startsCharacter && byte >= SPACE) width++;
       if (width > counts.L) counts.L = width;
     }
   }

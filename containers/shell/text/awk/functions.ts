@@ -20,7 +20,7 @@ const mathBuiltin = (calculate: (...numbers: number[]) => number, count = 1): Aw
 const bitwiseBuiltin = (calculate: (a: bigint, b: bigint) => bigint): AwkBuiltin =>
   mathBuiltin((a, b) => Number(BigInt.asUintN(64, calculate(BigInt(Math.trunc(a)), BigInt(Math.trunc(b))))), 2);
 
-/** Returns the next pseudo-random number in [0, 1). The sequence depends only on the seed. */
+/** Returns the next pseudo-random number in [0, 1), using Mulberry32. The sequence depends only on the seed. */
 function random(machine: AwkMachine): number {
   machine.random = (machine.random + 0x6d2b79f5) | 0;
   let mixed = Math.imul(machine.random ^ (machine.random >>> 15), 1 | machine.random);

@@ -76,6 +76,7 @@ class Operands implements MainInput {
       this.hasRead = true;
       if (await this.openFile(Buffer.from(word, "latin1").toString())) return true;
     }
+    // Without any file operand, read stdin once.
     if (this.hasRead) return false;
     this.hasRead = true;
     return this.openFile("-");
@@ -93,6 +94,7 @@ class Operands implements MainInput {
   }
 }
 
+/** Applies an operand of the form `name=value`. Returns false for any other operand. */
 function assign(machine: AwkMachine, word: string): boolean {
   const [, name, value] = ASSIGNMENT.exec(word) ?? [];
   if (name === undefined) return false;
@@ -115,7 +117,8 @@ async function execute(machine: AwkMachine, entries: AwkEntryPoints, input: Oper
   // `exit` jumps to END; within END, it ends the program
   if (entries.end !== undefined) await machine.run(entries.end);
   await machine.streams.closeAll();
-  return machine.exitCode || (input.hasFailed ? (isGnu(machine.process.files) ? 2 : 1) : 0);
+  if (machine.exitCode || !input.hasFailed) return machine.exitCode;
+  return isGnu(machine.process.files) ? 2 : 1;
 }
 
 export const awk: Program = withErrorExitCode([1, 2], async (process) => {

@@ -46,12 +46,14 @@ export class AwkMachine {
   readonly globals = new Map<string, AwkVariable>();
   readonly record: RecordFields;
   locals: AwkVariable[] = [];
+  /** The index of the next instruction, or -1 once the program has stopped. */
   programCounter = 0;
   /** Why the program stopped before its end. */
   stopReason: AwkJump | undefined;
   exitCode = 0;
   main: MainInput | undefined;
   seed = 0;
+  /** The state of the generator behind `rand()`. */
   random = 0;
   private readonly convfmt: AwkVariable;
   private readonly subsep: AwkVariable;
@@ -122,7 +124,7 @@ export class AwkMachine {
     return [...new Set(locals.map(({ value }) => value))].reduce((sum: number, value) => sum + estimateSize(value), 0);
   }
 
-  /** Runs from a step until the program ends or stops. Returns a promise only when it must wait. */
+  /** Runs from an instruction index until the program ends or stops. Returns a promise only when it must wait. */
   run(from: number): Promise<void> | undefined {
     this.programCounter = from;
     this.stack.length = 0;
@@ -203,6 +205,7 @@ export class AwkMachine {
     return line === undefined ? 0 : new InputText(line);
   }
 
+  /** Increments a record counter. */
   count(name: "NR" | "FNR"): void {
     const globalVariable = this.globalVariable(name);
     globalVariable.value = toNumber(globalVariable.value as AwkValue) + 1;

@@ -107,6 +107,7 @@ export class AwkParser extends ExpressionParser {
 
   private loop(): AwkStatement {
     this.expect("(");
+    // `for (key in array)`
     if (this.token.kind === "name" && this.isFollowedBy(/\s*in\s+[A-Za-z_]\w*\s*\)/y)) {
       const name = this.expectName();
       this.expect("in");

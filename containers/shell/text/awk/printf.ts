@@ -1,6 +1,7 @@
 import { formatNumber, MAX_WIDTH, padded } from "../format.js";
 import { type AwkValue, toNumber } from "./values.js";
 
+/** Matches `%[flags][width][.precision][length]type`. The length is ignored. */
 const SPEC = /%([-+ #0]*)(\d+|\*)?(?:\.(\d+|\*)?)?[hlLqjzt]*([\s\S])/g;
 
 /** `printf` and `sprintf`. Missing values count as empty. */

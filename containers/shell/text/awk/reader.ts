@@ -18,7 +18,10 @@ export class RecordReader {
     this.memory = new Allocation(process);
   }
 
-  /** The next record, if it has been read already. */
+  /**
+   * Returns the next record if it is fully buffered. A one-character separator is literal, a longer one is a regex, and
+   * an empty one means blank lines.
+   */
   takeBuffered(separator: string): string | undefined {
     const { text, position } = this;
     if (separator.length === 1) {

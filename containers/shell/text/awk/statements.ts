@@ -17,7 +17,10 @@ export interface AwkEntryPoints {
   readonly end?: number;
 }
 
-/** Compiles a program into steps. */
+/**
+ * Compiles statements into instructions for AwkMachine. A label is a jump target: it is created as `{ at: 0 }`, and
+ * `bindLabel` fills in its address later. `frameSize` uses the same mutable box for a function's number of locals.
+ */
 export class Compiler extends ExpressionCompiler {
   private readonly loops: AwkLoop[] = [];
   private hiddenVariableCount = 0;
@@ -56,6 +59,7 @@ export class Compiler extends ExpressionCompiler {
     };
   }
 
+  /** Compiles `pattern { … }`, or the range form `from, to { … }`. */
   private rule({ patterns: [from, to], body }: AwkRule): void {
     const inRangeLabel = { at: 0 };
     const skipLabel = { at: 0 };
@@ -151,33 +155,27 @@ export class Compiler extends ExpressionCompiler {
     }
   }
 
-  private loop({
-    init: first,
-    condition,
-    step,
-    body,
-    isDoWhile: isAfter,
-  }: Extract<AwkStatement, { kind: "loop" }>): void {
+  private loop({ init, condition, step, body, isDoWhile }: Extract<AwkStatement, { kind: "loop" }>): void {
     const top = { at: 0 };
     const continueLabel = { at: 0 };
     const result = { at: 0 };
-    if (first) this.compileStatement(first);
+    if (init) this.compileStatement(init);
     this.bindLabel(top);
-    if (condition && !isAfter) {
+    if (condition && !isDoWhile) {
       this.compileExpression(condition);
       this.jumpIf(false, result);
     }
     this.compileLoopBody({ continueLabel, out: result }, body);
     this.bindLabel(continueLabel);
     if (step) this.compileStatement(step);
-    if (condition && isAfter) {
+    if (condition && isDoWhile) {
       this.compileExpression(condition);
       this.jumpIf(true, top);
     } else this.jump(top);
     this.bindLabel(result);
   }
 
-  /** Iterates over the keys that exist at the start. */
+  /** Compiles `for (key in array)`. The keys are copied in reverse when the loop starts, and popped one by one. */
   private compileForIn({ name, array, body }: Extract<AwkStatement, { kind: "each" }>): void {
     const continueLabel = { at: 0 };
     const result = { at: 0 };

@@ -7,6 +7,7 @@ import { BufferedOutput, fromBinaryString } from "../bytes.js";
 import { RecordReader } from "./reader.js";
 
 interface OpenStream<T> {
+  /** The reader or writer through which awk uses the stream. */
   readonly end: T;
   close(): Promise<number>;
 }

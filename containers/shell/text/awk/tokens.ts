@@ -56,6 +56,7 @@ export class AwkLexer extends TextScanner {
   }
 
   next(): AwkToken {
+    // Skip blanks, line continuations and comments.
     this.match(/(?:[ \t\r]|\\\r?\n|#[^\n]*)*/y);
     const { source, position: offset, line } = this;
     const token = (kind: TokenKind, text: string): AwkToken => ({ kind, text, offset, line });
@@ -75,7 +76,7 @@ export class AwkLexer extends TextScanner {
     return token("mark", mark === "**" ? "^" : mark === "**=" ? "^=" : mark);
   }
 
-  /** Reads a regular expression, up to the next slash. */
+  /** Reads a regular expression, up to the next slash that is neither escaped nor inside `[…]`. */
   readRegex(slash: AwkToken): string {
     this.position = slash.offset + 1;
     const text = this.match(/(?:[^\\\n[/]|\\[^\n]|\[\^?\]?(?:\[:\w+:\]|\\[^\n]|[^\]\\\n])*\])*/y);

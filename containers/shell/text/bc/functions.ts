@@ -23,7 +23,7 @@ function sumSeries(
   return total;
 }
 
-/** Sums the odd terms of a power series, each divided by its exponent. */
+/** Computes x + x·s/3 + x·s²/5 + …, where s is `square`. This is atan(x) for s = -x², and atanh(x) for s = x². */
 const oddSum = (x: bigint, square: bigint, unit: bigint): bigint =>
   sumSeries(
     x,
@@ -40,6 +40,7 @@ const exponential: Series = (x, unit) => {
   return result;
 };
 
+/** Shrinks x to at most 0.2 in magnitude with atan(x) = 2·atan(x / (1 + √(1 + x²))), then sums the series. */
 const arctangent: Series = (x, unit) => {
   let doubles = 0n;
   let reduced = x;
@@ -48,6 +49,7 @@ const arctangent: Series = (x, unit) => {
   return oddSum(reduced, (-reduced * reduced) / unit, unit) << doubles;
 };
 
+/** Brings x into [0.5, 2] with ln(x) = 2·ln(√x), then uses ln(x) = 2·atanh((x - 1) / (x + 1)). */
 const logarithm: Series = (x, unit) => {
   let doubles = 1n;
   let reduced = x;
@@ -60,6 +62,7 @@ const logarithm: Series = (x, unit) => {
 const sineOrCosine =
   (isSine: boolean): Series =>
   (x, unit) => {
+    // Reduce modulo 2π, which is 8·atan(1).
     const reduced = x % (8n * arctangent(unit, unit));
     const square = (-reduced * reduced) / unit;
     return sumSeries(
@@ -80,6 +83,7 @@ const withGuardDigits =
 
 export const LIBRARY: Readonly<Record<string, (value: Decimal, scale: number) => Decimal>> = {
   e: withGuardDigits(exponential),
+  // For an argument that is not positive, the result is 1 - 10^scale.
   l: (value, scale) =>
     value.digits > 0n
       ? withGuardDigits(logarithm)(value, scale)

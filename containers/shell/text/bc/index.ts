@@ -18,6 +18,7 @@ import {
 import { type BcExpression, BcParser, type BcStatement } from "./parse.js";
 
 type BcVariable = Extract<BcExpression, { kind: "name" }>;
+/** How a statement ended: with a jump, with a function's return value, or normally (undefined). */
 type BcJump = "break" | "continue" | "quit" | { readonly value: Decimal } | undefined;
 
 const ZERO = fromInteger(0);

@@ -50,6 +50,7 @@ export function calculate(operator: string, left: Decimal, right: Decimal, scale
     scale,
   };
   if (operator === "/") return quotient;
+  // The remaining operator is `%`: left - quotient * right.
   const resultScale = Math.max(scale + right.scale, left.scale);
   return rescale(
     calculate("-", left, { digits: quotient.digits * right.digits, scale: quotient.scale + right.scale }, scale),
@@ -65,6 +66,7 @@ function power(base: Decimal, exponent: Decimal, scale: number): Decimal {
   return rescale(result, Math.min(result.scale, Math.max(scale, base.scale)));
 }
 
+/** Returns the square root, rounded down, by Newton's method. */
 export function integerRoot(square: bigint): bigint {
   if (square < 2n) return square;
   let guess = 1n << BigInt(Math.ceil(square.toString(2).length / 2));
@@ -88,6 +90,7 @@ export function formatDecimal(value: Decimal, base: number): string {
   if (base !== 10 && value.scale > 0) {
     fraction = ".";
     let rest = fractionPart;
+    // Emit digits in the new base until they are at least as precise as the decimal places.
     for (let reached = 1n; reached < powerOfTen(value.scale); reached *= BigInt(base)) {
       rest *= BigInt(base);
       fraction += (rest / powerOfTen(value.scale)).toString(base).toUpperCase();
@@ -102,7 +105,7 @@ export function formatDecimal(value: Decimal, base: number): string {
 export function parseDecimal(text: string, base: number): Decimal {
   const [integerPart, fractionPart = ""] = text.split(".");
   let digits = 0n;
-  // clamp a digit that is too large for the base
+  // Clamp a digit that is too large for the base, unless it is the number's only digit.
   for (const char of integerPart + fractionPart)
     digits =
       digits * BigInt(base) +

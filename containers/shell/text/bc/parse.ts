@@ -21,6 +21,7 @@ export type BcExpression =
   | { readonly kind: "unary"; readonly operator: string; readonly operand: BcExpression }
   | { readonly kind: "call"; readonly name: string; readonly args: readonly BcExpression[] };
 
+/** A statement. `show` is a bare expression, whose value is printed unless it is an assignment. */
 export type BcStatement =
   | { readonly kind: "show"; readonly operand: BcExpression }
   | { readonly kind: "print"; readonly items: readonly (string | BcExpression)[] }
@@ -48,6 +49,10 @@ export type BcStatement =
   | { readonly kind: "return"; readonly value?: BcExpression }
   | { readonly kind: "break" | "continue" | "quit" };
 
+/**
+ * Skips blanks, line continuations and comments, then captures a string, a number, a name, an operator, any other
+ * character, or "" at the end.
+ */
 const TOKEN =
   /(?:[ \t\r]|\\\n|#[^\n]*|\/\*[\s\S]*?\*\/)*("[^"]*"|[0-9A-F]*\.?[0-9A-F]+|[0-9A-F]+\.?|[a-z][a-z0-9_]*|[-+*/%^]=|\+\+|--|==|<=|>=|!=|&&|\|\||[\s\S]|$)/y;
 /** Operators, from the lowest precedence to the highest. */

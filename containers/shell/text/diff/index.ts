@@ -69,12 +69,12 @@ class Diff {
         else if (isFolder && !has("r")) {
           await this.out.add(`Common subdirectories: ${leftChild} and ${rightChild}\n`);
           continue;
-        } else if (
-          isFolder
+        } else {
+          const isChildSame = isFolder
             ? await this.compareFolders(leftChild, rightChild, `${inside}${name}/`)
-            : await this.files(leftChild, rightChild, true)
-        )
-          continue;
+            : await this.files(leftChild, rightChild, true);
+          if (isChildSame) continue;
+        }
       } else if (has("N") && !isFolder)
         await this.files(
           first.includes(name) ? leftChild : "/dev/null",
@@ -92,6 +92,7 @@ class Diff {
     return isSame;
   }
 
+  /** Compares two files and prints their differences. Returns whether they are the same. */
   private async files(leftPath: string, rightPath: string, isBelow = false): Promise<boolean> {
     const { has, value, values } = this.options;
     this.memory.free();

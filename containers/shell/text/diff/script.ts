@@ -21,6 +21,7 @@ export async function computeChanges(
   newLines: readonly string[],
   yieldToEventLoop: () => Promise<void> | undefined,
 ): Promise<LineChange[]> {
+  // Skip the common prefix and suffix.
   let start = 0;
   while (start < oldLines.length && start < newLines.length && oldLines[start] === newLines[start])
     if (++start % BATCH_SIZE === 0) await yieldToEventLoop();
@@ -36,13 +37,16 @@ export async function computeChanges(
   const traces: Int32Array[] = [];
   let furthest = new Int32Array(3);
   for (let edits = 0; edits <= Math.min(oldLength + newLength, MAX_EDITS); edits++) {
-    // the furthest point on each diagonal after this many edits
+    // The furthest x on each diagonal after this many edits, at index `diagonal + edits + 1`.
     const next = new Int32Array(2 * edits + 3);
     traces.push(furthest);
     for (let diagonal = -edits; diagonal <= edits; diagonal += 2) {
+      // The previous round's x on the two neighbouring diagonals. An insertion keeps x, and a deletion advances it.
       const left = furthest[diagonal + edits - 1] ?? 0;
       const right = furthest[diagonal + edits + 1] ?? 0;
-      let x = edits === 0 ? 0 : diagonal === -edits || (diagonal !== edits && left < right) ? right : left + 1;
+      const isInsert = diagonal === -edits || (diagonal !== edits && left < right);
+      let x = isInsert ? right : left + 1;
+      // Follow the diagonal while the lines are equal.
       while (x < oldLength && x - diagonal < newLength && oldLines[start + x] === newLines[start + x - diagonal]) x++;
       next[diagonal + edits + 1] = x;
       if (x >= oldLength && x - diagonal >= newLength) return backtrack(traces, oldLength, newLength, start, edits);

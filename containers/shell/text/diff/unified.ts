@@ -7,7 +7,7 @@ export const formatDiffLine = (mark: string, { lines, endsWithNewline }: Lines, 
 const formatRange = (from: number, count: number): string =>
   count === 1 ? `${from + 1}` : `${count === 0 ? from : from + 1},${count}`;
 
-/** Formats the changes as hunks with context lines. */
+/** Formats the changes as hunks with context lines. A change's `from` and `to` are its old and new line ranges. */
 export function* formatUnifiedDiff(
   oldLines: Lines,
   newLines: Lines,
@@ -22,7 +22,9 @@ export function* formatUnifiedDiff(
     const after = Math.min(context, oldLines.lines.length - changes[last].from[1]);
     const from = changes[first].from[0] - before;
     const to = changes[first].to[0] - before;
-    yield `@@ -${formatRange(from, changes[last].from[1] + after - from)} +${formatRange(to, changes[last].to[1] + after - to)} @@\n`;
+    const oldCount = changes[last].from[1] + after - from;
+    const newCount = changes[last].to[1] + after - to;
+    yield `@@ -${formatRange(from, oldCount)} +${formatRange(to, newCount)} @@\n`;
     let index = from;
     for (const change of changes.slice(first, last + 1)) {
       for (; index < change.from[0]; index++) yield formatDiffLine(" ", oldLines, index);

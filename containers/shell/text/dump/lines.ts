@@ -30,6 +30,7 @@ export async function dump(
   let last: Buffer | undefined;
   let isFolded = false;
   const printLine = (bytes: Buffer): Promise<void> | undefined => {
+    // A run of repeated lines is folded into a single `*`.
     const isSame = !isVerbose && last !== undefined && bytes.length === width && last.equals(bytes);
     const wait = isSame ? (isFolded ? undefined : output.add("*\n")) : output.add(line(bytes, offset) + after);
     isFolded = isSame;

@@ -94,7 +94,7 @@ export class EditBuffer {
   }
 
   /**
-   * Replaces a part of the text, and returns the place after the new text. The cursor stays where it is. Throws
+   * Replaces a part of the text, and returns the position after the new text. The cursor stays where it is. Throws
    * TextTooLong.
    */
   replace(from: TextPosition, to: TextPosition, added: string): TextPosition {
@@ -133,6 +133,7 @@ export class EditBuffer {
     if (!step) return false;
     for (const { from, removed, added } of step.changes.toReversed()) this.applyChange(from, added, removed);
     const [first] = step.changes;
+    // Restore the old cursor only if it was on a line that the step's first change touched.
     const isCursorInChange =
       !isBefore(step.cursor, { ...first.from, column: 0 }) &&
       !isBefore(positionAfter(first.from, first.removed), { ...step.cursor, column: 0 });

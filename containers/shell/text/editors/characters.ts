@@ -3,6 +3,7 @@ import { charWidth, renderChar } from "../../terminal/width.js";
 
 const isContinuation = (line: string, index: number): boolean => {
   const code = line.charCodeAt(index);
+  // Combining marks start at U+0300.
   if (code < 0x300) return false;
   const isSecond =
     code >= 0xdc00 && code < 0xe000 && line.charCodeAt(index - 1) >= 0xd800 && line.charCodeAt(index - 1) < 0xdc00;
@@ -72,24 +73,24 @@ export function renderRow(
   const nearbyText = line.slice(start.index, start.index + (from - start.column + width) * 8);
   if (from === start.column && !isMarked && isPrintableAscii(nearbyText)) return nearbyText.slice(0, width);
   let row = "";
-  let index = start.column;
-  let column = start.index;
+  let { column, index } = start;
   let isHighlighted = false;
   for (const char of nearbyText) {
-    const size = char === "\t" ? tab - (index % tab) : charWidth(char);
-    if (index >= from + width && size > 0) break;
-    const isInside = index >= from && index + size <= from + width;
-    const text = isInside
-      ? renderChar(char, index, tab)
-      : " ".repeat(Math.max(0, Math.min(index + size, from + width) - Math.max(index, from)));
-    const shouldHighlight = text !== "" && isMarked?.(column) === true;
+    const size = char === "\t" ? tab - (column % tab) : charWidth(char);
+    if (column >= from + width && size > 0) break;
+    const isInside = column >= from && column + size <= from + width;
+    const visibleColumns = Math.max(0, Math.min(column + size, from + width) - Math.max(column, from));
+    const text = isInside ? renderChar(char, column, tab) : " ".repeat(visibleColumns);
+    const shouldHighlight = text !== "" && isMarked?.(index) === true;
+    // These escape sequences turn reverse video on and off.
     if (shouldHighlight !== isHighlighted) row += shouldHighlight ? "\x1b[7m" : "\x1b[27m";
     isHighlighted = shouldHighlight;
     row += text;
-    index += size;
-    column += char.length;
+    column += size;
+    index += char.length;
   }
-  if (isMarked?.(column) && index >= from && index < from + width) {
+  // A highlighted newline is shown as a space.
+  if (isMarked?.(index) && column >= from && column < from + width) {
     row += isHighlighted ? " " : "\x1b[7m ";
     isHighlighted = true;
   }

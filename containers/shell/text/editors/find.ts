@@ -37,6 +37,7 @@ export const regexSearch =
     const found: (readonly [number, number])[] = [];
     let scannedTo = 0;
     let column = 0;
+    // Converts a byte offset to a column. Offsets must be passed in increasing order.
     const columnOf = (index: number): number => {
       column += text === line ? index - scannedTo : fromRegexText(text.slice(scannedTo, index)).length;
       scannedTo = index;
@@ -58,6 +59,7 @@ export function findFrom(
   position: TextPosition,
   isBackward = false,
 ): FoundText | undefined {
+  // The starting line is searched twice: first, and again after wrapping. Only its matches are filtered by column.
   for (let i = 0; i <= lines.length; i++) {
     const line = (position.line + (isBackward ? -i : i) + 2 * lines.length) % lines.length;
     const isFirst = i === 0;

@@ -17,6 +17,7 @@ interface RowStart {
 const FIRST: readonly RowStart[] = [{ column: 0, index: 0 }];
 
 function computeRowStarts(text: string, width: number, tab: number): readonly RowStart[] {
+  // The line fits even if every character is two columns wide.
   if (text.length * 2 <= width && !text.includes("\t")) return FIRST;
   if (isPrintableAscii(text))
     return Array.from({ length: Math.max(1, Math.ceil(text.length / width)) }, (_, i) => ({

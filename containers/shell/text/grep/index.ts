@@ -68,7 +68,7 @@ class Grep {
     return this.isFound && this.search.has("q");
   }
 
-  /** Searches a file, or a folder with everything below it. */
+  /** Searches a file, or a folder recursively. The path "" is the working directory, whose files get no `./` prefix. */
   async path(path: string, depth = 0): Promise<void> {
     const { has, includesFile, entersFolder } = this.search;
     const { files } = this.process;
@@ -87,6 +87,7 @@ class Grep {
           const childPath = path === "" ? name : `${path.replace(/\/+$/, "")}/${name}`;
           const { kind } = files.lstat(childPath);
           const isFolder = (kind === "link" ? files.kind(childPath) : kind) === "directory";
+          // Without -R, GNU follows no symlinks, and busybox only those to files.
           if (kind === "link" && !has("R") && (isFolder || isGnu(files))) continue;
           if (isFolder ? entersFolder(name) : includesFile(name) && files.kind(childPath) === "file")
             await this.path(childPath, depth + 1);
@@ -105,6 +106,7 @@ class Grep {
     }
   }
 
+  /** Prints a file's selected lines with their context, or only its match count (`-c`) or name (`-l`, `-L`). */
   private async searchFile(input: ProgramInput, path: string): Promise<void> {
     const { patterns, has, before, after, max, colours } = this.search;
     const name = colours.name(toBinaryString(path));
@@ -137,6 +139,7 @@ class Grep {
                 await this.out.add(prefix(number, ":") + colours.match(part) + end);
             continue;
           }
+          // | | Separate groups of lines that are not adjacent.
           if ((before > 0 || after > 0) && this.hasPrinted && number - beforeContext.length > lastPrintedLine + 1)
             await this.out.add(`${colours.mark("--")}\n`);
           for (let i = beforeContext.length; i > 0; i--)

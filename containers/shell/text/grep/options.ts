@@ -11,6 +11,7 @@ export interface GrepSearch {
   readonly paths: readonly string[];
   /** Whether an option is given. */
   has(letter: string): boolean;
+  /** The numbers of context lines before and after a match. */
   readonly before: number;
   readonly after: number;
   /** The number of matching lines after which to stop reading a file (`-m`). */
@@ -34,6 +35,8 @@ function glob(pattern: string): (name: string) => boolean {
  * Translates the subset of PCRE that POSIX can express. Otherwise throws the UsageError of a grep built without `-P`.
  */
 function translatePcre(source: string): string {
+  // Reject `(?…)` groups other than `(?:…)`, escapes such as `\K` and `\b`, backreferences, and lazy or possessive
+  // quantifiers.
   if (/\(\?(?!:)|\\[KbBGQAZz1-9]|[*+?}][?+]/.test(source))
     throw new UsageError("support for the -P option is not compiled into this --disable-perl-regexp binary");
   const classes: Readonly<Record<string, string>> = { d: "0-9", w: "[:alnum:]_", s: "[:space:]" };

@@ -1,4 +1,7 @@
-/** Analyses a regular expression to decide which engine can run it. */
+/**
+ * Estimates a regular expression's backtracking cost, to decide which engine can run it. In the syntax tree, `all` is a
+ * concatenation, `either` an alternation, and `place` an anchor.
+ */
 import type { RegexNode } from "./parse.js";
 import { type ByteSet, intersects } from "./sets.js";
 
@@ -19,7 +22,7 @@ function fixedByteSets(node: RegexNode): readonly ByteSet[] | undefined {
   return parts.includes(undefined) ? undefined : parts.flatMap((part) => part ?? []);
 }
 
-/** Whether the two expressions can never match at the same position. */
+/** Whether the two expressions can never match at the same position. Only their fixed-length prefixes are compared. */
 function areDisjoint(left: RegexNode, right: RegexNode): boolean {
   const first = left.kind === "all" ? left.nodes : [left];
   const second = right.kind === "all" ? right.nodes : [right];
@@ -52,6 +55,7 @@ function countMatchAttempts(node: RegexNode, length: number): number {
   if (node.kind === "all") return node.nodes.reduce((product, child) => product * countMatchAttempts(child, length), 1);
   if (node.kind !== "repeat") return 1;
   const max = Math.min(node.max, length);
+  // The number of possible repeat counts, times the attempts of the body at the highest count.
   return (max - Math.min(node.min, max) + 1) * countMatchAttempts(node.node, length) ** max;
 }
 
@@ -66,8 +70,9 @@ const countChainedRepeats = (node: RegexNode): number => {
   return node.kind === "repeat" && node.max === Number.POSITIVE_INFINITY ? 1 : 0;
 };
 
-/** The longest text that stays within the given number of backtracking attempts. */
+/** Estimates the longest text that needs at most `max` backtracking attempts. */
 export function getTextLimit(node: RegexNode, isAnchored: boolean, max: number): number {
+  // k chained repetitions can split n bytes in about n^k / k! ways, not n^k. An unanchored start acts as one more.
   const share = factorial(countChainedRepeats(node) + (isAnchored ? 0 : 1));
   const isFast = (length: number): boolean =>
     (countMatchAttempts(node, length) * (isAnchored ? 1 : length)) / share <= max;

@@ -19,6 +19,7 @@ const escaped = (code: number): string => {
   return /\w/.test(char) ? char : `\\x${code.toString(16).padStart(2, "0")}`;
 };
 
+/** Formats a set as a character class with ranges, or as a single character if it has one member. */
 function formatByteSet(set: ByteSet): string {
   let text = "";
   let count = 0;

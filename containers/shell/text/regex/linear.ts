@@ -5,7 +5,7 @@ type RegexInstruction =
   | { readonly kind: "set"; readonly set: ByteSet }
   | { readonly kind: "place"; readonly place: RegexAnchor }
   | { readonly kind: "save"; readonly slot: number }
-  /** Continues at both steps, with preference for the first. */
+  /** Continues at both instruction indexes, preferring the first. With equal targets, it is a plain jump. */
   | { readonly kind: "fork"; first: number; second: number }
   | { readonly kind: "found" };
 
@@ -15,6 +15,7 @@ interface CaptureMark {
   readonly position: number;
   readonly before: CaptureMark | undefined;
 }
+/** One candidate match. `step` is the index of its next instruction, and `start` is where it began in the text. */
 interface RegexThread {
   readonly step: number;
   readonly start: number;
@@ -42,6 +43,8 @@ export class PikeVm {
     let best: { readonly start: number; readonly end: number; readonly captures: CaptureMark | undefined } | undefined;
     let threads: RegexThread[] = [];
     let work = 0;
+    // All threads advance together, one byte at a time. At each position, only the first thread to reach an instruction
+    // survives, which keeps the time linear.
     for (let position = from; position <= text.length; position++) {
       if (!best) threads.push({ step: 0, start: position, captures: undefined });
       if (threads.length === 0) break;
@@ -68,6 +71,7 @@ export class PikeVm {
     }
     if (!best) return undefined;
     const result = new Array<number>(2 * this.groups + 2).fill(-1);
+    // Marks are linked newest first, so a repeated group reports its last repetition.
     for (let capture = best.captures; capture; capture = capture.before)
       if (result[capture.slot] < 0) result[capture.slot] = capture.position;
     [result[0], result[1]] = [best.start, best.end];
@@ -91,6 +95,7 @@ export class PikeVm {
   }
 
   private compileAlternatives(nodes: readonly RegexNode[]): void {
+    // Each alternative but the last starts with a fork to the next one, and ends with a jump past them all.
     const ends = nodes.slice(1).map((_, i) => {
       const fork = this.fork();
       this.compile(nodes[i]);

@@ -27,6 +27,10 @@ export type RegexAnchor =
   | "line start"
   | "line end";
 
+/**
+ * A syntax tree node. `set` matches one byte, `place` is an anchor, `back` a backreference, `all` a concatenation and
+ * `either` an alternation.
+ */
 export type RegexNode =
   | { readonly kind: "set"; readonly set: ByteSet }
   | { readonly kind: "place"; readonly place: RegexAnchor }
@@ -132,6 +136,7 @@ export class RegexParser {
     }
   }
 
+  /** Parses `{n}`, `{n,}`, `{,m}` or `{n,m}` into the minimum and maximum counts. */
   private parseBounds(): [number, number] | undefined {
     const pattern = this.syntax.extended ? /\{(\d*)(,?)(\d*)\}/y : /\\\{(\d*)(,?)(\d*)\\\}/y;
     pattern.lastIndex = this.position;
@@ -230,6 +235,7 @@ export class RegexParser {
   private parseBracketChar(): number {
     const { source } = this;
     if (this.position >= source.length) throw new RegexError("Unmatched [, [^, [:, [., or [=");
+    // `[.x.]` and `[=x=]` both stand for the character x.
     const [collatingElement, , char] = /^\[([.=])(.)\1\]/s.exec(source.slice(this.position, this.position + 5)) ?? [];
     if (collatingElement) {
       this.position += collatingElement.length;

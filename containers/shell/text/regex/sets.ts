@@ -38,12 +38,12 @@ export const CLASSES: Readonly<Record<string, (code: number) => boolean>> = {
   xdigit: (code) => digit(code) || inRange("a", "f")(code) || inRange("A", "F")(code),
 };
 
-/** Whether this is a word character, as for `\w`. */
+/** Whether this is a letter, a digit or an underscore (95), as for `\w`. */
 export const isWord = (code: number): boolean => alnum(code) || code === 95;
 export const WORD = createByteSet(isWord);
 export const SPACE = createByteSet(space);
 export const ANY = createByteSet(() => true);
 
-/** Makes a set case-insensitive. */
+/** Makes a set case-insensitive. XOR with 32 switches the case of an ASCII letter. */
 export const foldCase = (set: ByteSet): ByteSet =>
   createByteSet((code) => set[code] === 1 || (alpha(code) && set[code ^ 32] === 1));

@@ -88,6 +88,7 @@ export const sed: Program = withErrorExitCode(1, async (process) => {
     escapes: "sed",
   }).parse();
   const end = options.has("z") ? "\0" : "\n";
+  // A first line of `#n` has the same effect as -n.
   const isSilent = options.has("n") || /^#n(\n|$)/.test(script);
   const files = new SedFiles(process, commands);
   const run = (source: LineSource, output: SedOutput): Promise<number | undefined> =>
@@ -112,5 +113,7 @@ export const sed: Program = withErrorExitCode(1, async (process) => {
     }
   }
   await files.close();
-  return code || (hasFailed ? (isGnu(process.files) ? 2 : 1) : 0);
+  if (code) return code;
+  if (!hasFailed) return 0;
+  return isGnu(process.files) ? 2 : 1;
 });

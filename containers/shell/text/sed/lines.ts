@@ -8,12 +8,12 @@ import { type Lines, lineBatches } from "../bytes.js";
  * Reads the lines of several files in order. It looks ahead only when a command needs that, because reading may block.
  */
 export class LineSource {
-  /** The file of the last line. */
+  /** The file that the current line came from. */
   path = "-";
   number = 0;
   /** A file could not be read. */
   hasFailed = false;
-  /** The last line has no newline. */
+  /** Whether the current line has no trailing newline. */
   lacksNewline = false;
   private lines: readonly string[] = [];
   private position = 0;
@@ -49,6 +49,7 @@ export class LineSource {
     return this.position === this.lines.length && !(await this.fill());
   }
 
+  /** Reads the next batch of lines, opening the next file if needed. Returns false at the end of all input. */
   private async fill(): Promise<boolean> {
     for (;;)
       try {

@@ -5,7 +5,9 @@ import { TextScanner } from "../scanner.js";
 import { decodeSedEscapes, parseReplacementParts } from "./replace.js";
 import type { Action, Jump, SedAddress, SedCommand } from "./script.js";
 
-/** Parses a script into a list of commands; blocks and jumps contain the index of the next command. */
+/**
+ * Parses a sed script into a flat list of commands. A `{` stores the index of its `}`, and a branch that of its label.
+ */
 export class ScriptParser extends TextScanner {
   private readonly commands: SedCommand[] = [];
   private readonly labels = new Map<string, number>();
@@ -43,6 +45,7 @@ export class ScriptParser extends TextScanner {
         } else if (action.name === "b" || action.name === "t" || action.name === "T")
           jumps.push({ label: this.match(/[ \t]*[^\s;}]*/y).trim(), action });
         this.commands.push({ from, to, isInverse, action, index: this.commands.length });
+        // Braces need no terminator, and a, i, c, r and w consume the rest of the line.
         if (!/[{}aicrw]/.test(name)) this.expectCommandEnd();
       }
     }
@@ -74,6 +77,7 @@ export class ScriptParser extends TextScanner {
     const line = this.number();
     if (line !== undefined)
       return this.match(/~/y) ? { kind: "step", first: line, step: this.number() ?? 0 } : { kind: "line", line };
+    // A regex address is `/regex/`, or `\cregexc` with any delimiter c.
     if (!this.match(/\/|\\(?=[^\n])/y)) return undefined;
     const delimiter = this.source[this.position - 1] === "/" ? "/" : this.source[this.position++];
     const source = this.readUntil(delimiter, true);

@@ -31,6 +31,7 @@ export function parseReplacementParts(text: string): ReplacementPart[] {
   return parts;
 }
 
+/** Builds the replacement for a match. `\U` and `\L` change the case until `\E`; `\u` and `\l` change one character. */
 function expandReplacement(parts: readonly ReplacementPart[], { groups }: RegexMatch): string {
   let result = "";
   let lasting: CaseChange | undefined;
@@ -78,6 +79,7 @@ export function replace(
       if (isWanted) changes++;
     }
     index = last = match.end;
+    // After an empty match, copy one character, so that the search advances.
     if (isEmpty) result += text.slice(index, ++index);
     if (changes > 0 && !isGlobal) break;
   }

@@ -49,6 +49,7 @@ export class Sed {
     private readonly result: SedOutput,
   ) {
     this.memory = new VariableMemory(process, () => textSize(this.pattern) + textSize(this.hold));
+    // The range `0,/regex/` is active from the start, so it can end on the first line.
     for (const { from, index, to } of script.commands)
       if (from?.kind === "line" && from.line === 0 && to?.kind === "regex") this.ranges.set(index, undefined);
   }
@@ -82,7 +83,10 @@ export class Sed {
     return code;
   }
 
-  /** Runs the script for one line. */
+  /**
+   * Runs the script on the pattern space. Returns "over" at the script's end, "deleted" if automatic printing is
+   * skipped, "again" to restart without reading a line (`D`), or the exit code of `q` or `Q`.
+   */
   private async cycle(): Promise<"over" | "deleted" | "again" | { readonly code: number; readonly prints: boolean }> {
     const { source } = this;
     const { commands } = this.script;
@@ -91,7 +95,9 @@ export class Sed {
       this.countGrowth();
       const command = commands[index];
       const { action } = command;
-      if (command.from ? (await this.appliesToLine(command)) === command.isInverse : command.isInverse) {
+      const isAddressed = command.from ? await this.appliesToLine(command) : true;
+      const isSkipped = isAddressed === command.isInverse;
+      if (isSkipped) {
         if (action.name === "{") index = action.to;
         continue;
       }
@@ -99,6 +105,7 @@ export class Sed {
         case "b":
         case "t":
         case "T":
+          // | | `b` always jumps, `t` only after a substitution, and `T` only without one.
           if (action.name === "b" || hasReplaced === (action.name === "t")) index = action.to - 1;
           if (action.name !== "b") hasReplaced = false;
           await this.process.turn();
@@ -117,6 +124,7 @@ export class Sed {
           await this.result.text(action.text);
           break;
         case "c":
+          // | | For a range, the text is printed only at its last line.
           if (command.isInverse || !this.ranges.has(command.index)) await this.result.text(action.text);
           return "deleted";
         case "d":
@@ -201,6 +209,7 @@ export class Sed {
     return false;
   }
 
+  /** Whether a command's address selects the current line. Also starts and ends the command's range. */
   private async appliesToLine({ from, to, index }: SedCommand): Promise<boolean> {
     if (!from || !to) return !from || this.matchesAddress(from);
     const { number } = this.source;
@@ -214,6 +223,7 @@ export class Sed {
     if (to.kind === "line") end = to.line;
     if (to.kind === "more") end = number + to.lines;
     if (to.kind === "multiple") end = to.of > 0 ? Math.ceil(number / to.of) * to.of : number;
+    // Keep the range active unless it ends on this line.
     if (end !== undefined ? end > number : to.kind !== "last" || !(await this.source.isLast()))
       this.ranges.set(index, end);
     return true;

@@ -64,6 +64,7 @@ export function extractKey(line: string, { from, to }: SortKey, separator: strin
     return start + char;
   };
   const begin = toOffset(from) - 1;
+  // An end position without a character number (0) means the end of that field.
   const end =
     to === undefined ? line.length : to.char === 0 ? (fields[to.field - 1]?.[1] ?? line.length) : toOffset(to);
   return line.slice(begin, Math.max(begin, end));
@@ -71,7 +72,7 @@ export function extractKey(line: string, { from, to }: SortKey, separator: strin
 
 const numericValue = (text: string): number => Number(/^\s*(-?\d*(?:\.\d*)?)/.exec(text)?.[1] || 0) || 0;
 const UNITS = "KMGTPEZY";
-/** Sorts `2K` before `1M`: the unit counts first. */
+/** Returns the sort value for `-h`. Each unit weighs 1e15 times the previous one, so `2000K` sorts before `1M`. */
 function humanSizeValue(text: string): number {
   const [, sign, digits, unit = ""] = /^\s*(-?)(\d*(?:\.\d*)?)([kKMGTPEZY]?)/.exec(text) ?? [];
   return (

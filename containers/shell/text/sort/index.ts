@@ -76,9 +76,12 @@ export const sort: Program = withErrorExitCode(2, async (process) => {
   };
   const isStable = options.has("s") || options.has("u");
   // lines with equal keys are ordered by their bytes
-  const compare: LineComparison = (left, right) =>
-    byKeys(left, right) ||
-    (isStable || lines[left] === lines[right] ? 0 : lines[left] < lines[right] !== options.has("r") ? -1 : 1);
+  const byBytes: LineComparison = (left, right) => {
+    if (isStable || lines[left] === lines[right]) return 0;
+    const order = lines[left] < lines[right] ? -1 : 1;
+    return options.has("r") ? -order : order;
+  };
+  const compare: LineComparison = (left, right) => byKeys(left, right) || byBytes(left, right);
 
   const end = options.has("z") ? "\0" : "\n";
   const code = await eachFile(process, options.rest, async (input) => {
@@ -93,6 +96,7 @@ export const sort: Program = withErrorExitCode(2, async (process) => {
   });
   if (code !== 0) return 2;
   if (options.has("c")) {
+    // With -u, equal neighbours also count as out of order.
     const firstUnsorted = lines.findIndex((_, i) => i > 0 && compare(i - 1, i) > (options.has("u") ? -1 : 0));
     const [path = "-"] = options.rest;
     if (firstUnsorted >= 0)

@@ -57,6 +57,7 @@ class Xargs {
   }
 
   private async waitForSlot(): Promise<void> {
+    // Find which task finishes first. The array keeps its promise from being unwrapped.
     const done = await Promise.race([...this.running].map((task) => task.then(() => [task] as const)));
     this.running.delete(done[0]);
   }

@@ -18,6 +18,7 @@ const errorMessage = (error: unknown): string => {
 };
 
 export class NanoEditor implements FullScreen {
+  /** The exit code, set once the editor has quit. */
   status: number | undefined;
   private readonly clipboard = { text: "" };
   private height = 20;
@@ -241,6 +242,7 @@ export class NanoEditor implements FullScreen {
     buffer.cursor = { line: Math.max(0, Math.min(last, buffer.cursor.line + (steps[key] ?? 0))), column: 0 };
   }
 
+  /** Whether a file exists. A path that cannot be read counts as existing. */
   private exists(path: string): boolean {
     try {
       return this.files.read(path) !== undefined;

@@ -1,4 +1,4 @@
-/** What nano shows: its title, the text, a message or a question, and two lines of help. */
+/** Renders nano's screen: the title, the text, a message or prompt, and two lines of shortcuts. */
 import type { WindowSize } from "../../../../container.js";
 import type { ScreenFrame } from "../../../terminal/full-screen.js";
 import { prefixWithin, suffixWithin, textWidth } from "../../../terminal/width.js";
@@ -83,6 +83,7 @@ export function renderNano(view: NanoView, { columns, rows }: WindowSize): Scree
   const { lines, cursor } = buffer;
   const hasHelp = rows > 6;
   const height = Math.max(1, rows - (hasHelp ? 4 : 2));
+  // Scroll just far enough to keep the cursor's line visible.
   view.top = Math.max(0, Math.min(view.top, cursor.line), cursor.line - height + 1);
   const margin = view.hasNumbers ? String(lines.length).length + 1 : 0;
   const width = Math.max(1, columns - margin);
@@ -90,6 +91,7 @@ export function renderNano(view: NanoView, { columns, rows }: WindowSize): Scree
   const text = Array.from({ length: height }, (_, i) => {
     const line = view.top + i;
     if (line >= lines.length) return "";
+    // Only the cursor's line scrolls horizontally. `<` and `>` mark text that is cut off.
     const start = line === cursor.line ? from : 0;
     const isMarked =
       marked &&
@@ -105,10 +107,10 @@ export function renderNano(view: NanoView, { columns, rows }: WindowSize): Scree
     const number = margin > 0 ? `${String(line + 1).padStart(margin - 1)} ` : "";
     return `${number}${start > 0 ? reverseVideo("<") : ""}${row}${isLong ? reverseVideo(">") : ""}`;
   });
+  // The message is centred. Its brackets take four columns.
+  const messageIndent = Math.max(0, Math.floor((columns - textWidth(message) - 4) / 2));
   const note =
-    message === ""
-      ? ""
-      : `${" ".repeat(Math.max(0, Math.floor((columns - textWidth(message) - 4) / 2)))}${reverseVideo(`[ ${prefixWithin(message, columns - 4)} ]`)}`;
+    message === "" ? "" : `${" ".repeat(messageIndent)}${reverseVideo(`[ ${prefixWithin(message, columns - 4)} ]`)}`;
   const before =
     question && suffixWithin(question.question.label + question.text.slice(0, question.cursor), columns - 1);
   const promptLine = question && `${before}${question.text.slice(question.cursor)}`;

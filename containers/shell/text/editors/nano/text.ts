@@ -5,9 +5,11 @@ import { backward, forward, nextWord, previousWord, VerticalMoves } from "../mov
 
 export interface NanoOptions {
   readonly tab: number;
+  /** Whether line numbers are shown. */
   readonly hasNumbers: boolean;
   /** Auto-indent: a new line copies the previous line's indentation. */
   readonly isIndented: boolean;
+  /** Whether Tab inserts spaces. */
   readonly hasSpaces: boolean;
   readonly isReadOnly: boolean;
 }
@@ -152,6 +154,7 @@ export class NanoText {
   }
 }
 
+/** Actions by key name. Each row lists equivalent keys, separated by spaces; `page-up` stands for the key "page up". */
 const KEYS: Readonly<Record<string, (text: NanoText) => void>> = Object.fromEntries(
   (
     [

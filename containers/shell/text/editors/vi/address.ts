@@ -10,6 +10,7 @@ export interface ViAddresses {
   readonly rest: string;
 }
 
+/** Parses one address: a number, `.`, `$`, a mark, `/pattern/` or `?pattern?`, followed by offsets such as `+3`. */
 function addressAt(vi: ViSession, text: string): { readonly line: number; readonly rest: string } | undefined {
   const [base] = /^(?:\d+|[.$]|'.|\/(?:\\.|[^/\\])*\/?|\?(?:\\.|[^?\\])*\??)/.exec(text) ?? [""];
   const [offsets] = /^(?:\s*[-+]\d*)*/.exec(text.slice(base.length)) ?? [""];

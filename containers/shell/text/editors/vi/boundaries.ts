@@ -1,11 +1,12 @@
-/** Where words, paragraphs and pairs of brackets begin and end for vi. */
+/** Finds the boundaries of words, paragraphs and bracket pairs for vi. */
 import type { TextPosition } from "../buffer.js";
 
 type TextLines = readonly string[];
 
 /**
- * The character class for word motions, 0 for blanks. Writing systems such as Hangul have their own class. Source: vim,
- * mbyte.c utf_class_buf
+ * Returns the character class for word motions: 0 blank, 1 punctuation, 2 word character, 3 Hangul, 4 Hiragana, 5
+ * Katakana, 6 CJK ideograph. With `isBig` (`W`, `B`, `E`), all non-blanks share a class. Source: vim, mbyte.c
+ * utf_class_buf
  */
 function classOf(char: string, isBig: boolean): number {
   if (char === " " || char === "\t") return 0;
@@ -117,6 +118,7 @@ export function enclosingBracket(
   open: string,
 ): TextPosition | undefined {
   const close = PAIRS[PAIRS.indexOf(open) + 1];
+  // A closing bracket under the cursor is counted by the loop, so the depth then starts at 0.
   let depth = lines[line][column] === close ? 0 : 1;
   for (let i = line; i >= 0; i--)
     for (let index = i === line ? column : lines[i].length - 1; index >= 0; index--) {

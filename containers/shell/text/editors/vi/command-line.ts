@@ -10,11 +10,14 @@ import { setOption } from "./settings.js";
 import { substitute } from "./substitute.js";
 
 interface ExCommand {
+  /** The first and last lines of the range, zero-based. */
   readonly first: number;
   readonly last: number;
   /** The command has an explicit range. */
   readonly hasLines: boolean;
+  /** Whether the command's name is followed by `!`. */
   readonly isForced: boolean;
+  /** The command's arguments. */
   readonly text: string;
 }
 
@@ -41,6 +44,7 @@ function edit(vi: ViSession, { text, isForced }: ExCommand): void {
   if (isSame) vi.cursor = vi.firstNonBlank(line);
 }
 
+/** `:copy` and `:move`: inserts the lines after the target line, which is -1 for the top of the buffer. */
 function copy(vi: ViSession, { first, last, text }: ExCommand, isMoved: boolean): void {
   const { first: to = vi.cursor.line } = text === "0" ? { first: -1 } : readAddresses(vi, text);
   if (isMoved && to >= first && to < last) throw new ViError("E134: Cannot move a range of lines into itself");
@@ -52,6 +56,7 @@ function copy(vi: ViSession, { first, last, text }: ExCommand, isMoved: boolean)
   const old = vi.registers.get('"');
   insert();
   if (isMoved) {
+    // Inserting above the original lines shifts them down. `cut` overwrites the unnamed register, so restore it.
     const moved = to < first ? count : 0;
     cut(vi, linewiseRange(vi, first + moved, last + moved), undefined);
     if (old) vi.registers.set('"', old);
@@ -65,6 +70,7 @@ function* runGlobal(
   { first, last, hasLines, text, isForced }: ExCommand,
   isReversed: boolean,
 ): ViSteps<void> {
+  // Parse `/pattern/command`, where any punctuation character can be the delimiter.
   const [, mark, pattern = "", command = "p"] = /^([^\w\s])((?:\\.|(?!\1)[^\\])*)(?:\1(.*))?$/s.exec(text) ?? [];
   if (mark === undefined) throw new ViError("E148: Regular expression missing from :global");
   const search = regexSearch(viRegex(vi, pattern));
@@ -173,6 +179,7 @@ export function* runCommandLine(vi: ViSession, typed: string): ViSteps<void> {
     }
     return;
   }
+  // Split the command into its name, an optional `!` and its arguments.
   const [, name = "", force = "", text = ""] =
     /^(s(?=[^\w\s!])|[gv](?=[/#|])|[a-zA-Z]+|[&<>!=]+)(!?)(.*)$/s.exec(rest) ?? [];
   const found = COMMANDS.find(([names]) => names.test(name));

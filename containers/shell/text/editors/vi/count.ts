@@ -3,7 +3,7 @@ import type { ViKey, ViSteps } from "./session.js";
 /** The limit on a command's repeat count. */
 const MAX_COUNT = 1_000_000;
 
-/** Reads a count before a key. */
+/** Reads an optional repeat count, and the key after it. A leading `0` is a key, not a digit. */
 export function* readCount({ name }: ViKey): ViSteps<{ key: string; count: number | undefined }> {
   let key = name;
   let digits = "";

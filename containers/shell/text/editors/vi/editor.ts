@@ -20,6 +20,7 @@ interface LastChange {
 
 export class ViEditor implements FullScreen {
   private readonly vi: ViSession;
+  /** The command loop, as a generator that receives the next key at each `yield`. */
   private readonly steps: ViSteps<void>;
   /** Keys that `.` repeats. */
   private replayQueue: ViKey[] = [];

@@ -88,14 +88,10 @@ export function* insertText(vi: ViSession, count = 1, lead = ""): ViSteps<void> 
       typed += added;
     } else if (Object.hasOwn(EDITS, name)) {
       EDITS[name](vi);
-      typed =
-        name === "enter"
-          ? `${typed}\n`
-          : name === "tab"
-            ? `${typed}\t`
-            : name === "backspace"
-              ? typed.slice(0, -1)
-              : "";
+      if (name === "enter") typed += "\n";
+      else if (name === "tab") typed += "\t";
+      else if (name === "backspace") typed = typed.slice(0, -1);
+      else typed = "";
     } else if (name === "^W" || name === "^U") {
       removeBack(vi, name, start);
       typed = "";

@@ -1,4 +1,4 @@
-/** Keys that move the cursor, also after an operator: `d2w`. */
+/** vi's motions: keys that move the cursor, or that give an operator its range, as in `d2w`. */
 import { isBefore, type TextPosition } from "../buffer.js";
 import { nextCharIndex, previousCharIndex } from "../characters.js";
 import { matchingBracket, paragraph, wordBack, wordEnd, wordForward } from "./boundaries.js";
@@ -72,12 +72,14 @@ function toCharacter(vi: ViSession, key: string, char: string, count = 1, isAgai
   const { line, cursor } = vi;
   const isBack = key === "F" || key === "T";
   const isShort = key === "t" || key === "T";
-  let index = cursor.column + (isAgain && isShort && count === 1 ? (isBack ? -1 : 1) : 0);
+  let index = cursor.column;
+  if (isAgain && isShort && count === 1) index += isBack ? -1 : 1;
   for (let i = 0; i < count; i++) {
     index = isBack ? (index > 0 ? line.lastIndexOf(char, index - 1) : -1) : line.indexOf(char, index + 1);
     if (index < 0) return undefined;
   }
-  const column = !isShort ? index : isBack ? index + char.length : previousCharIndex(line, index);
+  let column = index;
+  if (isShort) column = isBack ? index + char.length : previousCharIndex(line, index);
   return isBack ? exclusiveMotion({ line: cursor.line, column }) : inclusiveMotion({ line: cursor.line, column });
 }
 
@@ -88,6 +90,7 @@ function repeatFind(vi: ViSession, count: number | undefined, isReversed: boolea
   return toCharacter(vi, isReversed ? other : key, char, count, true);
 }
 
+/** `%`: moves to the matching bracket or, with a count, to that percentage of the file. */
 function toMatchingBracket(vi: ViSession, count: number | undefined): ViMotion | undefined {
   if (count !== undefined) return toLine(vi, Math.ceil((count * vi.lines.length) / 100) - 1);
   const { line, column } = vi.cursor;
@@ -198,7 +201,7 @@ export function* readMotion(vi: ViSession, key: string, count: number | undefine
   if (name === "g") return toLine(vi, (count ?? 1) - 1);
   if (name === "j" || name === "k") return MOVES[name](vi, count);
   if (name !== "e") return undefined;
-  // `ge` moves to the end of the previous word.
+  // `ge` moves to the end of the previous word. Go back two words, then advance to the last word end before the cursor.
   const isEnd = (position: TextPosition): boolean => isBefore(position, vi.cursor);
   const begin = wordBack(vi.lines, wordBack(vi.lines, vi.cursor, false), false);
   let to = wordEnd(vi.lines, { ...begin, column: begin.column - 1 }, false);

@@ -33,6 +33,7 @@ function* readOperand(vi: ViSession, key: string, count: number | undefined): Vi
   const from = vi.cursor;
   const next = yield* readCount(yield);
   const totalCount = count === undefined && next.count === undefined ? undefined : (count ?? 1) * (next.count ?? 1);
+  // | | A doubled operator, such as `dd` or `guu`, acts on whole lines.
   if (next.key === key || next.key === key.slice(-1)) {
     const isLast = from.line + 1 === vi.lines.length;
     return isLast && (totalCount ?? 1) > 1
@@ -50,7 +51,10 @@ function* readOperand(vi: ViSession, key: string, count: number | undefined): Vi
   return motion && { range: motionRange(vi, from, motion, isWord), start: inOrder(from, motion.to)[0] };
 }
 
-/** On a word's last character, `cw` changes only that character, whereas `e` would move to the next word. */
+/**
+ * Returns the motion that replaces `w` in `cw`. It is `e`, except on a word's last character, where `e` would reach
+ * into the next word.
+ */
 function endKey({ line, cursor }: ViSession, key: string, count = 1): string {
   const next = line[nextCharIndex(line, cursor.column)] ?? " ";
   const isLast = /\s/.test(next) || (key === "w" && /\w/.test(line[cursor.column]) !== /\w/.test(next));

@@ -1,4 +1,7 @@
-/** Text objects: `ciw`, `di"`, `da(`, `dip`. */
+/**
+ * vi's text objects, as in `ciw`, `di"`, `da(` and `dip`. `isAround` selects the `a` form, which includes the
+ * delimiters or adjacent blanks.
+ */
 import type { TextPosition } from "../buffer.js";
 import { enclosingBracket, matchingBracket, wordAround } from "./boundaries.js";
 import type { ViRange } from "./operators.js";
@@ -27,6 +30,7 @@ function wordObject(vi: ViSession, isAround: boolean, isBig: boolean): ViRange {
   return { from: { ...cursor, column: from }, to: { ...cursor, column: to }, isLinewise: false };
 }
 
+/** Pairs the line's unescaped quotes from the left, and selects the first pair that ends at or after the cursor. */
 function quoteObject(vi: ViSession, isAround: boolean, quote: string): ViRange | undefined {
   const { line, cursor } = vi;
   const quoteColumns =

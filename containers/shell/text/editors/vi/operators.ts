@@ -21,13 +21,15 @@ export const linewiseRange = ({ lines }: ViSession, first: number, last: number)
 export function motionRange(vi: ViSession, position: TextPosition, { to, kind }: ViMotion, isWord = false): ViRange {
   const [from, end] = inOrder(position, to);
   if (kind === "lines") return linewiseRange(vi, from.line, end.line);
+  // An inclusive motion also covers the character at its end.
   if (kind === "with")
     return { from, to: { line: end.line, column: nextCharIndex(vi.lines[end.line], end.column) }, isLinewise: false };
   const before = { line: end.line - 1, column: vi.lines[end.line - 1]?.length ?? 0 };
   if (isWord && end.line > from.line && /^[ \t]*$/.test(vi.lines[end.line].slice(0, end.column)))
     return { from, to: before, isLinewise: false };
   if (end.column > 0 || end.line === from.line) return { from, to: end, isLinewise: false };
-  // Source: vim's help, "exclusive-linewise"
+  // An exclusive motion that ends in column 0 stops at the end of the previous line. It becomes linewise if only blanks
+  // precede its start. Source: vim's help, "exclusive-linewise"
   return /^[ \t]*$/.test(vi.lines[from.line].slice(0, from.column))
     ? linewiseRange(vi, from.line, before.line)
     : { from, to: before, isLinewise: false };

@@ -11,7 +11,10 @@ import { selectedRange } from "./visual.js";
 /** The width of the cursor position in the status line. */
 const RULER_WIDTH = 18;
 
-/** Chooses the top row of the screen so that the cursor is visible. */
+/**
+ * Chooses the screen's top row so that the cursor is visible. Scrolls minimally, or centres the cursor after a far
+ * jump.
+ */
 function computeTopRow({ top }: ViSession, rows: TextRows, cursorRow: TextRow, height: number): TextRow {
   const isFar = Math.abs(cursorRow.line - top.line) >= 2 * height;
   const highest = rows.up(cursorRow, height - 1);
@@ -43,7 +46,8 @@ function renderStatusLine(vi: ViSession, columns: number): string {
   const column = toScreenColumn(line, cursor.column, vi.settings.tabstop) + 1;
   const byteColumn = Buffer.byteLength(line.slice(0, cursor.column)) + 1;
   const scrollPosition = formatScrollPosition(vi);
-  const cursorLabel = `${cursor.line + 1},${line === "" ? "0-1" : byteColumn === column ? byteColumn : `${byteColumn}-${column}`}`;
+  const columnLabel = byteColumn === column ? byteColumn : `${byteColumn}-${column}`;
+  const cursorLabel = `${cursor.line + 1},${line === "" ? "0-1" : columnLabel}`;
   const padding = columns - RULER_WIDTH - textWidth(text);
   return padding < 1 ? text : `${text}${" ".repeat(padding)}${cursorLabel.padEnd(14)}${scrollPosition}`;
 }

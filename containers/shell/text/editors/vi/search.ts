@@ -6,6 +6,7 @@ import { ViError, type ViSession, type ViSteps } from "./session.js";
 
 /** Compiles a Vim pattern, which is a POSIX basic regular expression with extra escapes. */
 export function viRegex({ settings }: ViSession, source: string): Regex {
+  // A leading `\v` selects extended syntax. `\c` and `\C` force case-insensitive and case-sensitive matching.
   const isExtended = source.startsWith("\\v");
   const text = source.replace(/^\\[vmM]/, "").replace(/\\[cC]/g, "");
   const isSmart = settings.smartcase && /\p{Lu}/u.test(text);
@@ -72,6 +73,7 @@ export function* searchTyped(vi: ViSession, mark: string, count: number): ViStep
   const typed = yield* readLine(vi, mark);
   if (typed === undefined) return undefined;
   const isBackward = mark === "?";
+  // An empty pattern repeats the last one. Otherwise, drop everything from an unescaped closing delimiter.
   const text =
     typed === ""
       ? (vi.search?.text ?? "")

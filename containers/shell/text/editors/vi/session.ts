@@ -33,6 +33,7 @@ export class ViSession {
   /** The exit code, or undefined while vi is running. */
   status: number | undefined;
   message = "";
+  /** The current mode. "" is normal mode. */
   mode: "" | "INSERT" | "REPLACE" | "VISUAL" | "VISUAL LINE" = "";
   /** The line of a `:` command or a search, as typed so far. */
   typed: string | undefined;
@@ -104,6 +105,7 @@ export class ViSession {
     return this.registers.get(name === undefined || /[*+]/.test(name) ? '"' : name.toLowerCase());
   }
 
+  /** Writes a register, and also the unnamed register `"`. An uppercase name appends, and `_` discards the text. */
   setRegister(name: string | undefined, register: ViRegister): void {
     if (name === "_") return;
     const old = name !== undefined && /[A-Z]/.test(name) ? this.registers.get(name.toLowerCase()) : undefined;

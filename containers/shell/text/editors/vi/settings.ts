@@ -56,6 +56,7 @@ const fullName = (name: string): string => {
 
 /** Applies one argument of `:set`. Returns the message to show, if any. */
 export function setOption(settings: ViSettings, word: string): string {
+  // Parse `name`, `name!` (toggle), `name?` (query), or `name=value`.
   const [, typedName = "", sign = "", value] = /^([a-zA-Z_]+)(?:([!?])|[=:](.*))?$/.exec(word) ?? [];
   const name = fullName(typedName);
   if (isSize(settings, name)) {
@@ -73,6 +74,7 @@ export function setOption(settings: ViSettings, word: string): string {
   return "";
 }
 
-/** The indentation width for `>`, and for Tab in insert mode. */
+/** The indentation width for `>` and `<`. */
 export const shiftOf = ({ shiftwidth, tabstop }: ViSettings): number => shiftwidth || tabstop;
+/** The width of Tab in insert mode. */
 export const tabOf = ({ softtabstop, tabstop }: ViSettings): number => softtabstop || tabstop;

@@ -15,6 +15,10 @@ interface ViSubstitution {
 /** The last substitution, which a bare `:s` repeats. */
 const lastSubstitutions = new WeakMap<ViSession, ViSubstitution>();
 
+/**
+ * Parses `/pattern/replacement/flags`, with any delimiter and optional trailing parts. Without a delimiter, the text is
+ * flags for the previous substitution.
+ */
 function readSubstitution(
   vi: ViSession,
   text: string,
@@ -65,6 +69,7 @@ function* substituteWithConfirm(
       );
       count++;
     }
+    // Continue after the match, adjusted for the change in length. Step over an empty match.
     index = match.end + (replaced ? replaced.text.length - rest.length : 0) + (match.end === match.start ? 1 : 0);
     if (!isGlobal) return count;
   }
