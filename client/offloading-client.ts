@@ -17,7 +17,7 @@ type OffloadedRequest = Pick<OffloadedWrite, "method" | "type" | "isWhole"> & {
   readonly force?: boolean;
 };
 
-const MERGE = "application/merge-patch+json";
+const MERGE_PATCH_TYPE = "application/merge-patch+json";
 const JSON_TYPE = "application/json";
 
 /** The identity, services and kind that offloaded writes use. */
@@ -40,7 +40,7 @@ export class OffloadingResourceClient implements ResourceClient {
 
   constructor(
     private readonly inner: ResourceClient,
-    private readonly writer: OffloadContext,
+    private readonly context: OffloadContext,
   ) {
     this.get = (...args) => inner.get(...args);
     this.list = (...args) => inner.list(...args);
@@ -49,7 +49,7 @@ export class OffloadingResourceClient implements ResourceClient {
   }
 
   async create(namespace: string, object: ApiObject, options: WriteOptions = {}): Promise<ApiObject> {
-    if (options.dryRun || !this.writer.replicas.isLargeObject(object))
+    if (options.dryRun || !this.context.replicas.isLargeObject(object))
       return this.inner.create(namespace, object, options);
     const created = await this.write(namespace, { method: "POST", type: JSON_TYPE, body: object }, options);
     return this.storedOrResponse(namespace, created);
@@ -83,7 +83,7 @@ export class OffloadingResourceClient implements ResourceClient {
     for (;;) {
       const entry = this.findLargeEntry(namespace, name, options);
       if (!entry) return this.inner.modify(namespace, name, change, options);
-      const current = decodeEntry(entry, this.writer.kind());
+      const current = decodeEntry(entry, this.context.kind());
       const next = change(current);
       if (!next || next === current) return current;
       try {
@@ -96,7 +96,7 @@ export class OffloadingResourceClient implements ResourceClient {
   }
 
   async patch(...[namespace, name, type, body, options = {}]: Parameters<ResourceClient["patch"]>): Promise<ApiObject> {
-    if (!this.findLargeEntry(namespace, name, options) && !this.writer.replicas.isLargeObject(body))
+    if (!this.findLargeEntry(namespace, name, options) && !this.context.replicas.isLargeObject(body))
       return this.inner.patch(namespace, name, type, body, options);
     const { subresource, force } = options;
     return this.storedOrResponse(
@@ -121,18 +121,18 @@ export class OffloadingResourceClient implements ResourceClient {
   }
 
   private entry(namespace: string, name: string): KeyValue | undefined {
-    return this.writer.services.store.get(storageKey(this.writer.kind(), namespace, name));
+    return this.context.services.store.get(storageKey(this.context.kind(), namespace, name));
   }
 
   private findLargeEntry(namespace: string, name: string, { dryRun }: WriteOptions): KeyValue | undefined {
     const entry = dryRun ? undefined : this.entry(namespace, name);
-    return entry && this.writer.replicas.isLarge(entry) ? entry : undefined;
+    return entry && this.context.replicas.isLarge(entry) ? entry : undefined;
   }
 
   /** Returns the stored object, or the write's response if removing the last finalizer deleted the object. */
   private storedOrResponse(namespace: string, response: ApiObject): ApiObject {
     const entry = this.entry(namespace, response.metadata.name ?? "");
-    return entry ? decodeEntry(entry, this.writer.kind()) : response;
+    return entry ? decodeEntry(entry, this.context.kind()) : response;
   }
 
   /** Sends only the difference between `entry` and `next`, with the entry's revision as a precondition. */
@@ -143,7 +143,7 @@ export class OffloadingResourceClient implements ResourceClient {
     next: ApiObject,
     options: WriteOptions & { readonly subresource?: string },
   ) {
-    const { metadata = {}, ...rest } = createMergePatch(decodeEntry(entry, this.writer.kind()), next) as {
+    const { metadata = {}, ...rest } = createMergePatch(decodeEntry(entry, this.context.kind()), next) as {
       readonly metadata?: WriteDocument;
     };
     const body = {
@@ -154,7 +154,7 @@ export class OffloadingResourceClient implements ResourceClient {
       namespace,
       await this.write(
         namespace,
-        { method: "PATCH", name, subresource: options.subresource, type: MERGE, body },
+        { method: "PATCH", name, subresource: options.subresource, type: MERGE_PATCH_TYPE, body },
         options,
       ),
     );
@@ -165,13 +165,13 @@ export class OffloadingResourceClient implements ResourceClient {
     { name, subresource, force, ...request }: OffloadedRequest,
     { fieldManager, fieldValidation = "Ignore", annotate }: WriteOptions,
   ): Promise<ApiObject> {
-    const { replicas, user, userAgent } = this.writer;
+    const { replicas, user, userAgent } = this.context;
     const query = new URLSearchParams({
       fieldManager: fieldManager ?? userAgent,
       fieldValidation,
       ...(force && { force: "true" }),
     });
-    const url = `${resourcePath(this.writer.kind(), namespace, name, subresource)}?${query}`;
+    const url = `${resourcePath(this.context.kind(), namespace, name, subresource)}?${query}`;
     return replicas.write({ ...request, body: goJson(request.body), url, user, userAgent, annotate });
   }
 }

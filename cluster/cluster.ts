@@ -270,12 +270,12 @@ export function createClusterHandle(
     kubeconfigPath,
     rest.context,
   );
-  const check = (): void => assertRunning(plane);
+  const throwIfStopped = (): void => assertRunning(plane);
   /** Wraps a synchronous method so that it throws once the cluster has stopped. */
   const guarded =
     <Args extends unknown[], Result>(method: (...args: Args) => Result) =>
     (...args: Args): Result => {
-      check();
+      throwIfStopped();
       return method(...args);
     };
   const hostAccess = createHostAccess(plane);
@@ -312,14 +312,14 @@ export function createClusterHandle(
       ...abortedByStop(plane, { advance: time.advance, settle: time.settle }),
     }) as ManualTime,
     user(userOptions) {
-      check();
+      throwIfStopped();
       const credential = plane.user(validateUserOptions(userOptions));
       return createUserHandle(credential, renderUserKubeconfig(connection, credential));
     },
     ...trackCalls(clock, createClusterMethods(plane, hostAccess)),
     fault: ((options: FaultOptions | NodeFault) => {
       if (options?.node !== undefined) return addNodeFault(plane, options);
-      check();
+      throwIfStopped();
       return plane.faults.add(options);
     }) as AddFault,
     requests: Object.defineProperties(guarded(plane.requests) as RecordedRequests, {

@@ -95,14 +95,14 @@ function trackLiveBytes(): () => number {
  * Above this live size, the heap may grow by a fixed amount before V8 collects again. Left alone, V8 would let it grow
  * to four times what is in use.
  */
-const LARGE_BYTES = 200 * 1024 * 1024;
+const LARGE_HEAP_BYTES = 200 * 1024 * 1024;
 const GROWTH_BYTES = 300 * 1024 * 1024;
 /** With less growth, V8 would spend most of its time collecting. */
 const MIN_GROWTH_PERCENT = 15;
 
 /** Returns the percentage by which the heap may grow before the next full collection, or 0 for V8's default. */
 export const heapGrowth = (live: number): number =>
-  live > LARGE_BYTES ? Math.max(MIN_GROWTH_PERCENT, Math.round((100 * GROWTH_BYTES) / live)) : 0;
+  live > LARGE_HEAP_BYTES ? Math.max(MIN_GROWTH_PERCENT, Math.round((100 * GROWTH_BYTES) / live)) : 0;
 
 /**
  * Keeps a large heap closer to what is in use. To be called before a cluster starts, because its state folder can be
@@ -122,7 +122,7 @@ export function limitHeapGrowth(): void {
  * V8 starts an incremental collection when objects own this much new memory outside the heap
  * (kExternalAllocationSoftLimit).
  */
-const MARKING_BYTES = 65 * 1024 * 1024;
+const COLLECTION_TRIGGER_BYTES = 65 * 1024 * 1024;
 
 /**
  * Makes V8 collect all garbage in steps, as it does under load, and resolves when it is done. `gc()` collects at once
@@ -139,7 +139,7 @@ export function releaseMemory(): Promise<void> {
     });
     try {
       // This allocation triggers the collection. It is never written to, so it takes no physical memory.
-      new ArrayBuffer(MARKING_BYTES);
+      new ArrayBuffer(COLLECTION_TRIGGER_BYTES);
     } catch {
       // the allocation failed, so V8 collects on its own schedule
     }

@@ -29,10 +29,10 @@ export function inlineScriptOf(
   args: readonly string[],
 ): { readonly text: string; readonly options: string } | undefined {
   // The script is the first argument that is neither an option nor the value of `-o`.
-  const operand = args.findIndex((word, i) => !word.startsWith("-") && !/^-[a-z]*o$/.test(args[i - 1] ?? ""));
+  const scriptIndex = args.findIndex((word, i) => !word.startsWith("-") && !/^-[a-z]*o$/.test(args[i - 1] ?? ""));
   const options = args
-    .slice(0, Math.max(0, operand))
+    .slice(0, Math.max(0, scriptIndex))
     .filter((word) => /^-[a-z]/.test(word))
     .join("");
-  return options.includes("c") ? { text: args[operand], options } : undefined;
+  return options.includes("c") ? { text: args[scriptIndex], options } : undefined;
 }

@@ -6,7 +6,7 @@ import type { Clock } from "../component/types.js";
 import { systemClock } from "./clock.js";
 
 /** The speed of the clock while it is ahead of the machine's: 1/12 slower, which is chrony's maximum slew rate. */
-const SLEWED = 11 / 12;
+const SLEWED_SPEED = 11 / 12;
 
 interface SteadyClock extends Clock {
   readonly steady: true;
@@ -26,7 +26,7 @@ export function steadyClock(
   let readAt = monotonic();
   const now = (): number => {
     const monotonicNow = monotonic();
-    time = Math.max(machine.now(), time + (monotonicNow - readAt) * SLEWED);
+    time = Math.max(machine.now(), time + (monotonicNow - readAt) * SLEWED_SPEED);
     readAt = monotonicNow;
     return Math.floor(time);
   };
@@ -36,7 +36,7 @@ export function steadyClock(
     setTimeout(run, ms, repeats) {
       // lengthen the delay to compensate for the clock running slow
       const aheadMs = Math.max(now() - machine.now(), 0);
-      return machine.setTimeout(run, Math.min(ms + aheadMs, Math.ceil(ms / SLEWED)), repeats);
+      return machine.setTimeout(run, Math.min(ms + aheadMs, Math.ceil(ms / SLEWED_SPEED)), repeats);
     },
     clearTimeout: (timer) => machine.clearTimeout(timer),
   };

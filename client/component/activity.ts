@@ -11,31 +11,31 @@ interface Deferred {
  */
 export function createActivity(onWait: () => unknown = () => {}): ActivityTracker {
   let count = 0;
-  let waiting: (() => void)[] = [];
-  let checking = false;
+  let idleWaiters: (() => void)[] = [];
+  let isIdleCheckScheduled = false;
   const deferred = new Set<Deferred>();
-  let releasing = false;
+  let isReleaseScheduled = false;
   // Wakes the waiters if the count is still zero one event loop turn later. The delay lets informer handlers and
   // promises start follow-up work.
   const scheduleIdleCheck = (): void => {
-    if (checking || waiting.length === 0) return;
-    checking = true;
+    if (isIdleCheckScheduled || idleWaiters.length === 0) return;
+    isIdleCheckScheduled = true;
     setImmediate(() => {
-      checking = false;
+      isIdleCheckScheduled = false;
       if (count > 0) return;
-      const wake = waiting;
-      waiting = [];
+      const wake = idleWaiters;
+      idleWaiters = [];
       for (const resolve of wake) resolve();
     });
   };
   // Runs the deferred tasks once no other work remains. Each deferred task has called `begin` and so holds one count:
   // `count > deferred.size` means that other work is still running.
   const releaseDeferred = (): void => {
-    if (releasing || deferred.size === 0 || count > deferred.size) return;
-    releasing = true;
+    if (isReleaseScheduled || deferred.size === 0 || count > deferred.size) return;
+    isReleaseScheduled = true;
     // wait one event loop turn, so that pending handlers and promises can start their work
     setImmediate(() => {
-      releasing = false;
+      isReleaseScheduled = false;
       if (count > deferred.size) return;
       const due = [...deferred];
       deferred.clear();
@@ -68,7 +68,7 @@ export function createActivity(onWait: () => unknown = () => {}): ActivityTracke
     idle() {
       onWait();
       return new Promise((resolve) => {
-        waiting.push(resolve);
+        idleWaiters.push(resolve);
         if (count === 0) scheduleIdleCheck();
       });
     },

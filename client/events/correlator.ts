@@ -44,20 +44,20 @@ export class EventCorrelator {
       ? joinKey(reference.uid, reference.apiVersion, event.type)
       : joinKey(reference.kind, reference.namespace, reference.name, "", reference.apiVersion, event.type);
     const spamKey = digest(involved);
-    const group = digest(joinKey(involved, event.reason));
+    const groupKey = digest(joinKey(involved, event.reason));
     // Aggregate: once an object has AGGREGATE_AFTER distinct recent messages for one reason, they share one Event.
-    const record = this.groups.get(group);
+    const groupEntry = this.groups.get(groupKey);
     const message = digest(event.message ?? "");
-    let messages = record && now - record.time <= AGGREGATE_WINDOW_MS ? [record.value].flat() : [];
+    let messages = groupEntry && now - groupEntry.time <= AGGREGATE_WINDOW_MS ? [groupEntry.value].flat() : [];
     if (!messages.includes(message)) messages = messages.concat(message);
     const isCombined = messages.length >= AGGREGATE_AFTER;
     if (isCombined) messages = messages.slice(1);
-    this.groups.set(group, now, messages.length === 1 ? message : messages);
+    this.groups.set(groupKey, now, messages.length === 1 ? message : messages);
 
     let key = digest(joinKey(involved, reference.fieldPath, event.reason, event.message));
     let observed = event;
     if (isCombined) {
-      key = group;
+      key = groupKey;
       // As upstream, an aggregated Event has no reporting component or instance.
       const { reportingComponent: _, reportingInstance: __, ...rest } = event;
       observed = {
@@ -73,21 +73,21 @@ export class EventCorrelator {
     }
 
     // Deduplicate: a repeated Event becomes a patch that increments the count.
-    const before = this.seenEvents.get(key);
+    const previousOccurrence = this.seenEvents.get(key);
     let patch: EventCorrelateResult["patch"];
-    if (before) {
-      const count = eventCount(before.value) + 1;
+    if (previousOccurrence) {
+      const count = eventCount(previousOccurrence.value) + 1;
       observed = {
         ...observed,
-        metadata: { ...observed.metadata, name: eventName(before.value) },
-        firstTimestamp: timestamp(before.time),
+        metadata: { ...observed.metadata, name: eventName(previousOccurrence.value) },
+        firstTimestamp: timestamp(previousOccurrence.time),
         count,
       };
       patch = { count, lastTimestamp: observed.lastTimestamp ?? "", message: observed.message ?? "" };
     }
     const { metadata, count = 1 } = observed;
     const name = metadata.name ?? "";
-    this.seenEvents.set(key, before?.time ?? now, count === 1 ? name : { name, count });
+    this.seenEvents.set(key, previousOccurrence?.time ?? now, count === 1 ? name : { name, count });
     return this.passesSpamFilter(spamKey, now) ? { key, event: observed, patch } : undefined;
   }
 

@@ -96,7 +96,7 @@ export function createEventSeriesRecorder(
         ...[involvedObject, relatedObject].flatMap((reference) => [reference?.uid, reference?.resourceVersion]),
       ].join("/"),
     );
-    const { name: object = "" } = regarding.metadata;
+    const { name: objectName = "" } = regarding.metadata;
     // Events about cluster-scoped objects are in the default namespace.
     const namespace = regarding.metadata.namespace || "default";
     const buildEvent = (name: string, note: string, since: number): Event => ({
@@ -114,29 +114,29 @@ export function createEventSeriesRecorder(
       reportingComponent: component,
       reportingInstance: `${component}-control-plane`,
     });
-    const before = seen.get(key);
-    if (before) {
+    const existingRecord = seen.get(key);
+    if (existingRecord) {
       seen.delete(key);
-      before.last = now;
-      seen.set(key, before);
-      if (before.repeated) return;
-      before.repeated = true;
+      existingRecord.last = now;
+      seen.set(key, existingRecord);
+      if (existingRecord.repeated) return;
+      existingRecord.repeated = true;
       const series = { count: 2, lastObservedTime: microTimestamp(now) };
       void write(async () => {
-        const name = await before.name;
+        const name = await existingRecord.name;
         try {
           await events.patch(namespace, name, "application/merge-patch+json", { series });
         } catch (error) {
           if (!isNotFound(error)) throw error;
-          await events.create(namespace, { ...buildEvent(name, before.note, before.since), series });
+          await events.create(namespace, { ...buildEvent(name, existingRecord.note, existingRecord.since), series });
         }
       });
       return;
     }
-    const name = ctx.eventNames(object, now);
+    const name = ctx.eventNames(objectName, now);
     const note = truncateNote(text);
     const pendingWrite = write(() =>
-      createEvent(events, buildEvent(name, note, now), name, () => ctx.eventNames(object, ctx.clock.now())),
+      createEvent(events, buildEvent(name, note, now), name, () => ctx.eventNames(objectName, ctx.clock.now())),
     );
     const remembered: SeriesRecord = { since: now, note, name, last: now, repeated: false };
     remembered.name = pendingWrite.then((finalName = name) => {

@@ -35,15 +35,15 @@ export function mergeResizeConditions(
   fresh: readonly PersistentVolumeClaimCondition[],
   keepOld: boolean,
 ): PersistentVolumeClaimCondition[] {
-  const left = new Map(fresh.map((condition) => [condition.type, condition]));
+  const unmerged = new Map(fresh.map((condition) => [condition.type, condition]));
   const merged: PersistentVolumeClaimCondition[] = [];
   for (const condition of old ?? []) {
-    const replacement = left.get(condition.type);
-    left.delete(condition.type);
+    const replacement = unmerged.get(condition.type);
+    unmerged.delete(condition.type);
     if (replacement) merged.push(replacement);
     else if (keepOld || !RESIZE_CONDITIONS.has(condition.type)) merged.push(condition);
   }
-  return [...merged, ...left.values()];
+  return [...merged, ...unmerged.values()];
 }
 
 /** Returns a copy of a claim with its status updated. Empty lists and maps are omitted, as in JSON. */

@@ -49,8 +49,8 @@ export interface ImpersonationConfig {
  * Reads a context (default: the current one) from kubeconfigs merged as in client-go. Sends no requests and runs no
  * commands. Throws KubeconfigError for invalid or unsupported settings, or a system error.
  */
-export async function readKubeconfig(files: string | readonly string[], chosen?: string): Promise<ServerAccess> {
-  return buildServerAccess(selectContext(await loadKubeconfigs([files].flat()), chosen));
+export async function readKubeconfig(files: string | readonly string[], contextName?: string): Promise<ServerAccess> {
+  return buildServerAccess(selectContext(await loadKubeconfigs([files].flat()), contextName));
 }
 
 async function buildServerAccess({ context, cluster, user }: KubeconfigSelection): Promise<ServerAccess> {

@@ -91,10 +91,10 @@ class RemoteResourceClient implements ResourceClient {
 
   private request<T>({ method, namespace, name, subresource, body, type, options = {} }: RemoteCall): Promise<T> {
     const { ref, manager } = this;
-    const isPlain = method === "GET" || method === "DELETE";
+    const omitsFieldOptions = method === "GET" || method === "DELETE";
     const { dryRun, force, fieldManager = manager, fieldValidation = "Ignore" } = options;
     const query = new URLSearchParams({
-      ...(!isPlain && { fieldManager, fieldValidation }),
+      ...(!omitsFieldOptions && { fieldManager, fieldValidation }),
       ...(dryRun && { dryRun: "All" }),
       ...(force && { force: "true" }),
     });

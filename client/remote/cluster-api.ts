@@ -92,11 +92,11 @@ async function requestJson(
     return { code: response.statusCode ?? 0, body: JSON.parse(text) };
   } catch {
     // only mockube serves the control API
-    const what =
+    const diagnosis =
       response.statusCode === 404 && route.startsWith("/mockube/")
         ? "is not a mockube cluster"
         : "is not an API server";
-    throw new UserError(`${url} ${what}: it responded with ${JSON.stringify(text.trim().slice(0, 80))}`);
+    throw new UserError(`${url} ${diagnosis}: it responded with ${JSON.stringify(text.trim().slice(0, 80))}`);
   }
 }
 

@@ -51,24 +51,24 @@ export async function listAll(
   { transform = (object) => object, ...request }: ListRequest,
 ): Promise<ListedObjects> {
   const { ref, namespace, userAgent } = request;
-  const fetchPage = (more: Readonly<Record<string, string>>): Promise<RemoteListPage> =>
-    send({ method: "GET", path: `${resourcePath(ref, namespace)}?${listQuery(request, more)}`, ref, userAgent });
+  const fetchPage = (pageQuery: Readonly<Record<string, string>>): Promise<RemoteListPage> =>
+    send({ method: "GET", path: `${resourcePath(ref, namespace)}?${listQuery(request, pageQuery)}`, ref, userAgent });
   const items: ApiObject[] = [];
-  for (let next = ""; ; ) {
+  for (let continueToken = ""; ; ) {
     const page: RemoteListPage | undefined = await fetchPage({
       limit: String(PAGE_SIZE),
-      ...(next && { continue: next }),
+      ...(continueToken && { continue: continueToken }),
     }).catch((error: unknown) => {
-      if (next && isExpired(error)) return undefined;
+      if (continueToken && isExpired(error)) return undefined;
       throw error;
     });
     // the continue token expired, so start again without pagination
     if (!page) items.length = 0;
     const { kind = "", apiVersion, metadata = {}, items: found } = page ?? (await fetchPage({}));
     // List items of built-in kinds lack kind and apiVersion.
-    const type = { kind: kind.replace(/List$/, ""), apiVersion };
-    for (const item of found ?? []) items.push(transform(item.kind ? item : { ...type, ...item }));
-    next = metadata.continue ?? "";
-    if (!next) return { items, resourceVersion: metadata.resourceVersion ?? "" };
+    const typeMeta = { kind: kind.replace(/List$/, ""), apiVersion };
+    for (const item of found ?? []) items.push(transform(item.kind ? item : { ...typeMeta, ...item }));
+    continueToken = metadata.continue ?? "";
+    if (!continueToken) return { items, resourceVersion: metadata.resourceVersion ?? "" };
   }
 }

@@ -63,19 +63,19 @@ export function createRequestSender(
   };
   const sendWithRetries = async (request: RestRequest): Promise<unknown> => {
     for (let tries = 0; ; tries++) {
-      const isLast = tries === MAX_RETRIES;
+      const isLastAttempt = tries === MAX_RETRIES;
       const requestLimiter = request.ref.resource === "events" ? eventLimiter : limiter;
       const response = await requestLimiter(() => send(request)).catch((error: NodeJS.ErrnoException) => {
         // Retry only reads. A write may have been applied before the connection broke, so only the caller knows whether
         // repeating it is safe.
-        if (isLast || request.method !== "GET" || !CONNECTION_RESET_CODES.test(error.code ?? "")) throw error;
+        if (isLastAttempt || request.method !== "GET" || !CONNECTION_RESET_CODES.test(error.code ?? "")) throw error;
         return undefined;
       });
       if (response && response.code < 300) return decodeResponse(response, request);
       // Without a response, the connection was reset: retry after one second.
-      const seconds = response ? retryAfterSeconds(response) : 1;
-      if (response && (isLast || seconds === undefined)) throw errorFromResponse(response, request);
-      await pause((seconds ?? 0) * 1000, request.signal);
+      const delaySeconds = response ? retryAfterSeconds(response) : 1;
+      if (response && (isLastAttempt || delaySeconds === undefined)) throw errorFromResponse(response, request);
+      await pause((delaySeconds ?? 0) * 1000, request.signal);
     }
   };
   return <T>(request: RestRequest) => {

@@ -50,8 +50,8 @@ export interface RestTransport {
 const DIAL_TIMEOUT_MS = 30_000;
 /** TCP keep-alive finds a connection whose peer has gone without closing it. */
 const KEEP_ALIVE_MS = 30_000;
-const TOKEN_FILE_MS = 60_000;
-const CERTIFICATE_FILES_MS = 1000;
+const TOKEN_RELOAD_MS = 60_000;
+const CERTIFICATE_RELOAD_MS = 1000;
 
 /** Creates the HTTP transport. `findProxy` is used if `access` specifies no proxy. */
 export function createTransport(
@@ -65,7 +65,7 @@ export function createTransport(
     port: Number(port) || (protocol === "https:" ? 443 : 80),
   };
   const proxy = access.proxy ? new URL(access.proxy) : access.proxy === false ? undefined : findProxy(target);
-  const contexts = cachingSecureContext(access);
+  const getSecureContext = cachingSecureContext(access);
   const getToken = cachingTokenSource(access);
   const getCertificate = cachingCertificateLoader(access);
   // Returns the current credential from the exec plugin or the certificate files. It is called `issued` below.
@@ -75,13 +75,13 @@ export function createTransport(
   const open = async (
     { host: peerHost, port: peerPort, isSecure }: ProxyEndpoint,
     issued: ExecCredential | undefined,
-    over?: Socket,
+    tunnel?: Socket,
   ): Promise<Socket> => {
     const name = access.servername ?? peerHost;
     const socket = isSecure
       ? connectTls({
-          ...(over ? { socket: over } : { host: peerHost, port: peerPort }),
-          secureContext: contexts(issued),
+          ...(tunnel ? { socket: tunnel } : { host: peerHost, port: peerPort }),
+          secureContext: getSecureContext(issued),
           rejectUnauthorized: !access.insecure,
           servername: isIP(name) ? "" : name,
           checkServerIdentity: (_, certificate) => checkServerIdentity(name, certificate),
@@ -99,12 +99,14 @@ export function createTransport(
   };
   /** Opens a socket. `isTunnel` forces a proxy tunnel even for plain HTTP. */
   const connect = async (issued: ExecCredential | undefined, isTunnel = false): Promise<Socket> => {
-    const hop = { host: target.host, port: target.port, isSecure: protocol === "https:" };
-    if (!proxy) return open(hop, issued);
-    const proxySocket = (await connectThrough(proxy, isTunnel ? { ...target, protocol: "https:" } : target, (first) =>
-      open(first, issued),
+    const serverEndpoint = { host: target.host, port: target.port, isSecure: protocol === "https:" };
+    if (!proxy) return open(serverEndpoint, issued);
+    const proxySocket = (await connectThrough(
+      proxy,
+      isTunnel ? { ...target, protocol: "https:" } : target,
+      (proxyEndpoint) => open(proxyEndpoint, issued),
     )) as Socket;
-    return hop.isSecure ? open(hop, issued, proxySocket) : proxySocket;
+    return serverEndpoint.isSecure ? open(serverEndpoint, issued, proxySocket) : proxySocket;
   };
   const headersFor = async (issued: ExecCredential | undefined): Promise<RemoteHeaders> => {
     const token = (await getToken()) ?? issued?.token;
@@ -235,11 +237,11 @@ function cachingSecureContext({ ca, cert, key }: ServerAccess): (issued: ExecCre
  */
 function cachingTokenSource({ token, tokenFile }: ServerAccess): () => Promise<string | undefined> {
   let cached = token;
-  let until = 0;
+  let reloadAt = 0;
   return async () => {
-    if (!tokenFile || performance.now() < until) return cached;
+    if (!tokenFile || performance.now() < reloadAt) return cached;
     cached = (await readFile(tokenFile, "utf8").catch(() => "")).trim() || cached;
-    until = performance.now() + TOKEN_FILE_MS;
+    reloadAt = performance.now() + TOKEN_RELOAD_MS;
     return cached;
   };
 }
@@ -252,7 +254,7 @@ function cachingCertificateLoader({
   certificateFiles: files,
 }: ServerAccess): () => Promise<ExecCredential | undefined> {
   let cached: Promise<ExecCredential | undefined> = Promise.resolve(undefined);
-  let until = 0;
+  let reloadAt = 0;
   const read = async (paths: NonNullable<typeof files>): Promise<ExecCredential> => {
     const [cert, key] = await Promise.all([readFile(paths.cert, "utf8"), readFile(paths.key, "utf8")]);
     if (!new X509Certificate(cert).checkPrivateKey(createPrivateKey(key)))
@@ -260,8 +262,8 @@ function cachingCertificateLoader({
     return { cert, key };
   };
   return () => {
-    if (!files || performance.now() < until) return cached;
-    until = performance.now() + CERTIFICATE_FILES_MS;
+    if (!files || performance.now() < reloadAt) return cached;
+    reloadAt = performance.now() + CERTIFICATE_RELOAD_MS;
     cached = cached.then((last) => read(files).catch(() => last));
     return cached;
   };

@@ -20,8 +20,8 @@ const DELAY_MS_PER_POD = 0.03;
  * Whether more work may start in this event loop turn. The first two items are always allowed, so that no controller
  * starves.
  */
-export const canStartWork = (ctx: Pick<ControllerContext, "isBehind">, begun: number): boolean =>
-  begun < 2 || !ctx.isBehind?.();
+export const canStartWork = (ctx: Pick<ControllerContext, "isBehind">, startedCount: number): boolean =>
+  startedCount < 2 || !ctx.isBehind?.();
 
 /** Builds `sizeOf` from a function of the key's object. */
 export const sizeBy =
@@ -132,7 +132,7 @@ export function createWorkQueue(
 
   const add = (key: string): void => {
     if (stopped) return;
-    const isOld = ctx.isOldWork?.() === true;
+    const isInitialSync = ctx.isOldWork?.() === true;
     if (!dirty.has(key)) {
       dirty.set(key, performance.now());
       metrics.adds++;
@@ -140,12 +140,12 @@ export function createWorkQueue(
       if (batchDelayMs === undefined) ctx.activity.begin();
     } else {
       // The key is already queued. Continue only to promote it from low to normal priority.
-      const isPromoted = !isOld && waiting.removeLowPriority(key);
+      const isPromoted = !isInitialSync && waiting.removeLowPriority(key);
       if (!isPromoted) return;
     }
     // A key that is being reconciled is requeued when it finishes.
     if (running.has(key)) return;
-    if (isOld) waiting.addLowPriority(key);
+    if (isInitialSync) waiting.addLowPriority(key);
     else enqueue(key);
     schedule();
   };
@@ -158,12 +158,12 @@ export function createWorkQueue(
       return;
     }
     // Each key keeps only its earliest timer.
-    const earlier = delayed.get(key);
+    const existing = delayed.get(key);
     // a scheduled timer replaces a periodic one, because callers may wait for it
-    const becomesScheduled = earlier?.repeats === "periodic" && periodic === "scheduled";
-    const due = Math.min(ctx.clock.now() + ms, becomesScheduled ? earlier.due : Number.POSITIVE_INFINITY);
-    if (earlier && earlier.due <= due && !becomesScheduled) return;
-    if (earlier) ctx.clock.clearTimeout(earlier.timer);
+    const becomesScheduled = existing?.repeats === "periodic" && periodic === "scheduled";
+    const due = Math.min(ctx.clock.now() + ms, becomesScheduled ? existing.due : Number.POSITIVE_INFINITY);
+    if (existing && existing.due <= due && !becomesScheduled) return;
+    if (existing) ctx.clock.clearTimeout(existing.timer);
     const requeue = (): void => {
       delayed.delete(key);
       add(key);

@@ -18,7 +18,7 @@ export class RecentRequests {
   private readonly unfinishedSizes = new Map<AuditRecord, number>();
   dropped = 0;
 
-  constructor(private readonly keep: number) {}
+  constructor(private readonly maxEvents: number) {}
 
   add(event: AuditRecord): void {
     const countedBytes = this.unfinishedSizes.get(event);
@@ -27,7 +27,7 @@ export class RecentRequests {
       if (event.stage === "ResponseStarted") this.unfinishedSizes.set(event, bodySize(event));
     } else this.unfinishedSizes.delete(event);
     this.bytes += bodySize(event) - (countedBytes ?? 0);
-    while (this.events.length - this.oldestIndex > this.keep || this.bytes > MAX_BYTES) this.dropOldest();
+    while (this.events.length - this.oldestIndex > this.maxEvents || this.bytes > MAX_BYTES) this.dropOldest();
   }
 
   get all(): readonly AuditRecord[] {

@@ -61,13 +61,13 @@ function validateStrictly({ kinds }: CallContext, kind: Kind, object: ApiObject)
 
 /** Checks all objects before the first is applied. Objects of kinds that this call defines are checked later. */
 function validateManifests(context: CallContext, found: readonly ManifestObject[]): void {
-  const isDefined = ({ apiVersion = "", kind }: ApiObject): boolean =>
+  const hasCrdInManifests = ({ apiVersion = "", kind }: ApiObject): boolean =>
     found.some(
       ({ object }) =>
         isCrd(object) && object.spec?.names?.kind === kind && apiVersion.startsWith(`${object.spec.group}/`),
     );
   const errors = found.flatMap(({ object, source }) => {
-    if (isDefined(object)) return [];
+    if (hasCrdInManifests(object)) return [];
     try {
       const message = validateStrictly(context, resolveObjectKind(context, object), object);
       return message === undefined ? [] : [`${source}: ${message}`];
@@ -79,14 +79,14 @@ function validateManifests(context: CallContext, found: readonly ManifestObject[
   if (errors.length > 0) throw badRequest(errors.join("\n"));
 }
 
-async function applyOne(context: CallContext, object: ApiObject, inNamespace: string): Promise<AnyObject> {
+async function applyOne(context: CallContext, object: ApiObject, defaultNamespace: string): Promise<AnyObject> {
   const kind = resolveObjectKind(context, object);
   const message = validateStrictly(context, kind, object);
   if (message !== undefined) throw badRequest(message);
   const metadata = Object.fromEntries(
     Object.entries(object.metadata).filter(([field]) => !SERVER_SET_FIELDS.includes(field)),
   );
-  const namespace = kind.namespaced ? object.metadata.namespace || inNamespace : "";
+  const namespace = kind.namespaced ? object.metadata.namespace || defaultNamespace : "";
   const desired = { ...object, metadata: namespace ? { ...metadata, namespace } : metadata };
   const client = context.client.resource(kind);
   const { name } = object.metadata;

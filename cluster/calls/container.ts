@@ -12,7 +12,7 @@ import type { CallContext } from "./context.js";
 import { formatTarget, resolveTarget } from "./targets.js";
 import type { ObjectLike } from "./types.js";
 
-const DEFAULT_CONTAINER = "kubectl.kubernetes.io/default-container";
+const DEFAULT_CONTAINER_ANNOTATION = "kubectl.kubernetes.io/default-container";
 
 /** Ranks pods by preference: ready, then running, then all others. */
 const podRank = ({ status }: Pod): number => {
@@ -62,6 +62,9 @@ export async function findContainer(
 ): Promise<PodTarget> {
   const pod = await resolvePod(context, reference, namespace);
   const { name = "", namespace: podNamespace = "", uid = "", annotations } = pod.metadata;
-  const chosen = resolveContainer(pod, container ?? annotations?.[DEFAULT_CONTAINER] ?? pod.spec.containers[0].name);
+  const chosen = resolveContainer(
+    pod,
+    container ?? annotations?.[DEFAULT_CONTAINER_ANNOTATION] ?? pod.spec.containers[0].name,
+  );
   return { pod, target: { namespace: podNamespace, pod: name, uid, container: chosen } };
 }

@@ -34,15 +34,15 @@ export type Exec = (
   options?: ExecOptions,
 ) => Promise<ExecResult>;
 
-const MAX_OUTPUT = 256 * 1024 * 1024;
-const STDIN: OptionRule = {
+const MAX_OUTPUT_BYTES = 256 * 1024 * 1024;
+const STDIN_RULE: OptionRule = {
   expected: "a string or bytes",
   isValid: (value) => ["string", "object"].includes(typeof value),
 };
 
 export const createExecCall = (context: CallContext): Exec =>
   async function exec(reference, command, options = {}) {
-    validateCallOptions("exec", options, { ...NAMESPACE_RULES, container: CONTAINER_RULE, stdin: STDIN });
+    validateCallOptions("exec", options, { ...NAMESPACE_RULES, container: CONTAINER_RULE, stdin: STDIN_RULE });
     if (!Array.isArray(command) || command.length === 0)
       throw badRequest('exec: the command must be an array of strings: ["ls", "/"], or ["sh", "-c", "ls | wc -l"]');
     if (!context.pods) throw badRequest("exec: no kubelet runs in this cluster");
@@ -50,8 +50,8 @@ export const createExecCall = (context: CallContext): Exec =>
     if (!isRunning(pod, target.container))
       throw badRequest(`container ${target.container} of pod ${target.pod} is not running`);
     const overflow = createDeferred();
-    const stdout = collectOutput(MAX_OUTPUT, overflow.fulfill);
-    const stderr = collectOutput(MAX_OUTPUT, overflow.fulfill);
+    const stdout = collectOutput(MAX_OUTPUT_BYTES, overflow.fulfill);
+    const stderr = collectOutput(MAX_OUTPUT_BYTES, overflow.fulfill);
     const stdin = options.stdin === undefined ? undefined : Readable.from([Buffer.from(options.stdin)]);
     const session = await context.pods.exec(
       target,
@@ -62,7 +62,7 @@ export const createExecCall = (context: CallContext): Exec =>
     const code = await Promise.race([overflow.promise, session.exited]);
     if (typeof code !== "number") {
       session.end();
-      throw badRequest(`exec: the command wrote more than ${MAX_OUTPUT / 1024 / 1024} MiB of output`);
+      throw badRequest(`exec: the command wrote more than ${MAX_OUTPUT_BYTES / 1024 / 1024} MiB of output`);
     }
     return {
       stdout: stdout.bytes().toString(),

@@ -38,9 +38,9 @@ export const copyWithTypeMeta = (kind: Kind, object: ApiObject): AnyObject =>
 
 export const createGetCall =
   (context: CallContext): Get =>
-  async (text: string | ObjectLike, options?: NamespacedOptions): Promise<AnyObject> => {
+  async (reference: string | ObjectLike, options?: NamespacedOptions): Promise<AnyObject> => {
     validateCallOptions("get", options, NAMESPACE_RULES);
-    const target = resolveTarget(context.kinds, text, options?.namespace);
+    const target = resolveTarget(context.kinds, reference, options?.namespace);
     const { kind, namespace, name } = target;
     try {
       return copyWithTypeMeta(kind, await context.client.resource(kind).get(namespace, name));
@@ -61,9 +61,9 @@ export const createListCall =
   async (kindName: string, options: ListOptions = {}): Promise<AnyObject[]> => {
     validateCallOptions("list", options, LIST_OPTION_RULES);
     const { namespace = "default", allNamespaces = false, labels, fields } = options;
-    const category = kinds.stored.filter(({ categories = [] }) => categories.includes(kindName.toLowerCase()));
+    const kindsInCategory = kinds.stored.filter(({ categories = [] }) => categories.includes(kindName.toLowerCase()));
     const found: AnyObject[] = [];
-    for (const kind of category.length > 0 ? category : [resolveKind(kinds, kindName)]) {
+    for (const kind of kindsInCategory.length > 0 ? kindsInCategory : [resolveKind(kinds, kindName)]) {
       const selection = { labelSelector: selectorText(labels), fieldSelector: selectorText(fields) };
       const { items } = await client.resource(kind).list(kind.namespaced && !allNamespaces ? namespace : "", selection);
       for (const item of items) found.push(copyWithTypeMeta(kind, item));

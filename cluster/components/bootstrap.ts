@@ -19,7 +19,7 @@ import { ADMIN_BINDING, addonObjects } from "./addons.js";
 import { METRICS_SERVER_OBJECTS } from "./metrics-server.js";
 
 const SYSTEM_NAMESPACES = ["default", "kube-system", "kube-public", "kube-node-lease"];
-const ref = (group: string, resource: string) => ({ group, version: "v1", resource });
+const v1Resource = (group: string, resource: string) => ({ group, version: "v1", resource });
 
 /** The settings that determine a new cluster's initial objects. */
 interface BootstrapOptions {
@@ -62,7 +62,7 @@ export async function bootstrap(client: Client, options: BootstrapOptions): Prom
     namespace: string,
     object: ApiObject,
   ): Promise<void> => {
-    const resources = client.resource(ref(group, resource));
+    const resources = client.resource(v1Resource(group, resource));
     // get first: creating an existing Service fails on its allocated cluster IP, not with AlreadyExists
     try {
       await resources.get(namespace, object.metadata.name as string);
@@ -93,9 +93,10 @@ export async function bootstrap(client: Client, options: BootstrapOptions): Prom
     : [];
   // the ServiceCIDR must exist before the first Service can get a cluster IP
   await Promise.all([ensureDefaultServiceCIDR(client, [options.clusterIPs], options.now), ...defaultObjects]);
-  const namespace = (name: string): Promise<void> => createIfMissing("", "namespaces", "", { metadata: { name } });
+  const ensureNamespace = (name: string): Promise<void> =>
+    createIfMissing("", "namespaces", "", { metadata: { name } });
   if (options.isFirstStart && options.environment !== "none") {
-    await namespace("kube-system");
+    await ensureNamespace("kube-system");
     await Promise.all([
       createIfMissing("", "services", "kube-system", dnsService(options.clusterIPs)),
       createIfMissing("", "configmaps", "kube-system", dnsConfig(options.corefile)),
@@ -107,7 +108,7 @@ export async function bootstrap(client: Client, options: BootstrapOptions): Prom
         : []),
     ]);
   }
-  await Promise.all(SYSTEM_NAMESPACES.map(namespace));
+  await Promise.all(SYSTEM_NAMESPACES.map(ensureNamespace));
   await Promise.all([
     createIfMissing("", "services", "default", kubernetesService(options)),
     // ensured at every start, because the administrator's kubeconfig depends on this binding

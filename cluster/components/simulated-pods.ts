@@ -176,7 +176,7 @@ export function createSimulatedPods({
     state: folder,
     wake: (address) => kubelet.inside.wakeAddress(address),
     ...network.options,
-    host: (address, port, from) => network.options.host(address, port, from) ?? kubelets.findHandler(address, port),
+    host: (address, port, from) => network.options.host(address, port, from) ?? nodeServers.findHandler(address, port),
     serveNames: createPodDnsFactory(() => Promise.resolve(dnsStarted?.()).then(dns, dns)),
     isFolderLost: options.isFolderLost,
     work: activity,
@@ -227,10 +227,10 @@ export function createSimulatedPods({
   });
   const connect: StreamingRuntime["connect"] = (address, port) =>
     waitForQuiet().then(() => containers.dial(address, port, API_ADDRESS));
-  const running: StreamingRuntime = { ...serving, connect };
-  const kubelets = createNodeServers(
+  const streamingRuntime: StreamingRuntime = { ...serving, connect };
+  const nodeServers = createNodeServers(
     informers,
-    { ...access, pods: running },
+    { ...access, pods: streamingRuntime },
     {
       clock,
       usage,
@@ -255,8 +255,8 @@ export function createSimulatedPods({
   };
   return {
     kubelet,
-    serving: running,
-    server: kubelets.forNode,
+    serving: streamingRuntime,
+    server: nodeServers.forNode,
     bind: (onMessage) => containers.bind(API_ADDRESS, onMessage),
     standIn,
     forgetDisks: () => containers.forgetDisks(),

@@ -35,7 +35,7 @@ const sleep = (ms: number): Promise<void> => new Promise((resolve) => systemCloc
 export function createStartupGates(
   { ensureStarted, deferredStart }: DeferredComponents,
   activity: ActivityTracker,
-  isKnown: (uid: string) => boolean,
+  hasSyncedPod: (uid: string) => boolean,
 ): StartupGates {
   if (!ensureStarted) return { waitForComponents: async () => {}, waitForQuiet: async () => {} };
   let idle: Promise<void> | undefined;
@@ -50,7 +50,7 @@ export function createStartupGates(
   const waitInLargeCluster = async (uid?: string): Promise<void> => {
     if (uid === undefined) return ensureStarted().then(waitForQuiet);
     await deferredStart?.acceptingWork();
-    while (activity.busy && !isKnown(uid)) await sleep(POLL_INTERVAL_MS);
+    while (activity.busy && !hasSyncedPod(uid)) await sleep(POLL_INTERVAL_MS);
   };
   return {
     waitForQuiet,

@@ -54,13 +54,13 @@ async function describeBackingObjects(
   const slices = await client
     .resource(ENDPOINT_SLICES)
     .list(namespace, { labelSelector: `kubernetes.io/service-name=${service}` });
-  const kind = (object: Service): string => {
+  const describeServiceType = (object: Service): string => {
     const { type, clusterIP, externalName } = object.spec;
     if (type === "ExternalName") return `ExternalName ${externalName}`;
     return clusterIP === "None" ? "headless" : `${clusterIP}`;
   };
   return [
-    ...items.map((object) => `Service ${namespace}/${service} (${kind(object)})`),
+    ...items.map((object) => `Service ${namespace}/${service} (${describeServiceType(object)})`),
     ...slices.items.flatMap((slice) => {
       const name = `EndpointSlice ${namespace}/${slice.metadata.name}`;
       const endpoints = (slice.endpoints ?? []) as readonly Endpoint[];
@@ -94,16 +94,16 @@ export async function dnsQuery(
     throw badRequest(`${name} is not a valid DNS name`);
   const [namespace, pod] = (query.get("from") || "default").split("/");
   const spec = pod ? ((await client.resource(PODS).get(namespace, pod)).spec as PodDns) : undefined;
-  const stub = podResolverConfig(namespace, domain, spec);
+  const resolverConfig = podResolverConfig(namespace, domain, spec);
   const tried: DnsQueryResult["tried"][number][] = [];
   let last: { readonly name: string; readonly answer: DnsAnswer } | undefined;
-  for (const candidate of stub.cluster ? candidates(name, stub) : []) {
+  for (const candidate of resolverConfig.cluster ? candidates(name, resolverConfig) : []) {
     const answer = await lookUp(dns, candidate, type);
     tried.push({ name: candidate, rcode: rcodeName(answer.rcode), records: answer.answers.length });
     last = { name: candidate, answer };
     if (answer.answers.length > 0) break;
   }
-  const from = { namespace, pod, ...stub };
+  const from = { namespace, pod, ...resolverConfig };
   if (!last) {
     const rule = "this pod uses its node's resolver (dnsPolicy), not the cluster DNS";
     return {
@@ -122,7 +122,7 @@ export async function dnsQuery(
   // If no candidate name resolves, report the answer for the first candidate.
   const reported =
     last.answer.answers.length > 0 ? last : { name: tried[0].name, answer: await lookUp(dns, tried[0].name, type) };
-  const { rule, target: place } = explain(reported.name, type, reported.answer, dns.zone, domain);
+  const { rule, target: serviceTarget } = explain(reported.name, type, reported.answer, dns.zone, domain);
   return {
     from,
     tried,
@@ -133,7 +133,7 @@ export async function dnsQuery(
     additionals: reported.answer.additionals.map(recordText),
     plugin: reported.answer.by,
     rule,
-    objects: place ? await describeBackingObjects(client, place) : [],
+    objects: serviceTarget ? await describeBackingObjects(client, serviceTarget) : [],
   };
 }
 

@@ -38,12 +38,12 @@ async function runWithFaults<R>(faults: RequestFaults, target: FaultTarget, run:
   if (!chosen) return run();
   const { fault } = chosen.effect;
   // A `committed` fault lets the request take effect before the delay or error.
-  const done = fault.committed ? { answer: await run() } : undefined;
+  const committedResult = fault.committed ? { answer: await run() } : undefined;
   const { delay } = fault;
   if (delay !== undefined) await new Promise((resolve) => setTimeout(resolve, parseDelay(delay)).unref());
   const error = injectedError(fault, target);
   if (error) throw error;
-  return done ? done.answer : run();
+  return committedResult ? committedResult.answer : run();
 }
 
 /** client-go's message for an error that is not a Status. Source: apimachinery errors.NewGenericServerResponse. */

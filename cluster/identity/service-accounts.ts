@@ -74,8 +74,9 @@ export async function tokenSettings(options: ServiceAccountOptions, clusterKey: 
   const signing = () => (cachedKey ??= signingKey(clusterKey));
   // If the user gave both kinds of key, only their verification keys are used. Otherwise the signing key is added on
   // first use.
-  let all: readonly PublicKey[] | undefined = providedKey && verificationKeys.length > 0 ? verificationKeys : undefined;
-  const keys: TokenSettings["keys"] = { signing, public: () => (all ??= [signing(), ...verificationKeys]) };
+  let allPublicKeys: readonly PublicKey[] | undefined =
+    providedKey && verificationKeys.length > 0 ? verificationKeys : undefined;
+  const keys: TokenSettings["keys"] = { signing, public: () => (allPublicKeys ??= [signing(), ...verificationKeys]) };
   return { issuers, audiences: options.apiAudiences?.length ? options.apiAudiences : issuers, keys, jwksUri };
 }
 

@@ -41,7 +41,7 @@ export function validateUserOptions(options: UserOptions): UserOptions {
   return options;
 }
 
-const YEAR = 365 * 24 * 3600;
+const YEAR_SECONDS = 365 * 24 * 3600;
 const COMMON_NAME = "2.5.4.3";
 const ORGANIZATION = "2.5.4.10";
 
@@ -51,23 +51,23 @@ const ORGANIZATION = "2.5.4.10";
  */
 export function issueClientCertificate(
   ca: KeyAndCert,
-  { name, groups = [], seconds = YEAR }: UserOptions,
+  { name, groups = [], seconds = YEAR_SECONDS }: UserOptions,
   now: number,
 ): UserCredential {
   const { publicKey, privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
-  const texts = new Map([
+  const subjectAttributes = new Map([
     [COMMON_NAME, [name]],
     [ORGANIZATION, [...new Set(groups)]],
   ]);
   const cert = issueCertificate(
     ca,
-    { subject: subjectOf(texts), key: publicKey },
+    { subject: subjectOf(subjectAttributes), key: publicKey },
     { usages: ["digital signature", "key encipherment", "client auth"], seconds, now },
   );
   const key = privateKey.export({ type: "pkcs8", format: "pem" }) as string;
   return {
     name,
-    groups: texts.get(ORGANIZATION) ?? [],
+    groups: subjectAttributes.get(ORGANIZATION) ?? [],
     expires: new Date(new X509Certificate(cert).validTo).toISOString(),
     cert,
     key,

@@ -11,7 +11,7 @@ import type { Process } from "../program.js";
 import { isInternetHost } from "./knowledge.js";
 import type { Gap, Supervisor } from "./supervisor.js";
 
-const MAX_MISSES = 16;
+const MAX_MISSING_FILES = 16;
 const ACCOUNT_FILES = ["/etc/passwd", "/etc/group"];
 
 export class ProcessTrace implements FileObserver {
@@ -65,7 +65,7 @@ export class ProcessTrace implements FileObserver {
 
   onFileMissing(access: FileAccess): void {
     this.missingFiles.push(access);
-    if (this.missingFiles.length > MAX_MISSES) this.missingFiles.shift();
+    if (this.missingFiles.length > MAX_MISSING_FILES) this.missingFiles.shift();
   }
 
   /**
@@ -119,9 +119,9 @@ export class ProcessTrace implements FileObserver {
 
   /** Records a DNS lookup. Only the last query counts, because a resolver walks its search list until a name exists. */
   onDnsLookup(name: string, exists: boolean): void {
-    const isOutside = !exists && isInternetHost(name);
-    if (isOutside) this.uncertainInput = { kind: "result", name: `the request to ${name}` };
-    this.hasCertainError = !exists && !isOutside;
+    const isOnInternet = !exists && isInternetHost(name);
+    if (isOnInternet) this.uncertainInput = { kind: "result", name: `the request to ${name}` };
+    this.hasCertainError = !exists && !isOnInternet;
   }
 
   onConnected(connection: Duplex & Pick<Connected, "isPlaceholder">, port: number): void {

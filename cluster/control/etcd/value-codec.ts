@@ -13,7 +13,7 @@ import { invalidValue, type ValueCodec } from "../../../storage/etcd/index.js";
 import type { EncodedValue } from "../../../storage/store.js";
 
 /** The first bytes of values in protobuf. Source: apimachinery serializer/protobuf. */
-const PROTOBUF = Buffer.from("k8s\0");
+const PROTOBUF_MAGIC = Buffer.from("k8s\0");
 
 /** Creates the codec. `stored` returns the current kinds, and must return a new array whenever they change. */
 export function createValueCodec(stored: () => readonly Kind[]): ValueCodec {
@@ -49,7 +49,7 @@ export function createValueCodec(stored: () => readonly Kind[]): ValueCodec {
       const kind = findKindForKey(key);
       if (!kind) return () => ({ bytes: value });
       const { object } = await decodeBody(value, expectKind(kind), {
-        protobuf: value.subarray(0, PROTOBUF.length).equals(PROTOBUF),
+        protobuf: value.subarray(0, PROTOBUF_MAGIC.length).equals(PROTOBUF_MAGIC),
       }).catch((error: unknown) => {
         throw error instanceof DecodeError ? invalidValue(key, error.message) : error;
       });

@@ -33,7 +33,7 @@ import { copyPodData, POD_DATA_FOLDERS } from "../fork/folder.js";
 
 const FOLDER_PREFIX = ".restore-";
 const KEY_PREFIX = "/mockube/restores/";
-const ADDED = "added.json";
+const ADDED_LIST_FILE = "added.json";
 
 const stagingFolder = (folder: string, id: string): string => path.join(folder, FOLDER_PREFIX + id);
 export const isStagingFolder = (name: string): boolean => name.startsWith(FOLDER_PREFIX);
@@ -109,11 +109,11 @@ function createStaging(folder: string, id: string): void {
 export function stageFiles(cluster: FilesAndStore, snapshot: FilesAndStore): StagedFiles {
   const id = randomUUID();
   const current = inPlace(cluster.folder);
-  const fresh = stagingLocation(cluster.folder, id, "new");
-  const addedListFile = path.join(stagingFolder(cluster.folder, id), ADDED);
+  const staged = stagingLocation(cluster.folder, id, "new");
+  const addedListFile = path.join(stagingFolder(cluster.folder, id), ADDED_LIST_FILE);
   assertFolderOwned(cluster.store);
   createStaging(cluster.folder, id);
-  copyPodData(snapshot.folder, fresh);
+  copyPodData(snapshot.folder, staged);
   return {
     commitKey: KEY_PREFIX + id,
     swap() {
@@ -122,10 +122,10 @@ export function stageFiles(cluster: FilesAndStore, snapshot: FilesAndStore): Sta
       const belongsToCluster = ([part, name]: PodDataEntry): boolean => rules.some((rule) => rule.get(part)?.(name));
       for (const entry of listEntries(current).filter(belongsToCluster))
         move(entry, current, stagingLocation(cluster.folder, id, "old"));
-      const added = listEntries(fresh).filter(belongsToCluster);
+      const added = listEntries(staged).filter(belongsToCluster);
       writeFileSync(`${addedListFile}.partial`, JSON.stringify(added));
       renameSync(`${addedListFile}.partial`, addedListFile);
-      for (const entry of added) move(entry, fresh, current);
+      for (const entry of added) move(entry, staged, current);
     },
   };
 }
@@ -135,7 +135,7 @@ export function rollBackFiles(folder: string, store: Store): void {
   assertFolderOwned(store);
   for (const id of stagingIds(folder)) {
     if (store.get(KEY_PREFIX + id)) continue;
-    const addedListFile = path.join(stagingFolder(folder, id), ADDED);
+    const addedListFile = path.join(stagingFolder(folder, id), ADDED_LIST_FILE);
     if (existsSync(addedListFile)) {
       const added: PodDataEntry[] = JSON.parse(readFileSync(addedListFile, "utf8"));
       for (const entry of added) rmSync(path.join(folder, ...entry), { recursive: true, force: true });

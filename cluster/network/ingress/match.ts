@@ -27,10 +27,10 @@ const PATTERN_SUFFIXES: readonly (readonly [end: string, groups: (rest: string) 
  */
 function matchPattern(pattern: string, path: string): readonly string[] | undefined {
   const suffix = PATTERN_SUFFIXES.find(([end]) => pattern.endsWith(end));
-  const start = suffix ? pattern.slice(0, -suffix[0].length) : pattern;
-  if (/^[\w/.~%-]*$/.test(start)) {
-    if (!path.toLowerCase().startsWith(start.toLowerCase())) return undefined;
-    return suffix ? suffix[1](path.slice(start.length)) : [];
+  const prefix = suffix ? pattern.slice(0, -suffix[0].length) : pattern;
+  if (/^[\w/.~%-]*$/.test(prefix)) {
+    if (!path.toLowerCase().startsWith(prefix.toLowerCase())) return undefined;
+    return suffix ? suffix[1](path.slice(prefix.length)) : [];
   }
   try {
     return goRegExp(`(?i)^${pattern}`).test(path) ? [] : undefined;

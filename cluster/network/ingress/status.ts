@@ -13,8 +13,8 @@ const CLASSES = ref("ingressclasses");
 
 /** The controller name of ingress-nginx, whose behavior mockube imitates. */
 const CONTROLLER = "k8s.io/ingress-nginx";
-const NAME = "nginx";
-const OLD_ANNOTATION = "kubernetes.io/ingress.class";
+const CLASS_NAME = "nginx";
+const LEGACY_CLASS_ANNOTATION = "kubernetes.io/ingress.class";
 /** The address that kubectl shows in an Ingress's ADDRESS column. */
 const ADDRESS = { hostname: "localhost" };
 
@@ -22,10 +22,10 @@ const ADDRESS = { hostname: "localhost" };
 export async function ensureIngressClass(client: Client): Promise<void> {
   const classes = client.resource<IngressClass>(CLASSES);
   const { items } = await classes.list("");
-  if (items.some(({ metadata, spec }) => spec?.controller === CONTROLLER || metadata.name === NAME)) return;
+  if (items.some(({ metadata, spec }) => spec?.controller === CONTROLLER || metadata.name === CLASS_NAME)) return;
   const isDefault = !items.some(isDefaultIngressClass);
   const annotations = isDefault ? { "ingressclass.kubernetes.io/is-default-class": "true" } : undefined;
-  await classes.create("", { metadata: { name: NAME, annotations }, spec: { controller: CONTROLLER } });
+  await classes.create("", { metadata: { name: CLASS_NAME, annotations }, spec: { controller: CONTROLLER } });
 }
 
 /** Watches the Ingresses that have mockube's class or no class. */
@@ -33,7 +33,7 @@ export function watchIngresses(informers: Informers) {
   const ingresses = informers.informer<Ingress>(INGRESSES);
   const classes = informers.informer<IngressClass>(CLASSES);
   const isOurs = ({ metadata, spec }: Ingress): boolean => {
-    const name = spec?.ingressClassName ?? metadata.annotations?.[OLD_ANNOTATION];
+    const name = spec?.ingressClassName ?? metadata.annotations?.[LEGACY_CLASS_ANNOTATION];
     return name === undefined || classes.get("", name)?.spec?.controller === CONTROLLER;
   };
   return {

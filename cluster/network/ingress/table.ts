@@ -39,8 +39,8 @@ export interface IngressHost {
 /** The key for rules without a host. */
 export const ANY_HOST = "";
 
-const ANNOTATION = "nginx.ingress.kubernetes.io/";
-const MATCHES = { Exact: "exact", Prefix: "elements", ImplementationSpecific: "text" } as const;
+const ANNOTATION_PREFIX = "nginx.ingress.kubernetes.io/";
+const MATCH_BY_PATH_TYPE = { Exact: "exact", Prefix: "elements", ImplementationSpecific: "text" } as const;
 
 const toServiceBackend = ({ metadata }: Ingress, { service }: IngressBackend): ServiceBackend | undefined =>
   service && { ...service, namespace: metadata.namespace ?? "" };
@@ -66,7 +66,7 @@ function parseBodySize(size: string | undefined): number {
 }
 
 interface FoundPath extends Omit<IngressPath, "matches"> {
-  readonly type: keyof typeof MATCHES;
+  readonly type: keyof typeof MATCH_BY_PATH_TYPE;
   readonly isPattern: boolean;
 }
 
@@ -75,7 +75,7 @@ function sortLocations(paths: readonly FoundPath[]): IngressPath[] {
   if (!paths.some(({ isPattern }) => isPattern)) {
     const rank = ({ matches, path }: IngressPath): number => (matches === "exact" ? 1e6 : 0) + path.length;
     return paths
-      .map(({ type, isPattern: _, ...rest }) => ({ ...rest, matches: MATCHES[type] }))
+      .map(({ type, isPattern: _, ...rest }) => ({ ...rest, matches: MATCH_BY_PATH_TYPE[type] }))
       .sort((a, b) => rank(b) - rank(a));
   }
   // One pattern turns all paths of the host into patterns. Source: template.go enforceRegexModifier, location.go
@@ -110,11 +110,11 @@ export function buildRoutingTable(ingresses: readonly Ingress[]): ReadonlyMap<st
   };
   for (const ingress of ingresses.toSorted((a, b) => (creationSortKey(a) < creationSortKey(b) ? -1 : 1))) {
     const { rules = [], tls = [], defaultBackend } = ingress.spec ?? {};
-    const annotation = (what: string): string | undefined => ingress.metadata.annotations?.[ANNOTATION + what];
+    const annotation = (what: string): string | undefined => ingress.metadata.annotations?.[ANNOTATION_PREFIX + what];
     const target = annotation("rewrite-target");
     const maxBodyBytes = parseBodySize(annotation("proxy-body-size"));
-    const rest = defaultBackend && toServiceBackend(ingress, defaultBackend);
-    const fallback = rest && { backend: rest, maxBodyBytes };
+    const defaultService = defaultBackend && toServiceBackend(ingress, defaultBackend);
+    const fallback = defaultService && { backend: defaultService, maxBodyBytes };
     if (fallback && rules.length === 0) getOrAddHost(ANY_HOST).fallback ??= fallback;
     for (const { host = ANY_HOST, http } of rules) {
       const site = getOrAddHost(host);
@@ -125,7 +125,7 @@ export function buildRoutingTable(ingresses: readonly Ingress[]): ReadonlyMap<st
       if (tlsEntry?.secretName) site.secret ??= `${ingress.metadata.namespace}/${tlsEntry.secretName}`;
       if (tlsEntry) site.isRedirected ||= annotation("ssl-redirect") !== "false";
       for (const { path = "/", pathType, backend } of http?.paths ?? []) {
-        const type = pathType as keyof typeof MATCHES;
+        const type = pathType as keyof typeof MATCH_BY_PATH_TYPE;
         if (site.paths.some((entry) => entry.path === path && entry.type === type)) continue;
         const isRewritten = (target || path) !== path;
         const isPattern = isRewritten || annotation("use-regex") === "true";

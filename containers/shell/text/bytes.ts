@@ -28,15 +28,15 @@ export interface Lines {
 }
 
 /** Yields non-empty batches of lines as they arrive. */
-export async function* lineBatches(process: Process, input: ProgramInput, end = "\n"): AsyncGenerator<Lines> {
+export async function* lineBatches(process: Process, input: ProgramInput, terminator = "\n"): AsyncGenerator<Lines> {
   let partialLine: string[] = [];
   const memory = new Allocation(process);
   try {
     for (let bytes = await input.read(); bytes; bytes = await input.read()) {
       const text = fromBytes(bytes);
-      const last = text.lastIndexOf(end);
+      const last = text.lastIndexOf(terminator);
       if (last >= 0) {
-        const lines = (partialLine.join("") + text.slice(0, last)).split(end);
+        const lines = (partialLine.join("") + text.slice(0, last)).split(terminator);
         partialLine = [];
         memory.free();
         yield { lines, endsWithNewline: true };
@@ -60,8 +60,8 @@ export function countLines(bytes: Uint8Array): number {
 }
 
 /** Yields lines one at a time. It is simpler, but slower than reading batches. */
-export async function* eachLine(process: Process, input: ProgramInput, end?: string): AsyncGenerator<string> {
-  for await (const { lines } of lineBatches(process, input, end))
+export async function* eachLine(process: Process, input: ProgramInput, terminator?: string): AsyncGenerator<string> {
+  for await (const { lines } of lineBatches(process, input, terminator))
     for (const line of lines) {
       yield line;
       await process.turn();
@@ -84,12 +84,12 @@ export async function mapLines(
 export async function readLines(
   process: Process,
   input: ProgramInput,
-  end?: string,
+  terminator?: string,
   memory = new Allocation(process),
 ): Promise<Lines & { lines: string[] }> {
   const lines: string[] = [];
   let endsWithNewline = true;
-  for await (const group of lineBatches(process, input, end)) {
+  for await (const group of lineBatches(process, input, terminator)) {
     memory.grow(group.lines.reduce((sum, line) => sum + line.length + STRING_OVERHEAD, 0));
     for (const line of group.lines) lines.push(line);
     ({ endsWithNewline } = group);
@@ -97,8 +97,8 @@ export async function readLines(
   return { lines, endsWithNewline };
 }
 
-export const allLines = async (process: Process, input: ProgramInput, end?: string): Promise<string[]> =>
-  (await readLines(process, input, end)).lines;
+export const allLines = async (process: Process, input: ProgramInput, terminator?: string): Promise<string[]> =>
+  (await readLines(process, input, terminator)).lines;
 
 /** Collects small pieces of output, to write them together. */
 export class BufferedOutput {

@@ -8,11 +8,11 @@ function showNonPrinting(line: string, withTabs: boolean): string {
   let text = "";
   for (let i = 0; i < line.length; i++) {
     const code = line.charCodeAt(i);
-    const low = code & 127;
+    const asciiCode = code & 127;
     const metaPrefix = code > 127 ? "M-" : "";
-    const isControl = low < 32 || low === 127;
+    const isControl = asciiCode < 32 || asciiCode === 127;
     // Flipping bit 6 gives the caret notation: 1 is ^A, and 127 is ^?.
-    const visible = isControl ? `^${String.fromCharCode(low ^ 64)}` : String.fromCharCode(low);
+    const visible = isControl ? `^${String.fromCharCode(asciiCode ^ 64)}` : String.fromCharCode(asciiCode);
     text += line[i] === "\t" && !withTabs ? "\t" : metaPrefix + visible;
   }
   return text;
@@ -25,19 +25,23 @@ async function printFormatted(
 ): Promise<number> {
   const output = new BufferedOutput(process.stdout);
   const showsLineEnds = has("e") || has("E") || has("A");
-  const tabs = has("t") || has("T") || has("A");
-  const isVisible = has("v") || has("e") || has("t") || has("A");
-  let number = 0;
-  let isEmpty = false;
+  const showsTabs = has("t") || has("T") || has("A");
+  const showsNonPrinting = has("v") || has("e") || has("t") || has("A");
+  let lineNumber = 0;
+  let wasPreviousEmpty = false;
   const code = await eachInput(process, paths, async (input) => {
     for await (const { lines, endsWithNewline } of lineBatches(process, input)) {
       for (const line of lines) {
-        if (has("s") && line === "" && isEmpty) continue;
-        isEmpty = line === "";
-        const prefix = has("b") ? line !== "" : has("n");
-        const text = isVisible ? showNonPrinting(line, tabs) : tabs ? line.replaceAll("\t", "^I") : line;
-        if (prefix) number++;
-        const numberColumn = prefix ? `${String(number).padStart(6)}\t` : "";
+        if (has("s") && line === "" && wasPreviousEmpty) continue;
+        wasPreviousEmpty = line === "";
+        const isNumbered = has("b") ? line !== "" : has("n");
+        const text = showsNonPrinting
+          ? showNonPrinting(line, showsTabs)
+          : showsTabs
+            ? line.replaceAll("\t", "^I")
+            : line;
+        if (isNumbered) lineNumber++;
+        const numberColumn = isNumbered ? `${String(lineNumber).padStart(6)}\t` : "";
         const lineEnd = endsWithNewline ? `${showsLineEnds ? "$" : ""}\n` : "";
         await output.add(numberColumn + text + lineEnd);
       }

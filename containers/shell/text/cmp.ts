@@ -10,7 +10,7 @@ export const cmp: Program = withErrorExitCode(2, async (process) => {
   const options = readOptions(process.args, "l,verbose s,quiet,silent n,bytes:");
   const [leftPath, rightPath = "-", ...skips] = options.rest;
   const isSilent = options.has("s");
-  const isList = options.has("l");
+  const listsAllDifferences = options.has("l");
   if (leftPath === undefined) throw new UsageError("missing operand");
   const inputs: ProgramInput[] = [];
   for (const [i, path] of [leftPath, rightPath].entries()) {
@@ -20,11 +20,11 @@ export const cmp: Program = withErrorExitCode(2, async (process) => {
     for await (const _ of takeBytes(input, parseCount(skips[i] ?? "0")));
     inputs.push(input);
   }
-  let index = 0;
+  let byteNumber = 0;
   let line = 1;
   let code = 0;
-  let left = options.has("n") ? parseCount(options.value("n") as string) : Number.POSITIVE_INFINITY;
-  while (left > 0) {
+  let remainingBytes = options.has("n") ? parseCount(options.value("n") as string) : Number.POSITIVE_INFINITY;
+  while (remainingBytes > 0) {
     const first = await inputs[0].read();
     const second = await inputs[1].read();
     if (!first || !second) {
@@ -33,20 +33,20 @@ export const cmp: Program = withErrorExitCode(2, async (process) => {
       return 1;
     }
     await process.turn();
-    const length = Math.min(first.length, second.length, left);
+    const length = Math.min(first.length, second.length, remainingBytes);
     for (let i = 0; i < length; i++) {
-      index++;
+      byteNumber++;
       if (first[i] !== second[i]) {
         code = 1;
-        if (!isSilent && !isList)
-          await process.stdout.write(`${leftPath} ${rightPath} differ: char ${index}, line ${line}\n`);
-        if (!isList) return 1;
+        if (!isSilent && !listsAllDifferences)
+          await process.stdout.write(`${leftPath} ${rightPath} differ: char ${byteNumber}, line ${line}\n`);
+        if (!listsAllDifferences) return 1;
         const [a, b] = [first[i], second[i]].map((byte) => byte.toString(8).padStart(3));
-        await process.stdout.write(`${index} ${a} ${b}\n`);
+        await process.stdout.write(`${byteNumber} ${a} ${b}\n`);
       }
       if (first[i] === NEWLINE) line++;
     }
-    left -= length;
+    remainingBytes -= length;
     inputs[0].unread(first.subarray(length));
     inputs[1].unread(second.subarray(length));
   }

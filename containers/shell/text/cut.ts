@@ -19,10 +19,15 @@ function parseRanges(text: string): readonly CutRange[] {
 }
 
 /** The indexes that the ranges select among `count` items, in input order or in list order. */
-function selectIndexes(ranges: readonly CutRange[], count: number, isOrdered: boolean, isInverse: boolean): number[] {
+function selectIndexes(
+  ranges: readonly CutRange[],
+  count: number,
+  usesListOrder: boolean,
+  isComplement: boolean,
+): number[] {
   const indexes = Array.from({ length: count }, (_, i) => i);
   const isIn = (i: number): boolean => ranges.some(([first, last]) => i + 1 >= first && i < last);
-  if (!isOrdered) return indexes.filter((i) => isIn(i) !== isInverse);
+  if (!usesListOrder) return indexes.filter((i) => isIn(i) !== isComplement);
   return ranges.flatMap(([first, last]) => indexes.slice(first - 1, last));
 }
 
@@ -39,9 +44,9 @@ export const cut: Program = async (process) => {
   const ranges = parseRanges(list);
   const delimiter = toBinaryString(options.value("d") ?? "\t").slice(0, 1) || "\0";
   const outputDelimiter = options.has("O") ? toBinaryString(options.value("O") as string) : inFields ? delimiter : "";
-  const isSimple = !inFields && ranges.length === 1 && !options.has("complement");
+  const isSingleByteRange = !inFields && ranges.length === 1 && !options.has("complement");
   const cutLine = (line: string): string | undefined => {
-    if (isSimple) return line.slice(ranges[0][0] - 1, ranges[0][1]);
+    if (isSingleByteRange) return line.slice(ranges[0][0] - 1, ranges[0][1]);
     if (inFields && !line.includes(delimiter)) return options.has("s") ? undefined : line;
     const parts = inFields ? line.split(delimiter) : [...line];
     return selectIndexes(ranges, parts.length, options.has("D"), options.has("complement"))

@@ -34,12 +34,12 @@ function combine(operator: string, left: string, right: string): string {
     return isFalse(right) ? "0" : right;
   }
   if (operator === "&") return isFalse(left) || isFalse(right) ? "0" : left;
-  const areWhole = isInteger(left) && isInteger(right);
+  const areIntegers = isInteger(left) && isInteger(right);
   if (Object.hasOwn(RELATIONS, operator))
-    return RELATIONS[operator](areWhole ? compareValues(BigInt(left), BigInt(right)) : compareValues(left, right))
+    return RELATIONS[operator](areIntegers ? compareValues(BigInt(left), BigInt(right)) : compareValues(left, right))
       ? "1"
       : "0";
-  if (!areWhole) throw new CommandError("non-numeric argument");
+  if (!areIntegers) throw new CommandError("non-numeric argument");
   if (BigInt(right) === 0n && /[/%]/.test(operator)) throw new CommandError("division by zero");
   return String(BigInt.asIntN(64, OPERATIONS[operator](BigInt(left), BigInt(right))));
 }
@@ -65,12 +65,12 @@ class ExprEvaluator {
   private expression(): string {
     return parseBinaryOperators(LEVELS, {
       acceptOperator: (operators) => (operators.includes(this.words[this.position]) ? this.next() : undefined),
-      parseOperand: () => this.simple(),
+      parseOperand: () => this.parsePrimary(),
       createNode: combine,
     });
   }
 
-  private simple(): string {
+  private parsePrimary(): string {
     const word = this.next();
     if (word === "(") {
       const value = this.expression();
@@ -78,17 +78,17 @@ class ExprEvaluator {
       return value;
     }
     if (word === "quote") return this.next();
-    if (word === "length") return String(this.simple().length);
-    if (word === "match") return matchPrefix(this.simple(), this.simple());
+    if (word === "length") return String(this.parsePrimary().length);
+    if (word === "match") return matchPrefix(this.parsePrimary(), this.parsePrimary());
     if (word === "index") {
-      const text = this.simple();
-      const chars = this.simple();
+      const text = this.parsePrimary();
+      const chars = this.parsePrimary();
       return String([...text].findIndex((char) => chars.includes(char)) + 1);
     }
     if (word === "substr") {
-      const text = this.simple();
-      const from = Number(this.simple());
-      const length = Number(this.simple());
+      const text = this.parsePrimary();
+      const from = Number(this.parsePrimary());
+      const length = Number(this.parsePrimary());
       return from > 0 && length > 0 ? text.slice(from - 1, from - 1 + length) : "";
     }
     if (word === ")") throw new CommandError("syntax error");

@@ -11,22 +11,22 @@ export const fmt: Program = async (process) => {
   return eachFile(process, options.rest, async (input) => {
     let line = "";
     let indent = "";
-    const end = async (): Promise<void> => {
+    const flushLine = async (): Promise<void> => {
       if (line !== "") await output.add(`${line}\n`);
       line = "";
     };
     for await (const text of eachLine(process, input)) {
       const lineIndent = /^[ \t]*/.exec(text)?.[0] ?? "";
       const words = text.match(/[^ \t]+/g) ?? [];
-      if (words.length === 0 || lineIndent !== indent) await end();
+      if (words.length === 0 || lineIndent !== indent) await flushLine();
       if (words.length === 0) await output.add("\n");
       indent = lineIndent;
       for (const word of words) {
-        if (line !== "" && line.length + 1 + word.length > width) await end();
+        if (line !== "" && line.length + 1 + word.length > width) await flushLine();
         line = line === "" ? indent + word : `${line} ${word}`;
       }
     }
-    await end();
+    await flushLine();
     await output.flush();
   });
 };

@@ -14,8 +14,8 @@ const PREFIXES: Readonly<Record<string, string>> = { o: "0", x: "0x" };
 function formatGeneral(value: number, precision: number, keepsZeros: boolean): string {
   const digits = precision || 1;
   const exponent = value === 0 ? 0 : Number(value.toExponential(digits - 1).split("e")[1]);
-  const isShort = exponent >= -4 && exponent < digits;
-  const text = isShort
+  const usesFixedNotation = exponent >= -4 && exponent < digits;
+  const text = usesFixedNotation
     ? value.toFixed(Math.min(100, Math.max(0, digits - 1 - exponent)))
     : value.toExponential(digits - 1);
   const [mantissa, power] = text.split("e");

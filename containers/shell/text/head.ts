@@ -9,7 +9,7 @@ const NEWLINE = 10;
 /** The offset at the end of the first `lines` lines, or undefined if there are fewer. */
 function findEndOfLines(bytes: Uint8Array, lines: number): number | undefined {
   let index = 0;
-  for (let left = lines; left > 0; left--) {
+  for (let remaining = lines; remaining > 0; remaining--) {
     index = bytes.indexOf(NEWLINE, index) + 1;
     if (index === 0) return undefined;
   }
@@ -18,16 +18,16 @@ function findEndOfLines(bytes: Uint8Array, lines: number): number | undefined {
 
 /** Prints the first lines or bytes, and leaves the rest for the next reader. */
 async function printFirst(process: Process, input: ProgramInput, amount: number, inBytes: boolean): Promise<void> {
-  let left = amount;
-  while (left > 0) {
+  let remaining = amount;
+  while (remaining > 0) {
     const bytes = await input.read();
     if (!bytes) return;
-    const end = inBytes ? (bytes.length >= left ? left : undefined) : findEndOfLines(bytes, left);
+    const end = inBytes ? (bytes.length >= remaining ? remaining : undefined) : findEndOfLines(bytes, remaining);
     if (end !== undefined) {
       input.unread(bytes.subarray(end));
       return process.stdout.write(bytes.subarray(0, end));
     }
-    left -= inBytes ? bytes.length : countLines(bytes);
+    remaining -= inBytes ? bytes.length : countLines(bytes);
     await process.stdout.write(bytes);
   }
 }
@@ -35,27 +35,28 @@ async function printFirst(process: Process, input: ProgramInput, amount: number,
 /** Prints all but the last lines or bytes. */
 async function printAllButLast(process: Process, input: ProgramInput, amount: number, inBytes: boolean): Promise<void> {
   const size = (bytes: Uint8Array): number => (inBytes ? bytes.length : countLines(bytes));
-  const kept: Uint8Array[] = [];
+  const heldBack: Uint8Array[] = [];
   const memory = new Allocation(process);
   let total = 0;
   let lacksFinalNewline = false;
   for (let bytes = await input.read(); bytes; bytes = await input.read()) {
     memory.grow(bytes.length);
-    kept.push(Uint8Array.from(bytes));
+    heldBack.push(Uint8Array.from(bytes));
     total += size(bytes);
     lacksFinalNewline = bytes[bytes.length - 1] !== NEWLINE;
-    while (kept.length > 1 && total - size(kept[0]) > amount) {
-      const oldest = kept.shift() as Uint8Array;
+    while (heldBack.length > 1 && total - size(heldBack[0]) > amount) {
+      const oldest = heldBack.shift() as Uint8Array;
       total -= size(oldest);
       memory.grow(-oldest.length);
       await process.stdout.write(oldest);
     }
   }
   memory.free();
-  const rest = Buffer.concat(kept);
+  const rest = Buffer.concat(heldBack);
   // a last line without a newline counts too
-  const keep = inBytes ? rest.length - amount : total + (lacksFinalNewline ? 1 : 0) - amount;
-  if (keep > 0) await process.stdout.write(rest.subarray(0, inBytes ? keep : findEndOfLines(rest, keep)));
+  const amountToPrint = inBytes ? rest.length - amount : total + (lacksFinalNewline ? 1 : 0) - amount;
+  if (amountToPrint > 0)
+    await process.stdout.write(rest.subarray(0, inBytes ? amountToPrint : findEndOfLines(rest, amountToPrint)));
 }
 
 export const head: Program = async (process) => {

@@ -40,28 +40,30 @@ export const join: Program = async (process) => {
   const first = groups(process, leftPath, fields[0], separator);
   const second = groups(process, rightPath, fields[1], separator);
   const unpaired = [...options.values("a"), ...options.values("v")];
-  const list = options.value("o")?.split(/[ ,]+/);
-  const empty = toBinaryString(options.value("e") ?? "");
+  const outputFields = options.value("o")?.split(/[ ,]+/);
+  const emptyFieldText = toBinaryString(options.value("e") ?? "");
   const output = new BufferedOutput(process.stdout);
   const print = async (left: JoinRow | undefined, right: JoinRow | undefined): Promise<void> => {
     const key = (left ?? right)?.key ?? "";
     const otherFields = [left, right].flatMap((row, i) => row?.fields.filter((_, at) => at !== fields[i]) ?? []);
     // Each `-o` entry is `0` for the key, or `FILE.FIELD` with both counted from 1.
-    const chosen = list?.map((name) =>
-      name === "0" ? key : ([left, right][Number(name[0]) - 1]?.fields[Number(name.slice(2)) - 1] ?? empty),
+    const chosen = outputFields?.map((name) =>
+      name === "0" ? key : ([left, right][Number(name[0]) - 1]?.fields[Number(name.slice(2)) - 1] ?? emptyFieldText),
     );
     await output.add(`${(chosen ?? [key, ...otherFields]).join(separator ?? " ")}\n`);
   };
-  let [a, b]: (JoinRow[] | undefined)[] = [(await first.next()).value, (await second.next()).value];
-  while (a || b) {
-    const isFirst = a !== undefined && (b === undefined || a[0].key < b[0].key);
-    const isSecond = !isFirst && b !== undefined && (a === undefined || b[0].key < a[0].key);
-    if (isFirst && unpaired.includes("1")) for (const row of a ?? []) await print(row, undefined);
-    if (isSecond && unpaired.includes("2")) for (const row of b ?? []) await print(undefined, row);
-    if (!isFirst && !isSecond && !options.has("v"))
-      for (const left of a ?? []) for (const right of b ?? []) await print(left, right);
-    if (!isSecond) a = (await first.next()).value;
-    if (!isFirst) b = (await second.next()).value;
+  let [leftGroup, rightGroup]: (JoinRow[] | undefined)[] = [(await first.next()).value, (await second.next()).value];
+  while (leftGroup || rightGroup) {
+    const isLeftUnpaired =
+      leftGroup !== undefined && (rightGroup === undefined || leftGroup[0].key < rightGroup[0].key);
+    const isRightUnpaired =
+      !isLeftUnpaired && rightGroup !== undefined && (leftGroup === undefined || rightGroup[0].key < leftGroup[0].key);
+    if (isLeftUnpaired && unpaired.includes("1")) for (const row of leftGroup ?? []) await print(row, undefined);
+    if (isRightUnpaired && unpaired.includes("2")) for (const row of rightGroup ?? []) await print(undefined, row);
+    if (!isLeftUnpaired && !isRightUnpaired && !options.has("v"))
+      for (const left of leftGroup ?? []) for (const right of rightGroup ?? []) await print(left, right);
+    if (!isRightUnpaired) leftGroup = (await first.next()).value;
+    if (!isLeftUnpaired) rightGroup = (await second.next()).value;
   }
   await output.flush();
   return 0;

@@ -31,15 +31,15 @@ export const seq: Program = async (process) => {
   const format = options.value("f");
   const separator = options.value("s") ?? "\n";
   // the epsilon allows for floating-point error
-  const count = Math.floor((last - from) / step + 1e-9);
-  for (let i = 0; i <= count; i++) {
+  const lastIndex = Math.floor((last - from) / step + 1e-9);
+  for (let i = 0; i <= lastIndex; i++) {
     await output.add(
       (i > 0 ? separator : "") +
         (format === undefined ? padded(from + i * step) : formatNumber(format, from + i * step)),
     );
     if (i % 4096 === 0) await process.turn();
   }
-  if (count >= 0) await output.add("\n");
+  if (lastIndex >= 0) await output.add("\n");
   await output.flush();
   return 0;
 };

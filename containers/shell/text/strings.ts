@@ -8,7 +8,7 @@ const BASES: Readonly<Record<string, number>> = { o: 8, d: 10, x: 16 };
 export const strings: Program = (process) => {
   const args = process.args.map((word) => word.replace(/^-(?=\d+$)/, "-n"));
   const options = readOptions(args, "a,all f,print-file-name n,bytes: t,radix: o");
-  const min = checkedWidth(parseCount(options.value("n") ?? "4")) || 1;
+  const minLength = checkedWidth(parseCount(options.value("n") ?? "4")) || 1;
   const base = options.has("o") ? 8 : BASES[options.value("t") ?? "d"];
   if (!base) throw new UsageError(`invalid argument '${options.value("t")}' to 't'`);
   const output = new BufferedOutput(process.stdout);
@@ -16,7 +16,7 @@ export const strings: Program = (process) => {
     let text = "";
     let index = 0;
     let start = 0;
-    let isShown = false;
+    let isPrinting = false;
     const linePrefix = (): string =>
       (options.has("f") ? `${path}: ` : "") +
       (options.has("o") || options.has("t") ? `${start.toString(base).padStart(7)} ` : "");
@@ -25,22 +25,22 @@ export const strings: Program = (process) => {
         index++;
         const isPrintableOrTab = (byte >= 32 && byte < 127) || byte === 9;
         if (isPrintableOrTab) {
-          if (text === "" && !isShown) start = index - 1;
+          if (text === "" && !isPrinting) start = index - 1;
           text += String.fromCharCode(byte);
-          if (text.length < min && !isShown) continue;
+          if (text.length < minLength && !isPrinting) continue;
           // Write the string as it grows, so that a long one is not buffered.
-          await output.add((isShown ? "" : linePrefix()) + text);
-          isShown = true;
+          await output.add((isPrinting ? "" : linePrefix()) + text);
+          isPrinting = true;
           text = "";
         } else {
-          if (isShown) await output.add("\n");
-          isShown = false;
+          if (isPrinting) await output.add("\n");
+          isPrinting = false;
           text = "";
         }
       }
       await output.flush();
     }
-    if (isShown) await output.add("\n");
+    if (isPrinting) await output.add("\n");
     await output.flush();
   });
 };

@@ -10,7 +10,7 @@ import { countLines } from "./bytes.js";
 import { expandNumericOption, parseCount } from "./numbers.js";
 
 const NEWLINE = 10;
-const CHUNK = 65_536;
+const CHUNK_BYTES = 65_536;
 
 interface TailRange {
   readonly amount: number;
@@ -83,7 +83,7 @@ function openRegularFile(process: Process, path: string): Handle | undefined {
 const createFileInput = (process: Process, file: TailFile): ProgramInput => ({
   async read() {
     await process.turn();
-    const bytes = file.handle?.read(CHUNK);
+    const bytes = file.handle?.read(CHUNK_BYTES);
     file.position += bytes?.length ?? 0;
     return bytes && bytes.length > 0 ? bytes : undefined;
   },
@@ -114,17 +114,17 @@ async function follow(
   process: Process,
   files: readonly TailFile[],
   intervalMs: number,
-  isByName: boolean,
+  followsByName: boolean,
   title: (path: string) => string,
 ): Promise<number> {
   // no input can grow, so this waits until the process ends
-  if (!isByName && files.every((file) => !file.handle)) return process.until(new Promise<number>(() => {}));
+  if (!followsByName && files.every((file) => !file.handle)) return process.until(new Promise<number>(() => {}));
   let current = files.at(-1);
   for (;;) {
     await process.sleep(intervalMs);
     let hasGrown = false;
     for (const file of files) {
-      if (isByName) await reopenIfReplaced(process, file);
+      if (followsByName) await reopenIfReplaced(process, file);
       if (!file.handle) continue;
       if (file.handle.stat().size < file.position) {
         file.handle.seek(0);
@@ -150,14 +150,14 @@ export const tail: Program = async (process) => {
   const inBytes = options.has("c");
   const text = options.value(inBytes ? "c" : "n") ?? "10";
   const range: TailRange = { amount: parseCount(text.replace(/^[+-]/, "")), inBytes, isFrom: text.startsWith("+") };
-  const isByName = options.has("F");
+  const followsByName = options.has("F");
   const paths = options.rest.length > 0 ? options.rest : ["-"];
   const hasTitles = options.has("v") || (paths.length > 1 && !options.has("q"));
   const title = (path: string): string => (hasTitles ? `\n==> ${path === "-" ? "standard input" : path} <==\n` : "");
   const files: TailFile[] = [];
   const withGnu = isGnu(process.files);
   let code = 0;
-  let isUnread = false;
+  let hasUnreadableFile = false;
   for (const path of paths)
     try {
       const file: TailFile = { path, handle: openRegularFile(process, path), position: 0 };
@@ -168,11 +168,11 @@ export const tail: Program = async (process) => {
     } catch (error) {
       if (!(error instanceof SystemError) || error.code === "EPIPE") throw error;
       await printError(process, readingError(process, path, error));
-      if (isByName) files.push({ path, handle: undefined, position: 0 });
-      isUnread ||= error.code !== "EISDIR";
+      if (followsByName) files.push({ path, handle: undefined, position: 0 });
+      hasUnreadableFile ||= error.code !== "EISDIR";
       code = 1;
     }
-  if (files.length === 0 && isUnread && !withGnu) await printError(process, "no files");
-  if (files.length === 0 || !(options.has("f") || isByName)) return code;
-  return follow(process, files, Number(options.value("s") ?? 1) * 1000, isByName, title);
+  if (files.length === 0 && hasUnreadableFile && !withGnu) await printError(process, "no files");
+  if (files.length === 0 || !(options.has("f") || followsByName)) return code;
+  return follow(process, files, Number(options.value("s") ?? 1) * 1000, followsByName, title);
 };

@@ -64,19 +64,19 @@ export const tr: Program = async (process) => {
   if (second === "") throw new UsageError("STRING2 cannot be empty");
   const map = Uint8Array.from({ length: 256 }, (_, code) => code);
   // the last character of a shorter second set is repeated
-  const changed = deletes || to.length === 0 ? [] : options.has("t") ? from.slice(0, to.length) : from;
-  for (const [i, code] of changed.entries()) map[code] = to[Math.min(i, to.length - 1)];
+  const translated = deletes || to.length === 0 ? [] : options.has("t") ? from.slice(0, to.length) : from;
+  for (const [i, code] of translated.entries()) map[code] = to[Math.min(i, to.length - 1)];
   const deleted = new Set(deletes ? from : []);
   const squeezed = new Set(squeezes ? (second === undefined ? from : to) : []);
-  let last = -1;
+  let previousByte = -1;
   for (let bytes = await process.stdin.read(); bytes; bytes = await process.stdin.read()) {
     const result = new Uint8Array(bytes.length);
     let length = 0;
     for (const byte of bytes) {
       if (deleted.has(byte)) continue;
       const code = map[byte];
-      if (code === last && squeezed.has(code)) continue;
-      result[length++] = last = code;
+      if (code === previousByte && squeezed.has(code)) continue;
+      result[length++] = previousByte = code;
     }
     if (length > 0) await process.stdout.write(result.subarray(0, length));
   }

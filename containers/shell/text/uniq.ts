@@ -11,39 +11,39 @@ export const uniq: Program = async (process) => {
   );
   const [source = "-", target = "-"] = options.rest;
   const end = options.has("z") ? "\0" : "\n";
-  const fields = parseCount(options.value("f") ?? "0");
-  const chars = parseCount(options.value("s") ?? "0");
+  const fieldsToSkip = parseCount(options.value("f") ?? "0");
+  const charsToSkip = parseCount(options.value("s") ?? "0");
   const width = options.has("w") ? parseCount(options.value("w") as string) : undefined;
   /** The part of a line that is compared. */
   const keyOf = (line: string): string => {
     let from = 0;
-    for (let i = 0; i < fields; i++) from += /^[ \t]*[^ \t]*/.exec(line.slice(from))?.[0].length ?? 0;
-    const key = line.slice(from + chars, width === undefined ? undefined : from + chars + width);
+    for (let i = 0; i < fieldsToSkip; i++) from += /^[ \t]*[^ \t]*/.exec(line.slice(from))?.[0].length ?? 0;
+    const key = line.slice(from + charsToSkip, width === undefined ? undefined : from + charsToSkip + width);
     return options.has("i") ? key.toLowerCase() : key;
   };
   const file = openOutputFile(process, target);
   const output = new BufferedOutput(file);
-  let first = "";
+  let firstLineOfRun = "";
   let key: string | undefined;
-  let lines = 0;
-  const print = (): Promise<void> | undefined => {
-    if (lines === 0 || (lines > 1 ? options.has("u") : options.has("d"))) return undefined;
-    return output.add(`${options.has("c") ? `${String(lines).padStart(7)} ` : ""}${first}${end}`);
+  let repeatCount = 0;
+  const printRun = (): Promise<void> | undefined => {
+    if (repeatCount === 0 || (repeatCount > 1 ? options.has("u") : options.has("d"))) return undefined;
+    return output.add(`${options.has("c") ? `${String(repeatCount).padStart(7)} ` : ""}${firstLineOfRun}${end}`);
   };
-  const isPlain = fields === 0 && chars === 0 && width === undefined && !options.has("i");
+  const isPlain = fieldsToSkip === 0 && charsToSkip === 0 && width === undefined && !options.has("i");
   for await (const group of lineBatches(process, requireInput(process, source), end))
     for (const line of group.lines) {
       const next = isPlain ? line : keyOf(line);
       if (next !== key) {
-        const wait = print();
+        const wait = printRun();
         if (wait) await wait;
-        first = line;
+        firstLineOfRun = line;
         key = next;
-        lines = 0;
+        repeatCount = 0;
       }
-      lines++;
+      repeatCount++;
     }
-  await print();
+  await printRun();
   await output.flush();
   file.close();
   return 0;

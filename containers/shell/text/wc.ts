@@ -16,15 +16,15 @@ const FORM_FEED = 12;
 const CARRIAGE_RETURN = 13;
 const SPACE = 32;
 
-const none = (): WordCounts => ({ l: 0, w: 0, m: 0, c: 0, L: 0 });
+const zeroCounts = (): WordCounts => ({ l: 0, w: 0, m: 0, c: 0, L: 0 });
 
-async function measure(input: ProgramInput, needsMore: boolean): Promise<WordCounts> {
-  const counts = none();
+async function measure(input: ProgramInput, needsByteScan: boolean): Promise<WordCounts> {
+  const counts = zeroCounts();
   let isInWord = false;
   let width = 0;
   for (let bytes = await input.read(); bytes; bytes = await input.read()) {
     counts.c += bytes.length;
-    if (!needsMore) {
+    if (!needsByteScan) {
       counts.l += countLines(bytes);
       continue;
     }
@@ -67,8 +67,8 @@ export const wc: Program = async (process) => {
   const options = readOptions(process.args, "l,lines w,words c,bytes m,chars L,max-line-length");
   const chosen = COLUMNS.filter(options.has);
   const columns = chosen.length > 0 ? chosen : (["l", "w", "c"] as const);
-  const needsMore = columns.some((column) => column !== "l" && column !== "c");
-  const total = none();
+  const needsByteScan = columns.some((column) => column !== "l" && column !== "c");
+  const total = zeroCounts();
   const width = widthOf(process, options.rest, columns.length);
   const print = (counts: WordCounts, name: string): Promise<void> => {
     const numbers = columns.map((column) => String(counts[column]).padStart(width));
@@ -76,9 +76,9 @@ export const wc: Program = async (process) => {
   };
   let code = 0;
   for (const path of options.rest.length > 0 ? options.rest : ["-"]) {
-    let counts = none();
+    let counts = zeroCounts();
     try {
-      counts = await measure(openInput(process, path), needsMore);
+      counts = await measure(openInput(process, path), needsByteScan);
     } catch (error) {
       if (!(error instanceof SystemError)) throw error;
       await printError(process, `${path}: ${error.message}`);

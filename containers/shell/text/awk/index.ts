@@ -19,7 +19,7 @@ const ASSIGNMENT = /^([A-Za-z_]\w*)=([\s\S]*)$/;
 class Operands implements MainInput {
   hasFailed = false;
   private argIndex = 1;
-  private hasRead = false;
+  private hasTriedInput = false;
   private reader: RecordReader | undefined;
   private close = (): void => {};
 
@@ -72,13 +72,13 @@ class Operands implements MainInput {
     while (this.argIndex < toNumber(machine.globalVariable("ARGC").value as AwkValue)) {
       const word = machine.text(words.get(String(this.argIndex++)));
       if (word === "") continue;
-      if (assign(machine, word)) continue;
-      this.hasRead = true;
+      if (tryAssign(machine, word)) continue;
+      this.hasTriedInput = true;
       if (await this.openFile(Buffer.from(word, "latin1").toString())) return true;
     }
     // Without any file operand, read stdin once.
-    if (this.hasRead) return false;
-    this.hasRead = true;
+    if (this.hasTriedInput) return false;
+    this.hasTriedInput = true;
     return this.openFile("-");
   }
 
@@ -95,7 +95,7 @@ class Operands implements MainInput {
 }
 
 /** Applies an operand of the form `name=value`. Returns false for any other operand. */
-function assign(machine: AwkMachine, word: string): boolean {
+function tryAssign(machine: AwkMachine, word: string): boolean {
   const [, name, value] = ASSIGNMENT.exec(word) ?? [];
   if (name === undefined) return false;
   machine.globalVariable(name).value = new InputText(decodeAwkEscapes(value));
@@ -133,7 +133,7 @@ export const awk: Program = withErrorExitCode([1, 2], async (process) => {
   if (separator !== undefined)
     machine.globalVariable("FS").value = separator === "t" ? "\t" : decodeAwkEscapes(toBinaryString(separator));
   for (const word of options.values("v"))
-    if (!assign(machine, toBinaryString(word))) throw new UsageError(`invalid -v argument '${word}'`);
+    if (!tryAssign(machine, toBinaryString(word))) throw new UsageError(`invalid -v argument '${word}'`);
   machine.globalVariable("ARGC").value = words.length + 1;
   machine.globalVariable("ARGV").value = new Map(
     ["awk", ...words].map((word, i): [string, AwkValue] => [String(i), new InputText(toBinaryString(word))]),

@@ -22,7 +22,7 @@ export type AwkInstruction = (machine: AwkMachine) => void | Promise<void>;
 
 interface AwkFrame {
   readonly locals: AwkVariable[];
-  readonly from: number;
+  readonly returnAddress: number;
 }
 
 export type AwkJump = "next" | "nextfile" | "exit";
@@ -140,7 +140,7 @@ export class AwkMachine {
 
   call(from: number, locals: AwkVariable[]): void {
     if (this.frames.length >= MAX_FRAMES) throw new CommandError("Too many calls within calls");
-    this.frames.push({ locals: this.locals, from: this.programCounter });
+    this.frames.push({ locals: this.locals, returnAddress: this.programCounter });
     this.locals = locals;
     this.programCounter = from;
   }
@@ -149,7 +149,7 @@ export class AwkMachine {
     const frame = this.frames.pop();
     if (!frame) throw new CommandError("return outside of a function");
     this.locals = frame.locals;
-    this.programCounter = frame.from;
+    this.programCounter = frame.returnAddress;
   }
 
   /** The format for converting numbers to strings (CONVFMT). */

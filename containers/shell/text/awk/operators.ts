@@ -11,11 +11,11 @@ const CALCULATIONS: Readonly<Record<string, (left: number, right: number) => num
   "-": (left, right) => left - right,
   "*": (left, right) => left * right,
   "^": (left, right) => left ** right,
-  "/": (left, right) => left / divisor(right),
-  "%": (left, right) => left % divisor(right),
+  "/": (left, right) => left / requireNonZero(right),
+  "%": (left, right) => left % requireNonZero(right),
 };
 
-function divisor(number: number): number {
+function requireNonZero(number: number): number {
   if (number === 0) throw new CommandError("Division by zero");
   return number;
 }
@@ -28,7 +28,7 @@ export function binary(operator: string): AwkInstruction {
       const right = toNumber(machine.pop());
       machine.push(calculate(toNumber(machine.pop()), right));
     };
-  if (operator === " ") return join;
+  if (operator === " ") return concatenate;
   const relation = RELATIONS[operator];
   return (machine) => {
     const right = machine.pop();
@@ -37,7 +37,7 @@ export function binary(operator: string): AwkInstruction {
   };
 }
 
-function join(machine: AwkMachine): void {
+function concatenate(machine: AwkMachine): void {
   const right = machine.popText();
   const text = machine.popText() + right;
   if (text.length > MAX_VALUE_LENGTH) throw new OutOfMemory();

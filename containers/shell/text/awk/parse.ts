@@ -1,7 +1,7 @@
 import { ExpressionParser } from "./expressions.js";
 import type { AwkExpression, AwkFunction, AwkProgram, AwkRule, AwkStatement } from "./tree.js";
 
-const PRINT: AwkStatement = { kind: "print", items: [] };
+const DEFAULT_ACTION: AwkStatement = { kind: "print", items: [] };
 
 /** Parses a program. Throws CommandError. */
 export class AwkParser extends ExpressionParser {
@@ -46,7 +46,7 @@ export class AwkParser extends ExpressionParser {
         patterns.push(this.parseExpression());
       }
     }
-    this.rules.push({ patterns, body: this.isAt("{") ? this.block() : PRINT });
+    this.rules.push({ patterns, body: this.isAt("{") ? this.block() : DEFAULT_ACTION });
   }
 
   private block(): AwkStatement {

@@ -11,7 +11,7 @@ export function formatValues(format: string, values: readonly AwkValue[], text: 
     SPEC,
     (match: string, flags: string, width: string | undefined, precision: string | undefined, type: string) => {
       if (type === "%") return "%";
-      const hasPoint = match.includes(".");
+      const hasPrecision = match.includes(".");
       const resolveNumber = (part: string | undefined): number =>
         part === "*" ? Math.trunc(toNumber(values[argIndex++])) : Number(part ?? 0);
       const fieldWidth = resolveNumber(width);
@@ -25,14 +25,14 @@ export function formatValues(format: string, values: readonly AwkValue[], text: 
           fullText = typeof value === "number" ? String.fromCharCode(value & 255) : text(value).slice(0, 1);
         else fullText = text(value);
         return padded(
-          hasPoint && type === "s" ? fullText.slice(0, decimals) : fullText,
+          hasPrecision && type === "s" ? fullText.slice(0, decimals) : fullText,
           size,
           effectiveFlags.replaceAll("0", ""),
         );
       }
       if (!/[diouxXeEfFgG]/.test(type)) return match;
       return formatNumber(
-        `%${effectiveFlags}${size || ""}${hasPoint ? `.${decimals}` : ""}${type}`,
+        `%${effectiveFlags}${size || ""}${hasPrecision ? `.${decimals}` : ""}${type}`,
         toNumber(values[argIndex++]),
       );
     },

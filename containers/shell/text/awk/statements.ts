@@ -6,7 +6,7 @@ import type { AwkProgram, AwkRule, AwkStatement } from "./tree.js";
 import { type AwkValue, type AwkVariable, isTrue, requireArray, toText } from "./values.js";
 
 interface AwkLoop {
-  readonly out: Label;
+  readonly breakLabel: Label;
   readonly continueLabel: Label;
 }
 
@@ -65,10 +65,10 @@ export class Compiler extends ExpressionCompiler {
     const skipLabel = { at: 0 };
     // A hidden variable records whether the range is active. The space in its name prevents clashes with user
     // variables.
-    const state = this.resolveVariable(`range ${this.hiddenVariableCount++}`);
+    const rangeState = this.resolveVariable(`range ${this.hiddenVariableCount++}`);
     if (to)
       this.emit((machine) => {
-        if (state(machine).value) machine.programCounter = inRangeLabel.at;
+        if (rangeState(machine).value) machine.programCounter = inRangeLabel.at;
       });
     if (from) {
       this.compileExpression(from);
@@ -78,7 +78,7 @@ export class Compiler extends ExpressionCompiler {
       this.bindLabel(inRangeLabel);
       this.compileExpression(to);
       this.emit((machine) => {
-        state(machine).value = isTrue(machine.pop()) ? 0 : 1;
+        rangeState(machine).value = isTrue(machine.pop()) ? 0 : 1;
       });
     }
     this.compileStatement(body);
@@ -149,7 +149,7 @@ export class Compiler extends ExpressionCompiler {
       case "continue": {
         const loop = this.loops.at(-1);
         if (!loop) throw new CommandError(`${node.kind} outside of a loop`);
-        this.jump(node.kind === "break" ? loop.out : loop.continueLabel);
+        this.jump(node.kind === "break" ? loop.breakLabel : loop.continueLabel);
         return;
       }
     }
@@ -158,27 +158,27 @@ export class Compiler extends ExpressionCompiler {
   private loop({ init, condition, step, body, isDoWhile }: Extract<AwkStatement, { kind: "loop" }>): void {
     const top = { at: 0 };
     const continueLabel = { at: 0 };
-    const result = { at: 0 };
+    const breakLabel = { at: 0 };
     if (init) this.compileStatement(init);
     this.bindLabel(top);
     if (condition && !isDoWhile) {
       this.compileExpression(condition);
-      this.jumpIf(false, result);
+      this.jumpIf(false, breakLabel);
     }
-    this.compileLoopBody({ continueLabel, out: result }, body);
+    this.compileLoopBody({ continueLabel, breakLabel: breakLabel }, body);
     this.bindLabel(continueLabel);
     if (step) this.compileStatement(step);
     if (condition && isDoWhile) {
       this.compileExpression(condition);
       this.jumpIf(true, top);
     } else this.jump(top);
-    this.bindLabel(result);
+    this.bindLabel(breakLabel);
   }
 
   /** Compiles `for (key in array)`. The keys are copied in reverse when the loop starts, and popped one by one. */
   private compileForIn({ name, array, body }: Extract<AwkStatement, { kind: "each" }>): void {
     const continueLabel = { at: 0 };
-    const result = { at: 0 };
+    const breakLabel = { at: 0 };
     const cell = this.resolveVariable(name);
     const source = this.resolveVariable(array);
     const keys = this.temporaryVariable();
@@ -187,14 +187,14 @@ export class Compiler extends ExpressionCompiler {
     });
     this.bindLabel(continueLabel);
     this.emit((machine) => {
-      const left = keys(machine).value as unknown as string[];
-      const key = left.pop();
-      if (key === undefined) machine.programCounter = result.at;
+      const remainingKeys = keys(machine).value as unknown as string[];
+      const key = remainingKeys.pop();
+      if (key === undefined) machine.programCounter = breakLabel.at;
       else cell(machine).value = key;
     });
-    this.compileLoopBody({ continueLabel, out: result }, body);
+    this.compileLoopBody({ continueLabel, breakLabel: breakLabel }, body);
     this.jump(continueLabel);
-    this.bindLabel(result);
+    this.bindLabel(breakLabel);
   }
 
   /** Allocates an anonymous temporary variable. */

@@ -20,13 +20,13 @@ export interface AwkVariable {
   value: AwkValue | AwkArray | Untyped;
 }
 
-const NUMBER = /^[ \t\n\r\f\v]*([-+]?(?:\d+\.?\d*|\.\d+)(?:[eE][-+]?\d+)?)/;
-const WHOLE_NUMBER = /^[ \t\n\r\f\v]*[-+]?(?:\d+\.?\d*|\.\d+)(?:[eE][-+]?\d+)?[ \t\n\r\f\v]*$/;
+const NUMERIC_PREFIX = /^[ \t\n\r\f\v]*([-+]?(?:\d+\.?\d*|\.\d+)(?:[eE][-+]?\d+)?)/;
+const NUMERIC_STRING = /^[ \t\n\r\f\v]*[-+]?(?:\d+\.?\d*|\.\d+)(?:[eE][-+]?\d+)?[ \t\n\r\f\v]*$/;
 
 export function toNumber(value: AwkValue): number {
   if (typeof value === "number") return value;
   if (value === undefined) return 0;
-  return Number(NUMBER.exec(typeof value === "string" ? value : value.text)?.[1] ?? 0);
+  return Number(NUMERIC_PREFIX.exec(typeof value === "string" ? value : value.text)?.[1] ?? 0);
 }
 
 /** Converts a value to a string. `format` (CONVFMT or OFMT) applies only to non-integers. */
@@ -38,7 +38,7 @@ export function toText(value: AwkValue, format: string): string {
 }
 
 const isNumeric = (value: AwkValue): boolean =>
-  typeof value === "number" || value === undefined || (value instanceof InputText && WHOLE_NUMBER.test(value.text));
+  typeof value === "number" || value === undefined || (value instanceof InputText && NUMERIC_STRING.test(value.text));
 
 export const isTrue = (value: AwkValue): boolean => {
   if (typeof value === "string") return value !== "";

@@ -12,13 +12,13 @@ const MAX_TERMS = 100_000n;
 function sumSeries(
   first: bigint,
   next: (term: bigint, i: bigint) => bigint,
-  part = (term: bigint, _: bigint): bigint => term,
+  toSummand = (term: bigint, _: bigint): bigint => term,
 ): bigint {
   let total = first;
   let term = first;
   for (let i = 1n; term !== 0n && i < MAX_TERMS; i++) {
     term = next(term, i);
-    total += part(term, i);
+    total += toSummand(term, i);
   }
   return total;
 }
@@ -33,29 +33,29 @@ const oddSum = (x: bigint, square: bigint, unit: bigint): bigint =>
 
 const exponential: Series = (x, unit) => {
   // halve the argument until it is small, then square the result as many times
-  let halves = 0n;
-  while ((x < 0n ? -x : x) >> halves > unit) halves++;
-  let result = sumSeries(unit, (term, i) => (term * x) / ((unit * i) << halves));
-  for (let i = 0n; i < halves; i++) result = (result * result) / unit;
+  let halvings = 0n;
+  while ((x < 0n ? -x : x) >> halvings > unit) halvings++;
+  let result = sumSeries(unit, (term, i) => (term * x) / ((unit * i) << halvings));
+  for (let i = 0n; i < halvings; i++) result = (result * result) / unit;
   return result;
 };
 
 /** Shrinks x to at most 0.2 in magnitude with atan(x) = 2·atan(x / (1 + √(1 + x²))), then sums the series. */
 const arctangent: Series = (x, unit) => {
-  let doubles = 0n;
+  let doublings = 0n;
   let reduced = x;
-  for (; reduced > unit / 5n || reduced < -unit / 5n; doubles++)
+  for (; reduced > unit / 5n || reduced < -unit / 5n; doublings++)
     reduced = (reduced * unit) / (unit + integerRoot(unit * unit + reduced * reduced));
-  return oddSum(reduced, (-reduced * reduced) / unit, unit) << doubles;
+  return oddSum(reduced, (-reduced * reduced) / unit, unit) << doublings;
 };
 
 /** Brings x into [0.5, 2] with ln(x) = 2·ln(√x), then uses ln(x) = 2·atanh((x - 1) / (x + 1)). */
 const logarithm: Series = (x, unit) => {
-  let doubles = 1n;
+  let doublings = 1n;
   let reduced = x;
-  for (; reduced > 2n * unit || 2n * reduced < unit; doubles++) reduced = integerRoot(reduced * unit);
+  for (; reduced > 2n * unit || 2n * reduced < unit; doublings++) reduced = integerRoot(reduced * unit);
   const part = ((reduced - unit) * unit) / (reduced + unit);
-  return oddSum(part, (part * part) / unit, unit) << doubles;
+  return oddSum(part, (part * part) / unit, unit) << doublings;
 };
 
 /** Builds the Taylor series for sine or cosine, which differ only in their first term and divisors. */

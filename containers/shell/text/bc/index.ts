@@ -22,13 +22,13 @@ type BcVariable = Extract<BcExpression, { kind: "name" }>;
 type BcJump = "break" | "continue" | "quit" | { readonly value: Decimal } | undefined;
 
 const ZERO = fromInteger(0);
-const MAX_CALLS = 500;
+const MAX_CALL_DEPTH = 500;
 const isTrue = (value: Decimal): boolean => value.digits !== 0n;
 
 class Bc {
   private readonly variables = new Map<string, Decimal>();
   private readonly functions = new Map<string, Extract<BcStatement, { kind: "define" }>>();
-  private calls = 0;
+  private callDepth = 0;
 
   constructor(
     private readonly process: Process,
@@ -45,8 +45,8 @@ class Bc {
     return false;
   }
 
-  private setting(name: string, otherwise: number): number {
-    return toNumber(this.variables.get(name) ?? fromInteger(otherwise));
+  private setting(name: string, defaultValue: number): number {
+    return toNumber(this.variables.get(name) ?? fromInteger(defaultValue));
   }
 
   private formatValue(value: Decimal): string {
@@ -160,14 +160,14 @@ class Bc {
       throw new CommandError("undefined function");
     }
     if (callee.parameters.length !== args.length) throw new CommandError("mismatched parameters");
-    if (++this.calls > MAX_CALLS) throw new CommandError("too many calls within calls");
+    if (++this.callDepth > MAX_CALL_DEPTH) throw new CommandError("too many calls within calls");
     // the function's local names get their old values back when it returns
     const locals = [...callee.parameters, ...callee.locals];
     const before = locals.map((local) => this.variables.get(local));
     for (const [i, local] of locals.entries()) this.variables.set(local, args[i] ?? ZERO);
     const jump = await this.execute(callee.body);
     for (const [i, local] of locals.entries()) this.variables.set(local, before[i] ?? ZERO);
-    this.calls--;
+    this.callDepth--;
     return typeof jump === "object" ? jump.value : ZERO;
   }
 }

@@ -91,7 +91,7 @@ export function formatDecimal(value: Decimal, base: number): string {
     fraction = ".";
     let rest = fractionPart;
     // Emit digits in the new base until they are at least as precise as the decimal places.
-    for (let reached = 1n; reached < powerOfTen(value.scale); reached *= BigInt(base)) {
+    for (let precision = 1n; precision < powerOfTen(value.scale); precision *= BigInt(base)) {
       rest *= BigInt(base);
       fraction += (rest / powerOfTen(value.scale)).toString(base).toUpperCase();
       rest %= powerOfTen(value.scale);

@@ -56,7 +56,7 @@ export type BcStatement =
 const TOKEN =
   /(?:[ \t\r]|\\\n|#[^\n]*|\/\*[\s\S]*?\*\/)*("[^"]*"|[0-9A-F]*\.?[0-9A-F]+|[0-9A-F]+\.?|[a-z][a-z0-9_]*|[-+*/%^]=|\+\+|--|==|<=|>=|!=|&&|\|\||[\s\S]|$)/y;
 /** Operators, from the lowest precedence to the highest. */
-const LEVELS: readonly (readonly string[])[] = [
+const PRECEDENCE_LEVELS: readonly (readonly string[])[] = [
   ["||"],
   ["&&"],
   ["==", "<=", ">=", "!=", "<", ">"],
@@ -189,7 +189,7 @@ export class BcParser extends TokenScanner {
   }
 
   private binary(): BcExpression {
-    return parseBinaryOperators<BcExpression>(LEVELS, {
+    return parseBinaryOperators<BcExpression>(PRECEDENCE_LEVELS, {
       acceptOperator: (operators) => this.accept(...operators),
       parseOperand: () => this.signed(),
       createNode: (operator, left, right) => ({ kind: "binary", operator, left, right }),

@@ -55,13 +55,13 @@ class Diff {
     const { files } = this.process;
     const { has } = this.options;
     let isSame = true;
-    const first = files.names(leftPath);
-    const second = files.names(rightPath);
-    for (const name of [...new Set([...first, ...second])].sort()) {
+    const leftNames = files.names(leftPath);
+    const rightNames = files.names(rightPath);
+    for (const name of [...new Set([...leftNames, ...rightNames])].sort()) {
       const leftChild = `${leftPath}/${name}`;
       const rightChild = `${rightPath}/${name}`;
       const isFolder = files.kind(leftChild) === "directory" || files.kind(rightChild) === "directory";
-      if (first.includes(name) && second.includes(name)) {
+      if (leftNames.includes(name) && rightNames.includes(name)) {
         if (files.kind(leftChild) !== files.kind(rightChild))
           await this.out.add(
             `File ${leftChild} is a ${files.kind(leftChild)} while file ${rightChild} is a ${files.kind(rightChild)}\n`,
@@ -77,11 +77,11 @@ class Diff {
         }
       } else if (has("N") && !isFolder)
         await this.files(
-          first.includes(name) ? leftChild : "/dev/null",
-          second.includes(name) ? rightChild : "/dev/null",
+          leftNames.includes(name) ? leftChild : "/dev/null",
+          rightNames.includes(name) ? rightChild : "/dev/null",
         );
       else {
-        const folder = first.includes(name) ? leftPath : rightPath;
+        const folder = leftNames.includes(name) ? leftPath : rightPath;
         // busybox's `-r` shows only files, with their relative paths
         if (this.isGnu || !has("r")) await this.out.add(`Only in ${folder}: ${name}\n`);
         else if (!isFolder)
@@ -93,7 +93,7 @@ class Diff {
   }
 
   /** Compares two files and prints their differences. Returns whether they are the same. */
-  private async files(leftPath: string, rightPath: string, isBelow = false): Promise<boolean> {
+  private async files(leftPath: string, rightPath: string, isInFolder = false): Promise<boolean> {
     const { has, value, values } = this.options;
     this.memory.free();
     const first = await this.read(leftPath);
@@ -107,7 +107,7 @@ class Diff {
     if (has("q")) await this.out.add(`Files ${leftPath} and ${rightPath} differ\n`);
     else {
       const labels = values("L");
-      if (isBelow && this.isGnu) await this.out.add(toBinaryString(`${this.command} ${leftPath} ${rightPath}\n`));
+      if (isInFolder && this.isGnu) await this.out.add(toBinaryString(`${this.command} ${leftPath} ${rightPath}\n`));
       if (this.isGnu && !has("u") && !has("U")) {
         for (const text of formatNormalDiff(first, second, lineChanges)) await this.out.add(text);
         return false;

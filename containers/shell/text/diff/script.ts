@@ -42,10 +42,10 @@ export async function computeChanges(
     traces.push(furthest);
     for (let diagonal = -edits; diagonal <= edits; diagonal += 2) {
       // The previous round's x on the two neighbouring diagonals. An insertion keeps x, and a deletion advances it.
-      const left = furthest[diagonal + edits - 1] ?? 0;
-      const right = furthest[diagonal + edits + 1] ?? 0;
-      const isInsert = diagonal === -edits || (diagonal !== edits && left < right);
-      let x = isInsert ? right : left + 1;
+      const xBeforeDeletion = furthest[diagonal + edits - 1] ?? 0;
+      const xBeforeInsertion = furthest[diagonal + edits + 1] ?? 0;
+      const isInsert = diagonal === -edits || (diagonal !== edits && xBeforeDeletion < xBeforeInsertion);
+      let x = isInsert ? xBeforeInsertion : xBeforeDeletion + 1;
       // Follow the diagonal while the lines are equal.
       while (x < oldLength && x - diagonal < newLength && oldLines[start + x] === newLines[start + x - diagonal]) x++;
       next[diagonal + edits + 1] = x;
@@ -71,14 +71,14 @@ function backtrack(
   for (let edit = edits; edit > 0; edit--) {
     const furthest = traces[edit];
     const diagonal = x - y;
-    const left = furthest[diagonal + edit - 1] ?? 0;
-    const right = furthest[diagonal + edit + 1] ?? 0;
-    const isInsert = diagonal === -edit || (diagonal !== edit && left < right);
-    const from = isInsert ? right : left + 1;
-    const [beforeX, beforeY] = isInsert ? [from, from - diagonal - 1] : [from - 1, from - diagonal];
+    const xBeforeDeletion = furthest[diagonal + edit - 1] ?? 0;
+    const xBeforeInsertion = furthest[diagonal + edit + 1] ?? 0;
+    const isInsert = diagonal === -edit || (diagonal !== edit && xBeforeDeletion < xBeforeInsertion);
+    const afterX = isInsert ? xBeforeInsertion : xBeforeDeletion + 1;
+    const [beforeX, beforeY] = isInsert ? [afterX, afterX - diagonal - 1] : [afterX - 1, afterX - diagonal];
     const change: LineChange = {
-      from: [start + beforeX, start + from],
-      to: [start + beforeY, start + from - diagonal],
+      from: [start + beforeX, start + afterX],
+      to: [start + beforeY, start + afterX - diagonal],
     };
     const last = result.at(-1);
     if (last && last.from[0] === change.from[1] && last.to[0] === change.to[1])

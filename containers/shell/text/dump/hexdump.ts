@@ -7,7 +7,7 @@ import { decodeSedEscapes } from "../sed/replace.js";
 import { dump } from "./lines.js";
 import { CHARACTERS, type DumpUnit, formatUnits, integerUnit, toPrintable } from "./units.js";
 
-const WIDTH = 16;
+const BYTES_PER_LINE = 16;
 const UNITS: Readonly<Record<string, DumpUnit>> = {
   b: integerUnit("o", 1),
   c: CHARACTERS,
@@ -20,7 +20,7 @@ const hex = (offset: number, digits: number): string => offset.toString(16).padS
 /** Formats a line of `hexdump -C`: the offset, two groups of eight hex bytes, and the printable characters. */
 function canonical(bytes: Uint8Array, offset: number): string {
   const pairs = Array.from(bytes, (byte, i) => `${i === 8 ? "  " : " "}${hex(byte, 2)}`).join("");
-  return `${hex(offset, 8)} ${pairs.padEnd(3 * WIDTH + 1)}  |${toPrintable(bytes)}|`;
+  return `${hex(offset, 8)} ${pairs.padEnd(3 * BYTES_PER_LINE + 1)}  |${toPrintable(bytes)}|`;
 }
 
 interface HexdumpFormatUnit {
@@ -83,11 +83,12 @@ export const hexdump: Program = async (process) => {
   const digits = isCanonical ? 8 : 7;
   return dump(process, options.rest, {
     ...limits,
-    width: WIDTH,
+    width: BYTES_PER_LINE,
     isVerbose,
     line: isCanonical
       ? canonical
-      : (bytes, offset) => hex(offset, digits) + formatUnits(bytes, unit).padEnd((WIDTH / unit.size) * unit.width),
+      : (bytes, offset) =>
+          hex(offset, digits) + formatUnits(bytes, unit).padEnd((BYTES_PER_LINE / unit.size) * unit.width),
     end: (offset) => hex(offset, digits),
   });
 };

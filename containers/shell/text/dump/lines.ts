@@ -23,18 +23,18 @@ export async function dump(
 ): Promise<number> {
   const output = new BufferedOutput(process.stdout);
   const memory = new Allocation(process);
-  let left = Buffer.alloc(0);
+  let pending = Buffer.alloc(0);
   let offset = 0;
   let toSkip = skip;
   let toShow = max;
-  let last: Buffer | undefined;
+  let previousLine: Buffer | undefined;
   let isFolded = false;
   const printLine = (bytes: Buffer): Promise<void> | undefined => {
     // A run of repeated lines is folded into a single `*`.
-    const isSame = !isVerbose && last !== undefined && bytes.length === width && last.equals(bytes);
+    const isSame = !isVerbose && previousLine !== undefined && bytes.length === width && previousLine.equals(bytes);
     const wait = isSame ? (isFolded ? undefined : output.add("*\n")) : output.add(line(bytes, offset) + after);
     isFolded = isSame;
-    last = bytes;
+    previousLine = bytes;
     offset += bytes.length;
     return wait;
   };
@@ -49,19 +49,19 @@ export async function dump(
       offset += skipped;
       const wanted = bytes.subarray(skipped, skipped + Math.min(toShow, bytes.length));
       toShow -= wanted.length;
-      left = Buffer.concat([left, wanted]);
+      pending = Buffer.concat([pending, wanted]);
       // each byte of a line becomes a short string
-      memory.resize(Math.min(left.length, width) * STRING_OVERHEAD);
+      memory.resize(Math.min(pending.length, width) * STRING_OVERHEAD);
       let index = 0;
-      for (; index + width <= left.length; index += width) {
-        const wait = printLine(left.subarray(index, index + width));
+      for (; index + width <= pending.length; index += width) {
+        const wait = printLine(pending.subarray(index, index + width));
         if (wait) await wait;
       }
-      left = left.subarray(index);
+      pending = pending.subarray(index);
       await output.flush();
     }
   });
-  if (left.length > 0) await printLine(left);
+  if (pending.length > 0) await printLine(pending);
   if (end && (code === 0 || offset > 0)) await output.add(`${end(offset)}\n`);
   await output.flush();
   return code;

@@ -5,9 +5,9 @@ const isContinuation = (line: string, index: number): boolean => {
   const code = line.charCodeAt(index);
   // Combining marks start at U+0300.
   if (code < 0x300) return false;
-  const isSecond =
+  const endsSurrogatePair =
     code >= 0xdc00 && code < 0xe000 && line.charCodeAt(index - 1) >= 0xd800 && line.charCodeAt(index - 1) < 0xdc00;
-  return isSecond || charWidth(line[index]) === 0;
+  return endsSurrogatePair || charWidth(line[index]) === 0;
 };
 
 /** The column of the next character, at most the line's end. */

@@ -23,8 +23,8 @@ export const plainSearch =
   (line) => {
     const found: (readonly [number, number])[] = [];
     // Lowercasing can change a string's length (as for İ), which would shift the columns. Match case-sensitively then.
-    const isSame = line.toLowerCase().length === line.length;
-    const [text, part] = isSame ? [line.toLowerCase(), wanted.toLowerCase()] : [line, wanted];
+    const canIgnoreCase = line.toLowerCase().length === line.length;
+    const [text, part] = canIgnoreCase ? [line.toLowerCase(), wanted.toLowerCase()] : [line, wanted];
     for (let at = part === "" ? -1 : text.indexOf(part); at >= 0; at = text.indexOf(part, at + part.length))
       found.push([at, at + part.length]);
     return found;

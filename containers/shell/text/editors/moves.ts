@@ -16,9 +16,11 @@ export class VerticalMoves {
   to(delta: number): TextPosition {
     const { lines, cursor } = this.buffer;
     const line = Math.max(0, Math.min(lines.length - 1, cursor.line + delta));
-    const isSame = this.goal?.at.line === cursor.line && this.goal.at.column === cursor.column;
+    const continuesVerticalMove = this.goal?.at.line === cursor.line && this.goal.at.column === cursor.column;
     const columns =
-      isSame && this.goal ? this.goal.columns : toScreenColumn(lines[cursor.line], cursor.column, this.tab());
+      continuesVerticalMove && this.goal
+        ? this.goal.columns
+        : toScreenColumn(lines[cursor.line], cursor.column, this.tab());
     const position = { line, column: toLineIndex(lines[line], columns, this.tab()) };
     this.goal = { at: position, columns };
     return position;

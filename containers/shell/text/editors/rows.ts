@@ -14,26 +14,26 @@ interface RowStart {
   readonly index: number;
 }
 
-const FIRST: readonly RowStart[] = [{ column: 0, index: 0 }];
+const SINGLE_ROW: readonly RowStart[] = [{ column: 0, index: 0 }];
 
 function computeRowStarts(text: string, width: number, tab: number): readonly RowStart[] {
   // The line fits even if every character is two columns wide.
-  if (text.length * 2 <= width && !text.includes("\t")) return FIRST;
+  if (text.length * 2 <= width && !text.includes("\t")) return SINGLE_ROW;
   if (isPrintableAscii(text))
     return Array.from({ length: Math.max(1, Math.ceil(text.length / width)) }, (_, i) => ({
       column: i * width,
       index: i * width,
     }));
-  const starts = [...FIRST];
+  const starts = [...SINGLE_ROW];
   let screenColumn = 0;
   let index = 0;
-  let first = 0;
+  let rowStartColumn = 0;
   for (const char of text) {
     const size = char === "\t" ? tab - (screenColumn % tab) : charWidth(char);
-    if (screenColumn + size > first + width) {
+    if (screenColumn + size > rowStartColumn + width) {
       // a tab wraps onto the next row
-      first = char === "\t" ? first + width : screenColumn;
-      starts.push({ column: first, index });
+      rowStartColumn = char === "\t" ? rowStartColumn + width : screenColumn;
+      starts.push({ column: rowStartColumn, index });
     }
     screenColumn += size;
     index += char.length;
@@ -69,23 +69,23 @@ export class TextRows {
   /** The row `count` rows up, clamped to the first. */
   up(from: TextRow, count: number): TextRow {
     let { line, row } = from;
-    let left = count;
-    while (left > row && line > 0) {
-      left -= row + 1;
+    let remainingRows = count;
+    while (remainingRows > row && line > 0) {
+      remainingRows -= row + 1;
       line--;
       row = this.starts(line).length - 1;
     }
-    return { line, row: Math.max(0, row - left) };
+    return { line, row: Math.max(0, row - remainingRows) };
   }
 
   down(from: TextRow, count: number): TextRow {
     let { line, row } = from;
-    let left = count;
+    let remainingRows = count;
     for (;;) {
       const last = this.starts(line).length - 1;
-      if (row + left <= last) return { line, row: row + left };
+      if (row + remainingRows <= last) return { line, row: row + remainingRows };
       if (line + 1 === this.lines.length) return { line, row: last };
-      left -= last - row + 1;
+      remainingRows -= last - row + 1;
       line++;
       row = 0;
     }

@@ -58,7 +58,7 @@ class Grep {
   constructor(
     private readonly process: Process,
     private readonly search: GrepSearch,
-    private readonly hasNames: boolean,
+    private readonly showsFileNames: boolean,
   ) {
     this.out = new BufferedOutput(process.stdout);
   }
@@ -112,60 +112,63 @@ class Grep {
     const name = colours.name(toBinaryString(path));
     const inverts = has("v");
     const showsParts = has("o");
-    const numbers = has("n");
-    const isSilent = ["q", "l", "L", "c"].some(has);
-    const end = has("z") ? "\0" : "\n";
-    const prefix = (number: number, mark: string): string =>
-      (this.hasNames ? name + colours.mark(mark) : "") +
-      (numbers ? colours.number(String(number)) + colours.mark(mark) : "");
+    const showsLineNumbers = has("n");
+    const hidesLines = ["q", "l", "L", "c"].some(has);
+    const terminator = has("z") ? "\0" : "\n";
+    const prefix = (lineNumber: number, mark: string): string =>
+      (this.showsFileNames ? name + colours.mark(mark) : "") +
+      (showsLineNumbers ? colours.number(String(lineNumber)) + colours.mark(mark) : "");
     const beforeContext: string[] = [];
-    const context = new Allocation(this.process);
-    let number = 0;
+    const contextMemory = new Allocation(this.process);
+    let lineNumber = 0;
     let matchCount = 0;
     let afterContextLeft = 0;
     let lastPrintedLine = 0;
-    reading: for await (const { lines } of lineBatches(this.process, input, end)) {
+    reading: for await (const { lines } of lineBatches(this.process, input, terminator)) {
       for (const line of lines) {
         await this.process.turn();
-        number++;
+        lineNumber++;
         if (matchCount < max && patterns.some((pattern) => pattern.test(line)) !== inverts) {
           matchCount++;
           this.isFound ||= !has("L");
           if (has("q") || has("l") || has("L")) break reading;
-          if (isSilent) continue;
+          if (hidesLines) continue;
           if (showsParts) {
             if (!inverts)
               for (const part of matchedParts(this.search, line))
-                await this.out.add(prefix(number, ":") + colours.match(part) + end);
+                await this.out.add(prefix(lineNumber, ":") + colours.match(part) + terminator);
             continue;
           }
           // | | Separate groups of lines that are not adjacent.
-          if ((before > 0 || after > 0) && this.hasPrinted && number - beforeContext.length > lastPrintedLine + 1)
+          if ((before > 0 || after > 0) && this.hasPrinted && lineNumber - beforeContext.length > lastPrintedLine + 1)
             await this.out.add(`${colours.mark("--")}\n`);
           for (let i = beforeContext.length; i > 0; i--)
-            await this.out.add(prefix(number - i, "-") + beforeContext[beforeContext.length - i] + end);
+            await this.out.add(prefix(lineNumber - i, "-") + beforeContext[beforeContext.length - i] + terminator);
           beforeContext.length = 0;
-          context.free();
-          await this.out.add(prefix(number, ":") + (inverts ? line : highlightMatches(this.search, line)) + end);
+          contextMemory.free();
+          await this.out.add(
+            prefix(lineNumber, ":") + (inverts ? line : highlightMatches(this.search, line)) + terminator,
+          );
           this.hasPrinted = true;
           afterContextLeft = after;
-          lastPrintedLine = number;
+          lastPrintedLine = lineNumber;
         } else if (afterContextLeft > 0) {
           afterContextLeft--;
-          lastPrintedLine = number;
-          await this.out.add(prefix(number, "-") + line + end);
+          lastPrintedLine = lineNumber;
+          await this.out.add(prefix(lineNumber, "-") + line + terminator);
         } else if (matchCount < max && before > 0) {
           beforeContext.push(line);
-          context.grow(line.length + STRING_OVERHEAD);
-          if (beforeContext.length > before) context.grow(-(beforeContext.shift() as string).length - STRING_OVERHEAD);
+          contextMemory.grow(line.length + STRING_OVERHEAD);
+          if (beforeContext.length > before)
+            contextMemory.grow(-(beforeContext.shift() as string).length - STRING_OVERHEAD);
         }
         if (matchCount >= max && afterContextLeft === 0) break reading;
       }
       await this.out.flush();
     }
-    context.free();
+    contextMemory.free();
     if (has("c") && !has("q") && !has("l") && !has("L"))
-      await this.out.add(`${this.hasNames ? name + colours.mark(":") : ""}${matchCount}\n`);
+      await this.out.add(`${this.showsFileNames ? name + colours.mark(":") : ""}${matchCount}\n`);
     if (!has("q") && (has("l") ? matchCount > 0 : has("L") && matchCount === 0)) {
       await this.out.add(`${name}\n`);
       this.isFound = true;

@@ -73,9 +73,9 @@ const countChainedRepeats = (node: RegexNode): number => {
 /** Estimates the longest text that needs at most `max` backtracking attempts. */
 export function getTextLimit(node: RegexNode, isAnchored: boolean, max: number): number {
   // k chained repetitions can split n bytes in about n^k / k! ways, not n^k. An unanchored start acts as one more.
-  const share = factorial(countChainedRepeats(node) + (isAnchored ? 0 : 1));
+  const overcountFactor = factorial(countChainedRepeats(node) + (isAnchored ? 0 : 1));
   const isFast = (length: number): boolean =>
-    (countMatchAttempts(node, length) * (isAnchored ? 1 : length)) / share <= max;
+    (countMatchAttempts(node, length) * (isAnchored ? 1 : length)) / overcountFactor <= max;
   let length = 8;
   if (!isFast(length)) return 0;
   while (length < 2 ** 30 && isFast(length * 1.5)) length *= 1.5;

@@ -23,17 +23,17 @@ const escaped = (code: number): string => {
 function formatByteSet(set: ByteSet): string {
   let text = "";
   let count = 0;
-  let only = 0;
+  let lastRangeStart = 0;
   for (let from = 0; from < 256; from++) {
     if (!set[from]) continue;
     let to = from;
     while (to < 255 && set[to + 1]) to++;
     text += to === from ? escaped(from) : `${escaped(from)}-${escaped(to)}`;
     count += to - from + 1;
-    only = from;
+    lastRangeStart = from;
     from = to;
   }
-  return count === 1 ? escaped(only) : `[${text}]`;
+  return count === 1 ? escaped(lastRangeStart) : `[${text}]`;
 }
 
 /** Translates a syntax tree into the source of an equivalent JavaScript RegExp. */

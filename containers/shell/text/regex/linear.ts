@@ -96,7 +96,7 @@ export class PikeVm {
 
   private compileAlternatives(nodes: readonly RegexNode[]): void {
     // Each alternative but the last starts with a fork to the next one, and ends with a jump past them all.
-    const ends = nodes.slice(1).map((_, i) => {
+    const exitJumps = nodes.slice(1).map((_, i) => {
       const fork = this.fork();
       this.compile(nodes[i]);
       const end = this.fork();
@@ -104,7 +104,7 @@ export class PikeVm {
       return end;
     });
     this.compile(nodes[nodes.length - 1]);
-    for (const end of ends) end.first = end.second = this.instructions.length;
+    for (const end of exitJumps) end.first = end.second = this.instructions.length;
   }
 
   private compileRepeat({ node, min, max }: Extract<RegexNode, { kind: "repeat" }>): void {

@@ -24,7 +24,7 @@ function withoutSuffix(args: readonly string[]): { readonly args: readonly strin
 }
 
 /** `-i`: replaces each file with the script's output. */
-async function edit(
+async function editInPlace(
   process: Process,
   path: string,
   suffix: string,
@@ -87,7 +87,7 @@ export const sed: Program = withErrorExitCode(1, async (process) => {
     extended: options.has("E") || options.has("r"),
     escapes: "sed",
   }).parse();
-  const end = options.has("z") ? "\0" : "\n";
+  const terminator = options.has("z") ? "\0" : "\n";
   // A first line of `#n` has the same effect as -n.
   const isSilent = options.has("n") || /^#n(\n|$)/.test(script);
   const files = new SedFiles(process, commands);
@@ -97,16 +97,18 @@ export const sed: Program = withErrorExitCode(1, async (process) => {
   let code: number | undefined;
   if (options.has("i"))
     for (const path of paths) {
-      const done = await edit(process, path, suffix, (source, output) => run(source, new SedOutput(output, end)));
-      hasFailed ||= done.hasFailed;
-      code ??= done.code;
+      const result = await editInPlace(process, path, suffix, (source, output) =>
+        run(source, new SedOutput(output, terminator)),
+      );
+      hasFailed ||= result.hasFailed;
+      code ??= result.code;
       if (code !== undefined) break;
     }
   else {
-    const output = new SedOutput(process.stdout, end);
+    const output = new SedOutput(process.stdout, terminator);
     const inputs = paths.length > 0 ? paths : ["-"];
     for (const group of options.has("s") ? inputs.map((path) => [path]) : [inputs]) {
-      const source = new LineSource(process, group, end);
+      const source = new LineSource(process, group, terminator);
       code = await run(source, output);
       hasFailed ||= source.hasFailed;
       if (code !== undefined) break;

@@ -18,7 +18,7 @@ export class LineSource {
   private lines: readonly string[] = [];
   private position = 0;
   private endsWithNewline = true;
-  private groups: AsyncGenerator<Lines> | undefined;
+  private batches: AsyncGenerator<Lines> | undefined;
   private close = (): void => {};
   private nextPath = "-";
   private readonly remainingPaths: string[];
@@ -53,26 +53,26 @@ export class LineSource {
   private async fill(): Promise<boolean> {
     for (;;)
       try {
-        if (!this.groups) {
+        if (!this.batches) {
           const path = this.remainingPaths.shift();
           if (path === undefined) return false;
           this.nextPath = path;
           const input = openInput(this.process, path);
           this.close = input.close;
-          this.groups = lineBatches(this.process, input, this.end);
+          this.batches = lineBatches(this.process, input, this.end);
         }
-        const { value, done } = await this.groups.next();
+        const { value, done } = await this.batches.next();
         if (!done) {
           this.position = 0;
           ({ lines: this.lines, endsWithNewline: this.endsWithNewline } = value);
           return true;
         }
-        this.groups = undefined;
+        this.batches = undefined;
         this.close();
       } catch (error) {
         if (!(error instanceof SystemError)) throw error;
         await printError(this.process, `${this.nextPath}: ${error.message}`);
-        this.groups = undefined;
+        this.batches = undefined;
         this.hasFailed = true;
       }
   }

@@ -60,7 +60,7 @@ export class SedFiles {
   }
 }
 
-const LISTED: Readonly<Record<string, string>> = {
+const ESCAPES: Readonly<Record<string, string>> = {
   "\\": "\\\\",
   "\n": "\\n",
   "\t": "\\t",
@@ -75,7 +75,7 @@ const LISTED: Readonly<Record<string, string>> = {
 export function formatUnambiguous(text: string): string {
   const chars = Array.from(
     text,
-    (char) => LISTED[char] ?? (/[ -~]/.test(char) ? char : `\\${char.charCodeAt(0).toString(8).padStart(3, "0")}`),
+    (char) => ESCAPES[char] ?? (/[ -~]/.test(char) ? char : `\\${char.charCodeAt(0).toString(8).padStart(3, "0")}`),
   );
   let result = "";
   let width = 0;

@@ -20,7 +20,7 @@ export class ScriptParser extends TextScanner {
   }
 
   parse(): readonly SedCommand[] {
-    const open: Jump[] = [];
+    const openBlocks: Jump[] = [];
     const jumps: { readonly label: string; readonly action: Jump }[] = [];
     for (this.match(/[\s;]*/y); this.position < this.source.length; this.match(/[\s;]*/y)) {
       const from = this.address();
@@ -37,9 +37,9 @@ export class ScriptParser extends TextScanner {
       else if (name === ":") this.labels.set(this.match(/[ \t]*[^\s;]*/y).trim(), this.commands.length);
       else {
         const action = this.action(name);
-        if (action.name === "{") open.push(action);
+        if (action.name === "{") openBlocks.push(action);
         else if (action.name === "}") {
-          const block = open.pop();
+          const block = openBlocks.pop();
           if (!block) throw new CommandError("unexpected '}'");
           block.to = this.commands.length;
         } else if (action.name === "b" || action.name === "t" || action.name === "T")
@@ -49,7 +49,7 @@ export class ScriptParser extends TextScanner {
         if (!/[{}aicrw]/.test(name)) this.expectCommandEnd();
       }
     }
-    if (open.length > 0) throw new CommandError("unmatched '{'");
+    if (openBlocks.length > 0) throw new CommandError("unmatched '{'");
     for (const { label, action } of jumps) {
       const target = label === "" ? this.commands.length : this.labels.get(label);
       if (target === undefined) throw new CommandError(`can't find label for jump to '${fromBinaryString(label)}'`);
@@ -150,7 +150,7 @@ export class ScriptParser extends TextScanner {
     if (delimiter === undefined || delimiter === "\n" || delimiter === "\\")
       throw new CommandError("bad delimiter in substitution expression");
     const source = this.readUntil(delimiter, true);
-    const right = this.readUntil(delimiter, false);
+    const replacement = this.readUntil(delimiter, false);
     const flags = this.match(/(?:[gpiImM]|\d+)*/y);
     const file = this.match(/w[^\n]*/y)
       .slice(1)
@@ -158,10 +158,13 @@ export class ScriptParser extends TextScanner {
     if (/[a-zA-Z]/.test(this.source[this.position] ?? ""))
       throw new CommandError("bad option in substitution expression");
     const regex = this.regex(source, flags);
-    const parts = parseReplacementParts(right);
-    const highest = Math.max(0, ...parts.map((part) => (typeof part === "object" && "group" in part ? part.group : 0)));
-    if (regex && highest > regex.groups)
-      throw new CommandError(`invalid reference \\${highest} on s command's right hand side`);
+    const parts = parseReplacementParts(replacement);
+    const highestGroup = Math.max(
+      0,
+      ...parts.map((part) => (typeof part === "object" && "group" in part ? part.group : 0)),
+    );
+    if (regex && highestGroup > regex.groups)
+      throw new CommandError(`invalid reference \\${highestGroup} on s command's right hand side`);
     const nth = Number(/\d+/.exec(flags)?.[0] ?? 1);
     return {
       name: "s",

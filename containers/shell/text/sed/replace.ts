@@ -34,22 +34,23 @@ export function parseReplacementParts(text: string): ReplacementPart[] {
 /** Builds the replacement for a match. `\U` and `\L` change the case until `\E`; `\u` and `\l` change one character. */
 function expandReplacement(parts: readonly ReplacementPart[], { groups }: RegexMatch): string {
   let result = "";
-  let lasting: CaseChange | undefined;
-  let once: CaseChange | undefined;
+  let ongoingCase: CaseChange | undefined;
+  let nextCharCase: CaseChange | undefined;
   for (const part of parts) {
     if (typeof part === "object" && "change" in part) {
-      if (part.change === "u" || part.change === "l") once = part.change;
-      else lasting = part.change;
+      if (part.change === "u" || part.change === "l") nextCharCase = part.change;
+      else ongoingCase = part.change;
       continue;
     }
     let text = typeof part === "string" ? part : (groups[part.group] ?? "");
-    if (lasting === "U") text = text.replace(/[a-z]+/g, (letters) => letters.toUpperCase());
-    if (lasting === "L") text = text.replace(/[A-Z]+/g, (letters) => letters.toLowerCase());
-    if (once && text !== "") {
+    if (ongoingCase === "U") text = text.replace(/[a-z]+/g, (letters) => letters.toUpperCase());
+    if (ongoingCase === "L") text = text.replace(/[A-Z]+/g, (letters) => letters.toLowerCase());
+    if (nextCharCase && text !== "") {
       const first = text[0];
       text =
-        (/[a-z]/i.test(first) ? (once === "u" ? first.toUpperCase() : first.toLowerCase()) : first) + text.slice(1);
-      once = undefined;
+        (/[a-z]/i.test(first) ? (nextCharCase === "u" ? first.toUpperCase() : first.toLowerCase()) : first) +
+        text.slice(1);
+      nextCharCase = undefined;
     }
     result += text;
   }
@@ -65,7 +66,7 @@ export function replace(
   let result = "";
   let index = 0;
   let count = 0;
-  let last = -1;
+  let previousMatchEnd = -1;
   let changes = 0;
   while (index <= text.length) {
     const match = regex.find(text, index);
@@ -73,12 +74,12 @@ export function replace(
     const isEmpty = match.end === match.start;
     result += text.slice(index, match.start);
     // there is no empty match directly after another match
-    if (!(isEmpty && match.start === last)) {
+    if (!(isEmpty && match.start === previousMatchEnd)) {
       const isWanted = ++count >= nth;
       result += isWanted ? expandReplacement(parts, match) : text.slice(match.start, match.end);
       if (isWanted) changes++;
     }
-    index = last = match.end;
+    index = previousMatchEnd = match.end;
     // After an empty match, copy one character, so that the search advances.
     if (isEmpty) result += text.slice(index, ++index);
     if (changes > 0 && !isGlobal) break;

@@ -16,7 +16,7 @@ function joined(left: string, right: string): string {
 }
 
 /** Commands that only change the pattern space and the hold space. */
-const CHANGES: Readonly<
+const SPACE_COMMANDS: Readonly<
   Record<"g" | "G" | "h" | "H" | "x" | "z", (pattern: string, hold: string) => readonly [pattern: string, hold: string]>
 > = {
   g: (_, hold) => [hold, hold],
@@ -46,7 +46,7 @@ export class Sed {
     private readonly script: { readonly commands: readonly SedCommand[]; readonly isSilent: boolean },
     private readonly source: LineSource,
     private readonly files: SedFiles,
-    private readonly result: SedOutput,
+    private readonly output: SedOutput,
   ) {
     this.memory = new VariableMemory(process, () => textSize(this.pattern) + textSize(this.hold));
     // The range `0,/regex/` is active from the start, so it can end on the first line.
@@ -70,16 +70,16 @@ export class Sed {
         if (line === undefined) break;
         this.pattern = line;
       }
-      const end = await this.cycle();
-      if ((end === "over" || (typeof end === "object" && end.prints)) && !this.script.isSilent)
+      const outcome = await this.cycle();
+      if ((outcome === "over" || (typeof outcome === "object" && outcome.prints)) && !this.script.isSilent)
         await this.print(this.pattern);
       await this.printQueue();
-      reusesPatternSpace = end === "again";
-      if (typeof end === "object") code = end.code;
+      reusesPatternSpace = outcome === "again";
+      if (typeof outcome === "object") code = outcome.code;
       // a reader at the other end of a pipe must see each line as it comes
-      if (this.source.needsInput) await this.result.flush();
+      if (this.source.needsInput) await this.output.flush();
     }
-    await this.result.flush();
+    await this.output.flush();
     return code;
   }
 
@@ -111,21 +111,21 @@ export class Sed {
           await this.process.turn();
           break;
         case "=":
-          await this.result.text(`${source.number}\n`);
+          await this.output.text(`${source.number}\n`);
           break;
         case "F":
-          await this.result.text(`${toBinaryString(source.path)}\n`);
+          await this.output.text(`${toBinaryString(source.path)}\n`);
           break;
         case "a":
         case "r":
           this.appendQueue.push(action);
           break;
         case "i":
-          await this.result.text(action.text);
+          await this.output.text(action.text);
           break;
         case "c":
           // | | For a range, the text is printed only at its last line.
-          if (command.isInverse || !this.ranges.has(command.index)) await this.result.text(action.text);
+          if (command.isInverse || !this.ranges.has(command.index)) await this.output.text(action.text);
           return "deleted";
         case "d":
           return "deleted";
@@ -136,7 +136,7 @@ export class Sed {
           return "again";
         }
         case "l":
-          await this.result.text(formatUnambiguous(this.pattern));
+          await this.output.text(formatUnambiguous(this.pattern));
           break;
         case "n": {
           if (await source.isLast()) return "over";
@@ -155,7 +155,7 @@ export class Sed {
           await this.print(this.pattern);
           break;
         case "P":
-          if (this.pattern.includes("\n")) await this.result.text(`${this.pattern.split("\n", 1)[0]}\n`);
+          if (this.pattern.includes("\n")) await this.output.text(`${this.pattern.split("\n", 1)[0]}\n`);
           else await this.print(this.pattern);
           break;
         case "q":
@@ -174,7 +174,7 @@ export class Sed {
         case "}":
           break;
         default:
-          [this.pattern, this.hold] = CHANGES[action.name](this.pattern, this.hold);
+          [this.pattern, this.hold] = SPACE_COMMANDS[action.name](this.pattern, this.hold);
       }
     }
     return "over";
@@ -191,10 +191,10 @@ export class Sed {
   }
 
   private resolveRegex(regex: Regex | undefined): Regex {
-    const now = regex ?? this.lastRegex;
-    if (!now) throw new CommandError("no previous regexp");
-    this.lastRegex = now;
-    return now;
+    const resolved = regex ?? this.lastRegex;
+    if (!resolved) throw new CommandError("no previous regexp");
+    this.lastRegex = resolved;
+    return resolved;
   }
 
   private async matchesAddress(address: SedAddress): Promise<boolean> {
@@ -230,20 +230,20 @@ export class Sed {
   }
 
   private print(text: string): Promise<void> {
-    return this.result.line(text, this.source.lacksNewline);
+    return this.output.line(text, this.source.lacksNewline);
   }
 
   private writeTo(path: string): Promise<void> {
-    return (this.files.get(path) ?? this.result).line(this.pattern, this.source.lacksNewline);
+    return (this.files.get(path) ?? this.output).line(this.pattern, this.source.lacksNewline);
   }
 
   private async printQueue(): Promise<void> {
     for (const action of this.appendQueue.splice(0)) {
-      if ("text" in action) await this.result.text(action.text);
+      if ("text" in action) await this.output.text(action.text);
       else
         try {
           for await (const line of eachLine(this.process, openInput(this.process, action.file)))
-            await this.result.text(`${line}\n`);
+            await this.output.text(`${line}\n`);
         } catch (error) {
           // a missing file counts as empty
           if (!(error instanceof SystemError)) throw error;

@@ -48,8 +48,8 @@ class Xargs {
     // Avoid an unhandled rejection. `waitForSlot` rethrows the error later.
     completion.catch(() => {});
     this.running.add(completion);
-    const max = options.has("P") ? parseCount(options.value("P") as string) || Number.POSITIVE_INFINITY : 1;
-    if (this.running.size >= max) await this.waitForSlot();
+    const maxProcesses = options.has("P") ? parseCount(options.value("P") as string) || Number.POSITIVE_INFINITY : 1;
+    if (this.running.size >= maxProcesses) await this.waitForSlot();
   }
 
   async waitForAll(): Promise<void> {
@@ -96,14 +96,14 @@ async function runBatches(
     MAX_COMMAND_LENGTH,
     options.has("s") ? parseCount(options.value("s") as string) : MAX_COMMAND_LENGTH,
   );
-  const base = command.reduce((sum, word) => sum + word.length + 1, 0);
+  const baseCommandLength = command.reduce((sum, word) => sum + word.length + 1, 0);
   let items: string[] = [];
-  let size = base;
+  let size = baseCommandLength;
   let lines = 0;
   let hasRun = false;
   const run = async (): Promise<void> => {
     await runner.run([...command, ...items]);
-    [items, size, lines, hasRun] = [[], base, 0, true];
+    [items, size, lines, hasRun] = [[], baseCommandLength, 0, true];
   };
   for await (const { text, endsLine } of words) {
     if (text === options.value("E")) break;
@@ -124,15 +124,15 @@ export const xargs: Program = async (process) => {
   const options = readOptions(process.args, OPTIONS);
   const command = options.rest.length > 0 ? options.rest : ["echo"];
   const input = requireInput(process, options.value("a") ?? "-");
-  let end: string | undefined;
-  if (options.has("0")) end = "\0";
-  else if (options.has("d")) end = decodeSedEscapes(toBinaryString(options.value("d") as string));
-  else if (options.has("I")) end = "\n";
+  let delimiter: string | undefined;
+  if (options.has("0")) delimiter = "\0";
+  else if (options.has("d")) delimiter = decodeSedEscapes(toBinaryString(options.value("d") as string));
+  else if (options.has("I")) delimiter = "\n";
   const runner = new Xargs(process, options);
   try {
     await runBatches(
       runner,
-      end === undefined ? splitWords(process, input) : splitAtDelimiter(process, input, end),
+      delimiter === undefined ? splitWords(process, input) : splitAtDelimiter(process, input, delimiter),
       command,
       options,
     );

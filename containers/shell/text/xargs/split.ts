@@ -11,12 +11,12 @@ export interface XargsWord {
 /** Splits the input into words at spaces, with quotes and backslashes. Throws UsageError. */
 export async function* splitWords(process: Process, input: ProgramInput): AsyncGenerator<XargsWord> {
   let text = "";
-  let isWord = false;
+  let isInWord = false;
   let quote = "";
   for await (const { lines } of lineBatches(process, input))
     for (const line of lines) {
       const words: string[] = [];
-      let joins = false;
+      let continuesOnNextLine = false;
       for (let index = 0; index < line.length; index++) {
         const char = line[index];
         if (quote !== "") {
@@ -24,27 +24,28 @@ export async function* splitWords(process: Process, input: ProgramInput): AsyncG
           else text += char;
         } else if (char === '"' || char === "'") {
           quote = char;
-          isWord = true;
+          isInWord = true;
         } else if (char === "\\") {
-          joins = index + 1 === line.length;
-          text += joins ? "\n" : line[++index];
-          isWord = true;
+          continuesOnNextLine = index + 1 === line.length;
+          text += continuesOnNextLine ? "\n" : line[++index];
+          isInWord = true;
         } else if (char === " " || char === "\t") {
-          if (isWord) words.push(text);
-          [text, isWord] = ["", false];
+          if (isInWord) words.push(text);
+          [text, isInWord] = ["", false];
         } else {
           text += char;
-          isWord = true;
+          isInWord = true;
         }
       }
       if (quote !== "") throw new UsageError(`unmatched ${quote === "'" ? "single" : "double"} quote`);
-      if (!joins) {
-        if (isWord) words.push(text);
-        [text, isWord] = ["", false];
+      if (!continuesOnNextLine) {
+        if (isInWord) words.push(text);
+        [text, isInWord] = ["", false];
       }
-      for (const [i, word] of words.entries()) yield { text: word, endsLine: i === words.length - 1 && !joins };
+      for (const [i, word] of words.entries())
+        yield { text: word, endsLine: i === words.length - 1 && !continuesOnNextLine };
     }
-  if (isWord) yield { text, endsLine: true };
+  if (isInWord) yield { text, endsLine: true };
 }
 
 /** Splits the input into lines, or at another character. */

@@ -108,10 +108,14 @@ export class NanoEditor implements FullScreen {
       if (path === "") this.setMessage("Cancelled");
       else if (path === this.name || !this.exists(path)) write();
       else {
-        const check = (key: string): void => {
+        const onOverwriteAnswer = (key: string): void => {
           if (key === "Y") write();
         };
-        this.openPrompt({ label: `File "${path}" exists; OVERWRITE? `, keys: { Y: "Yes", N: "No" }, answer: check });
+        this.openPrompt({
+          label: `File "${path}" exists; OVERWRITE? `,
+          keys: { Y: "Yes", N: "No" },
+          answer: onOverwriteAnswer,
+        });
       }
     };
     this.openPrompt({ label: "File Name to Write: ", answer }, this.name);

@@ -59,13 +59,13 @@ function renderTitle({ name, buffer }: NanoView, columns: number): string {
 function renderShortcuts(question: ActivePrompt | undefined, columns: number): readonly string[] {
   const keys = Object.entries(question?.question.keys ?? {}).map(([key, meaning]): KeyHelp => [` ${key}`, meaning]);
   const shortcuts = question ? [...keys, ["^C", "Cancel"] as const] : HELP;
-  const count = Math.max(1, Math.min(HELP.length / 2, Math.floor(columns / MIN_SHORTCUT_WIDTH)));
-  const width = Math.floor(columns / count);
+  const columnCount = Math.max(1, Math.min(HELP.length / 2, Math.floor(columns / MIN_SHORTCUT_WIDTH)));
+  const width = Math.floor(columns / columnCount);
   const formatShortcut = ([key, meaning]: KeyHelp): string =>
     reverseVideo(key) + padded(` ${meaning}`, width - key.length);
   return [0, 1].map((row) =>
     shortcuts
-      .filter((_, i) => i % 2 === row && i < count * 2)
+      .filter((_, i) => i % 2 === row && i < columnCount * 2)
       .map(formatShortcut)
       .join("")
       .trimEnd(),
@@ -87,42 +87,45 @@ export function renderNano(view: NanoView, { columns, rows }: WindowSize): Scree
   view.top = Math.max(0, Math.min(view.top, cursor.line), cursor.line - height + 1);
   const margin = view.hasNumbers ? String(lines.length).length + 1 : 0;
   const width = Math.max(1, columns - margin);
-  const from = pageStart(toScreenColumn(lines[cursor.line], cursor.column, tab), width);
+  const scrollOffset = pageStart(toScreenColumn(lines[cursor.line], cursor.column, tab), width);
   const text = Array.from({ length: height }, (_, i) => {
     const line = view.top + i;
     if (line >= lines.length) return "";
     // Only the cursor's line scrolls horizontally. `<` and `>` mark text that is cut off.
-    const start = line === cursor.line ? from : 0;
+    const start = line === cursor.line ? scrollOffset : 0;
     const isMarked =
       marked &&
       ((column: number): boolean => !isBefore({ line, column }, marked[0]) && isBefore({ line, column }, marked[1]));
-    const isLong =
+    const overflowsRight =
       lines[line].length > (start + width) / 2 && toScreenColumn(lines[line], lines[line].length, tab) > start + width;
     const row = renderRow(lines[line], {
       from: start + (start > 0 ? 1 : 0),
-      width: width - (isLong ? 1 : 0) - (start > 0 ? 1 : 0),
+      width: width - (overflowsRight ? 1 : 0) - (start > 0 ? 1 : 0),
       tab,
       isMarked,
     });
     const number = margin > 0 ? `${String(line + 1).padStart(margin - 1)} ` : "";
-    return `${number}${start > 0 ? reverseVideo("<") : ""}${row}${isLong ? reverseVideo(">") : ""}`;
+    return `${number}${start > 0 ? reverseVideo("<") : ""}${row}${overflowsRight ? reverseVideo(">") : ""}`;
   });
   // The message is centred. Its brackets take four columns.
   const messageIndent = Math.max(0, Math.floor((columns - textWidth(message) - 4) / 2));
-  const note =
+  const messageRow =
     message === "" ? "" : `${" ".repeat(messageIndent)}${reverseVideo(`[ ${prefixWithin(message, columns - 4)} ]`)}`;
-  const before =
+  const promptBeforeCursor =
     question && suffixWithin(question.question.label + question.text.slice(0, question.cursor), columns - 1);
-  const promptLine = question && `${before}${question.text.slice(question.cursor)}`;
+  const promptLine = question && `${promptBeforeCursor}${question.text.slice(question.cursor)}`;
   const screenRows = [
     renderTitle(view, columns),
     ...text,
-    promptLine === undefined ? note : reverseVideo(padded(promptLine, columns)),
+    promptLine === undefined ? messageRow : reverseVideo(padded(promptLine, columns)),
     ...(hasHelp ? renderShortcuts(question, columns) : []),
   ];
-  if (question) return { rows: screenRows, cursor: [height + 1, textWidth(before ?? "")] };
+  if (question) return { rows: screenRows, cursor: [height + 1, textWidth(promptBeforeCursor ?? "")] };
   return {
     rows: screenRows,
-    cursor: [1 + cursor.line - view.top, margin + toScreenColumn(lines[cursor.line], cursor.column, tab) - from],
+    cursor: [
+      1 + cursor.line - view.top,
+      margin + toScreenColumn(lines[cursor.line], cursor.column, tab) - scrollOffset,
+    ],
   };
 }

@@ -45,21 +45,21 @@ function edit(vi: ViSession, { text, isForced }: ExCommand): void {
 }
 
 /** `:copy` and `:move`: inserts the lines after the target line, which is -1 for the top of the buffer. */
-function copy(vi: ViSession, { first, last, text }: ExCommand, isMoved: boolean): void {
+function copyOrMove(vi: ViSession, { first, last, text }: ExCommand, isMoved: boolean): void {
   const { first: to = vi.cursor.line } = text === "0" ? { first: -1 } : readAddresses(vi, text);
   if (isMoved && to >= first && to < last) throw new ViError("E134: Cannot move a range of lines into itself");
   const range = linewiseRange(vi, first, last);
-  const kept = vi.buffer.text(range.from, range.to);
+  const copiedText = vi.buffer.text(range.from, range.to);
   const position = to < 0 ? { line: 0, column: 0 } : { line: to, column: vi.lines[to].length };
   const count = last - first + 1;
-  const insert = (): void => void vi.buffer.replace(position, position, to < 0 ? `${kept}\n` : `\n${kept}`);
-  const old = vi.registers.get('"');
+  const insert = (): void => void vi.buffer.replace(position, position, to < 0 ? `${copiedText}\n` : `\n${copiedText}`);
+  const savedRegister = vi.registers.get('"');
   insert();
   if (isMoved) {
     // Inserting above the original lines shifts them down. `cut` overwrites the unnamed register, so restore it.
-    const moved = to < first ? count : 0;
-    cut(vi, linewiseRange(vi, first + moved, last + moved), undefined);
-    if (old) vi.registers.set('"', old);
+    const lineShift = to < first ? count : 0;
+    cut(vi, linewiseRange(vi, first + lineShift, last + lineShift), undefined);
+    if (savedRegister) vi.registers.set('"', savedRegister);
   }
   vi.cursor = vi.firstNonBlank(isMoved && to >= last ? to : to + count);
 }
@@ -68,28 +68,33 @@ function copy(vi: ViSession, { first, last, text }: ExCommand, isMoved: boolean)
 function* runGlobal(
   vi: ViSession,
   { first, last, hasLines, text, isForced }: ExCommand,
-  isReversed: boolean,
+  isInverted: boolean,
 ): ViSteps<void> {
   // Parse `/pattern/command`, where any punctuation character can be the delimiter.
-  const [, mark, pattern = "", command = "p"] = /^([^\w\s])((?:\\.|(?!\1)[^\\])*)(?:\1(.*))?$/s.exec(text) ?? [];
-  if (mark === undefined) throw new ViError("E148: Regular expression missing from :global");
+  const [, delimiter, pattern = "", command = "p"] = /^([^\w\s])((?:\\.|(?!\1)[^\\])*)(?:\1(.*))?$/s.exec(text) ?? [];
+  if (delimiter === undefined) throw new ViError("E148: Regular expression missing from :global");
   const search = regexSearch(viRegex(vi, pattern));
   const [from, to] = hasLines ? [first, last] : [0, vi.lines.length - 1];
-  const isWanted = (line: string): boolean => search(line).length > 0 !== (isReversed || isForced);
-  const found = Array.from({ length: to - from + 1 }, (_, i) => from + i).filter((line) => isWanted(vi.lines[line]));
-  if (found.length === 0) throw new ViError(`E486: Pattern not found: ${pattern}`);
+  const isWanted = (line: string): boolean => search(line).length > 0 !== (isInverted || isForced);
+  const matchingLines = Array.from({ length: to - from + 1 }, (_, i) => from + i).filter((line) =>
+    isWanted(vi.lines[line]),
+  );
+  if (matchingLines.length === 0) throw new ViError(`E486: Pattern not found: ${pattern}`);
   const name = command.trim();
   const rest = command.trim().slice(1);
   if (/^d(?:elete)?$/.test(name)) {
     const range = linewiseRange(vi, from, to);
-    const deletedLines = new Set(found);
+    const deletedLines = new Set(matchingLines);
     const kept = vi.lines.slice(from, to + 1).filter((_, i) => !deletedLines.has(from + i));
     if (kept.length === 0) cut(vi, range, undefined);
     else vi.buffer.replace(range.from, range.to, kept.join("\n"));
-    vi.cursor = vi.firstNonBlank(Math.min(found[found.length - 1] - found.length + 1, vi.lines.length - 1));
-    if (found.length > 2) vi.message = `${found.length} fewer lines`;
-  } else if (/^s[^\w\s]/.test(name)) yield* substitute(vi, rest, found);
-  else if (name === "p") vi.message = `${found.length} matching lines: ${found.slice(0, 9).map((line) => line + 1)}`;
+    vi.cursor = vi.firstNonBlank(
+      Math.min(matchingLines[matchingLines.length - 1] - matchingLines.length + 1, vi.lines.length - 1),
+    );
+    if (matchingLines.length > 2) vi.message = `${matchingLines.length} fewer lines`;
+  } else if (/^s[^\w\s]/.test(name)) yield* substitute(vi, rest, matchingLines);
+  else if (name === "p")
+    vi.message = `${matchingLines.length} matching lines: ${matchingLines.slice(0, 9).map((line) => line + 1)}`;
   else throw new ViError(notSimulatedMessage(`:g with ${name}`));
 }
 
@@ -154,8 +159,8 @@ const COMMANDS: readonly (readonly [names: RegExp, run: RunEx])[] = [
       vi.cursor = vi.firstNonBlank(first);
     },
   ],
-  [/^(?:m|move)$/, (vi, command) => copy(vi, command, true)],
-  [/^(?:t|co|copy)$/, (vi, command) => copy(vi, command, false)],
+  [/^(?:m|move)$/, (vi, command) => copyOrMove(vi, command, true)],
+  [/^(?:t|co|copy)$/, (vi, command) => copyOrMove(vi, command, false)],
   [/^sor(?:t)?$/, sortLines],
   [/^>+$/, (vi, { first, last }) => shift(vi, linewiseRange(vi, first, last), 1)],
   [/^<+$/, (vi, { first, last }) => shift(vi, linewiseRange(vi, first, last), -1)],

@@ -26,7 +26,7 @@ export class ViEditor implements FullScreen {
   private replayQueue: ViKey[] = [];
   /** The keys of the current command. */
   private keys: ViKey[] = [];
-  private last: LastChange | undefined;
+  private lastChange: LastChange | undefined;
 
   constructor(files: EditorFiles) {
     this.vi = new ViSession(files, viDefaults());
@@ -91,7 +91,7 @@ export class ViEditor implements FullScreen {
       this.keys = [{ name: key }];
       try {
         const isChanged = yield* runCommand(vi, { key, count, register });
-        if (isChanged) this.last = { count, register, keys: this.keys };
+        if (isChanged) this.lastChange = { count, register, keys: this.keys };
       } catch (error) {
         if (!(error instanceof ViError || error instanceof RegexError || error instanceof TextTooLong)) throw error;
         vi.mode = "";
@@ -105,11 +105,14 @@ export class ViEditor implements FullScreen {
   }
 
   private repeat(count: number | undefined, register: string | undefined): void {
-    if (!this.last) return;
-    const { keys, ...before } = this.last;
+    if (!this.lastChange) return;
+    const { keys, ...before } = this.lastChange;
     const times = count ?? before.count;
     const name = register ?? before.register;
-    const lead = [...(name === undefined ? [] : ['"', name]), ...(times === undefined ? "" : String(times))];
-    this.replayQueue = [...lead.map((keyName) => ({ name: keyName })), ...keys];
+    const registerAndCountKeys = [
+      ...(name === undefined ? [] : ['"', name]),
+      ...(times === undefined ? "" : String(times)),
+    ];
+    this.replayQueue = [...registerAndCountKeys.map((keyName) => ({ name: keyName })), ...keys];
   }
 }

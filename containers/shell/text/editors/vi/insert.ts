@@ -77,7 +77,7 @@ function indent(vi: ViSession, direction: number): void {
 /** Runs insert mode. The typed text is inserted `count` times, with `lead` before each repetition. */
 export function* insertText(vi: ViSession, count = 1, lead = ""): ViSteps<void> {
   vi.mode = "INSERT";
-  let typed = "";
+  let textToRepeat = "";
   let start = vi.cursor;
   for (;;) {
     const { name, text } = yield;
@@ -85,29 +85,29 @@ export function* insertText(vi: ViSession, count = 1, lead = ""): ViSteps<void> 
     const added = text ?? (isText(name) ? name : undefined);
     if (added !== undefined) {
       typeText(vi, added);
-      typed += added;
+      textToRepeat += added;
     } else if (Object.hasOwn(EDITS, name)) {
       EDITS[name](vi);
-      if (name === "enter") typed += "\n";
-      else if (name === "tab") typed += "\t";
-      else if (name === "backspace") typed = typed.slice(0, -1);
-      else typed = "";
+      if (name === "enter") textToRepeat += "\n";
+      else if (name === "tab") textToRepeat += "\t";
+      else if (name === "backspace") textToRepeat = textToRepeat.slice(0, -1);
+      else textToRepeat = "";
     } else if (name === "^W" || name === "^U") {
       removeBack(vi, name, start);
-      typed = "";
+      textToRepeat = "";
     } else if (Object.hasOwn(MOVES, name)) {
       vi.cursor = MOVES[name](vi);
-      typed = "";
+      textToRepeat = "";
       start = vi.cursor;
     }
   }
-  const repetition = lead + typed;
+  const repetition = lead + textToRepeat;
   if ((count - 1) * repetition.length > MAX_TEXT_LENGTH) throw new TextTooLong();
-  if (count > 1 && typed !== "") typeText(vi, repetition.repeat(count - 1));
+  if (count > 1 && textToRepeat !== "") typeText(vi, repetition.repeat(count - 1));
   vi.mode = "";
   const { line, column } = vi.cursor;
   // removes an auto-indent if nothing was typed after it
-  if (vi.settings.autoindent && /^[ \t]+$/.test(vi.line) && typed.trim() === "") {
+  if (vi.settings.autoindent && /^[ \t]+$/.test(vi.line) && textToRepeat.trim() === "") {
     vi.buffer.replace({ line, column: 0 }, { line, column: vi.line.length }, "");
     vi.cursor = { line, column: 0 };
   } else vi.cursor = { line, column: previousCharIndex(vi.line, column) };

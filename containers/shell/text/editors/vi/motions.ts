@@ -14,7 +14,7 @@ export interface ViMotion {
 /** Computes a key's motion. `count` is undefined if the user typed no count. */
 type MoveKey = (vi: ViSession, count: number | undefined) => ViMotion | undefined;
 
-const lines = (to: TextPosition): ViMotion => ({ to, kind: "lines" });
+const linewiseMotion = (to: TextPosition): ViMotion => ({ to, kind: "lines" });
 const exclusiveMotion = (to: TextPosition): ViMotion => ({ to, kind: "without" });
 const inclusiveMotion = (to: TextPosition): ViMotion => ({ to, kind: "with" });
 
@@ -40,7 +40,7 @@ function verticalMotion(vi: ViSession, delta: number): ViMotion | undefined {
   if (delta < 0 ? line === 0 : line + 1 === vi.lines.length) return undefined;
   const position = vi.clampToCharacter(vi.moves.to(delta));
   vi.moves.correct(position);
-  return lines(position);
+  return linewiseMotion(position);
 }
 
 const horizontalMotion =
@@ -61,7 +61,7 @@ const wordBackMotion = (vi: ViSession, count: number | undefined, isBig: boolean
 
 const toLine = (vi: ViSession, line: number): ViMotion => {
   vi.markJump();
-  return lines(vi.firstNonBlank(line));
+  return linewiseMotion(vi.firstNonBlank(line));
 };
 
 /**
@@ -71,23 +71,23 @@ const toLine = (vi: ViSession, line: number): ViMotion => {
 function toCharacter(vi: ViSession, key: string, char: string, count = 1, isAgain = false): ViMotion | undefined {
   const { line, cursor } = vi;
   const isBack = key === "F" || key === "T";
-  const isShort = key === "t" || key === "T";
+  const stopsBeforeMatch = key === "t" || key === "T";
   let index = cursor.column;
-  if (isAgain && isShort && count === 1) index += isBack ? -1 : 1;
+  if (isAgain && stopsBeforeMatch && count === 1) index += isBack ? -1 : 1;
   for (let i = 0; i < count; i++) {
     index = isBack ? (index > 0 ? line.lastIndexOf(char, index - 1) : -1) : line.indexOf(char, index + 1);
     if (index < 0) return undefined;
   }
   let column = index;
-  if (isShort) column = isBack ? index + char.length : previousCharIndex(line, index);
+  if (stopsBeforeMatch) column = isBack ? index + char.length : previousCharIndex(line, index);
   return isBack ? exclusiveMotion({ line: cursor.line, column }) : inclusiveMotion({ line: cursor.line, column });
 }
 
 function repeatFind(vi: ViSession, count: number | undefined, isReversed: boolean): ViMotion | undefined {
   if (!vi.charSearch) return undefined;
   const { key, char } = vi.charSearch;
-  const other = key === key.toLowerCase() ? key.toUpperCase() : key.toLowerCase();
-  return toCharacter(vi, isReversed ? other : key, char, count, true);
+  const oppositeKey = key === key.toLowerCase() ? key.toUpperCase() : key.toLowerCase();
+  return toCharacter(vi, isReversed ? oppositeKey : key, char, count, true);
 }
 
 /** `%`: moves to the matching bracket or, with a count, to that percentage of the file. */
@@ -124,11 +124,12 @@ const MOVES: Readonly<Record<string, MoveKey>> = {
   up: (vi, count = 1) => verticalMotion(vi, -count),
   "^P": (vi, count = 1) => verticalMotion(vi, -count),
   enter: (vi, count = 1) =>
-    vi.cursor.line + count < vi.lines.length ? lines(vi.firstNonBlank(vi.cursor.line + count)) : undefined,
+    vi.cursor.line + count < vi.lines.length ? linewiseMotion(vi.firstNonBlank(vi.cursor.line + count)) : undefined,
   "+": (vi, count = 1) =>
-    vi.cursor.line + count < vi.lines.length ? lines(vi.firstNonBlank(vi.cursor.line + count)) : undefined,
-  "-": (vi, count = 1) => (vi.cursor.line >= count ? lines(vi.firstNonBlank(vi.cursor.line - count)) : undefined),
-  _: (vi, count = 1) => lines(vi.firstNonBlank(vi.cursor.line + count - 1)),
+    vi.cursor.line + count < vi.lines.length ? linewiseMotion(vi.firstNonBlank(vi.cursor.line + count)) : undefined,
+  "-": (vi, count = 1) =>
+    vi.cursor.line >= count ? linewiseMotion(vi.firstNonBlank(vi.cursor.line - count)) : undefined,
+  _: (vi, count = 1) => linewiseMotion(vi.firstNonBlank(vi.cursor.line + count - 1)),
   "0": (vi) => exclusiveMotion({ line: vi.cursor.line, column: 0 }),
   home: (vi) => exclusiveMotion({ line: vi.cursor.line, column: 0 }),
   "^": (vi) => exclusiveMotion(vi.firstNonBlank(vi.cursor.line)),
@@ -194,7 +195,7 @@ export function* readMotion(vi: ViSession, key: string, count: number | undefine
     const mark = vi.marks.get(name === "`" ? "'" : name);
     if (!mark || mark.line >= vi.lines.length) return undefined;
     vi.markJump();
-    return key === "'" ? lines(vi.firstNonBlank(mark.line)) : exclusiveMotion(vi.clampToCharacter(mark));
+    return key === "'" ? linewiseMotion(vi.firstNonBlank(mark.line)) : exclusiveMotion(vi.clampToCharacter(mark));
   }
   if (key !== "g") return undefined;
   const { name } = yield;
@@ -202,10 +203,14 @@ export function* readMotion(vi: ViSession, key: string, count: number | undefine
   if (name === "j" || name === "k") return MOVES[name](vi, count);
   if (name !== "e") return undefined;
   // `ge` moves to the end of the previous word. Go back two words, then advance to the last word end before the cursor.
-  const isEnd = (position: TextPosition): boolean => isBefore(position, vi.cursor);
+  const isBeforeCursor = (position: TextPosition): boolean => isBefore(position, vi.cursor);
   const begin = wordBack(vi.lines, wordBack(vi.lines, vi.cursor, false), false);
   let to = wordEnd(vi.lines, { ...begin, column: begin.column - 1 }, false);
-  for (let next = wordEnd(vi.lines, to, false); isEnd(next) && isBefore(to, next); next = wordEnd(vi.lines, to, false))
+  for (
+    let next = wordEnd(vi.lines, to, false);
+    isBeforeCursor(next) && isBefore(to, next);
+    next = wordEnd(vi.lines, to, false)
+  )
     to = next;
-  return isEnd(to) ? inclusiveMotion(to) : undefined;
+  return isBeforeCursor(to) ? inclusiveMotion(to) : undefined;
 }

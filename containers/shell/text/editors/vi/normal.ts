@@ -129,9 +129,9 @@ const singleKey = (run: (vi: ViSession, command: ViCommand) => unknown): Command
   };
 
 function moveInHistory(vi: ViSession, step: () => boolean, limitName: string, count = 1): void {
-  let isDone = false;
-  for (let i = 0; i < count && step(); i++) isDone = true;
-  if (!isDone) vi.message = `Already at ${limitName} change`;
+  let hasMoved = false;
+  for (let i = 0; i < count && step(); i++) hasMoved = true;
+  if (!hasMoved) vi.message = `Already at ${limitName} change`;
 }
 
 function switchCase(vi: ViSession, count = 1): boolean {

@@ -7,7 +7,7 @@ import { enclosingBracket, matchingBracket, wordAround } from "./boundaries.js";
 import type { ViRange } from "./operators.js";
 import type { ViSession } from "./session.js";
 
-const BRACKETS: Readonly<Record<string, string>> = {
+const OPENING_BRACKET_BY_KEY: Readonly<Record<string, string>> = {
   "(": "(",
   ")": "(",
   b: "(",
@@ -79,13 +79,13 @@ function bracketObject(vi: ViSession, isAround: boolean, open: string): ViRange 
 
 function paragraphAt({ lines, cursor }: ViSession, isAround: boolean): ViRange {
   const isEmpty = (line: number): boolean => /^\s*$/.test(lines[line]);
-  const kind = isEmpty(cursor.line);
+  const startsOnEmptyLine = isEmpty(cursor.line);
   let from = cursor.line;
   let to = cursor.line;
-  while (from > 0 && isEmpty(from - 1) === kind) from--;
-  while (to + 1 < lines.length && isEmpty(to + 1) === kind) to++;
-  if (isAround && to + 1 === lines.length) while (from > 0 && isEmpty(from - 1) !== kind) from--;
-  else if (isAround) while (to + 1 < lines.length && isEmpty(to + 1) !== kind) to++;
+  while (from > 0 && isEmpty(from - 1) === startsOnEmptyLine) from--;
+  while (to + 1 < lines.length && isEmpty(to + 1) === startsOnEmptyLine) to++;
+  if (isAround && to + 1 === lines.length) while (from > 0 && isEmpty(from - 1) !== startsOnEmptyLine) from--;
+  else if (isAround) while (to + 1 < lines.length && isEmpty(to + 1) !== startsOnEmptyLine) to++;
   return { from: { line: from, column: 0 }, to: { line: to, column: lines[to].length }, isLinewise: true };
 }
 
@@ -94,5 +94,7 @@ export function objectAt(vi: ViSession, isAround: boolean, key: string): ViRange
   if (key === "w" || key === "W") return wordObject(vi, isAround, key === "W");
   if (/^["'`]$/.test(key)) return quoteObject(vi, isAround, key);
   if (key === "p") return paragraphAt(vi, isAround);
-  return Object.hasOwn(BRACKETS, key) ? bracketObject(vi, isAround, BRACKETS[key]) : undefined;
+  return Object.hasOwn(OPENING_BRACKET_BY_KEY, key)
+    ? bracketObject(vi, isAround, OPENING_BRACKET_BY_KEY[key])
+    : undefined;
 }

@@ -24,15 +24,15 @@ export function motionRange(vi: ViSession, position: TextPosition, { to, kind }:
   // An inclusive motion also covers the character at its end.
   if (kind === "with")
     return { from, to: { line: end.line, column: nextCharIndex(vi.lines[end.line], end.column) }, isLinewise: false };
-  const before = { line: end.line - 1, column: vi.lines[end.line - 1]?.length ?? 0 };
+  const previousLineEnd = { line: end.line - 1, column: vi.lines[end.line - 1]?.length ?? 0 };
   if (isWord && end.line > from.line && /^[ \t]*$/.test(vi.lines[end.line].slice(0, end.column)))
-    return { from, to: before, isLinewise: false };
+    return { from, to: previousLineEnd, isLinewise: false };
   if (end.column > 0 || end.line === from.line) return { from, to: end, isLinewise: false };
   // An exclusive motion that ends in column 0 stops at the end of the previous line. It becomes linewise if only blanks
   // precede its start. Source: vim's help, "exclusive-linewise"
   return /^[ \t]*$/.test(vi.lines[from.line].slice(0, from.column))
-    ? linewiseRange(vi, from.line, before.line)
-    : { from, to: before, isLinewise: false };
+    ? linewiseRange(vi, from.line, previousLineEnd.line)
+    : { from, to: previousLineEnd, isLinewise: false };
 }
 
 export function yank(vi: ViSession, { from, to, isLinewise }: ViRange, register: string | undefined): void {
@@ -67,8 +67,10 @@ export function shift(vi: ViSession, { from, to }: ViRange, delta: number): void
     const [blanks] = /^[ \t]*/.exec(text) ?? [""];
     let width = 0;
     for (const char of blanks) width += char === "\t" ? tabstop - (width % tabstop) : 1;
-    const next = Math.max(0, width + delta * shiftOf(vi.settings));
-    const indent = expandtab ? " ".repeat(next) : "\t".repeat(Math.floor(next / tabstop)) + " ".repeat(next % tabstop);
+    const newWidth = Math.max(0, width + delta * shiftOf(vi.settings));
+    const indent = expandtab
+      ? " ".repeat(newWidth)
+      : "\t".repeat(Math.floor(newWidth / tabstop)) + " ".repeat(newWidth % tabstop);
     if (text !== "") vi.buffer.replace({ line, column: 0 }, { line, column: blanks.length }, indent);
   }
   vi.cursor = vi.firstNonBlank(from.line);

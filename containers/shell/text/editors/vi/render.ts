@@ -17,14 +17,14 @@ const RULER_WIDTH = 18;
  */
 function computeTopRow({ top }: ViSession, rows: TextRows, cursorRow: TextRow, height: number): TextRow {
   const isFar = Math.abs(cursorRow.line - top.line) >= 2 * height;
-  const highest = rows.up(cursorRow, height - 1);
+  const topIfCursorAtBottom = rows.up(cursorRow, height - 1);
   if (!isFar) {
     if (isAbove(cursorRow, top)) return cursorRow;
-    return isAbove(top, highest) ? highest : top;
+    return isAbove(top, topIfCursorAtBottom) ? topIfCursorAtBottom : top;
   }
-  const end = rows.up(rows.end, height - 1);
-  const middle = rows.up(cursorRow, Math.floor(height / 2));
-  return isAbove(end, middle) ? end : middle;
+  const lastPageTop = rows.up(rows.end, height - 1);
+  const topIfCentred = rows.up(cursorRow, Math.floor(height / 2));
+  return isAbove(lastPageTop, topIfCentred) ? lastPageTop : topIfCentred;
 }
 
 function formatScrollPosition({ lines, top, height }: ViSession): string {
@@ -69,13 +69,17 @@ export function renderVi(vi: ViSession, { columns, rows }: WindowSize): ScreenFr
   const range = selectedRange(vi);
   const text: string[] = [];
   let screenCursor: readonly [number, number] = [0, 0];
-  for (let { line, row: skipped } = vi.top; text.length < height && line < lines.length; line++, skipped = 0) {
+  for (
+    let { line, row: firstVisibleRow } = vi.top;
+    text.length < height && line < lines.length;
+    line++, firstVisibleRow = 0
+  ) {
     const isMarked =
       range &&
       ((offset: number): boolean =>
         !isBefore({ line, column: offset }, range.from) && isBefore({ line, column: offset }, range.to));
     const starts = layout.starts(line);
-    for (let i = skipped; i < starts.length && text.length < height; i++) {
+    for (let i = firstVisibleRow; i < starts.length && text.length < height; i++) {
       const number = marginNumber(vi, line);
       const marginText = margin === 0 ? "" : i === 0 ? `${String(number).padStart(margin - 1)} ` : " ".repeat(margin);
       if (line === cursor.line && i === row)

@@ -9,37 +9,37 @@ export function viRegex({ settings }: ViSession, source: string): Regex {
   // A leading `\v` selects extended syntax. `\c` and `\C` force case-insensitive and case-sensitive matching.
   const isExtended = source.startsWith("\\v");
   const text = source.replace(/^\\[vmM]/, "").replace(/\\[cC]/g, "");
-  const isSmart = settings.smartcase && /\p{Lu}/u.test(text);
-  const ignoreCase = source.includes("\\c") || (settings.ignorecase && !isSmart && !source.includes("\\C"));
-  const digits = text.replace(
+  const smartcaseApplies = settings.smartcase && /\p{Lu}/u.test(text);
+  const ignoreCase = source.includes("\\c") || (settings.ignorecase && !smartcaseApplies && !source.includes("\\C"));
+  const posixPattern = text.replace(
     /\\([dhax])/g,
     (_, letter: string) => ({ d: "[0-9]", h: "[A-Za-z_]", a: "[A-Za-z]", x: "[0-9A-Fa-f]" })[letter] ?? "",
   );
-  return new Regex(toRegexText(digits), { extended: isExtended, ignoreCase });
+  return new Regex(toRegexText(posixPattern), { extended: isExtended, ignoreCase });
 }
 
 /** Reads a line after `:`, `/` or `?`. Returns undefined if the user cancels. */
-export function* readLine(vi: ViSession, mark: string, text = ""): ViSteps<string | undefined> {
-  const history = vi.history[mark === ":" ? ":" : "/"];
+export function* readLine(vi: ViSession, promptChar: string, text = ""): ViSteps<string | undefined> {
+  const history = vi.history[promptChar === ":" ? ":" : "/"];
   const entries = [...history, text];
-  let entry = entries.length - 1;
+  let entryIndex = entries.length - 1;
   try {
     for (;;) {
-      vi.typed = mark + entries[entry];
+      vi.typed = promptChar + entries[entryIndex];
       const { name, text: pasted } = yield;
-      const now = entries[entry];
+      const input = entries[entryIndex];
       if (name === "enter") {
-        if (now !== "" && now !== history.at(-1)) history.push(now);
-        return now;
+        if (input !== "" && input !== history.at(-1)) history.push(input);
+        return input;
       }
-      if (name === "escape" || name === "^C" || (name === "backspace" && now === "")) return undefined;
-      if (name === "backspace") entries[entry] = [...now].slice(0, -1).join("");
-      else if (name === "^U") entries[entry] = "";
-      else if (name === "^W") entries[entry] = now.replace(/\S*\s*$/, "");
-      else if (name === "up") entry = Math.max(0, entry - 1);
-      else if (name === "down") entry = Math.min(entries.length - 1, entry + 1);
-      else if (name === "paste") entries[entry] += pasted?.replace(/\n.*/s, "") ?? "";
-      else if ([...name].length === 1) entries[entry] += name;
+      if (name === "escape" || name === "^C" || (name === "backspace" && input === "")) return undefined;
+      if (name === "backspace") entries[entryIndex] = [...input].slice(0, -1).join("");
+      else if (name === "^U") entries[entryIndex] = "";
+      else if (name === "^W") entries[entryIndex] = input.replace(/\S*\s*$/, "");
+      else if (name === "up") entryIndex = Math.max(0, entryIndex - 1);
+      else if (name === "down") entryIndex = Math.min(entries.length - 1, entryIndex + 1);
+      else if (name === "paste") entries[entryIndex] += pasted?.replace(/\n.*/s, "") ?? "";
+      else if ([...name].length === 1) entries[entryIndex] += name;
     }
   } finally {
     vi.typed = undefined;
@@ -69,15 +69,15 @@ export function searchNext(vi: ViSession, count: number, isReversed = false): Te
 }
 
 /** Prompts for a pattern and searches, for `/` and `?`. Throws ViError or RegexError. */
-export function* searchTyped(vi: ViSession, mark: string, count: number): ViSteps<TextPosition | undefined> {
-  const typed = yield* readLine(vi, mark);
+export function* searchTyped(vi: ViSession, promptChar: string, count: number): ViSteps<TextPosition | undefined> {
+  const typed = yield* readLine(vi, promptChar);
   if (typed === undefined) return undefined;
-  const isBackward = mark === "?";
+  const isBackward = promptChar === "?";
   // An empty pattern repeats the last one. Otherwise, drop everything from an unescaped closing delimiter.
   const text =
     typed === ""
       ? (vi.search?.text ?? "")
-      : typed.replace(isBackward ? /(?<!\\)\?.*$/ : /(?<!\\)\/.*$/, "").replaceAll(`\\${mark}`, mark);
+      : typed.replace(isBackward ? /(?<!\\)\?.*$/ : /(?<!\\)\/.*$/, "").replaceAll(`\\${promptChar}`, promptChar);
   if (text === "") throw new ViError("E35: No previous regular expression");
   vi.search = { regex: viRegex(vi, text), text, isBackward };
   return searchNext(vi, count);

@@ -110,9 +110,9 @@ export class ViSession {
     if (name === "_") return;
     const old = name !== undefined && /[A-Z]/.test(name) ? this.registers.get(name.toLowerCase()) : undefined;
     const isLinewise = register.isLinewise || old?.isLinewise === true;
-    const kept = old ? { text: `${old.text}${isLinewise ? "\n" : ""}${register.text}`, isLinewise } : register;
-    if (name !== undefined) this.registers.set(name.toLowerCase(), kept);
-    this.registers.set('"', kept);
+    const contents = old ? { text: `${old.text}${isLinewise ? "\n" : ""}${register.text}`, isLinewise } : register;
+    if (name !== undefined) this.registers.set(name.toLowerCase(), contents);
+    this.registers.set('"', contents);
   }
 
   /** Calls `run`, and shows any error in the status line. */

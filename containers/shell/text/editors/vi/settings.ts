@@ -17,7 +17,7 @@ export interface ViSettings {
 type Flag = { [K in keyof ViSettings]: ViSettings[K] extends boolean ? K : never }[keyof ViSettings];
 type Size = Exclude<keyof ViSettings, Flag>;
 
-const FLAGS: Readonly<Record<string, Flag>> = {
+const FLAG_ABBREVIATIONS: Readonly<Record<string, Flag>> = {
   nu: "number",
   rnu: "relativenumber",
   ai: "autoindent",
@@ -26,7 +26,7 @@ const FLAGS: Readonly<Record<string, Flag>> = {
   scs: "smartcase",
   ro: "readonly",
 };
-const SIZES: Readonly<Record<string, Size>> = { ts: "tabstop", sw: "shiftwidth", sts: "softtabstop" };
+const SIZE_ABBREVIATIONS: Readonly<Record<string, Size>> = { ts: "tabstop", sw: "shiftwidth", sts: "softtabstop" };
 /** Options that change only how vim looks or feels. */
 const IGNORED =
   /^(?:no)?(?:paste|ruler|ru|showcmd|sc|showmode|smd|hlsearch|hls|incsearch|is|wrap|mouse|syntax|syn|compatible|cp|nocp|backup|swapfile|swf|bs|backspace|cursorline|cul|cuc|cursorcolumn|background|bg|encoding|enc|fileencoding|fenc|fileformat|ff|filetype|ft|hidden|laststatus|ls|scrolloff|so|smartindent|si|smarttab|sta|cindent|cin|title|visualbell|vb|errorbells|eb|wildmenu|wmnu|clipboard|cb|undofile|udf|textwidth|tw|foldmethod|fdm|showmatch|sm|termguicolors|tgc|t_Co|modeline|ml|lazyredraw|ttyfast|history|hi|autoread|ar|indentkeys|indk)$/;
@@ -50,8 +50,8 @@ const isFlag = (settings: ViSettings, name: string): name is Flag =>
 const isSize = (settings: ViSettings, name: string): name is Size =>
   typeof settings[name as keyof ViSettings] === "number";
 const fullName = (name: string): string => {
-  if (Object.hasOwn(FLAGS, name)) return FLAGS[name];
-  return Object.hasOwn(SIZES, name) ? SIZES[name] : name;
+  if (Object.hasOwn(FLAG_ABBREVIATIONS, name)) return FLAG_ABBREVIATIONS[name];
+  return Object.hasOwn(SIZE_ABBREVIATIONS, name) ? SIZE_ABBREVIATIONS[name] : name;
 };
 
 /** Applies one argument of `:set`. Returns the message to show, if any. */

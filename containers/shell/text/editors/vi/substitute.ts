@@ -25,10 +25,10 @@ function readSubstitution(
 ): { readonly substitution: ViSubstitution; readonly flags: string } {
   const [, delimiter, source = "", target = "", flags = ""] =
     /^([^\w\s"|])((?:\\.|(?!\1)[^\\])*)(?:\1((?:\\.|(?!\1)[^\\])*)(?:\1(.*))?)?$/s.exec(text) ?? [];
-  const before = lastSubstitutions.get(vi);
+  const previous = lastSubstitutions.get(vi);
   if (delimiter === undefined) {
-    if (!before) throw new ViError("E35: No previous regular expression");
-    return { substitution: before, flags: text };
+    if (!previous) throw new ViError("E35: No previous regular expression");
+    return { substitution: previous, flags: text };
   }
   const unescaped = source.replaceAll(`\\${delimiter}`, delimiter);
   const pattern = unescaped === "" ? (vi.search?.text ?? "") : unescaped;
@@ -82,32 +82,32 @@ export function* substitute(vi: ViSession, text: string, lines: readonly number[
   lastSubstitutions.set(vi, substitution);
   vi.search = { regex: substitution.regex, text: substitution.pattern, isBackward: false };
   const isGlobal = flags.includes("g");
-  const isCounted = flags.includes("n");
+  const onlyCounts = flags.includes("n");
   let count = 0;
-  let changed = 0;
-  let added = 0;
+  let changedLines = 0;
+  let addedLines = 0;
   for (const number of lines) {
-    const line = number + added;
+    const line = number + addedLines;
     const old = vi.lines[line];
-    const before = vi.lines.length;
+    const lineCountBefore = vi.lines.length;
     if (flags.includes("c")) {
-      const done = yield* substituteWithConfirm(vi, line, substitution, isGlobal);
-      if (done === undefined) return;
-      count += done;
-      if (done > 0) changed++;
+      const replacedCount = yield* substituteWithConfirm(vi, line, substitution, isGlobal);
+      if (replacedCount === undefined) return;
+      count += replacedCount;
+      if (replacedCount > 0) changedLines++;
     } else {
       const result = replace(toRegexText(old), substitution.regex, { parts: substitution.parts, isGlobal, nth: 1 });
       if (!result) continue;
       count += result.count;
-      changed++;
-      if (isCounted) continue;
+      changedLines++;
+      if (onlyCounts) continue;
       const end = vi.buffer.replace({ line, column: 0 }, { line, column: old.length }, fromRegexText(result.text));
       vi.cursor = vi.firstNonBlank(end.line);
     }
-    added += vi.lines.length - before;
+    addedLines += vi.lines.length - lineCountBefore;
   }
   if (count === 0 && !flags.includes("e")) throw new ViError(`E486: Pattern not found: ${substitution.pattern}`);
-  if (isCounted)
-    vi.message = `${count} ${count === 1 ? "match" : "matches"} on ${changed} ${changed === 1 ? "line" : "lines"}`;
-  else if (count > 2) vi.message = `${count} substitutions on ${changed} ${changed === 1 ? "line" : "lines"}`;
+  if (onlyCounts)
+    vi.message = `${count} ${count === 1 ? "match" : "matches"} on ${changedLines} ${changedLines === 1 ? "line" : "lines"}`;
+  else if (count > 2) vi.message = `${count} substitutions on ${changedLines} ${changedLines === 1 ? "line" : "lines"}`;
 }

@@ -40,10 +40,12 @@ export function selectedRange(vi: ViSession): ViRange | undefined {
   const [from, end] = inOrder(anchor, cursor);
   if (mode === "VISUAL LINE") return linewiseRange(vi, from.line, end.line);
   const text = lines[end.line];
-  const isPast = end.column >= text.length && end.line + 1 < lines.length;
+  const includesLineBreak = end.column >= text.length && end.line + 1 < lines.length;
   return {
     from,
-    to: isPast ? { line: end.line + 1, column: 0 } : { line: end.line, column: nextCharIndex(text, end.column) },
+    to: includesLineBreak
+      ? { line: end.line + 1, column: 0 }
+      : { line: end.line, column: nextCharIndex(text, end.column) },
     isLinewise: false,
   };
 }
@@ -61,15 +63,15 @@ function replaceEach(vi: ViSession, { from, to }: ViRange, char: string): void {
 /** `p`: replaces the selection with a register, and stores the replaced text in the unnamed register. */
 function putOver(vi: ViSession, range: ViRange, name: string | undefined): void {
   const { from, to, isLinewise } = range;
-  const kept = vi.register(name);
-  if (!kept) {
+  const register = vi.register(name);
+  if (!register) {
     cut(vi, range, undefined);
     return;
   }
   yank(vi, range, undefined);
-  const isApart = kept.isLinewise && !isLinewise;
-  const end = vi.buffer.replace(from, to, isApart ? `\n${kept.text}\n` : kept.text);
-  if (kept.isLinewise) vi.cursor = vi.firstNonBlank(from.line + (isApart ? 1 : 0));
+  const needsOwnLines = register.isLinewise && !isLinewise;
+  const end = vi.buffer.replace(from, to, needsOwnLines ? `\n${register.text}\n` : register.text);
+  if (register.isLinewise) vi.cursor = vi.firstNonBlank(from.line + (needsOwnLines ? 1 : 0));
   else
     vi.cursor =
       isLinewise || end.line > from.line ? from : { line: end.line, column: Math.max(from.column, end.column - 1) };
@@ -86,7 +88,7 @@ function* applyToSelection(
   if (!range) return undefined;
   // after `$`, the selection ends where the next line begins
   const last = range.to.line - (!range.isLinewise && range.to.column === 0 && range.to.line > range.from.line ? 1 : 0);
-  const leave = (): void => {
+  const leaveVisualMode = (): void => {
     const from = range.from;
     const to = { line: range.to.line, column: previousCharIndex(vi.lines[range.to.line], range.to.column) };
     vi.marks.set("<", from);
@@ -96,33 +98,33 @@ function* applyToSelection(
     vi.anchor = undefined;
   };
   if (Object.hasOwn(OPERATORS, key)) {
-    const isWhole = /^[DXYCSR<>]$/.test(key);
-    leave();
+    const forcesLinewise = /^[DXYCSR<>]$/.test(key);
+    leaveVisualMode();
     return yield* operate(
       vi,
       OPERATORS[key],
-      isWhole ? linewiseRange(vi, range.from.line, last) : range,
+      forcesLinewise ? linewiseRange(vi, range.from.line, last) : range,
       register,
       count,
     );
   }
   if (key === "J") {
-    leave();
+    leaveVisualMode();
     return joinLines(vi, range.from.line, Math.max(2, last - range.from.line + 1));
   }
   if (key === "r") {
     const { name } = yield;
     if ([...name].length === 1) replaceEach(vi, range, name);
-    leave();
+    leaveVisualMode();
     return true;
   }
   if (key === "p" || key === "P") {
-    leave();
+    leaveVisualMode();
     putOver(vi, range, register);
     return true;
   }
   if (key !== ":") return undefined;
-  leave();
+  leaveVisualMode();
   yield* readCommandLine(vi, "'<,'>");
   return false;
 }
@@ -149,9 +151,9 @@ export function* selectText(vi: ViSession, mode: "VISUAL" | "VISUAL LINE"): ViSt
       register = (yield).name;
       ({ key, count } = yield* readCount(yield));
     }
-    const other = key === "v" ? "VISUAL" : key === "V" ? "VISUAL LINE" : undefined;
-    if (key === "escape" || key === "^C" || other === vi.mode) break;
-    if (other) vi.mode = other;
+    const requestedMode = key === "v" ? "VISUAL" : key === "V" ? "VISUAL LINE" : undefined;
+    if (key === "escape" || key === "^C" || requestedMode === vi.mode) break;
+    if (requestedMode) vi.mode = requestedMode;
     else if (key === "o") [vi.anchor, vi.cursor] = [vi.cursor, vi.anchor];
     else if (key === "i" || key === "a") {
       const found = objectAt(vi, key === "a", (yield).name);
