@@ -29,6 +29,7 @@ const ESCAPES: Readonly<Record<string, string>> = {
 
 class BadPath extends Error {}
 
+/** Descends into a property or, if the schema has no properties, a map key. Throws BadPath if neither applies. */
 function stepTo(schema: Structural | undefined, name: string): { key: boolean; schema: Structural | undefined } {
   if (schema && schema.properties.size > 0) {
     const found = schema.properties.get(name);

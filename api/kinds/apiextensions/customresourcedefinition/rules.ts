@@ -1,4 +1,7 @@
-/** Source: apiextensions-apiserver pkg/apis/apiextensions/validation/validation.go. */
+/**
+ * Validation and warnings for creating and updating a CRD. Source: apiextensions-apiserver
+ * pkg/apis/apiextensions/validation/validation.go.
+ */
 import { type FieldError, invalid, quote } from "../../../machinery/field.js";
 import { repeats } from "../../../machinery/lists.js";
 import { nameIsDNSSubdomain } from "../../../machinery/names.js";
@@ -35,15 +38,15 @@ function validateStoredVersions(object: CustomResourceDefinition): FieldError[] 
   const fieldPath = "status.storedVersions";
   if (!stored?.length) return [invalid(fieldPath, stored, "must have at least one stored version")];
   const versions = versionsOf(object);
-  const oldFormats = new Set(stored);
+  const storedNames = new Set(stored);
   const names = versions.map(({ name }) => name);
   const isDuplicate = repeats(names);
-  const served = new Set(names);
-  const last = new Map(stored.map((name, i) => [name, i]));
-  const missing = versions.filter(({ name, storage }, i) => storage && (!oldFormats.has(name) || isDuplicate[i]));
+  const specNames = new Set(names);
+  const lastIndexByName = new Map(stored.map((name, i) => [name, i]));
+  const missing = versions.filter(({ name, storage }, i) => storage && (!storedNames.has(name) || isDuplicate[i]));
   const removed = stored
     .map((name, i) => ({ name, i }))
-    .filter(({ name, i }) => last.get(name) === i && !served.has(name));
+    .filter(({ name, i }) => lastIndexByName.get(name) === i && !specNames.has(name));
   return [
     ...missing.map(({ name }) => invalid(fieldPath, stored, `must have the storage version ${name}`)),
     ...removed.map(({ name, i }) => {
@@ -57,7 +60,7 @@ function validateStoredVersions(object: CustomResourceDefinition): FieldError[] 
   ];
 }
 
-/** Runs the checks shared by creates and updates that follow spec validation. */
+/** Runs the checks that come after spec validation, on both create and update. */
 const validateRest = (object: CustomResourceDefinition, old?: CustomResourceDefinition): FieldError[] => [
   ...validateNames(object.status?.acceptedNames ?? {}, "status.acceptedNames"),
   ...validateStoredVersions(object),

@@ -8,6 +8,7 @@ import type { JSONSchemaProps, ValidationRule } from "../../schema/api/apiextens
 import { sortKeysDeep } from "../objects/go-text.js";
 import type { DefinitionVersion } from "./spec.js";
 
+/** Converts a value from its JSON form to the shape of the internal Go type. */
 type Show = (value: unknown) => unknown;
 
 /** A field: its name in Go, its name in JSON, and how a value is printed. A missing value is printed as `zero`. */
@@ -35,13 +36,16 @@ const mapOf =
         .map(([key, item]) => [key, formatItem(item)]),
     );
 
+/** Defers the use of SCHEMA, which is recursive and defined below. */
 const schema: Show = (value) => SCHEMA(value);
+/** Formats a Go union of a schema or a list. `field` is the Go name of the list. */
 const orList =
   (field: string): Show =>
   (value) =>
     Array.isArray(value)
       ? { Schema: null, [field]: value.map(field === "Property" ? String : schema) }
       : { Schema: value === null ? null : schema(value), [field]: null };
+/** Formats a Go union of a schema or a boolean, such as `additionalProperties`. */
 const orBoolean: Show = (value) =>
   typeof value === "boolean" ? { Allows: value, Schema: null } : { Allows: true, Schema: schema(value) };
 

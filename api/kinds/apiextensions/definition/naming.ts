@@ -45,6 +45,7 @@ export function nameDefinition(
     for (const name of [kind, listKind]) if (requestedNames.has(name)) kinds.add(name);
   }
 
+  // Start from the accepted names, and take each requested name that is free. Only the last conflict is reported.
   const names: Record<string, unknown> = { ...accepted };
   let conflict: Pick<DefinitionCondition, "reason" | "message"> | undefined;
   const inUse = (name: string): string => `${quote(name)} is already in use`;

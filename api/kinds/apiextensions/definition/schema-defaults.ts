@@ -48,6 +48,10 @@ function metadataErrors(value: unknown, schema: Structural, path: string): Field
 const ruleErrors = (value: unknown, schema: Structural, path: string): FieldError[] =>
   validateDefault(schema, value).map((error) => withPathPrefix(error, path));
 
+/**
+ * Validates one default in stages, stopping at the first that fails: embedded metadata, the schema, then CEL rules.
+ * `metadata` is set if the default is itself inside a resource's metadata.
+ */
 function defaultErrors(
   schema: Structural,
   path: string,
@@ -81,6 +85,7 @@ function defaultErrors(
 /** Validates a structural schema's defaults. With `pruned`, they may not contain unknown fields. */
 export function validateDefaults(root: Structural, path: string, pruned: boolean): FieldError[] {
   const errors: FieldError[] = [];
+  // `resource` is the nearest enclosing resource's schema. `wrapInParents` nests a value at the current path in it.
   const visit = (
     schema: Structural,
     fieldPath: string,

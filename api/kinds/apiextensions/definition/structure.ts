@@ -16,6 +16,7 @@ const LEVEL_DESCRIPTIONS = {
 } as const;
 type SchemaLevel = keyof typeof LEVEL_DESCRIPTIONS;
 
+/** Whether a value is present and not false, 0, an empty string or an empty list. */
 const isSet = (value: unknown): boolean =>
   value !== undefined &&
   value !== null &&
@@ -112,6 +113,10 @@ function validateInvariants(schema: JSONSchemaProps, level: SchemaLevel, path: s
     errors.push(
       invalid(`${path}.x-kubernetes-embedded-resource`, true, "must be false if x-kubernetes-int-or-string is true"),
     );
+  /**
+   * Validates `anyOf`, `allOf`, `oneOf`, `not` and `pattern`. The skip flags exempt the int-or-string pattern, in
+   * `anyOf` and in `allOf[0].anyOf` respectively.
+   */
   validateValueValidation(schema, isIntOrString(schema.anyOf), isIntOrString(schema.allOf?.[0]?.anyOf), path, errors);
 
   if (embedded && type !== "object") {

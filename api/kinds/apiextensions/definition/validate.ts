@@ -38,6 +38,10 @@ const hasExtensions = (schema: JSONSchemaProps): boolean =>
   schema["x-kubernetes-list-type"] !== undefined ||
   Boolean(schema["x-kubernetes-list-map-keys"]?.length || schema["x-kubernetes-validations"]?.length);
 
+/**
+ * Validates a normalized spec. `shared` holds the fields that are equal in all versions; their errors have top-level
+ * paths such as `spec.validation`.
+ */
 export function validateSpec(spec: DefinitionSpec, options: DefinitionValidationOptions): FieldError[] {
   const { group, names, scope, shared, versions, conversion, preserveUnknownFields } = spec;
   const errors: FieldError[] = [];
@@ -176,7 +180,7 @@ function deprecationTexts({
   return result;
 }
 
-/** Everything that the errors in a schema depend on. */
+/** All options that affect a schema's errors. They are part of the validation cache's key. */
 interface SchemaValidationOptions
   extends Pick<DefinitionValidationOptions, keyof SchemaStrictness | "structural" | "prunedDefaults" | "boundedNames"> {
   /** Whether there is a status subresource. */
