@@ -113,10 +113,6 @@ function validateInvariants(schema: JSONSchemaProps, level: SchemaLevel, path: s
     errors.push(
       invalid(`${path}.x-kubernetes-embedded-resource`, true, "must be false if x-kubernetes-int-or-string is true"),
     );
-  /**
-   * Validates `anyOf`, `allOf`, `oneOf`, `not` and `pattern`. The skip flags exempt the int-or-string pattern, in
-   * `anyOf` and in `allOf[0].anyOf` respectively.
-   */
   validateValueValidation(schema, isIntOrString(schema.anyOf), isIntOrString(schema.allOf?.[0]?.anyOf), path, errors);
 
   if (embedded && type !== "object") {
@@ -187,6 +183,10 @@ const isIntOrString = (anyOf: JSONSchemaProps["anyOf"]): boolean =>
       KEPT_EMPTY.every((field) => schema[field] === undefined),
   );
 
+/**
+ * Validates `anyOf`, `allOf`, `oneOf`, `not` and `pattern`. The skip flags exempt the int-or-string pattern, in `anyOf`
+ * and in `allOf[0].anyOf` respectively.
+ */
 function validateValueValidation(
   schema: JSONSchemaProps,
   skipAnyOf: boolean,
