@@ -28,7 +28,8 @@ export function addClusterFlags(command: Command, defaults: FlagValues): Command
       if (FLAGS[key].ignoredBy?.some((reader) => reader === command.name())) continue;
       const option = flagOption(key, defaults);
       command.addOption(option);
-      // the opposite of a boolean flag overrides a config file
+      // A flag that requires no argument is a boolean. Add its hidden opposite, so that the command line can override a
+      // config file.
       if (!option.required) command.addOption(new Option(`--${option.negate ? "" : "no-"}${flagName(key)}`).hideHelp());
     }
   }

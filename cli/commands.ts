@@ -56,7 +56,7 @@ const COMMANDS = Object.entries(GROUPS).flatMap(([group, commands]) =>
   Object.entries(commands).map(([name, load]) => ({ group, name, load })),
 );
 
-/** What to run instead of the commands of kind, k3d and minikube. */
+/** Maps commands of kind, k3d and minikube to a hint about mockube's equivalent. */
 const FOREIGN_COMMANDS = new Map([
   ["create", "To create a cluster, run: mockube up --detach [--name NAME]"],
   ["start", "To start or resume a cluster, run: mockube up --detach [--name NAME]"],

@@ -37,7 +37,8 @@ async function main(): Promise<void> {
     return (await import("../testing/envtest/host.js")).hostApiServers(etcd, warn);
   }
   exitOnBrokenPipe();
-  // Handle completion before Commander, which would reject the incomplete command line.
+  // Handle completion before Commander, which would reject the incomplete command line. The last argument is still
+  // being typed, so it does not count as the command's name.
   if (name === "__complete")
     return (await import("./completion/index.js")).printCandidates(await createProgram(args.slice(0, -1)[0]), args);
   try {

@@ -116,10 +116,11 @@ async function addNodes(flags: AddNodeFlags, command: Command): Promise<void> {
     fileTemplate ?? (pool === undefined ? { machine: {}, zones: ZONES } : templateFromNewest(poolNodes));
   const nodeSpec = capacity ? { ...machine, capacity: { ...machine.capacity, ...capacity } } : machine;
   const usedNames = new Set(existing.map(({ metadata }) => metadata.name));
+  const nodeName = (index: number): string => `${pool ?? "node"}-${index}`;
   let next = 0;
   for (let i = 0; i < count; i++) {
-    while (usedNames.has(`${pool ?? "node"}-${next}`) || (await hasPods(api, `${pool ?? "node"}-${next}`))) next++;
-    const node = buildNode(`${pool ?? "node"}-${next++}`, emptiestZone(zones, poolNodes), nodeSpec);
+    while (usedNames.has(nodeName(next)) || (await hasPods(api, nodeName(next)))) next++;
+    const node = buildNode(nodeName(next++), emptiestZone(zones, poolNodes), nodeSpec);
     await requireSuccess(api.ask("POST", `${NODES}?fieldManager=mockube`, node));
     poolNodes.push(node);
     print(`node/${node.metadata.name} added`);

@@ -68,7 +68,9 @@ async function setStopped(
         ),
       );
     }
-    const outcome = stopped ? (isStopped ? "is already stopped" : "stopped") : isStopped ? "started" : "is not stopped";
+    const changedText = stopped ? "stopped" : "started";
+    const unchangedText = stopped ? "is already stopped" : "is not stopped";
+    const outcome = isStopped === stopped ? unchangedText : changedText;
     print(`node/${metadata.name} ${outcome}`);
   }
 }

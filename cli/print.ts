@@ -9,6 +9,7 @@ import { escapeJsonControls, oneLine } from "../api/kinds/text.js";
 /** A placeholder for the start of mockube's own escape codes. It is random, so untrusted text cannot contain it. */
 const ESCAPE_PLACEHOLDER = pc.isColorSupported ? randomUUID() : undefined;
 
+/** Creates a function that wraps text in the ANSI SGR codes that turn a style on and off. */
 const style =
   (on: number, off: number) =>
   (text: string): string =>

@@ -111,8 +111,9 @@ export function formatRequest(event: AuditEvent): readonly string[] {
   const target = objectRef
     ? [resource, name, subresource].filter(Boolean).join("/") + (namespace ? ` -n ${namespace}` : "")
     : requestURI;
+  const timeOfDay = requestReceivedTimestamp.slice(11, 23);
   const line = [
-    requestReceivedTimestamp.slice(11, 23),
+    timeOfDay,
     (code >= 400 ? red : green)(String(code)),
     `${durationMs} ms`.padStart(7),
     describeCaller(event),

@@ -13,6 +13,7 @@ export function untilSignal(): Promise<void> {
       if (performance.now() - firstSignalAt > DEBOUNCE_MS) process.exit(code);
       resolve();
     };
+    // The exit codes are 128 plus the signal's number, as in a shell.
     process.on("SIGINT", onSignal(130)).on("SIGTERM", onSignal(143));
   });
 }

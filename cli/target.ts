@@ -40,6 +40,7 @@ export const kubeconfigFiles = (variable = ""): string[] => [
 function defaultKubeconfigIfMockube(): string[] {
   const file = path.join(homedir(), ".kube/config");
   try {
+    // Matches `current-context: [USER@]mockube[-SUFFIX]`. The suffix is a cluster's name, a number, or both.
     const [match, suffix = ""] =
       /^current-context: *"?(?:[^\s"]+@)?mockube(?:-([a-z\d.-]+))?"?\s*$/m.exec(decodeText(readFileSync(file))) ?? [];
     // a number is appended if the name of the context was taken

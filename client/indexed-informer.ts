@@ -3,6 +3,7 @@ import { contains } from "../api/machinery/lists.js";
 import type { Informer, InformerHandler } from "./client.js";
 
 class InformerIndex {
+  /** Maps each index key to its objects, which are keyed by their cache key. */
   readonly byKey = new Map<string, Map<string, ApiObject>>();
   constructor(readonly keys: (object: ApiObject) => readonly string[]) {}
 

@@ -62,8 +62,8 @@ const decodeForInformer = (entry: KeyValue, kind: Kind): ApiObject => {
 };
 
 /**
- * Whether an entry's JSON contains one of the strings. This check only avoids parsing, so it is always true for a
- * parsed entry.
+ * A prefilter that avoids parsing: whether an entry's JSON contains one of `texts`. It is always true if the entry is
+ * already parsed (`memo`), or if `texts` is undefined.
  */
 function containsAny(entry: KeyValue, texts: readonly string[] | undefined): boolean {
   if (!texts || entry.memo !== undefined) return true;

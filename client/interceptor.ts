@@ -22,7 +22,7 @@ export interface ClientCall {
 /** Runs the call, with additional options if it is a write. */
 export type CallRunner<R> = (extraOptions?: WriteOptions) => Promise<R>;
 
-/** Wraps each call, unless `isIdle` is true at that time. */
+/** Middleware for the calls of a client. While `isIdle` is true, calls bypass `intercept`. */
 export interface ClientInterceptor {
   readonly isIdle: boolean;
   intercept<R>(scope: ClientScope, call: ClientCall, run: CallRunner<R>): Promise<R>;

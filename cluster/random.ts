@@ -20,6 +20,7 @@ export function seededRandom(seed: number): Random {
 
 /** The two-digit hex string for each byte value. */
 const HEX = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, "0"));
+/** Formats 16 bits of `word`, starting at bit `shift`, as four hex digits. */
 const hex16 = (word: number, shift: number): string => HEX[(word >>> (shift + 8)) & 255] + HEX[(word >>> shift) & 255];
 
 /** Generates a version 4 UUID. */
@@ -29,6 +30,7 @@ export function randomUuid(random: () => number): string {
   const b = draw();
   const c = draw();
   const d = draw();
+  // The third group starts with the version, 4, and the fourth with the variant bits, 0b10.
   const version = (b & 0x0fff) | 0x4000;
   const variant = ((c >>> 16) & 0x3fff) | 0x8000;
   return `${hex16(a, 16)}${hex16(a, 0)}-${hex16(b, 16)}-${hex16(version, 0)}-${hex16(variant, 0)}-${hex16(c, 0)}${hex16(d, 16)}${hex16(d, 0)}`;

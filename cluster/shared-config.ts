@@ -40,13 +40,14 @@ interface ClusterSettings {
   readonly ranges: ServiceRanges;
   /** Programs outside the cluster that answer for Services. */
   readonly programs: ReadonlyMap<string, ProgramAddress>;
+  /** Tells whether a component, such as `kubelet`, is enabled. */
   readonly runs: ControllerFilter;
 }
 
 /** The settings together with the cluster's credentials. */
 export interface SharedClusterConfig extends ClusterSettings {
   readonly credentials: Credentials;
-  /** The client certificate for the administrator's kubeconfig. Undefined if that has the token. */
+  /** The client certificate for the administrator's kubeconfig. Undefined if the kubeconfig uses a token. */
   readonly adminCertificate: KeyAndCert | undefined;
   /** Whether the cluster has its own certificate authority, and can make certificates for users. */
   readonly hasOwnCa: boolean;
@@ -58,7 +59,7 @@ export interface SharedClusterConfig extends ClusterSettings {
   frontProxy(): KeyAndCert | undefined;
   /** Terminates TLS for all forks, which present the same certificate. */
   readonly tlsTerminator: () => TlsTerminator;
-  /** The ports that forks have had. */
+  /** The ports that forks have used, so that none is reused. */
   readonly ports: PortHistory;
 }
 

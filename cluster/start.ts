@@ -64,6 +64,10 @@ export async function startCluster(userOptions: ClusterOptions = {}): Promise<Cl
   }
 }
 
+/**
+ * Opens the store, starts the API server and the components, imports objects and writes the kubeconfigs. A failure
+ * stops everything, removes a new cluster's files and rolls back an upgrade.
+ */
 async function start(options: ClusterOptions, shutdown: ShutdownStack): Promise<Cluster> {
   const progress = options.onProgress ?? (() => {});
   const settings = resolveSettings(options);
@@ -94,6 +98,7 @@ async function start(options: ClusterOptions, shutdown: ShutdownStack): Promise<
     if (folder) await finishRestore(folder, store, onNotice);
     if (folder && store.count("") === 0) writeVersionFile(folder, release);
     else if (folder && resolveRelease(folder) !== release) {
+      // The stored Kubernetes version or feature gates differ from the requested ones.
       const previous = resolveRelease(folder);
       upgrade = beginUpgrade(folder, store, previous);
       writeVersionFile(folder, release);
@@ -117,7 +122,8 @@ async function start(options: ClusterOptions, shutdown: ShutdownStack): Promise<
     const seed = (options.seed ?? randomInt(2 ** 32)) + (isFirstStart ? 0 : store.revision);
     const audit = options.audit && (await openAudit(options.audit, () => clock.now(), log));
     const { promise: whenReady, fulfill: markStarted } = createDeferred();
-    // an import waits for controllers: for CRDs to be established, and for the ServiceAccounts of new namespaces
+    // A large cluster serves requests before its controllers start, unless there is an import. An import needs them to
+    // establish CRDs, and to create the ServiceAccounts of new namespaces.
     const deferredStart =
       isLargeCluster(store) && startObjects.manifests.length === 0
         ? createDeferredStart(store, whenReady, shutdown)

@@ -72,7 +72,7 @@ export interface ControlPlane extends ControlPlaneOptions {
   /** The client used by library methods, such as `cluster.get`. */
   readonly libraryClient: Client;
   readonly informers: Informers;
-  /** What controllers get when they start. */
+  /** The shared dependencies that each controller receives when it starts. */
   readonly context: ControllerContext;
   /** Undefined if the clock cannot be moved by hand. */
   readonly time: ManualTime | undefined;
@@ -104,7 +104,7 @@ export interface ControlPlane extends ControlPlaneOptions {
   readonly restoreLock: Limiter;
   /** Set while a restore has replaced the files but not yet the objects. Forks and snapshots wait for it. */
   pendingRestore?: Promise<void> | undefined;
-  /** Why the controllers and the kubelets are stopped permanently. The cluster is not ready then. */
+  /** The error that permanently stopped the controllers and kubelets. If set, the cluster is not ready. */
   halted?: Error;
   /** Stops everything. */
   readonly shutdown: ShutdownStack;

@@ -84,10 +84,11 @@ function checkClause(text: string, arg: Expr, checker: Checker): number {
   const letter = text[i];
   const clause = Object.hasOwn(CLAUSES, letter) ? CLAUSES[letter] : undefined;
   if (!clause) throw parseError(`unrecognized formatting clause "${letter}"`);
-  const unsupported = findUnsupported(arg, clause[1], letter === "s", checker);
+  const [typeErrorText, allowedKinds] = clause;
+  const unsupported = findUnsupported(arg, allowedKinds, letter === "s", checker);
   if (unsupported)
     throw new FormatStringError(
-      `error during formatting: ${clause[0]}, was given ${checker.typeOf(unsupported).name}`,
+      `error during formatting: ${typeErrorText}, was given ${checker.typeOf(unsupported).name}`,
       unsupported.offset,
     );
   return i + 1;

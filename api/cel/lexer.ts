@@ -22,6 +22,7 @@ export interface CelToken {
 const SYMBOLS = ["==", "!=", "<=", ">=", "&&", "||", ..."<>[]{}().,-!?:+*/%"];
 const KEYWORDS = new Set(["in", "true", "false", "null"]);
 
+/** Matches a uint (group 1), a float (group 2) or an int (group 3). */
 const NUMBER =
   /^(?:(0x[0-9a-fA-F]+[uU]|[0-9]+[uU])|([0-9]+\.[0-9]+(?:[eE][+-]?[0-9]+)?|[0-9]+[eE][+-]?[0-9]+|\.[0-9]+(?:[eE][+-]?[0-9]+)?)|(0x[0-9a-fA-F]+|[0-9]+))/;
 
@@ -49,6 +50,7 @@ function endOfString(source: CelSource, start: number, raw: boolean): number {
     const char = chars[i];
     if (!isTripleQuoted && (char === "\n" || char === "\r")) break;
     if (char === "\\" && !raw) {
+      // The longest escape sequence, `UXXXXXXXX`, has nine characters.
       const rest = source.slice(i + 1, i + 10);
       const sequence = ESCAPES.map((pattern) => pattern.exec(rest)?.[0]).find((match) => match !== undefined);
       if (sequence === undefined) return isTripleQuoted ? start + 2 : ~findEscapeError(rest, i + 1);
@@ -65,6 +67,10 @@ function findEscapeError(rest: string, offset: number): number {
   return offset + hex.length;
 }
 
+/**
+ * Scans a string or bytes literal, if one starts at `offset`. `end` is negative for an invalid literal (see
+ * `endOfString`).
+ */
 function readString(source: CelSource, offset: number): { end: number; bytes: boolean } | undefined {
   const prefix = /^(?:[bB]?[rR]?)(?=["'])/.exec(source.slice(offset, offset + 3))?.[0];
   if (prefix === undefined) return undefined;
@@ -100,6 +106,7 @@ export function tokenize(source: CelSource): CelToken[] {
       push(text.bytes ? "BYTES" : "STRING", text.end);
       continue;
     }
+    // Match against a bounded lookahead. The loop below finds the end of a longer identifier.
     const rest = source.slice(i, i + 512);
     const word = /^[A-Za-z_][A-Za-z0-9_]*/.exec(rest)?.[0];
     if (word !== undefined) {
@@ -111,10 +118,10 @@ export function tokenize(source: CelSource): CelToken[] {
     }
     const number = NUMBER.exec(rest);
     if (number) {
-      push(
-        number[1] !== undefined ? "NUM_UINT" : number[2] !== undefined ? "NUM_FLOAT" : "NUM_INT",
-        i + number[0].length,
-      );
+      const [literal, uint, float] = number;
+      const end = i + literal.length;
+      if (uint !== undefined) push("NUM_UINT", end);
+      else push(float !== undefined ? "NUM_FLOAT" : "NUM_INT", end);
       continue;
     }
     if (char === "`") {
@@ -126,7 +133,9 @@ export function tokenize(source: CelSource): CelToken[] {
     }
     const symbol = SYMBOLS.find((candidate) => rest.startsWith(candidate));
     if (symbol !== undefined) push(symbol as CelTokenKind, i + symbol.length);
-    else fail(text ? ~text.end : char === "=" || char === "&" || char === "|" ? i + 1 : i);
+    else if (text) fail(~text.end);
+    // A lone `=`, `&` or `|` starts a two-character operator, so the error includes the next character.
+    else fail(char === "=" || char === "&" || char === "|" ? i + 1 : i);
   }
   result.push({ type: "EOF", text: "", offset: chars.length });
   return result;

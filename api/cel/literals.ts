@@ -26,6 +26,7 @@ export function textValue(literal: string, bytes: boolean): { readonly value: st
   const encode = (s: string): string => (bytes ? Buffer.from(s, "utf8").toString("latin1") : s);
   if (raw || !text.includes("\\")) return { value: encode(text) };
   let error: string | undefined;
+  // The capture group puts the escape sequences at the odd indexes, between pieces of plain text.
   const parts = text.split(/(\\(?:[xX][0-9a-fA-F]{2}|u[0-9a-fA-F]{4}|U[0-9a-fA-F]{8}|[0-3][0-7]{2}|[\s\S]?))/u);
   const value = parts.map((part, i) => {
     if (i % 2 === 0) return encode(part);

@@ -20,6 +20,7 @@ type MacroExpansion = Expr | { readonly offset: number; readonly error: string }
 /** Macros keyed by `name/argumentCount/isMethod`. */
 export type MacroSet = ReadonlyMap<string, (call: MacroCall) => MacroExpansion>;
 
+/** The name of a loop's accumulator variable. */
 const ACCU = "@result";
 const RESERVED_ACCUS = new Set([ACCU, "__result__"]);
 
@@ -85,6 +86,10 @@ class Builder {
 
 type QuantifierMacro = "all" | "exists" | "exists_one";
 
+/**
+ * Builds the loop of a quantifier. `exists_one` counts the matches. `all` and `exists` combine them with `&&` or `||`,
+ * and stop once the result is decided. `@not_strictly_false` is true for an error, so errors do not stop the loop.
+ */
 function quantify(
   builder: Builder,
   kind: QuantifierMacro,
@@ -219,6 +224,7 @@ function has({ offset, args }: MacroCall): MacroExpansion {
     : { offset: arg.offset, error: "invalid argument to has() macro" };
 }
 
+/** Creates the `optMap` or `optFlatMap` macro, which evaluates its expression only if the target has a value. */
 function optionalMap(flat: boolean): (call: MacroCall) => MacroExpansion {
   return ({ offset, target, args }) => {
     const [name, result] = args as [Expr, Expr];

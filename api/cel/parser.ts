@@ -1,7 +1,8 @@
 /**
  * A recursive descent parser for CEL. Each method is named after a rule of the grammar. The numbers passed to `match`,
- * `sync` and the rules are the states of ANTLR's generated parser, so that error recovery and messages match cel-go's.
- * Source: cel-go parser/gen/CEL.g4, parser/parser.go.
+ * `sync` and the rules are opaque state IDs of ANTLR's generated parser, so that error recovery and messages match
+ * cel-go's. `match` consumes a token, `sync` checks the next token before a choice, and `follow` holds the tokens that
+ * may come after a rule (see recovery.ts). Source: cel-go parser/gen/CEL.g4, parser/parser.go.
  */
 import { type Expr, OPERATORS } from "./ast.js";
 import type { CelToken, CelTokenKind } from "./lexer.js";
@@ -92,6 +93,9 @@ class CelParser extends PrimaryParser {
     }
   }
 
+  /**
+   * Builds a balanced tree from the operators `low` to `high`. `ops[i]` is the offset of the operator after `terms[i]`.
+   */
   private balanced(name: string, terms: readonly Expr[], ops: readonly number[], low: number, high: number): Expr {
     if (high < low) return terms[low];
     const mid = (low + high + 1) >> 1;
@@ -103,6 +107,10 @@ class CelParser extends PrimaryParser {
     return this.call(op.offset, OPERATORS[op.type], [left, right]);
   }
 
+  /**
+   * Parses comparisons. The right operand is parsed with precedence 2, which consumes no operator, so comparisons are
+   * left-associative.
+   */
   private relation(state: number, precedence: number, follow: TokenSet): Expr {
     this.enterRule("relation", state, follow);
     try {
@@ -122,6 +130,7 @@ class CelParser extends PrimaryParser {
     }
   }
 
+  /** Parses arithmetic by precedence climbing, consuming operators of at least `precedence`. */
   private calc(state: number, precedence: number, follow: TokenSet): Expr {
     this.enterRule("calc", state, follow);
     try {
@@ -131,11 +140,8 @@ class CelParser extends PrimaryParser {
         const operatorPrecedence = PRECEDENCE[this.peek()];
         if (operatorPrecedence === undefined || operatorPrecedence < precedence) return left;
         const op = this.take();
-        left = this.binary(
-          op,
-          left,
-          this.calc(operatorPrecedence === 3 ? 77 : 80, operatorPrecedence === 3 ? 4 : 3, AFTER_CALC),
-        );
+        const operandState = operatorPrecedence === PRECEDENCE["*"] ? 77 : 80;
+        left = this.binary(op, left, this.calc(operandState, operatorPrecedence + 1, AFTER_CALC));
         this.sync(85, AFTER_CALC);
       }
     } catch (error) {
@@ -146,7 +152,7 @@ class CelParser extends PrimaryParser {
     }
   }
 
-  /** Whether a minus is the sign of the next number, not an operator. */
+  /** Whether the next minus is the sign of a number rather than an operator. Throws if no operand follows it. */
   private isNegativeLiteral(): boolean {
     const following = this.peek(2);
     if (isNumber(following)) return true;
@@ -154,6 +160,7 @@ class CelParser extends PrimaryParser {
     return false;
   }
 
+  /** Parses a member with a run of `!` or `-` before it. Pairs of operators cancel out. */
   private unary(state: number, follow: TokenSet): Expr {
     this.enterRule("unary", state, follow);
     try {
@@ -178,8 +185,9 @@ class CelParser extends PrimaryParser {
         ops.push(this.match(93, "-", PRIMARY));
         this.sync(96, PRIMARY, "loopBack");
         if (!PRIMARY.has(this.peek())) throw this.noViableAlternative(1);
-        // After another minus, a minus before a number is an operator rather than a sign.
-      } while (this.peek() === "-" && (this.isNegativeLiteral() || true));
+        // A further minus is always an operator, even before a number. This call only throws if no operand follows.
+        if (this.peek() === "-") this.isNegativeLiteral();
+      } while (this.peek() === "-");
       const operand = this.member(98, END);
       return ops.length % 2 === 0 ? operand : this.call(ops[0].offset, "-_", [operand]);
     } catch (error) {

@@ -1,5 +1,7 @@
 /**
- * The innermost rules of CEL's grammar: names, calls, lists, maps, messages and literals. See parser.ts.
+ * The innermost rules of CEL's grammar: names, calls, lists, maps, messages and literals. All bare numbers are opaque
+ * state IDs of ANTLR's generated parser, which error recovery uses to match cel-go (see recovery.ts). `match` consumes
+ * a token, `sync` checks the next token before a choice, and `follow` holds the tokens that may come after a rule.
  */
 import type { Expr, FieldEntry, MapEntry } from "./ast.js";
 import { type CelToken, type CelTokenKind, tokenize } from "./lexer.js";
@@ -8,6 +10,8 @@ import { expandMacro, type MacroSet } from "./macros.js";
 import { Recovery, type TokenSet, tokenSet } from "./recovery.js";
 import type { CelSource } from "./source.js";
 
+// The tokens that can start each construct. `OPT_` adds the `?` of optional syntax, and "epsilon" means that the rule
+// may end.
 const LITERAL = tokenSet("-", "NUM_INT", "NUM_UINT", "NUM_FLOAT", "STRING", "BYTES", "true", "false", "null");
 export const PRIMARY = tokenSet("[", "{", "(", ".", "IDENTIFIER", LITERAL);
 export const EXPR = tokenSet(PRIMARY, "!");
@@ -116,6 +120,7 @@ export abstract class PrimaryParser extends Recovery {
   }
 
   protected primary(state: number, follow: TokenSet): Expr {
+    // An empty list, map or message, which is returned if its contents fail to parse.
     let partial: Expr | undefined;
     const begin = (expr: Expr): void => {
       partial = expr;
@@ -135,7 +140,7 @@ export abstract class PrimaryParser extends Recovery {
       if (LITERAL.has(type)) return this.literal(183);
       const choice = this.predictAlternative();
       const offset = this.token().offset;
-      const dot = type === "." ? 1 : 0;
+      const dot = type === ".";
       if (choice === "message") return this.message(begin);
       const [leading, ident] = choice === "call" ? [135, 138] : [131, 134];
       this.sync(leading + 1, NAME);

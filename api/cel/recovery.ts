@@ -28,7 +28,10 @@ export function tokenSet(...symbols: readonly GrammarSymbol[]): TokenSet {
   return set;
 }
 
-/** The states in which ANTLR looks ahead. The two kinds recover in different ways. */
+/**
+ * The kind of choice that `sync` guards. "block" chooses between alternatives, and recovers by deleting one token.
+ * "loopBack" decides whether to repeat, and recovers by skipping tokens.
+ */
 type LookaheadPoint = "block" | "loopBack";
 
 const MAX_RULE_DEPTH = 250;
@@ -63,8 +66,10 @@ function formatTokenSet(set: ReadonlySet<CelTokenKind>): string {
 
 export class Recovery {
   private index = 0;
+  /** For each active rule, the tokens that may come after it. */
   private readonly follows: TokenSet[] = [];
-  private readonly callers: [name: string, place: number][] = [];
+  /** For each active rule, its name and the state that it was called from. */
+  private readonly callers: [name: string, state: number][] = [];
   private readonly depths = new Map<string, number>();
   /** The current grammar state. The number is only compared for equality. */
   protected state = 0;
@@ -166,6 +171,8 @@ export class Recovery {
   /** Returns the tokens that may come next, including those after the rules that may end here. */
   private expected(acceptedHere: TokenSet): Set<CelTokenKind> {
     const result = new Set(acceptedHere);
+    // While the rule may end here ("epsilon"), replace that marker with the tokens that follow the rule, moving
+    // outward.
     for (let i = this.follows.length - 1; result.delete("epsilon") && i >= 0; i--)
       for (const type of this.follows[i]) result.add(type);
     return result as Set<CelTokenKind>;
@@ -200,6 +207,7 @@ export class Recovery {
     this.skipTo(this.recoverySet());
   }
 
+  /** Leaves recovery mode after a token has matched. */
   private reportMatch(): void {
     this.recovering = false;
     this.lastErrorIndex = -1;
@@ -215,6 +223,7 @@ export class Recovery {
     );
   }
 
+  /** Reports and skips the next token if the one after it fits. Returns whether it did. */
   private singleTokenDeletion(acceptedHere: TokenSet): boolean {
     if (!this.expected(acceptedHere).has(this.peek(2))) return false;
     this.reportUnwantedToken(acceptedHere);

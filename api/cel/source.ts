@@ -14,6 +14,10 @@ interface Issue {
 export const MAX_REPORTED = 100;
 const MAX_SNIPPET_BYTES = 16384;
 
+/**
+ * Whether a character is non-ASCII. The marker line has a full-width dot (U+FF0E) or caret (U+FF3E) below such a
+ * character.
+ */
 const isWide = (char: string | undefined): boolean => char !== undefined && (char.codePointAt(0) ?? 0) >= 0x80;
 
 export class CelSource {

@@ -134,7 +134,7 @@ function isEqualOrLessSpecific(a: CelType, b: CelType): boolean {
 /** Returns the more general of two types that fit each other. */
 export const mostGeneral = (a: CelType, b: CelType): CelType => (isEqualOrLessSpecific(a, b) ? a : b);
 
-/** Whether parameter `t` does not occur in `enclosingType`: a type cannot contain itself. */
+/** The occurs check: whether the parameter `type` does not occur in `enclosingType`. A type cannot contain itself. */
 function isAbsent(bindings: Bindings, type: CelType, enclosingType: CelType): boolean {
   if (isExact(type, enclosingType)) return false;
   if (enclosingType.kind === "param") {
@@ -144,7 +144,10 @@ function isAbsent(bindings: Bindings, type: CelType, enclosingType: CelType): bo
   return enclosingType.params.every((p) => isAbsent(bindings, type, p));
 }
 
-/** Binds parameter `b` to `a` if possible, and says whether `b` was bound before. */
+/**
+ * Binds the type parameter `b` to `a`, or widens its existing binding. Returns whether that succeeded, and whether `b`
+ * was already bound.
+ */
 function bindTo(unifier: Unifier, a: CelType, b: CelType): [fits: boolean, bound: boolean] {
   if (isExact(a, b)) return [true, true];
   const { bindings } = unifier;
@@ -164,6 +167,7 @@ function bindTo(unifier: Unifier, a: CelType, b: CelType): [fits: boolean, bound
 const isNullable = (type: CelType): boolean =>
   ["opaque", "struct", "any", "duration", "timestamp", "null"].includes(type.kind);
 
+/** Whether two types are compatible. As a side effect, binds their type parameters in `unifier`. */
 function isAssignable(unifier: Unifier, a: CelType, b: CelType): boolean {
   if (b.kind === "param") {
     const [ok, bound] = bindTo(unifier, a, b);

@@ -92,6 +92,7 @@ export async function findInFolder(state: string): Promise<FoundCluster> {
   return { status: { ...status, name: clusterNameOf(state) }, access };
 }
 
+/** Determines a state folder's status by asking its API server, and falls back to the lock on its store. */
 async function probeFolder(state: string): Promise<FoundCluster> {
   if (!existsSync(path.join(state, "store.db"))) return { status: { status: "absent", state } };
   const record = readProcessFile(state);
@@ -103,6 +104,7 @@ async function probeFolder(state: string): Promise<FoundCluster> {
   // Probe the lock only if a process may exist, because the probe could interfere with a cluster that is starting.
   if (!(record || response) || !isFolderInUse(state)) return { status: { status: "stopped", state } };
   const { pid, url } = record ?? {};
+  // The server responds but has no status route: a lab, the library or an older release started it.
   if (response?.code === 404) return { status: { status: "running", state, pid, url: access?.url } };
   return { status: { status: url === undefined ? "starting" : "unresponsive", state, pid, url } };
 }

@@ -29,7 +29,7 @@ async function selectFromConfig(command: Command): Promise<void> {
   if (memory) {
     if (!kubeconfig)
       throw new UserError(`${flags.config} describes a cluster in memory: select it with --kubeconfig FILE`);
-    // stopping such a cluster deletes it, and --delete would apply to the default state folder
+    // Turn off --delete, which would delete the default state folder. Stopping an in-memory cluster already deletes it.
     command.setOptionValue("kubeconfig", kubeconfig).setOptionValue("delete", false);
   } else if (name ?? state) command.setOptionValue("state", name ? namedClusterFolder(name) : state);
 }

@@ -40,7 +40,7 @@ async function findAllClusters(): Promise<ClusterStatus[]> {
   return (await Promise.all([...folders.map(inspectFolder), ...inMemory])).flat();
 }
 
-/** A damaged cluster must not hide the others. */
+/** Reads a cluster's status. Errors become warnings, so that a damaged cluster does not abort the listing. */
 async function inspectFolder(state: string): Promise<ClusterStatus> {
   let status: ClusterStatus = { status: "unresponsive", name: clusterNameOf(state), state };
   try {

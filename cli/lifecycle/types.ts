@@ -1,4 +1,4 @@
-/** What `mockube up --json` and `mockube status --json` print. Paths are absolute. */
+/** The output of `mockube up --json` and `mockube status --json`. Paths are absolute. */
 export interface ClusterStatus {
   readonly status: "running" | "starting" | "unresponsive" | "stopped" | "absent";
   readonly name?: string;
@@ -7,6 +7,7 @@ export interface ClusterStatus {
   readonly pid?: number;
   readonly kubernetesVersion?: string;
   readonly url?: string;
+  /** The URL of the web UI. */
   readonly page?: string;
   readonly dns?: string;
   readonly controlPort?: number;
@@ -21,7 +22,7 @@ export interface ClusterStatus {
   readonly droppedOptions?: string;
 }
 
-/** What `mockube up` prints when the cluster is ready. */
+/** The report that `mockube up` prints when the cluster is ready. */
 export interface StartReport {
   readonly status: ClusterStatus;
   readonly summary: readonly string[];

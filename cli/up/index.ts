@@ -1,3 +1,7 @@
+/**
+ * Implements `mockube up`. With --detach, the command starts itself again as a background process. In that process
+ * `launcher` is set: it is the channel to the foreground command, which prints the report and exits.
+ */
 import { rm } from "node:fs/promises";
 import path from "node:path";
 import { Command } from "commander";
@@ -119,6 +123,7 @@ function printReport(
   }
 }
 
+/** Starts the cluster in this process, reports it, waits until it should stop, and shuts it down. */
 async function runCluster(plan: UpPlan, launcher: Launcher | undefined): Promise<void> {
   const { flags } = plan;
   const started = performance.now();
@@ -217,7 +222,9 @@ async function runCluster(plan: UpPlan, launcher: Launcher | undefined): Promise
   releaseMemoryWhenIdle();
   probePipe();
   const requested = Promise.race([signalled, stopRequest.promise, ...(launcher ? [launcher.abandoned] : [])]);
-  if (await Promise.race([requested.then(() => true), brokenPipe, orphaned])) printStderr("", "Stopping");
+  // A broken pipe or a dead parent also stops the cluster, but without a message.
+  const wasRequested = await Promise.race([requested.then(() => true), brokenPipe, orphaned]);
+  if (wasRequested) printStderr("", "Stopping");
   try {
     if (stateLoss) throw stateLoss;
     await exportOnce();
@@ -234,7 +241,10 @@ async function runCluster(plan: UpPlan, launcher: Launcher | undefined): Promise
   await rm(launcher.log, { force: true });
 }
 
-/** A cluster must start on a full disk, so that its user can delete objects. */
+/**
+ * Saves the options in the state folder. Failure is not fatal, because a cluster must start on a full disk so that its
+ * user can delete objects.
+ */
 function recordOptions({ flags, record }: UpPlan): void {
   try {
     writeUpOptions(flags.state, record);

@@ -43,13 +43,17 @@ export interface UpPlan {
 
 const FREE_PORTS = { port: 0, dnsPort: 0, pagePort: 0 } as const;
 
+/** Returns the flags to save in the state folder: all but the transient ones, with absolute paths. */
 const recordable = (values: FlagValues): FlagValues =>
   resolveFlagPaths(
     filterFlags(values, (key) => !FLAGS[key].isTransient),
     path.resolve,
   );
 
-/** A named cluster saves its options when it is created, and again whenever it is started with a config file. */
+/**
+ * Merges the options: the command line overrides the config file, or else a named cluster's saved options. A named
+ * cluster saves its options when it is created, and whenever it is started with a config file.
+ */
 export function planUp({ commandLine, config, state, name, exists, previous }: UpRequest): UpPlan {
   // Ignore `fromSnapshot` for an existing cluster, so that the same config file works for restarts.
   const fromFile = filterFlags(config ?? {}, (key) => !(exists && key === "fromSnapshot"));

@@ -1,4 +1,4 @@
-/** What `mockube up` reports about a cluster that is ready. */
+/** Builds the status and the summary that `mockube up` prints when a cluster is ready. */
 
 import path from "node:path";
 import { NODES } from "../../api/kinds/resources.js";

@@ -1,8 +1,9 @@
 /**
- * Maps disks to folders in `volumes/`, for the volume drivers and the kubelet.
+ * Maps disks to folders in `volumes/`, for the volume drivers and the kubelet. A disk is the storage behind a volume,
+ * such as a CSI handle or an NFS export, and several volumes can share one (see disk-identity.ts).
  *
  * A folder is named after the first PersistentVolume that used the disk. A provisioned disk's handle derives from that
- * name, so it needs no record. Other disks get two files in `volumes/.disks`:
+ * name, so it needs no record. Other disks get two record files in `volumes/.disks`:
  * - `by-key/<hash>` contains the folder's name.
  * - `by-folder/<name>` contains the hash of the disk's key.
  *
@@ -89,6 +90,10 @@ export function createDiskFolders(root: string): DiskFolders {
     return owner === undefined ? !hasUserPath(volume) && hasFiles(join(root, name)) : owner === hashOf(key);
   };
 
+  /**
+   * Finds a folder without the volume's name: by the disk's record, a parent NFS export's record, or its provisioned
+   * name.
+   */
   const findElsewhere = (disk: DiskIdentity): DiskLocation | undefined => {
     const recorded = readRecord(byKey(hashOf(disk.key)));
     if (recorded) return { folder: recorded };
@@ -117,6 +122,7 @@ export function createDiskFolders(root: string): DiskFolders {
       const disk = identifyDisk(volume);
       const name = nameOf(volume);
       const location = find(volume);
+      // An unshared disk, a nested NFS export and a provisioned disk can all be found again without a record.
       if (location && (!disk || location.path || disk.isProvisionedAs?.(location.folder))) return location;
       if (!disk) throw new Error("the volume has neither a name nor a disk");
       // The folder name may still belong to the retained disk of an earlier volume with this name.

@@ -11,7 +11,10 @@ import { translateToCsi } from "./attachable-volumes.js";
 export const PROVISIONED_BY = "pv.kubernetes.io/provisioned-by";
 
 export const digest = (text: string): string => createHash("sha256").update(text).digest("hex");
-/** Derives a deterministic UID from a string. */
+/**
+ * Derives a deterministic UID from a string: its hash, formatted as a UUID with the version digit 4 and variant digit
+ * a.
+ */
 export const uidOf = (text: string): string =>
   digest(text).replace(/^(.{8})(.{4}).(.{3}).(.{3})(.{12}).*$/, "$1-$2-4$3-a$4-$5");
 
@@ -45,7 +48,7 @@ export interface DiskIdentity {
 
 const segmentsOf = (path: string): string[] => posix.normalize(`/${path}`).split("/").filter(Boolean);
 
-/** Limits the parents of an export, whose path can have any length. */
+/** An NFS export with more path segments than this gets no `parents`, which bounds the size of that list. */
 const MAX_EXPORT_DEPTH = 32;
 
 function identifyExport(server: string, path: string): DiskIdentity {

@@ -18,7 +18,7 @@ export const readyCondition = (node: Pick<Node, "status">): NodeCondition | unde
   node.status?.conditions?.find((condition) => condition.type === "Ready");
 export const isNodeReady = (node: Pick<Node, "status">): boolean => readyCondition(node)?.status === "True";
 
-/** A node as selectors see it. */
+/** The fields of a node that selectors match against. */
 export interface SelectableNode {
   readonly name: string;
   readonly labels: Readonly<Record<string, string>>;
@@ -78,6 +78,7 @@ export function fitsNodeAffinity(spec: PodSpec, node: SelectableNode): boolean {
   return !required || nodeSelectorMatches(required, node);
 }
 
+/** An integer without a plus sign or leading zeros. */
 const NUMBER = /^(0|-?[1-9]\d*)$/;
 
 export function tolerates(toleration: Toleration, taint: Pick<Taint, "key" | "value" | "effect">): boolean {

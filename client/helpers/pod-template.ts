@@ -16,8 +16,8 @@ export const controllerOf = (object: ApiObject): OwnerReference | undefined =>
   object.metadata.ownerReferences?.find((ref) => ref.controller === true);
 
 /**
- * Returns the prefix of pod names: the parent's name and a dash. Source: getPodsPrefix, which drops the dash when the
- * result would be no valid prefix.
+ * Returns the prefix of pod names: the parent's name, plus a dash unless that makes the prefix invalid. Source:
+ * getPodsPrefix.
  */
 function podPrefix(name: string): string {
   const prefix = `${name}-`;

@@ -10,7 +10,7 @@ interface ContextList {
   readonly contexts: readonly { readonly name: string; readonly cluster: string; readonly owner?: KubeconfigOwner }[];
 }
 
-/** A missing or invalid file has no contexts. */
+/** Reads the contexts of a kubeconfig. Returns none if the file is missing or invalid. */
 export function readContexts(file: string): ContextList {
   try {
     const { current, contexts } = openKubeconfig(readRegularFile(file)).config();

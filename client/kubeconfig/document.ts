@@ -28,6 +28,7 @@ export function openKubeconfig(text: string): KubeconfigDocument {
   const kind = root.get("kind");
   if (kind !== undefined && kind !== "Config")
     throw new KubeconfigError(`it contains an object of kind ${String(kind)}`);
+  // A kubeconfig in JSON parses as a YAML flow mapping. New nodes must use that style too.
   const json = root.flow === true;
   const node = (value: unknown): Node => quoteAmbiguousScalars(document.createNode(value, { flow: json }));
   const list = (name: KubeconfigSection): YAMLSeq => {
@@ -64,7 +65,7 @@ export function openKubeconfig(text: string): KubeconfigDocument {
     text() {
       const serialized = document.toString({
         lineWidth: 0,
-        // keep the file's list indentation style (kubectl does not indent lists)
+        // Indent lists only if the first item of a section is indented in the original. kubectl does not indent them.
         indentSeq: /^(?:clusters|users|contexts):[^\n]*\n(?:[ \t]*(?:#[^\n]*)?\n)*[ \t]+- /m.test(text),
         ...(json ? { defaultStringType: "QUOTE_DOUBLE", defaultKeyType: "QUOTE_DOUBLE" } : {}),
       });

@@ -1,3 +1,8 @@
+/**
+ * Adds and removes mockube clusters in the text of a kubeconfig. Each cluster has an administrator's context, marked by
+ * an "owner extension" that records the cluster's state folder or PID and the previously current context. A cluster may
+ * also have "user contexts", one for each user that was added to it.
+ */
 import { type KubeconfigDocument, openKubeconfig } from "./document.js";
 import {
   chooseEntryNames,
@@ -117,6 +122,7 @@ export function removeClusters(
   };
   for (const context of ownedContexts) remove(document, context);
   removeUsers(document, users);
+  // Repair the `previousContext` links that point to a removed context.
   for (const context of remaining) {
     const ownerExtension = readOwnerExtension(context);
     if (ownerExtension?.previousContext && findByName(ownedContexts, ownerExtension.previousContext))
@@ -128,6 +134,7 @@ export function removeClusters(
         }),
       });
   }
+  // A user context records no previous context, so follow the chain from its cluster's administrator context.
   const selected = findByName(users, config.current);
   const from = selected ? ownedContexts.find((context) => isUserOf(selected, [context]))?.name : config.current;
   const current = findByName(ownedContexts, from) ? findSurvivingContext(from) : config.current;

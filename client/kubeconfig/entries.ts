@@ -1,3 +1,7 @@
+/**
+ * Reads the entries of a kubeconfig, and chooses names for a mockube cluster's entries. mockube recognizes its own
+ * contexts by an "owner extension": an item of `extensions` with the cluster's state folder or PID.
+ */
 import { X509Certificate } from "node:crypto";
 import { adminUserName, type KubeconfigOwner, NAME, type OwnerExtension, preferredContextName } from "./render.js";
 
@@ -68,8 +72,8 @@ export function chooseEntryNames(
 }
 
 /**
- * Returns the entry names of a mockube context, unless it now points at other entries. The user may have renamed the
- * context.
+ * Returns the names of a context, its cluster and its user, or undefined if the last two do not follow mockube's naming
+ * scheme. The context itself may have been renamed.
  */
 export function ownedEntryNames(context: KubeconfigItem): KubeconfigNames | undefined {
   const { cluster, user } = itemFields(context, "context");
@@ -88,6 +92,7 @@ function isNameAvailable(config: KubeconfigEntries, name: string, isGone: IsClus
   const isOurs = config.contexts.some((item) => ownedEntryNames(item)?.cluster === name && readOwnerExtension(item));
   const ownFields = isOurs ? ["token", "client-certificate-data", "client-key-data"] : ["token"];
   if (user && Object.keys(itemFields(user, "user")).some((field) => !ownFields.includes(field))) return false;
+  // Every context that uses the name must be a mockube context that can be replaced.
   return config.contexts.every((context) => {
     const names = ownedEntryNames(context);
     if (context.name !== name && names?.cluster !== name) return true;

@@ -5,7 +5,7 @@
 import { canonicalBase64, jsonTypeName } from "../../server/codec/specials.js";
 import { KubeconfigError } from "./error.js";
 
-/** The location of a value: the struct with the field, and the path from the top. */
+/** Locates a field for error messages: the name of its Go struct, and its dotted path from the document's root. */
 interface FieldLocation {
   readonly struct: string;
   readonly path: string;

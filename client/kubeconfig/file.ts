@@ -25,6 +25,7 @@ export async function modifyKubeconfig(
   // a pipe or a device is written to directly, because it must not be replaced by a file
   if (stats && !stats.isFile()) return fs.writeFileSync(target, await change(""));
   if (stats) fs.accessSync(target, fs.constants.R_OK | fs.constants.W_OK);
+  // Optimistic concurrency: prepare the new file without the lock, and retry if the old one has changed meanwhile.
   for (const deadline = performance.now() + LOCK_WAIT_MS; ; ) {
     const old = read(target);
     const next = await change(decodeKubeconfigText(file, old));
@@ -32,12 +33,10 @@ export async function modifyKubeconfig(
     const replacement = writeReplacement(target, next, stats);
     try {
       // hold the lock as briefly as possible, because a killed process leaves the lock file behind
-      if (
-        await withFileLocks([path.resolve(file), target], deadline, () =>
-          replaceIfUnchanged(target, old, next, replacement),
-        )
-      )
-        return;
+      const isReplaced = await withFileLocks([path.resolve(file), target], deadline, () =>
+        replaceIfUnchanged(target, old, next, replacement),
+      );
+      if (isReplaced) return;
     } finally {
       fs.rmSync(replacement.name, { force: true });
     }

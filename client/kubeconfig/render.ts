@@ -1,6 +1,6 @@
 import { clusterNameOf } from "../named-clusters.js";
 
-/** How to reach a cluster as its administrator. */
+/** The address of a cluster and the credentials of its administrator. */
 export interface AdminConnection {
   /** The server URL, such as `https://127.0.0.1:6443`. */
   readonly server: string;
@@ -11,7 +11,10 @@ export interface AdminConnection {
   readonly certificate?: Pick<UserCertificate, "cert" | "key">;
 }
 
-/** The owner of the entries. It is stored in mockube's context as an extension, which kubectl preserves. */
+/**
+ * Identifies the cluster that wrote a set of kubeconfig entries. It is stored as an extension of the context, which
+ * kubectl preserves.
+ */
 export interface KubeconfigOwner {
   /** The state folder of the cluster. */
   readonly state?: string;
@@ -74,7 +77,7 @@ ${Object.entries(extension)
   .map(([key, value]) => `        ${key}: ${JSON.stringify(value)}\n`)
   .join("")}`;
 
-/** How to reach a cluster. */
+/** The server URL and CA of a cluster. */
 interface ClusterAddress {
   readonly server: string;
   /** The certificate authority in PEM; absent if the certificate is not checked. */

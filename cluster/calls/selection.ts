@@ -26,7 +26,7 @@ export interface ObjectSelection {
   readonly name?: string;
   /** The selection as shown in messages, such as `pods with labels app=web in namespace shop`. */
   readonly description: string;
-  /** Whether an object matches. Assumes that its kind and namespace do. */
+  /** Whether an object has the selected name or labels. The caller must check its kind and namespace. */
   selects(object: ApiObject): boolean;
 }
 

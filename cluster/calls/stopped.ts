@@ -32,6 +32,7 @@ export async function guardCall<T>(plane: Stoppable, call: () => Promise<T>, gra
   try {
     return await Promise.race([call(), stopped]);
   } catch (error) {
+    // During a shutdown, this replaces any error, including the empty rejection of `stopped`.
     assertRunning(plane);
     throw error;
   } finally {

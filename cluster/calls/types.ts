@@ -1,4 +1,4 @@
-/** The types of objects and of their names. */
+/** The library's types for API objects, including those inferred from names such as `"sts/db"`. */
 import type { ObjectMeta } from "../../api/kinds/object.js";
 import type { KindsByName } from "./kinds-by-name.js";
 

@@ -1,6 +1,6 @@
 /**
- * Explains a claim without a StorageClass. Many test authors meet this with their first StatefulSet, because an EKS
- * cluster has no default StorageClass.
+ * Explains a wait that is blocked by a PersistentVolumeClaim without a StorageClass. This is common with StatefulSets,
+ * because an EKS cluster has no default StorageClass.
  */
 
 import { CLAIMS, STORAGE_CLASSES } from "../../api/kinds/resources.js";

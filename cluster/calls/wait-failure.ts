@@ -1,4 +1,7 @@
-/** Says why a wait has not reached its goal. */
+/**
+ * Builds the messages for pending and failed waits. An object's `verdict` is `true` if it has reached the goal.
+ * Otherwise it holds the reason (`because`), and whether the failure is permanent (`never`).
+ */
 import type { CallContext } from "./context.js";
 import { formatLastState } from "./last-state.js";
 import { explainTarget } from "./reasons.js";
@@ -28,7 +31,7 @@ function findBlocker({
   return blocker && { ...blocker, target: { ...selection, name: blocker.object.metadata.name ?? "" } };
 }
 
-/** Says why an object cannot reach the goal by itself. */
+/** Returns an explanation if the wait is blocked by a missing StorageClass, which more waiting cannot fix. */
 export async function findPermanentBlocker(context: CallContext, goal: WaitGoal): Promise<string | undefined> {
   const target = findBlocker(goal)?.target ?? namedTarget(goal);
   return target && explainMissingClass(context, target);
@@ -38,8 +41,8 @@ const namedTarget = ({ selection: { kind, namespace, name } }: WaitGoal): Object
   name === undefined ? undefined : { kind, namespace, name };
 
 /**
- * Summarizes an unmet goal. `failure` is a phrase such as `is not ready after 4 s`, and `cause` overrides the check's
- * reason.
+ * Summarizes an unmet goal. `failure` is a phrase such as `is not ready after 4 s`, `timeSuffix` is its ending (` after
+ * 4 s`), and `cause` overrides the verdict's reason.
  */
 function summarize(goal: WaitGoal, failure: string, when: string, cause?: string): string {
   const { selection, state, count, progress } = goal;
@@ -50,10 +53,9 @@ function summarize(goal: WaitGoal, failure: string, when: string, cause?: string
     const because = cause ?? (verdict === true ? "" : verdict.because);
     const done = objects.filter((checked) => checked.verdict === true).length;
     const isCounted = selection.name === undefined && state?.toLowerCase() !== "deleted";
+    const goalPhrase = state ? `are ${state}` : "satisfy the predicate";
     return [
-      isCounted
-        ? `${done} of ${objects.length} ${selection.description} ${state ? `are ${state}` : "satisfy the predicate"}: `
-        : "",
+      isCounted ? `${done} of ${objects.length} ${selection.description} ${goalPhrase}: ` : "",
       `${formatTarget(target)} ${failure}${because && `: ${because}`}`,
       state === undefined ? `. Last state:\n${formatLastState(object)}` : "",
     ].join("");

@@ -13,7 +13,7 @@ export interface WaitProgress {
   observe(object: ApiObject): void | Promise<void>;
   /** Records that an object was deleted. */
   forget(object: ApiObject): void;
-  /** Whether the goal is reached, or can no longer be. */
+  /** "failed" if the goal can no longer be reached, and undefined while the wait is pending. */
   readonly outcome: "reached" | "failed" | undefined;
   /** The currently selected objects. */
   readonly objects: readonly CheckedObject[];
@@ -26,7 +26,10 @@ export const isPromise = <T>(value: T | Promise<T>): value is Promise<T> =>
 
 const UNCHECKED: WaitVerdict = { because: "" };
 
-/** Waits until all selected objects pass the check. There must be `count` of them, or else at least one. */
+/**
+ * Tracks whether all selected objects pass the check. There must be exactly `count` of them, or at least one by
+ * default.
+ */
 export function trackState(
   selects: (object: ApiObject) => boolean,
   check: AsyncWaitCheck,
@@ -56,6 +59,7 @@ export function trackState(
       if (!isPromise(verdict)) return record(name, object, verdict, sequence);
       if (!checked.has(name)) record(name, object, UNCHECKED, sequence);
       return verdict.then((found) => {
+        // Discard the result if the object has been forgotten, or if a newer check has been recorded.
         if ((checked.get(name)?.sequence ?? Number.POSITIVE_INFINITY) <= sequence)
           record(name, object, found, sequence);
       });

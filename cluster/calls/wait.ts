@@ -159,6 +159,7 @@ function watchUntil(
       const { outcome } = progress;
       if (outcome) finish(() => resolve(outcome === "reached" ? progress.objects : outcome));
     };
+    // The latest call of an async predicate. A manual clock does not advance until it has finished.
     let pendingCheck: Promise<void> | undefined;
     const observe = (object: ApiObject): void => {
       if (isFinished) return;
@@ -187,6 +188,10 @@ function watchUntil(
     removeHandler = context.informers
       .informer(selection.kind)
       .handle({ add: handler(observe), update: handler(observe), delete: handler(progress.forget) }, CHANGES_ONLY);
+    /**
+     * If the clock is manual, advances it to each next timer (`wanted()`) until the wait ends. It yields between steps,
+     * so that a controller that the test runs can act.
+     */
     advanceManualClock(context, async () => {
       await pendingCheck;
       return isFinished;

@@ -1,3 +1,7 @@
+/**
+ * Implements `cluster.why`. The explanation combines the reasons for waiting that controllers recorded in the journal
+ * with the findings of `mockube check`. The `say` tag creates a translatable phrase.
+ */
 import type { ConventionalObject } from "../../api/kinds/conventions.js";
 import { isKind } from "../../api/kinds/conventions.js";
 import { apiVersionOf } from "../../api/kinds/kind.js";
@@ -193,6 +197,7 @@ export function createWhy({ context, client, still = false, refused }: WhyDeps):
     const findings = rawFindings.map((finding) => translateFinding(finding, translate));
     const notes = findings.filter(({ code }) => code === NOT_RUN).map(({ message }) => message);
     const problems = findings.filter(({ code }, i) => code !== NOT_RUN && !rawFindings[i].repeatsReasons);
+    // The "waits for nothing" sentence, which is printed only if there are no reasons.
     const idleLines =
       storedObject && !problems.some(({ severity }) => severity === "error")
         ? [

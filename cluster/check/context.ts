@@ -9,7 +9,7 @@ import type { RawFinding } from "./finding.js";
 import type { SkipHistory } from "./skip-history.js";
 import type { Subject } from "./workloads.js";
 
-/** What the rules can read. */
+/** The cluster state that the rules of `mockube check` read. */
 export interface CheckContext {
   readonly kinds: KindCatalogue;
   readonly informers: Informers;
@@ -19,7 +19,7 @@ export interface CheckContext {
   skipped(podUid: string, container: string): readonly Skip[];
 }
 
-/** Inspects one object, without effects. */
+/** Inspects one object and returns its findings, without side effects. */
 export type Rule<T = ConventionalObject> = KindHook<
   [context: CheckContext, subject: Subject<T>, tell: PhraseTranslator],
   RawFinding[]

@@ -42,6 +42,7 @@ const KINDS = new Map<string, { readonly resource: ResourceRef; readonly rules: 
 export const hasRules = ({ group, kind }: { readonly group: string; readonly kind: string }): boolean =>
   KINDS.get(kind)?.resource.group === group;
 
+/** Runs the rules for the object's kind. An object that is being deleted is only checked for skipped commands. */
 export const inspect: Rule = (context, subject, tell) =>
   (subject.object.metadata.deletionTimestamp ? [checkSkipped] : (KINDS.get(subject.ref.kind)?.rules ?? [])).flatMap(
     (rule) => rule(context, subject, tell),

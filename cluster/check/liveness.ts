@@ -36,7 +36,8 @@ export async function findFailingLivenessProbes(
     if (!container?.livenessProbe || !message.startsWith("Liveness probe failed")) continue;
     const { periodSeconds = 10, failureThreshold = 3 } = container.livenessProbe;
     const isKilled = count >= failureThreshold;
-    // the kubelet does not probe a container that it is stopping
+    // Ignore Events older than two probe periods. A container that is being killed is not probed, so add its grace
+    // period.
     const pauseSeconds = 2 * periodSeconds + (isKilled ? Number(pod.spec.terminationGracePeriodSeconds ?? 0) : 0);
     if (now() - (parseTime(lastTimestamp) ?? 0) > pauseSeconds * 1000) continue;
     const { ref, object } = subject ?? topWorkloadOf(informers, pod);

@@ -53,7 +53,7 @@ export async function settle(plane: ControlPlane, options: CheckOptions): Promis
     assertRunning(plane);
     const started = performance.now();
     if (now() >= deadline || (await isSettled(plane, options))) return;
-    // in a large cluster, most of the time must be left to the controllers
+    // Pause ten times as long as the check took, so that polling a large cluster does not starve the controllers.
     const interval = time ? MANUAL_CLOCK_STEP_MS : Math.max(POLL_INTERVAL_MS, 10 * (performance.now() - started));
     const step = Math.max(0, Math.min(interval, deadline - now()));
     await (time ? time.advance(step) : sleep(step, undefined, { ref: false }));

@@ -1,7 +1,7 @@
 /**
- * Remembers the skipped containers that still matter after their pods are deleted: those that had permission to create
- * Secrets, and those of Helm hooks. A namespace's history is a file in `logs/NAMESPACE_UID`, so restarts, forks and
- * snapshots keep it like a pod's log, and a new namespace of the same name starts without one.
+ * Remembers skipped containers (whose command mockube did not really run) after their pods are deleted, if they had
+ * permission to create Secrets or belonged to a Helm hook. A namespace's history is a file in `logs/NAMESPACE_UID`, so
+ * restarts, forks and snapshots keep it like a pod's log, and a new namespace of the same name starts without one.
  */
 import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";

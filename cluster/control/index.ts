@@ -26,8 +26,9 @@ export function createControlRoutes(plane: ControlPlane): ControlRoutes {
   const calls = createClusterMethods(plane);
   const tracked = trackCalls(clock, calls);
   const { apply, wait } = tracked;
+  const isFork = ensureStarted && !deferredStart;
   // forks do not inherit the web UI or the lifecycle routes
-  const { page, lifecycle }: ClusterOptions = ensureStarted && !deferredStart ? {} : config.options;
+  const { page, lifecycle }: ClusterOptions = isFork ? {} : config.options;
   return {
     ...forkRoutes(plane),
     ...snapshotRoutes(createSnapshots(plane)),

@@ -1,6 +1,7 @@
 /**
- * The library's methods for objects, so that clients in other languages name objects as kubectl does and get the same
- * errors. They are all POST requests, because permission to GET every non-resource path must not reveal Secrets.
+ * Exposes the library's object methods as routes, so that clients in other languages name objects as kubectl does and
+ * get the same errors. Even reads use POST, so that RBAC permission to GET all non-resource URLs does not reveal
+ * Secrets.
  */
 
 import { parseExactly } from "../../server/codec/json.js";
@@ -26,7 +27,10 @@ function parsePatchBody(body: Buffer): object {
   return patch;
 }
 
-/** `mayOpenPorts` is false if the cluster's administrators are not trusted with the machine, as in a class. */
+/**
+ * Creates the routes. `mayOpenPorts` is false if the cluster's administrators are not trusted with the host, such as
+ * learners in a classroom.
+ */
 export const objectRoutes = (calls: ClusterMethods, mayOpenPorts: boolean): ControlRoutes => ({
   "POST objects/get": (query) =>
     calls.get(requiredParameter(query, "object"), { namespace: optional(query, "namespace") }),

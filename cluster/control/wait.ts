@@ -5,6 +5,7 @@ import type { Wait } from "../calls/wait.js";
 import { WaitError } from "../calls/wait-error.js";
 import { durationParameter, integerParameter } from "./parameters.js";
 
+/** The success response for an object that has been deleted. */
 export const GONE = { kind: "Status", apiVersion: "v1", metadata: {}, status: "Success" } as const;
 
 export function rethrowAsTimeout(error: unknown): never {

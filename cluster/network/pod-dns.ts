@@ -10,7 +10,9 @@ import { serveDnsOverTcp } from "./pod-network.js";
 export function createPodDnsFactory(
   responder: () => Promise<Pick<DnsResponder, "inPod"> | undefined>,
 ): NonNullable<ContainersOptions["serveNames"]> {
-  /** Returns the error message if the Corefile is invalid. */
+  /**
+   * Creates a pod's DNS server. Returns an error message if the Corefile is invalid, and undefined if DNS is disabled.
+   */
   const createServer = async (options: PodDnsOptions): Promise<PodDnsServer | string | undefined> => {
     try {
       return await (await responder())?.inPod(options);

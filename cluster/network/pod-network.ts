@@ -14,7 +14,7 @@ import type { InProcessConnection } from "../../server/http/tls-terminator.js";
 import { API_ADDRESS } from "../components/bootstrap.js";
 import { serveProxyPorts } from "./proxy-servers.js";
 
-/** Where a server accepts connections from within this process. */
+/** A server that accepts in-process connections from pods. */
 export interface InProcessListener {
   /** The same port as for external clients. */
   readonly port: number;
@@ -38,6 +38,11 @@ interface NetworkOptions {
 }
 
 interface ClusterNetwork {
+  /**
+   * The network hooks of the container runtime. `ask` sends a DNS query, `route` resolves a Service address to its
+   * endpoints (`places`), and `lets` applies NetworkPolicies. `host` and `answers` find the built-in TCP and UDP server
+   * at an address.
+   */
   readonly options: Required<Pick<ContainersOptions, "ask" | "route" | "host" | "lets" | "answers">>;
   stop(): void;
 }

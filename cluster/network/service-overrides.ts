@@ -1,6 +1,6 @@
 import { type ProgramAddress, parseProgramAddress } from "../../server/webhooks/programs.js";
 
-/** The name of a Service, its namespace, and optionally a port. */
+/** Matches `NAME.NAMESPACE` or `NAME.NAMESPACE:PORT`. */
 const SERVICE_KEY_PATTERN = /^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?\.[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?(:\d{1,5})?$/;
 
 /** Reads `ClusterOptions.services`. Throws for the first invalid entry. */

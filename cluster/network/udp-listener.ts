@@ -7,7 +7,7 @@ const IDLE_MS = 120_000;
 /** The maximum number of clients per port. Beyond that, the least recently active one is evicted. */
 const MAX_FLOWS = 1000;
 
-/** The path of one client's datagrams to one endpoint. */
+/** A UDP session, which forwards one client's datagrams to one endpoint. */
 export interface DatagramFlow {
   send(message: Uint8Array): unknown;
   close(): void;
@@ -39,7 +39,7 @@ export function listenUdp(
     if (flows.size === MAX_FLOWS) closeFlow(flows.keys().next().value as string);
     const timer = setTimeout(() => closeFlow(client), IDLE_MS).unref();
     const flow = createFlow((message) => {
-      // the flow may have expired or been evicted
+      // Drop the reply if this flow has expired or been evicted. The timer identifies the flow.
       if (flows.get(client)?.timer !== timer) return;
       timer.refresh();
       socket.send(message, clientPort, address);

@@ -4,8 +4,8 @@ import { getHeapSpaceStatistics, getHeapStatistics } from "node:v8";
 const MIB = 1024 * 1024;
 
 /**
- * The maximum size of the old generation. V8's own figure includes the young generation, which would distort a small
- * heap.
+ * Returns the old generation's size limit in bytes. Prefers `--max-old-space-size`, because V8's `heap_size_limit`
+ * includes the young generation, which overstates a small heap.
  */
 function readHeapSize(): number {
   const flags = [process.env.NODE_OPTIONS, ...process.execArgv].join(" ");
@@ -19,8 +19,8 @@ export const HEAP_SIZE = readHeapSize();
 const RESERVE = Math.max(HEAP_SIZE / 4, 70 * MIB);
 
 /**
- * Whether the heap is nearly full, counting garbage. V8 collects before usage is halfway from the live size to the
- * limit, so garbage alone cannot trigger this on a large heap that is half free.
+ * Whether the old generation has grown into the reserve. Usage includes garbage, but V8 collects before garbage fills
+ * half of the free space, so this stays false on a large heap whose live data takes half or less.
  */
 export function isHeapLow(): boolean {
   const used = getHeapSpaceStatistics().reduce(

@@ -244,10 +244,12 @@ export interface ClusterOptions extends ServiceAccountOptions {
 /** The platforms that the `environment` option can imitate. It also accepts `kind-full`, a variant of `kind`. */
 export const ENVIRONMENTS: readonly Environment[] = ["eks", "gke", "aks", "kind", "minikube", "k3s", "none"];
 
-/** All values of the `environment` option. Users' programs rely on the contents of `ENVIRONMENTS`, which is public. */
+/**
+ * All values of the `environment` option. This list is separate because `ENVIRONMENTS` is public and must not change.
+ */
 export const ENVIRONMENT_CHOICES = ENVIRONMENTS.flatMap((name) => (name === "kind" ? [name, "kind-full"] : [name]));
 
-/** Returns the platform whose storage and load balancers an environment has. */
+/** Maps the `environment` option to the platform that determines its storage and load balancers. */
 export const platformOf = (environment: ClusterOptions["environment"]): Environment =>
   environment === "kind-full" ? "kind" : (environment ?? "eks");
 /** The values of the `pace` option. */

@@ -46,7 +46,7 @@ const TAINT = ["key", "value", "effect", "timeAdded"];
 const isTaint = (value: unknown): boolean =>
   isStringMap(value) && Object.keys(value as object).every((name) => TAINT.includes(name));
 
-/** How eksctl, kOps, Cluster API and clouds name these fields. */
+/** Maps field names of eksctl, kOps, Cluster API and cloud providers to mockube's, for error messages. */
 const FIELD_SUGGESTIONS: Readonly<Record<string, keyof NodePool>> = {
   desiredCapacity: "count",
   minSize: "count",

@@ -5,7 +5,8 @@ const REQUIRED = "mockube requires Node 20 (from 20.19), 22 (from 22.13), or 24 
 const majorAndMinor = (version: string): number[] => version.split(".").map(Number);
 
 /**
- * Older versions lack functions that every cluster calls. The other unsupported versions are untested, but may work.
+ * Whether Node is older than 20, and so lacks functions that every cluster calls. Newer unsupported versions are
+ * untested, but may work.
  */
 export const isNodeTooOld = (version: string): boolean => majorAndMinor(version)[0] < 20;
 

@@ -62,8 +62,8 @@ interface OptionProblem {
   /** The path of the option: `dns.pods`. */
   readonly path: string;
   /**
-   * True if the option is unknown and not a likely typo, so it may be meant for other code. Undefined for a known
-   * option with an invalid value.
+   * True for an unknown option that resembles no known one, false for a likely typo, and undefined for a known option
+   * with an invalid value.
    */
   readonly isForeign?: boolean;
   /** The value worked in a released version, so it only causes a warning. */
@@ -139,6 +139,7 @@ export function validateCallOptions(call: string, options: unknown, rules: Optio
       `${call}: options must be an object: { ${Object.keys(rules).join(", ")} }, not ${formatOptionValue(options)}`,
     );
   for (const { text, isForeign } of findOptionProblems(options as object, rules, call)) {
+    // | | The message for an unknown option already names the call, so only an invalid value needs the prefix.
     if (!isForeign || !warnOnUnknown) throw new TypeError(isForeign === undefined ? `${call}: ${text}` : text);
     process.emitWarning(text);
   }

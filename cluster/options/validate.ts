@@ -71,7 +71,7 @@ const RECORDED: Readonly<Record<keyof RequestRecordingOptions, OptionRule>> = {
   controllers: flag,
   calls: flag,
 };
-/** The admission plugin validates the values. */
+/** Checks only the shape of the settings. The admission plugin validates their values. */
 const POD_SECURITY: Readonly<Record<keyof PodSecuritySettings, OptionRule>> = {
   defaults: within(Object.fromEntries(MODES.flatMap((mode) => [mode, `${mode}-version`]).map((name) => [name, text]))),
   exemptions: within({
@@ -109,7 +109,7 @@ const isTokenEntry = (entry: unknown): boolean =>
 /** Values that callers use for `true`. */
 const TRUTHY_VALUES: readonly unknown[] = [1, "1", "true", "yes", "on", "all"];
 
-/** The type requires a rule for each option. */
+/** The rule for each option of `startCluster`. A "tolerated" value is invalid, but only causes a warning. */
 const OPTIONS: Readonly<Record<keyof ClusterOptions, OptionRule>> = {
   state: { expected: "a folder path", isValid: (value) => typeof value === "string" },
   fsync: flag,

@@ -1,6 +1,7 @@
 /**
  * `mockube nodes`: runs simulated nodes for a remote API server. Assembles the kubelets as cluster/control-plane.ts
- * does for a local cluster.
+ * does for a local cluster. Several processes can divide the nodes among themselves through Leases. `clusterInformers`
+ * watch the remote cluster, and `informers` is the view for the nodes that this process owns.
  */
 import { mkdir } from "node:fs/promises";
 import os from "node:os";
@@ -72,7 +73,10 @@ export interface JoinedNodes {
   stop(): Promise<void>;
 }
 
-/** Generates a unique Lease holder identity, which differs across restarts too. */
+/**
+ * Generates a Lease holder identity from the sanitized host name and a random suffix, so that it differs across
+ * restarts.
+ */
 const newIdentity = (): string =>
   `${
     os
@@ -203,6 +207,7 @@ export async function joinCluster(options: JoinOptions): Promise<JoinedNodes> {
         async add(node) {
           acquired.add(node);
           await ports.open(node);
+          // The node may have been released while its port was opening.
           if (acquired.has(node)) ownNodes.add(node);
           else ports.close(node);
         },

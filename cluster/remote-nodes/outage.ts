@@ -4,8 +4,8 @@ import type { Clock, Logger, Timer } from "../../client/component/types.js";
 import { isRejectedByServer } from "../../client/remote/index.js";
 
 /**
- * An outage ends when a request has succeeded and none has failed for this long. By then the heartbeats that were sent
- * during the outage have timed out, and a connection that comes and goes counts as one outage.
+ * An outage ends this long after a successful request, if none fails meanwhile. The delay lets heartbeats sent during
+ * the outage time out, and makes a flapping connection count as one outage.
  */
 const STABLE_MS = 10_000;
 

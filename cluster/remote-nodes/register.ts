@@ -25,6 +25,7 @@ export function allocateMissingPodCIDRs(
   const podCIDRs = new Map<string, string>();
   nodeNames.forEach((name, i) => {
     if (present.get(name)?.spec?.podCIDR) return;
+    // Node i of n tries the subnets i, i + n, i + 2n and so on, so no two nodes can pick the same one.
     let number = i;
     while (used.has(number)) number += nodeNames.length;
     if (number < subnets.count) podCIDRs.set(name, `${subnets.prefixOf(number)}.0/24`);
@@ -42,12 +43,13 @@ interface NodeRegistrationDeps {
 
 /** Waits until the controller manager has allocated all pod CIDRs, or stops making progress. */
 async function waitForPodCIDRs(missing: () => number, pause: NodeRegistrationDeps["pause"]): Promise<void> {
-  for (
-    let [before, remaining] = [Number.POSITIVE_INFINITY, missing()];
-    remaining > 0 && remaining < before;
-    [before, remaining] = [remaining, missing()]
-  )
+  let previouslyRemaining = Number.POSITIVE_INFINITY;
+  let remaining = missing();
+  while (remaining > 0 && remaining < previouslyRemaining) {
     await pause(ALLOCATION_MS);
+    previouslyRemaining = remaining;
+    remaining = missing();
+  }
 }
 
 /**

@@ -25,7 +25,10 @@ interface RemoteTokens {
   readonly issue: IssueToken;
   /** Resolves when the requests for the pod's missing or overdue tokens have ended, whatever the result. */
   prepare(pod: Pod): Promise<void>;
-  /** Whether the API server has issued or refused all of the pod's tokens. If not, `wake` is called later. */
+  /**
+   * Whether the API server has issued or refused all of the pod's tokens. If not, `wake` is called once the first
+   * pending token is issued or refused.
+   */
   has(pod: Pod, wake: () => void): boolean;
   stop(): void;
 }
@@ -53,6 +56,7 @@ interface CachedToken {
   timer?: Timer;
   /** The latest token request that was triggered by a read. */
   awaited?: Promise<void>;
+  /** The callback from `has`, which is called once when `isSettled` becomes true. */
   wake?: (() => void) | undefined;
 }
 

@@ -26,7 +26,10 @@ export const WATCHED_RESOURCES: readonly ResourceRef[] = [
   ...[NAMESPACES, SERVICES, ENDPOINT_SLICES, NETWORK_POLICIES, RESOURCE_CLAIMS, RESOURCE_SLICES],
 ];
 
-/** Secrets and ConfigMaps are watched only in namespaces that have a pod on a simulated node. */
+/**
+ * Narrows what the informers watch. `beside` limits Secrets and ConfigMaps to namespaces that have a pod on a simulated
+ * node.
+ */
 export const informerSelections = (isOnSimulatedNode: (pod: Pod) => boolean): readonly InformerSelection[] => {
   const beside = { ref: PODS, counts: (pod: object) => isOnSimulatedNode(pod as Pod) };
   return [

@@ -39,7 +39,10 @@ export interface RequestedPort {
   readonly isLocal: boolean;
 }
 
-/** `start` is a sequence number for process starts, so that late messages about an earlier process are ignored. */
+/**
+ * Messages from the cluster to `mockube run`. `start` numbers each start of the process, so that late messages about an
+ * earlier one are ignored.
+ */
 export type ToProcess =
   | { readonly type: "hello"; readonly run: string }
   | { readonly type: "start"; readonly start: number; readonly container: RunContainer }
@@ -58,7 +61,8 @@ export type FromProcess =
   /** The process exited. `isLast` is true if `mockube run` is exiting too. */
   | { readonly type: "exit"; readonly start: number; readonly code: number; readonly isLast: boolean }
   | { readonly type: "refused"; readonly id: number }
-  | { readonly type: "ask"; readonly id: number; readonly message: string };
+  /** A DNS query in base64. */
+  | { type: "ask"; readonly id: number; readonly message: string };
 
 /**
  * Exchanges JSON messages over a connection, and returns the send function. A message that cannot be handled closes the

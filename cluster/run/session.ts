@@ -34,8 +34,10 @@ interface RunMember {
   end(code: number): void;
 }
 
+/** The container whose environment, files and log the user's process currently uses. */
 interface ProcessOwner {
   readonly member: RunMember;
+  /** The ID of this start of the process, which messages about it carry. */
   readonly start: number;
   readonly description: RunContainer;
   /** The files of each mount as they were last sent. */
@@ -117,6 +119,7 @@ export class RunSession {
     return waiting;
   }
 
+  /** If there is no owner, makes the newest member the owner, and tells `mockube run` to start the process. */
   private chooseOwner(): void {
     const newest = [...this.members].sort((a, b) => createdAt(a) - createdAt(b)).at(-1);
     if (this.owner || this.isEnded || !newest) return;
@@ -126,6 +129,7 @@ export class RunSession {
     this.send({ type: "start", start: this.owner.start, container: description });
   }
 
+  /** Stops the process gracefully if `member` comes from a newer pod template than the owner. */
   private replaceOwner(member: RunMember): void {
     const { owner } = this;
     if (
@@ -145,6 +149,10 @@ export class RunSession {
     if (this.owner) this.send({ type: "signal", start: this.owner.start, signal });
   }
 
+  /**
+   * Asks `mockube run` to connect to a port of the process. Returns a handler for the client's connection, or undefined
+   * if refused.
+   */
   private async requestTunnel(
     member: RunMember,
     port: number,
@@ -164,6 +172,10 @@ export class RunSession {
     return tunnel && ((connection) => splice(connection, tunnel));
   }
 
+  /**
+   * Handles a message from `mockube run`. Output and exits of an earlier start are ignored, and `| 0` coerces an exit
+   * code to an integer.
+   */
   private handleMessage(message: FromProcess): void {
     const { owner } = this;
     if (message.type === "refused") {

@@ -27,7 +27,10 @@ const STATE_ENTRIES = [
 ];
 const STORE_FILES = ["store.db", "store.db-wal", "store.db-shm", "store.db-journal", "store.db-reserve"];
 
-/** Includes a write-ahead log that was moved aside (storage/sqlite/inspect-wal.ts). */
+/**
+ * Whether a file belongs to the store, including a write-ahead log that was moved aside
+ * (storage/sqlite/inspect-wal.ts).
+ */
 export const isStoreFile = (name: string): boolean =>
   STORE_FILES.includes(name) || /^store\.db-wal-old(-\d+)?$/.test(name);
 const isLogFile = (name: string): boolean => name.replace(/\.[0-9a-f]{12}$/, "") === LOG_FILE;

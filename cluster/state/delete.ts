@@ -93,6 +93,7 @@ async function removeFiles(folder: string, store: Store | undefined, except: rea
   for (const name of await readdir(folder)) {
     if (!isClusterFile(name) || isStoreFile(name) || name === "kubeconfig" || except.includes(name)) continue;
     const entry = path.join(folder, name);
+    // A folder with a rule may also hold the user's files, so only the entries that match the rule are removed.
     const isOurs = rules.get(name);
     if (!isOurs) await removeTree(entry);
     else {

@@ -13,9 +13,9 @@ import type { Store } from "../../storage/index.js";
 
 /** The files in the folder `etcd`. */
 export const ETCD_FILES = ["ca.crt", "client.crt", "client.key", "env"];
-/** A provisioned volume, which may outlive its PersistentVolume, or the files of a VolumeSnapshot. */
+/** Matches the folder name of a provisioned volume, which may outlive its PersistentVolume, or of a VolumeSnapshot. */
 const VOLUME = /^(pvc-[0-9a-f-]{36}|snapshot_[0-9a-f]{32})$/;
-/** A folder that is being removed, or the record of the owners of a folder's files. */
+/** Matches `.NAME.gone`, a folder that is being removed, and `.NAME.owners`, which records file ownership. */
 const BOOKKEEPING = /^\..+\.(gone|owners|owners\.new)$/;
 
 /** Returns a predicate for each subfolder, which tests whether an entry belongs to the cluster. */

@@ -12,7 +12,9 @@ import { getRelease, isOlderVersion, parseKubernetesVersion } from "../../api/ki
 import type { KubernetesVersion, Release } from "../../api/kinds/releases/types.js";
 import type { ClusterOptions } from "../options/index.js";
 
-/** The version of a folder without the file. It must not change when the default version does. */
+/**
+ * The Kubernetes version assumed for a state folder that has no version file. It must not follow the default version.
+ */
 const UNRECORDED_VERSION = "1.36";
 
 /**
@@ -66,7 +68,8 @@ export function writeVersionFile(folder: string, { version, gateOverrides }: Rel
   const file = versionFilePath(folder);
   const text = `${version}\n${formatGateSettings(gateOverrides)}`.trim();
   if (readIfPresent(folder).trim() === text) return;
-  // a file that a power cut has emptied means the unrecorded version, so only other content needs the slow flush
+  // Skip the slow flush for UNRECORDED_VERSION, because a file emptied by a power failure is read as that version
+  // anyway.
   writeFileSync(`${file}.new`, `${text}\n`, { flush: text !== UNRECORDED_VERSION });
   renameSync(`${file}.new`, file);
 }

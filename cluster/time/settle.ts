@@ -1,3 +1,8 @@
+/**
+ * Advances a manual clock. Normally it steps from timer to timer, and waits for the cluster to be idle after each. When
+ * nothing has changed for a while, it "leaps" instead: it jumps over periodic timers, such as lease renewals, to the
+ * next timer that work is waiting for (`clock.wanted()`).
+ */
 import type { ManualClock } from "../../client/clock/clock.js";
 import type { ActivityTracker } from "../../client/component/types.js";
 import { createLimiter } from "../../client/limiter.js";
@@ -55,7 +60,7 @@ export function nextLeapTarget(
 interface ManualTimeOptions {
   /** Called with the new time after each call that moves the clock, before that call resolves. */
   onMoved?(now: number): Promise<void>;
-  /** Reports changes that a component may react to. Without it the clock never leaps. */
+  /** Subscribes to the changes that a component may react to. If this is omitted, the clock never leaps. */
   follow?(onChange: () => void): { stop(): void };
 }
 

@@ -1,4 +1,7 @@
-/** A cluster in a worker thread, with the part of `Cluster` that works from outside the thread. */
+/**
+ * The main thread's proxy for a cluster in a worker thread. Each method sends a named operation, which host.ts
+ * implements.
+ */
 import { connect } from "node:net";
 import { fileURLToPath } from "node:url";
 import { jsonText } from "../../api/machinery/exact.js";

@@ -27,6 +27,7 @@ export interface ClusterDescription
     "url" | "port" | "made" | "controlPort" | "ingress" | "token" | "ca" | "kubeconfig" | "context" | "volumesDir"
   > {
   readonly id: number;
+  /** Whether the cluster has `time`, which means that its clock can be advanced. */
   readonly isTimed: boolean;
 }
 
@@ -59,7 +60,7 @@ const FORWARDED_METHODS = [
   "requests",
 ] as const;
 
-export function serveClusters({ port, now, signal }: ThreadPorts): void {
+export function serveClusters({ port, now: syncPort, signal }: ThreadPorts): void {
   const clusters = new Map<number, HostedCluster>();
   const pendingCallbacks = new Map<number, (result: CallbackResult) => void>();
   let lastId = 0;
@@ -166,11 +167,12 @@ export function serveClusters({ port, now, signal }: ThreadPorts): void {
       return;
     }
     const { id } = message;
+    // A synchronous call: the main thread is blocked in `Atomics.wait`, so post the reply and then wake it.
     if (message.now) {
       try {
-        now.postMessage(toReply(id, runOperation(message)));
+        syncPort.postMessage(toReply(id, runOperation(message)));
       } catch (error) {
-        now.postMessage({ id, error: serializeError(error) } satisfies ThreadReply);
+        syncPort.postMessage({ id, error: serializeError(error) } satisfies ThreadReply);
       }
       Atomics.store(signal, REPLY_READY, 1);
       Atomics.notify(signal, REPLY_READY);
@@ -182,6 +184,7 @@ export function serveClusters({ port, now, signal }: ThreadPorts): void {
       (error) => port.postMessage({ id, error: serializeError(error) } satisfies ThreadReply),
     );
   });
+  // Wake the main thread if it is blocked in a synchronous call.
   process.once("exit", () => {
     Atomics.store(signal, ENDED, 1);
     Atomics.store(signal, REPLY_READY, 1);

@@ -6,7 +6,7 @@ import type { MessagePort } from "node:worker_threads";
 import { ApiError } from "../../client/index.js";
 import { WaitError } from "../calls/wait-error.js";
 
-/** What the worker thread gets at its start. */
+/** The `workerData` of the worker thread. */
 export interface ThreadPorts {
   readonly port: MessagePort;
   /** Carries the replies to synchronous calls, while the main thread is blocked. */
@@ -14,10 +14,11 @@ export interface ThreadPorts {
   /** Two shared flags: whether a synchronous reply is ready, and whether the worker thread has ended. */
   readonly signal: Int32Array;
 }
+// The indexes of the flags in `ThreadPorts.signal`.
 export const REPLY_READY = 0;
 export const ENDED = 1;
 
-/** A call to the worker thread. `cluster` is the index of the target cluster. */
+/** A call to the worker thread. `cluster` is the ID of the target cluster. */
 export interface ThreadCall {
   readonly id: number;
   readonly cluster: number;
@@ -48,7 +49,7 @@ export interface CallbackRequest extends CallbackHandle {
   readonly object: string;
 }
 
-/** The result of the function. */
+/** The main thread's reply to a `CallbackRequest`. */
 export interface CallbackResult {
   readonly invocationId: number;
   readonly satisfied?: boolean;

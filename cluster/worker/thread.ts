@@ -1,4 +1,8 @@
-/** A worker thread with clusters, as the main thread sees it. */
+/**
+ * The main thread's RPC client for a worker thread that hosts clusters. Asynchronous calls are messages. Synchronous
+ * calls block in `Atomics.wait`, and read the reply from a second port. Function arguments stay in this thread, and the
+ * worker calls them by ID.
+ */
 import { fileURLToPath } from "node:url";
 import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from "node:worker_threads";
 import { clusterStoppedError } from "../copies/fork/child-forks.js";
@@ -34,7 +38,8 @@ interface RegisteredCallback extends CallbackHandle {
 
 export class WorkerThread {
   readonly #folder = temporaryFolder();
-  readonly #signal = new Int32Array(new SharedArrayBuffer(8));
+  /** The flags REPLY_READY and ENDED, shared with the worker. */
+  readonly #signal = new Int32Array(new SharedArrayBuffer(2 * Int32Array.BYTES_PER_ELEMENT));
   readonly #worker: Worker;
   readonly #port: MessagePort;
   readonly #syncPort: MessagePort;
@@ -136,6 +141,7 @@ export class WorkerThread {
       received = receiveMessageOnPort(this.#syncPort)
     ) {
       const { id, value, error } = received.message as ThreadReply;
+      // Skip late replies to earlier calls that timed out.
       if (id !== request.id) continue;
       if (error) throw deserializeError(error, caller);
       return (value === undefined ? undefined : JSON.parse(value)) as T;

@@ -1,7 +1,7 @@
 import type { Duplex } from "node:stream";
 import { listenTcp, pipeBothWays } from "../network/tcp-listener.js";
 
-/** Offers a connection to the main thread on a loopback port, which serves one client. */
+/** Exposes an in-process connection to the main thread on a loopback port that accepts one client. Returns the port. */
 export async function openTunnel(connection: Duplex): Promise<number> {
   let isTaken = false;
   const { port, close } = await listenTcp("127.0.0.1", 0, (socket) => {

@@ -9,10 +9,10 @@ export type EnvtestFlags = ReadonlyMap<string, readonly string[]>;
 /** Thrown for an invalid command line. */
 export class ArgumentError extends Error {}
 
-/** Flags whose number may have a fraction. */
+/** Matches the names of floating-point flags. */
 const FRACTIONS = /^goaway-chance$|-throttle-qps$/;
 
-/** Validates a flag's value. Its type is inferred from its default. */
+/** Returns an error message if a flag's value is invalid. The flag's type is inferred from its default value. */
 function validateValue(name: string, value: string): string | undefined {
   const defaultValue = FLAGS[name];
   if (defaultValue === "true" || defaultValue === "false")

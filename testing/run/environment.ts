@@ -1,4 +1,7 @@
-/** Prepares the files, environment variables and network for one start of the process. */
+/**
+ * Prepares the files, environment variables and network for one start of the local process that `mockube run`
+ * substitutes for a container.
+ */
 import { once } from "node:events";
 import { existsSync, writeFileSync } from "node:fs";
 import type { Socket } from "node:net";
@@ -58,8 +61,11 @@ async function connectLocally(port: number): Promise<Socket> {
  * the wrong program.
  */
 async function takenPorts({ ports }: RunContainer, { options, warn }: RunSettings): Promise<number[]> {
-  const isTaken = async (port: number): Promise<boolean> =>
-    (await connectLocally(options.port?.get(port) ?? port).catch(() => undefined))?.destroy() !== undefined;
+  const isTaken = async (port: number): Promise<boolean> => {
+    const socket = await connectLocally(options.port?.get(port) ?? port).catch(() => undefined);
+    socket?.destroy();
+    return socket !== undefined;
+  };
   const taken = (await Promise.all(ports.map(async (port) => ((await isTaken(port)) ? [port] : [])))).flat();
   for (const port of taken)
     warn(
@@ -90,9 +96,11 @@ async function openNamespaces(
     if (typeof tools === "string") throw new Error(`these programs from util-linux and iproute2 are missing: ${tools}`);
     const holder = await openMounts(tools, folder, volumes, hasNetwork ? container.hostname : undefined);
     cleanup.add(() => holder.close());
-    const argv = nsenterPrefix(tools, Number(holder.line), hasNetwork);
+    // The holder is a process that keeps the namespaces alive. It prints its PID as its first line.
+    const holderPid = Number(holder.line);
+    const argv = nsenterPrefix(tools, holderPid, hasNetwork);
     if (!hasNetwork) return { argv };
-    const network = await openPodNetwork(tools, Number(holder.line), container, cluster);
+    const network = await openPodNetwork(tools, holderPid, container, cluster);
     cleanup.add(() => network.close());
     return { argv, network };
   } catch (error) {
@@ -116,6 +124,8 @@ export async function prepareRunEnvironment(container: RunContainer, settings: R
         : container.mounts.filter(({ kind }) => kind === "file").map((mount) => mount.path);
     const volumes = placeVolumes(folder, container.mounts).filter((volume) => !resolverFiles.includes(volume.path));
     const root = path.join(folder, "root");
+    // A volume is not mounted if it would hide a host path that the process needs. It is then available only below
+    // `root`.
     const needed = [process.cwd(), folder, ...argv.filter((arg) => path.isAbsolute(arg) && existsSync(arg))];
     const mountable = volumes.filter((volume) => !needed.some((file) => isWithin(file, volume.path)));
     const joined = await openNamespaces(folder, mountable, container, settings, cleanup);

@@ -22,8 +22,9 @@ import { isWithin } from "./plan.js";
 import { entryExists, type PlacedVolume } from "./volumes.js";
 
 /**
- * The mount setup script. $1 is the new root, $2 the mount list and $3 an optional hostname. It uses pivot_root because
- * chroot would forbid nested user namespaces.
+ * The mount setup script. $1 is the new root, $2 the fstab file and $3 an optional hostname. It uses pivot_root because
+ * chroot would forbid nested user namespaces. Finally it prints its PID and blocks on stdin, which keeps the namespaces
+ * alive.
  */
 const SETUP = `
 [ -z "$3" ] || hostname "$3" 2>/dev/null || true
@@ -89,15 +90,17 @@ function prepareRoot(root: string, requested: readonly PlacedVolume[]): FolderBi
     .map((volume) => ({ ...volume, path: resolveParentLinks(volume.path) }))
     .sort((a, b) => a.path.length - b.path.length);
   const isFolder = ({ source }: PlacedVolume): boolean => statSync(source).isDirectory();
-  const missing = volumes.filter((volume) => {
+  // The volumes that have no mount point on the host or in an enclosing volume.
+  const missing: PlacedVolume[] = [];
+  for (const volume of volumes) {
     const outer = volumes.findLast(
       (other) => other.path.length < volume.path.length && isWithin(volume.path, other.path),
     );
     if (outer) makeMountPoint(path.join(outer.source, path.relative(outer.path, volume.path)), isFolder(volume));
     // /tmp is world-writable and should stay shared with the host
     else if (volume.path.startsWith("/tmp/")) makeMountPoint(volume.path, isFolder(volume));
-    return !outer && !isCoverable(volume);
-  });
+    if (!outer && !isCoverable(volume)) missing.push(volume);
+  }
   const mirrored = mirrorHostFolder(
     root,
     "/",
@@ -108,6 +111,7 @@ function prepareRoot(root: string, requested: readonly PlacedVolume[]): FolderBi
   return [...mirrored, ...volumes.map((volume): FolderBinding => [volume.source, path.join(root, volume.path)])];
 }
 
+/** Writes whitespace and backslashes as octal escapes, such as `\040` for a space. */
 const escapeFstabPath = (file: string): string =>
   file.replace(/[\s\\]/g, (char) => `\\${char.charCodeAt(0).toString(8).padStart(3, "0")}`);
 

@@ -42,7 +42,10 @@ const DEFAULT_PORTS = [22, 80, 443];
 const DNS_PORT = 53;
 /** The offset of the answer count in a DNS message. Source: RFC 1035, 4.1.1. */
 const ANSWER_COUNT = 6;
-/** A long idle timeout, so that periodic probes do not restart the socket broker each time. */
+/**
+ * The idle timeout of the helper process that opens sockets in the gateway namespace. It is long, so that periodic
+ * probes do not restart the helper each time.
+ */
 const BROKER_IDLE_MS = 60_000;
 
 /** The cluster operations that the pod's network needs. */
@@ -71,10 +74,11 @@ function machinePorts(): number[] {
       return "";
     }
   });
+  // A row is `slot: local-address:port remote-address:port state`, with hexadecimal ports. State 0A is LISTEN.
   return [...tables.join("").matchAll(/^ *\d+: \w+:(\w+) \w+:\w+ 0A /gm)].map(([, port]) => Number.parseInt(port, 16));
 }
 
-/** Sets up the pod's network in the namespaces of PID `owner`. Rejects if the host does not allow namespaces. */
+/** Sets up the pod's network in the namespaces of `holderPid`. Rejects if the host does not allow namespaces. */
 export async function openPodNetwork(
   tools: NamespaceTools,
   owner: number,
@@ -83,7 +87,10 @@ export async function openPodNetwork(
 ): Promise<PodNetwork> {
   const enter = [tools.nsenter, `--target=${owner}`, "--user", "--preserve-credentials", tools.unshare, "--net"];
   const gateway = await startNamespaceHolder([...enter, "sh", "-euc", SETUP, "sh", String(owner), address]);
-  const broker = createSocketBroker(tools, Number(gateway.line), BROKER_IDLE_MS);
+  const gatewayPid = Number(gateway.line);
+  // A socket broker is a helper process that opens sockets in another network namespace, and hands them to this
+  // process.
+  const broker = createSocketBroker(tools, gatewayPid, BROKER_IDLE_MS);
   const podBroker = createSocketBroker(tools, owner);
   const resolver = mounts
     .flatMap((mount) => (mount.kind === "file" && mount.path === "/etc/resolv.conf" ? mount.content : []))

@@ -26,6 +26,7 @@ const MIN_GRACE_MS = 2000;
 const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
 interface ProcessRun {
+  /** The cluster's ID for this start of the process. */
   readonly start: number;
   readonly environment: RunEnvironment;
   readonly process: UserProcess;
@@ -33,6 +34,10 @@ interface ProcessRun {
   isStopped?: boolean;
 }
 
+/**
+ * The client side of a run. It starts, signals and connects to the user's process as the cluster's messages request
+ * (cluster/run/messages.ts).
+ */
 class WorkloadRun {
   private readonly send: (message: FromProcess) => void;
   /** Handles one message at a time, because starting the process is asynchronous. */
@@ -44,6 +49,7 @@ class WorkloadRun {
   private lastId = 0;
   private isEnding = false;
   private failure: Error | undefined;
+  /** Resolves when the latest process has exited and its environment is cleaned up. */
   private ended: Promise<void> | undefined;
   private current: ProcessRun | undefined;
   private finish = (_: number | Error): void => {};
@@ -133,6 +139,10 @@ class WorkloadRun {
     setTimeout(() => this.current === run && run.process.signal("SIGKILL"), MIN_GRACE_MS).unref();
   }
 
+  /**
+   * Completes an incoming pod connection: pipes the socket to the process into a new tunnel to the cluster, or reports
+   * a refusal.
+   */
   private async accept(id: number, connecting: Promise<Socket | undefined> | undefined): Promise<void> {
     const socket = (await connecting)?.on("error", () => {});
     const tunnel = socket && (await this.open("run/accept", { run: this.run, connection: id }).catch(() => undefined));

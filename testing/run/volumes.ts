@@ -19,6 +19,10 @@ import type { RunFile, RunMount } from "../../cluster/run/messages.js";
 import { type HostFileSystem, THIS_HOST } from "../../containers/files/host.js";
 import { HostNames } from "../../containers/files/host-names.js";
 
+/**
+ * The symlink to the folder with a volume's current files. Each visible name links through it, so one rename swaps them
+ * all.
+ */
 const DATA = "..data";
 
 /** A volume, or the part of it that is mounted. */
@@ -58,11 +62,13 @@ export const entryExists = (file: string): boolean => lstatSync(file, { throwIfN
  */
 export function writeVolume(folder: string, files: readonly RunFile[], host?: HostFileSystem): void {
   mkdirSync(folder, { recursive: true });
+  // The prefix resembles the kubelet's timestamped folder names, such as `..2024_01_01_…`.
   const data = mkdtempSync(path.join(folder, "..20"));
   const resolvePath = createPathResolver(data, hostNamesFor(folder, host));
   for (const { path: name, mode, content } of files) {
     const file = resolvePath(name);
     mkdirSync(path.dirname(file), { recursive: true });
+    // Keep only the permission bits, and always let the owner read the file.
     writeFileSync(file, Buffer.from(content, "base64"), { mode: (mode & 0o777) | 0o400 });
   }
   const link = path.join(folder, DATA);

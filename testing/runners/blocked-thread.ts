@@ -17,6 +17,7 @@ const HEARTBEAT_MS = 100;
 const BLOCKED_MS = 1000;
 /** A busy machine pauses threads too, so a pause counts only if the test failed because of a command. */
 const COMMAND_FAILURE = /Command failed|spawnSync|TLS handshake timeout/;
+/** The diagnostics channel on which Node announces each accepted TCP connection. */
 const NEW_CONNECTIONS = "net.server.socket";
 /** The diagnostics channel on which Node announces each asynchronous spawn, just before it happens. */
 const NEW_CHILD_PROCESSES = "child_process";
@@ -36,7 +37,10 @@ function startWatchdog(): Worker | null {
   return worker;
 }
 
-/** Reports the current child processes as asynchronous. The thread cannot be blocked on them while this code runs. */
+/**
+ * Tells the watchdog that the current child processes run in the background. This code could not run if the thread were
+ * blocked on one of them.
+ */
 function reportBackgroundCommands(isSpawning = false): void {
   watchdog?.postMessage({ pids: childrenOfThread("thread-self"), isSpawning } satisfies BackgroundCommands);
 }
@@ -55,6 +59,8 @@ export interface BlockingWatch {
 /** Detects blocking of the in-thread cluster that listens on `port`. `advice` is the runner-specific fix to suggest. */
 export function watchForBlocking(port: number, advice: string): BlockingWatch {
   const shared = (): Int32Array => new Int32Array(new SharedArrayBuffer(4));
+  // Counters shared with the watchdog: this thread increments `heartbeats` while its event loop runs, and the watchdog
+  // sets `terminated` when it kills a command.
   const watch: DeadlockWatch = { port, heartbeats: shared(), terminated: shared() };
   if (watchdog === undefined) watchdog = startWatchdog();
   reportBackgroundCommands();
@@ -98,6 +104,7 @@ export function watchForBlocking(port: number, advice: string): BlockingWatch {
       clearInterval(heartbeat);
       unsubscribe(NEW_CHILD_PROCESSES, onSpawn);
       unsubscribe(NEW_CONNECTIONS, onConnection);
+      // A negative count tells the watchdog to stop watching.
       Atomics.store(watch.heartbeats, 0, -1);
     },
   };

@@ -37,6 +37,7 @@ function hasFakeTimers(): boolean {
 
 /** Creates a test's failure reporter. `threadAdvice` explains how to use a worker thread cluster with this runner. */
 export function createFailureReporter(cluster: Cluster | ThreadCluster, threadAdvice: string): FailureReporter {
+  // Only a cluster in this thread has `client`, and only such a cluster can be blocked by the test.
   const blocking = "client" in cluster ? watchForBlocking(cluster.port, threadAdvice) : undefined;
   // sampled while the test runs, because its hooks restore the timers before the report is created
   let usedFakeTimers = false;

@@ -82,6 +82,7 @@ interface RunningTest<T> {
   readonly test: T;
   cluster?: Cluster;
   reporter?: FailureReporter;
+  /** Undoes the change of `KUBECONFIG` for this test. */
   leave?: () => void;
 }
 

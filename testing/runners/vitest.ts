@@ -35,7 +35,7 @@ const layers = createHookLayers({ cluster: origins.here, threadCluster: origins.
 interface WorkerFixtures extends ClusterFixtures {
   /** Stops the shared clusters with the worker. */
   clusterOrigins: typeof origins;
-  /** A file-scoped fixture, because other files in the same worker may not use mockube. */
+  /** Hides the user's kubeconfig. It is file-scoped, because other files in the same worker may not use mockube. */
   clusterFile: undefined;
 }
 
@@ -52,7 +52,7 @@ async function provideCluster<Name extends "cluster" | "threadCluster">(
   const reporter = createFailureReporter(cluster, THREAD_ADVICE);
   await use(cluster);
   leave();
-  // `test.fails` would turn the failure into a pass
+  // A command that mockube terminated must fail the test, so turn off `test.fails`, which would invert that result.
   const unexpected = task.fails ? reporter.takeTermination() : undefined;
   if (unexpected) Reflect.set(task, "fails", false);
   if (task.result?.state === "fail") await explainFailure(task.result.errors?.at(-1), reporter);
@@ -72,7 +72,10 @@ async function provideCluster<Name extends "cluster" | "threadCluster">(
 // biome-ignore lint/suspicious/noExplicitAny: Vitest's own types have a shape for each way to call it
 type UntypedVitest = Record<"extend" | "beforeAll", (...args: any[]) => any>;
 
-/** Returns the options in the argument of `extend`, if they are a value and not a function. */
+/**
+ * Returns the `clusterOptions` fixture from the arguments of `extend("clusterOptions", …, value)`, `extend({
+ * clusterOptions: value })` or `extend({ clusterOptions: [value, settings] })`.
+ */
 const extractClusterOptions = ([fixtures, ...rest]: readonly unknown[]): unknown =>
   fixtures === "clusterOptions" ? rest.at(-1) : [(fixtures as Partial<ClusterFixtures>).clusterOptions].flat()[0];
 
@@ -90,6 +93,8 @@ function withHooks(test: UntypedVitest, options: unknown, extensions: readonly u
     extend(...args: unknown[]) {
       const newOptions = extractClusterOptions(args);
       const all = [...extensions, args];
+      // If dependencies are bound early, redefine the fixtures with the new options, and replay all `extend` calls on
+      // them.
       const extended =
         BINDS_DEPENDENCIES_EARLY && typeof newOptions === "object" && newOptions
           ? all.reduce((parent, extension) => parent.extend(...extension), defineFixtures(newOptions))

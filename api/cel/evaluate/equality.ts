@@ -80,7 +80,8 @@ function compareText(a: string, b: string): number {
     let x = a.charCodeAt(i);
     let y = b.charCodeAt(i);
     if (x === y) continue;
-    // Surrogates encode code points above U+FFFF, so they must sort after all other UTF-16 units.
+    // Surrogates (D800 to DFFF) encode code points above U+FFFF, so they must sort last. Swap their range with E000 to
+    // FFFF.
     if (x >= 0xd800 && y >= 0xd800) {
       x = x >= 0xe000 ? x - 0x800 : x + 0x2000;
       y = y >= 0xe000 ? y - 0x800 : y + 0x2000;

@@ -84,6 +84,7 @@ function insert(map: CelMap, key: CelValue, value: CelValue): CelMap {
   return map;
 }
 
+/** Implements both forms of `cel.@mapInsert`: `(map, key, value)`, and `(map, otherMap)`, which inserts all entries. */
 function insertAll(map: CelMap, key: CelValue, value?: CelValue): CelMap {
   if (value !== undefined || !isMap(key)) return insert(map, key, value as CelValue);
   for (const [k, value] of mapEntries(key)) insert(map, k, value);

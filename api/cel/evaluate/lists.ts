@@ -11,6 +11,7 @@ type ElementIdentity = (element: CelValue) => unknown;
 export class UnorderedList extends Array<CelValue> {
   private identity: ElementIdentity = (element) => element;
 
+  /** Makes methods such as `map` return plain arrays. */
   static override get [Symbol.species](): ArrayConstructor {
     return Array;
   }

@@ -1,5 +1,7 @@
 /**
- * Loops, which macros such as `all` and `map` expand to. Source: cel-go interpreter/interpretable.go evalFold, folder.
+ * Runs comprehensions, the loops that macros such as `all` and `map` expand to. For each element of `range`, while
+ * `condition` is not false, `step` computes the next accumulator. Then `result` gives the loop's value. Source: cel-go
+ * interpreter/interpretable.go evalFold, folder.
  */
 import { KEYS_PER_COST_UNIT, surcharge } from "../cost/runtime.js";
 import { CelMap, isMap, mapEntries, mapKeys, mapSize } from "./maps.js";
@@ -45,14 +47,17 @@ function createRunner(loop: CelLoop): LoopRunner {
     if (iter2 !== undefined) slots[iter2] = second;
     if (condition(frame) === false) return false;
     slots[accu] = step(frame);
+    // Charging 0 only checks the cost limit.
     charge(frame, 0);
     return true;
   };
+  /** Runs all iterations. Returns an error if the range is neither a list nor a map. */
   const iterateAll = (frame: EvaluationFrame, range: CelValue): CelResult | undefined => {
     if (Array.isArray(range)) {
       for (let i = 0; i < range.length; i++) {
-        if (!(iter2 === undefined ? iterate(frame, range[i] as CelValue, undefined) : iterate(frame, i, range[i])))
-          break;
+        const shouldContinue =
+          iter2 === undefined ? iterate(frame, range[i] as CelValue, undefined) : iterate(frame, i, range[i]);
+        if (!shouldContinue) break;
       }
       return undefined;
     }
@@ -80,13 +85,15 @@ function quantify(
   { iter }: CelLoop,
   { predicate, shortCircuitOn }: CelQuantifier,
 ): (frame: EvaluationFrame, list: CelList) => CelResult {
-  const condition = shortCircuitOn ? 3 : 2;
+  // The cost of the loop condition: `@not_strictly_false(!accu)` for `exists`, and the same without `!` for `all`.
+  const conditionCost = shortCircuitOn ? 3 : 2;
   return (frame, list) => {
     let result: CelResult = !shortCircuitOn;
     for (let i = 0; i < list.length; i++) {
-      charge(frame, condition);
+      charge(frame, conditionCost);
       if (result === shortCircuitOn) break;
       frame.slots[iter] = list[i];
+      // The general loop reads the accumulator in each step and once for the result, at a cost of 1 each.
       frame.cost++;
       const value = predicate(frame);
       if (value === shortCircuitOn) result = shortCircuitOn;

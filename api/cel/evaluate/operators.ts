@@ -17,6 +17,7 @@ const isInt = (value: CelValue): value is Int64 => typeof value === "number" || 
 /** An operator's implementations for two integers and for two doubles. */
 interface Arithmetic {
   readonly integer: (a: bigint, b: bigint) => bigint;
+  /** The implementation for doubles. `%` has none. */
   readonly fraction?: (a: number, b: number) => number;
 }
 
@@ -41,12 +42,12 @@ const omitsOperatorName = (name: string, value: CelValue): boolean =>
   (name === "_+_" && (Array.isArray(value) || value instanceof Uint8Array));
 
 function arithmeticOperator(name: string): BinaryOperator {
-  const { integer, fraction } = ARITHMETIC[name];
+  const { integer, fraction: onDoubles } = ARITHMETIC[name];
   return (a, b) => {
     if (isInt(a)) return isInt(b) ? intOf(integer(BigInt(a), BigInt(b))) : fail("no such overload");
     if (a instanceof Uint) return b instanceof Uint ? uintOf(integer(a.value, b.value)) : fail("no such overload");
-    if (a instanceof Double && fraction)
-      return b instanceof Double ? new Double(fraction(a.value, b.value)) : fail("no such overload");
+    if (a instanceof Double && onDoubles)
+      return b instanceof Double ? new Double(onDoubles(a.value, b.value)) : fail("no such overload");
     return fail(omitsOperatorName(name, a) ? "no such overload" : `no such overload: ${name}`);
   };
 }

@@ -1,4 +1,8 @@
-/** Compiles a checked syntax tree to closures. Source: cel-go interpreter/planner.go, decorators.go. */
+/**
+ * Compiles a checked syntax tree to closures, called steps. A step takes a frame, which holds the variables in numbered
+ * slots and the cost so far, and returns a value or an error. Operators have cel-go's names, such as `_?_:_`. node.ts
+ * explains "attribute" and `baseCost`. Source: cel-go interpreter/planner.go, decorators.go.
+ */
 
 import { regExpError } from "../../regexp/index.js";
 import type { Comprehension, Expr } from "../ast.js";
@@ -53,7 +57,7 @@ const OPERATORS = new Set(["_&&_", "_||_", "_?_:_", "_?._", "_[_]", "_[?_]"]);
  */
 const REGEX_FUNCTIONS = new Set(["matches", "find", "findAll"]);
 
-/** Where the value of a variable is stored. */
+/** A variable in scope, and the index of its slot in the frame. */
 interface CelVariable {
   readonly slot: number;
   /** Computes the value when it is first used. */
@@ -116,6 +120,7 @@ export class Planner {
     }
   }
 
+  /** Compiles an identifier: a type name, a loop variable, or an input variable, which gets a slot on first use. */
   private name(expr: Expr, name: string, scope: CelScope): PlanNode {
     const local = scope.get(name);
     const type = this.facts.typeOf(expr);
@@ -131,9 +136,9 @@ export class Planner {
       frame.cost += baseCost;
       const value = frame.slots[slot];
       if (value !== undefined) return value;
-      const first = init(frame);
-      frame.slots[slot] = first;
-      return first;
+      const initialValue = init(frame);
+      frame.slots[slot] = initialValue;
+      return initialValue;
     });
   }
 
@@ -174,6 +179,7 @@ export class Planner {
       nodes.map((node) => this.facts.typeOf(node)),
       REGEX_FUNCTIONS.has(name) && second?.constant !== undefined,
     );
+    // Constant folding: a type conversion of a constant is evaluated now, and all other calls at run time.
     if (args.length !== 1 || first.constant === undefined || !CONVERSIONS.has(name)) return PlanNode.step(step);
     const value = step(new EvaluationFrame([], Number.POSITIVE_INFINITY));
     if (isFailed(value)) throw new ProgramError(value.message);
@@ -282,6 +288,7 @@ export class Planner {
    */
   private append(comprehension: Comprehension, accu: number, scope: CelScope): CelStep | undefined {
     if (!comprehension.accumulator.startsWith("@")) return undefined;
+    // The step must have the form `accu + [element]`, or `filter ? accu + [element] : accu`.
     const [sum, filter] =
       comprehension.step.kind === "call" && comprehension.step.name === "_?_:_"
         ? [comprehension.step.args[1], comprehension.step.args[0]]

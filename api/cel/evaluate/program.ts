@@ -35,6 +35,7 @@ export class CelProgram {
     const frame = new EvaluationFrame(slots, limit);
     try {
       const value = this.step(frame);
+      // Charging 0 only checks the cost limit.
       charge(frame, 0);
       return isFailed(value)
         ? { error: value.message, cost: frame.cost, exceeded: false }

@@ -10,6 +10,7 @@ import { CelDuration, type CelValue, Double, Timestamp, TypeValue, typeName, Uin
 /** Formats a number without an exponent, like strconv's shortest 'f' format. */
 function plainNumber(value: number): string {
   const text = String(value);
+  // JavaScript prints very large and very small numbers as `d.ddde±n`. Expand that form by moving the decimal point.
   const parts = /^(-?)(\d)(?:\.(\d+))?e([+-]\d+)$/.exec(text);
   if (!parts) return text;
   const [, sign, first, rest = "", power] = parts as unknown as [string, string, string, string | undefined, string];

@@ -4,6 +4,7 @@ import { CelDuration, fail, Timestamp } from "./values.js";
 
 const SECOND = 1_000_000_000n;
 const INT_MAX = 2n ** 63n - 1n;
+// The starts of the years 1 and 10000.
 const MIN_TIMESTAMP = -62_135_596_800n * SECOND;
 const END_TIMESTAMP = 253_402_300_800n * SECOND;
 
@@ -15,8 +16,15 @@ export const durationOf = (ns: bigint): CelDuration =>
 export const timestampOf = (ns: bigint, offset = 0): Timestamp =>
   ns < MIN_TIMESTAMP || ns >= END_TIMESTAMP ? fail("timestamp overflow") : new Timestamp(ns, offset);
 
+/**
+ * The groups are the date and time (1 to 6), the fraction (7), and the UTC offset's sign, hours and minutes (8 to 10).
+ */
 const TIMESTAMP = /^(\d{4})-(\d\d)-(\d\d)T(\d\d?):(\d\d):(\d\d)(?:[.,](\d+))?(?:Z|([+-])(\d\d):(\d\d))$/;
 
+/**
+ * Returns the length of a one-based month. Leap years repeat every 400 years, so an equivalent year avoids Date.UTC's
+ * handling of 0 to 99.
+ */
 const daysIn = (year: number, month: number): number => new Date(Date.UTC(2000 + (year % 400), month, 0)).getUTCDate();
 
 /**

@@ -134,6 +134,7 @@ export function codePointCount(text: string): number {
   if (text.length > 50 && !HIGH_SURROGATE.test(text)) return text.length;
   let count = text.length;
   for (let i = 0; i < text.length - 1; i++) {
+    // A high surrogate followed by a low surrogate is one code point.
     if ((text.charCodeAt(i) & 0xfc00) !== 0xd800 || (text.charCodeAt(i + 1) & 0xfc00) !== 0xdc00) continue;
     count--;
     i++;

@@ -51,7 +51,7 @@ class CIDR extends SpecialValue {
   }
 }
 
-/** Sets the bits after the prefix to zero. */
+/** Sets the bits after the prefix to zero. The low byte of `0xff00 >> n` is a mask of n leading ones. */
 const masked = (bytes: AddressBytes, length: number): AddressBytes =>
   bytes.map((byte, i) => byte & (0xff00 >> Math.min(8, Math.max(0, length - 8 * i))));
 
@@ -92,10 +92,12 @@ const isLoopback = byFamily(
   ([a]) => a === 127,
   (bytes) => bytes.every((byte, i) => byte === (i === 15 ? 1 : 0)),
 );
+/** Matches 169.254.0.0/16 and fe80::/10. */
 const isLinkLocalUnicast = byFamily(
   ([a, b]) => a === 169 && b === 254,
   ([a, b]) => a === 0xfe && (b & 0xc0) === 0x80,
 );
+/** Matches 224.0.0.0/4 and ff00::/8. */
 const isMulticast = byFamily(
   ([a]) => (a & 0xf0) === 0xe0,
   ([a]) => a === 0xff,
@@ -119,6 +121,7 @@ export const IPS: CelLibrary = {
   isGlobalUnicast: (ip: IP) =>
     ![isUnspecified, isLoopback, isLinkLocalUnicast, isMulticast, isBroadcast].some((test) => test(ip)),
   isIP,
+  // Matches 224.0.0.0/24, and IPv6 multicast with scope 2, such as ff02::1.
   isLinkLocalMulticast: byFamily(
     ([a, b, c]) => a === 224 && b === 0 && c === 0,
     ([a, b]) => a === 0xff && (b & 0x0f) === 2,

@@ -91,6 +91,7 @@ function keyOf(value: CelValue): unknown {
 /** A set of values for fast membership tests. */
 export class ValueSet {
   private readonly keys = new Set<unknown>();
+  /** The values that have no Set key, which are searched linearly. */
   private readonly others: CelValue[] = [];
   constructor(list: CelList = []) {
     for (const value of list) this.add(value);
@@ -128,7 +129,10 @@ function slice(list: CelList, start: number, end: number): CelList {
   return list.length < end ? reject(`list is length ${list.length}`) : list.slice(start, end);
 }
 
-/** A range that exceeds every cost limit is left unfilled, because evaluation aborts before it can be read. */
+/**
+ * Returns the integers from 0 to `count` - 1. A range above every cost limit is a sparse array, because evaluation
+ * aborts before it is read.
+ */
 const range = (count: number): CelList =>
   count > 1_000_000 ? new Array(Math.min(count, 2 ** 32 - 1)) : Array.from({ length: Math.max(0, count) }, (_, i) => i);
 

@@ -2,12 +2,14 @@
 
 /** Returns the exact value in units of 10^-places, rounded half to even. */
 function scaleAndRound(value: number, places: number): bigint {
-  // Decompose the IEEE 754 double into mantissa * 2^power.
+  // Decompose the non-negative IEEE 754 double into mantissa * 2^power. It has 11 exponent bits and 52 fraction bits.
   const bits = new DataView(new ArrayBuffer(8));
   bits.setFloat64(0, value);
   const exponent = bits.getUint16(0) >> 4;
   const fraction = bits.getBigUint64(0) & 0xfffffffffffffn;
+  // A normal number has an implicit leading 1. A subnormal number, with exponent 0, does not.
   const mantissa = exponent === 0 ? fraction : fraction | 0x10000000000000n;
+  // 1075 is the exponent's bias, 1023, plus the 52 fraction bits.
   const power = Math.max(exponent, 1) - 1075;
   let numerator = mantissa;
   let denominator = 1n;
@@ -50,7 +52,8 @@ export function formatFixed(value: number, places: number, grouped: boolean): st
   const precision = isUnlimited ? MAX_PLACES : places & 255;
   const [integer, digits] = splitAtPoint(String(scaleAndRound(Math.abs(value), precision)), precision);
   const fraction = isUnlimited ? digits.replace(/0+$/, "") : digits;
-  return signOf(value) + joinAtPoint(grouped ? integer.replace(/\B(?=(?:\d{3})+$)/g, ",") : integer, fraction);
+  const groupedInteger = grouped ? integer.replace(/\B(?=(?:\d{3})+$)/g, ",") : integer;
+  return signOf(value) + joinAtPoint(groupedInteger, fraction);
 }
 
 const SUPERSCRIPTS = "⁰¹²³⁴⁵⁶⁷⁸⁹";

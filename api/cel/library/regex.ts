@@ -31,6 +31,7 @@ function allMatches(regex: RegExpMachine, text: string, limit: number): CelList 
     const [start, end] = found;
     if (end > start || start !== previous) result.push(text.slice(start, end));
     previous = end;
+    // After an empty match, advance by one code point, which may be two UTF-16 units.
     index = end > start ? end : end + ((text.codePointAt(end) ?? 0) > 0xffff ? 2 : 1);
   }
   return result;

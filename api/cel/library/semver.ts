@@ -66,6 +66,7 @@ export function parseSemver(text: string): Semver {
 function normalized(text: string): string {
   const [major = "", minor, ...others] = text.replace(/^v/, "").split(".");
   const parts = [major, ...(minor === undefined ? [] : [minor]), ...(others.length > 0 ? [others.join(".")] : [])];
+  // Strip leading zeros, but keep or add one if no digit follows: `007` becomes `7`, and `00-rc` becomes `0-rc`.
   const withoutLeadingZeros = parts.map((part) =>
     part.length > 1 ? part.replace(/^0*(?=\d)/, "").replace(/^0*(?!\d)/, "0") : part,
   );

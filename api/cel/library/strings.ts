@@ -49,14 +49,20 @@ export function textLastIndexOf(text: string, needle: string, offset?: number): 
   return offset >= chars.length ? -1 : codePointIndex(text, text.lastIndexOf(needle, utf16Index(chars, offset)));
 }
 
-/** Source: strings.Replace. */
+/**
+ * Replaces the first `limit` occurrences, or all if `limit` is negative. An empty `old` matches around every code
+ * point. Source: strings.Replace.
+ */
 function replace(text: string, old: string, replacement: string, limit = -1): string {
   if (limit < 0)
     return old === "" ? ["", ...toCodePoints(text), ""].join(replacement) : text.replaceAll(old, () => replacement);
   const parts = old === "" ? ["", ...toCodePoints(text), ""] : text.split(old, Math.min(limit, text.length) + 1);
   if (old === "") return parts.reduce((all, char, i) => all + (i > 0 && i <= limit ? replacement : "") + char, "");
-  const end = parts.length > limit ? parts.slice(0, limit).reduce((sum, item) => sum + item.length + old.length, 0) : 0;
-  return parts.length > limit ? [...parts.slice(0, limit), text.slice(end)].join(replacement) : parts.join(replacement);
+  if (parts.length <= limit) return parts.join(replacement);
+  // `split` dropped the text beyond its limit, so take the remainder from the original.
+  const leadingParts = parts.slice(0, limit);
+  const remainderStart = leadingParts.reduce((sum, item) => sum + item.length + old.length, 0);
+  return [...leadingParts, text.slice(remainderStart)].join(replacement);
 }
 
 /** Source: strings.SplitN. */
@@ -103,6 +109,7 @@ export const STRINGS: CelLibrary = {
   lowerAscii: (text: string) => text.replace(/[A-Z]+/g, (letters) => letters.toLowerCase()),
   replace,
   split,
+  // The pattern matches `"`, `\` and everything outside printable ASCII.
   "strings.quote": (text: string) => `"${text.replace(/[^ !#-[\]-~]/g, (char) => ESCAPED[char] ?? char)}"`,
   substring,
   trim: trimSpace,

@@ -115,6 +115,10 @@ const FORMATTERS: Readonly<Record<string, FormatClause>> = {
   X: (value, precision) => hex(value, precision).toUpperCase(),
 };
 
+/**
+ * Matches `%%`, or a clause such as `%.2f`. Captures the precision with its dot, and the letter, which is empty at the
+ * end of the text.
+ */
 const CLAUSE = /%(?:%|(\.\d*)?([\s\S]?))/g;
 
 function format(template: string, args: CelList): string {

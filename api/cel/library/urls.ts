@@ -22,17 +22,16 @@ class URLValue extends SpecialValue {
 
 function parse(text: string): URLValue {
   // `parseRequestURI` rejects relative URLs but does not handle fragments, so the result comes from `parseURL`.
-  for (const read of [parseRequestURI, parseURL]) {
-    const parsed = read(text);
-    if ("error" in parsed) return fail(`URL parse error during conversion from string: ${parsed.error}`);
-    if (read === parseURL) return new URLValue(parsed, text);
-  }
-  return fail("no such overload");
+  const requestURI = parseRequestURI(text);
+  const parsed = "error" in requestURI ? requestURI : parseURL(text);
+  if ("error" in parsed) return fail(`URL parse error during conversion from string: ${parsed.error}`);
+  return new URLValue(parsed, text);
 }
 
 /** Decodes a query key or value. Returns undefined if it has an invalid escape sequence. */
 function unescapeQuery(text: string): string | undefined {
   if (/%(?![0-9a-fA-F]{2})/.test(text)) return undefined;
+  // The capture group puts the hex digits of each escape at the odd indexes.
   const parts = text.replaceAll("+", " ").split(/%([0-9a-fA-F]{2})/);
   return Buffer.concat(parts.map((part, i) => Buffer.from(part, i % 2 === 1 ? "hex" : "utf8"))).toString("utf8");
 }

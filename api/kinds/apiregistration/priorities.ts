@@ -36,7 +36,7 @@ const GROUPS: Readonly<Record<string, number>> = {
   "metrics.k8s.io": 100,
 };
 
-/** Overrides of the default version priority. Most groups have a single version and need none. */
+/** Overrides of the default version priority, 15. Most groups have a single version and need none. */
 const VERSIONS: Readonly<Record<string, number>> = {
   "/v1": 1,
   "autoscaling/v2": 30,

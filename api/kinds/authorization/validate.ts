@@ -53,6 +53,7 @@ function validateSpec(
 ): FieldError[] {
   const errors: FieldError[] = [];
   const exactlyOne = "exactly one of nonResourceAttributes or resourceAttributes must be specified";
+  // Both are set, or neither is.
   if (!resourceAttributes === !nonResourceAttributes) {
     const value = nonResourceAttributes && toInternal(nonResourceAttributes);
     if (features.CorrectedValidationErrors) errors.push(invalid("spec", value, exactlyOne));

@@ -1,4 +1,4 @@
-/** Databases that have a claim, but keep their data elsewhere. */
+/** Warns about database containers whose pod has a PersistentVolumeClaim, but whose data directory is not on it. */
 import { posix } from "node:path";
 import { isKind } from "../../../api/kinds/conventions.js";
 import type { Container, PodSpec } from "../../../api/kinds/schema/api/core.v1.js";
@@ -20,7 +20,10 @@ const contains = (folder: string, path: string): boolean => `${path}/`.startsWit
 function runsServer({ command = [], args = [] }: Container, { server }: DatabaseImage): boolean {
   const words = [...command, ...args];
   if (words.length === 0 || words[0].startsWith("-") || words[0].endsWith(".conf")) return true;
+  // Matches the server's executable, with an optional directory, at the start of a shell command or after `exec` or
+  // `entrypoint.sh`.
   const invocation = new RegExp(`(^|[;&\\n]|\\bexec |entrypoint\\.sh )[ \\t]*([\\w./-]{0,200}/)?(${server})(\\s|$)`);
+  // An argument with whitespace may be a script, so it is also tested by itself.
   return [words.join(" "), ...words.filter((word) => /\s/.test(word))].some((line) => invocation.test(line));
 }
 
@@ -53,7 +56,10 @@ function findDataDirectory(
   const files = configReferences(spec).flatMap(({ kind, name, volume }) =>
     volume ? Object.values(readConfig(kind, name)) : [],
   );
+  // Captures the value after the setting's name, as in `--datadir=/data` or `dbPath: "/data"`.
   const setting = new RegExp(`(?:${image.setting})[ =:"']+([^\\s"';]+)`, "m");
+  // In order of precedence: the command line, files (without comment lines), the environment, the working directory,
+  // the default.
   const directory =
     [[...(container.command ?? []), ...(container.args ?? [])].join(" "), ...files]
       .map((text = "") => setting.exec(text.replace(/^[ \t]*#.*/gm, ""))?.[1])
@@ -74,11 +80,13 @@ function findMisplacedData(
   if (!image || !runsServer(container, image)) return undefined;
   const mountsClaim = ({ volumeMounts = [] }: Container, claim: string): boolean =>
     volumeMounts.some(({ name }) => name === claim);
+  // Prefer a claim that this container mounts, and otherwise take one that no container mounts.
   const claim =
     claims.find((name) => mountsClaim(container, name)) ??
     claims.find((name) => !spec.containers.some((other) => mountsClaim(other, name)));
   const directory = claim && findDataDirectory(spec, container, image, readConfig);
   if (!directory) return undefined;
+  // The innermost mount that contains the data directory.
   const mount = container.volumeMounts
     ?.map(({ name, mountPath }) => ({ name, path: normalize(mountPath) }))
     .filter(({ path }) => contains(path, directory))

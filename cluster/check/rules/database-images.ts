@@ -1,4 +1,4 @@
-/** Where the Docker Official Images of databases keep their data. */
+/** The data directories of the Docker Official Images of databases. */
 import { parseReference } from "../../../kubelet/images/reference.js";
 
 export interface DatabaseImage {
@@ -11,6 +11,7 @@ export interface DatabaseImage {
   readonly setting: string;
   /** The environment variable that sets the data directory. */
   readonly variable?: string;
+  /** Set if the container's `workingDir` replaces the default data directory. */
   readonly usesWorkingDir?: true;
 }
 
@@ -22,6 +23,7 @@ const storedAt = (path: string): Pick<DatabaseImage, "dataDirectory" | "volume">
 const MYSQL: DatabaseImage = { server: "mysqld|mariadbd", setting: "datadir", ...storedAt("/var/lib/mysql") };
 const POSTGRES: DatabaseImage = {
   server: "postgres",
+  // Matches `data_directory`, the flag `-D`, or the assignment `PGDATA=`.
   setting: "data[-_]directory|(?:^|postgres )-D|(?<![\\w${])PGDATA(?==)",
   variable: "PGDATA",
   ...storedAt("/var/lib/postgresql/data"),
@@ -45,6 +47,7 @@ export function findDatabaseImage(image: string): DatabaseImage | undefined {
   const found = IMAGES.get(/(?:^|\/)library\/([^/]+)$/.exec(reference.path)?.[1] ?? "");
   if (found !== POSTGRES) return found;
   const version = Number.parseInt(reference.tag ?? "", 10);
+  // Without a numeric tag, the version of a pinned image is unknown, and any other is assumed to have the new layout.
   if (!version && reference.digest) return undefined;
   const major = version || POSTGRES_VERSIONED_LAYOUT;
   if (major < POSTGRES_VERSIONED_LAYOUT) return found;

@@ -1,4 +1,4 @@
-/** Placeholder Secrets, each of which may hide a misspelt name. */
+/** Warns about the placeholder Secrets that mockube created for missing ones, because each may hide a misspelt name. */
 
 import type { Secret } from "../../../api/kinds/schema/api/core.v1.js";
 import { say } from "../../../client/component/phrase.js";

@@ -14,8 +14,8 @@ import { formatList, formatObject, type RawFinding } from "../finding.js";
 import { containerStatusesOf } from "../workloads.js";
 
 /**
- * Why a pod is not ready. `field` is relative to the pod spec. `message` is set only if it says more than the kubelet's
- * reason.
+ * The cause of an unready pod. `field` is relative to the pod spec. `message` is set only if it adds detail to the
+ * kubelet's reason.
  */
 type PodCause = Pick<RawFinding, "field"> & Partial<Pick<RawFinding, "code" | "message" | "fix" | "failedContainer">>;
 

@@ -45,6 +45,8 @@ function undeclaredProbes(
       if (port === undefined || declares(ports, port)) return [];
       // the kubelet resolves a name only among the container's own ports
       const isNamed = typeof port === "string";
+      // Accept a port number if the probe has its own host, the container declares no ports, or another container
+      // declares it.
       if (!isNamed && (host || ports.length === 0 || declares(declaredPorts(spec), port))) return [];
       return [{ probe, handler, port }];
     }),

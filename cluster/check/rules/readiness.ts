@@ -1,4 +1,7 @@
-/** Workloads that are not ready, failed Jobs and unbound claims, explained with the reasons of `why`. */
+/**
+ * Reports unready workloads, failed Jobs and unbound claims, using the reasons that controllers record for `mockube
+ * why`. Reasons form a chain from the workload to the root cause, such as StatefulSet, pod, claim.
+ */
 
 import { isKind } from "../../../api/kinds/conventions.js";
 import type { Pod } from "../../../client/api.js";
@@ -32,6 +35,10 @@ const claimBlockers = (context: CheckContext, claim: Subject): DecisionChain[] =
     ? []
     : findWaitReasons(context, claim).filter(({ rule }) => rule !== "WaitForFirstConsumer");
 
+/**
+ * Returns `true` if there is nothing to wait for. Otherwise returns the reason, with `never` set if the failure is
+ * permanent.
+ */
 export function readinessOf(context: CheckContext, subject: Subject): WaitVerdict {
   if (subject.ref.kind === "PersistentVolumeClaim")
     return claimBlockers(context, subject).length === 0 || { because: "it is not bound" };
@@ -51,6 +58,7 @@ function fixFromReason(reason: DecisionChain | undefined): Phrase {
   return unblocks ? say`it continues when ${unblocks}` : say`look at its Events, or wait longer`;
 }
 
+/** If the chain of reasons includes a claim, returns the workload's field that declares that claim. */
 function claimField({ ref, object }: Subject, reason: DecisionChain | undefined): string | undefined {
   const claim = reason && chain(reason).find(({ about }) => about.kind === "PersistentVolumeClaim")?.about.name;
   if (!claim) return undefined;
@@ -70,6 +78,10 @@ const SCHEDULING_FIELDS: Readonly<Partial<Record<string, string>>> = {
   VolumeBinding: "volumes",
 };
 
+/**
+ * Returns the pod spec field that prevents scheduling. In the scheduler's reasons, `rule` lists the filter plugins that
+ * failed.
+ */
 function schedulingField(reason: DecisionChain | undefined, pod: Pod | undefined): string | undefined {
   const plugins = (reason ? chain(reason) : []).flatMap(({ rule }) =>
     typeof rule === "string" ? rule.split(", ") : [],
@@ -94,12 +106,13 @@ export const checkReadiness: Rule = (context, subject, tell) => {
   const pod = unready.find(({ metadata }) => metadata.name === mentioned) ?? unready.at(0);
   const cause = pod && findPodCause(context, pod);
   const field = cause?.field ?? schedulingField(reason, pod);
+  const mayBeClaimProblem = !field || field === "volumes";
   return [
     {
       severity: "error",
       code: cause?.code ?? (verdict.never && ref.kind !== "Deployment" ? "Failed" : "NotReady"),
       object: ref,
-      field: ((!field || field === "volumes") && claimField(subject, reason)) || podSpecField(ref, field),
+      field: (mayBeClaimProblem && claimField(subject, reason)) || podSpecField(ref, field),
       message: cause?.message ?? verbatim(reason ? sentence(reason, context.now(), tell) : verdict.because),
       fix: cause?.fix ?? fixFromReason(reason),
       repeatsReasons: !cause?.message && (target === subject || !verdict.never),

@@ -12,8 +12,8 @@ const BACKOFF_RESET_MS = 600_000;
 const MARGIN_MS = 10_000;
 
 /**
- * The running containers that have restarted, and may do so again. Many programs exit a few times until their database
- * is up, so a container has recovered once it has run clearly longer than the last time.
+ * Lists the running containers that have restarted and not yet recovered. Many programs exit a few times until their
+ * database is up, so a container counts as recovered once it has run twice as long as last time, plus a margin.
  */
 export const recentlyRestarted = (pod: Pod, now: number): ContainerStatus[] =>
   (isPodActive(pod) ? containerStatusesOf(pod) : []).filter(({ state, lastState }) => {

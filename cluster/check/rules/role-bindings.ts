@@ -1,4 +1,7 @@
-/** Bindings for ServiceAccounts that do not exist. A skipped program sends no requests, so nothing else reveals them. */
+/**
+ * Reports role bindings that name a missing ServiceAccount. A program that mockube skips sends no API requests, so no
+ * failed request would reveal the mistake.
+ */
 import type { RoleBinding, Subject } from "../../../api/kinds/schema/api/rbac.v1.js";
 import { SERVICE_ACCOUNTS } from "../../../client/api.js";
 import { say } from "../../../client/component/phrase.js";

@@ -38,8 +38,8 @@ export function selectedPodSpecs(informers: Informers, { ref, object }: Subject<
 }
 
 /**
- * A Service without pods is often correct here, because an operator that was not run would create or label them. So only
- * a selector that looks like a misspelling of some pod's labels is reported.
+ * Warns if a Service selects no pod and one value of its selector looks like a typo of a pod's label. Other Services
+ * without pods are not reported, because an operator that mockube did not run might create or label their pods.
  */
 export const checkServiceSelector: Rule<Service> = ({ informers }, service) => {
   const selector = selectorOf(service.object);

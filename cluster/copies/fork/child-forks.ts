@@ -7,9 +7,9 @@ import { badRequest } from "../../../server/errors.js";
 export interface ChildForks {
   /** Whether the cluster has stopped or is stopping, and accepts no more forks. */
   readonly isClosed: boolean;
-  /** Why the cluster has stopped by itself. */
+  /** The error that stopped the cluster, if it stopped by itself. */
   stopCause?: Error;
-  /** Calls `listener` when the cluster begins to stop, unless the returned function was called before. */
+  /** Calls `listener` when the cluster begins to stop. Returns a function that unsubscribes. */
   onClose(listener: () => void): () => void;
   /** Registers a fork by its stop function. */
   add(stop: () => Promise<void>): void;

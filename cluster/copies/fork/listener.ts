@@ -25,7 +25,7 @@ export async function listenForFork(plane: ControlPlane, shutdown: ShutdownStack
     const httpServer = await server.attachedHttp(httpServerOptions(plane, () => port, ready));
     if (isSkipping(clock)) clock.clientTracker.observe(httpServer.server, ready);
     routeForkRequests(httpServer.server, plane);
-    // an open connection keeps the fork alive, even if the client is silent for long
+    // Disable the idle timeout, because an open connection holds the lease that keeps the fork alive.
     if (forkLease) httpServer.server.keepAliveTimeout = 0;
     return httpServer;
   };

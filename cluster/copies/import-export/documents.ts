@@ -28,11 +28,12 @@ const NO_CONTENT = /^\s*(?:#|$)|^%/;
  */
 export function splitDocuments(text: string): SourceDocument[] {
   const documents: { lines: string[]; line: number }[] = [];
+  // The lines of the current document. Undefined until its first line with content.
   let lines: string[] | undefined;
   for (const [i, rawLine] of text.replace(/\r\n?/g, "\n").replace(/\n$/, "").split("\n").entries()) {
     const isMarker = MARKER.test(rawLine);
     if (isMarker) lines = undefined;
-    const line = isMarker ? rawLine.slice(3).trimStart() : rawLine;
+    const line = isMarker ? rawLine.slice("---".length).trimStart() : rawLine;
     if (!lines && !NO_CONTENT.test(line)) {
       lines = [];
       documents.push({ lines, line: i + 1 });
@@ -42,7 +43,10 @@ export function splitDocuments(text: string): SourceDocument[] {
   return documents.flatMap(({ lines, line }) => splitJsonStream({ text: `${lines.join("\n")}\n`, line }));
 }
 
-/** Braces, and the strings and comments in which braces do not count. */
+/**
+ * Matches a brace, a double-quoted string, a single-quoted string or a comment. The last three are matched to skip the
+ * braces in them.
+ */
 const TOKEN = /[{}]|"[^"\\]*(?:\\.[^"\\]*)*"?|(?<=[\s,[{'])'[^']*'|(?<=\s)#.*/g;
 
 /** Splits concatenated JSON objects into separate documents. */
@@ -56,7 +60,10 @@ function splitJsonStream(document: SourceDocument): SourceDocument[] {
   let depth = 0;
   for (const { 0: token, index } of text.matchAll(TOKEN)) {
     if (token === "{") depth++;
-    if (token !== "}" || --depth > 0) continue;
+    if (token !== "}") continue;
+    depth--;
+    if (depth > 0) continue;
+    // A top-level object ends here. Split only if another one follows.
     gap.lastIndex = index + 1;
     if (!gap.test(text)) break;
     const object = text.slice(start, gap.lastIndex);

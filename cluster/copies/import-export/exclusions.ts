@@ -14,7 +14,7 @@ import { isBuiltIn } from "./groups.js";
 export interface ClusterLookup {
   /** Whether an object with this uid exists. */
   exists(uid: string): boolean;
-  /** Whether a Service of this name selects pods. */
+  /** Whether a Service of this name exists and has a selector. */
   selects(namespace: string, service: string): boolean;
 }
 
@@ -35,7 +35,7 @@ const TRANSIENT_KINDS: ReadonlySet<string> = new Set([
   "storage.k8s.io/VolumeAttachment",
 ]);
 
-/** Objects that every cluster has, by kind. */
+/** Predicates that recognize the objects that every cluster has. The key is `group/Kind`, and the core group is "". */
 const SYSTEM_OBJECTS: Readonly<Record<string, KindHook<[object: ApiObject], boolean>>> = {
   "/ConfigMap": ({ metadata: { name, namespace }, data }: ConfigMap) =>
     name === "kube-root-ca.crt" ||

@@ -27,7 +27,7 @@ const DEVICE = /^(?:con|prn|aux|nul|com\d|lpt\d)(?=$|\.)/i;
 
 /**
  * Escapes a name for use as a path segment. Characters that a file system may refuse are escaped as in URLs:
- * `system%3anode`. A number after a tilde marks capital letters, because some file systems ignore case: `Admin~1`.
+ * `system%3anode`. A hexadecimal bit mask after a tilde marks the positions of capital letters, because some file systems ignore case: `Admin~1`.
  * Names that are too long end in a hash.
  */
 export function escapePathSegment(name: string): string {
@@ -36,6 +36,7 @@ export function escapePathSegment(name: string): string {
     .replace(DEVICE, (device) => escaped(device[0]) + device.slice(1));
   const capitals = [...safeName].reduce((bits, c, i) => (/[A-Z]/.test(c) ? bits | (1n << BigInt(i)) : bits), 0n);
   const uniqueName = capitals ? `${safeName}~${capitals.toString(16)}` : safeName;
+  // Truncation leaves room for `~~` and the 32 digits of the hash.
   return uniqueName.length <= MAX_NAME_BYTES
     ? uniqueName
     : `${safeName.slice(0, MAX_NAME_BYTES - 40)}~~${createHash("sha256").update(name).digest("hex").slice(0, 32)}`;

@@ -59,6 +59,7 @@ export async function syncExportFolder(
   // Restrict Secret files, which earlier versions made world-readable. Files owned by another user keep their mode.
   for (const relativePath of newIndex.keys())
     if (isSecret(relativePath)) await chmod(path.join(folder, relativePath), PRIVATE_MODE).catch(() => {});
+  // Remove the files of objects that are gone, unless the user has edited them.
   const kept: string[] = [];
   let removed = 0;
   for (const [relativePath, hash] of oldIndex) {
@@ -90,6 +91,7 @@ const readIfExists = (folder: string, relativePath: string): Promise<string | un
 
 async function readExportIndex(folder: string): Promise<ReadonlyMap<string, string>> {
   const lines = ((await readIfExists(folder, EXPORT_INDEX_FILE)) ?? "").split(/\r?\n/);
+  // Each line of the index is a hash, two spaces and a path.
   const entries = lines.map((line) => /^([0-9a-f]{16}) {2}(.+)$/.exec(line)).filter((match) => match !== null);
   // a path outside the folder does not come from an export
   return new Map(

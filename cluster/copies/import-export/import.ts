@@ -20,7 +20,7 @@ export interface ImportResult {
   readonly changed: number;
   /** Existing objects that already matched the files. */
   readonly unchanged: number;
-  /** Namespaces that objects name, but no file defines. */
+  /** The namespaces that the import created implicitly, because objects use them and no file defines them. */
   readonly namespaces: readonly string[];
   /** The errors of the server, each with the source location of its object. The other objects were imported. */
   readonly refused: readonly string[];
@@ -77,6 +77,7 @@ class Importer {
   changed = 0;
   unchanged = 0;
   readonly namespaces: string[] = [];
+  /** Caches the discovered resources by apiVersion. */
   readonly #versions = new Map<string, readonly ResourceDescription[]>();
   readonly #knownNamespaces = new Set<string>();
   /** The UIDs of imported objects by `objectIdentity`, for resolving owner references. */
@@ -85,7 +86,7 @@ class Importer {
   constructor(
     readonly client: JsonApiClient,
     readonly namespace: string,
-    /** API groups that the files define. */
+    /** The API groups of the CRDs that are being imported. */
     readonly defined: ReadonlySet<string>,
   ) {}
 
@@ -117,9 +118,14 @@ class Importer {
       await this.client.send("PATCH", objectPath, { spec: { suspend: object.spec?.suspend ?? false } }, MERGE_PATCH);
   }
 
+  /**
+   * Creates an object, or patches it if it exists. Retries while its CRD or its namespace's ServiceAccount is not
+   * ready.
+   */
   async #write(resource: ResourceDescription, namespace: string, object: SpecAndStatus): Promise<ApiObject> {
     const path = collectionPath(resource, namespace);
-    const deadline = performance.now() + READY_TIMEOUT_MS;
+    const startedAt = performance.now();
+    const deadline = startedAt + READY_TIMEOUT_MS;
     for (;;) {
       try {
         const stored = await this.client.send("POST", `${path}?${QUERY}`, object);
@@ -138,7 +144,7 @@ class Importer {
         const lacksAccount = error.code === 403 && /serviceaccount "default" not found/.test(error.message);
         const isRetriable = lacksAccount || (error.code === 404 && this.defined.has(groupOf(resource.apiVersion)));
         if (!isRetriable || performance.now() > deadline) throw error;
-        if (lacksAccount && performance.now() > deadline - READY_TIMEOUT_MS + SERVICE_ACCOUNT_TIMEOUT_MS)
+        if (lacksAccount && performance.now() > startedAt + SERVICE_ACCOUNT_TIMEOUT_MS)
           await this.#createDefaultServiceAccount(namespace);
         await sleep(RETRY_DELAY_MS);
       }

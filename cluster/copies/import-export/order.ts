@@ -55,6 +55,7 @@ const WORKLOADS = [
   "CronJob",
 ];
 
+/** The position of each kind in the install order. "" stands for all unlisted kinds. */
 const RANKS = new Map([...INSTALL_FIRST, ...WORKLOADS, "", ...INSTALL_LAST].map((kind, rank) => [kind, rank]));
 const DEFAULT_RANK = RANKS.get("") as number;
 
@@ -75,7 +76,8 @@ export function sortByInstallOrder<T extends { readonly object: ApiObject }>(ite
   const visit = (item: T): void => {
     const stack = [item];
     const visited = new Set<T>();
-    // owners can have owners themselves
+    // A depth-first search: an item stays on the stack until its owners are in `ordered`. `visited` breaks ownership
+    // cycles.
     for (let next = stack.at(-1); next; next = stack.at(-1)) {
       const owners: readonly OwnerReference[] =
         ordered.has(next) || visited.has(next) ? [] : (next.object.metadata.ownerReferences ?? []);

@@ -85,6 +85,7 @@ export const isSystemFinalizer = (name: string): boolean =>
   FINALIZERS.has(name) || name.startsWith("external-attacher/");
 
 const JOB_LABELS = ["batch.kubernetes.io/controller-uid", "batch.kubernetes.io/job-name", "controller-uid", "job-name"];
+/** The labels to strip, by `group/Kind`. */
 const LABELS: Readonly<Record<string, readonly string[]>> = {
   "/Namespace": ["kubernetes.io/metadata.name"],
   "batch/Job": JOB_LABELS,

@@ -10,7 +10,10 @@ import { type ManifestObject, readPath } from "./read.js";
 /** The imported objects that a cluster starts with. */
 interface StartObjects {
   readonly manifests: readonly ManifestObject[];
-  /** Whether the files replace this node, class or driver of a new cluster. An export replaces all of them. */
+  /**
+   * Whether the files replace one of a new cluster's default nodes, classes or drivers. An export replaces all defaults
+   * of each kind that it contains.
+   */
   readonly isOverridden: (kind: string, name: string) => boolean;
 }
 
@@ -22,6 +25,7 @@ export async function readStartObjects(inputPath: string | undefined): Promise<S
     () => true,
     () => false,
   );
+  // `Kind/` without a name stands for every object of the kind.
   const names = new Set(
     found.flatMap(({ object }) => [`${object.kind}/${object.metadata.name}`, ...(isExport ? [`${object.kind}/`] : [])]),
   );

@@ -16,9 +16,9 @@ import type { SnapshotRepository, SnapshotSummary, SnapshotsFolder } from "./typ
 const PARTIAL = ".partial-";
 
 /**
- * Snapshots in the state folder. Each has its own folder with `store.db`, the pods' files and `snapshot.json`. The
- * folder gets its final name when it is complete, and loses it before it is deleted, so there is never an incomplete
- * snapshot. Earlier versions of mockube ignore these folders.
+ * Stores snapshots in the state folder. Each is a folder with `store.db`, the pods' files and `snapshot.json`. A folder
+ * is written and deleted under a temporary name, so an incomplete snapshot is never visible. Earlier versions of
+ * mockube ignore these folders.
  */
 export function createDiskSnapshots(plane: ControlPlane, { folder, store }: SnapshotsFolder): SnapshotRepository {
   assertFolderOwned(store);
@@ -106,7 +106,10 @@ export function createDiskSnapshots(plane: ControlPlane, { folder, store }: Snap
   };
 }
 
-/** The kinds in a snapshot. Objects are read as they were written, so no conversion is needed. */
+/**
+ * Lists the kinds in a snapshot, including those of its CRDs. Objects are read in their stored version, so the
+ * conversion webhook is a stub.
+ */
 export function readStoredKinds(store: Store) {
   const kinds = new KindCatalogue(undefined, getRelease(NEWEST_VERSION));
   serveDefinitions(store, kinds, () => () => Promise.reject(new Error("a snapshot converts nothing"))).stop();

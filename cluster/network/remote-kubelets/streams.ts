@@ -13,6 +13,7 @@ import { MessageWriter } from "../../../server/streams/message-writer.js";
 import type { CommandStreams, ContainerSession, TerminalSize } from "../../../server/streams/pods.js";
 import type { NegotiatedWebSocket } from "../../../server/streams/websocket.js";
 
+// The channel numbers of an exec or attach session.
 const STDIN = 0;
 const STDOUT = 1;
 const STDERR = 2;
@@ -104,6 +105,7 @@ export async function execOverWebSocket(
   };
 }
 
+// The channel numbers of a forwarded port.
 const DATA = 0;
 const PORT_ERROR = 1;
 /** The first message on the data and error channels is the port number, in two bytes. */

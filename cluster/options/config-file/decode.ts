@@ -67,6 +67,9 @@ function assertType(schema: ValueSchema, value: unknown): void {
   throw new Error(`must be ${choices ?? expected}, not ${formatOptionValue(value)}.${suggestValue(schema, value)}`);
 }
 
+/**
+ * Validates and parses the value of one key. Each list item or map entry goes through the flag's command-line parser.
+ */
 function decodeValue(key: FlagKey, value: unknown, folder: string, report: ReportConfigProblem): unknown {
   const { schema, parse } = FLAGS[key].type;
   const attempt = (path: ConfigPath, decode: () => unknown): unknown => {
@@ -86,6 +89,7 @@ function decodeValue(key: FlagKey, value: unknown, folder: string, report: Repor
     const items = Object.entries(value as object).map(([name, item]) =>
       attempt([key, name], () => {
         assertType(itemSchema, item);
+        // Called only to throw for an unknown controller name.
         if (key === "controllers" && item !== "none") createControllerFilter([item]);
         return parse(schema.items ? item : `${name}=${item}`, undefined, folder);
       }),
@@ -94,14 +98,21 @@ function decodeValue(key: FlagKey, value: unknown, folder: string, report: Repor
   });
 }
 
-/** Each message of the validator starts with a path such as `nodePools[1].count`, and may quote an unknown field. */
+/** Validates inline node pools, and reports each problem at the path that its message starts with. */
 function decodeNodePools(pools: unknown, report: ReportConfigProblem): unknown {
-  for (const message of validateNodePools(pools))
-    report(/^[^ :]*/.exec(message.replace(" has no field ", "."))?.[0].match(/[^[\]."]+/g) ?? [], message);
+  for (const message of validateNodePools(pools)) {
+    // `nodePools[1] has no field "x". …` gives the path `nodePools[1]."x".`, and the segments nodePools, 1 and x.
+    const pathText = /^[^ :]*/.exec(message.replace(" has no field ", "."))?.[0];
+    const segments = pathText?.match(/[^[\]."]+/g) ?? [];
+    report(segments, message);
+  }
   return pools;
 }
 
-/** Paths are resolved against `folder`. The result is only meaningful if nothing was reported. */
+/**
+ * Converts a parsed config file to flag values, resolving paths against `folder`. The result is valid only if no
+ * problem was reported.
+ */
 export function decodeConfig(content: object, folder: string, report: ReportConfigProblem): FlagValues {
   if ("apiVersion" in content) {
     const isKind = String(content.apiVersion).startsWith("kind.");

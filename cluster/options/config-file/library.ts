@@ -11,7 +11,7 @@ import { isObject } from "../rules.js";
 import { validateClusterOptions } from "../validate.js";
 import { readConfigFile, readConfigFileFor } from "./read.js";
 
-/** The options whose members are overridden one by one. */
+/** Object-valued options that are shallow-merged with the file's value instead of replacing it. */
 const MERGED_OPTIONS = ["admission", "dns", "featureGates", "programs", "publishIngress", "services"] as const;
 
 const withoutUndefined = (values: object = {}): object =>

@@ -35,7 +35,7 @@ export async function readConfigFile(name: string): Promise<FlagValues> {
   const lineCounter = new LineCounter();
   const locate = (offset = 0): string => `${file}, line ${source.line + lineCounter.linePos(offset).line - 1}`;
   const document = parseDocument(source.text, { lineCounter, prettyErrors: false, merge: true, logLevel: "error" });
-  // text copied from a web page has these where YAML needs a space
+  // Text copied from a web page can have a non-breaking space in the indentation, or after `-` or `key:`.
   const noBreakSpace = source.text.search(/^ *(?:-|[\w./-]+:)?\u00a0/m);
   if (noBreakSpace >= 0) throw new UserError(`${locate(noBreakSpace)}: replace the non-breaking space with a space`);
   const [syntaxError] = [...document.errors, ...document.warnings];

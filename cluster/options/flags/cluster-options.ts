@@ -12,7 +12,7 @@ import { DIRECT_FLAGS, type FlagValues } from "./types.js";
 const listenOn = (port: number | undefined): { port: number } | undefined =>
   port === undefined ? undefined : { port };
 
-/** The audit log is not included, because the caller has to close it. */
+/** Builds all cluster options except the audit log, which the caller must open and close itself. */
 export async function toClusterOptions(flags: FlagValues, warn: (line: string) => void): Promise<ClusterOptions> {
   const { nodePools, tokenAuthFile } = flags;
   const grpc = listenOn(flags.grpcPort);

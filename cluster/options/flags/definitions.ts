@@ -11,6 +11,8 @@ import * as types from "./value-types.js";
 
 type FlagGroup = Readonly<Partial<Record<FlagKey, FlagDefinition>>>;
 
+// Shared attributes of flags. `ignoredBy` lists the entry points that ignore the key in a config file, and
+// `isTransient` marks a flag that a restart does not repeat.
 const NOT_EXEC = { ignoredBy: ["exec"] } as const;
 const UP_ONLY = { ignoredBy: ["exec", "library"] } as const;
 const INVOCATION = { ...UP_ONLY, isTransient: true } as const;
@@ -120,6 +122,7 @@ const CLUSTER = {
     argument: "mode",
     description: "authorization mode of the API server",
   },
+  // This defaults to true, so the description is that of `--no-anonymous-auth`.
   anonymousAuth: { type: types.boolean, description: "refuse requests without credentials, including health checks" },
   controllers: {
     type: types.nameList,
@@ -275,6 +278,7 @@ const WEB_UI = {
     description: "address to serve the web UI on, without TLS",
     ...UP_ONLY,
   },
+  // This defaults to true, so the description is that of `--no-page`.
   page: { type: types.boolean, description: "do not serve the web UI", ...UP_ONLY },
 } satisfies FlagGroup;
 

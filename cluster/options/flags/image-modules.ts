@@ -1,4 +1,8 @@
-/** Implements `--image NAME=FILE`, which runs a user's JavaScript module as a container image. */
+/**
+ * Implements `--image NAME=FILE`, which runs a user's JavaScript module as a container image. Each container imports
+ * the module under its own URL, `FILE?container=N`, which bypasses Node's module cache and identifies the container in
+ * stack traces.
+ */
 import { fileURLToPath } from "node:url";
 import type { PodProgram, Programs, WebProgram } from "../../../containers/own/types.js";
 import type { FlagValues } from "./types.js";
@@ -10,9 +14,9 @@ const load = (url: string): Promise<unknown> => (typeof __import === "function" 
 /** Maps each running container's module URL to a function that fails the container. */
 const running = new Map<string, (error: unknown) => void>();
 const files = new Set<string>();
-/** Counts across clusters, because they share Node's module cache. */
+/** The last N in `?container=N`. All clusters share this counter, because they share Node's module cache. */
 let containers = 0;
-/** Matches stack traces that contain code of mockube's. */
+/** Matches a stack frame in mockube's own code. */
 const MOCKUBE_FRAME = /[\\/]mockube\.cjs:|[\\/]dist[\\/](?:bundle|cli|cluster)[\\/]/;
 
 /**

@@ -2,7 +2,7 @@ import type { NodePool } from "../../../kubelet/index.js";
 import type { AuditFlags } from "../../audit/flags.js";
 import type { ClusterOptions, DnsSettings } from "../index.js";
 
-/** The flags that have the name and the value of a library option. */
+/** The flags that are passed unchanged to the library option of the same name. */
 export const DIRECT_FLAGS = [
   "anonymousAuth",
   "apiAudiences",

@@ -1,4 +1,7 @@
-/** Temporary folders that are removed when their process ends, however it ends. */
+/**
+ * Temporary folders that are removed on exit, SIGINT or SIGTERM. The folders of a killed process are removed by a later
+ * one.
+ */
 import { mkdtempSync, rmdirSync, rmSync } from "node:fs";
 import { lstat, readdir, rm } from "node:fs/promises";
 import os from "node:os";
@@ -85,7 +88,7 @@ export function reserveTempPath(): string {
   return reservedPath;
 }
 
-/** Leaves the folder to the caller, so that it is not removed. */
+/** Stops tracking a folder, so that it is not removed on exit. */
 export function keepFolder(folder: string): void {
   if (folders.delete(folder) && folders.size === 0) unlisten();
 }
@@ -99,6 +102,7 @@ export async function removeFolder(folder: string): Promise<void> {
   }
   keepFolder(folder);
   reservedPaths.delete(folder);
+  // Also remove the shared parent, once it has no reserved paths and no other folder but the process's own is left.
   if (
     !sharedParent ||
     reservedPaths.size > 0 ||

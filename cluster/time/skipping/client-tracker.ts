@@ -2,7 +2,7 @@ import type { IncomingMessage, Server, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
 import type { Duplex } from "node:stream";
 
-/** The clients outside the control plane, as the skipping clock sees them. */
+/** Tracks the activity of external clients, so that the skipping clock does not jump while one is busy. */
 export interface ClientTracker {
   /**
    * Whether a request awaits its response, or a client is connected to a container. Streaming responses do not count,
@@ -11,7 +11,7 @@ export interface ClientTracker {
   readonly hasPendingRequests: boolean;
   /** Clients are connected, and may react to changes. */
   readonly hasConnections: boolean;
-  /** The time of the last request, by the machine's clock. */
+  /** The `performance.now()` time of the last request. */
   readonly lastRequestAt: number;
   /** Notes a call from within this process. */
   noteRequest(): void;
@@ -25,10 +25,7 @@ export interface ClientTracker {
 const STREAMING_PATH = /\/(exec|attach|portforward)\b/;
 /** Requests that wait for the cluster's time to pass. */
 const WAIT_PATH = /^\/mockube\/wait\b/;
-/**
- * Requests that programs repeat all the time, such as leader election and health checks. They do not show that a client
- * waits.
- */
+/** Matches periodic requests, such as leader election and health checks. They do not update `lastRequestAt`. */
 const BACKGROUND_PATH = /^\/(apis\/coordination\.k8s\.io\/|healthz|livez|readyz|metrics|mockube\/)/;
 
 /**
@@ -43,7 +40,7 @@ const POD_DELETE_HOLD_MS = 500;
 export function createClientTracker(onChange: () => void): ClientTracker {
   const pendingResponses = new Set<ServerResponse>();
   const containerStreams = new Set<Duplex>();
-  /** Clients that have deleted a pod but not yet started watching, and how long skipping is paused for each. */
+  /** Maps each client that has deleted a pod, but is not yet watching, to the time until which skipping is paused. */
   const podDeleteHolds = new Map<Socket, number>();
   let isReady = (): boolean => true;
   let connections = 0;

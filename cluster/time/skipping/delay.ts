@@ -1,4 +1,7 @@
-/** The state when the control plane is idle. Times are those of `performance.now()`. */
+/**
+ * The inputs for deciding when an idle cluster may leap, that is, skip to its next timer. Times come from
+ * `performance.now()`.
+ */
 export interface SkipState {
   readonly now: number;
   /** The time until the next timer that a client may wait for; infinite if there is none. */

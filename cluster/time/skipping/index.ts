@@ -11,7 +11,7 @@ interface SkippingOptions {
   readonly store: Pick<Store, "watch" | "revision">;
   /** Persists the new time before any timer fires at that time. */
   readonly keep?: (now: number) => Promise<void>;
-  /** Called if saving fails. Time skips all the same. */
+  /** Called if `keep` fails. The clock still skips. */
   onError(error: unknown): void;
 }
 
@@ -20,7 +20,10 @@ interface SkippingOptions {
  */
 const TIMER_WORK_TIMEOUT_MS = 100;
 
-/** Moves the clock to the next timer that matters, whenever the cluster is idle. */
+/** The longest delay that `setTimeout` supports. */
+const MAX_TIMEOUT_MS = 2 ** 31 - 1;
+
+/** Whenever the cluster is idle, makes the clock leap to the next timer that work is waiting for (`clock.wanted()`). */
 export function startSkipping({ clock, activity, store, keep, onError }: SkippingOptions): { stop(): Promise<void> } {
   let stopped = false;
   let saving: Promise<void> | undefined;
@@ -35,9 +38,10 @@ export function startSkipping({ clock, activity, store, keep, onError }: Skippin
   });
   clock.onChange(() => wake());
 
+  /** Sleeps for `ms`, which may be infinite, or until `wake` is called. */
   const sleep = (ms: number): Promise<void> =>
     new Promise((resolve) => {
-      const timer = Number.isFinite(ms) ? setTimeout(() => wake(), Math.min(ms, 0x7fffffff)).unref() : undefined;
+      const timer = Number.isFinite(ms) ? setTimeout(() => wake(), Math.min(ms, MAX_TIMEOUT_MS)).unref() : undefined;
       wake = () => {
         clearTimeout(timer);
         wake = () => {};

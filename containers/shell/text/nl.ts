@@ -8,6 +8,7 @@ export const nl: Program = async (process) => {
     process.args,
     "b,body-numbering: i,line-increment: s,number-separator: v,starting-line-number: w,number-width:",
   );
+  // The style selects the lines to number: all (`a`), non-empty (`t`) or none (`n`).
   const style = options.value("b") ?? "t";
   if (!["a", "t", "n"].includes(style)) throw new UsageError(`invalid body numbering style: '${style}'`);
   const step = Number(options.value("i") ?? 1);

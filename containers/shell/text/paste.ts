@@ -23,7 +23,7 @@ export const paste: Program = async (process) => {
     await output.flush();
     return 0;
   }
-  // when `-` appears several times, its lines are divided among them
+  // All `-` operands share one reader, so they take lines of standard input in turn.
   const stdin = paths.includes("-") ? eachLine(process, process.stdin) : undefined;
   const inputs = paths.map((path) => (path === "-" && stdin ? stdin : eachLine(process, requireInput(process, path))));
   for (;;) {

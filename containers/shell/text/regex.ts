@@ -42,7 +42,9 @@ export class Regex {
   /** The number of groups. */
   readonly groups: number;
   private readonly expression: RegExp;
+  /** The length of the longest text that JavaScript's engine may search. */
   private readonly maxFastLength: number;
+  /** Whether JavaScript's first match could differ from the longest match, which POSIX requires. */
   private readonly isAmbiguous: boolean;
   private readonly node: RegexNode;
   private readonly hasBackReference: boolean;
@@ -80,6 +82,7 @@ export class Regex {
     if (this.isAmbiguous || this.isSlow(text)) {
       const found = this.linearMatcher().find(text, from);
       if (!found) return undefined;
+      // `offsets` has a start and an end for each group. The end is negative if the group did not participate.
       const groups = Array.from({ length: this.groups + 1 }, (_, i) =>
         found[2 * i + 1] < 0 ? undefined : text.slice(found[2 * i], found[2 * i + 1]),
       );
@@ -90,6 +93,10 @@ export class Regex {
     return match ? { start: match.index, end: match.index + match[0].length, groups: match } : undefined;
   }
 
+  /**
+   * Whether the text is too long for JavaScript's engine. If so, throws for an expression with back references, which
+   * has no other matcher.
+   */
   private isSlow(text: string): boolean {
     if (text.length <= this.maxFastLength) return false;
     if (this.hasBackReference) throw new RegexError("Regular expression too big");

@@ -21,7 +21,7 @@ const TOTAL_LIMIT = 100_000_000;
 export interface RuleOptions {
   /** Errors already found in the schema. Nodes with an error in or below them are skipped. */
   readonly findings?: readonly FieldError[];
-  /** Whether single expressions may exceed their limit, as in a schema that has not changed. */
+  /** Skips the cost limit for individual expressions, for example if the schema has not changed. */
   readonly anyCost?: boolean;
   /** Cost estimates use the maximum length of `metadata.name` and `metadata.generateName`. */
   readonly boundedNames?: boolean;
@@ -61,6 +61,7 @@ function costExceededMessage(description: string, cost: number, limit: number): 
 class RuleValidator {
   readonly errors: FieldError[] = [];
   private total = 0;
+  /** The expressions that cost at least 1% of the total limit. The top four are reported if that limit is exceeded. */
   private readonly expensive: { readonly path: string; readonly cost: number }[] = [];
 
   constructor(
@@ -86,6 +87,10 @@ class RuleValidator {
     const inScope = rules.length > 0 || context.declared !== undefined;
     const declared = inScope ? (context.declared ?? declaredType(node, context.isRoot || isEmbedded(node))) : undefined;
     const cardinality = multiplyCosts(context.cardinality, maxElements(node));
+    /**
+     * Returns the children's `uncorrelatablePath`: the inherited one, or this node's path if its list or map type
+     * cannot match entries to old values.
+     */
     const findUncorrelatable = (type: string | undefined, known: readonly (string | undefined)[]): string | undefined =>
       context.uncorrelatablePath ?? (known.includes(type) ? undefined : path);
     const inner = { isRoot: false, cardinality: cardinality, uncorrelatablePath: context.uncorrelatablePath };
@@ -160,6 +165,7 @@ class RuleValidator {
       );
   }
 
+  /** Checks the total cost, and returns all errors. */
   finish(path: string): FieldError[] {
     if (this.total <= TOTAL_LIMIT) return this.errors;
     const mostExpensive = this.expensive.sort((a, b) => b.cost - a.cost).slice(0, 4);

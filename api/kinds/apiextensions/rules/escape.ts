@@ -30,6 +30,7 @@ export function unescapeName(name: string): string | undefined {
   const unescaped = name.replace(/__[^_]+__/g, (sequence) => {
     const char = SEQUENCES.get(sequence);
     if (char !== undefined) return char;
+    // Any other sequence must be a reserved word that makes up the whole name, such as `__namespace__`.
     const word = sequence.slice(2, -2);
     if (!RESERVED.has(word) || sequence.length !== name.length) ok = false;
     return word;

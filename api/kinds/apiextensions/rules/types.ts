@@ -14,6 +14,7 @@ import { withObjectMeta } from "./metadata.js";
 /** The largest request, in bytes. Source: apiserver pkg/apis/cel/config.go. */
 export const MAX_REQUEST_BYTES = 3 * 1024 * 1024;
 
+/** A CEL type with the size bounds that cost estimation needs. */
 export interface DeclType {
   /** The CEL type. For objects, maps and lists it is a placeholder, because their exact type depends on their path. */
   readonly type: CelType;
@@ -23,7 +24,10 @@ export interface DeclType {
   readonly element?: DeclType;
   /** The maximum number of items, entries or bytes. */
   readonly maxElements: number;
-  /** The smaller `maxElements` of an object's name, for estimates that know its limit. */
+  /**
+   * For `metadata.name` and `generateName`: a tighter size limit, which replaces `maxElements` if `boundedNames` is
+   * set.
+   */
   readonly maxNameBytes?: number;
   /** The minimum size as JSON, in bytes. */
   readonly minSize: number;
@@ -44,6 +48,7 @@ const TIMES: Readonly<Record<string, DeclType>> = {
   "date-time": { type: simpleType("timestamp"), maxElements: 32, minSize: 21 },
 };
 
+/** The size of a string that fills a request, without its two quotes. */
 const MAX_STRING_BYTES = MAX_REQUEST_BYTES - 2;
 const atLeastZero = (n: number): number => Math.max(0, n);
 /** Converts `maxLength` from characters to bytes, assuming four bytes per character. */
@@ -72,6 +77,7 @@ function stringType({ format, maxLength, enum: values }: Structural["props"]): D
 function objectType(node: Structural): DeclType {
   const required = new Set(node.props.required);
   const fields = new Map<string, DeclType>();
+  // Two bytes for the braces. Each required property adds four: two quotes, a colon and a comma.
   let minSize = 2;
   for (const [name, property] of node.properties) {
     const declared = declaredType(property, isEmbedded(property));
@@ -103,6 +109,8 @@ function buildDeclType(schema: Structural, isResource: boolean): DeclType | unde
     case "array": {
       const element = node.items && declaredType(node.items, isEmbedded(node.items));
       if (!element) return undefined;
+      // Without `maxItems`, count how many minimal items, each with a comma, fit between the brackets of the largest
+      // request.
       const maxElements =
         props.maxItems === undefined
           ? Math.floor((MAX_REQUEST_BYTES - 2) / (element.minSize + 1))
@@ -135,7 +143,10 @@ function buildDeclType(schema: Structural, isResource: boolean): DeclType | unde
   }
 }
 
-/** Returns a function that looks up the maximum size of the value at a path. */
+/**
+ * Returns a function that looks up the maximum size of the value at a path. The first step, the variable's name, is
+ * skipped.
+ */
 export const createSizeLookup =
   (declared: DeclType, boundedNames = false): Sizes =>
   ([, ...steps]) => {

@@ -1,4 +1,8 @@
-/** Evaluates rules on objects. Source: apiextensions-apiserver pkg/apiserver/schema/cel/validation.go. */
+/**
+ * Evaluates a CRD's CEL rules on an object, walking it together with its old version. A value is "correlated" if its
+ * counterpart in the old object can be found. "Ratcheting" turns a failure on an unchanged value into a warning.
+ * Source: apiextensions-apiserver pkg/apiserver/schema/cel/validation.go.
+ */
 
 import { Optional } from "../../../cel/evaluate/optional.js";
 import type { EvaluationResult } from "../../../cel/evaluate/program.js";
@@ -37,9 +41,14 @@ export interface RuleValidationResult {
 /** Thrown to end the validation early. */
 const STOP_VALIDATION = Symbol();
 
-/** The old value of a node, if known, and the old value of its nearest correlated ancestor. */
+/** The old values that tell whether a node has changed. */
 interface ValueHistory {
+  /** The node's own old value, if it is correlated. */
   readonly own?: CorrelatedValue;
+  /**
+   * The old and new value of the nearest correlated ancestor, which are compared if `own` is missing. Unset at the
+   * root.
+   */
   readonly around?: { readonly before: CorrelatedValue; readonly now: unknown };
 }
 
@@ -210,7 +219,7 @@ class Evaluation {
     isRatcheted: boolean,
   ): void {
     const { source, field } = compiled;
-    const fieldPath = field === "" ? path || "<nil>" : path ? `${path}.${field}` : field;
+    const fieldPath = [path, field].filter(Boolean).join(".") || "<nil>";
     const add = (error: FieldError): void => {
       if (isRatcheted) this.warnings.push(`${error.field}: ${error.message}`);
       else this.errors.push(error);

@@ -24,6 +24,7 @@ import { ENTIRE_VALUE, type FieldUsage } from "./uses.js";
 type ValueReader = (value: CelValue) => CelValue | CelError;
 
 const DAY = 86_400_000_000_000n;
+/** The names of each duration unit, and its length. The last name also matches as a prefix, as in `seconds`. */
 const UNITS: readonly (readonly [names: readonly string[], ns: bigint])[] = [
   [["ns", "nano"], 1n],
   [["us", "µs", "micro"], 1000n],
@@ -35,7 +36,10 @@ const UNITS: readonly (readonly [names: readonly string[], ns: bigint])[] = [
   [["w", "wk", "week"], 7n * DAY],
 ];
 
-/** Parses a duration in Go or Scala syntax. Source: kube-openapi pkg/validation/strfmt/duration.go. */
+/**
+ * Parses a duration in Go syntax (`1h30m`) or Scala syntax (`3 days`). Source: kube-openapi
+ * pkg/validation/strfmt/duration.go.
+ */
 function duration(text: string): CelValue | CelError {
   let ns = parseDuration(text);
   if (ns === undefined)
@@ -83,6 +87,7 @@ const unlessNull =
     return read ? read(value) : value;
   };
 
+/** Returns a copy-on-write converter for the fields that rules use, or undefined if none of them needs conversion. */
 function objectReader(node: Structural, usage: FieldUsage, keepListTypes: boolean): ValueReader | undefined {
   const parts: [string, (value: CelValue) => CelValue | CelError | undefined][] = [];
   for (const [name, property] of node.properties) {

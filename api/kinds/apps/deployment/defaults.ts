@@ -25,6 +25,7 @@ export function defaultDeployment(object: Deployment): void {
   spec.progressDeadlineSeconds ??= 600;
   spec.template ??= emptyStruct();
   defaultPodTemplate(spec.template);
+  // Normalize the rollback annotation: remove it if it is empty, and rewrite a valid integer in canonical form.
   const { [ROLLBACK_TO]: rollback, ...annotations } = object.metadata.annotations ?? {};
   if (rollback !== undefined && validateInt64(rollback || "0") === undefined)
     object.metadata.annotations =

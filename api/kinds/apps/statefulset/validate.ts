@@ -154,7 +154,10 @@ export const validateStatefulSet = (object: StatefulSet, release: Release): Fiel
 const IMMUTABLE =
   "updates to statefulset spec for fields other than 'replicas', 'ordinals', 'template', 'updateStrategy', 'revisionHistoryLimit', 'persistentVolumeClaimRetentionPolicy' and 'minReadySeconds' are forbidden";
 
-/** The immutable fields with their type codes, in the order of upstream's errors. */
+/**
+ * The immutable fields, in the order of upstream's errors, with their type codes for `internalEqual` (`s`: string, `j`:
+ * JSON).
+ */
 const IMMUTABLE_FIELDS = [
   ["selector", "j"],
   ["volumeClaimTemplates", "[]PersistentVolumeClaim"],

@@ -26,6 +26,7 @@ export class Halt extends Error {
   }
 }
 
+/** The `this` of a built-in function. `next` reads the next input value, and `now` is the time in milliseconds. */
 interface JqHost {
   readonly host: { next(): JqJson | undefined; now(): number };
 }
@@ -128,6 +129,7 @@ function groupBy(value: JqJson, sortKeys: JqJson): JqJson {
   return groups;
 }
 
+/** Finds all occurrences of `part`: byte offsets in a string, or indexes in an array. */
 function indices(value: JqJson, part: JqJson): JqJson {
   if (value === null) return null;
   if (typeof value === "string" && typeof part === "string") {
@@ -147,11 +149,16 @@ const parseIsoDate = (value: JqJson): number => {
   return Math.floor(ms / 1000);
 };
 
+/** Creates a built-in function that changes the case of the letters that match `pattern`. */
 const cased =
   (pattern: RegExp, change: (letters: string) => string): JqBuiltin =>
   (value) =>
     requireString(value, "explode input must be a string").replace(pattern, change);
 
+/**
+ * The functions by name and arity. `sorted_by`, `grouped_by` and `matched` are helpers for the definitions in
+ * prelude.ts.
+ */
 export const BUILTINS: Readonly<Record<string, JqBuiltin>> = {
   "not/0": (value) => value === null || value === false,
   "null/0": () => null,

@@ -1,3 +1,8 @@
+/**
+ * A tree-walking interpreter for jq. A filter can have any number of results, so each node is evaluated by a generator,
+ * and nested loops combine the results of its operands. For `path(f)` and assignments, each value also carries its path
+ * in the input.
+ */
 import { unsimulatedOrUnknown } from "../../../kernel/unsimulated.js";
 import { RELATIONS } from "../order.js";
 import { BUILTINS } from "./builtins.js";
@@ -29,6 +34,7 @@ interface JqScope {
   readonly next: JqScope | undefined;
 }
 
+/** Thrown by `break $name`, and caught by the `label` that created the symbol. */
 class Break extends Error {
   constructor(readonly label: symbol) {
     super("break");
@@ -108,6 +114,7 @@ export class JqEvaluator {
       case "and":
       case "or":
         for (const { value: left } of this.run(node.left, scope, withoutPath(input))) {
+          // Short circuit: a true left side decides `or`, and a false one decides `and`.
           if (isTrue(left) === (node.kind === "or")) yield { value: node.kind === "or" };
           else
             for (const { value: right } of this.run(node.right, scope, withoutPath(input)))
@@ -194,9 +201,11 @@ export class JqEvaluator {
   ): Generator<LocatedValue> {
     const filters = parts.filter((part) => typeof part !== "string");
     for (const values of this.cartesianProduct(filters, scope, input)) {
-      const left = [...values];
+      const remainingValues = [...values];
       yield {
-        value: parts.map((part) => (typeof part === "string" ? part : format(name, left.shift() as JqJson))).join(""),
+        value: parts
+          .map((part) => (typeof part === "string" ? part : format(name, remainingValues.shift() as JqJson)))
+          .join(""),
       };
     }
   }
@@ -208,13 +217,13 @@ export class JqEvaluator {
   ): Generator<LocatedValue> {
     const filters = entries.flatMap(({ key, value }) => [key, value]);
     for (const values of this.cartesianProduct(filters, scope, input)) {
-      const buildObject = new Map<string, JqJson>();
+      const object = new Map<string, JqJson>();
       for (let i = 0; i < values.length; i += 2) {
         const key = values[i];
         if (typeof key !== "string") throw new JqError("Object keys must be strings");
-        buildObject.set(key, values[i + 1]);
+        object.set(key, values[i + 1]);
       }
-      yield { value: buildObject };
+      yield { value: object };
     }
   }
 
@@ -257,15 +266,20 @@ export class JqEvaluator {
   private collectPaths(node: JqFilter, scope: JqScope | undefined, value: JqJson): JqPath[] {
     const paths: JqPath[] = [];
     for (const item of this.run(node, scope, { value, path: [] })) {
-      if (!item.path)
-        throw new JqError(
-          `Invalid path expression with result ${describeValue(item.value).replace(/^\w+ \((.*)\)$/s, "$1")}`,
-        );
+      if (!item.path) {
+        // Drop the type from the description: `number (1)` becomes `1`.
+        const valueText = describeValue(item.value).replace(/^\w+ \((.*)\)$/s, "$1");
+        throw new JqError(`Invalid path expression with result ${valueText}`);
+      }
       paths.push(item.path);
     }
     return paths;
   }
 
+  /**
+   * Evaluates an assignment to all paths of `left`. `|=` runs `right` on each old value, and deletes the path if there
+   * is no result. The other operators run `right` on the whole input.
+   */
   private *update(
     { operator, left, right }: Extract<JqFilter, { kind: "update" }>,
     scope: JqScope | undefined,
@@ -287,20 +301,13 @@ export class JqEvaluator {
       let result = input;
       for (const path of paths) {
         const before = getPath(result, path);
-        const next =
-          operator === "="
-            ? value
-            : operator === "//="
-              ? isTrue(before)
-                ? before
-                : value
-              : calculate(operator.slice(0, -1), before, value);
-        result = setPath(result, path, next);
+        result = setPath(result, path, assignedValue(operator, before, value));
       }
       yield { value: result };
     }
   }
 
+  /** Destructures a value, and yields the scopes that contain the pattern's variables. */
   private *bind(pattern: JqPattern, value: JqJson, scope: JqScope | undefined): Generator<JqScope | undefined> {
     if (pattern.kind === "variable") {
       yield { name: `$${pattern.name}`, value, next: scope };
@@ -337,6 +344,7 @@ export class JqEvaluator {
     }
   }
 
+  /** Evaluates `reduce`, which yields the final state, or `foreach`, which yields after every step. */
   private *fold(
     node: Extract<JqFilter, { kind: "reduce" | "foreach" }>,
     scope: JqScope | undefined,
@@ -366,6 +374,7 @@ export class JqEvaluator {
     return value as JqJson;
   }
 
+  /** Calls a function. The lookup order is: the scope, the prelude, the special cases below, and `BUILTINS`. */
   private *call(
     name: string,
     args: readonly JqFilter[],
@@ -408,6 +417,10 @@ export class JqEvaluator {
       yield { value: builtin.call(this, input.value, ...values.toReversed()) };
   }
 
+  /**
+   * Calls a closure. Each argument is bound unevaluated, as a function of arity 0. A `$name` parameter is also bound as
+   * a variable, and the body runs once for each combination of their values.
+   */
   private *apply(
     { parameters, body, scope: closureScope }: Closure,
     definitionScope: JqScope | undefined,
@@ -417,7 +430,7 @@ export class JqEvaluator {
   ): Generator<LocatedValue> {
     // lexical scope: a function sees itself and earlier definitions, and a filter argument sees the caller's scope
     let inner: JqScope | undefined = parameters.length === 0 && closureScope ? closureScope : definitionScope;
-    const values = parameters.flatMap((parameter, i) =>
+    const valueParameters = parameters.flatMap((parameter, i) =>
       parameter.startsWith("$") ? [{ name: parameter, filter: args[i] }] : [],
     );
     for (const [i, parameter] of parameters.entries())
@@ -426,10 +439,10 @@ export class JqEvaluator {
         value: { parameters: [], body: args[i], scope: scope ?? EMPTY_SCOPE },
         next: inner,
       };
-    const filters = values.map(({ filter }) => filter);
-    for (const found of this.cartesianProduct(filters, scope, input)) {
-      const bound = found.reduce<JqScope | undefined>(
-        (next, value, i) => ({ name: values[i].name, value, next }),
+    const filters = valueParameters.map(({ filter }) => filter);
+    for (const values of this.cartesianProduct(filters, scope, input)) {
+      const bound = values.reduce<JqScope | undefined>(
+        (next, value, i) => ({ name: valueParameters[i].name, value, next }),
         inner,
       );
       yield* this.run(body, bound, input);
@@ -438,10 +451,19 @@ export class JqEvaluator {
 }
 
 const NULL: LocatedValue = { value: null };
+/** The scope that a top-level argument captures, because undefined has another meaning in `Closure.scope`. */
 const EMPTY_SCOPE: JqScope = { name: "", value: null, next: undefined };
 
 /** Drops a value's path, for subexpressions that do not need path tracking. */
 const withoutPath = (item: LocatedValue): LocatedValue => (item.path ? { value: item.value } : item);
+
+/** Computes the value that an assignment such as `=` or `+=` stores in place of `current`. */
+function assignedValue(operator: string, current: JqJson, operand: JqJson): JqJson {
+  if (operator === "=") return operand;
+  if (operator === "//=") return isTrue(current) ? current : operand;
+  const arithmeticOperator = operator.slice(0, -1);
+  return calculate(arithmeticOperator, current, operand);
+}
 
 function childAt({ value, path }: LocatedValue, key: JqJson): LocatedValue {
   return path ? { value: getKey(value, key), path: [...path, key] } : { value: getKey(value, key) };

@@ -13,6 +13,10 @@ import { FilterError, FilterParser } from "./parse.js";
 /** An estimate of the memory that one character of JSON needs when it is parsed. */
 const PARSED_BYTES = 8;
 
+/**
+ * One run of jq: reads the input, runs the filter on each value and prints the results. `OPTIONS` in options.ts has the
+ * long names of the flags.
+ */
 class Jq {
   private code = 0;
   private lastResult: JqJson | undefined;
@@ -59,6 +63,7 @@ class Jq {
       await this.process.stderr.write(`parse error: ${error.message}\n`);
       return 2;
     }
+    // With `-e`, the last result sets the exit code: 1 if it is false or null, and 4 if there was none.
     if (this.code !== 0 || !has("e")) return this.code;
     if (this.lastResult === undefined) return 4;
     return isTrue(this.lastResult) ? 0 : 1;
@@ -141,11 +146,11 @@ export const jq: Program = async (process) => {
         await process.stderr.write(typeof error.value === "string" ? error.value : `${stringifyJson(error.value)}\n`);
       return error.code;
     }
-    if (error instanceof FilterError)
-      return reportError(
-        `${error.message}${error.message.includes(", line") ? "" : `, line 1:\n${filter}`}\njq: 1 compile error`,
-        3,
-      );
+    if (error instanceof FilterError) {
+      const location = error.message.includes(", line") ? "" : `, line 1:\n${filter}`;
+      return reportError(`${error.message}${location}\njq: 1 compile error`, 3);
+    }
+    // A stack overflow throws a RangeError.
     if (error instanceof RangeError) return reportError("the filter calls itself too often", 5);
     if (!(error instanceof UsageError)) throw error;
     return reportError(`${error.message}\n${HELP.trimEnd()}`, 2);

@@ -15,6 +15,7 @@ export async function* splitJsonStream(process: Process, input: ProgramInput): A
     text += decoder.decode(bytes, { stream: true });
     memory.resize(text.length);
     if (text.length > MAX_VALUE_LENGTH) throw new OutOfMemory();
+    // The offset after the last newline that is outside every JSON value, or 0 if there is none yet.
     let end = 0;
     for (; at < text.length; at++) {
       const char = text[at];

@@ -33,7 +33,7 @@ export class JsonReader extends TextScanner {
     return this.position >= this.source.length ? undefined : this.value(0);
   }
 
-  /** How many lines were read. */
+  /** The one-based line number of the current position. */
   get line(): number {
     return this.source.slice(0, this.position).split("\n").length;
   }
@@ -120,18 +120,23 @@ function formatJsonString(value: string, ascii: boolean | undefined): string {
     : text;
 }
 
+/**
+ * Formats a value as JSON. In recursive calls, `outerLineBreak` is a newline followed by the indentation of the current
+ * level.
+ */
 export function stringifyJson(value: JqJson, layout: JsonLayout = {}, before = ""): string {
   if (value === null || typeof value === "boolean") return String(value);
   if (typeof value === "number") return formatJsonNumber(value);
   if (typeof value === "string") return formatJsonString(value, layout.ascii);
   const inner = layout.indent === undefined ? "" : `\n${before.slice(1)}${layout.indent}`;
   const end = layout.indent === undefined ? "" : `\n${before.slice(1)}`;
+  const afterColon = layout.indent === undefined ? "" : " ";
   const isArray = Array.isArray(value);
   const items = isArray
     ? (value as readonly JqJson[]).map((element) => stringifyJson(element, layout, inner))
     : keysOf(value as JsonObject, layout.sorted).map(
         (key) =>
-          `${formatJsonString(key, layout.ascii)}:${layout.indent === undefined ? "" : " "}${stringifyJson((value as JsonObject).get(key) as JqJson, layout, inner)}`,
+          `${formatJsonString(key, layout.ascii)}:${afterColon}${stringifyJson((value as JsonObject).get(key) as JqJson, layout, inner)}`,
       );
   const [open, close] = isArray ? "[]" : "{}";
   return items.length === 0 ? open + close : `${open}${inner}${items.join(`,${inner}`)}${end}${close}`;

@@ -7,10 +7,10 @@ export class JqError extends Error {
   }
 }
 
-/** The largest value that a filter may make. */
+/** The maximum length of a string or array that an operator may create. */
 const MAX_VALUE_LENGTH = 16 * 1024 * 1024;
 
-/** A value with its type, for messages. */
+/** Formats a value's type and truncated JSON for an error message, such as `number (1)`. */
 export function describeValue(value: JqJson): string {
   const text = stringifyJson(value);
   return `${typeOf(value)} (${text.length > 11 ? `${text.slice(0, 10)}...` : text})`;
@@ -50,6 +50,7 @@ export function calculate(operator: string, left: JqJson, right: JqJson): JqJson
       throw new JqError(
         `${describeValue(left)} and ${describeValue(right)} cannot be divided because the divisor is zero`,
       );
+    // `|| 0` turns a remainder of -0 or NaN into 0.
     return operator === "/" ? left / divisor : Math.trunc(left) % Math.abs(divisor) || 0;
   }
   if (operator === "+") {

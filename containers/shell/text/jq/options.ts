@@ -35,6 +35,8 @@ export async function readJqOptions(process: Process): Promise<JqOptions> {
   const variables = new Map<string, JqJson>();
   const positional: JqJson[] = [];
   let indent = "  ";
+  // After `--args` or `--jsonargs`, the operands that follow the filter go to `$ARGS.positional` instead of naming
+  // files.
   let kind: "" | "args" | "jsonargs" = "";
   const remainingArgs = process.args.slice(1);
   const nextArgument = (name: string): string => remainingArgs.shift() ?? fail(`--${name} takes more parameters`);

@@ -6,6 +6,7 @@ import type { JqDefinition, JqFilter, JqPattern } from "./tree.js";
 export class FilterError extends Error {}
 
 const SPACES = /(?:\s|#[^\n]*)*/y;
+/** Matches an operator, a punctuation mark, or an identifier with optional `::` qualifiers. */
 const TOKEN =
   /[|+\-*/%]=|\/\/=|==|!=|<=|>=|\/\/|\.\.|[-+*/%<>=|,()[\]{}:;?.$@]|[A-Za-z_][A-Za-z0-9_]*(?:::[A-Za-z_][A-Za-z0-9_]*)*/y;
 const ESCAPES: Readonly<Record<string, string>> = {
@@ -25,7 +26,7 @@ const UPDATES = ["=", "|=", "+=", "-=", "*=", "/=", "%=", "//="];
 const MAX_DEPTH = 300;
 const IDENTITY: JqFilter = { kind: "identity" };
 
-/** Parses a filter, from the lowest precedence to the highest. */
+/** A recursive descent parser for jq filters. `token` is the current token, or "" at the end of the source. */
 export class FilterParser extends TokenScanner {
   private depth = 0;
   private start = 0;

@@ -33,6 +33,7 @@ export function getKey(value: JqJson, key: JqJson): JqJson {
   if (value === null && (typeof key === "string" || typeof key === "number" || key === null)) return null;
   if (isObject(value) && typeof key === "string") return value.get(key) ?? null;
   if (isArray(value) && typeof key === "number") return value[Math.floor(key < 0 ? key + value.length : key)] ?? null;
+  // Indexing an array with an array gives the indexes at which `key` occurs as a subarray.
   if (isArray(value) && isArray(key))
     return value.flatMap((_, i) =>
       key.length > 0 && key.every((element, j) => i + j < value.length && compare(value[i + j], element) === 0)
@@ -91,7 +92,7 @@ function deletePath(value: JqJson, [key, ...rest]: JqPath): JqJson {
   throw new JqError(`Cannot delete field at ${typeof key === "string" ? "object" : "array"} index of ${typeOf(value)}`);
 }
 
-/** Deletes the last paths first, so that earlier indexes stay right. */
+/** Deletes the paths in descending order, so that no deletion shifts an array index of a remaining path. */
 export function deletePaths(value: JqJson, paths: readonly JqJson[]): JqJson {
   const sorted = [...paths].sort(compare).reverse();
   return sorted.some((path) => isArray(path) && path.length === 0)

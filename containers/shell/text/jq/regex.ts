@@ -6,9 +6,11 @@ const MAX_UNCHECKED_LENGTH = 24;
 
 /** Whether the expression has nested quantifiers, which can cause catastrophic backtracking. */
 function hasNestedQuantifier(source: string): boolean {
+  // A stack with an entry for the top level and each open group: whether it contains a quantifier or an alternation.
   const open: boolean[] = [false];
-  /** The last token was the end of a group with a repetition. */
+  // Whether the previous token closed such a group.
   let lastGroup = false;
+  // A token is an escape, a character class, a `{min,max}` quantifier or a single character.
   for (const [token] of source.matchAll(/\\.|\[\^?\]?(?:\\.|[^\]\\])*\]|[()*+|]|\{\d+,\d*\}|./gs)) {
     if (token === "(") open.push(false);
     else if (token === ")") {
@@ -64,6 +66,7 @@ export function matches(text: JqJson, pattern: JqJson, flags: JqJson, isTest: bo
     if (isTest) return true;
     const names = Object.keys(match.groups ?? {});
     const captures = match.slice(1).map((group: string | undefined, i): JqJson => {
+      // A match does not map group numbers to names, so find the named group with the same offset and text.
       const name = names.find(
         (groupName) =>
           match.indices?.groups?.[groupName]?.[0] === match.indices?.[i + 1]?.[0] &&

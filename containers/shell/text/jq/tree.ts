@@ -11,7 +11,7 @@ export type JqPattern =
 
 export interface JqDefinition {
   readonly name: string;
-  /** `$x` as a parameter also binds a value. */
+  /** The parameter names. `f` binds a filter, and `$x` binds both the filter `x` and the variable `$x`. */
   readonly parameters: readonly string[];
   readonly body: JqFilter;
 }

@@ -1,4 +1,7 @@
-/** The pager of `less`. It shows input while that is still arriving. */
+/**
+ * The pager of `less`. It shows input that is still arriving. A line of input wraps into one or more rows of the
+ * screen.
+ */
 import type { WindowSize } from "../../../container.js";
 import type { FullScreen, ScreenFrame } from "../../terminal/full-screen.js";
 import { suffixWithin, textWidth } from "../../terminal/width.js";
@@ -14,15 +17,17 @@ const READ_AHEAD_LINES = 1000;
 interface LessOptions {
   readonly name: string;
   readonly hasNumbers: boolean;
-  /** Long lines are cut. */
+  /** Whether long lines are truncated instead of wrapped. */
   readonly isCut: boolean;
   readonly ignoreCase: boolean;
 }
 
 export class LessPager implements FullScreen {
+  /** The exit code, set when the user quits. */
   status: number | undefined;
   readonly lines: string[] = [];
   private isComplete = false;
+  /** The first visible row. */
   private top: TextRow = { line: 0, row: 0 };
   private message = "";
   /** A search or a number, as typed so far. */
@@ -40,6 +45,7 @@ export class LessPager implements FullScreen {
   private redraw = (): void => {};
 
   constructor(private readonly options: LessOptions) {
+    // The escape sequences turn reverse video on and off.
     this.message = options.name === "" ? "" : `\x1b[7m${options.name}\x1b[27m`;
   }
 
@@ -135,7 +141,9 @@ export class LessPager implements FullScreen {
     const { rows } = this;
     const to = delta < 0 ? rows.up(this.top, -delta) : rows.down(this.top, delta);
     const last = rows.up(rows.end, this.height - 1);
-    this.top = isAbove(last, to) ? (delta < 0 ? to : isAbove(this.top, last) ? last : this.top) : to;
+    if (!isAbove(last, to) || delta < 0) this.top = to;
+    // A search or jump can leave the view beyond the last page. Scrolling down then does nothing.
+    else if (isAbove(this.top, last)) this.top = last;
   }
 
   /** Scrolls to a one-based line number. */
@@ -183,7 +191,10 @@ export class LessPager implements FullScreen {
     else this.pendingAction = run;
   }
 
-  /** Returns true if the prompt consumed the key. */
+  /**
+   * Edits the prompt, and returns true if it consumed the key. After a number, a command key is not consumed: the
+   * number is its count.
+   */
   private handlePromptKey(key: string): boolean {
     const isNumber = /^\d/.test(this.typed);
     if (key === "backspace") this.typed = this.typed.slice(0, -1);
@@ -227,6 +238,10 @@ const pageHeight = (pager: LessPager): number => pager.height;
 const halfPageHeight = (pager: LessPager): number => Math.ceil(pager.height / 2);
 const HELP = "q: leave  Space, b: next page, last page  /: search, n: go on  g, G: begin, end";
 
+/**
+ * The action of each key. Each entry below lists key names separated by spaces, and a hyphen stands for a space in a
+ * name.
+ */
 const KEYS: Readonly<Record<string, (pager: LessPager, count: number | undefined) => void>> = Object.fromEntries(
   (
     [
