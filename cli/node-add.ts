@@ -117,10 +117,10 @@ async function addNodes(flags: AddNodeFlags, command: Command): Promise<void> {
   const nodeSpec = capacity ? { ...machine, capacity: { ...machine.capacity, ...capacity } } : machine;
   const usedNames = new Set(existing.map(({ metadata }) => metadata.name));
   const nodeName = (index: number): string => `${pool ?? "node"}-${index}`;
-  let next = 0;
+  let nextIndex = 0;
   for (let i = 0; i < count; i++) {
-    while (usedNames.has(nodeName(next)) || (await hasPods(api, nodeName(next)))) next++;
-    const node = buildNode(nodeName(next++), emptiestZone(zones, poolNodes), nodeSpec);
+    while (usedNames.has(nodeName(nextIndex)) || (await hasPods(api, nodeName(nextIndex)))) nextIndex++;
+    const node = buildNode(nodeName(nextIndex++), emptiestZone(zones, poolNodes), nodeSpec);
     await requireSuccess(api.ask("POST", `${NODES}?fieldManager=mockube`, node));
     poolNodes.push(node);
     print(`node/${node.metadata.name} added`);

@@ -49,16 +49,16 @@ async function setStopped(
   command: Command,
   flags: TargetFlags,
   names: readonly string[],
-  stopped: boolean,
+  shouldStop: boolean,
 ): Promise<void> {
   const api = await connect(resolveKubeconfig(command, flags));
   // Look up all nodes before changing any.
   const nodes: Node[] = [];
   for (const name of names) nodes.push(await getNode(api, name));
   for (const { metadata } of nodes) {
-    const isStopped = metadata.annotations?.[STOPPED] === "true";
-    if (isStopped !== stopped) {
-      const patch = { metadata: { annotations: { [STOPPED]: stopped ? "true" : null } } };
+    const wasStopped = metadata.annotations?.[STOPPED] === "true";
+    if (wasStopped !== shouldStop) {
+      const patch = { metadata: { annotations: { [STOPPED]: shouldStop ? "true" : null } } };
       await requireSuccess(
         api.ask(
           "PATCH",
@@ -68,9 +68,9 @@ async function setStopped(
         ),
       );
     }
-    const changedText = stopped ? "stopped" : "started";
-    const unchangedText = stopped ? "is already stopped" : "is not stopped";
-    const outcome = isStopped === stopped ? unchangedText : changedText;
+    const changedText = shouldStop ? "stopped" : "started";
+    const unchangedText = shouldStop ? "is already stopped" : "is not stopped";
+    const outcome = wasStopped === shouldStop ? unchangedText : changedText;
     print(`node/${metadata.name} ${outcome}`);
   }
 }

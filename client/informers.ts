@@ -65,7 +65,7 @@ const decodeForInformer = (entry: KeyValue, kind: Kind): ApiObject => {
  * A prefilter that avoids parsing: whether an entry's JSON contains one of `texts`. It is always true if the entry is
  * already parsed (`memo`), or if `texts` is undefined.
  */
-function containsAny(entry: KeyValue, texts: readonly string[] | undefined): boolean {
+function mayMention(entry: KeyValue, texts: readonly string[] | undefined): boolean {
   if (!texts || entry.memo !== undefined) return true;
   const content = entry.content ?? entry.bytes;
   return texts.some((text) => content.includes(text));
@@ -118,7 +118,7 @@ class StoreInformer extends IndexedInformer {
   private replayExisting(handler: InformerHandler<ApiObject>, mentioning: readonly string[] | undefined): void {
     const prefix = storagePrefix(this.kind);
     const notify = (entry: KeyValue): void => {
-      if (this.handlers.has(handler) && containsAny(entry, mentioning))
+      if (this.handlers.has(handler) && mayMention(entry, mentioning))
         handler.add?.(decodeForInformer(entry, this.kind));
     };
     if (this.initialSync) this.initialSync.replayExisting(prefix, notify, handler.canWait === true);

@@ -89,14 +89,14 @@ class InterceptedResourceClient<T extends ApiObject> implements ResourceClient<T
   modify(...[namespace, name, change, options]: Parameters<ResourceClient<T>["modify"]>): Promise<T> {
     if (this.interceptor.isIdle) return this.inner.modify(namespace, name, change, options);
     let written: T | undefined;
-    const changed = (current: T): T | undefined => {
+    const changeAndRecord = (current: T): T | undefined => {
       const next = change(current);
       written = next === current ? undefined : next;
       return next;
     };
     const call = { verb: "update", namespace, name, subresource: options?.subresource, written: () => written };
     return this.interceptor.intercept(this.scope, call, (extraOptions) =>
-      this.inner.modify(namespace, name, changed, { ...options, ...extraOptions }),
+      this.inner.modify(namespace, name, changeAndRecord, { ...options, ...extraOptions }),
     );
   }
 

@@ -98,10 +98,12 @@ export async function withCredentials(
   folder: string | undefined,
 ): Promise<{ readonly config: SharedClusterConfig; readonly saved: Promise<void> }> {
   const { options, log, names, runs } = settings;
-  const provided = canRunWithoutCa(options, runs) ? credentialsFromCertificate(options.certificate) : undefined;
-  const { credentials, saved } = provided ?? (await loadCredentials(folder, names, Date.now()));
+  const credentialsWithoutCa = canRunWithoutCa(options, runs)
+    ? credentialsFromCertificate(options.certificate)
+    : undefined;
+  const { credentials, saved } = credentialsWithoutCa ?? (await loadCredentials(folder, names, Date.now()));
   const clientCas = createClientCaProvider(
-    provided ? "" : credentials.certificates.ca.cert,
+    credentialsWithoutCa ? "" : credentials.certificates.ca.cert,
     options.clientCaFile,
     ({ message }) => log.error({ error: message }, "failed to reload the client CAs; keeping the previous ones"),
   );
@@ -110,7 +112,7 @@ export async function withCredentials(
   let tlsTerminator: TlsTerminator | undefined;
   let frontProxyCertificate: KeyAndCert | undefined;
   const frontProxy = (): KeyAndCert | undefined => {
-    if (!provided)
+    if (!credentialsWithoutCa)
       frontProxyCertificate ??= issueClientCertificate(
         credentials.certificates.ca,
         { name: FRONT_PROXY_USER },
@@ -120,8 +122,9 @@ export async function withCredentials(
   };
   const security = {
     credentials,
-    adminCertificate: settings.isKubeadm && !provided ? issueAdminCertificate(credentials.certificates.ca) : undefined,
-    hasOwnCa: !provided,
+    adminCertificate:
+      settings.isKubeadm && !credentialsWithoutCa ? issueAdminCertificate(credentials.certificates.ca) : undefined,
+    hasOwnCa: !credentialsWithoutCa,
     clientCas,
     tokens,
     tls,

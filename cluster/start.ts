@@ -87,11 +87,11 @@ async function start(options: ClusterOptions, shutdown: ShutdownStack): Promise<
     else shutdown.add(() => removeFolder(dataFolder));
     const savedClock = folder === undefined ? undefined : clockFile(folder);
     const clock = await createClock(options.clock ?? "real", savedClock);
-    const lost = createDeferred();
+    const folderLost = createDeferred();
     const onLost = (): void => {
       // skip cleanup and rollback, because another cluster may own the folder now
       cleanUp = upgrade = undefined;
-      lost.fulfill();
+      folderLost.fulfill();
     };
     const store = openClusterStore(folder, { fsync: options.fsync, onNotice, onLost }, shutdown);
     if (store.count("") === 0) cleanUp = removeNewFiles;
@@ -187,13 +187,13 @@ async function start(options: ClusterOptions, shutdown: ShutdownStack): Promise<
       proxy: false,
     });
     const { revision } = store;
-    const settle = async (): Promise<void> => {
+    const waitForControllers = async (): Promise<void> => {
       if (deferredStart) return;
       const idle = plane.context.activity.idle();
       await (isFirstStart || startObjects.manifests.length > 0 ? idle : idleOrBusy(store, revision, idle));
     };
     // wait for the controllers, so that a ready cluster has its default service account and schedulable nodes
-    await settle();
+    await waitForControllers();
     await saved;
     // history begins here, as in an API server that has just started
     if (isFirstStart) await store.compact(store.revision);
@@ -212,7 +212,7 @@ async function start(options: ClusterOptions, shutdown: ShutdownStack): Promise<
     shutdown.add(() => forgetKubeconfig(connection.server));
     for (const file of files) contexts.push(await writeKubeconfig(file, connection, folder));
     // wait again, so that a fork created right after startup includes the pending Events
-    await settle();
+    await waitForControllers();
     await upgrade?.commit();
     if (upgrade && upgrade.previous.version !== release.version)
       onNotice(
@@ -222,7 +222,7 @@ async function start(options: ClusterOptions, shutdown: ShutdownStack): Promise<
       await plane.childForks.stopAll();
       await shutdown.unwind();
     };
-    lost.promise
+    folderLost.promise
       .then(() => stopAfterLoss(plane, stop, onNotice))
       .catch((error) => log.error({ error: String(error) }, "failed to stop a cluster that lost its state folder"));
     return createClusterHandle(plane, {

@@ -63,8 +63,8 @@ function endOfString(source: CelSource, start: number, raw: boolean): number {
 
 /** Returns the position within an escape sequence at which it becomes invalid. */
 function findEscapeError(rest: string, offset: number): number {
-  const hex = /^[xXuU][0-9a-fA-F]*/.exec(rest)?.[0] ?? /^[0-3][0-7]?/.exec(rest)?.[0] ?? "";
-  return offset + hex.length;
+  const validPrefix = /^[xXuU][0-9a-fA-F]*/.exec(rest)?.[0] ?? /^[0-3][0-7]?/.exec(rest)?.[0] ?? "";
+  return offset + validPrefix.length;
 }
 
 /**

@@ -127,20 +127,20 @@ function collect(
 }
 
 /** Returns the single loop variable, or the error. */
-function variable(expr: Expr, message: string): string | { readonly offset: number; readonly error: string } {
+function loopVariableName(expr: Expr, message: string): string | { readonly offset: number; readonly error: string } {
   if (expr.kind !== "ident") return { offset: expr.offset, error: message };
   return RESERVED_ACCUS.has(expr.name)
     ? { offset: expr.offset, error: "iteration variable overwrites accumulator variable" }
     : expr.name;
 }
 
-function twoVariables(a: Expr, b: Expr): string[] | { readonly offset: number; readonly error: string } {
+function loopVariableNames(a: Expr, b: Expr): string[] | { readonly offset: number; readonly error: string } {
   for (const expr of [a, b])
     if (expr.kind !== "ident") return { offset: expr.offset, error: "argument must be a simple name" };
   const [first, second] = [a, b].map((expr) => (expr as { name: string }).name) as [string, string];
   if (first === second) return { offset: b.offset, error: `duplicate variable name: ${first}` };
   for (const expr of [a, b]) {
-    const name = variable(expr, "");
+    const name = loopVariableName(expr, "");
     if (typeof name !== "string") return name;
   }
   return [first, second];
@@ -150,22 +150,22 @@ const isError = (
   x: string | string[] | { readonly error: string },
 ): x is { readonly offset: number; readonly error: string } => typeof x !== "string" && !Array.isArray(x);
 
-function oneQuantifier(kind: QuantifierMacro): (call: MacroCall) => MacroExpansion {
+function oneVariableQuantifier(kind: QuantifierMacro): (call: MacroCall) => MacroExpansion {
   return ({ offset, target, args }) => {
-    const name = variable(args[0], "argument must be a simple name");
+    const name = loopVariableName(args[0], "argument must be a simple name");
     return isError(name) ? name : quantify(new Builder(offset), kind, target as Expr, [name], args[1]);
   };
 }
 
-function twoQuantifier(kind: QuantifierMacro): (call: MacroCall) => MacroExpansion {
+function twoVariableQuantifier(kind: QuantifierMacro): (call: MacroCall) => MacroExpansion {
   return ({ offset, target, args }) => {
-    const names = twoVariables(args[0], args[1]);
+    const names = loopVariableNames(args[0], args[1]);
     return isError(names) ? names : quantify(new Builder(offset), kind, target as Expr, names, args[2]);
   };
 }
 
 function expandMap({ offset, target, args }: MacroCall): MacroExpansion {
-  const name = variable(args[0], "argument is not an identifier");
+  const name = loopVariableName(args[0], "argument is not an identifier");
   if (isError(name)) return name;
   const builder = new Builder(offset);
   const filter = args.length === 3 ? args[1] : undefined;
@@ -178,7 +178,7 @@ function expandMap({ offset, target, args }: MacroCall): MacroExpansion {
 }
 
 function filter({ offset, target, args }: MacroCall): MacroExpansion {
-  const name = variable(args[0], "argument is not an identifier");
+  const name = loopVariableName(args[0], "argument is not an identifier");
   if (isError(name)) return name;
   const builder = new Builder(offset);
   return collect(
@@ -192,7 +192,7 @@ function filter({ offset, target, args }: MacroCall): MacroExpansion {
 /** Creates the `transformList`, `transformMap` or `transformMapEntry` macro. */
 function transform(resultKind: "list" | "map" | "entry"): (call: MacroCall) => MacroExpansion {
   return ({ offset, target, args }) => {
-    const names = twoVariables(args[0], args[1]);
+    const names = loopVariableNames(args[0], args[1]);
     if (isError(names)) return names;
     const builder = new Builder(offset);
     const value = args[args.length - 1];
@@ -271,18 +271,18 @@ function expandBind({ offset, target, args }: MacroCall): MacroExpansion {
 /** The macros of Kubernetes' environment, from the language and its libraries. */
 export const MACROS: MacroSet = new Map<string, (call: MacroCall) => MacroExpansion>([
   ["has/1/false", has],
-  ["all/2/true", oneQuantifier("all")],
-  ["exists/2/true", oneQuantifier("exists")],
-  ["exists_one/2/true", oneQuantifier("exists_one")],
+  ["all/2/true", oneVariableQuantifier("all")],
+  ["exists/2/true", oneVariableQuantifier("exists")],
+  ["exists_one/2/true", oneVariableQuantifier("exists_one")],
   ["map/2/true", expandMap],
   ["map/3/true", expandMap],
   ["filter/2/true", filter],
   ["optMap/2/true", optionalMap(false)],
   ["optFlatMap/2/true", optionalMap(true)],
-  ["all/3/true", twoQuantifier("all")],
-  ["exists/3/true", twoQuantifier("exists")],
-  ["existsOne/3/true", twoQuantifier("exists_one")],
-  ["exists_one/3/true", twoQuantifier("exists_one")],
+  ["all/3/true", twoVariableQuantifier("all")],
+  ["exists/3/true", twoVariableQuantifier("exists")],
+  ["existsOne/3/true", twoVariableQuantifier("exists_one")],
+  ["exists_one/3/true", twoVariableQuantifier("exists_one")],
   ["transformList/3/true", transform("list")],
   ["transformList/4/true", transform("list")],
   ["transformMap/3/true", transform("map")],

@@ -19,7 +19,7 @@ export const OPT_EXPR = tokenSet(EXPR, "?");
 export const FIELD = tokenSet("IDENTIFIER", "ESC_IDENTIFIER");
 export const OPT_FIELD = tokenSet(FIELD, "?");
 export const END = tokenSet("epsilon");
-const MORE = tokenSet(",", "epsilon");
+const COMMA_OR_END = tokenSet(",", "epsilon");
 const CLOSES_CALL = tokenSet(")");
 const NAME = tokenSet(".", "IDENTIFIER");
 const OPENS_CALL = tokenSet("(");
@@ -30,7 +30,7 @@ export interface ArgumentStates {
   readonly close: number;
   readonly after: TokenSet;
 }
-const OF_FUNCTION: ArgumentStates = { sync: 141, close: 143, after: END };
+const FUNCTION_ARGUMENTS: ArgumentStates = { sync: 141, close: 143, after: END };
 
 /** Reserved words, which the grammar accepts as identifiers but the parser rejects. */
 const RESERVED = new Set(
@@ -73,12 +73,12 @@ export abstract class PrimaryParser extends Recovery {
     const args: Expr[] = [];
     if (EXPR.has(this.peek())) {
       const list = (): void => {
-        args.push(this.expr(186, MORE));
-        this.sync(191, MORE);
+        args.push(this.expr(186, COMMA_OR_END));
+        this.sync(191, COMMA_OR_END);
         while (this.peek() === ",") {
           this.match(187, ",", EXPR);
-          args.push(this.expr(188, MORE));
-          this.sync(193, MORE);
+          args.push(this.expr(188, COMMA_OR_END));
+          this.sync(193, COMMA_OR_END);
         }
       };
       this.rule("exprList", sync - 1, CLOSES_CALL, list, () => undefined);
@@ -122,7 +122,7 @@ export abstract class PrimaryParser extends Recovery {
   protected primary(state: number, follow: TokenSet): Expr {
     // An empty list, map or message, which is returned if its contents fail to parse.
     let partial: Expr | undefined;
-    const begin = (expr: Expr): void => {
+    const setPartial = (expr: Expr): void => {
       partial = expr;
     };
     this.enterRule("primary", state, follow);
@@ -135,25 +135,27 @@ export abstract class PrimaryParser extends Recovery {
         this.match(146, ")", END);
         return inner;
       }
-      if (type === "[") return this.list(begin);
-      if (type === "{") return this.map(begin);
+      if (type === "[") return this.list(setPartial);
+      if (type === "{") return this.map(setPartial);
       if (LITERAL.has(type)) return this.literal(183);
       const choice = this.predictAlternative();
       const offset = this.token().offset;
-      const dot = type === ".";
-      if (choice === "message") return this.message(begin);
-      const [leading, ident] = choice === "call" ? [135, 138] : [131, 134];
-      this.sync(leading + 1, NAME);
-      if (dot) this.match(leading, ".", tokenSet("IDENTIFIER"));
-      const name = this.match(ident, "IDENTIFIER", choice === "call" ? OPENS_CALL : END);
-      const text = (dot ? "." : "") + name.text;
-      const reserved = RESERVED.has(name.text) ? `reserved identifier: ${name.text}` : undefined;
+      const hasLeadingDot = type === ".";
+      if (choice === "message") return this.message(setPartial);
+      const [dotState, identState] = choice === "call" ? [135, 138] : [131, 134];
+      this.sync(dotState + 1, NAME);
+      if (hasLeadingDot) this.match(dotState, ".", tokenSet("IDENTIFIER"));
+      const name = this.match(identState, "IDENTIFIER", choice === "call" ? OPENS_CALL : END);
+      const text = (hasLeadingDot ? "." : "") + name.text;
+      const reservedWordError = RESERVED.has(name.text) ? `reserved identifier: ${name.text}` : undefined;
       if (choice === "ident")
-        return reserved ? this.reportError(offset, reserved) : { kind: "ident", offset: name.offset, name: text };
+        return reservedWordError
+          ? this.reportError(offset, reservedWordError)
+          : { kind: "ident", offset: name.offset, name: text };
       const open = this.match(139, "(", tokenSet(EXPR, ")"));
-      if (!reserved) return this.arguments(open, text, OF_FUNCTION);
-      this.reportError(offset, reserved);
-      return this.arguments(open, "", OF_FUNCTION);
+      if (!reservedWordError) return this.arguments(open, text, FUNCTION_ARGUMENTS);
+      this.reportError(offset, reservedWordError);
+      return this.arguments(open, "", FUNCTION_ARGUMENTS);
     } catch (error) {
       this.recoverFrom(error);
       return partial ?? this.errorNode();
@@ -162,14 +164,14 @@ export abstract class PrimaryParser extends Recovery {
     }
   }
 
-  private list(begin: (expr: Expr) => void): Expr {
+  private list(setPartial: (expr: Expr) => void): Expr {
     const open = this.match(148, "[", tokenSet(OPT_EXPR, ",", "]"));
-    begin({ kind: "list", offset: open.offset, elements: [], optional: new Set() });
+    setPartial({ kind: "list", offset: open.offset, elements: [], optional: new Set() });
     this.sync(150, tokenSet(OPT_EXPR, ",", "]"));
     const elements: Expr[] = [];
     const optional = new Set<number>();
     const parseElement = (state: number): void => {
-      const [expr, isOptional] = this.optExpr(state, MORE);
+      const [expr, isOptional] = this.optExpr(state, COMMA_OR_END);
       if (isOptional) optional.add(elements.length);
       elements.push(expr);
     };
@@ -180,11 +182,11 @@ export abstract class PrimaryParser extends Recovery {
         tokenSet(",", "]"),
         () => {
           parseElement(194);
-          this.sync(199, MORE);
+          this.sync(199, COMMA_OR_END);
           while (this.peek() === "," && OPT_EXPR.has(this.peek(2))) {
             this.match(195, ",", OPT_EXPR);
             parseElement(196);
-            this.sync(201, MORE);
+            this.sync(201, COMMA_OR_END);
           }
         },
         () => undefined,
@@ -216,15 +218,15 @@ export abstract class PrimaryParser extends Recovery {
     return [expr, optional];
   }
 
-  private map(begin: (expr: Expr) => void): Expr {
+  private map(setPartial: (expr: Expr) => void): Expr {
     const open = this.match(156, "{", tokenSet(OPT_EXPR, ",", "}"));
-    begin({ kind: "map", offset: open.offset, entries: [] });
+    setPartial({ kind: "map", offset: open.offset, entries: [] });
     this.sync(158, tokenSet(OPT_EXPR, ",", "}"));
     const entries: MapEntry[] = [];
     const parseEntry = (state: number): void => {
       const [key, optional] = this.optExpr(state, tokenSet(":"));
       this.match(state + 1, ":", EXPR);
-      entries.push({ key, value: this.expr(state + 2, MORE), optional });
+      entries.push({ key, value: this.expr(state + 2, COMMA_OR_END), optional });
     };
     if (OPT_EXPR.has(this.peek()))
       this.rule(
@@ -233,11 +235,11 @@ export abstract class PrimaryParser extends Recovery {
         tokenSet(",", "}"),
         () => {
           parseEntry(220);
-          this.sync(230, MORE);
+          this.sync(230, COMMA_OR_END);
           while (this.peek() === "," && OPT_EXPR.has(this.peek(2))) {
             this.match(223, ",", OPT_EXPR);
             parseEntry(224);
-            this.sync(232, MORE);
+            this.sync(232, COMMA_OR_END);
           }
         },
         () => undefined,
@@ -246,7 +248,7 @@ export abstract class PrimaryParser extends Recovery {
     return { kind: "map", offset: open.offset, entries };
   }
 
-  private message(begin: (expr: Expr) => void): Expr {
+  private message(setPartial: (expr: Expr) => void): Expr {
     let name = "";
     this.sync(165, tokenSet(".", "IDENTIFIER"));
     if (this.peek() === ".") name += this.match(164, ".", tokenSet("IDENTIFIER")).text;
@@ -258,7 +260,7 @@ export abstract class PrimaryParser extends Recovery {
       this.sync(174, tokenSet(".", "{"), "loopBack");
     }
     const open = this.match(175, "{", tokenSet(OPT_FIELD, ",", "}"));
-    begin({ kind: "struct", offset: open.offset, name, fields: [] });
+    setPartial({ kind: "struct", offset: open.offset, name, fields: [] });
     this.sync(177, tokenSet(OPT_FIELD, ",", "}"));
     const fields: FieldEntry[] = [];
     const start = this.token().offset;
@@ -276,7 +278,7 @@ export abstract class PrimaryParser extends Recovery {
         () => undefined,
       );
       const colon = this.match(state + 1, ":", EXPR);
-      const value = this.expr(state + 2, MORE);
+      const value = this.expr(state + 2, COMMA_OR_END);
       if (key === undefined) this.reportError(start, "unsupported ident kind");
       fields.push({ offset: colon.offset, name: key ?? "", value, optional });
     };
@@ -287,11 +289,11 @@ export abstract class PrimaryParser extends Recovery {
         tokenSet(",", "}"),
         () => {
           parseField(202);
-          this.sync(212, MORE);
+          this.sync(212, COMMA_OR_END);
           while (this.peek() === "," && OPT_FIELD.has(this.peek(2))) {
             this.match(205, ",", OPT_FIELD);
             parseField(206);
-            this.sync(214, MORE);
+            this.sync(214, COMMA_OR_END);
           }
         },
         () => undefined,

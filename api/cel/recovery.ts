@@ -157,7 +157,7 @@ export class Recovery {
 
   private syntaxError(token: CelToken, text: string): void {
     // For `true`, `false` or `null` used as a name, cel-go keeps the error message of its older grammar.
-    const reserved = text.replace(
+    const message = text.replace(
       /^no viable alternative at input '.(true|false|null)'/,
       "mismatched input '$1' expecting IDENTIFIER",
     );
@@ -165,7 +165,7 @@ export class Recovery {
       this.source.report(token.offset, `Syntax error: More than ${MAX_SYNTAX_ERRORS} syntax errors`);
       throw new ParseAborted(text);
     }
-    this.source.report(token.offset, `Syntax error: ${reserved}`);
+    this.source.report(token.offset, `Syntax error: ${message}`);
   }
 
   /** Returns the tokens that may come next, including those after the rules that may end here. */

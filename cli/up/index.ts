@@ -221,9 +221,9 @@ async function runCluster(plan: UpPlan, launcher: Launcher | undefined): Promise
   launcher?.report(report);
   releaseMemoryWhenIdle();
   probePipe();
-  const requested = Promise.race([signalled, stopRequest.promise, ...(launcher ? [launcher.abandoned] : [])]);
+  const stopRequested = Promise.race([signalled, stopRequest.promise, ...(launcher ? [launcher.abandoned] : [])]);
   // A broken pipe or a dead parent also stops the cluster, but without a message.
-  const wasRequested = await Promise.race([requested.then(() => true), brokenPipe, orphaned]);
+  const wasRequested = await Promise.race([stopRequested.then(() => true), brokenPipe, orphaned]);
   if (wasRequested) printStderr("", "Stopping");
   try {
     if (stateLoss) throw stateLoss;

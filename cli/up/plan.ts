@@ -63,15 +63,15 @@ export function planUp({ commandLine, config, state, name, exists, previous }: U
   const defaults: DefaultedFlags = { ...FLAG_DEFAULTS, ...(name === undefined ? {} : FREE_PORTS) };
   const current = recordable(options);
   const last = previous?.lastStart ?? current;
-  const differs = (key: FlagKey): boolean =>
+  const differsFromLastStart = (key: FlagKey): boolean =>
     !isDeepStrictEqual(last[key] ?? defaults[key] ?? false, current[key] ?? defaults[key] ?? false);
   return {
     flags: { ...defaults, ...options, state, name },
     specified,
     resumed: filterFlags(current, (key) => !(key in specified)),
-    dropped: filterFlags(last, (key) => !(key in specified) && differs(key)),
-    changed: filterFlags(current, (key) => key in specified && differs(key)),
-    isUnchanged: previous !== undefined && !flagKeys({ ...last, ...current }).some(differs),
+    dropped: filterFlags(last, (key) => !(key in specified) && differsFromLastStart(key)),
+    changed: filterFlags(current, (key) => key in specified && differsFromLastStart(key)),
+    isUnchanged: previous !== undefined && !flagKeys({ ...last, ...current }).some(differsFromLastStart),
     record: { lastStart: current, saved: name === undefined ? undefined : (saved ?? current) },
   };
 }

@@ -56,7 +56,7 @@ function readRecord(file: string): string | undefined {
   return isDiskFolderName(text) ? text : undefined;
 }
 
-function addRecord(file: string, text: string): void {
+function writeRecordIfMissing(file: string, text: string): void {
   if (readRecord(file) !== undefined) return;
   mkdirSync(dirname(file), { recursive: true });
   writeFileSync(file, text);
@@ -72,13 +72,13 @@ export function recordedDiskFolders(root: string): string[] {
 
 /** Creates the disk-to-folder mapping. `root` is the `volumes` folder, which may not exist yet. */
 export function createDiskFolders(root: string): DiskFolders {
-  const byKey = (hash: string): string => join(root, ".disks", "by-key", hash);
-  const byFolder = (folder: string): string => join(root, ".disks", "by-folder", folder);
-  const record = ({ key }: DiskIdentity, folder: string): void => {
-    addRecord(byFolder(folder), hashOf(key));
-    addRecord(byKey(hashOf(key)), folder);
+  const keyRecordPath = (hash: string): string => join(root, ".disks", "by-key", hash);
+  const folderRecordPath = (folder: string): string => join(root, ".disks", "by-folder", folder);
+  const recordDisk = ({ key }: DiskIdentity, folder: string): void => {
+    writeRecordIfMissing(folderRecordPath(folder), hashOf(key));
+    writeRecordIfMissing(keyRecordPath(hashOf(key)), folder);
   };
-  const nameOf = ({ metadata: { name = "" } }: PersistentVolume): string | undefined =>
+  const folderNameOf = ({ metadata: { name = "" } }: PersistentVolume): string | undefined =>
     isDiskFolderName(name) ? name : undefined;
 
   /**
@@ -86,19 +86,19 @@ export function createDiskFolders(root: string): DiskFolders {
    * volumes shared a disk, and those files must stay reachable.
    */
   const ownsFolder = (volume: PersistentVolume, { key }: DiskIdentity, name: string): boolean => {
-    const owner = readRecord(byFolder(name));
-    return owner === undefined ? !hasUserPath(volume) && hasFiles(join(root, name)) : owner === hashOf(key);
+    const ownerHash = readRecord(folderRecordPath(name));
+    return ownerHash === undefined ? !hasUserPath(volume) && hasFiles(join(root, name)) : ownerHash === hashOf(key);
   };
 
   /**
    * Finds a folder without the volume's name: by the disk's record, a parent NFS export's record, or its provisioned
    * name.
    */
-  const findElsewhere = (disk: DiskIdentity): DiskLocation | undefined => {
-    const recorded = readRecord(byKey(hashOf(disk.key)));
+  const findByDisk = (disk: DiskIdentity): DiskLocation | undefined => {
+    const recorded = readRecord(keyRecordPath(hashOf(disk.key)));
     if (recorded) return { folder: recorded };
     for (const { key, path } of disk.parents ?? []) {
-      const folder = readRecord(byKey(hashOf(key)));
+      const folder = readRecord(keyRecordPath(hashOf(key)));
       if (folder) return { folder, path };
     }
     const folders = disk.isProvisionedAs && existsSync(root) ? readdirSync(root) : [];
@@ -108,41 +108,41 @@ export function createDiskFolders(root: string): DiskFolders {
 
   const find = (volume: PersistentVolume): DiskLocation | undefined => {
     const disk = identifyDisk(volume);
-    const name = nameOf(volume);
+    const name = folderNameOf(volume);
     if (!disk) return name === undefined ? undefined : { folder: name };
     // Imported volumes have no folders, so another volume on the same disk may have created the folder first.
     if (name && disk.isProvisionedAs?.(name))
-      return { folder: existsSync(join(root, name)) ? name : (readRecord(byKey(hashOf(disk.key))) ?? name) };
-    return name && ownsFolder(volume, disk, name) ? { folder: name } : findElsewhere(disk);
+      return { folder: existsSync(join(root, name)) ? name : (readRecord(keyRecordPath(hashOf(disk.key))) ?? name) };
+    return name && ownsFolder(volume, disk, name) ? { folder: name } : findByDisk(disk);
   };
 
   return {
     find,
     assign(volume) {
       const disk = identifyDisk(volume);
-      const name = nameOf(volume);
+      const name = folderNameOf(volume);
       const location = find(volume);
       // An unshared disk, a nested NFS export and a provisioned disk can all be found again without a record.
       if (location && (!disk || location.path || disk.isProvisionedAs?.(location.folder))) return location;
       if (!disk) throw new Error("the volume has neither a name nor a disk");
       // The folder name may still belong to the retained disk of an earlier volume with this name.
-      const isFree = name !== undefined && readRecord(byFolder(name)) === undefined;
+      const isFree = name !== undefined && readRecord(folderRecordPath(name)) === undefined;
       const folder = location?.folder ?? (isFree ? name : `disk_${hashOf(disk.key)}`);
-      record(disk, folder);
+      recordDisk(disk, folder);
       return { folder };
     },
     adopt(volume) {
       const disk = identifyDisk(volume);
-      const name = nameOf(volume);
+      const name = folderNameOf(volume);
       if (!disk || !name) return;
       const isRetained = volume.status?.phase === "Released" && volume.spec.persistentVolumeReclaimPolicy !== "Delete";
-      if ((isRetained || !disk.isProvisionedAs?.(name)) && ownsFolder(volume, disk, name)) record(disk, name);
+      if ((isRetained || !disk.isProvisionedAs?.(name)) && ownsFolder(volume, disk, name)) recordDisk(disk, name);
     },
     forget(folder) {
-      const hash = readRecord(byFolder(folder));
+      const hash = readRecord(folderRecordPath(folder));
       if (hash === undefined) return;
-      if (readRecord(byKey(hash)) === folder) rmSync(byKey(hash), { force: true });
-      rmSync(byFolder(folder), { force: true });
+      if (readRecord(keyRecordPath(hash)) === folder) rmSync(keyRecordPath(hash), { force: true });
+      rmSync(folderRecordPath(folder), { force: true });
     },
   };
 }

@@ -72,15 +72,15 @@ const identifyByName = (kind: string, provisioned: string): DiskIdentity => ({
 });
 
 function identifyPath({ metadata, spec }: PersistentVolume, path: string): DiskIdentity {
-  const clean = segmentsOf(path).join("/");
-  const provisioned = NAME_IN_PATH.exec(`/${clean}`)?.[1];
+  const normalizedPath = segmentsOf(path).join("/");
+  const provisioned = NAME_IN_PATH.exec(`/${normalizedPath}`)?.[1];
   if (provisioned) return identifyByName("path", provisioned);
   const nodes = (spec.nodeAffinity?.required?.nodeSelectorTerms ?? [])
     .flatMap(({ matchExpressions = [], matchFields = [] }) => [...matchExpressions, ...matchFields])
     .flatMap(({ values = [] }) => values);
   // Other provisioners, such as minikube's, may reuse a path. Such a disk counts as provisioned only if the volume is
   // named `pvc-<claim UID>`.
-  const key = JSON.stringify(["path", clean, ...nodes.sort()]);
+  const key = JSON.stringify(["path", normalizedPath, ...nodes.sort()]);
   const provisionedName = `pvc-${spec.claimRef?.uid}`;
   return metadata.name === provisionedName ? { key, isProvisionedAs: (name) => name === provisionedName } : { key };
 }
@@ -96,8 +96,8 @@ export function identifyDisk(volume: PersistentVolume): DiskIdentity | undefined
   if (csi?.driver === "nfs.csi.k8s.io" && server && share) return identifyExport(server, `${share}/${subdir}`);
   if (iscsi) return { key: JSON.stringify(["iscsi", iscsi.iqn, iscsi.lun ?? 0]) };
   if (fc) return { key: JSON.stringify(["fc", fc.targetWWNs ?? fc.wwids, fc.lun ?? 0]) };
-  const onNode = hostPath ?? local;
-  if (onNode) return identifyPath(volume, onNode.path ?? "");
+  const nodeSource = hostPath ?? local;
+  if (nodeSource) return identifyPath(volume, nodeSource.path ?? "");
   const csiVolume = translateToCsi(volume);
   if (!csiVolume) return undefined;
   const { driver, handle } = csiVolume;

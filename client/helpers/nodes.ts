@@ -79,7 +79,7 @@ export function fitsNodeAffinity(spec: PodSpec, node: SelectableNode): boolean {
 }
 
 /** An integer without a plus sign or leading zeros. */
-const NUMBER = /^(0|-?[1-9]\d*)$/;
+const CANONICAL_INTEGER = /^(0|-?[1-9]\d*)$/;
 
 export function tolerates(toleration: Toleration, taint: Pick<Taint, "key" | "value" | "effect">): boolean {
   if (toleration.effect && toleration.effect !== taint.effect) return false;
@@ -91,10 +91,10 @@ export function tolerates(toleration: Toleration, taint: Pick<Taint, "key" | "va
       return (toleration.value ?? "") === (taint.value ?? "");
     case "Lt":
     case "Gt": {
-      if (!NUMBER.test(toleration.value ?? "") || !NUMBER.test(taint.value ?? "")) return false;
-      const a = BigInt(taint.value ?? "0");
-      const b = BigInt(toleration.value ?? "0");
-      return toleration.operator === "Lt" ? a < b : a > b;
+      if (!CANONICAL_INTEGER.test(toleration.value ?? "") || !CANONICAL_INTEGER.test(taint.value ?? "")) return false;
+      const taintValue = BigInt(taint.value ?? "0");
+      const tolerationValue = BigInt(toleration.value ?? "0");
+      return toleration.operator === "Lt" ? taintValue < tolerationValue : taintValue > tolerationValue;
     }
     default:
       return false;

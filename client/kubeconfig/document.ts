@@ -29,45 +29,45 @@ export function openKubeconfig(text: string): KubeconfigDocument {
   if (kind !== undefined && kind !== "Config")
     throw new KubeconfigError(`it contains an object of kind ${String(kind)}`);
   // A kubeconfig in JSON parses as a YAML flow mapping. New nodes must use that style too.
-  const json = root.flow === true;
-  const node = (value: unknown): Node => quoteAmbiguousScalars(document.createNode(value, { flow: json }));
+  const isJson = root.flow === true;
+  const createNode = (value: unknown): Node => quoteAmbiguousScalars(document.createNode(value, { flow: isJson }));
   const list = (name: KubeconfigSection): YAMLSeq => {
     const found = root.get(name, true) as unknown;
     if (isSeq(found)) {
-      if (found.items.length === 0) found.flow = json;
+      if (found.items.length === 0) found.flow = isJson;
       return found;
     }
     if (found !== undefined && !(isScalar(found) && ["", "~", "null"].includes(String(found.value ?? ""))))
       throw new KubeconfigError(`${name} is not a list`);
     const created = new YAMLSeq(document.schema);
-    created.flow = json;
+    created.flow = isJson;
     root.set(name, created);
     return created;
   };
-  const find = (items: YAMLSeq, name: string): number =>
+  const indexByName = (items: YAMLSeq, name: string): number =>
     items.items.findIndex((item) => isMap(item) && item.get("name") === name);
   return {
     config: () => readEntries(document),
     put(name, item, field, value) {
       const items = list(name);
-      const index = find(items, item);
-      if (index < 0) items.add(node({ name: item, [field]: value }));
-      else (items.items[index] as YAMLMap).set(field, node(value));
+      const index = indexByName(items, item);
+      if (index < 0) items.add(createNode({ name: item, [field]: value }));
+      else (items.items[index] as YAMLMap).set(field, createNode(value));
     },
     remove(name, item) {
       const items = list(name);
-      const index = find(items, item);
+      const index = indexByName(items, item);
       if (index >= 0) items.delete(index);
     },
     setServer: (cluster, server) =>
-      root.setIn(["clusters", find(list("clusters"), cluster), "cluster", "server"], node(server)),
-    setCurrent: (context) => root.set("current-context", node(context)),
+      root.setIn(["clusters", indexByName(list("clusters"), cluster), "cluster", "server"], createNode(server)),
+    setCurrent: (context) => root.set("current-context", createNode(context)),
     text() {
       const serialized = document.toString({
         lineWidth: 0,
         // Indent lists only if the first item of a section is indented in the original. kubectl does not indent them.
         indentSeq: /^(?:clusters|users|contexts):[^\n]*\n(?:[ \t]*(?:#[^\n]*)?\n)*[ \t]+- /m.test(text),
-        ...(json ? { defaultStringType: "QUOTE_DOUBLE", defaultKeyType: "QUOTE_DOUBLE" } : {}),
+        ...(isJson ? { defaultStringType: "QUOTE_DOUBLE", defaultKeyType: "QUOTE_DOUBLE" } : {}),
       });
       return text.includes("\r\n") ? serialized.replace(/\r?\n/g, "\r\n") : serialized;
     },

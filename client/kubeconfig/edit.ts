@@ -45,22 +45,23 @@ export function putCluster(
   const document = openKubeconfig(text);
   const config = document.config();
   const { context, cluster, user } = chooseEntryNames(config, owner, isGone);
-  const old = findByName(config.contexts, context);
-  const previous = config.current === context ? readOwnerExtension(old)?.previousContext : config.current || undefined;
+  const oldContext = findByName(config.contexts, context);
+  const previous =
+    config.current === context ? readOwnerExtension(oldContext)?.previousContext : config.current || undefined;
   const fields = clusterFields(connection);
   // Keep user settings such as the namespace only if the CA shows that this is the same cluster.
-  const same =
+  const isSameCluster =
     itemFields(findByName(config.clusters, cluster), "cluster")["certificate-authority-data"] ===
     fields["certificate-authority-data"];
   // users of an earlier cluster with this name are removed
-  if (!same && old) removeUsers(document, userContexts(config, [old]));
+  if (!isSameCluster && oldContext) removeUsers(document, userContexts(config, [oldContext]));
   document.put("clusters", cluster, "cluster", fields);
   document.put("users", user, "user", adminFields(connection));
   document.put("contexts", context, "context", {
-    ...(same ? itemFields(old, "context") : {}),
+    ...(isSameCluster ? itemFields(oldContext, "context") : {}),
     cluster,
     user,
-    extensions: withOwnerExtension(same ? old : undefined, { ...owner, previousContext: previous }),
+    extensions: withOwnerExtension(isSameCluster ? oldContext : undefined, { ...owner, previousContext: previous }),
   });
   document.setCurrent(context);
   return { text: document.text(), context, previous };
@@ -120,7 +121,7 @@ export function removeClusters(
     }
     return "";
   };
-  for (const context of ownedContexts) remove(document, context);
+  for (const context of ownedContexts) removeClusterEntries(document, context);
   removeUsers(document, users);
   // Repair the `previousContext` links that point to a removed context.
   for (const context of remaining) {
@@ -135,9 +136,11 @@ export function removeClusters(
       });
   }
   // A user context records no previous context, so follow the chain from its cluster's administrator context.
-  const selected = findByName(users, config.current);
-  const from = selected ? ownedContexts.find((context) => isUserOf(selected, [context]))?.name : config.current;
-  const current = findByName(ownedContexts, from) ? findSurvivingContext(from) : config.current;
+  const currentUserContext = findByName(users, config.current);
+  const chainStart = currentUserContext
+    ? ownedContexts.find((context) => isUserOf(currentUserContext, [context]))?.name
+    : config.current;
+  const current = findByName(ownedContexts, chainStart) ? findSurvivingContext(chainStart) : config.current;
   if (current !== config.current) document.setCurrent(current ?? "");
   return {
     text: document.text(),
@@ -164,7 +167,7 @@ function removeUsers(document: KubeconfigDocument, users: readonly KubeconfigIte
   for (const { name } of users) for (const list of ["contexts", "users"] as const) document.remove(list, String(name));
 }
 
-function remove(document: KubeconfigDocument, context: KubeconfigItem): void {
+function removeClusterEntries(document: KubeconfigDocument, context: KubeconfigItem): void {
   const names = ownedEntryNames(context);
   document.remove("contexts", String(context.name));
   if (!names) return;

@@ -53,33 +53,33 @@ export function execPlugin(
 ): ExecPlugin {
   if (!VERSIONS.includes(config.apiVersion))
     throw new KubeconfigError(`exec plugin: invalid apiVersion "${config.apiVersion}"`);
-  let last: Promise<ExecCredential & { readonly expires: number }> | undefined;
+  let latestRun: Promise<ExecCredential & { readonly expires: number }> | undefined;
   const fetchCredential = async () => {
     const interactive = isInteractive(effectiveInteractiveMode(config));
     const spec = { ...(config.provideClusterInfo && { cluster: toExecCluster(cluster, ca) }), interactive };
-    const info = JSON.stringify({ kind: "ExecCredential", apiVersion: config.apiVersion, spec });
-    return parseExecCredential(await runPlugin(config, info, interactive), config.apiVersion);
+    const execInfo = JSON.stringify({ kind: "ExecCredential", apiVersion: config.apiVersion, spec });
+    return parseExecCredential(await runPlugin(config, execInfo, interactive), config.apiVersion);
   };
-  const renew = (): NonNullable<typeof last> => {
+  const renew = (): NonNullable<typeof latestRun> => {
     const pending = fetchCredential();
-    last = pending;
+    latestRun = pending;
     // after an error, the next call runs the command again
     pending.catch(() => {
-      if (last === pending) last = undefined;
+      if (latestRun === pending) latestRun = undefined;
     });
     return pending;
   };
   const getCredential = async (): Promise<ExecCredential> => {
-    const pending = last;
+    const pending = latestRun;
     const cached = await pending;
     if (cached && cached.expires >= now()) return cached;
     // another call may have run the command meanwhile
-    return last === pending ? renew() : getCredential();
+    return latestRun === pending ? renew() : getCredential();
   };
   return {
     getCredential,
     async reportRejected(old) {
-      if (old === (await last)) await renew();
+      if (old === (await latestRun)) await renew();
     },
   };
 }
@@ -104,14 +104,14 @@ const toExecCluster = (cluster: KubeconfigCluster, ca: Buffer | undefined) => ({
 
 function runPlugin(
   { command, args, env, installHint }: ExecConfig,
-  info: string,
+  execInfo: string,
   interactive: boolean,
 ): Promise<string> {
   const extraEnv = Object.fromEntries(env.map(({ name, value }) => [name, value]));
   return new Promise((resolve, reject) => {
     const fail = (reason: string, hint?: string): void => reject(new CredentialError(`exec: ${reason}`, hint));
     const child = spawn(command, args, {
-      env: { ...process.env, ...extraEnv, KUBERNETES_EXEC_INFO: info },
+      env: { ...process.env, ...extraEnv, KUBERNETES_EXEC_INFO: execInfo },
       stdio: [interactive ? "inherit" : "ignore", "pipe", "inherit"],
     });
     let text = "";

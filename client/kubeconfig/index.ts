@@ -20,9 +20,9 @@ export { type AdminConnection, renderKubeconfig, renderUserKubeconfig } from "./
 const runningServers = new Set<string>();
 
 /** Whether a cluster no longer exists: its state folder was deleted, or, for a cluster in memory, it no longer runs. */
-const isClusterGone: IsClusterGone = ({ state, pid }, server) => {
+const isClusterGone: IsClusterGone = ({ state, pid }, serverLinePattern) => {
   if (state !== undefined) return !existsSync(path.join(state, "store.db"));
-  return pid === process.pid ? !runningServers.has(server) : !isProcessRunning(pid);
+  return pid === process.pid ? !runningServers.has(serverLinePattern) : !isProcessRunning(pid);
 };
 
 /** Adds a cluster to a kubeconfig that may have other entries. Throws KubeconfigError, or the system's errors. */
@@ -44,8 +44,10 @@ export async function writeKubeconfig(
     if (/^[\s\0]*$/.test(text) || text.replace(server, server.exec(standalone)?.[0] ?? "") === standalone)
       return standalone;
     const { putCluster } = await import("./edit.js");
-    const { text: changed, ...where } = withFileInError(file, () => putCluster(text, connection, owner, isClusterGone));
-    change = where;
+    const { text: changed, ...contextChange } = withFileInError(file, () =>
+      putCluster(text, connection, owner, isClusterGone),
+    );
+    change = contextChange;
     return changed;
   });
   return change;
@@ -61,8 +63,8 @@ export async function addUser(files: readonly string[], user: UserCertificate, n
     files.find((candidate) => existsSync(candidate) && hasCurrent(readFileSync(candidate, "utf8"))) ?? files[0];
   let context = "";
   await modifyKubeconfig(file, (text) => {
-    const { text: changed, ...where } = withFileInError(file, () => putUser(text, user, namespace));
-    context = where.context;
+    const { text: changed, ...contextChange } = withFileInError(file, () => putUser(text, user, namespace));
+    context = contextChange.context;
     return changed;
   });
   return context;

@@ -38,11 +38,11 @@ export async function loadKubeconfigs(files: readonly string[]): Promise<MergedK
 
 function merge(configs: readonly Kubeconfig[]): MergedKubeconfig {
   // reversed, because later entries of a map replace earlier ones
-  const last = [...configs].reverse();
+  const reversed = [...configs].reverse();
   return {
-    clusters: new Map(last.flatMap(({ clusters }) => clusters.map(({ name, cluster }) => [name, cluster]))),
-    users: new Map(last.flatMap(({ users }) => users.map(({ name, user }) => [name, user]))),
-    contexts: new Map(last.flatMap(({ contexts }) => contexts.map(({ name, context }) => [name, context]))),
+    clusters: new Map(reversed.flatMap(({ clusters }) => clusters.map(({ name, cluster }) => [name, cluster]))),
+    users: new Map(reversed.flatMap(({ users }) => users.map(({ name, user }) => [name, user]))),
+    contexts: new Map(reversed.flatMap(({ contexts }) => contexts.map(({ name, context }) => [name, context]))),
     current: configs.map((config) => config["current-context"]).find(Boolean) ?? "",
   };
 }
@@ -58,24 +58,24 @@ async function loadKubeconfig(file: string): Promise<Kubeconfig> {
 
 /** Resolves relative paths from the folder of the kubeconfig. Source: ResolveLocalPaths, GetAuthInfoFileReferences. */
 function resolveLocalPaths(config: Kubeconfig, folder: string): Kubeconfig {
-  const from = (file: string): string => file && path.resolve(folder, file);
+  const resolvePath = (file: string): string => file && path.resolve(folder, file);
   return {
     ...config,
     clusters: config.clusters.map(({ name, cluster }) => ({
       name,
-      cluster: { ...cluster, "certificate-authority": from(cluster["certificate-authority"]) },
+      cluster: { ...cluster, "certificate-authority": resolvePath(cluster["certificate-authority"]) },
     })),
     users: config.users.map(({ name, user }) => ({
       name,
       user: {
         ...user,
-        "client-certificate": from(user["client-certificate"]),
-        "client-key": from(user["client-key"]),
-        tokenFile: from(user.tokenFile),
+        "client-certificate": resolvePath(user["client-certificate"]),
+        "client-key": resolvePath(user["client-key"]),
+        tokenFile: resolvePath(user.tokenFile),
         // a bare command name is searched in PATH
         exec: user.exec && {
           ...user.exec,
-          command: user.exec.command.includes(path.sep) ? from(user.exec.command) : user.exec.command,
+          command: user.exec.command.includes(path.sep) ? resolvePath(user.exec.command) : user.exec.command,
         },
       },
     })),

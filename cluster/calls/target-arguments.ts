@@ -5,9 +5,9 @@ import { UserError } from "../../client/user-error.js";
  * Source: cli-runtime pkg/resource builder.go ResourceTypeOrNameArgs, hasCombinedTypeArgs.
  */
 export function parseTargetArguments(args: readonly string[]): string[] {
-  const combined = args.filter((arg) => arg.includes("/")).length;
-  if (combined === args.length) return [...args];
-  if (combined > 0)
+  const combinedCount = args.filter((arg) => arg.includes("/")).length;
+  if (combinedCount === args.length) return [...args];
+  if (combinedCount > 0)
     throw new UserError(
       "there is no need to specify a resource type as a separate argument when passing arguments in resource/name form (e.g. 'mockube why resource/<resource_name>' instead of 'mockube why resource resource/<resource_name>'",
     );

@@ -44,26 +44,26 @@ const namedTarget = ({ selection: { kind, namespace, name } }: WaitGoal): Object
  * Summarizes an unmet goal. `failure` is a phrase such as `is not ready after 4 s`, `timeSuffix` is its ending (` after
  * 4 s`), and `cause` overrides the verdict's reason.
  */
-function summarize(goal: WaitGoal, failure: string, when: string, cause?: string): string {
+function summarize(goal: WaitGoal, failure: string, timeSuffix: string, cause?: string): string {
   const { selection, state, count, progress } = goal;
   const { objects } = progress;
   const blocker = findBlocker(goal);
   if (blocker) {
     const { target, object, verdict } = blocker;
-    const because = cause ?? (verdict === true ? "" : verdict.because);
-    const done = objects.filter((checked) => checked.verdict === true).length;
-    const isCounted = selection.name === undefined && state?.toLowerCase() !== "deleted";
+    const reason = cause ?? (verdict === true ? "" : verdict.because);
+    const satisfiedCount = objects.filter((checked) => checked.verdict === true).length;
+    const showsCount = selection.name === undefined && state?.toLowerCase() !== "deleted";
     const goalPhrase = state ? `are ${state}` : "satisfy the predicate";
     return [
-      isCounted ? `${done} of ${objects.length} ${selection.description} ${goalPhrase}: ` : "",
-      `${formatTarget(target)} ${failure}${because && `: ${because}`}`,
+      showsCount ? `${satisfiedCount} of ${objects.length} ${selection.description} ${goalPhrase}: ` : "",
+      `${formatTarget(target)} ${failure}${reason && `: ${reason}`}`,
       state === undefined ? `. Last state:\n${formatLastState(object)}` : "",
     ].join("");
   }
   if (selection.name !== undefined) return `${selection.description} ${failure}: ${cause ?? "there is no such object"}`;
   const names = objects.slice(0, MAX_NAMES).map(({ object }) => object.metadata.name);
   const listed = objects.length > 0 ? `: ${names.join(", ")}${objects.length > MAX_NAMES ? " …" : ""}` : "";
-  return `expected ${count ?? "one or more"} ${selection.description}, but found ${objects.length}${when}${listed}`;
+  return `expected ${count ?? "one or more"} ${selection.description}, but found ${objects.length}${timeSuffix}${listed}`;
 }
 
 /** Describes the state of a wait that is still running. */
@@ -73,9 +73,9 @@ export const describePendingWait = (goal: WaitGoal): string =>
 /** Builds the error message for a failed wait. `waitedMs` is undefined if the wait failed before its timeout. */
 export async function describeWaitFailure(context: CallContext, goal: WaitGoal, waitedMs?: number): Promise<string> {
   const seconds = `${(waitedMs ?? 0) / 1000} s`;
-  const when = waitedMs === undefined ? " and will not be" : ` after ${seconds}`;
-  const failure = goal.state ? `is not ${goal.state}${when}` : `did not satisfy the predicate within ${seconds}`;
+  const timeSuffix = waitedMs === undefined ? " and will not be" : ` after ${seconds}`;
+  const failure = goal.state ? `is not ${goal.state}${timeSuffix}` : `did not satisfy the predicate within ${seconds}`;
   const target = findBlocker(goal)?.target ?? namedTarget(goal);
-  const summary = summarize(goal, failure, when, await findPermanentBlocker(context, goal));
+  const summary = summarize(goal, failure, timeSuffix, await findPermanentBlocker(context, goal));
   return summary + (target ? await explainTarget(context, target) : "");
 }

@@ -143,14 +143,14 @@ function watchUntil(
   return new Promise((resolve, reject) => {
     let isFinished = false;
     let removeHandler = (): void => {};
-    const finish = (end: () => void): void => {
+    const finish = (settlePromise: () => void): void => {
       if (isFinished) return;
       isFinished = true;
       clearTimeout(timeoutTimer);
       clearTimeout(failFastTimer);
       removeHandler();
       unsubscribe();
-      end();
+      settlePromise();
     };
     const unsubscribe = context.childForks.onClose(() => finish(() => resolve("failed")));
     // a user-supplied predicate may throw
@@ -180,14 +180,17 @@ function watchUntil(
     for (const object of selectedObjects(context, selection)) observe(object);
     finishIfDecided();
     if (isFinished) return;
-    const handler = (record: (object: ApiObject) => void) => (object: ApiObject) => {
+    const createHandler = (record: (object: ApiObject) => void) => (object: ApiObject) => {
       if (isFinished || (object.metadata.namespace ?? "") !== selection.namespace) return;
       record(object);
       finishIfDecided();
     };
     removeHandler = context.informers
       .informer(selection.kind)
-      .handle({ add: handler(observe), update: handler(observe), delete: handler(progress.forget) }, CHANGES_ONLY);
+      .handle(
+        { add: createHandler(observe), update: createHandler(observe), delete: createHandler(progress.forget) },
+        CHANGES_ONLY,
+      );
     /**
      * If the clock is manual, advances it to each next timer (`wanted()`) until the wait ends. It yields between steps,
      * so that a controller that the test runs can act.

@@ -144,12 +144,13 @@ function describeIdleObject(about: NamedObject, object: ConventionalObject): Phr
   const ready = (conditions ?? []).some((condition) => condition.type === "Ready" && condition.status === "True");
   const name = subject(about);
   if (phase) return say`${name} waits for nothing (${phase}${about.kind === "Pod" && ready ? ", Ready" : ""})`;
-  const pods = (count: number, of: number): Phrase => say`${name} waits for nothing (${count} of ${of} pods ready)`;
+  const describeReadyPods = (count: number, desired: number): Phrase =>
+    say`${name} waits for nothing (${count} of ${desired} pods ready)`;
   if (isKind(object, "DaemonSet", about.kind))
-    return pods(object.status?.numberReady ?? 0, object.status?.desiredNumberScheduled ?? 0);
+    return describeReadyPods(object.status?.numberReady ?? 0, object.status?.desiredNumberScheduled ?? 0);
   return spec?.replicas === undefined || !spec.template
     ? say`${name} waits for nothing`
-    : pods(readyReplicas ?? 0, spec.replicas);
+    : describeReadyPods(readyReplicas ?? 0, spec.replicas);
 }
 
 /** Translations are loaded when a client asks for them. */
@@ -175,7 +176,7 @@ export function createWhy({ context, client, still = false, refused }: WhyDeps):
     const object: NamedObject = { kind: kind.kind, ...(targetNamespace ? { namespace: targetNamespace } : {}), name };
     const recordedReasons = explain(object, (child) => journal.about(child));
     const shouldProbePorts = refused && recordedReasons.length === 0 && kind.kind === "Service" && kind.group === "";
-    const links = shouldProbePorts
+    const reasonChains = shouldProbePorts
       ? (await refused(object)).map((decision) => ({ ...decision, below: [] }))
       : recordedReasons;
     // an object that does not exist yet may be known to the controller that will create it
@@ -183,19 +184,19 @@ export function createWhy({ context, client, still = false, refused }: WhyDeps):
       .resource(kind)
       .get(targetNamespace, name)
       .catch((error: unknown) => {
-        if (isNotFound(error) && links.length > 0) return undefined;
+        if (isNotFound(error) && reasonChains.length > 0) return undefined;
         throw error;
       });
     const currentTime = now();
-    const checked = storedObject && hasRules(kind) ? { ref: object, object: storedObject } : undefined;
-    const rawFindings = checked
+    const checkSubject = storedObject && hasRules(kind) ? { ref: object, object: storedObject } : undefined;
+    const rawFindings = checkSubject
       ? [
-          ...inspect(context, checked, translate),
-          ...(await findFailingLivenessProbes(context, client, targetNamespace, checked)),
+          ...inspect(context, checkSubject, translate),
+          ...(await findFailingLivenessProbes(context, client, targetNamespace, checkSubject)),
         ]
       : [];
     const findings = rawFindings.map((finding) => translateFinding(finding, translate));
-    const notes = findings.filter(({ code }) => code === NOT_RUN).map(({ message }) => message);
+    const skippedNotes = findings.filter(({ code }) => code === NOT_RUN).map(({ message }) => message);
     const problems = findings.filter(({ code }, i) => code !== NOT_RUN && !rawFindings[i].repeatsReasons);
     // The "waits for nothing" sentence, which is printed only if there are no reasons.
     const idleLines =
@@ -209,19 +210,19 @@ export function createWhy({ context, client, still = false, refused }: WhyDeps):
           ]
         : [];
     // findings are details of the sentence above them, if there is one
-    const indent = links.length > 0 || idleLines.length > 0 ? "  " : "";
+    const indent = reasonChains.length > 0 || idleLines.length > 0 ? "  " : "";
     return {
       apiVersion: "mockube.dev/v1",
       kind: "Explanation",
       object: { apiVersion: apiVersionOf(kind), ...object, exists: storedObject !== undefined },
-      reasons: links.map((link) => toReason(link, currentTime, translate)),
-      ...(notes.length > 0 ? { skipped: notes } : {}),
+      reasons: reasonChains.map((link) => toReason(link, currentTime, translate)),
+      ...(skippedNotes.length > 0 ? { skipped: skippedNotes } : {}),
       ...(findings.length > 0 ? { findings } : {}),
       ...(still ? { timeStandsStill: true } : {}),
-      text: (links.length > 0
+      text: (reasonChains.length > 0
         ? [
-            ...links.flatMap((link) => paragraph(link, currentTime, translate)),
-            ...(still ? [`  ${translate(explainStoppedClock(links, currentTime))}`] : []),
+            ...reasonChains.flatMap((link) => paragraph(link, currentTime, translate)),
+            ...(still ? [`  ${translate(explainStoppedClock(reasonChains, currentTime))}`] : []),
           ]
         : idleLines
       )
@@ -229,7 +230,7 @@ export function createWhy({ context, client, still = false, refused }: WhyDeps):
         .map(oneLine)
         .concat(
           problems.flatMap((finding) => formatFinding(finding, translate)).map((line) => indent + line),
-          notes,
+          skippedNotes,
         )
         .join("\n"),
     };

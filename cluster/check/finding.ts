@@ -35,14 +35,14 @@ export interface RawFinding extends Omit<Finding, "message" | "fix" | "log"> {
 
 export const translateFinding = (
   { severity, code, object, field, message, fix }: RawFinding,
-  tell: PhraseTranslator,
+  translate: PhraseTranslator,
 ): Finding => ({
   severity,
   code,
   object,
   field,
-  message: oneLine(tell(message)),
-  fix: oneLine(tell(fix)),
+  message: oneLine(translate(message)),
+  fix: oneLine(translate(fix)),
 });
 
 export const formatObject = ({ kind, name }: NamedObject): string => `${kind.toLowerCase()}/${name}`;
@@ -55,13 +55,13 @@ const SEVERITIES: Readonly<Record<Finding["severity"], Phrase>> = {
 
 export function formatFinding(
   { severity, object, field, message, fix, log = [] }: Finding,
-  tell: PhraseTranslator,
+  translate: PhraseTranslator,
 ): string[] {
   const namespace = object.namespace && object.namespace !== "default" ? ` -n ${object.namespace}` : "";
   return [
-    `${tell(SEVERITIES[severity])}: ${formatObject(object)}${namespace}: ${message}`,
-    `  ${tell(say`field: ${field}`)}`,
-    `  ${tell(say`fix: ${fix}`)}`,
+    `${translate(SEVERITIES[severity])}: ${formatObject(object)}${namespace}: ${message}`,
+    `  ${translate(say`field: ${field}`)}`,
+    `  ${translate(say`fix: ${fix}`)}`,
     ...log.map((line) => `  | ${line}`),
   ].map(oneLine);
 }

@@ -43,9 +43,9 @@ export const hasRules = ({ group, kind }: { readonly group: string; readonly kin
   KINDS.get(kind)?.resource.group === group;
 
 /** Runs the rules for the object's kind. An object that is being deleted is only checked for skipped commands. */
-export const inspect: Rule = (context, subject, tell) =>
+export const inspect: Rule = (context, subject, translate) =>
   (subject.object.metadata.deletionTimestamp ? [checkSkipped] : (KINDS.get(subject.ref.kind)?.rules ?? [])).flatMap(
-    (rule) => rule(context, subject, tell),
+    (rule) => rule(context, subject, translate),
   );
 
 /**

@@ -38,8 +38,8 @@ export async function findFailingLivenessProbes(
     const isKilled = count >= failureThreshold;
     // Ignore Events older than two probe periods. A container that is being killed is not probed, so add its grace
     // period.
-    const pauseSeconds = 2 * periodSeconds + (isKilled ? Number(pod.spec.terminationGracePeriodSeconds ?? 0) : 0);
-    if (now() - (parseTime(lastTimestamp) ?? 0) > pauseSeconds * 1000) continue;
+    const maxEventAgeSeconds = 2 * periodSeconds + (isKilled ? Number(pod.spec.terminationGracePeriodSeconds ?? 0) : 0);
+    if (now() - (parseTime(lastTimestamp) ?? 0) > maxEventAgeSeconds * 1000) continue;
     const { ref, object } = subject ?? topWorkloadOf(informers, pod);
     if (findings.get(object.metadata.uid)?.severity === "error") continue;
     findings.set(object.metadata.uid, {

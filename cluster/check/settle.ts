@@ -44,8 +44,8 @@ async function isSettled(plane: ControlPlane, { namespace, minUptimeMs }: CheckO
 /** Waits for workloads to settle. A manual clock is advanced as in `cluster.wait`, and also measures the timeout. */
 export async function settle(plane: ControlPlane, options: CheckOptions): Promise<void> {
   const { clock, context } = plane;
-  const time = isSkipping(clock) ? undefined : plane.time;
-  const now = (): number => (time ? time.now() : performance.now());
+  const manualTime = isSkipping(clock) ? undefined : plane.time;
+  const now = (): number => (manualTime ? manualTime.now() : performance.now());
   const deadline = now() + options.timeoutMs;
   await plane.ensureStarted?.();
   for (;;) {
@@ -54,8 +54,8 @@ export async function settle(plane: ControlPlane, options: CheckOptions): Promis
     const started = performance.now();
     if (now() >= deadline || (await isSettled(plane, options))) return;
     // Pause ten times as long as the check took, so that polling a large cluster does not starve the controllers.
-    const interval = time ? MANUAL_CLOCK_STEP_MS : Math.max(POLL_INTERVAL_MS, 10 * (performance.now() - started));
+    const interval = manualTime ? MANUAL_CLOCK_STEP_MS : Math.max(POLL_INTERVAL_MS, 10 * (performance.now() - started));
     const step = Math.max(0, Math.min(interval, deadline - now()));
-    await (time ? time.advance(step) : sleep(step, undefined, { ref: false }));
+    await (manualTime ? manualTime.advance(step) : sleep(step, undefined, { ref: false }));
   }
 }

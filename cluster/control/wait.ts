@@ -21,9 +21,11 @@ export const waitRoutes = (wait: Wait): ControlRoutes => ({
     const options = { namespace: query.get("namespace") || undefined, timeoutMs: durationParameter(query, "within") };
     const object = requiredParameter(query, "object");
     const state = requiredParameter(query, "for");
-    const seen = /^changed=(\d*)$/.exec(state)?.[1];
+    const knownVersion = /^changed=(\d*)$/.exec(state)?.[1];
     const until =
-      seen === undefined ? (state as "ready") : ({ metadata }: AnyObject) => metadata.resourceVersion !== seen;
+      knownVersion === undefined
+        ? (state as "ready")
+        : ({ metadata }: AnyObject) => metadata.resourceVersion !== knownVersion;
     // a deleted object cannot be returned
     return (await wait<AnyObject>(object, until, options).catch(rethrowAsTimeout)) ?? GONE;
   },

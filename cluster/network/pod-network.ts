@@ -49,15 +49,15 @@ interface ClusterNetwork {
 
 /** Serves DNS over TCP, where each message has a two-byte length prefix. Source: RFC 1035, 4.2.2. */
 export function serveDnsOverTcp(connection: Duplex, queryDns: NetworkOptions["queryDns"]): void {
-  let rest = Buffer.alloc(0);
+  let buffered = Buffer.alloc(0);
   connection.on("error", () => connection.destroy());
   connection.on("end", () => connection.end());
   connection.on("data", async (bytes: Buffer) => {
-    rest = Buffer.concat([rest, bytes]);
-    while (rest.length >= 2 && rest.length >= 2 + rest.readUInt16BE()) {
-      const end = 2 + rest.readUInt16BE();
-      const message = rest.subarray(2, end);
-      rest = rest.subarray(end);
+    buffered = Buffer.concat([buffered, bytes]);
+    while (buffered.length >= 2 && buffered.length >= 2 + buffered.readUInt16BE()) {
+      const end = 2 + buffered.readUInt16BE();
+      const message = buffered.subarray(2, end);
+      buffered = buffered.subarray(end);
       const response = await queryDns(message);
       if (!response || connection.writableEnded) continue;
       const length = Buffer.alloc(2);

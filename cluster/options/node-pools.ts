@@ -42,9 +42,9 @@ const FIELDS: Readonly<Record<keyof NodePool, OptionRule>> = {
     isValid: (value) => Array.isArray(value) && value.length > 0 && value.every(isNonEmptyString),
   },
 };
-const TAINT = ["key", "value", "effect", "timeAdded"];
+const TAINT_FIELDS = ["key", "value", "effect", "timeAdded"];
 const isTaint = (value: unknown): boolean =>
-  isStringMap(value) && Object.keys(value as object).every((name) => TAINT.includes(name));
+  isStringMap(value) && Object.keys(value as object).every((name) => TAINT_FIELDS.includes(name));
 
 /** Maps field names of eksctl, kOps, Cluster API and cloud providers to mockube's, for error messages. */
 const FIELD_SUGGESTIONS: Readonly<Record<string, keyof NodePool>> = {

@@ -65,7 +65,7 @@ const DNS: Readonly<Record<keyof DnsSettings, OptionRule>> = {
   },
   grpc: within({ port, plaintext: { ...flag, isTolerated: anyValue } }),
 };
-const RECORDED: Readonly<Record<keyof RequestRecordingOptions, OptionRule>> = {
+const REQUEST_RECORDING: Readonly<Record<keyof RequestRecordingOptions, OptionRule>> = {
   keep: { expected: "a whole number", isValid: isNonNegativeInteger },
   objects: flag,
   controllers: flag,
@@ -209,8 +209,8 @@ const OPTIONS: Readonly<Record<keyof ClusterOptions, OptionRule>> = {
   },
   audit: within(AUDIT),
   requests: {
-    ...within(RECORDED),
-    expected: `${within(RECORDED).expected}, true or false`,
+    ...within(REQUEST_RECORDING),
+    expected: `${within(REQUEST_RECORDING).expected}, true or false`,
     isValid: (value) => typeof value === "boolean" || isObject(value),
   },
   page: { expected: "a function", isValid: (value) => typeof value === "function" },

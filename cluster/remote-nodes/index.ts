@@ -97,12 +97,12 @@ export async function joinCluster(options: JoinOptions): Promise<JoinedNodes> {
     const { log } = outages;
     const server = createTransport(access);
     shutdown.add(() => server.close());
-    const isOnSimulated = ({ spec }: Pod): boolean => {
+    const isOnSimulatedNode = ({ spec }: Pod): boolean => {
       const node = clusterInformers.informer<Node>(NODES).get("", spec.nodeName ?? "");
       return node !== undefined && isSimulated(node);
     };
     const clusterInformers = createRemoteInformers(server, {
-      selections: informerSelections(isOnSimulated),
+      selections: informerSelections(isOnSimulatedNode),
       report(error, { resource }) {
         outages.observe(error);
         log.warn({ resource, error: error.message }, "cannot list or watch a resource");
@@ -194,7 +194,9 @@ export async function joinCluster(options: JoinOptions): Promise<JoinedNodes> {
       longestRetryMs: MAX_RETRY_DELAY_MS,
     });
     const drivers = driversOf({ volumesDir: path.join(folder, "volumes") });
-    const running = [pods.kubelet, createNodeProvisioner(drivers)].map((controller) => controller.start(context));
+    const runningControllers = [pods.kubelet, createNodeProvisioner(drivers)].map((controller) =>
+      controller.start(context),
+    );
 
     progress("Taking nodes");
     const acquired = new Set<string>();
@@ -219,7 +221,7 @@ export async function joinCluster(options: JoinOptions): Promise<JoinedNodes> {
       },
     });
     shutdown.add(async () => {
-      for (const controller of running.reverse()) controller.stop();
+      for (const controller of runningControllers.reverse()) controller.stop();
       await sharing.stop();
     });
     await sharing.firstRun;

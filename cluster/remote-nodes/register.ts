@@ -26,9 +26,9 @@ export function allocateMissingPodCIDRs(
   nodeNames.forEach((name, i) => {
     if (present.get(name)?.spec?.podCIDR) return;
     // Node i of n tries the subnets i, i + n, i + 2n and so on, so no two nodes can pick the same one.
-    let number = i;
-    while (used.has(number)) number += nodeNames.length;
-    if (number < subnets.count) podCIDRs.set(name, `${subnets.prefixOf(number)}.0/24`);
+    let subnetIndex = i;
+    while (used.has(subnetIndex)) subnetIndex += nodeNames.length;
+    if (subnetIndex < subnets.count) podCIDRs.set(name, `${subnets.prefixOf(subnetIndex)}.0/24`);
   });
   return podCIDRs;
 }
@@ -42,13 +42,13 @@ interface NodeRegistrationDeps {
 }
 
 /** Waits until the controller manager has allocated all pod CIDRs, or stops making progress. */
-async function waitForPodCIDRs(missing: () => number, pause: NodeRegistrationDeps["pause"]): Promise<void> {
+async function waitForPodCIDRs(countMissing: () => number, pause: NodeRegistrationDeps["pause"]): Promise<void> {
   let previouslyRemaining = Number.POSITIVE_INFINITY;
-  let remaining = missing();
+  let remaining = countMissing();
   while (remaining > 0 && remaining < previouslyRemaining) {
     await pause(ALLOCATION_MS);
     previouslyRemaining = remaining;
-    remaining = missing();
+    remaining = countMissing();
   }
 }
 

@@ -41,7 +41,7 @@ interface ProcessOwner {
   readonly start: number;
   readonly description: RunContainer;
   /** The files of each mount as they were last sent. */
-  readonly sent: unknown[];
+  readonly sentFiles: unknown[];
   /** The process is being stopped for a pod with a newer template. The owner's container keeps running. */
   isReplaced?: boolean;
 }
@@ -95,7 +95,7 @@ export class RunSession {
       process.on("TERM", () => (isOwner() && !this.owner?.isReplaced ? this.signal("SIGTERM") : end(0)));
       const stopRelay = process.machine.network.relay((port, isLocal) => this.requestTunnel(member, port, isLocal));
       this.members.add(member);
-      this.replaceOwner(member);
+      this.stopOutdatedOwner(member);
       this.chooseOwner();
       try {
         return await process.until(ended);
@@ -124,13 +124,13 @@ export class RunSession {
     const newest = [...this.members].sort((a, b) => createdAt(a) - createdAt(b)).at(-1);
     if (this.owner || this.isEnded || !newest) return;
     const description = toRunContainer(newest.pod, newest.container, newest.config);
-    this.owner = { member: newest, start: ++this.lastId, description, sent: mountedFiles(newest.config) };
+    this.owner = { member: newest, start: ++this.lastId, description, sentFiles: mountedFiles(newest.config) };
     this.sendPorts();
     this.send({ type: "start", start: this.owner.start, container: description });
   }
 
   /** Stops the process gracefully if `member` comes from a newer pod template than the owner. */
-  private replaceOwner(member: RunMember): void {
+  private stopOutdatedOwner(member: RunMember): void {
     const { owner } = this;
     if (
       !owner ||
@@ -186,10 +186,10 @@ export class RunSession {
     else if (message.type === "output")
       owner.member.process[message.stream].write(Buffer.from(message.bytes, "base64")).catch(() => {});
     else if (message.isLast) this.end(message.code | 0);
-    else this.exited(owner, message.code | 0);
+    else this.handleExit(owner, message.code | 0);
   }
 
-  private exited(owner: ProcessOwner, code: number): void {
+  private handleExit(owner: ProcessOwner, code: number): void {
     this.owner = undefined;
     if (!owner.isReplaced) {
       this.members.delete(owner.member);
@@ -216,8 +216,8 @@ export class RunSession {
     if (!owner) return;
     this.sendPorts();
     for (const [mount, files] of mountedFiles(owner.member.config).entries()) {
-      if (files && files !== owner.sent[mount]) this.send({ type: "files", mount, files: toRunFiles(files) });
-      owner.sent[mount] = files;
+      if (files && files !== owner.sentFiles[mount]) this.send({ type: "files", mount, files: toRunFiles(files) });
+      owner.sentFiles[mount] = files;
     }
   }
 

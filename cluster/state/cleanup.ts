@@ -44,7 +44,7 @@ export const isClusterFile = (name: string): boolean =>
  * the new files and the previously empty store.
  */
 export function prepareStateCleanup(folder: string): () => void {
-  const before = tryReadDir(folder);
+  const entriesBeforeStart = tryReadDir(folder);
   return () => {
     let release: () => void;
     try {
@@ -54,13 +54,13 @@ export function prepareStateCleanup(folder: string): () => void {
       return;
     }
     try {
-      for (const name of STATE_ENTRIES.filter((entry) => !before?.includes(entry)))
+      for (const name of STATE_ENTRIES.filter((entry) => !entriesBeforeStart?.includes(entry)))
         rmSync(path.join(folder, name), { recursive: true, force: true });
       removeStoreFiles(folder, STORE_FILES);
     } finally {
       release();
     }
-    if (before) return;
+    if (entriesBeforeStart) return;
     try {
       rmdirSync(folder);
     } catch {

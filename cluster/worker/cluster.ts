@@ -47,7 +47,7 @@ export function createThreadClusterProxy(
   onStopped = (): void => {},
   kubeconfigPath?: string,
 ): ThreadCluster {
-  const { id, isTimed, ...plain } = description;
+  const { id, isTimed, ...fixedProperties } = description;
   thread.retain();
 
   /** Creates an error whose stack begins at the caller, not inside this module. */
@@ -69,15 +69,15 @@ export function createThreadClusterProxy(
 
   let stopping: Promise<void> | undefined;
   async function* followLogs(object: unknown, options: unknown): AsyncGenerator<string, undefined> {
-    const log = await callAsync<number>("follow", object, options);
+    const logId = await callAsync<number>("follow", object, options);
     try {
       for (;;) {
-        const { done, value } = await callAsync<IteratorResult<string>>("line", log);
+        const { done, value } = await callAsync<IteratorResult<string>>("line", logId);
         if (done) return;
         yield value;
       }
     } finally {
-      if (!stopping) await callAsync("unfollow", log);
+      if (!stopping) await callAsync("unfollow", logId);
     }
   }
   const createFaultProxy = (fault: string): Fault => {
@@ -103,10 +103,14 @@ export function createThreadClusterProxy(
   };
   const fetchThroughTunnel = createFetchCall(
     async (...target) => connect(await callAsync<number>("tunnel", ...target), "127.0.0.1"),
-    plain.ca,
+    fixedProperties.ca,
   );
   const snapshots = new WeakMap<Snapshot, number>();
-  const file = kubeconfigFileGetter({ server: plain.url, kubeconfig: plain.kubeconfig }, kubeconfigPath, plain.context);
+  const getKubeconfigFile = kubeconfigFileGetter(
+    { server: fixedProperties.url, kubeconfig: fixedProperties.kubeconfig },
+    kubeconfigPath,
+    fixedProperties.context,
+  );
   const forks = new Set<Promise<ThreadCluster>>();
   const end = async (): Promise<void> => {
     // also stop forks that are still starting; startup errors were already reported to the caller
@@ -119,9 +123,9 @@ export function createThreadClusterProxy(
   const stop = (): Promise<void> => (stopping ??= end());
 
   return {
-    ...plain,
+    ...fixedProperties,
     get kubeconfigFile() {
-      return file();
+      return getKubeconfigFile();
     },
     get dnsPort() {
       return callSync<Cluster>("names").dnsPort;
@@ -132,7 +136,7 @@ export function createThreadClusterProxy(
     get grpcPort() {
       return callSync<Cluster>("names").grpcPort;
     },
-    app: createRequestHandler({ server: plain.url, ca: plain.ca, token: plain.token }),
+    app: createRequestHandler({ server: fixedProperties.url, ca: fixedProperties.ca, token: fixedProperties.token }),
     time: (isTimed ? time : undefined) as ManualTime,
     apply: async function apply<T>(what: string | object, options?: NamespacedOptions): Promise<T[]> {
       return thread.call(captureCallSite(apply), id, "apply", toCloneable(what), options);

@@ -69,7 +69,7 @@ function supervise(
 ): void {
   let namespaceReadAt = Number.POSITIVE_INFINITY;
   let ready = false;
-  let code: number | undefined;
+  let exitCode: number | undefined;
   let isStopping = false;
   const stop = (): void => {
     if (connection.destroyed) process.exit(1);
@@ -79,7 +79,7 @@ function supervise(
   process.on("SIGTERM", stop).on("SIGINT", stop);
   const cleanUpAndExit = async (): Promise<never> => {
     await removeLeftovers([...folders, ...(await findServingCertFolders(namespaceReadAt, Date.now(), folders))]);
-    process.exit(code);
+    process.exit(exitCode);
   };
   whenOrphaned(() => (connection.destroyed ? void cleanUpAndExit() : stop()));
   readMessages(connection, (line) => {
@@ -88,14 +88,14 @@ function supervise(
     else if ("stderr" in message) printError(message.stderr);
     else if ("seen" in message) namespaceReadAt = message.seen;
     else if ("ready" in message) ready = true;
-    else code = message.exit;
+    else exitCode = message.exit;
   });
   connection.on("error", () => {});
   connection.on("close", () => {
     if (isOrphan()) return void cleanUpAndExit();
     // A real API server outlives etcd. Stay alive too, to remove the folders if envtest is killed later.
-    if (ready && !isStopping && code === undefined) setInterval(() => {}, 60_000);
-    else process.exit(code ?? 1);
+    if (ready && !isStopping && exitCode === undefined) setInterval(() => {}, 60_000);
+    else process.exit(exitCode ?? 1);
   });
   sendMessage(connection, {
     words: args,

@@ -10,7 +10,7 @@ export type EnvtestFlags = ReadonlyMap<string, readonly string[]>;
 export class ArgumentError extends Error {}
 
 /** Matches the names of floating-point flags. */
-const FRACTIONS = /^goaway-chance$|-throttle-qps$/;
+const FLOAT_FLAGS = /^goaway-chance$|-throttle-qps$/;
 
 /** Returns an error message if a flag's value is invalid. The flag's type is inferred from its default value. */
 function validateValue(name: string, value: string): string | undefined {
@@ -19,7 +19,7 @@ function validateValue(name: string, value: string): string | undefined {
     return /^(1|t|T|TRUE|true|True|0|f|F|FALSE|false|False)$/.test(value)
       ? undefined
       : `strconv.ParseBool: parsing ${JSON.stringify(value)}: invalid syntax`;
-  if (/^\d+$/.test(defaultValue) && !FRACTIONS.test(name))
+  if (/^\d+$/.test(defaultValue) && !FLOAT_FLAGS.test(name))
     return /^[-+]?\d+$/.test(value) ? undefined : `strconv.ParseInt: parsing ${JSON.stringify(value)}: invalid syntax`;
   try {
     if (name === "service-node-port-range") parsePortRange(value);

@@ -126,31 +126,40 @@ export async function prepareRunEnvironment(container: RunContainer, settings: R
     const root = path.join(folder, "root");
     // A volume is not mounted if it would hide a host path that the process needs. It is then available only below
     // `root`.
-    const needed = [process.cwd(), folder, ...argv.filter((arg) => path.isAbsolute(arg) && existsSync(arg))];
-    const mountable = volumes.filter((volume) => !needed.some((file) => isWithin(file, volume.path)));
-    const joined = await openNamespaces(folder, mountable, container, settings, cleanup);
+    const requiredHostPaths = [process.cwd(), folder, ...argv.filter((arg) => path.isAbsolute(arg) && existsSync(arg))];
+    const mountable = volumes.filter((volume) => !requiredHostPaths.some((file) => isWithin(file, volume.path)));
+    const linuxNamespaces = await openNamespaces(folder, mountable, container, settings, cleanup);
     linkVolumes(root, volumes);
-    const unmounted = volumes.filter((volume) => !joined || !mountable.includes(volume)).map((volume) => volume.path);
+    const unmounted = volumes
+      .filter((volume) => !linuxNamespaces || !mountable.includes(volume))
+      .map((volume) => volume.path);
     const { KUBERNETES_SERVICE_HOST: host, KUBERNETES_SERVICE_PORT: port } = container.env;
     const kubeconfig = path.join(folder, "kubeconfig");
-    const account = volumes.find((volume) => volume.path === TOKEN_MOUNT)?.source;
+    const serviceAccountFolder = volumes.find((volume) => volume.path === TOKEN_MOUNT)?.source;
     writeFileSync(
       kubeconfig,
-      JSON.stringify(kubeconfigFor(joined?.network ? `https://${host}:${port}` : settings.server, namespace, account)),
+      JSON.stringify(
+        kubeconfigFor(
+          linuxNamespaces?.network ? `https://${host}:${port}` : settings.server,
+          namespace,
+          serviceAccountFolder,
+        ),
+      ),
     );
-    const taken = joined?.network ? [] : await takenPorts(container, settings);
+    const taken = linuxNamespaces?.network ? [] : await takenPorts(container, settings);
     const args = options.args ? argumentsOf(container).map((arg) => withRoot(arg, root, unmounted)) : [];
     return {
-      argv: [...(joined?.argv ?? []), ...argv, ...args],
+      argv: [...(linuxNamespaces?.argv ?? []), ...argv, ...args],
       env: processEnv(process.env, container, {
         root,
         unmounted,
         kubeconfig,
-        server: joined?.network ? undefined : new URL(settings.server),
+        server: linuxNamespaces?.network ? undefined : new URL(settings.server),
       }),
       async connect({ port: podPort, isNamed, isLocal }) {
         const mappedPort = options.port?.get(podPort);
-        if (joined?.network) return joined.network.connect(mappedPort ?? podPort, isLocal).catch(() => undefined);
+        if (linuxNamespaces?.network)
+          return linuxNamespaces.network.connect(mappedPort ?? podPort, isLocal).catch(() => undefined);
         // pods must not reach other programs of this machine through this pod
         return (isNamed || mappedPort !== undefined) && !taken.includes(podPort)
           ? connectLocally(mappedPort ?? podPort).catch(() => undefined)
@@ -160,7 +169,7 @@ export async function prepareRunEnvironment(container: RunContainer, settings: R
         // as in a pod, subPath mounts are not updated
         if (!container.mounts[mount].subPath) writeVolume(volumeFolder(folder, mount), files);
       },
-      updatePorts: async () => joined?.network?.update(),
+      updatePorts: async () => linuxNamespaces?.network?.update(),
       close: () => cleanup.unwind(),
     };
   } catch (error) {

@@ -54,7 +54,7 @@ function makeMountPoint(target: string, isFolder: boolean): void {
 }
 
 /** Whether the host already has a suitable mount point at the volume's path. */
-function isCoverable({ path: file, source }: PlacedVolume): boolean {
+function hasHostMountPoint({ path: file, source }: PlacedVolume): boolean {
   const stats = existsSync(file) ? lstatSync(file) : undefined;
   return stats !== undefined && !stats.isSymbolicLink() && stats.isDirectory() === statSync(source).isDirectory();
 }
@@ -99,7 +99,7 @@ function prepareRoot(root: string, requested: readonly PlacedVolume[]): FolderBi
     if (outer) makeMountPoint(path.join(outer.source, path.relative(outer.path, volume.path)), isFolder(volume));
     // /tmp is world-writable and should stay shared with the host
     else if (volume.path.startsWith("/tmp/")) makeMountPoint(volume.path, isFolder(volume));
-    if (!outer && !isCoverable(volume)) missing.push(volume);
+    if (!outer && !hasHostMountPoint(volume)) missing.push(volume);
   }
   const mirrored = mirrorHostFolder(
     root,
@@ -126,12 +126,12 @@ export function openMounts(
   hostname = "",
 ): Promise<NamespaceHolder> {
   const root = path.join(folder, "mounted");
-  const list = path.join(folder, "fstab");
+  const fstabFile = path.join(folder, "fstab");
   // Use nofail, because a host file may be deleted before it is mounted.
   const lines = prepareRoot(root, volumes).map(
     ([source, target]) => `${escapeFstabPath(source)} ${escapeFstabPath(target)} none rbind,nofail 0 0\n`,
   );
-  writeFileSync(list, lines.join(""));
+  writeFileSync(fstabFile, lines.join(""));
   return startNamespaceHolder([
     unshare,
     "--map-root-user",
@@ -142,7 +142,7 @@ export function openMounts(
     SETUP,
     "sh",
     root,
-    list,
+    fstabFile,
     hostname,
   ]);
 }
@@ -150,12 +150,12 @@ export function openMounts(
 /** Returns the prefix that runs a command in the namespaces, with the same user and working directory. */
 export const nsenterPrefix = (
   { nsenter, unshare }: NamespaceTools,
-  owner: number,
+  holderPid: number,
   hasNetwork: boolean,
 ): readonly string[] => [
   ...[
     nsenter,
-    `--target=${owner}`,
+    `--target=${holderPid}`,
     "--user",
     "--mount",
     ...(hasNetwork ? NETWORK_NAMESPACE_FLAGS : []),

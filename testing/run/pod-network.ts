@@ -41,7 +41,7 @@ read -r _
 const DEFAULT_PORTS = [22, 80, 443];
 const DNS_PORT = 53;
 /** The offset of the answer count in a DNS message. Source: RFC 1035, 4.1.1. */
-const ANSWER_COUNT = 6;
+const ANSWER_COUNT_OFFSET = 6;
 /**
  * The idle timeout of the helper process that opens sockets in the gateway namespace. It is long, so that periodic
  * probes do not restart the helper each time.
@@ -81,21 +81,21 @@ function machinePorts(): number[] {
 /** Sets up the pod's network in the namespaces of `holderPid`. Rejects if the host does not allow namespaces. */
 export async function openPodNetwork(
   tools: NamespaceTools,
-  owner: number,
+  holderPid: number,
   { address, mounts }: RunContainer,
   cluster: ClusterSide,
 ): Promise<PodNetwork> {
-  const enter = [tools.nsenter, `--target=${owner}`, "--user", "--preserve-credentials", tools.unshare, "--net"];
-  const gateway = await startNamespaceHolder([...enter, "sh", "-euc", SETUP, "sh", String(owner), address]);
+  const enter = [tools.nsenter, `--target=${holderPid}`, "--user", "--preserve-credentials", tools.unshare, "--net"];
+  const gateway = await startNamespaceHolder([...enter, "sh", "-euc", SETUP, "sh", String(holderPid), address]);
   const gatewayPid = Number(gateway.line);
   // A socket broker is a helper process that opens sockets in another network namespace, and hands them to this
   // process.
-  const broker = createSocketBroker(tools, gatewayPid, BROKER_IDLE_MS);
-  const podBroker = createSocketBroker(tools, owner);
-  const resolver = mounts
+  const gatewayBroker = createSocketBroker(tools, gatewayPid, BROKER_IDLE_MS);
+  const podBroker = createSocketBroker(tools, holderPid);
+  const resolvConf = mounts
     .flatMap((mount) => (mount.kind === "file" && mount.path === "/etc/resolv.conf" ? mount.content : []))
     .join("");
-  const names = createResolver(cluster.queryDns, /^search (.*)/m.exec(resolver)?.[1].split(" ") ?? []);
+  const nameResolver = createResolver(cluster.queryDns, /^search (.*)/m.exec(resolvConf)?.[1].split(" ") ?? []);
   const servers = new Map<number, Promise<Server | undefined>>();
 
   async function forward(socket: Socket): Promise<void> {
@@ -103,7 +103,7 @@ export async function openPodNetwork(
     socket.allowHalfOpen = true;
     socket.setNoDelay().on("error", () => socket.destroy());
     if (to === MACHINE_ADDRESS) return splice(socket, connectToMachine(port));
-    if (names.isExternal(to)) return splice(socket, connect({ host: to, port, noDelay: true }));
+    if (nameResolver.isExternal(to)) return splice(socket, connect({ host: to, port, noDelay: true }));
     const tunnel = await cluster.connect(to, port).catch(() => undefined);
     if (tunnel) splice(socket, tunnel);
     else if (!socket.destroyed) socket.resetAndDestroy();
@@ -111,7 +111,7 @@ export async function openPodNetwork(
 
   async function update(): Promise<void> {
     const listen = async (port: number): Promise<Server> =>
-      (await broker.listen(port, "0.0.0.0")).on("connection", forward).on("error", () => {});
+      (await gatewayBroker.listen(port, "0.0.0.0")).on("connection", forward).on("error", () => {});
     for (const port of [...DEFAULT_PORTS, ...cluster.ports(), ...machinePorts()])
       if (!servers.has(port))
         servers.set(
@@ -121,25 +121,25 @@ export async function openPodNetwork(
     await Promise.all(servers.values());
   }
 
-  const [, nameServer] = /^nameserver (\S+)/m.exec(resolver) ?? [];
-  const dns = await broker.bind(DNS_PORT, nameServer);
+  const [, nameServer] = /^nameserver (\S+)/m.exec(resolvConf) ?? [];
+  const dns = await gatewayBroker.bind(DNS_PORT, nameServer);
   dns.on("error", () => {});
   let isClosed = false;
   dns.on("message", async (query, from) => {
-    const response = await names.resolve(query);
+    const response = await nameResolver.resolve(query);
     // open new listeners before returning an address, because the process connects immediately. Most search-domain
     // queries have no answer, and skip this
-    if (response?.readUInt16BE(ANSWER_COUNT) && !isClosed) await update();
+    if (response?.readUInt16BE(ANSWER_COUNT_OFFSET) && !isClosed) await update();
     if (response && !isClosed) dns.send(response, from.port, from.address);
   });
   await update();
   return {
-    connect: (port, isLocal) => (isLocal ? podBroker.connect(port) : broker.connect(port, address)),
+    connect: (port, isLocal) => (isLocal ? podBroker.connect(port) : gatewayBroker.connect(port, address)),
     update,
     async close() {
       isClosed = true;
       dns.close();
-      broker.close();
+      gatewayBroker.close();
       podBroker.close();
       for (const server of await Promise.all(servers.values())) server?.close();
       await gateway.close();

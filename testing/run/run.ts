@@ -44,7 +44,7 @@ class WorkloadRun {
   private readonly serialize = createLimiter();
   private readonly pendingDnsQueries = new Map<number, (response: Buffer | undefined) => void>();
   private readonly settings: RunSettings;
-  private run = "";
+  private runId = "";
   private ports: readonly number[] = [];
   private lastId = 0;
   private isEnding = false;
@@ -65,7 +65,7 @@ class WorkloadRun {
     settings: Omit<RunSettings, "cluster">,
   ) {
     const connectTo = (address: string, port: number): Promise<Socket> =>
-      open("run/connect", { run: this.run, address, port });
+      open("run/connect", { run: this.runId, address, port });
     this.settings = {
       ...settings,
       cluster: { ports: () => this.ports, connect: connectTo, queryDns: (query) => this.queryDns(query) },
@@ -103,7 +103,7 @@ class WorkloadRun {
     const { current } = this;
     switch (message.type) {
       case "hello":
-        this.run = message.run;
+        this.runId = message.run;
         return;
       case "start":
         return this.start(message.start, message.container);
@@ -145,7 +145,8 @@ class WorkloadRun {
    */
   private async accept(id: number, connecting: Promise<Socket | undefined> | undefined): Promise<void> {
     const socket = (await connecting)?.on("error", () => {});
-    const tunnel = socket && (await this.open("run/accept", { run: this.run, connection: id }).catch(() => undefined));
+    const tunnel =
+      socket && (await this.open("run/accept", { run: this.runId, connection: id }).catch(() => undefined));
     if (socket && tunnel) return splice(socket, tunnel);
     socket?.destroy();
     this.send({ type: "refused", id });

@@ -23,7 +23,7 @@ import { HostNames } from "../../containers/files/host-names.js";
  * The symlink to the folder with a volume's current files. Each visible name links through it, so one rename swaps them
  * all.
  */
-const DATA = "..data";
+const DATA_LINK = "..data";
 
 /** A volume, or the part of it that is mounted. */
 export interface PlacedVolume {
@@ -63,27 +63,27 @@ export const entryExists = (file: string): boolean => lstatSync(file, { throwIfN
 export function writeVolume(folder: string, files: readonly RunFile[], host?: HostFileSystem): void {
   mkdirSync(folder, { recursive: true });
   // The prefix resembles the kubelet's timestamped folder names, such as `..2024_01_01_…`.
-  const data = mkdtempSync(path.join(folder, "..20"));
-  const resolvePath = createPathResolver(data, hostNamesFor(folder, host));
+  const newDataFolder = mkdtempSync(path.join(folder, "..20"));
+  const resolvePath = createPathResolver(newDataFolder, hostNamesFor(folder, host));
   for (const { path: name, mode, content } of files) {
     const file = resolvePath(name);
     mkdirSync(path.dirname(file), { recursive: true });
     // Keep only the permission bits, and always let the owner read the file.
     writeFileSync(file, Buffer.from(content, "base64"), { mode: (mode & 0o777) | 0o400 });
   }
-  const link = path.join(folder, DATA);
-  const old = entryExists(link) ? path.join(folder, readlinkSync(link)) : undefined;
-  symlinkSync(path.basename(data), `${link}_tmp`);
+  const link = path.join(folder, DATA_LINK);
+  const oldDataFolder = entryExists(link) ? path.join(folder, readlinkSync(link)) : undefined;
+  symlinkSync(path.basename(newDataFolder), `${link}_tmp`);
   // Windows cannot replace a link to a folder
-  if (old && THIS_HOST.isWindows) unlinkSync(link);
+  if (oldDataFolder && THIS_HOST.isWindows) unlinkSync(link);
   renameSync(`${link}_tmp`, link);
-  const names = readdirSync(data);
+  const names = readdirSync(newDataFolder);
   // remove stale links first, because new names may differ from them only in case
-  for (const name of old ? readdirSync(old) : [])
+  for (const name of oldDataFolder ? readdirSync(oldDataFolder) : [])
     if (!names.includes(name)) rmSync(path.join(folder, name), { force: true });
   for (const name of names)
-    if (!entryExists(path.join(folder, name))) symlinkSync(path.join(DATA, name), path.join(folder, name));
-  if (old) rmSync(old, { recursive: true });
+    if (!entryExists(path.join(folder, name))) symlinkSync(path.join(DATA_LINK, name), path.join(folder, name));
+  if (oldDataFolder) rmSync(oldDataFolder, { recursive: true });
 }
 
 /** Throws if symlinks cannot be created in a folder. Windows requires a privilege, and some file systems lack them. */

@@ -12,7 +12,7 @@ interface FixtureClusters {
   readonly threadCluster: ThreadCluster;
 }
 type FixtureName = keyof FixtureClusters;
-type FixtureWriter = (fixtures: Partial<FixtureClusters>) => unknown;
+type BeforeAllHook = (fixtures: Partial<FixtureClusters>) => unknown;
 
 /** A suite or a file in Vitest. */
 export interface Suite {
@@ -85,7 +85,7 @@ export function createHookLayers(
       latestClusters(name, suite).getOrStart(options) as Promise<FixtureClusters[N]>,
 
     /** Returns the functions that Vitest runs before and after the tests of a suite. */
-    hooksFor(name: FixtureName, write: FixtureWriter) {
+    hooksFor(name: FixtureName, userHook: BeforeAllHook) {
       const teardowns: (() => unknown)[] = [];
       let layer: HookLayer | undefined;
       return {
@@ -97,7 +97,7 @@ export function createHookLayers(
               const fork = await (await latestClusters(name, suite, hookLayer).getOrStart(clusterOptions)).fork();
               const restoreKubeconfig = pushKubeconfig(fork.kubeconfigFile, hookLayer);
               try {
-                const teardown = await runHook(fork, () => write(hookArgument(name, fork)));
+                const teardown = await runHook(fork, () => userHook(hookArgument(name, fork)));
                 if (typeof teardown === "function") teardowns.push(() => runHook(fork, () => teardown()));
               } finally {
                 restoreKubeconfig();

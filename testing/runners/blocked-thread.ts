@@ -58,10 +58,10 @@ export interface BlockingWatch {
 
 /** Detects blocking of the in-thread cluster that listens on `port`. `advice` is the runner-specific fix to suggest. */
 export function watchForBlocking(port: number, advice: string): BlockingWatch {
-  const shared = (): Int32Array => new Int32Array(new SharedArrayBuffer(4));
+  const createSharedCounter = (): Int32Array => new Int32Array(new SharedArrayBuffer(4));
   // Counters shared with the watchdog: this thread increments `heartbeats` while its event loop runs, and the watchdog
   // sets `terminated` when it kills a command.
-  const watch: DeadlockWatch = { port, heartbeats: shared(), terminated: shared() };
+  const watch: DeadlockWatch = { port, heartbeats: createSharedCounter(), terminated: createSharedCounter() };
   if (watchdog === undefined) watchdog = startWatchdog();
   reportBackgroundCommands();
   watchdog?.postMessage(watch);

@@ -57,8 +57,8 @@ function updateEnvironment(): void {
   let file: string | undefined;
   if (last) file = active.every(({ test }) => test === last.test) ? last.kubeconfig : concurrentTestsKubeconfig();
   else file = idleKubeconfig;
-  for (const { env, outside } of environments) {
-    for (const [name, value] of outside) {
+  for (const { env, outside: originalValues } of environments) {
+    for (const [name, value] of originalValues) {
       if (value === undefined) delete env[name];
       else env[name] = value;
     }

@@ -88,14 +88,14 @@ interface RunningTest<T> {
 
 function createCurrentClusterProxy<T>(hooks: RunnerHooks<T>, start: () => Promise<Cluster>): Cluster {
   let starting: Promise<Cluster> | undefined;
-  let origin: Cluster | undefined;
+  let baseCluster: Cluster | undefined;
   let running: RunningTest<T> | undefined;
-  let leaveOrigin: (() => void) | undefined;
+  let popBaseKubeconfig: (() => void) | undefined;
   /**
    * Observes user hooks, which run against the base cluster. Runners do not signal when a hook ends, so mockube's next
    * hook reports the result.
    */
-  let originReporter: FailureReporter | undefined;
+  let baseReporter: FailureReporter | undefined;
   const fail = (test: T, error: Error | undefined): void => {
     if (!error) return;
     if (!hooks.fail) throw error;
@@ -105,9 +105,9 @@ function createCurrentClusterProxy<T>(hooks: RunnerHooks<T>, start: () => Promis
   let overlappingTests = 0;
   hooks.before(async () => {
     starting = start();
-    origin = await starting;
-    leaveOrigin = pushKubeconfig(origin.kubeconfigFile);
-    originReporter = createFailureReporter(origin, THREAD_ADVICE);
+    baseCluster = await starting;
+    popBaseKubeconfig = pushKubeconfig(baseCluster.kubeconfigFile);
+    baseReporter = createFailureReporter(baseCluster, THREAD_ADVICE);
   });
   hooks.beforeEach(async (test) => {
     if (running) {
@@ -141,19 +141,19 @@ function createCurrentClusterProxy<T>(hooks: RunnerHooks<T>, start: () => Promis
     await hooks.explain(test, reporter);
     reporter.stop();
     await cluster.stop();
-    fail(test, reporter.takeTermination() ?? originReporter?.takeTermination());
+    fail(test, reporter.takeTermination() ?? baseReporter?.takeTermination());
   });
   hooks.after(async () => {
-    const ended = starting;
+    const lastStart = starting;
     starting = undefined;
-    origin = undefined;
-    leaveOrigin?.();
-    await (await ended?.catch(() => {}))?.stop();
-    originReporter?.stop();
-    const termination = originReporter?.takeTermination();
+    baseCluster = undefined;
+    popBaseKubeconfig?.();
+    await (await lastStart?.catch(() => {}))?.stop();
+    baseReporter?.stop();
+    const termination = baseReporter?.takeTermination();
     if (termination) throw termination;
   });
-  const currentCluster = (): Cluster | undefined => running?.cluster ?? origin;
+  const currentCluster = (): Cluster | undefined => running?.cluster ?? baseCluster;
   return new Proxy({} as Cluster, {
     get(_, name) {
       const cluster = currentCluster();

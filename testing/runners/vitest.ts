@@ -28,13 +28,16 @@ hideUserKubeconfig();
 const START_TIMEOUT_MS = 30_000;
 
 /** The base clusters. They live at module level, because Vitest recreates worker fixtures for each `extend`. */
-const origins = { here: createBaseClusterCache(startCluster), inThread: createBaseClusterCache(startClusterInThread) };
+const baseClusters = {
+  here: createBaseClusterCache(startCluster),
+  inThread: createBaseClusterCache(startClusterInThread),
+};
 
-const layers = createHookLayers({ cluster: origins.here, threadCluster: origins.inThread });
+const layers = createHookLayers({ cluster: baseClusters.here, threadCluster: baseClusters.inThread });
 
 interface WorkerFixtures extends ClusterFixtures {
   /** Stops the shared clusters with the worker. */
-  clusterOrigins: typeof origins;
+  clusterOrigins: typeof baseClusters;
   /** Hides the user's kubeconfig. It is file-scoped, because other files in the same worker may not use mockube. */
   clusterFile: undefined;
 }
@@ -46,21 +49,21 @@ async function provideCluster<Name extends "cluster" | "threadCluster">(
   use: (cluster: ClusterFixtures[Name]) => Promise<void>,
 ) {
   validateOptionsStrictly("clusterOptions", options);
-  const origin = await layers.clusterFor(name, options, (task.suite ?? task.file) as Suite);
-  const cluster = (await origin.fork()) as ClusterFixtures[Name];
-  const leave = pushKubeconfig(cluster.kubeconfigFile, task);
+  const baseCluster = await layers.clusterFor(name, options, (task.suite ?? task.file) as Suite);
+  const cluster = (await baseCluster.fork()) as ClusterFixtures[Name];
+  const popKubeconfig = pushKubeconfig(cluster.kubeconfigFile, task);
   const reporter = createFailureReporter(cluster, THREAD_ADVICE);
   await use(cluster);
-  leave();
+  popKubeconfig();
   // A command that mockube terminated must fail the test, so turn off `test.fails`, which would invert that result.
-  const unexpected = task.fails ? reporter.takeTermination() : undefined;
-  if (unexpected) Reflect.set(task, "fails", false);
+  const terminationInFailsTest = task.fails ? reporter.takeTermination() : undefined;
+  if (terminationInFailsTest) Reflect.set(task, "fails", false);
   if (task.result?.state === "fail") await explainFailure(task.result.errors?.at(-1), reporter);
   reporter.stop();
   await cluster.stop();
   // Release the cluster. Vitest keeps all fixtures until the file ends, and a thousand clusters would take a gigabyte.
   Reflect.deleteProperty(task.context, name);
-  const termination = unexpected ?? reporter.takeTermination();
+  const termination = terminationInFailsTest ?? reporter.takeTermination();
   // Record the error instead of throwing it, because Vitest would skip the teardown of other fixtures.
   if (termination && task.result) {
     const { name: errorName, message, stack } = termination;
@@ -92,14 +95,14 @@ function withHooks(test: UntypedVitest, options: unknown, extensions: readonly u
   return Object.assign(test, {
     extend(...args: unknown[]) {
       const newOptions = extractClusterOptions(args);
-      const all = [...extensions, args];
+      const allExtensions = [...extensions, args];
       // If dependencies are bound early, redefine the fixtures with the new options, and replay all `extend` calls on
       // them.
       const extended =
         BINDS_DEPENDENCIES_EARLY && typeof newOptions === "object" && newOptions
-          ? all.reduce((parent, extension) => parent.extend(...extension), defineFixtures(newOptions))
+          ? allExtensions.reduce((parent, extension) => parent.extend(...extension), defineFixtures(newOptions))
           : extend.apply(test, args);
-      return withHooks(extended, newOptions ?? options, all);
+      return withHooks(extended, newOptions ?? options, allExtensions);
     },
     beforeAll(hook: (...args: never[]) => unknown, timeoutMs?: number) {
       const name = requestedFixture(hook);
@@ -123,8 +126,8 @@ const defineFixtures = (options: ClusterOptions) =>
     clusterOrigins: [
       // biome-ignore lint/correctness/noEmptyPattern: Vitest reads from the pattern what a fixture needs
       async ({}, use) => {
-        await use(origins);
-        await Promise.all([origins.here.stop(), origins.inThread.stop()]);
+        await use(baseClusters);
+        await Promise.all([baseClusters.here.stop(), baseClusters.inThread.stop()]);
         removeProcessTempFolder();
       },
       { scope: "worker" },

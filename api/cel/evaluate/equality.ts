@@ -60,7 +60,7 @@ function sameObject(a: PlainMap, b: PlainMap): boolean {
   return keys.every((key) => Object.hasOwn(b, key) && equals(a[key], b[key]));
 }
 
-const sign = (a: number | bigint, b: number | bigint): number => (a < b ? -1 : a > b ? 1 : 0);
+const threeWayCompare = (a: number | bigint, b: number | bigint): number => (a < b ? -1 : a > b ? 1 : 0);
 
 /** Compares two numbers of any numeric types. Returns NaN if either is NaN, or undefined if either is not a number. */
 function compareNumbers(a: CelValue, b: CelValue): number | undefined {
@@ -70,7 +70,7 @@ function compareNumbers(a: CelValue, b: CelValue): number | undefined {
     return undefined;
   if (Number.isNaN(x) || Number.isNaN(y)) return Number.NaN;
   // In a comparison with a double, integers are converted to double.
-  return a instanceof Double || b instanceof Double ? sign(Number(x), Number(y)) : sign(x, y);
+  return a instanceof Double || b instanceof Double ? threeWayCompare(Number(x), Number(y)) : threeWayCompare(x, y);
 }
 
 /** Compares two strings by code point, which matches Go's ordering by UTF-8 bytes. */
@@ -86,9 +86,9 @@ function compareText(a: string, b: string): number {
       x = x >= 0xe000 ? x - 0x800 : x + 0x2000;
       y = y >= 0xe000 ? y - 0x800 : y + 0x2000;
     }
-    return sign(x, y);
+    return threeWayCompare(x, y);
   }
-  return sign(a.length, b.length);
+  return threeWayCompare(a.length, b.length);
 }
 
 /** Compares two values and returns -1, 0 or 1. Throws if they cannot be ordered. */
@@ -98,6 +98,6 @@ export function compare(a: CelValue, b: CelValue): number {
   if (order !== undefined) return Number.isNaN(order) ? fail("NaN values cannot be ordered") : order;
   if (typeof a === "boolean" && typeof b === "boolean") return Number(a) - Number(b);
   if ((a instanceof Timestamp && b instanceof Timestamp) || (a instanceof CelDuration && b instanceof CelDuration))
-    return sign(a.ns, b.ns);
+    return threeWayCompare(a.ns, b.ns);
   return a instanceof Uint8Array && b instanceof Uint8Array ? Buffer.compare(a, b) : fail("no such overload");
 }

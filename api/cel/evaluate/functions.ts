@@ -28,7 +28,7 @@ function size(value: CelValue): number {
   return isMap(value) ? mapSize(value) : fail("no such overload: size");
 }
 
-const onText =
+const stringPredicate =
   (test: (text: string, part: string) => boolean) =>
   (text: CelValue, part: CelValue): boolean =>
     typeof text === "string" && typeof part === "string" ? test(text, part) : fail("no such overload");
@@ -48,10 +48,10 @@ function raise(e: unknown): never {
 /** Functions that accept any arguments and report wrong types themselves. */
 export const UNGUARDED: CelLibrary = {
   size,
-  contains: onText((text, part) => text.includes(part)),
-  startsWith: onText((text, part) => text.startsWith(part)),
-  matches: onText(matches),
-  endsWith: onText((text, part) => text.endsWith(part)),
+  contains: stringPredicate((text, part) => text.includes(part)),
+  startsWith: stringPredicate((text, part) => text.startsWith(part)),
+  matches: stringPredicate(matches),
+  endsWith: stringPredicate((text, part) => text.endsWith(part)),
   dyn: (value: CelValue) => value,
   type: (value: CelValue) => new TypeValue(typeName(value)),
 };

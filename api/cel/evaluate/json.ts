@@ -13,19 +13,21 @@ import { CelDuration, type CelValue, Double, fail, Timestamp, typeName, Uint } f
  * Converts JSON to a CEL value, copying only where necessary. Undefined properties count as absent. A subtree that is
  * `skippedSubtree`, by reference equality, is returned as it is.
  */
-export function celValue(json: unknown, previous?: unknown): CelValue {
+export function celValue(json: unknown, skippedSubtree?: unknown): CelValue {
   if (typeof json === "number") return Number.isInteger(json) ? json : new Double(json);
-  if (typeof json !== "object" || json === null || json === previous) return json as CelValue;
+  if (typeof json !== "object" || json === null || json === skippedSubtree) return json as CelValue;
   if (json instanceof NumberText)
     return /^-?\d{1,40}$/.test(json.text) ? int64(BigInt(json.text)) : new Double(json.value);
   if (json instanceof RawText) return celValue(JSON.parse(json.text));
-  return Array.isArray(json) ? listValue(json, previous) : mapValue(json as Record<string, unknown>, previous);
+  return Array.isArray(json)
+    ? listValue(json, skippedSubtree)
+    : mapValue(json as Record<string, unknown>, skippedSubtree);
 }
 
-function listValue(list: readonly unknown[], previous: unknown): CelValue {
+function listValue(list: readonly unknown[], skippedSubtree: unknown): CelValue {
   let copy: CelValue[] | undefined;
   for (let i = 0; i < list.length; i++) {
-    const value = celValue(list[i], previous);
+    const value = celValue(list[i], skippedSubtree);
     if (value === list[i]) continue;
     copy ??= list.slice() as CelValue[];
     copy[i] = value;
@@ -33,10 +35,10 @@ function listValue(list: readonly unknown[], previous: unknown): CelValue {
   return copy ?? (list as CelValue[]);
 }
 
-function mapValue(map: Readonly<Record<string, unknown>>, previous: unknown): CelValue {
+function mapValue(map: Readonly<Record<string, unknown>>, skippedSubtree: unknown): CelValue {
   let copy: Record<string, CelValue> | undefined;
   for (const key in map) {
-    const value = celValue(map[key], previous);
+    const value = celValue(map[key], skippedSubtree);
     if (value === map[key] && value !== undefined) continue;
     copy ??= { ...map } as Record<string, CelValue>;
     if (value === undefined) delete copy[key];
@@ -54,7 +56,7 @@ function convertedJson(value: Converted): string | null {
   return value instanceof Timestamp ? timestampText(value) : durationText(value);
 }
 
-const isConverted = (value: CelValue): value is Converted =>
+const needsConversion = (value: CelValue): value is Converted =>
   value === null || value instanceof Uint8Array || value instanceof Timestamp || value instanceof CelDuration;
 
 /**
@@ -62,7 +64,7 @@ const isConverted = (value: CelValue): value is Converted =>
  * ConvertToNative, to structpb.Value.
  */
 export function jsonValue(value: CelValue, convert: (value: Converted) => unknown = convertedJson): unknown {
-  if (isConverted(value)) return convert(value);
+  if (needsConversion(value)) return convert(value);
   if (typeof value !== "object") return value;
   if (Array.isArray(value)) return value.map((item) => jsonValue(item, convert));
   if (isMap(value)) {

@@ -81,7 +81,7 @@ export interface CelQuantifier {
 }
 
 /** Returns a fast path for `all` and `exists` over a list. Charges the same cost as the general loop. */
-function quantify(
+function createQuantifierRunner(
   { iter }: CelLoop,
   { predicate, shortCircuitOn }: CelQuantifier,
 ): (frame: EvaluationFrame, list: CelList) => CelResult {
@@ -106,7 +106,7 @@ function quantify(
 
 export function loopStep(loop: CelLoop, quantifier: CelQuantifier | undefined): CelStep {
   const run = createRunner(loop);
-  const runList = quantifier ? quantify(loop, quantifier) : run;
+  const runList = quantifier ? createQuantifierRunner(loop, quantifier) : run;
   return (frame) => {
     const range = loop.range(frame);
     if (isFailed(range)) return range;

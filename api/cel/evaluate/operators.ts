@@ -89,7 +89,7 @@ const isOrdered = (value: CelValue): boolean =>
       value instanceof Uint8Array
     : true;
 
-const ordered =
+const comparisonOperator =
   (name: string, test: (order: number) => boolean): BinaryOperator =>
   (a, b) =>
     isOrdered(a) ? test(compare(a, b)) : fail(`no such overload: ${name}`);
@@ -102,10 +102,10 @@ export const BINARY: Readonly<Record<string, BinaryOperator>> = {
   "_%_": arithmeticOperator("_%_"),
   "_==_": equals,
   "_!=_": (a, b) => !equals(a, b),
-  "_<_": ordered("_<_", (order) => order < 0),
-  "_<=_": ordered("_<=_", (order) => order <= 0),
-  "_>_": ordered("_>_", (order) => order > 0),
-  "_>=_": ordered("_>=_", (order) => order >= 0),
+  "_<_": comparisonOperator("_<_", (order) => order < 0),
+  "_<=_": comparisonOperator("_<=_", (order) => order <= 0),
+  "_>_": comparisonOperator("_>_", (order) => order > 0),
+  "_>=_": comparisonOperator("_>=_", (order) => order >= 0),
   "@in": isIn,
 };
 

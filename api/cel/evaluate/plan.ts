@@ -44,7 +44,7 @@ const CONVERSIONS = new Set([
  * Whether a type name resolves at run time. Types that an environment declares, and the names `duration` and
  * `timestamp`, exist only during type checking.
  */
-const isDefined = (type: string): boolean =>
+const isRuntimeTypeName = (type: string): boolean =>
   Object.hasOwn(TYPE_NAMES, type) && type !== "duration" && type !== "timestamp";
 
 /** Operators that are not compiled as functions. */
@@ -124,14 +124,14 @@ export class Planner {
   private name(expr: Expr, name: string, scope: CelScope): PlanNode {
     const local = scope.get(name);
     const type = this.facts.typeOf(expr);
-    if (!local && type.kind === "type" && !isDefined(name))
+    if (!local && type.kind === "type" && !isRuntimeTypeName(name))
       throw new ProgramError(`reference to undefined type: ${name}`);
     if (!local && type.kind === "type")
       return PlanNode.constant(new TypeValue((type.params[0] as CelType | undefined)?.name ?? "type"));
     const slot = local?.slot ?? this.variables.get(name) ?? this.slotCount++;
     if (!local) this.variables.set(name, slot);
-    const unknown = new CelError(`no such attribute(s): ${name}`);
-    const init = local?.init ?? ((): CelResult => unknown);
+    const unboundError = new CelError(`no such attribute(s): ${name}`);
+    const init = local?.init ?? ((): CelResult => unboundError);
     return PlanNode.attribute((baseCost) => (frame) => {
       frame.cost += baseCost;
       const value = frame.slots[slot];

@@ -18,7 +18,7 @@ export class CelProgram {
   constructor(
     private readonly step: CelStep,
     variables: ReadonlyMap<string, number>,
-    private readonly size: number,
+    private readonly slotCount: number,
   ) {
     this.variableSlots = [...variables];
   }
@@ -30,7 +30,7 @@ export class CelProgram {
 
   /** Evaluates the program with the given variables. */
   run(variables: Readonly<Record<string, CelResult>>, limit = CALL_LIMIT): EvaluationResult {
-    const slots = new Array<CelResult | undefined>(this.size).fill(undefined);
+    const slots = new Array<CelResult | undefined>(this.slotCount).fill(undefined);
     for (const [name, slot] of this.variableSlots) slots[slot] = variables[name];
     const frame = new EvaluationFrame(slots, limit);
     try {

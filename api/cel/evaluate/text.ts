@@ -15,9 +15,9 @@ function plainNumber(value: number): string {
   if (!parts) return text;
   const [, sign, first, rest = "", power] = parts as unknown as [string, string, string, string | undefined, string];
   const digits = first + rest;
-  const point = 1 + Number(power);
-  if (point <= 0) return `${sign}0.${"0".repeat(-point)}${digits}`;
-  return `${sign}${digits.padEnd(point, "0").slice(0, point)}${digits.length > point ? `.${digits.slice(point)}` : ""}`;
+  const digitsBeforePoint = 1 + Number(power);
+  if (digitsBeforePoint <= 0) return `${sign}0.${"0".repeat(-digitsBeforePoint)}${digits}`;
+  return `${sign}${digits.padEnd(digitsBeforePoint, "0").slice(0, digitsBeforePoint)}${digits.length > digitsBeforePoint ? `.${digits.slice(digitsBeforePoint)}` : ""}`;
 }
 
 /** Formats a float64 as Go does, with an exponent below 1e-4 and from 1e6 upward. */

@@ -25,7 +25,8 @@ const TIMESTAMP = /^(\d{4})-(\d\d)-(\d\d)T(\d\d?):(\d\d):(\d\d)(?:[.,](\d+))?(?:
  * Returns the length of a one-based month. Leap years repeat every 400 years, so an equivalent year avoids Date.UTC's
  * handling of 0 to 99.
  */
-const daysIn = (year: number, month: number): number => new Date(Date.UTC(2000 + (year % 400), month, 0)).getUTCDate();
+const daysInMonth = (year: number, month: number): number =>
+  new Date(Date.UTC(2000 + (year % 400), month, 0)).getUTCDate();
 
 /**
  * Parses an RFC 3339 timestamp into epoch nanoseconds and a UTC offset in seconds. Returns undefined if Go would reject
@@ -44,7 +45,7 @@ export function parseTimestamp(text: string): { readonly ns: bigint; readonly of
   ];
   const offsetHour = Number(match[9] ?? 0);
   const offsetMinute = Number(match[10] ?? 0);
-  if (month < 1 || month > 12 || day < 1 || day > daysIn(year, month) || hour > 23 || minute > 59 || second > 59)
+  if (month < 1 || month > 12 || day < 1 || day > daysInMonth(year, month) || hour > 23 || minute > 59 || second > 59)
     return undefined;
   if (offsetHour > 24 || offsetMinute > 59) return undefined;
   const offset = (offsetHour * 3600 + offsetMinute * 60) * (match[8] === "-" ? -1 : 1);

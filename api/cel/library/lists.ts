@@ -21,12 +21,12 @@ import { type CelType, simpleType } from "../types.js";
 import { textIndexOf, textLastIndexOf } from "./strings.js";
 
 /** Whether the first value is greater than the second; false for values without an order. */
-function isAfter(a: CelValue, b: CelValue): boolean {
+function isGreater(a: CelValue, b: CelValue): boolean {
   const order = invoke(compare, a, b);
   return typeof order === "number" && order > 0;
 }
 
-function extreme(name: string, list: CelList, isBetter: (a: CelValue, b: CelValue) => boolean): CelValue {
+function minOrMax(name: string, list: CelList, isBetter: (a: CelValue, b: CelValue) => boolean): CelValue {
   if (list.length === 0) fail(`${name} called on empty list`);
   return list.reduce((best, item) => (isBetter(item, best) ? item : best));
 }
@@ -74,7 +74,7 @@ function sortBy(list: CelList, keys: CelList): CelList {
   if (keys.some((key) => typeName(key) !== type)) fail("list elements must have the same type");
   const order = keys
     .map((_, i) => i)
-    .sort((a, b) => (isAfter(keys[a], keys[b]) ? 1 : isAfter(keys[b], keys[a]) ? -1 : 0));
+    .sort((a, b) => (isGreater(keys[a], keys[b]) ? 1 : isGreater(keys[b], keys[a]) ? -1 : 0));
   return order.map((i) => list[i]);
 }
 
@@ -144,14 +144,14 @@ export const LISTS: CelLibrary = {
     typeof list === "string"
       ? textIndexOf(list, wanted as string, offset)
       : list.findIndex((item) => equals(item, wanted)),
-  isSorted: (list: CelList) => list.every((item, i) => i === 0 || !isAfter(list[i - 1], item)),
+  isSorted: (list: CelList) => list.every((item, i) => i === 0 || !isGreater(list[i - 1], item)),
   lastIndexOf: (list: CelList | string, wanted: CelValue, offset?: number) =>
     typeof list === "string"
       ? textLastIndexOf(list, wanted as string, offset)
       : list.findLastIndex((item) => equals(item, wanted)),
   "lists.range": range,
-  max: (list: CelList) => extreme("max", list, isAfter),
-  min: (list: CelList) => extreme("min", list, (a, b) => isAfter(b, a)),
+  max: (list: CelList) => minOrMax("max", list, isGreater),
+  min: (list: CelList) => minOrMax("min", list, (a, b) => isGreater(b, a)),
   reverse: (list: CelList) => [...list].reverse(),
   slice,
   sort: (list: CelList) => sortBy(list, list),

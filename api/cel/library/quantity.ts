@@ -16,7 +16,7 @@ import {
 } from "../../machinery/quantity.js";
 import { type CelLibrary, type CelValue, Double, fail, intOf, SpecialValue } from "../evaluate/values.js";
 
-const LIMIT = 2n ** 63n;
+const INT64_LIMIT = 2n ** 63n;
 
 export class QuantityValue extends SpecialValue {
   readonly type = "kubernetes.Quantity";
@@ -48,7 +48,7 @@ function parse(text: string): QuantityValue {
 function asInt64({ quantity }: QuantityValue): bigint | undefined {
   if (quantity.big || quantity.scale < 0) return undefined;
   const value = inUnits(quantity, 0);
-  return value < LIMIT && value >= -LIMIT ? value : undefined;
+  return value < INT64_LIMIT && value >= -INT64_LIMIT ? value : undefined;
 }
 
 /**
@@ -57,21 +57,21 @@ function asInt64({ quantity }: QuantityValue): bigint | undefined {
  */
 function sum(a: Quantity, b: Quantity): QuantityValue {
   const total = isZeroQuantity(b) ? a : isZeroQuantity(a) ? b : addQuantity(a, b);
-  const isBig = a.big || b.big || total.unscaled >= LIMIT || total.unscaled < -LIMIT;
+  const isBig = a.big || b.big || total.unscaled >= INT64_LIMIT || total.unscaled < -INT64_LIMIT;
   return new QuantityValue(isBig ? { ...total, big: true } : total, true);
 }
 
 const negative = (quantity: Quantity): Quantity =>
   quantity.big ? { ...negateQuantity(quantity), big: true } : negateQuantity(quantity);
 
-const operand = (other: QuantityValue | Int64): Quantity =>
+const toQuantity = (other: QuantityValue | Int64): Quantity =>
   other instanceof QuantityValue ? other.quantity : { unscaled: BigInt(other), scale: 0, format: "DecimalExponent" };
 
 export const compareQuantities = (a: QuantityValue, b: QuantityValue): number =>
   compareQuantity(a.quantity, b.quantity);
 
 export const QUANTITY: CelLibrary = {
-  add: (a: QuantityValue, b: QuantityValue | Int64): CelValue => sum(a.quantity, operand(b)),
+  add: (a: QuantityValue, b: QuantityValue | Int64): CelValue => sum(a.quantity, toQuantity(b)),
   asApproximateFloat: ({ quantity }: QuantityValue) =>
     new Double(Number(quantity.unscaled) * Number(`1e${quantity.scale}`)),
   asInteger: (value: QuantityValue) => intOf(asInt64(value) ?? fail("cannot convert value to integer")),
@@ -79,5 +79,5 @@ export const QUANTITY: CelLibrary = {
   isQuantity,
   quantity: parse,
   sign: ({ quantity }: QuantityValue) => signQuantity(quantity),
-  sub: (a: QuantityValue, b: QuantityValue | Int64): CelValue => sum(a.quantity, negative(operand(b))),
+  sub: (a: QuantityValue, b: QuantityValue | Int64): CelValue => sum(a.quantity, negative(toQuantity(b))),
 };

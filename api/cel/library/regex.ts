@@ -3,11 +3,11 @@ import { goRegExp, RegExpError } from "../../regexp/index.js";
 import type { RegExpMachine } from "../../regexp/machine.js";
 import { type CelLibrary, type CelList, fail } from "../evaluate/values.js";
 
-function withRegExp<T>(pattern: string, prefix: string, run: (regex: RegExpMachine) => T): T {
+function withRegExp<T>(pattern: string, errorPrefix: string, run: (regex: RegExpMachine) => T): T {
   try {
     return run(goRegExp(pattern));
   } catch (error) {
-    if (error instanceof RegExpError) return fail(prefix + error.message);
+    if (error instanceof RegExpError) return fail(errorPrefix + error.message);
     throw error;
   }
 }
@@ -24,13 +24,13 @@ const find = (text: string, pattern: string): string =>
  */
 function allMatches(regex: RegExpMachine, text: string, limit: number): CelList {
   const result: string[] = [];
-  let previous = -1;
+  let previousEnd = -1;
   for (let index = 0; index <= text.length && (limit < 0 || result.length < limit); ) {
     const found = regex.find(text, index);
     if (!found) break;
     const [start, end] = found;
-    if (end > start || start !== previous) result.push(text.slice(start, end));
-    previous = end;
+    if (end > start || start !== previousEnd) result.push(text.slice(start, end));
+    previousEnd = end;
     // After an empty match, advance by one code point, which may be two UTF-16 units.
     index = end > start ? end : end + ((text.codePointAt(end) ?? 0) > 0xffff ? 2 : 1);
   }

@@ -100,9 +100,15 @@ export function compareVersions(a: Semver, b: Semver): number {
   return a.prerelease.length < b.prerelease.length ? -1 : 0;
 }
 
-const number =
+const versionPartGetter =
   (index: number) =>
   ({ numbers }: Semver) =>
     intOf(BigInt.asIntN(64, numbers[index]));
 
-export const SEMVER: CelLibrary = { isSemver, major: number(0), minor: number(1), patch: number(2), semver: toSemver };
+export const SEMVER: CelLibrary = {
+  isSemver,
+  major: versionPartGetter(0),
+  minor: versionPartGetter(1),
+  patch: versionPartGetter(2),
+  semver: toSemver,
+};

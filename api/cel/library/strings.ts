@@ -94,12 +94,12 @@ const ESCAPED: Readonly<Record<string, string>> = {
 /** The characters that unicode.IsSpace accepts. */
 const SPACE = "[\\t\\n\\v\\f\\r \\u0085\\u00a0\\u1680\\u2000-\\u200a\\u2028\\u2029\\u202f\\u205f\\u3000]";
 const LEADING_SPACE = new RegExp(`^${SPACE}+`);
-const isSpace = new RegExp(SPACE);
+const SPACE_PATTERN = new RegExp(SPACE);
 
 /** Source: strings.TrimSpace. */
 export function trimSpace(text: string): string {
   let end = text.length;
-  while (end > 0 && isSpace.test(text[end - 1])) end--;
+  while (end > 0 && SPACE_PATTERN.test(text[end - 1])) end--;
   return text.slice(0, end).replace(LEADING_SPACE, "");
 }
 

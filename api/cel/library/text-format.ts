@@ -45,10 +45,10 @@ function formatValue(value: CelValue): string {
   if (value === null) return "null";
   if (Array.isArray(value)) return `[${value.map(formatLiteral).join(", ")}]`;
   if (isMap(value)) return mapText(Array.from(mapEntries(value)));
-  const isKnown =
+  const isFormattable =
     typeof value !== "object" ||
     [Double, Uint, Timestamp, CelDuration, TypeValue, Uint8Array].some((type) => value instanceof type);
-  return isKnown ? convertToString(value) : failClause("s", value);
+  return isFormattable ? convertToString(value) : failClause("s", value);
 }
 
 function mapText(entries: readonly (readonly [CelValue, CelValue])[]): string {
@@ -57,8 +57,8 @@ function mapText(entries: readonly (readonly [CelValue, CelValue])[]): string {
     if (!isKey) fail(`error during formatting: no formatting function for map key of type ${typeName(key)}`);
     return [formatLiteral(key), formatLiteral(value)] as const;
   });
-  const bytes = new Map(pairs.map(([key]) => [key, Buffer.from(key)]));
-  pairs.sort(([a], [b]) => Buffer.compare(bytes.get(a) as Buffer, bytes.get(b) as Buffer));
+  const utf8ByKey = new Map(pairs.map(([key]) => [key, Buffer.from(key)]));
+  pairs.sort(([a], [b]) => Buffer.compare(utf8ByKey.get(a) as Buffer, utf8ByKey.get(b) as Buffer));
   return `{${pairs.map((pair) => pair.join(":")).join(", ")}}`;
 }
 
@@ -72,17 +72,19 @@ function formatLiteral(value: CelValue): string {
     return Number.isFinite(value.value)
       ? formatFixed(value.value, DEFAULT_PRECISION, false)
       : quote(convertToString(value));
-  const isKnown =
+  const isFormattable =
     typeof value !== "object" ||
     value === null ||
     Array.isArray(value) ||
     isMap(value) ||
     value instanceof Uint ||
     value instanceof TypeValue;
-  return isKnown ? formatValue(value) : fail(`error during formatting: no formatting function for ${typeName(value)}`);
+  return isFormattable
+    ? formatValue(value)
+    : fail(`error during formatting: no formatting function for ${typeName(value)}`);
 }
 
-const SPECIAL: Readonly<Record<string, number>> = {
+const NON_FINITE_NUMBERS: Readonly<Record<string, number>> = {
   NaN: Number.NaN,
   Infinity: Number.POSITIVE_INFINITY,
   "-Infinity": Number.NEGATIVE_INFINITY,
@@ -90,7 +92,9 @@ const SPECIAL: Readonly<Record<string, number>> = {
 
 function toDouble(clause: string, value: CelValue): number {
   if (value instanceof Double) return value.value;
-  return typeof value === "string" && Object.hasOwn(SPECIAL, value) ? SPECIAL[value] : failClause(clause, value);
+  return typeof value === "string" && Object.hasOwn(NON_FINITE_NUMBERS, value)
+    ? NON_FINITE_NUMBERS[value]
+    : failClause(clause, value);
 }
 
 const inBase =

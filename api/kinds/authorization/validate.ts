@@ -15,20 +15,20 @@ import { validateLabelSelectorRequirement } from "../validation/metadata.js";
 
 export const validateSubjectAccessReview = (review: SubjectAccessReview, { features }: Release): FieldError[] => [
   ...validateSpec(review.spec ?? {}, true, features),
-  ...emptyMetadata(review),
+  ...validateEmptyMetadata(review),
 ];
 
 export const validateSelfSubjectAccessReview = (
   review: SelfSubjectAccessReview,
   { features }: Release,
-): FieldError[] => [...validateSpec(review.spec ?? {}, false, features), ...emptyMetadata(review)];
+): FieldError[] => [...validateSpec(review.spec ?? {}, false, features), ...validateEmptyMetadata(review)];
 
 export function validateLocalSubjectAccessReview(
   review: LocalSubjectAccessReview,
   { features }: Release,
 ): FieldError[] {
   const spec = review.spec ?? {};
-  const errors = [...validateSpec(spec, true, features), ...emptyMetadata(review, "namespace")];
+  const errors = [...validateSpec(spec, true, features), ...validateEmptyMetadata(review, "namespace")];
   const namespace: string = spec.resourceAttributes?.namespace ?? "";
   if (spec.resourceAttributes && namespace !== (review.metadata.namespace ?? ""))
     errors.push(invalid("spec.resourceAttributes.namespace", namespace, "must match metadata.namespace"));
@@ -117,7 +117,7 @@ function validateFieldRequirement(
 }
 
 /** Checks that metadata is empty apart from `allowedField` and managedFields. The error still prints managedFields. */
-function emptyMetadata({ metadata }: ApiObject, allowedField = ""): FieldError[] {
+function validateEmptyMetadata({ metadata }: ApiObject, allowedField = ""): FieldError[] {
   const printedMetadata = internalMetadata(metadata);
   if (Object.keys(printedMetadata).every((name) => name === allowedField || name === "managedFields")) return [];
   return [

@@ -18,13 +18,13 @@ const contains = (folder: string, path: string): boolean => `${path}/`.startsWit
 
 /** Whether the container runs the database server rather than a client, such as a backup Job. */
 function runsServer({ command = [], args = [] }: Container, { server }: DatabaseImage): boolean {
-  const words = [...command, ...args];
-  if (words.length === 0 || words[0].startsWith("-") || words[0].endsWith(".conf")) return true;
+  const argv = [...command, ...args];
+  if (argv.length === 0 || argv[0].startsWith("-") || argv[0].endsWith(".conf")) return true;
   // Matches the server's executable, with an optional directory, at the start of a shell command or after `exec` or
   // `entrypoint.sh`.
   const invocation = new RegExp(`(^|[;&\\n]|\\bexec |entrypoint\\.sh )[ \\t]*([\\w./-]{0,200}/)?(${server})(\\s|$)`);
   // An argument with whitespace may be a script, so it is also tested by itself.
-  return [words.join(" "), ...words.filter((word) => /\s/.test(word))].some((line) => invocation.test(line));
+  return [argv.join(" "), ...argv.filter((word) => /\s/.test(word))].some((line) => invocation.test(line));
 }
 
 /** Returns the value of a container's environment variable, or "" if it is set to an unknown value. */
@@ -73,7 +73,7 @@ function findDataDirectory(
 function findMisplacedData(
   spec: PodSpec,
   container: Container,
-  claims: readonly string[],
+  claimVolumeNames: readonly string[],
   readConfig: ReadConfig,
 ): Pick<RawFinding, "message" | "fix"> | undefined {
   const image = findDatabaseImage(container.image ?? "");
@@ -82,8 +82,8 @@ function findMisplacedData(
     volumeMounts.some(({ name }) => name === claim);
   // Prefer a claim that this container mounts, and otherwise take one that no container mounts.
   const claim =
-    claims.find((name) => mountsClaim(container, name)) ??
-    claims.find((name) => !spec.containers.some((other) => mountsClaim(other, name)));
+    claimVolumeNames.find((name) => mountsClaim(container, name)) ??
+    claimVolumeNames.find((name) => !spec.containers.some((other) => mountsClaim(other, name)));
   const directory = claim && findDataDirectory(spec, container, image, readConfig);
   if (!directory) return undefined;
   // The innermost mount that contains the data directory.
@@ -93,7 +93,7 @@ function findMisplacedData(
     .sort((a, b) => b.path.length - a.path.length)
     .at(0);
   const isInImageVolume = contains(image.volume, directory);
-  if (!mount || !claims.includes(mount.name))
+  if (!mount || !claimVolumeNames.includes(mount.name))
     return {
       message: say`the data directory ${directory} of container ${container.name} is not on its claim`,
       fix: say`mount the volume ${claim} at ${isInImageVolume ? image.volume : directory}`,
@@ -111,11 +111,11 @@ export const checkDataDirectories: Rule = ({ informers }, subject) => {
   const spec = templateOf(subject)?.spec;
   if (!spec) return [];
   const templates = isKind(object, "StatefulSet", ref.kind) ? (object.spec.volumeClaimTemplates ?? []) : [];
-  const claims = [
+  const claimVolumeNames = [
     ...templates.map(({ metadata }) => metadata.name ?? ""),
     ...(spec.volumes ?? []).flatMap(({ name, persistentVolumeClaim }) => (persistentVolumeClaim ? [name] : [])),
   ];
-  if (claims.length === 0) return [];
+  if (claimVolumeNames.length === 0) return [];
   const readConfig: ReadConfig = (kind, name = "") => {
     const { data = {} } = findConfig(informers, ref.namespace, { kind, name }) ?? {};
     if (kind === "ConfigMap") return data;
@@ -124,7 +124,7 @@ export const checkDataDirectories: Rule = ({ informers }, subject) => {
     );
   };
   return spec.containers.flatMap((container) => {
-    const problem = findMisplacedData(spec, container, claims, readConfig);
+    const problem = findMisplacedData(spec, container, claimVolumeNames, readConfig);
     const field = podSpecField(ref, `containers[${container.name}].volumeMounts`);
     return problem ? { severity: "warning", code: "DataNotOnClaim", object: ref, field, ...problem } : [];
   });

@@ -25,11 +25,11 @@ export const checkPlaceholder: Rule<Secret> = ({ skipHistory }, { ref, object })
   ];
 };
 
-export const checkUsedPlaceholders: Rule = (context, subject, tell) => {
+export const checkUsedPlaceholders: Rule = (context, subject, translate) => {
   const spec = templateOf(subject)?.spec;
   const references = spec ? configReferences(spec).filter(({ kind }) => kind === "Secret") : [];
   const secrets = new Set(
     references.flatMap((reference) => findConfig(context.informers, subject.ref.namespace, reference) ?? []),
   );
-  return [...secrets].flatMap((secret) => checkPlaceholder(context, subjectOf("Secret", secret), tell));
+  return [...secrets].flatMap((secret) => checkPlaceholder(context, subjectOf("Secret", secret), translate));
 };

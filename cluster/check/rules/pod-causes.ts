@@ -35,8 +35,11 @@ function findMissingConfig({ informers, skipHistory }: CheckContext, { metadata,
       const present = Object.keys({ ...config.data, ...config.binaryData });
       const key = keys.find((wanted) => !present.includes(wanted));
       if (key === undefined) continue;
-      const add = say`add the key ${key} to ${kind} ${name}`;
-      return { field, fix: present.length > 0 ? say`${add}, or ${say`use one of: ${formatList(present)}`}` : add };
+      const addKeyFix = say`add the key ${key} to ${kind} ${name}`;
+      return {
+        field,
+        fix: present.length > 0 ? say`${addKeyFix}, or ${say`use one of: ${formatList(present)}`}` : addKeyFix,
+      };
     }
     const creators = kind === "Secret" ? skipHistory.forNamespace(metadata.namespace).secretCreators : [];
     if (creators.length === 0) return { field, fix: say`create ${kind} ${name}, or correct the name` };
@@ -81,10 +84,10 @@ function findUnreadyContainer(pod: Pod): PodCause | undefined {
 
 export function findPodCause(context: CheckContext, pod: Pod): PodCause | undefined {
   if (!pod.spec.nodeName) return undefined;
-  const isCreating = containerStatusesOf(pod).some(
+  const hasConfigError = containerStatusesOf(pod).some(
     ({ state }) => state?.waiting?.reason === "CreateContainerConfigError",
   );
-  const container = findUnreadyContainer(pod);
-  const needsConfig = isCreating || (!container && pod.status?.phase === "Pending");
-  return (needsConfig ? findMissingConfig(context, pod) : undefined) ?? container;
+  const containerCause = findUnreadyContainer(pod);
+  const mayLackConfig = hasConfigError || (!containerCause && pod.status?.phase === "Pending");
+  return (mayLackConfig ? findMissingConfig(context, pod) : undefined) ?? containerCause;
 }

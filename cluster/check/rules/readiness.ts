@@ -92,7 +92,7 @@ function schedulingField(reason: DecisionChain | undefined, pod: Pod | undefined
 
 const isUnready = (pod: Pod): boolean => !isPodReady(pod) && !isTerminating(pod) && pod.status?.phase !== "Succeeded";
 
-export const checkReadiness: Rule = (context, subject, tell) => {
+export const checkReadiness: Rule = (context, subject, translate) => {
   const verdict = readinessOf(context, subject);
   const target = readinessSubject(context, subject);
   if (verdict === true || !target) return [];
@@ -102,8 +102,8 @@ export const checkReadiness: Rule = (context, subject, tell) => {
     .sort((a, b) => chain(b).length - chain(a).length)
     .at(0);
   const unready = podsOf(context.informers, target).filter(isUnready);
-  const mentioned = reason && chain(reason).findLast(({ about }) => about.kind === "Pod")?.about.name;
-  const pod = unready.find(({ metadata }) => metadata.name === mentioned) ?? unready.at(0);
+  const blockingPodName = reason && chain(reason).findLast(({ about }) => about.kind === "Pod")?.about.name;
+  const pod = unready.find(({ metadata }) => metadata.name === blockingPodName) ?? unready.at(0);
   const cause = pod && findPodCause(context, pod);
   const field = cause?.field ?? schedulingField(reason, pod);
   const mayBeClaimProblem = !field || field === "volumes";
@@ -113,7 +113,7 @@ export const checkReadiness: Rule = (context, subject, tell) => {
       code: cause?.code ?? (verdict.never && ref.kind !== "Deployment" ? "Failed" : "NotReady"),
       object: ref,
       field: (mayBeClaimProblem && claimField(subject, reason)) || podSpecField(ref, field),
-      message: cause?.message ?? verbatim(reason ? sentence(reason, context.now(), tell) : verdict.because),
+      message: cause?.message ?? verbatim(reason ? sentence(reason, context.now(), translate) : verdict.because),
       fix: cause?.fix ?? fixFromReason(reason),
       repeatsReasons: !cause?.message && (target === subject || !verdict.never),
       failedContainer: cause?.failedContainer,
@@ -121,7 +121,7 @@ export const checkReadiness: Rule = (context, subject, tell) => {
   ];
 };
 
-export const checkClaim: Rule = (context, subject, tell) =>
+export const checkClaim: Rule = (context, subject, translate) =>
   claimBlockers(context, subject)
     .slice(-1)
     .map((reason) => ({
@@ -129,7 +129,7 @@ export const checkClaim: Rule = (context, subject, tell) =>
       code: "UnboundClaim",
       object: subject.ref,
       field: typeof reason.rule === "string" && reason.rule.startsWith("spec.") ? reason.rule : "spec.storageClassName",
-      message: verbatim(sentence(reason, context.now(), tell)),
+      message: verbatim(sentence(reason, context.now(), translate)),
       fix: fixFromReason(reason),
       repeatsReasons: true,
     }));

@@ -17,14 +17,14 @@ const MARGIN_MS = 10_000;
  */
 export const recentlyRestarted = (pod: Pod, now: number): ContainerStatus[] =>
   (isPodActive(pod) ? containerStatusesOf(pod) : []).filter(({ state, lastState }) => {
-    const [since, started, finished] = [
+    const [runningSince, started, finished] = [
       state?.running?.startedAt,
       lastState?.terminated?.startedAt,
       lastState?.terminated?.finishedAt,
     ].map((time) => parseTime(time));
-    if (since === undefined || started === undefined || finished === undefined) return false;
-    const lastRun = finished - started;
-    return lastRun < BACKOFF_RESET_MS && now - since < Math.min(2 * lastRun + MARGIN_MS, BACKOFF_RESET_MS);
+    if (runningSince === undefined || started === undefined || finished === undefined) return false;
+    const lastRunMs = finished - started;
+    return lastRunMs < BACKOFF_RESET_MS && now - runningSince < Math.min(2 * lastRunMs + MARGIN_MS, BACKOFF_RESET_MS);
   });
 
 export const checkRestarts: Rule = ({ informers, now }, subject) => {

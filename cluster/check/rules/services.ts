@@ -46,8 +46,9 @@ export const checkServiceSelector: Rule<Service> = ({ informers }, service) => {
   if (!selector || selectedPodSpecs(informers, service).length > 0) return [];
   for (const { metadata } of selectPods(informers, service.ref.namespace)) {
     const { labels = {} } = metadata ?? {};
-    const [key, ...others] = Object.keys(selector).filter((name) => labels[name] !== selector[name]);
-    if (others.length > 0 || !Object.hasOwn(labels, key) || !isMisspelling(selector[key], labels[key])) continue;
+    const [key, ...otherMismatches] = Object.keys(selector).filter((name) => labels[name] !== selector[name]);
+    if (otherMismatches.length > 0 || !Object.hasOwn(labels, key) || !isMisspelling(selector[key], labels[key]))
+      continue;
     return [
       {
         severity: "warning",

@@ -79,7 +79,7 @@ export async function createFork(origin: ControlPlane, forkLease?: ForkLease): P
   );
   childForks.add(stop);
   shutdown.add(() => childForks.delete(stop));
-  const changes = store.watch({ prefix: "", after: store.revision, onEvents: () => void ensureStarted() });
+  const firstWriteWatcher = store.watch({ prefix: "", after: store.revision, onEvents: () => void ensureStarted() });
   const listening = listenForFork(plane, shutdown).then(async (listener) => {
     url = adminConnection(config, listener.port).server;
     if (config.options.control) await listenControlGrpc(plane, 0, () => true, shutdown);
@@ -90,7 +90,7 @@ export async function createFork(origin: ControlPlane, forkLease?: ForkLease): P
   async function startForkComponents(): Promise<void> {
     const { clock, context } = plane;
     const { log, options } = config;
-    changes.stop();
+    firstWriteWatcher.stop();
     systemClock.clearTimeout(autoStartTimer);
     // callers that wait until the fork is idle also wait for this start
     context.activity.begin();
@@ -113,7 +113,7 @@ export async function createFork(origin: ControlPlane, forkLease?: ForkLease): P
   }
 
   async function shutDownFork(): Promise<void> {
-    changes.stop();
+    firstWriteWatcher.stop();
     systemClock.clearTimeout(autoStartTimer);
     await plane.childForks.stopAll();
     await listening.catch(() => {});

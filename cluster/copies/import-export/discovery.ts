@@ -90,19 +90,19 @@ export async function listAllObjects(
 ): Promise<ApiDocument[]> {
   const path = collectionPath(resource, namespace);
   const found: ApiDocument[] = [];
-  let next = "";
+  let continueToken = "";
   do {
     const page = await client
-      .get(`${path}?limit=${PAGE_SIZE}${next && `&continue=${encodeURIComponent(next)}`}`)
+      .get(`${path}?limit=${PAGE_SIZE}${continueToken && `&continue=${encodeURIComponent(continueToken)}`}`)
       .catch((error) => {
         // the continue token has expired, so all objects are read in one request, as in client-go's pager
-        if (next && error.code === 410) return undefined;
+        if (continueToken && error.code === 410) return undefined;
         throw error;
       });
     if (!page) return (await client.get(path)).items.map((item: ApiDocument) => withTypeMeta(item, resource));
     found.push(...(page.items ?? []).map((item: ApiDocument) => withTypeMeta(item, resource)));
-    next = page.metadata?.continue ?? "";
-  } while (next);
+    continueToken = page.metadata?.continue ?? "";
+  } while (continueToken);
   return found;
 }
 

@@ -54,7 +54,7 @@ function splitJsonStream(document: SourceDocument): SourceDocument[] {
   const { text } = document;
   if (!/^\s*\{/.test(text)) return [document];
   const objects: SourceDocument[] = [];
-  const gap = /\s*(?=\{)/y;
+  const gapBeforeObject = /\s*(?=\{)/y;
   let { line } = document;
   let start = text.indexOf("{");
   let depth = 0;
@@ -64,12 +64,12 @@ function splitJsonStream(document: SourceDocument): SourceDocument[] {
     depth--;
     if (depth > 0) continue;
     // A top-level object ends here. Split only if another one follows.
-    gap.lastIndex = index + 1;
-    if (!gap.test(text)) break;
-    const object = text.slice(start, gap.lastIndex);
+    gapBeforeObject.lastIndex = index + 1;
+    if (!gapBeforeObject.test(text)) break;
+    const object = text.slice(start, gapBeforeObject.lastIndex);
     objects.push({ text: object, line });
     line += object.split("\n").length - 1;
-    start = gap.lastIndex;
+    start = gapBeforeObject.lastIndex;
   }
   return [...objects, { text: text.slice(start), line }];
 }

@@ -15,7 +15,7 @@ export interface ClusterLookup {
   /** Whether an object with this uid exists. */
   exists(uid: string): boolean;
   /** Whether a Service of this name exists and has a selector. */
-  selects(namespace: string, service: string): boolean;
+  hasSelector(namespace: string, service: string): boolean;
 }
 
 /** Kinds that only hold the cluster's runtime state, such as Events, Leases and VolumeAttachments. */
@@ -70,14 +70,17 @@ const isBootstrapPolicy = ({ metadata: { labels, annotations } }: ApiObject): bo
   annotations?.["rbac.authorization.kubernetes.io/autoupdate"] !== "false";
 
 /** Whether a built-in controller generated the object from another one, and would regenerate it. */
-function isControllerGenerated({ apiVersion, kind, metadata }: ApiObject, { exists, selects }: ClusterLookup): boolean {
+function isControllerGenerated(
+  { apiVersion, kind, metadata }: ApiObject,
+  { exists, hasSelector }: ClusterLookup,
+): boolean {
   const { name = "", namespace = "", labels = {}, ownerReferences = [] } = metadata;
   const group = groupOf(apiVersion);
   if (kind === "Endpoints" && group === "")
     return (
       labels["endpoints.kubernetes.io/managed-by"] !== undefined ||
       `${namespace}/${name}` === "default/kubernetes" ||
-      selects(namespace, name)
+      hasSelector(namespace, name)
     );
   if (kind === "EndpointSlice" && group === "discovery.k8s.io")
     return (

@@ -44,11 +44,11 @@ export async function exportTo(
   const readFailures = [...unread];
   const objectsByResource = await Promise.all(
     exportable.map(async (resource): Promise<[ResourceDescription, ApiObject[]]> => {
-      const lists = resource.namespaced && options.namespaces ? options.namespaces : [""];
+      const namespacesToList = resource.namespaced && options.namespaces ? options.namespaces : [""];
       try {
         return [
           resource,
-          (await Promise.all(lists.map((namespace) => listAllObjects(client, resource, namespace)))).flat(),
+          (await Promise.all(namespacesToList.map((namespace) => listAllObjects(client, resource, namespace)))).flat(),
         ];
       } catch (error) {
         // the server does not answer at all, so further requests are useless
@@ -64,9 +64,9 @@ export async function exportTo(
     for (const object of objects) {
       // objects that are being deleted are left out
       if (object.metadata.deletionTimestamp || (!options.all && isExcludedFromExport(object, lookup))) continue;
-      const clean = toPortable(object, lookup.exists);
-      if (options.all || !isEmptyDefaultObject(clean))
-        files.set(exportFilePath(resource, clean), jsonToYaml(stringifyLossless(clean)));
+      const portable = toPortable(object, lookup.exists);
+      if (options.all || !isEmptyDefaultObject(portable))
+        files.set(exportFilePath(resource, portable), jsonToYaml(stringifyLossless(portable)));
     }
   }
   const shouldKeep = (relativePath: string): boolean =>
@@ -110,9 +110,12 @@ function shouldExport(
 
 function createClusterLookup(objects: readonly ApiObject[]): ClusterLookup {
   const uids = new Set(objects.map(({ metadata }) => metadata.uid));
-  const selecting = objects.filter(
+  const servicesWithSelector = objects.filter(
     (object) => object.apiVersion === "v1" && isKind(object, "Service") && object.spec?.selector,
   );
-  const services = new Set(selecting.map(({ metadata }) => `${metadata.namespace}/${metadata.name}`));
-  return { exists: (uid) => uids.has(uid), selects: (namespace, service) => services.has(`${namespace}/${service}`) };
+  const services = new Set(servicesWithSelector.map(({ metadata }) => `${metadata.namespace}/${metadata.name}`));
+  return {
+    exists: (uid) => uids.has(uid),
+    hasSelector: (namespace, service) => services.has(`${namespace}/${service}`),
+  };
 }

@@ -32,15 +32,15 @@ const DEVICE = /^(?:con|prn|aux|nul|com\d|lpt\d)(?=$|\.)/i;
  */
 export function escapePathSegment(name: string): string {
   const safeName = name
-    .replace(/[^A-Za-z0-9._-]|^\./gu, escaped)
-    .replace(DEVICE, (device) => escaped(device[0]) + device.slice(1));
-  const capitals = [...safeName].reduce((bits, c, i) => (/[A-Z]/.test(c) ? bits | (1n << BigInt(i)) : bits), 0n);
-  const uniqueName = capitals ? `${safeName}~${capitals.toString(16)}` : safeName;
+    .replace(/[^A-Za-z0-9._-]|^\./gu, percentEncode)
+    .replace(DEVICE, (device) => percentEncode(device[0]) + device.slice(1));
+  const capitalsMask = [...safeName].reduce((bits, c, i) => (/[A-Z]/.test(c) ? bits | (1n << BigInt(i)) : bits), 0n);
+  const uniqueName = capitalsMask ? `${safeName}~${capitalsMask.toString(16)}` : safeName;
   // Truncation leaves room for `~~` and the 32 digits of the hash.
   return uniqueName.length <= MAX_NAME_BYTES
     ? uniqueName
     : `${safeName.slice(0, MAX_NAME_BYTES - 40)}~~${createHash("sha256").update(name).digest("hex").slice(0, 32)}`;
 }
 
-const escaped = (text: string): string =>
+const percentEncode = (text: string): string =>
   [...Buffer.from(text)].map((byte) => `%${byte.toString(16).padStart(2, "0")}`).join("");

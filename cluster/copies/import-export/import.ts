@@ -38,12 +38,12 @@ const SERVICE_ACCOUNT_TIMEOUT_MS = 1_000;
  */
 export async function importInto(
   client: JsonApiClient,
-  found: readonly ManifestObject[],
+  manifests: readonly ManifestObject[],
   { namespace = "default" }: ImportOptions = {},
 ): Promise<ImportResult> {
-  const uids = new Set(found.map(({ object }) => object.metadata.uid).filter(Boolean));
+  const uids = new Set(manifests.map(({ object }) => object.metadata.uid).filter(Boolean));
   // an object that `kubectl get -o yaml` saved still has fields of its old cluster
-  const items = found.map((item) => ({
+  const items = manifests.map((item) => ({
     ...item,
     object: item.object.metadata.uid ? toPortable(item.object, (uid) => uids.has(uid)) : item.object,
   }));
@@ -87,7 +87,7 @@ class Importer {
     readonly client: JsonApiClient,
     readonly namespace: string,
     /** The API groups of the CRDs that are being imported. */
-    readonly defined: ReadonlySet<string>,
+    readonly crdGroups: ReadonlySet<string>,
   ) {}
 
   async importObject(manifest: ApiObject): Promise<void> {
@@ -142,7 +142,7 @@ class Importer {
           return this.#patchExisting(`${path}/${encodeURIComponent(object.metadata.name ?? "")}`, existing, object);
         // the service account of a new namespace, and the resource of a new CRD, appear a moment later
         const lacksAccount = error.code === 403 && /serviceaccount "default" not found/.test(error.message);
-        const isRetriable = lacksAccount || (error.code === 404 && this.defined.has(groupOf(resource.apiVersion)));
+        const isRetriable = lacksAccount || (error.code === 404 && this.crdGroups.has(groupOf(resource.apiVersion)));
         if (!isRetriable || performance.now() > deadline) throw error;
         if (lacksAccount && performance.now() > startedAt + SERVICE_ACCOUNT_TIMEOUT_MS)
           await this.#createDefaultServiceAccount(namespace);
@@ -192,7 +192,7 @@ class Importer {
         return found;
       }
       this.#versions.delete(apiVersion);
-      if (!this.defined.has(groupOf(apiVersion)) || performance.now() > deadline)
+      if (!this.crdGroups.has(groupOf(apiVersion)) || performance.now() > deadline)
         throw new ApiResponseError(
           404,
           `no matches for kind "${kind}" in version "${apiVersion}": the cluster does not know it, and no file defines it`,

@@ -73,7 +73,7 @@ export function sortByInstallOrder<T extends { readonly object: ApiObject }>(ite
   const sorted = items.toSorted((a, b) => installRank(a.object) - installRank(b.object));
   const byIdentity = new Map(sorted.map((item) => [objectIdentity(item.object, item.object.metadata.namespace), item]));
   const ordered = new Set<T>();
-  const visit = (item: T): void => {
+  const addAfterOwners = (item: T): void => {
     const stack = [item];
     const visited = new Set<T>();
     // A depth-first search: an item stays on the stack until its owners are in `ordered`. `visited` breaks ownership
@@ -82,14 +82,14 @@ export function sortByInstallOrder<T extends { readonly object: ApiObject }>(ite
       const owners: readonly OwnerReference[] =
         ordered.has(next) || visited.has(next) ? [] : (next.object.metadata.ownerReferences ?? []);
       visited.add(next);
-      const missing = owners
+      const pendingOwners = owners
         .map((owner) => findOwner(byIdentity, owner, next.object))
         .filter((owner) => owner !== undefined && !ordered.has(owner) && !visited.has(owner));
-      if (missing.length > 0) stack.push(...(missing as T[]));
+      if (pendingOwners.length > 0) stack.push(...(pendingOwners as T[]));
       else ordered.add(stack.pop() as T);
     }
   };
-  for (const item of sorted) visit(item);
+  for (const item of sorted) addAfterOwners(item);
   return [...ordered];
 }
 

@@ -29,8 +29,8 @@ export function toPortable(original: ApiObject, exists: (uid: string) => boolean
   object.metadata = omitEmpty({
     name: metadata.name,
     namespace: metadata.namespace,
-    labels: omitKeys(labels, LABELS[key] ?? []),
-    annotations: omitKeys(annotations, ANNOTATIONS),
+    labels: omitKeys(labels, SYSTEM_LABELS[key] ?? []),
+    annotations: omitKeys(annotations, SYSTEM_ANNOTATIONS),
     finalizers: finalizers.filter((name) => !isSystemFinalizer(name)),
     ownerReferences: ownerReferences.filter(({ kind }) => !(key === CLAIM && kind === "StatefulSet")).map(withoutUid),
   });
@@ -53,7 +53,7 @@ const omitKeys = (map: Readonly<Record<string, string>>, keys: readonly string[]
   Object.fromEntries(Object.entries(map).filter(([key]) => !keys.includes(key)));
 
 /** Annotations to strip, because controllers and kubectl set them again. */
-const ANNOTATIONS = [
+const SYSTEM_ANNOTATIONS = [
   "batch.kubernetes.io/job-tracking",
   "control-plane.alpha.kubernetes.io/leader",
   "csi.volume.kubernetes.io/nodeid",
@@ -72,7 +72,7 @@ const ANNOTATIONS = [
   "volume.kubernetes.io/selected-node",
   "volume.kubernetes.io/storage-provisioner",
 ];
-const FINALIZERS: ReadonlySet<string> = new Set([
+const SYSTEM_FINALIZERS: ReadonlySet<string> = new Set([
   "batch.kubernetes.io/job-tracking",
   "customresourcecleanup.apiextensions.k8s.io",
   "kubernetes.io/pv-protection",
@@ -82,11 +82,11 @@ const FINALIZERS: ReadonlySet<string> = new Set([
 ]);
 /** Whether the cluster itself adds this finalizer to objects. */
 export const isSystemFinalizer = (name: string): boolean =>
-  FINALIZERS.has(name) || name.startsWith("external-attacher/");
+  SYSTEM_FINALIZERS.has(name) || name.startsWith("external-attacher/");
 
 const JOB_LABELS = ["batch.kubernetes.io/controller-uid", "batch.kubernetes.io/job-name", "controller-uid", "job-name"];
 /** The labels to strip, by `group/Kind`. */
-const LABELS: Readonly<Record<string, readonly string[]>> = {
+const SYSTEM_LABELS: Readonly<Record<string, readonly string[]>> = {
   "/Namespace": ["kubernetes.io/metadata.name"],
   "batch/Job": JOB_LABELS,
   // copied from the node

@@ -19,7 +19,7 @@ const STDOUT = 1;
 const STDERR = 2;
 const ERROR = 3;
 const RESIZE = 4;
-const CHANNELS = 5;
+const CHANNEL_COUNT = 5;
 /** Only v5 can signal the end of stdin. */
 const PROTOCOLS = ["v5.channel.k8s.io", "v4.channel.k8s.io"];
 /** The v5 protocol's signal for closing a channel. */
@@ -78,7 +78,7 @@ export async function execOverWebSocket(
 ): Promise<ContainerSession> {
   const opened = await openSocket(connection, path, PROTOCOLS);
   const { socket, messages, protocol } = opened;
-  const channels = new Channels(opened, CHANNELS, systemClock);
+  const channels = new Channels(opened, CHANNEL_COUNT, systemClock);
   let status = "";
   channels.listen(ERROR, (bytes) => {
     status += bytes;

@@ -72,7 +72,7 @@ function assertType(schema: ValueSchema, value: unknown): void {
  */
 function decodeValue(key: FlagKey, value: unknown, folder: string, report: ReportConfigProblem): unknown {
   const { schema, parse } = FLAGS[key].type;
-  const attempt = (path: ConfigPath, decode: () => unknown): unknown => {
+  const tryOrReport = (path: ConfigPath, decode: () => unknown): unknown => {
     try {
       return decode();
     } catch (error) {
@@ -82,12 +82,12 @@ function decodeValue(key: FlagKey, value: unknown, folder: string, report: Repor
   const itemSchema = schema.items ?? schema.additionalProperties;
   // a list or map whose entries are all commented out
   if (itemSchema && value === null) return undefined;
-  return attempt([key], () => {
+  return tryOrReport([key], () => {
     assertType(schema, value);
     if (!parse) return value;
     if (!itemSchema) return parse(String(value));
     const items = Object.entries(value as object).map(([name, item]) =>
-      attempt([key, name], () => {
+      tryOrReport([key, name], () => {
         assertType(itemSchema, item);
         // Called only to throw for an unknown controller name.
         if (key === "controllers" && item !== "none") createControllerFilter([item]);
@@ -115,8 +115,8 @@ function decodeNodePools(pools: unknown, report: ReportConfigProblem): unknown {
  */
 export function decodeConfig(content: object, folder: string, report: ReportConfigProblem): FlagValues {
   if ("apiVersion" in content) {
-    const isKind = String(content.apiVersion).startsWith("kind.");
-    const advice = isKind
+    const isKindClusterConfig = String(content.apiVersion).startsWith("kind.");
+    const advice = isKindClusterConfig
       ? "To convert kind's configuration, see docs/moving-from-kind.md"
       : "To load manifests, use --from";
     report(["apiVersion"], `a mockube config file has no apiVersion. ${advice}`);

@@ -25,19 +25,19 @@ export async function applyConfigFile(
 ): Promise<ClusterOptions> {
   const warn = options.onNotice ?? ((notice: string) => options.log?.warn({}, notice));
   const flags = await readConfigFileFor("library", file, warn);
-  const base = validateClusterOptions(await toClusterOptions(flags, warn));
+  const fileOptions = validateClusterOptions(await toClusterOptions(flags, warn));
   const audit = options.audit ? undefined : await openAuditLog({ ...FLAG_DEFAULTS, ...flags }, warn);
   if (audit) shutdown.add(audit.close);
   const merged = MERGED_OPTIONS.filter((key) => isObject(options[key])).map((key) => [
     key,
-    { ...base[key], ...withoutUndefined(options[key]) },
+    { ...fileOptions[key], ...withoutUndefined(options[key]) },
   ]);
   return {
-    ...base,
-    kubeconfig: launcherSettings(options).writesKubeconfig ? undefined : base.kubeconfig,
+    ...fileOptions,
+    kubeconfig: launcherSettings(options).writesKubeconfig ? undefined : fileOptions.kubeconfig,
     audit: audit?.settings,
-    nodePools: options.nodes === undefined ? base.nodePools : undefined,
-    fromSnapshot: hasCluster(options.state ?? base.state) ? undefined : base.fromSnapshot,
+    nodePools: options.nodes === undefined ? fileOptions.nodePools : undefined,
+    fromSnapshot: hasCluster(options.state ?? fileOptions.state) ? undefined : fileOptions.fromSnapshot,
     ...withoutUndefined(options),
     ...Object.fromEntries(merged),
   };

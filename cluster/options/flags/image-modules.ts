@@ -12,10 +12,10 @@ declare const __import: ((url: string) => Promise<unknown>) | undefined;
 const load = (url: string): Promise<unknown> => (typeof __import === "function" ? __import(url) : import(url));
 
 /** Maps each running container's module URL to a function that fails the container. */
-const running = new Map<string, (error: unknown) => void>();
-const files = new Set<string>();
+const failByModuleUrl = new Map<string, (error: unknown) => void>();
+const moduleFileUrls = new Set<string>();
 /** The last N in `?container=N`. All clusters share this counter, because they share Node's module cache. */
-let containers = 0;
+let lastContainerId = 0;
 /** Matches a stack frame in mockube's own code. */
 const MOCKUBE_FRAME = /[\\/]mockube\.cjs:|[\\/]dist[\\/](?:bundle|cli|cluster)[\\/]/;
 
@@ -26,22 +26,24 @@ const MOCKUBE_FRAME = /[\\/]mockube\.cjs:|[\\/]dist[\\/](?:bundle|cli|cluster)[\
 export function endFailedContainer(error: unknown): boolean {
   const stack = error instanceof Error ? String(error.stack) : "";
   const isInStack = (url: string): boolean => stack.includes(`${url}:`) || stack.includes(`${fileURLToPath(url)}:`);
-  const urls = [...running.keys()];
+  const urls = [...failByModuleUrl.keys()];
   const sameContainer = urls.filter((url) => stack.includes(`${url}:`));
   // the module's container has already exited, as when a `pod.signal` listener throws
-  if (sameContainer.length === 0 && [...files].some((file) => stack.includes(`${file}?container=`))) return true;
+  if (sameContainer.length === 0 && [...moduleFileUrls].some((file) => stack.includes(`${file}?container=`)))
+    return true;
   // all containers of an image share its CommonJS modules
   const sameModule =
     sameContainer.length > 0 ? sameContainer : urls.filter((url) => isInStack(url.replace(/\?.*/, "")));
   // An error from a module's dependency may name neither the module nor mockube. In that case, fail all running
   // containers.
   const culprits = sameModule.length > 0 || MOCKUBE_FRAME.test(stack) ? sameModule : urls;
-  for (const url of culprits) running.get(url)?.(error);
+  for (const url of culprits) failByModuleUrl.get(url)?.(error);
   // an error from a container that has ended is ignored
-  return culprits.length > 0 || [...files].some(isInStack);
+  return culprits.length > 0 || [...moduleFileUrls].some(isInStack);
 }
 
-const isWeb = (value: unknown): value is WebProgram => typeof (value as WebProgram | undefined)?.fetch === "function";
+const isWebProgram = (value: unknown): value is WebProgram =>
+  typeof (value as WebProgram | undefined)?.fetch === "function";
 
 /**
  * Creates a program that reloads its module for each container. Like a new process, each container gets fresh state and
@@ -49,13 +51,13 @@ const isWeb = (value: unknown): value is WebProgram => typeof (value as WebProgr
  */
 function createModuleProgram(file: string): PodProgram {
   return async (process, pod) => {
-    const url = `${file}?container=${++containers}`;
-    const failed = new Promise<never>((_, reject) => running.set(url, reject));
+    const url = `${file}?container=${++lastContainerId}`;
+    const failed = new Promise<never>((_, reject) => failByModuleUrl.set(url, reject));
     const run = async () => {
       const { default: exported } = (await load(url)) as { readonly default?: unknown };
       if (typeof exported === "function") return (exported as PodProgram)(process, pod);
       // loaded here, so that --help does not wait for it
-      if (isWeb(exported))
+      if (isWebProgram(exported))
         return (await import("../../../containers/own/run.js")).wrapWebProgram(exported)(process, pod);
       throw new TypeError(
         `the default export of ${fileURLToPath(file)} is neither a function nor an object with a fetch function`,
@@ -64,13 +66,13 @@ function createModuleProgram(file: string): PodProgram {
     try {
       return await Promise.race([run(), failed]);
     } finally {
-      running.delete(url);
+      failByModuleUrl.delete(url);
     }
   };
 }
 
 export function createPrograms({ image }: Pick<FlagValues, "image">): Programs | undefined {
   if (!image) return undefined;
-  for (const file of Object.values(image)) files.add(file);
+  for (const file of Object.values(image)) moduleFileUrls.add(file);
   return Object.fromEntries(Object.entries(image).map(([name, file]) => [name, createModuleProgram(file)]));
 }

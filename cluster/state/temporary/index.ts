@@ -14,18 +14,18 @@ const SIGNALS = ["SIGINT", "SIGTERM"] as const;
 /** Marks this module's listeners, because test runners may load the file more than once. */
 const LISTENER_MARK = Symbol.for("mockube.temporary");
 
-const folders = new Set<string>();
+const trackedFolders = new Set<string>();
 let hasRemovedOrphans = false;
 
 function removeAll(): void {
-  for (const folder of folders) {
+  for (const folder of trackedFolders) {
     try {
       rmSync(folder, REMOVAL);
     } catch {
       // Leftover folders are removed at the next start.
     }
   }
-  folders.clear();
+  trackedFolders.clear();
 }
 
 /**
@@ -36,28 +36,28 @@ const onSignal = Object.assign(
   (signal: NodeJS.Signals): void => {
     if (process.listeners(signal).some((listener) => !(LISTENER_MARK in listener))) return;
     removeAll();
-    unlisten();
+    removeExitListeners();
     process.kill(process.pid, signal);
   },
   { [LISTENER_MARK]: true },
 );
 
-function listen(): void {
+function addExitListeners(): void {
   process.on("exit", removeAll);
   // run before other listeners, which may remove themselves when called
   for (const signal of SIGNALS) process.prependListener(signal, onSignal);
 }
 
-function unlisten(): void {
+function removeExitListeners(): void {
   process.off("exit", removeAll);
   for (const signal of SIGNALS) process.off(signal, onSignal);
 }
 
 /** Creates a temporary folder. With a custom `prefix`, the folder is not cleaned up after the process is killed. */
 export function temporaryFolder(prefix = processPrefix()): string {
-  if (folders.size === 0) listen();
+  if (trackedFolders.size === 0) addExitListeners();
   const folder = mkdtempSync(path.join(os.tmpdir(), prefix));
-  folders.add(folder);
+  trackedFolders.add(folder);
   if (!hasRemovedOrphans) void removeOrphaned();
   hasRemovedOrphans = true;
   return folder;
@@ -78,19 +78,19 @@ export function processTempFolder(): string {
  */
 let sharedParent: string | undefined;
 const reservedPaths = new Set<string>();
-let count = 0;
+let lastReservedId = 0;
 
 /** Reserves a temporary path without creating the folder. */
 export function reserveTempPath(): string {
   sharedParent ??= temporaryFolder();
-  const reservedPath = path.join(sharedParent, String(++count));
+  const reservedPath = path.join(sharedParent, String(++lastReservedId));
   reservedPaths.add(reservedPath);
   return reservedPath;
 }
 
 /** Stops tracking a folder, so that it is not removed on exit. */
 export function keepFolder(folder: string): void {
-  if (folders.delete(folder) && folders.size === 0) unlisten();
+  if (trackedFolders.delete(folder) && trackedFolders.size === 0) removeExitListeners();
 }
 
 export async function removeFolder(folder: string): Promise<void> {
@@ -106,12 +106,12 @@ export async function removeFolder(folder: string): Promise<void> {
   if (
     !sharedParent ||
     reservedPaths.size > 0 ||
-    [...folders].some((other) => other !== sharedParent && other !== getProcessTempFolder())
+    [...trackedFolders].some((other) => other !== sharedParent && other !== getProcessTempFolder())
   )
     return;
-  const last = sharedParent;
+  const unusedParent = sharedParent;
   sharedParent = undefined;
-  await removeFolder(last);
+  await removeFolder(unusedParent);
 }
 
 /** Removes the folders of processes that were killed. */

@@ -43,8 +43,8 @@ export function delayBeforeSkip({
   // There is no time to skip, so check again right after the timer has fired.
   if (dueIn <= 1) return 2;
   if (hasPendingRequests) return REACTION_MS;
-  const reaction = hasConnections || leaps > FREE_LEAPS ? lastChange + REACTION_MS - now : 0;
+  const reactionDelayMs = hasConnections || leaps > FREE_LEAPS ? lastChange + REACTION_MS - now : 0;
   const sinceLastRequest = now - lastRequestAt;
-  const slowdown = sinceLastRequest > SLOWDOWN_AFTER_MS ? lastLeap + sinceLastRequest * SLOWDOWN_RATIO - now : 0;
-  return Math.max(reaction, slowdown, 0);
+  const slowdownDelayMs = sinceLastRequest > SLOWDOWN_AFTER_MS ? lastLeap + sinceLastRequest * SLOWDOWN_RATIO - now : 0;
+  return Math.max(reactionDelayMs, slowdownDelayMs, 0);
 }

@@ -15,9 +15,9 @@ export const nl: Program = async (process) => {
   const width = checkedWidth(Number(options.value("w") ?? 6));
   const separator = toBinaryString(options.value("s") ?? "\t");
   let number = Number(options.value("v") ?? 1);
-  const empty = " ".repeat(width + separator.length);
+  const blankPrefix = " ".repeat(width + separator.length);
   return mapLines(process, options.rest, (line) => {
-    if (style !== "a" && (style === "n" || line === "")) return empty + line;
+    if (style !== "a" && (style === "n" || line === "")) return blankPrefix + line;
     const text = String(number).padStart(width) + separator + line;
     number += step;
     return text;

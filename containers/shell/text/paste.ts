@@ -6,16 +6,16 @@ import { decodeSedEscapes } from "./sed/replace.js";
 export const paste: Program = async (process) => {
   const options = readOptions(process.args, "d,delimiters: s,serial");
   // `\0` means no separator
-  const marks = (
+  const delimiters = (
     decodeSedEscapes(toBinaryString(options.value("d") ?? "\t").replaceAll("\\0", "\0")).match(/[\s\S]/g) ?? [""]
-  ).map((mark) => mark.replace("\0", ""));
+  ).map((delimiter) => delimiter.replace("\0", ""));
   const paths = options.rest.length > 0 ? options.rest : ["-"];
   const output = new BufferedOutput(process.stdout);
   if (options.has("s")) {
     for (const path of paths) {
       let i = 0;
       for await (const line of eachLine(process, requireInput(process, path))) {
-        await output.add((i > 0 ? marks[(i - 1) % marks.length] : "") + line);
+        await output.add((i > 0 ? delimiters[(i - 1) % delimiters.length] : "") + line);
         i++;
       }
       await output.add("\n");
@@ -31,7 +31,7 @@ export const paste: Program = async (process) => {
     for (const input of inputs) lines.push((await input.next()).value);
     if (lines.every((line) => line === undefined)) break;
     await output.add(
-      `${lines.map((line, i) => (i > 0 ? marks[(i - 1) % marks.length] : "") + (line ?? "")).join("")}\n`,
+      `${lines.map((line, i) => (i > 0 ? delimiters[(i - 1) % delimiters.length] : "") + (line ?? "")).join("")}\n`,
     );
   }
   await output.flush();

@@ -72,21 +72,21 @@ export class Regex {
   }
 
   test(text: string): boolean {
-    if (this.isSlow(text)) return this.linearMatcher().find(text, 0) !== undefined;
+    if (this.needsLinearMatcher(text)) return this.linearMatcher().find(text, 0) !== undefined;
     this.expression.lastIndex = 0;
     return this.expression.test(text);
   }
 
   /** Finds the leftmost-longest match at or after `from`. `^` still matches only at the start of the string. */
   find(text: string, from = 0): RegexMatch | undefined {
-    if (this.isAmbiguous || this.isSlow(text)) {
-      const found = this.linearMatcher().find(text, from);
-      if (!found) return undefined;
+    if (this.isAmbiguous || this.needsLinearMatcher(text)) {
+      const offsets = this.linearMatcher().find(text, from);
+      if (!offsets) return undefined;
       // `offsets` has a start and an end for each group. The end is negative if the group did not participate.
       const groups = Array.from({ length: this.groups + 1 }, (_, i) =>
-        found[2 * i + 1] < 0 ? undefined : text.slice(found[2 * i], found[2 * i + 1]),
+        offsets[2 * i + 1] < 0 ? undefined : text.slice(offsets[2 * i], offsets[2 * i + 1]),
       );
-      return { start: found[0], end: found[1], groups };
+      return { start: offsets[0], end: offsets[1], groups };
     }
     this.expression.lastIndex = from;
     const match = this.expression.exec(text);
@@ -97,7 +97,7 @@ export class Regex {
    * Whether the text is too long for JavaScript's engine. If so, throws for an expression with back references, which
    * has no other matcher.
    */
-  private isSlow(text: string): boolean {
+  private needsLinearMatcher(text: string): boolean {
     if (text.length <= this.maxFastLength) return false;
     if (this.hasBackReference) throw new RegexError("Regular expression too big");
     return true;

@@ -84,29 +84,33 @@ class RuleValidator {
     if (!this.nodes.has(node)) return;
     const { props, properties, additional, items } = node;
     const rules = props["x-kubernetes-validations"] ?? [];
-    const inScope = rules.length > 0 || context.declared !== undefined;
-    const declared = inScope ? (context.declared ?? declaredType(node, context.isRoot || isEmbedded(node))) : undefined;
+    const needsCelType = rules.length > 0 || context.declared !== undefined;
+    const declared = needsCelType
+      ? (context.declared ?? declaredType(node, context.isRoot || isEmbedded(node)))
+      : undefined;
     const cardinality = multiplyCosts(context.cardinality, maxElements(node));
     /**
      * Returns the children's `uncorrelatablePath`: the inherited one, or this node's path if its list or map type
      * cannot match entries to old values.
      */
-    const findUncorrelatable = (type: string | undefined, known: readonly (string | undefined)[]): string | undefined =>
-      context.uncorrelatablePath ?? (known.includes(type) ? undefined : path);
-    const inner = { isRoot: false, cardinality: cardinality, uncorrelatablePath: context.uncorrelatablePath };
+    const findUncorrelatable = (
+      type: string | undefined,
+      correlatableTypes: readonly (string | undefined)[],
+    ): string | undefined => context.uncorrelatablePath ?? (correlatableTypes.includes(type) ? undefined : path);
+    const childContext = { isRoot: false, cardinality: cardinality, uncorrelatablePath: context.uncorrelatablePath };
     if (typeof additional === "object")
-      this.visit(additional, `${path}.additionalProperties`, { ...inner, declared: declared?.element });
+      this.visit(additional, `${path}.additionalProperties`, { ...childContext, declared: declared?.element });
     const uncorrelatableFields = findUncorrelatable(props["x-kubernetes-map-type"], [undefined, "granular", "atomic"]);
     for (const [name, property] of properties)
       if (this.nodes.has(property))
         this.visit(property, `${path}.properties[${name}]`, {
-          ...inner,
+          ...childContext,
           uncorrelatablePath: uncorrelatableFields,
           declared: declared?.fields?.get(escapeName(name) ?? ""),
         });
     if (items)
       this.visit(items, `${path}.items`, {
-        ...inner,
+        ...childContext,
         uncorrelatablePath: findUncorrelatable(props["x-kubernetes-list-type"], ["map"]),
         declared: declared?.element,
       });

@@ -1,22 +1,22 @@
 import { memoizePerSchema } from "../../schema/schema.js";
 import type { Structural } from "../structural.js";
 
-const node = (type: string, properties: Readonly<Record<string, Structural>> = {}): Structural => ({
+const createNode = (type: string, properties: Readonly<Record<string, Structural>> = {}): Structural => ({
   props: { type },
   properties: new Map(Object.entries(properties)),
   additional: false,
   items: undefined,
 });
-const TEXT = node("string");
+const STRING_NODE = createNode("string");
 const MAX_NAME_LENGTH = 253;
 
 function createMetadata(declared: Structural | undefined): Structural {
   const nameNode = (field: string, limit: number): Structural => ({
-    ...TEXT,
+    ...STRING_NODE,
     maxNameLength: Math.min(limit, declared?.properties.get(field)?.props.maxLength ?? limit),
   });
   // a generated suffix has at least one character
-  return node("object", {
+  return createNode("object", {
     name: nameNode("name", MAX_NAME_LENGTH),
     generateName: nameNode("generateName", MAX_NAME_LENGTH - 1),
   });
@@ -28,22 +28,23 @@ function createMetadata(declared: Structural | undefined): Structural {
  * WithTypeAndObjectMeta.
  */
 export const withObjectMeta = memoizePerSchema((schema: Structural): Structural => {
-  const typeOf = (of: Structural | undefined, name: string): string | undefined => of?.properties.get(name)?.props.type;
+  const typeOf = (parent: Structural | undefined, name: string): string | undefined =>
+    parent?.properties.get(name)?.props.type;
   const metadata = schema.properties.get("metadata");
-  const isComplete =
+  const declaresAllFields =
     typeOf(schema, "kind") === "string" &&
     typeOf(schema, "apiVersion") === "string" &&
     metadata?.props.type === "object" &&
     typeOf(metadata, "name") === "string" &&
     typeOf(metadata, "generateName") === "string";
-  return isComplete
+  return declaresAllFields
     ? schema
     : {
         ...schema,
         properties: new Map([
           ...schema.properties,
-          ["kind", TEXT],
-          ["apiVersion", TEXT],
+          ["kind", STRING_NODE],
+          ["apiVersion", STRING_NODE],
           ["metadata", createMetadata(metadata)],
         ]),
       };

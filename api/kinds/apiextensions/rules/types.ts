@@ -39,7 +39,7 @@ const MAP = mapType(STRING, DYN);
 const BOOLEAN: DeclType = { type: simpleType("bool"), maxElements: 0, minSize: 4 };
 const NUMBER: DeclType = { type: simpleType("double"), maxElements: 0, minSize: 1 };
 const INTEGER: DeclType = { type: INT, maxElements: 0, minSize: 1 };
-const KEY: DeclType = { type: STRING, maxElements: 0, minSize: 2 };
+const MAP_KEY: DeclType = { type: STRING, maxElements: 0, minSize: 2 };
 
 /** String formats that map to CEL time types. Their sizes include the JSON quotes. */
 const TIMES: Readonly<Record<string, DeclType>> = {
@@ -63,13 +63,15 @@ function stringType({ format, maxLength, enum: values }: Structural["props"]): D
       maxElements: maxLength === undefined ? MAX_STRING_BYTES : atLeastZero(maxLength),
       minSize: 2,
     };
-  const texts =
+  const enumStrings =
     maxLength === undefined && values?.length
       ? values.filter((value): value is string => typeof value === "string")
       : undefined;
   return {
     type: STRING,
-    maxElements: texts ? Math.max(0, ...texts.map((value) => Buffer.byteLength(value))) : maxBytes(maxLength),
+    maxElements: enumStrings
+      ? Math.max(0, ...enumStrings.map((value) => Buffer.byteLength(value)))
+      : maxBytes(maxLength),
     minSize: 2,
   };
 }
@@ -153,7 +155,7 @@ export const createSizeLookup =
     let typeAtPath: DeclType | undefined = declared;
     for (const step of steps) {
       if (step === "@items" || step === "@values") typeAtPath = typeAtPath?.element;
-      else if (step === "@keys") typeAtPath = typeAtPath?.type.kind === "map" ? KEY : undefined;
+      else if (step === "@keys") typeAtPath = typeAtPath?.type.kind === "map" ? MAP_KEY : undefined;
       else typeAtPath = typeAtPath?.fields?.get(step);
     }
     return (boundedNames ? typeAtPath?.maxNameBytes : undefined) ?? typeAtPath?.maxElements;

@@ -64,19 +64,19 @@ function readDate(text: string): CelValue | CelError {
   return time ? new Timestamp(time.ns) : new CelError(`Invalid date formatted string ${text}`);
 }
 
-const onText =
+const stringReader =
   (read: (text: string) => CelValue | CelError): ValueReader =>
   (value) =>
     typeof value === "string" ? read(value) : value;
 
 const FORMATS: Readonly<Record<string, ValueReader>> = {
-  duration: onText(duration),
-  date: onText(readDate),
-  "date-time": onText(readTimestamp),
-  byte: onText((text) => Buffer.from(text, "base64")),
+  duration: stringReader(duration),
+  date: stringReader(readDate),
+  "date-time": stringReader(readTimestamp),
+  byte: stringReader((text) => Buffer.from(text, "base64")),
 };
 
-const number: ValueReader = (value) =>
+const readDouble: ValueReader = (value) =>
   typeof value === "number" || typeof value === "bigint" ? new Double(Number(value)) : value;
 
 /** Wraps a reader so that a null field is treated as absent. */
@@ -89,17 +89,17 @@ const unlessNull =
 
 /** Returns a copy-on-write converter for the fields that rules use, or undefined if none of them needs conversion. */
 function objectReader(node: Structural, usage: FieldUsage, keepListTypes: boolean): ValueReader | undefined {
-  const parts: [string, (value: CelValue) => CelValue | CelError | undefined][] = [];
+  const fieldReaders: [string, (value: CelValue) => CelValue | CelError | undefined][] = [];
   for (const [name, property] of node.properties) {
-    const part = usage.isEntire ? ENTIRE_VALUE : usage.fields.get(name);
-    const read = part && createValueReader(property, part, keepListTypes);
-    if (part && (read || property.props.nullable)) parts.push([name, unlessNull(read)]);
+    const fieldUsage = usage.isEntire ? ENTIRE_VALUE : usage.fields.get(name);
+    const read = fieldUsage && createValueReader(property, fieldUsage, keepListTypes);
+    if (fieldUsage && (read || property.props.nullable)) fieldReaders.push([name, unlessNull(read)]);
   }
-  if (parts.length === 0) return undefined;
+  if (fieldReaders.length === 0) return undefined;
   return (value) => {
     if (typeof value !== "object" || value === null || Array.isArray(value)) return value;
     let copy: Record<string, unknown> | undefined;
-    for (const [name, read] of parts) {
+    for (const [name, read] of fieldReaders) {
       const before = (value as PlainMap)[name];
       if (before === undefined) continue;
       const after = read(before);
@@ -165,7 +165,7 @@ export function createValueReader(
     case "string":
       return props.format === undefined || !Object.hasOwn(FORMATS, props.format) ? undefined : FORMATS[props.format];
     case "number":
-      return number;
+      return readDouble;
     default:
       return undefined;
   }

@@ -102,7 +102,7 @@ function validateSpec(
   spec: StatefulSetSpec,
   path: string,
   options: PodValidationOptions,
-  set: StatefulSetOptions,
+  relaxations: StatefulSetOptions,
 ): FieldError[] {
   const errors: FieldError[] = [];
   const policy = spec.podManagementPolicy ?? "";
@@ -113,7 +113,7 @@ function validateSpec(
     ...validateUpdateStrategy(spec, `${path}.updateStrategy`),
     ...validateRetention(spec, `${path}.persistentVolumeClaimRetentionPolicy`),
   );
-  if (!set.skipClaimTemplates)
+  if (!relaxations.skipClaimTemplates)
     for (const [i, claim] of (spec.volumeClaimTemplates ?? []).entries())
       errors.push(...validateClaimSpec(claim.spec ?? {}, `${path}.volumeClaimTemplates[${i}].spec`));
   errors.push(
@@ -121,7 +121,7 @@ function validateSpec(
     ...validateNonnegative(spec.minReadySeconds ?? 0, `${path}.minReadySeconds`),
   );
   if (spec.ordinals) errors.push(...validateNonnegative(spec.ordinals.start ?? 0, `${path}.ordinals.start`));
-  if (!set.allowInvalidServiceName && spec.serviceName)
+  if (!relaxations.allowInvalidServiceName && spec.serviceName)
     errors.push(...validateDNS1123Label(spec.serviceName, `${path}.serviceName`));
   const selector = spec.selector;
   if (!selector) errors.push(required(`${path}.selector`));
@@ -137,7 +137,7 @@ function validateSpec(
     const fieldPath = `${path}.template`;
     const annotations = template.metadata?.annotations;
     errors.push(...validateTemplateLabels(template, compiled, fieldPath));
-    if (!set.skipPodTemplate) errors.push(...validatePodTemplateSpec(template, fieldPath, options));
+    if (!relaxations.skipPodTemplate) errors.push(...validatePodTemplateSpec(template, fieldPath, options));
     // Labels and annotations are validated twice, as upstream does, so the causes list both.
     errors.push(
       ...validateLabels(template.metadata?.labels, `${fieldPath}.labels`),

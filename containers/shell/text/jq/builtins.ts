@@ -120,11 +120,11 @@ function sortByKeys(value: JqJson, sortKeys: JqJson): [JqJson, JqJson][] {
 
 function groupBy(value: JqJson, sortKeys: JqJson): JqJson {
   const groups: JqJson[][] = [];
-  let last: JqJson | undefined;
+  let previousKey: JqJson | undefined;
   for (const [item, key] of sortByKeys(value, sortKeys)) {
-    if (last === undefined || compare(last, key) !== 0) groups.push([]);
+    if (previousKey === undefined || compare(previousKey, key) !== 0) groups.push([]);
     groups[groups.length - 1].push(item);
-    last = key;
+    previousKey = key;
   }
   return groups;
 }
@@ -150,7 +150,7 @@ const parseIsoDate = (value: JqJson): number => {
 };
 
 /** Creates a built-in function that changes the case of the letters that match `pattern`. */
-const cased =
+const caseBuiltin =
   (pattern: RegExp, change: (letters: string) => string): JqBuiltin =>
   (value) =>
     requireString(value, "explode input must be a string").replace(pattern, change);
@@ -235,8 +235,8 @@ export const BUILTINS: Readonly<Record<string, JqBuiltin>> = {
   "trim/0": (value) => requireString(value, "trim input must be a string").trim(),
   "ltrim/0": (value) => requireString(value, "trim input must be a string").trimStart(),
   "rtrim/0": (value) => requireString(value, "trim input must be a string").trimEnd(),
-  "ascii_downcase/0": cased(/[A-Z]+/g, (letters) => letters.toLowerCase()),
-  "ascii_upcase/0": cased(/[a-z]+/g, (letters) => letters.toUpperCase()),
+  "ascii_downcase/0": caseBuiltin(/[A-Z]+/g, (letters) => letters.toLowerCase()),
+  "ascii_upcase/0": caseBuiltin(/[a-z]+/g, (letters) => letters.toUpperCase()),
   "explode/0": (value) => [...requireString(value, "cannot be exploded")].map((char) => char.codePointAt(0) as number),
   "implode/0": (value) => String.fromCodePoint(...(requireArray(value, "implode input must be an array") as number[])),
   "indices/1": indices,

@@ -1,16 +1,22 @@
 import { isArray, type JqJson, stringifyJson, typeOf } from "./json.js";
 import { describeValue, JqError } from "./operators.js";
 
-const TSV: Readonly<Record<string, string>> = { "\\": "\\\\", "\t": "\\t", "\n": "\\n", "\r": "\\r" };
-const HTML: Readonly<Record<string, string>> = { "<": "&lt;", ">": "&gt;", "&": "&amp;", "'": "&#39;", '"': "&quot;" };
+const TSV_ESCAPES: Readonly<Record<string, string>> = { "\\": "\\\\", "\t": "\\t", "\n": "\\n", "\r": "\\r" };
+const HTML_ESCAPES: Readonly<Record<string, string>> = {
+  "<": "&lt;",
+  ">": "&gt;",
+  "&": "&amp;",
+  "'": "&#39;",
+  '"': "&quot;",
+};
 
 export const toJqString = (value: JqJson): string => (typeof value === "string" ? value : stringifyJson(value));
 
-function formatRow(value: JqJson, kind: string, separator: string, string: (text: string) => string): string {
+function formatRow(value: JqJson, kind: string, separator: string, escapeString: (text: string) => string): string {
   if (!isArray(value)) throw new JqError(`${describeValue(value)} cannot be ${kind}-formatted, only an array can be`);
   return value
     .map((cell) => {
-      if (typeof cell === "string") return string(cell);
+      if (typeof cell === "string") return escapeString(cell);
       if (cell === null) return "";
       if (typeof cell === "object") throw new JqError(`${describeValue(cell)} is not valid in a ${kind} row`);
       return stringifyJson(cell);
@@ -28,8 +34,8 @@ const FORMATS: Readonly<Record<string, (text: string, value: JqJson) => string>>
   text: (text) => text,
   json: (_, value) => stringifyJson(value),
   csv: (_, value) => formatRow(value, "csv", ",", (cell) => `"${cell.replaceAll('"', '""')}"`),
-  tsv: (_, value) => formatRow(value, "tsv", "\t", (cell) => cell.replace(/[\\\t\n\r]/g, (char) => TSV[char])),
-  html: (text) => text.replace(/[<>&'"]/g, (char) => HTML[char]),
+  tsv: (_, value) => formatRow(value, "tsv", "\t", (cell) => cell.replace(/[\\\t\n\r]/g, (char) => TSV_ESCAPES[char])),
+  html: (text) => text.replace(/[<>&'"]/g, (char) => HTML_ESCAPES[char]),
   uri: (text) =>
     encodeURIComponent(text).replace(/[!'()*]/g, (char) => `%${char.charCodeAt(0).toString(16).toUpperCase()}`),
   sh: (_, value) => (isArray(value) ? value.map(shellQuote).join(" ") : shellQuote(value)),

@@ -11,14 +11,14 @@ import { type JqOptions, readJqOptions } from "./options.js";
 import { FilterError, FilterParser } from "./parse.js";
 
 /** An estimate of the memory that one character of JSON needs when it is parsed. */
-const PARSED_BYTES = 8;
+const PARSED_BYTES_PER_CHAR = 8;
 
 /**
  * One run of jq: reads the input, runs the filter on each value and prints the results. `OPTIONS` in options.ts has the
  * long names of the flags.
  */
 class Jq {
-  private code = 0;
+  private exitCode = 0;
   private lastResult: JqJson | undefined;
   private reader = new JsonReader("");
   /** The remaining input lines in raw mode (`-R`). */
@@ -50,7 +50,7 @@ class Jq {
       if (!has("n") || needsAllInput)
         for await (const piece of this.readChunks()) {
           if (needsAllInput) {
-            this.process.allocate(piece.length * PARSED_BYTES);
+            this.process.allocate(piece.length * PARSED_BYTES_PER_CHAR);
             text += piece;
           } else await this.processChunk(piece);
         }
@@ -64,7 +64,7 @@ class Jq {
       return 2;
     }
     // With `-e`, the last result sets the exit code: 1 if it is false or null, and 4 if there was none.
-    if (this.code !== 0 || !has("e")) return this.code;
+    if (this.exitCode !== 0 || !has("e")) return this.exitCode;
     if (this.lastResult === undefined) return 4;
     return isTrue(this.lastResult) ? 0 : 1;
   }
@@ -82,7 +82,7 @@ class Jq {
       } catch (error) {
         if (!(error instanceof SystemError)) throw error;
         await this.process.stderr.write(`jq: error: Could not open file ${path}: ${error.message}\n`);
-        this.code = 2;
+        this.exitCode = 2;
       }
   }
 
@@ -117,7 +117,7 @@ class Jq {
       }
     } catch (error) {
       if (!(error instanceof JqError)) throw error;
-      this.code = 5;
+      this.exitCode = 5;
       const where = has("n") ? "<unknown>" : `${this.path}:${this.linesBefore + this.reader.line}`;
       await this.process.stderr.write(
         `jq: error (at ${where})${typeof error.value === "string" ? "" : " (not a string)"}: ${error.message}\n`,
@@ -132,9 +132,9 @@ const HELP =
 /** The `jq` command. It is not part of busybox, so only some images have it. */
 export const jq: Program = async (process) => {
   let filter = "";
-  const reportError = async (text: string, code: number): Promise<number> => {
+  const reportError = async (text: string, exitCode: number): Promise<number> => {
     await process.stderr.write(`jq: error: ${text}\n`);
-    return code;
+    return exitCode;
   };
   try {
     const options = await readJqOptions(process);

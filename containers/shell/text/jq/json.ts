@@ -22,8 +22,8 @@ const ESCAPES: Readonly<Record<string, string>> = {
 };
 const SPACES = /[ \t\r\n]*/y;
 const NUMBER = /-?\d+(?:\.\d*)?(?:[eE][-+]?\d+)?|nan|NaN/y;
-const WORD = /[^\s,:"[\]{}]*[\s\S]?/y;
-const PLAIN = /[^"\\]*/y;
+const WORD_AND_NEXT_CHAR = /[^\s,:"[\]{}]*[\s\S]?/y;
+const UNESCAPED_TEXT = /[^"\\]*/y;
 
 /** Parses a sequence of JSON values from a string. */
 export class JsonReader extends TextScanner {
@@ -79,17 +79,17 @@ export class JsonReader extends TextScanner {
     if (constant !== "") return JSON.parse(constant);
     if (this.position >= this.source.length) this.fail("Unfinished JSON term");
     // Skip the invalid word and the character after it, to get the column for the error message.
-    this.match(WORD);
+    this.match(WORD_AND_NEXT_CHAR);
     return this.fail("Invalid numeric literal");
   }
 
   private string(): string {
     let text = "";
     for (;;) {
-      text += this.match(PLAIN);
-      const mark = this.source[this.position++];
-      if (mark === undefined) this.fail("Unfinished string");
-      if (mark === '"') return text;
+      text += this.match(UNESCAPED_TEXT);
+      const quoteOrBackslash = this.source[this.position++];
+      if (quoteOrBackslash === undefined) this.fail("Unfinished string");
+      if (quoteOrBackslash === '"') return text;
       const escaped = this.source[this.position++] ?? "";
       if (escaped === "u") {
         text += String.fromCharCode(Number.parseInt(this.source.slice(this.position, this.position + 4), 16) || 0xfffd);
@@ -124,22 +124,24 @@ function formatJsonString(value: string, ascii: boolean | undefined): string {
  * Formats a value as JSON. In recursive calls, `outerLineBreak` is a newline followed by the indentation of the current
  * level.
  */
-export function stringifyJson(value: JqJson, layout: JsonLayout = {}, before = ""): string {
+export function stringifyJson(value: JqJson, layout: JsonLayout = {}, outerLineBreak = ""): string {
   if (value === null || typeof value === "boolean") return String(value);
   if (typeof value === "number") return formatJsonNumber(value);
   if (typeof value === "string") return formatJsonString(value, layout.ascii);
-  const inner = layout.indent === undefined ? "" : `\n${before.slice(1)}${layout.indent}`;
-  const end = layout.indent === undefined ? "" : `\n${before.slice(1)}`;
+  const itemLineBreak = layout.indent === undefined ? "" : `\n${outerLineBreak.slice(1)}${layout.indent}`;
+  const closingLineBreak = layout.indent === undefined ? "" : `\n${outerLineBreak.slice(1)}`;
   const afterColon = layout.indent === undefined ? "" : " ";
   const isArray = Array.isArray(value);
   const items = isArray
-    ? (value as readonly JqJson[]).map((element) => stringifyJson(element, layout, inner))
+    ? (value as readonly JqJson[]).map((element) => stringifyJson(element, layout, itemLineBreak))
     : keysOf(value as JsonObject, layout.sorted).map(
         (key) =>
-          `${formatJsonString(key, layout.ascii)}:${afterColon}${stringifyJson((value as JsonObject).get(key) as JqJson, layout, inner)}`,
+          `${formatJsonString(key, layout.ascii)}:${afterColon}${stringifyJson((value as JsonObject).get(key) as JqJson, layout, itemLineBreak)}`,
       );
   const [open, close] = isArray ? "[]" : "{}";
-  return items.length === 0 ? open + close : `${open}${inner}${items.join(`,${inner}`)}${end}${close}`;
+  return items.length === 0
+    ? open + close
+    : `${open}${itemLineBreak}${items.join(`,${itemLineBreak}`)}${closingLineBreak}${close}`;
 }
 
 export const keysOf = (object: JsonObject, sorted = true): string[] =>
@@ -153,12 +155,12 @@ export const typeOf = (value: JqJson): string => {
   return isObject(value) ? "object" : typeof value;
 };
 
-const ORDER = ["null", "boolean", "number", "string", "array", "object"];
+const TYPE_ORDER = ["null", "boolean", "number", "string", "array", "object"];
 
 /** jq's order of all values: null, false, true, numbers, strings, arrays, objects. */
 export function compare(left: JqJson, right: JqJson): number {
-  const types = ORDER.indexOf(typeOf(left)) - ORDER.indexOf(typeOf(right));
-  if (types !== 0) return types;
+  const typeOrder = TYPE_ORDER.indexOf(typeOf(left)) - TYPE_ORDER.indexOf(typeOf(right));
+  if (typeOrder !== 0) return typeOrder;
   if (typeof left === "string") return compareValues(left, right as string);
   if (isArray(left)) {
     const second = right as readonly JqJson[];

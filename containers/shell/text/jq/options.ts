@@ -17,7 +17,7 @@ const OPTIONS = `
   R,raw-input f,from-file --tab --unbuffered
 `;
 
-function parse(text: string, name: string): JqJson[] {
+function parseJsonArgument(text: string, name: string): JqJson[] {
   try {
     const reader = new JsonReader(text);
     const values: JqJson[] = [];
@@ -31,13 +31,13 @@ function parse(text: string, name: string): JqJson[] {
 /** Parses the command line: some options have two values, and options may follow the filter. Throws UsageError. */
 export async function readJqOptions(process: Process): Promise<JqOptions> {
   const flags = new Set<string>();
-  const rest: string[] = [];
+  const operands: string[] = [];
   const variables = new Map<string, JqJson>();
   const positional: JqJson[] = [];
   let indent = "  ";
   // After `--args` or `--jsonargs`, the operands that follow the filter go to `$ARGS.positional` instead of naming
   // files.
-  let kind: "" | "args" | "jsonargs" = "";
+  let positionalMode: "" | "args" | "jsonargs" = "";
   const remainingArgs = process.args.slice(1);
   const nextArgument = (name: string): string => remainingArgs.shift() ?? fail(`--${name} takes more parameters`);
   const fail = (text: string): never => {
@@ -51,18 +51,20 @@ export async function readJqOptions(process: Process): Promise<JqOptions> {
     const word = remainingArgs.shift() as string;
     const name = word.slice(2);
     if (!word.startsWith("-") || word === "-") {
-      if (kind !== "" && (rest.length > 0 || flags.has("f")))
-        positional.push(kind === "args" ? word : (parse(word, kind)[0] ?? null));
-      else rest.push(word);
+      if (positionalMode !== "" && (operands.length > 0 || flags.has("f")))
+        positional.push(positionalMode === "args" ? word : (parseJsonArgument(word, positionalMode)[0] ?? null));
+      else operands.push(word);
     } else if (!word.startsWith("--")) {
       for (const letter of word.slice(1)) flags.add(resolveOption(letter));
-    } else if (name === "") rest.push(...remainingArgs.splice(0));
+    } else if (name === "") operands.push(...remainingArgs.splice(0));
     else if (name === "arg") variables.set(nextArgument(name), nextArgument(name));
-    else if (name === "argjson") variables.set(nextArgument(name), parse(nextArgument(name), name)[0] ?? null);
-    else if (name === "slurpfile") variables.set(nextArgument(name), parse(await readFile(nextArgument(name)), name));
+    else if (name === "argjson")
+      variables.set(nextArgument(name), parseJsonArgument(nextArgument(name), name)[0] ?? null);
+    else if (name === "slurpfile")
+      variables.set(nextArgument(name), parseJsonArgument(await readFile(nextArgument(name)), name));
     else if (name === "rawfile") variables.set(nextArgument(name), await readFile(nextArgument(name)));
     else if (name === "indent") indent = " ".repeat(Math.min(7, Number(nextArgument(name)) || 0));
-    else if (name === "args" || name === "jsonargs") kind = name;
+    else if (name === "args" || name === "jsonargs") positionalMode = name;
     else flags.add(resolveOption(name));
   }
   if (flags.has("tab")) indent = "\t";
@@ -70,11 +72,11 @@ export async function readJqOptions(process: Process): Promise<JqOptions> {
   const namedArgs = new Map(variables);
   variables.set("ENV", new Map(process.env));
   variables.set("ARGS", objectOf({ positional, named: namedArgs }));
-  const filter = rest.shift() ?? ".";
+  const filter = operands.shift() ?? ".";
   return {
     has: (letter) => flags.has(letter),
     filter: flags.has("f") ? await readFile(filter) : filter,
-    paths: rest,
+    paths: operands,
     indent,
     variables,
   };

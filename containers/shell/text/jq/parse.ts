@@ -21,15 +21,15 @@ const ESCAPES: Readonly<Record<string, string>> = {
 };
 const COMPARISONS = ["==", "!=", "<", "<=", ">", ">="];
 /** Operators between two terms, from the lowest precedence to the highest. */
-const LEVELS: readonly (readonly string[])[] = [["or"], ["and"], COMPARISONS, ["+", "-"], ["*", "/", "%"]];
-const UPDATES = ["=", "|=", "+=", "-=", "*=", "/=", "%=", "//="];
+const PRECEDENCE_LEVELS: readonly (readonly string[])[] = [["or"], ["and"], COMPARISONS, ["+", "-"], ["*", "/", "%"]];
+const ASSIGNMENT_OPERATORS = ["=", "|=", "+=", "-=", "*=", "/=", "%=", "//="];
 const MAX_DEPTH = 300;
 const IDENTITY: JqFilter = { kind: "identity" };
 
 /** A recursive descent parser for jq filters. `token` is the current token, or "" at the end of the source. */
 export class FilterParser extends TokenScanner {
   private depth = 0;
-  private start = 0;
+  private tokenStart = 0;
 
   constructor(source: string) {
     super(source);
@@ -53,7 +53,7 @@ export class FilterParser extends TokenScanner {
   protected fail(): never {
     const unexpected = this.token === "" ? "end of file" : `'${this.token}'`;
     throw new FilterError(
-      `syntax error, unexpected ${unexpected} at <top-level>, line ${this.source.slice(0, this.start).split("\n").length}:\n${this.source}`,
+      `syntax error, unexpected ${unexpected} at <top-level>, line ${this.source.slice(0, this.tokenStart).split("\n").length}:\n${this.source}`,
     );
   }
 
@@ -64,7 +64,7 @@ export class FilterParser extends TokenScanner {
   protected advance(): string {
     const { token } = this;
     this.match(SPACES);
-    this.start = this.position;
+    this.tokenStart = this.position;
     this.token = this.match(TOKEN);
     if (this.token === "" && this.position < this.source.length) this.token = this.source[this.position];
     return token;
@@ -138,12 +138,12 @@ export class FilterParser extends TokenScanner {
 
   private parseUpdate(): JqFilter {
     const left = this.parseBinary();
-    const operator = this.accept(...UPDATES);
+    const operator = this.accept(...ASSIGNMENT_OPERATORS);
     return operator ? { kind: "update", operator, left, right: this.parseBinary() } : left;
   }
 
   private parseBinary(): JqFilter {
-    return parseBinaryOperators<JqFilter>(LEVELS, {
+    return parseBinaryOperators<JqFilter>(PRECEDENCE_LEVELS, {
       acceptOperator: (operators) => this.accept(...operators),
       parseOperand: () => this.parsePostfix(),
       createNode: (operator, left, right) =>
@@ -193,7 +193,7 @@ export class FilterParser extends TokenScanner {
   private parseString(format: string): JqFilter {
     const parts: (string | JqFilter)[] = [];
     let text = "";
-    this.position = this.start + 1;
+    this.position = this.tokenStart + 1;
     for (;;) {
       const char = this.source[this.position++];
       if (char === undefined) this.fail();
@@ -213,7 +213,7 @@ export class FilterParser extends TokenScanner {
         parts.push(this.parsePipe());
         if (this.token !== ")") this.fail();
         // the string continues directly after the parenthesis
-        this.position = this.start + 1;
+        this.position = this.tokenStart + 1;
       } else text += ESCAPES[escaped] ?? this.fail();
     }
     this.advance();
@@ -223,7 +223,7 @@ export class FilterParser extends TokenScanner {
   private term(): JqFilter {
     const { token } = this;
     if (/^\d/.test(token) || (token === "." && /\d/.test(this.source[this.position] ?? ""))) {
-      this.position = this.start;
+      this.position = this.tokenStart;
       const value = Number(this.match(/\d*\.?\d*(?:[eE][-+]?\d+)?/y));
       this.advance();
       return { kind: "literal", value };

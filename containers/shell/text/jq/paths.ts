@@ -43,33 +43,33 @@ export function getKey(value: JqJson, key: JqJson): JqJson {
   throw new JqError(`Cannot index ${typeOf(value)} with ${typeof key === "string" ? `string "${key}"` : typeOf(key)}`);
 }
 
-function setKey(value: JqJson, key: JqJson, next: JqJson): JqJson {
-  if (typeof key === "string" && (value === null || isObject(value))) return new Map(value ?? []).set(key, next);
+function setKey(value: JqJson, key: JqJson, newValue: JqJson): JqJson {
+  if (typeof key === "string" && (value === null || isObject(value))) return new Map(value ?? []).set(key, newValue);
   if (typeof key === "number" && (value === null || isArray(value))) {
     const items = [...(value ?? [])];
     const index = Math.floor(key < 0 ? key + items.length : key);
     if (index < 0) throw new JqError("Out of bounds negative array index");
     if (index > MAX_ARRAY_LENGTH) throw new JqError("Array index too large");
     while (items.length < index) items.push(null);
-    items[index] = next;
+    items[index] = newValue;
     return items;
   }
   if (isObject(key) && (value === null || isArray(value))) {
-    if (!isArray(next)) throw new JqError("A slice of an array can only be assigned another array");
+    if (!isArray(newValue)) throw new JqError("A slice of an array can only be assigned another array");
     const items = [...(value ?? [])];
     const [from, to] = sliceBounds(key, items.length);
-    return [...items.slice(0, from), ...next, ...items.slice(to)];
+    return [...items.slice(0, from), ...newValue, ...items.slice(to)];
   }
   throw new JqError(`Cannot index ${typeOf(value)} with ${typeof key === "string" ? `"${key}"` : typeOf(key)}`);
 }
 
 export const getPath = (value: JqJson, path: JqPath): JqJson =>
-  path.reduce<JqJson>((now, key) => (now === null ? null : getKey(now, key)), value);
+  path.reduce<JqJson>((current, key) => (current === null ? null : getKey(current, key)), value);
 
-export function setPath(value: JqJson, path: JqPath, next: JqJson): JqJson {
-  if (path.length === 0) return next;
+export function setPath(value: JqJson, path: JqPath, newValue: JqJson): JqJson {
+  if (path.length === 0) return newValue;
   const [key, ...rest] = path;
-  return setKey(value, key, setPath(getKey(value, key), rest, next));
+  return setKey(value, key, setPath(getKey(value, key), rest, newValue));
 }
 
 function deletePath(value: JqJson, [key, ...rest]: JqPath): JqJson {
@@ -97,5 +97,5 @@ export function deletePaths(value: JqJson, paths: readonly JqJson[]): JqJson {
   const sorted = [...paths].sort(compare).reverse();
   return sorted.some((path) => isArray(path) && path.length === 0)
     ? null
-    : sorted.reduce<JqJson>((now, path) => deletePath(now, path as JqPath), value);
+    : sorted.reduce<JqJson>((current, path) => deletePath(current, path as JqPath), value);
 }

@@ -7,22 +7,22 @@ const MAX_UNCHECKED_LENGTH = 24;
 /** Whether the expression has nested quantifiers, which can cause catastrophic backtracking. */
 function hasNestedQuantifier(source: string): boolean {
   // A stack with an entry for the top level and each open group: whether it contains a quantifier or an alternation.
-  const open: boolean[] = [false];
+  const groupHasRepeat: boolean[] = [false];
   // Whether the previous token closed such a group.
-  let lastGroup = false;
+  let isAfterRepeatingGroup = false;
   // A token is an escape, a character class, a `{min,max}` quantifier or a single character.
   for (const [token] of source.matchAll(/\\.|\[\^?\]?(?:\\.|[^\]\\])*\]|[()*+|]|\{\d+,\d*\}|./gs)) {
-    if (token === "(") open.push(false);
+    if (token === "(") groupHasRepeat.push(false);
     else if (token === ")") {
-      const hasRepeat = open.length > 1 && open.pop();
-      open[open.length - 1] ||= hasRepeat === true;
-      lastGroup = hasRepeat === true;
+      const hasRepeat = groupHasRepeat.length > 1 && groupHasRepeat.pop();
+      groupHasRepeat[groupHasRepeat.length - 1] ||= hasRepeat === true;
+      isAfterRepeatingGroup = hasRepeat === true;
       continue;
     } else if (/^(?:[*+]|\{)/.test(token)) {
-      if (lastGroup) return true;
-      open[open.length - 1] = true;
-    } else if (token === "|") open[open.length - 1] = true;
-    lastGroup = false;
+      if (isAfterRepeatingGroup) return true;
+      groupHasRepeat[groupHasRepeat.length - 1] = true;
+    } else if (token === "|") groupHasRepeat[groupHasRepeat.length - 1] = true;
+    isAfterRepeatingGroup = false;
   }
   return false;
 }
@@ -39,14 +39,14 @@ function compile(source: string, flags: string): RegExp {
   }
 }
 
-const lengthOf = (text: string): number => [...text].length;
+const countCodePoints = (text: string): number => [...text].length;
 const describeCapture = (
   text: string,
   index: number | undefined,
   part: string | undefined,
 ): Readonly<Record<string, JqJson>> => ({
-  offset: index === undefined ? -1 : lengthOf(text.slice(0, index)),
-  length: lengthOf(part ?? ""),
+  offset: index === undefined ? -1 : countCodePoints(text.slice(0, index)),
+  length: countCodePoints(part ?? ""),
   string: part ?? null,
 });
 

@@ -13,7 +13,7 @@ import { LessPager } from "./pager.js";
 const OPTIONS =
   "F,quit-if-one-screen R,RAW-CONTROL-CHARS X,no-init S,chop-long-lines N,LINE-NUMBERS i,ignore-case I EMmhernsf~";
 
-async function load(
+async function feedPager(
   process: Process,
   inputs: readonly ReturnType<typeof openInput>[],
   pager: LessPager,
@@ -25,8 +25,8 @@ async function load(
         const added = lines.reduce((sum, line) => sum + line.length + 1, 0);
         process.allocate(added + lines.length * STRING_OVERHEAD);
         size += added;
-        const isEnough = pager.add(lines.map(fromRegexText));
-        if (isEnough) await process.until(isEnough);
+        const backpressure = pager.add(lines.map(fromRegexText));
+        if (backpressure) await process.until(backpressure);
         // Stop reading at the pager's size limit.
         if (size > MAX_VALUE_LENGTH) break;
       }
@@ -71,7 +71,7 @@ export const less: Program = async (process: Process) => {
   });
   for (const start of startCommands) for (const key of start.slice(1)) pager.press(key);
   return Promise.race([
-    load(process, inputs, pager),
+    feedPager(process, inputs, pager),
     pager.hasContent.then(() => runFullScreen(process, terminal, pager)),
   ]);
 };

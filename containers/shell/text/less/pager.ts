@@ -10,7 +10,7 @@ import { type LineSearch, regexSearch, toRegexText } from "../editors/find.js";
 import { isAbove, type TextRow, TextRows } from "../editors/rows.js";
 import { Regex, RegexError } from "../regex.js";
 
-const TAB = 8;
+const TAB_WIDTH = 8;
 /** How many lines are read ahead. */
 const READ_AHEAD_LINES = 1000;
 
@@ -31,7 +31,7 @@ export class LessPager implements FullScreen {
   private top: TextRow = { line: 0, row: 0 };
   private message = "";
   /** A search or a number, as typed so far. */
-  private typed = "";
+  private promptText = "";
   private search: { readonly find: LineSearch; readonly text: string; readonly isBackward: boolean } | undefined;
   private size: WindowSize = { columns: 80, rows: 24 };
   /** An action deferred until the end of the input. */
@@ -80,10 +80,10 @@ export class LessPager implements FullScreen {
 
   press(key: string): void {
     this.message = "";
-    if (this.typed !== "" && this.handlePromptKey(key)) return;
-    const count = this.typed === "" ? undefined : Number(this.typed);
-    this.typed = "";
-    if (/^[/?:\d]$/.test(key)) this.typed = key;
+    if (this.promptText !== "" && this.handlePromptKey(key)) return;
+    const count = this.promptText === "" ? undefined : Number(this.promptText);
+    this.promptText = "";
+    if (/^[/?:\d]$/.test(key)) this.promptText = key;
     else if (key === "^C") this.pendingAction = undefined;
     else if (Object.hasOwn(KEYS, key)) KEYS[key](this, count);
     if (this.needsMore) this.resumeReading();
@@ -94,25 +94,31 @@ export class LessPager implements FullScreen {
     const { height, rows } = this;
     const text: string[] = [];
     for (let { line, row } = this.top; text.length < height && line < this.lines.length; line++, row = 0) {
-      const starts = rows.starts(line).slice(0, this.options.isCut ? 1 : undefined);
+      const rowStarts = rows.starts(line).slice(0, this.options.isCut ? 1 : undefined);
       const hits = this.search?.find(this.lines[line]) ?? [];
       const isMarked =
         hits.length === 0
           ? undefined
           : (column: number): boolean => hits.some(([from, to]) => column >= from && column < to);
-      for (let i = row; i < starts.length && text.length < height; i++) {
+      for (let i = row; i < rowStarts.length && text.length < height; i++) {
         const number = this.options.hasNumbers ? `${i === 0 ? String(line + 1).padStart(7) : " ".repeat(7)} ` : "";
-        const from = starts[i].column;
-        const width = (starts[i + 1]?.column ?? from + rows.width) - from;
+        const from = rowStarts[i].column;
+        const width = (rowStarts[i + 1]?.column ?? from + rows.width) - from;
         text.push(
           number +
-            renderRow(this.lines[line], { from, width, tab: TAB, start: starts[i], ...(isMarked ? { isMarked } : {}) }),
+            renderRow(this.lines[line], {
+              from,
+              width,
+              tab: TAB_WIDTH,
+              start: rowStarts[i],
+              ...(isMarked ? { isMarked } : {}),
+            }),
         );
       }
     }
     while (text.length < height) text.push("~");
     const prompt =
-      this.typed ||
+      this.promptText ||
       this.message ||
       (this.pendingAction ? "Waiting for data... (^C to abort)" : this.isAtEnd ? "\x1b[7m(END)\x1b[27m" : ":");
     // biome-ignore lint/suspicious/noControlCharactersInRegex: the colours of the prompt take no room
@@ -140,10 +146,10 @@ export class LessPager implements FullScreen {
     if (this.lines.length === 0) return;
     const { rows } = this;
     const to = delta < 0 ? rows.up(this.top, -delta) : rows.down(this.top, delta);
-    const last = rows.up(rows.end, this.height - 1);
-    if (!isAbove(last, to) || delta < 0) this.top = to;
+    const lastPageTop = rows.up(rows.end, this.height - 1);
+    if (!isAbove(lastPageTop, to) || delta < 0) this.top = to;
     // A search or jump can leave the view beyond the last page. Scrolling down then does nothing.
-    else if (isAbove(this.top, last)) this.top = last;
+    else if (isAbove(this.top, lastPageTop)) this.top = lastPageTop;
   }
 
   /** Scrolls to a one-based line number. */
@@ -178,7 +184,7 @@ export class LessPager implements FullScreen {
   }
 
   private get rows(): TextRows {
-    return new TextRows(this.lines, Math.max(1, this.size.columns - (this.options.hasNumbers ? 8 : 0)), TAB);
+    return new TextRows(this.lines, Math.max(1, this.size.columns - (this.options.hasNumbers ? 8 : 0)), TAB_WIDTH);
   }
 
   private get isAtEnd(): boolean {
@@ -196,27 +202,27 @@ export class LessPager implements FullScreen {
    * number is its count.
    */
   private handlePromptKey(key: string): boolean {
-    const isNumber = /^\d/.test(this.typed);
-    if (key === "backspace") this.typed = this.typed.slice(0, -1);
-    else if (key === "^C" || key === "^G") this.typed = "";
-    else if (isNumber ? /^\d$/.test(key) : [...key].length === 1) this.typed += key;
+    const isNumber = /^\d/.test(this.promptText);
+    if (key === "backspace") this.promptText = this.promptText.slice(0, -1);
+    else if (key === "^C" || key === "^G") this.promptText = "";
+    else if (isNumber ? /^\d$/.test(key) : [...key].length === 1) this.promptText += key;
     else if (!isNumber && key === "enter") this.submitPrompt();
     else return !isNumber;
     return true;
   }
 
   private submitPrompt(): void {
-    const mark = this.typed[0];
-    const text = this.typed.slice(1);
-    this.typed = "";
-    if (mark === ":") {
+    const promptChar = this.promptText[0];
+    const text = this.promptText.slice(1);
+    this.promptText = "";
+    if (promptChar === ":") {
       if (text === "q") this.status = 0;
       else this.goTo(Number(text) || 1);
       return;
     }
     try {
       const pattern = text || this.search?.text;
-      const isBackward = mark === "?";
+      const isBackward = promptChar === "?";
       const { ignoreCase } = this.options;
       if (pattern)
         this.search = {
