@@ -395,9 +395,10 @@ export abstract class ShellScanner {
         continue;
       }
       this.position++;
+      const startsLength = char === ":" && nesting === 0 && parts.length === 1;
       if (char === "(" || char === "?") nesting++;
       else if (char === ")" || (char === ":" && nesting > 0)) nesting--;
-      if (char === ":" && nesting === 0 && parts.length === 1) parts.push(new PartCollector(true));
+      if (startsLength) parts.push(new PartCollector(true));
       else parts.at(-1)?.addText(char);
     }
     this.position++;

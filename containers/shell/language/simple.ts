@@ -49,17 +49,31 @@ export function* runSimple(shell: Shell, command: Simple, isLast: boolean): Step
       shell.variables.set(assignment.name, value);
       if (hasTemporaryScope) shell.variables.export(assignment.name);
     }
+    const isReadOnly = ({ name }: Assignment): boolean => shell.variables.find(name)?.isReadOnly === true;
+    const arrays = command.words.flatMap(({ assignment }) => (assignment?.items ? [assignment] : []));
+    const readOnlyBefore = arrays.filter(isReadOnly);
     const status = shellFunction
       ? yield* callFunction(shell, shellFunction.body, args)
       : yield* callBuiltin(shell, builtin as ShellBuiltin, args);
     // An array argument, as in `declare a=(1 2)`, is passed by name only, and assigned after the command.
-    for (const { assignment } of command.words) if (assignment?.items) yield* assign(shell, assignment);
+    for (const array of arrays) {
+      if (isReadOnly(array) && !readOnlyBefore.includes(array)) yield* initializeReadOnly(shell, array);
+      else yield* assign(shell, array);
+    }
     return status;
   } finally {
     if (hasTemporaryScope) shell.variables.popScope();
     undo?.();
     closeSubstitutions(shell);
   }
+}
+
+/** Assigns an array that its own command has just made read-only, as in `readonly a=(1 2)`. */
+function* initializeReadOnly(shell: Shell, array: Assignment): Steps<void> {
+  const variable = shell.variables.find(array.name);
+  if (variable) variable.isReadOnly = false;
+  yield* assign(shell, array);
+  shell.variables.getWritable(array.name).isReadOnly = true;
 }
 
 /** Runs the DEBUG or RETURN trap, unless one is already running. */
