@@ -1,5 +1,5 @@
 /** Translates expressions for SQLite, and infers their types, which decide how values are compared and printed. */
-import { asCondition, asText, converted, explicitCast, withScale } from "./coercion.js";
+import { asCondition, asText, converted, explicitCast, refuseIf, withScale } from "./coercion.js";
 import { formatDecimal, parseDecimal } from "./decimal.js";
 import { fail, failAt } from "./errors.js";
 import { numericOperand, translateCall } from "./functions.js";
@@ -288,7 +288,12 @@ function readIn(context: SqlContext, left: SqlValue): string {
     );
   const [sql, selected] = readSubquery(context);
   const [subject, item] = comparable(context, "=", [left, selected]);
-  return `${subject} IN (SELECT ${item} FROM (${sql}))`;
+  const isFound = `${subject} IN (SELECT ${item} FROM (${sql}))`;
+  const scale = [left, selected].find(({ type }) => type.kind === "float" && type.scale !== undefined)?.type.scale;
+  if (scale === undefined) return isFound;
+  // MySQL may compare FLOAT(M,D) with a tolerance here too.
+  const isClose = `round_float(${subject}, ${scale}) IN (SELECT round_float(${item}, ${scale}) FROM (${sql}))`;
+  return refuseIf(`(${isFound}) IS NOT (${isClose})`, "comparing FLOAT(M,D) with a nearly equal value", isFound);
 }
 
 function predicate(context: SqlContext, operator: string, left: SqlValue): string {

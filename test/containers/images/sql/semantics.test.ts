@@ -313,6 +313,7 @@ const REFUSED = [
   ["mysql", "CREATE TABLE t (a ENUM('y','x'), KEY (a)); INSERT INTO t VALUES ('x'), ('y'); SELECT min(a) FROM t"],
   ["mariadb", "SELECT 1e-5 UNION SELECT 'a'"],
   ["mysql", "SELECT sum(DISTINCT if(TRUE, date('2024-01-01'), 0.2))"],
+  ["mariadb", "CREATE TABLE t (a FLOAT(9,2)); INSERT INTO t VALUES (19.99); SELECT 19.99 IN (SELECT a FROM t)"],
 ];
 
 describe.each(Object.entries(IMAGES))("SQL semantics of %s", (product, image) => {
