@@ -40,6 +40,7 @@ export function watchForMissingDefaultClass(
     candidates.push(claim);
     timer ??= setTimeout(report, GRACE_MS).unref();
   };
+  // Existing claims are parsed and passed to `add` only if their JSON contains "Pending".
   const unwatch = claims.handle({ add }, ['"Pending"']);
   report();
   return () => {

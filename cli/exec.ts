@@ -120,12 +120,14 @@ export function runInTerminal(
       reject(
         new UserError(
           error.code === "ENOENT" ? `${command}: command not found` : `${command}: ${error.message}`,
+          // The shell's exit codes for "not found" and "cannot execute".
           error.code === "ENOENT" ? 127 : 126,
         ),
       );
     });
     child.on("exit", (code, signal) => {
       done();
+      // As in a shell, death by a signal is reported as 128 plus the signal number.
       resolve(code ?? 128 + (signal ? constants.signals[signal] : 0));
     });
   });

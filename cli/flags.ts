@@ -6,7 +6,7 @@ import { quote } from "../testing/process/shell-quote.js";
 
 export { parseNameList } from "../cluster/options/flags/value-types.js";
 
-/** The default folder of a cluster. The Docker image sets the variable. */
+/** The default state folder of a cluster. The Docker image sets MOCKUBE_STATE. */
 export const DEFAULT_STATE = process.env.MOCKUBE_STATE || mockubeHome();
 
 /** Wraps a parser, so that Commander reports its errors with the flag and its argument. */
@@ -27,7 +27,7 @@ export const integerParser = (max: number): ((text: string) => number) =>
 /** Parses an IP address or hostname. */
 export const parseHost = argumentParser(parseHostName);
 
-/** Adds `--state` and `--name`. The command's action sees a name as the `--state` of that cluster. */
+/** Adds `--state` and `--name`. Before the action runs, `--name` is converted to that cluster's `--state` folder. */
 export const addStateFlags = (command: Command): Command =>
   command
     .option("--state <dir>", "state folder of the cluster", DEFAULT_STATE)

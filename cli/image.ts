@@ -94,9 +94,11 @@ async function listImages(flags: ListFlags, self: Command): Promise<void> {
   const api = await connect(resolveKubeconfig(self, flags));
   const nodes = new Map<string, Set<string>>();
   const add = (image: string, node: string): void => void nodes.set(image, (nodes.get(image) ?? new Set()).add(node));
+  // Collect the loaded images. A name with a digest (`@`) is listed only if the image has no other name.
   for (const { metadata, status } of await listOf<Node>(api, NODES))
     for (const { names } of status?.images ?? [])
       for (const name of names ?? []) if (names?.length === 1 || !name.includes("@")) add(name, metadata.name ?? "");
+  // Collect the images that pods have pulled, whose container statuses have an image ID.
   for (const { spec, status = {} } of await listOf<Pod>(api, "/api/v1/pods"))
     for (const statuses of [status.initContainerStatuses, status.containerStatuses, status.ephemeralContainerStatuses])
       for (const { image, imageID: id } of statuses ?? [])

@@ -10,7 +10,7 @@ import { urlHost } from "../cluster/identity/certificate-names.js";
 export const withServerHost = (kubeconfig: string, host: string): string =>
   kubeconfig.replace(/(?<=^ +server: https:\/\/)(\[.*\]|[^:\s]+)/m, urlHost(host));
 
-/** Replaces only an earlier copy, never a kubeconfig that is in use on this machine. */
+/** Writes a copy of the kubeconfig that points to `host`. Throws if the file holds anything but an earlier copy. */
 export async function writeInternalKubeconfig(file: string, kubeconfig: string, host: string): Promise<void> {
   await modifyKubeconfig(file, (text) => {
     const { contexts } = readContexts(file);

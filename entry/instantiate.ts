@@ -2,7 +2,7 @@ import { createRequire } from "node:module";
 import type { Bundle } from "./bundle.js";
 
 /**
- * What dist/bundle/mockube.cjs exports: scripts/build.mjs wraps the bundled code in this function. The code takes its
+ * The export of dist/bundle/mockube.cjs: scripts/build.mjs wraps the bundled code in this function. The code takes its
  * environment as arguments because a `vm.Script` has no `import()`, and a user's ESM bundle has no `require`.
  */
 export type BundleFactory = (

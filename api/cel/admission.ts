@@ -74,10 +74,11 @@ function patchType(name: string): { field: (field: string) => CelType | undefine
   return name === "Object" || name.startsWith("Object.") ? { field: () => DYN } : undefined;
 }
 
-/** The variables besides `object`, `oldObject`, `request` and `namespaceObject`. */
+/** Selects the variables that expressions may use, besides `object`, `oldObject`, `request` and `namespaceObject`. */
 export interface AdmissionVariables {
   readonly params?: boolean;
   readonly authorizer?: boolean;
+  /** Whether the types and functions for building patches are available. */
   readonly patches?: boolean;
   /** The types of `variables.…`, by name, for the variables that are declared already. */
   readonly variables?: ReadonlyMap<string, CelType>;

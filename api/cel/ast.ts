@@ -32,6 +32,7 @@ export type Expr =
       readonly offset: number;
       readonly operand: Expr;
       readonly field: string;
+      /** Whether this is the presence test `has(a.b)`. */
       readonly testOnly: boolean;
       readonly written?: string;
     }
@@ -46,6 +47,7 @@ export type Expr =
       readonly kind: "list";
       readonly offset: number;
       readonly elements: readonly Expr[];
+      /** The indexes of the elements that are written as `?x`. */
       readonly optional: ReadonlySet<number>;
     }
   | { readonly kind: "map"; readonly offset: number; readonly entries: readonly MapEntry[] }
@@ -54,11 +56,16 @@ export type Expr =
   /** Stands for a part that could not be parsed. */
   | { readonly kind: "error"; readonly offset: number };
 
+/**
+ * The loop that a macro such as `all` or `map` expands to. The accumulator starts as `init`, and is set to `step` for
+ * each item of `range` while `condition` holds. The loop's value is `result`.
+ */
 export interface Comprehension {
   readonly kind: "comprehension";
   readonly offset: number;
   readonly range: Expr;
   readonly iterVar: string;
+  /** The second loop variable. If present, it holds the value, and `iterVar` holds the index or key. */
   readonly iter2?: string;
   readonly accumulator: string;
   readonly init: Expr;

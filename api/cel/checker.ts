@@ -1,4 +1,8 @@
-/** Checks the types of expressions. Source: cel-go checker/checker.go, checker/env.go. */
+/**
+ * Infers and checks the type of each node, from the leaves up. A type that is not known yet, such as the element type
+ * of `[]`, is a type variable, which unification binds later. Errors are reported to the `CelSource`. Source: cel-go
+ * checker/checker.go, checker/env.go.
+ */
 import type { Comprehension, Expr } from "./ast.js";
 import { type Overload, overloadsOf, PATCH_FUNCTIONS, TYPE_NAMES } from "./declarations.js";
 import { type CelSource, MAX_REPORTED } from "./source.js";
@@ -47,7 +51,9 @@ function qualifiedName(expr: Expr): string | undefined {
 export interface Callee {
   readonly name: string;
   readonly overloads: readonly Overload[];
-  /** Whether the node's target is the first argument, not a part of the function's name. */
+  /**
+   * Whether this is a method call, as in `text.size()`. False for a namespaced function, as in `sets.contains(a, b)`.
+   */
   readonly member: boolean;
 }
 
@@ -59,6 +65,7 @@ export class Checker {
   /** Nodes that have errors. */
   private readonly failed = new Set<Expr>();
   private readonly unifier = new Unifier();
+  /** The types of the visible variables, innermost scope first. */
   private scopes: ReadonlyMap<string, CelType>[];
   private nextVariableId = 0;
 
@@ -80,6 +87,7 @@ export class Checker {
     return substitute(this.unifier.bindings, this.rawType(expr), true);
   }
 
+  /** Returns a node's recorded type, which may still contain type variables. */
   private rawType(expr: Expr): CelType {
     return this.types.get(expr) ?? ERROR;
   }
@@ -88,6 +96,7 @@ export class Checker {
     return paramType(`_var${this.nextVariableId++}`);
   }
 
+  /** Unifies the types pairwise, which binds their type variables. Returns false if they are incompatible. */
   private isAssignable(a: readonly CelType[], b: readonly CelType[]): boolean {
     return this.unifier.assign(a, b);
   }
@@ -101,7 +110,7 @@ export class Checker {
     return ERROR;
   }
 
-  /** Returns the type of the variable that a name resolves to. A leading dot means the outermost scope. */
+  /** Returns the type of the variable that a name resolves to. Records the name in `names`, without a leading dot. */
   private resolveVariable(expr: Expr, name: string): CelType | undefined {
     const found = this.findDeclaredType(name);
     if (found) this.names.set(expr, name.replace(/^\./, ""));
@@ -124,7 +133,8 @@ export class Checker {
   }
 
   private check(expr: Expr): void {
-    // A macro can use the same node twice. Check the node only once, but count its errors for each use.
+    // A macro can use the same node twice. Only a node with errors is checked again, so that they count for each use,
+    // up to the reporting limit.
     const before = this.source.errorCount;
     if (this.types.has(expr) && (!this.failed.has(expr) || before > MAX_REPORTED)) return;
     this.types.set(expr, this.inferType(expr));
@@ -202,6 +212,7 @@ export class Checker {
       : this.reportUndeclared(expr.offset, expr.name);
   }
 
+  /** Records the overloads that accept the arguments, and returns their result type, or `dyn` if they disagree. */
   private resolveOverload(
     expr: Expr & { kind: "call" },
     name: string,

@@ -7,9 +7,11 @@ import { type CelType, listType, mapType, optionalType, paramType, simpleType, t
 
 /** One signature of a function. */
 export interface Overload {
+  /** Whether the function is called as a method of its first argument. */
   readonly member: boolean;
   readonly args: readonly CelType[];
   readonly result: CelType;
+  /** The names of the type parameters, such as `A`. */
   readonly params: readonly string[];
 }
 
@@ -243,18 +245,19 @@ function splitTypes(text: string): string[] {
     else if (text[i] === ")") depth--;
     else if (text[i] === "," && depth === 0) {
       result.push(text.slice(start, i));
-      start = i + 2;
+      start = i + ", ".length;
     }
   }
   return text === "" ? [] : [...result, text.slice(start)];
 }
 
+/** Parses a signature such as `.(string, int) -> string`. */
 function parseOverload(text: string): Overload {
   const member = text.startsWith(".");
   const arrow = text.lastIndexOf(" -> ");
   const args = splitTypes(text.slice(member ? 2 : 1, arrow - 1)).map(parseType);
   const params = [...new Set(text.match(/\b[A-Z]\b/g) ?? [])];
-  return { member, args, result: parseType(text.slice(arrow + 4)), params };
+  return { member, args, result: parseType(text.slice(arrow + " -> ".length)), params };
 }
 
 const SIGNATURES = new Map(

@@ -17,18 +17,25 @@ export function completeWords(program: Command, words: readonly string[]): Compl
   return candidatesAfter(program, words.slice(0, -1), current).filter(({ word }) => word.startsWith(current));
 }
 
+/**
+ * Walks the finished words to find the subcommand and the position in it, and returns everything that may come next.
+ */
 function candidatesAfter(program: Command, before: readonly string[], current: string): CompletionCandidate[] {
   // Everything after `--` belongs to the user's command.
   if (before.includes("--")) return [];
   let command = program;
+  // The index of the next positional argument. `help` before a subcommand does not count as one.
   let position = 0;
   /** The option whose value comes next. */
   let pending: Option | undefined;
   for (const word of before) {
     const subcommand = command.commands.find((child) => [child.name(), ...child.aliases()].includes(word));
     if (pending) pending = undefined;
-    else if (word.startsWith("-")) pending = [findOption(command, word)].find((option) => option?.required);
-    else if (subcommand) command = subcommand;
+    else if (word.startsWith("-")) {
+      const option = findOption(command, word);
+      // In Commander, `required` means that the option takes a value.
+      pending = option?.required ? option : undefined;
+    } else if (subcommand) command = subcommand;
     else if (word !== "help" || command.commands.length === 0) position++;
   }
   if (pending) return choices(pending.argChoices);

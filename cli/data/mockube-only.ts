@@ -12,8 +12,7 @@ export async function isMockube(api: ClusterApi): Promise<boolean> {
 }
 
 /**
- * Throws unless the cluster is mockube, because KUBECONFIG may point to production. The error suggests the command
- * `instead`.
+ * Throws unless the cluster is mockube, because KUBECONFIG may point to production. The error suggests `alternativeCommand`.
  */
 export async function assertMockube(api: ClusterApi, instead: string): Promise<void> {
   if (!(await isMockube(api)))

@@ -19,14 +19,15 @@ interface StorageObjects {
 }
 
 /**
- * Returns a message for each missing StorageClass, listing the existing classes. A class that a volume names needs no
- * StorageClass object, because claims bind by name.
+ * Returns a message for each missing StorageClass, listing the existing classes. A class name that a PersistentVolume uses counts as existing, because claims can bind to that volume without a StorageClass object.
  */
 export function missingClasses({ claims, sets, volumes, classes }: StorageObjects): readonly string[] {
   const existing = new Set([...classes.map(({ metadata }) => metadata.name ?? ""), ...volumes.map(classOf), ""]);
+  // For each class name, a description of the first claim or StatefulSet that requests it.
   const usersByClass = new Map<string, string>();
-  const record = (claim: PersistentVolumeClaim, user: string): void =>
-    void (usersByClass.has(classOf(claim)) || usersByClass.set(classOf(claim), user));
+  const record = (claim: PersistentVolumeClaim, user: string): void => {
+    if (!usersByClass.has(classOf(claim))) usersByClass.set(classOf(claim), user);
+  };
   for (const claim of claims) record(claim, `claim ${claim.metadata.namespace}/${claim.metadata.name}`);
   for (const { metadata, spec } of sets)
     for (const template of spec?.volumeClaimTemplates ?? [])

@@ -49,7 +49,7 @@ function systemdVersion({ list }: MachineFiles): number | undefined {
   return version.length > 0 ? Math.max(...version.map(Number)) : undefined;
 }
 
-/** Source: NetworkManager.conf(5). */
+/** Whether a NetworkManager configuration file sets `dns=dnsmasq`. Source: NetworkManager.conf(5). */
 function networkManagerUsesDnsmasq({ read, list }: MachineFiles): boolean {
   const folders = ["/usr/lib/NetworkManager/conf.d", "/etc/NetworkManager/conf.d"];
   const files = [
@@ -78,6 +78,7 @@ export function dnsmasqFolder({ read }: MachineFiles): string | undefined {
   return folders[0]?.[0]?.replace(/\/+$/, "");
 }
 
+/** Whether the suffix filters of a `conf-dir` setting let dnsmasq load mockube.conf. */
 function includesOurFile(suffixes: readonly string[]): boolean {
   const included = suffixes.filter((suffix) => suffix.startsWith("*")).map((suffix) => suffix.slice(1));
   const excluded = suffixes.filter((suffix) => !suffix.startsWith("*"));

@@ -61,6 +61,7 @@ function changeFile(verb: string, file: string, retryCommand: string, action: ()
   }
 }
 
+/** Runs the commands, and returns one line for each. If one fails, the error message starts with `progressSoFar`. */
 function runAll(machine: ResolverMachine, commands: CommandLines, done: string): string[] {
   return commands.map((command) => {
     const text = command.join(" ");
@@ -78,6 +79,7 @@ export function assertNoForeignFiles(machine: ResolverMachine, { files }: Pick<R
   for (const { file, text } of files) {
     const existing = machine.read(file);
     if (existing === undefined || isWrittenByMockube(existing)) continue;
+    // Leave out the first line, which is mockube's header.
     const lines = text.split("\n").slice(1).filter(Boolean);
     throw new UserError(
       `${file} was not created by mockube and is left unchanged; move it away, or add these lines yourself: ${lines.join("; ")}`,

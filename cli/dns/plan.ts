@@ -17,6 +17,7 @@ export interface ResolverRemoval {
   readonly files: readonly string[];
   /** The commands to run before the files are removed. */
   readonly stop: CommandLines;
+  /** The commands to run after the files are removed. */
   readonly removed: CommandLines;
 }
 
@@ -36,9 +37,12 @@ export const isWrittenByMockube = (text: string): boolean => text.startsWith("# 
 /** A way to configure a resolver. systemd-resolved and dnsmasq each have two, and detect.ts chooses between them. */
 interface ResolverMethod {
   readonly resolver: ResolverName;
+  /** Returns the lines of each file to write, by path. `folder` is dnsmasq's configuration directory. */
   readonly files: (responder: Responder, folder?: string) => Readonly<Record<string, readonly string[]>>;
   readonly commands: CommandLines;
+  /** The commands to run before the files are removed. */
   readonly stop?: CommandLines;
+  /** The commands to run after the files are removed. Defaults to `commands`, which run after installation. */
   readonly removed?: CommandLines;
 }
 
@@ -141,6 +145,7 @@ export interface ResolverChoice {
 
 /** Lists every location where mockube may have installed files, including dnsmasq's default folder. */
 export function installLocations(domain: string, folder?: string): readonly ResolverRemoval[] {
+  // Only the file paths are used, and they do not depend on the address or port.
   const responder = { address: "", port: 0, domain };
   return Object.values<ResolverMethod>(RESOLVER_METHODS).map(
     ({ resolver, files, commands, stop = [], removed = commands }) => {

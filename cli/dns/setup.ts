@@ -127,6 +127,7 @@ function doRemove(flags: SetupFlags): void {
   const locations = installLocations(DEFAULT_COREFILE.domain, dnsmasqFolder(machine)).filter(
     ({ resolver }) => !flags.for || resolver === flags.for,
   );
+  // Warn about other people's files. A missing file is treated as mockube's, so it causes no warning.
   for (const file of locations.flatMap(({ files }) => files))
     if (!isWrittenByMockube(machine.read(file) ?? "# mockube:"))
       printStderr(`${file} was not created by mockube and is left unchanged`);

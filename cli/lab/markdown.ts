@@ -93,7 +93,10 @@ function renderBlock(node: MarkdownNode, width: number): RenderedLine[] {
   }
 }
 
-/** Returns the source line after a block. The range of a list includes the blank lines after it, so its items decide. */
+/**
+ * Returns the number of the source line after a block. For a list, uses its last item, because the list's own range
+ * includes trailing blank lines.
+ */
 function endLineOf({ token, children }: MarkdownNode): number {
   const lastChild = children.at(-1);
   return lastChild && token.type.includes("list") ? endLineOf(lastChild) : (token.map?.[1] ?? 0);

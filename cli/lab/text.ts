@@ -12,7 +12,7 @@ const COMMANDS = "mockube lab check | hint | solution | next | reset";
 const IN_EXAM = "mockube lab next | step NUMBER | reset | finish";
 const AFTER_EXAM = "mockube lab next | step NUMBER | check | hint | solution | reset | finish";
 
-/** Formats the end of a finished lab: its steps, and what to do next. `after` is the next lab. */
+/** Formats the end of a finished lab: its steps, and what to do next.  */
 export function recapText(lab: Lab, progress: Progress, after?: Lab): readonly string[] {
   const phrases = phrasesFor(progress);
   const { title, steps } = inLanguage(lab, progress.language);
@@ -27,14 +27,16 @@ export function recapText(lab: Lab, progress: Progress, after?: Lab): readonly s
   ];
 }
 
-/** Formats the current step. `after` is the next lab, which is suggested after the last step. */
+/** Formats the current step. `nextLab` is suggested after the last step. */
 export function stepText(lab: Lab, progress: Progress, after?: Lab): readonly string[] {
   const texts = textsAt(lab, progress);
   const phrases = phrasesFor(progress);
   if (!texts) return recapText(lab, progress, after);
   const isFinished = progress.finished > 0;
-  const time = lab.exam ? `, ${isFinished ? phrases.isOver : `${minutesLeft(lab, progress)} min`}` : "";
-  const commands = lab.exam ? (isFinished ? AFTER_EXAM : IN_EXAM) : COMMANDS;
+  let time = "";
+  if (lab.exam) time = isFinished ? `, ${phrases.isOver}` : `, ${minutesLeft(lab, progress)} min`;
+  const examCommands = isFinished ? AFTER_EXAM : IN_EXAM;
+  const commands = lab.exam ? examCommands : COMMANDS;
   return [
     "",
     `${dim(`${progress.step + 1}/${lab.steps.length}${time}`)} ${bold(texts.title)}`,

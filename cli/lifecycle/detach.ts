@@ -18,7 +18,10 @@ import type { StartReport } from "./types.js";
 
 /** The environment variable that passes the log path to the background process. */
 const LOG_VARIABLE = "MOCKUBE_DETACHED_LOG";
-/** Passes the settings of the config file, which cannot be read twice if it is a pipe. */
+/**
+ * The environment variable that passes on the config file's settings. The file may be a pipe, which cannot be read
+ * twice.
+ */
 const CONFIG_VARIABLE = "MOCKUBE_DETACHED_CONFIG";
 const INTERRUPTED = 130;
 
@@ -47,7 +50,10 @@ export function findLauncher(): Launcher | undefined {
   let isReported = false;
   const abandoned = new Promise<void>((resolve) => {
     if (!process.connected) resolve();
-    process.once("disconnect", () => isReported || resolve());
+    process.once("disconnect", () => {
+      if (!isReported) resolve();
+    });
+    // The only message that the launching command sends is "cancel".
     process.once("message", () => {
       resolve();
       process.disconnect();
@@ -92,6 +98,7 @@ export async function startDetached(
   onEnd();
   const text = existsSync(startLog) ? readFileSync(startLog, "utf8").trim() : "";
   if (text) printStderr(...linesOf(text));
+  // No new cluster has started. Print the errors that the log lacks, and clean up.
   if (typeof result === "number" || result.wasRunning) {
     printStderr(...errors.filter((line) => !text.includes(sanitizeLine(line).trim())));
     closeSync(output);

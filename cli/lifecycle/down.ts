@@ -78,7 +78,8 @@ async function describeOtherContext(state: string): Promise<string> {
   const currentName = configs.map(({ current }) => current).find(Boolean);
   const contexts = configs.find((config) => config.contexts.some(({ name }) => name === currentName))?.contexts ?? [];
   const current = contexts.find(({ name }) => name === currentName);
-  // the context of an added user has no owner, but shares the cluster entry
+  // A context's `owner` identifies the mockube cluster that wrote it. An added user's context has none, so look at all
+  // contexts of the same cluster.
   const folder = contexts.find(({ cluster, owner }) => owner && cluster === current?.cluster)?.owner?.state;
   if (!current || (folder !== undefined && isSameFolder(folder, state))) return "";
   return `kubectl's current context, ${currentName}, points to another cluster${folder ? ` (${folder})` : ""}`;

@@ -42,6 +42,7 @@ class PromiseTimer {
     this.#pending = undefined;
   }
 
+  /** Starts waiting for the due time. Replaces a pending wait, whose `ref` option cannot be changed. */
   #arm(): this {
     this.close();
     this.#pending = new AbortController();

@@ -1,4 +1,8 @@
-/** Runs API servers in the `etcd` process, which ends with envtest. */
+/**
+ * Runs the API server inside the stand-in for `etcd`, a process that lives as long as envtest. The stand-in for
+ * `kube-apiserver` only connects to this process, sends its arguments, and receives log lines and an exit code
+ * (messages.ts).
+ */
 import { once } from "node:events";
 import type { Socket } from "node:net";
 import path from "node:path";
@@ -27,6 +31,8 @@ export function hostApiServers(etcd: Etcd, warn: (line: string) => void): void {
   const folders = new Set([etcd.dataDir]);
   const connections = new Set<Socket>();
   let previousRun: Promise<void> = Promise.resolve();
+  // The time at which envtest read the `default` namespace, or infinity until then. serving-certs.ts uses it to find a
+  // folder.
   let namespaceReadAt = Number.POSITIVE_INFINITY;
   onDefaultNamespaceRead(() => {
     namespaceReadAt = Date.now();
@@ -51,6 +57,7 @@ export function hostApiServers(etcd: Etcd, warn: (line: string) => void): void {
   };
   const stop = (): void => void end().then(() => process.exit(0));
   process.on("SIGTERM", stop).on("SIGINT", stop);
+  // Runs if envtest was killed, and so could not remove its own temporary folders.
   const cleanUp = async (): Promise<void> => {
     const certificates = await findServingCertFolders(namespaceReadAt, Date.now(), folders);
     await end();

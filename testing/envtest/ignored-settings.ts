@@ -38,6 +38,7 @@ export const selectFeatureGates = (flags: EnvtestFlags, version: KubernetesVersi
     (getFlagList(flags, "feature-gates") ?? []).filter((setting) => isSupportedGate(setting, version)).join(),
   );
 
+/** Returns the values of one flag that mockube ignores. */
 function ignoredValues(flags: EnvtestFlags, name: string, version: KubernetesVersion): readonly string[] {
   const [value = "", list = []] = [getFlagValue(flags, name), getFlagList(flags, name)];
   switch (name) {
@@ -53,8 +54,11 @@ function ignoredValues(flags: EnvtestFlags, name: string, version: KubernetesVer
       return value.split(",").filter((cidr) => cidr.includes(":"));
   }
   if ([...APPLIED, IRRELEVANT].some((pattern) => pattern.test(name))) return [];
+  // Any other flag has a fixed value in mockube, usually its default from `FLAGS`. Only a different value counts as
+  // ignored.
   const actual = ALWAYS_ON.includes(name) ? "true" : FLAGS[name];
   const isSwitch = actual === "true" || actual === "false";
+  // The default of a list flag is written as `[a,b]`.
   const matches = isSwitch ? isTrue(value) === isTrue(actual) : [value, `[${list.join(",")}]`].includes(actual);
   return matches ? [] : [value];
 }

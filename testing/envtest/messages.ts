@@ -6,6 +6,7 @@ import { StringDecoder } from "node:string_decoder";
  * The start request, which is the only message sent to the `etcd` process. Closing the connection stops the API server.
  */
 export interface EnvtestStart {
+  /** The command-line arguments of `kube-apiserver`. */
   readonly words: readonly string[];
   readonly cwd: string;
   /** The value of MOCKUBE_CONTROLLERS. */

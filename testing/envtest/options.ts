@@ -60,6 +60,7 @@ export async function toClusterOptions(
     flags: Object.fromEntries(
       [...flags].map(([name, values]) => [
         name,
+        // A default in brackets marks a list flag. For other flags, the last value wins.
         FLAGS[name].startsWith("[") ? `[${values.join(",")}]` : (values.at(-1) ?? ""),
       ]),
     ),

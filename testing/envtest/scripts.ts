@@ -39,11 +39,16 @@ Flags:
 `,
 };
 
-/** A shell fragment that looks for `--help` among the arguments. */
+/**
+ * The start of a shell loop that looks for `--help` among the arguments. `serverScript` closes its `case` and `for`.
+ */
 const HELP_CHECK = `for word in "$@"; do
   case $word in --help | -help | -h)`;
 
-/** Runs Node and mockube from the paths in the script, or from the PATH if one of them has moved. */
+/**
+ * Returns the shell code that runs mockube. It uses the recorded paths of Node and mockube, or the PATH if one of them
+ * has moved.
+ */
 const run = (name: string, { node, main }: ScriptPaths): string => `node=${quote(node)}
 main=${quote(main)}
 export ${PARENT_PID_VARIABLE}=$PPID
@@ -56,7 +61,7 @@ echo "${name}: mockube is no longer at $main, and not on the PATH: run \\\`mocku
 exit 127
 `;
 
-/** What `mockube envtest-assets` sets for the API server. */
+/** The API server settings that `mockube envtest-assets` writes into the script. */
 export interface EnvtestSettings {
   /** The Kubernetes version. Defaults to the newest that mockube supports when the script runs. */
   readonly kubernetesVersion?: string;

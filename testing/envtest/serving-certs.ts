@@ -11,6 +11,7 @@ import path from "node:path";
 
 const SERVING_CERTS_FOLDER = /^envtest-serving-certs-\d+$/;
 const CONTROL_PLANE_FOLDER = /^k8s_test_framework_\d+$/;
+/** Node's diagnostics channel for incoming HTTP requests. */
 const CHANNEL = "http.server.request.start";
 /** The typical and the maximum delay until envtest creates the folder. */
 const TYPICAL_DELAY_MS = 50;
@@ -67,6 +68,7 @@ export async function findServingCertFolders(
   const candidates = folders.filter(
     (_, at) => times[at] >= namespaceReadAt - LAG_MS && times[at] <= namespaceReadAt + WINDOW_MS,
   );
+  // A single candidate is taken to be ours if our envtest lived long enough to create its folder.
   const isUnambiguous = candidates.length === 1 && now - namespaceReadAt >= TYPICAL_DELAY_MS;
   return isUnambiguous || (await hasNoConcurrentEnvtest(namespaceReadAt, new Set(knownFolders), temporary, names))
     ? candidates

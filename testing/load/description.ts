@@ -126,6 +126,7 @@ async function parseObjects(
   if (typeof apiVersion !== "string" || typeof kind !== "string")
     throw new Error(`${fieldPath}.template: needs an apiVersion and a kind`);
   const rawMetadata = parseFields(template.metadata ?? {}, `${fieldPath}.template.metadata`);
+  // A template with a UID was exported from a cluster.
   const { metadata: kept, ...fields } =
     rawMetadata.uid === undefined ? { ...template, metadata: rawMetadata } : withoutServerFields(template as ApiObject);
   const { namespace: _, ownerReferences: __, ...metadata } = kept as LoadFields;
@@ -192,6 +193,7 @@ function parseNumber(value: unknown, fieldPath: string, [min, max]: readonly [nu
   return value;
 }
 
+/** Converts a percentage such as `30%` to a fraction such as 0.3. */
 function parseShare(value: unknown, fieldPath: string): number {
   if (value === undefined) return 0;
   const [, percent] = (typeof value === "string" && /^(\d{1,5}(?:\.\d+)?)%$/.exec(value)) || [];

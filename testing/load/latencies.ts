@@ -2,6 +2,7 @@
 const STEP = Math.log(1.02);
 
 export class Latencies {
+  /** The number of samples in each bucket. Bucket n holds the latencies near 1.02^n milliseconds. */
   private readonly counts = new Map<number, number>();
   count = 0;
 

@@ -11,7 +11,7 @@ export interface OwnedObject {
   readonly uid: string;
 }
 
-/** Namespaced objects are deleted with their namespace. Cluster-scoped ones are found by label. */
+/** The Namespace resource. */
 export const NAMESPACES: ResourceDescription = {
   apiVersion: "v1",
   kind: "Namespace",
@@ -21,7 +21,10 @@ export const NAMESPACES: ResourceDescription = {
   hasStatus: true,
 };
 
-/** Lists the objects that carry a load's label, namespaces first. */
+/**
+ * Lists the cluster-scoped objects that carry a load's label, namespaces first. Namespaced objects are left out,
+ * because they are deleted with their namespace.
+ */
 export async function listOwnedObjects(
   api: ClusterApi,
   name: string,

@@ -30,7 +30,7 @@ interface Slot {
 }
 
 interface PlannedOperation {
-  /** The operation's sort key within the round. */
+  /** The operation's relative time within the round, used only for sorting. */
   readonly order: number;
   readonly verb: LoadVerb;
   readonly slot: Slot;
@@ -43,11 +43,15 @@ interface Range {
 }
 
 /**
- * A round with more requests than this is planned in batches of objects, one after the other, which bounds the
- * planner's memory and pauses.
+ * The approximate number of requests that are planned at once. A larger round is split into batches of objects, which
+ * bounds the planner's memory use and pauses.
  */
 const BATCH_SIZE = 250_000;
 
+/**
+ * Yields the steps in send order. Each round creates the missing objects, and scales, updates and deletes a random
+ * selection.
+ */
 export function* planLoad(description: LoadDescription, batchSize = BATCH_SIZE): Generator<LoadStep, void> {
   const random = seededRandom(description.seed);
   const sendTimes = requestTimes(description.rate);
@@ -106,6 +110,7 @@ function planRound(
   const countsByVerb = [scale, update, remove].map((share) => distributeSelections(share, range, random));
   return slots.flatMap((slot, i) => {
     const [scaled, updated, deleted] = countsByVerb.map((counts) => counts[i]);
+    // Creations are spread evenly over the times 0 to 1. A deletion comes 0.2 to 1 later, and changes come in between.
     const createdAt = slot.exists ? 0 : i / slots.length;
     const lifetime = deleted ? 0.2 + 0.8 * random() : 1;
     const scheduleAfterCreate = (verb: LoadVerb, count: number): PlannedOperation[] =>
@@ -125,15 +130,18 @@ function planRound(
  */
 export function distributeSelections(share: number, { from, to }: Range, random: Random): number[] {
   const count = to - from;
+  // A share of 2.3 chooses every object twice, and 30% of them a third time.
   const baseCount = Math.floor(share);
   let remaining = Math.round((share - baseCount) * to) - Math.round((share - baseCount) * from);
   return Array.from({ length: count }, (_, i) => {
+    // Selection sampling: the probability is the remaining choices divided by the remaining objects.
     const isChosen = random() * (count - i) < remaining;
     if (isChosen) remaining--;
     return baseCount + (isChosen ? 1 : 0);
   });
 }
 
+/** Builds a request body. For a create, it also records the object's name and replicas in the slot. */
 function buildBody(verb: LoadVerb, slot: Slot, random: Random): unknown {
   const { objects, index } = slot;
   if (verb === "create") {

@@ -48,6 +48,7 @@ export async function play(
     if (signal.aborted) break;
     await options.prepare?.(request);
     const { object, namespace } = request;
+    // Wait for the in-flight request for the same object, or else for the one for its Namespace.
     const before = lastByObject.get(object) ?? lastByObject.get(`/api/v1/namespaces/${namespace}`);
     const sent: Promise<void> = (
       before ? before.then(() => send(request, options, failedCreates)) : send(request, options, failedCreates)
@@ -73,6 +74,7 @@ async function send(
     if (method === "DELETE") failedCreates.delete(object);
     return;
   }
+  // Only planned requests define `follows`. In a replay, a failed create does not cancel later requests.
   const isFollowed = creates && request.follows !== undefined;
   const startedAt = performance.now();
   try {

@@ -26,10 +26,13 @@ export function* requestTimes({ rate, burst, stages }: LoadRate): Generator<numb
     { seconds: Number.POSITIVE_INFINITY, target: stages.at(-1)?.target ?? rate },
   ]) {
     const growth = (target - from) / seconds;
+    // The average rate times the duration. The endless final stage has infinitely many requests, or none at a rate of
+    // 0.
     const within = seconds === Number.POSITIVE_INFINITY ? (from > 0 ? seconds : 0) : ((from + target) / 2) * seconds;
     for (; sent - before < within; sent += burst) {
       const due = sent - before;
-      // the rate changes linearly, so solve a quadratic for the request's time
+      // Solve `indexInStage = startRate * t + acceleration * t² / 2` for the time t.
+      // `|| 1` avoids 0 / 0 for the first request of a ramp that starts at rate 0.
       const at =
         growth === 0 ? due / from : (2 * due) / (from + Math.sqrt(Math.max(0, from * from + 2 * growth * due)) || 1);
       for (let i = 0; i < burst; i++) yield (stageStart + at) * 1000;

@@ -21,6 +21,7 @@ const CONTROL_PLANE =
 const UNPLAYABLE = new Set(["exec", "attach", "portforward", "proxy", "token"]);
 /** Reviews are POST requests that change nothing. */
 const REVIEWS = /reviews$/;
+/** Matches the log line of a write, so that other lines need not be parsed. */
 const WRITE = /"verb":\s*"(?:create|update|patch|delete|deletecollection)"/;
 
 export interface ReplayCounts {
@@ -104,8 +105,10 @@ export function toRequest(event: AuditEvent, at: number): LoadRequest | undefine
   } = objectRef;
   const isRemoval = METHODS[verb] === "DELETE";
   if (!isRemoval && (requestObject === undefined || requestObject === null)) return undefined;
+  const isObjectCreate = verb === "create" && !subresource;
   const [urlPath] = requestURI.split("?");
-  const root = verb === "create" && !subresource ? `${urlPath}/${encodeURIComponent(name)}` : urlPath;
+  // A create is sent to the collection, so its URL lacks the object's name.
+  const root = isObjectCreate ? `${urlPath}/${encodeURIComponent(name)}` : urlPath;
   return {
     at,
     verb,
@@ -115,11 +118,10 @@ export function toRequest(event: AuditEvent, at: number): LoadRequest | undefine
     type: verb === "patch" ? patchType(event) : requestObject ? "application/json" : undefined,
     body: requestObject
       ? jsonText(
-          isRemoval
-            ? deleteOptions(requestObject)
-            : portableBody(requestObject, verb === "create" && !subresource ? name : undefined),
+          isRemoval ? deleteOptions(requestObject) : portableBody(requestObject, isObjectCreate ? name : undefined),
         ).text
       : undefined,
+    // Drop the `/SUBRESOURCE` suffix.
     object: subresource ? root.slice(0, -subresource.length - 1) : root,
     // The audit log reports a Namespace's own name as its namespace.
     namespace: resource === "namespaces" ? undefined : namespace,

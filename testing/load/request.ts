@@ -12,6 +12,7 @@ export interface LoadRequest {
   readonly resource: string;
   readonly method: string;
   readonly path: string;
+  /** The content type of the body. */
   readonly type?: string;
   readonly body?: string;
   /** The object's path. Requests about one object are sent one after the other. */
@@ -20,8 +21,8 @@ export interface LoadRequest {
   /** Whether a 201 response means that an object was created. */
   readonly creates: boolean;
   /**
-   * Whether to skip the request unless this run created the object, because another client's object may have the same
-   * name. A replay sends every request.
+   * If true, the request is skipped when this run failed to create the object, because the name may belong to another
+   * client's object. Undefined in a replay, which sends every request.
    */
   readonly follows?: boolean;
 }

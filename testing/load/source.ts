@@ -13,7 +13,9 @@ export interface LoadSource {
   readonly requests: Iterable<LoadRequest> | AsyncIterable<LoadRequest>;
   /** The namespaces whose pods are watched. */
   readonly namespaces: ReadonlySet<string>;
+  /** Runs before a request is sent. */
   readonly prepare?: (request: LoadRequest) => Promise<void> | undefined;
+  /** Receives the response body of each request that has created an object. */
   readonly created?: (request: LoadRequest, response: string) => void;
   /** Lists the objects that the run has created so far. */
   owned(): Promise<readonly OwnedObject[]>;
@@ -28,7 +30,10 @@ export interface LoadTarget {
   readonly signal: AbortSignal;
 }
 
-/** Creates the namespaces of a description. With `--clean`, first deletes what an earlier run left. */
+/**
+ * Returns the source for a load description, after creating its namespaces. With `--clean`, first deletes the objects
+ * of an earlier run.
+ */
 export async function describedSource(
   description: LoadDescription,
   { api, isCleaned, signal }: LoadTarget,

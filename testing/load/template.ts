@@ -4,7 +4,7 @@
  */
 import type { Random } from "../../cluster/random.js";
 
-/** A compiled template value. */
+/** A compiled template: a function that returns the value for the object with this index. */
 export type Filler = (index: number, random: Random) => unknown;
 
 const PLACEHOLDER = /\{\{\s*(.*?)\s*\}\}/g;
@@ -24,8 +24,10 @@ function compilePlaceholder(expression: string): ((index: number, random: Random
   if (from !== undefined && Number(from) <= Number(to))
     return (_, random) => randomInteger(random, Number(from), Number(to));
   const choices = expression.split("|").map((word) => word.trim());
+  // Quotes, `$`, parentheses or a leading dot indicate a Go template pipeline instead of a list of choices.
   if (choices.length > 1 && choices.every((word) => /^\w[^"'`$()]*$/.test(word)))
     return (_, random) => choices[randomInteger(random, 0, choices.length - 1)];
+  // A reversed range or a single word is a mistake, except for the Go template keywords `else` and `end`.
   if (from !== undefined || (/^\w*$/.test(expression) && !["else", "end"].includes(expression)))
     throw new Error(`{{${expression}}} is not a valid placeholder: use {{index}}, {{1..5}} or {{small|large}}`);
   return undefined;
@@ -44,6 +46,7 @@ function compileString(text: string): Filler {
       // fields such as replicas must be numbers
       return typeof value === "string" && isNumber(value) ? Number(value) : value;
     };
+  // The literal text around the placeholders. `reduce` starts at part 1, and placeholder i - 1 comes before part i.
   const parts = text.split(/\{\{.*?\}\}/);
   return (index, random) =>
     parts.reduce((before, part, i) => {

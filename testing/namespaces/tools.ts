@@ -29,7 +29,7 @@ export function findProgram(name: string, folders: string): string | undefined {
     });
 }
 
-/** Returns the tools' paths, or an error message that lists the missing ones. */
+/** Returns the tools' paths, or the comma-separated names of the missing tools. */
 export function findTools<More extends OptionalTool>(optional: readonly More[]): NamespaceTools<More> | string {
   const found = [...ALWAYS_NEEDED, ...optional].map((name) => [name, findProgram(name, TOOL_PATH)] as const);
   const missing = found.filter(([, file]) => !file).map(([name]) => name);

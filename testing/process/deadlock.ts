@@ -48,6 +48,10 @@ export const childrenOfThread = (thread: string): number[] =>
 const childrenOf = (pid: number): number[] =>
   tryReadProc(() => readdirSync(`/proc/${pid}/task`))?.flatMap((id) => childrenOfThread(`${pid}/task/${id}`)) ?? [];
 
+/**
+ * SIGINT is the bit with value 2 in the mask of ignored signals. The pattern lists the last hex digits that have this
+ * bit.
+ */
 const ignoresSigint = (pid: number): boolean => /^SigIgn:.*[2367abef]$/m.test(readProc(`${pid}/status`));
 const readsDevNull = (pid: number): boolean => tryReadProc(() => readlinkSync(`/proc/${pid}/fd/0`)) === "/dev/null";
 
@@ -58,6 +62,7 @@ const readsDevNull = (pid: number): boolean => tryReadProc(() => readlinkSync(`/
  */
 function awaitedChildrenOf(pid: number): number[] {
   const children = childrenOf(pid);
+  // A sign of a background job counts only if the child did not inherit it from its parent.
   const foreground = children.filter((child) => ![ignoresSigint, readsDevNull].some((has) => has(child) && !has(pid)));
   return foreground.length > 0 ? foreground : children;
 }
@@ -73,11 +78,13 @@ const processTree = (pid: number, children: (pid: number) => number[]): number[]
 const findSynchronousCommand = (thread: string, { pids, isSpawning }: BackgroundCommands): number | undefined =>
   childrenOfThread(thread)
     .filter((pid) => !pids.includes(pid))
+    // Skip the background command whose PID has not been reported yet.
     .slice(isSpawning ? 1 : 0)
     .at(-1);
 
 /** Whether one of the processes has a connection to a port. Source: proc_net(5). */
 function isConnected(pids: readonly number[], port: number): boolean {
+  // Column 2 is the remote `address:port` in hex. Column 9 is the socket's inode, which the links in /proc/PID/fd name.
   const sockets = ["tcp", "tcp6"]
     .flatMap((table) => tryReadProc(() => readFileSync(`/proc/net/${table}`, "utf8").split("\n")) ?? [])
     .map((line) => line.trim().split(/\s+/))

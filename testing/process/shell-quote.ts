@@ -7,6 +7,7 @@ export function quote(word: string, platform = process.platform): string {
 }
 
 const posixQuote = (word: string): string => `'${word.replaceAll("'", "'\\''")}'`;
+/** Escapes single quotes by doubling them, including the typographic ones (U+2018 to U+201B). */
 const powerShellQuote = (word: string): string => `'${word.replace(/['\u2018-\u201b]/g, "$&$&")}'`;
 
 /** Returns the commands that set an environment variable, one for each shell that the user may have. */

@@ -40,6 +40,7 @@ export function createResolver(
       const query = parseQuery(message, "udp4")?.query;
       const clusterResponse = await queryCluster(message);
       const name = joinLabels(query?.question.labels ?? []).toLowerCase();
+      // The low four bits of the header's fourth byte are the response code.
       const isUnknown = !clusterResponse || (clusterResponse[3] & 15) === RCODE.NXDOMAIN;
       const isForAddress = query?.question.type === TYPE.A || query?.question.type === TYPE.AAAA;
       if (!query || !isForAddress || !isUnknown || search.some((domain) => name.endsWith(`.${domain}`)))

@@ -6,7 +6,7 @@ import type { CostRange } from "./range.js";
 export interface Argument {
   readonly type: CelType;
   readonly size: CostRange;
-  /** Whether the size follows from the expression, not from a schema. */
+  /** Whether the estimator found a size. If not, `size` is the unbounded range. */
   readonly isComputed: boolean;
   /** The size of each element, if the argument is a list. */
   readonly element: CostRange;

@@ -22,6 +22,7 @@ const regexCost = (text: CostRange, regex: CostRange): CostRange =>
   multiply(traversalCost(add(text, ONE)), scale(regex, PATTERN_FACTOR));
 const isText = (kind: string | undefined): boolean => kind === "string" || kind === "bytes";
 
+/** Returns a map entry for each of the space-separated function names. */
 const entriesFor = (names: string, estimate: Estimate): [string, Estimate][] =>
   names.split(" ").map((name) => [name, estimate]);
 
@@ -38,6 +39,8 @@ const replace: Estimate = (args) => {
   const { size } = args[0];
   const from = args[1].size;
   const to = args[2].size;
+  // Each bound is a pair: the number of replacements, and the length of the retained text. An empty search string
+  // matches at every position. Otherwise the extreme case is that either nothing or everything is replaced.
   let upper: number[];
   if (from.min === 0) upper = [Math.min(size.max + 1, MAX_COST), size.max];
   else if (to.max <= from.min) upper = [0, size.max];
@@ -66,12 +69,14 @@ const join: Estimate = (args) => {
   return { cost: traversalCost(total), size: total };
 };
 
+/** The size of an IP address in bytes, from IPv4 to IPv6. */
 const ADDRESS: CostRange = { min: 4, max: 16 };
 const PREFIXES = traversalCost(add(ADDRESS, ADDRESS));
 /** Returns the extra cost of parsing the second argument, if that argument is a string. */
 const parseCost = (args: Arguments, overload: Overload | undefined): CostRange =>
   overload?.args[1]?.kind === "string" ? traversalCost(args[1].size) : ZERO;
 
+/** Estimates parsing a label or field selector, with a list and a struct for every two characters. */
 const selector: Estimate = (args) => {
   const { size } = args[1];
   return { cost: add(fixed(LIST_COST), traversalCost(size), scale(scale(size, 0.5), LIST_COST + STRUCT_COST)) };
@@ -134,6 +139,8 @@ export function estimateCall({ name, overload, member, args }: CelCall): CallEst
     case "format":
       return { cost: traversalCost(args[0].size) };
     case "bytes":
+      // A character takes 1 to 4 bytes in UTF-8.
+
       return kind === "string"
         ? {
             cost: traversalCost(args[0].size),

@@ -1,4 +1,8 @@
-/** Estimates the cost of an expression before it runs. Source: cel-go checker/cost.go. */
+/**
+ * Estimates the cost of an expression before it runs. Costs depend on the sizes of strings, lists and maps, so the walk
+ * over the tree also records each node's size and its path, such as `self.ports.@items`. The path is used to look up
+ * the maximum size in the schema. Source: cel-go checker/cost.go.
+ */
 import type { Comprehension, Expr } from "../ast.js";
 import type { Overload } from "../declarations.js";
 import type { CheckedExpression } from "../index.js";
@@ -21,6 +25,7 @@ interface EntrySizeEstimate {
   readonly value: CostRange;
 }
 
+/** The schema path and the sizes of a variable that a comprehension declares. */
 interface Local {
   readonly path: readonly string[];
   readonly size: CostRange | undefined;
@@ -40,6 +45,7 @@ function literalSize(expr: Expr): number | undefined {
   return typeof expr.value === "string" ? [...expr.value].length : 1;
 }
 
+/** The overload list for an unresolved call, so that it is still estimated once. */
 const UNKNOWN_OVERLOAD: readonly (Overload | undefined)[] = [undefined];
 
 class Estimator {
@@ -103,6 +109,7 @@ class Estimator {
       this.copySizes(expr, expr.args[0]);
       return add(ONE, args[0]);
     }
+    // Short-circuit evaluation can skip the second operand.
     if (expr.name === "_&&_" || expr.name === "_||_") return { min: args[0].min, max: add(args[0], args[1]).max };
     if (expr.name === "_?_:_") return this.conditionalCost(expr.args as [Expr, Expr, Expr], expr, args);
     const member = callee?.member ?? false;
@@ -116,6 +123,7 @@ class Estimator {
         estimate,
         estimateCall({ name: callee?.name ?? expr.name, overload, member, args: nodes }),
       );
+      // Indexing yields one element, so the result has the size and the path of the container's elements.
       const container = expr.name === "_[_]" ? overload?.args[0]?.kind : undefined;
       if (container === "list" || container === "map") {
         const { size: _, ...rest } = estimate;
@@ -154,6 +162,7 @@ class Estimator {
     };
   }
 
+  /** Returns the cost of the entries of a list or map literal, and records their sizes. */
   private collectionCost(
     expr: Expr,
     container: "list" | "map",
@@ -161,6 +170,7 @@ class Estimator {
     values: readonly Expr[],
   ): CostRange {
     const cost = add(...keys.map((key) => this.cost(key)), ...values.map((value) => this.cost(value)));
+    // The start value for the unions below. Its minimum is above its maximum, so any real size replaces it.
     const none: CostRange = { min: values.length === 0 ? 0 : MAX_COST, max: 0 };
     const range = (parts: readonly Expr[]): CostRange =>
       parts.reduce<CostRange>((all, part) => union(all, this.sizeOf(part) ?? UNKNOWN), none);
@@ -258,10 +268,9 @@ class Estimator {
     if (literal !== undefined) return fixed(literal);
     const declared = this.sizeAt(this.pathOf(expr));
     this.setSize(expr, declared);
-    return (
-      declared ??
-      (isScalar(this.facts.typeOf(expr)) ? ONE : expr.kind === "ident" ? this.locals.get(expr.name)?.size : undefined)
-    );
+    if (declared) return declared;
+    if (isScalar(this.facts.typeOf(expr))) return ONE;
+    return expr.kind === "ident" ? this.locals.get(expr.name)?.size : undefined;
   }
 
   private entrySizes(expr: Expr): EntrySizeEstimate | undefined {
@@ -274,6 +283,7 @@ class Estimator {
     if (entry) this.entries.set(to, entry);
   }
 
+  /** Gives `expr` entry sizes that cover those of both `a` and `b`. */
   private joinEntries(expr: Expr, a: Expr, b: Expr): void {
     const x = this.entrySizes(a);
     const y = this.entrySizes(b);

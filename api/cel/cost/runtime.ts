@@ -36,8 +36,8 @@ const pattern = (text: CelResult, regex: number): number =>
   Math.ceil((1 + sizeOf(text)) * STRING_FACTOR) * Math.ceil(regex * PATTERN_FACTOR);
 
 /**
- * Adds cost for very large values in calls that upstream treats as cheap. Upstream can cancel a slow call on another
- * thread, but here it would block other requests.
+ * Returns the extra cost for a value of 1000 or more parts (elements, keys or characters), in calls that upstream
+ * treats as cheap. Upstream can cancel a slow call on another thread, but here it would block other requests.
  */
 export const surcharge = (parts: number, per = 200): number => (parts < 1000 ? 0 : Math.trunc(parts / per));
 /** The surcharge rate for map keys, which are much slower to count and list than elements. */
@@ -60,7 +60,7 @@ function selectorCost(_: CelResult, text: CelResult): number {
   return LIST_COST + Math.ceil(length * STRING_FACTOR) + Math.ceil(length * 0.5) * (LIST_COST + STRUCT_COST);
 }
 
-/** Returns the cost of comparing two prefixes: twice the bytes of the shorter one. */
+/** Returns the cost of comparing two network prefixes, which is that of reading the CIDR's bytes twice. */
 const prefixComparisonCost = (cidr: CelResult): number => Math.ceil(2 * sizeOf(cidr) * STRING_FACTOR);
 
 /** Returns the cost of allocating a list, plus `work`. Source: cel-go ext/lists.go trackAllocatingListCall. */
@@ -112,7 +112,7 @@ const BY_OVERLOAD: ReadonlyMap<string, Cost> = new Map([
 ]);
 
 const comparisonCost = (a: CelResult, b: CelResult): number => {
-  // Most strings are short, so their characters need not be counted.
+  // Fast path: if the shorter string has 1 to 10 characters, the formula below always gives 1.
   if (typeof a === "string" && typeof b === "string" && a !== "" && b !== "" && (a.length <= 10 || b.length <= 10))
     return 1;
   return Math.ceil(Math.min(sizeOf(a), sizeOf(b)) * STRING_FACTOR);
@@ -132,7 +132,7 @@ const isText = (kind: string | undefined): boolean => kind === "string" || kind 
 /** Returns a call's cost. Standard functions have a specific cost only if the call resolves to a single overload. */
 export function callCost({ name, overloads, member }: Callee): Cost {
   const namedCost = BY_NAME.get(name);
-  // If the address or prefix is passed as a string, add the cost of parsing it.
+  // If `containsIP` or `containsCIDR` gets a string argument, add the cost of parsing it.
   if (
     typeof namedCost === "function" &&
     /^contains./.test(name) &&
@@ -156,6 +156,7 @@ export function callCost({ name, overloads, member }: Callee): Cost {
     case "charAt":
       return scanCost;
     case "format":
+      // Subtract the base cost of `scanCost`, so that only its surcharge is added.
       return (format, _, result) => traversalCost(format) - 1 + scanCost(result);
     case "startsWith":
     case "endsWith":

@@ -38,6 +38,7 @@ function qualify(frame: { cost: number }, target: CelResult, key: CelResult, opt
   if (inner === undefined) return Optional.none;
   const isOptional = optional || target instanceof Optional;
   const found = isFailed(key) ? key : (keyTypeError(key) ?? find(inner, key));
+  // An optional selection is charged only if it finds a value.
   if (!isOptional || (found !== undefined && !isFailed(found))) frame.cost++;
   if (found === undefined) return isOptional ? Optional.none : missing(inner, key as CelValue);
   return isOptional && !isFailed(found) ? Optional.of(found) : found;
@@ -47,6 +48,7 @@ const PLAIN = Object.prototype;
 
 /** Compiles a constant field selection, such as `a.b`, `a["b"]` or `a.?b`. `sourceName` is the name shown in errors. */
 export function fieldStep(root: CelStep, name: string, optional: boolean, sourceName = name): CelStep {
+  // The fast path below would mistake an inherited name, such as `constructor`, for a field.
   if (optional || name in PLAIN) return (frame) => qualify(frame, root(frame), name, optional);
   const error = new CelError(`no such key: ${sourceName}`);
   return (frame) => {

@@ -1,6 +1,6 @@
 /**
- * Calls of functions and operators. Source: cel-go interpreter/interpretable.go evalUnary, evalBinary, evalVarArgs,
- * evalEq.
+ * Compiles calls of functions and operators to steps. A step is a closure that evaluates one node and adds its cost to
+ * the frame. Source: cel-go interpreter/interpretable.go evalUnary, evalBinary, evalVarArgs, evalEq.
  */
 import type { Callee } from "../checker.js";
 import { type Cost, callCost, surcharge } from "../cost/runtime.js";
@@ -59,6 +59,7 @@ function equalityStep(expectEqual: boolean, a: CelStep, b: CelStep, cost: Cost):
     // Comparing a library value with another type fails for `==`, and is true for `!=`.
     if (typeof left === "object" && isLibraryValue(left) && right !== null && typeName(right) !== left.type)
       return chargeCall(frame, cost, left, right, expectEqual ? NO_SUCH_OVERLOAD : true);
+    // `equals` counts the nested values that it compares in this shared counter.
     comparisonCounter.parts = 0;
     const result = equals(left, right) === expectEqual;
     if (typeof left === "object" || typeof left === "string") {
@@ -88,7 +89,7 @@ export function alternativeStep(
 const find = (table: Readonly<Record<string, LibraryFunction>>, name: string): LibraryFunction | undefined =>
   Object.hasOwn(table, name) ? table[name] : undefined;
 
-/** Compiles a call to a closure. `isPattern` is true if upstream precompiles the call's regular expression. */
+/** Compiles a call to a closure. `hasConstantRegex` is true if upstream precompiles the call's regular expression. */
 export function callStep(
   callee: Callee,
   args: readonly CelStep[],
@@ -108,6 +109,7 @@ export function callStep(
       frame.cost++;
       return typeof value === "boolean" ? value : true;
     };
+  // An unguarded function is called without first checking its arguments against its overloads.
   const unguarded = find(UNARY, name) ?? find(UNGUARDED, name);
   const fn = unguarded ?? find(LANGUAGE, name) ?? (name === "sum" ? sumOf(types[0]) : find(LIBRARY, name));
   if (!fn) return () => new CelError(`no such overload: ${name}`);

@@ -21,7 +21,10 @@ const conversionError = (value: CelValue, to: string): never =>
   fail(`type conversion error from '${typeName(value)}' to '${to}'`);
 
 /** Converts a timestamp to Unix seconds, rounded down. */
-const unixSeconds = ({ ns }: Timestamp): bigint => (ns - (((ns % SECOND) + SECOND) % SECOND)) / SECOND;
+function unixSeconds({ ns }: Timestamp): bigint {
+  const nonNegativeRemainder = ((ns % SECOND) + SECOND) % SECOND;
+  return (ns - nonNegativeRemainder) / SECOND;
+}
 
 function toInt(value: CelValue): CelValue {
   if (typeof value === "number" || typeof value === "bigint") return value;
@@ -51,12 +54,14 @@ function toUint(value: CelValue): CelValue {
 function parseFloat64(text: string): number | undefined {
   const special = /^([+-]?)(?:(inf(?:inity)?)|nan)$/i.exec(text);
   if (special) {
-    if (special[2]) return special[1] === "-" ? Number.NEGATIVE_INFINITY : Number.POSITIVE_INFINITY;
-    return special[1] ? undefined : Number.NaN;
+    const [, sign, infinity] = special;
+    if (infinity) return sign === "-" ? Number.NEGATIVE_INFINITY : Number.POSITIVE_INFINITY;
+    return sign ? undefined : Number.NaN;
   }
   // An underscore may appear only between two digits, or after 0x.
   if (/_(?![0-9a-f])|(?<![0-9a-fx])_/i.test(text)) return undefined;
   const digits = text.replaceAll("_", "");
+  // A hexadecimal float, such as `0x1.8p3`. Its exponent is binary, and each fraction digit is 4 bits.
   const hex = /^([+-]?)0x([0-9a-f]*)(?:\.([0-9a-f]*))?p([+-]?\d+)$/i.exec(digits);
   let value: number;
   if (hex) {

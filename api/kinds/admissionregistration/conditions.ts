@@ -31,6 +31,6 @@ export class MatchConditions {
       if (error instanceof OutOfBudget) return error.message;
       throw error;
     }
-    return errors.length === 0 || aggregate(errors);
+    return errors.length === 0 ? true : aggregate(errors);
   }
 }

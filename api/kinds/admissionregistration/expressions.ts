@@ -99,7 +99,7 @@ class CompositedVariables extends CelMap {
   }
 
   /**
-   * Evaluates a variable on first use. An error is returned as a value, so that the calling expression can absorb it.
+   * Evaluates a variable on first use. An error is returned as a value, so that the calling expression can ignore it, as `true || error` does.
    */
   override get(name: CelValue): CelValue | undefined {
     const cached = super.get(name);
@@ -127,6 +127,10 @@ export class OutOfBudget extends Error {
 
 export type Evaluated = { readonly value: CelValue } | { readonly error: string };
 
+/**
+ * A series of evaluations that share one cost budget and the cached values of the policy's variables. The constructor
+ * replaces `scope.variables` with a fresh cache, if the policy has variables.
+ */
 export class Round {
   readonly #composited: CompositedVariables | undefined;
 

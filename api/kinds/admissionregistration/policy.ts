@@ -76,7 +76,7 @@ const isIdentifier = (name: string): boolean => /^[_a-zA-Z][_a-zA-Z0-9]*$/.test(
 export class PolicyCompiler {
   private readonly variables: Map<string, Type> | undefined;
 
-  /** `composed` is true if the policy has a `variables` field. */
+  /** `hasVariables` is true if the expressions may refer to `variables`. */
   constructor(
     private readonly available: AdmissionVariables,
     composed: boolean,

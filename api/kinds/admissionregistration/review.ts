@@ -56,7 +56,8 @@ function userText({ name, uid, groups, extra }: AdmissionRequestAttributes["user
 }
 
 /**
- * Serializes an AdmissionReview request without its UID. The result contains everything that can affect the response.
+ * Serializes the fields of an admission request, without the UID and the enclosing braces, which `reviewText` adds. The
+ * result contains everything that can affect the response.
  */
 export const admissionRequestText = (request: AdmissionRequestAttributes): string =>
   `"kind":${typeText(request.kind)},"resource":${resourceText(request.resource)},${optionalField("subResource", request.subresource)}` +
@@ -126,6 +127,7 @@ export function readAdmissionResponse(
   if (error !== undefined) return { fault: error };
   const { allowed = false, status, patch = "", patchType = "", auditAnnotations = {}, warnings = [] } = response;
   const text = mutating ? Buffer.from(patch, "base64").toString("utf8") : "";
+  // In v1beta1, any patch is taken to be a JSON patch.
   const type = version === "v1" ? patchType : text && "JSONPatch";
   return { allowed, result: status, patch: text, patchType: type, auditAnnotations, warnings };
 }

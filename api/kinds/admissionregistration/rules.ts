@@ -31,8 +31,10 @@ export function oneOf(
   return supported.includes(value) ? [] : [notSupported(path, value, supported)];
 }
 
+/** Validates a rule's resource patterns, and reports those that overlap with a wildcard. */
 function validateResources(resources: readonly string[], path: string): FieldError[] {
   const errors = resources.length === 0 ? [required(path)] : [];
+  // The wildcards seen so far: `pods` for `pods/*`, and `status` for `*/status`.
   const wholeResources = new Set<string>();
   const anyResource = new Set<string>();
   let hasNamedResource = false;
@@ -131,7 +133,7 @@ export function validateMatchConstraints(match: MatchResources | null | undefine
   ];
 }
 
-/** Validates match conditions. Their expressions are compiled without trimming whitespace. */
+/** Validates match conditions. Their expressions are trimmed before they are compiled. */
 export function validateMatchConditions(
   conditions: readonly MatchCondition[] | null | undefined,
   available: AdmissionVariables,

@@ -1,4 +1,7 @@
-/** The reviews that admission skips, so that it cannot break authentication. Source: pkg/kubeapiserver/admission/exclusion. */
+/**
+ * Virtual resources are the token and access reviews, which are never stored. Admission skips them, so that it cannot
+ * break authentication. Source: pkg/kubeapiserver/admission/exclusion.
+ */
 
 import type { Release } from "../releases/types.js";
 import type { ValidatingWebhookConfiguration } from "../schema/api/admissionregistration.v1.js";

@@ -53,6 +53,7 @@ export function kindOf(definition: CustomResourceDefinition, version: string): K
   return versions.find(`${definition.spec.group}/${version}`) as Kind;
 }
 
+/** The kinds of one CRD, by apiVersion. Each is built on first use. */
 class DefinedVersions implements Versions {
   readonly #kinds = new Map<string, Kind>();
   #versions: ReadonlyMap<string, CustomResourceDefinitionVersion> | undefined;
@@ -120,7 +121,8 @@ function makeKind(
   };
   const defaults = (object: ApiObject): void => applyDefaults(object, schema.structural);
   const storage = spec.versions?.find((item) => item.storage);
-  // other versions get their defaults during conversion to the storage version
+  // Applies the defaults that an object gets when it is read from storage. Other versions get them during conversion to
+  // the storage version.
   const readBack = storage?.name === version.name ? defaults : undefined;
   return {
     group,
@@ -149,7 +151,8 @@ function makeKind(
       return [...errors, ...validateObjectUpdate(rules, object, old, errors)];
     },
     warnings: (object, old) => [...ratchetedWarnings(object), ...finalizerWarnings(object, old)],
-    // if this request may not write the status, it has already been reset
+    // Any change outside the metadata increments the generation. With a status subresource, changes to the status
+    // have already been discarded.
     generation: (object, old) => !sameJson({ ...object, metadata: undefined }, { ...old, metadata: undefined }),
     allowUnconditionalUpdate: false,
     status: subresources?.status ? createStatusSubresource(rules, readBack) : undefined,
@@ -196,6 +199,7 @@ function createScaleSubresource(
   { group, versions }: CustomResourceDefinition["spec"],
 ): ScaleSubresource {
   const replicasPath = partsOf(specReplicasPath);
+  // Reads a replica count, truncated to int32.
   const readNumber = (object: ApiObject, path: string): number | undefined => {
     const found = nestedNumber(object, path);
     return "fault" in found || found.value === undefined ? undefined : Number(found.value) | 0;
@@ -243,6 +247,7 @@ const storedAs = (kind: Kind, apiVersion: string, schema: LazySchema): StoredAs 
   fromStored: (object) => inVersion(object, apiVersion, schema.structural),
 });
 
+/** Copies an object with another apiVersion, and drops the fields that this version's schema lacks. */
 function inVersion(object: ApiObject, apiVersion: string, structural: Structural | undefined): ApiObject {
   const { metadata, ...rest } = object;
   const converted: ApiObject = { ...cloneJson(rest), apiVersion, metadata };
@@ -250,7 +255,10 @@ function inVersion(object: ApiObject, apiVersion: string, structural: Structural
   return converted;
 }
 
-/** Source: defaultDeprecationWarning. */
+/**
+ * Builds the default warning for a deprecated version. It suggests the newest served version that is not deprecated, if
+ * that is newer. Source: defaultDeprecationWarning.
+ */
 function deprecation({ spec }: CustomResourceDefinition, version: string): string {
   const { group, names, versions } = spec;
   const better = (versions ?? [])

@@ -1,4 +1,4 @@
-/** Writes DER. */
+/** Encodes ASN.1 values in DER, the binary format of certificates. Each element is a tag, a length and the content. */
 import { TAG } from "./der.js";
 
 const CONSTRUCTED = 0x20;
@@ -11,6 +11,7 @@ export function element(tag: number, parts: readonly Uint8Array[]): Buffer {
   return Buffer.concat([Buffer.from([tag, ...size]), content]);
 }
 
+/** Encodes a length of 128 or more: a byte count with the high bit set, then the length in big-endian bytes. */
 function lengthBytes(length: number): number[] {
   const bytes: number[] = [];
   for (let left = length; left > 0; left = Math.floor(left / 256)) bytes.unshift(left % 256);
@@ -27,11 +28,13 @@ export const set = (parts: readonly Uint8Array[]): Buffer =>
 export const context = (tag: number, content: Uint8Array, compound = false): Buffer =>
   element(CONTEXT | (compound ? CONSTRUCTED : 0) | tag, [content]);
 
+/** Encodes an object identifier such as `2.5.4.3`. DER combines its first two numbers into one. */
 export function oid(dotted: string): Buffer {
   const [root = 0, second = 0, ...rest] = dotted.split(".").map(Number);
   return element(TAG.oid, [Buffer.from([root * 40 + second, ...rest].flatMap(base128))]);
 }
 
+/** Encodes a number in big-endian groups of 7 bits. All bytes but the last have the high bit set. */
 function base128(value: number): number[] {
   const bytes = [value % 128];
   for (let left = Math.floor(value / 128); left > 0; left = Math.floor(left / 128)) bytes.unshift(0x80 | (left % 128));
@@ -42,6 +45,7 @@ function base128(value: number): number[] {
 export function unsigned(bytes: Uint8Array): Buffer {
   const first = bytes.findIndex((byte) => byte !== 0);
   const digits = first < 0 ? Buffer.alloc(1) : bytes.subarray(first);
+  // Prepend a zero byte if the high bit is set, or the number would be negative.
   return element(TAG.integer, [Buffer.alloc(digits[0] > 0x7f ? 1 : 0), digits]);
 }
 

@@ -35,6 +35,7 @@ function unsupportedValue(value: Converted): RawText {
   return new RawText(value instanceof CelDuration ? String(value.ns) : goTime(value));
 }
 
+/** Formats a timestamp in Go syntax, as `time.Date(…)`. */
 function goTime({ ns }: Timestamp): string {
   const date = new Date(Number(ns / 1_000_000n));
   const month = date.toLocaleString("en", { month: "long", timeZone: "UTC" });
@@ -94,6 +95,7 @@ export class Mutator {
   }
 }
 
+/** Throws if the type name of a nested object, such as `Object.spec`, does not match its position. */
 function checkObjectTypes(value: CelValue): void {
   const errors = findMisplacedObjects(value);
   if (errors.length > 0) throw new MutationError(`type mismatch: ${errors.join("\n")}`);

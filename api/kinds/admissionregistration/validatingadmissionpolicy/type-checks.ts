@@ -68,8 +68,7 @@ function kindsToCheck({ matchConstraints }: ValidatingAdmissionPolicySpec, kinds
 }
 
 /**
- * Returns the environment in which the expressions of a policy are compiled for objects of one kind. `id` is part of
- * the type names.
+ * Returns the environment in which the expressions of a policy are compiled for objects of one kind. `typeNameSuffix` is appended to the kind to form its CEL type name.
  */
 function environmentFor(
   kind: Kind,
@@ -99,11 +98,13 @@ function environmentFor(
   return environment;
 }
 
+/** Returns a warning for each validation or message expression that does not compile for one of the matched kinds. */
 export function typeWarnings(
   spec: ValidatingAdmissionPolicySpec,
   kinds: KindCatalogue,
   id: number,
 ): ExpressionWarning[] {
+  // The sum starts at 1 to avoid dividing by zero.
   const length = [...(spec.validations ?? []), ...(spec.variables ?? [])].reduce(
     (sum, item) => sum + JSON.stringify(item).length,
     1,

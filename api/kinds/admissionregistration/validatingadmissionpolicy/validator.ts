@@ -27,7 +27,7 @@ const MAX_MESSAGE = 5 * 1024;
  */
 const MAX_EXPRESSION_COST = 1.5 * CALL_LIMIT;
 
-/** Why an object is rejected, and by which validation. */
+/** A failed validation. `index` is its position in `spec.validations`. */
 export interface PolicyViolation {
   readonly index: number;
   readonly message: string;
@@ -56,6 +56,10 @@ export class PolicyValidator {
   readonly #expressions: Expressions;
   readonly #conditions: MatchConditions | undefined;
   readonly #rules: readonly PolicyValidation[];
+  /**
+   * An upper bound on the cost of all message expressions and the variables that they may use. 0 without such
+   * expressions.
+   */
   readonly #maxMessageCost: number;
   readonly #annotations: readonly (readonly [key: string, value: PolicyExpression])[];
 
@@ -80,7 +84,7 @@ export class PolicyValidator {
         : undefined,
     }));
     const messages = this.#rules.filter(({ message }) => message).length;
-    this.#maxMessageCost = messages && (messages + (variables?.length ?? 0)) * MAX_EXPRESSION_COST;
+    this.#maxMessageCost = messages === 0 ? 0 : (messages + (variables?.length ?? 0)) * MAX_EXPRESSION_COST;
     this.#annotations = (auditAnnotations ?? []).map(({ key, valueExpression }) => [
       key,
       expressions.compile(valueExpression),

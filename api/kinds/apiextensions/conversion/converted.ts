@@ -65,6 +65,7 @@ function restoreObjectMeta(original: ObjectMeta, converted: unknown): ObjectMeta
   return { ...rest, ...(labels ? { labels } : {}), ...(annotations ? { annotations } : {}) };
 }
 
+/** The metadata fields that a webhook must not change, each with its name in error messages. */
 const IMMUTABLE_FIELDS = [
   ["name", "name"],
   ["namespace", "namespace"],

@@ -8,7 +8,7 @@ import { jsonKind } from "../../go-fmt.js";
 import { kindText, knownReviewVersion, type ReviewVersion, validateReviewType } from "../../reviews.js";
 import { isMap } from "../objects/values.js";
 
-/** Why a conversion failed, with Go's message. */
+/** A failed conversion. The message is the same as in Go. */
 export class ConversionReviewError extends Error {
   override name = "ConversionFault";
 }
@@ -28,7 +28,10 @@ export const reviewText = (version: ReviewVersion, uid: string, desired: string,
   `{"kind":"${KIND}","apiVersion":"${GROUP}/${version}","request":{"uid":${goJson(uid)},"desiredAPIVersion":${goJson(desired)},"objects":[${object}]},` +
   `"response":{"uid":"","convertedObjects":null,"result":{"metadata":{}}}}\n`;
 
-/** Fields that Go reads with a fixed type: their paths, and Go's names for the types. */
+/**
+ * The response fields whose JSON type is checked. `field` and `type` are Go's names for error messages, in which
+ * `VERSION` stands for the review version.
+ */
 const TYPES: readonly {
   readonly path: readonly string[];
   readonly json: string;

@@ -4,7 +4,7 @@ import type { Structural } from "../structural.js";
 import { hasDefault } from "./prune.js";
 import { has, isMap } from "./values.js";
 
-/** How defaults are applied to a node. */
+/** A cached summary of the defaults in a schema node. */
 interface DefaultingPlan {
   /** Defaults of this node's properties. */
   readonly propertyDefaults: readonly (readonly [string, Structural])[];

@@ -89,8 +89,7 @@ export function coerceEmbedded(
 }
 
 /**
- * Validates the required fields of every embedded resource. The metadata of resources that came from a default has not
- * been decoded before.
+ * Validates the required fields of every embedded resource. Also checks the field types of the metadata, because a resource from a schema default has bypassed the decoder.
  */
 export function validateEmbedded(object: JsonMap, schema: Structural | undefined): FieldError[] {
   const errors: FieldError[] = [];
@@ -120,6 +119,7 @@ export function validateEmbedded(object: JsonMap, schema: Structural | undefined
     const metadata = resource.metadata as ObjectMeta;
     errors.push(
       ...validateObjectMeta(
+        // An embedded resource needs no name.
         { ...metadata, name: metadata.name || "fakename" },
         Boolean(metadata.namespace),
         nameIsPathSegment,

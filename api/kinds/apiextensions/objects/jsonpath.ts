@@ -1,5 +1,6 @@
 /**
- * JSONPath as client-go evaluates it, for printer columns and selectable fields: one path, without ranges.
+ * Evaluates JSONPath as client-go does, for printer columns and selectable fields. A path is parsed into steps, each of
+ * which maps the current matches to the next ones. The `range` keyword is not supported.
  * `api/kinds/validation/jsonpath.ts` finds malformed paths. Source: client-go util/jsonpath/{parser,jsonpath}.go.
  */
 
@@ -35,6 +36,7 @@ const chainSteps =
   (values) =>
     steps.reduce<unknown[]>((found, step) => step(found), [...values]);
 
+/** The characters that end a field name, unless a backslash escapes them. */
 const TERMINATOR = /[ \t\r\n.,[\]$@{}]/;
 
 /** Parses a path whose syntax has already been validated. */
@@ -52,8 +54,8 @@ function parseSteps(text: string): JsonPathStep[] {
     const char = rest[0];
     if (rest.startsWith("[?(")) {
       const end = filterEnd(rest);
-      result.push(parseFilter(rest.slice(3, end)));
-      rest = rest.slice(end + 2);
+      result.push(parseFilter(rest.slice("[?(".length, end)));
+      rest = rest.slice(end + ")]".length);
     } else if (rest.startsWith("..")) {
       result.push(descend);
       rest = rest.slice(2);
@@ -70,14 +72,11 @@ function parseSteps(text: string): JsonPathStep[] {
       rest = rest.slice(end + 1);
     } else if (char === ".") consumeField(1);
     else {
+      // A bare word: a number, a boolean or a template keyword.
       const word = /^(?:[+-]?[\d.]+|[^ \t\r\n.,[\]$@{}]+)/.exec(rest)?.[0] ?? char;
-      result.push(
-        /^[+-]?[\d.]/.test(word)
-          ? constant(Number(word))
-          : word === "true" || word === "false"
-            ? constant(word === "true")
-            : alwaysFail,
-      );
+      if (/^[+-]?[\d.]/.test(word)) result.push(constant(Number(word)));
+      else if (word === "true" || word === "false") result.push(constant(word === "true"));
+      else result.push(alwaysFail);
       rest = rest.slice(word.length);
     }
   }
@@ -120,6 +119,9 @@ const descend: JsonPathStep = (values) =>
     return parts.length > 0 ? [value, ...descend(parts)] : [];
   });
 
+/**
+ * Parses the text between square brackets: a union (`0,2`), a quoted key, `*`, an index, or a slice (`from:to:stride`).
+ */
 function parseSubscript(text: string): JsonPathStep[] {
   const parts = text.split(",");
   if (parts.length > 1) {
@@ -128,11 +130,14 @@ function parseSubscript(text: string): JsonPathStep[] {
   }
   const key = /^'([^']*)'$/.exec(text);
   if (key) return parseSteps(`.${key[1]}`);
+  // `to` and `stride` are captured with their leading colon.
   const [, from = "", to, stride] = /^(-?\d*)(:-?\d*)?(:-?\d*)?$/.exec(text === "*" ? ":" : text) ?? [];
   const parseBound = (part: string | undefined): number | undefined =>
     part === undefined || part === ":" ? undefined : Number(part.slice(1));
   const start = from === "" ? undefined : Number(from);
-  return [slice(start, to === undefined ? (start ?? 0) + 1 : parseBound(to), to === undefined, parseBound(stride))];
+  const isIndex = to === undefined;
+  const end = isIndex ? (start ?? 0) + 1 : parseBound(to);
+  return [slice(start, end, isIndex, parseBound(stride))];
 }
 
 /** Selects a slice of a list. `single` is true for an index rather than a range. */
@@ -144,7 +149,9 @@ const slice =
       if (!Array.isArray(value)) throw new JsonPathMismatch();
       const { length } = value;
       const start = (from ?? 0) < 0 ? (from as number) + length : (from ?? 0);
-      const end = to === undefined ? length : to < 0 || (to === 0 && single) ? to + length : to;
+      let end = to ?? length;
+      // Negative bounds count from the end. The index -1 arrives here as the range -1:0.
+      if (end < 0 || (to === 0 && single)) end += length;
       if (start === end) return [];
       if (
         start < 0 ||
@@ -161,13 +168,16 @@ const slice =
 /** Returns the position of the bracket that closes a filter; brackets in quotes do not count. */
 function filterEnd(text: string): number {
   let quote = "";
-  for (let i = 3; ; i++) {
+  for (let i = "[?(".length; ; i++) {
     const char = text[i];
-    if (quote ? char === quote && text[i - 1] !== "\\" : char === '"' || char === "'") quote = quote ? "" : char;
-    else if (char === ")" && !quote) return i;
+    if (quote) {
+      if (char === quote && text[i - 1] !== "\\") quote = "";
+    } else if (char === '"' || char === "'") quote = char;
+    else if (char === ")") return i;
   }
 }
 
+/** Parses the inside of `[?(…)]`: either `left operator right`, or a single path that must exist. */
 function parseFilter(text: string): JsonPathStep {
   const comparison = /^([^!<>=]+)([!<>=]+)(.+?)$/s.exec(text);
   const left = chainSteps(parseSteps(comparison?.[1] ?? text));

@@ -73,7 +73,7 @@ function validateMapList(items: readonly unknown[], keys: readonly string[], pat
     return result;
   };
   const [firstKey = "", ...others] = keys;
-  // most map lists have a single string key
+  // A single key is the common case. Its value identifies the item, so no object needs to be built and serialized.
   const identities =
     others.length > 0
       ? items.map(keysOf)

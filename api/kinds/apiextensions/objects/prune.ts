@@ -48,7 +48,7 @@ export function unknownFields(value: unknown, schema: Structural): string[] {
 }
 
 /**
- * Prunes a value. With `keeps`, unknown fields are preserved here and in nested lists, until a schema declares
+ * Prunes a value. With `preservesUnknown`, unknown fields are preserved here and in nested lists, until a schema declares
  * properties again.
  */
 function pruneValue(
@@ -73,7 +73,8 @@ function pruneValue(
   }
   if (!isMap(value)) return;
   for (const key in value) {
-    // fields that `additionalProperties: false` forbids are rejected, not dropped
+    // The field's schema, or `true` to keep a field without one. That includes fields that `additionalProperties:
+    // false` forbids, so that validation can reject them.
     const childSchema =
       schema?.properties.get(key) ?? (schema?.props.additionalProperties === false || schema?.additional);
     const item = value[key];

@@ -3,7 +3,10 @@ import type { ApiObject } from "../../object.js";
 import { hasRules, validateRules } from "../rules/index.js";
 import type { Structural } from "../structural.js";
 
-/** Rule violations that ratcheting tolerated, by object. They are returned to the client as warnings. */
+/**
+ * The rule violations of each object that were tolerated because the value is unchanged (ratcheting). The client gets
+ * them as warnings.
+ */
 const ratcheted = new WeakMap<ApiObject, readonly string[]>();
 
 /** Returns a function that validates objects against a schema's CEL rules, or undefined if there are no rules. */

@@ -99,6 +99,10 @@ const BLOCKING: ReadonlySet<FieldErrorType> = new Set([
   "FieldValueTypeInvalid",
 ]);
 
+/**
+ * Returns `errors` plus the errors of the CEL rules. After a blocking error, adds a note that the rules were skipped
+ * instead.
+ */
 function withRules(
   errors: FieldError[],
   { validateRules }: ObjectRules,

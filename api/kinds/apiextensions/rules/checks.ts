@@ -38,12 +38,14 @@ function compileSchemaRules(
   const checked = list
     .flatMap(({ rule, message }) => [rule, message])
     .flatMap((item) => (item && "checked" in item ? [item.checked] : []));
+  // The list type (set or map) matters only if a rule compares or adds non-scalar values.
   const comparesLists = checked.some(({ facts }) =>
     Array.from(facts.calls).some(
       ([call, { name }]) =>
         LIST_TYPE_OPERATORS.has(name) && children(call).some((arg) => !SCALARS.has(typeText(facts.typeOf(arg)))),
     ),
   );
+  // Only the fields that the rules read need to be converted to CEL values.
   const uses = collectFieldUses(
     checked.map(({ tree }) => tree),
     ["self", "oldSelf"],
@@ -130,6 +132,7 @@ function build(
     if (!nodes.has(child)) continue;
     const typeSchema = node.properties.get(name);
     const escaped = escapeName(name);
+    // A property whose name CEL cannot express is missing from the parent's type, but may still have its own rules.
     const type =
       typeSchema &&
       (escaped === undefined ? declaredType(typeSchema, isEmbedded(typeSchema)) : declared?.fields?.get(escaped));

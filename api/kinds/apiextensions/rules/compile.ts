@@ -51,18 +51,21 @@ function unescapeFieldNames({ tree, facts }: CheckedExpression): void {
     if (seen.has(expr)) continue;
     seen.add(expr);
     stack.push(...children(expr));
-    const [operand, name] =
-      expr.kind === "select"
-        ? [expr.operand, expr.field]
-        : expr.kind === "call" && expr.name === "_?._"
-          ? [expr.args[0], literalText(expr.args[1])]
-          : [];
+    const [operand, name] = fieldSelectionOf(expr);
+    // Escaped names, such as `a__dash__b`, always contain two underscores. Map keys are not escaped.
     if (!operand || !name?.includes("__") || unwrapOptional(facts.typeOf(operand))[0].kind !== "struct") continue;
     const unescaped = unescapeName(name);
     if (unescaped === undefined) continue;
     if (expr.kind === "select") Object.assign(expr, { field: unescaped, written: name });
     else if (expr.kind === "call") (expr.args[1] as { value: string }).value = unescaped;
   }
+}
+
+/** Returns the operand and the field name of `a.b` or `a.?b`, and nothing for other expressions. */
+function fieldSelectionOf(expr: Expr): [operand?: Expr, name?: string] {
+  if (expr.kind === "select") return [expr.operand, expr.field];
+  if (expr.kind === "call" && expr.name === "_?._") return [expr.args[0], literalText(expr.args[1])];
+  return [];
 }
 
 const literalText = (expr: Expr | undefined): string | undefined =>
@@ -102,6 +105,7 @@ export function compileRules(
   node: Structural,
   declared: DeclType,
 ): CompiledRule<RuleExpression>[] {
+  // One environment for each value of `optionalOldSelf`.
   const environments = new Map<boolean, CelEnvironment>();
   return rules.map((source) => {
     const { rule = "", messageExpression = "", optionalOldSelf = false } = source;

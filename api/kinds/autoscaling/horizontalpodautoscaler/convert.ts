@@ -34,7 +34,7 @@ export const ROUND_TRIP_ANNOTATIONS: readonly string[] = [
   `${PREFIX}scale-up-tolerance`,
 ];
 
-/** Returns the default of v2 for a missing list of metrics. */
+/** Returns a metrics list with one CPU utilization target. Without an argument, this is v2's default. */
 export const DEFAULT_METRICS = (averageUtilization = 80): MetricSpec[] => [
   { type: "Resource", resource: { name: "cpu", target: { type: "Utilization", averageUtilization } } },
 ];

@@ -24,14 +24,17 @@ import { validateKubeObjectMetaUpdate, validateNonnegative } from "../../validat
 const MAX_PERIOD_SECONDS = 1800;
 const MAX_WINDOW_SECONDS = 3600;
 
-/** Which apiVersions a reference may have. */
+/** Relaxes the validation of an object reference's apiVersion. */
 interface ReferenceOptions {
   readonly allowEmptyGroup: boolean;
   readonly allowInvalid: boolean;
 }
 interface AutoscalerValidationOptions {
+  /** The lowest allowed value of `spec.minReplicas`. */
   readonly minReplicas: 0 | 1;
+  /** The options for `spec.scaleTargetRef`. */
   readonly target: ReferenceOptions;
+  /** The options for the `describedObject` of Object metrics. */
   readonly object: ReferenceOptions;
 }
 
@@ -88,7 +91,8 @@ const validateIdentifier = (id: Partial<MetricIdentifier> | undefined, path: str
   pathSegment(id?.name, `${path}.name`, "must specify a metric name");
 
 /**
- * The required fields of each source of metrics, in upstream's order: only the first source that is set is validated.
+ * The validator of each metric source, by field name and in upstream's order. Only the first source that is set is
+ * validated.
  */
 const SOURCES: Readonly<
   Record<string, (source: NonNullable<unknown>, path: string, options: AutoscalerValidationOptions) => FieldError[]>
@@ -182,6 +186,7 @@ function validateMetric(metric: Partial<MetricSpec>, path: string, options: Auto
   const [first] = presentSources;
   if (first)
     errors.push(...(SOURCES[first]?.(metric[first as keyof MetricSpec] as object, `${path}.${first}`, options) ?? []));
+  // An unsupported type is reported a second time here.
   if (expected === undefined) errors.push(unknown);
   else if (!presentSources.includes(expected))
     errors.push(required(`${path}.${expected}`, "must populate information for the given metric source"));

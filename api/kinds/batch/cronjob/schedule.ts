@@ -11,7 +11,7 @@ import { parseDuration, TimeError } from "../../time.js";
 /** A string that is not a schedule; the message is upstream's. */
 export class ScheduleError extends Error {}
 
-/** When a schedule fires. */
+/** A parsed cron schedule. */
 export interface Schedule {
   /**
    * Returns the first moment after `after` (milliseconds since the epoch), or undefined if there is none within five
@@ -55,11 +55,14 @@ function toNumber(text: string): number {
 }
 
 function numberOrName(text: string, { names, min }: CronBounds): number {
-  const after = names?.indexOf(text.toLowerCase()) ?? -1;
-  return after < 0 ? toNumber(text) : after + min;
+  const nameIndex = names?.indexOf(text.toLowerCase()) ?? -1;
+  return nameIndex < 0 ? toNumber(text) : nameIndex + min;
 }
 
-/** Parses a cron range (`*`, `?`, `n` or `n-m`) with an optional `/step`. */
+/**
+ * Parses a cron range (`*`, `?`, `n` or `n-m`) with an optional `/step`, and adds its values to `values`. Returns
+ * whether it is a wildcard without a step above 1.
+ */
 function parseRange(text: string, bounds: CronBounds, values: Set<number>): boolean {
   const [range = "", ...steps] = text.split("/");
   const [low = "", ...highs] = range.split("-");
@@ -188,10 +191,12 @@ function dayMatches({ day, weekday }: CronFields, local: Date): boolean {
  */
 function nextFireTime(fields: CronFields, zone: TimeZone, from: number): number | undefined {
   const localTime = (at: number): Date => new Date(at + zone.offset(at));
+  // Start at the next whole second.
   let after = Math.floor(from / 1000) * 1000 + 1000;
   // The first time a field advances, all smaller fields are reset.
   let moved = false;
   const limit = localTime(after).getUTCFullYear() + 5;
+  // When a field wraps around, a larger field has changed, so the search restarts with the month.
   search: for (;;) {
     let local = localTime(after);
     if (local.getUTCFullYear() > limit) return undefined;

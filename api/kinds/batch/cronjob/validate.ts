@@ -13,7 +13,7 @@ import { validateKubeObjectMetaUpdate, validateNonnegative } from "../../validat
 import { validateJobTemplateParts } from "../job/spec.js";
 import { parseSchedule, ScheduleError } from "./schedule.js";
 
-/** The controller appends a dash and ten digits to a Job's name, which has at most 63 characters. */
+/** A Job's name has at most 63 characters, and consists of the CronJob's name, a dash and up to ten digits. */
 const MAX_NAME = 52;
 const CONCURRENCY_POLICIES = ["Allow", "Forbid", "Replace"];
 const ZONE_PART = /^[A-Za-z.\-_0-9+]{1,14}$/;

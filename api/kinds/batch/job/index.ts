@@ -14,7 +14,7 @@ import { generateSelector } from "./selector.js";
 import { validateJobStatusUpdate } from "./status.js";
 import { validateJob, validateJobUpdate } from "./validate.js";
 
-/** Source: pkg/api/job WarningsForJobSpec. `path` is the spec's. */
+/** Returns the warnings for the Job spec at `path`. Source: pkg/api/job WarningsForJobSpec. */
 export function jobSpecWarnings(spec: Partial<JobSpec> | undefined, path: string): string[] {
   const hasManyCompletions =
     spec?.completionMode === "Indexed" && (spec.completions ?? 0) > 100_000 && (spec.parallelism ?? 0) > 10_000;

@@ -42,7 +42,7 @@ function validateHasLabel(
   return actual === expected ? [] : [invalid(`${path}.labels[${key}]`, sortedMap(labels), `must be '${expected}'`)];
 }
 
-/** Validates the generated selector and labels. `prefixed` also requires the prefixed labels, which older Jobs lack. */
+/** Validates the generated selector and labels. `prefixed` also requires the `batch.kubernetes.io/` labels, which older Jobs lack. */
 export function validateGeneratedSelector(job: Job, prefixed: boolean): FieldError[] {
   const selector = job.spec?.selector;
   if (job.spec?.manualSelector || !selector) return [];

@@ -7,7 +7,7 @@ import { validateQualifiedName } from "../../validation/core.js";
 const LIMIT = 128;
 const NOTE_LIMIT = 1024;
 
-/** Runs the validation that both Event API groups share. `component` is the group's name for the reporter field. */
+/** Runs the validation that both Event API groups share. `reporterField` is the field's name in errors, which differs between the groups. */
 export function validateLegacyEvent(
   event: Event,
   component: "reportingComponent" | "reportingController",

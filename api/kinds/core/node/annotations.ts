@@ -9,7 +9,7 @@ const PATH = "metadata.annotations";
 
 type AnnotationFields = Readonly<Record<string, unknown>>;
 
-/** Lowercases keys recursively, because Go's JSON decoder matches them case-insensitively. */
+/** Lowercases the first letter of all keys, recursively, because Go's JSON decoder matches them case-insensitively. */
 function lowercaseKeys(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(lowercaseKeys);
   if (!value || typeof value !== "object") return value;
@@ -27,6 +27,7 @@ const jsonTypeName = (value: unknown): string => {
 const mismatch = (value: unknown, where: string): string =>
   `json: cannot unmarshal ${jsonTypeName(value)} into Go ${where}`;
 
+/** The Go name and type of each JSON field. */
 const TAINT_FIELDS = {
   key: ["Key", "string"],
   value: ["Value", "string"],

@@ -110,9 +110,11 @@ export function validateNodeChange(object: Node, old: Node): FieldError[] {
   }
   const before = podCIDRsOf(old);
   const after = podCIDRsOf(object);
-  const changes =
-    before.length === 0 ? 0 : before.length !== after.length ? 1 : before.filter((cidr, i) => cidr !== after[i]).length;
-  for (let n = 0; n < changes; n++)
+  // Once set, the CIDRs are immutable. A changed length is one error. Otherwise each changed CIDR is one.
+  let errorCount = 0;
+  if (before.length > 0)
+    errorCount = before.length !== after.length ? 1 : before.filter((cidr, i) => cidr !== after[i]).length;
+  for (let n = 0; n < errorCount; n++)
     errors.push(forbidden("spec.podCIDRs", 'node updates may not change podCIDR except from "" to valid'));
   if (old.spec?.providerID && old.spec.providerID !== object.spec?.providerID)
     errors.push(

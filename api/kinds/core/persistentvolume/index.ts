@@ -108,6 +108,8 @@ export const persistentVolume: Kind<PersistentVolume> = {
       object.status ??= {};
       const { status } = object;
       const before = old.status?.lastPhaseTransitionTime;
+      // Unless the client sets a new transition time, keep the old one for the same phase, and use the current time for
+      // a new phase.
       if (status.phase === old.status?.phase) {
         if ((status.lastPhaseTransitionTime ?? null) === null && before) status.lastPhaseTransitionTime = before;
       } else if ((status.lastPhaseTransitionTime ?? null) === null || status.lastPhaseTransitionTime === before) {

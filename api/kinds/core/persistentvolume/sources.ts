@@ -43,6 +43,7 @@ function validateCsi(source: CSIPersistentVolumeSource, path: string): FieldErro
   ];
 }
 
+/** Validates an iSCSI name, whose first three letters select its format. */
 function iscsiName(name: string, path: string): FieldError[] {
   const format = {
     iqn: /iqn\.\d{4}-\d{2}\.([a-zA-Z0-9.-]+)(:[^,;*&$|\s]+)$/,
@@ -112,6 +113,7 @@ function validateStorageOs(source: NonNullable<PartialVolumeSpec["storageos"]>, 
 }
 
 type PlainSource = keyof typeof PLAIN_SOURCES;
+/** Returns the check for a source that is validated in the same way as in a pod's volume. */
 const sharedSourceRule =
   (name: PlainSource) =>
   (spec: PartialVolumeSpec, _: string, path: string): FieldError[] =>
@@ -119,8 +121,9 @@ const sharedSourceRule =
 
 interface VolumeSourceRule {
   readonly field: keyof PartialVolumeSpec;
-  /** The path in errors, where upstream's differs from the field. */
+  /** The path in the errors of `check`. Defaults to `field`. */
   readonly path?: string;
+  /** The path in the "more than 1 volume type" error. Defaults to `field`. */
   readonly extra?: string;
   check(spec: PartialVolumeSpec, name: string, path: string, root: string): FieldError[];
 }

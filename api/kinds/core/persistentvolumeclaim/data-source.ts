@@ -10,8 +10,9 @@ const isLegacySource = (source: { apiGroup?: string; kind?: string } | undefined
   (source?.kind === "VolumeSnapshot" && source.apiGroup === "snapshot.storage.k8s.io");
 
 /**
- * Drops references into another namespace (CrossNamespaceVolumeDataSource is off), and data sources of kinds that old
- * servers did not know, unless the stored claim has one already.
+ * Drops a `dataSourceRef` that names a namespace, because CrossNamespaceVolumeDataSource is off. Without a
+ * `dataSourceRef`, also drops a `dataSource` that is neither a claim nor a VolumeSnapshot. A stored claim that already
+ * uses the field is exempt.
  */
 export function enforceDataSourceCompatibility(spec: PartialClaimSpec, old?: PartialClaimSpec): void {
   if (!spec) return;

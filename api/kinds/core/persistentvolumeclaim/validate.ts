@@ -60,7 +60,7 @@ function getsClass(object: PersistentVolumeClaim, old: PersistentVolumeClaim): b
   );
 }
 
-/** Returns both specs with the permitted changes removed, so that they can be compared for equality. */
+/** Returns both specs with the permitted changes removed, so that they can be compared for equality. Also returns an error if the storage class annotation has changed. */
 function comparable(
   object: PersistentVolumeClaim,
   old: PersistentVolumeClaim,
@@ -113,7 +113,7 @@ export function validateClaimUpdate(object: PersistentVolumeClaim, old: Persiste
     out.push(forbidden("spec", `${text}\n${internalDiff(SPEC, before, spec)}`));
   }
   const size = (claim: PersistentVolumeClaim): string => String(claim.spec?.resources?.requests?.storage ?? "0");
-  // A smaller request undoes a failed expansion; it cannot be below the volume's capacity.
+  // A smaller request undoes a failed expansion; it must stay above the volume's capacity.
   if (
     compareQuantity(size(object), size(old)) < 0 &&
     compareQuantity(size(object), String(old.status?.capacity?.storage ?? "0")) <= 0

@@ -37,7 +37,7 @@ function validateTolerationsAnnotation(value: string, path: string, options: Pod
   return validateTolerations(tolerations, `${path}.${TOLERATIONS}`, options);
 }
 
-/** Source: ValidatePodSpecificAnnotations. `path` is that of the annotations. */
+/** Validates the pod annotations at `path`. Source: ValidatePodSpecificAnnotations. */
 export function validatePodAnnotations(
   annotations: PodAnnotations,
   spec: PodSpec,
@@ -125,7 +125,7 @@ function validateProfileMatch(
   }
 }
 
-/** Source: validateSeccompAnnotationsAndFields; `path` is the spec's. */
+/** Checks that the seccomp annotations agree with the spec at `path`. Source: validateSeccompAnnotationsAndFields. */
 export function validateSeccompMatch(annotations: PodAnnotations, spec: PodSpec, path: string): FieldError[] {
   const errors: FieldError[] = [];
   if (!annotations) return errors;
@@ -154,7 +154,7 @@ export function validateSeccompMatch(annotations: PodAnnotations, spec: PodSpec,
   return errors;
 }
 
-/** Source: validateAppArmorAnnotationsAndFieldsMatchOnCreate; a container without a profile has the pod's. */
+/** Checks that each container's AppArmor annotation agrees with its own profile, or else the pod's. Source: validateAppArmorAnnotationsAndFieldsMatchOnCreate. */
 export function validateAppArmorMatch(annotations: PodAnnotations, spec: PodSpec, path: string): FieldError[] {
   if (!annotations || spec.os?.name === "windows") return [];
   const errors: FieldError[] = [];

@@ -35,6 +35,7 @@ function validateBundleSelection(source: ClusterTrustBundleProjection, path: str
     ];
   if (name === undefined) return [required(path, "either name or signerName must be specified")];
   const errors = name ? [] : [required(`${path}.name`, "must be a valid object name")];
+  // The name `example.com:signer:bundle` implies the signer `example.com/signer`.
   const impliedSigner = name.split(":").slice(0, -1).join("/");
   for (const detail of trustBundleNameRule(impliedSigner)(name, false))
     errors.push(invalid(`${path}.name`, name, `not a valid clustertrustbundlename: ${detail}`));

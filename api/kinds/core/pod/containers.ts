@@ -39,6 +39,7 @@ const RESTART_POLICIES = ["Always", "Never", "OnFailure"];
 export interface ContainerContext {
   readonly spec: PodSpec;
   readonly volumes: VolumesByName;
+  /** The names of the pod's resource claims. */
   readonly claims: ReadonlySet<string>;
   readonly options: PodValidationOptions;
 }

@@ -166,23 +166,26 @@ function requestsFromLimits(container: Container): void {
  */
 export function defaultPodLevelResources(spec: PodSpec, features: Features): void {
   if (!spec.resources) return;
-  // a resize may share the resources with the stored pod
+  // Copy before writing, because during a resize this object may be shared with the stored pod.
   const rr = { ...spec.resources };
   spec.resources = rr;
   const empty = (list: object | undefined): boolean => Object.keys(list ?? {}).length === 0;
   if (empty(rr.limits) && empty(rr.requests)) return;
+  // Huge page limits default to the containers' sum, unless the pod has a request for them.
   const limits = { ...rr.limits };
   for (const [name, sum] of Object.entries(aggregateContainers(spec, "limits")))
     if (isHugePageName(name) && rr.requests?.[name] === undefined) limits[name] ??= sum;
   if (!empty(limits)) rr.limits = limits;
   if (empty(rr.limits) && !features.PodLevelResourcesFixDefaulting) return;
   const supported = (name: string): boolean => name === "cpu" || name === "memory" || isHugePageName(name);
+  // Requests default to the containers' sum (CPU and memory only), and then to the pod's limit.
   const requests = { ...rr.requests };
   for (const [name, sum] of Object.entries(aggregateContainers(spec, "requests")))
     if (supported(name) && isOvercommitAllowed(name)) requests[name] ??= sum;
   for (const [name, limit] of Object.entries(limits)) if (supported(name)) requests[name] ??= limit;
   if (!empty(requests)) rr.requests = requests;
   if (!features.PodLevelResourcesFixDefaulting) return;
+  // If every container has a limit, the pod's limit defaults to their sum, or to its request if that is larger.
   const containers = [spec.containers, spec.initContainers, spec.ephemeralContainers].flatMap((list) => list ?? []);
   for (const [name, sum] of Object.entries(aggregateContainers(spec, "limits")))
     if (

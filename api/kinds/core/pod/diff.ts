@@ -1,16 +1,19 @@
 /**
- * Produces the unified diffs in upstream's error messages, using Ratcliff-Obershelp matching with three lines of
- * context and no file header. In inputs of 200 lines or more, a line that makes up over 1% is "popular" and cannot
- * start a match.
+ * Produces the unified diffs in upstream's error messages, with three lines of context and no file header. `a` is the
+ * old text and `b` the new one. Ratcliff-Obershelp matching finds their longest common run of lines, then repeats on
+ * both sides of it. If `b` has 200 lines or more, a line that makes up over 1% of it is "popular" and cannot start a
+ * match.
  */
 
+/** A run of `size` equal lines, with its start index in each text. */
 interface DiffMatch {
   readonly a: number;
   readonly b: number;
   readonly size: number;
 }
 type OpTag = "equal" | "replace" | "delete" | "insert";
-type OpCode = readonly [tag: OpTag, i1: number, i2: number, j1: number, j2: number];
+/** An edit that turns a half-open range of lines in `a` into one in `b`. */
+type OpCode = readonly [tag: OpTag, aStart: number, aEnd: number, bStart: number, bEnd: number];
 
 /** Returns the positions of each line in `b`, without popular lines. */
 function indexLines(b: readonly string[]): Map<string, number[]> {
@@ -34,8 +37,9 @@ interface ComparedLines {
   readonly indexesByLine: ReadonlyMap<string, readonly number[]>;
 }
 
+/** Finds the longest run of equal lines within the given half-open ranges. */
 function longestMatch(
-  { a, b, indexesByLine: at }: ComparedLines,
+  { a, b, indexesByLine }: ComparedLines,
   alo: number,
   ahi: number,
   blo: number,
@@ -44,10 +48,11 @@ function longestMatch(
   let bestA = alo;
   let bestB = blo;
   let size = 0;
+  // Maps j to the length of the match that ends at a[i - 1] and b[j].
   let lengths = new Map<number, number>();
   for (let i = alo; i < ahi; i++) {
     const next = new Map<number, number>();
-    for (const j of at.get(a[i]) ?? []) {
+    for (const j of indexesByLine.get(a[i]) ?? []) {
       if (j < blo) continue;
       if (j >= bhi) break;
       const matchLength = (lengths.get(j - 1) ?? 0) + 1;
@@ -66,6 +71,7 @@ function longestMatch(
   return { a: bestA, b: bestB, size };
 }
 
+/** Returns the edits that turn `a` into `b`, including the unchanged runs. */
 function opCodes(a: readonly string[], b: readonly string[]): OpCode[] {
   const lines: ComparedLines = { a, b, indexesByLine: indexLines(b) };
   const matches: DiffMatch[] = [];
@@ -100,29 +106,28 @@ function opCodes(a: readonly string[], b: readonly string[]): OpCode[] {
   return codes;
 }
 
-/** Groups changes into hunks with `n` lines of context. */
+/** Groups changes into hunks with `contextLines` unchanged lines around each. Trims the first and last entry of `codes` in place. */
 function groupIntoHunks(codes: OpCode[], contextLines: number): OpCode[][] {
   const first = codes[0];
-  if (first?.[0] === "equal")
-    codes[0] = [
-      "equal",
-      Math.max(first[1], first[2] - contextLines),
-      first[2],
-      Math.max(first[3], first[4] - contextLines),
-      first[4],
-    ];
+  if (first?.[0] === "equal") {
+    const [, aStart, aEnd, bStart, bEnd] = first;
+    codes[0] = ["equal", Math.max(aStart, aEnd - contextLines), aEnd, Math.max(bStart, bEnd - contextLines), bEnd];
+  }
   const last = codes[codes.length - 1];
-  if (last?.[0] === "equal")
+  if (last?.[0] === "equal") {
+    const [, aStart, aEnd, bStart, bEnd] = last;
     codes[codes.length - 1] = [
       "equal",
-      last[1],
-      Math.min(last[2], last[1] + contextLines),
-      last[3],
-      Math.min(last[4], last[3] + contextLines),
+      aStart,
+      Math.min(aEnd, aStart + contextLines),
+      bStart,
+      Math.min(bEnd, bStart + contextLines),
     ];
+  }
   const groups: OpCode[][] = [];
   let group: OpCode[] = [];
   for (const [tag, i1, i2, j1, j2] of codes) {
+    // A long unchanged run ends one hunk and starts the next.
     if (tag === "equal" && i2 - i1 > contextLines + contextLines) {
       group.push([tag, i1, Math.min(i2, i1 + contextLines), j1, Math.min(j2, j1 + contextLines)]);
       groups.push(group);
@@ -133,6 +138,7 @@ function groupIntoHunks(codes: OpCode[], contextLines: number): OpCode[][] {
   return groups;
 }
 
+/** Formats a hunk's range as `line,count`, with 1-based lines. An empty range names the line before it. */
 function formatRange(start: number, stop: number): string {
   const length = stop - start;
   if (length === 1) return String(start + 1);
@@ -145,9 +151,9 @@ export function unifiedDiff(from: string, to: string, context = 3): string {
   const b = to.split("\n");
   let result = "";
   for (const group of groupIntoHunks(opCodes(a, b), context)) {
-    const first = group[0];
-    const last = group[group.length - 1];
-    result += `@@ -${formatRange(first[1], last[2])} +${formatRange(first[3], last[4])} @@\n`;
+    const [, aHunkStart, , bHunkStart] = group[0];
+    const [, , aHunkEnd, , bHunkEnd] = group[group.length - 1];
+    result += `@@ -${formatRange(aHunkStart, aHunkEnd)} +${formatRange(bHunkStart, bHunkEnd)} @@\n`;
     for (const [tag, i1, i2, j1, j2] of group) {
       if (tag === "equal") for (const line of a.slice(i1, i2)) result += ` ${line}\n`;
       if (tag === "replace" || tag === "delete") for (const line of a.slice(i1, i2)) result += `-${line}\n`;

@@ -1,4 +1,7 @@
-/** Prints, compares and diffs objects as kube-apiserver's internal Go types. */
+/**
+ * Prints, compares and diffs objects as kube-apiserver's internal Go types, which some error messages show. A `type`
+ * here is a struct name or a type code, such as `[]s` for a list of strings. See `InternalField.type` for all codes.
+ */
 import { PrintedValue } from "../../../machinery/field.js";
 import { goJson } from "../../../machinery/go-json.js";
 import { canonicalQuantity, compareQuantity } from "../../../machinery/quantity.js";
@@ -92,6 +95,10 @@ const sortedMap = (map: Record<string, unknown>, transform: (value: unknown) => 
       .map((key) => [key, transform(map[key])]),
   );
 
+/**
+ * Converts a value to the JSON form of its Go type. Unset lists (`[]`), maps (`{}`) and pointers (`?`, `*`) become
+ * null, and other unset values become their zero value.
+ */
 function convert(type: string, value: unknown, release = DEFAULT_RELEASE): unknown {
   if (type.startsWith("[]"))
     return value === undefined || value === null
@@ -104,20 +111,20 @@ function convert(type: string, value: unknown, release = DEFAULT_RELEASE): unkno
   if (type.startsWith("?") || type.startsWith("*"))
     return value === undefined || value === null ? null : convert(type.slice(1), value, release);
   switch (type) {
-    case "s":
+    case "s": // string
       return value ?? "";
-    case "n":
-    case "i":
+    case "n": // number
+    case "i": // int-or-string
       return value ?? 0;
-    case "b":
+    case "b": // bool
       return value ?? false;
-    case "q":
+    case "q": // quantity
       return value === undefined || value === null ? "0" : canonicalQuantity(String(value));
-    case "t":
+    case "t": // time
       return timeOrNull(value as string | undefined);
-    case "j":
+    case "j": // JSON, such as a label selector
       return labelSelector(value) ?? null;
-    case "r":
+    case "r": // raw JSON
       return value ?? null;
     default:
       return internal(type, value ?? {}, release);
@@ -183,6 +190,7 @@ function equal(type: string, a: unknown, b: unknown): boolean {
   if (type.startsWith("?") || type.startsWith("*")) return noA || noB ? noA && noB : equal(type.slice(1), a, b);
   if (type === "q") return compareQuantity(String(a ?? 0), String(b ?? 0)) === 0;
   if (type === "j" || type === "r") return goJson(convert(type, a)) === goJson(convert(type, b));
+  // The remaining one-letter codes are scalars. Longer ones name structs.
   if (type.length === 1) return convert(type, a) === convert(type, b);
   const left = internalStruct(type, a);
   const right = internalStruct(type, b);
@@ -195,6 +203,7 @@ function equal(type: string, a: unknown, b: unknown): boolean {
   return true;
 }
 
+/** Whether a field differs. Fields that the Go type lacks are ignored. */
 const differs = (type: string | undefined, a: unknown, b: unknown): boolean =>
   a !== b && type !== undefined && type !== "" && !equal(type, a, b);
 

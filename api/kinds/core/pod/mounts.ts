@@ -11,7 +11,7 @@ const PROPAGATIONS = ["Bidirectional", "HostToContainer", "None"];
 const RECURSIVE_READ_ONLY = ["Disabled", "Enabled", "IfPossible"];
 
 /**
- * Validates a mount's subpaths, propagation and recursive read-only mode. As upstream, errors use the list's path
+ * Validates a mount's propagation and recursive read-only mode. As upstream, errors use the list's path
  * rather than the item's.
  */
 function validateMountModes(mount: VolumeMount, privileged: boolean, path: string): FieldError[] {

@@ -28,12 +28,13 @@ type OverlapPair = readonly [later: number, earlier: number];
  * stack can track the current ancestors.
  */
 function findOverlaps(paths: readonly string[]): OverlapPair[] {
+  // With a trailing slash, a prefix test finds both equal and nested paths. Empty paths are dropped.
   const sorted = paths.map((path, place) => ({ place, path: `${path}/` })).filter(({ path }) => path !== "/");
   sorted.sort((a, b) => {
     if (a.path < b.path) return -1;
     return a.path > b.path ? 1 : a.place - b.place;
   });
-  /** Returns the number of pairs among the first `limit` paths. */
+  /** Returns the number of pairs among the first `limit` paths, and calls `visit` with the indexes of each pair. */
   const countPairs = (limit: number, visit?: (a: number, b: number) => void): number => {
     const ancestors: typeof sorted = [];
     let pairs = 0;
@@ -57,7 +58,9 @@ function findOverlaps(paths: readonly string[]): OverlapPair[] {
     }
   const pairs: OverlapPair[] = [];
   countPairs(limit, (a, b) => pairs.push(a > b ? [a, b] : [b, a]));
-  return pairs.sort(([a, b], [c, d]) => a - c || b - d).slice(0, MAX_WARNINGS);
+  return pairs
+    .sort(([laterA, earlierA], [laterB, earlierB]) => laterA - laterB || earlierA - earlierB)
+    .slice(0, MAX_WARNINGS);
 }
 
 /** Describes each pair of overlapping paths as "a with b". */

@@ -23,13 +23,17 @@ interface IndexedPort {
   readonly port: ContainerPort;
 }
 
-/** An index of ports by the values that can conflict: long lists have too many ports to compare all pairs. */
+/**
+ * Finds conflicting ports without comparing all pairs. Ports with the same container port and protocol are filed in
+ * buckets: `all`, `0` (no host port), `HOSTPORT` (with any host IP), and `HOSTPORT HOSTIP` (where the IP may be empty).
+ */
 class PortIndex {
   private readonly lists = new Map<string, IndexedPort[]>();
   private count = 0;
 
   /** Returns the previously added ports that conflict with a port, in insertion order. */
   findConflicts({ containerPort = 0, protocol = "", hostPort = 0, hostIP = "" }: ContainerPort): IndexedPort[] {
+    // An unset host port conflicts with every host port, and an unset host IP with every host IP.
     const names =
       hostPort === 0 ? ["all"] : hostIP === "" ? ["0", `${hostPort}`] : ["0", `${hostPort} ${hostIP}`, `${hostPort} `];
     return names

@@ -79,6 +79,10 @@ function initReason(
   return undefined;
 }
 
+/**
+ * Derives the STATUS cell from the regular containers, and adds them to the restart and ready counts. They are visited
+ * in reverse, so the first waiting or terminated container wins.
+ */
 function containersReason(status: PodStatus, start: string, restarts: Restarts, ready: { count: number }): string {
   let reason = start;
   let running = false;
@@ -131,6 +135,7 @@ export function podSummary(
   const initializing = initReason(pod, status, restarts, sidecars, ready);
   if (initializing !== undefined) reason = initializing;
   if (initializing === undefined || isTrue(status, "Initialized")) {
+    // After initialization, restarts of ordinary init containers no longer count.
     restarts = sidecars;
     reason = containersReason(status, reason, restarts, ready);
   }

@@ -41,7 +41,7 @@ export function aggregateContainers(
 }
 
 /**
- * During an in-place resize a container counts with the maximum of its desired, allocated and actual resources.
+ * Returns a getter for the maximum of a container's desired, allocated and actual resources. If the resize is infeasible, the desired resources are ignored.
  * Source: determineEffectiveRequests, determineEffectiveLimits.
  */
 function resourcesDuringResize(

@@ -90,7 +90,7 @@ export function roundAmounts(list: Record<string, string> | null | undefined): v
 }
 
 /**
- * Whether a quantity is a whole number. Upstream computes in thousandths and 64 bits, so "9000Ti" is not. Source:
+ * Whether a quantity is a whole number. As upstream, the check uses thousandths in an int64, so a value such as "9000Ti" overflows and fails. Source:
  * Quantity.MilliValue.
  */
 export function isWholeAmount(quantity: string): boolean {
@@ -133,7 +133,7 @@ function validatePodResourceName(name: string, path: string): FieldError[] {
   return [notSupported(path, name, ["cpu", "hugepages-", "memory"])];
 }
 
-/** Source: ValidateResourceQuantityValue: not negative, and a whole number for countable resources. */
+/** Checks that a quantity is not negative, and is a whole number for countable resources. Source: ValidateResourceQuantityValue. */
 export function validateAmount(name: string, quantity: string, path: string): FieldError[] {
   const errors = isNegativeAmount(quantity) ? [invalid(path, canonicalQuantity(quantity), IS_NEGATIVE)] : [];
   if (isIntegerResource(name) && !isWholeAmount(quantity))
@@ -141,6 +141,10 @@ export function validateAmount(name: string, quantity: string, path: string): Fi
   return errors;
 }
 
+/**
+ * Checks that each claim reference names one of the pod's claims, and does not overlap with an earlier one. A reference
+ * is a whole claim (`name`) or one of its requests (`name/request`).
+ */
 function validateClaimNames(
   claims: readonly ResourceClaim[] | undefined,
   podClaims: ReadonlySet<string>,

@@ -134,8 +134,7 @@ function validateLabelKeys(
 }
 
 /**
- * Source: ValidateMatchLabelKeysAndMismatchLabelKeys: the selector may not already contain keys that the server merges
- * into it.
+ * Validates the label keys that the server merges into a selector. Source: ValidateMatchLabelKeysAndMismatchLabelKeys.
  */
 export function validateMatchLabelKeys(
   path: string,
@@ -148,6 +147,7 @@ export function validateMatchLabelKeys(
     ...validateLabelKeys(`${path}.mismatchLabelKeys`, mismatch, selector),
   ];
   if (selector) {
+    // The merge has already added one expression for each key, so only a second use of the key is a conflict.
     const seen = new Set(Object.keys(selector.matchLabels ?? {}));
     const indexes = new Map(match?.map((key, i) => [key, i]));
     for (const { key } of selector.matchExpressions ?? []) {

@@ -316,6 +316,7 @@ export function validateOS(spec: PodSpec, path: string, features: Features): Fie
   }
   if (name !== "windows") return [notSupported(`${path}.os`, name, ["linux", "windows"])];
   const errors: FieldError[] = [];
+  // With InternalTypesMatchV1, the errors for `securityContext` fields come first.
   const rank = (field: string): number => Number(!field.startsWith("securityContext."));
   const fields = features.InternalTypesMatchV1
     ? POD_FIELDS_NOT_ON_WINDOWS.toSorted((a, b) => rank(a) - rank(b))

@@ -40,6 +40,7 @@ function equalIgnoringToken(a: unknown, b: unknown, tokenA: string, tokenB: stri
     );
   const left = a as Record<string, unknown>;
   const right = b as Record<string, unknown>;
+  // Ends at 0 if both objects have the same number of defined fields.
   let count = 0;
   for (const key in left) {
     if (left[key] === undefined) continue;

@@ -102,7 +102,7 @@ export const couldRestartAll = (spec: PodSpec): boolean =>
     container.restartPolicyRules?.some((rule) => rule.action === "RestartAllContainers"),
   );
 
-/** A terminated container stays terminated, unless its restart policy lets it start again. */
+/** A terminated container stays terminated, unless its restart policy lets it start again. `containers` and `spec` are undefined for ephemeral containers. */
 function validateTransitions(
   next: ContainerStatus[] | undefined,
   old: ContainerStatus[] | undefined,
@@ -190,6 +190,10 @@ const isExtendedResourceRequest = (
       !isZeroQuantity(amountOf(container.resources?.requests, resourceName) ?? "0"),
   );
 
+/**
+ * Validates each container's `allocatedResourcesStatus`. Its entries must name a request or claim of the container, and
+ * report a valid health.
+ */
 function validateAllocated(
   statuses: readonly ContainerStatus[] | undefined,
   path: string,
@@ -207,14 +211,14 @@ function validateAllocated(
       const container = containers?.find((container) => (container.name ?? "") === (status.name ?? ""));
       const name = allocated.name ?? "";
       if (container) {
-        const claim = name.startsWith("claim:");
-        const isDeclared = claim
+        const isClaim = name.startsWith("claim:");
+        const isDeclared = isClaim
           ? (container.resources?.claims ?? []).some(
               (claim) => name === `claim:${claim.name}${claim.request ? `/${claim.request}` : ""}`,
             ) ||
             (features.RelaxedPodStatusValidation && isExtendedResourceRequest(name, container, podStatus))
           : Object.keys(container.resources?.requests ?? {}).includes(name);
-        const text = claim
+        const text = isClaim
           ? `must match one of the container's resource claims ${claimFormat}`
           : "must match one of the container's resource requests";
         if (!isDeclared) errors.push(invalid(`${itemPath}.name`, typed(name), text));
@@ -308,7 +312,7 @@ function validateClaimStatuses(pod: Pod, status: PodStatus): FieldError[] {
 }
 
 function validateAnnotationsUpdate({ metadata, spec }: Pod, old: Pod, release: Release): FieldError[] {
-  // computing the options reads the whole spec
+  // Return early if possible, because computing the options is slow: it reads the whole spec.
   if (!metadata.annotations && !old.metadata.annotations) return [];
   const options = podValidationOptions(release, true, old.spec, old.metadata);
   return validatePodAnnotationsUpdate(

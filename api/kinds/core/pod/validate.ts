@@ -67,7 +67,10 @@ function validateNewPod(pod: Pod, release: Release): FieldError[] {
   ];
 }
 
-/** On updates of pods upstream validates metadata twice, so errors in labels and names repeat. */
+/**
+ * Validates the whole pod during an update. As upstream, this checks the metadata a second time, so its errors appear
+ * twice.
+ */
 export const validatePodAgain = (object: Pod, options: PodValidationOptions): FieldError[] => [
   ...validateKubeObjectMeta(object.metadata, true, nameIsDNSSubdomain, "metadata"),
   ...validatePodContent(object, options),
@@ -88,6 +91,7 @@ function validateContainerUpdates(
   ];
 }
 
+/** Whether a node selector term has only gained requirements at the end of its lists. An empty term must stay empty. */
 function onlyAdditions(next: NodeSelectorTerm, old: NodeSelectorTerm): boolean {
   const oldExpressions = old.matchExpressions ?? [];
   const oldFields = old.matchFields ?? [];
@@ -126,8 +130,7 @@ function validateNodeAffinityMutation(next: NodeAffinity | undefined, old: NodeA
 }
 
 /**
- * A pod with scheduling gates may also narrow its node selector and required node affinity. Reverts these changes in
- * `munged`, so that the general comparison ignores them.
+ * A pod with scheduling gates may also narrow its node selector and required node affinity. Reverts these changes in `revertedSpec`, so that the general comparison ignores them.
  */
 function validateGatedChanges(munged: PodSpec, old: PodSpec): FieldError[] {
   const errors: FieldError[] = [];
@@ -155,6 +158,10 @@ function validateGatedChanges(munged: PodSpec, old: PodSpec): FieldError[] {
   return errors;
 }
 
+/**
+ * Validates an update. The result can come from a cache if the spec is the same object as before, the metadata is
+ * valid, and there are no annotations.
+ */
 export function validatePodUpdate(object: Pod, old: Pod, release: Release): FieldError[] {
   if (object.spec !== old.spec || old.metadata.annotations) return validateChange(object, old, release);
   const found = [
@@ -205,6 +212,7 @@ function validateChange(pod: Pod, oldObject: Pod, release: Release): FieldError[
     next?.length
       ? (next.map((container, i) => ({ ...container, image: stored?.[i]?.image })) as Container[])
       : undefined;
+  // Revert every permitted change. Any remaining difference from the old spec is forbidden.
   const munged: PodSpec = {
     ...pod.spec,
     containers: keepImages(pod.spec.containers, old.spec.containers) as Container[],

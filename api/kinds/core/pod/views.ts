@@ -1,7 +1,7 @@
 /**
- * Prepares and validates updates to `pods/ephemeralcontainers` and `pods/resize`. Source: pkg/registry/core/pod
- * strategy.go, pkg/apis/core/validation. Neither has reset fields: the strategies define a filter, but their storage
- * does not pass it on, so a manager owns, and conflicts on, every field that it sends.
+ * Prepares and validates updates to `pods/ephemeralcontainers` and `pods/resize`. Neither has `resetFields`, because
+ * upstream's storage does not use the filter that its strategies define. So a field manager owns, and can conflict on,
+ * every field that it sends. Source: pkg/registry/core/pod strategy.go, pkg/apis/core/validation.
  */
 import { EMPTY_PATH, type FieldError, forbidden, invalid, quote } from "../../../machinery/field.js";
 import type { PrepareContext, ViewSubresource } from "../../kind.js";
@@ -130,6 +130,7 @@ const mungedRequirements = (
   requests: withOldCPUAndMemory(next?.requests, old?.requests),
 });
 
+/** Whether a container is unchanged apart from its CPU and memory. */
 function isOnlyResized(container: Container, old: Container | undefined, features: Features): boolean {
   const resources = mungedRequirements(container.resources, old?.resources);
   if (features.ResizeKeepsClaims) resources.claims = container.resources?.claims;
@@ -177,6 +178,7 @@ function validateResize(pod: Pod, oldObject: Pod, release: Release): FieldError[
   ];
   if ((old.status?.qosClass || podQOS(old.spec, features)) !== podQOS(pod.spec, features))
     errors.push(invalid("spec", pod.status?.qosClass ?? "", "Pod QOS Class may not change as a result of resizing"));
+  // A kubelet that supports resizing reports `resources` for its running containers.
   const running = (old.status?.containerStatuses ?? []).find((status) => status.state?.running);
   if (running && !running.resources) errors.push(forbidden("spec", "Pod running on node without support for resize"));
   const sized = (spec: PodSpec): boolean =>

@@ -3,7 +3,7 @@ import type { Container, PodSpec } from "../../schema/api/core.v1.js";
 const LISTS = ["initContainers", "containers", "ephemeralContainers"] as const;
 
 /**
- * Lists containers with their field paths in upstream's order: init, regular, ephemeral. The `has` filter avoids
+ * Lists containers with their field paths in upstream's order: init, regular, ephemeral. The `filter` avoids
  * building paths for thousands of irrelevant containers.
  */
 export function visitContainers(

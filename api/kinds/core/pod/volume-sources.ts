@@ -219,7 +219,7 @@ export const PLAIN_SOURCES = {
     const errors = validateCSIDriverName(volume.csi?.driver, `${sourcePath}.driver`);
     const ref = volume.csi?.nodePublishSecretRef;
     if (!ref) return errors;
-    // Upstream omits the reference's own field from the path of a missing name.
+    // Upstream omits `nodePublishSecretRef` from the error path of an invalid name.
     if (!ref.name) errors.push(required(`${sourcePath}.nodePublishSecretRef.name`));
     else errors.push(...validateDNS1123Subdomain(ref.name, `${sourcePath}.name`));
     return errors;

@@ -132,7 +132,7 @@ function validateEphemeral(source: EphemeralVolumeSource, path: string): FieldEr
 type SourceRule = readonly [
   field: keyof Volume & string,
   check: (volume: Volume, path: string, options: PodValidationOptions) => FieldError[],
-  at?: string,
+  sourcePath?: string,
   forbiddenAt?: string,
 ];
 

@@ -20,7 +20,7 @@ const DEPRECATED_ANNOTATIONS: readonly (readonly [key: string, message: string])
   ["security.alpha.kubernetes.io/unsafe-sysctls", 'non-functional in v1.11+; use the "sysctls" field instead'],
 ];
 
-/** Deprecated volume sources: the name in the path, and the warning. */
+/** Deprecated volume sources, as `[field, name in the warning, message]`. */
 const DEPRECATED_VOLUMES = [
   ["photonPersistentDisk", "photonPersistentDisk", "deprecated in v1.11, non-functional in v1.16+"],
   ["gitRepo", "gitRepo", "deprecated in v1.11, and disabled by default in v1.33+"],
@@ -120,6 +120,10 @@ function warnDuplicates<T>(
   });
 }
 
+/**
+ * Warns about environment variables that are defined again. Extending the earlier value, as in `$(PATH):/bin`, is
+ * accepted.
+ */
 function hiddenVariables(env: readonly EnvVar[], fieldPath: string): string[] {
   const result: string[] = [];
   const names = new Set<string>();

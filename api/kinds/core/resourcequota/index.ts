@@ -25,6 +25,7 @@ function warnings(object: ResourceQuota, old?: ResourceQuota): string[] {
   if (old) return [];
   const hard: Record<string, string> = object.spec?.hard ?? {};
   return ["cpu", "memory", "storage", "ephemeral-storage"].flatMap((name) => {
+    // In a quota, `cpu` and `memory` are short for `requests.cpu` and `requests.memory`.
     const short = (name === "cpu" || name === "memory") && hard[`requests.${name}`] === undefined;
     const requestName = short ? name : `requests.${name}`;
     const request = hard[requestName];

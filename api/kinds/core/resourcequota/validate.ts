@@ -42,6 +42,7 @@ function validateList(list: WritableResourceList | undefined, path: string): Fie
   });
 }
 
+/** Counts the standard resources in `hard` that the scope does not apply to. */
 const uncovered = (scope: string, hard: WritableResourceList | undefined): number =>
   sortedAmounts(hard).filter(([name]) => isQuotaResource(name) && !scopeCovers(scope, name)).length;
 

@@ -35,6 +35,7 @@ function keyOf(item: unknown, keys: readonly string[]): string | undefined {
   return text;
 }
 
+/** A value of the old object, with its schema. Validation walks it alongside the new object. */
 export class CorrelatedValue {
   constructor(
     readonly value: unknown,

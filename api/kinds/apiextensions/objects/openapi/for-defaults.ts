@@ -5,7 +5,7 @@ const results = new WeakSet<JSONSchemaProps>();
 
 /**
  * Returns the schema that defaults are validated with. It has no type for int-or-string, and keeps unknown formats.
- * Source: Structural.ToKubeOpenAPI; objects are validated with what NewSchemaValidator makes of the definition.
+ * Source: Structural.ToKubeOpenAPI; objects use the schema from NewSchemaValidator instead.
  */
 export function defaultsSchema(props: JSONSchemaProps): JSONSchemaProps {
   const cached = cache.get(props);
@@ -25,4 +25,5 @@ export function defaultsSchema(props: JSONSchemaProps): JSONSchemaProps {
   return out;
 }
 
+/** Whether this schema object was returned by `defaultsSchema`. */
 export const isForDefaults = (props: JSONSchemaProps): boolean => results.has(props);

@@ -18,10 +18,10 @@ const matches =
 
 const isIPv6: FormatCheck = (text) => text.includes(":") && parseIPSloppy(text)?.leadingZeros === false;
 
-/** Source: net/url ParseRequestURI, which has no fragments. */
+/** Accepts an absolute URL, `*`, or a path without control characters and invalid percent escapes. Escapes in the query are not checked. Source: net/url ParseRequestURI, which has no fragments. */
 function isRequestURI(text: string): boolean {
   if (text.startsWith("/"))
-    // biome-ignore lint/suspicious/noControlCharactersInRegex: they are what is looked for
+    // biome-ignore lint/suspicious/noControlCharactersInRegex: the pattern must find control characters
     return !/[\x00-\x1f\x7f]|%(?![0-9a-fA-F]{2})/.test(text.replace(/\?.*/s, (query) => query.replaceAll("%", "")));
   if (text === "*") return true;
   const url = parseURL(text.replaceAll("#", "%23"));
@@ -37,8 +37,10 @@ const isHostname: FormatCheck = (text) =>
 /** An RFC 5322 atom character: anything but spaces, control characters and specials. */
 const ATOM = '[^\\x00-\\x20\\x7f()<>[\\]:;@\\\\,".]';
 const QUOTED = '"(?:[^"\\\\\\x00-\\x08\\x0a-\\x1f\\x7f]|\\\\[^\\x00-\\x08\\x0a-\\x1f\\x7f])+"';
+/** Matches `local@domain` or `local@[IP]`, and captures the IP address. */
 const ADDR_SPEC = `[ \\t]*(?:${ATOM}+(?:\\.${ATOM}+)*|${QUOTED})@[ \\t]*(?:${ATOM}+(?:\\.${ATOM}+)*|\\[([^[\\]\\\\]+)\\])`;
 const COMMENT = "[ \\t]*(?:\\([^()\\\\]*\\)[ \\t]*)*";
+/** Matches `a@b` or `Name <a@b>`, optionally followed by comments in parentheses. */
 const ADDRESS = new RegExp(`^(?:${ADDR_SPEC}${COMMENT}|(?:[ \\t.]|${ATOM}|${QUOTED})*<${ADDR_SPEC}>${COMMENT})$`);
 
 /** Source: net/mail ParseAddress, without groups. */
@@ -51,6 +53,7 @@ function isEmail(text: string): boolean {
 /** Scala-style duration units, such as `s`, `sec` and `seconds`. */
 const DURATION_UNIT = /^(?:ns|nano.*|us|\u00b5s|micro.*|ms|milli.*|s|sec.*|m|min.*|h|hr|hour.*|d|day.*|w|wk|week.*)$/;
 
+/** Accepts a Go duration, or any text that contains a number with a known unit, such as `3 days`. */
 function isDuration(text: string): boolean {
   try {
     parseDuration(text);
@@ -70,6 +73,8 @@ function isDuration(text: string): boolean {
 function isDate(text: string): boolean {
   const [, year, month, day] = (/^(\d{4})-(\d\d)-(\d\d)$/.exec(text) ?? []).map(Number);
   if (year === undefined || month === undefined || day === undefined) return false;
+  // Day 0 of the next month is the last day of this one. Leap years repeat every 400 years, so the year can be shifted
+  // away from 0 to 99, which Date.UTC reads as 19xx.
   return month >= 1 && month <= 12 && day >= 1 && day <= new Date(Date.UTC(2000 + (year % 400), month, 0)).getUTCDate();
 }
 
@@ -97,23 +102,27 @@ function isISBN13(text: string): boolean {
   );
 }
 
+/** The prefixes and lengths of Visa, Mastercard, Discover, American Express, Diners Club and JCB numbers. */
 const CARD =
   /^(?:4\d{12}(?:\d{3})?|5[1-5]\d{14}|6(?:011|5\d\d)\d{12}|3[47]\d{13}|3(?:0[0-5]|[68]\d)\d{11}|(?:2131|1800|35\d{3})\d{11})$/;
 
 function isCreditCard(text: string): boolean {
   const digits = text.replace(/\D+/g, "");
   if (!CARD.test(digits)) return false;
+  // The Luhn checksum: double every second digit from the right, and add the digits of the result.
   const doubled = digitsOf(digits)
     .reverse()
     .map((digit, i) => (i % 2 ? Math.floor((2 * digit) / 10) + ((2 * digit) % 10) : digit));
   return doubled.reduce((a, b) => a + b, 0) % 10 === 0;
 }
 
+/** Builds a UUID check. The third group starts with the version, and the fourth with the variant. */
 const uuid = (third = "[0-9a-f]{4}", fourth = "[0-9a-f]{4}"): FormatCheck =>
   matches(new RegExp(`^[0-9a-f]{8}-?[0-9a-f]{4}-?${third}-?${fourth}-?[0-9a-f]{12}$`, "i"));
 const SHORT_NAME = "[a-z0-9](?:[-a-z0-9]*[a-z0-9])?";
 const SHORT = new RegExp(`^${SHORT_NAME}$`);
 const LONG = new RegExp(`^${SHORT_NAME}(?:\\.${SHORT_NAME})*$`);
+/** A number from 0 to 255, with optional whitespace around it. */
 const COLOR = "[\\t\\n\\f\\r ]*(?:0|[1-9]\\d?|1\\d\\d?|2[0-4]\\d|25[0-5])[\\t\\n\\f\\r ]*";
 
 /** Format checks, keyed by the format name without dashes. */
@@ -125,6 +134,7 @@ const FORMATS: ReadonlyMap<string, FormatCheck> = new Map<string, FormatCheck>([
   ["ipv4", (text) => text.includes(".") && parseIPSloppy(text) !== undefined],
   ["ipv6", isIPv6],
   ["cidr", (text) => parseCIDRSloppy(text) !== undefined],
+  // 6, 8 or 20 bytes in hex: as pairs with `:` or `-`, as groups of four digits with `.`, or without separators.
   [
     "mac",
     matches(

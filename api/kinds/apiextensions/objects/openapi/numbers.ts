@@ -16,6 +16,7 @@ export function isNearlyInteger(value: number): boolean {
   if (Number.isInteger(value)) return true;
   if (value < 1) return false;
   const integerPart = Math.trunc(value);
+  // Tolerate a relative difference below 1e-9.
   return (value - integerPart) / (value + integerPart) < 1e-9;
 }
 
@@ -52,6 +53,7 @@ export function checkNumber(
   path: string,
   report: SchemaReport,
 ): void {
+  // Returns whether a number fits the schema's type and format, and reports an error if not.
   const check = (description: string, number: number | bigint): boolean => {
     if (inRange(number, type, format)) return true;
     report.add(generalError(rangeText(description, type as string, format, path)));

@@ -88,13 +88,17 @@ class SchemaValidator {
     this.hasAlternatives = Boolean(allOf?.length || anyOf?.length || oneOf?.length || not);
   }
 
-  /** Validates a value. Its errors are discarded if it equals `before`, its value before the update (ratcheting). */
+  /** Validates a value. Its errors are discarded if it equals `oldValue`, its value before the update (ratcheting). */
   run(value: unknown, path: string, report: SchemaReport, before?: CorrelatedValue): void {
     const size = report.size;
     this.check(value, path, report, before);
     if (before && report.size > size && before.equals(value)) report.truncate(size);
   }
 
+  /**
+   * Runs the checks that apply to the value's type. The additions to `report.matches` do not affect validity: that
+   * score only decides which failed `anyOf` or `oneOf` alternative is reported.
+   */
   private check(value: unknown, path: string, report: SchemaReport, before: CorrelatedValue | undefined): void {
     if (report.isFull) return;
     const found = typeOf(value);
@@ -147,7 +151,7 @@ class SchemaValidator {
     const formatted = type === "string" || type === "array";
     if (format && !formatted && !hasValidType && foundFormat !== format)
       report.add(wrongType(path, format, foundFormat));
-    // for strings with a format, the format check reports the error
+    // If a non-numeric schema has a format, strings and lists get no type error.
     else if (!hasValidType && !(format && formatted && !numeric)) report.add(wrongType(path, types.join(","), type));
     else report.matches++;
   }
@@ -235,6 +239,7 @@ function validatePattern(pattern: string, text: string): string | undefined {
 /** Counts Unicode code points, like Go's utf8.RuneCountInString. */
 function countRunes(text: string): number {
   let count = text.length;
+  // A high surrogate followed by a low surrogate is one code point.
   for (let i = 1; i < text.length; i++)
     if ((text.charCodeAt(i) & 0xfc00) === 0xdc00 && (text.charCodeAt(i - 1) & 0xfc00) === 0xd800) count--;
   return count;

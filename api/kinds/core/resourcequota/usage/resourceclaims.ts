@@ -96,6 +96,8 @@ function usage(claim: ResourceClaim, context: QuotaEvaluationContext): ResourceL
   for (const request of claim.spec?.devices?.requests ?? [])
     for (const [className, n] of devicesByClass(request))
       result[className + DEVICES] = formatQuantity(addQuantity(result[className + DEVICES] ?? "0", n));
+  // Also charge the devices under their class's extended resource names, minus the amount already charged to the pod.
+  // If several classes share a name, the largest amount counts.
   const charged = chargedToPod(claim, context);
   for (const [name, amount] of Object.entries(result)) {
     const className = name.endsWith(DEVICES) ? name.slice(0, -DEVICES.length) : "";
