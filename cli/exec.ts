@@ -30,9 +30,9 @@ export function execCommand(): Command {
       outputError(text, write) {
         const unknown = /unknown option '.*'/.exec(text);
         // Without `--`, an unknown option was probably meant for the user's command.
-        const isOurs = !unknown || process.argv.includes("--");
+        const keepsDefaultMessage = !unknown || process.argv.includes("--");
         write(
-          isOurs
+          keepsDefaultMessage
             ? text
             : `error: ${unknown[0]}. Put the command and its options after --: mockube exec -- kubectl get pods -o wide\n`,
         );
@@ -114,9 +114,9 @@ export function runInTerminal(
     const child = withWatchdog(() => spawn(command, args, { stdio: "inherit", env, cwd }));
     const forward = (signal: NodeJS.Signals): void => void child.kill(signal);
     process.on("SIGINT", forward).on("SIGTERM", forward);
-    const done = (): void => void process.off("SIGINT", forward).off("SIGTERM", forward);
+    const stopForwarding = (): void => void process.off("SIGINT", forward).off("SIGTERM", forward);
     child.on("error", (error: NodeJS.ErrnoException) => {
-      done();
+      stopForwarding();
       reject(
         new UserError(
           error.code === "ENOENT" ? `${command}: command not found` : `${command}: ${error.message}`,
@@ -126,7 +126,7 @@ export function runInTerminal(
       );
     });
     child.on("exit", (code, signal) => {
-      done();
+      stopForwarding();
       // As in a shell, death by a signal is reported as 128 plus the signal number.
       resolve(code ?? 128 + (signal ? constants.signals[signal] : 0));
     });

@@ -68,7 +68,7 @@ async function loadImages(names: string[], flags: LoadFlags, self: Command): Pro
 const MAX_ATTEMPTS = 5;
 
 async function loadInto(api: ClusterApi, name: string, images: readonly string[]): Promise<void> {
-  for (let i = 1; ; i++) {
+  for (let attempt = 1; ; attempt++) {
     const { metadata, status } = (await requireSuccess(api.ask("GET", `${NODES}/${encodeURIComponent(name)}`))) as Node;
     const old = status?.images ?? [];
     const added = images.filter((image) => !old.some(({ names }) => names?.includes(canonicalImage(image))));
@@ -84,7 +84,7 @@ async function loadInto(api: ClusterApi, name: string, images: readonly string[]
       patch,
       "application/merge-patch+json",
     );
-    if ((await response).code === 409 && i < MAX_ATTEMPTS) continue;
+    if ((await response).code === 409 && attempt < MAX_ATTEMPTS) continue;
     await requireSuccess(response);
     return;
   }
@@ -92,8 +92,9 @@ async function loadInto(api: ClusterApi, name: string, images: readonly string[]
 
 async function listImages(flags: ListFlags, self: Command): Promise<void> {
   const api = await connect(resolveKubeconfig(self, flags));
-  const nodes = new Map<string, Set<string>>();
-  const add = (image: string, node: string): void => void nodes.set(image, (nodes.get(image) ?? new Set()).add(node));
+  const nodesByImage = new Map<string, Set<string>>();
+  const add = (image: string, node: string): void =>
+    void nodesByImage.set(image, (nodesByImage.get(image) ?? new Set()).add(node));
   // Collect the loaded images. A name with a digest (`@`) is listed only if the image has no other name.
   for (const { metadata, status } of await listOf<Node>(api, NODES))
     for (const { names } of status?.images ?? [])
@@ -103,11 +104,11 @@ async function listImages(flags: ListFlags, self: Command): Promise<void> {
     for (const statuses of [status.initContainerStatuses, status.containerStatuses, status.ephemeralContainerStatuses])
       for (const { image, imageID: id } of statuses ?? [])
         if (image && id) add(canonicalImage(image), spec.nodeName ?? "");
-  const images = [...nodes].sort(([a], [b]) => (a < b ? -1 : 1));
+  const images = [...nodesByImage].sort(([a], [b]) => (a < b ? -1 : 1));
   if (flags.json)
     return printJson(JSON.stringify(images.map(([name, imageNodes]) => ({ name, nodes: [...imageNodes].sort() }))));
-  if (nodes.size === 0) printStderr("there are no images on the nodes");
-  const width = Math.max(...[...nodes.keys()].map(({ length }) => length));
+  if (nodesByImage.size === 0) printStderr("there are no images on the nodes");
+  const width = Math.max(...[...nodesByImage.keys()].map(({ length }) => length));
   for (const [image, imageNodes] of images)
     print(`${image.padEnd(width)}  ${imageNodes.size === 1 ? [...imageNodes][0] : `${imageNodes.size} nodes`}`);
 }

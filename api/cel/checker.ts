@@ -92,12 +92,12 @@ export class Checker {
     return this.types.get(expr) ?? ERROR;
   }
 
-  private newVariable(): CelType {
+  private newTypeVariable(): CelType {
     return paramType(`_var${this.nextVariableId++}`);
   }
 
   /** Unifies the types pairwise, which binds their type variables. Returns false if they are incompatible. */
-  private isAssignable(a: readonly CelType[], b: readonly CelType[]): boolean {
+  private unify(a: readonly CelType[], b: readonly CelType[]): boolean {
     return this.unifier.assign(a, b);
   }
 
@@ -135,10 +135,10 @@ export class Checker {
   private check(expr: Expr): void {
     // A macro can use the same node twice. Only a node with errors is checked again, so that they count for each use,
     // up to the reporting limit.
-    const before = this.source.errorCount;
-    if (this.types.has(expr) && (!this.failed.has(expr) || before > MAX_REPORTED)) return;
+    const errorsBefore = this.source.errorCount;
+    if (this.types.has(expr) && (!this.failed.has(expr) || errorsBefore > MAX_REPORTED)) return;
     this.types.set(expr, this.inferType(expr));
-    if (this.source.errorCount > before) this.failed.add(expr);
+    if (this.source.errorCount > errorsBefore) this.failed.add(expr);
   }
 
   private inferType(expr: Expr): CelType {
@@ -161,7 +161,7 @@ export class Checker {
       case "map":
         return this.checkMap(expr);
       case "struct":
-        return this.struct(expr);
+        return this.checkStruct(expr);
       case "comprehension":
         return this.checkComprehension(expr);
       default:
@@ -183,7 +183,7 @@ export class Checker {
     let result = DYN;
     if (target.kind === "map") result = target.params[1];
     else if (target.kind === "struct") result = this.fieldType(expr.offset, target.name, field);
-    else if (target.kind === "param") this.isAssignable([DYN], [target]);
+    else if (target.kind === "param") this.unify([DYN], [target]);
     else if (!isDynOrError(target))
       this.source.report(expr.offset, `type '${formatType(target)}' does not support field selection`);
     return wasOptional || optional ? optionalType(result) : result;
@@ -225,7 +225,7 @@ export class Checker {
     // Logical operators are checked directly, without overload resolution.
     if (name === "_&&_" || name === "_||_") {
       const nonBoolean = args.filter((arg, i) => {
-        const isMismatch = !this.isAssignable([types[i]], [BOOL]);
+        const isMismatch = !this.unify([types[i]], [BOOL]);
         if (isMismatch) this.reportMismatch(arg.offset, BOOL, types[i]);
         return isMismatch;
       });
@@ -236,9 +236,9 @@ export class Checker {
     this.calls.set(expr, { name: name.replace(/^\./, ""), overloads: matching, member: target !== undefined });
     for (const overload of overloads) {
       if (overload.member !== (target !== undefined)) continue;
-      const typeVariables = new Map(overload.params.map((p) => [p, this.newVariable()]));
+      const typeVariables = new Map(overload.params.map((p) => [p, this.newTypeVariable()]));
       const expected = overload.args.map((arg) => substitute(typeVariables, arg, false));
-      if (!this.isAssignable(types, expected)) continue;
+      if (!this.unify(types, expected)) continue;
       matching.push(overload);
       const type = substitute(this.unifier.bindings, substitute(typeVariables, overload.result, false), false);
       if (!result) result = type;
@@ -246,17 +246,17 @@ export class Checker {
     }
     if (result) return result;
     const [first, ...rest] = types.map((type) => formatType(substitute(this.unifier.bindings, type, true)));
-    const applied = target
+    const signature = target
       ? `${first}.(${rest.join(", ")})`
       : `(${[first, ...rest].filter((t) => t !== undefined).join(", ")})`;
-    this.source.report(offset, `found no matching overload for '${name.replace(/^\./, "")}' applied to '${applied}'`);
+    this.source.report(offset, `found no matching overload for '${name.replace(/^\./, "")}' applied to '${signature}'`);
     return ERROR;
   }
 
   /** Returns the common type of two values in a list or map. Another check reports mixed types in literals. */
   private commonType(previous: CelType | undefined, current: CelType): CelType {
     if (!previous) return current;
-    return this.isAssignable([previous], [current]) ? mostGeneral(previous, current) : DYN;
+    return this.unify([previous], [current]) ? mostGeneral(previous, current) : DYN;
   }
 
   /** Returns the type that an optional element (`?x`) adds. */
@@ -273,7 +273,7 @@ export class Checker {
       const elementType = this.rawType(element);
       type = this.commonType(type, expr.optional.has(i) ? this.optionalValue(element, elementType) : elementType);
     });
-    return listType(type ?? this.newVariable());
+    return listType(type ?? this.newTypeVariable());
   }
 
   private checkMap(expr: Expr & { kind: "map" }): CelType {
@@ -285,10 +285,10 @@ export class Checker {
       this.check(value);
       values = this.commonType(values, optional ? this.optionalValue(value, this.rawType(value)) : this.rawType(value));
     }
-    return mapType(keys ?? this.newVariable(), values ?? this.newVariable());
+    return mapType(keys ?? this.newTypeVariable(), values ?? this.newTypeVariable());
   }
 
-  private struct(expr: Expr & { kind: "struct" }): CelType {
+  private checkStruct(expr: Expr & { kind: "struct" }): CelType {
     const declared = this.findDeclaredType(expr.name);
     if (!declared) return this.reportUndeclared(expr.offset, expr.name);
     let type = ERROR;
@@ -301,7 +301,7 @@ export class Checker {
       const expected = this.fieldType(field.offset, type.kind === "struct" ? type.name : expr.name, field.name);
       const valueType = this.rawType(field.value);
       const actual = field.optional ? this.optionalValue(field.value, valueType) : valueType;
-      if (!this.isAssignable([expected], [actual]))
+      if (!this.unify([expected], [actual]))
         this.source.report(
           field.offset,
           `expected type of field '${field.name}' is '${formatType(expected)}' but provided type is '${formatType(actual)}'`,
@@ -322,7 +322,7 @@ export class Checker {
       case "dyn":
       case "error":
       case "param":
-        this.isAssignable([DYN], [type]);
+        this.unify([DYN], [type]);
         return hasTwoVariables ? [DYN, DYN] : [DYN];
       default:
         this.source.report(
@@ -334,27 +334,27 @@ export class Checker {
   }
 
   private assertType(expr: Expr, type: CelType): void {
-    if (!this.isAssignable([type], [this.rawType(expr)])) this.reportMismatch(expr.offset, type, this.rawType(expr));
+    if (!this.unify([type], [this.rawType(expr)])) this.reportMismatch(expr.offset, type, this.rawType(expr));
   }
 
   private checkComprehension(comprehension: Comprehension): CelType {
     this.check(comprehension.range);
     this.check(comprehension.init);
-    const accu = this.rawType(comprehension.init);
+    const accumulatorType = this.rawType(comprehension.init);
     const [first, second] = this.loopTypes(comprehension.range, comprehension.iter2 !== undefined) as [
       CelType,
       CelType | undefined,
     ];
     const outer = this.scopes;
-    const withAccu = [new Map([[comprehension.accumulator, accu]]), ...outer];
+    const scopesWithAccumulator = [new Map([[comprehension.accumulator, accumulatorType]]), ...outer];
     const inner = new Map([[comprehension.iterVar, first]]);
     if (comprehension.iter2 !== undefined && second) inner.set(comprehension.iter2, second);
-    this.scopes = [inner, ...withAccu];
+    this.scopes = [inner, ...scopesWithAccumulator];
     this.check(comprehension.condition);
     this.assertType(comprehension.condition, BOOL);
     this.check(comprehension.step);
-    this.assertType(comprehension.step, accu);
-    this.scopes = withAccu;
+    this.assertType(comprehension.step, accumulatorType);
+    this.scopes = scopesWithAccumulator;
     this.check(comprehension.result);
     this.scopes = outer;
     return substitute(this.unifier.bindings, this.rawType(comprehension.result), false);

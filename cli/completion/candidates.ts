@@ -8,7 +8,7 @@ export interface CompletionCandidate {
 const findOption = (command: Command, flag: string): Option | undefined =>
   command.options.find(({ long, short }) => flag === long || flag === short);
 
-const choices = (values: readonly string[] = [], prefix = ""): CompletionCandidate[] =>
+const toCandidates = (values: readonly string[] = [], prefix = ""): CompletionCandidate[] =>
   values.map((value) => ({ word: prefix + value }));
 
 /** Returns the completions for the last of `words`, from the command definitions. */
@@ -25,28 +25,28 @@ function candidatesAfter(program: Command, before: readonly string[], current: s
   if (before.includes("--")) return [];
   let command = program;
   // The index of the next positional argument. `help` before a subcommand does not count as one.
-  let position = 0;
+  let argumentIndex = 0;
   /** The option whose value comes next. */
-  let pending: Option | undefined;
+  let pendingOption: Option | undefined;
   for (const word of before) {
     const subcommand = command.commands.find((child) => [child.name(), ...child.aliases()].includes(word));
-    if (pending) pending = undefined;
+    if (pendingOption) pendingOption = undefined;
     else if (word.startsWith("-")) {
       const option = findOption(command, word);
       // In Commander, `required` means that the option takes a value.
-      pending = option?.required ? option : undefined;
+      pendingOption = option?.required ? option : undefined;
     } else if (subcommand) command = subcommand;
-    else if (word !== "help" || command.commands.length === 0) position++;
+    else if (word !== "help" || command.commands.length === 0) argumentIndex++;
   }
-  if (pending) return choices(pending.argChoices);
+  if (pendingOption) return toCandidates(pendingOption.argChoices);
   const [, flag] = /^(--[^=]+)=/.exec(current) ?? [];
-  if (flag) return choices(findOption(command, flag)?.argChoices, `${flag}=`);
+  if (flag) return toCandidates(findOption(command, flag)?.argChoices, `${flag}=`);
   const help = command.createHelp();
   if (current.startsWith("-"))
     return help.visibleOptions(command).flatMap(({ long, description }) => (long ? { word: long, description } : []));
-  const subcommands = position === 0 ? help.visibleCommands(command) : [];
+  const subcommands = argumentIndex === 0 ? help.visibleCommands(command) : [];
   return [
     ...subcommands.map((child) => ({ word: child.name(), description: child.description() })),
-    ...choices(command.registeredArguments[position]?.argChoices),
+    ...toCandidates(command.registeredArguments[argumentIndex]?.argChoices),
   ];
 }

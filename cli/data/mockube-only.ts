@@ -14,7 +14,7 @@ export async function isMockube(api: ClusterApi): Promise<boolean> {
 /**
  * Throws unless the cluster is mockube, because KUBECONFIG may point to production. The error suggests `alternativeCommand`.
  */
-export async function assertMockube(api: ClusterApi, instead: string): Promise<void> {
+export async function assertMockube(api: ClusterApi, alternativeCommand: string): Promise<void> {
   if (!(await isMockube(api)))
-    throw new UserError(`${api.access.url} is not a mockube cluster. For other clusters: ${instead}`);
+    throw new UserError(`${api.access.url} is not a mockube cluster. For other clusters: ${alternativeCommand}`);
 }

@@ -24,9 +24,9 @@ interface StorageObjects {
 export function missingClasses({ claims, sets, volumes, classes }: StorageObjects): readonly string[] {
   const existing = new Set([...classes.map(({ metadata }) => metadata.name ?? ""), ...volumes.map(classOf), ""]);
   // For each class name, a description of the first claim or StatefulSet that requests it.
-  const usersByClass = new Map<string, string>();
-  const record = (claim: PersistentVolumeClaim, user: string): void => {
-    if (!usersByClass.has(classOf(claim))) usersByClass.set(classOf(claim), user);
+  const requesterByClass = new Map<string, string>();
+  const record = (claim: PersistentVolumeClaim, requester: string): void => {
+    if (!requesterByClass.has(classOf(claim))) requesterByClass.set(classOf(claim), requester);
   };
   for (const claim of claims) record(claim, `claim ${claim.metadata.namespace}/${claim.metadata.name}`);
   for (const { metadata, spec } of sets)
@@ -37,11 +37,11 @@ export function missingClasses({ claims, sets, volumes, classes }: StorageObject
   );
   const available =
     names.length === 0 ? "there are none" : `there ${names.length === 1 ? "is" : "are"} ${names.join(", ")}`;
-  return [...usersByClass]
+  return [...requesterByClass]
     .filter(([name]) => !existing.has(name))
     .map(
-      ([name, user]) =>
-        `${user} is waiting for storage class ${name}, which does not exist: ${available}. Use --environment for other classes`,
+      ([name, requester]) =>
+        `${requester} is waiting for storage class ${name}, which does not exist: ${available}. Use --environment for other classes`,
     );
 }
 

@@ -45,8 +45,8 @@ function systemdVersion({ list }: MachineFiles): number | undefined {
     "/lib/systemd",
     ...multiarchFolders.map((name) => `/usr/lib/${name}/systemd`),
   ];
-  const version = folders.flatMap(list).flatMap((name) => /^libsystemd-shared-(\d+)/.exec(name)?.[1] ?? []);
-  return version.length > 0 ? Math.max(...version.map(Number)) : undefined;
+  const versions = folders.flatMap(list).flatMap((name) => /^libsystemd-shared-(\d+)/.exec(name)?.[1] ?? []);
+  return versions.length > 0 ? Math.max(...versions.map(Number)) : undefined;
 }
 
 /** Whether a NetworkManager configuration file sets `dns=dnsmasq`. Source: NetworkManager.conf(5). */
@@ -66,11 +66,11 @@ function networkManagerUsesDnsmasq({ read, list }: MachineFiles): boolean {
  */
 export function dnsmasqFolder({ read }: MachineFiles): string | undefined {
   const config = read("/etc/dnsmasq.conf");
-  const service = read("/etc/default/dnsmasq");
-  if (config === undefined && service === undefined) return "/etc/dnsmasq.d";
+  const debianDefaults = read("/etc/default/dnsmasq");
+  if (config === undefined && debianDefaults === undefined) return "/etc/dnsmasq.d";
   const settings = [
     ...(config ?? "").matchAll(/^\s*conf-dir\s*=\s*(\S+)/gm),
-    ...(service ?? "").matchAll(/^\s*CONFIG_DIR\s*=\s*"?([^"\s]+)/gm),
+    ...(debianDefaults ?? "").matchAll(/^\s*CONFIG_DIR\s*=\s*"?([^"\s]+)/gm),
   ];
   const folders = settings
     .map(([, value = ""]) => value.split(","))

@@ -62,13 +62,13 @@ function changeFile(verb: string, file: string, retryCommand: string, action: ()
 }
 
 /** Runs the commands, and returns one line for each. If one fails, the error message starts with `progressSoFar`. */
-function runAll(machine: ResolverMachine, commands: CommandLines, done: string): string[] {
+function runAll(machine: ResolverMachine, commands: CommandLines, progressSoFar: string): string[] {
   return commands.map((command) => {
     const text = command.join(" ");
     try {
       machine.run(command);
     } catch (error) {
-      throw new UserError(`${done}, but \`${text}\` failed: ${(error as Error).message}`);
+      throw new UserError(`${progressSoFar}, but \`${text}\` failed: ${(error as Error).message}`);
     }
     return `ran ${text}`;
   });
@@ -94,11 +94,11 @@ export function assertNoForeignFiles(machine: ResolverMachine, { files }: Pick<R
 export function install(machine: ResolverMachine, setup: ResolverSetup, retryCommand: string): string[] {
   const { files, commands } = setup;
   assertNoForeignFiles(machine, setup);
-  const missing = files.filter(({ file, text }) => machine.read(file) !== text);
-  if (missing.length === 0) return files.map(({ file }) => `${file} is up to date`);
-  for (const { file, text } of missing) changeFile("write", file, retryCommand, () => machine.write(file, text));
-  const fileList = missing.map(({ file }) => file).join(" and ");
-  return [...missing.map(({ file }) => `wrote ${file}`), ...runAll(machine, commands, `wrote ${fileList}`)];
+  const outdated = files.filter(({ file, text }) => machine.read(file) !== text);
+  if (outdated.length === 0) return files.map(({ file }) => `${file} is up to date`);
+  for (const { file, text } of outdated) changeFile("write", file, retryCommand, () => machine.write(file, text));
+  const fileList = outdated.map(({ file }) => file).join(" and ");
+  return [...outdated.map(({ file }) => `wrote ${file}`), ...runAll(machine, commands, `wrote ${fileList}`)];
 }
 
 /** Filters locations and their file lists down to the files that mockube wrote. */

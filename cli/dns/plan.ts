@@ -55,7 +55,8 @@ const SERVICE = "mockube-dns.service";
  */
 const LINK_ADDRESS = "192.0.2.53/32";
 
-const server = ({ address, port }: Responder): string => `${address.includes(":") ? `[${address}]` : address}:${port}`;
+const formatHostPort = ({ address, port }: Responder): string =>
+  `${address.includes(":") ? `[${address}]` : address}:${port}`;
 
 const RESOLVER_METHODS = {
   // A delegate file routes only the cluster's domain to the cluster. See systemd.dns-delegate(5).
@@ -64,7 +65,7 @@ const RESOLVER_METHODS = {
     files: (responder) => ({
       "/etc/systemd/dns-delegate.d/mockube.dns-delegate": [
         "[Delegate]",
-        `DNS=${server(responder)}`,
+        `DNS=${formatHostPort(responder)}`,
         `Domains=~${responder.domain}`,
       ],
     }),
@@ -90,7 +91,7 @@ const RESOLVER_METHODS = {
         `ExecStart=-sh -c "nmcli device set ${LINK} managed no"`,
         `ExecStart=ip address add ${LINK_ADDRESS} dev ${LINK}`,
         `ExecStart=ip link set ${LINK} up`,
-        `ExecStart=resolvectl dns ${LINK} ${server(responder)}`,
+        `ExecStart=resolvectl dns ${LINK} ${formatHostPort(responder)}`,
         `ExecStart=resolvectl dnssec ${LINK} no`,
         `ExecStart=resolvectl domain ${LINK} ~${responder.domain}`,
         `ExecStopPost=-ip link delete ${LINK}`,
@@ -165,19 +166,19 @@ export function planSetup({ method, folder }: ResolverChoice, responder: Respond
 }
 
 const quoted = (word: string): string => (/^[\w./:=@%+-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
-const shell = (command: readonly string[]): string => command.map(quoted).join(" ");
+const formatCommand = (command: readonly string[]): string => command.map(quoted).join(" ");
 
 /** Returns a shell script that is equivalent to `install --yes`. */
 export function installScript({ resolver, files, commands }: ResolverSetup): string {
-  const written = files.flatMap(({ file, text }) => [
+  const writeCommands = files.flatMap(({ file, text }) => [
     `mkdir -p ${quoted(file.slice(0, file.lastIndexOf("/")))}`,
     `cat > ${quoted(file)} <<'END'`,
     `${text}END`,
   ]);
-  return `${[`# ${resolver}`, ...written, ...commands.map(shell)].join("\n")}\n`;
+  return `${[`# ${resolver}`, ...writeCommands, ...commands.map(formatCommand)].join("\n")}\n`;
 }
 
 /** Returns a shell script that is equivalent to `remove --yes`. */
 export function removeScript({ resolver, files, stop, removed }: ResolverRemoval): string {
-  return `${[`# ${resolver}`, ...stop.map(shell), ...files.map((file) => `rm ${quoted(file)}`), ...removed.map(shell)].join("\n")}\n`;
+  return `${[`# ${resolver}`, ...stop.map(formatCommand), ...files.map((file) => `rm ${quoted(file)}`), ...removed.map(formatCommand)].join("\n")}\n`;
 }

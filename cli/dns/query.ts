@@ -52,24 +52,24 @@ export function formatDnsQuery({
   objects,
 }: DnsQueryResult): readonly string[] {
   const title = (text: string): string => dim(text.padEnd(9));
-  const lines = (name: string, list: readonly string[]): string[] =>
+  const labeledLines = (name: string, list: readonly string[]): string[] =>
     list.map((line, i) => `${title(i === 0 ? name : "")}${line}`);
   const outcome = ({ rcode, records }: DnsQueryResult["tried"][number]): string => {
     if (records > 0) return `${records} record${records === 1 ? "" : "s"}`;
     return rcode === "NOERROR" ? "nothing of this type" : rcode;
   };
   return [
-    ...lines("from", [
+    ...labeledLines("from", [
       `${from.pod ? `pod ${from.namespace}/${from.pod}` : `namespace ${from.namespace}`}, ndots:${from.ndots}`,
     ]),
-    ...lines("search", [from.search.join(" ") || "none"]),
-    ...lines(
+    ...labeledLines("search", [from.search.join(" ") || "none"]),
+    ...labeledLines(
       "tried",
       tried.map((attempt) => `${attempt.name}. ${outcome(attempt)}`),
     ),
-    ...lines("answer", answers),
-    ...lines("with", additionals),
-    ...lines("why", [`${rule}${plugin ? ` (${plugin})` : ""}`]),
-    ...lines("objects", objects),
+    ...labeledLines("answer", answers),
+    ...labeledLines("with", additionals),
+    ...labeledLines("why", [`${rule}${plugin ? ` (${plugin})` : ""}`]),
+    ...labeledLines("objects", objects),
   ];
 }

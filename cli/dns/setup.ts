@@ -95,19 +95,19 @@ async function doInstall(command: Command, flags: InstallFlags): Promise<void> {
   assertNoForeignFiles(machine, setup);
   // remove files left by another method or an older mockube
   const newFiles = new Set(setup.files.map(({ file }) => file));
-  const old = findInstalled(machine, installLocations(responder.domain, chosen.folder)).filter(
+  const obsolete = findInstalled(machine, installLocations(responder.domain, chosen.folder)).filter(
     (location) => location.resolver === resolver && !location.files.some((file) => newFiles.has(file)),
   );
   if (!flags.yes) {
-    for (const script of [...old.map(removeScript), installScript(setup)]) printFile(script);
+    for (const script of [...obsolete.map(removeScript), installScript(setup)]) printFile(script);
     return;
   }
   const retryCommand = `mockube dns install --yes --for ${resolver} --dns-port ${responder.port}${root === "/" ? "" : ` --root ${root}`}`;
-  const done = [
-    ...old.flatMap((location) => remove(machine, location, retryCommand)),
+  const actionLines = [
+    ...obsolete.flatMap((location) => remove(machine, location, retryCommand)),
     ...install(machine, setup, retryCommand),
   ];
-  print(...done);
+  print(...actionLines);
 }
 
 /** Returns the address of the cluster's DNS: from the flags, else from the running cluster. */

@@ -22,8 +22,8 @@ const sessionCommand = (
 ): Command =>
   addTargetFlags(new Command(name).description(description)).action(
     async (flags: TargetFlags & { readonly anyway?: boolean }, self: Command) => {
-      const { connectToLab, ...all } = await loadActions();
-      await all[name](await connectToLab(flags, self), flags);
+      const { connectToLab, ...actions } = await loadActions();
+      await actions[name](await connectToLab(flags, self), flags);
     },
   );
 

@@ -39,8 +39,8 @@ const highlightCode = (line: string): string =>
 export function codeText(code: string): readonly string[] {
   const lines = linesOf(code.replaceAll("\t", "    "));
   // indenting would change the meaning of a here-document or YAML
-  const isExact = lines.some((line) => line.startsWith(" ") || line.includes("<<"));
-  return lines.map((line) => (isExact ? "" : "    ") + cyan(line));
+  const isIndentSensitive = lines.some((line) => line.startsWith(" ") || line.includes("<<"));
+  return lines.map((line) => (isIndentSensitive ? "" : "    ") + cyan(line));
 }
 
 function tableLines(table: MarkdownNode): string[] {

@@ -9,14 +9,16 @@ import { bold, cyan, dim, green, linesOf, red } from "../print.js";
 import { renderMarkdown } from "./markdown.js";
 
 const COMMANDS = "mockube lab check | hint | solution | next | reset";
-const IN_EXAM = "mockube lab next | step NUMBER | reset | finish";
-const AFTER_EXAM = "mockube lab next | step NUMBER | check | hint | solution | reset | finish";
+const COMMANDS_IN_EXAM = "mockube lab next | step NUMBER | reset | finish";
+const COMMANDS_AFTER_EXAM = "mockube lab next | step NUMBER | check | hint | solution | reset | finish";
 
 /** Formats the end of a finished lab: its steps, and what to do next.  */
-export function recapText(lab: Lab, progress: Progress, after?: Lab): readonly string[] {
+export function recapText(lab: Lab, progress: Progress, nextLab?: Lab): readonly string[] {
   const phrases = phrasesFor(progress);
   const { title, steps } = inLanguage(lab, progress.language);
-  const next = after ? renderMarkdown(phrases.nextLab(after.name, inLanguage(after, progress.language).title)) : [];
+  const next = nextLab
+    ? renderMarkdown(phrases.nextLab(nextLab.name, inLanguage(nextLab, progress.language).title))
+    : [];
   return [
     "",
     `${green("✓")} ${phrases.allDone}: ${bold(title)}`,
@@ -28,14 +30,14 @@ export function recapText(lab: Lab, progress: Progress, after?: Lab): readonly s
 }
 
 /** Formats the current step. `nextLab` is suggested after the last step. */
-export function stepText(lab: Lab, progress: Progress, after?: Lab): readonly string[] {
+export function stepText(lab: Lab, progress: Progress, nextLab?: Lab): readonly string[] {
   const texts = textsAt(lab, progress);
   const phrases = phrasesFor(progress);
-  if (!texts) return recapText(lab, progress, after);
+  if (!texts) return recapText(lab, progress, nextLab);
   const isFinished = progress.finished > 0;
   let time = "";
   if (lab.exam) time = isFinished ? `, ${phrases.isOver}` : `, ${minutesLeft(lab, progress)} min`;
-  const examCommands = isFinished ? AFTER_EXAM : IN_EXAM;
+  const examCommands = isFinished ? COMMANDS_AFTER_EXAM : COMMANDS_IN_EXAM;
   const commands = lab.exam ? examCommands : COMMANDS;
   return [
     "",

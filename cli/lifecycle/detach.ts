@@ -23,7 +23,7 @@ const LOG_VARIABLE = "MOCKUBE_DETACHED_LOG";
  * twice.
  */
 const CONFIG_VARIABLE = "MOCKUBE_DETACHED_CONFIG";
-const INTERRUPTED = 130;
+const INTERRUPTED_EXIT_CODE = 130;
 
 /** The background process's link to the command that started it. */
 export interface Launcher {
@@ -88,31 +88,31 @@ export async function startDetached(
   // Log to a temporary file until the cluster is ready, because another cluster may be using the folder.
   const startLog = path.join(state ?? os.tmpdir(), `${LOG_FILE}.${randomBytes(6).toString("hex")}`);
   const log = state === undefined ? startLog : path.join(state, LOG_FILE);
-  const output = openSync(startLog, "ax", 0o600);
+  const logFd = openSync(startLog, "ax", 0o600);
   const errors: string[] = [];
   const variables = { [LOG_VARIABLE]: log, [CONFIG_VARIABLE]: JSON.stringify(config) };
-  const result = await runUntilReady(output, variables, errors).catch((error: Error) => {
+  const result = await runUntilReady(logFd, variables, errors).catch((error: Error) => {
     errors.push(`mockube: the background process failed: ${error.message}`);
     return 1;
   });
   onEnd();
-  const text = existsSync(startLog) ? readFileSync(startLog, "utf8").trim() : "";
-  if (text) printStderr(...linesOf(text));
+  const logText = existsSync(startLog) ? readFileSync(startLog, "utf8").trim() : "";
+  if (logText) printStderr(...linesOf(logText));
   // No new cluster has started. Print the errors that the log lacks, and clean up.
   if (typeof result === "number" || result.wasRunning) {
-    printStderr(...errors.filter((line) => !text.includes(sanitizeLine(line).trim())));
-    closeSync(output);
+    printStderr(...errors.filter((line) => !logText.includes(sanitizeLine(line).trim())));
+    closeSync(logFd);
     rmSync(startLog, { force: true });
     await removeEmpty(createdFolders);
     return result;
   }
   try {
-    writeSync(output, `mockube is ready (${new Date().toISOString()}, process ${result.status.pid})\n`);
+    writeSync(logFd, `mockube is ready (${new Date().toISOString()}, process ${result.status.pid})\n`);
     renameSync(startLog, log);
   } catch (error) {
     warn(`the log is in ${startLog}: ${(error as Error).message}`);
   }
-  closeSync(output);
+  closeSync(logFd);
   return result;
 }
 
@@ -120,14 +120,14 @@ export async function startDetached(
  * Spawns the background process, and resolves to its start report or exit code. Appends its error messages to `errors`.
  */
 async function runUntilReady(
-  output: number,
+  logFd: number,
   variables: NodeJS.ProcessEnv,
   errors: string[],
 ): Promise<StartReport | number> {
   const child = spawn(process.execPath, [...process.execArgv, ...process.argv.slice(1)], {
     detached: true,
     windowsHide: true,
-    stdio: ["ignore", output, output, "ipc"],
+    stdio: ["ignore", logFd, logFd, "ipc"],
     env: { ...process.env, ...variables, NO_COLOR: "1", FORCE_COLOR: undefined },
   });
   let isInterrupted = false;
@@ -148,7 +148,7 @@ async function runUntilReady(
     // Unlike "exit", "close" is emitted after the last message.
     child.once("close", (code, signal) => {
       if (signal) reject(new Error(`it was killed by ${signal}`));
-      else resolve(isInterrupted ? INTERRUPTED : code || 1);
+      else resolve(isInterrupted ? INTERRUPTED_EXIT_CODE : code || 1);
     });
   });
 }

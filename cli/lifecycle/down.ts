@@ -73,8 +73,8 @@ async function down(flags: DownFlags, command: Command): Promise<void> {
 /** Returns a note if kubectl's current context is another cluster, which the user may have meant, or else "". */
 async function describeOtherContext(state: string): Promise<string> {
   const { readContexts } = await import("../../client/kubeconfig/contexts.js");
-  const variable = kubeconfigFiles(process.env.KUBECONFIG);
-  const configs = (variable.length > 0 ? variable : [path.join(homedir(), ".kube/config")]).map(readContexts);
+  const filesFromEnv = kubeconfigFiles(process.env.KUBECONFIG);
+  const configs = (filesFromEnv.length > 0 ? filesFromEnv : [path.join(homedir(), ".kube/config")]).map(readContexts);
   const currentName = configs.map(({ current }) => current).find(Boolean);
   const contexts = configs.find((config) => config.contexts.some(({ name }) => name === currentName))?.contexts ?? [];
   const current = contexts.find(({ name }) => name === currentName);
@@ -116,8 +116,8 @@ async function stop({ status: { status, pid, state, url }, access }: FoundCluste
   const hasStopped = async (): Promise<boolean> => {
     if (state === undefined) return (await findAt(access).catch(() => undefined))?.status.status === "stopped";
     // a supervisor may have started the cluster again
-    const holder = readProcessFile(state)?.pid;
-    return (holder !== undefined && holder !== pid) || !isFolderInUse(state);
+    const holderPid = readProcessFile(state)?.pid;
+    return (holderPid !== undefined && holderPid !== pid) || !isFolderInUse(state);
   };
   if (!(await waitUntil(hasStopped, LIFECYCLE_TIMEOUT_MS)))
     throw new UserError(`${name} has not stopped after ${LIFECYCLE_TIMEOUT_MS / 1000} s`);

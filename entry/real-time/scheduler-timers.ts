@@ -53,8 +53,8 @@ class PromiseTimer {
       if (this.repeats) this.refresh();
       this.run();
     };
-    const left = Math.max(Math.ceil(this.#due - performance.now()), 1);
-    sleep(left, undefined, { signal, ref: this.#ref }).then(fire, () => {});
+    const remainingMs = Math.max(Math.ceil(this.#due - performance.now()), 1);
+    sleep(remainingMs, undefined, { signal, ref: this.#ref }).then(fire, () => {});
     return this;
   }
 }

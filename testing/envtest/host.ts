@@ -24,7 +24,7 @@ import { parsePortRange } from "./port-range.js";
 import { findServingCertFolders, onDefaultNamespaceRead } from "./serving-certs.js";
 
 /** The state folder inside etcd's data directory, so that objects survive a control plane restart. */
-const STATE = "mockube";
+const STATE_FOLDER = "mockube";
 
 /** Serves until a signal stops the process or its parent has ended. */
 export function hostApiServers(etcd: Etcd, warn: (line: string) => void): void {
@@ -46,21 +46,21 @@ export function hostApiServers(etcd: Etcd, warn: (line: string) => void): void {
         return refuse(connection, "mockube supports one API server per etcd, and this etcd already has one");
       // the previous API server may still be stopping
       previousRun = previousRun.then(() =>
-        run(connection, line as EnvtestStart, { dataDir: etcd.dataDir, folders, warn }),
+        runApiServer(connection, line as EnvtestStart, { dataDir: etcd.dataDir, folders, warn }),
       );
     });
   });
-  const end = async (): Promise<void> => {
+  const shutDown = async (): Promise<void> => {
     etcd.close();
     for (const connection of connections) connection.emit("end");
     await previousRun;
   };
-  const stop = (): void => void end().then(() => process.exit(0));
-  process.on("SIGTERM", stop).on("SIGINT", stop);
+  const shutDownAndExit = (): void => void shutDown().then(() => process.exit(0));
+  process.on("SIGTERM", shutDownAndExit).on("SIGINT", shutDownAndExit);
   // Runs if envtest was killed, and so could not remove its own temporary folders.
   const cleanUp = async (): Promise<void> => {
     const certificates = await findServingCertFolders(namespaceReadAt, Date.now(), folders);
-    await end();
+    await shutDown();
     await removeLeftovers([...folders, ...certificates]);
     process.exit(0);
   };
@@ -81,7 +81,7 @@ interface HostContext {
 }
 
 /** Runs one API server until the connection ends. */
-async function run(
+async function runApiServer(
   connection: Socket,
   { words, cwd, controllers, kubernetesVersion, latencyMs }: EnvtestStart,
   { dataDir, folders, warn }: HostContext,
@@ -106,7 +106,7 @@ async function run(
     const options: LauncherOptions = {
       // Pass the warnings to the server too. envtest hides our output, but its clients log Warning headers.
       [LAUNCHER_SETTINGS]: { nodePorts, warnings },
-      state: path.join(dataDir, STATE),
+      state: path.join(dataDir, STATE_FOLDER),
       environment: "none",
       nodes: createControllerFilter(enabledControllers)("kubelet") ? 1 : 0,
       dnsPort: false,

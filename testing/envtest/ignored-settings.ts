@@ -56,11 +56,13 @@ function ignoredValues(flags: EnvtestFlags, name: string, version: KubernetesVer
   if ([...APPLIED, IRRELEVANT].some((pattern) => pattern.test(name))) return [];
   // Any other flag has a fixed value in mockube, usually its default from `FLAGS`. Only a different value counts as
   // ignored.
-  const actual = ALWAYS_ON.includes(name) ? "true" : FLAGS[name];
-  const isSwitch = actual === "true" || actual === "false";
+  const fixedValue = ALWAYS_ON.includes(name) ? "true" : FLAGS[name];
+  const isSwitch = fixedValue === "true" || fixedValue === "false";
   // The default of a list flag is written as `[a,b]`.
-  const matches = isSwitch ? isTrue(value) === isTrue(actual) : [value, `[${list.join(",")}]`].includes(actual);
-  return matches ? [] : [value];
+  const matchesFixedValue = isSwitch
+    ? isTrue(value) === isTrue(fixedValue)
+    : [value, `[${list.join(",")}]`].includes(fixedValue);
+  return matchesFixedValue ? [] : [value];
 }
 
 const HINTS: Readonly<Record<string, string>> = {

@@ -21,7 +21,7 @@ export async function toClusterOptions(
   warn: (line: string) => void,
   release = DEFAULT_RELEASE,
 ): Promise<ClusterOptions> {
-  const file = (name: string): string | undefined => {
+  const pathFlag = (name: string): string | undefined => {
     const value = getFlagValue(flags, name);
     return value ? path.resolve(cwd, value) : undefined;
   };
@@ -29,7 +29,7 @@ export async function toClusterOptions(
     enable: getFlagList(flags, "enable-admission-plugins"),
     disable: getFlagList(flags, "disable-admission-plugins"),
   };
-  const tokenFile = file("token-auth-file");
+  const tokenFile = pathFlag("token-auth-file");
   const port = Number(getFlagValue(flags, "secure-port") ?? FLAGS["secure-port"]);
   const modes = getFlagList(flags, "authorization-mode") ?? ["AlwaysAllow"];
   throwAggregate([
@@ -44,17 +44,17 @@ export async function toClusterOptions(
   return {
     host: getFlagValue(flags, "bind-address") ?? "127.0.0.1",
     port,
-    certificate: loadCertificate(file("tls-cert-file"), file("tls-private-key-file"), file("cert-dir")),
+    certificate: loadCertificate(pathFlag("tls-cert-file"), pathFlag("tls-private-key-file"), pathFlag("cert-dir")),
     serviceClusterIPRange: chooseServiceRange(
       (getFlagValue(flags, "service-cluster-ip-range") || "10.0.0.0/24").split(","),
     ),
     authorization: chooseAuthorizationMode(modes),
     tokens: tokenFile ? readTokenFile(readFileSync(tokenFile), tokenFile) : undefined,
-    admission: await admissionSettings(file("admission-control-config-file"), warn, admission),
-    clientCaFile: file("client-ca-file"),
+    admission: await admissionSettings(pathFlag("admission-control-config-file"), warn, admission),
+    clientCaFile: pathFlag("client-ca-file"),
     serviceAccountIssuer: flags.get("service-account-issuer"),
     serviceAccountKeyFile: flags.get("service-account-key-file")?.map((name) => path.resolve(cwd, name)),
-    serviceAccountSigningKeyFile: file("service-account-signing-key-file"),
+    serviceAccountSigningKeyFile: pathFlag("service-account-signing-key-file"),
     serviceAccountJwksUri: getFlagValue(flags, "service-account-jwks-uri") || undefined,
     apiAudiences: getFlagList(flags, "api-audiences"),
     flags: Object.fromEntries(

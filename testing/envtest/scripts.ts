@@ -49,7 +49,7 @@ const HELP_CHECK = `for word in "$@"; do
  * Returns the shell code that runs mockube. It uses the recorded paths of Node and mockube, or the PATH if one of them
  * has moved.
  */
-const run = (name: string, { node, main }: ScriptPaths): string => `node=${quote(node)}
+const launchCode = (name: string, { node, main }: ScriptPaths): string => `node=${quote(node)}
 main=${quote(main)}
 export ${PARENT_PID_VARIABLE}=$PPID
 if [ -f "$main" ]; then
@@ -82,7 +82,7 @@ ${HELP[name]}END_OF_HELP
   esac
 done
 export ${VERSION_VARIABLE}=${quote(kubernetesVersion)} ${LATENCY_VARIABLE}=${latencyMs}
-${run(name, paths)}`;
+${launchCode(name, paths)}`;
 
 /**
  * Builds a script that runs the given kubectl. If that has moved, the script searches the PATH, skipping mockube's
@@ -102,4 +102,4 @@ echo "kubectl: not found on the PATH" >&2
 exit 127
 `;
 
-export const isMockubeScript = (file: string): boolean => file.startsWith(HEADER);
+export const isMockubeScript = (contents: string): boolean => contents.startsWith(HEADER);

@@ -15,7 +15,7 @@ const CONTROL_PLANE_FOLDER = /^k8s_test_framework_\d+$/;
 const CHANNEL = "http.server.request.start";
 /** The typical and the maximum delay until envtest creates the folder. */
 const TYPICAL_DELAY_MS = 50;
-const WINDOW_MS = 300;
+const MAX_DELAY_MS = 300;
 /** File timestamps can lag the clock by this much. */
 const LAG_MS = 20;
 
@@ -30,24 +30,24 @@ export function onDefaultNamespaceRead(callback: () => void): void {
 }
 
 /** The maximum time between an envtest creating its first folder and reading the `default` namespace. */
-const START_MS = 60_000;
+const MAX_STARTUP_MS = 60_000;
 
 /** Whether no other envtest was starting at the same time, judging by other control planes' temporary folders. */
 async function hasNoConcurrentEnvtest(
   namespaceReadAt: number,
   knownFolders: ReadonlySet<string>,
-  temporary: string,
+  tempDir: string,
   names: readonly string[],
 ): Promise<boolean> {
   const controlPlaneFolders = names
     .filter((name) => CONTROL_PLANE_FOLDER.test(name))
-    .map((name) => path.join(temporary, name));
+    .map((name) => path.join(tempDir, name));
   const creationTimes = await Promise.all(
     controlPlaneFolders
       .filter((folder) => !knownFolders.has(folder))
       .map(async (folder) => (await stat(folder).catch(() => undefined))?.birthtimeMs ?? 0),
   );
-  return creationTimes.every((at) => at < namespaceReadAt - START_MS);
+  return creationTimes.every((at) => at < namespaceReadAt - MAX_STARTUP_MS);
 }
 
 /**
@@ -58,19 +58,20 @@ export async function findServingCertFolders(
   namespaceReadAt: number,
   now: number,
   knownFolders: Iterable<string>,
-  temporary = os.tmpdir(),
+  tempDir = os.tmpdir(),
 ): Promise<readonly string[]> {
-  const names = await readdir(temporary);
-  const folders = names.filter((name) => SERVING_CERTS_FOLDER.test(name)).map((name) => path.join(temporary, name));
-  const times = await Promise.all(
+  const names = await readdir(tempDir);
+  const folders = names.filter((name) => SERVING_CERTS_FOLDER.test(name)).map((name) => path.join(tempDir, name));
+  const modificationTimes = await Promise.all(
     folders.map(async (folder) => (await stat(folder).catch(() => undefined))?.mtimeMs ?? 0),
   );
   const candidates = folders.filter(
-    (_, at) => times[at] >= namespaceReadAt - LAG_MS && times[at] <= namespaceReadAt + WINDOW_MS,
+    (_, at) =>
+      modificationTimes[at] >= namespaceReadAt - LAG_MS && modificationTimes[at] <= namespaceReadAt + MAX_DELAY_MS,
   );
   // A single candidate is taken to be ours if our envtest lived long enough to create its folder.
   const isUnambiguous = candidates.length === 1 && now - namespaceReadAt >= TYPICAL_DELAY_MS;
-  return isUnambiguous || (await hasNoConcurrentEnvtest(namespaceReadAt, new Set(knownFolders), temporary, names))
+  return isUnambiguous || (await hasNoConcurrentEnvtest(namespaceReadAt, new Set(knownFolders), tempDir, names))
     ? candidates
     : [];
 }

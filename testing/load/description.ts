@@ -127,12 +127,12 @@ async function parseObjects(
     throw new Error(`${fieldPath}.template: needs an apiVersion and a kind`);
   const rawMetadata = parseFields(template.metadata ?? {}, `${fieldPath}.template.metadata`);
   // A template with a UID was exported from a cluster.
-  const { metadata: kept, ...fields } =
+  const { metadata: portableMetadata, ...fields } =
     rawMetadata.uid === undefined ? { ...template, metadata: rawMetadata } : withoutServerFields(template as ApiObject);
-  const { namespace: _, ownerReferences: __, ...metadata } = kept as LoadFields;
-  const base = String(metadata.name ?? kind.toLowerCase());
-  const remove = parseShare(spec.delete, `${fieldPath}.delete`);
-  if (remove > 1) throw new Error(`${fieldPath}.delete: an object can be deleted only once: use 100% or less`);
+  const { namespace: _, ownerReferences: __, ...metadata } = portableMetadata as LoadFields;
+  const baseName = String(metadata.name ?? kind.toLowerCase());
+  const deleteShare = parseShare(spec.delete, `${fieldPath}.delete`);
+  if (deleteShare > 1) throw new Error(`${fieldPath}.delete: an object can be deleted only once: use 100% or less`);
   const labels = { ...parseFields(metadata.labels ?? {}, `${fieldPath}.template.metadata.labels`), [LOAD_LABEL]: name };
   return {
     apiVersion,
@@ -140,11 +140,15 @@ async function parseObjects(
     count: parseNumber(spec.count ?? 1, `${fieldPath}.count`, [1, MAX_COUNT]),
     scale: parseShare(spec.scale, `${fieldPath}.scale`),
     update: parseShare(spec.update, `${fieldPath}.update`),
-    delete: remove,
+    delete: deleteShare,
     template: compile(
       {
         ...fields,
-        metadata: { ...metadata, name: /\{\{\s*index\s*\}\}/.test(base) ? base : `${base}-{{index}}`, labels },
+        metadata: {
+          ...metadata,
+          name: /\{\{\s*index\s*\}\}/.test(baseName) ? baseName : `${baseName}-{{index}}`,
+          labels,
+        },
       },
       fieldPath,
     ),

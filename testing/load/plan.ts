@@ -55,23 +55,24 @@ const BATCH_SIZE = 250_000;
 export function* planLoad(description: LoadDescription, batchSize = BATCH_SIZE): Generator<LoadStep, void> {
   const random = seededRandom(description.seed);
   const sendTimes = requestTimes(description.rate);
-  const size = description.objects.reduce(
+  const requestsPerRound = description.objects.reduce(
     (sum, entry) => sum + entry.count * (1 + entry.scale + entry.update + entry.delete),
     0,
   );
-  const batches = Math.ceil(size / batchSize);
+  const batchCount = Math.ceil(requestsPerRound / batchSize);
   // the objects carried over to the next round, indexed by batch and template
   const slotsByBatch: Slot[][][] = [];
-  const lastIndex = description.objects.map(() => 0);
+  const lastIndexByTemplate = description.objects.map(() => 0);
   for (let round = 0; round < description.rounds; round++) {
     let isEmpty = true;
-    for (let batch = 0; batch < batches; batch++) {
+    for (let batch = 0; batch < batchCount; batch++) {
       // rounded up, so that the first batch has an object of every template
       const ranges = description.objects.map(({ count }) => ({
-        from: Math.ceil((count * batch) / batches),
-        to: Math.ceil((count * (batch + 1)) / batches),
+        from: Math.ceil((count * batch) / batchCount),
+        to: Math.ceil((count * (batch + 1)) / batchCount),
       }));
-      const slots = slotsByBatch[batch] ?? description.objects.map((objects, i) => freeSlots(objects, ranges[i]));
+      const slots =
+        slotsByBatch[batch] ?? description.objects.map((objects, i) => createEmptySlots(objects, ranges[i]));
       if (description.rounds > 1) slotsByBatch[batch] = slots;
       const operations = slots
         .flatMap((templateSlots, i) => planRound(templateSlots, ranges[i], description.objects[i], random))
@@ -80,7 +81,7 @@ export function* planLoad(description: LoadDescription, batchSize = BATCH_SIZE):
       for (const { verb, slot } of operations) {
         const { value: at } = sendTimes.next();
         if (at === undefined) return;
-        if (verb === "create") slot.index = ++lastIndex[description.objects.indexOf(slot.objects)];
+        if (verb === "create") slot.index = ++lastIndexByTemplate[description.objects.indexOf(slot.objects)];
         const body = buildBody(verb, slot, random);
         slot.exists = verb !== "delete";
         yield {
@@ -97,7 +98,7 @@ export function* planLoad(description: LoadDescription, batchSize = BATCH_SIZE):
   }
 }
 
-const freeSlots = (objects: LoadObjects, { from, to }: Range): Slot[] =>
+const createEmptySlots = (objects: LoadObjects, { from, to }: Range): Slot[] =>
   Array.from({ length: to - from }, () => ({ objects, index: 0, replicas: 1, exists: false, name: "" }));
 
 /** Plans one round of operations. Each object is created first, then changed, and deleted last. */

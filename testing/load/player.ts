@@ -49,9 +49,11 @@ export async function play(
     await options.prepare?.(request);
     const { object, namespace } = request;
     // Wait for the in-flight request for the same object, or else for the one for its Namespace.
-    const before = lastByObject.get(object) ?? lastByObject.get(`/api/v1/namespaces/${namespace}`);
+    const predecessor = lastByObject.get(object) ?? lastByObject.get(`/api/v1/namespaces/${namespace}`);
     const sent: Promise<void> = (
-      before ? before.then(() => send(request, options, failedCreates)) : send(request, options, failedCreates)
+      predecessor
+        ? predecessor.then(() => send(request, options, failedCreates))
+        : send(request, options, failedCreates)
     ).finally(() => {
       inFlight.delete(sent);
       onSlotFree();
@@ -75,24 +77,24 @@ async function send(
     return;
   }
   // Only planned requests define `follows`. In a replay, a failed create does not cancel later requests.
-  const isFollowed = creates && request.follows !== undefined;
+  const hasDependentRequests = creates && request.follows !== undefined;
   const startedAt = performance.now();
   try {
     const headers = { accept: "application/json", "user-agent": "mockube-load", ...(type && { "content-type": type }) };
     const response = await server.request(method, path, { headers, body, timeoutMs: REQUEST_TIMEOUT_MS });
     const code = response.statusCode ?? 0;
-    const isNeeded = code >= 300 || (code === 201 && creates && created !== undefined);
+    const needsBody = code >= 300 || (code === 201 && creates && created !== undefined);
     const chunks: Buffer[] = [];
-    for await (const chunk of response) if (isNeeded) chunks.push(chunk);
+    for await (const chunk of response) if (needsBody) chunks.push(chunk);
     const durationMs = performance.now() - startedAt;
     const text = Buffer.concat(chunks).toString();
     report.recordResponse(request, durationMs, code >= 300 ? parseFailure(code, text) : undefined);
     for (const warning of parseWarnings(response.headers.warning)) report.recordWarning(request, warning);
-    if (code >= 300 && isFollowed) failedCreates.add(object);
+    if (code >= 300 && hasDependentRequests) failedCreates.add(object);
     if (code === 201 && creates) created?.(request, text);
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
-    if (isFollowed) failedCreates.add(object);
+    if (hasDependentRequests) failedCreates.add(object);
     report.recordResponse(request, performance.now() - startedAt, [code ?? "no answer", message]);
   }
 }

@@ -16,29 +16,33 @@ export interface LoadRate {
 
 /** Yields each request's send time in milliseconds. The last stage's rate continues indefinitely, unless it is 0. */
 export function* requestTimes({ rate, burst, stages }: LoadRate): Generator<number, void> {
-  let from = rate;
+  let startRate = rate;
   let stageStart = 0;
   // the number of requests that are due before this stage
-  let before = 0;
+  let requestsBeforeStage = 0;
   let sent = 0;
   for (const { seconds, target } of [
     ...stages,
     { seconds: Number.POSITIVE_INFINITY, target: stages.at(-1)?.target ?? rate },
   ]) {
-    const growth = (target - from) / seconds;
+    const acceleration = (target - startRate) / seconds;
     // The average rate times the duration. The endless final stage has infinitely many requests, or none at a rate of
     // 0.
-    const within = seconds === Number.POSITIVE_INFINITY ? (from > 0 ? seconds : 0) : ((from + target) / 2) * seconds;
-    for (; sent - before < within; sent += burst) {
-      const due = sent - before;
+    const requestsInStage =
+      seconds === Number.POSITIVE_INFINITY ? (startRate > 0 ? seconds : 0) : ((startRate + target) / 2) * seconds;
+    for (; sent - requestsBeforeStage < requestsInStage; sent += burst) {
+      const indexInStage = sent - requestsBeforeStage;
       // Solve `indexInStage = startRate * t + acceleration * t² / 2` for the time t.
       // `|| 1` avoids 0 / 0 for the first request of a ramp that starts at rate 0.
-      const at =
-        growth === 0 ? due / from : (2 * due) / (from + Math.sqrt(Math.max(0, from * from + 2 * growth * due)) || 1);
-      for (let i = 0; i < burst; i++) yield (stageStart + at) * 1000;
+      const secondsIntoStage =
+        acceleration === 0
+          ? indexInStage / startRate
+          : (2 * indexInStage) /
+            (startRate + Math.sqrt(Math.max(0, startRate * startRate + 2 * acceleration * indexInStage)) || 1);
+      for (let i = 0; i < burst; i++) yield (stageStart + secondsIntoStage) * 1000;
     }
-    before += within;
+    requestsBeforeStage += requestsInStage;
     stageStart += seconds;
-    from = target;
+    startRate = target;
   }
 }

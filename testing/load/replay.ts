@@ -108,7 +108,7 @@ export function toRequest(event: AuditEvent, at: number): LoadRequest | undefine
   const isObjectCreate = verb === "create" && !subresource;
   const [urlPath] = requestURI.split("?");
   // A create is sent to the collection, so its URL lacks the object's name.
-  const root = isObjectCreate ? `${urlPath}/${encodeURIComponent(name)}` : urlPath;
+  const targetPath = isObjectCreate ? `${urlPath}/${encodeURIComponent(name)}` : urlPath;
   return {
     at,
     verb,
@@ -122,7 +122,7 @@ export function toRequest(event: AuditEvent, at: number): LoadRequest | undefine
         ).text
       : undefined,
     // Drop the `/SUBRESOURCE` suffix.
-    object: subresource ? root.slice(0, -subresource.length - 1) : root,
+    object: subresource ? targetPath.slice(0, -subresource.length - 1) : targetPath,
     // The audit log reports a Namespace's own name as its namespace.
     namespace: resource === "namespaces" ? undefined : namespace,
     // Count updates and patches too, because a server-side apply can create an object.

@@ -80,12 +80,12 @@ async function resolveResources(
       return response.code === 404 ? {} : requireSuccess(Promise.resolve(response));
     },
   };
-  const versions = new Map<string, Promise<ResourceDescription[]>>();
+  const resourcesByApiVersion = new Map<string, Promise<ResourceDescription[]>>();
   const found = new Map<object, ResourceDescription>();
   for (const entry of objects) {
     const { apiVersion, kind } = entry;
-    const all = versions.get(apiVersion) ?? discoverResources(discovery, apiVersion);
-    versions.set(apiVersion, all);
+    const all = resourcesByApiVersion.get(apiVersion) ?? discoverResources(discovery, apiVersion);
+    resourcesByApiVersion.set(apiVersion, all);
     const resource = (await all).find((resource) => resource.kind === kind);
     if (!resource) throw new UserError(`${api.access.url} has no kind ${kind} in ${apiVersion}`);
     found.set(entry, resource);

@@ -39,10 +39,10 @@ function compileString(text: string): Filler {
     fill: compilePlaceholder(expression),
   }));
   if (fillers.every(({ fill }) => !fill)) return () => text;
-  const [{ whole, fill: fillOnly }] = fillers;
+  const [{ whole, fill: fillFirst }] = fillers;
   if (whole === text)
     return (index, random) => {
-      const value = fillOnly?.(index, random);
+      const value = fillFirst?.(index, random);
       // fields such as replicas must be numbers
       return typeof value === "string" && isNumber(value) ? Number(value) : value;
     };

@@ -63,7 +63,10 @@ const readsDevNull = (pid: number): boolean => tryReadProc(() => readlinkSync(`/
 function awaitedChildrenOf(pid: number): number[] {
   const children = childrenOf(pid);
   // A sign of a background job counts only if the child did not inherit it from its parent.
-  const foreground = children.filter((child) => ![ignoresSigint, readsDevNull].some((has) => has(child) && !has(pid)));
+  const foreground = children.filter(
+    (child) =>
+      ![ignoresSigint, readsDevNull].some((hasBackgroundSign) => hasBackgroundSign(child) && !hasBackgroundSign(pid)),
+  );
   return foreground.length > 0 ? foreground : children;
 }
 

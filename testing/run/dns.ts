@@ -12,7 +12,7 @@ const MACHINE_NAME = "host.mockube.internal";
 /** The host's address as seen from the pod, which is also the pod's gateway. Calico uses the same address. */
 export const MACHINE_ADDRESS = "169.254.1.1";
 
-const TTL = 5;
+const TTL_SECONDS = 5;
 
 export interface RunResolver {
   resolve(message: Buffer): Promise<Buffer | undefined>;
@@ -41,15 +41,15 @@ export function createResolver(
       const clusterResponse = await queryCluster(message);
       const name = joinLabels(query?.question.labels ?? []).toLowerCase();
       // The low four bits of the header's fourth byte are the response code.
-      const isUnknown = !clusterResponse || (clusterResponse[3] & 15) === RCODE.NXDOMAIN;
+      const isUnknownToCluster = !clusterResponse || (clusterResponse[3] & 15) === RCODE.NXDOMAIN;
       const isForAddress = query?.question.type === TYPE.A || query?.question.type === TYPE.AAAA;
-      if (!query || !isForAddress || !isUnknown || search.some((domain) => name.endsWith(`.${domain}`)))
+      if (!query || !isForAddress || !isUnknownToCluster || search.some((domain) => name.endsWith(`.${domain}`)))
         return clusterResponse;
       const addresses = (await lookUpAddresses(name)).flatMap((address) => parseAddress(address) ?? []);
       if (addresses.length === 0) return clusterResponse;
       const answers =
         query.question.type === TYPE.A
-          ? addresses.map((address) => ({ name, ttl: TTL, data: { type: TYPE.A, address } }))
+          ? addresses.map((address) => ({ name, ttl: TTL_SECONDS, data: { type: TYPE.A, address } }))
           : [];
       return encodeResponse(query, emptyAnswer(RCODE.NOERROR, { ra: true, answers }));
     },

@@ -35,25 +35,25 @@ const estimateListTraversal: Estimate = (args) => {
 };
 
 /** Estimates `replace`. The result's size is the size of the replacements plus the retained text. */
-const replace: Estimate = (args) => {
+const estimateReplace: Estimate = (args) => {
   const { size } = args[0];
-  const from = args[1].size;
-  const to = args[2].size;
+  const searchSize = args[1].size;
+  const replacementSize = args[2].size;
   // Each bound is a pair: the number of replacements, and the length of the retained text. An empty search string
   // matches at every position. Otherwise the extreme case is that either nothing or everything is replaced.
   let upper: number[];
-  if (from.min === 0) upper = [Math.min(size.max + 1, MAX_COST), size.max];
-  else if (to.max <= from.min) upper = [0, size.max];
-  else upper = [Math.ceil(size.max / from.min), 0];
+  if (searchSize.min === 0) upper = [Math.min(size.max + 1, MAX_COST), size.max];
+  else if (replacementSize.max <= searchSize.min) upper = [0, size.max];
+  else upper = [Math.ceil(size.max / searchSize.min), 0];
   let lower: number[];
-  if (from.max === 0) lower = [Math.min(size.min + 1, MAX_COST), size.min];
-  else if (from.max <= to.min) lower = [0, size.min];
-  else lower = [Math.ceil(size.min / from.max), 0];
+  if (searchSize.max === 0) lower = [Math.min(size.min + 1, MAX_COST), size.min];
+  else if (searchSize.max <= replacementSize.min) lower = [0, size.min];
+  else lower = [Math.ceil(size.min / searchSize.max), 0];
   const [count, kept] = [0, 1].map((i) => ({ min: lower[i], max: upper[i] })) as [CostRange, CostRange];
-  return { cost: scale(size, 2 * STRING_FACTOR), size: add(multiply(count, to), kept) };
+  return { cost: scale(size, 2 * STRING_FACTOR), size: add(multiply(count, replacementSize), kept) };
 };
 
-const split: Estimate = (args) => {
+const estimateSplit: Estimate = (args) => {
   const { size } = args[0];
   const limit = args[2]?.literal;
   // Go converts a negative limit to a very large unsigned number.
@@ -61,7 +61,7 @@ const split: Estimate = (args) => {
   return { cost: scale(size, 2 * STRING_FACTOR), size: { min: 0, max } };
 };
 
-const join: Estimate = (args) => {
+const estimateJoin: Estimate = (args) => {
   const { type, size, element } = args[0];
   const texts = type.params.length > 0 ? multiply(size, element) : ZERO;
   const separators = { min: Math.max(0, size.min - 1), max: Math.max(0, size.max - 1) };
@@ -70,26 +70,26 @@ const join: Estimate = (args) => {
 };
 
 /** The size of an IP address in bytes, from IPv4 to IPv6. */
-const ADDRESS: CostRange = { min: 4, max: 16 };
-const PREFIXES = traversalCost(add(ADDRESS, ADDRESS));
+const ADDRESS_SIZE: CostRange = { min: 4, max: 16 };
+const PREFIX_COMPARISON_COST = traversalCost(add(ADDRESS_SIZE, ADDRESS_SIZE));
 /** Returns the extra cost of parsing the second argument, if that argument is a string. */
 const parseCost = (args: Arguments, overload: Overload | undefined): CostRange =>
   overload?.args[1]?.kind === "string" ? traversalCost(args[1].size) : ZERO;
 
 /** Estimates parsing a label or field selector, with a list and a struct for every two characters. */
-const selector: Estimate = (args) => {
+const estimateSelector: Estimate = (args) => {
   const { size } = args[1];
   return { cost: add(fixed(LIST_COST), traversalCost(size), scale(scale(size, 0.5), LIST_COST + STRUCT_COST)) };
 };
 
 /** The longest pattern of a named format. Source: apiserver pkg/cel/limits.go. */
-const FORMAT_PATTERN = 128;
+const MAX_FORMAT_PATTERN_LENGTH = 128;
 const MAX_FORMAT_NAME_LENGTH = 64;
 
 const BY_NAME: ReadonlyMap<string, Estimate> = new Map<string, Estimate>([
   ...COLLECTIONS,
   ["check", () => ({ cost: fixed(CHECK_COST) })],
-  ...entriesFor("fieldSelector labelSelector", selector),
+  ...entriesFor("fieldSelector labelSelector", estimateSelector),
   ...entriesFor("isSorted sum max min indexOf lastIndexOf", estimateListTraversal),
   ...entriesFor("url jsonpatch.escapeKey lowerAscii upperAscii substring trim", (args) => ({
     cost: traversalCost(args[0].size),
@@ -98,21 +98,23 @@ const BY_NAME: ReadonlyMap<string, Estimate> = new Map<string, Estimate>([
   ...entriesFor("cidr isIP isCIDR quantity isQuantity semver isSemver", (args) => ({
     cost: traversalCost(args[0].size),
   })),
-  ["replace", replace],
-  ["split", split],
-  ["join", join],
+  ["replace", estimateReplace],
+  ["split", estimateSplit],
+  ["join", estimateJoin],
   ...entriesFor("find findAll", (args) => ({
     cost: regexCost(args[0].size, args[1].size),
     size: { min: 0, max: args[0].size.max },
   })),
   ["ip", (args, overload) => ({ cost: overload?.member ? ONE : traversalCost(args[0].size) })],
   ["ip.isCanonical", (args) => ({ cost: scale(args[0].size, 2 * STRING_FACTOR) })],
-  ["containsIP", (args, overload) => ({ cost: add(PREFIXES, parseCost(args, overload)) })],
+  ["containsIP", (args, overload) => ({ cost: add(PREFIX_COMPARISON_COST, parseCost(args, overload)) })],
   [
     "containsCIDR",
-    (args, overload) => ({ cost: add(PREFIXES, traversalCost(ADDRESS), ONE, parseCost(args, overload)) }),
+    (args, overload) => ({
+      cost: add(PREFIX_COMPARISON_COST, traversalCost(ADDRESS_SIZE), ONE, parseCost(args, overload)),
+    }),
   ],
-  ["validate", (args) => ({ cost: scale(traversalCost(args[1].size), FORMAT_PATTERN * PATTERN_FACTOR) })],
+  ["validate", (args) => ({ cost: scale(traversalCost(args[1].size), MAX_FORMAT_PATTERN_LENGTH * PATTERN_FACTOR) })],
 ]);
 
 /** Returns the cost of comparing two values of a Kubernetes library type, or undefined for other types. */

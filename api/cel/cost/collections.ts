@@ -17,11 +17,14 @@ const literalOr = (arg: Argument | undefined, otherwise: number): number =>
   typeof arg?.literal === "bigint" && arg.type.kind === "int" ? Math.max(0, Number(arg.literal)) : otherwise;
 
 /** Estimates the cost of comparing every pair of elements. Strings and bytes cost more to compare. */
-function selfCompareCost(list: Argument, elements: string | undefined): ReturnType<typeof newList> {
-  return newList(multiply(list.size, list.size), elements === "string" || elements === "bytes" ? 2 + STRING_FACTOR : 2);
+function selfCompareCost(list: Argument, elementKind: string | undefined): ReturnType<typeof newList> {
+  return newList(
+    multiply(list.size, list.size),
+    elementKind === "string" || elementKind === "bytes" ? 2 + STRING_FACTOR : 2,
+  );
 }
 
-const sets =
+const estimateSetOperation =
   (work: number): Estimate =>
   ([a, b]) => ({ cost: add(scale(multiply(a.size, b.size), work), ONE) });
 
@@ -40,7 +43,7 @@ export const COLLECTIONS: readonly (readonly [name: string, estimate: Estimate])
   ["distinct", ([list]) => selfCompareCost(list, undefined)],
   ["sort", ([list], overload) => selfCompareCost(list, overload?.args[0]?.params[0]?.kind)],
   ["@sortByAssociatedKeys", ([, keys], overload) => selfCompareCost(keys, overload?.args[1]?.params[0]?.kind)],
-  ["sets.contains", sets(1)],
-  ["sets.intersects", sets(1)],
-  ["sets.equivalent", sets(2)],
+  ["sets.contains", estimateSetOperation(1)],
+  ["sets.intersects", estimateSetOperation(1)],
+  ["sets.equivalent", estimateSetOperation(2)],
 ];

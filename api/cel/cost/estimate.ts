@@ -96,32 +96,35 @@ class Estimator {
   }
 
   private selectCost(expr: Expr & { kind: "select" }): CostRange {
-    const operand = this.cost(expr.operand);
-    if (expr.testOnly) return operand;
+    const operandCost = this.cost(expr.operand);
+    if (expr.testOnly) return operandCost;
     this.paths.set(expr, [...this.pathOf(expr.operand), expr.written ?? expr.field]);
-    return ["map", "struct", "param"].includes(this.facts.typeOf(expr.operand).kind) ? add(operand, ONE) : operand;
+    return ["map", "struct", "param"].includes(this.facts.typeOf(expr.operand).kind)
+      ? add(operandCost, ONE)
+      : operandCost;
   }
 
   private callCost(expr: Expr & { kind: "call" }): CostRange {
     const callee = this.facts.calls.get(expr);
-    const args = expr.args.map((arg) => this.cost(arg)) as [CostRange, CostRange, CostRange];
+    const argumentCosts = expr.args.map((arg) => this.cost(arg)) as [CostRange, CostRange, CostRange];
     if (expr.name === "dyn") {
       this.copySizes(expr, expr.args[0]);
-      return add(ONE, args[0]);
+      return add(ONE, argumentCosts[0]);
     }
     // Short-circuit evaluation can skip the second operand.
-    if (expr.name === "_&&_" || expr.name === "_||_") return { min: args[0].min, max: add(args[0], args[1]).max };
-    if (expr.name === "_?_:_") return this.conditionalCost(expr.args as [Expr, Expr, Expr], expr, args);
+    if (expr.name === "_&&_" || expr.name === "_||_")
+      return { min: argumentCosts[0].min, max: add(argumentCosts[0], argumentCosts[1]).max };
+    if (expr.name === "_?_:_") return this.conditionalCost(expr.args as [Expr, Expr, Expr], expr, argumentCosts);
     const member = callee?.member ?? false;
-    const target = member && expr.target ? this.cost(expr.target) : ZERO;
-    const nodes = (member && expr.target ? [expr.target, ...expr.args] : expr.args).map((arg) =>
+    const targetCost = member && expr.target ? this.cost(expr.target) : ZERO;
+    const callArguments = (member && expr.target ? [expr.target, ...expr.args] : expr.args).map((arg) =>
       this.describeArgument(arg),
     ) as unknown as Parameters<Estimate>[0];
     let estimate: CallEstimate | undefined;
     for (const overload of callee?.overloads ?? UNKNOWN_OVERLOAD) {
       estimate = unionEstimates(
         estimate,
-        estimateCall({ name: callee?.name ?? expr.name, overload, member, args: nodes }),
+        estimateCall({ name: callee?.name ?? expr.name, overload, member, args: callArguments }),
       );
       // Indexing yields one element, so the result has the size and the path of the container's elements.
       const container = expr.name === "_[_]" ? overload?.args[0]?.kind : undefined;
@@ -136,7 +139,7 @@ class Estimator {
     }
     if (expr.name === "_+_") this.joinEntries(expr, expr.args[0], expr.args[1]);
     if (estimate?.size) this.sizes.set(expr, estimate.size);
-    return add(target, estimate?.cost ?? ZERO, ...args);
+    return add(targetCost, estimate?.cost ?? ZERO, ...argumentCosts);
   }
 
   private conditionalCost(
@@ -171,9 +174,9 @@ class Estimator {
   ): CostRange {
     const cost = add(...keys.map((key) => this.cost(key)), ...values.map((value) => this.cost(value)));
     // The start value for the unions below. Its minimum is above its maximum, so any real size replaces it.
-    const none: CostRange = { min: values.length === 0 ? 0 : MAX_COST, max: 0 };
+    const emptyRange: CostRange = { min: values.length === 0 ? 0 : MAX_COST, max: 0 };
     const range = (parts: readonly Expr[]): CostRange =>
-      parts.reduce<CostRange>((all, part) => union(all, this.sizeOf(part) ?? UNKNOWN), none);
+      parts.reduce<CostRange>((all, part) => union(all, this.sizeOf(part) ?? UNKNOWN), emptyRange);
     this.entries.set(expr, { container, key: container === "list" ? ONE : range(keys), value: range(values) });
     return cost;
   }
@@ -203,23 +206,23 @@ class Estimator {
   private loopCost(comprehension: Comprehension): CostRange {
     const range = this.cost(comprehension.range);
     const init = this.cost(comprehension.init);
-    const accu: [string, Local] = [comprehension.accumulator, this.describeLocal(comprehension.init)];
-    const iteration = this.withLocals([accu, ...this.variables(comprehension)], () =>
+    const accumulator: [string, Local] = [comprehension.accumulator, this.describeLocal(comprehension.init)];
+    const iteration = this.withLocals([accumulator, ...this.loopVariables(comprehension)], () =>
       add(this.cost(comprehension.condition), this.cost(comprehension.step)),
     );
-    const result = this.withLocals([accu], () => this.cost(comprehension.result));
-    const count = this.sizeOf(comprehension.range) ?? UNKNOWN;
+    const result = this.withLocals([accumulator], () => this.cost(comprehension.result));
+    const iterationCount = this.sizeOf(comprehension.range) ?? UNKNOWN;
     if (comprehension.init.kind === "literal") this.setSize(comprehension, this.sizeOf(comprehension.init));
     else if (comprehension.init.kind === "list" || comprehension.init.kind === "map") {
-      this.sizes.set(comprehension, count);
+      this.sizes.set(comprehension, iterationCount);
       const entry = this.entrySizes(comprehension.step);
       if (entry) this.entries.set(comprehension, entry);
     }
-    return add(range, init, result, multiply(count, iteration));
+    return add(range, init, result, multiply(iterationCount, iteration));
   }
 
   /** Returns the variables of a loop: the paths of their values, and their sizes. */
-  private variables(comprehension: Comprehension): [string, Local][] {
+  private loopVariables(comprehension: Comprehension): [string, Local][] {
     const entry = this.entrySizes(comprehension.range);
     const isList = (entry?.container ?? this.facts.typeOf(comprehension.range).kind) === "list";
     const loopVariable = (segment: string, size: CostRange | undefined): Local => ({

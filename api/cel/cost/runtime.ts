@@ -31,15 +31,16 @@ function sizeOf(value: CelResult | undefined): number {
 }
 
 const traversalCost = (value: CelResult): number => Math.ceil(sizeOf(value) * STRING_FACTOR);
-const doubleTraversal = (value: CelResult): number => Math.ceil(sizeOf(value) * 2 * STRING_FACTOR);
-const pattern = (text: CelResult, regex: number): number =>
-  Math.ceil((1 + sizeOf(text)) * STRING_FACTOR) * Math.ceil(regex * PATTERN_FACTOR);
+const doubleTraversalCost = (value: CelResult): number => Math.ceil(sizeOf(value) * 2 * STRING_FACTOR);
+const regexMatchCost = (text: CelResult, regexLength: number): number =>
+  Math.ceil((1 + sizeOf(text)) * STRING_FACTOR) * Math.ceil(regexLength * PATTERN_FACTOR);
 
 /**
  * Returns the extra cost for a value of 1000 or more parts (elements, keys or characters), in calls that upstream
  * treats as cheap. Upstream can cancel a slow call on another thread, but here it would block other requests.
  */
-export const surcharge = (parts: number, per = 200): number => (parts < 1000 ? 0 : Math.trunc(parts / per));
+export const surcharge = (parts: number, partsPerCostUnit = 200): number =>
+  parts < 1000 ? 0 : Math.trunc(parts / partsPerCostUnit);
 /** The surcharge rate for map keys, which are much slower to count and list than elements. */
 export const KEYS_PER_COST_UNIT = 5;
 
@@ -73,8 +74,8 @@ const selfCompareCost = (list: CelResult): number => {
       false,
     );
   const first = Array.isArray(list) ? list[0] : undefined;
-  const isLong = typeof first === "string" || first instanceof Uint8Array;
-  return newListCost(sizeOf(list) ** 2 * (isLong ? 2 + STRING_FACTOR : 2));
+  const hasTextElements = typeof first === "string" || first instanceof Uint8Array;
+  return newListCost(sizeOf(list) ** 2 * (hasTextElements ? 2 + STRING_FACTOR : 2));
 };
 
 const entriesFor = (names: string, cost: Cost): [string, Cost][] => names.split(" ").map((name) => [name, cost]);
@@ -92,13 +93,13 @@ const BY_NAME: ReadonlyMap<string, Cost> = new Map([
     "url lowerAscii upperAscii substring trim jsonpatch.escapeKey cidr isIP isCIDR quantity isQuantity semver isSemver",
     traversalCost,
   ),
-  ...entriesFor("replace split ip.isCanonical", doubleTraversal),
-  ["join", (_a, _b, result) => doubleTraversal(result)],
-  ...entriesFor("find findAll", (text, regex) => pattern(text, sizeOf(regex))),
+  ...entriesFor("replace split ip.isCanonical", doubleTraversalCost),
+  ["join", (_a, _b, result) => doubleTraversalCost(result)],
+  ...entriesFor("find findAll", (text, regex) => regexMatchCost(text, sizeOf(regex))),
   ["ip", (value) => (typeof value === "string" ? traversalCost(value) : 1)],
   ["containsIP", prefixComparisonCost],
   ["containsCIDR", (cidr) => prefixComparisonCost(cidr) + traversalCost(cidr) + 1],
-  ["validate", (format, text) => pattern(text, (format as { maxRegexSize?: number }).maxRegexSize ?? 0)],
+  ["validate", (format, text) => regexMatchCost(text, (format as { maxRegexSize?: number }).maxRegexSize ?? 0)],
 ]);
 
 /** Costs that apply only if the call resolves to a single overload. Otherwise the call costs 1. */
@@ -176,7 +177,7 @@ export function callCost({ name, overloads, member }: Callee): Cost {
     case "_+_":
       return isText(kind) ? (a, b) => Math.ceil((sizeOf(a) + sizeOf(b)) * STRING_FACTOR) : concatCost;
     case "matches":
-      return member ? (text, regex) => pattern(text, sizeOf(regex)) : 1;
+      return member ? (text, regex) => regexMatchCost(text, sizeOf(regex)) : 1;
     case "contains":
       return (text, part) => traversalCost(text) * traversalCost(part);
     default:

@@ -28,7 +28,7 @@ function find(target: CelValue, key: CelValue): CelResult | undefined {
   return isMap(target) ? mapGet(target, key) : undefined;
 }
 
-const missing = (target: CelValue, key: CelValue): CelError =>
+const missingKeyError = (target: CelValue, key: CelValue): CelError =>
   new CelError(`${Array.isArray(target) ? "index out of bounds" : "no such key"}: ${goText(key)}`);
 
 /** Selects a field or an element. A selection from an optional value is optional too. */
@@ -40,21 +40,21 @@ function qualify(frame: { cost: number }, target: CelResult, key: CelResult, opt
   const found = isFailed(key) ? key : (keyTypeError(key) ?? find(inner, key));
   // An optional selection is charged only if it finds a value.
   if (!isOptional || (found !== undefined && !isFailed(found))) frame.cost++;
-  if (found === undefined) return isOptional ? Optional.none : missing(inner, key as CelValue);
+  if (found === undefined) return isOptional ? Optional.none : missingKeyError(inner, key as CelValue);
   return isOptional && !isFailed(found) ? Optional.of(found) : found;
 }
 
-const PLAIN = Object.prototype;
+const OBJECT_PROTOTYPE = Object.prototype;
 
 /** Compiles a constant field selection, such as `a.b`, `a["b"]` or `a.?b`. `sourceName` is the name shown in errors. */
 export function fieldStep(root: CelStep, name: string, optional: boolean, sourceName = name): CelStep {
   // The fast path below would mistake an inherited name, such as `constructor`, for a field.
-  if (optional || name in PLAIN) return (frame) => qualify(frame, root(frame), name, optional);
+  if (optional || name in OBJECT_PROTOTYPE) return (frame) => qualify(frame, root(frame), name, optional);
   const error = new CelError(`no such key: ${sourceName}`);
   return (frame) => {
     const target = root(frame);
     // The target is nearly always a plain object from JSON.parse.
-    if (typeof target !== "object" || target === null || Object.getPrototypeOf(target) !== PLAIN)
+    if (typeof target !== "object" || target === null || Object.getPrototypeOf(target) !== OBJECT_PROTOTYPE)
       return qualify(frame, target, name, false);
     frame.cost++;
     const value = (target as Record<string, CelValue>)[name];

@@ -94,7 +94,7 @@ export function callStep(
   callee: Callee,
   args: readonly CelStep[],
   types: readonly CelType[],
-  isPattern: boolean,
+  hasConstantRegex: boolean,
 ): CelStep {
   const { name } = callee;
   const cost = callCost(callee);
@@ -114,20 +114,20 @@ export function callStep(
   const fn = unguarded ?? find(LANGUAGE, name) ?? (name === "sum" ? sumOf(types[0]) : find(LIBRARY, name));
   if (!fn) return () => new CelError(`no such overload: ${name}`);
   // `flatten` also accepts a list that is already flat, although its signature wants a list of lists.
-  const isChecked = unguarded !== undefined || name === "flatten" || types.every(isConcreteType);
+  const skipsOverloadCheck = unguarded !== undefined || name === "flatten" || types.every(isConcreteType);
   const overloadError = (values: readonly CelValue[]): CelError | undefined => {
     const error = checkOverload(callee, values);
-    return error && isPattern ? NO_SUCH_OVERLOAD : error;
+    return error && hasConstantRegex ? NO_SUCH_OVERLOAD : error;
   };
   const call = (...values: CelValue[]): CelResult =>
-    (isChecked ? undefined : overloadError(values)) ?? invoke(fn, ...values);
+    (skipsOverloadCheck ? undefined : overloadError(values)) ?? invoke(fn, ...values);
   if (args.length === 0) return (frame) => chargeCall(frame, cost, null, null, call());
   if (args.length === 1)
     return (frame) => {
       const left = a(frame);
       return chargeCall(frame, cost, left, null, isFailed(left) ? left : call(left));
     };
-  if (args.length === 2 && !isPattern && callee.overloads.length === 1)
+  if (args.length === 2 && !hasConstantRegex && callee.overloads.length === 1)
     return (frame) => {
       const left = a(frame);
       const right = b(frame);

@@ -15,15 +15,15 @@ import {
   Uint,
 } from "./values.js";
 
-const SECOND = 1_000_000_000n;
+const NANOS_PER_SECOND = 1_000_000_000n;
 
 const conversionError = (value: CelValue, to: string): never =>
   fail(`type conversion error from '${typeName(value)}' to '${to}'`);
 
 /** Converts a timestamp to Unix seconds, rounded down. */
 function unixSeconds({ ns }: Timestamp): bigint {
-  const nonNegativeRemainder = ((ns % SECOND) + SECOND) % SECOND;
-  return (ns - nonNegativeRemainder) / SECOND;
+  const nonNegativeRemainder = ((ns % NANOS_PER_SECOND) + NANOS_PER_SECOND) % NANOS_PER_SECOND;
+  return (ns - nonNegativeRemainder) / NANOS_PER_SECOND;
 }
 
 function toInt(value: CelValue): CelValue {
@@ -114,7 +114,7 @@ const toBool = (value: CelValue): CelValue =>
   typeof value === "string" ? (Object.hasOwn(BOOLS, value) ? BOOLS[value] : conversionError(value, "bool")) : value;
 
 function toTimestamp(value: CelValue): CelValue {
-  if (typeof value === "number" || typeof value === "bigint") return timestampOf(BigInt(value) * SECOND);
+  if (typeof value === "number" || typeof value === "bigint") return timestampOf(BigInt(value) * NANOS_PER_SECOND);
   if (typeof value !== "string") return value;
   const time = parseTimestamp(value);
   return time ? timestampOf(time.ns, time.offset) : conversionError(value, "google.protobuf.Timestamp");

@@ -55,17 +55,17 @@ export class Expressions {
 
   /** Adds a variable for the expressions that are compiled after it. */
   addVariable(name: string, text: string): void {
-    const [expression, type] = this.#compiled(text, {});
+    const [expression, type] = this.#compileWithType(text, {});
     this.#types.set(name, type);
     this.#variables.set(name, expression);
   }
 
   /** Compiles an expression. `overrides` changes which variables it may use. */
   compile(text: string, overrides: AdmissionVariables = {}): PolicyExpression {
-    return this.#compiled(text, overrides)[0];
+    return this.#compileWithType(text, overrides)[0];
   }
 
-  #compiled(text: string, overrides: AdmissionVariables): [PolicyExpression, Type] {
+  #compileWithType(text: string, overrides: AdmissionVariables): [PolicyExpression, Type] {
     const checked = admissionEnvironment({
       authorizer: true,
       ...this.available,
@@ -111,11 +111,11 @@ class CompositedVariables extends CelMap {
     return value;
   }
 
-  #compute({ program }: PolicyExpression, variable: string): CelResult {
-    if ("error" in program) return new CelError(`${variable} fails to compile: ${program.error}`);
+  #compute({ program }: PolicyExpression, errorPrefix: string): CelResult {
+    if ("error" in program) return new CelError(`${errorPrefix} fails to compile: ${program.error}`);
     const result = program.run(this.scope);
     this.cost += result.cost;
-    return "error" in result ? new CelError(`${variable} fails to evaluate: ${result.error}`) : result.value;
+    return "error" in result ? new CelError(`${errorPrefix} fails to evaluate: ${result.error}`) : result.value;
   }
 }
 

@@ -17,7 +17,7 @@ export interface AdmissionSubject {
   readonly namespace: string;
 }
 
-const has = (items: readonly string[] | null | undefined, wanted: string): boolean =>
+const includesOrWildcard = (items: readonly string[] | null | undefined, wanted: string): boolean =>
   items?.some((item) => item === "*" || item === wanted) === true;
 
 const isNamespace = ({ group, version, resource }: AdmissionSubject): boolean =>
@@ -45,9 +45,9 @@ function hasResource(
 
 export const matchesRule = (rule: RuleWithOperations, subject: AdmissionSubject): boolean =>
   hasScope(rule.scope, subject) &&
-  has(rule.operations, subject.operation) &&
-  has(rule.apiGroups, subject.group) &&
-  has(rule.apiVersions, subject.version) &&
+  includesOrWildcard(rule.operations, subject.operation) &&
+  includesOrWildcard(rule.apiGroups, subject.group) &&
+  includesOrWildcard(rule.apiVersions, subject.version) &&
   hasResource(rule.resources, subject);
 
 const EXEMPT = /^(?:(?:Validating|Mutating)(?:WebhookConfiguration|AdmissionPolicy(?:Binding)?))$/;

@@ -79,9 +79,9 @@ export class PolicyCompiler {
   /** `hasVariables` is true if the expressions may refer to `variables`. */
   constructor(
     private readonly available: AdmissionVariables,
-    composed: boolean,
+    hasVariables: boolean,
   ) {
-    this.variables = composed ? new Map() : undefined;
+    this.variables = hasVariables ? new Map() : undefined;
   }
 
   private environment(overrides: AdmissionVariables) {
@@ -133,14 +133,14 @@ export function validateParamRef(ref: ParamRef | null | undefined, path: string)
   if (!ref) return [];
   const { name = "", selector } = ref;
   const errors: FieldError[] = [];
-  const exclusive = "name and selector are mutually exclusive";
+  const exclusiveMessage = "name and selector are mutually exclusive";
   if (name !== "") {
     errors.push(...nameIsPathSegment(name, false).map((text) => invalid(`${path}.name`, name, text)));
-    if (selector) errors.push(forbidden(`${path}.name`, exclusive));
+    if (selector) errors.push(forbidden(`${path}.name`, exclusiveMessage));
   }
   if (selector) {
     errors.push(...validateLabelSelector(selector, {}, `${path}.selector`));
-    if (name !== "") errors.push(forbidden(`${path}.selector`, exclusive));
+    if (name !== "") errors.push(forbidden(`${path}.selector`, exclusiveMessage));
   }
   if (name === "" && !selector) errors.push(required(path, "one of name or selector must be specified"));
   const action = ref.parameterNotFoundAction ?? "";

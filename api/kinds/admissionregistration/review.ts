@@ -126,8 +126,8 @@ export function readAdmissionResponse(
   const error = version === "v1" ? verifyAdmissionResponse(review, uid, mutating) : undefined;
   if (error !== undefined) return { fault: error };
   const { allowed = false, status, patch = "", patchType = "", auditAnnotations = {}, warnings = [] } = response;
-  const text = mutating ? Buffer.from(patch, "base64").toString("utf8") : "";
+  const patchText = mutating ? Buffer.from(patch, "base64").toString("utf8") : "";
   // In v1beta1, any patch is taken to be a JSON patch.
-  const type = version === "v1" ? patchType : text && "JSONPatch";
-  return { allowed, result: status, patch: text, patchType: type, auditAnnotations, warnings };
+  const type = version === "v1" ? patchType : patchText && "JSONPatch";
+  return { allowed, result: status, patch: patchText, patchType: type, auditAnnotations, warnings };
 }

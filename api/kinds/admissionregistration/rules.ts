@@ -35,8 +35,8 @@ export function oneOf(
 function validateResources(resources: readonly string[], path: string): FieldError[] {
   const errors = resources.length === 0 ? [required(path)] : [];
   // The wildcards seen so far: `pods` for `pods/*`, and `status` for `*/status`.
-  const wholeResources = new Set<string>();
-  const anyResource = new Set<string>();
+  const resourcesWithAnySubresource = new Set<string>();
+  const subresourcesOfAnyResource = new Set<string>();
   let hasNamedResource = false;
   for (const [i, resource] of resources.entries()) {
     if (resource === "") {
@@ -50,12 +50,12 @@ function validateResources(resources: readonly string[], path: string): FieldErr
     }
     const name = resource.slice(0, slash);
     const sub = resource.slice(slash + 1);
-    if (wholeResources.has(name))
+    if (resourcesWithAnySubresource.has(name))
       errors.push(invalid(`${path}[${i}]`, resource, `if '${name}/*' is present, must not specify ${resource}`));
-    if (anyResource.has(sub))
+    if (subresourcesOfAnyResource.has(sub))
       errors.push(invalid(`${path}[${i}]`, resource, `if '*/${sub}' is present, must not specify ${resource}`));
-    if (sub === "*") wholeResources.add(name);
-    if (name === "*") anyResource.add(sub);
+    if (sub === "*") resourcesWithAnySubresource.add(name);
+    if (name === "*") subresourcesOfAnyResource.add(sub);
   }
   if (resources.length > 1 && resources.includes("*/*"))
     errors.push(invalid(path, resources, "if '*/*' is present, must not specify other resources"));
@@ -93,13 +93,13 @@ export function validateRuleWithOperations(rule: RuleWithOperations, path: strin
 
 function validateNamedRule(rule: NamedRuleWithOperations, path: string): FieldError[] {
   const seen = new Set<string>();
-  const names = (rule.resourceNames ?? []).flatMap((name, i) => {
+  const nameErrors = (rule.resourceNames ?? []).flatMap((name, i) => {
     const errors = nameIsPathSegment(name, false).map((text) => invalid(`${path}.resourceNames[${i}]`, name, text));
     if (seen.has(name)) errors.push(duplicate(`${path}.resourceNames[${i}]`, name));
     seen.add(name);
     return errors;
   });
-  return [...names, ...validateRuleWithOperations(rule, path)];
+  return [...nameErrors, ...validateRuleWithOperations(rule, path)];
 }
 
 export function validateMatchResources(match: MatchResources | null | undefined, path: string): FieldError[] {

@@ -23,21 +23,21 @@ export type Webhook = ValidatingWebhook & MutatingWebhook;
 
 /** The strict checks to apply. An update skips any check that the stored configuration already fails. */
 interface WebhookStrictness {
-  readonly conditions: boolean;
-  readonly noSideEffects: boolean;
+  readonly checksConditions: boolean;
+  readonly requiresNoSideEffects: boolean;
   readonly knownReviewVersion: boolean;
-  readonly uniqueNames: boolean;
-  readonly invalidSelectors: boolean;
+  readonly requiresUniqueNames: boolean;
+  readonly allowsInvalidSelectors: boolean;
 }
 
 const STRICT: WebhookStrictness = {
-  conditions: true,
-  noSideEffects: true,
+  checksConditions: true,
+  requiresNoSideEffects: true,
   knownReviewVersion: true,
-  uniqueNames: true,
-  invalidSelectors: false,
+  requiresUniqueNames: true,
+  allowsInvalidSelectors: false,
 };
-const NO_REVIEWS = `must specify one of ${REVIEW_VERSIONS.join(", ")}`;
+const NO_REVIEW_VERSION_MESSAGE = `must specify one of ${REVIEW_VERSIONS.join(", ")}`;
 const SIDE_EFFECTS = ["None", "NoneOnDryRun", "Some", "Unknown"];
 const NO_SIDE_EFFECTS = ["None", "NoneOnDryRun"];
 
@@ -49,16 +49,16 @@ function strictnessFor(object: WebhookConfiguration, old: WebhookConfiguration):
   const isInvalid = (selector: Webhook["namespaceSelector"]): boolean =>
     validateLabelSelector(selector, {}, "").length > 0;
   return {
-    conditions:
+    checksConditions:
       webhooks.length !== oldWebhooks.length ||
       oldWebhooks.some((webhook, i) => !semanticEqual(webhooks[i]?.matchConditions, webhook.matchConditions)),
-    noSideEffects: oldWebhooks.every((webhook) => NO_SIDE_EFFECTS.includes(webhook.sideEffects ?? "")),
+    requiresNoSideEffects: oldWebhooks.every((webhook) => NO_SIDE_EFFECTS.includes(webhook.sideEffects ?? "")),
     knownReviewVersion: oldWebhooks.every(
       (webhook) =>
         !webhook.admissionReviewVersions?.length || knownReviewVersion(webhook.admissionReviewVersions) !== undefined,
     ),
-    uniqueNames: new Set(oldWebhooks.map((webhook) => webhook.name)).size === oldWebhooks.length,
-    invalidSelectors: oldWebhooks.some(
+    requiresUniqueNames: new Set(oldWebhooks.map((webhook) => webhook.name)).size === oldWebhooks.length,
+    allowsInvalidSelectors: oldWebhooks.some(
       (webhook) => isInvalid(webhook.namespaceSelector) || isInvalid(webhook.objectSelector),
     ),
   };
@@ -70,7 +70,7 @@ function validateWebhook(webhook: Webhook, mutating: boolean, strict: WebhookStr
     errors.push(...validateRuleWithOperations(rule, `${path}.rules[${i}]`));
   errors.push(...oneOf(webhook.failurePolicy, FAILURE_POLICIES, `${path}.failurePolicy`, false));
   errors.push(...oneOf(webhook.matchPolicy, MATCH_POLICIES, `${path}.matchPolicy`, false));
-  const sideEffects = strict.noSideEffects ? NO_SIDE_EFFECTS : SIDE_EFFECTS;
+  const sideEffects = strict.requiresNoSideEffects ? NO_SIDE_EFFECTS : SIDE_EFFECTS;
   if (webhook.sideEffects === undefined || webhook.sideEffects === null)
     errors.push(required(`${path}.sideEffects`, `must specify one of ${sideEffects.join(", ")}`));
   else if (!sideEffects.includes(webhook.sideEffects))
@@ -84,14 +84,14 @@ function validateWebhook(webhook: Webhook, mutating: boolean, strict: WebhookStr
     errors.push(
       ...validateLabelSelector(
         webhook[name],
-        { allowInvalidLabelValueInSelector: strict.invalidSelectors },
+        { allowInvalidLabelValueInSelector: strict.allowsInvalidSelectors },
         `${path}.${name}`,
       ),
     );
   if (mutating)
     errors.push(...oneOf(webhook.reinvocationPolicy, REINVOCATION_POLICIES, `${path}.reinvocationPolicy`, false));
   errors.push(...validateWebhookClient(webhook.clientConfig ?? {}, `${path}.clientConfig`));
-  if (strict.conditions)
+  if (strict.checksConditions)
     errors.push(...validateMatchConditions(webhook.matchConditions, {}, `${path}.matchConditions`));
   return errors;
 }
@@ -106,10 +106,10 @@ function validateAll(object: WebhookConfiguration, mutating: boolean, strict: We
         webhook.admissionReviewVersions ?? [],
         strict.knownReviewVersion,
         `${path}.admissionReviewVersions`,
-        NO_REVIEWS,
+        NO_REVIEW_VERSION_MESSAGE,
       ),
     ];
-    if (strict.uniqueNames && webhook.name && names.has(webhook.name))
+    if (strict.requiresUniqueNames && webhook.name && names.has(webhook.name))
       errors.push(duplicate(`${path}.name`, webhook.name));
     names.add(webhook.name);
     return errors;

@@ -120,10 +120,10 @@ function makeKind(
     },
   };
   const defaults = (object: ApiObject): void => applyDefaults(object, schema.structural);
-  const storage = spec.versions?.find((item) => item.storage);
+  const storageVersion = spec.versions?.find((item) => item.storage);
   // Applies the defaults that an object gets when it is read from storage. Other versions get them during conversion to
   // the storage version.
-  const readBack = storage?.name === version.name ? defaults : undefined;
+  const readBack = storageVersion?.name === version.name ? defaults : undefined;
   return {
     group,
     version: version.name,
@@ -138,14 +138,14 @@ function makeKind(
     schema,
     storagePath: `${group}/${names.plural}`,
     storedAs:
-      storage && storage.name !== version.name
-        ? storedAs(versions.find(`${group}/${storage.name}`) as Kind, `${group}/${version.name}`, schema)
+      storageVersion && storageVersion.name !== version.name
+        ? storedAs(versions.find(`${group}/${storageVersion.name}`) as Kind, `${group}/${version.name}`, schema)
         : undefined,
     versions,
     defaults,
     readBack,
     metadataRules: "plain",
-    validate: (object, _release, found) => validateObject(rules, object, found),
+    validate: (object, _release, metadataErrors) => validateObject(rules, object, metadataErrors),
     validateUpdate(object, old) {
       const errors = validateObjectMetaUpdate(object.metadata, old.metadata);
       return [...errors, ...validateObjectUpdate(rules, object, old, errors)];
@@ -161,7 +161,9 @@ function makeKind(
       (selectableFields ?? []).map(({ jsonPath: path }) => [path.replace(/^\./, ""), createFieldGetter(path)]),
     ),
     printer: customPrinter(version.additionalPrinterColumns),
-    deprecated: version.deprecated ? version.deprecationWarning || deprecation(definition, version.name) : undefined,
+    deprecated: version.deprecated
+      ? version.deprecationWarning || defaultDeprecationWarning(definition, version.name)
+      : undefined,
   };
 }
 
@@ -259,11 +261,11 @@ function inVersion(object: ApiObject, apiVersion: string, structural: Structural
  * Builds the default warning for a deprecated version. It suggests the newest served version that is not deprecated, if
  * that is newer. Source: defaultDeprecationWarning.
  */
-function deprecation({ spec }: CustomResourceDefinition, version: string): string {
+function defaultDeprecationWarning({ spec }: CustomResourceDefinition, version: string): string {
   const { group, names, versions } = spec;
-  const better = (versions ?? [])
+  const newerVersions = (versions ?? [])
     .filter((item) => item.served && !item.deprecated && compareVersions(item.name, version) < 0)
     .map(({ name }) => name);
-  const [best] = better.sort(compareVersions);
-  return `${group}/${version} ${names.kind} is deprecated${best ? `; use ${group}/${best} ${names.kind}` : ""}`;
+  const [newest] = newerVersions.sort(compareVersions);
+  return `${group}/${version} ${names.kind} is deprecated${newest ? `; use ${group}/${newest} ${names.kind}` : ""}`;
 }

@@ -14,7 +14,7 @@ export function element(tag: number, parts: readonly Uint8Array[]): Buffer {
 /** Encodes a length of 128 or more: a byte count with the high bit set, then the length in big-endian bytes. */
 function lengthBytes(length: number): number[] {
   const bytes: number[] = [];
-  for (let left = length; left > 0; left = Math.floor(left / 256)) bytes.unshift(left % 256);
+  for (let remaining = length; remaining > 0; remaining = Math.floor(remaining / 256)) bytes.unshift(remaining % 256);
   return [0x80 | bytes.length, ...bytes];
 }
 
@@ -37,7 +37,8 @@ export function oid(dotted: string): Buffer {
 /** Encodes a number in big-endian groups of 7 bits. All bytes but the last have the high bit set. */
 function base128(value: number): number[] {
   const bytes = [value % 128];
-  for (let left = Math.floor(value / 128); left > 0; left = Math.floor(left / 128)) bytes.unshift(0x80 | (left % 128));
+  for (let remaining = Math.floor(value / 128); remaining > 0; remaining = Math.floor(remaining / 128))
+    bytes.unshift(0x80 | (remaining % 128));
   return bytes;
 }
 

@@ -30,21 +30,21 @@ function validateMutation(mutation: Mutation, compiler: PolicyCompiler, path: st
   if (type === "") return [required(`${path}.patchType`)];
   if (type !== "ApplyConfiguration" && type !== "JSONPatch")
     return [notSupported(`${path}.patchType`, type, Object.keys(PATCHES))];
-  const [field, wanted] = PATCHES[type];
-  const other = field === "jsonPatch" ? "applyConfiguration" : "jsonPatch";
+  const [field, expectedType] = PATCHES[type];
+  const otherField = field === "jsonPatch" ? "applyConfiguration" : "jsonPatch";
   const patch = mutation[field];
   const errors: FieldError[] = [];
   const expression = patch?.expression?.trim() ?? "";
   const fieldPath = `${path}.${field}`;
   if (!patch) errors.push(required(fieldPath, `must be specified when patchType is ${type}`));
   else if (expression === "") errors.push(required(`${fieldPath}.expression`));
-  else errors.push(...compiler.errors(expression, [wanted], `${fieldPath}.expression`, { patches: true }));
-  if (mutation[other])
-    errors.push(invalid(`${path}.${other}`, `{${other}}`, `must not be specified when patchType is ${type}`));
+  else errors.push(...compiler.errors(expression, [expectedType], `${fieldPath}.expression`, { patches: true }));
+  if (mutation[otherField])
+    errors.push(invalid(`${path}.${otherField}`, `{${otherField}}`, `must not be specified when patchType is ${type}`));
   return errors;
 }
 
-function validateSpec(object: MutatingAdmissionPolicy, conditions: boolean): FieldError[] {
+function validateSpec(object: MutatingAdmissionPolicy, checksConditions: boolean): FieldError[] {
   const spec = object.spec ?? {};
   const { mutations = [], reinvocationPolicy = "" } = spec;
   const params = Boolean(spec.paramKind);
@@ -54,7 +54,7 @@ function validateSpec(object: MutatingAdmissionPolicy, conditions: boolean): Fie
     ...validateParamKind(spec.paramKind, "spec.paramKind"),
     ...validateMatchConstraints(spec.matchConstraints, "spec.matchConstraints"),
     ...validateMutatingOperations(spec.matchConstraints, "spec.matchConstraints"),
-    ...(conditions ? validateMatchConditions(spec.matchConditions, { params }, "spec.matchConditions") : []),
+    ...(checksConditions ? validateMatchConditions(spec.matchConditions, { params }, "spec.matchConditions") : []),
     ...compiler.validateVariables(spec.variables, "spec.variables"),
     ...(mutations.length === 0 ? [required("spec.mutations", "mutations must contain at least one item")] : []),
     ...mutations.flatMap((mutation, i) => validateMutation(mutation, compiler, `spec.mutations[${i}]`)),

@@ -44,7 +44,7 @@ function goTime({ ns }: Timestamp): string {
 }
 
 interface Mutation {
-  readonly isConfiguration: boolean;
+  readonly isApplyConfiguration: boolean;
   readonly expression: PolicyExpression;
 }
 
@@ -59,9 +59,9 @@ export class Mutator {
     this.#expressions = expressions;
     this.#conditions = matchConditions?.length ? new MatchConditions(matchConditions, expressions) : undefined;
     this.#mutations = (mutations ?? []).map(({ patchType, applyConfiguration, jsonPatch }) => {
-      const isConfiguration = patchType === "ApplyConfiguration";
-      const { expression = "" } = (isConfiguration ? applyConfiguration : jsonPatch) ?? {};
-      return { isConfiguration, expression: expressions.compile(expression, { patches: true }) };
+      const isApplyConfiguration = patchType === "ApplyConfiguration";
+      const { expression = "" } = (isApplyConfiguration ? applyConfiguration : jsonPatch) ?? {};
+      return { isApplyConfiguration, expression: expressions.compile(expression, { patches: true }) };
     });
   }
 
@@ -76,9 +76,9 @@ export class Mutator {
 
   /** Evaluates the mutation at `index` and returns its patch. Throws MutationError. */
   patch(index: number, scope: ExpressionScope): PolicyPatch {
-    const { isConfiguration, expression } = this.#mutations[index];
+    const { isApplyConfiguration, expression } = this.#mutations[index];
     const value = this.#evaluate(expression, scope);
-    return isConfiguration
+    return isApplyConfiguration
       ? { configuration: toApplyConfiguration(value) }
       : { operations: (value as CelList).map(toPatchOperation) };
   }

@@ -11,19 +11,19 @@ import type { KindSchema } from "../../schema/schema.js";
 import type { GoScalar, GoSpecial, TypeRef } from "../../schema/types.js";
 
 /** Wraps a CEL type with zero sizes. Sizes are unused, because policy expressions get no cost estimate. */
-const simple = (type: CelType): DeclType => ({ type, maxElements: 0, minSize: 0 });
+const withoutSizes = (type: CelType): DeclType => ({ type, maxElements: 0, minSize: 0 });
 
 const OBJECT = structType("object");
-const TEXT = simple(STRING);
-const TIME = simple(simpleType("timestamp"));
+const TEXT = withoutSizes(STRING);
+const TIME = withoutSizes(simpleType("timestamp"));
 /** An object without known fields. */
-const EMPTY_OBJECT: DeclType = { ...simple(OBJECT), fields: new Map() };
+const EMPTY_OBJECT: DeclType = { ...withoutSizes(OBJECT), fields: new Map() };
 
 const SCALARS: Readonly<Partial<Record<GoScalar, DeclType>>> = {
   string: TEXT,
-  bool: simple(simpleType("bool")),
-  float64: simple(simpleType("double")),
-  bytes: simple(simpleType("bytes")),
+  bool: withoutSizes(simpleType("bool")),
+  float64: withoutSizes(simpleType("double")),
+  bytes: withoutSizes(simpleType("bytes")),
 };
 
 /** As upstream, expressions cannot read quantities or free-form values, so those are omitted. */
@@ -31,7 +31,7 @@ const SPECIALS: Readonly<Partial<Record<GoSpecial, DeclType>>> = {
   Time: TIME,
   MicroTime: TIME,
   Duration: TEXT,
-  IntOrString: simple(DYN),
+  IntOrString: withoutSizes(DYN),
   RawExtension: EMPTY_OBJECT,
   FieldsV1: EMPTY_OBJECT,
 };
@@ -52,7 +52,7 @@ class Struct implements DeclType {
   get fields(): ReadonlyMap<string, DeclType> {
     this.#fields ??= new Map(
       mustStruct(this.name).fields.flatMap(({ name, type }) => {
-        const declared = declaredRef(type, [...this.outer, this.name]);
+        const declared = toDeclType(type, [...this.outer, this.name]);
         const escaped = escapeName(name);
         return declared && escaped !== undefined ? [[escaped, declared] as const] : [];
       }),
@@ -62,17 +62,17 @@ class Struct implements DeclType {
 }
 
 /** Converts a schema type to a CEL type, or returns undefined if expressions cannot read it. */
-function declaredRef(ref: TypeRef, outer: readonly string[]): DeclType | undefined {
+function toDeclType(ref: TypeRef, outer: readonly string[]): DeclType | undefined {
   switch (ref.k) {
     case "scalar":
-      return SCALARS[ref.name] ?? simple(INT);
+      return SCALARS[ref.name] ?? withoutSizes(INT);
     case "special":
       return SPECIALS[ref.name];
     case "struct":
       return outer.includes(ref.name) ? EMPTY_OBJECT : new Struct(ref.name, outer);
     default: {
-      const element = declaredRef(ref.of, outer);
-      return element && { ...simple(ref.k === "list" ? listType(DYN) : mapType(STRING, DYN)), element };
+      const element = toDeclType(ref.of, outer);
+      return element && { ...withoutSizes(ref.k === "list" ? listType(DYN) : mapType(STRING, DYN)), element };
     }
   }
 }

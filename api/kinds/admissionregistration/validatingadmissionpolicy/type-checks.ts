@@ -18,13 +18,13 @@ import { variableType } from "../variables.js";
 import { declaredObject } from "./declared-types.js";
 
 /** The maximum number of kinds checked per rule. */
-const MAX_TYPES = 10;
+const MAX_KINDS_PER_RULE = 10;
 
 /**
  * Limits the total length of the expressions checked across all kinds. Upstream needs no limit because it checks in a
  * controller, but here it would block other requests.
  */
-const MAX_CHECKED = 1_000_000;
+const MAX_CHECKED_LENGTH = 1_000_000;
 
 /** Returns the kinds of a resource. The group "" matches every group, as in upstream's mapper. */
 const kindsFor = (kinds: KindCatalogue, group: string, version: string, resource: string): readonly Kind[] =>
@@ -61,8 +61,8 @@ function kindsToCheck({ matchConstraints }: ValidatingAdmissionPolicySpec, kinds
   const matchedKinds = new Set<Kind>();
   for (const rule of matchConstraints?.resourceRules ?? []) {
     const ruleKinds = kindsOfRule(rule, kinds);
-    for (const kind of ruleKinds.slice(0, MAX_TYPES)) matchedKinds.add(kind);
-    if (ruleKinds.length >= MAX_TYPES) break;
+    for (const kind of ruleKinds.slice(0, MAX_KINDS_PER_RULE)) matchedKinds.add(kind);
+    if (ruleKinds.length >= MAX_KINDS_PER_RULE) break;
   }
   return [...matchedKinds].sort(byName);
 }
@@ -74,12 +74,12 @@ function environmentFor(
   kind: Kind,
   { paramKind, variables }: ValidatingAdmissionPolicySpec,
   kinds: KindCatalogue,
-  id: number,
+  typeNameSuffix: number,
 ): CelEnvironment {
   const names = new TypeNames();
   const declare = ({ kind: name, schema }: Kind): string => {
-    names.typeAtPath(`${name}${id}`, declaredObject(schema));
-    return `${name}${id}`;
+    names.typeAtPath(`${name}${typeNameSuffix}`, declaredObject(schema));
+    return `${name}${typeNameSuffix}`;
   };
   const [version = "", group = ""] = (paramKind?.apiVersion ?? "").split("/").reverse();
   const param = paramKind && kinds.findKind(group, version, paramKind.kind ?? "");
@@ -102,17 +102,17 @@ function environmentFor(
 export function typeWarnings(
   spec: ValidatingAdmissionPolicySpec,
   kinds: KindCatalogue,
-  id: number,
+  typeNameSuffix: number,
 ): ExpressionWarning[] {
   // The sum starts at 1 to avoid dividing by zero.
   const length = [...(spec.validations ?? []), ...(spec.variables ?? [])].reduce(
     (sum, item) => sum + JSON.stringify(item).length,
     1,
   );
-  const maxKinds = Math.max(1, Math.floor(MAX_CHECKED / length));
+  const maxKinds = Math.max(1, Math.floor(MAX_CHECKED_LENGTH / length));
   const environments = kindsToCheck(spec, kinds)
     .slice(0, maxKinds)
-    .map((kind) => [kind, environmentFor(kind, spec, kinds, id)] as const);
+    .map((kind) => [kind, environmentFor(kind, spec, kinds, typeNameSuffix)] as const);
   const check = (fieldRef: string, expression: string): ExpressionWarning[] => {
     const errors = environments.flatMap(([{ group, version, kind }, environment]) => {
       const compiled = environment.compile(expression);

@@ -23,8 +23,8 @@ const MAX_VALUE_EXPRESSION = 5 * 1024;
 function validateValidation(validation: Validation, compiler: PolicyCompiler, path: string): FieldError[] {
   const { expression = "", message = "", messageExpression = "", reason } = validation;
   const errors: FieldError[] = [];
-  const compile = (text: string, wanted: string, fieldPath: string, extraOptions = {}): void => {
-    errors.push(...compiler.errors(text, [wanted], fieldPath, extraOptions));
+  const compile = (text: string, expectedType: string, fieldPath: string, extraOptions = {}): void => {
+    errors.push(...compiler.errors(text, [expectedType], fieldPath, extraOptions));
   };
   if (expression.trim() === "") errors.push(required(`${path}.expression`, "expression is not specified"));
   else compile(expression, "bool", `${path}.expression`);
@@ -40,16 +40,18 @@ function validateValidation(validation: Validation, compiler: PolicyCompiler, pa
 }
 
 function validateAuditAnnotation(
-  policy: string,
+  policyName: string,
   { key = "", valueExpression = "" }: AuditAnnotation,
   compiler: PolicyCompiler,
   path: string,
 ): FieldError[] {
   const errors: FieldError[] = [];
   // The annotation's key begins with the policy's name.
-  if (policy === "") errors.push(invalid(`${path}.key`, key, "requires metadata.name be non-empty"));
+  if (policyName === "") errors.push(invalid(`${path}.key`, key, "requires metadata.name be non-empty"));
   else
-    errors.push(...isQualifiedName(`${policy}/${key}`).map((text) => invalid(`${path}.key`, `${policy}/${key}`, text)));
+    errors.push(
+      ...isQualifiedName(`${policyName}/${key}`).map((text) => invalid(`${path}.key`, `${policyName}/${key}`, text)),
+    );
   const expression = valueExpression.trim();
   const fieldPath = `${path}.valueExpression`;
   if (expression === "") return [...errors, required(fieldPath, "valueExpression is not specified")];
@@ -58,7 +60,7 @@ function validateAuditAnnotation(
   return [...errors, ...compiler.errors(expression, ["string", "null_type"], fieldPath, {}, valueExpression)];
 }
 
-function validateSpec(object: ValidatingAdmissionPolicy, conditions: boolean): FieldError[] {
+function validateSpec(object: ValidatingAdmissionPolicy, checksConditions: boolean): FieldError[] {
   const spec = object.spec ?? {};
   const { variables = [], validations = [], auditAnnotations = [] } = spec;
   const params = Boolean(spec.paramKind);
@@ -67,7 +69,7 @@ function validateSpec(object: ValidatingAdmissionPolicy, conditions: boolean): F
     ...oneOf(spec.failurePolicy, FAILURE_POLICIES, "spec.failurePolicy", true),
     ...validateParamKind(spec.paramKind, "spec.paramKind"),
     ...validateMatchConstraints(spec.matchConstraints, "spec.matchConstraints"),
-    ...(conditions ? validateMatchConditions(spec.matchConditions, { params }, "spec.matchConditions") : []),
+    ...(checksConditions ? validateMatchConditions(spec.matchConditions, { params }, "spec.matchConditions") : []),
     ...compiler.validateVariables(variables, "spec.variables"),
   ];
   if (validations.length === 0 && auditAnnotations.length === 0) {

@@ -20,7 +20,7 @@ import {
  * RuntimeCELCostBudget.
  */
 const BUDGET = 10_000_000;
-const MAX_MESSAGE = 5 * 1024;
+const MAX_MESSAGE_BYTES = 5 * 1024;
 /**
  * An upper bound on one expression's cost. It is above the limit, because evaluation stops only after a step has
  * exceeded the limit.
@@ -83,8 +83,8 @@ export class PolicyValidator {
         ? expressions.compile(validation.messageExpression, { authorizer: false })
         : undefined,
     }));
-    const messages = this.#rules.filter(({ message }) => message).length;
-    this.#maxMessageCost = messages === 0 ? 0 : (messages + (variables?.length ?? 0)) * MAX_EXPRESSION_COST;
+    const messageCount = this.#rules.filter(({ message }) => message).length;
+    this.#maxMessageCost = messageCount === 0 ? 0 : (messageCount + (variables?.length ?? 0)) * MAX_EXPRESSION_COST;
     this.#annotations = (auditAnnotations ?? []).map(({ key, valueExpression }) => [
       key,
       expressions.compile(valueExpression),
@@ -170,6 +170,6 @@ export class PolicyValidator {
 
 function violationMessage({ message = "", expression }: Validation, computed: Evaluated | undefined): string {
   const value = computed && "value" in computed && typeof computed.value === "string" ? computed.value.trim() : "";
-  const usable = byteLength(value) <= MAX_MESSAGE && !value.includes("\n") ? value : "";
+  const usable = byteLength(value) <= MAX_MESSAGE_BYTES && !value.includes("\n") ? value : "";
   return usable || message.trim() || `failed expression: ${expression.trim()}`;
 }

@@ -11,7 +11,7 @@ import { validateAnnotations, validateLabels } from "../../validation/metadata.j
 import { isMap, type JsonMap } from "../objects/values.js";
 import { ConversionReviewError } from "./review.js";
 
-const text = (value: unknown): string => (typeof value === "string" ? value : "");
+const stringOrEmpty = (value: unknown): string => (typeof value === "string" ? value : "");
 
 /** Reads a value as an object with apiVersion and kind. Source: unstructured.Unstructured UnmarshalJSON. */
 function asTypedObject(value: unknown): JsonMap {
@@ -20,7 +20,7 @@ function asTypedObject(value: unknown): JsonMap {
     throw new ConversionReviewError(
       `json: cannot unmarshal ${jsonKind(value)} into Go value of type map[string]interface {}`,
     );
-  if (text(value.kind) === "" || text(value.apiVersion).split("/").length > 2)
+  if (stringOrEmpty(value.kind) === "" || stringOrEmpty(value.apiVersion).split("/").length > 2)
     throw new ConversionReviewError(`Object 'Kind' is missing in '${goJson(value)}'`);
   return value;
 }
@@ -75,22 +75,22 @@ const IMMUTABLE_FIELDS = [
 /** Extracts and validates the converted object from a webhook's response. Throws ConversionReviewError. */
 export function readConvertedObject(original: ApiObject, objects: readonly unknown[], apiVersion: string): ApiObject {
   const { kind = "", metadata = {} } = original as Partial<ApiObject>;
-  const webhook = `conversion webhook for ${kindText(original.apiVersion ?? "", kind)}`;
+  const errorPrefix = `conversion webhook for ${kindText(original.apiVersion ?? "", kind)}`;
   if (objects.length !== 1)
-    throw new ConversionReviewError(`${webhook} returned ${objects.length} objects, expected 1`);
+    throw new ConversionReviewError(`${errorPrefix} returned ${objects.length} objects, expected 1`);
   const object = asTypedObject(objects[0]);
   const invalid = (reason: string): ConversionReviewError =>
-    new ConversionReviewError(`${webhook} returned invalid ${reason}`);
-  if (text(object.apiVersion) !== apiVersion)
+    new ConversionReviewError(`${errorPrefix} returned invalid ${reason}`);
+  if (stringOrEmpty(object.apiVersion) !== apiVersion)
     throw invalid(
-      `object at index 0: invalid groupVersion (expected ${apiVersion}, received ${text(object.apiVersion)})`,
+      `object at index 0: invalid groupVersion (expected ${apiVersion}, received ${stringOrEmpty(object.apiVersion)})`,
     );
   if (object.kind !== kind)
-    throw invalid(`object at index 0: invalid kind (expected ${kind}, received ${text(object.kind)})`);
+    throw invalid(`object at index 0: invalid kind (expected ${kind}, received ${stringOrEmpty(object.kind)})`);
   const converted = isMap(object.metadata) ? object.metadata : {};
   for (const [field, name] of IMMUTABLE_FIELDS) {
     const expected = metadata[field] ?? "";
-    const actual = text(converted[field]);
+    const actual = stringOrEmpty(converted[field]);
     if (expected !== actual) throw invalid(`object: must have the same ${name}: ${expected} != ${actual}`);
   }
   try {

@@ -40,13 +40,13 @@ function visitEmbedded(
   if (schema.props["x-kubernetes-embedded-resource"]) visit(value, path);
   for (const key in value) {
     const property = schema.properties.get(key);
-    if (property) visitEmbedded(value[key], property, child(path, key), visit);
+    if (property) visitEmbedded(value[key], property, childPath(path, key), visit);
     else if (typeof schema.additional === "object")
       visitEmbedded(value[key], schema.additional, `${path}[${key}]`, visit);
   }
 }
 
-const child = (path: string, key: string): string => (path ? `${path}.${key}` : key);
+const childPath = (path: string, key: string): string => (path ? `${path}.${key}` : key);
 
 /** Stops the walk at the first error. */
 class EmbeddedFieldError extends Error {
@@ -69,9 +69,9 @@ export function coerceEmbedded(
     visitEmbedded(object, schema, "", (resource, path) => {
       for (const key of ["apiVersion", "kind"] as const)
         if (has(resource, key) && typeof resource[key] !== "string")
-          throw new EmbeddedFieldError(invalid(child(path, key), printValue(resource[key]), "must be a string"));
+          throw new EmbeddedFieldError(invalid(childPath(path, key), printValue(resource[key]), "must be a string"));
       if (!has(resource, "metadata")) return;
-      const fieldPath = child(path, "metadata");
+      const fieldPath = childPath(path, "metadata");
       try {
         const { metadata, strictErrors: errors } = read(resource.metadata, fieldPath);
         const { creationTimestamp, ...rest } = metadata;
@@ -94,11 +94,11 @@ export function coerceEmbedded(
 export function validateEmbedded(object: JsonMap, schema: Structural | undefined): FieldError[] {
   const errors: FieldError[] = [];
   visitEmbedded(object, schema, "", (resource, path) => {
-    for (const key of ["apiVersion", "kind"]) if (!has(resource, key)) errors.push(required(child(path, key)));
+    for (const key of ["apiVersion", "kind"]) if (!has(resource, key)) errors.push(required(childPath(path, key)));
     for (const key of ["apiVersion", "kind"] as const) {
       const value = resource[key];
       if (value === undefined) continue;
-      const fieldPath = child(path, key);
+      const fieldPath = childPath(path, key);
       if (typeof value !== "string") errors.push(invalid(fieldPath, printValue(value), "must be a string"));
       else if (value === "") errors.push(invalid(fieldPath, value, "must not be empty"));
       else if (key === "apiVersion") {
@@ -114,7 +114,7 @@ export function validateEmbedded(object: JsonMap, schema: Structural | undefined
     }
     if (!has(resource, "metadata")) return;
     const error = validateMetadataTypes(resource.metadata);
-    if (error !== undefined) errors.push(invalid(child(path, "metadata"), printValue(resource.metadata), error));
+    if (error !== undefined) errors.push(invalid(childPath(path, "metadata"), printValue(resource.metadata), error));
     if (error !== undefined || resource.metadata === null) return;
     const metadata = resource.metadata as ObjectMeta;
     errors.push(
@@ -123,7 +123,7 @@ export function validateEmbedded(object: JsonMap, schema: Structural | undefined
         { ...metadata, name: metadata.name || "fakename" },
         Boolean(metadata.namespace),
         nameIsPathSegment,
-        child(path, "metadata"),
+        childPath(path, "metadata"),
       ),
     );
   });

@@ -167,12 +167,12 @@ const slice =
 
 /** Returns the position of the bracket that closes a filter; brackets in quotes do not count. */
 function filterEnd(text: string): number {
-  let quote = "";
+  let openQuote = "";
   for (let i = "[?(".length; ; i++) {
     const char = text[i];
-    if (quote) {
-      if (char === quote && text[i - 1] !== "\\") quote = "";
-    } else if (char === '"' || char === "'") quote = char;
+    if (openQuote) {
+      if (char === openQuote && text[i - 1] !== "\\") openQuote = "";
+    } else if (char === '"' || char === "'") openQuote = char;
     else if (char === ")") return i;
   }
 }

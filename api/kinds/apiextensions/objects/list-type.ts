@@ -40,13 +40,13 @@ function validateValue(value: unknown, schema: Structural, path: string, errors:
 
 /** Returns the indexes of duplicates, reporting each duplicated value once. */
 function duplicateIndexes(values: readonly unknown[]): number[] {
-  const scalars = new Map<unknown, number>();
-  const texts = new Map<unknown, number>();
+  const countsByScalar = new Map<unknown, number>();
+  const countsByJson = new Map<unknown, number>();
   const found: number[] = [];
   for (let i = 0; i < values.length && found.length < MAX_FIELD_ERRORS; i++) {
     const value = values[i];
     const isScalar = typeof value !== "object" || value === null;
-    const [seen, key] = isScalar ? [scalars, value] : [texts, canonicalJson(value)];
+    const [seen, key] = isScalar ? [countsByScalar, value] : [countsByJson, canonicalJson(value)];
     const count = seen.get(key) ?? 0;
     seen.set(key, count + 1);
     if (count === 1) found.push(i);
@@ -72,10 +72,10 @@ function validateMapList(items: readonly unknown[], keys: readonly string[], pat
       if (item !== null && has(item as JsonMap, key)) setOwnProperty(result, key, (item as JsonMap)[key]);
     return result;
   };
-  const [firstKey = "", ...others] = keys;
+  const [firstKey = "", ...otherKeys] = keys;
   // A single key is the common case. Its value identifies the item, so no object needs to be built and serialized.
   const identities =
-    others.length > 0
+    otherKeys.length > 0
       ? items.map(keysOf)
       : items.map((item) =>
           item === null || !has(item as JsonMap, firstKey) ? undefined : (item as JsonMap)[firstKey],

@@ -8,7 +8,7 @@ const RESOURCE_FIELDS: ReadonlySet<string> = new Set(["apiVersion", "kind", "met
 /** The position of the walk, and the fields that it dropped. */
 interface PruneWalk {
   readonly path: (string | number)[];
-  readonly unknown: string[];
+  readonly unknownPaths: string[];
   /** Whether to keep nulls in non-nullable fields. */
   readonly keepsNulls?: boolean;
 }
@@ -19,23 +19,23 @@ interface PruneWalk {
  * schema/defaulting.
  */
 export function prune(object: ApiObject, schema: Structural | undefined): string[] {
-  const walk: PruneWalk = { path: [], unknown: [] };
+  const walk: PruneWalk = { path: [], unknownPaths: [] };
   pruneValue(object, schema, true, schema?.props["x-kubernetes-preserve-unknown-fields"] === true, walk);
-  return walk.unknown.sort();
+  return walk.unknownPaths.sort();
 }
 
 /** Drops unknown fields in place. Unlike `prune`, it keeps nulls. */
 export function dropUnknown(object: ApiObject, schema: Structural): void {
   pruneValue(object, schema, true, schema.props["x-kubernetes-preserve-unknown-fields"] === true, {
     path: [],
-    unknown: [],
+    unknownPaths: [],
     keepsNulls: true,
   });
 }
 
 /** Returns the paths of a value's unknown fields. Prunes the value as a side effect. */
 export function unknownFields(value: unknown, schema: Structural): string[] {
-  const walk: PruneWalk = { path: [], unknown: [] };
+  const walk: PruneWalk = { path: [], unknownPaths: [] };
   const { props } = schema;
   pruneValue(
     value,
@@ -44,7 +44,7 @@ export function unknownFields(value: unknown, schema: Structural): string[] {
     props["x-kubernetes-preserve-unknown-fields"] === true,
     walk,
   );
-  return walk.unknown;
+  return walk.unknownPaths;
 }
 
 /**
@@ -54,19 +54,19 @@ export function unknownFields(value: unknown, schema: Structural): string[] {
 function pruneValue(
   value: unknown,
   schema: Structural | undefined,
-  resource: boolean,
-  keeps: boolean,
+  isResource: boolean,
+  preservesUnknown: boolean,
   walk: PruneWalk,
 ): void {
   if (typeof value !== "object" || value === null) return;
   const { path } = walk;
   if (Array.isArray(value)) {
     const { items } = schema ?? {};
-    if (keeps && !items) return;
-    const keepsBelow = keeps || items?.props["x-kubernetes-preserve-unknown-fields"] === true;
+    if (preservesUnknown && !items) return;
+    const itemsPreserveUnknown = preservesUnknown || items?.props["x-kubernetes-preserve-unknown-fields"] === true;
     for (let i = 0; i < value.length; i++) {
       path.push(i);
-      pruneValue(value[i], items, items?.props["x-kubernetes-embedded-resource"] === true, keepsBelow, walk);
+      pruneValue(value[i], items, items?.props["x-kubernetes-embedded-resource"] === true, itemsPreserveUnknown, walk);
       path.pop();
     }
     return;
@@ -87,7 +87,7 @@ function pruneValue(
       !hasDefault(childSchema)
     )
       delete value[key];
-    else if (resource && RESOURCE_FIELDS.has(key)) continue;
+    else if (isResource && RESOURCE_FIELDS.has(key)) continue;
     else if (childSchema) {
       if (typeof item !== "object" || item === null) continue;
       // `additionalProperties: true` keeps the key, but the value's own fields are still pruned.
@@ -101,8 +101,8 @@ function pruneValue(
         walk,
       );
       path.pop();
-    } else if (!keeps) {
-      walk.unknown.push(pathText([...path, key]));
+    } else if (!preservesUnknown) {
+      walk.unknownPaths.push(pathText([...path, key]));
       delete value[key];
     }
   }

@@ -25,7 +25,7 @@ interface SchemaRules {
 const LIST_TYPE_OPERATORS = new Set(["_==_", "_!=_", "_+_"]);
 
 /** Keeps only an expression's program, to free the much larger syntax tree and type information. */
-const runnable = (expression: Runnable | undefined): Runnable | undefined =>
+const programOnly = (expression: Runnable | undefined): Runnable | undefined =>
   expression && "program" in expression ? { program: expression.program } : expression;
 
 function compileSchemaRules(
@@ -39,7 +39,7 @@ function compileSchemaRules(
     .flatMap(({ rule, message }) => [rule, message])
     .flatMap((item) => (item && "checked" in item ? [item.checked] : []));
   // The list type (set or map) matters only if a rule compares or adds non-scalar values.
-  const comparesLists = checked.some(({ facts }) =>
+  const needsListTypes = checked.some(({ facts }) =>
     Array.from(facts.calls).some(
       ([call, { name }]) =>
         LIST_TYPE_OPERATORS.has(name) && children(call).some((arg) => !SCALARS.has(typeText(facts.typeOf(arg)))),
@@ -50,10 +50,10 @@ function compileSchemaRules(
     checked.map(({ tree }) => tree),
     ["self", "oldSelf"],
   );
-  const readValue = (createValueReader(node, uses, comparesLists, isResource) ?? ((value) => value)) as (
+  const readValue = (createValueReader(node, uses, needsListTypes, isResource) ?? ((value) => value)) as (
     value: CelValue,
   ) => CelValue;
-  const compacted = list.map((item) => ({ ...item, rule: runnable(item.rule), message: runnable(item.message) }));
+  const compacted = list.map((item) => ({ ...item, rule: programOnly(item.rule), message: programOnly(item.message) }));
   return {
     list: compacted,
     usesOld: list.some(({ usesOld }) => usesOld),
@@ -112,24 +112,24 @@ export class RuleChecks implements ChildChecks {
 }
 
 /** Builds checks from the rules in `ruleSchema` and the types in `node`. The two differ inside an `allOf`. */
-function build(
+function buildChecks(
   ruleSchema: Structural,
   node: Structural,
   declared: DeclType | undefined,
   isResource: boolean,
-  nodes: SchemasWithRules["nodes"],
+  nodesWithRules: SchemasWithRules["nodes"],
 ): RuleChecks | undefined {
   const buildChild = (
     child: Structural | boolean | undefined,
     typeSchema: Structural | boolean | undefined,
     type: DeclType | undefined,
   ): RuleChecks | undefined =>
-    typeof child === "object" && typeof typeSchema === "object" && nodes.has(child)
-      ? build(child, typeSchema, type, isEmbedded(typeSchema), nodes)
+    typeof child === "object" && typeof typeSchema === "object" && nodesWithRules.has(child)
+      ? buildChecks(child, typeSchema, type, isEmbedded(typeSchema), nodesWithRules)
       : undefined;
   const properties = new Map<string, RuleChecks>();
   for (const [name, child] of ruleSchema.properties) {
-    if (!nodes.has(child)) continue;
+    if (!nodesWithRules.has(child)) continue;
     const typeSchema = node.properties.get(name);
     const escaped = escapeName(name);
     // A property whose name CEL cannot express is missing from the parent's type, but may still have its own rules.
@@ -143,7 +143,7 @@ function build(
   const items = buildChild(ruleSchema.items, node.items, declared?.element);
   const allOf = (ruleSchema.props.allOf ?? []).flatMap((part) => {
     const inner = toStructural(part);
-    return build(inner, node, declared, isResource, findSchemasWithRules(inner).nodes) ?? [];
+    return buildChecks(inner, node, declared, isResource, findSchemasWithRules(inner).nodes) ?? [];
   });
   const isEmpty =
     !ruleSchema.props["x-kubernetes-validations"]?.length &&
@@ -159,5 +159,5 @@ function build(
 /** The rules of a kind's schema; undefined when it has none. */
 export const getRuleChecks = memoizePerSchema((schema: Structural): RuleChecks | undefined => {
   const { any, nodes } = findSchemasWithRules(schema);
-  return any ? build(schema, schema, declaredType(schema, true), true, nodes) : undefined;
+  return any ? buildChecks(schema, schema, declaredType(schema, true), true, nodes) : undefined;
 });

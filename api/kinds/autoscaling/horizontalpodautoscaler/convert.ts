@@ -35,7 +35,7 @@ export const ROUND_TRIP_ANNOTATIONS: readonly string[] = [
 ];
 
 /** Returns a metrics list with one CPU utilization target. Without an argument, this is v2's default. */
-export const DEFAULT_METRICS = (averageUtilization = 80): MetricSpec[] => [
+export const cpuUtilizationMetrics = (averageUtilization = 80): MetricSpec[] => [
   { type: "Resource", resource: { name: "cpu", target: { type: "Utilization", averageUtilization } } },
 ];
 
@@ -57,7 +57,7 @@ const isCpuUtilization = (metric: MetricSpec): boolean =>
   (metric.resource.target?.averageUtilization ?? null) !== null;
 
 /** Converts v2 scaling rules for the v1 annotation, which uses the field names of upstream's internal struct. */
-const rulesToText = (rules: HPAScalingRules | undefined): object | null =>
+const rulesToAnnotation = (rules: HPAScalingRules | undefined): object | null =>
   rules
     ? {
         StabilizationWindowSeconds: rules.stabilizationWindowSeconds ?? null,
@@ -72,7 +72,7 @@ const rulesToText = (rules: HPAScalingRules | undefined): object | null =>
       }
     : null;
 
-const rulesFromText = (reader: JsonObjectReader | undefined): HPAScalingRules | undefined =>
+const rulesFromAnnotation = (reader: JsonObjectReader | undefined): HPAScalingRules | undefined =>
   reader && {
     stabilizationWindowSeconds: reader.int("StabilizationWindowSeconds"),
     selectPolicy: reader.text("SelectPolicy"),
@@ -95,8 +95,8 @@ export function toV1(object: HorizontalPodAutoscaler): AutoscalerV1 {
   if (status.currentMetrics?.length) annotations[CURRENT_METRICS] = goJson(status.currentMetrics.map(statusToV1));
   if (spec.behavior)
     annotations[BEHAVIOR] = goJson({
-      ScaleUp: rulesToText(spec.behavior.scaleUp),
-      ScaleDown: rulesToText(spec.behavior.scaleDown),
+      ScaleUp: rulesToAnnotation(spec.behavior.scaleUp),
+      ScaleDown: rulesToAnnotation(spec.behavior.scaleDown),
     });
   if (status.conditions?.length)
     annotations[CONDITIONS] = goJson(
@@ -109,7 +109,7 @@ export function toV1(object: HorizontalPodAutoscaler): AutoscalerV1 {
         observedGeneration: condition.observedGeneration,
       })),
     );
-  const current = (status.currentMetrics ?? []).filter(
+  const cpuStatuses = (status.currentMetrics ?? []).filter(
     (status) =>
       status.type === "Resource" &&
       status.resource?.name === "cpu" &&
@@ -131,7 +131,7 @@ export function toV1(object: HorizontalPodAutoscaler): AutoscalerV1 {
       lastScaleTime: status.lastScaleTime,
       currentReplicas: status.currentReplicas ?? 0,
       desiredReplicas: status.desiredReplicas,
-      currentCPUUtilizationPercentage: current.at(-1)?.resource?.current.averageUtilization,
+      currentCPUUtilizationPercentage: cpuStatuses.at(-1)?.resource?.current.averageUtilization,
     },
   };
 }
@@ -146,13 +146,13 @@ export function fromV1(object: AutoscalerV1): HorizontalPodAutoscaler {
   const readAnnotation = <T>(name: string, parse: (text: string) => T | undefined): T | undefined =>
     annotations[name] === undefined ? undefined : parse(annotations[name]);
   const utilization = spec.targetCPUUtilizationPercentage ?? undefined;
-  let metrics = utilization === undefined ? [] : DEFAULT_METRICS(utilization);
+  let metrics = utilization === undefined ? [] : cpuUtilizationMetrics(utilization);
   const otherMetrics = readAnnotation(METRICS, (text) => JsonObjectReader.list(text, specFromV1));
   if (otherMetrics) metrics = [...otherMetrics, ...metrics];
   const behavior = readAnnotation(BEHAVIOR, (text) =>
     JsonObjectReader.object(text, (reader) => ({
-      scaleUp: rulesFromText(reader.object("ScaleUp")),
-      scaleDown: rulesFromText(reader.object("ScaleDown")),
+      scaleUp: rulesFromAnnotation(reader.object("ScaleUp")),
+      scaleDown: rulesFromAnnotation(reader.object("ScaleDown")),
     })),
   );
   const cpu = status.currentCPUUtilizationPercentage ?? undefined;
@@ -173,7 +173,7 @@ export function fromV1(object: AutoscalerV1): HorizontalPodAutoscaler {
       scaleTargetRef: spec.scaleTargetRef,
       minReplicas: spec.minReplicas,
       maxReplicas: spec.maxReplicas,
-      metrics: metrics.length ? metrics : DEFAULT_METRICS(),
+      metrics: metrics.length ? metrics : cpuUtilizationMetrics(),
       behavior: behavior && (behavior.scaleUp || behavior.scaleDown) ? behavior : undefined,
     },
     status: {

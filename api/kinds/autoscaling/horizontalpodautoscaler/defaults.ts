@@ -3,21 +3,21 @@
 import { emptyStruct } from "../../object.js";
 import type { HorizontalPodAutoscaler, HPAScalingRules } from "../../schema/api/autoscaling.v2.js";
 import type { AutoscalerV1 } from "./convert.js";
-import { DEFAULT_METRICS, dropRoundTripAnnotations, fromV1, toV1 } from "./convert.js";
+import { cpuUtilizationMetrics, dropRoundTripAnnotations, fromV1, toV1 } from "./convert.js";
 
-const PERIOD = 15;
-const SCALE_UP = (): Partial<HPAScalingRules> => ({
+const PERIOD_SECONDS = 15;
+const defaultScaleUp = (): Partial<HPAScalingRules> => ({
   stabilizationWindowSeconds: 0,
   selectPolicy: "Max",
   policies: [
-    { type: "Pods", value: 4, periodSeconds: PERIOD },
-    { type: "Percent", value: 100, periodSeconds: PERIOD },
+    { type: "Pods", value: 4, periodSeconds: PERIOD_SECONDS },
+    { type: "Percent", value: 100, periodSeconds: PERIOD_SECONDS },
   ],
 });
 /** The scale-down rules have no default stabilization window: it is an option of the controller. */
-const SCALE_DOWN = (): Partial<HPAScalingRules> => ({
+const defaultScaleDown = (): Partial<HPAScalingRules> => ({
   selectPolicy: "Max",
-  policies: [{ type: "Percent", value: 100, periodSeconds: PERIOD }],
+  policies: [{ type: "Percent", value: 100, periodSeconds: PERIOD_SECONDS }],
 });
 
 function withDefaultRules(
@@ -36,11 +36,11 @@ export function defaultV2(object: HorizontalPodAutoscaler): void {
   object.spec ??= emptyStruct();
   const { spec } = object;
   spec.minReplicas ??= 1;
-  if (!spec.metrics?.length) spec.metrics = DEFAULT_METRICS();
+  if (!spec.metrics?.length) spec.metrics = cpuUtilizationMetrics();
   if (spec.behavior)
     spec.behavior = {
-      scaleUp: withDefaultRules(spec.behavior.scaleUp, SCALE_UP()),
-      scaleDown: withDefaultRules(spec.behavior.scaleDown, SCALE_DOWN()),
+      scaleUp: withDefaultRules(spec.behavior.scaleUp, defaultScaleUp()),
+      scaleDown: withDefaultRules(spec.behavior.scaleDown, defaultScaleDown()),
     };
 }
 

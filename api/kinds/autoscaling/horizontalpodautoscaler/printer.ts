@@ -15,14 +15,18 @@ const MAX_PRINTED_METRICS = 2;
 /** Formats an optional quantity. Go prints a nil pointer as `<nil>`. */
 const quantity = (text: string | undefined): string => text ?? "<nil>";
 
-function ofUtilization(name: string | undefined, target: MetricTarget, current: MetricValueStatus | undefined): string {
+function formatUtilization(
+  name: string | undefined,
+  target: MetricTarget,
+  current: MetricValueStatus | undefined,
+): string {
   if (target.averageValue !== undefined)
     return `${name}: ${current ? quantity(current.averageValue) : UNKNOWN}/${target.averageValue}`;
-  const now = current?.averageUtilization === undefined ? UNKNOWN : `${current.averageUtilization}%`;
-  return `${name}: ${now}/${target.averageUtilization === undefined ? "<auto>" : `${target.averageUtilization}%`}`;
+  const currentText = current?.averageUtilization === undefined ? UNKNOWN : `${current.averageUtilization}%`;
+  return `${name}: ${currentText}/${target.averageUtilization === undefined ? "<auto>" : `${target.averageUtilization}%`}`;
 }
 
-function ofValue(target: MetricTarget, current: MetricValueStatus | undefined): string {
+function formatValue(target: MetricTarget, current: MetricValueStatus | undefined): string {
   if (target.averageValue !== undefined) return `${current?.averageValue ?? UNKNOWN}/${target.averageValue} (avg)`;
   return `${current ? quantity(current.value) : UNKNOWN}/${quantity(target.value)}`;
 }
@@ -30,17 +34,17 @@ function ofValue(target: MetricTarget, current: MetricValueStatus | undefined): 
 function metricCell(spec: MetricSpec, status: MetricStatus | undefined): string {
   switch (spec.type) {
     case "External":
-      return ofValue(spec.external?.target as MetricTarget, status?.external?.current);
+      return formatValue(spec.external?.target as MetricTarget, status?.external?.current);
     case "Object":
-      return ofValue(spec.object?.target as MetricTarget, status?.object?.current);
+      return formatValue(spec.object?.target as MetricTarget, status?.object?.current);
     case "Pods": {
       const current = status?.pods?.current;
       return `${current ? quantity(current.averageValue) : UNKNOWN}/${quantity(spec.pods?.target?.averageValue)}`;
     }
     case "Resource":
-      return ofUtilization(spec.resource?.name, spec.resource?.target as MetricTarget, status?.resource?.current);
+      return formatUtilization(spec.resource?.name, spec.resource?.target as MetricTarget, status?.resource?.current);
     case "ContainerResource":
-      return ofUtilization(
+      return formatUtilization(
         spec.containerResource?.name,
         spec.containerResource?.target as MetricTarget,
         status?.containerResource?.current,
@@ -58,7 +62,7 @@ function metricCells(specs: readonly MetricSpec[], statuses: readonly MetricStat
     : list.join(", ");
 }
 
-const TEXTS = {
+const DESCRIPTIONS = {
   reference:
     "scaleTargetRef points to the target resource to scale, and is used to the pods for which metrics should be collected, as well as to actually change the replica count.",
   metrics:
@@ -71,11 +75,11 @@ const TEXTS = {
 
 export const autoscalerPrinter: Printer<HorizontalPodAutoscaler> = objectPrinter(
   [
-    column("Reference", "string", TEXTS.reference),
-    column("Targets", "string", TEXTS.metrics),
-    column("MinPods", "string", TEXTS.min),
-    column("MaxPods", "string", TEXTS.max),
-    column("Replicas", "string", TEXTS.replicas),
+    column("Reference", "string", DESCRIPTIONS.reference),
+    column("Targets", "string", DESCRIPTIONS.metrics),
+    column("MinPods", "string", DESCRIPTIONS.min),
+    column("MaxPods", "string", DESCRIPTIONS.max),
+    column("Replicas", "string", DESCRIPTIONS.replicas),
     AGE_COLUMN,
   ],
   (autoscaler) => {

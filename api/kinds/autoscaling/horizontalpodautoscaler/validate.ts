@@ -52,14 +52,14 @@ function validateAPIVersion(
   return group === "" && !allowEmptyGroup ? "apiVersion must specify API group" : undefined;
 }
 
-const pathSegment = (value: string | undefined, path: string, missing = ""): FieldError[] =>
-  value ? nameIsPathSegment(value, false).map((text) => invalid(path, value, text)) : [required(path, missing)];
+const validatePathSegment = (value: string | undefined, path: string, missingMessage = ""): FieldError[] =>
+  value ? nameIsPathSegment(value, false).map((text) => invalid(path, value, text)) : [required(path, missingMessage)];
 
 function validateReference(ref: PartialObjectReference, path: string, options: ReferenceOptions): FieldError[] {
   const error = validateAPIVersion(ref, options);
   return [
-    ...pathSegment(ref?.kind, `${path}.kind`),
-    ...pathSegment(ref?.name, `${path}.name`),
+    ...validatePathSegment(ref?.kind, `${path}.kind`),
+    ...validatePathSegment(ref?.name, `${path}.name`),
     ...(error === undefined ? [] : [invalid(`${path}.apiVersion`, ref?.apiVersion ?? "", error)]),
   ];
 }
@@ -88,13 +88,13 @@ const has = (target: PartialMetricTarget, field: "value" | "averageValue" | "ave
   present(target?.[field]);
 
 const validateIdentifier = (id: Partial<MetricIdentifier> | undefined, path: string): FieldError[] =>
-  pathSegment(id?.name, `${path}.name`, "must specify a metric name");
+  validatePathSegment(id?.name, `${path}.name`, "must specify a metric name");
 
 /**
  * The validator of each metric source, by field name and in upstream's order. Only the first source that is set is
  * validated.
  */
-const SOURCES: Readonly<
+const SOURCE_VALIDATORS: Readonly<
   Record<string, (source: NonNullable<unknown>, path: string, options: AutoscalerValidationOptions) => FieldError[]>
 > = {
   object(source, path, options) {
@@ -111,14 +111,14 @@ const SOURCES: Readonly<
   external(source, path) {
     const { metric, target } = source as NonNullable<MetricSpec["external"]>;
     const value = has(target, "value");
-    const average = has(target, "averageValue");
+    const hasAverage = has(target, "averageValue");
     return [
       ...validateIdentifier(metric, `${path}.metric`),
       ...validateTarget(target, `${path}.target`),
-      ...(value || average
+      ...(value || hasAverage
         ? []
         : [required(`${path}.target.averageValue`, "must set either a target value for metric or a per-pod target")]),
-      ...(value && average
+      ...(value && hasAverage
         ? [forbidden(`${path}.target.value`, "may not set both a target value for metric and a per-pod target")]
         : []),
     ];
@@ -155,20 +155,20 @@ const SOURCES: Readonly<
 };
 
 function validateResourceTarget(target: PartialMetricTarget, path: string): FieldError[] {
-  const utilization = has(target, "averageUtilization");
-  const average = has(target, "averageValue");
+  const hasUtilization = has(target, "averageUtilization");
+  const hasAverage = has(target, "averageValue");
   return [
     ...validateTarget(target, `${path}.target`),
-    ...(utilization || average
+    ...(hasUtilization || hasAverage
       ? []
       : [required(`${path}.target.averageUtilization`, "must set either a target raw value or a target utilization")]),
-    ...(utilization && average
+    ...(hasUtilization && hasAverage
       ? [forbidden(`${path}.target.averageValue`, "may not set both a target raw value and a target utilization")]
       : []),
   ];
 }
 
-const FIELD_OF: Readonly<Record<string, string>> = {
+const SOURCE_FIELD_BY_TYPE: Readonly<Record<string, string>> = {
   ContainerResource: "containerResource",
   External: "external",
   Object: "object",
@@ -179,20 +179,23 @@ const FIELD_OF: Readonly<Record<string, string>> = {
 function validateMetric(metric: Partial<MetricSpec>, path: string, options: AutoscalerValidationOptions): FieldError[] {
   const { type = "" } = metric;
   const errors: FieldError[] = type === "" ? [required(`${path}.type`, "must specify a metric source type")] : [];
-  const expected = Object.hasOwn(FIELD_OF, type) ? FIELD_OF[type] : undefined;
-  const unknown = notSupported(`${path}.type`, type, Object.keys(FIELD_OF));
-  if (expected === undefined) errors.push(unknown);
-  const presentSources = Object.keys(SOURCES).filter((field) => present(metric[field as keyof MetricSpec]));
+  const expectedField = Object.hasOwn(SOURCE_FIELD_BY_TYPE, type) ? SOURCE_FIELD_BY_TYPE[type] : undefined;
+  const unsupportedTypeError = notSupported(`${path}.type`, type, Object.keys(SOURCE_FIELD_BY_TYPE));
+  if (expectedField === undefined) errors.push(unsupportedTypeError);
+  const presentSources = Object.keys(SOURCE_VALIDATORS).filter((field) => present(metric[field as keyof MetricSpec]));
   const [first] = presentSources;
   if (first)
-    errors.push(...(SOURCES[first]?.(metric[first as keyof MetricSpec] as object, `${path}.${first}`, options) ?? []));
+    errors.push(
+      ...(SOURCE_VALIDATORS[first]?.(metric[first as keyof MetricSpec] as object, `${path}.${first}`, options) ?? []),
+    );
   // An unsupported type is reported a second time here.
-  if (expected === undefined) errors.push(unknown);
-  else if (!presentSources.includes(expected))
-    errors.push(required(`${path}.${expected}`, "must populate information for the given metric source"));
+  if (expectedField === undefined) errors.push(unsupportedTypeError);
+  else if (!presentSources.includes(expectedField))
+    errors.push(required(`${path}.${expectedField}`, "must populate information for the given metric source"));
   if (presentSources.length !== 1)
     for (const field of presentSources)
-      if (field !== expected) errors.push(forbidden(`${path}.${field}`, "must populate the given metric source only"));
+      if (field !== expectedField)
+        errors.push(forbidden(`${path}.${field}`, "must populate the given metric source only"));
   return errors;
 }
 
@@ -271,15 +274,17 @@ function optionsFor(
     old !== undefined &&
     (before?.apiVersion ?? "") === (ref?.apiVersion ?? "") &&
     (before?.kind ?? "") === (ref?.kind ?? "");
-  const described = { allowEmptyGroup: true, allowInvalid: false };
+  const describedObjectOptions = { allowEmptyGroup: true, allowInvalid: false };
   const wasInvalid = (old?.spec?.metrics ?? []).some(
     (spec) =>
-      spec.type === "Object" && spec.object && validateAPIVersion(spec.object.describedObject, described) !== undefined,
+      spec.type === "Object" &&
+      spec.object &&
+      validateAPIVersion(spec.object.describedObject, describedObjectOptions) !== undefined,
   );
   return {
     minReplicas: features.HPAScaleToZero || old?.spec?.minReplicas === 0 ? 0 : 1,
     target: { allowInvalid: unchanged, allowEmptyGroup: !unchanged && ref?.kind === "ReplicationController" },
-    object: { ...described, allowInvalid: wasInvalid },
+    object: { ...describedObjectOptions, allowInvalid: wasInvalid },
   };
 }
 

@@ -180,9 +180,9 @@ const MINUTE = 60_000;
  * match is enough.
  */
 function dayMatches({ day, weekday }: CronFields, local: Date): boolean {
-  const a = day.values.has(local.getUTCDate());
-  const b = weekday.values.has(local.getUTCDay());
-  return day.star || weekday.star ? a && b : a || b;
+  const matchesDay = day.values.has(local.getUTCDate());
+  const matchesWeekday = weekday.values.has(local.getUTCDay());
+  return day.star || weekday.star ? matchesDay && matchesWeekday : matchesDay || matchesWeekday;
 }
 
 /**
@@ -192,53 +192,53 @@ function dayMatches({ day, weekday }: CronFields, local: Date): boolean {
 function nextFireTime(fields: CronFields, zone: TimeZone, from: number): number | undefined {
   const localTime = (at: number): Date => new Date(at + zone.offset(at));
   // Start at the next whole second.
-  let after = Math.floor(from / 1000) * 1000 + 1000;
+  let candidate = Math.floor(from / 1000) * 1000 + 1000;
   // The first time a field advances, all smaller fields are reset.
-  let moved = false;
-  const limit = localTime(after).getUTCFullYear() + 5;
+  let hasAdvanced = false;
+  const lastYear = localTime(candidate).getUTCFullYear() + 5;
   // When a field wraps around, a larger field has changed, so the search restarts with the month.
   search: for (;;) {
-    let local = localTime(after);
-    if (local.getUTCFullYear() > limit) return undefined;
+    let local = localTime(candidate);
+    if (local.getUTCFullYear() > lastYear) return undefined;
     while (!fields.month.values.has(local.getUTCMonth() + 1)) {
-      if (!moved) after = fromLocal(zone, Date.UTC(local.getUTCFullYear(), local.getUTCMonth(), 1));
-      moved = true;
-      local = localTime(after);
-      after = fromLocal(
+      if (!hasAdvanced) candidate = fromLocal(zone, Date.UTC(local.getUTCFullYear(), local.getUTCMonth(), 1));
+      hasAdvanced = true;
+      local = localTime(candidate);
+      candidate = fromLocal(
         zone,
         Date.UTC(local.getUTCFullYear(), local.getUTCMonth() + 1, local.getUTCDate()) + (local.getTime() % DAY),
       );
-      local = localTime(after);
+      local = localTime(candidate);
       if (local.getUTCMonth() === 0) continue search;
     }
     while (!dayMatches(fields, local)) {
-      if (!moved) after = fromLocal(zone, local.getTime() - (local.getTime() % DAY));
-      moved = true;
-      after = fromLocal(zone, localTime(after).getTime() + DAY);
+      if (!hasAdvanced) candidate = fromLocal(zone, local.getTime() - (local.getTime() % DAY));
+      hasAdvanced = true;
+      candidate = fromLocal(zone, localTime(candidate).getTime() + DAY);
       // Correct the hour on days when a daylight saving change skips midnight.
-      const hour = localTime(after).getUTCHours();
-      if (hour !== 0) after += hour > 12 ? (24 - hour) * HOUR : -hour * HOUR;
-      local = localTime(after);
+      const hour = localTime(candidate).getUTCHours();
+      if (hour !== 0) candidate += hour > 12 ? (24 - hour) * HOUR : -hour * HOUR;
+      local = localTime(candidate);
       if (local.getUTCDate() === 1) continue search;
     }
     while (!fields.hour.values.has(local.getUTCHours())) {
-      if (!moved) after = fromLocal(zone, local.getTime() - (local.getTime() % HOUR));
-      moved = true;
-      after += HOUR;
-      local = localTime(after);
+      if (!hasAdvanced) candidate = fromLocal(zone, local.getTime() - (local.getTime() % HOUR));
+      hasAdvanced = true;
+      candidate += HOUR;
+      local = localTime(candidate);
       if (local.getUTCHours() === 0) continue search;
     }
     while (!fields.minute.values.has(local.getUTCMinutes())) {
-      if (!moved) after -= after % MINUTE;
-      moved = true;
-      after += MINUTE;
-      local = localTime(after);
+      if (!hasAdvanced) candidate -= candidate % MINUTE;
+      hasAdvanced = true;
+      candidate += MINUTE;
+      local = localTime(candidate);
       if (local.getUTCMinutes() === 0) continue search;
     }
     // Schedules have no seconds field, so they always fire at second 0.
     const second = local.getUTCSeconds();
-    if (second === 0) return after;
-    moved = true;
-    after += (60 - second) * 1000;
+    if (second === 0) return candidate;
+    hasAdvanced = true;
+    candidate += (60 - second) * 1000;
   }
 }

@@ -63,13 +63,13 @@ export function overlapAt(completed: string, failed: string, completions: number
         return [];
       }
     });
-  const a = wellFormed(completed);
-  const b = wellFormed(failed);
+  const completedIntervals = wellFormed(completed);
+  const failedIntervals = wellFormed(failed);
   let i = 0;
   let j = 0;
-  while (i < a.length && j < b.length) {
-    const interval = a[i];
-    const otherInterval = b[j];
+  while (i < completedIntervals.length && j < failedIntervals.length) {
+    const interval = completedIntervals[i];
+    const otherInterval = failedIntervals[j];
     if (interval[0] <= otherInterval[1] && otherInterval[0] <= interval[1])
       return Math.max(interval[0], otherInterval[0]);
     if (interval[0] <= otherInterval[0]) i++;

@@ -14,8 +14,8 @@ import { validateCounters } from "../../validation/numbers.js";
 import { isConditionFalse, isConditionTrue, isJobFinished } from "./conditions.js";
 import { countIndexes, IndexesError, overlapAt } from "./indexes.js";
 
-const conditions = (detail: string): FieldError => invalidWithoutValue("status.conditions", detail);
-const time = (text: string | null | undefined): number | undefined => (text ? Date.parse(text) : undefined);
+const conditionsError = (detail: string): FieldError => invalidWithoutValue("status.conditions", detail);
+const parseTime = (text: string | null | undefined): number | undefined => (text ? Date.parse(text) : undefined);
 
 function validateUncounted(pods: JobStatus["uncountedTerminatedPods"]): FieldError[] {
   const seen = new Set<string>();
@@ -42,19 +42,19 @@ function validateIndexesFormat(text: string, completions: number): string | unde
 
 /** Determines which parts of the status an update changes. */
 function detectChanges(status: JobStatus, old: JobStatus) {
-  const condition = (type: string): boolean =>
+  const hasConditionChanged = (type: string): boolean =>
     isConditionTrue(status.conditions, type) !== isConditionTrue(old.conditions, type);
   return {
     finished: isJobFinished(status.conditions) !== isJobFinished(old.conditions),
-    complete: condition("Complete"),
-    failed: condition("Failed"),
-    failureTarget: condition("FailureTarget"),
-    successCriteriaMet: condition("SuccessCriteriaMet"),
+    complete: hasConditionChanged("Complete"),
+    failed: hasConditionChanged("Failed"),
+    failureTarget: hasConditionChanged("FailureTarget"),
+    successCriteriaMet: hasConditionChanged("SuccessCriteriaMet"),
     completedIndexes: (status.completedIndexes ?? "") !== (old.completedIndexes ?? ""),
     failedIndexes: status.failedIndexes !== old.failedIndexes,
     active: (status.active ?? 0) !== (old.active ?? 0),
-    startTime: time(status.startTime) !== time(old.startTime),
-    completionTime: time(status.completionTime) !== time(old.completionTime),
+    startTime: parseTime(status.startTime) !== parseTime(old.startTime),
+    completionTime: parseTime(status.completionTime) !== parseTime(old.completionTime),
     uncounted: !semanticEqual(status.uncountedTerminatedPods, old.uncountedTerminatedPods),
     ready: status.ready !== old.ready,
     terminating: status.terminating !== old.terminating,
@@ -78,8 +78,8 @@ function validateTimes(status: JobStatus, changed: Changes): FieldError[] {
     if (!status.completionTime && complete)
       errors.push(required("status.completionTime", "completionTime is required for Complete jobs"));
   }
-  const start = time(status.startTime);
-  const end = time(status.completionTime);
+  const start = parseTime(status.startTime);
+  const end = parseTime(status.completionTime);
   if ((changed.startTime || changed.completionTime) && start !== undefined && end !== undefined && end < start)
     errors.push(
       invalid("status.completionTime", timeOrNull(status.completionTime), "must be equal to or after `startTime`"),
@@ -153,11 +153,11 @@ function validateIndexes(spec: JobSpec, status: JobStatus, changed: Changes): Fi
 }
 
 function validateStatus(spec: JobSpec, status: JobStatus, changed: Changes): FieldError[] {
-  const is = (type: string): boolean => isConditionTrue(status.conditions, type);
-  const complete = is("Complete");
-  const failed = is("Failed");
-  const failureTarget = is("FailureTarget");
-  const successCriteriaMet = is("SuccessCriteriaMet");
+  const hasCondition = (type: string): boolean => isConditionTrue(status.conditions, type);
+  const complete = hasCondition("Complete");
+  const failed = hasCondition("Failed");
+  const failureTarget = hasCondition("FailureTarget");
+  const successCriteriaMet = hasCondition("SuccessCriteriaMet");
   const errors = [
     ...validateCounters(status as Record<string, unknown>, ["active", "succeeded", "failed"]),
     ...(status.ready === undefined ? [] : validateNonnegative(status.ready, "status.ready")),
@@ -165,14 +165,14 @@ function validateStatus(spec: JobSpec, status: JobStatus, changed: Changes): Fie
     ...validateUncounted(status.uncountedTerminatedPods),
   ];
   if ((changed.complete || changed.failed) && complete && failed)
-    errors.push(conditions("cannot set Complete=True and Failed=true conditions"));
+    errors.push(conditionsError("cannot set Complete=True and Failed=true conditions"));
   if ((changed.complete || changed.failureTarget) && complete && failureTarget)
-    errors.push(conditions("cannot set Complete=True and FailureTarget=true conditions"));
+    errors.push(conditionsError("cannot set Complete=True and FailureTarget=true conditions"));
   errors.push(...validateTimes(status, changed));
   if ((changed.failed || changed.failedIndexes) && failed && !failureTarget)
-    errors.push(conditions("cannot set Failed=True condition without the FailureTarget=true condition"));
+    errors.push(conditionsError("cannot set Failed=True condition without the FailureTarget=true condition"));
   if ((changed.complete || changed.successCriteriaMet) && complete && !successCriteriaMet)
-    errors.push(conditions("cannot set Complete=True condition without the SuccessCriteriaMet=true condition"));
+    errors.push(conditionsError("cannot set Complete=True condition without the SuccessCriteriaMet=true condition"));
   if (complete || failed) errors.push(...validateFinished(spec, status, changed));
   errors.push(...validateIndexes(spec, status, changed));
   if ((changed.finished || changed.terminating) && (status.terminating ?? 0) > 0 && (complete || failed))
@@ -180,11 +180,11 @@ function validateStatus(spec: JobSpec, status: JobStatus, changed: Changes): Fie
   if ((changed.ready || changed.active) && status.ready !== undefined && status.ready > (status.active ?? 0))
     errors.push(invalid("status.ready", status.ready, "cannot set more ready pods than active"));
   if (successCriteriaMet && failed)
-    errors.push(conditions("cannot set SuccessCriteriaMet=True and Failed=true conditions"));
+    errors.push(conditionsError("cannot set SuccessCriteriaMet=True and Failed=true conditions"));
   if (successCriteriaMet && failureTarget)
-    errors.push(conditions("cannot set SuccessCriteriaMet=True and FailureTarget=true conditions"));
+    errors.push(conditionsError("cannot set SuccessCriteriaMet=True and FailureTarget=true conditions"));
   if (spec.successPolicy && !successCriteriaMet && complete)
-    errors.push(conditions("cannot set Complete=True for Job with SuccessPolicy unless SuccessCriteriaMet=True"));
+    errors.push(conditionsError("cannot set Complete=True for Job with SuccessPolicy unless SuccessCriteriaMet=True"));
   return errors;
 }
 
@@ -199,7 +199,7 @@ export function validateJobStatusUpdate(job: Job, oldJob: Job): FieldError[] {
   ];
   for (const type of ["Failed", "Complete", "FailureTarget"])
     if (isConditionTrue(old.conditions, type) && !isConditionTrue(status.conditions, type))
-      errors.push(conditions(`cannot disable the terminal ${type}=True condition`));
+      errors.push(conditionsError(`cannot disable the terminal ${type}=True condition`));
   const forbidDecrease = (field: "failed" | "succeeded"): FieldError[] =>
     (status[field] ?? 0) < (old[field] ?? 0)
       ? [invalid(`status.${field}`, status[field] ?? 0, `cannot decrease the ${field} counter`)]
@@ -219,12 +219,12 @@ export function validateJobStatusUpdate(job: Job, oldJob: Job): FieldError[] {
     isConditionTrue(old.conditions, "SuccessCriteriaMet") &&
     !isConditionTrue(status.conditions, "SuccessCriteriaMet")
   )
-    errors.push(conditions("cannot disable the SuccessCriteriaMet=True condition"));
+    errors.push(conditionsError("cannot disable the SuccessCriteriaMet=True condition"));
   if (
     isConditionTrue(old.conditions, "Complete") &&
     !isConditionTrue(old.conditions, "SuccessCriteriaMet") &&
     isConditionTrue(status.conditions, "SuccessCriteriaMet")
   )
-    errors.push(conditions("cannot set SuccessCriteriaMet=True for Job already has Complete=true conditions"));
+    errors.push(conditionsError("cannot set SuccessCriteriaMet=True for Job already has Complete=true conditions"));
   return errors;
 }

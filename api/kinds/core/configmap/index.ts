@@ -26,11 +26,11 @@ function validate(object: ConfigMap): FieldError[] {
   const errors: FieldError[] = [];
   const data: Record<string, string> = object.data ?? {};
   const binary: Record<string, string> = object.binaryData ?? {};
-  const isBinary = object.binaryData !== undefined;
+  const hasBinaryData = object.binaryData !== undefined;
   let size = 0;
   for (const key of Object.keys(data)) {
     for (const text of isConfigMapKey(key)) errors.push(invalid(`data[${key}]`, key, text));
-    if (isBinary && Object.hasOwn(binary, key))
+    if (hasBinaryData && Object.hasOwn(binary, key))
       errors.push(invalid(`data[${key}]`, key, "duplicate of key present in binaryData"));
     size += byteLength(data[key] ?? "");
   }

@@ -4,37 +4,39 @@ import { byteLength, isDNS1123Subdomain } from "../../../machinery/names.js";
 import type { Event } from "../../schema/api/core.v1.js";
 import { validateQualifiedName } from "../../validation/core.js";
 
-const LIMIT = 128;
-const NOTE_LIMIT = 1024;
+const MAX_FIELD_BYTES = 128;
+const MAX_MESSAGE_BYTES = 1024;
 
 /** Runs the validation that both Event API groups share. `reporterField` is the field's name in errors, which differs between the groups. */
 export function validateLegacyEvent(
   event: Event,
-  component: "reportingComponent" | "reportingController",
+  reporterField: "reportingComponent" | "reportingController",
 ): FieldError[] {
   const errors: FieldError[] = [];
   const namespace = event.metadata.namespace ?? "";
-  const involved: string = event.involvedObject?.namespace ?? "";
-  const mismatch = (): FieldError => invalid("involvedObject.namespace", involved, "does not match event.namespace");
+  const objectNamespace: string = event.involvedObject?.namespace ?? "";
+  const mismatch = (): FieldError =>
+    invalid("involvedObject.namespace", objectNamespace, "does not match event.namespace");
   const checkLength = (field: string, value: string, limit: number): void => {
     if (byteLength(value) > limit) errors.push(invalid(field, "", `can have at most ${limit} characters`));
   };
   const checkRequired = (field: string, value: string): void => {
     if (value === "") errors.push(required(field));
-    checkLength(field, value, LIMIT);
+    checkLength(field, value, MAX_FIELD_BYTES);
   };
   if (!event.eventTime) {
     // A legacy Event must be in its object's namespace, or in "default" if the object is cluster-scoped.
-    if (involved === "" ? namespace !== "" && namespace !== "default" : namespace !== involved) errors.push(mismatch());
+    if (objectNamespace === "" ? namespace !== "" && namespace !== "default" : namespace !== objectNamespace)
+      errors.push(mismatch());
   } else {
-    if (involved === "" && namespace !== "default" && namespace !== "kube-system") errors.push(mismatch());
+    if (objectNamespace === "" && namespace !== "default" && namespace !== "kube-system") errors.push(mismatch());
     const reporter: string = event.reportingComponent ?? "";
-    if (reporter === "") errors.push(required(component));
-    errors.push(...validateQualifiedName(reporter, component));
+    if (reporter === "") errors.push(required(reporterField));
+    errors.push(...validateQualifiedName(reporter, reporterField));
     checkRequired("reportingInstance", event.reportingInstance ?? "");
     checkRequired("action", event.action ?? "");
     checkRequired("reason", event.reason ?? "");
-    checkLength("message", event.message ?? "", NOTE_LIMIT);
+    checkLength("message", event.message ?? "", MAX_MESSAGE_BYTES);
   }
   return [...errors, ...isDNS1123Subdomain(namespace).map((text) => invalid("namespace", namespace, text))];
 }

@@ -18,18 +18,21 @@ const FEATURE = /^[A-Z][a-zA-Z0-9]*(\/[a-zA-Z][a-zA-Z0-9]*)*$/;
  * Validates taints, which must be unique by key and effect. The default path reproduces upstream's mistake of reporting
  * `spec.taints` under `metadata`.
  */
-function validateTaints(taints: readonly Taint[], list = "metadata.taints"): FieldError[] {
+function validateTaints(taints: readonly Taint[], listPath = "metadata.taints"): FieldError[] {
   const seen = new Set<string>();
   return taints.flatMap((taint, i) => {
-    const path = `${list}[${i}]`;
+    const path = `${listPath}[${i}]`;
     const errors = validateLabelName(taint.key ?? "", `${path}.key`);
-    const value = isValidLabelValue(taint.value ?? "");
-    if (value.length > 0) errors.push(invalid(`${path}.value`, taint.value, value.join(";")));
+    const valueErrors = isValidLabelValue(taint.value ?? "");
+    if (valueErrors.length > 0) errors.push(invalid(`${path}.value`, taint.value, valueErrors.join(";")));
     errors.push(...validateOneOf(taint.effect, EFFECTS, `${path}.effect`));
     const key = `${taint.effect ?? ""}/${taint.key ?? ""}`;
     if (seen.has(key)) {
-      const found = duplicate(path, showInternal("Taint", taint));
-      errors.push({ ...found, message: `${found.message}: taints must be unique by key and effect pair` });
+      const duplicateError = duplicate(path, showInternal("Taint", taint));
+      errors.push({
+        ...duplicateError,
+        message: `${duplicateError.message}: taints must be unique by key and effect pair`,
+      });
     }
     seen.add(key);
     return errors;

@@ -57,11 +57,11 @@ const COLUMNS = [
   ),
 ];
 
-const ANNOTATIONS: Readonly<Record<string, string>> = {
+const DEPRECATED_ANNOTATIONS: Readonly<Record<string, string>> = {
   [STORAGE_CLASS_ANNOTATION]: 'deprecated since v1.8; use "storageClassName" attribute instead',
   "volume.beta.kubernetes.io/mount-options": 'deprecated since v1.31; use "mountOptions" attribute instead',
 };
-const PLUGINS: readonly (readonly [field: keyof PersistentVolumeSpec, shown: string, text: string])[] = [
+const DEPRECATED_PLUGINS: readonly (readonly [field: keyof PersistentVolumeSpec, shown: string, text: string])[] = [
   ["cephfs", "cephfs", "deprecated in v1.28, non-functional in v1.31+"],
   ["photonPersistentDisk", "photonPersistentDisk", "deprecated in v1.11, non-functional in v1.16+"],
   ["scaleIO", "scaleIO", "deprecated in v1.16, non-functional in v1.22+"],
@@ -72,7 +72,7 @@ const PLUGINS: readonly (readonly [field: keyof PersistentVolumeSpec, shown: str
 
 function warnings(object: PersistentVolume): string[] {
   const spec = object.spec ?? {};
-  const result = Object.entries(ANNOTATIONS)
+  const result = Object.entries(DEPRECATED_ANNOTATIONS)
     .filter(([key]) => object.metadata.annotations?.[key] !== undefined)
     .map(([key, text]) => `metadata.annotations[${key}]: ${text}`);
   if (spec.persistentVolumeReclaimPolicy === "Recycle")
@@ -87,7 +87,7 @@ function warnings(object: PersistentVolume): string[] {
   );
   return [
     ...result,
-    ...PLUGINS.filter(([field]) => spec[field]).map(([, printed, text]) => `spec.${printed}: ${text}`),
+    ...DEPRECATED_PLUGINS.filter(([field]) => spec[field]).map(([, printed, text]) => `spec.${printed}: ${text}`),
   ];
 }
 
@@ -107,12 +107,16 @@ export const persistentVolume: Kind<PersistentVolume> = {
     prepareForUpdate(object, old, ctx) {
       object.status ??= {};
       const { status } = object;
-      const before = old.status?.lastPhaseTransitionTime;
+      const oldTransitionTime = old.status?.lastPhaseTransitionTime;
       // Unless the client sets a new transition time, keep the old one for the same phase, and use the current time for
       // a new phase.
       if (status.phase === old.status?.phase) {
-        if ((status.lastPhaseTransitionTime ?? null) === null && before) status.lastPhaseTransitionTime = before;
-      } else if ((status.lastPhaseTransitionTime ?? null) === null || status.lastPhaseTransitionTime === before) {
+        if ((status.lastPhaseTransitionTime ?? null) === null && oldTransitionTime)
+          status.lastPhaseTransitionTime = oldTransitionTime;
+      } else if (
+        (status.lastPhaseTransitionTime ?? null) === null ||
+        status.lastPhaseTransitionTime === oldTransitionTime
+      ) {
         status.lastPhaseTransitionTime = formatTime(ctx.now);
       }
     },

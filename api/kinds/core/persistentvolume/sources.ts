@@ -22,7 +22,7 @@ type PartialVolumeSpec = Partial<PersistentVolumeSpec>;
 
 const requireField = (value: unknown, path: string): FieldError[] => (value ? [] : [required(path)]);
 
-function secretReference(ref: SecretReference, path: string): FieldError[] {
+function validateSecretReference(ref: SecretReference, path: string): FieldError[] {
   return [
     ...(ref.name ? validateDNS1123Subdomain(ref.name, `${path}.name`) : [required(`${path}.name`)]),
     ...(ref.namespace ? validateDNS1123Label(ref.namespace, `${path}.namespace`) : [required(`${path}.namespace`)]),
@@ -39,12 +39,12 @@ function validateCsi(source: CSIPersistentVolumeSource, path: string): FieldErro
   return [
     ...validateCSIDriverName(source.driver, `${path}.driver`),
     ...requireField(source.volumeHandle, `${path}.volumeHandle`),
-    ...refs.flatMap((name) => (source[name] ? secretReference(source[name], `${path}.${name}`) : [])),
+    ...refs.flatMap((name) => (source[name] ? validateSecretReference(source[name], `${path}.${name}`) : [])),
   ];
 }
 
 /** Validates an iSCSI name, whose first three letters select its format. */
-function iscsiName(name: string, path: string): FieldError[] {
+function validateIscsiName(name: string, path: string): FieldError[] {
   const format = {
     iqn: /iqn\.\d{4}-\d{2}\.([a-zA-Z0-9.-]+)(:[^,;*&$|\s]+)$/,
     eui: /^eui.[a-zA-Z0-9]{16}$/,
@@ -61,13 +61,13 @@ function validateIscsi(source: ISCSIPersistentVolumeSource, name: string, path: 
       "Total length of <volume name>:<iscsi.targetPortal> must be under 64 characters if iscsi.initiatorName is specified.";
     errors.push(invalid(`${path}.targetportal`, source.targetPortal, text));
   }
-  errors.push(...(source.iqn ? iscsiName(source.iqn, `${path}.iqn`) : [required(`${path}.iqn`)]));
+  errors.push(...(source.iqn ? validateIscsiName(source.iqn, `${path}.iqn`) : [required(`${path}.iqn`)]));
   const lun = source.lun ?? 0;
   if (lun < 0 || lun > 255) errors.push(invalid(`${path}.lun`, lun, inclusiveRange(0, 255)));
   if ((source.chapAuthDiscovery || source.chapAuthSession) && !source.secretRef)
     errors.push(required(`${path}.secretRef`));
   if (source.secretRef) errors.push(...requireField(source.secretRef.name, `${path}.secretRef.name`));
-  return initiator === undefined ? errors : [...errors, ...iscsiName(initiator, `${path}.initiatorname`)];
+  return initiator === undefined ? errors : [...errors, ...validateIscsiName(initiator, `${path}.initiatorname`)];
 }
 
 function validateGlusterfs(source: GlusterfsPersistentVolumeSource, path: string): FieldError[] {
@@ -91,7 +91,7 @@ const validateCinder = (source: CinderPersistentVolumeSource, path: string): Fie
     : []),
 ];
 
-const azureFile = (source: AzureFilePersistentVolumeSource, path: string): FieldError[] => [
+const validateAzureFile = (source: AzureFilePersistentVolumeSource, path: string): FieldError[] => [
   ...requireField(source.secretName, `${path}.secretName`),
   ...requireField(source.shareName, `${path}.shareName`),
   ...(source.secretNamespace === "" ? [required(`${path}.secretNamespace`)] : []),
@@ -140,18 +140,27 @@ const SOURCES: readonly VolumeSourceRule[] = [
   { field: "awsElasticBlockStore", check: sharedSourceRule("awsElasticBlockStore") },
   {
     field: "glusterfs",
-    check: (spec, _, at) => validateGlusterfs(spec.glusterfs as GlusterfsPersistentVolumeSource, at),
+    check: (spec, _, sourcePath) => validateGlusterfs(spec.glusterfs as GlusterfsPersistentVolumeSource, sourcePath),
   },
   { field: "flocker", check: sharedSourceRule("flocker") },
   { field: "nfs", check: sharedSourceRule("nfs") },
   { field: "rbd", check: sharedSourceRule("rbd") },
   { field: "quobyte", check: sharedSourceRule("quobyte") },
   { field: "cephfs", extra: "cephFS", check: sharedSourceRule("cephfs") },
-  { field: "iscsi", check: (spec, name, at) => validateIscsi(spec.iscsi as ISCSIPersistentVolumeSource, name, at) },
-  { field: "cinder", check: (spec, _, at) => validateCinder(spec.cinder as CinderPersistentVolumeSource, at) },
+  {
+    field: "iscsi",
+    check: (spec, name, sourcePath) => validateIscsi(spec.iscsi as ISCSIPersistentVolumeSource, name, sourcePath),
+  },
+  {
+    field: "cinder",
+    check: (spec, _, sourcePath) => validateCinder(spec.cinder as CinderPersistentVolumeSource, sourcePath),
+  },
   { field: "fc", check: sharedSourceRule("fc") },
   { field: "flexVolume", check: sharedSourceRule("flexVolume") },
-  { field: "azureFile", check: (spec, _, at) => azureFile(spec.azureFile as AzureFilePersistentVolumeSource, at) },
+  {
+    field: "azureFile",
+    check: (spec, _, sourcePath) => validateAzureFile(spec.azureFile as AzureFilePersistentVolumeSource, sourcePath),
+  },
   { field: "vsphereVolume", check: sharedSourceRule("vsphereVolume") },
   { field: "photonPersistentDisk", check: sharedSourceRule("photonPersistentDisk") },
   { field: "portworxVolume", check: sharedSourceRule("portworxVolume") },
@@ -169,9 +178,10 @@ const SOURCES: readonly VolumeSourceRule[] = [
   },
   {
     field: "storageos",
-    check: (spec, _, at) => validateStorageOs(spec.storageos as NonNullable<PartialVolumeSpec["storageos"]>, at),
+    check: (spec, _, sourcePath) =>
+      validateStorageOs(spec.storageos as NonNullable<PartialVolumeSpec["storageos"]>, sourcePath),
   },
-  { field: "csi", check: (spec, _, at) => validateCsi(spec.csi as CSIPersistentVolumeSource, at) },
+  { field: "csi", check: (spec, _, sourcePath) => validateCsi(spec.csi as CSIPersistentVolumeSource, sourcePath) },
 ];
 
 /** JSON names of all sources. */

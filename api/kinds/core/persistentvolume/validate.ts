@@ -94,22 +94,22 @@ function validateAccessModes(modes: readonly string[], path: string): FieldError
  */
 export function validateInlineVolumeSpec(spec: Partial<PersistentVolumeSpec>, path: string): FieldError[] {
   const inline = "in the context of inline volumes";
-  const never = (field: string): FieldError => forbidden(`${path}.${field}`, `may not be specified ${inline}`);
+  const forbidField = (field: string): FieldError => forbidden(`${path}.${field}`, `may not be specified ${inline}`);
   const policy = spec.persistentVolumeReclaimPolicy;
   const mode = spec.volumeMode ?? "Filesystem";
   return [
-    ...(spec.claimRef ? [never("claimRef")] : []),
-    ...(Object.keys(spec.capacity ?? {}).length > 0 ? [never("capacity")] : []),
+    ...(spec.claimRef ? [forbidField("claimRef")] : []),
+    ...(Object.keys(spec.capacity ?? {}).length > 0 ? [forbidField("capacity")] : []),
     ...(spec.csi ? [] : [required(`${path}.csi`, `has to be specified ${inline}`)]),
     ...validateAccessModes(spec.accessModes ?? [], `${path}.accessModes`),
     ...(policy && policy !== "Retain"
       ? [forbidden(`${path}.persistentVolumeReclaimPolicy`, `may only be Retain ${inline}`)]
       : []),
-    ...(spec.nodeAffinity ? [never("nodeAffinity")] : []),
+    ...(spec.nodeAffinity ? [forbidField("nodeAffinity")] : []),
     // Node affinity is ignored here, so a local volume always gets an error for missing node affinity.
     ...validateSources({ ...spec, nodeAffinity: undefined }, "", path),
     ...(recyclesRoot(spec) ? [forbidden(`${path}.persistentVolumeReclaimPolicy`, RECYCLES_ROOT)] : []),
-    ...(spec.storageClassName ? [never("storageClassName")] : []),
+    ...(spec.storageClassName ? [forbidField("storageClassName")] : []),
     ...(mode === "Filesystem"
       ? []
       : [forbidden(`${path}.volumeMode`, `may not specify volumeMode other than Filesystem ${inline}`)]),
@@ -135,14 +135,18 @@ function validateSpec(object: PersistentVolume, old?: PersistentVolume): FieldEr
     ...validateSources(spec, object.metadata.name ?? ""),
   );
   if (recyclesRoot(spec)) errors.push(forbidden("spec.persistentVolumeReclaimPolicy", RECYCLES_ROOT));
-  const className = (value: string, path: string): FieldError[] => validateDNS1123Subdomain(value, path);
-  if (spec.storageClassName) errors.push(...className(spec.storageClassName, "spec.storageClassName"));
+  const validateClassName = (value: string, path: string): FieldError[] => validateDNS1123Subdomain(value, path);
+  if (spec.storageClassName) errors.push(...validateClassName(spec.storageClassName, "spec.storageClassName"));
   if (typeof spec.volumeMode === "string" && !VOLUME_MODES.includes(spec.volumeMode))
     errors.push(notSupported("spec.volumeMode", spec.volumeMode, VOLUME_MODES));
-  const attributes = spec.volumeAttributesClassName ?? null;
-  if (attributes === null) return errors;
+  const attributesClass = spec.volumeAttributesClassName ?? null;
+  if (attributesClass === null) return errors;
   const path = "spec.volumeAttributesClassName";
-  errors.push(...(attributes === "" ? [required(path, "an empty string is disallowed")] : className(attributes, path)));
+  errors.push(
+    ...(attributesClass === ""
+      ? [required(path, "an empty string is disallowed")]
+      : validateClassName(attributesClass, path)),
+  );
   return spec.csi
     ? errors
     : [...errors, required("spec.csi", "has to be specified when using volumeAttributesClassName")];

@@ -61,7 +61,7 @@ function getsClass(object: PersistentVolumeClaim, old: PersistentVolumeClaim): b
 }
 
 /** Returns both specs with the permitted changes removed, so that they can be compared for equality. Also returns an error if the storage class annotation has changed. */
-function comparable(
+function withoutPermittedChanges(
   object: PersistentVolumeClaim,
   old: PersistentVolumeClaim,
 ): { spec: PersistentVolumeClaim["spec"]; before: PersistentVolumeClaim["spec"]; errors: FieldError[] } {
@@ -84,7 +84,7 @@ function comparable(
   return { spec, before, errors };
 }
 
-function validateClassChange(object: PersistentVolumeClaim, old: PersistentVolumeClaim): FieldError[] {
+function validateAttributesClassChange(object: PersistentVolumeClaim, old: PersistentVolumeClaim): FieldError[] {
   const path = "spec.volumeAttributesClassName";
   const newClass = object.spec?.volumeAttributesClassName ?? null;
   if (
@@ -105,7 +105,7 @@ export function validateClaimUpdate(object: PersistentVolumeClaim, old: Persiste
     ...validateKubeObjectMeta(object.metadata, true, nameIsDNSSubdomain),
     ...validateClaimSpec(object.spec ?? {}, "spec", claimOptions(old.spec ?? {})),
   ];
-  const { spec, before, errors } = comparable(object, old);
+  const { spec, before, errors } = withoutPermittedChanges(object, old);
   out.push(...errors);
   if (!internalEqual(SPEC, spec, before)) {
     const text =
@@ -122,7 +122,7 @@ export function validateClaimUpdate(object: PersistentVolumeClaim, old: Persiste
   return [
     ...out,
     ...validateImmutableType(object.spec?.volumeMode, old.spec?.volumeMode, "volumeMode"),
-    ...validateClassChange(object, old),
+    ...validateAttributesClassChange(object, old),
   ];
 }
 
@@ -134,7 +134,7 @@ function validateResourceKey(name: string, path: string): FieldError[] {
   return errors;
 }
 
-const negative = (quantity: string, path: string): FieldError[] =>
+const validateNotNegative = (quantity: string, path: string): FieldError[] =>
   int64Value(quantity, 0) < 0 ? [invalid(path, int64Value(quantity, 0), "must be a valid resource quantity")] : [];
 
 export function validateClaimStatusUpdate(object: PersistentVolumeClaim, old: PersistentVolumeClaim): FieldError[] {
@@ -143,16 +143,16 @@ export function validateClaimStatusUpdate(object: PersistentVolumeClaim, old: Pe
   if (!object.spec?.accessModes?.length) errors.push(required("Spec.accessModes"));
   const status = object.status ?? {};
   for (const [name, quantity] of sortedAmounts(status.capacity))
-    errors.push(...negative(quantity, `status.capacity[${name}]`));
-  const statuses = "status.allocatedResourceStatuses";
+    errors.push(...validateNotNegative(quantity, `status.capacity[${name}]`));
+  const statusesPath = "status.allocatedResourceStatuses";
   for (const [name, value] of sortedAmounts(status.allocatedResourceStatuses)) {
-    errors.push(...validateResourceKey(name, statuses));
-    if (!RESIZE_STATUSES.includes(value)) errors.push(notSupported(statuses, name, [...RESIZE_STATUSES].sort()));
+    errors.push(...validateResourceKey(name, statusesPath));
+    if (!RESIZE_STATUSES.includes(value)) errors.push(notSupported(statusesPath, name, [...RESIZE_STATUSES].sort()));
   }
   for (const [name, quantity] of sortedAmounts(status.allocatedResources)) {
     const path = "status.allocatedResources";
-    const key = validateResourceKey(name, path);
-    const entryErrors = key.length > 0 ? key : negative(quantity, `${path}[${name}]`);
+    const keyErrors = validateResourceKey(name, path);
+    const entryErrors = keyErrors.length > 0 ? keyErrors : validateNotNegative(quantity, `${path}[${name}]`);
     errors.push(...(entryErrors.length > 0 ? entryErrors : validateAmount("storage", quantity, `${path}[${name}]`)));
   }
   return errors;

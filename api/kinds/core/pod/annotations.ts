@@ -107,16 +107,16 @@ function validateProfileMatch(
   path: string,
   profileKind: "seccomp" | "apparmor",
 ): FieldError[] {
-  const type = [forbidden(`${path}.type`, `${profileKind} type in annotation and field must match`)];
+  const typeMismatch = [forbidden(`${path}.type`, `${profileKind} type in annotation and field must match`)];
   switch (field.type) {
     case "Unconfined":
-      return annotation === "unconfined" ? [] : type;
+      return annotation === "unconfined" ? [] : typeMismatch;
     case "RuntimeDefault":
       return annotation === "runtime/default" || (profileKind === "seccomp" && annotation === "docker/default")
         ? []
-        : type;
+        : typeMismatch;
     case "Localhost":
-      if (!annotation.startsWith("localhost/")) return type;
+      if (!annotation.startsWith("localhost/")) return typeMismatch;
       if (field.localhostProfile === undefined || annotation.slice("localhost/".length) !== field.localhostProfile)
         return [forbidden(`${path}.localhostProfile`, `${profileKind} profile in annotation and field must match`)];
       return [];
@@ -129,11 +129,11 @@ function validateProfileMatch(
 export function validateSeccompMatch(annotations: PodAnnotations, spec: PodSpec, path: string): FieldError[] {
   const errors: FieldError[] = [];
   if (!annotations) return errors;
-  const ofPod = annotations[SECCOMP_POD];
-  if (spec.securityContext?.seccompProfile && ofPod !== undefined)
+  const podAnnotation = annotations[SECCOMP_POD];
+  if (spec.securityContext?.seccompProfile && podAnnotation !== undefined)
     errors.push(
       ...validateProfileMatch(
-        ofPod,
+        podAnnotation,
         spec.securityContext.seccompProfile,
         `${path}.securityContext.seccompProfile`,
         "seccomp",

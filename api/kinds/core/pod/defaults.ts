@@ -23,9 +23,9 @@ import { isHugePageName, isOvercommitAllowed, roundAmounts } from "./resources.j
 type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 type MutableAmounts = Record<string, string>;
 
-const defaultRequirements = (rr: { limits?: unknown; requests?: unknown } | undefined | null): void => {
-  roundAmounts(rr?.limits as MutableAmounts);
-  roundAmounts(rr?.requests as MutableAmounts);
+const defaultRequirements = (requirements: { limits?: unknown; requests?: unknown } | undefined | null): void => {
+  roundAmounts(requirements?.limits as MutableAmounts);
+  roundAmounts(requirements?.requests as MutableAmounts);
 };
 
 const pullPolicy = (image: string | undefined): string =>
@@ -167,34 +167,34 @@ function requestsFromLimits(container: Container): void {
 export function defaultPodLevelResources(spec: PodSpec, features: Features): void {
   if (!spec.resources) return;
   // Copy before writing, because during a resize this object may be shared with the stored pod.
-  const rr = { ...spec.resources };
-  spec.resources = rr;
-  const empty = (list: object | undefined): boolean => Object.keys(list ?? {}).length === 0;
-  if (empty(rr.limits) && empty(rr.requests)) return;
+  const requirements = { ...spec.resources };
+  spec.resources = requirements;
+  const isEmpty = (list: object | undefined): boolean => Object.keys(list ?? {}).length === 0;
+  if (isEmpty(requirements.limits) && isEmpty(requirements.requests)) return;
   // Huge page limits default to the containers' sum, unless the pod has a request for them.
-  const limits = { ...rr.limits };
+  const limits = { ...requirements.limits };
   for (const [name, sum] of Object.entries(aggregateContainers(spec, "limits")))
-    if (isHugePageName(name) && rr.requests?.[name] === undefined) limits[name] ??= sum;
-  if (!empty(limits)) rr.limits = limits;
-  if (empty(rr.limits) && !features.PodLevelResourcesFixDefaulting) return;
-  const supported = (name: string): boolean => name === "cpu" || name === "memory" || isHugePageName(name);
+    if (isHugePageName(name) && requirements.requests?.[name] === undefined) limits[name] ??= sum;
+  if (!isEmpty(limits)) requirements.limits = limits;
+  if (isEmpty(requirements.limits) && !features.PodLevelResourcesFixDefaulting) return;
+  const isPodLevelResource = (name: string): boolean => name === "cpu" || name === "memory" || isHugePageName(name);
   // Requests default to the containers' sum (CPU and memory only), and then to the pod's limit.
-  const requests = { ...rr.requests };
+  const requests = { ...requirements.requests };
   for (const [name, sum] of Object.entries(aggregateContainers(spec, "requests")))
-    if (supported(name) && isOvercommitAllowed(name)) requests[name] ??= sum;
-  for (const [name, limit] of Object.entries(limits)) if (supported(name)) requests[name] ??= limit;
-  if (!empty(requests)) rr.requests = requests;
+    if (isPodLevelResource(name) && isOvercommitAllowed(name)) requests[name] ??= sum;
+  for (const [name, limit] of Object.entries(limits)) if (isPodLevelResource(name)) requests[name] ??= limit;
+  if (!isEmpty(requests)) requirements.requests = requests;
   if (!features.PodLevelResourcesFixDefaulting) return;
   // If every container has a limit, the pod's limit defaults to their sum, or to its request if that is larger.
   const containers = [spec.containers, spec.initContainers, spec.ephemeralContainers].flatMap((list) => list ?? []);
   for (const [name, sum] of Object.entries(aggregateContainers(spec, "limits")))
     if (
-      supported(name) &&
+      isPodLevelResource(name) &&
       name in requests &&
       containers.every(({ resources }) => resources?.limits?.[name] !== undefined)
     )
       limits[name] ??= compareQuantity(requests[name], sum) > 0 ? requests[name] : sum;
-  if (!empty(limits)) rr.limits = limits;
+  if (!isEmpty(limits)) requirements.limits = limits;
 }
 
 /**

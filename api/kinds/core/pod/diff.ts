@@ -40,21 +40,21 @@ interface ComparedLines {
 /** Finds the longest run of equal lines within the given half-open ranges. */
 function longestMatch(
   { a, b, indexesByLine }: ComparedLines,
-  alo: number,
-  ahi: number,
-  blo: number,
-  bhi: number,
+  aStart: number,
+  aEnd: number,
+  bStart: number,
+  bEnd: number,
 ): DiffMatch {
-  let bestA = alo;
-  let bestB = blo;
+  let bestA = aStart;
+  let bestB = bStart;
   let size = 0;
   // Maps j to the length of the match that ends at a[i - 1] and b[j].
   let lengths = new Map<number, number>();
-  for (let i = alo; i < ahi; i++) {
+  for (let i = aStart; i < aEnd; i++) {
     const next = new Map<number, number>();
     for (const j of indexesByLine.get(a[i]) ?? []) {
-      if (j < blo) continue;
-      if (j >= bhi) break;
+      if (j < bStart) continue;
+      if (j >= bEnd) break;
       const matchLength = (lengths.get(j - 1) ?? 0) + 1;
       next.set(j, matchLength);
       if (matchLength > size) [bestA, bestB, size] = [i - matchLength + 1, j - matchLength + 1, matchLength];
@@ -62,12 +62,12 @@ function longestMatch(
     lengths = next;
   }
   // Popular lines begin no match, but can extend one.
-  while (bestA > alo && bestB > blo && a[bestA - 1] === b[bestB - 1]) {
+  while (bestA > aStart && bestB > bStart && a[bestA - 1] === b[bestB - 1]) {
     bestA--;
     bestB--;
     size++;
   }
-  while (bestA + size < ahi && bestB + size < bhi && a[bestA + size] === b[bestB + size]) size++;
+  while (bestA + size < aEnd && bestB + size < bEnd && a[bestA + size] === b[bestB + size]) size++;
   return { a: bestA, b: bestB, size };
 }
 
@@ -75,13 +75,13 @@ function longestMatch(
 function opCodes(a: readonly string[], b: readonly string[]): OpCode[] {
   const lines: ComparedLines = { a, b, indexesByLine: indexLines(b) };
   const matches: DiffMatch[] = [];
-  const collect = (alo: number, ahi: number, blo: number, bhi: number): void => {
-    const match = longestMatch(lines, alo, ahi, blo, bhi);
+  const collect = (aStart: number, aEnd: number, bStart: number, bEnd: number): void => {
+    const match = longestMatch(lines, aStart, aEnd, bStart, bEnd);
     if (match.size === 0) return;
-    if (alo < match.a && blo < match.b) collect(alo, match.a, blo, match.b);
+    if (aStart < match.a && bStart < match.b) collect(aStart, match.a, bStart, match.b);
     matches.push(match);
-    if (match.a + match.size < ahi && match.b + match.size < bhi)
-      collect(match.a + match.size, ahi, match.b + match.size, bhi);
+    if (match.a + match.size < aEnd && match.b + match.size < bEnd)
+      collect(match.a + match.size, aEnd, match.b + match.size, bEnd);
   };
   collect(0, a.length, 0, b.length);
   // Merge adjacent matches. A final empty match acts as a sentinel.
@@ -126,13 +126,13 @@ function groupIntoHunks(codes: OpCode[], contextLines: number): OpCode[][] {
   }
   const groups: OpCode[][] = [];
   let group: OpCode[] = [];
-  for (const [tag, i1, i2, j1, j2] of codes) {
+  for (const [tag, aStart, aEnd, bStart, bEnd] of codes) {
     // A long unchanged run ends one hunk and starts the next.
-    if (tag === "equal" && i2 - i1 > contextLines + contextLines) {
-      group.push([tag, i1, Math.min(i2, i1 + contextLines), j1, Math.min(j2, j1 + contextLines)]);
+    if (tag === "equal" && aEnd - aStart > contextLines + contextLines) {
+      group.push([tag, aStart, Math.min(aEnd, aStart + contextLines), bStart, Math.min(bEnd, bStart + contextLines)]);
       groups.push(group);
-      group = [[tag, Math.max(i1, i2 - contextLines), i2, Math.max(j1, j2 - contextLines), j2]];
-    } else group.push([tag, i1, i2, j1, j2]);
+      group = [[tag, Math.max(aStart, aEnd - contextLines), aEnd, Math.max(bStart, bEnd - contextLines), bEnd]];
+    } else group.push([tag, aStart, aEnd, bStart, bEnd]);
   }
   if (group.length > 0 && !(group.length === 1 && group[0]?.[0] === "equal")) groups.push(group);
   return groups;
@@ -154,10 +154,10 @@ export function unifiedDiff(from: string, to: string, context = 3): string {
     const [, aHunkStart, , bHunkStart] = group[0];
     const [, , aHunkEnd, , bHunkEnd] = group[group.length - 1];
     result += `@@ -${formatRange(aHunkStart, aHunkEnd)} +${formatRange(bHunkStart, bHunkEnd)} @@\n`;
-    for (const [tag, i1, i2, j1, j2] of group) {
-      if (tag === "equal") for (const line of a.slice(i1, i2)) result += ` ${line}\n`;
-      if (tag === "replace" || tag === "delete") for (const line of a.slice(i1, i2)) result += `-${line}\n`;
-      if (tag === "replace" || tag === "insert") for (const line of b.slice(j1, j2)) result += `+${line}\n`;
+    for (const [tag, aStart, aEnd, bStart, bEnd] of group) {
+      if (tag === "equal") for (const line of a.slice(aStart, aEnd)) result += ` ${line}\n`;
+      if (tag === "replace" || tag === "delete") for (const line of a.slice(aStart, aEnd)) result += `-${line}\n`;
+      if (tag === "replace" || tag === "insert") for (const line of b.slice(bStart, bEnd)) result += `+${line}\n`;
     }
   }
   return result;

@@ -66,19 +66,19 @@ export function validateObjectFieldSelector(
   if (!ref.apiVersion) return [required(`${path}.apiVersion`)];
   const text = ref.fieldPath ?? "";
   if (text === "") return [required(`${path}.fieldPath`)];
-  const conversion = (reason: string): FieldError[] => [
+  const conversionError = (reason: string): FieldError[] => [
     invalid(`${path}.fieldPath`, text, `error converting fieldPath: ${reason}`),
   ];
-  if (ref.apiVersion !== "v1") return conversion(`unsupported pod version: ${ref.apiVersion}`);
+  if (ref.apiVersion !== "v1") return conversionError(`unsupported pod version: ${ref.apiVersion}`);
   const subscripted = /^(.+?)\['(.*)'\]$/s.exec(text);
   if (subscripted) {
     const [, base, key = ""] = subscripted;
     if (base === "metadata.annotations") return validateQualifiedName(key.toLowerCase(), path);
     if (base === "metadata.labels") return validateQualifiedName(key, path);
-    return conversion(`field label does not support subscript: ${text}`);
+    return conversionError(`field label does not support subscript: ${text}`);
   }
   const converted = text === "spec.host" ? "spec.nodeName" : text;
-  if (!CONVERTIBLE.has(converted)) return conversion(`field label not supported: ${text}`);
+  if (!CONVERTIBLE.has(converted)) return conversionError(`field label not supported: ${text}`);
   return allowed.includes(converted) ? [] : [notSupportedText(`${path}.fieldPath`, converted, allowed)];
 }
 
@@ -105,10 +105,14 @@ function validateDivisor(resource: string, divisor: string | undefined, path: st
 }
 
 /** Validates a reference to a container's resource; volumes must name the container. */
-export function validateResourceFieldSelector(ref: ResourceFieldSelector, path: string, volume: boolean): FieldError[] {
+export function validateResourceFieldSelector(
+  ref: ResourceFieldSelector,
+  path: string,
+  isInVolume: boolean,
+): FieldError[] {
   const errors: FieldError[] = [];
   const resource = ref.resource ?? "";
-  if (volume && !ref.containerName) errors.push(required(`${path}.containerName`));
+  if (isInVolume && !ref.containerName) errors.push(required(`${path}.containerName`));
   else if (resource === "") errors.push(required(`${path}.resource`));
   else if (!CONTAINER_RESOURCES.includes(resource) && !/^(limits|requests)\.hugepages-/.test(resource))
     errors.push(notSupportedText(`${path}.resource`, resource, CONTAINER_RESOURCES));
@@ -166,10 +170,10 @@ function validateValueFrom(source: EnvVarSource, value: string | undefined, path
 
 export function validateEnv(vars: readonly EnvVar[] | undefined, path: string): FieldError[] {
   const errors: FieldError[] = [];
-  for (const [i, ev] of (vars ?? []).entries()) {
-    const name = ev.name ?? "";
+  for (const [i, envVar] of (vars ?? []).entries()) {
+    const name = envVar.name ?? "";
     errors.push(...validateRequired(name, isRelaxedEnvVarName, `${path}[${i}].name`));
-    if (ev.valueFrom) errors.push(...validateValueFrom(ev.valueFrom, ev.value, `${path}[${i}].valueFrom`));
+    if (envVar.valueFrom) errors.push(...validateValueFrom(envVar.valueFrom, envVar.value, `${path}[${i}].valueFrom`));
   }
   return errors;
 }
@@ -200,8 +204,8 @@ export function validateFileKeyRefVolumes(spec: PodSpec, path: string): FieldErr
   const errors: FieldError[] = [];
   let volumes: Map<string, Volume> | undefined;
   for (const [container, containerPath] of visitContainers(spec, path, (item) => item.env))
-    for (const [i, ev] of container.env?.entries() ?? []) {
-      const ref = ev.valueFrom?.fileKeyRef;
+    for (const [i, envVar] of container.env?.entries() ?? []) {
+      const ref = envVar.valueFrom?.fileKeyRef;
       if (!ref) continue;
       volumes ??= new Map((spec.volumes ?? []).map((volume) => [volume.name ?? "", volume]));
       const field = `${containerPath}.env[${i}].valueFrom.fileKeyRef.volumeName`;

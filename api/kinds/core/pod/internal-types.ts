@@ -75,8 +75,11 @@ const ALIGNED_TYPES = [
 
 /** Returns the fields of an internal type, by its Go name. Without a release, returns the fields of all versions. */
 export function internalFields(type: string, release?: Release): readonly InternalField[] {
-  const different = INTERNAL_TYPES[type];
-  if (different === undefined || (ALIGNED_TYPES.includes(type) && (release?.features.InternalTypesMatchV1 ?? true))) {
+  const customLayout = INTERNAL_TYPES[type];
+  if (
+    customLayout === undefined ||
+    (ALIGNED_TYPES.includes(type) && (release?.features.InternalTypesMatchV1 ?? true))
+  ) {
     const group = GROUPS.find((name) => structFact(`io.k8s.api.${name}.v1.${type}`));
     const struct = `io.k8s.api.${group}.v1.${type}`;
     const { fields, gvk } = mustStruct(struct);
@@ -91,8 +94,8 @@ export function internalFields(type: string, release?: Release): readonly Intern
           : { goName: go, json: name, type: toTypeCode(ref, pointer) },
       );
   }
-  return different.split(" ").map((part) => {
-    const [goName = "", json = "", kind = ""] = part.split(":");
-    return { goName, json: json || goName.charAt(0).toLowerCase() + goName.slice(1), type: kind };
+  return customLayout.split(" ").map((part) => {
+    const [goName = "", json = "", typeCode = ""] = part.split(":");
+    return { goName, json: json || goName.charAt(0).toLowerCase() + goName.slice(1), type: typeCode };
   });
 }

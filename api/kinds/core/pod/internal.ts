@@ -21,27 +21,27 @@ type InternalValues = Readonly<Record<string, unknown>>;
 const structOf = (value: unknown): InternalValues => (value ?? {}) as InternalValues;
 const listOf = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : []);
 
-const parsed = new Map<string, readonly InternalField[]>();
+const fieldsCache = new Map<string, readonly InternalField[]>();
 
 /** Returns a type's fields. The cache is shared across clusters, because types are constant. */
 function fieldsOf(type: string, release: Release): readonly InternalField[] {
   const key = `${release.version} ${type}`;
-  let fields = parsed.get(key);
+  let fields = fieldsCache.get(key);
   if (!fields) {
     fields = internalFields(type, release);
-    parsed.set(key, fields);
+    fieldsCache.set(key, fields);
   }
   return fields;
 }
 
-const types = new Map<string, ReadonlyMap<string, string>>();
+const fieldTypesCache = new Map<string, ReadonlyMap<string, string>>();
 
 /** Returns the types of a struct's fields by their JSON names. It contains `~` if the struct has inlined metadata. */
 function typesOf(type: string): ReadonlyMap<string, string> {
-  let found = types.get(type);
+  let found = fieldTypesCache.get(type);
   if (!found) {
     found = new Map(internalFields(type).map((field) => (field.goName === "~" ? ["~", ""] : [field.json, field.type])));
-    types.set(type, found);
+    fieldTypesCache.set(type, found);
   }
   return found;
 }
@@ -171,8 +171,8 @@ export const internalDiff = (type: string, old: unknown, value: unknown, release
 
 function equal(type: string, a: unknown, b: unknown): boolean {
   if (a === b) return true;
-  const noA = a === undefined || a === null;
-  const noB = b === undefined || b === null;
+  const aIsNil = a === undefined || a === null;
+  const bIsNil = b === undefined || b === null;
   if (type.startsWith("[]")) {
     const left = listOf(a);
     const right = listOf(b);
@@ -187,7 +187,8 @@ function equal(type: string, a: unknown, b: unknown): boolean {
     if (keys.length !== Object.keys(right).length) return false;
     return keys.every((key) => Object.hasOwn(right, key) && equal(type.slice(2), left[key], right[key]));
   }
-  if (type.startsWith("?") || type.startsWith("*")) return noA || noB ? noA && noB : equal(type.slice(1), a, b);
+  if (type.startsWith("?") || type.startsWith("*"))
+    return aIsNil || bIsNil ? aIsNil && bIsNil : equal(type.slice(1), a, b);
   if (type === "q") return compareQuantity(String(a ?? 0), String(b ?? 0)) === 0;
   if (type === "j" || type === "r") return goJson(convert(type, a)) === goJson(convert(type, b));
   // The remaining one-letter codes are scalars. Longer ones name structs.

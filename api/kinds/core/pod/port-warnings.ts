@@ -28,16 +28,16 @@ interface IndexedPort {
  * buckets: `all`, `0` (no host port), `HOSTPORT` (with any host IP), and `HOSTPORT HOSTIP` (where the IP may be empty).
  */
 class PortIndex {
-  private readonly lists = new Map<string, IndexedPort[]>();
+  private readonly buckets = new Map<string, IndexedPort[]>();
   private count = 0;
 
   /** Returns the previously added ports that conflict with a port, in insertion order. */
   findConflicts({ containerPort = 0, protocol = "", hostPort = 0, hostIP = "" }: ContainerPort): IndexedPort[] {
     // An unset host port conflicts with every host port, and an unset host IP with every host IP.
-    const names =
+    const bucketNames =
       hostPort === 0 ? ["all"] : hostIP === "" ? ["0", `${hostPort}`] : ["0", `${hostPort} ${hostIP}`, `${hostPort} `];
-    return names
-      .flatMap((name) => this.lists.get(`${containerPort}/${protocol} ${name}`) ?? [])
+    return bucketNames
+      .flatMap((name) => this.buckets.get(`${containerPort}/${protocol} ${name}`) ?? [])
       .sort((a, b) => a.order - b.order);
   }
 
@@ -46,9 +46,9 @@ class PortIndex {
     const entry = { order: this.count++, path, port };
     for (const name of hostPort === 0 ? ["all", "0"] : ["all", `${hostPort}`, `${hostPort} ${hostIP}`]) {
       const key = `${containerPort}/${protocol} ${name}`;
-      const list = this.lists.get(key);
+      const list = this.buckets.get(key);
       if (list) list.push(entry);
-      else this.lists.set(key, [entry]);
+      else this.buckets.set(key, [entry]);
     }
   }
 }
@@ -60,9 +60,9 @@ export function portWarnings(spec: PodSpec, path: string): string[] {
   const result: string[] = [];
   const ports = new PortIndex();
   const containers = visitContainers(spec, path, (container) => container.ports);
-  for (const [container, cPath] of containers)
+  for (const [container, containerPath] of containers)
     for (const [i, port] of (container.ports ?? []).entries()) {
-      const itemPath = `${cPath}.ports[${i}]`;
+      const itemPath = `${containerPath}.ports[${i}]`;
       if (port.hostIP && !port.hostPort) result.push(`${itemPath}: hostIP set without hostPort: ${goPort(port)}`);
       for (const other of ports.findConflicts(port)) {
         result.push(`${itemPath}: ${conflict(port, other.port)} port definition with ${other.path}`);
@@ -71,15 +71,15 @@ export function portWarnings(spec: PodSpec, path: string): string[] {
       ports.add(itemPath, port);
     }
   const names = new Map<string, string>();
-  for (const [container, cPath] of containers)
+  for (const [container, containerPath] of containers)
     for (const [i, port] of (container.ports ?? []).entries()) {
       if (!port.name) continue;
       const other = names.get(port.name);
       if (other)
         result.push(
-          `${cPath}.ports[${i}]: duplicate port name ${quote(port.name)} with ${other}, services and probes that select ports by name will use ${other}`,
+          `${containerPath}.ports[${i}]: duplicate port name ${quote(port.name)} with ${other}, services and probes that select ports by name will use ${other}`,
         );
-      else names.set(port.name, `${cPath}.ports[${i}]`);
+      else names.set(port.name, `${containerPath}.ports[${i}]`);
     }
   return result;
 }

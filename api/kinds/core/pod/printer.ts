@@ -58,14 +58,14 @@ function initReason(
   pod: Pod,
   status: PodStatus,
   totalRestarts: Restarts,
-  sidecars: Restarts,
+  sidecarRestarts: Restarts,
   ready: { count: number },
 ): string | undefined {
   const specs = new Map((pod.spec.initContainers ?? []).map((container) => [container.name, container]));
   for (const [i, containerStatus] of (status.initContainerStatuses ?? []).entries()) {
     const sidecar = isSidecar(specs.get(containerStatus.name));
     totalRestarts.add(containerStatus.restartCount, containerStatus.lastState);
-    if (sidecar) sidecars.add(containerStatus.restartCount, containerStatus.lastState);
+    if (sidecar) sidecarRestarts.add(containerStatus.restartCount, containerStatus.lastState);
     const { terminated, waiting } = containerStatus.state ?? {};
     if (terminated && (terminated.exitCode ?? 0) === 0) continue;
     if (sidecar && containerStatus.started) {
@@ -83,17 +83,22 @@ function initReason(
  * Derives the STATUS cell from the regular containers, and adds them to the restart and ready counts. They are visited
  * in reverse, so the first waiting or terminated container wins.
  */
-function containersReason(status: PodStatus, start: string, restarts: Restarts, ready: { count: number }): string {
-  let reason = start;
+function containersReason(
+  status: PodStatus,
+  defaultReason: string,
+  restarts: Restarts,
+  ready: { count: number },
+): string {
+  let reason = defaultReason;
   let running = false;
-  let failure = "";
+  let failureReason = "";
   for (const containerStatus of [...(status.containerStatuses ?? [])].reverse()) {
     restarts.add(containerStatus.restartCount, containerStatus.lastState);
     const state = containerStatus.state ?? {};
     if (state.waiting?.reason) reason = state.waiting.reason;
     else if (state.terminated) {
       reason = terminationReason(state.terminated);
-      if (state.terminated.exitCode) failure = reason;
+      if (state.terminated.exitCode) failureReason = reason;
     } else if (containerStatus.ready && state.running) {
       running = true;
       ready.count++;
@@ -101,7 +106,7 @@ function containersReason(status: PodStatus, start: string, restarts: Restarts, 
   }
   if (reason !== "Completed") return reason;
   if (running && isTrue(status, "Ready")) return "Running";
-  if (failure) return failure;
+  if (failureReason) return failureReason;
   return running ? "NotReady" : reason;
 }
 
@@ -131,12 +136,12 @@ export function podSummary(
   const total = (pod.spec.containers?.length ?? 0) + (pod.spec.initContainers ?? []).filter(isSidecar).length;
   const ready = { count: 0 };
   let restarts = new Restarts();
-  const sidecars = new Restarts();
-  const initializing = initReason(pod, status, restarts, sidecars, ready);
-  if (initializing !== undefined) reason = initializing;
-  if (initializing === undefined || isTrue(status, "Initialized")) {
+  const sidecarRestarts = new Restarts();
+  const initStatus = initReason(pod, status, restarts, sidecarRestarts, ready);
+  if (initStatus !== undefined) reason = initStatus;
+  if (initStatus === undefined || isTrue(status, "Initialized")) {
     // After initialization, restarts of ordinary init containers no longer count.
-    restarts = sidecars;
+    restarts = sidecarRestarts;
     reason = containersReason(status, reason, restarts, ready);
   }
   if (pod.metadata.deletionTimestamp) {

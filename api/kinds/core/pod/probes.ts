@@ -28,11 +28,14 @@ function validateHandler(
   grace: number | undefined,
   path: string,
 ): FieldError[] {
-  const rules: [field: "exec" | "httpGet" | "tcpSocket" | "grpc" | "sleep", check: (at: string) => FieldError[]][] = [
-    ["exec", (at) => (handler.exec?.command?.length ? [] : [required(`${at}.command`)])],
-    ["httpGet", (at) => validateHTTPGet(handler.httpGet as HTTPGetAction, at)],
-    ["tcpSocket", (at) => validatePortNumOrName(handler.tcpSocket?.port ?? 0, `${at}.port`)],
-    ["grpc", (at) => validatePortNumOrName(handler.grpc?.port ?? 0, `${at}.port`)],
+  const rules: [
+    field: "exec" | "httpGet" | "tcpSocket" | "grpc" | "sleep",
+    check: (handlerPath: string) => FieldError[],
+  ][] = [
+    ["exec", (handlerPath) => (handler.exec?.command?.length ? [] : [required(`${handlerPath}.command`)])],
+    ["httpGet", (handlerPath) => validateHTTPGet(handler.httpGet as HTTPGetAction, handlerPath)],
+    ["tcpSocket", (handlerPath) => validatePortNumOrName(handler.tcpSocket?.port ?? 0, `${handlerPath}.port`)],
+    ["grpc", (handlerPath) => validatePortNumOrName(handler.grpc?.port ?? 0, `${handlerPath}.port`)],
     [
       "sleep",
       (path) => {
@@ -42,9 +45,9 @@ function validateHandler(
       },
     ],
   ];
-  const set = rules.filter(([field]) => handler[field] !== undefined && handler[field] !== null);
-  if (set.length === 0) return [required(path, "must specify a handler type")];
-  return set.flatMap(([field, check], i) =>
+  const presentHandlers = rules.filter(([field]) => handler[field] !== undefined && handler[field] !== null);
+  if (presentHandlers.length === 0) return [required(path, "must specify a handler type")];
+  return presentHandlers.flatMap(([field, check], i) =>
     i === 0 ? check(`${path}.${field}`) : [forbidden(`${path}.${field}`, "may not specify more than 1 handler type")],
   );
 }

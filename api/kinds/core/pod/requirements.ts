@@ -29,15 +29,15 @@ export function aggregateContainers(
   let total: ResourceList = {};
   for (const container of spec.containers ?? []) total = addLists(total, resourcesOf(container));
   let sidecars: ResourceList = {};
-  let init: ResourceList = {};
+  let initPeak: ResourceList = {};
   for (const container of spec.initContainers ?? []) {
     if (isSidecar(container)) {
       total = addLists(total, resourcesOf(container));
       sidecars = addLists(sidecars, resourcesOf(container));
-      init = maxLists(init, sidecars);
-    } else init = maxLists(init, addLists(resourcesOf(container), sidecars));
+      initPeak = maxLists(initPeak, sidecars);
+    } else initPeak = maxLists(initPeak, addLists(resourcesOf(container), sidecars));
   }
-  return maxLists(total, init);
+  return maxLists(total, initPeak);
 }
 
 /**
@@ -48,14 +48,14 @@ function resourcesDuringResize(
   status: PodStatus | undefined,
   field: ResourceField,
 ): (container: Container) => SomeList {
-  const reported = new Map<string, ContainerStatus>();
-  for (const s of status?.containerStatuses ?? []) reported.set(s.name ?? "", s);
-  for (const s of status?.initContainerStatuses ?? []) reported.set(s.name ?? "", s);
+  const statusByName = new Map<string, ContainerStatus>();
+  for (const s of status?.containerStatuses ?? []) statusByName.set(s.name ?? "", s);
+  for (const s of status?.initContainerStatuses ?? []) statusByName.set(s.name ?? "", s);
   const infeasible =
     status?.conditions?.find((condition) => condition.type === "PodResizePending")?.reason === "Infeasible";
   return (container) => {
     const desired = container.resources?.[field];
-    const containerStatus = reported.get(container.name ?? "");
+    const containerStatus = statusByName.get(container.name ?? "");
     if (!containerStatus?.resources) return desired;
     const actual = containerStatus.resources[field];
     if (field === "limits") return infeasible ? actual : maxLists(desired, actual);

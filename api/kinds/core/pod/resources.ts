@@ -190,7 +190,7 @@ function validateRequirements(
   const errors: FieldError[] = [];
   if (!resources.limits && !resources.requests && !resources.claims) return errors;
   const limits = (resources.limits ?? {}) as ResourceAmounts;
-  const hugePages = (name: string, quantity: string, fieldPath: string): void => {
+  const checkHugePageMultiple = (name: string, quantity: string, fieldPath: string): void => {
     if (isHugePageName(name) && !allowIndivisible && !isHugePageDivisible(name, quantity))
       errors.push(
         invalid(
@@ -203,7 +203,7 @@ function validateRequirements(
   for (const [name, quantity] of entries(limits)) {
     const itemPath = `${path}.limits[${name}]`;
     errors.push(...nameRule(name, itemPath), ...validateAmount(name, quantity, itemPath));
-    hugePages(name, quantity, itemPath);
+    checkHugePageMultiple(name, quantity, itemPath);
   }
   for (const [name, quantity] of entries(resources.requests as ResourceAmounts)) {
     const itemPath = `${path}.requests[${name}]`;
@@ -220,7 +220,7 @@ function validateRequirements(
         );
     } else if (!isOvercommitAllowed(name))
       errors.push(required(`${path}.limits`, "Limit must be set for non overcommitable resources"));
-    hugePages(name, quantity, itemPath);
+    checkHugePageMultiple(name, quantity, itemPath);
   }
   const names = [...Object.keys(limits), ...Object.keys(resources.requests ?? {})];
   if (names.some(isHugePageName) && !names.includes("cpu") && !names.includes("memory"))
@@ -281,36 +281,36 @@ export function validatePodResources(
     ),
   );
   for (const [name, sum] of entries(aggregateContainers(spec, "requests"))) {
-    const amount = amountOf(resources.requests as ResourceAmounts, name);
-    if (amount !== undefined && compareQuantity(sum, amount) > 0)
+    const podAmount = amountOf(resources.requests as ResourceAmounts, name);
+    if (podAmount !== undefined && compareQuantity(sum, podAmount) > 0)
       errors.push(
         invalid(
           `${path}.requests[${name}]`,
-          canonicalQuantity(amount),
+          canonicalQuantity(podAmount),
           `must be greater than or equal to aggregate container requests of ${canonicalQuantity(sum)}`,
         ),
       );
   }
   for (const [name, sum] of entries(aggregateContainers(spec, "limits"))) {
-    const amount = amountOf(resources.limits as ResourceAmounts, name);
-    if (isHugePageName(name) && amount !== undefined && compareQuantity(sum, amount) > 0)
+    const podAmount = amountOf(resources.limits as ResourceAmounts, name);
+    if (isHugePageName(name) && podAmount !== undefined && compareQuantity(sum, podAmount) > 0)
       errors.push(
         invalid(
           `${path}.limits[${name}]`,
-          canonicalQuantity(amount),
+          canonicalQuantity(podAmount),
           `must be greater than or equal to aggregate container limits of ${canonicalQuantity(sum)}`,
         ),
       );
   }
   for (const [i, container] of (spec.containers ?? []).entries())
     for (const [name, limit] of entries(container.resources?.limits as ResourceAmounts)) {
-      const amount = amountOf(resources.limits as ResourceAmounts, name);
-      if (amount !== undefined && compareQuantity(limit, amount) > 0)
+      const podAmount = amountOf(resources.limits as ResourceAmounts, name);
+      if (podAmount !== undefined && compareQuantity(limit, podAmount) > 0)
         errors.push(
           invalid(
             `${path}.containers[${i}][${name}].limits`,
             canonicalQuantity(limit),
-            `must be less than or equal to pod limits of ${canonicalQuantity(amount)}`,
+            `must be less than or equal to pod limits of ${canonicalQuantity(podAmount)}`,
           ),
         );
     }

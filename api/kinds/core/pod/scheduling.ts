@@ -103,18 +103,18 @@ export function validateNodeSelector(selector: NodeSelector, allowInvalidValues:
   );
 }
 
-function validateNodeAffinity(na: NodeAffinity, options: PodValidationOptions, path: string): FieldError[] {
+function validateNodeAffinity(nodeAffinity: NodeAffinity, options: PodValidationOptions, path: string): FieldError[] {
   const errors: FieldError[] = [];
-  const needed = na.requiredDuringSchedulingIgnoredDuringExecution;
-  if (needed)
+  const requiredSelector = nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution;
+  if (requiredSelector)
     errors.push(
       ...validateNodeSelector(
-        needed,
+        requiredSelector,
         options.allowInvalidLabelValueInRequiredNodeAffinity,
         `${path}.requiredDuringSchedulingIgnoredDuringExecution`,
       ),
     );
-  for (const [i, term] of (na.preferredDuringSchedulingIgnoredDuringExecution ?? []).entries()) {
+  for (const [i, term] of (nodeAffinity.preferredDuringSchedulingIgnoredDuringExecution ?? []).entries()) {
     const itemPath = `${path}.preferredDuringSchedulingIgnoredDuringExecution[${i}]`;
     const weight = term.weight ?? 0;
     if (weight <= 0 || weight > 100) errors.push(invalid(`${itemPath}.weight`, weight, OUT_OF_RANGE));

@@ -125,28 +125,28 @@ function validateWindowsOptions(options: WindowsSecurityContextOptions | undefin
  * containers are allowed.
  */
 export function validateSecurityContext(
-  sc: SecurityContext | undefined,
+  context: SecurityContext | undefined,
   path: string,
   hostUsers: boolean,
   options: PodValidationOptions,
 ): FieldError[] {
-  if (!sc) return [];
+  if (!context) return [];
   const errors = [
-    ...validateId(`${path}.runAsUser`, sc.runAsUser, isValidUserID),
-    ...validateId(`${path}.runAsGroup`, sc.runAsGroup, isValidGroupID),
+    ...validateId(`${path}.runAsUser`, context.runAsUser, isValidUserID),
+    ...validateId(`${path}.runAsGroup`, context.runAsGroup, isValidGroupID),
   ];
-  if (sc.procMount !== undefined) {
-    if (!["Default", "Unmasked"].includes(sc.procMount))
-      errors.push(notSupported(`${path}.procMount`, sc.procMount, ["Default", "Unmasked"]));
-    if (hostUsers && sc.procMount === "Unmasked")
-      errors.push(invalid(`${path}.procMount`, sc.procMount, "`hostUsers` must be false to use `Unmasked`"));
+  if (context.procMount !== undefined) {
+    if (!["Default", "Unmasked"].includes(context.procMount))
+      errors.push(notSupported(`${path}.procMount`, context.procMount, ["Default", "Unmasked"]));
+    if (hostUsers && context.procMount === "Unmasked")
+      errors.push(invalid(`${path}.procMount`, context.procMount, "`hostUsers` must be false to use `Unmasked`"));
   }
-  errors.push(...validateSeccompProfile(sc.seccompProfile, `${path}.seccompProfile`));
-  if (sc.allowPrivilegeEscalation === false) {
-    const badValue = showInternal("SecurityContext", sc);
-    if (sc.privileged)
+  errors.push(...validateSeccompProfile(context.seccompProfile, `${path}.seccompProfile`));
+  if (context.allowPrivilegeEscalation === false) {
+    const badValue = showInternal("SecurityContext", context);
+    if (context.privileged)
       errors.push(invalid(path, badValue, "cannot set `allowPrivilegeEscalation` to false and `privileged` to true"));
-    for (const cap of sc.capabilities?.add ?? [])
+    for (const cap of context.capabilities?.add ?? [])
       if (cap === "CAP_SYS_ADMIN" && !options.allowSysAdminWhenPrivilegeEscalationFalse)
         errors.push(
           invalid(
@@ -156,8 +156,8 @@ export function validateSecurityContext(
           ),
         );
   }
-  errors.push(...validateWindowsOptions(sc.windowsOptions, `${path}.windowsOptions`));
-  return [...errors, ...validateAppArmorProfile(sc.appArmorProfile, `${path}.appArmorProfile`)];
+  errors.push(...validateWindowsOptions(context.windowsOptions, `${path}.windowsOptions`));
+  return [...errors, ...validateAppArmorProfile(context.appArmorProfile, `${path}.appArmorProfile`)];
 }
 
 function validateSysctls(spec: PodSpec, path: string, options: PodValidationOptions): FieldError[] {
@@ -183,12 +183,12 @@ export const validateShareProcessNamespace = (spec: PodSpec, path: string): Fiel
 
 /** Validates the pod's security context together with the host namespaces, which are in the spec. */
 export function validatePodSecurityContext(spec: PodSpec, path: string, options: PodValidationOptions): FieldError[] {
-  const sc = spec.securityContext ?? {};
+  const context = spec.securityContext ?? {};
   const errors = [
-    ...validateId(`${path}.fsGroup`, sc.fsGroup, isValidGroupID),
-    ...validateId(`${path}.runAsUser`, sc.runAsUser, isValidUserID),
-    ...validateId(`${path}.runAsGroup`, sc.runAsGroup, isValidGroupID),
-    ...(sc.supplementalGroups ?? []).flatMap((gid, i) =>
+    ...validateId(`${path}.fsGroup`, context.fsGroup, isValidGroupID),
+    ...validateId(`${path}.runAsUser`, context.runAsUser, isValidUserID),
+    ...validateId(`${path}.runAsGroup`, context.runAsGroup, isValidGroupID),
+    ...(context.supplementalGroups ?? []).flatMap((gid, i) =>
       validateId(`${path}.supplementalGroups[${i}]`, gid, isValidGroupID),
     ),
   ];
@@ -198,13 +198,13 @@ export function validatePodSecurityContext(spec: PodSpec, path: string, options:
     field: "fsGroupChangePolicy" | "supplementalGroupsPolicy" | "seLinuxChangePolicy",
     supported: readonly string[],
   ): FieldError[] =>
-    sc[field] === undefined || supported.includes(sc[field])
+    context[field] === undefined || supported.includes(context[field])
       ? []
-      : [notSupported(`${path}.${field}`, sc[field], supported)];
+      : [notSupported(`${path}.${field}`, context[field], supported)];
   errors.push(...oneOf("fsGroupChangePolicy", ["Always", "OnRootMismatch"]));
-  errors.push(...validateSeccompProfile(sc.seccompProfile, `${path}.seccompProfile`));
-  errors.push(...validateWindowsOptions(sc.windowsOptions, `${path}.windowsOptions`));
-  errors.push(...validateAppArmorProfile(sc.appArmorProfile, `${path}.appArmorProfile`));
+  errors.push(...validateSeccompProfile(context.seccompProfile, `${path}.seccompProfile`));
+  errors.push(...validateWindowsOptions(context.windowsOptions, `${path}.windowsOptions`));
+  errors.push(...validateAppArmorProfile(context.appArmorProfile, `${path}.appArmorProfile`));
   errors.push(...oneOf("supplementalGroupsPolicy", ["Merge", "Strict"]));
   return [
     ...errors,
@@ -218,27 +218,27 @@ export function validatePodSecurityContext(spec: PodSpec, path: string, options:
 /** Checks that a Windows HostProcess pod has only HostProcess containers and uses the host network. */
 export function validateWindowsHostProcess(spec: PodSpec, path: string): FieldError[] {
   const errors: FieldError[] = [];
-  const ofPod = spec.securityContext?.windowsOptions?.hostProcess;
+  const podHostProcess = spec.securityContext?.windowsOptions?.hostProcess;
   const containers = visitContainers(
     spec,
     path,
-    (container) => ofPod !== undefined || container.securityContext?.windowsOptions,
+    (container) => podHostProcess !== undefined || container.securityContext?.windowsOptions,
   );
-  let count = 0;
+  let hostProcessCount = 0;
   for (const [container, containerPath] of containers) {
-    const ofContainer = container.securityContext?.windowsOptions?.hostProcess;
-    if (ofPod !== undefined && ofContainer !== undefined && ofPod !== ofContainer)
+    const containerHostProcess = container.securityContext?.windowsOptions?.hostProcess;
+    if (podHostProcess !== undefined && containerHostProcess !== undefined && podHostProcess !== containerHostProcess)
       errors.push(
         invalid(
           `${containerPath}.securityContext.windowsOptions.hostProcess`,
-          ofContainer,
-          `pod hostProcess value must be identical if both are specified, was ${ofPod}`,
+          containerHostProcess,
+          `pod hostProcess value must be identical if both are specified, was ${podHostProcess}`,
         ),
       );
-    if (ofContainer ?? ofPod) count++;
+    if (containerHostProcess ?? podHostProcess) hostProcessCount++;
   }
-  if (count === 0) return errors;
-  if (count !== visitContainers(spec, path).length)
+  if (hostProcessCount === 0) return errors;
+  if (hostProcessCount !== visitContainers(spec, path).length)
     errors.push(
       invalid(
         path,
@@ -263,8 +263,8 @@ export function validateHostUsers(spec: PodSpec, path: string, options: PodValid
   if (spec.hostPID) errors.push(forbidden(`${path}.HostPID`, text));
   if (spec.hostIPC) errors.push(forbidden(`${path}.HostIPC`, text));
   if (!options.allowUserNamespacesWithVolumeDevices)
-    for (const [container, at] of visitContainers(spec, path))
-      if (container.volumeDevices?.length) errors.push(forbidden(`${at}.volumeDevices`, text));
+    for (const [container, containerPath] of visitContainers(spec, path))
+      if (container.volumeDevices?.length) errors.push(forbidden(`${containerPath}.volumeDevices`, text));
   return errors;
 }
 
@@ -330,11 +330,11 @@ export function validateOS(spec: PodSpec, path: string, features: Features): Fie
     const value = holder[key];
     // Decide what counts as set: true for hostPID and hostIPC (plain booleans upstream), non-empty for sysctls, and
     // present for other fields.
-    let set: boolean;
-    if (key === "hostPID" || key === "hostIPC") set = value === true;
-    else if (key === "sysctls") set = Array.isArray(value) && value.length > 0;
-    else set = value !== undefined && value !== null;
-    if (set) errors.push(forbidden(`${path}.${field}`, NOT_ON_WINDOWS));
+    let isSet: boolean;
+    if (key === "hostPID" || key === "hostIPC") isSet = value === true;
+    else if (key === "sysctls") isSet = Array.isArray(value) && value.length > 0;
+    else isSet = value !== undefined && value !== null;
+    if (isSet) errors.push(forbidden(`${path}.${field}`, NOT_ON_WINDOWS));
   }
   for (const [container, containerPath] of visitContainers(spec, path))
     for (const field of CONTAINER_FIELDS_NOT_ON_WINDOWS)

@@ -41,14 +41,14 @@ function equalIgnoringToken(a: unknown, b: unknown, tokenA: string, tokenB: stri
   const left = a as Record<string, unknown>;
   const right = b as Record<string, unknown>;
   // Ends at 0 if both objects have the same number of defined fields.
-  let count = 0;
+  let fieldCountDifference = 0;
   for (const key in left) {
     if (left[key] === undefined) continue;
     if (!equalIgnoringToken(left[key], right[key], tokenA, tokenB)) return false;
-    count++;
+    fieldCountDifference++;
   }
-  for (const key in right) if (right[key] !== undefined) count--;
-  return count === 0 && !Array.isArray(b);
+  for (const key in right) if (right[key] !== undefined) fieldCountDifference--;
+  return fieldCountDifference === 0 && !Array.isArray(b);
 }
 
 const sameSpec = (a: CachedSpec, b: CachedSpec): boolean =>

@@ -83,8 +83,8 @@ function policyRestarts(policy: string | undefined, exitCode: number): boolean |
 function restartsAfter(container: Container, spec: PodSpec, exitCode: number): boolean {
   if (container.restartPolicy !== undefined) {
     const rule = (container.restartPolicyRules ?? []).find(({ exitCodes }) => {
-      const hit = (exitCodes?.values ?? []).includes(exitCode);
-      return exitCodes?.operator === "In" ? hit : exitCodes?.operator === "NotIn" && !hit;
+      const isListed = (exitCodes?.values ?? []).includes(exitCode);
+      return exitCodes?.operator === "In" ? isListed : exitCodes?.operator === "NotIn" && !isListed;
     });
     if (rule?.action === "Restart" || rule?.action === "RestartAllContainers") return true;
     const containerRestarts = policyRestarts(container.restartPolicy, exitCode);
@@ -130,7 +130,7 @@ function validateIPs(
   ips: readonly { ip?: string }[] | undefined,
   old: readonly { ip?: string }[] | undefined,
   path: string,
-  type: string,
+  goType: string,
 ): FieldError[] {
   const oldIPs = (old ?? []).map((o) => o.ip ?? "");
   const errors = (ips ?? []).flatMap((ip, i) => isValidIPForLegacyField(`${path}[${i}]`, ip.ip ?? "", true, oldIPs));
@@ -144,9 +144,11 @@ function validateIPs(
           `failed to check for dual stack with error:invalid IP[${invalidIndex}]: ${addresses[invalidIndex]}`,
         ),
       );
-    const dual = invalidIndex < 0 && addresses.some(isIPv4String) && addresses.some(isIPv6String);
-    if (!dual || ips.length > 2)
-      errors.push(invalid(path, showInternal(`[]${type}`, ips), "may specify no more than one IP for each IP family"));
+    const isDualStack = invalidIndex < 0 && addresses.some(isIPv4String) && addresses.some(isIPv6String);
+    if (!isDualStack || ips.length > 2)
+      errors.push(
+        invalid(path, showInternal(`[]${goType}`, ips), "may specify no more than one IP for each IP family"),
+      );
   }
   return errors;
 }
@@ -154,7 +156,7 @@ function validateIPs(
 function validateUsers(
   statuses: readonly ContainerStatus[] | undefined,
   path: string,
-  windows: boolean,
+  isWindows: boolean,
   features: Features,
 ): FieldError[] {
   const maxUID = 2 ** (features.RelaxedPodStatusValidation ? 32 : 31) - 1;
@@ -162,7 +164,7 @@ function validateUsers(
     const linux = status.user?.linux;
     if (!linux) return [];
     const fieldPath = `${path}[${i}].user.linux`;
-    if (windows) return [forbidden(fieldPath, "cannot be set for a windows pod")];
+    if (isWindows) return [forbidden(fieldPath, "cannot be set for a windows pod")];
     return [
       ...(linux.uid < 0 || linux.uid > maxUID
         ? [invalid(`${fieldPath}.uid`, linux.uid, inclusiveRange(0, maxUID))]
@@ -380,9 +382,9 @@ function validateStatusUpdate(pod: Pod, oldObject: Pod, release: Release): Field
   if (status.hostIPs?.length && (status.hostIP ?? "") !== hostIP)
     errors.push(invalid("status.hostIPs[0].ip", hostIP, "must be equal to `hostIP`"));
   errors.push(...validateIPs(status.hostIPs, before.hostIPs, "status.hostIPs", "HostIP"));
-  const windows = pod.spec.os?.name === "windows";
+  const isWindows = pod.spec.os?.name === "windows";
   for (const field of ["containerStatuses", "initContainerStatuses", "ephemeralContainerStatuses"] as const)
-    errors.push(...validateUsers(status[field], `status.${field}`, windows, features));
+    errors.push(...validateUsers(status[field], `status.${field}`, isWindows, features));
   errors.push(
     ...validateAllocated(status.containerStatuses, "status.containerStatuses", pod.spec.containers, status, features),
     ...validateAllocated(

@@ -98,9 +98,9 @@ function onlyAdditions(next: NodeSelectorTerm, old: NodeSelectorTerm): boolean {
   const expressions = next.matchExpressions ?? [];
   const fields = next.matchFields ?? [];
   if (oldExpressions.length === 0 && oldFields.length === 0) return expressions.length === 0 && fields.length === 0;
-  const grew = (a: unknown[], b: unknown[]) =>
-    a.length >= b.length && internalEqual("[]NodeSelectorRequirement", a.slice(0, b.length), b);
-  return grew(expressions, oldExpressions) && grew(fields, oldFields);
+  const startsWith = (list: unknown[], prefix: unknown[]) =>
+    list.length >= prefix.length && internalEqual("[]NodeSelectorRequirement", list.slice(0, prefix.length), prefix);
+  return startsWith(expressions, oldExpressions) && startsWith(fields, oldFields);
 }
 
 function validateNodeAffinityMutation(next: NodeAffinity | undefined, old: NodeAffinity | undefined): FieldError[] {
@@ -132,28 +132,28 @@ function validateNodeAffinityMutation(next: NodeAffinity | undefined, old: NodeA
 /**
  * A pod with scheduling gates may also narrow its node selector and required node affinity. Reverts these changes in `revertedSpec`, so that the general comparison ignores them.
  */
-function validateGatedChanges(munged: PodSpec, old: PodSpec): FieldError[] {
+function validateGatedChanges(revertedSpec: PodSpec, old: PodSpec): FieldError[] {
   const errors: FieldError[] = [];
-  if (!internalEqual(STRING_MAP, munged.nodeSelector, old.nodeSelector)) {
-    const selector = munged.nodeSelector ?? {};
+  if (!internalEqual(STRING_MAP, revertedSpec.nodeSelector, old.nodeSelector)) {
+    const selector = revertedSpec.nodeSelector ?? {};
     if (Object.entries(old.nodeSelector ?? {}).some(([key, value]) => selector[key] !== value))
       errors.push(
         invalid(
           "spec.nodeSelector",
-          showInternal(STRING_MAP, munged.nodeSelector),
+          showInternal(STRING_MAP, revertedSpec.nodeSelector),
           "only additions to spec.nodeSelector are allowed (no mutations or deletions)",
         ),
       );
-    munged.nodeSelector = old.nodeSelector;
+    revertedSpec.nodeSelector = old.nodeSelector;
   }
   const before = old.affinity?.nodeAffinity;
-  const after = munged.affinity?.nodeAffinity;
+  const after = revertedSpec.affinity?.nodeAffinity;
   if (!internalEqual("*NodeAffinity", before, after)) {
     errors.push(...validateNodeAffinityMutation(after, before));
-    if (!munged.affinity) munged.affinity = { nodeAffinity: before };
-    else if (!old.affinity && !munged.affinity.podAffinity && !munged.affinity.podAntiAffinity)
-      munged.affinity = undefined;
-    else munged.affinity = { ...munged.affinity, nodeAffinity: before };
+    if (!revertedSpec.affinity) revertedSpec.affinity = { nodeAffinity: before };
+    else if (!old.affinity && !revertedSpec.affinity.podAffinity && !revertedSpec.affinity.podAntiAffinity)
+      revertedSpec.affinity = undefined;
+    else revertedSpec.affinity = { ...revertedSpec.affinity, nodeAffinity: before };
   }
   return errors;
 }
@@ -164,11 +164,11 @@ function validateGatedChanges(munged: PodSpec, old: PodSpec): FieldError[] {
  */
 export function validatePodUpdate(object: Pod, old: Pod, release: Release): FieldError[] {
   if (object.spec !== old.spec || old.metadata.annotations) return validateChange(object, old, release);
-  const found = [
+  const metadataErrors = [
     ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
     ...validateKubeObjectMeta(object.metadata, true, nameIsDNSSubdomain, "metadata"),
   ];
-  return found.length > 0
+  return metadataErrors.length > 0
     ? validateChange(object, old, release)
     : getCachedChecks(release).unchangedSpec(object, old, release);
 }
@@ -213,7 +213,7 @@ function validateChange(pod: Pod, oldObject: Pod, release: Release): FieldError[
       ? (next.map((container, i) => ({ ...container, image: stored?.[i]?.image })) as Container[])
       : undefined;
   // Revert every permitted change. Any remaining difference from the old spec is forbidden.
-  const munged: PodSpec = {
+  const revertedSpec: PodSpec = {
     ...pod.spec,
     containers: keepImages(pod.spec.containers, old.spec.containers) as Container[],
     initContainers: keepImages(pod.spec.initContainers, old.spec.initContainers),
@@ -221,14 +221,14 @@ function validateChange(pod: Pod, oldObject: Pod, release: Release): FieldError[
     schedulingGates: old.spec.schedulingGates,
     tolerations: old.spec.tolerations,
   };
-  if ((old.spec.terminationGracePeriodSeconds ?? 0) < 0 && munged.terminationGracePeriodSeconds === 1)
-    munged.terminationGracePeriodSeconds = old.spec.terminationGracePeriodSeconds;
-  if (old.spec.schedulingGates?.length) errors.push(...validateGatedChanges(munged, old.spec));
-  if (!internalEqual("PodSpec", munged, old.spec))
+  if ((old.spec.terminationGracePeriodSeconds ?? 0) < 0 && revertedSpec.terminationGracePeriodSeconds === 1)
+    revertedSpec.terminationGracePeriodSeconds = old.spec.terminationGracePeriodSeconds;
+  if (old.spec.schedulingGates?.length) errors.push(...validateGatedChanges(revertedSpec, old.spec));
+  if (!internalEqual("PodSpec", revertedSpec, old.spec))
     errors.push(
       forbidden(
         "spec",
-        `pod updates may not change fields other than ${UPDATABLE}\n${internalDiff("PodSpec", old.spec, munged, release)}`,
+        `pod updates may not change fields other than ${UPDATABLE}\n${internalDiff("PodSpec", old.spec, revertedSpec, release)}`,
       ),
     );
   return errors;

@@ -108,7 +108,7 @@ function prepareResize(object: Pod, old: Pod, { release: { features } }: Prepare
 
 type OptionalAmounts = Readonly<Record<string, string>> | undefined;
 
-const removed = (next: OptionalAmounts, old: OptionalAmounts): boolean =>
+const removesResource = (next: OptionalAmounts, old: OptionalAmounts): boolean =>
   Object.keys(old ?? {}).some((name) => amountOf(next, name) === undefined);
 
 /** Restores the old CPU and memory values, so that any remaining difference is a forbidden change. */
@@ -122,7 +122,7 @@ function withOldCPUAndMemory(next: OptionalAmounts, old: OptionalAmounts): Recor
 }
 
 /** Restores the old CPU and memory in limits and requests, and drops the claims. */
-const mungedRequirements = (
+const revertResize = (
   next: ResourceRequirements | undefined,
   old: ResourceRequirements | undefined,
 ): ResourceRequirements => ({
@@ -132,7 +132,7 @@ const mungedRequirements = (
 
 /** Whether a container is unchanged apart from its CPU and memory. */
 function isOnlyResized(container: Container, old: Container | undefined, features: Features): boolean {
-  const resources = mungedRequirements(container.resources, old?.resources);
+  const resources = revertResize(container.resources, old?.resources);
   if (features.ResizeKeepsClaims) resources.claims = container.resources?.claims;
   return internalEqual("Container", { ...container, resources }, old);
 }
@@ -157,11 +157,11 @@ function validatePodLevel(pod: Pod, old: Pod): FieldError[] {
   if (before && !next) return [forbidden("spec.resources", "pod-level resources cannot be removed")];
   const errors: FieldError[] = [];
   for (const field of ["requests", "limits"] as const)
-    if (before && removed(next?.[field], before[field]))
+    if (before && removesResource(next?.[field], before[field]))
       errors.push(forbidden(`spec.resources.${field}`, `pod-level resource ${field} cannot be removed`));
-  const munged = { ...mungedRequirements(next, before), claims: next?.claims };
-  const empty = Object.keys(munged.limits ?? {}).length + Object.keys(munged.requests ?? {}).length === 0;
-  if (!internalEqual("*ResourceRequirements", before === undefined && empty ? undefined : munged, before))
+  const reverted = { ...revertResize(next, before), claims: next?.claims };
+  const empty = Object.keys(reverted.limits ?? {}).length + Object.keys(reverted.requests ?? {}).length === 0;
+  if (!internalEqual("*ResourceRequirements", before === undefined && empty ? undefined : reverted, before))
     errors.push(forbidden("spec", "only cpu and memory resources are mutable at pod-level"));
   return errors;
 }
@@ -181,16 +181,16 @@ function validateResize(pod: Pod, oldObject: Pod, release: Release): FieldError[
   // A kubelet that supports resizing reports `resources` for its running containers.
   const running = (old.status?.containerStatuses ?? []).find((status) => status.state?.running);
   if (running && !running.resources) errors.push(forbidden("spec", "Pod running on node without support for resize"));
-  const sized = (spec: PodSpec): boolean =>
+  const hasPodResources = (spec: PodSpec): boolean =>
     Object.keys(spec.resources?.requests ?? {}).length + Object.keys(spec.resources?.limits ?? {}).length > 0;
-  if (sized(old.spec) || sized(pod.spec)) errors.push(...validatePodLevel(pod, old));
-  const order = validateOrder(pod, old);
-  if (order.length > 0) return [...errors, ...order];
+  if (hasPodResources(old.spec) || hasPodResources(pod.spec)) errors.push(...validatePodLevel(pod, old));
+  const orderErrors = validateOrder(pod, old);
+  if (orderErrors.length > 0) return [...errors, ...orderErrors];
   for (const field of ["initContainers", "containers"] as const)
     for (const [i, before] of (old.spec[field] ?? []).entries()) {
       const next = pod.spec[field]?.[i]?.resources;
       for (const list of ["requests", "limits"] as const)
-        if (removed(next?.[list], before.resources?.[list]))
+        if (removesResource(next?.[list], before.resources?.[list]))
           errors.push(forbidden(`spec.${field}[${i}].resources.${list}`, `resource ${list} cannot be removed`));
     }
   for (const [i, container] of (pod.spec.containers ?? []).entries()) {

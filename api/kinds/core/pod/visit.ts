@@ -9,13 +9,13 @@ const LISTS = ["initContainers", "containers", "ephemeralContainers"] as const;
 export function visitContainers(
   spec: PodSpec,
   path: string,
-  has?: (container: Container) => unknown,
+  filter?: (container: Container) => unknown,
 ): [container: Container, path: string][] {
   const prefix = path === "" ? "" : `${path}.`;
   const result: [Container, string][] = [];
   for (const list of LISTS)
     for (const [i, container] of spec[list]?.entries() ?? [])
-      if (!has || has(container)) result.push([container, `${prefix}${list}[${i}]`]);
+      if (!filter || filter(container)) result.push([container, `${prefix}${list}[${i}]`]);
   return result;
 }
 

@@ -24,7 +24,7 @@ type VolumeSourceCheck = (volume: Volume, path: string) => FieldError[];
 
 const requireField = (value: unknown, path: string, detail = ""): FieldError[] =>
   value ? [] : [required(path, detail)];
-const partition = (n: number | undefined, path: string): FieldError[] =>
+const validatePartition = (n: number | undefined, path: string): FieldError[] =>
   n !== undefined && (n < 0 || n > 255) ? [invalid(path, n, inclusiveRange(1, 255))] : [];
 
 const HOST_PATH_TYPES = [
@@ -38,7 +38,7 @@ const HOST_PATH_TYPES = [
   "Socket",
 ];
 
-function iscsiName(name: string, path: string): FieldError[] {
+function validateIscsiName(name: string, path: string): FieldError[] {
   const kind = name.slice(0, 3);
   if (!["iqn", "eui", "naa"].includes(kind))
     return [invalid(path, name, "must be valid format starting with iqn, eui, or naa")];
@@ -53,10 +53,10 @@ function validateISCSI(iscsi: ISCSIVolumeSource, path: string): FieldError[] {
   const lun = iscsi.lun ?? 0;
   return [
     ...requireField(iscsi.targetPortal, `${path}.targetPortal`),
-    ...(iscsi.iqn ? iscsiName(iscsi.iqn, `${path}.iqn`) : [required(`${path}.iqn`)]),
+    ...(iscsi.iqn ? validateIscsiName(iscsi.iqn, `${path}.iqn`) : [required(`${path}.iqn`)]),
     ...(lun < 0 || lun > 255 ? [invalid(`${path}.lun`, lun, inclusiveRange(0, 255))] : []),
     ...((iscsi.chapAuthDiscovery || iscsi.chapAuthSession) && !iscsi.secretRef ? [required(`${path}.secretRef`)] : []),
-    ...(iscsi.initiatorName !== undefined ? iscsiName(iscsi.initiatorName, `${path}.initiatorname`) : []),
+    ...(iscsi.initiatorName !== undefined ? validateIscsiName(iscsi.initiatorName, `${path}.initiatorname`) : []),
   ];
 }
 
@@ -134,11 +134,11 @@ export const PLAIN_SOURCES = {
   ],
   gcePersistentDisk: (volume, sourcePath) => [
     ...requireField(volume.gcePersistentDisk?.pdName, `${sourcePath}.pdName`),
-    ...partition(volume.gcePersistentDisk?.partition, `${sourcePath}.partition`),
+    ...validatePartition(volume.gcePersistentDisk?.partition, `${sourcePath}.partition`),
   ],
   awsElasticBlockStore: (volume, sourcePath) => [
     ...requireField(volume.awsElasticBlockStore?.volumeID, `${sourcePath}.volumeID`),
-    ...partition(volume.awsElasticBlockStore?.partition, `${sourcePath}.partition`),
+    ...validatePartition(volume.awsElasticBlockStore?.partition, `${sourcePath}.partition`),
   ],
   nfs: (volume, sourcePath) => {
     const path = volume.nfs?.path ?? "";
@@ -148,7 +148,7 @@ export const PLAIN_SOURCES = {
       ...(path.startsWith("/") ? [] : [invalid(`${sourcePath}.path`, path, "must be an absolute path")]),
     ];
   },
-  iscsi: (volume, at) => validateISCSI(volume.iscsi as ISCSIVolumeSource, at),
+  iscsi: (volume, sourcePath) => validateISCSI(volume.iscsi as ISCSIVolumeSource, sourcePath),
   glusterfs: (volume, sourcePath) => [
     ...requireField(volume.glusterfs?.endpoints, `${sourcePath}.endpoints`),
     ...requireField(volume.glusterfs?.path, `${sourcePath}.path`),
@@ -171,8 +171,8 @@ export const PLAIN_SOURCES = {
     ...requireField(volume.cinder?.volumeID, `${sourcePath}.volumeID`),
     ...(volume.cinder?.secretRef ? requireField(volume.cinder.secretRef.name, `${sourcePath}.secretRef.name`) : []),
   ],
-  cephfs: (volume, at) => requireField(volume.cephfs?.monitors?.length, `${at}.monitors`),
-  quobyte: (volume, at) => validateQuobyte(volume.quobyte as QuobyteVolumeSource, at),
+  cephfs: (volume, sourcePath) => requireField(volume.cephfs?.monitors?.length, `${sourcePath}.monitors`),
+  quobyte: (volume, sourcePath) => validateQuobyte(volume.quobyte as QuobyteVolumeSource, sourcePath),
   fc: (volume, sourcePath) => {
     const { targetWWNs = [], wwids = [], lun } = volume.fc ?? {};
     const errors: FieldError[] = [];
@@ -198,10 +198,10 @@ export const PLAIN_SOURCES = {
     ...requireField(volume.azureFile?.secretName, `${sourcePath}.secretName`),
     ...requireField(volume.azureFile?.shareName, `${sourcePath}.shareName`),
   ],
-  vsphereVolume: (volume, at) => requireField(volume.vsphereVolume?.volumePath, `${at}.volumePath`),
-  photonPersistentDisk: (volume, at) => requireField(volume.photonPersistentDisk?.pdID, `${at}.pdID`),
-  portworxVolume: (volume, at) => requireField(volume.portworxVolume?.volumeID, `${at}.volumeID`),
-  azureDisk: (volume, at) => validateAzureDisk(volume.azureDisk as AzureDiskVolumeSource, at),
+  vsphereVolume: (volume, sourcePath) => requireField(volume.vsphereVolume?.volumePath, `${sourcePath}.volumePath`),
+  photonPersistentDisk: (volume, sourcePath) => requireField(volume.photonPersistentDisk?.pdID, `${sourcePath}.pdID`),
+  portworxVolume: (volume, sourcePath) => requireField(volume.portworxVolume?.volumeID, `${sourcePath}.volumeID`),
+  azureDisk: (volume, sourcePath) => validateAzureDisk(volume.azureDisk as AzureDiskVolumeSource, sourcePath),
   storageos: (volume, sourcePath) => {
     const { volumeName = "", volumeNamespace = "", secretRef } = volume.storageos ?? {};
     return [

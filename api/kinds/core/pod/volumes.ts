@@ -23,11 +23,11 @@ import { PLAIN_SOURCES } from "./volume-sources.js";
 /** Valid volumes by name: mounts may use only these. */
 export type VolumesByName = ReadonlyMap<string, Volume>;
 
-const MODE = "must be a number between 0 and 0777 (octal), both inclusive";
+const MODE_MESSAGE = "must be a number between 0 and 0777 (octal), both inclusive";
 const MORE_THAN_ONE = "may not specify more than 1 volume type";
 
 const validateMode = (mode: number | undefined, path: string): FieldError[] =>
-  mode !== undefined && (mode > 0o777 || mode < 0) ? [invalid(path, mode, MODE)] : [];
+  mode !== undefined && (mode > 0o777 || mode < 0) ? [invalid(path, mode, MODE_MESSAGE)] : [];
 
 function validateKeyToPath(item: KeyToPath, path: string): FieldError[] {
   return [
@@ -163,7 +163,7 @@ const SOURCES: readonly SourceRule[] = [
   ["flocker", PLAIN_SOURCES.flocker],
   [
     "persistentVolumeClaim",
-    (volume, at) => (volume.persistentVolumeClaim?.claimName ? [] : [required(`${at}.claimName`)]),
+    (volume, sourcePath) => (volume.persistentVolumeClaim?.claimName ? [] : [required(`${sourcePath}.claimName`)]),
   ],
   ["rbd", PLAIN_SOURCES.rbd],
   ["cinder", PLAIN_SOURCES.cinder],
@@ -194,10 +194,13 @@ const SOURCES: readonly SourceRule[] = [
   ["portworxVolume", PLAIN_SOURCES.portworxVolume],
   ["azureDisk", PLAIN_SOURCES.azureDisk],
   ["storageos", PLAIN_SOURCES.storageos],
-  ["projected", (volume, at, options) => validateProjected(volume.projected as ProjectedVolumeSource, at, options)],
+  [
+    "projected",
+    (volume, sourcePath, options) => validateProjected(volume.projected as ProjectedVolumeSource, sourcePath, options),
+  ],
   ["scaleIO", PLAIN_SOURCES.scaleIO],
   ["csi", PLAIN_SOURCES.csi],
-  ["ephemeral", (volume, at) => validateEphemeral(volume.ephemeral as EphemeralVolumeSource, at)],
+  ["ephemeral", (volume, sourcePath) => validateEphemeral(volume.ephemeral as EphemeralVolumeSource, sourcePath)],
   [
     "image",
     (volume, sourcePath, options) => [
@@ -259,8 +262,8 @@ export function validateVolumes(
   path: string,
   options: PodValidationOptions,
 ): [VolumesByName, FieldError[]] {
-  const out: FieldError[] = [];
-  const passed = new Map<string, Volume>();
+  const allErrors: FieldError[] = [];
+  const validVolumes = new Map<string, Volume>();
   const podName = meta?.name ?? "";
   const ephemeralClaimNames = new Set(
     podName
@@ -272,12 +275,12 @@ export function validateVolumes(
     const name = volume.name ?? "";
     const errors = validateSource(volume, itemPath, podName, options);
     errors.push(...validateRequired(name, isDNS1123Label, `${itemPath}.name`));
-    if (passed.has(name)) errors.push(duplicate(`${itemPath}.name`, name));
-    if (errors.length === 0) passed.set(name, volume);
-    else out.push(...errors);
+    if (validVolumes.has(name)) errors.push(duplicate(`${itemPath}.name`, name));
+    if (errors.length === 0) validVolumes.set(name, volume);
+    else allErrors.push(...errors);
     const claim = volume.persistentVolumeClaim?.claimName ?? "";
     if (volume.persistentVolumeClaim && ephemeralClaimNames.has(claim))
-      out.push(
+      allErrors.push(
         invalid(
           `${itemPath}.persistentVolumeClaim.claimName`,
           claim,
@@ -285,5 +288,5 @@ export function validateVolumes(
         ),
       );
   }
-  return [passed, out];
+  return [validVolumes, allErrors];
 }

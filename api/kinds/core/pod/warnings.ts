@@ -31,7 +31,7 @@ const DEPRECATED_VOLUMES = [
   ["glusterfs", "glusterfs", "deprecated in v1.25, non-functional in v1.26+"],
 ] as const;
 
-const fractional = (path: string, value: string): string =>
+const fractionalByteWarning = (path: string, value: string): string =>
   `${path}: fractional byte value ${quote(canonicalQuantity(value))} is invalid, must be an integer`;
 
 function fractionalBytes(
@@ -41,7 +41,9 @@ function fractionalBytes(
 ): string[] {
   return names.flatMap((name) => {
     const value = list?.[name];
-    return value === undefined || isWholeAmount(String(value)) ? [] : [fractional(`${path}[${name}]`, String(value))];
+    return value === undefined || isWholeAmount(String(value))
+      ? []
+      : [fractionalByteWarning(`${path}[${name}]`, String(value))];
   });
 }
 
@@ -114,9 +116,9 @@ function warnDuplicates<T>(
   const seen = new Set<string>();
   return (items ?? []).flatMap((item, i) => {
     const itemKey = key(item);
-    const hit = seen.has(itemKey);
+    const isDuplicate = seen.has(itemKey);
     seen.add(itemKey);
-    return hit ? [text(i, itemKey)] : [];
+    return isDuplicate ? [text(i, itemKey)] : [];
   });
 }
 
@@ -124,7 +126,7 @@ function warnDuplicates<T>(
  * Warns about environment variables that are defined again. Extending the earlier value, as in `$(PATH):/bin`, is
  * accepted.
  */
-function hiddenVariables(env: readonly EnvVar[], fieldPath: string): string[] {
+function hiddenVariableWarnings(env: readonly EnvVar[], fieldPath: string): string[] {
   const result: string[] = [];
   const names = new Set<string>();
   for (const [i, { name: rawName, value, valueFrom }] of env.entries()) {
@@ -143,27 +145,27 @@ function containerWarnings(
   meta: ObjectMeta,
   path: string,
   metaPath: string,
-  template: boolean,
+  isTemplate: boolean,
 ): string[] {
   const result: string[] = [];
   const podProfile = spec.securityContext?.appArmorProfile;
-  const bytes = ["memory", "ephemeral-storage"];
-  const has = (container: Container): unknown =>
+  const byteResources = ["memory", "ephemeral-storage"];
+  const mayHaveWarnings = (container: Container): unknown =>
     meta.annotations || container.env || container.resources?.limits || container.resources?.requests;
-  for (const [container, fieldPath] of visitContainers(spec, path, has)) {
-    const seccomp = SECCOMP_CONTAINER_PREFIX + container.name;
-    if (!container.securityContext?.seccompProfile && meta.annotations?.[seccomp] !== undefined)
+  for (const [container, fieldPath] of visitContainers(spec, path, mayHaveWarnings)) {
+    const seccompKey = SECCOMP_CONTAINER_PREFIX + container.name;
+    if (!container.securityContext?.seccompProfile && meta.annotations?.[seccompKey] !== undefined)
       result.push(
-        `${metaPath}.annotations[${seccomp}]: non-functional in v1.27+; use the "seccompProfile" field instead`,
+        `${metaPath}.annotations[${seccompKey}]: non-functional in v1.27+; use the "seccompProfile" field instead`,
       );
-    const armor = meta.annotations?.[APPARMOR_PREFIX + container.name];
-    if (template && !container.securityContext?.appArmorProfile && armor !== undefined)
-      if (!podProfile || !internalEqual("*AppArmorProfile", podProfile, appArmorFromAnnotation(armor)))
+    const appArmorAnnotation = meta.annotations?.[APPARMOR_PREFIX + container.name];
+    if (isTemplate && !container.securityContext?.appArmorProfile && appArmorAnnotation !== undefined)
+      if (!podProfile || !internalEqual("*AppArmorProfile", podProfile, appArmorFromAnnotation(appArmorAnnotation)))
         result.push(
           `${metaPath}.annotations[${APPARMOR_PREFIX + container.name}]: deprecated since v1.30; use the "appArmorProfile" field instead`,
         );
     if (container.resources?.limits || container.resources?.requests)
-      for (const name of bytes)
+      for (const name of byteResources)
         result.push(
           ...fractionalBytes(
             container.resources.limits as Record<string, string>,
@@ -176,7 +178,7 @@ function containerWarnings(
             `${fieldPath}.resources.requests`,
           ),
         );
-    if (container.env) result.push(...hiddenVariables(container.env, fieldPath));
+    if (container.env) result.push(...hiddenVariableWarnings(container.env, fieldPath));
   }
   return result;
 }

@@ -137,12 +137,16 @@ export function validateCollisionCount(
 }
 
 /** Warns about a new workload's name, from which pod names derive, and about a template that may have changed. */
-export function workloadWarnings(object: ApiObject, old: ApiObject | undefined, ofTemplate: () => string[]): string[] {
-  if (old) return object.metadata.generation === old.metadata.generation ? [] : ofTemplate();
+export function workloadWarnings(
+  object: ApiObject,
+  old: ApiObject | undefined,
+  getTemplateWarnings: () => string[],
+): string[] {
+  if (old) return object.metadata.generation === old.metadata.generation ? [] : getTemplateWarnings();
   const messages = isDNS1123Label(object.metadata.name ?? "");
-  const name =
+  const nameWarning =
     "metadata.name: this is used in Pod names and hostnames, which can result in surprising behavior; a DNS label is recommended";
-  return [...(messages.length > 0 ? [`${name}: [${messages.join(" ")}]`] : []), ...ofTemplate()];
+  return [...(messages.length > 0 ? [`${nameWarning}: [${messages.join(" ")}]`] : []), ...getTemplateWarnings()];
 }
 
 /** Returns the names and images of a template's containers, for the wide table. */

@@ -108,10 +108,13 @@ function validateNonConvertible(object: ReplicationController, old: ReplicationC
     .flatMap(([key, value]) => {
       const parts = key.startsWith(NON_CONVERTIBLE) ? key.split("/") : [];
       if (parts.length !== 2) return [];
-      const [, broken = ""] = parts;
-      if (!broken.includes("selector"))
+      const [, markedField = ""] = parts;
+      if (!markedField.includes("selector"))
         return [
-          { ...notFound(broken, value), message: `${notFound(broken, value).message}: unknown non-convertible field` },
+          {
+            ...notFound(markedField, value),
+            message: `${notFound(markedField, value).message}: unknown non-convertible field`,
+          },
         ];
       const isUnchanged = internalEqual(STRING_MAP, object.spec?.selector, old.spec?.selector);
       return isUnchanged

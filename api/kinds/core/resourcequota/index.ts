@@ -26,8 +26,8 @@ function warnings(object: ResourceQuota, old?: ResourceQuota): string[] {
   const hard: Record<string, string> = object.spec?.hard ?? {};
   return ["cpu", "memory", "storage", "ephemeral-storage"].flatMap((name) => {
     // In a quota, `cpu` and `memory` are short for `requests.cpu` and `requests.memory`.
-    const short = (name === "cpu" || name === "memory") && hard[`requests.${name}`] === undefined;
-    const requestName = short ? name : `requests.${name}`;
+    const usesShortName = (name === "cpu" || name === "memory") && hard[`requests.${name}`] === undefined;
+    const requestName = usesShortName ? name : `requests.${name}`;
     const request = hard[requestName];
     const limit = hard[`limits.${name}`];
     if (request === undefined || limit === undefined || compareQuantity(request, limit) <= 0) return [];

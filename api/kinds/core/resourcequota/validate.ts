@@ -43,10 +43,10 @@ function validateList(list: WritableResourceList | undefined, path: string): Fie
 }
 
 /** Counts the standard resources in `hard` that the scope does not apply to. */
-const uncovered = (scope: string, hard: WritableResourceList | undefined): number =>
+const countUncoveredResources = (scope: string, hard: WritableResourceList | undefined): number =>
   sortedAmounts(hard).filter(([name]) => isQuotaResource(name) && !scopeCovers(scope, name)).length;
 
-const conflicts = (scopes: readonly string[]): number =>
+const countScopeConflicts = (scopes: readonly string[]): number =>
   EXCLUSIVE.filter((pair) => pair.every((scope) => scopes.includes(scope))).length;
 
 const repeatError = (n: number, error: FieldError): FieldError[] => new Array<FieldError>(n).fill(error);
@@ -57,9 +57,9 @@ function validateScopes(spec: PartialQuotaSpec): FieldError[] {
   return [
     ...scopes.flatMap((scope) => [
       ...(SCOPES.includes(scope) ? [] : [fail("unsupported scope")]),
-      ...repeatError(uncovered(scope, spec.hard), fail("unsupported scope applied to resource")),
+      ...repeatError(countUncoveredResources(scope, spec.hard), fail("unsupported scope applied to resource")),
     ]),
-    ...repeatError(scopes.length > 0 ? conflicts(scopes) : 0, fail("conflicting scopes")),
+    ...repeatError(scopes.length > 0 ? countScopeConflicts(scopes) : 0, fail("conflicting scopes")),
   ];
 }
 
@@ -86,7 +86,7 @@ function validateScopeSelector(spec: PartialQuotaSpec): FieldError[] {
     if (!SCOPES.includes(scopeName)) errors.push(invalid(`${path}.scopeName`, typed(scopeName), "unsupported scope"));
     errors.push(
       ...repeatError(
-        uncovered(scopeName, spec.hard),
+        countUncoveredResources(scopeName, spec.hard),
         invalid(path, printSelector(selector), "unsupported scope applied to resource"),
       ),
     );
@@ -114,8 +114,8 @@ function validateScopeSelector(spec: PartialQuotaSpec): FieldError[] {
         );
     } else errors.push(invalid(`${path}.operator`, typed(operator), "not a valid selector operator"));
   }
-  const clash = conflicts(requirements.map((requirement) => requirement.scopeName));
-  return [...errors, ...repeatError(clash, invalid(path, spec.scopes ?? null, "conflicting scopes"))];
+  const conflictCount = countScopeConflicts(requirements.map((requirement) => requirement.scopeName));
+  return [...errors, ...repeatError(conflictCount, invalid(path, spec.scopes ?? null, "conflicting scopes"))];
 }
 
 const validateSpec = (spec: PartialQuotaSpec): FieldError[] => [
@@ -135,8 +135,9 @@ export const validateResourceQuota = (object: ResourceQuota): FieldError[] => [
 
 export function validateResourceQuotaUpdate(object: ResourceQuota, old: ResourceQuota): FieldError[] {
   const errors = [...validateKubeObjectMetaUpdate(object.metadata, old.metadata), ...validateSpec(object.spec ?? {})];
-  const set = (quota: ResourceQuota): string => goJson([...new Set<string>(quota.spec?.scopes ?? [])].sort());
-  if (set(object) !== set(old))
+  const canonicalScopes = (quota: ResourceQuota): string =>
+    goJson([...new Set<string>(quota.spec?.scopes ?? [])].sort());
+  if (canonicalScopes(object) !== canonicalScopes(old))
     errors.push(invalid("spec.scopes", new PrintedValue(showValue(object.spec?.scopes ?? null)), FIELD_IS_IMMUTABLE));
   return errors;
 }

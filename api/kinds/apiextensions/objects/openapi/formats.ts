@@ -41,13 +41,13 @@ const QUOTED = '"(?:[^"\\\\\\x00-\\x08\\x0a-\\x1f\\x7f]|\\\\[^\\x00-\\x08\\x0a-\
 const ADDR_SPEC = `[ \\t]*(?:${ATOM}+(?:\\.${ATOM}+)*|${QUOTED})@[ \\t]*(?:${ATOM}+(?:\\.${ATOM}+)*|\\[([^[\\]\\\\]+)\\])`;
 const COMMENT = "[ \\t]*(?:\\([^()\\\\]*\\)[ \\t]*)*";
 /** Matches `a@b` or `Name <a@b>`, optionally followed by comments in parentheses. */
-const ADDRESS = new RegExp(`^(?:${ADDR_SPEC}${COMMENT}|(?:[ \\t.]|${ATOM}|${QUOTED})*<${ADDR_SPEC}>${COMMENT})$`);
+const EMAIL_ADDRESS = new RegExp(`^(?:${ADDR_SPEC}${COMMENT}|(?:[ \\t.]|${ATOM}|${QUOTED})*<${ADDR_SPEC}>${COMMENT})$`);
 
 /** Source: net/mail ParseAddress, without groups. */
 function isEmail(text: string): boolean {
-  const match = ADDRESS.exec(text);
-  const literal = match?.[1] ?? match?.[2];
-  return match !== null && (literal === undefined || parseIPSloppy(literal)?.leadingZeros === false);
+  const match = EMAIL_ADDRESS.exec(text);
+  const ipLiteral = match?.[1] ?? match?.[2];
+  return match !== null && (ipLiteral === undefined || parseIPSloppy(ipLiteral)?.leadingZeros === false);
 }
 
 /** Scala-style duration units, such as `s`, `sec` and `seconds`. */
@@ -61,13 +61,13 @@ function isDuration(text: string): boolean {
   } catch (error) {
     if (!(error instanceof TimeError)) throw error;
   }
-  let found = false;
+  let hasKnownUnit = false;
   for (const [, count, unit] of text.matchAll(/(\d+)[\t\n\f\r ]*([A-Za-z\u00b5]*)/g)) {
     if (!unit) continue;
     if (Number(count) >= 2 ** 63) return false;
-    found ||= DURATION_UNIT.test(unit.toLowerCase());
+    hasKnownUnit ||= DURATION_UNIT.test(unit.toLowerCase());
   }
-  return found;
+  return hasKnownUnit;
 }
 
 function isDate(text: string): boolean {
@@ -123,7 +123,7 @@ const SHORT_NAME = "[a-z0-9](?:[-a-z0-9]*[a-z0-9])?";
 const SHORT = new RegExp(`^${SHORT_NAME}$`);
 const LONG = new RegExp(`^${SHORT_NAME}(?:\\.${SHORT_NAME})*$`);
 /** A number from 0 to 255, with optional whitespace around it. */
-const COLOR = "[\\t\\n\\f\\r ]*(?:0|[1-9]\\d?|1\\d\\d?|2[0-4]\\d|25[0-5])[\\t\\n\\f\\r ]*";
+const COLOR_CHANNEL = "[\\t\\n\\f\\r ]*(?:0|[1-9]\\d?|1\\d\\d?|2[0-4]\\d|25[0-5])[\\t\\n\\f\\r ]*";
 
 /** Format checks, keyed by the format name without dashes. */
 const FORMATS: ReadonlyMap<string, FormatCheck> = new Map<string, FormatCheck>([
@@ -151,7 +151,7 @@ const FORMATS: ReadonlyMap<string, FormatCheck> = new Map<string, FormatCheck>([
   ["creditcard", isCreditCard],
   ["ssn", (text) => text.length === 11 && /^\d{3}[- ]?\d\d[- ]?\d{4}$/.test(text)],
   ["hexcolor", matches(/^#?(?:[0-9a-fA-F]{3}|[0-9a-fA-F]{6})$/)],
-  ["rgbcolor", matches(new RegExp(`^rgb\\(${COLOR},${COLOR},${COLOR}\\)$`))],
+  ["rgbcolor", matches(new RegExp(`^rgb\\(${COLOR_CHANNEL},${COLOR_CHANNEL},${COLOR_CHANNEL}\\)$`))],
   ["byte", (text) => text !== "" && text.length % 4 === 0 && /^[A-Za-z0-9+/]+={0,2}$/.test(text)],
   ["password", () => true],
   ["date", isDate],

@@ -54,31 +54,47 @@ export function checkNumber(
   report: SchemaReport,
 ): void {
   // Returns whether a number fits the schema's type and format, and reports an error if not.
-  const check = (description: string, number: number | bigint): boolean => {
+  const checkRange = (description: string, number: number | bigint): boolean => {
     if (inRange(number, type, format)) return true;
     report.add(generalError(rangeText(description, type as string, format, path)));
     return false;
   };
-  check("Checked", value);
+  checkRange("Checked", value);
   const { multipleOf, minimum, maximum } = props;
   // An integer is compared with its limits as an int64, unless a limit is invalid for the schema's type.
   const isInteger = isInt(value);
   if (multipleOf !== undefined)
-    checkMultiple(value, multipleOf, check("MultipleOf", multipleOf) && isInteger, path, report);
+    checkMultiple(value, multipleOf, checkRange("MultipleOf", multipleOf) && isInteger, path, report);
   if (minimum !== undefined) {
-    const [actual, limit, text] = comparable(value, minimum, check("Minimum boundary", minimum) && isInteger);
+    const [actual, limit, formatNumber] = comparable(
+      value,
+      minimum,
+      checkRange("Minimum boundary", minimum) && isInteger,
+    );
     const exclusive = props.exclusiveMinimum === true;
     if (exclusive ? actual <= limit : actual < limit)
       report.add(
-        constraintError(path, text(actual), `be greater than ${exclusive ? "" : "or equal to "}${text(limit).text}`),
+        constraintError(
+          path,
+          formatNumber(actual),
+          `be greater than ${exclusive ? "" : "or equal to "}${formatNumber(limit).text}`,
+        ),
       );
   }
   if (maximum !== undefined) {
-    const [actual, limit, text] = comparable(value, maximum, check("Maximum boundary", maximum) && isInteger);
+    const [actual, limit, formatNumber] = comparable(
+      value,
+      maximum,
+      checkRange("Maximum boundary", maximum) && isInteger,
+    );
     const exclusive = props.exclusiveMaximum === true;
     if (exclusive ? actual >= limit : actual > limit)
       report.add(
-        constraintError(path, text(actual), `be less than ${exclusive ? "" : "or equal to "}${text(limit).text}`),
+        constraintError(
+          path,
+          formatNumber(actual),
+          `be less than ${exclusive ? "" : "or equal to "}${formatNumber(limit).text}`,
+        ),
       );
   }
 }
@@ -102,12 +118,12 @@ function checkMultiple(
   path: string,
   report: SchemaReport,
 ): void {
-  const [actual, factor, text] = comparable(value, multipleOf, asInt);
-  if (factor <= 0) report.add(notPositive(path, text(factor)));
+  const [actual, factor, formatNumber] = comparable(value, multipleOf, asInt);
+  if (factor <= 0) report.add(notPositive(path, formatNumber(factor)));
   else if (
     asInt
       ? BigInt(actual) % BigInt(factor) !== 0n
       : !isNearlyInteger(multipleOf < 1 ? (1 / multipleOf) * Number(actual) : Number(actual) / multipleOf)
   )
-    report.add(constraintError(path, text(actual), `be a multiple of ${text(factor).text}`));
+    report.add(constraintError(path, formatNumber(actual), `be a multiple of ${formatNumber(factor).text}`));
 }

@@ -61,7 +61,7 @@ function knownFormat({ type, format = "", "x-kubernetes-int-or-string": intOrStr
 }
 
 /** Looks up an own property, ignoring Object.prototype. */
-const child = (
+const propertySchema = (
   schemas: Readonly<Record<string, JSONSchemaProps>> | undefined,
   key: string,
 ): JSONSchemaProps | undefined => (schemas && has(schemas, key) ? schemas[key] : undefined);
@@ -89,51 +89,51 @@ class SchemaValidator {
   }
 
   /** Validates a value. Its errors are discarded if it equals `oldValue`, its value before the update (ratcheting). */
-  run(value: unknown, path: string, report: SchemaReport, before?: CorrelatedValue): void {
-    const size = report.size;
-    this.check(value, path, report, before);
-    if (before && report.size > size && before.equals(value)) report.truncate(size);
+  run(value: unknown, path: string, report: SchemaReport, oldValue?: CorrelatedValue): void {
+    const errorsBefore = report.size;
+    this.check(value, path, report, oldValue);
+    if (oldValue && report.size > errorsBefore && oldValue.equals(value)) report.truncate(errorsBefore);
   }
 
   /**
    * Runs the checks that apply to the value's type. The additions to `report.matches` do not affect validity: that
    * score only decides which failed `anyOf` or `oneOf` alternative is reported.
    */
-  private check(value: unknown, path: string, report: SchemaReport, before: CorrelatedValue | undefined): void {
+  private check(value: unknown, path: string, report: SchemaReport, oldValue: CorrelatedValue | undefined): void {
     if (report.isFull) return;
-    const found = typeOf(value);
+    const valueType = typeOf(value);
     const { props, types, format } = this;
-    if (found === NULL) {
+    if (valueType === NULL) {
       if (types.length > 0 && !props.nullable) report.add(wrongType(path, types.join(","), "null"));
       else report.matches++;
       this.checkEnum(value, path, report);
       return;
     }
     if (types.length > 0 || format) {
-      this.checkType(value, found, path, report);
+      this.checkType(value, valueType, path, report);
       report.matches++;
     }
     if (this.hasAlternatives) checkAlternatives(props, value, path, report);
     report.matches += 2;
-    if (found === TEXT) {
+    if (valueType === TEXT) {
       this.checkText(value as string, path, report);
       report.matches++;
       if (this.formatTest) {
         if (!this.formatTest(value as string)) report.add(wrongType(path, format, value as string));
         report.matches++;
       }
-    } else if (found === INTEGER || found === FLOAT) {
+    } else if (valueType === INTEGER || valueType === FLOAT) {
       const number = value instanceof NumberText ? value.value : (value as number | bigint);
       checkNumber(number, this.numberRules, path, report);
       report.matches += 2;
     } else if (Array.isArray(value)) {
-      this.checkList(value, path, report, before);
+      this.checkList(value, path, report, oldValue);
       report.matches += 2;
     }
     this.checkEnum(value, path, report);
     report.matches++;
     if (isMap(value)) {
-      this.checkObject(value, path, report, before);
+      this.checkObject(value, path, report, oldValue);
       report.matches++;
     }
     report.matches++;
@@ -141,18 +141,19 @@ class SchemaValidator {
 
   private checkType(value: unknown, [type, foundFormat]: ValueFormat, path: string, report: SchemaReport): void {
     const { types, format } = this;
-    const numeric = types.includes("number") || types.includes("integer");
+    const isNumericSchema = types.includes("number") || types.includes("integer");
     const hasValidType =
       types.includes(type) ||
       (type === "integer" && types.includes("number")) ||
       (type === "number" &&
         types.includes("integer") &&
         isNearlyInteger(Number(value instanceof NumberText ? value.value : value)));
-    const formatted = type === "string" || type === "array";
-    if (format && !formatted && !hasValidType && foundFormat !== format)
+    const isStringOrList = type === "string" || type === "array";
+    if (format && !isStringOrList && !hasValidType && foundFormat !== format)
       report.add(wrongType(path, format, foundFormat));
     // If a non-numeric schema has a format, strings and lists get no type error.
-    else if (!hasValidType && !(format && formatted && !numeric)) report.add(wrongType(path, types.join(","), type));
+    else if (!hasValidType && !(format && isStringOrList && !isNumericSchema))
+      report.add(wrongType(path, types.join(","), type));
     else report.matches++;
   }
 
@@ -177,20 +178,25 @@ class SchemaValidator {
     list: readonly unknown[],
     path: string,
     report: SchemaReport,
-    before: CorrelatedValue | undefined,
+    oldValue: CorrelatedValue | undefined,
   ): void {
     const { minItems, maxItems } = this.props;
     const items = itemsOf(this.props);
     if (items) {
       const validator = validatorOf(items);
-      for (let i = 0; i < list.length; i++) validator.run(list[i], `${path}[${i}]`, report, before?.item(list[i]));
+      for (let i = 0; i < list.length; i++) validator.run(list[i], `${path}[${i}]`, report, oldValue?.item(list[i]));
     }
     if (minItems !== undefined && list.length < minItems)
       report.add(constraintError(path, list.length, `have at least ${minItems} items`));
     if (maxItems !== undefined && list.length > maxItems) report.add(tooManyItems(path, list.length, maxItems));
   }
 
-  private checkObject(object: JsonMap, path: string, report: SchemaReport, before: CorrelatedValue | undefined): void {
+  private checkObject(
+    object: JsonMap,
+    path: string,
+    report: SchemaReport,
+    oldValue: CorrelatedValue | undefined,
+  ): void {
     const { minProperties, maxProperties, properties, required } = this.props;
     if (minProperties !== undefined || maxProperties !== undefined) {
       const size = Object.values(object).filter((item) => item !== undefined).length;
@@ -199,20 +205,21 @@ class SchemaValidator {
       if (maxProperties !== undefined && size > maxProperties) report.add(tooManyProperties(path, size, maxProperties));
     }
     if (this.props.additionalProperties === false)
-      for (const key in object) if (has(object, key) && !child(properties, key)) report.add(notAllowed(path, key));
+      for (const key in object)
+        if (has(object, key) && !propertySchema(properties, key)) report.add(notAllowed(path, key));
     // Errors in the root object's apiVersion and kind are never ratcheted.
     const oldValueOf = (key: string): CorrelatedValue | undefined =>
-      path === "" && (key === "kind" || key === "apiVersion") ? undefined : before?.field(object, key);
+      path === "" && (key === "kind" || key === "apiVersion") ? undefined : oldValue?.field(object, key);
     const values = valuesOf(this.props);
     if (values) {
       const validator = validatorOf(values);
       for (const key in object)
-        if (has(object, key) && !child(properties, key))
+        if (has(object, key) && !propertySchema(properties, key))
           validator.run(object[key], `${path}.${key}`, report, oldValueOf(key));
     }
     for (const key of this.properties) {
       if (!has(object, key)) continue;
-      validatorOf(child(properties, key) as JSONSchemaProps).run(
+      validatorOf(propertySchema(properties, key) as JSONSchemaProps).run(
         object[key],
         path ? `${path}.${key}` : key,
         report,

@@ -29,7 +29,7 @@ interface Charge {
   readonly used: ResourceList;
 }
 
-const print = (list: ResourceList): string =>
+const formatAmounts = (list: ResourceList): string =>
   sortedAmounts(list)
     .map(([name, amount]) => `${name}=${amount}`)
     .join(",");
@@ -51,8 +51,9 @@ export function chargeQuotas(
     const hard = listOf(quota.status?.hard);
     const measured = evaluator.matching(Object.keys(hard), context);
     if (measured.length === 0 || !coveredBy(evaluator, quota.spec, object)) continue;
-    const missing = evaluator.missing?.(measured, object);
-    if (missing !== undefined) return { refused: `failed quota: ${quota.metadata.name}: ${missing}` };
+    const missingValueError = evaluator.missing?.(measured, object);
+    if (missingValueError !== undefined)
+      return { refused: `failed quota: ${quota.metadata.name}: ${missingValueError}` };
     if (measured.some((name) => amountOf(quota.status?.used, name) === undefined))
       return { refused: `status unknown for quota: ${quota.metadata.name}, resources: ${measured.sort().join(",")}` };
     matching.push(quota);
@@ -74,7 +75,9 @@ export function chargeQuotas(
     const exceeded =
       request.subresource === "status" ? [] : findExceededResources(maskList(used, Object.keys(requested)), hard);
     if (exceeded.length > 0) {
-      const [requestedText, usedText, limit] = [requested, before, hard].map((list) => print(maskList(list, exceeded)));
+      const [requestedText, usedText, limit] = [requested, before, hard].map((list) =>
+        formatAmounts(maskList(list, exceeded)),
+      );
       return {
         refused: `exceeded quota: ${quota.metadata.name}, requested: ${requestedText}, used: ${usedText}, limited: ${limit}`,
       };

@@ -64,29 +64,32 @@ function describeMissing(required: readonly string[], pod: Pod): string | undefi
   const spec: PodSpec = pod.spec ?? { containers: [] };
   if (hasPodLevelResources(spec)) return undefined;
   const mandatory = required.filter((name) => MANDATORY.includes(name));
-  const byResource = new Map<string, Set<string>>();
+  const containersByMissingResource = new Map<string, Set<string>>();
   for (const container of [...(spec.containers ?? []), ...(spec.initContainers ?? [])] as Container[]) {
     const specified = computeUsage(container.resources?.requests, container.resources?.limits);
     for (const name of mandatory)
       if (specified[name] === undefined)
-        byResource.set(name, (byResource.get(name) ?? new Set()).add(container.name ?? ""));
+        containersByMissingResource.set(
+          name,
+          (containersByMissingResource.get(name) ?? new Set()).add(container.name ?? ""),
+        );
   }
-  if (byResource.size === 0) return undefined;
-  const texts = [...byResource]
+  if (containersByMissingResource.size === 0) return undefined;
+  const texts = [...containersByMissingResource]
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([name, containers]) => `${name} for: ${[...containers].sort().join(",")}`);
   return `must specify ${texts.join("; ")}`;
 }
 
-const crosses = (term: PodAffinityTerm | undefined): boolean =>
+const namesOtherNamespaces = (term: PodAffinityTerm | undefined): boolean =>
   (term?.namespaces?.length ?? 0) > 0 || term?.namespaceSelector !== undefined;
 
 function usesOtherNamespaces({ affinity }: PodSpec): boolean {
   return [affinity?.podAffinity, affinity?.podAntiAffinity].some(
     (affinity) =>
-      (affinity?.requiredDuringSchedulingIgnoredDuringExecution ?? []).some(crosses) ||
+      (affinity?.requiredDuringSchedulingIgnoredDuringExecution ?? []).some(namesOtherNamespaces) ||
       (affinity?.preferredDuringSchedulingIgnoredDuringExecution ?? []).some((term: WeightedPodAffinityTerm) =>
-        crosses(term.podAffinityTerm),
+        namesOtherNamespaces(term.podAffinityTerm),
       ),
   );
 }

@@ -23,14 +23,14 @@ import { isExtendedQuotaName, podUsage } from "./pods.js";
 const GROUP = "resource.k8s.io";
 const COUNT = objectCountName(GROUP, "resourceclaims");
 /** The suffix of per-class quota names, as in `gpu.deviceclass.resource.k8s.io/devices`. */
-const DEVICES = ".deviceclass.resource.k8s.io/devices";
+const DEVICES_SUFFIX = ".deviceclass.resource.k8s.io/devices";
 /** The prefix of the quota name for a device class requested as an extended resource. */
-const IMPLICIT = "requests.deviceclass.resource.kubernetes.io/";
+const IMPLICIT_PREFIX = "requests.deviceclass.resource.kubernetes.io/";
 const EXTENDED_CLAIM = "resource.kubernetes.io/extended-resource-claim";
 /** The maximum number of devices in a claim (AllocationResultsMaxSize): the charge for "all devices". */
 const MAX_DEVICES = 32;
 
-const created = (claim: ResourceClaim): number => Date.parse(claim.metadata.creationTimestamp ?? "") || 0;
+const creationTime = (claim: ResourceClaim): number => Date.parse(claim.metadata.creationTimestamp ?? "") || 0;
 
 /** Returns the extended resource of a device class, or "" for none. */
 const extendedResourceOf = (context: QuotaEvaluationContext, className: string): string =>
@@ -44,7 +44,7 @@ const isDeviceResource = (context: QuotaEvaluationContext, resource: string): bo
     .some(
       (deviceClass) =>
         deviceClass.spec?.extendedResourceName === resource ||
-        `requests.${resource}` === IMPLICIT + deviceClass.metadata.name,
+        `requests.${resource}` === IMPLICIT_PREFIX + deviceClass.metadata.name,
     );
 
 const countDevices = ({ allocationMode, count }: Partial<ExactDeviceRequest & DeviceSubRequest>): number => {
@@ -86,27 +86,29 @@ function chargedToPod(claim: ResourceClaim, context: QuotaEvaluationContext): Re
         claim.metadata.annotations?.[EXTENDED_CLAIM] === "true" &&
         claim.metadata.ownerReferences?.some((ref) => ref.controller && ref.uid === owner.uid),
     );
-  const earlier = (c: ResourceClaim): boolean =>
-    created(c) < created(claim) || (created(c) === created(claim) && (c.metadata.name ?? "") < (name ?? ""));
-  return podClaims.some(earlier) ? {} : podUsage(pod, context.now);
+  const isOlder = (c: ResourceClaim): boolean =>
+    creationTime(c) < creationTime(claim) ||
+    (creationTime(c) === creationTime(claim) && (c.metadata.name ?? "") < (name ?? ""));
+  return podClaims.some(isOlder) ? {} : podUsage(pod, context.now);
 }
 
 function usage(claim: ResourceClaim, context: QuotaEvaluationContext): ResourceList {
   const result: Record<string, string> = { [COUNT]: "1" };
   for (const request of claim.spec?.devices?.requests ?? [])
     for (const [className, n] of devicesByClass(request))
-      result[className + DEVICES] = formatQuantity(addQuantity(result[className + DEVICES] ?? "0", n));
+      result[className + DEVICES_SUFFIX] = formatQuantity(addQuantity(result[className + DEVICES_SUFFIX] ?? "0", n));
   // Also charge the devices under their class's extended resource names, minus the amount already charged to the pod.
   // If several classes share a name, the largest amount counts.
   const charged = chargedToPod(claim, context);
   for (const [name, amount] of Object.entries(result)) {
-    const className = name.endsWith(DEVICES) ? name.slice(0, -DEVICES.length) : "";
+    const className = name.endsWith(DEVICES_SUFFIX) ? name.slice(0, -DEVICES_SUFFIX.length) : "";
     if (!className) continue;
     const extended = extendedResourceOf(context, className);
-    for (const alias of [IMPLICIT + className, ...(extended ? [`requests.${extended}`] : [])]) {
-      const rest = charged[alias] === undefined ? amount : formatQuantity(subQuantity(amount, charged[alias]));
-      if (signQuantity(rest) > 0)
-        result[alias] = result[alias] !== undefined && compareQuantity(result[alias], rest) > 0 ? result[alias] : rest;
+    for (const alias of [IMPLICIT_PREFIX + className, ...(extended ? [`requests.${extended}`] : [])]) {
+      const uncharged = charged[alias] === undefined ? amount : formatQuantity(subQuantity(amount, charged[alias]));
+      if (signQuantity(uncharged) > 0)
+        result[alias] =
+          result[alias] !== undefined && compareQuantity(result[alias], uncharged) > 0 ? result[alias] : uncharged;
     }
   }
   return result;
@@ -120,8 +122,8 @@ export const resourceClaimEvaluator: QuotaEvaluator<ResourceClaim> = {
     names.filter(
       (name) =>
         name === COUNT ||
-        name.endsWith(DEVICES) ||
-        (name.startsWith(IMPLICIT) && extendedResourceOf(context, name.slice(IMPLICIT.length)) !== "") ||
+        name.endsWith(DEVICES_SUFFIX) ||
+        (name.startsWith(IMPLICIT_PREFIX) && extendedResourceOf(context, name.slice(IMPLICIT_PREFIX.length)) !== "") ||
         (isExtendedQuotaName(name) && isDeviceResource(context, name.slice("requests.".length))),
     ),
   usage,
