@@ -8,7 +8,7 @@ export const encodingOf = ([first, second]: Uint8Array): string => {
 export const decodeText = (bytes: Uint8Array, fatal = false): string =>
   new TextDecoder(encodingOf(bytes), { fatal }).decode(bytes);
 
-/** Compression formats by their first bytes, in hex. */
+/** The first bytes of each compression format, as a regular expression over hex digits. */
 const SIGNATURES = { gzip: "1f8b", zip: "504b0304", bzip2: "425a68..314159", xz: "fd377a585a00", zstd: "28b52ffd" };
 
 export function compressionOf(bytes: Uint8Array): string | undefined {
@@ -32,6 +32,7 @@ export function textOfFile(bytes: Uint8Array, file: string): string {
   try {
     return decodeText(bytes, true);
   } catch {
+    // Count the lines up to the first replacement character.
     const line = decodeText(bytes)
       .split("\ufffd", 1)[0]
       .split(/\r\n?|\n/).length;

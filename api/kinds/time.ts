@@ -9,6 +9,7 @@ export class TimeError extends Error {
   override name = "TimeError";
 }
 
+/** Go's time layouts. Each number stands for a field: 2006 is the year, 01 the month, 02 the day, and so on. */
 const RFC3339 = "2006-01-02T15:04:05Z07:00";
 const RFC3339_MICRO = "2006-01-02T15:04:05.000000Z07:00";
 
@@ -18,6 +19,7 @@ interface Instant {
   readonly nanos: number;
 }
 
+/** Quotes text like Go's time package. Escapes `"` and `\`, and writes bytes below 0x20 or above 0x7f in hex. */
 function quoted(text: string): string {
   let result = '"';
   for (const byte of Buffer.from(text)) {
@@ -28,6 +30,7 @@ function quoted(text: string): string {
   return `${result}"`;
 }
 
+/** Returns the number of days in a month (1 to 12), as day 0 of the next month. Leap years repeat every 400 years. */
 const daysIn = (year: number, month: number): number => new Date(Date.UTC(2000 + (year % 400), month, 0)).getUTCDate();
 
 /** Parses by a layout, piece by piece as Go's time.Parse, so that the error names the piece that failed. */
@@ -84,10 +87,11 @@ function parseInstant(text: string, layout: string): Instant {
   else {
     const zone = /^([-+])(\d\d):(\d\d)/.exec(rest);
     if (!zone) throw parseError("Z07:00", rest);
-    if (Number(zone[2]) > 24) throw rangeError("time zone offset hour");
-    if (Number(zone[3]) > 60) throw rangeError("time zone offset minute");
-    offset = (Number(zone[2]) * 60 + Number(zone[3])) * (zone[1] === "-" ? -1 : 1);
-    rest = rest.slice(6);
+    const [zoneText, sign, zoneHours, zoneMinutes] = zone;
+    if (Number(zoneHours) > 24) throw rangeError("time zone offset hour");
+    if (Number(zoneMinutes) > 60) throw rangeError("time zone offset minute");
+    offset = (Number(zoneHours) * 60 + Number(zoneMinutes)) * (sign === "-" ? -1 : 1);
+    rest = rest.slice(zoneText.length);
   }
   if (rest) throw new TimeError(`parsing time ${quoted(text)}: extra text: ${quoted(rest)}`);
   if (day < 1 || day > daysIn(year, month)) throw rangeError("day");
@@ -99,7 +103,8 @@ function parseInstant(text: string, layout: string): Instant {
 }
 
 const ZERO = new Date("0001-01-01T00:00:00Z").getTime();
-const formatToSeconds = (millis: number): string => new Date(millis).toISOString().slice(0, 19);
+const formatToSeconds = (millis: number): string =>
+  new Date(millis).toISOString().slice(0, "YYYY-MM-DDThh:mm:ss".length);
 
 /** The days that every year has: 1 to 28 of any month, 29 and 30 except in February, and 31 of the long months. */
 const MONTH_AND_DAY = /(?:0[1-9]|1[0-2])-(?:0[1-9]|1\d|2[0-8])|(?:0[13-9]|1[0-2])-(?:29|30)|(?:0[13578]|1[02])-31/;
@@ -189,7 +194,9 @@ export function formatDuration(millis: number): string {
   const hours = Math.floor(ms / 3_600_000);
   const minutes = Math.floor((ms % 3_600_000) / 60_000);
   const rest = `${trim((ms % 60_000) / 1000)}s`;
-  return sign + (hours ? `${hours}h${minutes}m${rest}` : minutes ? `${minutes}m${rest}` : rest);
+  if (hours) return `${sign}${hours}h${minutes}m${rest}`;
+  return minutes ? `${sign}${minutes}m${rest}` : sign + rest;
 }
 
+/** Formats a number with at most nine decimals and no trailing zeros. */
 const trim = (value: number): string => String(Number(value.toFixed(9)));

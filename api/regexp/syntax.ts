@@ -1,6 +1,7 @@
 /**
- * Parses Go's regular expressions into a syntax tree. Errors have Go's text. Source: regexp/syntax/parse.go with the
- * flags of regexp.Compile.
+ * Parses Go's regular expressions into a syntax tree, in one pass with a stack of open groups. Errors have Go's text. A
+ * rune is a Unicode code point, and `Ranges` is a flat list of inclusive low and high runes. Source:
+ * regexp/syntax/parse.go with the flags of regexp.Compile.
  */
 import {
   MAX_RUNE,
@@ -16,6 +17,7 @@ import {
 /** An assertion about a position between two characters. */
 export type RegExpAssertion = "begin" | "end" | "lineBegin" | "lineEnd" | "word" | "notWord";
 
+/** A syntax tree node. A `class` matches one character, also for a literal. A `place` is a zero-width assertion. */
 export type RegExpNode =
   | { readonly op: "class"; readonly ranges: Ranges }
   | { readonly op: "place"; readonly place: RegExpAssertion }
@@ -39,7 +41,7 @@ export class RegExpError extends Error {
 
 const MAX_NESTING = 1000;
 const MAX_REPEAT = 1000;
-/** The maximum number of steps in a program. */
+/** The maximum number of instructions in a compiled pattern: 128 MiB at 40 bytes each. */
 const MAX_SIZE = Math.floor((128 << 20) / 40);
 
 const ANY: Ranges = [0, MAX_RUNE];
@@ -57,8 +59,11 @@ const FLAG: Readonly<Record<string, keyof RegExpFlags>> = { i: "fold", m: "lines
 
 /** An open group, or the whole pattern. */
 interface RegExpGroup {
+  /** The alternatives that a `|` has already ended. */
   readonly branches: RegExpNode[];
+  /** The nodes of the current alternative. */
   items: RegExpNode[];
+  /** The flags to restore when the group closes. */
   readonly flags: RegExpFlags;
 }
 
@@ -73,6 +78,10 @@ function maxRepeatCount(node: RegExpNode): number {
   return node.max === 0 ? 1 : Math.max(1, repeatCount) * maxRepeatCount(node.sub);
 }
 
+/**
+ * Estimates the number of compiled instructions. A counted repetition is unrolled, and each optional copy adds a
+ * branch.
+ */
 function programSize(node: RegExpNode): number {
   if (node.op === "class" || node.op === "place") return 1;
   if (node.op === "repeat") {
@@ -114,7 +123,7 @@ class RegExpParser {
 
   run(): RegExpNode {
     const { text } = this;
-    /** The offset of the previous token if it was a repetition operator. */
+    /** The offset of the previous token if it was a repetition operator, or else -1. */
     let repeated = -1;
     while (this.position < text.length) {
       const from = this.position;
@@ -208,6 +217,7 @@ class RegExpParser {
   private setFlags(from: number): void {
     this.position += 2;
     let flags = this.flags;
+    // Flags after a `-` are turned off, and at least one must follow it.
     let value = true;
     let seen = false;
     while (this.position < this.text.length) {
@@ -234,11 +244,13 @@ class RegExpParser {
     let max = Number.POSITIVE_INFINITY;
     const char = this.text[from];
     if (char === "{") {
+      // Matches `{n}`, `{n,}` and `{n,m}`.
       const counts = /^\{(0|[1-9]\d*)(,(0|[1-9]\d*)?)?\}/.exec(this.text.slice(from, from + 10_000));
       if (!counts) return false;
-      min = Number(counts[1]);
-      if (!counts[2]) max = min;
-      else if (counts[3] !== undefined) max = Number(counts[3]);
+      const [, minText, commaPart, maxText] = counts;
+      min = Number(minText);
+      if (!commaPart) max = min;
+      else if (maxText !== undefined) max = Number(maxText);
       this.position += counts[0].length;
       if (min > MAX_REPEAT || (Number.isFinite(max) && (max > MAX_REPEAT || min > max)))
         throw new RegExpError("invalid repeat count", this.text.slice(from, this.position));
@@ -271,6 +283,7 @@ class RegExpParser {
       return;
     }
     if (next === "C") throw new RegExpError("invalid escape sequence", "\\C");
+    // Everything between `\Q` and `\E` is literal.
     if (next === "Q") {
       const end = this.text.indexOf("\\E", from + 2);
       const stop = end < 0 ? this.text.length : end;
@@ -291,6 +304,7 @@ class RegExpParser {
     const letter = this.text[from + 1] ?? "";
     if (letter in PERL) {
       this.position += 2;
+      // An uppercase letter, as in `\D`, negates the class.
       const negative = letter < "a";
       const ranges = PERL[letter.toLowerCase()];
       const foldedRanges = this.flags.fold ? withCaseVariants(ranges) : ranges;
@@ -312,6 +326,7 @@ class RegExpParser {
     const ranges = unicodeClass(name.replace(/^\^/, ""));
     if (!ranges) throw new RegExpError("invalid character class range", this.text.slice(from, this.position));
     const foldedRanges = this.flags.fold ? withCaseVariants(ranges) : ranges;
+    // `\P` and `^` each negate the class, so together they cancel out.
     return (letter === "P") !== name.startsWith("^") ? negateRanges(foldedRanges) : foldedRanges;
   }
 
@@ -342,7 +357,7 @@ class RegExpParser {
     throw invalidEscape();
   }
 
-  /** How many characters Go reads of an invalid escape sequence. */
+  /** Returns the number of characters after an invalid `\x` that Go includes in its error message. */
   private invalidEscapeLength(): number {
     const rest = this.text.slice(this.position);
     if (!rest.startsWith("{")) return Math.min(2, rest.length);
@@ -361,6 +376,7 @@ class RegExpParser {
     const negative = this.text[this.position] === "^";
     if (negative) this.position++;
     const ranges: number[] = [];
+    // A `]` in first position is a literal.
     for (let first = true; first || this.text[this.position] !== "]"; first = false) {
       const classRanges = this.posixClass() ?? this.escapedClass();
       if (classRanges) {

@@ -46,6 +46,7 @@ export function validatePortNumOrName(port: number | string, path: string): Fiel
 export function validateEndpointIP(value: string, path: string): FieldError[] {
   const ip = parseIPSloppy(value);
   if (!ip) return [invalid(path, value, "must be a valid IP address")];
+  // An IPv4 address is stored in the last 4 of 16 bytes.
   const b = ip.is4 ? ip.bytes.slice(12) : ip.bytes;
   const [first = 0, second = 0, third = 0] = b;
   const errors: FieldError[] = [];

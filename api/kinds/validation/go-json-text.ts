@@ -28,6 +28,7 @@ export function goJSONError(
 ): string {
   let index = 0;
   const fail = (where: string): never => {
+    // Take one code point, which may be two UTF-16 units.
     const [char] = text.slice(index, index + 2);
     throw new JsonSyntaxError(
       char === undefined ? "unexpected end of JSON input" : `invalid character ${quoteChar(char)} ${where}`,
@@ -76,6 +77,7 @@ export function goJSONError(
       index++;
     }
   };
+  // Skips one value and returns the name of its JSON type.
   const scanValue = (depth: number): string => {
     space();
     const char = text[index];
@@ -83,7 +85,8 @@ export function goJSONError(
     if (char === "{") {
       index++;
       space();
-      for (let first = true; !(first && text[index] === "}"); first = false) {
+      const isEmpty = text[index] === "}";
+      while (!isEmpty) {
         space();
         if (text[index] !== '"') fail("looking for beginning of object key string");
         skipString();
@@ -102,7 +105,8 @@ export function goJSONError(
     if (char === "[") {
       index++;
       space();
-      for (let first = true; !(first && text[index] === "]"); first = false) {
+      const isEmpty = text[index] === "]";
+      while (!isEmpty) {
         scanValue(depth + 1);
         space();
         if (text[index] === "]") break;

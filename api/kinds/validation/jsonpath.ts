@@ -1,4 +1,8 @@
-/** The syntax of JSONPath templates as client-go reads them. Source: client-go util/jsonpath/parser.go. */
+/**
+ * Checks the syntax of JSONPath templates, with client-go's error messages. An action is the part of a template between
+ * `{` and `}`. The parsing functions return the text after the part that they have read. Source: client-go
+ * util/jsonpath/parser.go.
+ */
 
 class JsonPathError extends Error {}
 
@@ -9,6 +13,7 @@ const describeChar = (char: string): string =>
 /** Reads `text`, which begins inside an action, up to the closing brace; returns the rest. */
 function parseAction(text: string): string {
   let rest = text;
+  // Whether the previous token was `..` without a field name. Two in a row are an error.
   let recursive: boolean = false;
   const consume = (length: number): void => {
     rest = rest.slice(length);
@@ -66,6 +71,7 @@ function skipSubscript(text: string): string {
   return text.slice(end + 1);
 }
 
+/** Skips a filter, starting after its `[?(`. A `)` ends it, except inside the filter's first quoted string. */
 function skipFilter(text: string): string {
   let quote = "";
   let closed = false;
@@ -74,7 +80,7 @@ function skipFilter(text: string): string {
     if (char === '"' || char === "'") {
       if (quote === "") quote = char;
       else if (text[i - 1] !== "\\" && char === quote) closed = true;
-    } else if (char === ")" && (quote !== "") === closed) {
+    } else if (char === ")" && (quote === "" || closed)) {
       if (text[i + 1] !== "]") throw new JsonPathError("unclosed array expect ]");
       const inner = text.slice(0, i);
       const sides = /^([^!<>=]+)[!<>=]+(.+?)$/s.exec(inner);

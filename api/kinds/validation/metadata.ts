@@ -87,8 +87,7 @@ const printReference = (ref: OwnerReference): OwnerReference => ({
 });
 
 /**
- * Source: schema.FromAPIVersionAndKind: for an apiVersion with more than one slash, group, version and kind are all
- * empty.
+ * Returns an owner's group, version and kind. Group and version are empty if the apiVersion has several slashes. Source: schema.FromAPIVersionAndKind.
  */
 function splitOwner(ref: OwnerReference): { group: string; version: string; kind: string } {
   const parts = (ref.apiVersion ?? "").split("/");
@@ -296,8 +295,7 @@ const kubeFinalizers = (meta: ObjectMeta, path: string): FieldError[] =>
   meta.finalizers?.flatMap((name, i) => validateKubeFinalizerName(name, `${path}.finalizers[${i}]`)) ?? [];
 
 /**
- * Validates metadata on create as the strategies of built-in kinds do: validateObjectMeta and the finalizer names.
- * (Custom resources, Lease and Event only have the former.) Source: pkg/apis/core/validation ValidateObjectMeta.
+ * Validates metadata on create for built-in kinds: runs `validateObjectMeta`, and requires standard or qualified finalizer names. Custom resources, Leases and Events use only `validateObjectMeta`. Source: pkg/apis/core/validation ValidateObjectMeta.
  */
 export function validateKubeObjectMeta(
   meta: ObjectMeta,
@@ -434,6 +432,7 @@ export function validateConditions(conditions: readonly Condition[] | undefined,
         revisedBy("CorrectedValidationErrors", duplicate(`${itemPath}.type`, type), () => duplicate(itemPath, type)),
       );
     seen.add(type);
+    // With CorrectedValidationErrors, all errors for an empty type become a single "required" error.
     for (const [n, error] of validateLabelName(type, `${itemPath}.type`).entries())
       errors.push(
         type

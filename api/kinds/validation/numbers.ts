@@ -25,8 +25,10 @@ const percent = (value: IntOrString | undefined): number | undefined =>
   typeof value === "string" && isValidPercent(value).length === 0 ? Number.parseInt(value, 10) : undefined;
 
 /** Returns the numeric value of an integer or percentage. As in intstr, a non-numeric string counts as 0. */
-export const intOrPercentValue = (value: IntOrString | undefined): number =>
-  percent(value) ?? (typeof value === "number" ? value : /^[+-]?\d+$/.test(value ?? "") ? Number(value) : 0);
+export function intOrPercentValue(value: IntOrString | undefined): number {
+  if (typeof value === "number") return value;
+  return percent(value) ?? (/^[+-]?\d+$/.test(value ?? "") ? Number(value) : 0);
+}
 
 export const validateAtMost100Percent = (value: IntOrString | undefined, path: string): FieldError[] =>
   (percent(value) ?? 0) > 100 ? [invalid(path, value, "must not be greater than 100%")] : [];

@@ -72,8 +72,8 @@ export function validateReviewVersions(
 
 /** Validates a webhook's URL or Service reference. */
 export function validateWebhookClient({ url, service }: WebhookClientConfig, path: string): FieldError[] {
-  if ((url === undefined || url === null) === !service)
-    return [required(path, "exactly one of url or service is required")];
+  const hasUrl = url !== undefined && url !== null;
+  if (hasUrl === Boolean(service)) return [required(path, "exactly one of url or service is required")];
   if (!service) return validateWebhookURL(`${path}.url`, url as string, true);
   // Upstream passes name and namespace in the wrong order, so each error names the other field.
   return validateWebhookService(

@@ -1,6 +1,7 @@
 /**
- * Declarative validation, which upstream runs after the hand-written rules. Source: apiserver
- * pkg/registry/rest/validate.go, apimachinery pkg/api/validate.
+ * Declarative validation: walks an object along its schema, and applies the rules (tags) that tags.ts lists for each
+ * field. Upstream runs it after the hand-written rules. Source: apiserver pkg/registry/rest/validate.go, apimachinery
+ * pkg/api/validate.
  */
 import {
   collectErrors,
@@ -54,6 +55,7 @@ function validateUnion(members: readonly TaggedField[], struct: unknown, path: s
     : [invalid(path, `{${present.join(", ")}}`, `must specify exactly one of: ${memberList}`)];
 }
 
+/** Checks a field that is allowed, or required, only for one value of the struct's `type` field. */
 function validateMode(field: TaggedField, struct: unknown, path: string): FieldError[] {
   const { mode } = field.tags;
   if (!mode) return [];
@@ -110,7 +112,7 @@ function validateField(field: TaggedField, struct: unknown, oldStruct: unknown, 
   const { name, type, tags } = field;
   const value = asStruct(struct)[name];
   const old = asStruct(oldStruct)[name];
-  // an update is not rejected for a value that it keeps
+  // On update, unchanged values are not validated.
   if (oldStruct && isUnchanged(field, value, old)) return [];
   const errors: FieldError[] = [];
   const { length } = asList(value);
@@ -151,6 +153,7 @@ function validateStruct(type: TypeRef, struct: unknown, old: unknown, path: stri
  */
 const ORIGINS = [new RegExp(`(${FIELD_IS_IMMUTABLE}|${NOT_MODIFIABLE})$`), /greater than or equal to \d+$/];
 
+/** A declarative error replaces the hand-written errors that have the same key. */
 const matchKey = ({ type, field, message }: FieldError): string =>
   `${type} ${ORIGINS.findIndex((origin) => origin.test(message))} ${field}`;
 
