@@ -82,7 +82,7 @@ function parseInstant(text: string, layout: string): Instant {
       rest = rest.slice(fraction[0].length);
     }
   }
-  let offset = 0;
+  let offsetMinutes = 0;
   if (rest.startsWith("Z")) rest = rest.slice(1);
   else {
     const zone = /^([-+])(\d\d):(\d\d)/.exec(rest);
@@ -90,7 +90,7 @@ function parseInstant(text: string, layout: string): Instant {
     const [zoneText, sign, zoneHours, zoneMinutes] = zone;
     if (Number(zoneHours) > 24) throw rangeError("time zone offset hour");
     if (Number(zoneMinutes) > 60) throw rangeError("time zone offset minute");
-    offset = (Number(zoneHours) * 60 + Number(zoneMinutes)) * (sign === "-" ? -1 : 1);
+    offsetMinutes = (Number(zoneHours) * 60 + Number(zoneMinutes)) * (sign === "-" ? -1 : 1);
     rest = rest.slice(zoneText.length);
   }
   if (rest) throw new TimeError(`parsing time ${quoted(text)}: extra text: ${quoted(rest)}`);
@@ -99,10 +99,10 @@ function parseInstant(text: string, layout: string): Instant {
   const date = new Date(0);
   date.setUTCFullYear(year, month - 1, day);
   date.setUTCHours(hour, minute, second);
-  return { millis: date.getTime() - offset * 60_000, nanos };
+  return { millis: date.getTime() - offsetMinutes * 60_000, nanos };
 }
 
-const ZERO = new Date("0001-01-01T00:00:00Z").getTime();
+const ZERO_TIME_MILLIS = new Date("0001-01-01T00:00:00Z").getTime();
 const formatToSeconds = (millis: number): string =>
   new Date(millis).toISOString().slice(0, "YYYY-MM-DDThh:mm:ss".length);
 
@@ -124,14 +124,14 @@ export function canonicalTime(text: string): string | null {
     return text;
   }
   const { millis, nanos } = parseInstant(text, RFC3339);
-  return millis === ZERO && nanos === 0 ? null : `${formatToSeconds(millis)}Z`;
+  return millis === ZERO_TIME_MILLIS && nanos === 0 ? null : `${formatToSeconds(millis)}Z`;
 }
 
 /** Normalizes a metav1.MicroTime to UTC and microseconds. Returns null for Go's zero time. Throws TimeError. */
 export function canonicalMicroTime(text: string): string | null {
   if (CANONICAL_MICRO.test(text)) return text;
   const { millis, nanos } = parseInstant(text, RFC3339_MICRO);
-  if (millis === ZERO && nanos === 0) return null;
+  if (millis === ZERO_TIME_MILLIS && nanos === 0) return null;
   return `${formatToSeconds(millis)}.${String(Math.trunc(nanos / 1000)).padStart(6, "0")}Z`;
 }
 
@@ -189,14 +189,14 @@ export function formatDuration(millis: number): string {
   const ms = Math.abs(millis);
   if (ms === 0) return "0s";
   if (ms < 1e-3) return `${sign}${Math.round(ms * 1e6)}ns`;
-  if (ms < 1) return `${sign}${trim(ms * 1e3)}µs`;
-  if (ms < 1000) return `${sign}${trim(ms)}ms`;
+  if (ms < 1) return `${sign}${formatDecimal(ms * 1e3)}µs`;
+  if (ms < 1000) return `${sign}${formatDecimal(ms)}ms`;
   const hours = Math.floor(ms / 3_600_000);
   const minutes = Math.floor((ms % 3_600_000) / 60_000);
-  const rest = `${trim((ms % 60_000) / 1000)}s`;
+  const rest = `${formatDecimal((ms % 60_000) / 1000)}s`;
   if (hours) return `${sign}${hours}h${minutes}m${rest}`;
   return minutes ? `${sign}${minutes}m${rest}` : sign + rest;
 }
 
 /** Formats a number with at most nine decimals and no trailing zeros. */
-const trim = (value: number): string => String(Number(value.toFixed(9)));
+const formatDecimal = (value: number): string => String(Number(value.toFixed(9)));

@@ -99,7 +99,7 @@ function programSize(node: RegExpNode): number {
 class RegExpParser {
   private position = 0;
   private flags: RegExpFlags = { fold: false, lines: false, dotAll: false, lazy: false };
-  private readonly groups: RegExpGroup[] = [];
+  private readonly outerGroups: RegExpGroup[] = [];
   private group: RegExpGroup = { branches: [], items: [], flags: this.flags };
 
   constructor(private readonly text: string) {}
@@ -110,10 +110,10 @@ class RegExpParser {
     return rune;
   }
 
-  private literal(rune: number): void {
-    this.push(this.flags.fold ? withCaseVariants([rune, rune]) : [rune, rune]);
+  private addLiteral(rune: number): void {
+    this.addClass(this.flags.fold ? withCaseVariants([rune, rune]) : [rune, rune]);
   }
-  private push(ranges: Ranges): void {
+  private addClass(ranges: Ranges): void {
     this.group.items.push({ op: "class", ranges });
   }
   private place(place: RegExpAssertion, length: number): void {
@@ -124,13 +124,13 @@ class RegExpParser {
   run(): RegExpNode {
     const { text } = this;
     /** The offset of the previous token if it was a repetition operator, or else -1. */
-    let repeated = -1;
+    let previousRepeatOffset = -1;
     while (this.position < text.length) {
       const from = this.position;
-      let repeats = false;
+      let isRepetition = false;
       switch (text[from]) {
         case "(":
-          this.open();
+          this.parseGroupStart();
           break;
         case "|":
           this.group.branches.push(collapse(this.group.items, "concat"));
@@ -138,7 +138,7 @@ class RegExpParser {
           this.position++;
           break;
         case ")":
-          this.close();
+          this.closeGroup();
           break;
         case "^":
           this.place(this.flags.lines ? "lineBegin" : "begin", 1);
@@ -147,28 +147,28 @@ class RegExpParser {
           this.place(this.flags.lines ? "lineEnd" : "end", 1);
           break;
         case ".":
-          this.push(this.flags.dotAll ? ANY : ANY_BUT_NEWLINE);
+          this.addClass(this.flags.dotAll ? ANY : ANY_BUT_NEWLINE);
           this.position++;
           break;
         case "[":
-          this.push(this.parseBracketClass());
+          this.addClass(this.parseBracketClass());
           break;
         case "*":
         case "+":
         case "?":
         case "{":
-          repeats = this.parseRepetition(from, repeated);
-          if (!repeats) this.literal(this.next());
+          isRepetition = this.parseRepetition(from, previousRepeatOffset);
+          if (!isRepetition) this.addLiteral(this.next());
           break;
         case "\\":
           this.escape();
           break;
         default:
-          this.literal(this.next());
+          this.addLiteral(this.next());
       }
-      repeated = repeats ? from : -1;
+      previousRepeatOffset = isRepetition ? from : -1;
     }
-    if (this.groups.length > 0) throw new RegExpError("missing closing )", text);
+    if (this.outerGroups.length > 0) throw new RegExpError("missing closing )", text);
     const root = this.finishGroup(this.group);
     if (programSize(root) > MAX_SIZE) throw new RegExpError("expression too large", text);
     return root;
@@ -178,14 +178,14 @@ class RegExpParser {
     return collapse([...group.branches, collapse(group.items, "concat")], "alternate");
   }
 
-  private begin(): void {
-    this.groups.push(this.group);
-    if (this.groups.length >= MAX_NESTING) throw new RegExpError("expression nests too deeply", this.text);
+  private pushGroup(): void {
+    this.outerGroups.push(this.group);
+    if (this.outerGroups.length >= MAX_NESTING) throw new RegExpError("expression nests too deeply", this.text);
     this.group = { branches: [], items: [], flags: this.flags };
   }
 
-  private close(): void {
-    const outer = this.groups.pop();
+  private closeGroup(): void {
+    const outer = this.outerGroups.pop();
     if (!outer) throw new RegExpError("unexpected )", this.text);
     outer.items.push(this.finishGroup(this.group));
     this.flags = this.group.flags;
@@ -193,10 +193,10 @@ class RegExpParser {
     this.position++;
   }
 
-  private open(): void {
+  private parseGroupStart(): void {
     const rest = this.text.slice(this.position);
     if (!rest.startsWith("(?")) {
-      this.begin();
+      this.pushGroup();
       this.position++;
       return;
     }
@@ -206,7 +206,7 @@ class RegExpParser {
       if (end < 0) throw new RegExpError("invalid named capture", rest);
       if (!/^[A-Za-z0-9_]+$/.test(rest.slice(namedGroup[0].length, end)))
         throw new RegExpError("invalid named capture", rest.slice(0, end + 1));
-      this.begin();
+      this.pushGroup();
       this.position += end + 1;
       return;
     }
@@ -218,19 +218,19 @@ class RegExpParser {
     this.position += 2;
     let flags = this.flags;
     // Flags after a `-` are turned off, and at least one must follow it.
-    let value = true;
-    let seen = false;
+    let isEnabling = true;
+    let hasSeenFlag = false;
     while (this.position < this.text.length) {
       const char = String.fromCodePoint(this.next());
       const flag = FLAG[char];
       if (flag !== undefined) {
-        flags = { ...flags, [flag]: value };
-        seen = true;
-      } else if (char === "-" && value) {
-        value = false;
-        seen = false;
-      } else if ((char === ":" || char === ")") && (value || seen)) {
-        if (char === ":") this.begin();
+        flags = { ...flags, [flag]: isEnabling };
+        hasSeenFlag = true;
+      } else if (char === "-" && isEnabling) {
+        isEnabling = false;
+        hasSeenFlag = false;
+      } else if ((char === ":" || char === ")") && (isEnabling || hasSeenFlag)) {
+        if (char === ":") this.pushGroup();
         this.flags = flags;
         return;
       } else break;
@@ -239,7 +239,7 @@ class RegExpParser {
   }
 
   /** Parses a repetition operator. Returns false if the brace is a literal character instead. */
-  private parseRepetition(from: number, repeated: number): boolean {
+  private parseRepetition(from: number, previousRepeatOffset: number): boolean {
     let min = 0;
     let max = Number.POSITIVE_INFINITY;
     const char = this.text[from];
@@ -264,8 +264,8 @@ class RegExpParser {
       greedy = !greedy;
       this.position++;
     }
-    if (repeated >= 0)
-      throw new RegExpError("invalid nested repetition operator", this.text.slice(repeated, this.position));
+    if (previousRepeatOffset >= 0)
+      throw new RegExpError("invalid nested repetition operator", this.text.slice(previousRepeatOffset, this.position));
     const sub = this.group.items.pop();
     if (!sub) throw new RegExpError("missing argument to repetition operator", this.text.slice(from, this.position));
     const node: RegExpNode = { op: "repeat", sub, min, max, greedy };
@@ -288,13 +288,13 @@ class RegExpParser {
       const end = this.text.indexOf("\\E", from + 2);
       const stop = end < 0 ? this.text.length : end;
       this.position += 2;
-      while (this.position < stop) this.literal(this.next());
+      while (this.position < stop) this.addLiteral(this.next());
       if (end >= 0) this.position += 2;
       return;
     }
     const classRanges = this.escapedClass();
-    if (classRanges) this.push(classRanges);
-    else this.literal(this.escapedRune());
+    if (classRanges) this.addClass(classRanges);
+    else this.addLiteral(this.escapedRune());
   }
 
   /** Reads a class such as `\pL` or `\d`. */
@@ -305,10 +305,10 @@ class RegExpParser {
     if (letter in PERL) {
       this.position += 2;
       // An uppercase letter, as in `\D`, negates the class.
-      const negative = letter < "a";
+      const isNegated = letter < "a";
       const ranges = PERL[letter.toLowerCase()];
       const foldedRanges = this.flags.fold ? withCaseVariants(ranges) : ranges;
-      return negative ? negateRanges(foldedRanges) : foldedRanges;
+      return isNegated ? negateRanges(foldedRanges) : foldedRanges;
     }
     if (letter !== "p" && letter !== "P") return undefined;
     this.position += 2;
@@ -373,8 +373,8 @@ class RegExpParser {
   /** Reads a class in brackets. */
   private parseBracketClass(): Ranges {
     const from = this.position++;
-    const negative = this.text[this.position] === "^";
-    if (negative) this.position++;
+    const isNegated = this.text[this.position] === "^";
+    if (isNegated) this.position++;
     const ranges: number[] = [];
     // A `]` in first position is a literal.
     for (let first = true; first || this.text[this.position] !== "]"; first = false) {
@@ -399,7 +399,7 @@ class RegExpParser {
     }
     this.position++;
     const merged = normalizeRanges(ranges);
-    return negative ? negateRanges(merged) : merged;
+    return isNegated ? negateRanges(merged) : merged;
   }
 
   private classRune(from: number): number {

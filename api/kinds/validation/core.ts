@@ -47,11 +47,11 @@ export function validateEndpointIP(value: string, path: string): FieldError[] {
   const ip = parseIPSloppy(value);
   if (!ip) return [invalid(path, value, "must be a valid IP address")];
   // An IPv4 address is stored in the last 4 of 16 bytes.
-  const b = ip.is4 ? ip.bytes.slice(12) : ip.bytes;
-  const [first = 0, second = 0, third = 0] = b;
+  const bytes = ip.is4 ? ip.bytes.slice(12) : ip.bytes;
+  const [first = 0, second = 0, third = 0] = bytes;
   const errors: FieldError[] = [];
-  if (b.every((byte) => byte === 0)) errors.push(invalid(path, value, `may not be unspecified (${value})`));
-  const loopback = ip.is4 ? first === 127 : b.slice(0, 15).every((byte) => byte === 0) && b[15] === 1;
+  if (bytes.every((byte) => byte === 0)) errors.push(invalid(path, value, `may not be unspecified (${value})`));
+  const loopback = ip.is4 ? first === 127 : bytes.slice(0, 15).every((byte) => byte === 0) && bytes[15] === 1;
   if (loopback) errors.push(invalid(path, value, "may not be in the loopback range (127.0.0.0/8, ::1/128)"));
   const linkLocal = ip.is4 ? first === 169 && second === 254 : first === 0xfe && (second & 0xc0) === 0x80;
   if (linkLocal) errors.push(invalid(path, value, "may not be in the link-local range (169.254.0.0/16, fe80::/10)"));

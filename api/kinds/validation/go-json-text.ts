@@ -34,7 +34,7 @@ export function goJSONError(
       char === undefined ? "unexpected end of JSON input" : `invalid character ${quoteChar(char)} ${where}`,
     );
   };
-  const space = (): void => {
+  const skipSpace = (): void => {
     while (index < text.length && " \t\r\n".includes(text[index])) index++;
   };
   const skipString = (): void => {
@@ -53,22 +53,22 @@ export function goJSONError(
           if (!/[0-9a-fA-F]/.test(text[index] ?? "")) fail("in \\u hexadecimal character escape");
     }
   };
-  const digits = (where: string): void => {
+  const skipDigits = (where: string): void => {
     if (!/[0-9]/.test(text[index] ?? "")) fail(where);
     while (/[0-9]/.test(text[index] ?? "")) index++;
   };
   const skipNumber = (): void => {
     if (text[index] === "-") index++;
     if (text[index] === "0") index++;
-    else digits("in numeric literal");
+    else skipDigits("in numeric literal");
     if (text[index] === ".") {
       index++;
-      digits("after decimal point in numeric literal");
+      skipDigits("after decimal point in numeric literal");
     }
     if (text[index] === "e" || text[index] === "E") {
       index++;
       if (text[index] === "+" || text[index] === "-") index++;
-      digits("in exponent of numeric literal");
+      skipDigits("in exponent of numeric literal");
     }
   };
   const skipLiteral = (word: string): void => {
@@ -79,22 +79,22 @@ export function goJSONError(
   };
   // Skips one value and returns the name of its JSON type.
   const scanValue = (depth: number): string => {
-    space();
+    skipSpace();
     const char = text[index];
     if (depth > MAX_DEPTH && (char === "{" || char === "[")) fail("exceeded max depth");
     if (char === "{") {
       index++;
-      space();
+      skipSpace();
       const isEmpty = text[index] === "}";
       while (!isEmpty) {
-        space();
+        skipSpace();
         if (text[index] !== '"') fail("looking for beginning of object key string");
         skipString();
-        space();
+        skipSpace();
         if (text[index] !== ":") fail("after object key");
         index++;
         scanValue(depth + 1);
-        space();
+        skipSpace();
         if (text[index] === "}") break;
         if (text[index] !== ",") fail("after object key:value pair");
         index++;
@@ -104,11 +104,11 @@ export function goJSONError(
     }
     if (char === "[") {
       index++;
-      space();
+      skipSpace();
       const isEmpty = text[index] === "]";
       while (!isEmpty) {
         scanValue(depth + 1);
-        space();
+        skipSpace();
         if (text[index] === "]") break;
         if (text[index] !== ",") fail("after array element");
         index++;
@@ -132,7 +132,7 @@ export function goJSONError(
   };
   try {
     const type = scanValue(1);
-    space();
+    skipSpace();
     if (index < text.length) fail("after top-level value");
     return type === wanted || type === "null" ? "" : `json: cannot unmarshal ${type} into Go value of type ${goType}`;
   } catch (err) {
@@ -155,7 +155,7 @@ export function readGoStructs<T>(text: string, goType: string, fields: GoFields)
   for (const item of (JSON.parse(text) ?? []) as unknown[]) {
     if (item !== null && !isObject(item))
       return `json: cannot unmarshal ${jsonKind(item)} into Go value of type ${goType}`;
-    const read: Record<string, unknown> = {};
+    const struct: Record<string, unknown> = {};
     for (const [key, value] of Object.entries(item ?? {})) {
       const found = Object.entries(fields).find(([json]) => json.toLowerCase() === key.toLowerCase());
       if (!found || value === null) continue;
@@ -164,9 +164,9 @@ export function readGoStructs<T>(text: string, goType: string, fields: GoFields)
         const actual = type === "int64" && typeof value === "number" ? `number ${value}` : jsonKind(value);
         return `json: cannot unmarshal ${actual} into Go struct field ${goType.split(".")[1]}.${name} of type ${type}`;
       }
-      read[json] = value;
+      struct[json] = value;
     }
-    result.push(read as T);
+    result.push(struct as T);
   }
   return result;
 }

@@ -14,7 +14,7 @@ const describeChar = (char: string): string =>
 function parseAction(text: string): string {
   let rest = text;
   // Whether the previous token was `..` without a field name. Two in a row are an error.
-  let recursive: boolean = false;
+  let isAfterDescent: boolean = false;
   const consume = (length: number): void => {
     rest = rest.slice(length);
   };
@@ -27,17 +27,17 @@ function parseAction(text: string): string {
     const [char] = rest;
     if (char === undefined || char === "\r" || char === "\n") throw new JsonPathError("unclosed action");
     if (char === "}") return rest.slice(1);
-    const wasRecursive: boolean = recursive;
-    recursive = false;
+    const wasAfterDescent: boolean = isAfterDescent;
+    isAfterDescent = false;
     if (rest.startsWith("[?(")) rest = skipFilter(rest.slice(3));
     else if (rest.startsWith("..")) {
-      if (wasRecursive) throw new JsonPathError("invalid multiple recursive descent");
+      if (wasAfterDescent) throw new JsonPathError("invalid multiple recursive descent");
       consume(2);
       if (/^[\p{L}\p{Nd}_]/u.test(rest)) skipField(0);
-      else recursive = true;
+      else isAfterDescent = true;
     } else if (char === " " || char === "@" || char === "$") {
       consume(1);
-      recursive = wasRecursive;
+      isAfterDescent = wasAfterDescent;
     } else if (char === "[") rest = skipSubscript(rest);
     else if (char === '"' || char === "'") rest = skipQuoted(rest, char);
     else if (char === ".") skipField(1);
@@ -74,13 +74,13 @@ function skipSubscript(text: string): string {
 /** Skips a filter, starting after its `[?(`. A `)` ends it, except inside the filter's first quoted string. */
 function skipFilter(text: string): string {
   let quote = "";
-  let closed = false;
+  let isQuoteClosed = false;
   for (let i = 0; i < text.length && text[i] !== "\n"; i++) {
     const char = text[i];
     if (char === '"' || char === "'") {
       if (quote === "") quote = char;
-      else if (text[i - 1] !== "\\" && char === quote) closed = true;
-    } else if (char === ")" && (quote === "" || closed)) {
+      else if (text[i - 1] !== "\\" && char === quote) isQuoteClosed = true;
+    } else if (char === ")" && (quote === "" || isQuoteClosed)) {
       if (text[i + 1] !== "]") throw new JsonPathError("unclosed array expect ]");
       const inner = text.slice(0, i);
       const sides = /^([^!<>=]+)[!<>=]+(.+?)$/s.exec(inner);
