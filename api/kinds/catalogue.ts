@@ -28,7 +28,9 @@ export class KindCatalogue {
   static readonly #extended = memoizePerSchema((release: Release) =>
     memoizePerSchema((added: readonly Kind[]) => new KindCatalogue([...getBuiltInKinds(release), ...added], release)),
   );
+  /** The kinds by `group/version/resource`. */
   readonly #resources: Map<string, Kind>;
+  /** The kinds by `group/version/Kind`. */
   readonly #types: Map<string, Kind>;
   /** Caches the last result of `find` for each resource name. */
   readonly #recent = new Map<string, Kind>();
@@ -124,6 +126,7 @@ export class KindCatalogue {
       this.#types.delete(kindKey(kind));
       this.#recent.delete(kind.resource);
     }
+    // If built-in kinds are added to an unchanged catalogue, reuse the derived lists that other clusters have computed.
     const isShareable = this.#isInitial && removed.length === 0 && added.every(({ schema }) => schema.builtIn);
     this.#add(added);
     if (isShareable) {

@@ -30,6 +30,7 @@ export function goFloat(value: number): string {
 function goScalar(value: unknown): string {
   if (value instanceof RawText) return value.text;
   if (value instanceof NumberText) return isInt(value) ? String(BigInt(value.text)) : goFloat(value.value);
+  // `value === 0` is also true for -0, which is printed as 0.
   return typeof value === "number" && !isInt(value) ? goFloat(value) : String(value === 0 ? 0 : value);
 }
 
@@ -104,6 +105,7 @@ export function sameJson(a: unknown, b: unknown): boolean {
     if (rightValue === undefined || !sameJson(leftValue, rightValue)) return false;
     count++;
   }
+  // Every key of `left` has matched, so the objects are equal if `right` has the same number of keys.
   for (const k in right) if (right[k] !== undefined) count--;
   return count === 0;
 }

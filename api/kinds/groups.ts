@@ -13,9 +13,9 @@ export interface ApiGroup {
 export function compareVersions(a: string, b: string): number {
   const rank = (value: string): readonly [stability: number, major: number, minor: number] | undefined => {
     const match = /^v(\d+)(?:(alpha|beta)(\d+))?$/.exec(value);
-    return match
-      ? [match[2] === undefined ? 2 : match[2] === "beta" ? 1 : 0, Number(match[1]), Number(match[3] ?? 0)]
-      : undefined;
+    if (!match) return undefined;
+    const [, major, stage = "stable", minor = "0"] = match;
+    return [["alpha", "beta", "stable"].indexOf(stage), Number(major), Number(minor)];
   };
   const rankA = rank(a);
   const rankB = rank(b);
@@ -33,6 +33,7 @@ export function compareVersions(a: string, b: string): number {
  * apiregistration.k8s.io. Other groups share the last key and sort by name.
  */
 function sortKey(group: string): number {
+  // 17999 is just below the core group's priority, 18000.
   const priority = group === "apiregistration.k8s.io" ? 17999 : (builtInPriority(group, "")?.group ?? 0);
   return priority > CUSTOM_PRIORITY.group ? -priority : 0;
 }

@@ -6,8 +6,8 @@ import type { TypedResource } from "./resources.js";
 import type { KindSchema } from "./schema/schema.js";
 
 /**
- * A function that TypeScript compares like a method, so that a `Kind<Pod>` is also a `Kind`. That is safe because the
- * pipeline passes a kind only objects that were decoded with its schema.
+ * A function type with bivariant parameters, like a method, so that a `Kind<Pod>` is assignable to `Kind`. This is safe
+ * because a kind's hooks receive only objects that were decoded with its schema.
  */
 export type KindHook<Args extends unknown[], Result> = { hook(...args: Args): Result }["hook"];
 
@@ -208,8 +208,8 @@ export interface Kind<T extends ApiObject = ApiObject> extends FieldRules, Typed
   /** The CRD's versions. Set only for custom kinds. */
   readonly versions?: Versions;
   /**
-   * Returns the properties that depend on the cluster's features, such as columns. Not for kinds with several versions,
-   * which refer to each other by identity.
+   * Returns the properties that depend on feature gates, such as columns. Kinds with several versions must not use
+   * this, because their versions are compared by reference equality.
    */
   overrides?(features: Features): Partial<Kind<T>> | undefined;
 

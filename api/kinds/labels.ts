@@ -73,7 +73,9 @@ function requirementText(requirement: LabelRequirement): string {
   const values = [...requirement.values].sort().join(",");
   if (requirement.operator === "in" || requirement.operator === "notin")
     return `${requirement.key} ${requirement.operator} (${values})`;
-  return `${requirement.key}${requirement.operator === "gt" ? ">" : requirement.operator === "lt" ? "<" : requirement.operator}${values}`;
+  if (requirement.operator === "gt") return `${requirement.key}>${values}`;
+  if (requirement.operator === "lt") return `${requirement.key}<${values}`;
+  return `${requirement.key}${requirement.operator}${values}`;
 }
 
 function createSelector(requirements: readonly LabelRequirement[], matchesNothing = false): Selector {
@@ -272,6 +274,9 @@ class SelectorParser {
     return result;
   }
 
+  /**
+   * Parses comma-separated values up to the closing parenthesis. An omitted value, as in `(a,,b)`, is the empty string.
+   */
   private identifiers(): string[] {
     const result: string[] = [];
     for (;;) {
@@ -318,8 +323,8 @@ const OBJECT_OPERATORS: Readonly<Record<string, SelectorOperator>> = {
 };
 
 /**
- * Source: metav1.LabelSelectorAsSelector: a missing selector selects nothing, an empty one everything.
- * Throws SelectorError when a requirement is malformed.
+ * Compiles a LabelSelector. A missing one selects nothing, and an empty one everything. Throws SelectorError for a
+ * malformed requirement. Source: metav1.LabelSelectorAsSelector.
  */
 export function labelSelectorAsSelector(selector: LabelSelector | null | undefined): Selector {
   if (!selector) return NOTHING;
@@ -357,8 +362,8 @@ export const matchesValidSelector = (
   );
 
 /**
- * Source: metav1.FormatLabelSelector, for `kubectl get -o wide` and describe: `<none>` when empty, `<error>` when
- * malformed.
+ * Formats a selector for `kubectl get -o wide` and describe: `<none>` if empty, `<error>` if malformed. Source:
+ * metav1.FormatLabelSelector.
  */
 export function formatLabelSelector(selector: LabelSelector | null | undefined): string {
   try {

@@ -8,10 +8,12 @@ function distance(a: string, b: string): number {
   let rowBeforeLast = [] as number[];
   let lastRow = Array.from({ length: b.length + 1 }, (_, i) => i);
   for (let i = 1; i <= a.length; i++) {
+    // `row[j]` is the distance between the first i letters of `a` and the first j letters of `b`.
     const row = [i];
     for (let j = 1; j <= b.length; j++) {
       const same = a[i - 1] === b[j - 1];
       row[j] = Math.min(lastRow[j] + 1, row[j - 1] + 1, lastRow[j - 1] + (same ? 0 : 1));
+      // Swapping two adjacent letters counts as one edit.
       if (!same && i > 1 && j > 1 && a[i - 1] === b[j - 2] && a[i - 2] === b[j - 1])
         row[j] = Math.min(row[j], rowBeforeLast[j - 2] + 1);
     }

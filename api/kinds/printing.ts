@@ -40,7 +40,9 @@ export const column = (name: string, type: TableColumn["type"], description: str
 const MINUTE = 60;
 const HOUR = 3600;
 
-/** Source: duration.HumanDuration: two or three significant figures. `ms` in milliseconds. */
+/**
+ * Formats a duration with two or three significant figures, such as `5m30s` or `12d`. Source: duration.HumanDuration.
+ */
 export function humanDuration(ms: number): string {
   const seconds = Math.trunc(ms / 1000);
   if (seconds < -1) return "<invalid>";
@@ -68,7 +70,7 @@ export function translateTimestampSince(now: number, timestamp: string | null | 
 export const age = (object: ApiObject, ctx: PrintContext): string =>
   translateTimestampSince(ctx.now, object.metadata.creationTimestamp);
 
-/** Source: labels.FormatLabels: `a=1,b=2` sorted, `<none>` when there are none. */
+/** Formats labels as sorted pairs, such as `a=1,b=2`, or as `<none>`. Source: labels.FormatLabels. */
 export function formatLabels(labels: Readonly<Record<string, string>> | null | undefined): string {
   const pairs = Object.entries(labels ?? {}).map(([key, value]) => `${key}=${value}`);
   return pairs.length > 0 ? pairs.sort().join(",") : "<none>";

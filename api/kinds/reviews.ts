@@ -14,6 +14,7 @@ export const knownReviewVersion = (versions: readonly string[] | null | undefine
 export const kindText = (apiVersion: string, kind: string): string =>
   `${apiVersion.includes("/") ? apiVersion : `/${apiVersion}`}, Kind=${kind}`;
 
+/** The Go type into which apiVersion and kind are decoded, as it appears in errors. */
 const HEADER =
   'struct { APIVersion string "json:\\"apiVersion,omitempty\\""; Kind string "json:\\"kind,omitempty\\"" }';
 

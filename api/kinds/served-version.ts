@@ -13,6 +13,9 @@ type VersionOverrides = Pick<Kind, "group" | "version" | "schema"> &
  */
 export function servedVersion(overrides: VersionOverrides, storedAs: StoredAs): Kind {
   const { kind: stored, toStored, fromStored } = storedAs;
+  /**
+   * Wraps a mutating hook: converts the object to the storage version, edits it, and writes the result back in place.
+   */
   const viaStoredVersion =
     (edit: (object: ApiObject, old: ApiObject, ctx: PrepareContext) => void) =>
     (object: ApiObject, old: ApiObject, ctx: PrepareContext): void => {
@@ -50,6 +53,7 @@ export function servedVersion(overrides: VersionOverrides, storedAs: StoredAs): 
     hiddenAnnotations: undefined,
     ...overrides,
     storedAs,
+    // A create has no old object, so `object` is also passed as the unused `old`.
     prepareForCreate:
       prepareForCreate &&
       ((object, ctx) => viaStoredVersion((converted) => prepareForCreate(converted, ctx))(object, object, ctx)),

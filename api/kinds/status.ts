@@ -5,8 +5,8 @@ import type { ApiObject, SpecAndStatus } from "./object.js";
 const KEPT = ["generation", "selfLink", "labels", "annotations", "finalizers", "ownerReferences", "deletionTimestamp"];
 
 /**
- * Source: metav1.ResetObjectMetaForStatus: resets metadata to the stored values, including labels and annotations;
- * managedFields come from the request.
+ * Resets metadata, including labels and annotations, to the stored values. The request's managedFields are kept.
+ * Source: metav1.ResetObjectMetaForStatus.
  */
 export function resetMetadataForStatus(object: ApiObject, old: ApiObject): void {
   const meta = object.metadata as Record<string, unknown>;

@@ -39,7 +39,7 @@ function parse4(text: string): number[] {
 function parse6(text: string): number[] {
   let rest = text;
   const bytes: number[] = [];
-  /** The position of `::`. */
+  /** The byte offset of `::`, or -1 if there is none. */
   let gap = -1;
   if (rest.startsWith("::")) {
     gap = 0;
@@ -126,6 +126,7 @@ export function isGlobalUnicast(text: string): boolean {
   if ("error" in address) return false;
   const bytes = isMapped(address.bytes) ? address.bytes.slice(12) : address.bytes;
   const [first = 0, second = 0] = bytes;
+  // Exclude loopback, multicast (224.0.0.0/4), link-local, unspecified and broadcast addresses.
   if (bytes.length === 4)
     return !(
       first === 127 ||
@@ -134,6 +135,7 @@ export function isGlobalUnicast(text: string): boolean {
       bytes.every((b) => b === 0) ||
       bytes.every((b) => b === 255)
     );
+  // Exclude multicast (ff00::/8), link-local (fe80::/10), `::` and `::1`.
   return !(
     first === 0xff ||
     (first === 0xfe && second >> 6 === 2) ||

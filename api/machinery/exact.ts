@@ -75,7 +75,10 @@ export function stringifyLossless(value: unknown): string {
   return `{${entries.map(([key, item]) => `${JSON.stringify(key)}:${stringifyLossless(item)}`).join(",")}}`;
 }
 
-/** Serializes a value, and reports whether JSON.parse would lose information. */
+/**
+ * Serializes a value, and reports whether JSON.parse would lose information. Tries JSON.stringify first, and falls back
+ * to `stringifyLossless` if it meets a bigint, a `NumberText` or a `RawText`.
+ */
 export function jsonText(value: unknown): { readonly text: string; readonly lossy: boolean } {
   const outer = isStringifying;
   isStringifying = true;
@@ -89,6 +92,7 @@ export function jsonText(value: unknown): { readonly text: string; readonly loss
   } finally {
     isStringifying = outer;
   }
+  // JavaScript has reordered any integer-like keys, so serialize again in Go's order.
   return { text: /"\d+":/.test(text) ? stringifyLossless(value) : text, lossy: false };
 }
 

@@ -37,6 +37,7 @@ export const isPrintable = (char: string): boolean =>
 
 /** Quotes a string like Go's %q (strconv.Quote). */
 export function quote(text: string): string {
+  // The fast path: printable ASCII without `"` or `\` needs no escapes.
   if (/^[ !#-[\]-~]*$/.test(text)) return `"${text}"`;
   let result = '"';
   for (const char of text) {
@@ -111,6 +112,9 @@ export function collectErrors(validate: () => FieldError[]): FieldError[] {
   }
 }
 
+/**
+ * Creates an error and records it in the active collector. Throws to abort the validation once the limit is reached.
+ */
 function newError(type: FieldErrorType, field: string, message: string): FieldError {
   const error = { type, field, message };
   if (collector) {

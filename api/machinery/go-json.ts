@@ -26,6 +26,7 @@ export function indentJson(json: string, unit = "  "): string {
   const result: string[] = [];
   let depth = 0;
   let from = 0;
+  /** Copies the pending text up to `offset`, then starts a new indented line. */
   const line = (startLine: number): void => {
     result.push(json.slice(from, startLine), "\n", unit.repeat(depth));
     from = startLine;
@@ -33,8 +34,10 @@ export function indentJson(json: string, unit = "  "): string {
   for (let i = 0; i < json.length; i++) {
     const char = json[i];
     if (char === '"') {
+      // Skip to the closing quote.
       for (i++; json[i] !== '"'; i++) if (json[i] === "\\") i++;
     } else if (char === "{" || char === "[") {
+      // An empty object or array stays on one line.
       if (json[i + 1] === "}" || json[i + 1] === "]") i++;
       else {
         depth++;

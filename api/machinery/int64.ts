@@ -28,6 +28,7 @@ export function wholeNumber(text: string): bigint {
 export function parseInt64(text: string): Int64 | undefined {
   if (!/^[+-]?\d+$/.test(text)) return undefined;
   const number = Number(text);
+  // Adding 0 turns -0 into 0.
   if (Number.isSafeInteger(number)) return number + 0;
   const integer = wholeNumber(text);
   return BigInt.asIntN(64, integer) === integer ? integer : undefined;

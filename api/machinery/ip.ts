@@ -29,6 +29,8 @@ export interface ParsedCIDR {
 }
 
 const DOT = 0x2e;
+const DIGIT_0 = 0x30;
+const DIGIT_9 = 0x39;
 
 function parse4(text: string): { bytes: number[]; leadingZeros: boolean } | undefined {
   const bytes: number[] = [];
@@ -44,9 +46,9 @@ function parse4(text: string): { bytes: number[]; leadingZeros: boolean } | unde
       value = 0;
       digits = 0;
     } else {
-      if (code < 0x30 || code > 0x39) return undefined;
+      if (code < DIGIT_0 || code > DIGIT_9) return undefined;
       if (digits === 1 && value === 0) leadingZeros = true;
-      value = value * 10 + (code - 0x30);
+      value = value * 10 + (code - DIGIT_0);
       if (value > 255) return undefined;
       digits++;
     }
@@ -67,8 +69,8 @@ function parse6(text: string): { bytes: number[]; leadingZeros: boolean } | unde
         const v4 = parse4(group);
         if (!v4) return undefined;
         leadingZeros ||= v4.leadingZeros;
-        const [a, b, code, d] = v4.bytes as [number, number, number, number];
-        result.push(a * 256 + b, code * 256 + d);
+        const [a, b, c, d] = v4.bytes as [number, number, number, number];
+        result.push(a * 256 + b, c * 256 + d);
         continue;
       }
       if (!/^[0-9a-fA-F]+$/.test(group)) return undefined;
@@ -82,6 +84,7 @@ function parse6(text: string): { bytes: number[]; leadingZeros: boolean } | unde
   const head = parseGroups(halves[0], halves.length === 1);
   const tail = halves.length === 2 ? parseGroups(halves[1], true) : [];
   if (!head || !tail) return undefined;
+  // An address has eight groups, and `::` must stand for at least one.
   const missing = 8 - head.length - tail.length;
   if (halves.length === 1 ? missing !== 0 : missing < 1) return undefined;
   const groups = [...head, ...new Array<number>(halves.length === 2 ? missing : 0).fill(0), ...tail];
@@ -136,6 +139,7 @@ export function parseCIDRSloppy(text: string): ParsedCIDR | undefined {
   const bits = addr.includes(":") ? 128 : 32;
   if (!ip || !/^[0-9]+$/.test(length) || Number(length) > bits) return undefined;
   const prefix = Number(length);
+  // An IPv4 prefix counts from bit 96 of the 16-byte form. Each byte keeps only its bits within the prefix.
   const skip = 128 - bits;
   const network = ip.bytes.map((b, i) => {
     const keep = Math.min(8, Math.max(0, prefix + skip - 8 * i));

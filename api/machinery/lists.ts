@@ -6,7 +6,11 @@
 /** Flags each item that duplicates an earlier item. */
 export function repeats(items: readonly unknown[]): readonly boolean[] {
   const seen = new Set<unknown>();
-  return items.map((item) => seen.size === seen.add(item).size);
+  return items.map((item) => {
+    const isRepeat = seen.has(item);
+    seen.add(item);
+    return isRepeat;
+  });
 }
 
 /** For shorter lists, a linear search is faster than building a set. */

@@ -94,7 +94,8 @@ function parse(text: string): Quantity {
   const signed = (n: bigint): bigint => (negative ? -n : n);
   const digits = BigInt(integerPart + fraction);
 
-  // Go's fast path for values that surely fit an int64. Only this path keeps the original string.
+  // Go's fast path for values that surely fit an int64. Only this path keeps the original string. `spareDigits`
+  // estimates the unused decimal digits, counting three digits for each factor of 2^10.
   let precision: number;
   if (base === 10) precision = 18 - integerPart.length - fraction.length;
   else if (fraction === "") precision = 15 - integerPart.length - Math.trunc((exponent * 3) / 10) - 1;
@@ -104,6 +105,8 @@ function parse(text: string): Quantity {
     const result = base === 10 ? digits : digits << BigInt(exponent);
     if (fitsInt64(result)) {
       const shifted = integerPart + fraction;
+      // The text is kept if it looks canonical: a binary value that is not a multiple of 8, or a decimal one whose
+      // exponent is a multiple of 3, without a leading zero or three trailing zeros.
       const kept =
         base === 2 ? (digits & 7n) !== 0n : scale % 3 === 0 && !shifted.endsWith("000") && shifted[0] !== "0";
       return { unscaled: signed(result), scale, format, ...(kept || text === "0" ? { text } : {}) };
@@ -120,6 +123,7 @@ function parse(text: string): Quantity {
     decimals = -9;
   }
   const value: Quantity = { unscaled, scale: decimals, format };
+  // A binary quantity is capped at the largest int64, and becomes decimal if it is between 0 and 1.
   if (format === "BinarySI") {
     if (compare(value, { unscaled: MAX_INT64, scale: 0, format }) > 0)
       return { unscaled: signed(MAX_INT64), scale: 0, format, big: true };
@@ -158,6 +162,7 @@ export function formatQuantity(quantity: QuantityLike): string {
     // Fall back to decimal notation for small or fractional values, which it represents exactly.
     format = "DecimalSI";
   }
+  // Strip trailing zeros, then lower the exponent to a multiple of 3.
   let mantissa = parsed.unscaled;
   let exponent = parsed.scale;
   while (mantissa % 10n === 0n) {

@@ -12,9 +12,8 @@ export const UTC: TimeZone = { offset: () => 0 };
 export class ZoneError extends Error {}
 
 /**
- * Source: time.LoadLocation. Go finds zones as files, so case counts: a name that differs in case from the database's
- * is unknown. The database knows only the real name behind an alias (`US/Pacific`), so aliases are accepted by the
- * usual case of their parts. Offsets (`+01:00`) are not files. Throws ZoneError.
+ * Loads a time zone, or throws ZoneError. Names are case-sensitive, and offsets such as `+01:00` are rejected, because
+ * Go looks zones up as files. Source: time.LoadLocation.
  */
 export function loadLocation(name: string): TimeZone {
   const cached = loaded.get(name);
@@ -52,10 +51,13 @@ function load(name: string): TimeZone {
   }
   const canonical = format.resolvedOptions().timeZone;
   if (canonical.toLowerCase() === name.toLowerCase() && canonical !== name) throw unknown;
+  // Intl does not give the spelling of an alias such as `US/Pacific`, so check the usual capitalization: no part starts
+  // in lower case, and no later part is a long all-capitals word.
   if (name.split("/").some((part, i) => !/^[A-Z0-9+-]/.test(part) || (i > 0 && /^[A-Z_]{4,}$/.test(part))))
     throw unknown;
   return {
     offset(epochMs) {
+      // The offset is the zone's wall-clock time, read as UTC, minus the instant in whole seconds.
       const parts: Record<string, number> = {};
       for (const { type, value } of format.formatToParts(epochMs)) parts[type] = Number(value);
       const { year = 0, month = 1, day = 1, hour = 0, minute = 0, second = 0 } = parts;

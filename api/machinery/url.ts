@@ -34,6 +34,7 @@ function decode(text: string, host: boolean): string {
     throw new BadURL(`invalid URL escape ${quote(text.slice(invalidOffset, invalidOffset + 3))}`);
   if (invalidOffset !== undefined) throw new BadURL(`invalid character ${quote(text[invalidOffset])} in host name`);
   if (!text.includes("%")) return text;
+  // The capture group puts the hex digits of each escape at the odd indexes.
   const parts = text.split(/%([0-9a-fA-F]{2})/);
   return Buffer.concat(parts.map((part, i) => Buffer.from(part, i % 2 === 1 ? "hex" : "utf8"))).toString("utf8");
 }
@@ -100,10 +101,13 @@ function parse(text: string, forRequest: boolean): GoURL {
     fragment: "",
   };
   if (!rest.startsWith("/") && text !== "*") {
+    // An opaque URL, such as `mailto:user@host`, has no host or path.
     if (name) return result;
     if (forRequest) throw new BadURL("invalid URI for request");
     if (rest.split("/")[0].includes(":")) throw new BadURL("first path segment in URL cannot contain colon");
   }
+  // | | `//` starts an authority. Without a scheme, it is part of the path in a request URI, or if a third slash
+  // follows.
   if ((name || !(forRequest || rest.startsWith("///"))) && rest.startsWith("//")) {
     const slash = rest.indexOf("/", 2);
     const authority = slash < 0 ? rest.slice(2) : rest.slice(2, slash);

@@ -1,11 +1,18 @@
+/**
+ * Runs compiled patterns without backtracking. `test` builds a DFA lazily: each state is a set of instructions
+ * ("steps"), and its transitions are cached by character class. `find` simulates the NFA with prioritized threads,
+ * because it needs the position of the match. A "rune" is a code point.
+ */
 import type { RegExpProgram } from "./program.js";
 import { includes, MAX_RUNE, WORD } from "./ranges.js";
 import { type RegExpAssertion, RegExpError } from "./syntax.js";
 
 /** The category of the character next to a position, as needed to evaluate assertions. */
 type Side = "none" | "newline" | "word" | "other";
+const NEWLINE = 10;
+
 const classifyRune = (rune: number): Side => {
-  if (rune === 10) return "newline";
+  if (rune === NEWLINE) return "newline";
   return rune < 128 && includes(WORD, rune) ? "word" : "other";
 };
 
@@ -20,6 +27,7 @@ function assertionMatches(assertion: RegExpAssertion, before: Side, after: Side)
     case "lineEnd":
       return after === "none" || after === "newline";
     default:
+      // `\b` matches if exactly one side is a word character, and `\B` otherwise.
       return ((before === "word") !== (after === "word")) === (assertion === "word");
   }
 }
@@ -33,6 +41,7 @@ interface RegExpState {
   /** Whether the pattern matches if the text ends here. */
   end?: boolean;
 }
+// The final states: the pattern has matched, or can no longer match.
 const MATCH = true;
 const DEAD = false;
 
@@ -50,7 +59,9 @@ const MAX_WORK = 30_000_000;
 export class RegExpMachine {
   /** The first code point of each equivalence class. The pattern treats all characters in a class alike. */
   private readonly classStarts: number[];
+  /** The `Side` of each class. */
   private readonly sides: Side[];
+  /** The class of each ASCII character. */
   private readonly low = new Uint16Array(128);
   private states = new Map<string, RegExpState>();
   private cacheSize = 0;
@@ -77,7 +88,10 @@ export class RegExpMachine {
         if (step.ranges[i + 1] !== MAX_RUNE) classStarts.add(step.ranges[i + 1] + 1);
       }
     }
-    if (looksAround) for (const rune of [10, 11, ...WORD.map((r, i) => r + (i & 1))]) classStarts.add(rune);
+    // Line and word assertions need classes for newlines and word characters. WORD alternates the first and last runes
+    // of its ranges, and a new class starts one after each last rune.
+    if (looksAround)
+      for (const rune of [NEWLINE, NEWLINE + 1, ...WORD.map((r, i) => r + (i & 1))]) classStarts.add(rune);
     this.classStarts = [...classStarts].sort((a, b) => a - b);
     this.sides = this.classStarts.map((rune) => (looksAround ? classifyRune(rune) : "other"));
     for (let rune = 0; rune < 128; rune++) this.low[rune] = this.search(rune);
@@ -85,6 +99,7 @@ export class RegExpMachine {
     this.stack = new Uint32Array(2 * program.steps.length + 2);
   }
 
+  /** Finds a rune's class by binary search. */
   private search(rune: number): number {
     let low = 0;
     let high = this.classStarts.length;
@@ -122,6 +137,7 @@ export class RegExpMachine {
     return false;
   }
 
+  /** Marks all instructions as unvisited by incrementing the generation, and enforces the work limit. */
   private nextGeneration(): void {
     if (this.work > MAX_WORK) throw new RegExpError("pattern takes too long on this text");
     if (++this.generation < 0xffffffff) return;
@@ -129,6 +145,7 @@ export class RegExpMachine {
     this.generation = 1;
   }
 
+  /** Returns the cached DFA state for these instructions, creating it if necessary. */
   private state(before: Side, steps: number[]): RegExpState {
     if (this.cacheResets > MAX_CACHE_RESETS) return { before, steps, next: [] };
     steps.sort((a, b) => a - b);
@@ -218,6 +235,7 @@ export class RegExpMachine {
         const isMatch = this.followTransitions(step, before, after, rune, next);
         while (nextStarts.length < next.length) nextStarts.push(start);
         if (!isMatch) continue;
+        // Drop the threads of lower priority. Those of higher priority continue, and may replace this match.
         found = [start, offset];
         break;
       }

@@ -1,7 +1,7 @@
 import type { Ranges } from "./ranges.js";
 import type { RegExpAssertion, RegExpNode } from "./syntax.js";
 
-/** A step of a compiled pattern. Steps refer to each other by index. */
+/** A step of a compiled pattern. Steps refer to each other by index. `place` is a zero-width assertion, such as `^`. */
 type RegExpInstruction =
   | { readonly op: "char"; readonly ranges: Ranges; readonly next: number }
   | { readonly op: "place"; readonly place: RegExpAssertion; readonly next: number }
@@ -16,6 +16,7 @@ export interface RegExpProgram {
   readonly anchored: boolean;
 }
 
+/** Whether a node can match the empty string. */
 const isNullable = (node: RegExpNode): boolean => {
   if (node.op === "class") return false;
   if (node.op === "place") return true;
@@ -37,7 +38,8 @@ const isAnchored = (node: RegExpNode): boolean => {
 export function compileProgram(root: RegExpNode): RegExpProgram {
   const steps: RegExpInstruction[] = [{ op: "match" }];
   /**
-   * Adds a step and returns its index. Each function below returns the index of the first step that it added to run.
+   * Adds a step and returns its index. Each `compile…` function below takes the step that follows, and returns its own
+   * entry step.
    */
   const emit = (step: RegExpInstruction): number => steps.push(step) - 1;
 
@@ -56,7 +58,8 @@ export function compileProgram(root: RegExpNode): RegExpProgram {
     let entry = next;
     let requiredCopies = min;
     if (max === Number.POSITIVE_INFINITY) {
-      // Compile one required iteration followed by optional ones, so that an empty iteration ends the loop.
+      // Entering the loop at its split gives `x*`, and at its body `x+`. If `x` can be empty, `x*` is compiled as
+      // `(x+)?`, so that an empty iteration ends the loop.
       const split = compileLoop(sub, greedy, next);
       if (min === 0 && !isNullable(sub)) return split;
       const step = steps[split] as { first: number; second: number };

@@ -79,17 +79,20 @@ export const POSIX: Readonly<Record<string, Ranges>> = {
   xdigit: [0x30, 0x39, 0x41, 0x46, 0x61, 0x66],
 };
 
+// The first and last code points that have another case.
 const FIRST_FOLDED = 0x41;
 const LAST_FOLDED = 0x1e943;
 
 /** The other cases of each character outside of ASCII. */
 let folds: ReadonlyMap<number, readonly number[]> | undefined;
 
+/** Returns the code point of a one-character string, or `otherwise` for a longer one, such as "SS" from "ß". */
 const single = (text: string, otherwise: number): number => {
   const rune = text.codePointAt(0) as number;
   return text.length === (rune > 0xffff ? 2 : 1) ? rune : otherwise;
 };
 
+/** Builds the case-folding table, by grouping the characters that have the same lowercase form after uppercasing. */
 function readFolds(): ReadonlyMap<number, readonly number[]> {
   const groups = new Map<number, number[]>();
   const cased = readProperty("\\p{Changes_When_Casemapped}+") as Ranges;
@@ -117,6 +120,7 @@ function caseVariants(rune: number): readonly number[] {
     folds ??= readFolds();
     return folds.get(rune) ?? [];
   }
+  // In ASCII, the bit 0x20 turns an uppercase letter into a lowercase one (a to z are 0x61 to 0x7a).
   const lower = rune | 0x20;
   if (lower < 0x61 || lower > 0x7a) return [];
   const foreign = NON_ASCII_FOLDS.get(lower);
@@ -129,6 +133,7 @@ export function withCaseVariants(ranges: Ranges): Ranges {
   for (let i = 0; i < ranges.length; i += 2) {
     const low = Math.max(ranges[i], FIRST_FOLDED);
     const high = Math.min(ranges[i + 1], LAST_FOLDED);
+    // A range that covers all cased characters already contains their variants.
     if (low === FIRST_FOLDED && high === LAST_FOLDED) continue;
     for (let rune = low; rune <= high; rune++) for (const other of caseVariants(rune)) result.push(other, other);
   }
@@ -157,7 +162,10 @@ const BLOCK = 0x800;
 const LAST_PLANE = 0x40000;
 const SELECTORS = 0xe0000;
 
-/** Returns the characters that a JavaScript pattern with a Unicode property matches. */
+/**
+ * Returns the characters that a JavaScript pattern with a Unicode property matches, by running it over blocks of
+ * consecutive code points. Returns undefined if JavaScript does not know the property.
+ */
 function readProperty(source: string, everywhere = false): Ranges | undefined {
   let pattern: RegExp;
   try {
@@ -167,6 +175,7 @@ function readProperty(source: string, everywhere = false): Ranges | undefined {
   }
   const result: number[] = [];
   for (let first = 0; first < MAX_RUNE; first += BLOCK) {
+    // Skip the block of surrogates.
     if (first === 0xd800) continue;
     if (first === LAST_PLANE && !everywhere) first = SELECTORS;
     const text = String.fromCodePoint(...Array.from({ length: BLOCK }, (_, i) => first + i));

@@ -20,9 +20,9 @@ export { type AdminConnection, renderKubeconfig, renderUserKubeconfig } from "./
 const runningServers = new Set<string>();
 
 /** Whether a cluster no longer exists: its state folder was deleted, or, for a cluster in memory, it no longer runs. */
-const isClusterGone: IsClusterGone = ({ state, pid }, serverLinePattern) => {
+const isClusterGone: IsClusterGone = ({ state, pid }, server) => {
   if (state !== undefined) return !existsSync(path.join(state, "store.db"));
-  return pid === process.pid ? !runningServers.has(serverLinePattern) : !isProcessRunning(pid);
+  return pid === process.pid ? !runningServers.has(server) : !isProcessRunning(pid);
 };
 
 /** Adds a cluster to a kubeconfig that may have other entries. Throws KubeconfigError, or the system's errors. */
@@ -33,7 +33,7 @@ export async function writeKubeconfig(
 ): Promise<ContextChange> {
   const owner: KubeconfigOwner = state === undefined ? { pid: process.pid } : { state };
   const standalone = renderKubeconfig(connection, owner);
-  const server = /^ {4}server: .*$/m;
+  const serverLinePattern = /^ {4}server: .*$/m;
   const context = preferredContextName(state);
   let change: ContextChange = { context };
   if (state === undefined) runningServers.add(connection.server);
@@ -41,7 +41,10 @@ export async function writeKubeconfig(
     change = { context };
     // Avoid loading the YAML library if the file is empty, was zeroed by a power failure, or differs only in the server
     // address.
-    if (/^[\s\0]*$/.test(text) || text.replace(server, server.exec(standalone)?.[0] ?? "") === standalone)
+    if (
+      /^[\s\0]*$/.test(text) ||
+      text.replace(serverLinePattern, serverLinePattern.exec(standalone)?.[0] ?? "") === standalone
+    )
       return standalone;
     const { putCluster } = await import("./edit.js");
     const { text: changed, ...contextChange } = withFileInError(file, () =>

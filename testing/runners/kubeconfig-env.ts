@@ -31,7 +31,7 @@ const active: ActiveKubeconfig[] = [];
 /** The environment that tests see, and the one that their child processes inherit. They differ under Jest. */
 const environments = [...new Set([process.env, realProcess.env])].map((env) => ({
   env,
-  outside: CLUSTER_ENV_VARIABLES.map((name) => [name, env[name]] as const),
+  originalValues: CLUSTER_ENV_VARIABLES.map((name) => [name, env[name]] as const),
 }));
 let lastApplied = process.env.KUBECONFIG;
 /** All values that this module has given to `KUBECONFIG`. */
@@ -57,7 +57,7 @@ function updateEnvironment(): void {
   let file: string | undefined;
   if (last) file = active.every(({ test }) => test === last.test) ? last.kubeconfig : concurrentTestsKubeconfig();
   else file = idleKubeconfig;
-  for (const { env, outside: originalValues } of environments) {
+  for (const { env, originalValues } of environments) {
     for (const [name, value] of originalValues) {
       if (value === undefined) delete env[name];
       else env[name] = value;

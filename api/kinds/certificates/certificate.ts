@@ -56,17 +56,21 @@ export function readCertificate({ raw, validFrom, validTo }: X509Certificate): C
   const algorithm = readAlgorithm(outer);
   const signature = outer.bits();
   const fields = tbs.rest();
-  // The version field has a context-specific tag, and is absent from version 1 certificates.
+  // The version field has a context-specific tag (class 2), and is absent from version 1 certificates. Its value is
+  // zero-based, so 2 means version 3.
   const version =
     fields[0]?.class === 2 ? (new DerReader((fields.shift() as DerElement).content).integer("int").at(-1) ?? 0) : 0;
   const notBefore = Date.parse(validFrom);
   const notAfter = Date.parse(validTo);
+  // The skipped fields are the serial number, the signature algorithm and the validity.
   const [, , issuer, , subject, publicKey, ...optionalFields] = fields;
   if (!issuer || !subject || !publicKey || Number.isNaN(notBefore + notAfter))
     throw new DerError("x509: malformed certificate");
   const info = new DerReader(publicKey.content);
   const key = readKey(readAlgorithm(info), info.bits());
+  // Called only to reject a malformed issuer.
   readAttributes(issuer.encoded, "refuse");
+  // The extensions have the context-specific tag [3].
   const extensions = readExtensions(optionalFields.find((field) => field.class === 2 && field.tag === 3));
   return {
     ...{
@@ -135,8 +139,9 @@ function parseConstraints(
   const isAuthority = constraints?.optionalBoolean() ?? false;
   const maxPath =
     constraints && !constraints.atEnd ? constraints.integer("int").readUIntBE(0, 1) : Number.POSITIVE_INFINITY;
-  // KeyUsage bits are numbered from the most significant bit of the first byte.
+  // The first byte of a bit string counts its padding bits, so the KeyUsage bits start at index 1.
   const usage = extensions.get(KEY_USAGE)?.value.expect(TAG.bitString, false, "BitString").content;
+  // A key without any usage bits is unrestricted.
   const mayUseKey = !usage?.subarray(1).some((byte) => byte !== 0) || ((usage[1] ?? 0) & CERT_SIGN) !== 0;
   return { canSign: mayUseKey && (isAuthority || (!constraints && version < 2)), isAuthority, maxPath };
 }

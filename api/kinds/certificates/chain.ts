@@ -26,14 +26,14 @@ type ChainVerifyResult = { readonly chain: readonly Certificate[] } | { readonly
 
 export function verifyChain({
   certificate,
-  intermediates: others,
+  intermediates,
   authorities,
   purpose,
   now,
 }: ChainVerifyOptions): ChainVerifyResult {
   const leafError = validateChainCertificate(certificate, [], now);
   if (leafError) return { fault: leafError };
-  const search = new ChainSearch(others, authorities, now);
+  const search = new ChainSearch(intermediates, authorities, now);
   const isLeaf = (authority: Certificate): boolean => authority.raw.equals(certificate.raw);
   const chains = authorities.some(isLeaf) ? [[certificate]] : search.buildChains([certificate]);
   if (chains.length === 0)
@@ -52,15 +52,16 @@ const SIGNATURE_LIMIT = "x509: signature check attempts limit reached while veri
 
 /** Checks whether a certificate may extend the chain. Does not check its signature. Source: isValid. */
 function validateChainCertificate(
-  { unhandledExtensions: unknown, notBefore, notAfter, maxPath }: Certificate,
+  { unhandledExtensions, notBefore, notAfter, maxPath }: Certificate,
   before: readonly Certificate[],
   now: number,
 ): string | undefined {
-  if (unknown.length > 0) return "x509: unhandled critical extension";
+  if (unhandledExtensions.length > 0) return "x509: unhandled critical extension";
   const time = (ms: number): string => new Date(ms).toISOString().replace(/\.\d+/, "");
   const expired = "x509: certificate has expired or is not yet valid: current time";
   if (!(now >= notBefore)) return `${expired} ${time(now)} is before ${time(notBefore)}`;
   if (!(now <= notAfter)) return `${expired} ${time(now)} is after ${time(notAfter)}`;
+  // The chain starts with the leaf, which does not count as an intermediate.
   return before.length - 1 > maxPath ? "x509: too many intermediates for path length constraint" : undefined;
 }
 
@@ -95,6 +96,7 @@ class ChainSearch {
     ];
   }
 
+  /** Whether `candidate` issued the chain's last certificate. Also counts the attempt, and records the first error. */
   #hasIssued(candidate: Certificate, chain: readonly Certificate[]): boolean {
     const child = chain.at(-1) as Certificate;
     if (!candidate.subject.equals(child.issuer)) return false;
@@ -107,8 +109,8 @@ class ChainSearch {
 }
 
 /** Source: CheckSignatureFrom. */
-function checkSignatureFrom(child: Certificate, { canSign: signs, key }: Certificate): string | undefined {
-  return signs
+function checkSignatureFrom(child: Certificate, { canSign, key }: Certificate): string | undefined {
+  return canSign
     ? verifySignature(child, key, "no sha1")
     : "x509: invalid signature: parent certificate cannot sign this kind of certificate";
 }

@@ -4,6 +4,10 @@ export class DerError extends Error {}
 export const syntax = (text: string): DerError => new DerError(`asn1: syntax error: ${text}`);
 const structure = (text: string): DerError => new DerError(`asn1: structure error: ${text}`);
 
+/** The tag classes: ASN.1's own types, and tags whose meaning depends on the enclosing structure. */
+const UNIVERSAL = 0;
+const CONTEXT_SPECIFIC = 2;
+
 export const TAG = {
   boolean: 1,
   integer: 2,
@@ -41,7 +45,9 @@ interface DerHeader {
   readonly at: number;
 }
 
-/** Source: parseBase128Int. */
+/**
+ * Parses an integer with seven bits per byte. The high bit is set on every byte but the last. Source: parseBase128Int.
+ */
 function parseBase128(bytes: Buffer, offset: number): { readonly value: number; readonly next: number } {
   let value = 0;
   for (let at = offset; at < bytes.length; at++) {
@@ -56,11 +62,15 @@ function parseBase128(bytes: Buffer, offset: number): { readonly value: number; 
   throw syntax("truncated base 128 integer");
 }
 
-/** Source: parseTagAndLength. */
+/**
+ * Parses an element's tag and length. The first byte has the class (2 bits), the compound flag (1 bit) and the tag (5
+ * bits). Source: parseTagAndLength.
+ */
 function parseHeader(bytes: Buffer, offset: number): DerHeader {
   const lead = bytes[offset];
   let at = offset + 1;
   let tag = lead & 0x1f;
+  // A tag of all ones means that the real tag follows in base 128.
   if (tag === 0x1f) {
     const long = parseBase128(bytes, at);
     if (long.value < 0x1f) throw syntax("non-minimal tag");
@@ -70,6 +80,7 @@ function parseHeader(bytes: Buffer, offset: number): DerHeader {
   const first = bytes[at++];
   if (first === undefined) throw syntax("truncated tag or length");
   let length = first;
+  // The long form: the low seven bits give the number of length bytes that follow.
   if (first & 0x80) {
     if (first === 0x80) throw syntax("indefinite length found (not DER)");
     length = 0;
@@ -103,7 +114,7 @@ export class DerReader {
   expect(tag: number, compound: boolean, name: string): DerElement {
     if (this.atEnd) throw syntax("sequence truncated");
     const header = parseHeader(this.bytes, this.#offset);
-    if (header.class !== 0 || header.tag !== tag || header.compound !== compound) {
+    if (header.class !== UNIVERSAL || header.tag !== tag || header.compound !== compound) {
       const printed = `{class:${header.class} tag:${header.tag} length:${header.length} isCompound:${header.compound}}`;
       throw structure(`tags don't match (${tag} vs ${printed}) ${NO_PARAMETERS} ${name} @${header.at}`);
     }
@@ -117,7 +128,7 @@ export class DerReader {
   rest(tag?: number): DerElement[] {
     for (let offset = this.#offset; offset < this.bytes.length; ) {
       const header = parseHeader(this.bytes, offset);
-      if (tag !== undefined && (header.class !== 0 || !header.compound || header.tag !== tag))
+      if (tag !== undefined && (header.class !== UNIVERSAL || !header.compound || header.tag !== tag))
         throw structure("sequence tag mismatch");
       offset = header.at + header.length;
       if (offset > this.bytes.length) throw syntax("truncated sequence");
@@ -132,7 +143,8 @@ export class DerReader {
     if (this.atEnd) throw syntax("sequence truncated");
     const header = parseHeader(this.bytes, this.#offset);
     // Go's message also includes a memory address, which is omitted here.
-    if (header.class !== 2 || header.tag !== tag || !header.compound) throw structure("tags don't match");
+    if (header.class !== CONTEXT_SPECIFIC || header.tag !== tag || !header.compound)
+      throw structure("tags don't match");
     return new DerReader(this.#take(header).content);
   }
 
@@ -166,7 +178,7 @@ export class DerReader {
   optionalBoolean(): boolean {
     if (this.atEnd) return false;
     const header = parseHeader(this.bytes, this.#offset);
-    if (header.class !== 0 || header.tag !== TAG.boolean || header.compound) return false;
+    if (header.class !== UNIVERSAL || header.tag !== TAG.boolean || header.compound) return false;
     return parseBoolean(this.#take(header).content);
   }
 
@@ -200,6 +212,7 @@ function parseInteger(content: Buffer): Buffer {
   if (content.length === 0) throw structure("empty integer");
   const first = content[0];
   const second = content[1];
+  // A leading 0x00 or 0xff is redundant if the next byte has the same sign bit.
   if (second !== undefined && ((first === 0 && second < 0x80) || (first === 0xff && second >= 0x80)))
     throw structure("integer not minimally-encoded");
   return content;
@@ -213,6 +226,7 @@ export function parseInt64(content: Buffer): Buffer {
 
 /** Decodes a bit string and right-aligns it. Source: parseBitString, RightAlign. */
 export function parseBitString(content: Buffer): Buffer {
+  // The first byte is the number of unused bits at the end, which must all be zero.
   const padding = content[0];
   if (padding === undefined) throw syntax("zero length BIT STRING");
   const last = content[content.length - 1];
@@ -233,6 +247,7 @@ export function parseOid(content: Buffer): string {
     offset = next;
   }
   const [first = 0, ...rest] = parts;
+  // The first number encodes two components as 40 * root + second, where the root is 0, 1 or 2.
   const root = first < 80 ? Math.trunc(first / 40) : 2;
   return [root, first - root * 40, ...rest].join(".");
 }

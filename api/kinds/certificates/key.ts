@@ -56,6 +56,7 @@ function ecKey(parameters: Buffer, bits: Buffer): KeyObject {
   const name = withErrorMessage("x509: invalid ECDSA parameters", () => new DerReader(parameters).oid());
   const [curve, size] = CURVES[name] ?? [];
   if (!curve) throw new DerError("x509: unsupported elliptic curve");
+  // An uncompressed point starts with the byte 4.
   if (bits[0] !== 4) throw new DerError("ecdsa: invalid uncompressed public key");
   if (bits.length !== size) throw new DerError(`invalid ${curve} point encoding`);
   return publicKey([oid(EC), oid(name)], bits, `${curve} point not on curve`);

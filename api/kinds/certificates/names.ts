@@ -42,6 +42,7 @@ export function readNames(attributes: readonly Buffer[]): AlternativeNames {
       .map(({ content }) => {
         const reader = new DerReader(content);
         const type = reader.oid();
+        // Skip the extension's `critical` flag.
         reader.optionalBoolean();
         return [type, reader.octets()] as const;
       });
@@ -60,6 +61,7 @@ export function parseGeneralNames(value: Buffer | undefined): AlternativeNames {
   const names = malformedAs("x509: invalid subject alternative names", () => new DerReader(value).sequence("").reader);
   while (!names.atEnd) {
     const name = malformedAs("x509: invalid subject alternative name", () => names.any());
+    // Reject multi-byte tags, and skip all but primitive elements with a context-specific tag (class 2).
     if (name.tag >= 0x1f) throw new DerError("x509: invalid subject alternative name");
     if (name.class !== 2 || name.compound) continue;
     if (name.tag === TAGS.email) result.email.push(readAscii(name, "rfc822Name"));
@@ -89,7 +91,7 @@ function parseAddress(bytes: Buffer): Buffer {
   return bytes;
 }
 
-/** Source: domainNameValid: visible characters in labels that are not empty. */
+/** Matches "", or non-empty labels of visible ASCII characters, separated by dots. Source: domainNameValid. */
 const DOMAIN = /^(?:[!-\-/-~]+(?:\.[!-\-/-~]+)*)?$/;
 
 function parseUri(text: string): string {

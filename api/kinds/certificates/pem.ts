@@ -54,6 +54,10 @@ export function parsePem(text: string): PemBlock[] {
   }
 }
 
+/**
+ * Parses the block between the offsets of its type name and its END marker. Returns it with the offset after it, or
+ * undefined if it is malformed.
+ */
 function blockAt(
   text: string,
   afterBegin: number,

@@ -10,7 +10,7 @@ import { pemBlocks } from "./pem.js";
 import { type SignedContent, verifySignature } from "./signature.js";
 import { type CertificateSubject, readSubject } from "./subject.js";
 
-/** Why a request is rejected, with Go's message. */
+/** Thrown for an invalid certificate request. The message matches Go's. */
 export class RequestError extends Error {}
 
 export interface CertificateRequest extends SignedContent {
@@ -48,6 +48,7 @@ function parse(bytes: Buffer): CertificateRequest {
   const outer = new DerReader(bytes);
   const request = outer.sequence("certificateRequest").reader;
   const { reader: tbs, encoded: signed } = request.sequence("tbsCertificateRequest");
+  // Skip the version.
   tbs.int64("int");
   const name = tbs.any().encoded;
   const info = tbs.sequence("publicKeyInfo").reader;

@@ -26,12 +26,13 @@ const SCHEMES: Readonly<Record<string, Scheme>> = {
 const ED25519 = "1.3.101.112";
 const PSS = "1.2.840.113549.1.1.10";
 /**
- * The accepted PSS parameters: a SHA-2 hash, MGF1 with the same hash, a salt of the hash's length. Source:
- * getSignatureAlgorithmFromAI. 2.16.840.1.101.3.4.2.{1,2,3} are the hashes, 1.2.840.113549.1.1.8 is MGF1; parameters of
- * a hash are NULL or absent.
+ * Matches the DER, in hex, of the accepted PSS parameters: `a0` introduces a SHA-2 hash (2.16.840.1.101.3.4.2.{1,2,3},
+ * with NULL or no parameters), `a1` MGF1 (1.2.840.113549.1.1.8) with the same hash, and `a2` the salt length. Source:
+ * getSignatureAlgorithmFromAI.
  */
 const PSS_PARAMETERS =
   /^30..a0..(30..0609608648016503040(20[123])(?:0500)?)a1..30..06092a864886f70d010108\1a2030201(20|30|40)$/;
+/** The keys are the end of the hash's OID and the salt length, in hex. The salt must be as long as the hash. */
 const PSS_HASHES: Readonly<Record<string, string>> = { "201 20": "sha256", "202 30": "sha384", "203 40": "sha512" };
 
 function parseScheme({ oid, parameters }: AlgorithmIdentifier): Scheme | undefined {
@@ -60,8 +61,8 @@ function validateRsaKey(key: KeyObject): string | undefined {
   const { modulusLength: bits = 0, publicExponent = 0n } = key.asymmetricKeyDetails ?? {};
   if (bits < MIN_RSA_BITS)
     return `${bits}-bit keys are insecure (see https://go.dev/pkg/crypto/rsa#hdr-Minimum_key_size)`;
-  if (((Buffer.from(key.export({ format: "jwk" }).n ?? "", "base64url").at(-1) ?? 0) & 1) === 0)
-    return "public modulus is even";
+  const modulus = Buffer.from(key.export({ format: "jwk" }).n ?? "", "base64url");
+  if ((modulus.at(-1) ?? 0) % 2 === 0) return "public modulus is even";
   if (publicExponent < 2n) return "public exponent too small or negative";
   if (publicExponent % 2n === 0n) return "public exponent is even";
   return publicExponent > 0x7fffffffn ? "public exponent too large" : undefined;

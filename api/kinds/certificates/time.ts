@@ -1,4 +1,8 @@
-/** Times in DER, with Go's errors. Sources: encoding/asn1 parseUTCTime, parseGeneralizedTime; time Parse. */
+/**
+ * Validates times in DER, with Go's errors. These quote Go's layouts, which describe a format by the reference time
+ * 2006-01-02 15:04:05: "01" is the month, "15" the hour, and so on. Sources: encoding/asn1 parseUTCTime,
+ * parseGeneralizedTime; time Parse.
+ */
 import { DerError } from "./der.js";
 
 /** Each field's Go layout element, name, minimum and maximum. */
@@ -10,6 +14,7 @@ const FIELDS = [
 ] as const;
 const SECOND = ["05", "second", 0, 59] as const;
 const ZONE = "Z0700";
+const FRACTION = ".999999999";
 
 /** Quotes bytes; `text` has one byte in each character. Source: time quote. */
 const quote = (text: string): string =>
@@ -24,7 +29,7 @@ interface TimeLayout {
 /** Throws unless the text is a time of this layout in its only valid DER form. */
 function check(text: string, { year: yearLayout, seconds, fraction }: TimeLayout): void {
   const fields = seconds ? [...FIELDS, SECOND] : FIELDS;
-  const layout = `${yearLayout}${fields.map(([field]) => field).join("")}${fraction ? ".999999999" : ""}${ZONE}`;
+  const layout = `${yearLayout}${fields.map(([field]) => field).join("")}${fraction ? FRACTION : ""}${ZONE}`;
   const parseError = (rest: string, field: string) =>
     new DerError(`parsing time ${quote(text)} as ${quote(layout)}: cannot parse ${quote(rest)} as ${quote(field)}`);
   const timeError = (detail: string) => new DerError(`parsing time ${quote(text)}: ${detail}`);
@@ -55,10 +60,12 @@ function check(text: string, { year: yearLayout, seconds, fraction }: TimeLayout
   const canonicalFraction = fraction
     ? decimals
         .replace(",", ".")
-        .slice(0, 10)
+        .slice(0, FRACTION.length)
         .replace(/\.?0*$/, "")
     : "";
-  const serialized = `${text.slice(0, layout.length - ZONE.length - (fraction ? 10 : 0))}${canonicalFraction}${/^.0000$/.test(zone) ? "Z" : zone}`;
+  const dateAndTime = text.slice(0, layout.length - ZONE.length - (fraction ? FRACTION.length : 0));
+  const canonicalZone = /^.0000$/.test(zone) ? "Z" : zone;
+  const serialized = dateAndTime + canonicalFraction + canonicalZone;
   if (serialized !== text)
     throw new DerError(
       `asn1: time did not serialize back to the original value and may be invalid: given ${quote(text)}, but serialized as ${quote(serialized)}`,

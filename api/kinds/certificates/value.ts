@@ -57,6 +57,7 @@ const NON_STRING_VALIDATORS: Readonly<Record<number, (content: Buffer) => unknow
  * VisibleString, GeneralString).
  */
 export function decodeDerString({ class: cls, compound, tag, content }: DerElement): string | undefined {
+  // Only primitive elements of the universal class (0) can be strings.
   if (cls !== 0 || compound) return undefined;
   NON_STRING_VALIDATORS[tag]?.(content);
   return STRINGS[tag]?.(content);

@@ -30,7 +30,10 @@ import {
 } from "./pod.js";
 import { LATEST, type Standard } from "./standards.js";
 
-/** Checks by name, in reporting order. Each has a variant for every minor version that changed it. */
+/**
+ * Checks by name, in reporting order. Each maps a Kubernetes minor version to the variant that applies from that
+ * version on.
+ */
 type PodSecurityChecks = Readonly<Record<string, Readonly<Record<number, PodSecurityCheck>>>>;
 
 const unless =
@@ -97,6 +100,7 @@ const composed = new Map<string, readonly PodSecurityCheck[]>();
 
 function selectChecks({ level, version }: Standard, features: Features): readonly PodSecurityCheck[] {
   if (level === "privileged") return [];
+  // A release without this feature lacks the sysctls of 1.37, so its checks stop at 1.36.
   const newest = features.PodSecurityTCPSysctls ? NEWEST : 36;
   const minor = version === LATEST ? newest : Math.min(Number(version.slice("v1.".length)), newest);
   const key = `${level}:${minor}`;

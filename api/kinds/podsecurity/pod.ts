@@ -18,7 +18,7 @@ export interface PodSecuritySubject {
   readonly setters: readonly ScopedSecurityContext[];
 }
 
-/** Why a pod is forbidden. */
+/** A failed Pod Security check. */
 export interface PodViolation {
   /** A short text, the same for all pods with this violation. */
   readonly reason: string;

@@ -79,6 +79,7 @@ export function parsePolicy(labels: PolicyLabels | undefined, defaults: ModeStan
   const errors: FieldError[] = [];
   if (!labels || !MODES.some((mode) => LABELS[mode].level in labels || LABELS[mode].version in labels))
     return { policy: defaults, errors };
+  /** Returns a label's value, or undefined if it is absent. For an invalid value, records an error and returns "". */
   const readLabel = (label: string, validate: typeof validateLevel): string | undefined => {
     const value = labels[label];
     const error = value === undefined ? undefined : validate(value);

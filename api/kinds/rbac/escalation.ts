@@ -1,7 +1,9 @@
 /**
- * Privilege escalation check: finds permissions that a user's own rules do not cover. Source: component-helpers
- * auth/rbac/validation/policy_comparator.go. Upstream splits a rule into one for each verb, group, resource and name,
- * which needs too much memory for the longest rules; mockube skips groups of them that the same rules cover.
+ * Privilege escalation check: finds requested permissions that the user's own ("held") rules do not cover. Each verb,
+ * group, resource and name maps to a bit set of the held rules that allow it, and a permission is covered if its four
+ * sets intersect. Upstream enumerates every combination, which needs too much memory for the longest rules. mockube
+ * memoizes by bit set, and enumerates only the uncovered ones. Source: component-helpers
+ * auth/rbac/validation/policy_comparator.go.
  */
 
 import { MAX_FIELD_ERRORS } from "../../machinery/field.js";
@@ -56,6 +58,7 @@ export function findUncoveredRules(held: readonly PolicyRule[], requested: reado
     matchingRules(held, (rule) => rule.resources?.includes("*") === true),
   );
   const resources = (resource: string): RuleBits => {
+    // A subresource such as `pods/scale` is also allowed by `*/scale`.
     const slash = resource.indexOf("/");
     return exact(resource) | (slash < 0 ? 0n : exact(`*${resource.slice(slash)}`));
   };
@@ -69,32 +72,33 @@ export function findUncoveredRules(held: readonly PolicyRule[], requested: reado
 
   const rules: PolicyRule[] = [];
   for (const rule of requested) {
-    const nameEntries = (rule.resourceNames ?? []).map((name) => ({ name, by: names(name) }));
-    const verbEntries = (rule.verbs ?? []).map((verb) => ({ verb, by: verbs(verb) }));
-    const resourceEntries = (rule.resources ?? []).map((resource) => ({ resource, by: resources(resource) }));
-    const missingNames = memoize((by: RuleBits) => nameEntries.filter((entry) => (entry.by & by) === 0n));
+    const nameEntries = (rule.resourceNames ?? []).map((name) => ({ name, allowedBy: names(name) }));
+    const verbEntries = (rule.verbs ?? []).map((verb) => ({ verb, allowedBy: verbs(verb) }));
+    const resourceEntries = (rule.resources ?? []).map((resource) => ({ resource, allowedBy: resources(resource) }));
+    // `candidates` are the held rules that allow the parts chosen so far, in the order group, resource, verb, name.
+    const missingNames = memoize((by: RuleBits) => nameEntries.filter((entry) => (entry.allowedBy & by) === 0n));
     const isMissing = (by: RuleBits): boolean =>
       nameEntries.length > 0 ? missingNames(by).length > 0 : (nameless & by) === 0n;
-    const missingVerbs = memoize((by: RuleBits) => verbEntries.filter((entry) => isMissing(entry.by & by)));
+    const missingVerbs = memoize((by: RuleBits) => verbEntries.filter((entry) => isMissing(entry.allowedBy & by)));
     const missingResources = memoize((by: RuleBits) =>
-      resourceEntries.filter((entry) => missingVerbs(entry.by & by).length > 0),
+      resourceEntries.filter((entry) => missingVerbs(entry.allowedBy & by).length > 0),
     );
     for (const group of rule.apiGroups ?? []) {
       const inGroup = groups(group);
-      for (const { resource, by } of missingResources(inGroup))
-        for (const { verb, by: verbRules } of missingVerbs(by & inGroup)) {
+      for (const { resource, allowedBy: resourceRules } of missingResources(inGroup))
+        for (const { verb, allowedBy: verbRules } of missingVerbs(resourceRules & inGroup)) {
           const part: PolicyRule = { verbs: [verb], apiGroups: [group], resources: [resource] };
           if (nameEntries.length === 0) rules.push(part);
           else
-            for (const { name } of missingNames(verbRules & by & inGroup))
+            for (const { name } of missingNames(verbRules & resourceRules & inGroup))
               rules.push({ ...part, resourceNames: [name] });
           if (rules.length >= MAX_FIELD_ERRORS) return rules.slice(0, MAX_FIELD_ERRORS);
         }
     }
     for (const url of rule.nonResourceURLs ?? []) {
-      const matchingRules = paths(url);
+      const urlRules = paths(url);
       for (const entry of verbEntries)
-        if ((entry.by & matchingRules) === 0n) rules.push({ verbs: [entry.verb], nonResourceURLs: [url] });
+        if ((entry.allowedBy & urlRules) === 0n) rules.push({ verbs: [entry.verb], nonResourceURLs: [url] });
       if (rules.length >= MAX_FIELD_ERRORS) return rules.slice(0, MAX_FIELD_ERRORS);
     }
   }

@@ -2,6 +2,10 @@
 import type { FieldFact } from "../schema/types.js";
 import type { Feature, Release } from "./types.js";
 
+/**
+ * Fields whose definition changes with a feature, in a way that affects managed fields. The schema that all releases
+ * share has each field's oldest definition.
+ */
 const CHANGED_FIELDS: Readonly<Record<string, readonly [Feature, Partial<FieldFact>] | undefined>> = {
   "io.k8s.api.core.v1.PodStatus.nodeAllocatableResourceClaimStatuses": [
     "KeyedNodeAllocatableClaimStatuses",

@@ -8,7 +8,7 @@ import { structFact, type TypeRef } from "../schema/index.js";
 import { type KindSchema, memoizePerSchema } from "../schema/schema.js";
 import type { FieldNames } from "./types.js";
 
-/** Field names and list indexes, from the object down. */
+/** A path from the root of an object, as field names and list indexes. */
 export type FieldSteps = readonly (string | number)[];
 
 /** The fields of one struct to visit. A field without `nested` is removed, and the others lead to removed fields. */
@@ -81,7 +81,11 @@ export function replaceFields<T>(value: T, paths: readonly FieldSteps[], replace
   const root = copyOnce(value);
   for (const path of paths) {
     let parent = root;
-    for (const step of path.slice(0, -1)) parent = parent[step] = copyOnce(parent[step]);
+    for (const step of path.slice(0, -1)) {
+      const child = copyOnce(parent[step]);
+      parent[step] = child;
+      parent = child;
+    }
     if (replacement === undefined) delete parent[path[path.length - 1]];
     else parent[path[path.length - 1]] = replacement;
   }
@@ -104,6 +108,7 @@ export function findPodSpec(
   schema: KindSchema,
   object: unknown,
 ): { readonly spec: PodSpec; readonly steps: FieldSteps } | undefined {
+  // The pod spec is the parent of the `containers` field.
   const steps = findFields(CONTAINERS, schema, object)[0]?.slice(0, -1);
   return steps && { spec: valueAt(object, steps) as PodSpec, steps };
 }

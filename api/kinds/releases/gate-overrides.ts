@@ -43,6 +43,7 @@ export function parseGateSettings(text: string): GateSettings {
   const settings = text.split(",").filter((setting) => setting.trim() !== "");
   return Object.fromEntries(
     settings.map((setting) => {
+      // The prefix `kube:` is optional. The second group matches only the spellings of true.
       const [, name, enabledValue] =
         /^(?:(?:kube)?:)?(\w+)\s*=\s*(?:(1|t|true)|0|f|false)$/i.exec(setting.trim()) ?? [];
       if (!name) throw new Error(`expected NAME=true or NAME=false, but got ${JSON.stringify(setting.trim())}`);

@@ -4,7 +4,7 @@ import type { Feature, Features } from "./types.js";
 
 type ErrorReplacement = () => FieldError | FieldError[];
 
-/** Kept apart from the errors, which remain plain data. */
+/** The replacement for each error. A side table keeps the errors themselves plain data. */
 const revisions = new WeakMap<FieldError, { readonly feature: Feature; readonly replace: ErrorReplacement }>();
 
 /** Returns `error`, which `applyRevisions` replaces in releases that have `feature`. */

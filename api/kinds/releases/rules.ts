@@ -51,7 +51,10 @@ function withoutDependents(release: Release, disabled: FieldNames, schema: KindS
   return replaceFields(object, [pod.steps], dropsPolicies ? withoutRestartPolicies(spec) : spec);
 }
 
-/** A lifecycle that has only a stop signal is dropped with it. Source: dropContainerStopSignals. */
+/**
+ * If `path` is the stop signal of a lifecycle without hooks, returns the path of the whole lifecycle, so that it is
+ * dropped too. Source: dropContainerStopSignals.
+ */
 function widenToLifecycle(object: ApiObject, path: FieldSteps): FieldSteps {
   if (path.at(-1) !== "stopSignal") return path;
   const lifecycle = path.slice(0, -1);
@@ -62,18 +65,21 @@ function widenToLifecycle(object: ApiObject, path: FieldSteps): FieldSteps {
 const isClaimTemplateHealth = (path: FieldSteps): boolean =>
   path[1] === "volumeClaimTemplates" && path.at(-1) === "healthStatus";
 
+/** The precedence of the sources in a volume (`volumes`) and in an item of a projected volume (`sources`). */
 const SOURCE_ORDER: Readonly<Record<string, FieldSteps | undefined>> = {
   volumes: ["secret", "configMap", "downwardAPI", "projected"],
   sources: ["secret", "downwardAPI", "configMap", "serviceAccountToken", "clusterTrustBundle", "podCertificate"],
 };
 
 /**
- * In an invalid volume or projection with several sources, only the first loses its file owners, so errors print the
- * others. Source: dropDisabledAtomicWriteVolumeUserFields.
+ * Whether `path` is a `user` or `defaultUser` field outside the first source of an invalid volume or projection with
+ * several sources. Such fields are not dropped, so errors still print them. Source:
+ * dropDisabledAtomicWriteVolumeUserFields.
  */
 const isUserOfExtraSource = (object: ApiObject, path: FieldSteps): boolean =>
   (path.at(-1) === "user" || path.at(-1) === "defaultUser") &&
   path.some((step, index) => {
+    // The path continues `volumes, i, source` (or `sources, i, source`), so the source's name is at `index + 2`.
     const first = SOURCE_ORDER[step]?.find((source) => valueAt(object, [...path.slice(0, index + 2), source]));
     return first !== undefined && first !== path[index + 2];
   });
@@ -93,7 +99,7 @@ const getUnknownAndDisabledFields = memoizePerSchema(({ unknownFields, disabledF
   return merged;
 });
 
-/** Most objects have nothing to drop, which this finds out in one traversal and without the stored object. */
+/** A fast check for the common case that nothing must be dropped. It needs one traversal, and not the stored object. */
 const mayHaveFieldsToDrop = (release: Release, schema: KindSchema, object: ApiObject): boolean =>
   findFields(getUnknownAndDisabledFields(release), schema, object).length > 0 ||
   withoutDependents(release, release.disabledFields, schema, object) !== object;

@@ -93,12 +93,14 @@ function suspendedJob({ release, kind, object, old }: ValidatedWrite): FieldErro
       list?.map(({ resources }) => resources),
     );
   if (sameJson(resourcesOf(object), resourcesOf(old))) return [];
+  // Validate as if the Job were not suspended, which makes its template immutable.
   const resumed: Job = { ...old, spec: { ...old.spec, suspend: false } };
   return kind.validateUpdate?.(object, resumed, release).filter(({ field }) => field.startsWith("spec.template")) ?? [];
 }
 
 const RULES = [serviceNames, trafficDistribution, restartRules, suspendedJob];
 
+/** Matches the errors that only releases with StrictIPCIDRValidation report. */
 const STRICT_ADDRESS = /: must not (?:have leading 0s|be an IPv4-mapped|have an IPv4-mapped|have bits set beyond)/;
 /** Kinds whose addresses are validated strictly in every version. */
 const STRICT_KINDS = ["IPAddress", "ServiceCIDR", "ResourceClaim"];
@@ -121,10 +123,12 @@ export function adjustErrors(
   const releaseErrors = RULES.flatMap((rule) => rule({ release, kind, object, old }));
   if (found.length === 0) return releaseErrors;
   const isLenient = !release.features.StrictIPCIDRValidation && !STRICT_KINDS.includes(kind.kind);
+  // A release-specific error replaces the other errors on the same field.
   const kept = found.filter(
     ({ field, message }) =>
       !(isLenient && STRICT_ADDRESS.test(message)) && !releaseErrors.some((error) => error.field === field),
   );
+  // Without EnvFiles, messages must not list `fileKeyRef` as a choice.
   if (release.features.EnvFiles) return [...releaseErrors, ...kept];
   return [
     ...releaseErrors,

@@ -44,7 +44,7 @@ export const identity = (item: string): string => item;
 /** Shortens a long key for an error path by removing its middle. */
 function truncateKey(key: string, max: number): string {
   if (key.length <= max) return key;
-  const rest = max - 3;
+  const rest = max - "...".length;
   return `${key.slice(0, Math.trunc((rest + 1) / 2))}...${key.slice(key.length - Math.trunc(rest / 2))}`;
 }
 

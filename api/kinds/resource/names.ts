@@ -61,6 +61,7 @@ export function validateFullyQualifiedName(name: string, path: string): FieldErr
 function uuidError(text: string): string {
   const hex = /^[0-9a-fA-F]{8}-[0-9a-fA-F]{4}-[0-9a-fA-F]{4}-[0-9a-fA-F]{4}-[0-9a-fA-F]{12}$/;
   const formatError = (ok: boolean): string => (ok ? "" : "invalid UUID format");
+  // The length selects the form: 36 is standard, 45 adds `urn:uuid:`, 38 adds braces, and 32 has no hyphens.
   switch (byteLength(text)) {
     case 36:
       return formatError(hex.test(text));

@@ -79,6 +79,7 @@ function withNewScheduling(old: PodTemplateSpec, template: PodTemplateSpec): Pod
   const spec = template.spec as PodSpec;
   const { affinity: oldAffinity, ...rest } = old.spec as PodSpec;
   const { nodeAffinity: _, ...others } = oldAffinity ?? {};
+  // Only node affinity may change, so combine the new node affinity with the old pod affinity and anti-affinity.
   const affinity = spec.affinity
     ? { ...others, ...(spec.affinity.nodeAffinity ? { nodeAffinity: spec.affinity.nodeAffinity } : {}) }
     : Object.keys(others).length > 0

@@ -8,7 +8,7 @@ const SEQUENCE = 0x30;
 const INTEGER = 0x02;
 const VERSION = 0xa0;
 
-/** Reads the next element's content. Throws a "malformed" error if its tag is not `lead`. */
+/** Reads the next element's content. Throws a "malformed" error if its first byte is not `tagByte`. */
 function readElement(reader: DerReader, lead: number, description: string): Buffer {
   try {
     const { encoded: full, content } = reader.any();
@@ -26,6 +26,7 @@ function check(der: Buffer): void {
   const tbs = new DerReader(content);
   if (content[0] === VERSION) {
     const version = readElement(new DerReader(readElement(tbs, VERSION, "version")), INTEGER, "version");
+    // Versions 1 to 3 are stored as 0 to 2. A first byte above 0x7f makes a DER integer negative.
     if (version.length !== 1 || version[0] > 2)
       throw new DerError(version[0] > 0x7f ? "x509: malformed version" : "x509: invalid version");
   }

@@ -73,6 +73,7 @@ export function validateClusterIPFields(spec: PartialServiceSpec, old?: PartialS
 
 const IMMUTABLE_MESSAGE = "may not change once set";
 
+/** Checks that an update that drops the second IP or family also sets the policy to SingleStack. */
 function releasedSecondary(spec: PartialServiceSpec, description: string): FieldError[] {
   if (spec.ipFamilyPolicy === "SingleStack") return [];
   return [

@@ -17,6 +17,7 @@ const familyOf = (ip: string): IPFamily => {
   if (isIPv4String(ip)) return "IPv4";
   return isIPv6String(ip) ? "IPv6" : "unknown";
 };
+/** Whether a list has become shorter, but not empty. */
 const fewer = (after: readonly string[] | undefined, before: readonly string[] | undefined): boolean =>
   (after?.length ?? 0) > 0 && (after?.length ?? 0) < (before?.length ?? 0);
 
@@ -33,6 +34,10 @@ function keepsFamilies(spec: PartialServiceSpec, before: PartialServiceSpec | un
   );
 }
 
+/**
+ * With SingleStack, trims unchanged `clusterIPs` and `ipFamilies` to their first entry, in place. With another policy,
+ * returns errors if the update drops their second entry.
+ */
 function releaseSecondary(spec: PartialServiceSpec, before: PartialServiceSpec): FieldError[] {
   if (spec.ipFamilyPolicy !== "SingleStack") {
     return [
@@ -73,6 +78,7 @@ export function initIPFamilies(
     if (spec.clusterIPs?.length === 2) errors.push(invalid(POLICY, spec.ipFamilyPolicy, text("cluster IPs")));
     if (spec.ipFamilies?.length === 2) errors.push(invalid(POLICY, spec.ipFamilyPolicy, text("IP families")));
   }
+  // Infer the family of each cluster IP that has no entry in `ipFamilies`.
   const families = [...(spec.ipFamilies ?? [])];
   for (const [i, ip] of (spec.clusterIPs ?? []).entries()) {
     if (ip === "None") break;

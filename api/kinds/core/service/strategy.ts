@@ -47,6 +47,7 @@ export function patchAllocatedValues(object: Service, old: Service): void {
     if (!spec.clusterIPs?.length && before.clusterIPs?.length) spec.clusterIPs = [...before.clusterIPs];
   }
   if (needsNodePort(before) && needsNodePort(spec)) {
+    // A port without a node port inherits that of the old port with the same name, unless another port now has it.
     const inUse = new Set(portsOf(spec).map((port) => port.nodePort));
     const used = new Set(
       portsOf(before).flatMap((port) => (port.nodePort && inUse.has(port.nodePort) ? [port.nodePort] : [])),

@@ -17,6 +17,7 @@ import { validateFlowConditions } from "../status.js";
 
 const ROUND_TRIP = "flowcontrol.k8s.io/v1beta3-preserve-zero-concurrency-shares";
 const MAX_QUEUES = 10_000_000;
+/** Shuffle sharding picks `handSize` queues from one hash, and each pick uses log2(queues) bits of it. */
 const MAX_ENTROPY_BITS = 60;
 
 const outsidePercent = (value: number | undefined): boolean => typeof value === "number" && (value < 0 || value > 100);
@@ -94,7 +95,7 @@ function validateSpec(spec: PriorityLevelConfigurationSpec, name: string): Field
   return errors;
 }
 
-/** The mandatory levels cannot change, except for the seats that the exempt level may lend. */
+/** Checks that a mandatory priority level keeps its fixed spec. Only `spec.exempt` of the level `exempt` may change. */
 function validateMandatory(object: PriorityLevelConfiguration, name: string): FieldError[] {
   const fixed = Object.hasOwn(MANDATORY_LEVELS, name) ? MANDATORY_LEVELS[name] : undefined;
   if (!fixed) return [];

@@ -43,6 +43,7 @@ function validatePort(port: NetworkPolicyPort, field: string): FieldError[] {
   if (end === undefined) return errors;
   const tooLow = (value: number): FieldError =>
     invalid(`${field}.endPort`, value, "must be greater than or equal to `port`");
+  // The error shows `port` as the invalid value, or `endPort` in releases with CorrectedValidationErrors.
   if (end < number) errors.push(revisedBy("CorrectedValidationErrors", tooLow(number), () => tooLow(end)));
   return [...errors, ...isValidPortNum(end).map((text) => invalid(`${field}.endPort`, end, text))];
 }

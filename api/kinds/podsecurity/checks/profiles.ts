@@ -1,5 +1,6 @@
 /**
- * Checks for AppArmor, SELinux and seccomp. Sources: pod-security-admission
+ * Checks for AppArmor, SELinux and seccomp. `setters` are the security contexts of the pod and its containers. Sources:
+ * pod-security-admission
  * policy/check_{appArmorProfile,seLinuxOptions,seccompProfile_baseline,seccompProfile_restricted}.go.
  */
 import { quote } from "../../../machinery/field.js";

@@ -94,6 +94,7 @@ function parseRoles(lines: readonly string[]): RbacObject[] {
   return objects;
 }
 
+/** Parses a rule such as `core configmaps(cluster-info): get update`, or `urls /healthz: get`. */
 function parseRule(line: string): PolicyRule {
   // names may contain colons; the separator is a colon and a space
   const colon = line.lastIndexOf(": ");

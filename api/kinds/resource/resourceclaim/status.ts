@@ -48,6 +48,7 @@ import {
   validateToleration,
 } from "../selectors.js";
 
+const UNLIMITED = -1;
 const MAX_CONSUMERS = 256;
 const MAX_DEVICE_CONDITIONS = 8;
 const MAX_DATA = 10 * 1024;
@@ -90,6 +91,7 @@ function validateInterfaceAddress(value: string, path: string): FieldError[] {
   const cidr = parseCIDRSloppy(value);
   if (!cidr)
     return [invalid(path, value, "must be a valid address in CIDR form, (e.g. 10.9.8.7/24 or 2001:db8::1/64)")];
+  // For an IPv4-mapped IPv6 address, subtract the 96 bits that precede the IPv4 part.
   const length = cidr.ip.is4 && cidr.prefix > 32 ? cidr.prefix - 96 : cidr.prefix;
   const canonical = `${ipText(cidr.ip)}/${length}`;
   return value === canonical ? [] : [invalid(path, value, `must be in canonical form (${quote(canonical)})`)];
@@ -225,7 +227,7 @@ export function validateClaimStatusUpdate(
     ),
     ...validateSet(
       status.devices,
-      -1,
+      UNLIMITED,
       (device, path) => validateDevice(device, path, allocated),
       (device) => new PrintedValue(deviceID(device)),
       "status.devices",

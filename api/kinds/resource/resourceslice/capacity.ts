@@ -23,6 +23,8 @@ import type {
 import { validateSet } from "../lists.js";
 
 const MAX_OPTIONS = 10;
+/** The decimal exponent of a quantity in thousandths. */
+const MILLI_SCALE = -3;
 const text = (quantity: string | number): string => formatQuantity(quantity);
 
 const MAX_INT64 = "9223372036854775807";
@@ -31,6 +33,7 @@ const MAX_INT64 = "9223372036854775807";
 function toDecimal(quantity: string): string {
   const { unscaled, scale } = parseQuantity(quantity);
   if (scale >= 0) return String(inUnits(quantity, 0));
+  // There are `-scale` decimal places. Pad with zeros, so that at least one digit precedes the point.
   const digits = String(unscaled < 0n ? -unscaled : unscaled).padStart(1 - scale, "0");
   return `${unscaled < 0n ? "-" : ""}${digits.slice(0, scale)}.${digits.slice(scale)}`;
 }
@@ -38,7 +41,7 @@ function toDecimal(quantity: string): string {
 const isFractional = (quantity: string): boolean => compareQuantity(quantity, String(inUnits(quantity, 0))) !== 0;
 
 const validateMilliValue = (quantity: string, path: string): FieldError[] =>
-  compareQuantity(quantity, `${int64Value(quantity, -3)}m`) === 0
+  compareQuantity(quantity, `${int64Value(quantity, MILLI_SCALE)}m`) === 0
     ? []
     : [invalid(path, text(quantity), "value cannot be represented as a milli value")];
 
@@ -74,6 +77,7 @@ function validateOptions(
   return errors;
 }
 
+/** Checks that `value` is `min` plus a multiple of `step`, computing in units of 10^scale. */
 function validateStep(value: string, min: string, step: string, scale: number, path: string): FieldError[] {
   const width = inUnits(step, scale);
   // Older versions divide by zero here and panic; mockube treats it as not divisible.
@@ -123,7 +127,7 @@ function validateRange(
     );
   const rangeErrors = features.RevisedDeviceValidation && !usesMilli ? validateEach(validateInt64Range) : [];
   if (rangeErrors.length > 0) return [...errors, ...rangeErrors];
-  const scale = usesMilli ? -3 : 0;
+  const scale = usesMilli ? MILLI_SCALE : 0;
   errors.push(...validateStep(defaultValue, min, step, scale, `${path}.step`));
   if (bounded) errors.push(...validateStep(max, min, step, scale, `${path}.step`));
   return errors;

@@ -80,6 +80,7 @@ export function validateSliceSpec(
   const large = devices.some(
     (device) => (device.taints?.length ?? 0) > 0 || (device.consumesCounters?.length ?? 0) > 0,
   );
+  // The list is reversed, so that the first of several devices with the same name wins.
   const stored = new Map(
     (old?.devices ?? []).map((device) => [device.name ?? "", device]).reverse() as [string, (typeof devices)[number]][],
   );
