@@ -21,9 +21,9 @@ export function isInt(value: unknown): boolean {
 export function goFloat(value: number): string {
   if (value === 0) return Object.is(value, -0) ? "-0" : "0";
   const [digits, exponent] = value.toExponential().split("e") as [string, string];
-  const size = Number(exponent);
-  if (size >= -4 && size < 6) return String(value);
-  return `${digits}e${size < 0 ? "-" : "+"}${String(Math.abs(size)).padStart(2, "0")}`;
+  const power = Number(exponent);
+  if (power >= -4 && power < 6) return String(value);
+  return `${digits}e${power < 0 ? "-" : "+"}${String(Math.abs(power)).padStart(2, "0")}`;
 }
 
 /** Formats a non-string scalar, for which Go's `%v` and `%#v` agree. */

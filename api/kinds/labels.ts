@@ -14,7 +14,7 @@ type OptionalLabels = Readonly<Record<string, string>> | undefined;
 /** Operators, spelled as in selection.Operator. */
 type SelectorOperator = "in" | "notin" | "=" | "==" | "!=" | "gt" | "lt" | "exists" | "!";
 
-const BINARY: readonly SelectorOperator[] = ["in", "notin", "=", "==", "!=", "gt", "lt"];
+const BINARY_OPERATORS: readonly SelectorOperator[] = ["in", "notin", "=", "==", "!=", "gt", "lt"];
 
 /** One term of a selector. Values are in the client's order; the printed form sorts them. */
 interface LabelRequirement {
@@ -117,7 +117,7 @@ function newRequirement(key: string, operator: SelectorOperator, values: readonl
   } else if (operator === "=" || operator === "==" || operator === "!=") {
     if (values.length !== 1)
       errs.push(invalid("values", values, "exact-match compatibility requires one single value"));
-  } else errs.push(notSupported("operator", operator, [...BINARY, "exists", "!"]));
+  } else errs.push(notSupported("operator", operator, [...BINARY_OPERATORS, "exists", "!"]));
   for (const [i, value] of values.entries()) {
     const messages = isValidLabelValue(value);
     if (messages.length > 0) errs.push(invalid(`values[${i}][${key}]`, value, messages.join("; ")));
@@ -167,16 +167,16 @@ function scan(text: string): ScannedItem[] {
       continue;
     }
     // Match the longest operator. For an unknown operator, the error quotes the entire run of symbols.
-    let last = "";
+    let longestOperator = "";
     while (index < text.length && SYMBOLS.has(text[index])) {
       literal += text[index];
-      if (LITERALS.has(literal)) last = literal;
-      else if (last) break;
+      if (LITERALS.has(literal)) longestOperator = literal;
+      else if (longestOperator) break;
       index++;
     }
     items.push(
-      last
-        ? { token: last as SelectorToken, literal: last }
+      longestOperator
+        ? { token: longestOperator as SelectorToken, literal: longestOperator }
         : { token: "error", literal: `error expected: keyword found '${literal}'` },
     );
   }
@@ -255,7 +255,7 @@ class SelectorParser {
       case "<":
         return "lt";
       default:
-        throw new SelectorError(`found '${item.literal}', expected: ${BINARY.join(", ")}`);
+        throw new SelectorError(`found '${item.literal}', expected: ${BINARY_OPERATORS.join(", ")}`);
     }
   }
 

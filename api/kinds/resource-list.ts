@@ -60,13 +60,13 @@ export function maxLists(a: SomeList, b: SomeList): ResourceList {
  */
 export function subtractLists(a: SomeList, b: SomeList): ResourceList {
   const result: Record<string, string> = {};
-  const less = listOf(b);
+  const subtrahends = listOf(b);
   for (const [name, amount] of sortedAmounts(a)) {
-    const subtrahend = amountOf(less, name);
+    const subtrahend = amountOf(subtrahends, name);
     const rest = subtrahend === undefined ? canonicalQuantity(amount) : formatQuantity(subQuantity(amount, subtrahend));
     result[name] = signQuantity(rest) > 0 ? rest : "0";
   }
-  for (const name of Object.keys(less)) result[name] = amountOf(result, name) ?? "0";
+  for (const name of Object.keys(subtrahends)) result[name] = amountOf(result, name) ?? "0";
   return result;
 }
 

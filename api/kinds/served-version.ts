@@ -69,7 +69,7 @@ export function servedVersion(overrides: VersionOverrides, storedAs: StoredAs): 
     selectable:
       selectable &&
       Object.fromEntries(
-        Object.entries(selectable).map(([path, of]) => [path, (object: ApiObject) => of(toStored(object))]),
+        Object.entries(selectable).map(([path, getField]) => [path, (object: ApiObject) => getField(toStored(object))]),
       ),
     printer: printer && { columns: printer.columns, row: (object, ctx) => printer.row(toStored(object), ctx) },
   };

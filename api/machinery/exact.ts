@@ -80,7 +80,7 @@ export function stringifyLossless(value: unknown): string {
  * to `stringifyLossless` if it meets a bigint, a `NumberText` or a `RawText`.
  */
 export function jsonText(value: unknown): { readonly text: string; readonly lossy: boolean } {
-  const outer = isStringifying;
+  const wasStringifying = isStringifying;
   isStringifying = true;
   let text: string;
   try {
@@ -90,7 +90,7 @@ export function jsonText(value: unknown): { readonly text: string; readonly loss
     if (error !== INEXACT && !(error instanceof TypeError)) throw error;
     return { text: stringifyLossless(value), lossy: true };
   } finally {
-    isStringifying = outer;
+    isStringifying = wasStringifying;
   }
   // JavaScript has reordered any integer-like keys, so serialize again in Go's order.
   return { text: /"\d+":/.test(text) ? stringifyLossless(value) : text, lossy: false };

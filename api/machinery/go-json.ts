@@ -25,11 +25,11 @@ export function goJson(value: unknown, indent?: string): string {
 export function indentJson(json: string, unit = "  "): string {
   const result: string[] = [];
   let depth = 0;
-  let from = 0;
+  let copiedUpTo = 0;
   /** Copies the pending text up to `offset`, then starts a new indented line. */
-  const line = (startLine: number): void => {
-    result.push(json.slice(from, startLine), "\n", unit.repeat(depth));
-    from = startLine;
+  const breakLineAt = (offset: number): void => {
+    result.push(json.slice(copiedUpTo, offset), "\n", unit.repeat(depth));
+    copiedUpTo = offset;
   };
   for (let i = 0; i < json.length; i++) {
     const char = json[i];
@@ -41,21 +41,21 @@ export function indentJson(json: string, unit = "  "): string {
       if (json[i + 1] === "}" || json[i + 1] === "]") i++;
       else {
         depth++;
-        line(i + 1);
+        breakLineAt(i + 1);
       }
     } else if (char === "}" || char === "]") {
       depth--;
-      line(i);
-    } else if (char === ",") line(i + 1);
+      breakLineAt(i);
+    } else if (char === ",") breakLineAt(i + 1);
     else if (char === ":") {
-      result.push(json.slice(from, i), ": ");
-      from = i + 1;
+      result.push(json.slice(copiedUpTo, i), ": ");
+      copiedUpTo = i + 1;
     } else if (char === " ") {
       // drop the space that marks stored JSON which needs exact parsing
-      result.push(json.slice(from, i));
-      from = i + 1;
+      result.push(json.slice(copiedUpTo, i));
+      copiedUpTo = i + 1;
     }
   }
-  result.push(json.slice(from));
+  result.push(json.slice(copiedUpTo));
   return result.join("");
 }

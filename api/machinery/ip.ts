@@ -60,12 +60,12 @@ function parse6(text: string): { bytes: number[]; leadingZeros: boolean } | unde
   const halves = text.split("::");
   if (halves.length > 2) return undefined;
   let leadingZeros = false;
-  const parseGroups = (half: string, last: boolean): number[] | undefined => {
+  const parseGroups = (half: string, isLastHalf: boolean): number[] | undefined => {
     if (half === "") return [];
     const result: number[] = [];
     const groups = half.split(":");
     for (const [i, group] of groups.entries()) {
-      if (last && i === groups.length - 1 && group.includes(".")) {
+      if (isLastHalf && i === groups.length - 1 && group.includes(".")) {
         const v4 = parse4(group);
         if (!v4) return undefined;
         leadingZeros ||= v4.leadingZeros;
@@ -91,21 +91,21 @@ function parse6(text: string): { bytes: number[]; leadingZeros: boolean } | unde
   return { bytes: groups.flatMap((w) => [w >> 8, w & 255]), leadingZeros };
 }
 
-const MAPPED = [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 255, 255];
+const IPV4_MAPPED_PREFIX = [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 255, 255];
 
 /** Parses as Go 1.16 did; undefined for an invalid address. Zones ("%eth0") are rejected. */
 export function parseIPSloppy(text: string): ParsedIP | undefined {
   if (text.includes(":")) {
     const v6 = parse6(text);
     if (!v6) return undefined;
-    const mapped = MAPPED.every((b, i) => v6.bytes[i] === b);
+    const mapped = IPV4_MAPPED_PREFIX.every((b, i) => v6.bytes[i] === b);
     return { bytes: v6.bytes, is4: mapped, is4In6: mapped, leadingZeros: v6.leadingZeros };
   }
   const v4 = parse4(text);
-  return v4 && { bytes: [...MAPPED, ...v4.bytes], is4: true, is4In6: false, leadingZeros: v4.leadingZeros };
+  return v4 && { bytes: [...IPV4_MAPPED_PREFIX, ...v4.bytes], is4: true, is4In6: false, leadingZeros: v4.leadingZeros };
 }
 
-const text6 = (bytes: readonly number[]): string => {
+const formatIPv6 = (bytes: readonly number[]): string => {
   const words = Array.from({ length: 8 }, (_, i) => bytes[2 * i] * 256 + bytes[2 * i + 1]);
   // RFC 5952: `::` replaces the longest run of two or more zero words, and the first run wins a tie.
   let start = -1;
@@ -124,7 +124,7 @@ const text6 = (bytes: readonly number[]): string => {
 };
 
 const formatAddress = (bytes: readonly number[], is4: boolean): string =>
-  is4 ? bytes.slice(12).join(".") : text6(bytes);
+  is4 ? bytes.slice(12).join(".") : formatIPv6(bytes);
 
 /** Formats an address like Go's net.IP.String, which prints IPv4-mapped addresses as IPv4. */
 export const ipText = (ip: ParsedIP): string => formatAddress(ip.bytes, ip.is4);
@@ -140,10 +140,10 @@ export function parseCIDRSloppy(text: string): ParsedCIDR | undefined {
   if (!ip || !/^[0-9]+$/.test(length) || Number(length) > bits) return undefined;
   const prefix = Number(length);
   // An IPv4 prefix counts from bit 96 of the 16-byte form. Each byte keeps only its bits within the prefix.
-  const skip = 128 - bits;
+  const mappedPrefixBits = 128 - bits;
   const network = ip.bytes.map((b, i) => {
-    const keep = Math.min(8, Math.max(0, prefix + skip - 8 * i));
-    return b & (0xff << (8 - keep)) & 0xff;
+    const keptBits = Math.min(8, Math.max(0, prefix + mappedPrefixBits - 8 * i));
+    return b & (0xff << (8 - keptBits)) & 0xff;
   });
   return { ip, prefix, bits, network, leadingZeros: ip.leadingZeros || (length.length > 1 && length.startsWith("0")) };
 }
@@ -156,10 +156,10 @@ export const cidrText = (cidr: ParsedCIDR): string => {
 
 /** Whether the network contains the address. */
 export function cidrContains(cidr: ParsedCIDR, ip: ParsedIP): boolean {
-  const skip = 128 - cidr.bits;
+  const mappedPrefixBits = 128 - cidr.bits;
   return cidr.network.every((b, i) => {
-    const keep = Math.min(8, Math.max(0, cidr.prefix + skip - 8 * i));
-    return (ip.bytes[i] & (0xff << (8 - keep)) & 0xff) === b;
+    const keptBits = Math.min(8, Math.max(0, cidr.prefix + mappedPrefixBits - 8 * i));
+    return (ip.bytes[i] & (0xff << (8 - keptBits)) & 0xff) === b;
   });
 }
 

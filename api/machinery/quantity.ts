@@ -96,41 +96,41 @@ function parse(text: string): Quantity {
 
   // Go's fast path for values that surely fit an int64. Only this path keeps the original string. `spareDigits`
   // estimates the unused decimal digits, counting three digits for each factor of 2^10.
-  let precision: number;
-  if (base === 10) precision = 18 - integerPart.length - fraction.length;
-  else if (fraction === "") precision = 15 - integerPart.length - Math.trunc((exponent * 3) / 10) - 1;
-  else precision = -1;
+  let spareDigits: number;
+  if (base === 10) spareDigits = 18 - integerPart.length - fraction.length;
+  else if (fraction === "") spareDigits = 15 - integerPart.length - Math.trunc((exponent * 3) / 10) - 1;
+  else spareDigits = -1;
   const scale = (base === 10 ? exponent : 0) - fraction.length;
-  if (precision >= 0 && scale >= -9) {
+  if (spareDigits >= 0 && scale >= -9) {
     const result = base === 10 ? digits : digits << BigInt(exponent);
     if (fitsInt64(result)) {
-      const shifted = integerPart + fraction;
+      const allDigits = integerPart + fraction;
       // The text is kept if it looks canonical: a binary value that is not a multiple of 8, or a decimal one whose
       // exponent is a multiple of 3, without a leading zero or three trailing zeros.
-      const kept =
-        base === 2 ? (digits & 7n) !== 0n : scale % 3 === 0 && !shifted.endsWith("000") && shifted[0] !== "0";
-      return { unscaled: signed(result), scale, format, ...(kept || text === "0" ? { text } : {}) };
+      const keepsText =
+        base === 2 ? (digits & 7n) !== 0n : scale % 3 === 0 && !allDigits.endsWith("000") && allDigits[0] !== "0";
+      return { unscaled: signed(result), scale, format, ...(keepsText || text === "0" ? { text } : {}) };
     }
   }
 
   if (!/\d/.test(parts[0])) throw new QuantityError(WRONG_NUMBER);
   let unscaled = base === 2 ? digits << BigInt(exponent) : digits;
-  let decimals = scale;
-  if (decimals < -9) {
+  let roundedScale = scale;
+  if (roundedScale < -9) {
     // Round the magnitude up to nano precision. The sign is applied later, so this rounds away from zero.
-    const divisor = 10n ** BigInt(-9 - decimals);
+    const divisor = 10n ** BigInt(-9 - roundedScale);
     unscaled = (unscaled + divisor - 1n) / divisor;
-    decimals = -9;
+    roundedScale = -9;
   }
-  const value: Quantity = { unscaled, scale: decimals, format };
+  const value: Quantity = { unscaled, scale: roundedScale, format };
   // A binary quantity is capped at the largest int64, and becomes decimal if it is between 0 and 1.
   if (format === "BinarySI") {
     if (compare(value, { unscaled: MAX_INT64, scale: 0, format }) > 0)
       return { unscaled: signed(MAX_INT64), scale: 0, format, big: true };
     if (unscaled > 0n && compare(value, ONE) < 0)
-      return { unscaled: signed(unscaled), scale: decimals, format: "DecimalSI", big: true };
+      return { unscaled: signed(unscaled), scale: roundedScale, format: "DecimalSI", big: true };
   }
-  return { unscaled: signed(unscaled), scale: decimals, format, big: true };
+  return { unscaled: signed(unscaled), scale: roundedScale, format, big: true };
 }
 
 const ONE: Quantity = { unscaled: 1n, scale: 0, format: "DecimalSI" };

@@ -88,11 +88,11 @@ function parse(text: string, forRequest: boolean): GoURL {
   // biome-ignore lint/suspicious/noControlCharactersInRegex: they are what is looked for
   if (/[\x00-\x1f\x7f]/.test(text)) throw new BadURL("net/url: invalid control character in URL");
   if (forRequest && text === "") throw new BadURL("empty url");
-  const [name, afterScheme] = splitScheme(text);
+  const [scheme, afterScheme] = splitScheme(text);
   const [path, query = ""] = cut(afterScheme, "?");
   let rest = path;
   const result = {
-    scheme: name,
+    scheme,
     host: "",
     user: undefined as string | undefined,
     path: "",
@@ -102,23 +102,23 @@ function parse(text: string, forRequest: boolean): GoURL {
   };
   if (!rest.startsWith("/") && text !== "*") {
     // An opaque URL, such as `mailto:user@host`, has no host or path.
-    if (name) return result;
+    if (scheme) return result;
     if (forRequest) throw new BadURL("invalid URI for request");
     if (rest.split("/")[0].includes(":")) throw new BadURL("first path segment in URL cannot contain colon");
   }
   // | | `//` starts an authority. Without a scheme, it is part of the path in a request URI, or if a third slash
   // follows.
-  if ((name || !(forRequest || rest.startsWith("///"))) && rest.startsWith("//")) {
+  if ((scheme || !(forRequest || rest.startsWith("///"))) && rest.startsWith("//")) {
     const slash = rest.indexOf("/", 2);
     const authority = slash < 0 ? rest.slice(2) : rest.slice(2, slash);
     rest = slash < 0 ? "" : rest.slice(slash);
-    const index = authority.lastIndexOf("@");
-    result.host = parseHost(name, index < 0 ? authority : authority.slice(index + 1));
-    if (index >= 0) {
-      const info = authority.slice(0, index);
-      if (!/^[A-Za-z0-9\-._:~!$&'()*+,;=%@]*$/.test(info)) throw new BadURL("net/url: invalid userinfo");
-      decode(info, false);
-      result.user = info;
+    const atSign = authority.lastIndexOf("@");
+    result.host = parseHost(scheme, atSign < 0 ? authority : authority.slice(atSign + 1));
+    if (atSign >= 0) {
+      const userInfo = authority.slice(0, atSign);
+      if (!/^[A-Za-z0-9\-._:~!$&'()*+,;=%@]*$/.test(userInfo)) throw new BadURL("net/url: invalid userinfo");
+      decode(userInfo, false);
+      result.user = userInfo;
     }
   }
   result.path = decode(rest, false);
@@ -153,7 +153,7 @@ export const parseRequestURI = (text: string): Parsed => withURLInErrors(text, (
 /** Characters that a path may contain without escapes. */
 const PATH = "A-Za-z0-9\\-._~$&+,/:;=@";
 const ESCAPED = new RegExp(`[^${PATH}]+`, "gu");
-const isEncoded = new RegExp(`^[${PATH}!'()*[\\]%]*$`);
+const VALID_ENCODED_PATH = new RegExp(`^[${PATH}!'()*[\\]%]*$`);
 
 /** Percent-encodes every byte. */
 export const percentEncode = (text: string): string =>
@@ -164,4 +164,4 @@ export const escapePath = (path: string): string => path.replace(ESCAPED, percen
 
 /** Returns the path with its original escapes, if they are valid. Source: net/url EscapedPath. */
 export const escapedPath = ({ path, rawPath }: GoURL): string =>
-  isEncoded.test(rawPath) || path === "*" ? rawPath : escapePath(path);
+  VALID_ENCODED_PATH.test(rawPath) || path === "*" ? rawPath : escapePath(path);

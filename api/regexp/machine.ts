@@ -62,7 +62,7 @@ export class RegExpMachine {
   /** The `Side` of each class. */
   private readonly sides: Side[];
   /** The class of each ASCII character. */
-  private readonly low = new Uint16Array(128);
+  private readonly asciiClasses = new Uint16Array(128);
   private states = new Map<string, RegExpState>();
   private cacheSize = 0;
   private initial: RegExpState | undefined;
@@ -79,9 +79,9 @@ export class RegExpMachine {
   constructor(private readonly program: RegExpProgram) {
     this.size = program.steps.length;
     const classStarts = new Set<number>([0]);
-    let looksAround = false;
+    let hasLineOrWordAssertions = false;
     for (const step of program.steps) {
-      if (step.op === "place" && step.place !== "begin" && step.place !== "end") looksAround = true;
+      if (step.op === "place" && step.place !== "begin" && step.place !== "end") hasLineOrWordAssertions = true;
       if (step.op !== "char") continue;
       for (let i = 0; i < step.ranges.length; i += 2) {
         classStarts.add(step.ranges[i]);
@@ -90,17 +90,17 @@ export class RegExpMachine {
     }
     // Line and word assertions need classes for newlines and word characters. WORD alternates the first and last runes
     // of its ranges, and a new class starts one after each last rune.
-    if (looksAround)
+    if (hasLineOrWordAssertions)
       for (const rune of [NEWLINE, NEWLINE + 1, ...WORD.map((r, i) => r + (i & 1))]) classStarts.add(rune);
     this.classStarts = [...classStarts].sort((a, b) => a - b);
-    this.sides = this.classStarts.map((rune) => (looksAround ? classifyRune(rune) : "other"));
-    for (let rune = 0; rune < 128; rune++) this.low[rune] = this.search(rune);
+    this.sides = this.classStarts.map((rune) => (hasLineOrWordAssertions ? classifyRune(rune) : "other"));
+    for (let rune = 0; rune < 128; rune++) this.asciiClasses[rune] = this.findClass(rune);
     this.reached = new Uint32Array(program.steps.length);
     this.stack = new Uint32Array(2 * program.steps.length + 2);
   }
 
   /** Finds a rune's class by binary search. */
-  private search(rune: number): number {
+  private findClass(rune: number): number {
     let low = 0;
     let high = this.classStarts.length;
     while (high - low > 1) {
@@ -118,10 +118,10 @@ export class RegExpMachine {
   private followTransitions(from: number, before: Side, after: Side, rune: number, result: number[]): boolean {
     const { stack, reached, generation } = this;
     const { steps } = this.program;
-    let count = 1;
+    let stackSize = 1;
     stack[0] = from;
-    while (count > 0) {
-      const index = stack[--count];
+    while (stackSize > 0) {
+      const index = stack[--stackSize];
       if (reached[index] === generation) continue;
       reached[index] = generation;
       this.work++;
@@ -129,10 +129,10 @@ export class RegExpMachine {
       if (step.op === "char") {
         if (rune >= 0 && includes(step.ranges, rune)) result.push(step.next);
       } else if (step.op === "split") {
-        stack[count++] = step.second;
-        stack[count++] = step.first;
+        stack[stackSize++] = step.second;
+        stack[stackSize++] = step.first;
       } else if (step.op === "match") return true;
-      else if (assertionMatches(step.place, before, after)) stack[count++] = step.next;
+      else if (assertionMatches(step.place, before, after)) stack[stackSize++] = step.next;
     }
     return false;
   }
@@ -165,10 +165,10 @@ export class RegExpMachine {
     return state;
   }
 
-  private advance(state: RegExpState, kind: number): RegExpState | typeof MATCH | typeof DEAD {
-    const after = this.sides[kind];
+  private advance(state: RegExpState, charClass: number): RegExpState | typeof MATCH | typeof DEAD {
+    const after = this.sides[charClass];
     const next: number[] = [];
-    if (this.matches(state, after, this.classStarts[kind], next)) return MATCH;
+    if (this.matches(state, after, this.classStarts[charClass], next)) return MATCH;
     return next.length === 0 && this.program.anchored ? DEAD : this.state(after, next);
   }
 
@@ -193,17 +193,17 @@ export class RegExpMachine {
     let state = this.initial;
     for (let i = 0; i < text.length; i++) {
       const unit = text.charCodeAt(i);
-      let kind: number;
-      if (unit < 128) kind = this.low[unit];
+      let charClass: number;
+      if (unit < 128) charClass = this.asciiClasses[unit];
       else {
         const rune = text.codePointAt(i) as number;
         if (rune > 0xffff) i++;
-        kind = this.search(rune);
+        charClass = this.findClass(rune);
       }
-      let next = state.next[kind];
+      let next = state.next[charClass];
       if (next === undefined) {
-        next = this.advance(state, kind);
-        state.next[kind] = next;
+        next = this.advance(state, charClass);
+        state.next[charClass] = next;
       }
       if (typeof next === "boolean") return next;
       state = next;

@@ -87,7 +87,7 @@ const LAST_FOLDED = 0x1e943;
 let folds: ReadonlyMap<number, readonly number[]> | undefined;
 
 /** Returns the code point of a one-character string, or `otherwise` for a longer one, such as "SS" from "ß". */
-const single = (text: string, otherwise: number): number => {
+const singleCodePoint = (text: string, otherwise: number): number => {
   const rune = text.codePointAt(0) as number;
   return text.length === (rune > 0xffff ? 2 : 1) ? rune : otherwise;
 };
@@ -100,8 +100,8 @@ function readFolds(): ReadonlyMap<number, readonly number[]> {
     for (let rune = cased[i]; rune <= cased[i + 1]; rune++) {
       // Go does not case-fold the Turkish dotted I and dotless i.
       if (rune === 0x130 || rune === 0x131) continue;
-      const upper = single(String.fromCodePoint(rune).toUpperCase(), rune);
-      const lower = single(String.fromCodePoint(upper).toLowerCase(), upper);
+      const upper = singleCodePoint(String.fromCodePoint(rune).toUpperCase(), rune);
+      const lower = singleCodePoint(String.fromCodePoint(upper).toLowerCase(), upper);
       const group = groups.get(lower);
       if (!group) groups.set(lower, lower === rune ? [rune] : [lower, rune]);
       else if (!group.includes(rune)) group.push(rune);
@@ -123,8 +123,8 @@ function caseVariants(rune: number): readonly number[] {
   // In ASCII, the bit 0x20 turns an uppercase letter into a lowercase one (a to z are 0x61 to 0x7a).
   const lower = rune | 0x20;
   if (lower < 0x61 || lower > 0x7a) return [];
-  const foreign = NON_ASCII_FOLDS.get(lower);
-  return foreign === undefined ? [lower, lower - 0x20] : [lower, lower - 0x20, foreign];
+  const nonAsciiVariant = NON_ASCII_FOLDS.get(lower);
+  return nonAsciiVariant === undefined ? [lower, lower - 0x20] : [lower, lower - 0x20, nonAsciiVariant];
 }
 
 /** Adds every case variant of a set's characters. */
@@ -154,7 +154,7 @@ const CATEGORY = new Map(
 
 const properties = new Map<string, Ranges | undefined>();
 
-const BLOCK = 0x800;
+const BLOCK_SIZE = 0x800;
 /**
  * The end of the range to scan. Higher Unicode planes contain only variation selectors, private use and unassigned code
  * points.
@@ -166,7 +166,7 @@ const SELECTORS = 0xe0000;
  * Returns the characters that a JavaScript pattern with a Unicode property matches, by running it over blocks of
  * consecutive code points. Returns undefined if JavaScript does not know the property.
  */
-function readProperty(source: string, everywhere = false): Ranges | undefined {
+function readProperty(source: string, scansAllPlanes = false): Ranges | undefined {
   let pattern: RegExp;
   try {
     pattern = new RegExp(source, "gu");
@@ -174,15 +174,15 @@ function readProperty(source: string, everywhere = false): Ranges | undefined {
     return undefined;
   }
   const result: number[] = [];
-  for (let first = 0; first < MAX_RUNE; first += BLOCK) {
+  for (let first = 0; first < MAX_RUNE; first += BLOCK_SIZE) {
     // Skip the block of surrogates.
     if (first === 0xd800) continue;
-    if (first === LAST_PLANE && !everywhere) first = SELECTORS;
-    const text = String.fromCodePoint(...Array.from({ length: BLOCK }, (_, i) => first + i));
+    if (first === LAST_PLANE && !scansAllPlanes) first = SELECTORS;
+    const text = String.fromCodePoint(...Array.from({ length: BLOCK_SIZE }, (_, i) => first + i));
     const width = first > 0xffff ? 2 : 1;
     for (const match of text.matchAll(pattern))
       result.push(first + match.index / width, first + (match.index + match[0].length) / width - 1);
-    if (first === SELECTORS && !everywhere) break;
+    if (first === SELECTORS && !scansAllPlanes) break;
   }
   return normalizeRanges(result);
 }

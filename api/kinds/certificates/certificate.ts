@@ -52,10 +52,10 @@ const CERT_SIGN = 0x04;
 /** Parses an X.509 certificate. Throws DerError if it is malformed. */
 export function readCertificate({ raw, validFrom, validTo }: X509Certificate): Certificate {
   const outer = new DerReader(raw).sequence("certificate").reader;
-  const { reader: tbs, encoded: signed } = outer.sequence("tbsCertificate");
+  const { reader: toBeSigned, encoded: signed } = outer.sequence("tbsCertificate");
   const algorithm = readAlgorithm(outer);
   const signature = outer.bits();
-  const fields = tbs.rest();
+  const fields = toBeSigned.rest();
   // The version field has a context-specific tag (class 2), and is absent from version 1 certificates. Its value is
   // zero-based, so 2 means version 3.
   const version =
@@ -66,8 +66,8 @@ export function readCertificate({ raw, validFrom, validTo }: X509Certificate): C
   const [, , issuer, , subject, publicKey, ...optionalFields] = fields;
   if (!issuer || !subject || !publicKey || Number.isNaN(notBefore + notAfter))
     throw new DerError("x509: malformed certificate");
-  const info = new DerReader(publicKey.content);
-  const key = readKey(readAlgorithm(info), info.bits());
+  const publicKeyInfo = new DerReader(publicKey.content);
+  const key = readKey(readAlgorithm(publicKeyInfo), publicKeyInfo.bits());
   // Called only to reject a malformed issuer.
   readAttributes(issuer.encoded, "refuse");
   // The extensions have the context-specific tag [3].
@@ -142,6 +142,6 @@ function parseConstraints(
   // The first byte of a bit string counts its padding bits, so the KeyUsage bits start at index 1.
   const usage = extensions.get(KEY_USAGE)?.value.expect(TAG.bitString, false, "BitString").content;
   // A key without any usage bits is unrestricted.
-  const mayUseKey = !usage?.subarray(1).some((byte) => byte !== 0) || ((usage[1] ?? 0) & CERT_SIGN) !== 0;
-  return { canSign: mayUseKey && (isAuthority || (!constraints && version < 2)), isAuthority, maxPath };
+  const usageAllowsSigning = !usage?.subarray(1).some((byte) => byte !== 0) || ((usage[1] ?? 0) & CERT_SIGN) !== 0;
+  return { canSign: usageAllowsSigning && (isAuthority || (!constraints && version < 2)), isAuthority, maxPath };
 }

@@ -53,7 +53,7 @@ const SIGNATURE_LIMIT = "x509: signature check attempts limit reached while veri
 /** Checks whether a certificate may extend the chain. Does not check its signature. Source: isValid. */
 function validateChainCertificate(
   { unhandledExtensions, notBefore, notAfter, maxPath }: Certificate,
-  before: readonly Certificate[],
+  chainSoFar: readonly Certificate[],
   now: number,
 ): string | undefined {
   if (unhandledExtensions.length > 0) return "x509: unhandled critical extension";
@@ -62,7 +62,7 @@ function validateChainCertificate(
   if (!(now >= notBefore)) return `${expired} ${time(now)} is before ${time(notBefore)}`;
   if (!(now <= notAfter)) return `${expired} ${time(now)} is after ${time(notAfter)}`;
   // The chain starts with the leaf, which does not count as an intermediate.
-  return before.length - 1 > maxPath ? "x509: too many intermediates for path length constraint" : undefined;
+  return chainSoFar.length - 1 > maxPath ? "x509: too many intermediates for path length constraint" : undefined;
 }
 
 class ChainSearch {

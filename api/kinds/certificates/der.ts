@@ -2,7 +2,7 @@
 
 export class DerError extends Error {}
 export const syntax = (text: string): DerError => new DerError(`asn1: syntax error: ${text}`);
-const structure = (text: string): DerError => new DerError(`asn1: structure error: ${text}`);
+const structureError = (text: string): DerError => new DerError(`asn1: structure error: ${text}`);
 
 /** The tag classes: ASN.1's own types, and tags whose meaning depends on the enclosing structure. */
 const UNIVERSAL = 0;
@@ -52,11 +52,11 @@ function parseBase128(bytes: Buffer, offset: number): { readonly value: number; 
   let value = 0;
   for (let at = offset; at < bytes.length; at++) {
     const byte = bytes[at];
-    if (at - offset === 5) throw structure("base 128 integer too large");
+    if (at - offset === 5) throw structureError("base 128 integer too large");
     if (at === offset && byte === 0x80) throw syntax("integer is not minimally encoded");
     value = value * 128 + (byte & 0x7f);
     if (byte > 0x7f) continue;
-    if (value > 0x7fffffff) throw structure("base 128 integer too large");
+    if (value > 0x7fffffff) throw structureError("base 128 integer too large");
     return { value, next: at + 1 };
   }
   throw syntax("truncated base 128 integer");
@@ -87,11 +87,11 @@ function parseHeader(bytes: Buffer, offset: number): DerHeader {
     for (let left = first & 0x7f; left > 0; left--) {
       const byte = bytes[at++];
       if (byte === undefined) throw syntax("truncated tag or length");
-      if (length >= 1 << 23) throw structure("length too large");
+      if (length >= 1 << 23) throw structureError("length too large");
       length = length * 256 + byte;
-      if (length === 0) throw structure("superfluous leading zeros in length");
+      if (length === 0) throw structureError("superfluous leading zeros in length");
     }
-    if (length < 0x80) throw structure("non-minimal length");
+    if (length < 0x80) throw structureError("non-minimal length");
   }
   return { class: lead >> 6, tag, compound: (lead & 0x20) !== 0, length, at };
 }
@@ -116,7 +116,7 @@ export class DerReader {
     const header = parseHeader(this.bytes, this.#offset);
     if (header.class !== UNIVERSAL || header.tag !== tag || header.compound !== compound) {
       const printed = `{class:${header.class} tag:${header.tag} length:${header.length} isCompound:${header.compound}}`;
-      throw structure(`tags don't match (${tag} vs ${printed}) ${NO_PARAMETERS} ${name} @${header.at}`);
+      throw structureError(`tags don't match (${tag} vs ${printed}) ${NO_PARAMETERS} ${name} @${header.at}`);
     }
     return this.#take(header);
   }
@@ -129,7 +129,7 @@ export class DerReader {
     for (let offset = this.#offset; offset < this.bytes.length; ) {
       const header = parseHeader(this.bytes, offset);
       if (tag !== undefined && (header.class !== UNIVERSAL || !header.compound || header.tag !== tag))
-        throw structure("sequence tag mismatch");
+        throw structureError("sequence tag mismatch");
       offset = header.at + header.length;
       if (offset > this.bytes.length) throw syntax("truncated sequence");
     }
@@ -144,7 +144,7 @@ export class DerReader {
     const header = parseHeader(this.bytes, this.#offset);
     // Go's message also includes a memory address, which is omitted here.
     if (header.class !== CONTEXT_SPECIFIC || header.tag !== tag || !header.compound)
-      throw structure("tags don't match");
+      throw structureError("tags don't match");
     return new DerReader(this.#take(header).content);
   }
 
@@ -209,18 +209,18 @@ export function parseBoolean(content: Buffer): boolean {
 
 /** Checks that an integer is minimally encoded, and returns its bytes. Source: checkInteger. */
 function parseInteger(content: Buffer): Buffer {
-  if (content.length === 0) throw structure("empty integer");
+  if (content.length === 0) throw structureError("empty integer");
   const first = content[0];
   const second = content[1];
   // A leading 0x00 or 0xff is redundant if the next byte has the same sign bit.
   if (second !== undefined && ((first === 0 && second < 0x80) || (first === 0xff && second >= 0x80)))
-    throw structure("integer not minimally-encoded");
+    throw structureError("integer not minimally-encoded");
   return content;
 }
 
 /** Source: parseInt64. */
 export function parseInt64(content: Buffer): Buffer {
-  if (parseInteger(content).length > 8) throw structure("integer too large");
+  if (parseInteger(content).length > 8) throw structureError("integer too large");
   return content;
 }
 

@@ -103,7 +103,7 @@ function parseUri(text: string): string {
   return url.scheme + text.slice(url.scheme.length);
 }
 
-const MAPPED = Buffer.from("00000000000000000000ffff", "hex");
+const IPV4_MAPPED_PREFIX = Buffer.from("00000000000000000000ffff", "hex");
 
 /**
  * Encodes the subjectAltName extension, or returns undefined if there are no names. IPv4 addresses always use 4 bytes.
@@ -112,7 +112,7 @@ export function writeNames({ dns, email, ip, uri }: AlternativeNames): Buffer | 
   const texts = (kind: "dns" | "email" | "uri", list: readonly string[]) =>
     list.map((name) => context(TAGS[kind], Buffer.from(name, "latin1")));
   const shortenIPv4 = (address: Buffer): Buffer =>
-    address.length === 16 && address.subarray(0, 12).equals(MAPPED) ? address.subarray(12) : address;
+    address.length === 16 && address.subarray(0, 12).equals(IPV4_MAPPED_PREFIX) ? address.subarray(12) : address;
   const generalNames = [
     ...texts("dns", dns),
     ...texts("email", email),

@@ -66,20 +66,20 @@ function blockAt(
   const first = lineAt(text, afterBegin);
   if (!first.line.endsWith(DASHES)) return undefined;
   const type = first.line.slice(0, -DASHES.length);
-  let body = first.next;
+  let bodyStart = first.next;
   let hasHeaders = false;
-  for (let line = lineAt(text, body); line.line.includes(":"); line = lineAt(text, body)) {
+  for (let line = lineAt(text, bodyStart); line.line.includes(":"); line = lineAt(text, bodyStart)) {
     hasHeaders = true;
-    body = line.next;
-    if (body >= text.length) return undefined;
+    bodyStart = line.next;
+    if (bodyStart >= text.length) return undefined;
   }
   // END may directly follow the BEGIN line, but a block with headers needs a blank line first.
-  if (hasHeaders && end < body) return undefined;
-  const trailer = end + END.length;
-  if (!text.startsWith(type + DASHES, trailer)) return undefined;
-  const last = lineAt(text, trailer + type.length + DASHES.length);
+  if (hasHeaders && end < bodyStart) return undefined;
+  const endTypeStart = end + END.length;
+  if (!text.startsWith(type + DASHES, endTypeStart)) return undefined;
+  const last = lineAt(text, endTypeStart + type.length + DASHES.length);
   if (last.line !== "") return undefined;
-  const bytes = end > body ? decodeBase64(text.slice(body, end)) : Buffer.alloc(0);
+  const bytes = end > bodyStart ? decodeBase64(text.slice(bodyStart, end)) : Buffer.alloc(0);
   return bytes && { block: { type, hasHeaders, bytes }, next: last.next };
 }
 

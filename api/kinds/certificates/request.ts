@@ -47,14 +47,14 @@ export function tryParseDerRequest(der: Buffer): CertificateRequest | undefined 
 function parse(bytes: Buffer): CertificateRequest {
   const outer = new DerReader(bytes);
   const request = outer.sequence("certificateRequest").reader;
-  const { reader: tbs, encoded: signed } = request.sequence("tbsCertificateRequest");
+  const { reader: toBeSigned, encoded: signed } = request.sequence("tbsCertificateRequest");
   // Skip the version.
-  tbs.int64("int");
-  const name = tbs.any().encoded;
-  const info = tbs.sequence("publicKeyInfo").reader;
+  toBeSigned.int64("int");
+  const name = toBeSigned.any().encoded;
+  const info = toBeSigned.sequence("publicKeyInfo").reader;
   const keyAlgorithm = readAlgorithm(info);
   const keyBits = info.bits();
-  const attributes = tbs
+  const attributes = toBeSigned
     .context(0)
     .rest()
     .map((attribute) => attribute.encoded);

@@ -96,7 +96,7 @@ function composeChecks(level: Standard["level"], version: number): readonly PodS
   ];
 }
 
-const composed = new Map<string, readonly PodSecurityCheck[]>();
+const checksCache = new Map<string, readonly PodSecurityCheck[]>();
 
 function selectChecks({ level, version }: Standard, features: Features): readonly PodSecurityCheck[] {
   if (level === "privileged") return [];
@@ -104,8 +104,8 @@ function selectChecks({ level, version }: Standard, features: Features): readonl
   const newest = features.PodSecurityTCPSysctls ? NEWEST : 36;
   const minor = version === LATEST ? newest : Math.min(Number(version.slice("v1.".length)), newest);
   const key = `${level}:${minor}`;
-  const checks = composed.get(key) ?? composeChecks(level, minor);
-  composed.set(key, checks);
+  const checks = checksCache.get(key) ?? composeChecks(level, minor);
+  checksCache.set(key, checks);
   return checks;
 }
 

@@ -45,58 +45,66 @@ function memoize<K, V>(compute: (key: K) => V): (key: K) => V {
  * Splits `requested` into single permissions, and returns those that no rule in `held` covers, up to the error limit.
  */
 export function findUncoveredRules(held: readonly PolicyRule[], requested: readonly PolicyRule[]): PolicyRule[] {
-  const verbs = indexRules(
+  const rulesForVerb = indexRules(
     held.map((rule) => rule.verbs),
     matchingRules(held, (rule) => rule.verbs?.includes("*") === true),
   );
-  const groups = indexRules(
+  const rulesForGroup = indexRules(
     held.map((rule) => rule.apiGroups),
     matchingRules(held, (rule) => rule.apiGroups?.includes("*") === true),
   );
-  const exact = indexRules(
+  const rulesForExactResource = indexRules(
     held.map((rule) => rule.resources),
     matchingRules(held, (rule) => rule.resources?.includes("*") === true),
   );
-  const resources = (resource: string): RuleBits => {
+  const rulesForResource = (resource: string): RuleBits => {
     // A subresource such as `pods/scale` is also allowed by `*/scale`.
     const slash = resource.indexOf("/");
-    return exact(resource) | (slash < 0 ? 0n : exact(`*${resource.slice(slash)}`));
+    return rulesForExactResource(resource) | (slash < 0 ? 0n : rulesForExactResource(`*${resource.slice(slash)}`));
   };
-  const nameless = matchingRules(held, (rule) => !rule.resourceNames?.length);
-  const names = indexRules(
+  const rulesForAnyName = matchingRules(held, (rule) => !rule.resourceNames?.length);
+  const rulesForName = indexRules(
     held.map((rule) => rule.resourceNames),
-    nameless,
+    rulesForAnyName,
   );
-  const paths = (path: string): RuleBits =>
-    nameless & matchingRules(held, (rule) => rule.nonResourceURLs?.some((url) => pathCovers(url, path)) === true);
+  const rulesForPath = (path: string): RuleBits =>
+    rulesForAnyName &
+    matchingRules(held, (rule) => rule.nonResourceURLs?.some((url) => pathCovers(url, path)) === true);
 
   const rules: PolicyRule[] = [];
   for (const rule of requested) {
-    const nameEntries = (rule.resourceNames ?? []).map((name) => ({ name, allowedBy: names(name) }));
-    const verbEntries = (rule.verbs ?? []).map((verb) => ({ verb, allowedBy: verbs(verb) }));
-    const resourceEntries = (rule.resources ?? []).map((resource) => ({ resource, allowedBy: resources(resource) }));
+    const nameEntries = (rule.resourceNames ?? []).map((name) => ({ name, allowedBy: rulesForName(name) }));
+    const verbEntries = (rule.verbs ?? []).map((verb) => ({ verb, allowedBy: rulesForVerb(verb) }));
+    const resourceEntries = (rule.resources ?? []).map((resource) => ({
+      resource,
+      allowedBy: rulesForResource(resource),
+    }));
     // `candidates` are the held rules that allow the parts chosen so far, in the order group, resource, verb, name.
-    const missingNames = memoize((by: RuleBits) => nameEntries.filter((entry) => (entry.allowedBy & by) === 0n));
-    const isMissing = (by: RuleBits): boolean =>
-      nameEntries.length > 0 ? missingNames(by).length > 0 : (nameless & by) === 0n;
-    const missingVerbs = memoize((by: RuleBits) => verbEntries.filter((entry) => isMissing(entry.allowedBy & by)));
-    const missingResources = memoize((by: RuleBits) =>
-      resourceEntries.filter((entry) => missingVerbs(entry.allowedBy & by).length > 0),
+    const missingNames = memoize((candidates: RuleBits) =>
+      nameEntries.filter((entry) => (entry.allowedBy & candidates) === 0n),
+    );
+    const isMissing = (candidates: RuleBits): boolean =>
+      nameEntries.length > 0 ? missingNames(candidates).length > 0 : (rulesForAnyName & candidates) === 0n;
+    const missingVerbs = memoize((candidates: RuleBits) =>
+      verbEntries.filter((entry) => isMissing(entry.allowedBy & candidates)),
+    );
+    const missingResources = memoize((candidates: RuleBits) =>
+      resourceEntries.filter((entry) => missingVerbs(entry.allowedBy & candidates).length > 0),
     );
     for (const group of rule.apiGroups ?? []) {
-      const inGroup = groups(group);
-      for (const { resource, allowedBy: resourceRules } of missingResources(inGroup))
-        for (const { verb, allowedBy: verbRules } of missingVerbs(resourceRules & inGroup)) {
+      const groupRules = rulesForGroup(group);
+      for (const { resource, allowedBy: resourceRules } of missingResources(groupRules))
+        for (const { verb, allowedBy: verbRules } of missingVerbs(resourceRules & groupRules)) {
           const part: PolicyRule = { verbs: [verb], apiGroups: [group], resources: [resource] };
           if (nameEntries.length === 0) rules.push(part);
           else
-            for (const { name } of missingNames(verbRules & resourceRules & inGroup))
+            for (const { name } of missingNames(verbRules & resourceRules & groupRules))
               rules.push({ ...part, resourceNames: [name] });
           if (rules.length >= MAX_FIELD_ERRORS) return rules.slice(0, MAX_FIELD_ERRORS);
         }
     }
     for (const url of rule.nonResourceURLs ?? []) {
-      const urlRules = paths(url);
+      const urlRules = rulesForPath(url);
       for (const entry of verbEntries)
         if ((entry.allowedBy & urlRules) === 0n) rules.push({ verbs: [entry.verb], nonResourceURLs: [url] });
       if (rules.length >= MAX_FIELD_ERRORS) return rules.slice(0, MAX_FIELD_ERRORS);

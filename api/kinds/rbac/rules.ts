@@ -34,28 +34,28 @@ export const allowsPath = (rule: PolicyRule, verb: string, path: string): boolea
   allows(rule.verbs, verb) && (rule.nonResourceURLs?.some((url) => url === "*" || pathCovers(url, path)) ?? false);
 
 /** Whether a rule's path pattern covers a path. For example, `/healthz/*` covers `/healthz/ping`. */
-export function pathCovers(owner: string, path: string): boolean {
-  if (owner === path) return true;
-  let end = owner.length;
-  while (owner[end - 1] === "*") end--;
-  return end < owner.length && path.startsWith(owner.slice(0, end));
+export function pathCovers(pattern: string, path: string): boolean {
+  if (pattern === path) return true;
+  let end = pattern.length;
+  while (pattern[end - 1] === "*") end--;
+  return end < pattern.length && path.startsWith(pattern.slice(0, end));
 }
 
 /** Merges rules that differ only in their verbs. */
 function compact(parts: readonly PolicyRule[]): PolicyRule[] {
   const rules: PolicyRule[] = [];
-  const simple = new Map<string, PolicyRule>();
+  const resourceRulesByKey = new Map<string, PolicyRule>();
   for (const part of parts) {
     if (part.nonResourceURLs?.length) {
       rules.push(part);
       continue;
     }
     const key = JSON.stringify([part.apiGroups, part.resources, part.resourceNames]);
-    const existing = simple.get(key);
+    const existing = resourceRulesByKey.get(key);
     if (existing) existing.verbs?.push(...(part.verbs ?? []));
-    else simple.set(key, { ...part, verbs: [...(part.verbs ?? [])] });
+    else resourceRulesByKey.set(key, { ...part, verbs: [...(part.verbs ?? [])] });
   }
-  return [...rules, ...simple.values()];
+  return [...rules, ...resourceRulesByKey.values()];
 }
 
 /** Formats a rule for error messages, as in `{APIGroups:[""], Resources:["pods"], Verbs:["get" "list"]}`. */

@@ -23,27 +23,27 @@ interface ValidatedWrite {
   readonly old?: ApiObject | undefined;
 }
 
-const oldNameErrors = (field: string, name = ""): FieldError[] =>
+const dns1035NameErrors = (field: string, name = ""): FieldError[] =>
   name === "" ? [] : nameIsDNS1035Label(name, false).map((text) => invalid(field, name, text));
 
 /** Older versions reject Service names that start with a digit. */
-function serviceNames({ release, kind, object, old }: ValidatedWrite): FieldError[] {
+function serviceNameErrors({ release, kind, object, old }: ValidatedWrite): FieldError[] {
   if (release.features.RelaxedServiceNameValidation) return [];
-  if (kind.kind === "Service") return old ? [] : oldNameErrors("metadata.name", object.metadata.name);
+  if (kind.kind === "Service") return old ? [] : dns1035NameErrors("metadata.name", object.metadata.name);
   if (!isKind(object, "Ingress", kind.kind)) return [];
   const { defaultBackend, rules = [] }: IngressSpec = object.spec ?? {};
   return [
-    ...oldNameErrors("spec.defaultBackend.service.name", defaultBackend?.service?.name),
+    ...dns1035NameErrors("spec.defaultBackend.service.name", defaultBackend?.service?.name),
     ...rules.flatMap(
       ({ http }, i) =>
         http?.paths?.flatMap(({ backend }, j) =>
-          oldNameErrors(`spec.rules[${i}].http.paths[${j}].backend.service.name`, backend?.service?.name),
+          dns1035NameErrors(`spec.rules[${i}].http.paths[${j}].backend.service.name`, backend?.service?.name),
         ) ?? [],
     ),
   ];
 }
 
-function trafficDistribution({ release, kind, object }: ValidatedWrite): FieldError[] {
+function trafficDistributionErrors({ release, kind, object }: ValidatedWrite): FieldError[] {
   const value =
     isKind(object, "Service", kind.kind) && !release.features.PreferSameTrafficDistribution
       ? object.spec?.trafficDistribution
@@ -69,7 +69,7 @@ function containerErrors(
   );
 }
 
-function restartRules({ release, kind, object }: ValidatedWrite): FieldError[] {
+function restartRuleErrors({ release, kind, object }: ValidatedWrite): FieldError[] {
   if (release.features.ContainerRestartRules && release.features.RestartAllContainersOnContainerExits) return [];
   const pod = findPodSpec(kind.schema, object);
   const inList = (list: "containers" | "initContainers"): FieldError[] =>
@@ -80,7 +80,7 @@ function restartRules({ release, kind, object }: ValidatedWrite): FieldError[] {
 }
 
 /** Older versions reject changes to a suspended Job's pod resources. */
-function suspendedJob({ release, kind, object, old }: ValidatedWrite): FieldError[] {
+function suspendedJobErrors({ release, kind, object, old }: ValidatedWrite): FieldError[] {
   if (
     !old ||
     !isKind(object, "Job", kind.kind) ||
@@ -98,7 +98,7 @@ function suspendedJob({ release, kind, object, old }: ValidatedWrite): FieldErro
   return kind.validateUpdate?.(object, resumed, release).filter(({ field }) => field.startsWith("spec.template")) ?? [];
 }
 
-const RULES = [serviceNames, trafficDistribution, restartRules, suspendedJob];
+const RULES = [serviceNameErrors, trafficDistributionErrors, restartRuleErrors, suspendedJobErrors];
 
 /** Matches the errors that only releases with StrictIPCIDRValidation report. */
 const STRICT_ADDRESS = /: must not (?:have leading 0s|be an IPv4-mapped|have an IPv4-mapped|have bits set beyond)/;

@@ -92,10 +92,10 @@ export function validateBindingConditions(
   path: string,
 ): FieldError[] {
   const fieldPath = `${path}.bindingConditions`;
-  const failedAt = `${path}.bindingFailureConditions`;
+  const failurePath = `${path}.bindingFailureConditions`;
   const errors = [
     ...validateSlice(conditions, MAX_CONDITIONS, validateLabelName, fieldPath),
-    ...validateSlice(failed, MAX_CONDITIONS, validateLabelName, failedAt),
+    ...validateSlice(failed, MAX_CONDITIONS, validateLabelName, failurePath),
   ];
   const isDuplicate = repeats(conditions ?? []);
   const isDuplicateFailure = repeats(failed ?? []);
@@ -103,10 +103,10 @@ export function validateBindingConditions(
   for (const [i, name] of (conditions ?? []).entries())
     if (isDuplicate[i]) errors.push(duplicate(`${fieldPath}[${i}]`, name));
   for (const [i, name] of (failed ?? []).entries()) {
-    if (isDuplicateFailure[i]) errors.push(duplicate(`${failedAt}[${i}]`, name));
+    if (isDuplicateFailure[i]) errors.push(duplicate(`${failurePath}[${i}]`, name));
     if (distinct.has(name))
       errors.push(
-        invalid(`${failedAt}[${i}]`, name, "bindingFailureConditions must not overlap with bindingConditions"),
+        invalid(`${failurePath}[${i}]`, name, "bindingFailureConditions must not overlap with bindingConditions"),
       );
   }
   const conditionCount = conditions?.length ?? 0;
@@ -114,6 +114,6 @@ export function validateBindingConditions(
   if (conditionCount === 0 && failureCount > 0)
     errors.push(invalid(fieldPath, conditions, "bindingConditions are required to use bindingFailureConditions"));
   if (failureCount === 0 && conditionCount > 0)
-    errors.push(invalid(failedAt, failed, "bindingFailureConditions are required to use bindingConditions"));
+    errors.push(invalid(failurePath, failed, "bindingFailureConditions are required to use bindingConditions"));
   return errors;
 }

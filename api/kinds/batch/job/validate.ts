@@ -78,12 +78,12 @@ function validateCompletions(spec: JobSpec, old: JobSpec): FieldError[] {
 function withNewScheduling(old: PodTemplateSpec, template: PodTemplateSpec): PodTemplateSpec {
   const spec = template.spec as PodSpec;
   const { affinity: oldAffinity, ...rest } = old.spec as PodSpec;
-  const { nodeAffinity: _, ...others } = oldAffinity ?? {};
+  const { nodeAffinity: _, ...oldPodAffinities } = oldAffinity ?? {};
   // Only node affinity may change, so combine the new node affinity with the old pod affinity and anti-affinity.
   const affinity = spec.affinity
-    ? { ...others, ...(spec.affinity.nodeAffinity ? { nodeAffinity: spec.affinity.nodeAffinity } : {}) }
-    : Object.keys(others).length > 0
-      ? others
+    ? { ...oldPodAffinities, ...(spec.affinity.nodeAffinity ? { nodeAffinity: spec.affinity.nodeAffinity } : {}) }
+    : Object.keys(oldPodAffinities).length > 0
+      ? oldPodAffinities
       : undefined;
   return {
     ...old,
@@ -132,7 +132,7 @@ function validateTemplateUpdate(spec: JobSpec, old: JobSpec, mutable: boolean, r
     : [invalid("spec.template.spec", showInternal("PodSpec", pod, release), FIELD_IS_IMMUTABLE)];
 }
 
-const immutablePolicy = (type: string, value: unknown, old: unknown, path: string): FieldError[] =>
+const validateImmutablePolicy = (type: string, value: unknown, old: unknown, path: string): FieldError[] =>
   internalEqual(`*${type}`, value, old) ? [] : [invalid(path, showInternal(type, value), FIELD_IS_IMMUTABLE)];
 
 export const validateJob = (job: Job, release: Release): FieldError[] => validate(job, optionsFor(release));
@@ -156,10 +156,15 @@ export function validateJobUpdate(job: Job, oldJob: Job, release: Release): Fiel
     ...validateImmutableSelector(job, oldJob),
     ...validateTemplateUpdate(spec, old, options.mutableTemplate, release),
     ...validateImmutableType(spec.completionMode, old.completionMode, "spec.completionMode"),
-    ...immutablePolicy("PodFailurePolicy", spec.podFailurePolicy, old.podFailurePolicy, "spec.podFailurePolicy"),
+    ...validateImmutablePolicy(
+      "PodFailurePolicy",
+      spec.podFailurePolicy,
+      old.podFailurePolicy,
+      "spec.podFailurePolicy",
+    ),
     ...validateImmutableField(spec.backoffLimitPerIndex, old.backoffLimitPerIndex, "spec.backoffLimitPerIndex"),
     ...validateImmutableType(spec.managedBy, old.managedBy, "spec.managedBy"),
-    ...immutablePolicy("SuccessPolicy", spec.successPolicy, old.successPolicy, "spec.successPolicy"),
+    ...validateImmutablePolicy("SuccessPolicy", spec.successPolicy, old.successPolicy, "spec.successPolicy"),
     ...(skipsCreate ? validateIndexedHostname(job) : []),
   ];
 }

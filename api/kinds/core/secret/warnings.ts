@@ -6,7 +6,7 @@ import { createPrivateKey, createPublicKey, type KeyObject, X509Certificate } fr
 import { type PemBlock, pemBlocks } from "../../certificates/pem.js";
 import { validateCertificateStructure } from "./x509.js";
 
-const types = (blocks: readonly PemBlock[]): string => `[${blocks.map(({ type }) => type).join(" ")}]`;
+const formatBlockTypes = (blocks: readonly PemBlock[]): string => `[${blocks.map(({ type }) => type).join(" ")}]`;
 
 /** Returns a warning for the first problem in a TLS key pair. Both arguments are base64-encoded. */
 export function tlsKeyPairWarnings(certificate: string | undefined, key: string | undefined): string[] {
@@ -19,17 +19,17 @@ export function tlsKeyPairWarnings(certificate: string | undefined, key: string 
         "tls: failed to find certificate PEM data in certificate input, but did find a private key; PEM inputs may have been switched",
       ];
     return [
-      `tls: failed to find "CERTIFICATE" PEM block in certificate input after skipping PEM blocks of the following types: ${types(certs)}`,
+      `tls: failed to find "CERTIFICATE" PEM block in certificate input after skipping PEM blocks of the following types: ${formatBlockTypes(certs)}`,
     ];
   }
   const keys = pemBlocks(key);
-  const found = keys.find(({ type }) => type === "PRIVATE KEY" || type.endsWith(" PRIVATE KEY"));
-  if (!found) {
+  const keyBlock = keys.find(({ type }) => type === "PRIVATE KEY" || type.endsWith(" PRIVATE KEY"));
+  if (!keyBlock) {
     if (keys.length === 0) return ["tls: failed to find any PEM data in key input"];
     if (keys.length === 1 && keys[0]?.type === "CERTIFICATE")
       return ["tls: found a certificate rather than a key in the PEM for the private key"];
     return [
-      `tls: failed to find PEM block with type ending in "PRIVATE KEY" in key input after skipping PEM blocks of the following types: ${types(keys)}`,
+      `tls: failed to find PEM block with type ending in "PRIVATE KEY" in key input after skipping PEM blocks of the following types: ${formatBlockTypes(keys)}`,
     ];
   }
   const error = validateCertificateStructure(cert.bytes);
@@ -40,7 +40,7 @@ export function tlsKeyPairWarnings(certificate: string | undefined, key: string 
   } catch {
     return ["x509: malformed certificate"];
   }
-  const parsedKey = privateKey(found.bytes);
+  const parsedKey = parsePrivateKey(keyBlock.bytes);
   if (!parsedKey) return ["tls: failed to parse private key"];
   if (parsedKey.asymmetricKeyType !== publicKey.asymmetricKeyType)
     return ["tls: private key type does not match public key type"];
@@ -48,7 +48,7 @@ export function tlsKeyPairWarnings(certificate: string | undefined, key: string 
 }
 
 /** Reads a key in any of the three formats; the type of the PEM block does not matter. Source: parsePrivateKey. */
-function privateKey(der: Buffer): KeyObject | undefined {
+function parsePrivateKey(der: Buffer): KeyObject | undefined {
   for (const type of ["pkcs1", "pkcs8", "sec1"] as const)
     try {
       return createPrivateKey({ key: der, format: "der", type });

@@ -9,10 +9,10 @@ const INTEGER = 0x02;
 const VERSION = 0xa0;
 
 /** Reads the next element's content. Throws a "malformed" error if its first byte is not `tagByte`. */
-function readElement(reader: DerReader, lead: number, description: string): Buffer {
+function readElement(reader: DerReader, tagByte: number, description: string): Buffer {
   try {
     const { encoded: full, content } = reader.any();
-    if (full[0] === lead) return content;
+    if (full[0] === tagByte) return content;
   } catch (error) {
     if (!(error instanceof DerError)) throw error;
   }
@@ -23,20 +23,20 @@ function check(der: Buffer): void {
   const input = new DerReader(der);
   const outer = new DerReader(readElement(input, SEQUENCE, "certificate"));
   const content = readElement(outer, SEQUENCE, "tbs certificate");
-  const tbs = new DerReader(content);
+  const toBeSigned = new DerReader(content);
   if (content[0] === VERSION) {
-    const version = readElement(new DerReader(readElement(tbs, VERSION, "version")), INTEGER, "version");
+    const version = readElement(new DerReader(readElement(toBeSigned, VERSION, "version")), INTEGER, "version");
     // Versions 1 to 3 are stored as 0 to 2. A first byte above 0x7f makes a DER integer negative.
     if (version.length !== 1 || version[0] > 2)
       throw new DerError(version[0] > 0x7f ? "x509: malformed version" : "x509: invalid version");
   }
-  const serial = readElement(tbs, INTEGER, "serial number");
+  const serial = readElement(toBeSigned, INTEGER, "serial number");
   if ((serial[0] ?? 0) > 0x7f) throw new DerError("x509: negative serial number");
-  const inner = readElement(tbs, SEQUENCE, "signature algorithm identifier");
-  if (!inner.equals(readElement(outer, SEQUENCE, "algorithm identifier")))
+  const innerAlgorithm = readElement(toBeSigned, SEQUENCE, "signature algorithm identifier");
+  if (!innerAlgorithm.equals(readElement(outer, SEQUENCE, "algorithm identifier")))
     throw new DerError("x509: inner and outer signature algorithm identifiers don't match");
   // upstream also says "issuer" for the subject
-  for (const what of ["issuer", "validity", "issuer", "spki"]) readElement(tbs, SEQUENCE, what);
+  for (const what of ["issuer", "validity", "issuer", "spki"]) readElement(toBeSigned, SEQUENCE, what);
   if (!input.atEnd) throw new DerError("x509: trailing data");
 }
 

@@ -54,11 +54,16 @@ export function validateClusterIPFields(spec: PartialServiceSpec, old?: PartialS
   if (hasInvalidIP) return out;
   if (ips.length > 1) {
     // Values from the stored Service skip validation, so the list can still contain "None".
-    const unparsed = ips.findIndex((ip) => !parseIPSloppy(ip));
-    if (unparsed >= 0)
-      out.push(internal(field, `failed to check for dual stack with error:invalid IP[${unparsed}]: ${ips[unparsed]}`));
-    const dual = unparsed < 0 && ips.some(isIPv6String) && !ips.every(isIPv6String);
-    if (!dual) out.push(invalid(field, ips, "may specify no more than one IP for each IP family"));
+    const unparsedIndex = ips.findIndex((ip) => !parseIPSloppy(ip));
+    if (unparsedIndex >= 0)
+      out.push(
+        internal(
+          field,
+          `failed to check for dual stack with error:invalid IP[${unparsedIndex}]: ${ips[unparsedIndex]}`,
+        ),
+      );
+    const isDualStack = unparsedIndex < 0 && ips.some(isIPv6String) && !ips.every(isIPv6String);
+    if (!isDualStack) out.push(invalid(field, ips, "may specify no more than one IP for each IP family"));
   }
   if (!isHeadless(spec)) {
     for (const [i, ip] of ips.entries()) {
@@ -74,7 +79,7 @@ export function validateClusterIPFields(spec: PartialServiceSpec, old?: PartialS
 const IMMUTABLE_MESSAGE = "may not change once set";
 
 /** Checks that an update that drops the second IP or family also sets the policy to SingleStack. */
-function releasedSecondary(spec: PartialServiceSpec, description: string): FieldError[] {
+function validateSecondaryRelease(spec: PartialServiceSpec, description: string): FieldError[] {
   if (spec.ipFamilyPolicy === "SingleStack") return [];
   return [
     invalid(
@@ -98,7 +103,7 @@ export function validateClusterIPsUpdate(old: PartialServiceSpec, spec: PartialS
   if (after.length === 0) errors.push(invalid("spec.clusterIPs[0]", after, "primary clusterIP can not be unset"));
   if (before.length > 0 && after.length > 0 && before[0] !== after[0])
     errors.push(invalid("spec.clusterIPs[0]", after, IMMUTABLE_MESSAGE));
-  if (before.length > after.length && after.length === 1) errors.push(...releasedSecondary(spec, "clusterIP"));
+  if (before.length > after.length && after.length === 1) errors.push(...validateSecondaryRelease(spec, "clusterIP"));
   return errors;
 }
 
@@ -116,6 +121,6 @@ export function validateIPFamiliesUpdate(old: PartialServiceSpec, spec: PartialS
   // Upstream's error shows clusterIPs as the value by mistake.
   if (before.length > 0 && after.length > 0 && before[0] !== after[0])
     errors.push(invalid("spec.ipFamilies[0]", spec.clusterIPs ?? null, IMMUTABLE_MESSAGE));
-  if (before.length > after.length && after.length === 1) errors.push(...releasedSecondary(spec, "ipFamily"));
+  if (before.length > after.length && after.length === 1) errors.push(...validateSecondaryRelease(spec, "ipFamily"));
   return errors;
 }

@@ -11,14 +11,14 @@ import { type PartialServiceSpec, sameStrings } from "./types.js";
 /** "IPv4" or "IPv6". */
 export type IPFamily = string;
 
-const POLICY = "spec.ipFamilyPolicy";
+const POLICY_PATH = "spec.ipFamilyPolicy";
 const otherFamily = (family: IPFamily): IPFamily => (family === "IPv4" ? "IPv6" : "IPv4");
 const familyOf = (ip: string): IPFamily => {
   if (isIPv4String(ip)) return "IPv4";
   return isIPv6String(ip) ? "IPv6" : "unknown";
 };
 /** Whether a list has become shorter, but not empty. */
-const fewer = (after: readonly string[] | undefined, before: readonly string[] | undefined): boolean =>
+const hasShrunk = (after: readonly string[] | undefined, before: readonly string[] | undefined): boolean =>
   (after?.length ?? 0) > 0 && (after?.length ?? 0) < (before?.length ?? 0);
 
 /** Whether an update leaves the families of a PreferDualStack Service unchanged. */
@@ -41,11 +41,11 @@ function keepsFamilies(spec: PartialServiceSpec, before: PartialServiceSpec | un
 function releaseSecondary(spec: PartialServiceSpec, before: PartialServiceSpec): FieldError[] {
   if (spec.ipFamilyPolicy !== "SingleStack") {
     return [
-      ...(fewer(spec.clusterIPs, before.clusterIPs)
-        ? [invalid(POLICY, spec.ipFamilyPolicy, "must be 'SingleStack' to release the secondary cluster IP")]
+      ...(hasShrunk(spec.clusterIPs, before.clusterIPs)
+        ? [invalid(POLICY_PATH, spec.ipFamilyPolicy, "must be 'SingleStack' to release the secondary cluster IP")]
         : []),
-      ...(fewer(spec.ipFamilies, before.ipFamilies)
-        ? [invalid(POLICY, spec.ipFamilyPolicy, "must be 'SingleStack' to release the secondary IP family")]
+      ...(hasShrunk(spec.ipFamilies, before.ipFamilies)
+        ? [invalid(POLICY_PATH, spec.ipFamilyPolicy, "must be 'SingleStack' to release the secondary IP family")]
         : []),
     ];
   }
@@ -68,15 +68,15 @@ export function initIPFamilies(
   if (spec.type === "ExternalName" || keepsFamilies(spec, before)) return [];
   const headlessWithoutSelector = spec.clusterIP === "None" && Object.keys(spec.selector ?? {}).length === 0;
   spec.ipFamilyPolicy ??= before?.ipFamilyPolicy ?? (headlessWithoutSelector ? "RequireDualStack" : "SingleStack");
-  const fields = validateClusterIPFields(spec, before);
-  if (fields.length > 0) return fields;
+  const fieldErrors = validateClusterIPFields(spec, before);
+  if (fieldErrors.length > 0) return fieldErrors;
 
   const errors: FieldError[] = before ? releaseSecondary(spec, before) : [];
   if (spec.ipFamilyPolicy === "SingleStack") {
     const text = (what: string): string =>
       `must be 'RequireDualStack' or 'PreferDualStack' when multiple ${what} are specified`;
-    if (spec.clusterIPs?.length === 2) errors.push(invalid(POLICY, spec.ipFamilyPolicy, text("cluster IPs")));
-    if (spec.ipFamilies?.length === 2) errors.push(invalid(POLICY, spec.ipFamilyPolicy, text("IP families")));
+    if (spec.clusterIPs?.length === 2) errors.push(invalid(POLICY_PATH, spec.ipFamilyPolicy, text("cluster IPs")));
+    if (spec.ipFamilies?.length === 2) errors.push(invalid(POLICY_PATH, spec.ipFamilyPolicy, text("IP families")));
   }
   // Infer the family of each cluster IP that has no entry in `ipFamilies`.
   const families = [...(spec.ipFamilies ?? [])];
@@ -98,7 +98,7 @@ export function initIPFamilies(
     return [];
   }
   if (spec.ipFamilyPolicy === "RequireDualStack" && configured.length < 2)
-    errors.push(invalid(POLICY, spec.ipFamilyPolicy, "this cluster is not configured for dual-stack services"));
+    errors.push(invalid(POLICY_PATH, spec.ipFamilyPolicy, "this cluster is not configured for dual-stack services"));
   for (const [i, family] of families.entries())
     if (!configured.includes(family))
       errors.push(invalid(`spec.ipFamilies[${i}]`, family, "not configured on this cluster"));

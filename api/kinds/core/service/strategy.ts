@@ -48,14 +48,16 @@ export function patchAllocatedValues(object: Service, old: Service): void {
   }
   if (needsNodePort(before) && needsNodePort(spec)) {
     // A port without a node port inherits that of the old port with the same name, unless another port now has it.
-    const inUse = new Set(portsOf(spec).map((port) => port.nodePort));
-    const used = new Set(
-      portsOf(before).flatMap((port) => (port.nodePort && inUse.has(port.nodePort) ? [port.nodePort] : [])),
+    const requestedNodePorts = new Set(portsOf(spec).map((port) => port.nodePort));
+    const retainedNodePorts = new Set(
+      portsOf(before).flatMap((port) =>
+        port.nodePort && requestedNodePorts.has(port.nodePort) ? [port.nodePort] : [],
+      ),
     );
-    const byName = new Map(portsOf(before).map((port) => [port.name ?? "", port.nodePort ?? 0]));
+    const oldNodePortsByName = new Map(portsOf(before).map((port) => [port.name ?? "", port.nodePort ?? 0]));
     for (const port of portsOf(spec)) {
-      const previous = byName.get(port.name ?? "");
-      if (!port.nodePort && previous && !used.has(previous)) port.nodePort = previous;
+      const previous = oldNodePortsByName.get(port.name ?? "");
+      if (!port.nodePort && previous && !retainedNodePorts.has(previous)) port.nodePort = previous;
     }
   }
   if (

@@ -172,26 +172,31 @@ function validateLoadBalancerClass(spec: PartialServiceSpec, old?: PartialServic
 function validateTraffic(spec: PartialServiceSpec): FieldError[] {
   const errors: FieldError[] = [];
   const policy = spec.externalTrafficPolicy ?? "";
-  const external = "spec.externalTrafficPolicy";
+  const externalPolicyPath = "spec.externalTrafficPolicy";
   if (!externallyAccessible(spec)) {
-    if (policy) errors.push(invalid(external, typed(policy), "may only be set for externally-accessible services"));
-  } else errors.push(...validateOneOf(policy, TRAFFIC_POLICIES, external));
+    if (policy)
+      errors.push(invalid(externalPolicyPath, typed(policy), "may only be set for externally-accessible services"));
+  } else errors.push(...validateOneOf(policy, TRAFFIC_POLICIES, externalPolicyPath));
 
-  const check = spec.healthCheckNodePort ?? 0;
+  const healthCheckPort = spec.healthCheckNodePort ?? 0;
   const port = "spec.healthCheckNodePort";
   if (!needsHealthCheckNodePort(spec)) {
-    if (check !== 0)
+    if (healthCheckPort !== 0)
       errors.push(
-        invalid(port, check, "may only be set when `type` is 'LoadBalancer' and `externalTrafficPolicy` is 'Local'"),
+        invalid(
+          port,
+          healthCheckPort,
+          "may only be set when `type` is 'LoadBalancer' and `externalTrafficPolicy` is 'Local'",
+        ),
       );
-  } else if (check === 0) errors.push(required(port));
-  else for (const text of isValidPortNum(check)) errors.push(invalid(port, check, text));
+  } else if (healthCheckPort === 0) errors.push(required(port));
+  else for (const text of isValidPortNum(healthCheckPort)) errors.push(invalid(port, healthCheckPort, text));
 
-  const internal = "spec.internalTrafficPolicy";
+  const internalPolicyPath = "spec.internalTrafficPolicy";
   if (!isSet(spec.internalTrafficPolicy)) {
-    if (["NodePort", "LoadBalancer", "ClusterIP"].includes(spec.type ?? "")) errors.push(required(internal));
+    if (["NodePort", "LoadBalancer", "ClusterIP"].includes(spec.type ?? "")) errors.push(required(internalPolicyPath));
   } else if (!TRAFFIC_POLICIES.includes(spec.internalTrafficPolicy as string))
-    errors.push(notSupported(internal, spec.internalTrafficPolicy, TRAFFIC_POLICIES));
+    errors.push(notSupported(internalPolicyPath, spec.internalTrafficPolicy, TRAFFIC_POLICIES));
   if (isSet(spec.trafficDistribution) && !TRAFFIC_DISTRIBUTIONS.includes(spec.trafficDistribution as string))
     errors.push(notSupportedText("spec.trafficDistribution", spec.trafficDistribution ?? "", TRAFFIC_DISTRIBUTIONS));
   return errors;

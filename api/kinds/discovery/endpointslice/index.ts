@@ -37,12 +37,13 @@ const endpointsOf = (object: EndpointSlice): Endpoint[] => object.endpoints ?? [
  */
 function dropTopology(object: EndpointSlice, old?: EndpointSlice): void {
   if (old && internalEqual("[]Endpoint", old.endpoints, object.endpoints)) return;
-  const known = new Set(
+  const storedNodeNames = new Set(
     (old ? endpointsOf(old) : []).flatMap((endpoint) => endpoint.deprecatedTopology?.[HOSTNAME] ?? []),
   );
   for (const endpoint of endpointsOf(object)) {
     const node = endpoint.deprecatedTopology?.[HOSTNAME];
-    if ((endpoint.nodeName ?? null) === null && node !== undefined && known.has(node)) endpoint.nodeName = node;
+    if ((endpoint.nodeName ?? null) === null && node !== undefined && storedNodeNames.has(node))
+      endpoint.nodeName = node;
     delete endpoint.deprecatedTopology;
   }
 }
@@ -69,7 +70,7 @@ function warnings(object: EndpointSlice, old?: EndpointSlice): string[] {
 }
 
 /** Formats up to three items and a count of the rest, or `<unset>` for an empty list. */
-function list(items: readonly string[]): string {
+function formatTruncatedList(items: readonly string[]): string {
   const printed = items.slice(0, 3).join(",");
   return items.length > 3 ? `${printed} + ${items.length - 3} more...` : printed || "<unset>";
 }
@@ -100,7 +101,7 @@ export const endpointSlice: Kind<EndpointSlice> = {
   warnings,
   printer: objectPrinter(COLUMNS, (slice) => [
     slice.addressType ?? "",
-    list((slice.ports ?? []).map(portText)),
-    list(endpointsOf(slice).flatMap((endpoint) => endpoint.addresses ?? [])),
+    formatTruncatedList((slice.ports ?? []).map(portText)),
+    formatTruncatedList(endpointsOf(slice).flatMap((endpoint) => endpoint.addresses ?? [])),
   ]),
 };

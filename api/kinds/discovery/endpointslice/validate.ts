@@ -31,14 +31,14 @@ const MAX_PORTS = 20000;
 const MAX_ENDPOINTS = 1000;
 const MAX_HINTS = 8;
 
-function validateAddress(type: string, address: string, list: string, i: number): FieldError[] {
-  const path = `${list}[${i}]`;
+function validateAddress(type: string, address: string, listPath: string, i: number): FieldError[] {
+  const path = `${listPath}[${i}]`;
   switch (type) {
     case "IPv4": {
       const errors = isValidIPForLegacyField(path, address, true);
       if (errors.length > 0) return errors;
       return [
-        ...(isIPv4String(address) ? [] : [invalid(list, address, "must be an IPv4 address")]),
+        ...(isIPv4String(address) ? [] : [invalid(listPath, address, "must be an IPv4 address")]),
         ...validateEndpointIP(address, path),
       ];
     }
@@ -46,7 +46,7 @@ function validateAddress(type: string, address: string, list: string, i: number)
       const errors = isValidIP(path, address);
       if (errors.length > 0) return errors;
       return [
-        ...(isIPv6String(address) ? [] : [invalid(list, address, "must be an IPv6 address")]),
+        ...(isIPv6String(address) ? [] : [invalid(listPath, address, "must be an IPv6 address")]),
         ...validateEndpointIP(address, path),
       ];
     }

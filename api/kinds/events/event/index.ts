@@ -31,7 +31,7 @@ function validateSeries(core: coreV1.Event): FieldError[] {
 /** Validates a new Event. Errors use core/v1 field names, because upstream validates the internal type. */
 function validate(object: Event): FieldError[] {
   const core = eventToCore(object);
-  const unset = (field: string, isSet: boolean): FieldError[] =>
+  const requireUnset = (field: string, isSet: boolean): FieldError[] =>
     isSet ? [invalid(field, "", "needs to be unset")] : [];
   return [
     ...validateLegacyEvent(core, "reportingController"),
@@ -41,10 +41,10 @@ function validate(object: Event): FieldError[] {
     ...(core.type === "Normal" || core.type === "Warning"
       ? []
       : [invalid("type", "", `has invalid value: ${core.type ?? ""}`)]),
-    ...unset("firstTimestamp", Boolean(core.firstTimestamp)),
-    ...unset("lastTimestamp", Boolean(core.lastTimestamp)),
-    ...unset("count", Boolean(core.count)),
-    ...unset("source", Boolean(core.source?.component || core.source?.host)),
+    ...requireUnset("firstTimestamp", Boolean(core.firstTimestamp)),
+    ...requireUnset("lastTimestamp", Boolean(core.lastTimestamp)),
+    ...requireUnset("count", Boolean(core.count)),
+    ...requireUnset("source", Boolean(core.source?.component || core.source?.host)),
   ];
 }
 

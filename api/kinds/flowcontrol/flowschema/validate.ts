@@ -20,7 +20,7 @@ const METHODS = ["ByNamespace", "ByUser"];
 const VERBS = ["create", "delete", "deletecollection", "get", "list", "patch", "proxy", "update", "watch"];
 
 /** Checks that a list is not empty, and that a wildcard is its only item if present. */
-function wildcardList(
+function validateWildcardList(
   list: readonly string[] | null | undefined,
   path: string,
   emptyMessage: string,
@@ -33,7 +33,7 @@ function wildcardList(
 }
 
 function validateVerbs(verbs: readonly string[] | null | undefined, path: string): FieldError[] {
-  const errors = wildcardList(verbs, path, "verbs must contain at least one value", "verbs");
+  const errors = validateWildcardList(verbs, path, "verbs must contain at least one value", "verbs");
   const areVerbsValid = !verbs?.length || verbs.includes("*") || verbs.every((verb) => VERBS.includes(verb));
   return areVerbsValid ? errors : [...errors, notSupported(path, verbs, VERBS)];
 }
@@ -84,7 +84,7 @@ function validateNonResourceRule(rule: NonResourcePolicyRule, path: string): Fie
   const urls = rule.nonResourceURLs ?? [];
   const errors = [
     ...validateVerbs(rule.verbs, `${path}.verbs`),
-    ...wildcardList(urls, fieldPath, "nonResourceURLs must contain at least one value", "non-resource URLs"),
+    ...validateWildcardList(urls, fieldPath, "nonResourceURLs must contain at least one value", "non-resource URLs"),
   ];
   if (urls.includes("*")) return errors;
   for (const [i, url] of urls.entries()) {
@@ -97,13 +97,13 @@ function validateNonResourceRule(rule: NonResourcePolicyRule, path: string): Fie
 function validateResourceRule(rule: ResourcePolicyRule, path: string): FieldError[] {
   const errors = [
     ...validateVerbs(rule.verbs, `${path}.verbs`),
-    ...wildcardList(
+    ...validateWildcardList(
       rule.apiGroups,
       `${path}.apiGroups`,
       "resource rules must supply at least one api group",
       "api groups",
     ),
-    ...wildcardList(
+    ...validateWildcardList(
       rule.resources,
       `${path}.resources`,
       "resource rules must supply at least one resource",
@@ -115,7 +115,7 @@ function validateResourceRule(rule: ResourcePolicyRule, path: string): FieldErro
   if (namespaces.length === 0) {
     if (!rule.clusterScope)
       errors.push(required(fieldPath, "resource rules that are not cluster scoped must supply at least one namespace"));
-  } else if (namespaces.includes("*")) errors.push(...wildcardList(namespaces, fieldPath, "", "namespaces"));
+  } else if (namespaces.includes("*")) errors.push(...validateWildcardList(namespaces, fieldPath, "", "namespaces"));
   else
     for (const [i, namespace] of namespaces.entries())
       for (const text of isDNS1123Label(namespace))

@@ -29,13 +29,14 @@ function validateQueuing(queuing: QueuingConfiguration, path: string): FieldErro
   if (queues <= 0) errors.push(invalid(`${path}.queues`, queues, "must be positive"));
   else if (queues > MAX_QUEUES)
     errors.push(invalid(`${path}.queues`, queues, `must not be greater than ${MAX_QUEUES}`));
-  const hand = `${path}.handSize`;
-  if (handSize <= 0) errors.push(invalid(hand, handSize, "must be positive"));
-  else if (handSize > queues) errors.push(invalid(hand, handSize, `should not be greater than queues (${queues})`));
+  const handSizePath = `${path}.handSize`;
+  if (handSize <= 0) errors.push(invalid(handSizePath, handSize, "must be positive"));
+  else if (handSize > queues)
+    errors.push(invalid(handSizePath, handSize, `should not be greater than queues (${queues})`));
   else if (Math.ceil(Math.log2(queues) * handSize) > MAX_ENTROPY_BITS)
     errors.push(
       invalid(
-        hand,
+        handSizePath,
         handSize,
         `required entropy bits of deckSize ${queues} and handSize ${handSize} should not be greater than ${MAX_ENTROPY_BITS}`,
       ),

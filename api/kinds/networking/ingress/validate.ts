@@ -58,10 +58,10 @@ function validateBackend(backend: IngressBackend | undefined, field: string): Fi
 }
 
 function validatePathText(path: string, type: string, field: string): FieldError[] {
-  const relative = path.startsWith("/") ? [] : [invalid(field, path, "must be an absolute path")];
-  if (type === "ImplementationSpecific") return path ? relative : [];
+  const relativePathErrors = path.startsWith("/") ? [] : [invalid(field, path, "must be an absolute path")];
+  if (type === "ImplementationSpecific") return path ? relativePathErrors : [];
   return [
-    ...relative,
+    ...relativePathErrors,
     ...BAD_SEQUENCES.filter((bad) => path.includes(bad)).map((bad) =>
       invalid(field, path, `must not contain '${bad}'`),
     ),
@@ -89,15 +89,17 @@ function validateRuleValue(rule: IngressRule, field: string): FieldError[] {
 
 /** Options that let an update keep invalid values of the stored Ingress. */
 interface IngressValidationOptions {
-  readonly secretNames: boolean;
-  readonly wildcardRules: boolean;
+  readonly allowInvalidSecretNames: boolean;
+  readonly allowInvalidWildcardRules: boolean;
 }
-const STRICT: IngressValidationOptions = { secretNames: false, wildcardRules: false };
+const STRICT: IngressValidationOptions = { allowInvalidSecretNames: false, allowInvalidWildcardRules: false };
 
 function optionsForUpdate(old: IngressSpec | undefined): IngressValidationOptions {
   return {
-    secretNames: (old?.tls ?? []).some((tls) => tls.secretName && nameIsDNSSubdomain(tls.secretName, false).length > 0),
-    wildcardRules: (old?.rules ?? []).some(
+    allowInvalidSecretNames: (old?.tls ?? []).some(
+      (tls) => tls.secretName && nameIsDNSSubdomain(tls.secretName, false).length > 0,
+    ),
+    allowInvalidWildcardRules: (old?.rules ?? []).some(
       (rule) => rule.host?.includes("*") && validateRuleValue(rule, "").length > 0,
     ),
   };
@@ -110,12 +112,16 @@ function validateRule(rule: IngressRule, field: string, lenient: IngressValidati
     if (parseIPSloppy(name)) errors.push(invalid(`${field}.host`, name, "must be a DNS name, not an IP address"));
     errors.push(...validateHost(name, `${field}.host`));
   }
-  return lenient.wildcardRules && name.includes("*") ? errors : [...errors, ...validateRuleValue(rule, field)];
+  return lenient.allowInvalidWildcardRules && name.includes("*")
+    ? errors
+    : [...errors, ...validateRuleValue(rule, field)];
 }
 
 const validateTLS = (tls: IngressTLS, field: string, lenient: IngressValidationOptions): FieldError[] => [
   ...(tls.hosts ?? []).flatMap((name, i) => validateHost(name, `${field}.hosts[${i}]`)),
-  ...(tls.secretName && !lenient.secretNames ? validateDNS1123Subdomain(tls.secretName, `${field}.secretName`) : []),
+  ...(tls.secretName && !lenient.allowInvalidSecretNames
+    ? validateDNS1123Subdomain(tls.secretName, `${field}.secretName`)
+    : []),
 ];
 
 function validateSpec(spec: IngressSpec, lenient: IngressValidationOptions): FieldError[] {

@@ -17,7 +17,7 @@ const TYPES = ["Ingress", "Egress"];
 
 /** Options that let an update keep invalid values of the stored policy. */
 interface NetworkPolicyValidationOptions {
-  readonly labelValues: boolean;
+  readonly allowInvalidLabelValues: boolean;
   /** The stored policy's CIDRs. Each is accepted in any rule, because an update may reorder the rules. */
   readonly cidrs: readonly string[];
 }
@@ -25,27 +25,28 @@ interface NetworkPolicyValidationOptions {
 function validatePort(port: NetworkPolicyPort, field: string): FieldError[] {
   const errors: FieldError[] = [];
   const protocol = port.protocol ?? undefined;
-  const number = port.port ?? undefined;
-  const end = port.endPort ?? undefined;
+  const startPort = port.port ?? undefined;
+  const endPort = port.endPort ?? undefined;
   if (protocol !== undefined && !PROTOCOLS.includes(protocol))
     errors.push(notSupported(`${field}.protocol`, protocol, PROTOCOLS));
-  if (number === undefined) {
-    if (end !== undefined)
-      errors.push(invalid(`${field}.endPort`, end, "may not be specified when `port` is not specified"));
+  if (startPort === undefined) {
+    if (endPort !== undefined)
+      errors.push(invalid(`${field}.endPort`, endPort, "may not be specified when `port` is not specified"));
     return errors;
   }
-  if (typeof number === "string") {
-    if (end !== undefined)
-      errors.push(invalid(`${field}.endPort`, end, "may not be specified when `port` is non-numeric"));
-    return [...errors, ...isValidPortName(number).map((text) => invalid(`${field}.port`, number, text))];
+  if (typeof startPort === "string") {
+    if (endPort !== undefined)
+      errors.push(invalid(`${field}.endPort`, endPort, "may not be specified when `port` is non-numeric"));
+    return [...errors, ...isValidPortName(startPort).map((text) => invalid(`${field}.port`, startPort, text))];
   }
-  errors.push(...isValidPortNum(number).map((text) => invalid(`${field}.port`, number, text)));
-  if (end === undefined) return errors;
+  errors.push(...isValidPortNum(startPort).map((text) => invalid(`${field}.port`, startPort, text)));
+  if (endPort === undefined) return errors;
   const tooLow = (value: number): FieldError =>
     invalid(`${field}.endPort`, value, "must be greater than or equal to `port`");
   // The error shows `port` as the invalid value, or `endPort` in releases with CorrectedValidationErrors.
-  if (end < number) errors.push(revisedBy("CorrectedValidationErrors", tooLow(number), () => tooLow(end)));
-  return [...errors, ...isValidPortNum(end).map((text) => invalid(`${field}.endPort`, end, text))];
+  if (endPort < startPort)
+    errors.push(revisedBy("CorrectedValidationErrors", tooLow(startPort), () => tooLow(endPort)));
+  return [...errors, ...isValidPortNum(endPort).map((text) => invalid(`${field}.endPort`, endPort, text))];
 }
 
 function validateIPBlock(block: IPBlock, field: string, options: NetworkPolicyValidationOptions): FieldError[] {
@@ -66,7 +67,7 @@ function validateIPBlock(block: IPBlock, field: string, options: NetworkPolicyVa
 }
 
 function validatePeer(peer: NetworkPolicyPeer, field: string, options: NetworkPolicyValidationOptions): FieldError[] {
-  const selector = { allowInvalidLabelValueInSelector: options.labelValues };
+  const selector = { allowInvalidLabelValueInSelector: options.allowInvalidLabelValues };
   const { podSelector, namespaceSelector, ipBlock } = peer;
   const errors = [
     ...validateLabelSelector(podSelector, selector, `${field}.podSelector`),
@@ -107,7 +108,7 @@ function validateSpec(spec: Partial<NetworkPolicySpec>, options: NetworkPolicyVa
   const types: readonly string[] = spec.policyTypes ?? [];
   const errors = validateLabelSelector(
     selector,
-    { allowInvalidLabelValueInSelector: options.labelValues },
+    { allowInvalidLabelValueInSelector: options.allowInvalidLabelValues },
     "spec.podSelector",
   );
   for (const { field, peersField, ports, peers } of rulesOf(spec)) {
@@ -123,12 +124,12 @@ function validateSpec(spec: Partial<NetworkPolicySpec>, options: NetworkPolicyVa
 }
 
 export const validateNetworkPolicy = (object: NetworkPolicy): FieldError[] =>
-  validateSpec(object.spec ?? {}, { labelValues: false, cidrs: [] });
+  validateSpec(object.spec ?? {}, { allowInvalidLabelValues: false, cidrs: [] });
 
 export function validateNetworkPolicyUpdate(object: NetworkPolicy, old: NetworkPolicy): FieldError[] {
   const blocks = rulesOf(old.spec).flatMap(({ peers }) => peers.flatMap((peer) => peer.ipBlock ?? []));
   const options: NetworkPolicyValidationOptions = {
-    labelValues: validateLabelSelector(old.spec?.podSelector ?? {}, {}, "").length > 0,
+    allowInvalidLabelValues: validateLabelSelector(old.spec?.podSelector ?? {}, {}, "").length > 0,
     cidrs: blocks.flatMap((block) => [block.cidr, ...(block.except ?? [])]),
   };
   return [...validateKubeObjectMetaUpdate(object.metadata, old.metadata), ...validateSpec(object.spec ?? {}, options)];

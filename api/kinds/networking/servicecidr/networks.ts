@@ -31,9 +31,9 @@ function isAssignable(network: ParsedCIDR, ip: ParsedIP): boolean {
   if (network.network.every((byte, i) => byte === ip.bytes[i])) return false;
   if (!ip.is4) return true;
   // An IPv4 address is the last four of the 16 bytes. In the broadcast address, all host bits are set.
-  const host = 32 - network.prefix;
-  const low = ip.bytes.slice(12).reduce((n, byte) => n * 256 + byte, 0) % 2 ** host;
-  return low !== 2 ** host - 1;
+  const hostBits = 32 - network.prefix;
+  const hostNumber = ip.bytes.slice(12).reduce((n, byte) => n * 256 + byte, 0) % 2 ** hostBits;
+  return hostNumber !== 2 ** hostBits - 1;
 }
 
 /** Returns the names of the ServiceCIDRs that can assign an address, once per matching network. */

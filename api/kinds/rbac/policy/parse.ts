@@ -79,15 +79,15 @@ function parseRoles(lines: readonly string[]): RbacObject[] {
       continue;
     }
     const [title = "", ...marks] = line.split(" ");
-    const named = (mark: string): string[] =>
+    const labelsMarkedWith = (mark: string): string[] =>
       marks.filter((m) => m.startsWith(mark)).map((m) => AGGREGATE + m.slice(1));
     const role = parseHeading(
       title,
       ["ClusterRole", "Role"],
-      Object.fromEntries(named("+").map((label) => [label, "true"])),
+      Object.fromEntries(labelsMarkedWith("+").map((label) => [label, "true"])),
     );
     role.rules = [];
-    const selectors = named("<").map((label) => ({ matchLabels: { [label]: "true" } }));
+    const selectors = labelsMarkedWith("<").map((label) => ({ matchLabels: { [label]: "true" } }));
     if (selectors.length) role.aggregationRule = { clusterRoleSelectors: selectors };
     objects.push(role);
   }
@@ -103,13 +103,13 @@ function parseRule(line: string): PolicyRule {
   const groups = line.slice(0, space);
   if (groups === "urls") return { verbs, nonResourceURLs: line.slice(space + 1, colon).split(",") };
   const apiGroups = expandAliases(GROUPS, groups, ",");
-  const names = line.indexOf("(");
-  if (names < 0) return { verbs, apiGroups, resources: line.slice(space + 1, colon).split(",") };
+  const openParen = line.indexOf("(");
+  if (openParen < 0) return { verbs, apiGroups, resources: line.slice(space + 1, colon).split(",") };
   return {
     verbs,
     apiGroups,
-    resources: line.slice(space + 1, names).split(","),
-    resourceNames: line.slice(names + 1, colon - 1).split(","),
+    resources: line.slice(space + 1, openParen).split(","),
+    resourceNames: line.slice(openParen + 1, colon - 1).split(","),
   };
 }
 

@@ -14,16 +14,16 @@ import { validateSlice } from "../lists.js";
 import { validateConfiguration, validateSelectors } from "../selectors.js";
 
 /** Only the final name is validated, not the generateName. */
-const className: NameRule = (name, prefix) => (prefix ? [] : isLongName(name));
+const validateClassName: NameRule = (name, prefix) => (prefix ? [] : isLongName(name));
 
 function validateSpec(spec: Partial<DeviceClassSpec>, old: Partial<DeviceClassSpec> | undefined): FieldError[] {
-  const stored = old !== undefined && semanticEqual(spec.config, old.config);
+  const isConfigUnchanged = old !== undefined && semanticEqual(spec.config, old.config);
   const errors = [
     ...validateSelectors(spec.selectors, "spec.selectors"),
     ...validateSlice(
       spec.config,
       MAX_CONFIGURATIONS,
-      (config, path) => validateConfiguration(config, path, stored),
+      (config, path) => validateConfiguration(config, path, isConfigUnchanged),
       "spec.config",
     ),
   ];
@@ -40,10 +40,10 @@ export const deviceClass: Kind<DeviceClass> = {
   ...builtInKind("resource.k8s.io/v1", "DeviceClass"),
   namespaced: false,
   generation: (object, old) => !semanticEqual(object.spec, old.spec),
-  validateName: className,
+  validateName: validateClassName,
   validate: (object) => validate(object),
   validateUpdate: (object, old) => [
-    ...validateKubeObjectMeta(object.metadata, false, className),
+    ...validateKubeObjectMeta(object.metadata, false, validateClassName),
     ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
     ...validate(object, old),
   ],

@@ -79,9 +79,9 @@ function validateOptions(
 
 /** Checks that `value` is `min` plus a multiple of `step`, computing in units of 10^scale. */
 function validateStep(value: string, min: string, step: string, scale: number, path: string): FieldError[] {
-  const width = inUnits(step, scale);
+  const stepUnits = inUnits(step, scale);
   // Older versions divide by zero here and panic; mockube treats it as not divisible.
-  if (width !== 0n && (inUnits(value, scale) - inUnits(min, scale)) % width === 0n) return [];
+  if (stepUnits !== 0n && (inUnits(value, scale) - inUnits(min, scale)) % stepUnits === 0n) return [];
   return [invalid(path, text(value), `value is not a multiple of a given step (${text(step)}) from (${text(min)})`)];
 }
 
@@ -99,8 +99,8 @@ function validateRange(
     errors.push(invalid(`${path}.min`, text(min), `min is larger than capacity value: ${text(capacity)}`));
   if (compareQuantity(defaultValue, min) < 0)
     errors.push(invalid(defaultPath("min"), text(defaultValue), `default is less than min: ${text(min)}`));
-  const bounded = max !== undefined && max !== null;
-  if (bounded) {
+  const hasMax = max !== undefined && max !== null;
+  if (hasMax) {
     if (compareQuantity(min, max) > 0)
       errors.push(invalid(`${path}.max`, text(min), `min is larger than max: ${text(max)}`));
     if (compareQuantity(max, capacity) > 0)
@@ -129,7 +129,7 @@ function validateRange(
   if (rangeErrors.length > 0) return [...errors, ...rangeErrors];
   const scale = usesMilli ? MILLI_SCALE : 0;
   errors.push(...validateStep(defaultValue, min, step, scale, `${path}.step`));
-  if (bounded) errors.push(...validateStep(max, min, step, scale, `${path}.step`));
+  if (hasMax) errors.push(...validateStep(max, min, step, scale, `${path}.step`));
   return errors;
 }
 
@@ -140,18 +140,18 @@ function validatePolicy(
   features: Features,
 ): FieldError[] {
   const { validValues: options, validRange: range, default: defaultValue } = policy;
-  const listed = (options?.length ?? 0) > 0;
-  if (listed && range)
+  const hasValidValues = (options?.length ?? 0) > 0;
+  if (hasValidValues && range)
     return [
       forbidden(
         path,
         'exactly one policy can be specified, cannot specify "validValues" and "validRange" at the same time',
       ),
     ];
-  if (!listed && !range) return [];
+  if (!hasValidValues && !range) return [];
   if (defaultValue === undefined || defaultValue === null)
-    return [required(`${path}.default`, `required when ${listed ? "validValues" : "validRange"} is defined`)];
-  return listed
+    return [required(`${path}.default`, `required when ${hasValidValues ? "validValues" : "validRange"} is defined`)];
+  return hasValidValues
     ? validateOptions(defaultValue, capacity, options as string[], `${path}.validValues`, features)
     : validateRange(defaultValue, capacity, range as CapacityRequestPolicyRange, `${path}.validRange`, features);
 }

@@ -48,12 +48,12 @@ function validateAttribute(attribute: DeviceAttribute, path: string): FieldError
       errors.push(invalid(`${path}.version`, version, "must be a string compatible with semver.org spec 2.0.0"));
     errors.push(...tooLongValue(version, `${path}.version`));
   }
-  const values = [bool, int, string, version].filter(isSet).length;
-  if (values !== 1)
+  const valueCount = [bool, int, string, version].filter(isSet).length;
+  if (valueCount !== 1)
     errors.push(
       invalid(
         path,
-        values === 0 ? "" : showInternal("DeviceAttribute", attribute),
+        valueCount === 0 ? "" : showInternal("DeviceAttribute", attribute),
         "exactly one value must be specified",
       ),
     );
@@ -68,11 +68,11 @@ const anyCounter = (_: Counter): FieldError[] => [];
 
 function validateCounters(
   name: string | undefined,
-  nameAt: string,
+  namePath: string,
   counters: Record<string, Counter> | undefined,
   path: string,
 ): FieldError[] {
-  const errors = name ? validateLabelLike(name, nameAt) : [required(nameAt)];
+  const errors = name ? validateLabelLike(name, namePath) : [required(namePath)];
   if (Object.keys(counters ?? {}).length === 0) return [...errors, required(path)];
   return [...errors, ...validateMap(counters, COUNTER_NAMES, anyCounter, path)];
 }
@@ -116,13 +116,15 @@ export function validateDevice(
   features: Features,
 ): FieldError[] {
   const errors = validateLabelLike(device.name, `${path}.name`);
-  const attributes = Object.keys(device.attributes ?? {}).length;
-  const entries = attributes + Object.keys(device.capacity ?? {}).length;
-  if (entries > MAX_ENTRIES)
-    errors.push(invalid(path, entries, `the total number of attributes and capacities must not exceed ${MAX_ENTRIES}`));
-  if (attributes > MAX_ATTRIBUTE_VALUES)
+  const attributeCount = Object.keys(device.attributes ?? {}).length;
+  const entryCount = attributeCount + Object.keys(device.capacity ?? {}).length;
+  if (entryCount > MAX_ENTRIES)
     errors.push(
-      invalid(path, attributes, `the total number of attribute values must not exceed ${MAX_ATTRIBUTE_VALUES}`),
+      invalid(path, entryCount, `the total number of attributes and capacities must not exceed ${MAX_ENTRIES}`),
+    );
+  if (attributeCount > MAX_ATTRIBUTE_VALUES)
+    errors.push(
+      invalid(path, attributeCount, `the total number of attribute values must not exceed ${MAX_ATTRIBUTE_VALUES}`),
     );
   const shared = device.allowMultipleAllocations === true;
   errors.push(...validateMap(device.attributes, QUALIFIED_NAMES, validateAttribute, `${path}.attributes`));

@@ -77,11 +77,11 @@ export function validateSliceSpec(
   if (isSet(spec.sharedCounters) && isSet(spec.devices))
     errors.push(invalid(path, "", "only one of `sharedCounters` or `devices` is allowed"));
   const devices = spec.devices ?? [];
-  const large = devices.some(
+  const hasLargeDevices = devices.some(
     (device) => (device.taints?.length ?? 0) > 0 || (device.consumesCounters?.length ?? 0) > 0,
   );
   // The list is reversed, so that the first of several devices with the same name wins.
-  const stored = new Map(
+  const oldDevicesByName = new Map(
     (old?.devices ?? []).map((device) => [device.name ?? "", device]).reverse() as [string, (typeof devices)[number]][],
   );
   const perDevice = spec.perDeviceNodeSelection === true;
@@ -89,8 +89,8 @@ export function validateSliceSpec(
     ...errors,
     ...validateSet(
       devices,
-      large ? MAX_LARGE_DEVICES : MAX_DEVICES,
-      (device, at) => validateDevice(device, stored.get(device.name ?? ""), at, perDevice, features),
+      hasLargeDevices ? MAX_LARGE_DEVICES : MAX_DEVICES,
+      (device, at) => validateDevice(device, oldDevicesByName.get(device.name ?? ""), at, perDevice, features),
       (device) => device.name ?? "",
       `${path}.devices`,
     ),

@@ -31,15 +31,16 @@ function validateTokenRequests(requests: readonly TokenRequest[]): FieldError[] 
 
 export function validateCSIDriver(object: CSIDriver): FieldError[] {
   const spec: Partial<CSIDriverSpec> = object.spec ?? {};
-  const set = (value: unknown, field: string): FieldError[] => ((value ?? null) === null ? [required(field)] : []);
+  const requireSet = (value: unknown, field: string): FieldError[] =>
+    (value ?? null) === null ? [required(field)] : [];
   const policy = spec.fsGroupPolicy ?? undefined;
   const requests = spec.tokenRequests ?? [];
   const period = spec.nodeAllocatableUpdatePeriodSeconds ?? undefined;
   const inSecrets = spec.serviceAccountTokenInSecrets ?? undefined;
   return [
-    ...set(spec.attachRequired, ATTACH),
-    ...set(spec.podInfoOnMount, "spec.podInfoOnMount"),
-    ...set(spec.storageCapacity, "spec.storageCapacity"),
+    ...requireSet(spec.attachRequired, ATTACH),
+    ...requireSet(spec.podInfoOnMount, "spec.podInfoOnMount"),
+    ...requireSet(spec.storageCapacity, "spec.storageCapacity"),
     ...(policy === undefined || FS_GROUP_POLICIES.includes(policy)
       ? []
       : [notSupported("spec.fsGroupPolicy", policy, FS_GROUP_POLICIES)]),
@@ -47,7 +48,7 @@ export function validateCSIDriver(object: CSIDriver): FieldError[] {
     ...(spec.volumeLifecycleModes ?? []).flatMap((mode) =>
       MODES.includes(mode) ? [] : [notSupported("spec.volumeLifecycleModes", mode, MODES)],
     ),
-    ...set(spec.seLinuxMount, "spec.seLinuxMount"),
+    ...requireSet(spec.seLinuxMount, "spec.seLinuxMount"),
     ...(period !== undefined && period < MIN_UPDATE_PERIOD
       ? [invalid("spec.nodeAllocatableUpdatePeriodSeconds", period, "must be greater than or equal to 10 seconds")]
       : []),
