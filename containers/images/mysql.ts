@@ -41,7 +41,10 @@ function hasFiles(
   return files.names(data).some((name) => name[0] !== "." && !ignored.includes(name));
 }
 
-/** Docker's entry point of the image. Source: github.com/docker-library/mysql and /mariadb. */
+/**
+ * The image's docker-entrypoint.sh. On first start, it initializes the data directory and runs the init scripts on a
+ * temporary server. It then replaces itself with the command. Source: github.com/docker-library/mysql and /mariadb.
+ */
 const entrypoint =
   (dialect: SqlDialect, server: string): Program =>
   async (process) => {
@@ -136,7 +139,10 @@ const healthcheck: Program = async (process) =>
 /** MariaDB's names for MySQL's programs. Since version 11, the image has only these. */
 const MARIADB_NAMES = { mysql: "mariadb", mysqladmin: "mariadb-admin", mysqld: "mariadbd" };
 
-/** Brings back the old names for a data directory of an earlier mockube release, whose pod may rely on them. */
+/**
+ * Links `mysql`, `mysqladmin` and `mysqld` to MariaDB's programs if an earlier mockube release created the data
+ * directory, because its pod may rely on those names.
+ */
 function restoreMysqlNames(root: ProcessFiles): void {
   const customFolders = root.mounts().flatMap(({ path }) => (root.kind(`${path}/ibdata1`) ? path : []));
   if (!["/var/lib/mysql", ...customFolders].some((path) => predatesStartupRules(root, path))) return;

@@ -47,11 +47,15 @@ const TEMPORARY_SERVER_PID = 48;
 const LAST_PASSWORDLESS_RELEASES = ["12.1", "11.6", "10.11", "9.6.16", "9.5.20", "9.4.25"];
 
 function allowsNoPassword(version: string): boolean {
+  // The entry for this version's series. A series without one is older or newer than all that are listed.
   const last = LAST_PASSWORDLESS_RELEASES.find((release) => version.startsWith(release.replace(/\d+$/, "")));
   return last === undefined ? !isAtLeast(version, "10") : isAtLeast(last, version);
 }
 
-/** Since version 18, the image refuses to start with an empty database next to the data of earlier versions. */
+/**
+ * Lists the folders with data of earlier versions. Since version 18, the image refuses to initialize its default data
+ * directory if there are any.
+ */
 function findOldData({ files }: Process, { version }: PostgresBuild, data: string): string[] {
   if (data !== `${HOME}/${Number.parseInt(version, 10)}/docker`) return [];
   const folders = [HOME, `${HOME}/data`, ...files.names(HOME).map((name) => `${HOME}/${name}/docker`)];

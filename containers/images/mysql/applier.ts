@@ -36,6 +36,7 @@ function rowStatements(table: SqlTable, primaryKey: readonly string[] | undefine
   const target = sqliteName(table);
   const columns = table.columns.map(({ name }) => quoteName(name));
   const allEqual = columns.map((name) => `${name} COLLATE BINARY IS ?`).join(" AND ");
+  // Without a primary key, take the first row that has all the old values, starting at a given rowid.
   const match = primaryKey
     ? primaryKey.map((name) => `${quoteName(name)} = ?`).join(" AND ")
     : `_rowid_ = (SELECT _rowid_ FROM ${target} NOT INDEXED WHERE ${allEqual} AND _rowid_ >= ? LIMIT 1)`;
@@ -61,7 +62,7 @@ function applyRows(session: SqlSession, event: RowsEvent): void {
         let isApplied: boolean;
         if (!before) isApplied = change(sql, after);
         else if (primaryKey) isApplied = change(sql, [...after, ...primaryKey.map((name) => before[indexOf(name)])]);
-        // The row is usually where the source had it, which saves a scan of the table.
+        // Search from the source's rowid first, which usually saves a table scan, and then from the start.
         else isApplied = [rowid, 0].some((firstRowid) => change(sql, [...after, ...before, firstRowid]));
         if (!isApplied) fail("noRecord", table.name);
       }
@@ -74,6 +75,10 @@ function applyRows(session: SqlSession, event: RowsEvent): void {
   }
 }
 
+/**
+ * Applies a large change by running its statements again. Fails if the checksum of the changed rows differs from the
+ * source's.
+ */
 function applyBulk(session: SqlSession, event: BulkEvent): void {
   const { store } = session.server;
   const recorder = new RowRecorder(findTarget(session, event), 0);

@@ -12,7 +12,7 @@ import { writeAndReturn } from "../write.js";
 import { versionLine } from "./messages.js";
 import { MYSQL_SOCKET, parsePort, readClientOptions } from "./settings.js";
 
-/** The options after `V` are accepted and ignored. */
+/** The connection options, in the notation of `parseOptionSpec`. Those after `V,version` are accepted and ignored. */
 export const CONNECTION_OPTIONS = `h,host: P,port: u,user: p,password:: --protocol: --connect-timeout,connect_timeout: V,version S,socket: C,compress
   --ssl:: --skip-ssl --ssl-mode: --ssl-verify-server-cert:: --get-server-public-key --default-character-set,default_character_set: --max-allowed-packet,max_allowed_packet: w,wait::`;
 const CLIENT_OPTIONS = `${CONNECTION_OPTIONS} e,execute: D,database: t,table B,batch N,skip-column-names s,silent r,raw E,vertical f,force A,no-auto-rehash n,unbuffered --comments`;
@@ -26,6 +26,7 @@ export async function connectMysql(
   const { env, files, args } = process;
   const host = options.value("h") ?? env.get("MYSQL_HOST") ?? "localhost";
   const isSocket = host === "localhost" && options.value("protocol")?.toLowerCase() !== "tcp";
+  // The simulated socket is a file that contains the server's port.
   const port = parsePort(
     options.value("P") ??
       (isSocket && files.kind(MYSQL_SOCKET) ? readText(process, MYSQL_SOCKET) : env.get("MYSQL_TCP_PORT")),
@@ -41,6 +42,7 @@ export async function connectMysql(
     if (reply.error) channel.close();
     return reply.error ? reply : { ...reply, channel };
   }
+  // The numbers in parentheses are system errors: ENOENT (2), ETIMEDOUT (110), ECONNREFUSED (111) and EAI_NONAME (-2).
   const [code, message] = isSocket
     ? [2002, `Can't connect to local MySQL server through socket '${MYSQL_SOCKET}' (2)`]
     : channel.address
@@ -57,13 +59,18 @@ function* formatRows(
   options: CommandOptions,
 ): Generator<string> {
   const { columns = [], rows = [] } = reply;
+  // `-N` or a repeated `-s` hides the column names.
   const hasNames = !options.has("N") && options.values("s").length < 2;
   const names = columns.map(({ name }) => name);
   if (rows.length === 0) return;
   if (style === "vertical") {
     const width = Math.max(...names.map(textWidth));
-    for (const [n, row] of rows.entries())
-      yield `${"*".repeat(27)} ${n + 1}. row ${"*".repeat(27)}\n${row.map((cell, i) => `${hasNames ? `${names[i].padStart(width)}: ` : ""}${cell ?? "NULL"}\n`).join("")}`;
+    const stars = "*".repeat(27);
+    const labels = names.map((name) => (hasNames ? `${name.padStart(width)}: ` : ""));
+    for (const [n, row] of rows.entries()) {
+      const fields = row.map((cell, i) => `${labels[i]}${cell ?? "NULL"}\n`);
+      yield `${stars} ${n + 1}. row ${stars}\n${fields.join("")}`;
+    }
   } else if (style === "tabs") {
     const escaped = (cell: string): string =>
       options.has("r") ? cell : cell.replace(/[\\\t\n]/g, (char) => JSON.stringify(char).slice(1, -1));
@@ -120,6 +127,7 @@ export const mysqlClient =
           continue;
         }
         const statement = /^use$/i.test(word) ? `USE \`${argument?.replaceAll("`", "")}\`` : sql;
+        // The remaining client commands are `use`, `\g` or `\G` (send), and `\c` (cancel). Plain SQL has no command.
         const isKnown = /^(?:use|\\g|\\c|)$/i.test(word);
         if (isKnown && (statement === "" || word === "\\c")) continue;
         const unsupportedReply = {
@@ -142,8 +150,10 @@ export const mysqlClient =
       }
       return undefined;
     };
-    const prompt = (pending: string, open: string): string =>
-      pending ? `${open || "-"}> `.padStart(7) : isMariadb ? `MariaDB [${database ?? "(none)"}]> ` : "mysql> ";
+    const prompt = (pending: string, open: string): string => {
+      if (pending) return `${open || "-"}> `.padStart(7);
+      return isMariadb ? `MariaDB [${database ?? "(none)"}]> ` : "mysql> ";
+    };
     try {
       const script = options.has("e") ? options.values("e").join(" ") : process.stdin;
       if (!isTyped) return (await run(readScript(process, script, false))) ?? 0;

@@ -7,6 +7,7 @@ import { isAtLeast, type SqlDialect } from "../sql/tokens.js";
 /** The values that appear in a server's startup and shutdown logs. */
 interface MysqlRun {
   readonly version: string;
+  /** The time of the log lines, in milliseconds since the epoch. */
   readonly ms: number;
   readonly pid: number;
   /** The server's port, or 0 for the entry point's temporary server. */

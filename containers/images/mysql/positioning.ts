@@ -1,4 +1,8 @@
-/** Decides where a replica starts to read its source's binary log, and which transactions it skips. */
+/**
+ * Decides where a replica starts to read its source's binary log, and which transactions it skips. A GTID (global
+ * transaction ID) consists of an origin, which identifies the server that first ran the transaction, and a sequence
+ * number.
+ */
 import type { BinlogEntry, Gtid } from "../sql/binlog.js";
 import type { SqlServer } from "../sql/server.js";
 import { LOG_START } from "../sql/store.js";
@@ -16,7 +20,7 @@ export interface MysqlSource {
   readonly LOG_FILE?: string;
   /** If absent, the replica reads the whole log, and skips what it has. */
   readonly LOG_POS?: string;
-  /** The user chose the position to start from. */
+  /** Whether the user chose the start position with LOG_POS. */
   readonly isPositioned?: boolean;
   /** The origin of the server whose log LOG_POS refers to. */
   readonly origin?: string;
@@ -38,13 +42,19 @@ export function changeSource(old: MysqlSource, changes: MysqlSource): MysqlSourc
   return changes.LOG_POS ? { ...source, isPositioned: true } : source;
 }
 
-/** The position to resume from. With GTIDs, it is void once the host name leads to another server. */
+/**
+ * Returns the log position to resume from, if any. With GTIDs, it is discarded if the host name now leads to another
+ * server.
+ */
 export function savedPosition(source: MysqlSource, summary: BinlogSummary): number | undefined {
   const isOtherServer = usesGtids(source) && source.origin !== undefined && source.origin !== summary.origin;
   return source.LOG_POS === undefined || isOtherServer ? undefined : Math.max(LOG_START, Number(source.LOG_POS));
 }
 
-/** MariaDB continues after one transaction, and ignores whatever precedes it in the new source's log. */
+/**
+ * Returns the transaction after which a MariaDB replica continues, ignoring everything before it in the new source's
+ * log. Undefined for MySQL.
+ */
 export function mariadbGtidPosition({ binlog, dialect }: SqlServer, source: MysqlSource): Gtid | undefined {
   if (dialect.product !== "MariaDB") return undefined;
   const countsOwnWrites = source.USE_GTID?.toLowerCase() === "current_pos" || source.DEMOTE_TO_SLAVE === "1";
@@ -79,6 +89,7 @@ export function checkHistory(
     : "Replica has more GTIDs than the source has, using the source's SERVER_UUID.";
 }
 
+/** Whether the replica must not apply a log entry, because it has already applied it or wrote it itself. */
 export function shouldSkip(
   server: SqlServer,
   source: MysqlSource,
@@ -87,7 +98,8 @@ export function shouldSkip(
 ): boolean {
   const { binlog, store, variables } = server;
   if (id.origin.startsWith(binlog.originPrefix)) return id.origin !== binlog.origin || binlog.hasExecuted(id);
-  // Earlier releases recorded only how far they had applied each server's log.
+  // Entries from earlier mockube releases have sequence 0. Those releases recorded only the position reached in each
+  // server's log.
   if (id.sequence === 0)
     return binlog.hasExecuted(id) || end <= (store.catalog().get<number>(`applied:${summary.serverId}`) ?? 0);
   // Without GTIDs, a real replica applies everything after the position that it was given.

@@ -41,11 +41,16 @@ function readSourceOptions(tokens: SqlTokens): MysqlSource {
   return Object.fromEntries(options);
 }
 
+/**
+ * The replica role of a server. One worker does the work of MySQL's I/O thread (fetching) and SQL thread (applying),
+ * but their states are reported separately.
+ */
 export class MysqlReplica {
   private worker: Child | undefined;
   private io: "No" | "Connecting" | "Yes" = "No";
   private ioError = "";
   private isSqlRunning = false;
+  /** The error that stopped the SQL thread. */
   private conflict: { readonly errno: number; readonly text: string } | undefined;
 
   constructor(
@@ -144,6 +149,7 @@ export class MysqlReplica {
   private async fetchBatch(session: SqlSession, channel: SqlChannel): Promise<boolean> {
     const { process } = session;
     const source = this.source ?? {};
+    // An empty request asks for the summary of the source's log.
     const summary = await channel.request<BinlogSummary>({});
     if (!summary) return false;
     let position = savedPosition(source, summary);
@@ -162,6 +168,7 @@ export class MysqlReplica {
       origin: summary.origin,
     });
     if (start !== savedPosition(source, summary)) await this.commitProgress(session, progressAt(start));
+    // Wait until the source closes the connection, which signals new entries, or until the heartbeat is due.
     if (batch.entries.length === 0) await channel.receive().finally(process.after(HEARTBEAT_MS, () => channel.close()));
     for (const entry of batch.entries) {
       const isSkipped = shouldSkip(this.server, source, summary, entry);

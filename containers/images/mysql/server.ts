@@ -22,6 +22,7 @@ import { sendBinlog } from "./source.js";
 import { checkDatabase, executeMysql } from "./statements.js";
 import { defaultSqlMode, parseSetting, readPersisted } from "./variables.js";
 
+/** MySQL's system accounts, each with the first version that has it. */
 const MYSQL_ACCOUNTS = { "mysql.infoschema": "8", "mysql.session": "5.7", "mysql.sys": "5.7" };
 
 /** Reads an environment variable of the image, such as `MYSQL_USER`. MariaDB tries `MARIADB_USER` first. */
@@ -71,9 +72,12 @@ export function initialize(process: Process, dialect: SqlDialect, folder: string
  */
 function checkRelease(release: string, { product, version }: SqlDialect): string | undefined {
   const [oldProduct, old] = release.split(" ");
+  // A series is `major.minor`, or only the major version from MySQL 9 on.
   const series = (text: string): string =>
     product === "MySQL" && isAtLeast(text, "9") ? text.split(".")[0] : text.replace(/\.\d+$/, "");
+  // Converts 8.4.7 to 80407.
   const id = (text: string): number => text.split(".").reduce((sum, part) => 100 * sum + Number(part), 0);
+  // A series that lies strictly between the old and the new version.
   const skipped = ["5.6", "5.7", "8.0", "8.4"].find(
     (step) => product === "MySQL" && !isAtLeast(old, step) && !isAtLeast(step, series(version)),
   );
@@ -96,6 +100,7 @@ function createFlavor(replica: () => MysqlReplica): SqlFlavor {
     async greet({ connection }) {
       // Send real clients an error packet (code 1040) instead of a handshake, so that they print its message.
       const body = Buffer.concat([Buffer.of(0xff, 0x10, 0x04), Buffer.from(GREETING)]);
+      // The packet header is a three-byte length and a sequence number.
       connection.stream.write(Buffer.concat([Buffer.of(body.length, 0, 0, 0), body, Buffer.from("\n")]));
       return true;
     },
@@ -168,11 +173,12 @@ function setVariables(server: SqlServer, settings: ReadonlyMap<string, string>):
   };
   for (const [name, value] of Object.entries(all)) variables.set(`@@${name}`, value);
   if (all.super_read_only) variables.set("@@read_only", 1);
+  // `--log-bin` without a value arrives as "1". With a value, its folder and extension are dropped.
   const base = logName === "1" ? `${machine.hostname}-bin` : (logName?.replace(/^.*\/|\..*$/g, "") ?? "binlog");
   variables.set("version()", all.version).set("last_insert_id()", 0).set("binlog file", `${base}.000001`);
 }
 
-/** Runs a server. With `initializing`, it is the entry point's temporary server, which exits after that callback. */
+/** Runs a server. With `runInitScripts`, it is the entry point's temporary server, which exits after that callback. */
 export async function runServer(
   process: Process,
   dialect: SqlDialect,

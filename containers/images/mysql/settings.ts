@@ -26,6 +26,7 @@ function readOptionFile(process: Process, path: string, groups: readonly string[
         const paths = directive === "!includedir" ? listOptionFiles(process, target) : [target];
         return paths.flatMap((included) => readOptionFile(process, included, groups, seen));
       }
+      // Matches `[group]`, `name` or `name = value`. An unquoted value ends at a `#` comment.
       const [, heading, name, value] =
         /^(?:\[(.*)\]|([\w-]+)\s*(?:=\s*("[^"]*"|'[^']*'|[^#]*))?)/.exec(line.trim()) ?? [];
       group = heading ?? group;
@@ -44,6 +45,7 @@ function withOptionFiles(
   const [, flag, namedFile] = /^--(no-defaults|defaults-file|defaults-extra-file)(?:=(.*))?$/.exec(args[1] ?? "") ?? [];
   const included = folders.flatMap((name) => listOptionFiles(process, `/etc/mysql/${name}`));
   const allPaths = ["/etc/my.cnf", "/etc/mysql/my.cnf", ...included, namedFile, `${process.env.get("HOME")}/.my.cnf`];
+  // `--defaults-file` reads only the named file, and `--no-defaults` reads none.
   const paths = flag && flag !== "defaults-extra-file" ? [namedFile] : allPaths;
   const options = paths.filter(Boolean).flatMap((path) => readOptionFile(process, path, groups));
   return [args[0], ...options, ...args.slice(flag ? 2 : 1)];
@@ -69,7 +71,10 @@ export function readServerSettings(process: Process, args = process.args): Map<s
   return settings;
 }
 
-/** Lists the options that MySQL must know to start: those that every variant of the image reads, except loose ones. */
+/**
+ * Lists the options that stop MySQL from starting if it does not know them. Omits `--loose` options, and files that
+ * only some variants of the image read.
+ */
 export function readRequiredOptions(process: Process, args: readonly string[]): { name: string; text: string }[] {
   return withOptionFiles(process, ["mysqld", "server"], args, ["conf.d"])
     .filter((text) => /^--(?!loose)/.test(text))

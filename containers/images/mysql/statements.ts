@@ -24,6 +24,7 @@ function describe(context: SqlContext): SqlReply {
   const { columns, indexes } = findTable(context, readTableName(context), "SELECT");
   const { product, version } = context.tokens.dialect;
   const isModern = product === "MySQL" && isAtLeast(version, "8");
+  // The default display widths of integer types, as in `int(11)`. MySQL 8 does not show them.
   const widths: Record<string, number> = isModern
     ? {}
     : { tinyint: 4, smallint: 6, int: 11, "int unsigned": 10, bigint: 20, "bigint unsigned": 20 };
@@ -109,6 +110,7 @@ async function replicate(
   const isMysql = dialect.product === "MySQL";
   const isOld = statement in RENAMED;
   if (isMysql && (isOld ? isAtLeast(dialect.version, "8.4") : !isAtLeast(dialect.version, "8"))) {
+    // This version lacks the statement, so report a syntax error at its second word.
     tokens.position = 1;
     tokens.unexpected(true);
   }
@@ -123,6 +125,7 @@ async function replicate(
   return tableReply(["File", "Position", "Binlog_Do_DB", "Binlog_Ignore_DB"], rows);
 }
 
+/** Runs a MySQL-specific statement. Returns undefined for any other statement. */
 export async function executeMysql(
   session: SqlSession,
   tokens: SqlTokens,
@@ -146,7 +149,8 @@ export async function executeMysql(
     const isLocking = !/^UNLOCK/i.test(tokens.text);
     if (isLocking) await session.lock();
     session.keepsLock = isLocking;
-    session.readLock = !isLocking || mayWrite ? undefined : /^FLUSH/i.test(tokens.text) ? "global" : "tables";
+    const lockScope = /^FLUSH/i.test(tokens.text) ? "global" : "tables";
+    session.readLock = isLocking && !mayWrite ? lockScope : undefined;
   } else if (!tokens.take("FLUSH PRIVILEGES") && tokens.key() !== "") return undefined;
   tokens.end();
   return reply;

@@ -20,7 +20,7 @@ const EFFECTIVE = [
   /^character_set_\w+=(?:utf8|null$|default$)/i,
   /^collation_connection=utf8\w+_ci$/i,
 ];
-/** Dumps and clients set these as a matter of course, so an error would do more harm than ignoring them. */
+/** Settings that are ignored with a warning instead of refused, because dumps and clients set them routinely. */
 const TOLERATED =
   /^(?:character_set_\w+|collation_connection|\w+_timeout)=|^sql_mode=.*(?:NO_AUTO_VALUE_ON_ZERO|STRICT_|TRADITIONAL)/i;
 /** The modes that are implemented, apart from the server's default ones. */
@@ -50,6 +50,7 @@ function evaluate(session: SqlSession, sql: string): SqlScalar {
   const { store } = session.server;
   const statements = [`SELECT ${sql}`];
   const event = { statements, now: session.process.now(), seed: String(Math.random()), checksForeignKeys: true };
+  // The first column of the first row of the first result.
   const [[[value]]] = (store.isLockedBy(session) ? store.writer : store.reader).run(event).results;
   session.process.allocate(String(value).length);
   return value;
@@ -69,7 +70,7 @@ function setGlobal({ server, process, user }: SqlSession, name: string, value: S
   if (name === "read_only" && value === 0) server.variables.set("@@super_read_only", 0);
 }
 
-/** Returns the settings that are ignored. */
+/** Sets a session variable. Returns the settings that are accepted but have no effect. */
 function setSession(session: SqlSession, name: string, value: SqlScalar): string[] {
   const setting = `${name}=${value}`;
   const isEffective = EFFECTIVE.some((pattern) => pattern.test(setting));
@@ -94,6 +95,7 @@ function assign(session: SqlSession, context: SqlContext, scope: string): string
   const prefix = tokens.take("@@ GLOBAL .", "@@ PERSIST .", "@@ SESSION .", "@@", "@") ?? scope;
   const name = tokens.name().toLowerCase();
   tokens.expect("=", ":=");
+  // A user variable. Its type is stored next to it, under the key `kind of @name`.
   if (prefix === "@") {
     const value = expression(context);
     session.variables.set(`@${name}`, evaluate(session, isTemporal(value.type) ? asText(value) : value.sql));
@@ -101,6 +103,7 @@ function assign(session: SqlSession, context: SqlContext, scope: string): string
     session.variables.set(`kind of @${name}`, isInteger ? "integer" : value.type.kind);
     return [];
   }
+  // ON, OFF and the names of character sets and collations need no quotes.
   const isBareWord =
     /^(?:ON|OFF)$/.test(tokens.key()) || (/^(?:char|coll)/.test(name) && tokens.peek().kind === "word");
   const value = parseSetting(isBareWord ? tokens.name() : String(evaluate(session, expression(context).sql)));

@@ -92,6 +92,7 @@ initdb: hint: You can change this by editing pg_hba.conf or using the option -A,
 const logLine = (ms: number, pid: number, text: string, level = "LOG"): string =>
   `${new Date(ms).toISOString().replace("T", " ").replace("Z", "")} UTC [${pid}] ${level}:  ${text}\n`;
 
+/** Formats a FATAL log line, followed by a second line at `level`, such as DETAIL or HINT. */
 export const fatal = (ms: number, pid: number, text: string, level: string, more: string): string =>
   logLine(ms, pid, text, "FATAL") + logLine(ms, pid, more, level);
 

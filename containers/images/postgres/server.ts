@@ -116,6 +116,7 @@ function describe(context: SqlContext): SqlReply {
 const FLAVOR: SqlFlavor = {
   async greet({ connection: { input, stream } }) {
     for (let bytes = await input.read(); bytes; bytes = await input.read()) {
+      // mockube's own clients speak JSON instead of PostgreSQL's protocol.
       if (bytes[0] === "{".charCodeAt(0)) {
         input.unread(bytes);
         stream.write(`${GREETING}\n`);
@@ -124,7 +125,9 @@ const FLAVOR: SqlFlavor = {
       // A real client starts with an 8-byte request for encryption. Decline it, then answer the next message with an
       // error.
       const fields = Buffer.from(`SFATAL\0VFATAL\0C0A000\0M${GREETING}\0\0`);
-      stream.write(bytes.length === 8 ? "N" : Buffer.concat([Buffer.of(69, 0, 0, 0, fields.length + 4), fields]));
+      // An error message starts with "E" and a four-byte length that includes itself.
+      const header = Buffer.of("E".charCodeAt(0), 0, 0, 0, fields.length + 4);
+      stream.write(bytes.length === 8 ? "N" : Buffer.concat([header, fields]));
       if (bytes.length !== 8) break;
     }
     return false;
@@ -154,7 +157,7 @@ const FLAVOR: SqlFlavor = {
   },
 };
 
-/** Runs a server. With `initializing`, it is the entry point's temporary server, which exits after that callback. */
+/** Runs a server. With `runInitScripts`, it is the entry point's temporary server, which exits after that callback. */
 export async function runServer(
   process: Process,
   build: PostgresBuild,

@@ -14,6 +14,7 @@ const readOptionalFile = (process: Process, path: string): string =>
   process.files.kind(path) === "file" && process.files.may(path, "read") ? readText(process, path) : "";
 
 function parseConfigFile(text: string): [name: string, value: string][] {
+  // Matches `name = value` or `name value`, with an optionally quoted value.
   const assignments = text.matchAll(/^[ \t]*([\w.]+)[ \t=]+(?:'([^'\n]*)'|([^\s#]+))/gm);
   return [...assignments].map(([, name, quoted, plain]) => [name.toLowerCase(), quoted ?? plain]);
 }
@@ -41,6 +42,7 @@ export function listIgnoredSettings(process: Process, settings: ReadonlyMap<stri
   const authMethod = readOptionalFile(process, `${folder}/pg_hba.conf`).replace(DEFAULT_HBA_RULES, "").trim();
   return [
     ...[...settings].flatMap(([name, value]) => (isSimulated(name, value) ? [] : name)),
+    // Short flags other than -c, -D and -p.
     ...args.filter((arg) => /^-[^-cDp]/.test(arg)),
     ...listIgnoredVariables(process, IGNORED_VARIABLES),
     ...["standby.signal", "recovery.signal", "recovery.conf"].filter((name) => files.kind(`${folder}/${name}`)),

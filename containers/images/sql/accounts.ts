@@ -46,6 +46,7 @@ function readAccount({ tokens, isPostgres }: SqlContext): SqlUser {
 const findUser = ({ catalog }: SqlContext, account: SqlUser): SqlUser =>
   catalog.get(userKey(account)) ?? fail("noUser", account.name);
 
+/** Reads options such as PASSWORD or NOLOGIN, and returns the user with them applied. */
 function readAttributes({ tokens }: SqlContext, user: SqlUser): SqlUser {
   for (let result = user; ; ) {
     if (tokens.take("IDENTIFIED WITH")) tokens.next();
@@ -74,12 +75,14 @@ export function translateUser(context: SqlContext, verb: string, actor: SqlUser)
   const isOwnPassword = userKey(account) === userKey(actor) && verb.startsWith("ALTER") && user.grants === old?.grants;
   if (!isOwnPassword && !isGranted(actor, context.isPostgres ? "CREATEROLE" : "CREATE USER"))
     fail("needsPrivilege", "CREATE USER", verb.toLowerCase().replace("user", "role"));
+  // CREATE needs a new account, while ALTER and DROP need an existing one.
   const isPossible = isCreation === (old === undefined);
   if (!isPossible && !condition) fail(isCreation ? "userExists" : "noUser", account.name, account.host);
   const statements = isPossible ? [setEntry(userKey(user), verb.startsWith("DROP") ? undefined : user)] : [];
   return { tag: verb.replace("USER", "ROLE"), statements };
 }
 
+/** Reads the target of `GRANT … ON`, and returns it as keys of `SqlUser.grants`. */
 function readScopes(context: SqlContext): string[] {
   const { tokens, database, catalog } = context;
   const part = (): string => tokens.take("*") ?? tokens.name();
@@ -135,6 +138,7 @@ export function translateDatabase(context: SqlContext, verb: string, actor: SqlU
     : isGranted(actor, verb.split(" ")[0], `${name}.*`);
   if (!isAllowed) fail("databaseDenied", actor.name, actor.host, name);
   const tag = `${isCreation ? "CREATE" : "DROP"} DATABASE`;
+  // The database to create already exists, or the one to drop does not.
   if (isCreation !== (old === undefined))
     return condition
       ? { tag, statements: [], notice: `database "${name}" does not exist, skipping` }

@@ -18,9 +18,15 @@ export class IdAllocator {
   /** The highest ID that is used or reserved. */
   private counter: bigint;
   private firstGenerated: bigint | undefined;
+  /** The highest ID that this statement has used. */
   private previous = 0n;
+  /** The last ID of the current batch. */
   private batchEnd = 0n;
   private batches = 0;
+  /**
+   * The number of rows that the current batch still expects. An explicit ID beyond the batch leads to a new batch of
+   * this size.
+   */
   private expectedRows = 0;
 
   constructor(

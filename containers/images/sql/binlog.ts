@@ -8,11 +8,12 @@ import { type BinlogEvent, toLogText } from "./events.js";
 import { LOG_START, type SqlStore, setEntry } from "./store.js";
 import type { SqlScalar } from "./types.js";
 
-/** How much of the binary log is kept. */
+/** The approximate size limit of the binary log. Older entries are purged. */
 const LOG_BYTES = 16 * 1024 * 1024;
 
 /** A global transaction ID, which stays the same on every server that the transaction reaches. */
 export interface Gtid {
+  /** Identifies the server that first ran the transaction. It changes when that server's log is reset. */
   readonly origin: string;
   /** Counts the origin's transactions from 1. An unnumbered transaction has 0, and an origin of its own. */
   readonly sequence: number;
@@ -29,8 +30,9 @@ export interface BinlogEntry extends BinlogTransaction {
 }
 
 /**
- * A bare list of events is an unnumbered transaction: one from an earlier mockube release, which its random seeds make
- * unique, or the image's initial database and user. It is identified by its content.
+ * Parses a log entry. A bare list of events is an unnumbered transaction, whose origin is the hash of its text. It
+ * either creates the image's initial database and user, or comes from an earlier mockube release, whose events are
+ * unique through their random seeds.
  */
 function parseTransaction(text: string): BinlogTransaction {
   const parsed: BinlogTransaction | SqlEvent[] = JSON.parse(text);
@@ -49,7 +51,7 @@ export class SqlBinlog {
     private readonly variables: ReadonlyMap<string, SqlScalar>,
   ) {}
 
-  /** The start of this server's origins. It includes the server ID, because a cloned volume has the same UUID. */
+  /** The prefix that all of this server's origins share. It includes the server ID, because a cloned volume has the same UUID. */
   get originPrefix(): string {
     return `${this.variables.get("@@server_uuid")}/${this.variables.get("@@server_id")}/`;
   }

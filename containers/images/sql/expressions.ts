@@ -1,4 +1,7 @@
-/** Translates expressions for SQLite, and infers their types, which decide how values are compared and printed. */
+/**
+ * Parses MySQL and PostgreSQL expressions by precedence climbing, and translates them straight to SQLite's SQL, without
+ * a syntax tree. Also infers their types, which decide how values are compared and printed.
+ */
 import { asCondition, asText, converted, explicitCast, refuseIf, withScale } from "./coercion.js";
 import { formatDecimal, parseDecimal } from "./decimal.js";
 import { fail, failAt } from "./errors.js";
@@ -35,6 +38,7 @@ import {
   UNKNOWN,
 } from "./types.js";
 
+/** A translated expression: its SQL for SQLite, and the type that it has on the simulated server. */
 export interface SqlValue {
   readonly sql: string;
   readonly type: SqlType;
@@ -52,6 +56,7 @@ export interface SqlValue {
   readonly mayBeIndexed?: boolean;
   /** The pairs of translated expressions that are equal if this condition is true. */
   readonly equalities?: readonly (readonly [string, string])[];
+  /** For a string literal, its text and its offset in the statement. */
   readonly literal?: { readonly text: string; readonly at: number };
 }
 
@@ -61,7 +66,7 @@ export interface SqlSource {
   /** The source's name in the translated SQL, if it differs from the alias. */
   readonly sql?: string;
   readonly columns: readonly (Omit<SqlValue, "sql"> & { readonly name: string })[];
-  /** A subquery, whose columns SQLite knows by their positions. */
+  /** Whether this is a subquery. Its columns are named column1, column2 and so on in SQLite. */
   readonly isDerived?: boolean;
   readonly primaryKey?: readonly string[];
   /** The unique keys whose columns are all NOT NULL. */
@@ -70,7 +75,7 @@ export interface SqlSource {
   readonly isPartial?: boolean;
 }
 
-/** The names that one query sees. */
+/** The tables and aliases that one query can refer to, and the facts collected while it is translated. */
 export class SqlScope {
   readonly sources: SqlSource[] = [];
   aliases: readonly SqlValue[] = [];
@@ -81,6 +86,7 @@ export class SqlScope {
   hasAggregate = false;
   /** Whether the select list has an aggregate whose rounding depends on GROUP BY. */
   dependsOnKeys = false;
+  /** The clause that is being read, as MySQL names it in errors. */
   clause = "field list";
 
   /** The keys of GROUP BY. */
@@ -142,6 +148,7 @@ export function columnValue(source: SqlSource, column: SqlSource["columns"][numb
 export const isSameName = ({ isPostgres }: SqlContext, a: string, b = ""): boolean =>
   isPostgres ? a === b : a.toLowerCase() === b.toLowerCase();
 
+/** Reads a column reference, and resolves it from the innermost query outward. */
 function column(context: SqlContext): SqlValue {
   const { tokens, scope } = context;
   const { at } = tokens.peek();
@@ -193,6 +200,8 @@ function caseOf(context: SqlContext): SqlValue {
 function readCast(context: SqlContext, value: SqlValue): SqlValue {
   const type = readType(context.tokens, true);
   const spelling = context.tokens.peek(-1).text.toLowerCase();
+  // PostgreSQL's heading for an unnamed value is the type as written. If that ends in `)`, as `varchar(5)` does, use
+  // the type's name.
   const name = value.name ?? spelling.replace(/^int(?:eger)?$/, "int4").replace(")", type.name);
   // In MariaDB's arithmetic, the result of a cast to CHAR counts as having no decimals.
   const hasZeroScale = type.name === "char" && context.tokens.dialect.product === "MariaDB";
@@ -229,6 +238,7 @@ export const RESERVED =
 /** Words that start expressions which are not translated. */
 const UNSUPPORTED = /^(?:ARRAY|BINARY|DEFAULT|INTERVAL|0[XB]\w+|_\w+\d|CURRENT_TIME|LOCALTIME)$/;
 
+/** Reads a literal, variable, column, call, parenthesized expression or prefix operation. */
 function operand(context: SqlContext): SqlValue {
   const { tokens } = context;
   const { kind, text, at } = tokens.peek();
@@ -244,6 +254,7 @@ function operand(context: SqlContext): SqlValue {
     return tokens.parenthesized(() => {
       if (!startsQuery(tokens)) return expression(context);
       const [sql, { type, name }] = readSubquery(context);
+      // `only_row` fails if there are several rows, and `max` extracts the single value.
       const onlyValue = `(SELECT iif(only_row(count(*)), max(column1), NULL) FROM (${sql}))`;
       return { sql: onlyValue, type: type.values ? { ...type, isUncertain: true } : type, name };
     });

@@ -1,4 +1,8 @@
-/** The SQL functions that are simulated. */
+/**
+ * Translates calls of the simulated SQL functions for SQLite. Simple functions come from a table of templates.
+ * Aggregates and rounding need more, because MySQL keeps "hidden digits": decimals of a quotient beyond those that it
+ * prints. Where a real server's result would depend on its query plan, `refuseIf` makes the statement fail at run time.
+ */
 import {
   asCondition,
   asText,
@@ -94,7 +98,10 @@ export function numericOperand(context: SqlContext, name: string, value: SqlValu
   return { sql: cast(context, value, FLOAT), type: withScale(context, FLOAT, scaleOf(context, type)) };
 }
 
-/** MySQL rounds each quotient if it groups in a temporary table. It may group by an index instead, if there is one. */
+/**
+ * Returns the SQL of the value to add up. MySQL rounds each quotient first if it groups in a temporary table, but not
+ * if it groups by an index.
+ */
 function summedTerm(context: SqlContext, value: SqlValue): string {
   const { scope } = context;
   if (!value.type.hasHiddenDigits) return value.sql;
@@ -109,7 +116,10 @@ function summedTerm(context: SqlContext, value: SqlValue): string {
   );
 }
 
-/** The order of floats affects the rounding of their sum. Servers scan a table as stored, but sort distinct values. */
+/**
+ * Returns the ORDER BY for a sum of floats, whose rounding depends on the order. Servers add rows in storage order, and
+ * distinct values in sorted order.
+ */
 function summationOrder(context: SqlContext, term: string, distinct: string, { mayBeIndexed }: SqlValue): string {
   if (distinct) return ` ORDER BY ${term}`;
   const [table, ...joined] = context.scope.sources;
@@ -117,6 +127,7 @@ function summationOrder(context: SqlContext, term: string, distinct: string, { m
   return readsOneTable && (context.isPostgres || !mayBeIndexed) ? ` ORDER BY ${storageOrder(context, table)}` : "";
 }
 
+/** Translates `sum` and `avg`. Usually `group_concat` collects the terms, and mockube's `sum_list` adds them up. */
 function sumOrAverage(context: SqlContext, name: string, distinct: string, argument: SqlValue): SqlValue {
   const { isPostgres } = context;
   if (isPostgres && argument.type.kind === "unknown") fail("other", `function ${name}(unknown) is not unique`);
@@ -124,7 +135,7 @@ function sumOrAverage(context: SqlContext, name: string, distinct: string, argum
   const operand = distinct ? { ...argument, mapBranches: undefined } : argument;
   const { sql, type: from } = numericOperand(context, name, operand);
   const isFloat = from.kind === "float";
-  // DISTINCT also rounds a computed float to its scale.
+  // DISTINCT also rounds a computed float to its declared number of decimals.
   const hasHiddenDigits = from.hasHiddenDigits || (isFloat && from.scale !== undefined && !isColumn(argument));
   const term = distinct
     ? withoutHiddenDigits({ sql, type: { ...from, hasHiddenDigits } })
@@ -155,11 +166,13 @@ function aggregate(context: SqlContext, name: string): SqlValue {
   // An aggregate of only the outer query's columns belongs to that query.
   const isOuter = scope.used.length === usedBefore && outer.used.length > outerUsedBefore;
   const owner = isOuter ? outer : scope;
+  // Forget the columns used inside the aggregate, because they need not be grouped.
   owner.used.length = isOuter ? outerUsedBefore : usedBefore;
   owner.hasAggregate = true;
   if (name === "sum" || name === "avg") return sumOrAverage(context, name, distinct, value);
   if (name === "count")
     return { sql: `count(${distinct} ${value.sql}${distinct && collation(context, value.type)})`, type: BIGINT };
+  // Only `min` and `max` remain.
   if (isPostgres && /^(?:boolean|uuid|jsonb?|bytea)$/.test(familyOf(value.type))) noFunction(name, value);
   let type = value.type.kind === "unknown" ? TEXT : padded(value.type);
   // An ENUM is compared as text here. The results are still sorted by position.

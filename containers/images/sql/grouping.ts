@@ -14,7 +14,7 @@ const columnsOf = (source: SqlSource, names?: readonly string[]): string[] =>
   source.columns.filter(({ name }) => names?.includes(name) ?? true).map((column) => columnValue(source, column).sql);
 
 /**
- * Records what the equalities in WHERE or ON determine. An outer join says nothing about its `preserved` tables.
+ * Records the functional dependencies that the equalities in WHERE or ON imply. `preserved` lists the tables whose rows an outer join always keeps. Their columns cannot be determined this way.
  * Source: "Detection of Functional Dependence" in MySQL's manual.
  */
 export function addDependencies(scope: SqlScope, condition: SqlValue, preserved: readonly SqlSource[]): void {
@@ -36,6 +36,7 @@ function determinedColumns({ scope, isPostgres }: SqlContext, keys: readonly Sql
     for (const key of isPostgres ? [source.primaryKey] : (source.uniqueKeys ?? []))
       if (key) dependencies.push({ determinants: columnsOf(source, key), dependents: columnsOf(source) });
   const determined = new Set(keys.map(({ sql }) => sql));
+  // Repeat until no more columns are added.
   for (let previousSize = -1; determined.size > previousSize; ) {
     previousSize = determined.size;
     const satisfied = dependencies.filter(({ determinants }) => determinants.every((sql) => determined.has(sql)));

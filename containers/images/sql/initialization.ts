@@ -1,30 +1,35 @@
 /**
- * Skips the statements of init scripts that are not simulated, and those that would do something else than on a real
- * server as a result. Patterns recognize them, because a skipped statement often cannot be parsed.
+ * Skips the statements of init scripts that are not simulated. Also skips later statements that would then behave
+ * differently than on a real server. Statements are classified with regular expressions, because a skipped one often
+ * cannot be parsed.
  */
 import type { SqlReply } from "./channel.js";
 import { fail, SqlError } from "./errors.js";
 import type { SqlSession } from "./session.js";
 import { tokenize } from "./tokens.js";
 
-/** The patterns match the output of `outline`. The first group is a table, unless the comment says otherwise. */
+// The following patterns match the output of `outline`.
+
+/** Matches a statement that writes rows, including COPY … FROM and LOAD DATA, and captures its table. */
 const CHANGES_ROWS =
   /^(?:with .*? )?(?:insert|replace|merge|update|delete|truncate|(?:\\ )?copy(?= \S+ (?:\( [^)]*\) )?from)|load .*? into)(?: (?:ignore|into|from|only|table|low_priority))* (\S+)/;
+/** Captures the table of CREATE TABLE … SELECT. */
 const CREATES_FROM_QUERY = /^create (?:\w+ )*?table (?:if not exists )?(\S+) .*\bselect\b/;
+/** Captures the table of CREATE, ALTER or DROP TABLE. */
 const DEFINES_TABLE = /^(?:create|alter|drop) (?:\w+ ){0,2}?table (?:if not exists |if exists |only )*(\S+)/;
-/** After these statements, a name refers to another table, or to other columns. */
+/** Captures a table that is created or renamed, or whose columns are renamed or reordered. */
 const REPLACES_TABLE =
   /^(?:create (?:\w+ ){0,2}?table(?! if )|rename table|alter table(?= .* (?:rename|first|after)\b)) (\S+)/;
-/** The group is a column whose default changes. */
+/** Captures a column whose default changes. */
 const CHANGES_DEFAULT =
   / (?:alter|modify|change) (?:column )?(\S+) (?:[^,]|, \d)*?\b(?:default|auto_increment|identity)\b/g;
-/** The group is the first schema of the path, apart from the user's own. */
+/** Captures the first schema of the path, apart from the user's own. */
 const SETS_SEARCH_PATH =
   /^(?:set (?:session |local )?search_path (?:=|to)|set schema|select \S*set_config \( search_path ,) (?:\$user ?, ?)?(\w*)/;
-/** The group is the database or role whose later sessions get another schema. */
+/** Captures the database or role whose later sessions get another schema. */
 const SETS_DEFAULT_SEARCH_PATH =
   /^alter (?:database|role|user) (\S+) set search_path (?:=|to) (?!(?:\$user ?, ?)?public\b)/;
-/** The group is a user variable. */
+/** Captures a user variable that is assigned with SET, INTO or `:=`. */
 const ASSIGNS_VARIABLE = /(?:^set|into|,(?= @ \w+ =)|(?= @ \w+ :=)) (@ \w+)/g;
 const USES_SESSION_VALUE = /@ \w+|last_insert_id/g;
 const MAX_OUTLINE_TOKENS = 500;
@@ -56,7 +61,7 @@ interface SessionDivergence {
   isInOtherSchema: boolean;
   /** The depth of psql's `\if` blocks, whose conditions are unknown. */
   openConditions: number;
-  /** User variables and `last_insert_id`. */
+  /** The user variables, and `last_insert_id`, that a skipped statement would have set. */
   readonly staleValues: Set<string>;
 }
 

@@ -20,6 +20,7 @@ const MYSQL_COMMAND = /^\s*((?:exit|quit|status|help|use|source|delimiter)\b[^;]
 const PSQL_COMMAND = /^\s*(exit|quit)\s*$/;
 const COPY_FROM_STDIN = /^\\?copy\s.*\sfrom\s+stdin\b/is;
 
+/** Collects input lines, and splits them into statements at delimiters and backslash commands. */
 class StatementSplitter {
   /** The start of a statement that has not ended yet. */
   pending = "";
@@ -36,6 +37,7 @@ class StatementSplitter {
     private readonly isScript = false,
   ) {}
 
+  /** Ends the pending statement and returns it. Throws if it is too long. */
   flush(command?: string): SqlInput {
     const sql = this.pending.trim();
     [this.pending, this.open] = ["", ""];
@@ -60,19 +62,27 @@ class StatementSplitter {
     const ending = this.isPostgres && raw.endsWith("\r") ? "\r" : "";
     // prepending the open quote avoids rescanning earlier lines
     const text = this.open + line;
+    // The offset in `text` up to which the input has been consumed.
     let from = this.open.length;
     this.open = "";
     for (const { kind, text: token, at } of tokenize(text, this.isPostgres)) {
       if (kind === "open") this.open = token;
       if (at < from) continue;
       if (this.pending === "") [this.first, from] = [this.line, at];
+      // Drop comments before a statement, except MySQL's executable comments.
       if (kind === "comment" && this.pending === "" && !token.startsWith("/*!")) from += token.length;
       else if (token === "\\" || (kind === "symbol" && text.startsWith(this.delimiter, at))) {
-        const command = token !== "\\" ? undefined : this.isPostgres ? text.slice(at) : text.slice(at, at + 2);
+        // A backslash command takes the rest of the line in psql, and one letter in mysql.
+        const commandEnd = this.isPostgres ? text.length : at + 2;
+        const command = token === "\\" ? text.slice(at, commandEnd) : undefined;
         this.pending += text.slice(from, at);
         from = at + (command ?? this.delimiter).length;
         yield this.flush(command?.trim());
-      } else [this.pending, from] = [this.pending + text.slice(from, at + token.length), at + token.length];
+      } else {
+        this.pending += text.slice(from, at + token.length);
+        from = at + token.length;
+      }
+      // Enforce the size limit early, without waiting for a delimiter.
       if (this.pending.length > 2 * MAX_STATEMENT) this.flush();
     }
     if (this.pending !== "") this.pending += `${text.slice(from)}${this.open && ending}\n`;

@@ -1,4 +1,8 @@
-/** Translates comparisons, arithmetic and the operators on text. */
+/**
+ * Translates comparisons, arithmetic and the operators on text for SQLite. A scale is a number of decimals, and hidden
+ * digits are the decimals of a quotient that MySQL keeps but does not print. Where a real server's result is uncertain,
+ * `refuseIf` makes the statement fail at run time.
+ */
 import {
   asText,
   cast,
@@ -51,7 +55,10 @@ export function comparable(
   return [first + collation(context, type, /^[<>]=?$/.test(operator)), ...others];
 }
 
-/** MySQL may compare a time with a text as text, or round a literal to the precision of a TIME column. */
+/**
+ * Returns the operands for the other way in which MySQL may compare a time with a text: both as text, or with the
+ * literal rounded to the precision of the TIME column.
+ */
 function otherTimeOperands(values: readonly SqlValue[]): string[] {
   const column = values.find(isColumn);
   if (!column || !values.some(({ literal }) => literal)) return values.map(asText);
@@ -133,6 +140,9 @@ export function choice(context: SqlContext, conditions: readonly string[], resul
   return { sql, type: { ...type, isUncertain }, mapBranches };
 }
 
+/** The decimals that a division adds to the scale: MySQL's default `div_precision_increment`. */
+const DIVISION_EXTRA_SCALE = 4;
+
 function arithmeticType(context: SqlContext, operator: string, left: SqlValue, right: SqlValue): SqlType {
   const types = [left.type, right.type];
   if (types.some(isTemporal)) fail("notSimulated", "arithmetic with dates and times");
@@ -148,8 +158,8 @@ function arithmeticType(context: SqlContext, operator: string, left: SqlValue, r
   const [leftScale, rightScale] = [left, right].map((value) => scaleOf(context, value.type));
   const widerScale = Math.max(leftScale, rightScale);
   if (!types.every((type) => isWhole(type) || type.kind === "decimal"))
-    return withScale(context, FLOAT, operator === "/" ? widerScale + 4 : widerScale);
-  if (operator === "/") return withScale(context, DECIMAL, leftScale + 4, true);
+    return withScale(context, FLOAT, operator === "/" ? widerScale + DIVISION_EXTRA_SCALE : widerScale);
+  if (operator === "/") return withScale(context, DECIMAL, leftScale + DIVISION_EXTRA_SCALE, true);
   const hasHiddenDigits = types.some((type) => type.hasHiddenDigits);
   const isUncertain = types.every((type) => isWhole(type) || type.isUncertain);
   return withScale(
@@ -173,7 +183,8 @@ export function calculate(context: SqlContext, operator: string, left: SqlValue,
   const sql = `calculate(${a}, ${b}, ${quoteText(JSON.stringify(operation))})`;
   if (type.kind === "decimal" && "+-*".includes(operator) && mayBeUnsigned(context, [left.type, right.type]))
     return { sql: `non_negative(${sql})`, type };
-  if (type.kind !== "integer" || /['(]/.test(a + b)) return { sql, type };
+  const hasPlainOperands = !/['(]/.test(a + b);
+  if (type.kind !== "integer" || !hasPlainOperands) return { sql, type };
   // On plain columns and constants, SQLite's much faster operators are right as long as nothing overflows.
   const native = `${a} ${operator} ${b}`;
   const safeMaximum = 2 ** Math.min((type.bits ?? 64) - 1, 52) - 1;

@@ -7,7 +7,7 @@ import type { SqlScalar } from "./types.js";
 export interface SqlRowChange {
   readonly before?: readonly SqlScalar[];
   readonly after?: readonly SqlScalar[];
-  /** Where SQLite stored the old row. */
+  /** The old row's rowid in SQLite. */
   readonly rowid?: number;
 }
 
@@ -39,6 +39,7 @@ export function watchRows({ capi, wasm }: Sqlite3Static, database: Database, obs
     else observer.onChange({ before: readRow(capi.sqlite3_preupdate_old_js), after, rowid: Number(rowid) });
     watch.overheadMs += performance.now() - start;
   };
+  // The callback's C signature: `v` is void, `p` a pointer, `i` an int32 and `j` an int64.
   const hook = wasm.installFunction(onUpdate, "v(ppippjj)");
   wasm.exports.sqlite3_preupdate_hook(database.pointer, hook, 0);
   const watch: SqlRowWatch = {

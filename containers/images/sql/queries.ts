@@ -1,4 +1,7 @@
-/** Translates SELECT. */
+/**
+ * Translates SELECT for SQLite. The `read…` functions consume tokens and return translated SQL. Some move the token
+ * position back, to read a clause out of order or a second time.
+ */
 import {
   asCondition,
   asStoredText,
@@ -29,7 +32,7 @@ import { findTable, readTableName, sourceOf, sqliteName } from "./tables.js";
 import { quoteName, quoteText } from "./tokens.js";
 import { type SqlType, TEXT } from "./types.js";
 
-/** In the translated SQL, the columns are named as those of VALUES are: column1, column2 and so on. */
+/** A translated query. In its SQL, the result columns are named column1, column2 and so on. */
 export interface SqlQuery {
   readonly sql: string;
   readonly columns: readonly (SqlValue & { readonly name: string })[];
@@ -43,9 +46,10 @@ const SYSTEM_TABLES: Readonly<Record<string, readonly [string, Readonly<Record<s
   "mysql.user": ["user:", { Host: "host", User: "name" }],
 };
 
+/** This pattern and the next match translated SQL. */
 const AGGREGATE_CALL = /\b(?:count|sum_list|min|max)\(/;
 const FLOAT_LITERAL = /(?:^|format_as\()convert\('([-\d.]+e-?\d+)'/i;
-/** The least room that a float has in a text column of a MySQL UNION. */
+/** In a text column of a MySQL UNION, a float has at least 22 characters of room. */
 const UNION_TEXT = { ...TEXT, size: 22 };
 const JOINS = ["JOIN", "INNER JOIN", "CROSS JOIN", "LEFT JOIN", "LEFT OUTER JOIN", "RIGHT JOIN", "RIGHT OUTER JOIN"];
 
@@ -105,12 +109,14 @@ function readRelation(context: SqlContext): readonly [string, SqlSource] {
 /** Reads tables that are connected by JOIN, which binds more tightly than a comma. */
 function readJoins(context: SqlContext): string {
   const { tokens, scope } = context;
+  // Hide the tables before the comma, because ON cannot refer to them.
   const earlierSources = scope.sources.splice(0);
   let sql = "";
   for (let join: string | undefined = ""; join !== undefined; join = tokens.take(...JOINS)) {
     const [relation, source] = readRelation(context);
     const alias = readAlias(context) ?? source.alias;
     scope.sources.push({ ...source, alias });
+    // The tables whose rows an outer join always keeps.
     const preserved = { LEFT: scope.sources.slice(0, -1), RIGHT: scope.sources.slice(-1) }[join.split(" ")[0]];
     sql += ` ${join} ${relation} AS ${quoteName(alias)}${readCondition(context, "ON", preserved)}`;
   }
@@ -200,7 +206,7 @@ function readOrder(context: SqlContext, columns: SqlQuery["columns"]): string {
 /** Translates the select list again, now that the keys of GROUP BY are known. */
 function rereadColumns(context: SqlContext, start: number): SqlQuery["columns"] {
   const { tokens, scope } = context;
-  // Each level of nesting doubles the work.
+  // Allow only three levels of nested queries, because each doubles the work.
   if (scope.outer?.outer?.outer?.outer) fail("limit", "the nesting of grouped sums");
   const end = tokens.position;
   tokens.position = start;
@@ -219,6 +225,7 @@ function readSelect(context: SqlContext, outer: SqlScope): SqlQuery {
   scope.isDistinct = quantifier === "DISTINCT";
   // Parse FROM first, because it defines the columns that the select list can use.
   const start = tokens.position;
+  // Skip the select list, up to FROM or the end of this SELECT. The key of the end of input is "".
   let depth = 0;
   while (depth > 0 || !/^(?:FROM|UNION|EXCEPT|INTERSECT|\)|)$/.test(tokens.key()))
     depth += Number(tokens.key() === "(") - Number(tokens.next().text === ")");
@@ -228,12 +235,14 @@ function readSelect(context: SqlContext, outer: SqlScope): SqlQuery {
   tokens.position = start;
   scope.used.length = 0;
   let columns = readColumns(context);
+  // The select list must end at FROM. Continue after that clause.
   if (fromEnd > fromStart) tokens.position = tokens.position === fromStart ? fromEnd : tokens.unexpected();
   const usedBefore = scope.used.length;
   const where = readCondition(context, "WHERE");
   scope.clause = "group statement";
   if (tokens.take("GROUP BY")) scope.keys = tokens.list(() => readKey(context, columns));
   if (scope.dependsOnKeys && scope.keys.length > 0) columns = rereadColumns(context, start);
+  // Columns that only WHERE and GROUP BY use need not be grouped.
   scope.used.length = usedBefore;
   if (!context.isPostgres) scope.aliases = columns;
   // With such an aggregate, MariaDB groups by the hidden digits too.
@@ -260,7 +269,10 @@ function readSelect(context: SqlContext, outer: SqlScope): SqlQuery {
   return { sql, columns };
 }
 
-/** MySQL pads the decimals that pass through a temporary table. Aggregates do so only for DISTINCT. */
+/**
+ * Marks the decimal columns that MySQL pads with trailing zeros, because they pass through a temporary table.
+ * Aggregates pass through one only with DISTINCT.
+ */
 function padColumns(context: SqlContext, columns: SqlQuery["columns"], order: string): SqlQuery["columns"] {
   const { isDistinct, keys, sources } = context.scope;
   const sortsJoin = sources.filter(({ alias }) => order.includes(`${quoteName(alias)}.`)).length > 1;
@@ -281,7 +293,7 @@ function castBranch(context: SqlContext, value: SqlValue, source: string, type: 
     if (!safeDigits || type.kind !== "decimal") return sql;
     return refuseIf(`abs(${value.sql} * 1.0) >= 1e${safeDigits}`, "a UNION of floor() or ceil() with a decimal", sql);
   }
-  // How many digits these keep depends on the width of the other branches.
+  // As text, a quotient or a FLOAT keeps a number of digits that depends on the width of the other branches.
   const isNarrowFloat = kind === "float" && (bits === 32 || scale !== undefined);
   // MariaDB reserves only as much room for a float literal as its spelling takes.
   const literal = context.tokens.dialect.product === "MariaDB" && FLOAT_LITERAL.exec(source)?.[1];
@@ -334,6 +346,7 @@ export function translateQuery(context: SqlContext): SqlQuery {
   sql += order;
   columns = padColumns(context, columns, order);
   checkGrouping(context);
+  // Either `LIMIT count` or MySQL's `LIMIT offset, count`. A count of -1 means no limit.
   const [first = -1, second] = tokens.take("LIMIT") ? tokens.list(() => tokens.integer()) : [];
   const offset = tokens.take("OFFSET") ? tokens.integer() : second === undefined ? 0 : first;
   const isDistinctConstant = context.scope.isDistinct && context.scope.used.every(({ value }) => value.isConstant);

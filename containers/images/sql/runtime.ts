@@ -27,7 +27,7 @@ export interface SqlArithmetic {
 const parseOperation = memoize((text) => JSON.parse(text) as SqlArithmetic);
 export const parseType = memoize((text) => JSON.parse(text) as SqlType);
 
-/** MySQL reads the number at the start of a text. In statements that write, the rest may or may not be an error. */
+/** MySQL reads the number at the start of a text. Trailing text is refused in statements that write, where a real server may or may not reject it. */
 export function leadingNumber(text: string, kind: string, isWriting: number): string {
   const number = (kind === "integer" ? /^[+-]?\d+/ : LEADING_NUMBER).exec(text.trim())?.[0];
   if (isWriting && number !== text.trim()) fail("notSimulated", `using '${text}' as a number in a change`);
@@ -57,7 +57,9 @@ function calculate(a: string, operator: string, b: string, type: SqlType, produc
   return isPostgres || result.length <= 65 ? result : fail("notSimulated", "a decimal of more than 65 digits");
 }
 
-/** The servers map each character on its own, and never to several. */
+/**
+ * Changes case one character at a time, as the servers do. A character that would become several, such as ß, is kept.
+ */
 const mapCase = (text: string, map: (part: string) => string): string =>
   text.replace(/\p{ASCII}+|./gu, (part) => (map(part).length === part.length ? map(part) : part));
 

@@ -71,6 +71,7 @@ export class SqlServer {
 
   /** Runs work in a process of its own, which ends with the server. */
   spawn(work: (process: Process) => Promise<void>): Child {
+    // The worker inherits only stderr.
     const descriptors = new Map([...this.process.descriptors].filter(([number]) => number === 2));
     const worker = this.process.run({
       args: this.process.args,

@@ -1,4 +1,7 @@
-/** The statements of one connection: privileges, transactions and results. */
+/**
+ * Runs the statements of one client connection. Each is translated into a plan of SQLite statements. A session that
+ * writes holds the store's single write lock until its transaction ends, and collects events for the binary log.
+ */
 import { randomUUID } from "node:crypto";
 import type { Process } from "../../program.js";
 import { Allocation } from "../../shell/memory.js";
@@ -55,7 +58,7 @@ export function translate(context: SqlContext, user: SqlUser): SqlPlan {
   if (tokens.take("DROP TABLE")) return dropTable(context);
   if (tokens.take("TRUNCATE TABLE", "TRUNCATE")) return truncateTable(context);
   if (tokens.take("GRANT")) return translateGrant(context, user);
-  tokens.take("CREATE", "ALTER", "DROP") && tokens.unexpected();
+  if (tokens.take("CREATE", "ALTER", "DROP")) tokens.unexpected();
   const { sql, columns } = translateQuery(context);
   const checks = constantChecks(
     context,
@@ -67,13 +70,13 @@ export function translate(context: SqlContext, user: SqlUser): SqlPlan {
 export class SqlSession {
   /** Session variables and constant functions, keyed as `@name`, `@@name` and `name()`. */
   readonly variables = new Map<string, SqlScalar>();
-  /** The session stays the only writer between transactions, as after LOCK TABLES. */
+  /** Whether the session keeps the write lock between transactions, as after LOCK TABLES. */
   keepsLock = false;
   /** A read lock also blocks the writes of the session that holds it. */
   readLock: "global" | "tables" | undefined;
   transaction: SqlReply["transaction"];
   private hasWritten = false;
-  /** What the transaction will add to the binary log. */
+  /** The events that the current transaction adds to the binary log when it commits. */
   private events: BinlogEvent[] = [];
   private readonly memory: Allocation;
 
@@ -99,8 +102,10 @@ export class SqlSession {
       ["user()", account(this.host)],
     ]);
     const constant = (name: string) =>
-      (builtIns.has(name) ? builtIns : variables.has(name) ? variables : server.variables).get(name);
+      [builtIns, variables, server.variables].find((values) => values.has(name))?.get(name);
     const authorize = (privilege: string, database: string, name = ""): void => {
+      // In PostgreSQL, CREATE is a privilege on the schema `public`, which everyone has before version 15. An owner
+      // needs no grant, and a grant on the schema does not cover its tables.
       const isSchema = isPostgres && privilege === "CREATE";
       const owner =
         isPostgres &&
@@ -108,9 +113,8 @@ export class SqlSession {
       if (owner === user.name || (isSchema && !isAtLeast(version, "15"))) return;
       if (isGranted(user, privilege, `${database}.${name}`, ...(isPostgres && !isSchema ? [] : [`${database}.*`])))
         return;
-      isSchema
-        ? fail("other", "permission denied for schema public")
-        : fail("tableDenied", user.name, this.host, name, privilege);
+      if (isSchema) fail("other", "permission denied for schema public");
+      fail("tableDenied", user.name, this.host, name, privilege);
     };
     return { tokens, isPostgres, database, catalog, scope: new SqlScope(), constant, authorize };
   }
@@ -119,7 +123,7 @@ export class SqlSession {
   async execute(sql: string): Promise<SqlReply> {
     const { server } = this;
     const { isPostgres } = server.dialect;
-    // health checks do not need SQLite
+    // Answer health checks such as `SELECT 1` without loading SQLite.
     const number = this.transaction === undefined && selectNumber(sql, isPostgres);
     if (number) return number;
     try {
@@ -141,6 +145,10 @@ export class SqlSession {
     }
   }
 
+  /**
+   * Runs BEGIN, COMMIT or ROLLBACK, and returns undefined for other statements. In MySQL, BEGIN commits an open
+   * transaction.
+   */
   private controlTransaction(tokens: SqlTokens): SqlReply | undefined {
     const word = tokens.take("BEGIN", "START TRANSACTION", "COMMIT", "END", "ROLLBACK");
     if (!word) return undefined;
@@ -170,7 +178,10 @@ export class SqlSession {
     }
   }
 
-  /** Rolls back uncommitted changes. */
+  /**
+   * Rolls back uncommitted changes, releases the write lock unless `keepsLock` is set, and sets the transaction state
+   * to `nextState`.
+   */
   finish(next?: "failed"): void {
     const { store } = this.server;
     this.transaction = next;
@@ -225,6 +236,7 @@ export class SqlSession {
     if (!isChange && !isDefinition) return throttled(() => this.runPlan(tokens, false));
     if (this.readLock) fail("readLock");
     this.checkWritable();
+    // In MySQL, a schema change first commits the open transaction.
     if (isDefinition && !dialect.isPostgres) this.commit();
     else if (this.variables.get("@@autocommit") === 0) this.transaction = "open";
     await this.lock();
@@ -267,6 +279,7 @@ export class SqlSession {
   private runPlan(tokens: SqlTokens, isWrite: boolean): SqlReply {
     const { store } = this.server;
     const context = this.contextOf(tokens);
+    // Record the variables that the statement reads, so that a replica can translate it with the same values.
     const usedConstants: Record<string, SqlScalar | undefined> = {};
     const constant = (name: string) => {
       usedConstants[name] = context.constant(name);
@@ -292,6 +305,7 @@ export class SqlSession {
         tag,
         records: tag === "INSERT" ? (records ?? changes) : undefined,
         count: ROW_CHANGE.test(tag) ? changes : undefined,
+        // If an UPDATE has several results, the first is the number of matched rows.
         matched: tag === "UPDATE" && results.length > 1 ? Number(results[0][0][0]) : undefined,
         columns: columns?.map(({ name, type, isRequired }) => ({
           name,

@@ -23,6 +23,10 @@ const fileSystems = new Map<number, ProcessFiles>();
 let lastNumber = 0;
 let loading: Promise<Sqlite3Static> | undefined;
 
+/**
+ * Registers a SQLite virtual file system (VFS) on top of container files. In its methods, names, files, buffers and
+ * results are pointers into WebAssembly memory.
+ */
 function installVfs({ capi, wasm, vfs }: Sqlite3Static): void {
   const handles = new Map<number, Handle>();
   const locate = (name: number): readonly [ProcessFiles, string] => {
@@ -35,7 +39,7 @@ function installVfs({ capi, wasm, vfs }: Sqlite3Static): void {
     handles.get(file)?.seek(Number(position));
     return handles.get(file) as Handle;
   };
-  /** Each method returns SQLite's result code, or nothing for success. */
+  /** Wraps methods so that they return a SQLite result code: 0 unless they return a number, and an error code if they throw. */
   const guard = (methods: Record<string, (...args: number[]) => unknown>) =>
     Object.fromEntries(
       Object.entries(methods).map(([name, method]) => [
@@ -75,6 +79,7 @@ function installVfs({ capi, wasm, vfs }: Sqlite3Static): void {
   });
   const methods = guard({
     xOpen(_, name, file) {
+      // The file struct starts with a pointer to its methods, which stays null if opening fails.
       wasm.pokePtr(file, 0);
       const [files, path] = locate(name);
       handles.set(file, files.open(path, { read: true, write: true, create: true, mode: 0o660 }));

@@ -62,7 +62,10 @@ function checkRemovedOptions({ process, dialect, args }: SqlStartup): string | u
     : `[ERROR] [MY-000068] [Server] unknown option '${option.text}'.`;
 }
 
-/** Whether an image has a change to the entry point, given the first release with it of each series, oldest first. */
+/**
+ * Whether the image's entry point includes a certain change. `firstReleases` lists the release that introduced it in
+ * each series, oldest first.
+ */
 function hasEntrypointChange(dialect: ImageDialect, firstReleases: readonly string[]): boolean {
   const firstOfSeries = firstReleases.find((release) => dialect.version.startsWith(release.replace(/\d+$/, "")));
   return isSince(dialect, firstOfSeries ?? firstReleases[0]);
@@ -95,7 +98,8 @@ const RULES: readonly StartupRule[] = [
       `mysql: [ERROR] unknown option '--"'.`,
   },
   {
-    // The image lacks these programs, so no stage has to fail. They exist only next to an old data directory.
+    // This rule has no stage, so it only warns. It applies to old data directories, for which mockube restores these
+    // programs.
     product: "MariaDB",
     stages: [],
     check: ({ dialect }) => isSince(dialect, "11") && "the real image has no mysql, mysqladmin or mysqld",

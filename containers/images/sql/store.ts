@@ -16,6 +16,10 @@ export const DATA_FILE = "mockube.sqlite";
 /** The position of the first transaction in a binary log. */
 export const LOG_START = 157;
 
+/**
+ * The initial catalog and other facts about a data directory. It is stored as JSON, so that a server can start without
+ * loading SQLite.
+ */
 export interface SqlSeed {
   /** The server that last ran here, such as `MySQL 8.4.7`. */
   readonly release: string;
@@ -24,7 +28,7 @@ export interface SqlSeed {
   readonly logged?: readonly string[];
   /** Unset in the data directories of earlier mockube releases. */
   readonly enforcesStartupRules?: boolean;
-  /** What the init scripts did not load completely. */
+  /** The tables and scripts that were not loaded completely during initialization. */
   readonly incompleteData?: readonly string[];
 }
 
@@ -124,7 +128,10 @@ export class SqlStore {
     return { get: <T>(key: string) => range<T>(key, key)[0], list: (prefix) => range(prefix, `${prefix}\u{10ffff}`) };
   }
 
-  /** Waits for the next commit or release of the lock, unless `other` resolves first. */
+  /**
+   * Waits for the next commit or release of the lock. `addWakeUp` can register another reason to stop waiting, and
+   * returns a function that removes it.
+   */
   async waitForChange(process: Process, other: (done: () => void) => (() => void) | undefined): Promise<void> {
     let done = (): void => {};
     const changed = new Promise<void>((resolve) => (done = resolve));

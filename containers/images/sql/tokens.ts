@@ -14,13 +14,20 @@ export interface SqlToken {
   /** The kind `open` is an unterminated string or comment. */
   readonly kind: "comment" | "string" | "name" | "open" | "number" | "word" | "symbol" | "end";
   readonly text: string;
+  /** The token's offset in the text. */
   readonly at: number;
 }
 
+/** Returns the pattern for text between two `mark`s, in which a doubled mark stands for itself. */
 const quoted = (mark: string): string => `${mark}[^${mark}]*(?:${mark}${mark}[^${mark}]*)*${mark}`;
+/** Like `quoted`, but also allows backslash escapes. */
 const escaped = (mark: string): string =>
   String.raw`${mark}[^${mark}\\]*(?:(?:\\[^]|${mark}${mark})[^${mark}\\]*)*${mark}`;
 const KINDS = ["comment", "string", "name", "open", "number", "word", "symbol"] as const;
+/**
+ * Builds a regular expression with one named group for each of `KINDS`. A dialect passes the first four patterns:
+ * comment, string, quoted name and unterminated opening.
+ */
 const lexer = (...dialectPatterns: readonly string[]): RegExp => {
   const common = [
     String.raw`(?:\d+\.?\d*|\.\d+)(?:[eE][+-]?\d+)?(?!\w)`,
@@ -116,6 +123,7 @@ export class SqlTokens {
   string(): string {
     const { kind, text } = this.next();
     if (kind !== "string" && kind !== "name") return text;
+    // A dollar-quoted string of PostgreSQL, such as `$tag$text$tag$`.
     if (text[0] === "$") return text.replace(/^(\$\w*\$)([\s\S]*)\1$/, "$2");
     const mark = text.slice(-1);
     const inner = text.slice(text.indexOf(mark) + 1, -1);
@@ -158,7 +166,7 @@ export class SqlTokens {
   }
 
   /**
-   * Throws an error for an unexpected token. The grammar here is incomplete, so the statement may still be valid SQL.
+   * Throws an error for an unexpected token. The grammar here is incomplete, so it reports a syntax error only if the statement is certainly invalid, and unknown syntax otherwise.
    */
   unexpected(isCertain = false): never {
     const { kind, text, at } = this.peek();

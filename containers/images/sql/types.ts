@@ -11,13 +11,16 @@ export interface SqlType {
   readonly name: string;
   /** The length, the precision, or the digits of a second's fraction. */
   readonly size?: number;
+  /** The number of digits after the decimal point. */
   readonly scale?: number;
   readonly bits?: number;
   /** Marks decimals that are held as text. Columns from earlier releases hold them as floating-point numbers. */
   readonly isExact?: boolean;
-  /** MySQL's quotients have more digits than their scale, which further arithmetic uses. */
+  /**
+   * Whether the value has more decimals than its scale shows, as MySQL's quotients do. Further arithmetic uses them.
+   */
   readonly hasHiddenDigits?: boolean;
-  /** MySQL's CASE shows a decimal with the scale of the chosen branch. */
+  /** Whether a decimal is printed with its own scale instead of the type's, as for MySQL's CASE. */
   readonly isUnpadded?: boolean;
   /** MySQL picks the exact type by rules that are not simulated, so operations that depend on it are refused. */
   readonly isUncertain?: boolean;
@@ -112,12 +115,14 @@ export function formatType({ name, size, scale, values }: SqlType): string {
 /** Whether a string matches a pattern of LIKE. */
 export function isLike(text: string, pattern: string): boolean {
   if (text.length * pattern.length > 1e7) fail("limit", "the length of a LIKE pattern for so long a text");
+  // Split the pattern at each `%`, and convert each part to a regular expression.
   const parts = [""];
   for (const [, wild, char] of pattern.matchAll(/([%_])|\\?([\s\S])/gu))
     if (wild === "%") parts.push("");
     else parts[parts.length - 1] += wild ? "." : `\\u{${char.codePointAt(0)?.toString(16)}}`;
   let at = 0;
-  // matching each part as early as possible needs no backtracking
+  // The first part is anchored at the start (sticky flag), and the last at the end. Matching each part as early as
+  // possible needs no backtracking.
   return parts.every((part, i) => {
     const search = new RegExp(i === parts.length - 1 ? `${part}$` : part, i === 0 ? "ysu" : "gsu");
     search.lastIndex = at;

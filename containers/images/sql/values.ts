@@ -61,6 +61,7 @@ function toText(text: string, type: SqlType, isPostgres: boolean, reject: ValueR
   if (values) {
     const member = values.find((candidate) => candidate.toLowerCase() === text.trimEnd().toLowerCase());
     if (!member && text === "0") fail("notSimulated", "the ENUM position 0");
+    // An ENUM value can also be given by its 1-based position.
     return member ?? values[Number(text) - 1] ?? reject("truncated");
   }
   if (name === "bytea") return parseBytes(text);
@@ -73,6 +74,7 @@ function toText(text: string, type: SqlType, isPostgres: boolean, reject: ValueR
   const fitting = size !== undefined && text.length > size ? [...text].slice(0, size).join("") : text;
   // Excess spaces are cut off without an error.
   if (/[^ ]/.test(text.slice(fitting.length))) reject("tooLong", formatType(type));
+  // CHAR values are stored without trailing spaces.
   return /^char(?:acter)?$/.test(name) ? fitting.replace(/(?<! ) +$/, "") : fitting;
 }
 
@@ -130,6 +132,7 @@ function formatFixed(value: number, scale: number): string {
   // In a temporary table, MySQL clamps such a number to its display width.
   if (Math.abs(value) >= 1e15) fail("notSimulated", "a rounded float of 1e15 or more");
   if (parseDecimal(value).scale <= scale) return roundDecimal(value, scale);
+  // A binary float is halfway between two decimals of this scale only if it is a multiple of 2^-(scale + 1).
   const isExactlyHalfway = Number.isInteger(value * 2 ** (scale + 1));
   return (isExactlyHalfway ? roundFloat(value, scale) : value).toFixed(scale);
 }
@@ -139,6 +142,7 @@ function formatFloat(value: number, { bits, scale }: SqlType, isPostgres: boolea
   const shown = bits === 32 ? shortenSingle(value, isPostgres) : value;
   const scientific = shown.toExponential();
   const exponent = Number(scientific.split("e")[1]);
+  // PostgreSQL pads the exponent to two digits.
   if (isPostgres && (exponent < -4 || exponent >= (bits === 32 ? 6 : 15)))
     return scientific.replace(/(?<=e.)\d$/, "0$&");
   if (exponent < -15 || (exponent >= 15 && Number.isInteger(shown))) return scientific.replace("+", "");
