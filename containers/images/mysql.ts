@@ -29,16 +29,16 @@ const TEMPORARY_SERVER_PID = 82;
  * Whether the data directory has files that make `mysqld --initialize` fail. MySQL 8 ignores lost+found, and MariaDB
  * ignores all files.
  */
-function hasFiles(
+function hasBlockingFiles(
   { files }: Process,
   { product, version }: SqlDialect,
   settings: ReadonlyMap<string, string>,
 ): boolean {
-  const data = settings.get("datadir") as string;
-  if (product !== "MySQL" || !isAtLeast(version, "5.7") || files.kind(data) !== "directory") return false;
-  const ignoresLost = isAtLeast(version, "8") || settings.has("ignore_db_dir");
-  const ignored = [settings.get("ignore_db_dir"), ignoresLost && "lost+found"];
-  return files.names(data).some((name) => name[0] !== "." && !ignored.includes(name));
+  const dataDir = settings.get("datadir") as string;
+  if (product !== "MySQL" || !isAtLeast(version, "5.7") || files.kind(dataDir) !== "directory") return false;
+  const ignoresLostAndFound = isAtLeast(version, "8") || settings.has("ignore_db_dir");
+  const ignored = [settings.get("ignore_db_dir"), ignoresLostAndFound && "lost+found"];
+  return files.names(dataDir).some((name) => name[0] !== "." && !ignored.includes(name));
 }
 
 /**
@@ -60,47 +60,47 @@ const entrypoint =
     const { files, stdout, stderr } = process;
     const { product, version } = dialect;
     const logFormat = logFormatOf(dialect);
-    const opening = `Entrypoint script for ${product} Server ${logFormat.packageOf(version)} started.`;
-    await logLine(opening);
+    const startedMessage = `Entrypoint script for ${product} Server ${logFormat.packageOf(version)} started.`;
+    await logLine(startedMessage);
     if (files.user.uid === 0) {
       await logLine("Switching to dedicated user 'mysql'");
-      await logLine(opening);
+      await logLine(startedMessage);
     }
     const settings = readServerSettings(process, command);
-    const data = settings.get("datadir") as string;
-    assignDataOwner(files, data, "mysql");
-    if (files.kind(`${data}/mysql`) === "directory") return process.become(command);
+    const dataDir = settings.get("datadir") as string;
+    assignDataOwner(files, dataDir, "mysql");
+    if (files.kind(`${dataDir}/mysql`) === "directory") return process.become(command);
     const setting = (name: string) => imageSetting(process, dialect, name);
-    const choices = [
+    const passwordVariables = [
       "ROOT_PASSWORD",
       product === "MySQL" ? "ALLOW_EMPTY_PASSWORD" : "ALLOW_EMPTY_ROOT_PASSWORD",
       "RANDOM_ROOT_PASSWORD",
     ];
-    if (![...choices, "ALLOW_EMPTY_PASSWORD", "ROOT_PASSWORD_HASH"].some(setting)) {
-      const wanted = choices.map((name) => `\n    - ${product.toUpperCase()}_${name}`).join("");
+    if (![...passwordVariables, "ALLOW_EMPTY_PASSWORD", "ROOT_PASSWORD_HASH"].some(setting)) {
+      const variableList = passwordVariables.map((name) => `\n    - ${product.toUpperCase()}_${name}`).join("");
       await logLine("Database is uninitialized and password option is not specified", "ERROR");
       return writeAndReturn(
         stdout,
-        `    You need to specify one of the following as an environment variable:${wanted}\n`,
+        `    You need to specify one of the following as an environment variable:${variableList}\n`,
         1,
       );
     }
-    const startup = { process, dialect, args: command, folder: data };
+    const startup = { process, dialect, args: command, folder: dataDir };
     if (!(await passesStartupRules("setup", startup))) return 1;
     await logLine("Initializing database files");
     const run = { version, ms: process.now(), pid: TEMPORARY_SERVER_PID, port: 0 };
     const notEmptyErrors = ["--initialize specified but the data directory has files in it. Aborting.", "Aborting"];
-    if (hasFiles(process, dialect, settings))
+    if (hasBlockingFiles(process, dialect, settings))
       return writeAndReturn(stderr, logFormat.errors(run.ms, notEmptyErrors), 1);
     const isRandom = setting("RANDOM_ROOT_PASSWORD");
     const password = isRandom ? randomBytes(24).toString("base64") : (setting("ROOT_PASSWORD") ?? "");
     if (!(await passesStartupRules("firstLogin", startup))) {
       // The real entry point has created only the root account at this point.
       for (const name of process.env.keys()) if (/^MYSQL_(?:DATABASE|USER)/.test(name)) process.env.delete(name);
-      initialize(process, dialect, data, password);
+      initialize(process, dialect, dataDir, password);
       return 1;
     }
-    initialize(process, dialect, data, password);
+    initialize(process, dialect, dataDir, password);
     await stderr.write(logFormat.initialized(run));
     await logLine("Database files initialized");
     await logLine("Starting temporary server");

@@ -4,17 +4,17 @@ import { alpineSystem } from "./alpine.js";
 import { assignDataOwner } from "./data-owner.js";
 import { debianSystem } from "./debian.js";
 import type { ImageCatalogue } from "./image.js";
-import { isReady, psql } from "./postgres/client.js";
+import { pgIsReady, psql } from "./postgres/client.js";
 import {
-  FOUND,
   initdbOutput,
   NO_PASSWORD,
   notEmpty,
   oldLayout,
   type PostgresBuild,
+  SKIPPING_INITIALIZATION,
   shutdownLog,
   startupLog,
-  TRUST,
+  TRUST_WARNING,
 } from "./postgres/messages.js";
 import { dataFolderOf, dialectOf, initialize, POSTGRES_PORT, POSTGRES_SOCKETS, runServer } from "./postgres/server.js";
 import { listScripts, readEnvSetting, runScripts } from "./sql/entrypoint.js";
@@ -56,8 +56,8 @@ function allowsNoPassword(version: string): boolean {
  * Lists the folders with data of earlier versions. Since version 18, the image refuses to initialize its default data
  * directory if there are any.
  */
-function findOldData({ files }: Process, { version }: PostgresBuild, data: string): string[] {
-  if (data !== `${HOME}/${Number.parseInt(version, 10)}/docker`) return [];
+function findOldData({ files }: Process, { version }: PostgresBuild, dataDir: string): string[] {
+  if (dataDir !== `${HOME}/${Number.parseInt(version, 10)}/docker`) return [];
   const folders = [HOME, `${HOME}/data`, ...files.names(HOME).map((name) => `${HOME}/${name}/docker`)];
   const found = folders.filter((candidate) => files.kind(`${candidate}/PG_VERSION`));
   const isMounted = files.mounts().some(({ path }) => path === `${HOME}/data`);
@@ -69,10 +69,10 @@ async function setUp(
   process: Process,
   build: PostgresBuild,
   command: readonly string[],
-  data: string,
+  dataDir: string,
 ): Promise<number> {
   const { files, stdout, stderr } = process;
-  const oldData = findOldData(process, build, data);
+  const oldData = findOldData(process, build, dataDir);
   if (oldData.length > 0) return writeAndReturn(stderr, oldLayout(oldData), 1);
   if (
     !allowsNoPassword(build.version) &&
@@ -80,14 +80,14 @@ async function setUp(
     process.env.get("POSTGRES_HOST_AUTH_METHOD") !== "trust"
   )
     return writeAndReturn(stderr, NO_PASSWORD, 1);
-  const names = files.may(data, "read") ? files.names(data) : [];
-  if (names.length > 0) return writeAndReturn(stderr, notEmpty(data, names), 1);
-  if (!(await passesStartupRules("setup", { process, dialect: dialectOf(build), args: command, folder: data })))
+  const names = files.may(dataDir, "read") ? files.names(dataDir) : [];
+  if (names.length > 0) return writeAndReturn(stderr, notEmpty(dataDir, names), 1);
+  if (!(await passesStartupRules("setup", { process, dialect: dialectOf(build), args: command, folder: dataDir })))
     return 1;
-  initialize(process, build, data);
+  initialize(process, build, dataDir);
   const at = process.now();
-  await stdout.write(initdbOutput(data, build));
-  await stderr.write(TRUST);
+  await stdout.write(initdbOutput(dataDir, build));
+  await stderr.write(TRUST_WARNING);
   await stdout.write("waiting for server to start....");
   await stderr.write(
     startupLog(at, TEMPORARY_SERVER_PID, build, [`Unix socket "${POSTGRES_SOCKETS}/.s.PGSQL.${POSTGRES_PORT}"`]),
@@ -120,11 +120,11 @@ const entrypoint =
     const [, ...words] = process.args;
     const command = words[0]?.startsWith("-") ? ["postgres", ...words] : words;
     if (command[0] !== "postgres" || /^(?:-V|--version|--help)$/.test(command[1] ?? "")) return process.become(command);
-    const data = dataFolderOf(process, command);
-    assignDataOwner(process.files, data, "postgres");
-    const code = await (process.files.kind(`${data}/PG_VERSION`)
-      ? writeAndReturn(process.stdout, FOUND)
-      : setUp(process, build, command, data));
+    const dataDir = dataFolderOf(process, command);
+    assignDataOwner(process.files, dataDir, "postgres");
+    const code = await (process.files.kind(`${dataDir}/PG_VERSION`)
+      ? writeAndReturn(process.stdout, SKIPPING_INITIALIZATION)
+      : setUp(process, build, command, dataDir));
     return code || process.become(command);
   };
 
@@ -146,7 +146,7 @@ export const POSTGRES: ImageCatalogue = {
     const build = { version, isAlpine: tag.includes("alpine") };
     const programs = {
       "docker-entrypoint.sh": entrypoint(build),
-      pg_isready: isReady(version),
+      pg_isready: pgIsReady(version),
       postgres: postgres(build),
       psql: psql(version),
     };

@@ -53,12 +53,12 @@ function applyRows(session: SqlSession, event: RowsEvent): void {
   const { primaryKey } = sourceOf(table);
   const statements = rowStatements(table, primaryKey);
   const indexOf = (column: string): number => table.columns.findIndex(({ name }) => name === column);
-  let current = event.rows[0];
+  let currentRow = event.rows[0];
   try {
     store.writer.runBatch(event.checksForeignKeys, TIME_FACTOR, (change) => {
-      for (current of event.rows) {
-        const { before, after = [], rowid = 0 } = current;
-        const sql = statements[operationOf(current)];
+      for (currentRow of event.rows) {
+        const { before, after = [], rowid = 0 } = currentRow;
+        const sql = statements[operationOf(currentRow)];
         let isApplied: boolean;
         if (!before) isApplied = change(sql, after);
         else if (primaryKey) isApplied = change(sql, [...after, ...primaryKey.map((name) => before[indexOf(name)])]);
@@ -70,8 +70,8 @@ function applyRows(session: SqlSession, event: RowsEvent): void {
   } catch (error) {
     if (!(error instanceof SqlError)) throw error;
     const context = session.contextOf(new SqlTokens("", dialect));
-    const plan = { tag: operationOf(current), table, statements: [] };
-    throw explainViolation(context, plan, error, (column) => current.after?.[indexOf(column)] ?? null);
+    const plan = { tag: operationOf(currentRow), table, statements: [] };
+    throw explainViolation(context, plan, error, (column) => currentRow.after?.[indexOf(column)] ?? null);
   }
 }
 

@@ -31,8 +31,8 @@ export async function connectMysql(
     options.value("P") ??
       (isSocket && files.kind(MYSQL_SOCKET) ? readText(process, MYSQL_SOCKET) : env.get("MYSQL_TCP_PORT")),
   );
-  const isAsked = args.includes("-p") || args.includes("--password");
-  const password = isAsked
+  const promptsForPassword = args.includes("-p") || args.includes("--password");
+  const password = promptsForPassword
     ? await askPassword(process, "Enter password: ")
     : (options.value("p") ?? env.get("MYSQL_PWD"));
   const timeout = Number(options.value("connect-timeout")) || undefined;
@@ -51,7 +51,7 @@ export async function connectMysql(
   return { error: { code: `${code} (HY000)`, message } };
 }
 
-const plural = (count: number): string => `${count} row${count === 1 ? "" : "s"}`;
+const formatRowCount = (count: number): string => `${count} row${count === 1 ? "" : "s"}`;
 
 function* formatRows(
   reply: SqlReply,
@@ -92,13 +92,13 @@ function* formatRows(
 /** Formats the summary that the interactive client prints after a statement. */
 function summarize({ tag, rows, count, matched, records = 0 }: SqlReply, time: string): string {
   if (tag === "USE") return "Database changed\n";
-  if (rows) return `${rows.length > 0 ? `${plural(rows.length)} in set` : "Empty set"} ${time}\n\n`;
+  if (rows) return `${rows.length > 0 ? `${formatRowCount(rows.length)} in set` : "Empty set"} ${time}\n\n`;
   const inserted =
     tag === "INSERT" && records !== 1
       ? `Records: ${records}  Duplicates: ${Math.max(0, records - Number(count))}  Warnings: 0\n`
       : "";
   const updated = matched === undefined ? "" : `Rows matched: ${matched}  Changed: ${count}  Warnings: 0\n`;
-  return `Query OK, ${plural(count ?? records)} affected ${time}\n${inserted}${updated}\n`;
+  return `Query OK, ${formatRowCount(count ?? records)} affected ${time}\n${inserted}${updated}\n`;
 }
 
 export const mysqlClient =
@@ -110,11 +110,11 @@ export const mysqlClient =
     if (options.has("V")) return writeAndReturn(stdout, versionLine("mysql", dialect));
     if (!isMariadb && process.args.some((arg) => /^(?:-p|--password=)./.test(arg)))
       await stderr.write("mysql: [Warning] Using a password on the command line interface can be insecure.\n");
-    const wanted = options.rest[0] ?? options.value("D");
-    let { channel, error, server, database } = await connectMysql(process, options, wanted);
+    const requestedDatabase = options.rest[0] ?? options.value("D");
+    let { channel, error, server, database } = await connectMysql(process, options, requestedDatabase);
     if (!channel) return writeAndReturn(stderr, `ERROR ${error?.code}: ${error?.message}\n`, 1);
     const isTerminal = isInteractive(process) && !options.has("B");
-    const isTyped = isTerminal && !options.has("e");
+    const isInteractiveSession = isTerminal && !options.has("e");
     const style = options.has("t") || (isTerminal && !options.has("s")) ? "table" : "tabs";
     /** Runs statements. Returns an exit code if the client must exit, or undefined to continue. */
     const run = async (inputs: AsyncIterable<SqlInput>, depth = 0): Promise<number | undefined> => {
@@ -140,13 +140,13 @@ export const mysqlClient =
         if (reply.notice?.startsWith("mockube")) await stderr.write(`${reply.notice}\n`);
         if (reply.error) {
           await stderr.write(
-            `ERROR ${reply.error.code}${isTyped ? "" : ` at line ${lines[0]}`}: ${reply.error.message}\n`,
+            `ERROR ${reply.error.code}${isInteractiveSession ? "" : ` at line ${lines[0]}`}: ${reply.error.message}\n`,
           );
-          if (!isTyped && !options.has("f")) return 1;
+          if (!isInteractiveSession && !options.has("f")) return 1;
           continue;
         }
         await writeAll(stdout, formatRows(reply, word === "\\G" || options.has("E") ? "vertical" : style, options));
-        if (isTyped) await stdout.write(summarize(reply, isMariadb ? "(0.000 sec)" : "(0.00 sec)"));
+        if (isInteractiveSession) await stdout.write(summarize(reply, isMariadb ? "(0.000 sec)" : "(0.00 sec)"));
       }
       return undefined;
     };
@@ -156,7 +156,7 @@ export const mysqlClient =
     };
     try {
       const script = options.has("e") ? options.values("e").join(" ") : process.stdin;
-      if (!isTyped) return (await run(readScript(process, script, false))) ?? 0;
+      if (!isInteractiveSession) return (await run(readScript(process, script, false))) ?? 0;
       await stdout.write(
         `Welcome to the ${dialect.product} monitor.  Commands end with ; or \\g.\nServer version: ${server?.version}, simulated by mockube\n\n`,
       );

@@ -116,20 +116,21 @@ export class MysqlReplica {
 
   private async replicate(process: Process): Promise<void> {
     const session = new SqlSession(this.server, process, createUser("system user", "", "", SUPERUSER), "", undefined);
-    for (let wait = 500; this.io !== "No" && this.isSqlRunning; await process.turn()) {
+    for (let retryDelayMs = 500; this.io !== "No" && this.isSqlRunning; await process.turn()) {
       const { HOST = "", PORT = MYSQL_PORT, USER = "", PASSWORD } = this.source ?? {};
       const channel = await dialSql(process, HOST, Number(PORT), 0);
-      let problem = `Can't connect to MySQL server on '${HOST}:${PORT}'`;
+      let connectionError = `Can't connect to MySQL server on '${HOST}:${PORT}'`;
       if (channel instanceof SqlChannel)
         try {
           const { error } = await channel.login({ user: USER, password: PASSWORD });
-          problem = error?.message ?? ((await this.fetchBatch(session, channel)) ? "" : problem);
+          connectionError = error?.message ?? ((await this.fetchBatch(session, channel)) ? "" : connectionError);
         } finally {
           channel.close();
         }
-      wait = problem ? Math.min(2 * wait, MAX_RETRY_MS) : 500;
-      if (problem) await this.report("Connecting", `error connecting to source '${USER}@${HOST}:${PORT}': ${problem}`);
-      if (problem) await process.sleep(wait);
+      retryDelayMs = connectionError ? Math.min(2 * retryDelayMs, MAX_RETRY_MS) : 500;
+      if (connectionError)
+        await this.report("Connecting", `error connecting to source '${USER}@${HOST}:${PORT}': ${connectionError}`);
+      if (connectionError) await process.sleep(retryDelayMs);
     }
   }
 

@@ -71,27 +71,27 @@ export function initialize(process: Process, dialect: SqlDialect, folder: string
  * product downgrades.
  */
 function checkRelease(release: string, { product, version }: SqlDialect): string | undefined {
-  const [oldProduct, old] = release.split(" ");
+  const [oldProduct, oldVersion] = release.split(" ");
   // A series is `major.minor`, or only the major version from MySQL 9 on.
   const series = (text: string): string =>
     product === "MySQL" && isAtLeast(text, "9") ? text.split(".")[0] : text.replace(/\.\d+$/, "");
   // Converts 8.4.7 to 80407.
-  const id = (text: string): number => text.split(".").reduce((sum, part) => 100 * sum + Number(part), 0);
+  const versionId = (text: string): number => text.split(".").reduce((sum, part) => 100 * sum + Number(part), 0);
   // A series that lies strictly between the old and the new version.
-  const skipped = ["5.6", "5.7", "8.0", "8.4"].find(
-    (step) => product === "MySQL" && !isAtLeast(old, step) && !isAtLeast(step, series(version)),
+  const skippedSeries = ["5.6", "5.7", "8.0", "8.4"].find(
+    (step) => product === "MySQL" && !isAtLeast(oldVersion, step) && !isAtLeast(step, series(version)),
   );
   if (
     oldProduct !== product ||
-    (product === "MariaDB" && !isAtLeast(series(version), series(old))) ||
-    (version.startsWith("5.") && isAtLeast(old, "8"))
+    (product === "MariaDB" && !isAtLeast(series(version), series(oldVersion))) ||
+    (version.startsWith("5.") && isAtLeast(oldVersion, "8"))
   )
     return `InnoDB: Unsupported redo log format. The redo log was created with ${release}.`;
-  if (!isAtLeast(series(version), series(old)))
-    return `Invalid MySQL server downgrade: Cannot downgrade from ${id(old)} to ${id(version)}. Downgrade is only permitted between patch releases.`;
+  if (!isAtLeast(series(version), series(oldVersion)))
+    return `Invalid MySQL server downgrade: Cannot downgrade from ${versionId(oldVersion)} to ${versionId(version)}. Downgrade is only permitted between patch releases.`;
   return (
-    skipped &&
-    `Invalid MySQL server upgrade: Cannot upgrade from ${id(old)} to ${id(version)}. Upgrade to next major version is only allowed from the last LTS release, which version ${id(old)} is not.`
+    skippedSeries &&
+    `Invalid MySQL server upgrade: Cannot upgrade from ${versionId(oldVersion)} to ${versionId(version)}. Upgrade to next major version is only allowed from the last LTS release, which version ${versionId(oldVersion)} is not.`
   );
 }
 
@@ -174,8 +174,9 @@ function setVariables(server: SqlServer, settings: ReadonlyMap<string, string>):
   for (const [name, value] of Object.entries(all)) variables.set(`@@${name}`, value);
   if (all.super_read_only) variables.set("@@read_only", 1);
   // `--log-bin` without a value arrives as "1". With a value, its folder and extension are dropped.
-  const base = logName === "1" ? `${machine.hostname}-bin` : (logName?.replace(/^.*\/|\..*$/g, "") ?? "binlog");
-  variables.set("version()", all.version).set("last_insert_id()", 0).set("binlog file", `${base}.000001`);
+  const binlogBaseName =
+    logName === "1" ? `${machine.hostname}-bin` : (logName?.replace(/^.*\/|\..*$/g, "") ?? "binlog");
+  variables.set("version()", all.version).set("last_insert_id()", 0).set("binlog file", `${binlogBaseName}.000001`);
 }
 
 /** Runs a server. With `runInitScripts`, it is the entry point's temporary server, which exits after that callback. */
@@ -183,7 +184,7 @@ export async function runServer(
   process: Process,
   dialect: SqlDialect,
   args: readonly string[],
-  initializing?: (server: SqlServer) => Promise<number>,
+  runInitScripts?: (server: SqlServer) => Promise<number>,
 ): Promise<number> {
   const { files, stderr } = process;
   const settings = readServerSettings(process, args);
@@ -197,12 +198,12 @@ export async function runServer(
   makeFolders(files, folder, 0o750);
   // Source: InnoDB's os_file_create, which tries for 100 s, and Aria's ma_control_file_open
   const isMariadb = dialect.product === "MariaDB";
-  for (let left = isMariadb ? 30 : 100; !lockFile(process, `${folder}/ibdata1`); left--) {
-    if (left === 0) return abort("Cannot open datafile './ibdata1'");
+  for (let retriesLeft = isMariadb ? 30 : 100; !lockFile(process, `${folder}/ibdata1`); retriesLeft--) {
+    if (retriesLeft === 0) return abort("Cannot open datafile './ibdata1'");
     const text = isMariadb
       ? `mariadbd: Can't lock aria control file '${folder}/aria_log_control' for exclusive use, error: 11. Will retry for 30 seconds`
       : "Unable to lock ./ibdata1 error: 11";
-    if (!isMariadb || left === 30) await stderr.write(logFormat.errors(process.now(), [text]));
+    if (!isMariadb || retriesLeft === 30) await stderr.write(logFormat.errors(process.now(), [text]));
     await process.sleep(1000);
   }
   // data directories from earlier mockube releases have no seed
@@ -219,8 +220,8 @@ export async function runServer(
   // there are no Unix sockets, so this file tells local clients the port
   if (port !== MYSQL_PORT && files.may("/var/run/mysqld", "write")) files.write(MYSQL_SOCKET, String(port));
   const onPortInUse = (): Promise<number> => writeAndReturn(stderr, logFormat.portTaken(run()), 1);
-  return server.listen(initializing ? unixSocketPort(port) : port, onPortInUse, async () => {
-    if (initializing) return initializing(server);
+  return server.listen(runInitScripts ? unixSocketPort(port) : port, onPortInUse, async () => {
+    if (runInitScripts) return runInitScripts(server);
     const stopped = trapStopSignals(process);
     await warnOfIgnored(process, listIgnoredSettings(process, settings));
     await reportIncompleteData(process, seed);

@@ -52,10 +52,10 @@ function withOptionFiles(
 }
 
 /** Parses a client's options. Unknown options in option files are ignored, because other clients share those files. */
-export function readClientOptions(process: Process, group: string, known: string): CommandOptions {
+export function readClientOptions(process: Process, group: string, optionSpec: string): CommandOptions {
   const isKnown = (word: string): boolean =>
-    process.args.includes(word) || parseOptionSpec(known).has(word.replace(/^--|=.*/gs, ""));
-  return readOptions(withOptionFiles(process, ["client", group]).filter(isKnown), known);
+    process.args.includes(word) || parseOptionSpec(optionSpec).has(word.replace(/^--|=.*/gs, ""));
+  return readOptions(withOptionFiles(process, ["client", group]).filter(isKnown), optionSpec);
 }
 
 /** Reads the server's settings, keyed by variable name. An option without a value gets "1". */
@@ -63,8 +63,8 @@ export function readServerSettings(process: Process, args = process.args): Map<s
   const words = withOptionFiles(process, ["mysqld", "server", "mariadb", "mariadbd", "galera"], args);
   const settings = new Map([["datadir", "/var/lib/mysql"]]);
   for (const [i, word] of words.entries()) {
-    const long = word.replace(/^-P$/, "--port").replace(/^-P(?=\d+$)/, "--port=");
-    const [, name, value] = /^--(?:loose[-_])?([\w-]+)(?:=(.*))?$/s.exec(long) ?? [];
+    const longOption = word.replace(/^-P$/, "--port").replace(/^-P(?=\d+$)/, "--port=");
+    const [, name, value] = /^--(?:loose[-_])?([\w-]+)(?:=(.*))?$/s.exec(longOption) ?? [];
     const next = words[i + 1]?.startsWith("-") ? undefined : words[i + 1];
     if (name) settings.set(name.replaceAll("-", "_"), value ?? next ?? "1");
   }

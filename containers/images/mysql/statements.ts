@@ -20,7 +20,7 @@ export function checkDatabase(catalog: SqlCatalog, user: SqlUser, database: stri
   return catalog.get(`database:${database}`) ? database : fail("noDatabase", database);
 }
 
-function describe(context: SqlContext): SqlReply {
+function describeTable(context: SqlContext): SqlReply {
   const { columns, indexes } = findTable(context, readTableName(context), "SELECT");
   const { product, version } = context.tokens.dialect;
   const isModern = product === "MySQL" && isAtLeast(version, "8");
@@ -100,7 +100,7 @@ async function resetBinlog(session: SqlSession, tokens: SqlTokens): Promise<SqlR
   return {};
 }
 
-async function replicate(
+async function executeReplicationStatement(
   session: SqlSession,
   tokens: SqlTokens,
   replica: MysqlReplica,
@@ -108,18 +108,18 @@ async function replicate(
 ): Promise<SqlReply> {
   const { binlog, variables, dialect } = session.server;
   const isMysql = dialect.product === "MySQL";
-  const isOld = statement in RENAMED;
-  if (isMysql && (isOld ? isAtLeast(dialect.version, "8.4") : !isAtLeast(dialect.version, "8"))) {
+  const isOldName = statement in RENAMED;
+  if (isMysql && (isOldName ? isAtLeast(dialect.version, "8.4") : !isAtLeast(dialect.version, "8"))) {
     // This version lacks the statement, so report a syntax error at its second word.
     tokens.position = 1;
     tokens.unexpected(true);
   }
-  const isQuestion = statement.startsWith("SHOW");
-  if (!isGranted(session.user, "SUPER") && !(isQuestion && isGranted(session.user, "REPLICATION CLIENT")))
+  const isShow = statement.startsWith("SHOW");
+  if (!isGranted(session.user, "SUPER") && !(isShow && isGranted(session.user, "REPLICATION CLIENT")))
     fail("needsPrivilege", "SUPER");
   if (/^RESET (?:MASTER|BINARY)/.test(statement)) return resetBinlog(session, tokens);
-  if (!isQuestion) return replica.control(session, statement, tokens).then(() => ({}));
-  if (/SLAVE|REPLICA/.test(statement)) return replica.status(isMysql && !isOld);
+  if (!isShow) return replica.control(session, statement, tokens).then(() => ({}));
+  if (/SLAVE|REPLICA/.test(statement)) return replica.status(isMysql && !isOldName);
   const rows =
     variables.get("@@log_bin") === 1 ? [[String(variables.get("binlog file")), String(binlog.end()), "", ""]] : [];
   return tableReply(["File", "Position", "Binlog_Do_DB", "Binlog_Ignore_DB"], rows);
@@ -135,8 +135,8 @@ export async function executeMysql(
   const mariadbStatements = tokens.dialect.product === "MariaDB" ? ["START ALL SLAVES", "STOP ALL SLAVES"] : [];
   const statement = tokens.take(...Object.entries(RENAMED).flat(), ...mariadbStatements);
   let reply: SqlReply = {};
-  if (statement) reply = await replicate(session, tokens, replica, statement);
-  else if (tokens.take("DESCRIBE", "DESC", "SHOW COLUMNS FROM")) reply = describe(context);
+  if (statement) reply = await executeReplicationStatement(session, tokens, replica, statement);
+  else if (tokens.take("DESCRIBE", "DESC", "SHOW COLUMNS FROM")) reply = describeTable(context);
   else if (tokens.take("SHOW")) reply = show(session, context);
   else if (tokens.take("SET")) reply = await executeSet(session, context);
   else if (tokens.take("USE")) {

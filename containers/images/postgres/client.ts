@@ -204,7 +204,7 @@ export const psql =
     }
   };
 
-export const isReady =
+export const pgIsReady =
   (version: string): Program =>
   async (process) => {
     const options = readOptions(process.args, `${CONNECTION_OPTIONS} t,timeout:`);

@@ -26,7 +26,8 @@ export const NO_PASSWORD = `Error: Database is uninitialized and superuser passw
        See PostgreSQL documentation about "trust":
        https://www.postgresql.org/docs/current/auth-trust.html
 `;
-export const FOUND = "\nPostgreSQL Database directory appears to contain a database; Skipping initialization\n\n";
+export const SKIPPING_INITIALIZATION =
+  "\nPostgreSQL Database directory appears to contain a database; Skipping initialization\n\n";
 
 /** The output of `initdb`. */
 export function initdbOutput(data: string, build: PostgresBuild): string {
@@ -85,7 +86,7 @@ export const oldLayout = (
        subdirectory.
 `;
 
-export const TRUST = `initdb: warning: enabling "trust" authentication for local connections
+export const TRUST_WARNING = `initdb: warning: enabling "trust" authentication for local connections
 initdb: hint: You can change this by editing pg_hba.conf or using the option -A, or --auth-local and --auth-host, the next time you run initdb.
 `;
 
@@ -93,29 +94,29 @@ const logLine = (ms: number, pid: number, text: string, level = "LOG"): string =
   `${new Date(ms).toISOString().replace("T", " ").replace("Z", "")} UTC [${pid}] ${level}:  ${text}\n`;
 
 /** Formats a FATAL log line, followed by a second line at `level`, such as DETAIL or HINT. */
-export const fatal = (ms: number, pid: number, text: string, level: string, more: string): string =>
-  logLine(ms, pid, text, "FATAL") + logLine(ms, pid, more, level);
+export const fatal = (ms: number, pid: number, text: string, level: string, followUp: string): string =>
+  logLine(ms, pid, text, "FATAL") + logLine(ms, pid, followUp, level);
 
 const seconds = (ms: number): string => `${new Date(ms).toISOString().slice(0, 19).replace("T", " ")} UTC`;
 
 /** The startup log, up to accepting connections. Helper processes get consecutive PIDs. */
-export function startupLog(ms: number, pid: number, build: PostgresBuild, listens: readonly string[]): string {
-  const first = [`starting ${fullVersion(build)}`, ...listens.map((place) => `listening on ${place}`)];
-  const helper = pid === 1 ? 62 : pid + 3;
+export function startupLog(ms: number, pid: number, build: PostgresBuild, listenAddresses: readonly string[]): string {
+  const first = [`starting ${fullVersion(build)}`, ...listenAddresses.map((place) => `listening on ${place}`)];
+  const helperPid = pid === 1 ? 62 : pid + 3;
   return [
     ...first.map((text) => logLine(ms, pid, text)),
-    logLine(ms, helper, `database system was shut down at ${seconds(ms)}`),
+    logLine(ms, helperPid, `database system was shut down at ${seconds(ms)}`),
     logLine(ms, pid, "database system is ready to accept connections"),
   ].join("");
 }
 
 export function shutdownLog(ms: number, pid: number, isFast: boolean): string {
-  const helper = pid === 1 ? 60 : pid + 1;
+  const helperPid = pid === 1 ? 60 : pid + 1;
   return [
     logLine(ms, pid, `received ${isFast ? "fast" : "smart"} shutdown request`),
     ...(isFast ? [logLine(ms, pid, "aborting any active transactions")] : []),
-    logLine(ms, pid, `background worker "logical replication launcher" (PID ${helper + 5}) exited with exit code 1`),
-    logLine(ms, helper, "shutting down"),
+    logLine(ms, pid, `background worker "logical replication launcher" (PID ${helperPid + 5}) exited with exit code 1`),
+    logLine(ms, helperPid, "shutting down"),
     logLine(ms, pid, "database system is shut down"),
   ].join("");
 }

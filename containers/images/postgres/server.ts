@@ -89,7 +89,7 @@ function describeTable(context: SqlContext): SqlReply {
 }
 
 /** Runs a backslash command on the server, because there are no system tables for psql to query. */
-function describe(context: SqlContext): SqlReply {
+function runBackslashCommand(context: SqlContext): SqlReply {
   const { tokens, catalog, database } = context;
   const command = tokens.next().text;
   tokens.take("+");
@@ -149,7 +149,7 @@ const FLAVOR: SqlFlavor = {
   },
   async execute(session, tokens) {
     const context = session.contextOf(tokens);
-    if (tokens.take("\\")) return describe(context);
+    if (tokens.take("\\")) return runBackslashCommand(context);
     if (tokens.take("SET")) return executePostgresSet(session, tokens);
     if (!tokens.take("SHOW")) return undefined;
     const name = tokens.name();
@@ -162,14 +162,14 @@ export async function runServer(
   process: Process,
   build: PostgresBuild,
   args: readonly string[],
-  initializing?: (server: SqlServer) => Promise<number>,
+  runInitScripts?: (server: SqlServer) => Promise<number>,
 ): Promise<number> {
   const { files, stderr, pid } = process;
   const folder = dataFolderOf(process, args);
   const dialect = dialectOf(build);
   if (!(await passesStartupRules("server", { process, dialect, args, folder }))) return 1;
-  const abort = (text: string, level: string, more: string) =>
-    writeAndReturn(stderr, fatal(process.now(), pid, text, level, more), 1);
+  const abort = (text: string, level: string, followUp: string) =>
+    writeAndReturn(stderr, fatal(process.now(), pid, text, level, followUp), 1);
   const format = files.kind(`${folder}/PG_VERSION`)
     ? readText(process, `${folder}/PG_VERSION`).trim()
     : formatOf(build);
@@ -196,17 +196,17 @@ export async function runServer(
   };
   for (const [name, value] of Object.entries(shown)) server.variables.set(`@@${name}`, value);
   server.variables.set("version()", fullVersion(build)).set("pg_is_in_recovery()", "f");
-  const isTaken = (): Promise<number> => writeAndReturn(stderr, portTaken(process.now(), pid, build, port), 1);
-  return server.listen(initializing ? unixSocketPort(port) : port, isTaken, async () => {
-    if (initializing) return initializing(server);
-    const next = trapStopSignals(process);
+  const onPortInUse = (): Promise<number> => writeAndReturn(stderr, portTaken(process.now(), pid, build, port), 1);
+  return server.listen(runInitScripts ? unixSocketPort(port) : port, onPortInUse, async () => {
+    if (runInitScripts) return runInitScripts(server);
+    const nextStopSignal = trapStopSignals(process);
     await warnOfIgnored(process, listIgnoredSettings(process, settings, folder));
     await reportIncompleteData(process, seed);
     const addresses = ['IPv4 address "0.0.0.0"', 'IPv6 address "::"'].map((address) => `${address}, port ${port}`);
     await stderr.write(
       startupLog(process.now(), pid, build, [...addresses, `Unix socket "${POSTGRES_SOCKETS}/.s.PGSQL.${port}"`]),
     );
-    const signal = await next();
+    const signal = await nextStopSignal();
     return writeAndReturn(stderr, shutdownLog(process.now(), pid, signal !== "TERM"));
   });
 }

@@ -67,7 +67,7 @@ function withGrants(user: SqlUser, scopes: readonly string[], privileges: readon
 /** Translates an account statement whose `verb` is, for example, `CREATE USER` or `DROP ROLE`. */
 export function translateUser(context: SqlContext, verb: string, actor: SqlUser): SqlPlan {
   const { tokens, catalog } = context;
-  const condition = tokens.take("IF NOT EXISTS", "IF EXISTS");
+  const existenceClause = tokens.take("IF NOT EXISTS", "IF EXISTS");
   const account = readAccount(context);
   const old = catalog.get<SqlUser>(userKey(account));
   const isCreation = verb.startsWith("CREATE");
@@ -77,7 +77,7 @@ export function translateUser(context: SqlContext, verb: string, actor: SqlUser)
     fail("needsPrivilege", "CREATE USER", verb.toLowerCase().replace("user", "role"));
   // CREATE needs a new account, while ALTER and DROP need an existing one.
   const isPossible = isCreation === (old === undefined);
-  if (!isPossible && !condition) fail(isCreation ? "userExists" : "noUser", account.name, account.host);
+  if (!isPossible && !existenceClause) fail(isCreation ? "userExists" : "noUser", account.name, account.host);
   const statements = isPossible ? [setEntry(userKey(user), verb.startsWith("DROP") ? undefined : user)] : [];
   return { tag: verb.replace("USER", "ROLE"), statements };
 }
@@ -85,20 +85,20 @@ export function translateUser(context: SqlContext, verb: string, actor: SqlUser)
 /** Reads the target of `GRANT … ON`, and returns it as keys of `SqlUser.grants`. */
 function readScopes(context: SqlContext): string[] {
   const { tokens, database, catalog } = context;
-  const part = (): string => tokens.take("*") ?? tokens.name();
+  const readNameOrStar = (): string => tokens.take("*") ?? tokens.name();
   if (!context.isPostgres) {
-    const first = part();
-    return [tokens.take(".") ? `${first}.${part()}` : `${database ?? fail("noneSelected")}.${first}`];
+    const first = readNameOrStar();
+    return [tokens.take(".") ? `${first}.${readNameOrStar()}` : `${database ?? fail("noneSelected")}.${first}`];
   }
-  const word = tokens.take("DATABASE", "SCHEMA", "ALL TABLES IN SCHEMA", "ALL SEQUENCES IN SCHEMA", "TABLE");
-  if (!word || word === "TABLE")
+  const objectType = tokens.take("DATABASE", "SCHEMA", "ALL TABLES IN SCHEMA", "ALL SEQUENCES IN SCHEMA", "TABLE");
+  if (!objectType || objectType === "TABLE")
     return tokens.list(() => `${database}.${findTable(context, readTableName(context), "").name}`);
   const name = tokens.name();
-  if (word === "DATABASE" && !catalog.get(`database:${name}`)) fail("noDatabase", name);
-  if (word.includes("TABLES"))
+  if (objectType === "DATABASE" && !catalog.get(`database:${name}`)) fail("noDatabase", name);
+  if (objectType.includes("TABLES"))
     return catalog.list<SqlTable>(`table:${database}.`).map((table) => `${database}.${table.name}`);
   // CONNECT and sequence privileges can be ignored: everyone has them here, and they give no access to tables
-  return word === "SCHEMA" ? [`${database}.*`] : [];
+  return objectType === "SCHEMA" ? [`${database}.*`] : [];
 }
 
 export function translateGrant(context: SqlContext, actor: SqlUser): SqlPlan {
@@ -126,7 +126,7 @@ export function translateGrant(context: SqlContext, actor: SqlUser): SqlPlan {
 export function translateDatabase(context: SqlContext, verb: string, actor: SqlUser): SqlPlan {
   const { tokens, catalog, isPostgres } = context;
   const isCreation = verb.startsWith("CREATE");
-  const condition = isCreation && isPostgres ? undefined : tokens.take("IF NOT EXISTS", "IF EXISTS");
+  const existenceClause = isCreation && isPostgres ? undefined : tokens.take("IF NOT EXISTS", "IF EXISTS");
   const name = tokens.name();
   if (name.includes(".")) fail("notSimulated", "a dot in the name of a database");
   const old = catalog.get<SqlDatabase>(`database:${name}`);
@@ -140,7 +140,7 @@ export function translateDatabase(context: SqlContext, verb: string, actor: SqlU
   const tag = `${isCreation ? "CREATE" : "DROP"} DATABASE`;
   // The database to create already exists, or the one to drop does not.
   if (isCreation !== (old === undefined))
-    return condition
+    return existenceClause
       ? { tag, statements: [], notice: `database "${name}" does not exist, skipping` }
       : fail(isCreation ? "databaseExists" : "noDatabaseToDrop", name);
   if (isPostgres && name === context.database) fail("other", "cannot drop the currently open database");

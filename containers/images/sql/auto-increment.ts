@@ -19,10 +19,10 @@ export class IdAllocator {
   private counter: bigint;
   private firstGenerated: bigint | undefined;
   /** The highest ID that this statement has used. */
-  private previous = 0n;
+  private highestUsed = 0n;
   /** The last ID of the current batch. */
   private batchEnd = 0n;
-  private batches = 0;
+  private batchCount = 0;
   /**
    * The number of rows that the current batch still expects. An explicit ID beyond the batch leads to a new batch of
    * this size.
@@ -51,17 +51,17 @@ export class IdAllocator {
   /** Returns the ID of the next row, which may have an explicit one. */
   next(explicit: bigint | undefined): bigint {
     const id = explicit ?? this.generate();
-    if (id > this.previous) this.previous = id;
+    if (id > this.highestUsed) this.highestUsed = id;
     if (id > this.counter) this.counter = id;
     if (this.expectedRows > 0) this.expectedRows--;
     return id;
   }
 
   private generate(): bigint {
-    if (this.previous < this.batchEnd) return this.previous + 1n;
+    if (this.highestUsed < this.batchEnd) return this.highestUsed + 1n;
     const id = this.counter + 1n;
-    this.expectedRows ||= this.batches === 0 ? (this.target.rowCount ?? 1) : Math.min(2 ** this.batches, 65_535);
-    this.batches++;
+    this.expectedRows ||= this.batchCount === 0 ? (this.target.rowCount ?? 1) : Math.min(2 ** this.batchCount, 65_535);
+    this.batchCount++;
     this.counter += BigInt(this.expectedRows);
     this.batchEnd = this.counter;
     this.firstGenerated ??= id;

@@ -179,7 +179,7 @@ function column(context: SqlContext): SqlValue {
   return failAt(at, "noColumn", path.join("."), scope.clause);
 }
 
-function caseOf(context: SqlContext): SqlValue {
+function readCase(context: SqlContext): SqlValue {
   const { tokens } = context;
   let subject = tokens.key() === "WHEN" ? undefined : expression(context);
   if (context.isPostgres && subject?.type.kind === "unknown") subject = { sql: subject.sql, type: TEXT };
@@ -239,7 +239,7 @@ export const RESERVED =
 const UNSUPPORTED = /^(?:ARRAY|BINARY|DEFAULT|INTERVAL|0[XB]\w+|_\w+\d|CURRENT_TIME|LOCALTIME)$/;
 
 /** Reads a literal, variable, column, call, parenthesized expression or prefix operation. */
-function operand(context: SqlContext): SqlValue {
+function readOperand(context: SqlContext): SqlValue {
   const { tokens } = context;
   const { kind, text, at } = tokens.peek();
   if (kind === "string") {
@@ -267,7 +267,7 @@ function operand(context: SqlContext): SqlValue {
     const value = expression(context, precedenceOf("*"));
     return context.isPostgres ? numericOperand(context, "+", value) : value;
   }
-  if (word === "CASE") return caseOf(context);
+  if (word === "CASE") return readCase(context);
   if (word === "EXISTS")
     return {
       sql: `(EXISTS (${tokens.parenthesized(() => translateQuery(context)).sql}))`,
@@ -307,9 +307,10 @@ function readIn(context: SqlContext, left: SqlValue): string {
   return refuseIf(`(${isFound}) IS NOT (${isClose})`, "comparing FLOAT(M,D) with a nearly equal value", isFound);
 }
 
-function predicate(context: SqlContext, operator: string, left: SqlValue): string {
+function readPredicate(context: SqlContext, operator: string, left: SqlValue): string {
   const { tokens, isPostgres } = context;
-  if (operator === "NOT") return `NOT (${predicate(context, tokens.expect("IN", "LIKE", "ILIKE", "BETWEEN"), left)})`;
+  if (operator === "NOT")
+    return `NOT (${readPredicate(context, tokens.expect("IN", "LIKE", "ILIKE", "BETWEEN"), left)})`;
   if (operator === "IS") {
     const test = tokens.expect("NULL", "NOT NULL", "TRUE", "NOT TRUE", "FALSE", "NOT FALSE");
     return `${test.endsWith("NULL") ? left.sql : asCondition(context, left)} IS ${test}`;
@@ -334,7 +335,7 @@ export const precedenceOf = (operator: string): number => LEVELS.findIndex((leve
 /** Reads what follows an infix operator. */
 function readOperation(context: SqlContext, left: SqlValue, operator: string): SqlValue {
   if (operator === "::") return readCast(context, left);
-  if (operator === "IS" || PREDICATES.includes(operator)) return condition(predicate(context, operator, left));
+  if (operator === "IS" || PREDICATES.includes(operator)) return condition(readPredicate(context, operator, left));
   const right = expression(context, precedenceOf(operator));
   if (operator === "AND" || operator === "OR") {
     const equalities = operator === "AND" ? [left, right].flatMap((side) => side.equalities ?? []) : [];
@@ -349,7 +350,7 @@ function readOperation(context: SqlContext, left: SqlValue, operator: string): S
 /** Parses an expression whose operators have a higher precedence than `minPrecedence`. */
 export function expression(context: SqlContext, minPrecedence = 0): SqlValue {
   const { tokens, isPostgres } = context;
-  for (let left = operand(context); ; ) {
+  for (let left = readOperand(context); ; ) {
     if (left.sql.length > MAX_TRANSLATION) fail("limit", "the size of an expression");
     const operator = tokens.key() === "||" && !isPostgres ? "OR" : tokens.key();
     if (precedenceOf(operator) <= minPrecedence) return left;

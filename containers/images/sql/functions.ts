@@ -133,19 +133,26 @@ function sumOrAverage(context: SqlContext, name: string, distinct: string, argum
   if (isPostgres && argument.type.kind === "unknown") fail("other", `function ${name}(unknown) is not unique`);
   // DISTINCT collects the results of a CASE before they become numbers.
   const operand = distinct ? { ...argument, mapBranches: undefined } : argument;
-  const { sql, type: from } = numericOperand(context, name, operand);
-  const isFloat = from.kind === "float";
+  const { sql, type: operandType } = numericOperand(context, name, operand);
+  const isFloat = operandType.kind === "float";
   // DISTINCT also rounds a computed float to its declared number of decimals.
-  const hasHiddenDigits = from.hasHiddenDigits || (isFloat && from.scale !== undefined && !isColumn(argument));
+  const hasHiddenDigits =
+    operandType.hasHiddenDigits || (isFloat && operandType.scale !== undefined && !isColumn(argument));
   const term = distinct
-    ? withoutHiddenDigits({ sql, type: { ...from, hasHiddenDigits } })
-    : summedTerm(context, { sql, type: from });
+    ? withoutHiddenDigits({ sql, type: { ...operandType, hasHiddenDigits } })
+    : summedTerm(context, { sql, type: operandType });
   // Unlike a conversion to text, quote() keeps all digits of a float.
-  const terms = `${distinct} ${isFloat ? `nullif(quote(${term} * 1.0), 'NULL')` : term}${collation(context, from)}`;
-  if (isPostgres && name === "sum" && isWhole(from) && from.bits !== 64) return { sql: `sum(${terms})`, type: BIGINT };
+  const terms = `${distinct} ${isFloat ? `nullif(quote(${term} * 1.0), 'NULL')` : term}${collation(context, operandType)}`;
+  if (isPostgres && name === "sum" && isWhole(operandType) && operandType.bits !== 64)
+    return { sql: `sum(${terms})`, type: BIGINT };
   const order = isFloat ? summationOrder(context, term, distinct, argument) : "";
-  const floatType = name === "sum" ? from : FLOAT;
-  const type = withScale(context, isFloat ? floatType : DECIMAL, scaleOf(context, from), from.hasHiddenDigits);
+  const floatType = name === "sum" ? operandType : FLOAT;
+  const type = withScale(
+    context,
+    isFloat ? floatType : DECIMAL,
+    scaleOf(context, operandType),
+    operandType.hasHiddenDigits,
+  );
   const sum = { sql: `sum_list(group_concat(${terms}${order}), ${typeText(type)})`, type };
   if (name === "sum") return sum;
   const count = { sql: `count(${terms})`, type: BIGINT };
@@ -153,7 +160,7 @@ function sumOrAverage(context: SqlContext, name: string, distinct: string, argum
   return { ...calculate(context, "/", sum, count), floatSql };
 }
 
-function aggregate(context: SqlContext, name: string): SqlValue {
+function readAggregate(context: SqlContext, name: string): SqlValue {
   const { tokens, scope, isPostgres } = context;
   const { clause, outer = scope } = scope;
   const usedBefore = scope.used.length;
@@ -211,10 +218,11 @@ function rounding(context: SqlContext, name: string, argument: SqlValue, digits?
     fail("notSimulated", "adding digits to floor() or ceil()");
   if (value.type.kind === "decimal" || (isPostgres && digits)) {
     const decimal = cast(context, argument, DECIMAL);
-    const shown = product === "MySQL" ? Math.min(scale, scaleOf(context, value.type)) : scale;
+    const resultScale = product === "MySQL" ? Math.min(scale, scaleOf(context, value.type)) : scale;
     const direction = name === "floor" ? -1 : 1;
-    const sql = name === "round" ? `round_decimal(${decimal}, ${shown})` : `round_toward(${decimal}, ${direction})`;
-    return { sql, type: withScale(context, { ...DECIMAL, isUncertain: name !== "round" }, shown) };
+    const sql =
+      name === "round" ? `round_decimal(${decimal}, ${resultScale})` : `round_toward(${decimal}, ${direction})`;
+    return { sql, type: withScale(context, { ...DECIMAL, isUncertain: name !== "round" }, resultScale) };
   }
   const float = cast(context, value, FLOAT);
   const sql = name === "round" ? `round_float(${float}, ${scale})` : `${name}(${float})`;
@@ -244,7 +252,7 @@ function concat(context: SqlContext, name: string, args: readonly SqlValue[]): S
   return { sql: `substr(concat(${prefixed}), length(${separator}) + 1)`, type };
 }
 
-function scalar(context: SqlContext, name: string, args: readonly SqlValue[]): SqlValue {
+function translateScalar(context: SqlContext, name: string, args: readonly SqlValue[]): SqlValue {
   const [first, second] = args;
   const signature = `${name}/${args.length}`;
   const spellings = [signature, `${context.isPostgres ? "pg" : "my"}:${signature}`];
@@ -283,9 +291,9 @@ export function translateCall(context: SqlContext): SqlValue {
     fail("notSimulated", `the function ${name}()`);
   const read = (): SqlValue =>
     /^(?:count|sum|avg|min|max)$/.test(name)
-      ? aggregate(context, name)
-      : scalar(context, name, tokens.key() === ")" ? [] : tokens.list(() => expression(context)));
-  const value = tokens.key() === "(" ? tokens.parenthesized(read) : scalar(context, name, []);
+      ? readAggregate(context, name)
+      : translateScalar(context, name, tokens.key() === ")" ? [] : tokens.list(() => expression(context)));
+  const value = tokens.key() === "(" ? tokens.parenthesized(read) : translateScalar(context, name, []);
   if (tokens.take("OVER", "FILTER (")) fail("notSimulated", "OVER or FILTER after a function");
   return { ...value, name, isRequired: name === "count" };
 }

@@ -27,7 +27,7 @@ class StatementSplitter {
   /** The quote or comment left open at the end of the pending statement. */
   open = "";
   private delimiter = ";";
-  private first = 0;
+  private firstLine = 0;
   private line = 0;
   /** The lines up to `\.` are the rows of a COPY. It is not simulated, but they must not be run as statements. */
   private isInCopyData = false;
@@ -44,7 +44,7 @@ class StatementSplitter {
     if (sql.length > MAX_STATEMENT)
       throw new CommandError(`mockube limits a statement to ${MAX_STATEMENT / 2 ** 20} MiB`);
     this.isInCopyData = this.isPostgres && this.isScript && COPY_FROM_STDIN.test(command ?? sql);
-    return { sql, command, lines: [sql ? this.first : this.line, this.line] };
+    return { sql, command, lines: [sql ? this.firstLine : this.line, this.line] };
   }
 
   *feed(raw: string): Generator<SqlInput> {
@@ -54,38 +54,39 @@ class StatementSplitter {
       this.isInCopyData = line !== "\\.";
       return;
     }
-    const [, word] = (this.pending === "" && (this.isPostgres ? PSQL_COMMAND : MYSQL_COMMAND).exec(line)) || [];
-    if (word && /^delimiter\b/i.test(word)) this.delimiter = line.trim().split(/\s+/)[1] ?? ";";
-    else if (word) yield this.flush(word.trim());
-    if (word) return;
+    const [, clientCommand] =
+      (this.pending === "" && (this.isPostgres ? PSQL_COMMAND : MYSQL_COMMAND).exec(line)) || [];
+    if (clientCommand && /^delimiter\b/i.test(clientCommand)) this.delimiter = line.trim().split(/\s+/)[1] ?? ";";
+    else if (clientCommand) yield this.flush(clientCommand.trim());
+    if (clientCommand) return;
     // Unlike mysql, psql keeps a carriage return, which may be part of a string.
     const ending = this.isPostgres && raw.endsWith("\r") ? "\r" : "";
     // prepending the open quote avoids rescanning earlier lines
     const text = this.open + line;
     // The offset in `text` up to which the input has been consumed.
-    let from = this.open.length;
+    let consumedEnd = this.open.length;
     this.open = "";
     for (const { kind, text: token, at } of tokenize(text, this.isPostgres)) {
       if (kind === "open") this.open = token;
-      if (at < from) continue;
-      if (this.pending === "") [this.first, from] = [this.line, at];
+      if (at < consumedEnd) continue;
+      if (this.pending === "") [this.firstLine, consumedEnd] = [this.line, at];
       // Drop comments before a statement, except MySQL's executable comments.
-      if (kind === "comment" && this.pending === "" && !token.startsWith("/*!")) from += token.length;
+      if (kind === "comment" && this.pending === "" && !token.startsWith("/*!")) consumedEnd += token.length;
       else if (token === "\\" || (kind === "symbol" && text.startsWith(this.delimiter, at))) {
         // A backslash command takes the rest of the line in psql, and one letter in mysql.
         const commandEnd = this.isPostgres ? text.length : at + 2;
         const command = token === "\\" ? text.slice(at, commandEnd) : undefined;
-        this.pending += text.slice(from, at);
-        from = at + (command ?? this.delimiter).length;
+        this.pending += text.slice(consumedEnd, at);
+        consumedEnd = at + (command ?? this.delimiter).length;
         yield this.flush(command?.trim());
       } else {
-        this.pending += text.slice(from, at + token.length);
-        from = at + token.length;
+        this.pending += text.slice(consumedEnd, at + token.length);
+        consumedEnd = at + token.length;
       }
       // Enforce the size limit early, without waiting for a delimiter.
       if (this.pending.length > 2 * MAX_STATEMENT) this.flush();
     }
-    if (this.pending !== "") this.pending += `${text.slice(from)}${this.open && ending}\n`;
+    if (this.pending !== "") this.pending += `${text.slice(consumedEnd)}${this.open && ending}\n`;
     if (this.pending.length > 2 * MAX_STATEMENT) this.flush();
   }
 }

@@ -151,10 +151,10 @@ export function readColumns(context: SqlContext): SqlQuery["columns"] {
     }
     const value = expression(context);
     // MySQL's heading is the expression as it was written
-    const written =
+    const mysqlHeading =
       value.literal?.text ??
       (value === scope.used.at(-1)?.value ? tokens.peek(-1).text.replaceAll("`", "") : tokens.textSince(start));
-    return [{ ...value, name: readAlias(context) ?? (isPostgres ? (value.name ?? "?column?") : written) }];
+    return [{ ...value, name: readAlias(context) ?? (isPostgres ? (value.name ?? "?column?") : mysqlHeading) }];
   };
   return tokens.list(read).flat();
 }
@@ -168,8 +168,8 @@ function readKey(context: SqlContext, columns: SqlQuery["columns"]): SqlValue {
   const hasName = (column: { name: string }): boolean => isSameName(context, column.name, name);
   // GROUP BY prefers the columns of tables, and ORDER BY those of the result.
   const isTableColumn = scope.clause !== "order clause" && scope.sources.some((source) => source.columns.some(hasName));
-  const isAlone = precedenceOf(tokens.key()) === 0 && !/^[.(]$/.test(tokens.key());
-  const named = isAlone && !isTableColumn && columns.find(hasName);
+  const isBareName = precedenceOf(tokens.key()) === 0 && !/^[.(]$/.test(tokens.key());
+  const named = isBareName && !isTableColumn && columns.find(hasName);
   if (named && kind !== "number") return named;
   tokens.position = start;
   const value = expression(context);

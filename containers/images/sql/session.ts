@@ -106,14 +106,22 @@ export class SqlSession {
     const authorize = (privilege: string, database: string, name = ""): void => {
       // In PostgreSQL, CREATE is a privilege on the schema `public`, which everyone has before version 15. An owner
       // needs no grant, and a grant on the schema does not cover its tables.
-      const isSchema = isPostgres && privilege === "CREATE";
+      const isSchemaPrivilege = isPostgres && privilege === "CREATE";
       const owner =
         isPostgres &&
-        catalog.get<{ owner: string }>(isSchema ? `database:${database}` : tableKey({ database, name }))?.owner;
-      if (owner === user.name || (isSchema && !isAtLeast(version, "15"))) return;
-      if (isGranted(user, privilege, `${database}.${name}`, ...(isPostgres && !isSchema ? [] : [`${database}.*`])))
+        catalog.get<{ owner: string }>(isSchemaPrivilege ? `database:${database}` : tableKey({ database, name }))
+          ?.owner;
+      if (owner === user.name || (isSchemaPrivilege && !isAtLeast(version, "15"))) return;
+      if (
+        isGranted(
+          user,
+          privilege,
+          `${database}.${name}`,
+          ...(isPostgres && !isSchemaPrivilege ? [] : [`${database}.*`]),
+        )
+      )
         return;
-      if (isSchema) fail("other", "permission denied for schema public");
+      if (isSchemaPrivilege) fail("other", "permission denied for schema public");
       fail("tableDenied", user.name, this.host, name, privilege);
     };
     return { tokens, isPostgres, database, catalog, scope: new SqlScope(), constant, authorize };
@@ -124,8 +132,8 @@ export class SqlSession {
     const { server } = this;
     const { isPostgres } = server.dialect;
     // Answer health checks such as `SELECT 1` without loading SQLite.
-    const number = this.transaction === undefined && selectNumber(sql, isPostgres);
-    if (number) return number;
+    const healthCheckReply = this.transaction === undefined && selectNumber(sql, isPostgres);
+    if (healthCheckReply) return healthCheckReply;
     try {
       if (sql.includes("\0")) fail("other", "the statement contains a NUL byte; is it UTF-16 instead of UTF-8?");
       await server.store.open();
@@ -182,9 +190,9 @@ export class SqlSession {
    * Rolls back uncommitted changes, releases the write lock unless `keepsLock` is set, and sets the transaction state
    * to `nextState`.
    */
-  finish(next?: "failed"): void {
+  finish(nextState?: "failed"): void {
     const { store } = this.server;
-    this.transaction = next;
+    this.transaction = nextState;
     this.hasWritten = false;
     this.events = [];
     this.memory.free();

@@ -20,7 +20,7 @@ const HEAP_BYTES = 256 * 1024 * 1024;
 
 /** Keyed by the numeric prefix of SQLite's file names, as in `7/var/lib/mysql/…`. */
 const fileSystems = new Map<number, ProcessFiles>();
-let lastNumber = 0;
+let lastFileSystemId = 0;
 let loading: Promise<Sqlite3Static> | undefined;
 
 /**
@@ -40,7 +40,7 @@ function installVfs({ capi, wasm, vfs }: Sqlite3Static): void {
     return handles.get(file) as Handle;
   };
   /** Wraps methods so that they return a SQLite result code: 0 unless they return a number, and an error code if they throw. */
-  const guard = (methods: Record<string, (...args: number[]) => unknown>) =>
+  const withResultCodes = (methods: Record<string, (...args: number[]) => unknown>) =>
     Object.fromEntries(
       Object.entries(methods).map(([name, method]) => [
         name,
@@ -56,7 +56,7 @@ function installVfs({ capi, wasm, vfs }: Sqlite3Static): void {
     );
   const nothing = (): void => {};
   const io = Object.assign(new capi.sqlite3_io_methods(), { $iVersion: 1 });
-  const fileMethods = guard({
+  const fileMethods = withResultCodes({
     xRead(file, buffer, length, position) {
       const bytes = seek(file, position).read(length);
       wasm
@@ -77,7 +77,7 @@ function installVfs({ capi, wasm, vfs }: Sqlite3Static): void {
     xFileControl: () => capi.SQLITE_NOTFOUND,
     ...{ xSync: nothing, xLock: nothing, xUnlock: nothing, xSectorSize: nothing, xDeviceCharacteristics: nothing },
   });
-  const methods = guard({
+  const methods = withResultCodes({
     xOpen(_, name, file) {
       // The file struct starts with a pointer to its methods, which stays null if opening fails.
       wasm.pokePtr(file, 0);
@@ -113,13 +113,13 @@ export async function openSqlite(files: ProcessFiles, path: string): Promise<Sql
     throw error;
   });
   const sqlite = await loading;
-  const number = ++lastNumber;
-  fileSystems.set(number, files);
+  const fileSystemId = ++lastFileSystemId;
+  fileSystems.set(fileSystemId, files);
   return {
     sqlite,
-    detach: () => void fileSystems.delete(number),
+    detach: () => void fileSystems.delete(fileSystemId),
     connect() {
-      const database = new sqlite.oo1.DB(`${number}${path}`, "c", VFS);
+      const database = new sqlite.oo1.DB(`${fileSystemId}${path}`, "c", VFS);
       try {
         // Without cache spills, only a commit writes to the file. So between two turns of the event loop it is
         // consistent for readers and snapshots, and the journal matters only if mockube dies during a commit.

@@ -132,11 +132,11 @@ export class SqlStore {
    * Waits for the next commit or release of the lock. `addWakeUp` can register another reason to stop waiting, and
    * returns a function that removes it.
    */
-  async waitForChange(process: Process, other: (done: () => void) => (() => void) | undefined): Promise<void> {
+  async waitForChange(process: Process, addWakeUp: (done: () => void) => (() => void) | undefined): Promise<void> {
     let done = (): void => {};
     const changed = new Promise<void>((resolve) => (done = resolve));
     this.listeners.add(done);
-    const cancel = other(done);
+    const cancel = addWakeUp(done);
     await process.until(changed).finally(() => {
       this.listeners.delete(done);
       cancel?.();
@@ -145,11 +145,11 @@ export class SqlStore {
 
   /** Acquires the write lock for a session. */
   async lock(process: Process, session: object, timeout = Number.POSITIVE_INFINITY): Promise<void> {
-    const until = process.now() + timeout;
+    const deadline = process.now() + timeout;
     while (this.lockOwner && this.lockOwner !== session) {
-      if (process.now() >= until) fail("lockTimeout");
+      if (process.now() >= deadline) fail("lockTimeout");
       await this.waitForChange(process, (done) =>
-        Number.isFinite(until) ? process.after(until - process.now(), done) : undefined,
+        Number.isFinite(deadline) ? process.after(deadline - process.now(), done) : undefined,
       );
     }
     this.lockOwner = session;

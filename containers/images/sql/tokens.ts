@@ -171,12 +171,13 @@ export class SqlTokens {
   unexpected(isCertain = false): never {
     const { kind, text, at } = this.peek();
     const start = this.tokens.slice(0, 2).map((token) => token.text.toUpperCase());
-    const isCut = kind === "open" || kind === "end" || (this.key(-1) === "," && /^(?:\)|FROM)$/.test(this.key()));
-    const isWrong = isCertain || isCut || !COMMANDS.test(start.join(" "));
+    const isIncomplete =
+      kind === "open" || kind === "end" || (this.key(-1) === "," && /^(?:\)|FROM)$/.test(this.key()));
+    const isInvalidSql = isCertain || isIncomplete || !COMMANDS.test(start.join(" "));
     const place = kind === "end" && !this.text.endsWith(";") ? "end of input" : `or near "${text || ";"}"`;
     const near = this.dialect.isPostgres ? place : this.text.slice(at, at + 80);
     const line = this.text.slice(0, at).split("\n").length;
-    return failAt(at, isWrong ? "syntax" : "unknownSyntax", near, this.dialect.product, line);
+    return failAt(at, isInvalidSql ? "syntax" : "unknownSyntax", near, this.dialect.product, line);
   }
 }
 

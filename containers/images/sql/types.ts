@@ -117,9 +117,9 @@ export function isLike(text: string, pattern: string): boolean {
   if (text.length * pattern.length > 1e7) fail("limit", "the length of a LIKE pattern for so long a text");
   // Split the pattern at each `%`, and convert each part to a regular expression.
   const parts = [""];
-  for (const [, wild, char] of pattern.matchAll(/([%_])|\\?([\s\S])/gu))
-    if (wild === "%") parts.push("");
-    else parts[parts.length - 1] += wild ? "." : `\\u{${char.codePointAt(0)?.toString(16)}}`;
+  for (const [, wildcard, char] of pattern.matchAll(/([%_])|\\?([\s\S])/gu))
+    if (wildcard === "%") parts.push("");
+    else parts[parts.length - 1] += wildcard ? "." : `\\u{${char.codePointAt(0)?.toString(16)}}`;
   let at = 0;
   // The first part is anchored at the start (sticky flag), and the last at the end. Matching each part as early as
   // possible needs no backtracking.
