@@ -1,4 +1,8 @@
-/** Translates INSERT, UPDATE and DELETE. */
+/**
+ * Translates INSERT, UPDATE and DELETE to SQLite's SQL while it parses them. The output calls mockube's own SQLite
+ * functions, such as `store` and `refuse`, to check values as each row is written. Arrays in templates become
+ * comma-separated SQL lists.
+ */
 import { assignable, asText, stored } from "./coercion.js";
 import { fail, SqlError } from "./errors.js";
 import { expression, type SqlContext, type SqlValue } from "./expressions.js";
@@ -23,11 +27,13 @@ interface InsertTarget {
   readonly isListed: boolean;
 }
 
+/** Makes `table` the statement's target, and lets expressions refer to its columns. */
 function addToScope({ scope }: SqlContext, table: SqlTable, alias = table.name): void {
   scope.target = sqliteName(table);
   scope.sources.push({ ...sourceOf(table), alias, sql: scope.target });
 }
 
+/** Returns the SQL for a column that is given no value. A NOT NULL ENUM defaults to its first member. */
 function defaultOf({ isPostgres, tokens }: SqlContext, column: SqlColumn): string {
   if (column.default) return column.default.sql;
   if (isPostgres || !column.isRequired || column.isAutoIncrement) return "NULL";
@@ -45,16 +51,21 @@ const readValue = (context: SqlContext): SqlValue | undefined =>
 function valueOrDefault(context: SqlContext, column: SqlColumn, value?: SqlValue): string {
   if (!value) return defaultOf(context, column);
   const sql = assignable(context, value, column);
+  // MariaDB may store the current time for NULL in a NOT NULL TIMESTAMP column, which is not simulated.
   const isNullNow =
     context.tokens.dialect.product === "MariaDB" && column.type.name === "timestamp" && column.isRequired;
   return isNullNow ? `coalesce(${sql}, refuse('NULL as the current time'))` : sql;
 }
 
-/** Returns the SET clause, the condition under which it changes a row, and the assigned values. */
+/**
+ * Parses the assignments of an UPDATE. Returns the SQL of the SET clause, of a condition that is true if the clause
+ * would change the row, and of each assigned value.
+ */
 function readAssignments(context: SqlContext, table: SqlTable): readonly [string, string, string[]] {
   const { tokens, scope, isPostgres } = context;
   const values = new Map<SqlColumn, string>();
   tokens.list(() => {
+    // MySQL also accepts `table.column` before the equals sign.
     if (!isPostgres && tokens.key(1) === ".") {
       const qualifier = tokens.name();
       tokens.next();
@@ -64,6 +75,7 @@ function readAssignments(context: SqlContext, table: SqlTable): readonly [string
     const earlier = values.get(column);
     if (earlier && isPostgres) fail("other", `multiple assignments to same column "${column.name}"`);
     tokens.expect("=");
+    // Clear the list, so that it collects only the columns that this assignment reads.
     scope.used.length = 0;
     const sql = valueOrDefault(context, column, readValue(context));
     // Reject the use of a column that was assigned earlier in the clause: MySQL would read its new value, and SQLite
@@ -71,12 +83,13 @@ function readAssignments(context: SqlContext, table: SqlTable): readonly [string
     if (!isPostgres && scope.used.some(({ value }) => [...values.keys()].some(({ name }) => name === value.name)))
       fail("notSimulated", "an assignment that uses an earlier one");
     if (column.isAutoIncrement && sql === "NULL") fail("notSimulated", "resetting an AUTO_INCREMENT column");
-    // The last assignment to a column wins, but an earlier one can still fail.
+    // The last assignment to a column wins, but an earlier one can still fail, so iif() evaluates it too. An earlier
+    // NULL is kept for a NOT NULL column, where it violates the constraint.
     const onNull = column.isRequired ? "NULL" : sql;
     values.set(column, stored(earlier ? `iif(${earlier} IS NULL, ${onNull}, ${sql})` : sql, column));
   });
   const changes = [...values].map(([{ name, type }, newValue]) => {
-    // As text, -0 differs from 0.
+    // Compare floats as text, so that -0 differs from 0.
     const exact = (sql: string): string => (type.kind === "float" ? asText({ sql, type: FLOAT }) : sql);
     return `${exact(quoteName(name))} COLLATE BINARY IS NOT ${exact(newValue)}`;
   });
@@ -86,13 +99,14 @@ function readAssignments(context: SqlContext, table: SqlTable): readonly [string
   return [`SET ${assignments}`, changes.join(" OR "), [...values.values()]];
 }
 
-/** Whether translated SQL has a subquery on the table. */
+/** Whether translated SQL has a subquery on the table. A translated FROM clause has the form `table AS alias`. */
 const readsTable = (sql: string, table: SqlTable): boolean => sql.includes(`${sqliteName(table)} AS `);
 
 function autoIncrementOf({ database, name, columns }: SqlTable, rowCount?: number): SqlPlan["autoIncrement"] {
   return columns.some((column) => column.isAutoIncrement) ? { table: `${database}.${name}`, rowCount } : undefined;
 }
 
+/** Parses an optional RETURNING clause, and builds the plan for `sql`. `records` is the number of rows after VALUES. */
 function withReturning(context: SqlContext, tag: string, table: SqlTable, sql: string, records?: number): SqlPlan {
   const columns = context.tokens.take("RETURNING") ? readColumns(context) : undefined;
   if (columns && context.tokens.dialect.product === "MySQL") fail("syntax", "RETURNING", "MySQL", 1);
@@ -116,6 +130,7 @@ function completeRow(
   row: number,
 ): string[] {
   if (values.length > columns.length) fail("valueCount", row, "expressions than target columns");
+  // Without a column list, PostgreSQL allows trailing values to be omitted, and MySQL allows an empty row.
   const mayBeShort = !isListed && (context.isPostgres || values.length === 0);
   if (values.length < columns.length && !mayBeShort) fail("valueCount", row, "target columns than expressions");
   return columns.map((column, i) => valueOrDefault(context, column, values[i]));
@@ -155,13 +170,17 @@ export function translateInsert(context: SqlContext): SqlPlan {
     // SQLite names the columns of VALUES column1, column2 and so on
     const value = listed.includes(column) ? `column${listed.indexOf(column) + 1}` : defaultOf(context, column);
     if (!column.isAutoIncrement) return stored(value, column);
+    // next_id('') generates an ID. NULL asks for one, and so does 0 unless NO_AUTO_VALUE_ON_ZERO is set.
     const explicit = keepsZero ? stored(value, column) : `nullif(${stored(value, column)}, 0)`;
     return `convert_or_refuse(next_id(ifnull(${explicit}, '')), ${typeText(column.type)})`;
   });
+  // Without a WHERE clause, SQLite would parse the ON of ON CONFLICT as a join condition.
   let sql = `INSERT INTO ${sqliteName(table)} SELECT ${values} FROM (${source}) WHERE TRUE`;
   if (ignores) sql += " ON CONFLICT DO NOTHING";
-  else if (tokens.take("ON CONFLICT"))
-    sql += ` ON CONFLICT ${tokens.key() === "(" ? `(${tokens.names().map(quoteName)})` : ""} ${tokens.expect("DO NOTHING")}`;
+  else if (tokens.take("ON CONFLICT")) {
+    const conflictColumns = tokens.key() === "(" ? `(${tokens.names().map(quoteName)})` : "";
+    sql += ` ON CONFLICT ${conflictColumns} ${tokens.expect("DO NOTHING")}`;
+  }
   addToScope(context, table);
   return withReturning(context, "INSERT", table, sql, rows?.length);
 }
@@ -180,7 +199,7 @@ export function translateUpdate(context: SqlContext): SqlPlan {
     const plan = withReturning(context, "UPDATE", table, sql);
     return { ...plan, statements: [...constantChecks(context, values), ...plan.statements] };
   }
-  // MySQL counts the rows that match, and touches only those that change
+  // MySQL reports how many rows match the WHERE clause, but writes only those whose values change.
   const matching = `SELECT count(*) FROM ${sqliteName(table)}${where}`;
   return {
     tag: "UPDATE",
@@ -212,11 +231,14 @@ export function explainViolation(
   const [, kind, detail = ""] =
     /^(UNIQUE|NOT NULL|CHECK|FOREIGN KEY) constraint failed(?:: (.*))?$/.exec(String(error.values[0])) ?? [];
   if (!table || error.kind !== "other" || !kind) return error;
+  // For UNIQUE and NOT NULL, SQLite lists the columns as `database.table.column, …`.
   const names = detail.split(", ").map((name) => name.slice(`${table.database}.${table.name}.`.length));
   if (kind === "NOT NULL") return new SqlError("isNull", names[0], table.name);
   if (kind === "CHECK") return new SqlError("check", detail, table.name);
+  // SQLite does not say which side of the foreign key failed, so infer it from the statement and the table.
   if (kind === "FOREIGN KEY")
     return new SqlError(tag === "DELETE" || table.parents.length === 0 ? "hasChildren" : "noParent", table.name);
+  // The remaining case is UNIQUE. Find the unique index with exactly these columns.
   const index = table.indexes.find(({ kind, columns }) => kind !== "INDEX" && `${columns}` === `${names}`);
   const values = table.columns
     .filter(({ name }) => names.includes(name))

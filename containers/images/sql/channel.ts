@@ -16,21 +16,24 @@ export interface SqlLogin {
   readonly user: string;
   readonly password?: string;
   readonly database?: string;
-  /** The client would use the server's Unix socket. */
+  /** Whether a real client would have connected through the server's Unix socket. */
   readonly isSocket?: boolean;
 }
 
 export interface SqlReply {
   readonly error?: SqlFailure;
   readonly notice?: string;
+  /** The kind of statement, such as `INSERT` or `CREATE TABLE`. */
   readonly tag?: string;
   readonly columns?: readonly { readonly name: string; readonly isNumber?: boolean; readonly isRequired?: boolean }[];
   readonly rows?: readonly (readonly (string | null)[])[];
-  /** The rows that the statement has changed, matched and listed. */
+  /** The number of rows that the statement changed. */
   readonly count?: number;
+  /** The number of rows that matched the WHERE clause of an UPDATE. */
   readonly matched?: number;
+  /** The number of rows that an INSERT tried to add. */
   readonly records?: number;
-  /** The lines above and below a table that describes something for psql. */
+  /** The line above the table in the output of a psql command such as `\d`. `footer` has the lines below it. */
   readonly title?: string;
   readonly footer?: readonly string[];
   readonly database?: string;
@@ -56,14 +59,17 @@ export const GREETING = "the wire protocol is not simulated by mockube: use the 
 const MAX_LINE_LENGTH = 64 * 1024 * 1024;
 /** How long a client waits for the greeting before concluding that the server is another program. */
 const LOGIN_MS = 1000;
-/** The memory of a parsed message, as a multiple of its text length. */
+/** The estimated size of a parsed message in bytes, per character of its JSON text. */
 const PARSED_FACTOR = 3;
 
+/** One end of a connection between a SQL client and a server. */
 export class SqlChannel {
   readonly connection: ClientConnection;
-  /** The port is open, but not by a simulated SQL server. It may be a placeholder for an unknown image. */
+  /**
+   * Whether the peer is not a simulated SQL server, but another program, such as the placeholder for an unknown image.
+   */
   isForeign = false;
-  /** Accounts for the memory of the last message. */
+  /** Counts the last message toward the container's memory usage. */
   private readonly memory: Allocation;
 
   constructor(
@@ -96,6 +102,7 @@ export class SqlChannel {
     return this.receive<T>();
   }
 
+  /** Sends the credentials and returns the server's reply. If no greeting arrives, the reply is empty. */
   async login(login: SqlLogin): Promise<SqlReply> {
     const cancel = this.process.after(LOGIN_MS, () => this.close());
     await this.send(login);
@@ -118,7 +125,7 @@ export class SqlChannel {
   }
 }
 
-/** Why a client could not connect. Without an address, the name does not resolve. */
+/** Describes a failed connection attempt. `address` is absent if the host name did not resolve. */
 export interface SqlDialFailure {
   readonly address?: string;
   readonly isTimeout?: boolean;
@@ -127,6 +134,7 @@ export interface SqlDialFailure {
 /** How long Linux waits for an answer to a connection attempt. */
 const CONNECT_SECONDS = 131;
 
+/** Tries each address of `host` in turn. Returns the first connection, or else the last failure. */
 export async function dialSql(
   process: Process,
   host: string,

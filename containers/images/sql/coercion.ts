@@ -1,4 +1,9 @@
-/** Translates conversions between types, and decides in which type values are combined or compared. */
+/**
+ * Translates conversions between types, and decides in which type values are combined or compared. The functions here
+ * return SQL for SQLite, which calls mockube's own functions at run time: `convert` fails with the server's error if a
+ * value does not fit its type, `convert_or_refuse` refuses such a value, and `refuse` always refuses. To refuse means
+ * to fail with a "not simulated" error. A family is a group of related types, such as all numbers (see `familyOf`).
+ */
 import { fail, SqlError } from "./errors.js";
 import { constantValue, type SqlContext, type SqlValue } from "./expressions.js";
 import { leadingNumber } from "./runtime.js";
@@ -29,17 +34,23 @@ const COERCION_ORDER = ["unknown", "text", "boolean", "integer", "decimal", "flo
 const PADDED: SqlType = { kind: "text", name: "bpchar" };
 
 export const isNull = ({ sql, type }: SqlValue): boolean => type.name === "null" || sql === "NULL";
-/** Translated SQL names every column as "table"."column". */
+/** Whether translated SQL refers to a column, which it always writes as "table"."column". */
 export const readsColumns = (sql: string): boolean => sql.includes('"."');
+/** Whether the value is a single column reference and nothing else. */
 export const isColumn = ({ sql }: SqlValue): boolean => /^"[^"]*"\."[^"]*"$/.test(sql);
 export const isConstant = (value: SqlValue): boolean => value.isConstant ?? !readsColumns(value.sql);
-/** Returns SQL that refuses only the rows for which `condition` holds. */
+/**
+ * Returns SQL that reports `feature` as not simulated if `condition` holds for a row, and otherwise evaluates `sql`.
+ */
 export const refuseIf = (condition: string, what: string, sql: string): string =>
   `iif(${condition}, refuse(${quoteText(what)}), ${sql})`;
 export const isWhole = ({ kind }: SqlType): boolean => kind === "integer" || kind === "boolean";
+/** Whether this is one of PostgreSQL's CHAR types, which are padded with spaces. */
 const isPadded = ({ name }: SqlType): boolean => name === "character" || name === PADDED.name;
 const isBinary = (type: SqlType): boolean => type.isBinary || type.name === "json";
+/** Returns a copy of the type whose decimals are shown with trailing zeros up to its scale. */
 export const padded = (type: SqlType): SqlType => ({ ...type, isUnpadded: undefined });
+/** Wraps `sql` in a run-time conversion to `type`. */
 export const converted = (sql: string, type: SqlType): string => `convert(${sql}, ${typeText(type)})`;
 
 /** The type of a text that is built from these values. */
@@ -49,11 +60,14 @@ export const textTypeOf = (values: readonly SqlValue[]): SqlType => ({
   isNational: values.some(({ type }) => type.isNational),
 });
 
-/** The text that a client would receive. */
+/** Returns SQL that formats a value as the text that a client would receive. */
 export const asText = ({ sql, type }: SqlValue): string =>
   isTextual(type) && type.name !== "character" ? sql : `format_as(${sql}, ${typeText(type)})`;
 
-/** The text that MySQL writes to a column. Unlike a client, the column gets all digits of a calculated number. */
+/**
+ * Returns SQL that formats a value for a MySQL text column. Unlike `asText`, it keeps all digits of a calculated
+ * number.
+ */
 export function asStoredText({ tokens }: SqlContext, { sql, type }: SqlValue, columnType: SqlType): string {
   if (type.kind !== "float") return type.kind === "decimal" ? sql : asText({ sql, type });
   const dropsScale = type.name === FLOAT.name || tokens.dialect.product === "MySQL";
@@ -62,10 +76,11 @@ export function asStoredText({ tokens }: SqlContext, { sql, type }: SqlValue, co
   return `convert_or_refuse(${text}, ${typeText(columnType)})`;
 }
 
-/** Rounds away the digits that MySQL does not show. */
+/** Returns SQL that rounds a number to its displayed scale. MySQL calculates with more digits than it shows. */
 export const withoutHiddenDigits = ({ sql, type }: SqlValue): string =>
   type.hasHiddenDigits ? `round_${type.kind}(${sql}, ${type.scale})` : sql;
 
+/** Returns SQL for the 1-based position of an ENUM value among the members of its type. */
 export const enumPosition = ({ sql, type: { values = [] } }: SqlValue): string =>
   `(CASE ${sql} ${values.map((member, i) => `WHEN ${quoteText(member)} THEN ${i + 1}`).join(" ")} END)`;
 
@@ -79,6 +94,7 @@ function castLiteral({ tokens }: SqlContext, { text, at }: NonNullable<SqlValue[
   }
 }
 
+/** Converts between booleans, integers, floats and decimals. SQLite holds decimals as text. */
 function castNumber({ isPostgres }: SqlContext, { sql, type: from }: SqlValue, type: SqlType): string {
   const conversion = isPostgres ? "convert" : "convert_or_refuse";
   if (type.kind === "float")
@@ -87,15 +103,21 @@ function castNumber({ isPostgres }: SqlContext, { sql, type: from }: SqlValue, t
   if (type.kind === "boolean") return `(CAST(${sql} AS REAL) <> 0)`;
   if (isWhole(from)) return type.kind === "integer" ? sql : `CAST(${sql} AS TEXT)`;
   if (type.kind === "integer") return `${conversion}(round_${from.kind}(${sql}, 0), ${typeText(BIGINT)})`;
-  return converted(isPostgres ? `round_significant(${sql}, ${from.bits === 32 ? 6 : 15})` : sql, DECIMAL);
+  // The remaining case is float to decimal, where PostgreSQL keeps only the float's reliable digits.
+  const significantDigits = from.bits === 32 ? 6 : 15;
+  return converted(isPostgres ? `round_significant(${sql}, ${significantDigits})` : sql, DECIMAL);
 }
 
-/** MySQL can use any value as a number. */
+/**
+ * Converts a non-numeric value to a number as MySQL does: an ENUM to its position, a date to its digits (2024-01-31
+ * becomes 20240131), and a text to the number that it starts with.
+ */
 function asMysqlNumber(context: SqlContext, value: SqlValue, { kind }: SqlType): SqlValue {
   const { sql, type } = value;
   if (type.isUncertain) fail("notSimulated", "using a text that was computed from an ENUM or a date as a number");
   if (type.values) return { sql: enumPosition(value), type: BIGINT };
   if (isTemporal(type)) {
+    // For an integer, first reduce the time to whole seconds.
     const moment = kind === "integer" ? converted(sql, { ...type, size: 0 }) : sql;
     return {
       sql: converted(`replace(replace(replace(${moment}, '-', ''), ':', ''), ' ', '')`, DECIMAL),
@@ -104,13 +126,13 @@ function asMysqlNumber(context: SqlContext, value: SqlValue, { kind }: SqlType):
   }
   if (type.name === "uuid") fail("notSimulated", "using a UUID as a number");
   if (isMysqlJson(context, type)) return { sql: `convert_or_refuse(${sql}, ${typeText(DECIMAL)})`, type: DECIMAL };
-  // MySQL may evaluate a constant even if no row needs it.
+  // Called only to throw for an invalid literal now: MySQL may evaluate a constant even if no row needs it.
   if (value.literal) leadingNumber(value.literal.text, kind, Number(context.scope.isStrict));
   const number = `leading_number(${sql}, '${kind}', ${Number(context.scope.isStrict)})`;
   return { sql: converted(number, DECIMAL), type: DECIMAL };
 }
 
-/** In MariaDB, JSON is just text. */
+/** Whether this is MySQL's native JSON type. In MariaDB, JSON is just text. */
 const isMysqlJson = ({ tokens }: SqlContext, { name }: SqlType): boolean =>
   name === "json" && tokens.dialect.product === "MySQL";
 
@@ -118,17 +140,20 @@ const isMysqlJson = ({ tokens }: SqlContext, { name }: SqlType): boolean =>
 export function cast(context: SqlContext, value: SqlValue, target: SqlType): string {
   const { isPostgres } = context;
   const { literal, sql, type: from } = value;
+  // The size of a temporal type is its number of fractional digits, and 6 is the maximum.
   const type = { ...target, size: isTemporal(target) ? 6 : undefined, scale: undefined };
   if (isNull(value) || type.kind === "unknown") return sql;
   if (familyOf(type) === "text") {
     if (isPostgres && from.kind === "boolean") return `(CASE ${sql} WHEN 1 THEN 'true' WHEN 0 THEN 'false' END)`;
     if (type.name === PADDED.name) return asText(value);
+    // CHAR(n) values are held without their padding, so they need no trimming.
     if (from.name === "character") return sql;
     return isPadded(from) || isPadded(type) ? `rtrim(${asText(value)})` : asText(value);
   }
   if (isPostgres && literal) return castLiteral(context, literal, type);
   if (isNumeric(type) || type.kind === "boolean") {
     if (value.floatSql && type.kind === "float") return value.floatSql;
+    // For a CASE, MySQL converts each branch directly to the target type.
     if (value.mapBranches && !(from.isUncertain && type.kind === "integer"))
       return value.mapBranches((branch) => cast(context, branch, type));
     if (isNumeric(from) || from.kind === "boolean") return castNumber(context, value, type);
@@ -157,7 +182,7 @@ export function explicitCast(context: SqlContext, value: SqlValue, type: SqlType
   const { isPostgres } = context;
   if (isPostgres && !canCastInPostgres(value.type, type))
     fail("other", `cannot cast type ${value.type.name} to ${type.name}`);
-  // MySQL 8.4 reads such a text as an integer.
+  // In a cast to a date or time, MySQL 8.4 reads the text result of nullif() as an integer.
   if (
     value.name === "nullif" &&
     context.tokens.dialect.product === "MySQL" &&
@@ -166,6 +191,7 @@ export function explicitCast(context: SqlContext, value: SqlValue, type: SqlType
     isTemporal(type)
   )
     fail("notSimulated", "casting a text from nullif() to a date or time");
+  // Outside statements that write, MySQL casts an invalid date text to NULL instead of failing.
   const mayBeNull = !isPostgres && !context.scope.isStrict && familyOf(type) === "date" && isTextual(value.type);
   if (mayBeNull && value.type.name !== "uuid" && value.type.name !== "json")
     return `date_or_null(${value.sql}, ${typeText(type.kind === "date" ? { ...type, size: 6 } : type)})`;
@@ -177,7 +203,10 @@ export function explicitCast(context: SqlContext, value: SqlValue, type: SqlType
   return `convert_or_refuse(${sql}, ${typeText(type.name === "char" ? { ...type, name: "varchar" } : type)})`;
 }
 
-/** Prepares a value for a column. PostgreSQL converts only within a family of types, and to text. */
+/**
+ * Returns SQL that implicitly converts a value for assignment to a column. PostgreSQL converts only within a family of
+ * types, and to text.
+ */
 export function assignable(context: SqlContext, value: SqlValue, { name, type }: SqlColumn): string {
   const { sql, type: from } = value;
   if (context.isPostgres) {
@@ -191,7 +220,8 @@ export function assignable(context: SqlContext, value: SqlValue, { name, type }:
   }
   if (isNumeric(type) && isNumeric(from) && value.mapBranches)
     return assignable(context, { sql: cast(context, value, from), type: from }, { name, type });
-  // MySQL may append a time when it copies one column to another.
+  // MySQL may append a time when it copies a DATE column to a numeric one. `column1`, `column2` and so on are the
+  // columns of the query in INSERT … SELECT.
   const isCopy = isColumn(value) || /^column\d+$/.test(sql);
   if (isCopy && isNumeric(type) && from.kind === "date" && context.tokens.dialect.product === "MySQL")
     return refuseIf(`${sql} IS NOT NULL`, "copying a DATE column to a numeric column", "NULL");
@@ -217,18 +247,23 @@ export function asCondition(context: SqlContext, value: SqlValue): string {
   return cast(context, value, BOOLEAN);
 }
 
+/**
+ * Picks the type that is last in COERCION_ORDER. Within a kind, more bits win, and so does a timestamp with a time
+ * zone.
+ */
 function widestType(types: readonly SqlType[]): SqlType {
   const rank = ({ kind }: SqlType): number => COERCION_ORDER.indexOf(kind);
   const width = ({ name, bits = 64 }: SqlType): number => bits + Number(name === TIMESTAMP.name);
   return types.toSorted((a, b) => rank(b) - rank(a) || width(b) - width(a))[0];
 }
 
-/** The digits that MySQL shows after the point, or NaN if their number varies. */
+/** The number of digits that MySQL shows after the decimal point, or NaN if it varies. */
 export function scaleOf({ tokens }: SqlContext, type: SqlType): number {
   const isMariadbEnum = type.values && tokens.dialect.product === "MariaDB";
   return isWhole(type) || type.name === "null" || isMariadbEnum ? 0 : (type.scale ?? Number.NaN);
 }
 
+/** Sets the scale of a MySQL type, capped at the server's maximum. Digits beyond the cap are calculated but hidden. */
 export function withScale(
   { isPostgres, tokens }: SqlContext,
   type: SqlType,
@@ -270,7 +305,10 @@ function commonMysqlType(context: SqlContext, values: readonly SqlValue[]): SqlT
   return withScale(context, types.every(fitsSingle) ? { ...FLOAT, bits: 32 } : FLOAT, scale);
 }
 
-/** The type of a result that has several alternatives, as in CASE or UNION. */
+/**
+ * The type of a result that has several alternatives, as in CASE or UNION. If `operator` is given, the values are its
+ * operands, and PostgreSQL's rules for operators apply.
+ */
 export function commonType(context: SqlContext, values: readonly SqlValue[], operator?: string): SqlType {
   const typed = values.filter((value) => (context.isPostgres ? value.type.kind !== "unknown" : !isNull(value)));
   if (typed.length === 0) return context.isPostgres ? TEXT : { ...UNKNOWN, name: "null" };
@@ -286,7 +324,10 @@ export function commonType(context: SqlContext, values: readonly SqlValue[], ope
   return isPadded(widest) ? PADDED : { ...widest, size: undefined, scale: undefined };
 }
 
-/** Source: "Type Conversion in Expression Evaluation" in MySQL's manual. */
+/**
+ * The type to which values are converted before they are compared. Source: "Type Conversion in Expression Evaluation"
+ * in MySQL's manual.
+ */
 export function comparisonType(context: SqlContext, values: readonly SqlValue[], operator: string): SqlType {
   if (context.isPostgres) return commonType(context, values, operator);
   const typed = values.filter((value) => !isNull(value));
@@ -294,10 +335,12 @@ export function comparisonType(context: SqlContext, values: readonly SqlValue[],
   if (types.some((type) => isMysqlJson(context, type)) && types.some(({ name }) => name !== "json"))
     fail("notSimulated", "comparing JSON with another type");
   if (types.some(isTemporal)) {
+    // A sign after a colon starts a time zone offset, as in '10:00+02:00'.
     const hasOffset = typed.some(({ literal }) => /:.*[+-]/.test(literal?.text ?? ""));
     if (hasOffset && types.some(({ kind }) => kind === "date"))
       fail("notSimulated", "comparing a DATE with a time zone offset");
-    // Except in a simple comparison, MySQL compares times as text, in which the length of the fraction counts.
+    // MySQL compares times as text, where '.5' differs from '.50', unless there are just two operands and each is a
+    // literal or has a temporal type.
     const isSimple = typed.length === 2 && typed.every(({ type, literal }) => literal || isTemporal(type));
     const mixesFractions =
       new Set(types.map(({ size }) => size)).size > 1 && types.some((type) => type.kind === "time" && type.size);
@@ -309,12 +352,16 @@ export function comparisonType(context: SqlContext, values: readonly SqlValue[],
     return { kind: "timestamp", name: "datetime" };
   }
   if (types.every(isTextual) || types.some(({ name }) => name === "uuid")) return commonType(context, values);
+  // A literal of up to 18 digits always fits in a BIGINT.
   if (typed.every(({ type, literal }) => isWhole(type) || /^\d{1,18}$/.test(literal?.text ?? ""))) return BIGINT;
   const readsTextAsFloat = context.tokens.dialect.product === "MySQL" && types.some(isTextual);
   return readsTextAsFloat || types.some(({ kind }) => kind === "float") ? FLOAT : DECIMAL;
 }
 
-/** The collation that tests values for equality, or that sorts them. */
+/**
+ * Returns the COLLATE clause for equality tests on a type, or for sorting if `isForSorting` is set. The lower-case
+ * collations are defined in collations.ts.
+ */
 export function collation(context: SqlContext, type: SqlType, isOrder = false): string {
   const { product, version, isPostgres } = context.tokens.dialect;
   if (isPostgres && type.name === "json") fail("other", "could not identify an equality operator for type json");

@@ -5,7 +5,9 @@ type ByteComparison = (heap: Uint8Array, a: number, aEnd: number, b: number, bEn
 
 const [MINUS, POINT, ZERO] = Buffer.from("-.0");
 const ALPHANUMERIC = "0123456789aAbBcCdDeEfFgGhHiIjJkKlLmMnNoOpPqQrRsStTuUvVwWxXyYzZ";
+/** The ASCII characters in the ascending order of MySQL's Unicode collations. */
 const UNICODE_ORDER = `\t\n\v\f\r _-,;:!?.'"()[]{}@*/\\&#%\`^+<=>|~$${ALPHANUMERIC}`;
+/** The ASCII characters in the order that breaks ties in PostgreSQL's en_US collation. */
 const GLIBC_ORDER = `\t\n\v\f\r !"#%&'()*+,-./:;<=>?@[\\]^_\`{|}~$${ALPHANUMERIC}`;
 
 function integerPartLength(heap: Uint8Array, start: number, end: number): number {
@@ -14,23 +16,29 @@ function integerPartLength(heap: Uint8Array, start: number, end: number): number
   return at - start;
 }
 
+/** Compares decimal texts numerically: by sign, then by the length of the integer part, then digit by digit. */
 const compareDecimals: ByteComparison = (heap, a, aEnd, b, bEnd) => {
   const sign = heap[a] === MINUS ? -1 : 1;
   if ((heap[a] === MINUS) !== (heap[b] === MINUS)) return sign;
   const point = integerPartLength(heap, a, aEnd);
   let difference = point - integerPartLength(heap, b, bEnd);
+  // The decimal points are at the same offset here. Skip that offset, and pad the shorter fraction with zeros.
   for (let i = a, j = b; difference === 0 && (i < aEnd || j < bEnd); i++, j++)
     if (i !== a + point) difference = (i < aEnd ? heap[i] : ZERO) - (j < bEnd ? heap[j] : ZERO);
   return sign * difference;
 };
 
-/** Compares ASCII characters by their rank, and skips those with the rank -1. All other characters sort after them. */
+/**
+ * Builds a comparison that orders ASCII characters by `rankOf`, and ignores those of rank -1. Non-ASCII bytes sort
+ * last.
+ */
 function byRank(rankOf: (char: string) => number): ByteComparison {
   const ranks = Array.from({ length: 256 }, (_, byte) => (byte < 128 ? rankOf(String.fromCharCode(byte)) : byte));
   return (heap, a, aEnd, b, bEnd) => {
     for (let i = a, j = b; ; i++, j++) {
       while (i < aEnd && ranks[heap[i]] < 0) i++;
       while (j < bEnd && ranks[heap[j]] < 0) j++;
+      // If one text has ended, the one with bytes left is greater.
       if (i === aEnd || j === bEnd) return aEnd - i - (bEnd - j);
       if (ranks[heap[i]] !== ranks[heap[j]]) return ranks[heap[i]] - ranks[heap[j]];
     }
@@ -44,6 +52,7 @@ const byPunctuation = byRank((char) => GLIBC_ORDER.indexOf(char));
 /** MariaDB sorts UUIDs of versions 1 to 5 by their groups, from the last to the first. */
 function uuidSortKey(bytes: Uint8Array): Uint8Array {
   const groups = Buffer.from(bytes).toString().split("-");
+  // The third group starts with the UUID's version, and the fourth with its variant (8 or more for standard UUIDs).
   const isReversed = groups[2] < "6" && groups[3] >= "8";
   return Buffer.from((isReversed ? groups.reverse() : groups).join(""));
 }

@@ -1,4 +1,7 @@
-/** Runs translated statements in SQLite, within limits, with the functions that the translation needs. */
+/**
+ * Runs translated statements in SQLite, with limits on time and size. It also registers the SQL functions and
+ * collations that those statements use.
+ */
 import { createHash } from "node:crypto";
 import type { Database, PreparedStatement } from "@sqlite.org/sqlite-wasm";
 import { type AutoIncrementTarget, IdAllocator } from "./auto-increment.js";
@@ -12,10 +15,16 @@ import type { SqlScalar } from "./types.js";
 import { convert } from "./values.js";
 
 const MIB = 1024 * 1024;
+/** The maximum length of a statement's text. */
 export const MAX_STATEMENT = MIB;
 /** The maximum size of a result, a value, or a transaction in the binary log. */
 export const MAX_RESULT = 8 * MIB;
 const MAX_DATABASE = 64 * MIB;
+const PAGE_BYTES = 4096;
+/** SQLite's virtual machine runs this many instructions between two checks of the deadline. */
+const INSTRUCTIONS_PER_CHECK = 200;
+/** The estimated size of a value in a result, in addition to its text. */
+const VALUE_OVERHEAD_BYTES = 16;
 /** SQLite blocks the cluster's thread. A statement gets this much CPU time, and 1 ms more for each kB of its text. */
 const CPU_MS = 500;
 /** Recording the changed rows may take this multiple of the statement's own time limit. */
@@ -24,15 +33,17 @@ const LOGGING_FACTOR = 2;
 /** A translated statement, with everything that is needed to repeat it deterministically. */
 export interface SqlEvent {
   readonly statements: readonly string[];
+  /** The time that now() returns, in milliseconds since the epoch. */
   readonly now: number;
+  /** The seed of random() and uuid(). */
   readonly seed: string;
   readonly checksForeignKeys: boolean;
   readonly autoIncrement?: AutoIncrementTarget;
 }
 
 /**
- * Estimates this thread's CPU time in milliseconds. Wall time is inflated by a busy machine, and process CPU time by
- * other threads.
+ * Returns a function that estimates this thread's CPU time since this call, in milliseconds. The estimate is the
+ * smaller of wall time, which a busy machine inflates, and the process's CPU time, which other threads inflate.
  */
 export function stopwatch(): () => number {
   const [start, usage] = [performance.now(), process.cpuUsage()];
@@ -52,9 +63,10 @@ export class SqlConnection {
   private ids: IdAllocator | undefined;
   private readonly database: Database;
   private event: SqlEvent | undefined;
+  /** The number of random values that the current statement has generated. */
   private draws = 0;
   private isPastDeadline = (): boolean => false;
-  /** The error thrown by a user-defined function, because SQLite passes on only its message. */
+  /** The last error thrown by one of our SQL functions. It is kept here because SQLite passes on only its message. */
   private thrown: unknown;
 
   constructor(
@@ -65,14 +77,15 @@ export class SqlConnection {
     const { capi, wasm } = file.sqlite;
     const database = file.connect();
     this.database = database;
-    database.exec(`PRAGMA max_page_count = ${MAX_DATABASE / 4096}`);
+    database.exec(`PRAGMA max_page_count = ${MAX_DATABASE / PAGE_BYTES}`);
     capi.sqlite3_limit(database, capi.SQLITE_LIMIT_LENGTH, MAX_RESULT);
     // Restrict SQLite itself, because a replica runs SQL from its source without passing it through the translator.
     capi.sqlite3_limit(database, capi.SQLITE_LIMIT_ATTACHED, 0);
     const authorize = (_: number, action: number, name: unknown) =>
       action === capi.SQLITE_PRAGMA && name !== "defer_foreign_keys" ? capi.SQLITE_DENY : 0;
     capi.sqlite3_set_authorizer(database, authorize, 0);
-    capi.sqlite3_progress_handler(database, 200, () => Number(this.isPastDeadline()), 0);
+    capi.sqlite3_progress_handler(database, INSTRUCTIONS_PER_CHECK, () => Number(this.isPastDeadline()), 0);
+    // Returns 64 pseudo-random hex digits. The same seed gives the same sequence.
     const draw = (): string =>
       createHash("sha256")
         .update(`${this.event?.seed} ${this.draws++}`)
@@ -80,13 +93,13 @@ export class SqlConnection {
     let heap = wasm.heap8u();
     for (const [name, compare] of Object.entries(COLLATIONS)) {
       const xCompare = (_: number, aLength: number, a: number, bLength: number, b: number): number => {
-        // A view becomes empty when SQLite's memory grows.
+        // When the WebAssembly memory grows, the old typed array is detached and has length 0.
         if (heap.length === 0) heap = wasm.heap8u();
         return compare(heap, a, a + aLength, b, b + bLength);
       };
       capi.sqlite3_create_collation_v2(database, name, capi.SQLITE_UTF8, 0, xCompare, 0);
     }
-    // all of these return NULL if an argument is NULL
+    // The first group of functions is deterministic. The second depends on the state of the current statement.
     this.defineFunctions(true, {
       ...runtimeFunctions(product),
       repeat: (text: string, count: number) =>
@@ -94,9 +107,12 @@ export class SqlConnection {
     });
     this.defineFunctions(false, {
       now: () => new Date(this.event?.now ?? 0).toISOString(),
+      // 13 hex digits are 52 bits, which a double holds exactly. The result is in [0, 1).
       random: () => Number.parseInt(draw().slice(0, 13), 16) / 16 ** 13,
+      // Groups the digits as 8-4-4-4-12, with the version digit 4 and the variant digit a.
       uuid: () => draw().replace(/(.{8})(.{4}).(.{3}).(.{3})(.{12}).*/, "$1-$2-4$3-a$4-$5"),
       nextval,
+      // The empty string asks for a generated ID, because a NULL argument would skip the call.
       next_id: (explicit: number | "") => this.ids?.next(explicit === "" ? undefined : BigInt(explicit)),
       store: (value: SqlScalar, type: string, column: string) => {
         const row = (this.written.get(column)?.row ?? 0) + 1;
@@ -107,6 +123,7 @@ export class SqlConnection {
     });
   }
 
+  /** Registers SQL functions. Each returns NULL, without being called, if any argument is NULL. */
   private defineFunctions(deterministic: boolean, functions: Record<string, (...args: never[]) => unknown>): void {
     const { capi } = this.file.sqlite;
     for (const [name, run] of Object.entries(functions)) {
@@ -115,7 +132,7 @@ export class SqlConnection {
           // SQLite checks the deadline only in loops, so check it here for long expressions
           if (String(args[0]).length > 1000 && this.isPastDeadline()) throw this.translate("SQLITE_INTERRUPT");
           const result = args.includes(null) ? null : run(...(args as never[]));
-          // The binding would turn large integers into floats, and -0 into 0.
+          // Set these results directly: SQLite's JavaScript API would turn large integers into floats, and -0 into 0.
           if (typeof result === "bigint") return capi.sqlite3_result_int64(call, result) as never;
           return (Object.is(result, -0) ? capi.sqlite3_result_double(call, -0) : result) as SqlScalar;
         } catch (error) {
@@ -136,7 +153,7 @@ export class SqlConnection {
     const rows: SqlScalar[][] = [];
     let size = 0;
     const callback = (row: unknown[]): void => {
-      for (const value of row) size += 16 + String(value).length;
+      for (const value of row) size += VALUE_OVERHEAD_BYTES + String(value).length;
       if (size > MAX_RESULT + MIB) tooLarge();
       rows.push(row as SqlScalar[]);
     };
@@ -177,7 +194,7 @@ export class SqlConnection {
     const limit = timeFactor * (CPU_MS + Math.min(event.statements.join().length, MAX_STATEMENT) / 1000);
     const elapsed = stopwatch();
     const watch = observer && watchRows(this.file.sqlite, this.database, observer);
-    // The binary log has a time budget of its own, so that it does not reduce what a statement can do.
+    // Time spent on recording rows for the binary log extends the deadline, up to a limit of its own.
     this.isPastDeadline = () => elapsed() > limit + Math.min(watch?.overheadMs ?? 0, LOGGING_FACTOR * limit);
     try {
       const results = event.statements.map((sql) => this.query(sql));
@@ -228,6 +245,7 @@ export class SqlConnection {
 
   private violatesForeignKeys(): boolean {
     const { capi, wasm } = this.file.sqlite;
+    // Room for two 32-bit output parameters: the current value, and a high-water mark that is not used.
     const result = wasm.alloc(8);
     capi.sqlite3_db_status(this.database, capi.SQLITE_DBSTATUS_DEFERRED_FKS, result, result + 4, 0);
     const violations = wasm.peek32(result);

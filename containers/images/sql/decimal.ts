@@ -25,7 +25,7 @@ export function formatDecimal({ digits, scale }: SqlDecimal): string {
   return scale === 0 ? sign + text : `${sign}${text.slice(0, -scale)}.${text.slice(-scale)}`;
 }
 
-/** Pads with zeros, or rounds half away from zero. */
+/** Changes the number of digits after the point, by padding with zeros or by rounding half away from zero. */
 export function rescale({ digits, scale: oldScale }: SqlDecimal, scale: number): SqlDecimal {
   if (scale === oldScale) return { digits, scale };
   if (scale > oldScale) return { digits: digits * powerOfTen(scale - oldScale), scale };
@@ -43,9 +43,13 @@ export function roundToward({ digits, scale }: SqlDecimal, direction: bigint): b
   return fraction * direction > 0n ? whole + direction : whole;
 }
 
-/** The position and the value of the first digit in base 10,000, in which PostgreSQL stores numbers. */
+/**
+ * Finds the first digit of a number in base 10,000, in which PostgreSQL stores numbers. That digit stands for `value *
+ * 10000 ** weight`: 123456 has the value 12 and the weight 1.
+ */
 function leadingDigit({ digits, scale }: SqlDecimal): { weight: number; value: number } {
   const text = String(magnitude(digits));
+  // The power of ten of the first decimal digit. Four decimal digits make one digit in base 10,000.
   const exponent = digits === 0n ? 0 : text.length - scale - 1;
   const weight = Math.floor(exponent / 4);
   return { weight, value: Number(text.padEnd(4, "0").slice(0, exponent - 4 * weight + 1)) };
@@ -60,7 +64,8 @@ function divide(a: SqlDecimal, b: SqlDecimal, isPostgres: boolean): SqlDecimal {
     const scale = Math.max(16 - 4 * weight, a.scale, b.scale);
     return rescale(truncatedTo(scale + 1), scale);
   }
-  // MySQL computes whole groups of nine digits, and so more than it shows. Source: do_div_mod in decimal.c.
+  // MySQL computes the fraction in whole groups of nine digits, so it has more digits than it shows. The 4 is the
+  // default of div_precision_increment. Source: do_div_mod in decimal.c.
   const groups = (scale: number): number => Math.ceil(scale / 9);
   return truncatedTo(9 * Math.max(groups(a.scale) + groups(b.scale), groups(a.scale + b.scale + 4)));
 }

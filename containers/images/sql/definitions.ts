@@ -1,4 +1,7 @@
-/** Translates the statements that define tables and indexes. */
+/**
+ * Translates the statements that define tables and indexes. Each becomes a plan: SQLite statements that change the
+ * schema and update the catalog, the key-value table in which mockube keeps table definitions and sequences.
+ */
 
 import { asCondition, assignable, collation, stored } from "./coercion.js";
 import { roundDecimal } from "./decimal.js";
@@ -20,7 +23,10 @@ import {
 import { isAtLeast, quoteName, quoteText } from "./tokens.js";
 import { readType, typeText } from "./types.js";
 
-/** SQLite's affinity for each kind of type, if it is not TEXT. BLOB means none; REAL would turn -0 into 0. */
+/**
+ * SQLite's column affinity for each kind of type; other kinds use TEXT. Floats use BLOB, which stores values unchanged,
+ * because REAL would turn -0 into 0.
+ */
 const AFFINITY: Readonly<Record<string, string>> = { integer: "INT", boolean: "INT", float: "BLOB" };
 const CONSTRAINTS = ["PRIMARY KEY", "UNIQUE KEY", "UNIQUE INDEX", "UNIQUE", "CHECK", "FOREIGN KEY", "REFERENCES"];
 
@@ -31,6 +37,7 @@ const isSerial = (column: SqlColumn) => column.default?.sql.startsWith("nextval(
 
 const isLargeText = ({ type }: SqlColumn): boolean => /text$|^json$/.test(type.name);
 
+/** Throws the server's error if it does not allow a TEXT or JSON column in this kind of index. */
 function checkIndexable({ tokens }: SqlContext, kind: SqlIndex["kind"], columns: readonly SqlColumn[]): void {
   const { product } = tokens.dialect;
   for (const { name, type } of columns.filter(isLargeText)) {
@@ -52,7 +59,10 @@ class TableBuilder {
     readonly table: SqlTable,
   ) {}
 
-  /** Both servers append a number if the name is taken. */
+  /**
+   * Names an unnamed index: `table_column_key` or similar in PostgreSQL, and after its first column in MySQL. Both
+   * append a number if the name is taken.
+   */
   private generateIndexName(kind: SqlIndex["kind"], columns: readonly string[]): string {
     const { context, table } = this;
     const parts = { "PRIMARY KEY": ["pkey"], UNIQUE: [...columns, "key"], INDEX: [...columns, "idx"] }[kind];
@@ -69,7 +79,8 @@ class TableBuilder {
     if (!context.isPostgres) return `${table.name}_chk_${constraints.length + 1}`;
     const columns = [...new Set(context.scope.used.map(({ value }) => value.name))];
     const base = columns.length === 1 ? `${table.name}_${columns[0]}_check` : `${table.name}_check`;
-    return base + (constraints.filter((sql) => sql.startsWith(`CONSTRAINT "${base}`)).length || "");
+    const sameNameCount = constraints.filter((sql) => sql.startsWith(`CONSTRAINT "${base}`)).length;
+    return base + (sameNameCount || "");
   }
 
   addIndex(kind: SqlIndex["kind"], names: readonly string[], given?: string): void {
@@ -79,6 +90,7 @@ class TableBuilder {
     const isPrimary = kind === "PRIMARY KEY";
     const name = isPrimary && !context.isPostgres ? "PRIMARY" : (given ?? this.generateIndexName(kind, names));
     table.indexes.push({ name, kind, columns: columns.map((column) => column.name) });
+    // A primary key needs no CREATE INDEX, because createTable() declares it.
     if (isPrimary) for (const column of columns) column.isRequired = true;
     else
       this.statements.push(
@@ -94,6 +106,7 @@ class TableBuilder {
     const word = tokens.take(...CONSTRAINTS, ...(column || context.isPostgres ? [] : ["KEY", "INDEX"]));
     if (!word) return false;
     if (word === "CHECK") {
+      // Let the condition refer to this table's columns, and collect those that it reads in `scope.used`.
       context.scope.sources[0] = { ...sourceOf(table), sql: sqliteName(table) };
       context.scope.used.length = 0;
       context.scope.isStrict = true;
@@ -108,10 +121,12 @@ class TableBuilder {
     const columns = column ? [column.name] : tokens.names();
     if (word === "FOREIGN KEY") tokens.expect("REFERENCES");
     if (word === "FOREIGN KEY" || word === "REFERENCES") this.readReference(columns, word === "REFERENCES");
-    else this.addIndex(word === "PRIMARY KEY" ? word : word.startsWith("UNIQUE") ? "UNIQUE" : "INDEX", columns, name);
+    else if (word === "PRIMARY KEY") this.addIndex(word, columns, name);
+    else this.addIndex(word.startsWith("UNIQUE") ? "UNIQUE" : "INDEX", columns, name);
     return true;
   }
 
+  /** Parses a foreign key after the word REFERENCES. `isInline` means that it is part of a column's definition. */
   private readReference(columns: readonly string[], isInline: boolean): void {
     const { context, table } = this;
     const { tokens } = context;
@@ -122,7 +137,7 @@ class TableBuilder {
     const actions: Record<string, string> = { DELETE: "NO ACTION", UPDATE: "NO ACTION" };
     while (tokens.take("ON"))
       actions[tokens.expect("DELETE", "UPDATE")] = tokens.expect("CASCADE", "RESTRICT", "SET NULL", "NO ACTION");
-    // InnoDB checks each row immediately, and not at the end of the statement.
+    // InnoDB checks NO ACTION after each row, not at the end of the statement. SQLite does that only for RESTRICT.
     for (const [event, action] of Object.entries(actions))
       sql += ` ON ${event} ${action === "NO ACTION" && !context.isPostgres ? "RESTRICT" : action}`;
     // Before 9.0, MySQL ignores REFERENCES in a column's definition.
@@ -144,17 +159,22 @@ class TableBuilder {
     const { context } = this;
     const { tokens, isPostgres } = context;
     const start = tokens.peek();
+    // The precedence ends the expression before a following NOT NULL.
     const value = expression(context, precedenceOf("NOT"));
     if (value.sql === "NULL" && column.isRequired && !isPostgres) fail("badDefault", column.name);
     if (value.sql === "NULL") return;
+    // This is undefined if the column is not an ENUM.
     const isMember = column.type.values?.some(
       (member) => member.toLowerCase() === value.literal?.text.trimEnd().toLowerCase(),
     );
-    if (isMember === false && start.text !== "(") fail("badDefault", column.name);
-    if (tokens.dialect.product === "MySQL" && start.text !== "(") {
+    const isParenthesized = start.text === "(";
+    if (isMember === false && !isParenthesized) fail("badDefault", column.name);
+    if (tokens.dialect.product === "MySQL" && !isParenthesized) {
       if (isLargeText(column)) fail("textDefault", column.name);
+      // Without parentheses, the only functions that MySQL accepts are those like now().
       if (value.name && value.type.kind !== "timestamp") fail("syntax", tokens.textSince(start), "MySQL", 1);
     }
+    // The default as it is shown in a description of the table.
     let text = value.literal?.text ?? tokens.textSince(start);
     if (isPostgres && value.literal) text = `${value.sql}::${column.type.name}`;
     // MySQL shows a number as the column stores it.
@@ -206,7 +226,10 @@ class TableBuilder {
     }
   }
 
-  /** As in InnoDB, the counter never goes below the highest ID in the table. */
+  /**
+   * Sets the next AUTO_INCREMENT value; sqlite_sequence stores the one before it. As in InnoDB, the counter never goes
+   * below the highest ID in the table.
+   */
   private setNextId(id: number): void {
     const { table } = this;
     if (!table.columns.some((column) => column.isAutoIncrement)) return;
@@ -223,6 +246,10 @@ class TableBuilder {
     return `${quoteName(name)} ${AFFINITY[type.kind] ?? "TEXT"}${collate}${isRequired ? " NOT NULL" : ""}`;
   }
 
+  /**
+   * Builds a plan that runs `leadingStatements`, then the collected statements, and then saves the table in the
+   * catalog.
+   */
   plan(tag: string, ...first: readonly string[]): SqlPlan {
     const { table, statements } = this;
     return { tag, table, statements: [...first, ...statements, setEntry(tableKey(table), table)] };
@@ -236,6 +263,7 @@ export function readOption({ tokens }: SqlContext): boolean {
   if (!word) return false;
   tokens.take("=");
   const value = tokens.string();
+  // Only case-insensitive collations, whose names end in `_ci`, are simulated.
   if (word.endsWith("COLLATE") && !/_ci$/i.test(value)) fail("notSimulated", `the collation ${value}`);
   return true;
 }
@@ -258,6 +286,7 @@ export function createTable(context: SqlContext, owner: string): SqlPlan {
   const counter = table.columns.find((column) => column.isAutoIncrement);
   if (counter && `${primaryKey}` !== counter.name)
     fail("notSimulated", "AUTO_INCREMENT on a column that is not the primary key");
+  // columnSql() already declares an AUTO_INCREMENT column as the primary key.
   const key = primaryKey && !counter ? [`PRIMARY KEY (${primaryKey.map(quoteName)})`] : [];
   const parts = [...table.columns.map((column) => builder.columnSql(column)), ...key, ...builder.constraints];
   // WITHOUT ROWID keeps the rows in primary key order, as InnoDB does.
@@ -272,7 +301,7 @@ export function createIndex(context: SqlContext, kind: SqlIndex["kind"]): SqlPla
   tokens.expect("ON");
   const builder = new TableBuilder(context, findTable(context, readTableName(context), "INDEX"));
   const columns = tokens.names();
-  // In PostgreSQL, the tables of a database share their index names.
+  // An index name must be unique within the database in PostgreSQL, and within the table in MySQL.
   const tables = context.isPostgres ? context.catalog.list<SqlTable>(`table:${context.database}.`) : [builder.table];
   if (!tables.some(({ indexes }) => indexes.some((index) => index.name === name)))
     builder.addIndex(kind, columns, name);
@@ -291,7 +320,7 @@ export function alterTable(context: SqlContext): SqlPlan {
   const table = findTable(context, readTableName(context), "ALTER");
   const builder = new TableBuilder(context, table);
   const alter = `ALTER TABLE ${sqliteName(table)}`;
-  // dumps contain these, which have no effect on InnoDB
+  // Dumps contain DISABLE KEYS and ENABLE KEYS, which have no effect on InnoDB.
   if (tokens.take("DISABLE KEYS", "ENABLE KEYS")) return builder.plan("ALTER TABLE");
   if (builder.readTableOptions()) return builder.plan("ALTER TABLE");
   if (tokens.take("DROP COLUMN")) {
@@ -309,6 +338,7 @@ export function alterTable(context: SqlContext): SqlPlan {
     fail("notSimulated", "adding this constraint to an existing table");
   if (!column) return builder.plan("ALTER TABLE");
   const implicit = column.isRequired && !isPostgres ? zeroValue(column) : "NULL";
+  // SQLite needs a constant default to add a NOT NULL column, so add it with DEFAULT 0 and then write the real value.
   const fill = `UPDATE ${sqliteName(table)} SET ${quoteName(column.name)} = ${stored(column.default?.sql ?? implicit, column)}`;
   return builder.plan("ALTER TABLE", `${alter} ADD COLUMN ${builder.columnSql(column)} DEFAULT 0`, fill);
 }
@@ -320,7 +350,8 @@ export const dropStatements = (table: SqlTable): string[] => [
 ];
 
 /**
- * Rejects the statement if other tables refer to this one, as real servers do. SQLite would apply ON DELETE instead.
+ * Fails if a foreign key of another table refers to one of `tables`, as real servers do. SQLite would apply the key's
+ * ON DELETE action instead.
  */
 function checkUnreferenced({ catalog, constant }: SqlContext, tables: readonly SqlTable[], cascade?: string): void {
   if (constant("@@foreign_key_checks") === 0) return;

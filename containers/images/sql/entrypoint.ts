@@ -21,7 +21,10 @@ export function readEnvSetting(process: Process, ...names: readonly string[]): s
   return undefined;
 }
 
-/** Lists the variables that are set and match a pattern, and TZ unless it is UTC. */
+/**
+ * Lists the environment variables whose effect is not simulated: non-empty ones that match `pattern`, and TZ unless it
+ * is UTC.
+ */
 export function listIgnoredVariables({ env }: Process, pattern: RegExp): string[] {
   const names = [...env.keys()].filter((name) => env.get(name) && pattern.test(name));
   return /^(?:Etc\/)?UTC$/.test(env.get("TZ") || "UTC") ? names : [...names, "TZ"];
@@ -29,7 +32,10 @@ export function listIgnoredVariables({ env }: Process, pattern: RegExp): string[
 
 const MAX_REPORTED_TABLES = 5;
 
-/** Tells the log and `mockube check` about rows that the init scripts lost. Call it at every start of the server. */
+/**
+ * Reports, in the log and to `mockube check`, the data that is missing because parts of the init scripts were skipped.
+ * Call it at every start of the server.
+ */
 export async function reportIncompleteData(process: Process, { incompleteData = [] }: SqlSeed): Promise<void> {
   if (incompleteData.length === 0) return;
   await process.stderr.write(`mockube skipped ${INCOMPLETE_DATA_PREFIX}${incompleteData.join(", ")}\n`);
@@ -40,14 +46,15 @@ export async function reportIncompleteData(process: Process, { incompleteData = 
 export const listScripts = ({ files }: Process): string[] => listFiles(files, "/docker-entrypoint-initdb.d");
 
 /**
- * Runs a script under its own supervisor, so that an unsimulated command in it does not end the server. Returns
- * undefined if its result is unknown.
+ * Runs a script under its own supervisor (see containers/supervision), so that an unsimulated command in it calls
+ * `onGap` instead of ending the server. Returns the exit code, or undefined if the supervisor abandoned the script.
  */
 async function runScript(process: Process, start: ProcessStart, onGap: () => void): Promise<number | undefined> {
   const knowledge = process.trace?.supervisor.options.knowledge;
   let isUnknown = false;
   const onAbandon = (): void => {
     isUnknown = true;
+    // A negative PID addresses the whole process group, which the script leads.
     process.machine.signal(-child.pid, "KILL");
   };
   const supervisor = knowledge && new Supervisor({ knowledge, streams: process.descriptors, onGap, onAbandon });
@@ -57,7 +64,10 @@ async function runScript(process: Process, start: ProcessStart, onGap: () => voi
   return isUnknown ? undefined : code;
 }
 
-/** Runs the init scripts against the listening server. `client` is the command line that executes SQL from stdin. */
+/**
+ * Runs the init scripts against the listening server, and returns an exit code. `clientArgs` is the command line that
+ * executes SQL from stdin.
+ */
 export async function runScripts(
   server: SqlServer,
   client: readonly string[],
@@ -74,13 +84,17 @@ export async function runScripts(
     const [, kind] = /\.(sh|sql|sql\.gz|sql\.(?:bz2|xz|zst))$/.exec(path) ?? [];
     await log(`/usr/local/bin/docker-entrypoint.sh: ${kind ? "running" : "ignoring"} ${path}`);
     if (!kind) continue;
+    // The command that prints the file's SQL. There is none for bz2, xz and zst, so those files are skipped.
     const reader = { sql: "cat", "sql.gz": "gunzip -c" }[kind];
+    // In the pipeline, "$0" is the file's path and "$@" is the client's command line.
     const args =
       kind === "sh" ? ["bash", "-e", path] : ["bash", "-o", "pipefail", "-c", `${reader} "$0" | "$@"`, path, ...client];
     const hadSkipped = state.hasSkipped;
     const code = reader || kind === "sh" ? await runScript(process, { args, env }, onGap) : undefined;
+    // process.skip() records the skip, and returns false if skipping is not allowed.
     if (state.hasSkipped && !hadSkipped && !process.skip(path)) return UNSIMULATED_CODE;
     if (code === 0) continue;
+    // A failure is fatal only if nothing was skipped so far. Otherwise, a skipped command may have caused it.
     if (code !== undefined && !state.hasSkipped) return code;
     if (!process.skip(path)) return UNSIMULATED_CODE;
     state.hasSkipped = true;

@@ -1,8 +1,8 @@
 /** The errors of both SQL dialects. Sources: MySQL's error reference, and the messages of PostgreSQL 15. */
 
 /**
- * Each entry holds MySQL's error number, SQLSTATE and message, then a `|` and PostgreSQL's message. `$1` is the first
- * argument.
+ * Each entry has the form `<MySQL error number> <SQLSTATE> <MySQL message>|<PostgreSQL message>`. The last part is
+ * empty for errors that only MySQL has. `$1`, `$2` and so on stand for the error's values.
  */
 const MESSAGES = {
   syntax:
@@ -112,9 +112,13 @@ export class SqlError extends Error {
     return ["unknownSyntax", "notSimulated", "limit"].includes(this.kind);
   }
 
+  /** Formats the error for a client of MySQL or PostgreSQL. Each inserted value is cut to 200 characters. */
   describe(isPostgres: boolean): SqlFailure {
-    const [, number, state, ...texts] = /^(\d+) (\w+) (.*)\|(.*)$/s.exec(MESSAGES[this.kind]) as string[];
-    const message = texts[Number(isPostgres)].replace(/\$(\d)/g, (_, n) => String(this.values[n - 1]).slice(0, 200));
+    const [, number, state, mysqlTemplate, postgresTemplate] = /^(\d+) (\w+) (.*)\|(.*)$/s.exec(
+      MESSAGES[this.kind],
+    ) as string[];
+    const template = isPostgres ? postgresTemplate : mysqlTemplate;
+    const message = template.replace(/\$(\d)/g, (_, n) => String(this.values[n - 1]).slice(0, 200));
     return { code: `${number} (${state})`, message, at: this.at };
   }
 }

@@ -6,7 +6,7 @@ import type { SqlTable, SqlTableName } from "./tables.js";
 import type { SqlDialect } from "./tokens.js";
 import { formatType, type SqlScalar } from "./types.js";
 
-/** How many bytes of rows a transaction may log. Its remaining statements become bulk events. */
+/** The maximum size of the row changes that a transaction logs. Beyond it, each statement is logged as a BulkEvent. */
 export const MAX_ROW_BYTES = 2 * 1024 * 1024;
 
 interface TableEvent {
@@ -15,7 +15,10 @@ interface TableEvent {
   readonly checksForeignKeys: boolean;
 }
 
-/** The rows that a statement changed. As in InnoDB, cascades are left to the replica's own foreign keys. */
+/**
+ * The rows that a statement changed. As in InnoDB, cascaded changes are not logged: the replica's own foreign keys
+ * repeat them.
+ */
 export interface RowsEvent extends TableEvent {
   readonly rows: readonly SqlRowChange[];
 }
@@ -39,7 +42,10 @@ export interface DefinitionEvent extends Omit<SqlEvent, "statements"> {
 /** Earlier mockube releases logged every statement as a plain SqlEvent. */
 export type BinlogEvent = RowsEvent | BulkEvent | DefinitionEvent | SqlEvent;
 
-/** Big integers become strings, which SQLite converts back when it stores them in an integer column. */
+/**
+ * Serializes a value as JSON. Bigints become strings, which SQLite converts back when it stores them in an integer
+ * column.
+ */
 export const toLogText = (value: unknown): string =>
   JSON.stringify(value, (_, item) => (typeof item === "bigint" ? String(item) : item));
 
@@ -49,7 +55,7 @@ export const columnTypesOf = ({ columns }: SqlTable): string =>
 
 /** Collects the rows that one statement changes. */
 export class RowRecorder implements SqlRowObserver {
-  /** Covers the contents of written rows and the number of deleted ones, in any order. */
+  /** An order-independent checksum: the sum, modulo 2^32, of a hash of each written row and 1 for each deleted row. */
   checksum = 0;
   private readonly rows: SqlRowChange[] = [];
 
@@ -71,7 +77,10 @@ export class RowRecorder implements SqlRowObserver {
     this.rows.push(change);
   }
 
-  /** Returns undefined if there is nothing to log. */
+  /**
+   * Returns a RowsEvent, or a BulkEvent if the rows used up the byte budget. Returns undefined if there is nothing to
+   * log.
+   */
   toEvent(statement: SqlEvent): RowsEvent | BulkEvent | undefined {
     const { table, rows, checksum, counter } = this;
     const target = { table: { database: table.database, name: table.name }, columnTypes: columnTypesOf(table) };
