@@ -24,7 +24,7 @@ import { formatValue } from "./values.js";
 interface InsertTarget {
   readonly columns: readonly SqlColumn[];
   /** Whether the statement names the columns. */
-  readonly isListed: boolean;
+  readonly hasColumnList: boolean;
 }
 
 /** Makes `table` the statement's target, and lets expressions refer to its columns. */
@@ -52,9 +52,9 @@ function valueOrDefault(context: SqlContext, column: SqlColumn, value?: SqlValue
   if (!value) return defaultOf(context, column);
   const sql = assignable(context, value, column);
   // MariaDB may store the current time for NULL in a NOT NULL TIMESTAMP column, which is not simulated.
-  const isNullNow =
+  const nullMeansCurrentTime =
     context.tokens.dialect.product === "MariaDB" && column.type.name === "timestamp" && column.isRequired;
-  return isNullNow ? `coalesce(${sql}, refuse('NULL as the current time'))` : sql;
+  return nullMeansCurrentTime ? `coalesce(${sql}, refuse('NULL as the current time'))` : sql;
 }
 
 /**
@@ -72,8 +72,8 @@ function readAssignments(context: SqlContext, table: SqlTable): readonly [string
       if (qualifier !== scope.sources[0].alias) fail("noColumn", `${qualifier}.${tokens.name()}`, "field list");
     }
     const column = findColumn(context, table, tokens.name());
-    const earlier = values.get(column);
-    if (earlier && isPostgres) fail("other", `multiple assignments to same column "${column.name}"`);
+    const earlierSql = values.get(column);
+    if (earlierSql && isPostgres) fail("other", `multiple assignments to same column "${column.name}"`);
     tokens.expect("=");
     // Clear the list, so that it collects only the columns that this assignment reads.
     scope.used.length = 0;
@@ -85,18 +85,18 @@ function readAssignments(context: SqlContext, table: SqlTable): readonly [string
     if (column.isAutoIncrement && sql === "NULL") fail("notSimulated", "resetting an AUTO_INCREMENT column");
     // The last assignment to a column wins, but an earlier one can still fail, so iif() evaluates it too. An earlier
     // NULL is kept for a NOT NULL column, where it violates the constraint.
-    const onNull = column.isRequired ? "NULL" : sql;
-    values.set(column, stored(earlier ? `iif(${earlier} IS NULL, ${onNull}, ${sql})` : sql, column));
+    const sqlAfterEarlierNull = column.isRequired ? "NULL" : sql;
+    values.set(column, stored(earlierSql ? `iif(${earlierSql} IS NULL, ${sqlAfterEarlierNull}, ${sql})` : sql, column));
   });
-  const changes = [...values].map(([{ name, type }, newValue]) => {
+  const changeConditions = [...values].map(([{ name, type }, newValue]) => {
     // Compare floats as text, so that -0 differs from 0.
-    const exact = (sql: string): string => (type.kind === "float" ? asText({ sql, type: FLOAT }) : sql);
-    return `${exact(quoteName(name))} COLLATE BINARY IS NOT ${exact(newValue)}`;
+    const comparable = (sql: string): string => (type.kind === "float" ? asText({ sql, type: FLOAT }) : sql);
+    return `${comparable(quoteName(name))} COLLATE BINARY IS NOT ${comparable(newValue)}`;
   });
   for (const column of table.columns)
     if (column.onUpdate && !values.has(column)) values.set(column, stored(column.onUpdate, column));
   const assignments = [...values].map(([{ name }, sql]) => `${quoteName(name)} = ${sql}`);
-  return [`SET ${assignments}`, changes.join(" OR "), [...values.values()]];
+  return [`SET ${assignments}`, changeConditions.join(" OR "), [...values.values()]];
 }
 
 /** Whether translated SQL has a subquery on the table. A translated FROM clause has the form `table AS alias`. */
@@ -107,7 +107,7 @@ function autoIncrementOf({ database, name, columns }: SqlTable, rowCount?: numbe
 }
 
 /** Parses an optional RETURNING clause, and builds the plan for `sql`. `records` is the number of rows after VALUES. */
-function withReturning(context: SqlContext, tag: string, table: SqlTable, sql: string, records?: number): SqlPlan {
+function planWithReturning(context: SqlContext, tag: string, table: SqlTable, sql: string, records?: number): SqlPlan {
   const columns = context.tokens.take("RETURNING") ? readColumns(context) : undefined;
   if (columns && context.tokens.dialect.product === "MySQL") fail("syntax", "RETURNING", "MySQL", 1);
   if (columns?.some((column) => readsTable(column.sql, table)))
@@ -125,13 +125,13 @@ function withReturning(context: SqlContext, tag: string, table: SqlTable, sql: s
 /** Prepares the values of an inserted row for their columns. An undefined value stands for DEFAULT. */
 function completeRow(
   context: SqlContext,
-  { columns, isListed }: InsertTarget,
+  { columns, hasColumnList }: InsertTarget,
   values: readonly (SqlValue | undefined)[],
   row: number,
 ): string[] {
   if (values.length > columns.length) fail("valueCount", row, "expressions than target columns");
   // Without a column list, PostgreSQL allows trailing values to be omitted, and MySQL allows an empty row.
-  const mayBeShort = !isListed && (context.isPostgres || values.length === 0);
+  const mayBeShort = !hasColumnList && (context.isPostgres || values.length === 0);
   if (values.length < columns.length && !mayBeShort) fail("valueCount", row, "target columns than expressions");
   return columns.map((column, i) => valueOrDefault(context, column, values[i]));
 }
@@ -154,35 +154,39 @@ function readSelectedRows(context: SqlContext, target: InsertTarget): string {
 export function translateInsert(context: SqlContext): SqlPlan {
   const { tokens } = context;
   context.scope.isStrict = true;
-  const ignores = !context.isPostgres && tokens.take("IGNORE");
+  const ignoresDuplicates = !context.isPostgres && tokens.take("IGNORE");
   tokens.expect("INTO");
   const table = findTable(context, readTableName(context), "INSERT");
-  const isListed = !tokens.take("( )") && tokens.key() === "(" && tokens.key(1) !== "SELECT";
-  const listed = isListed ? tokens.names().map((name) => findColumn(context, table, name)) : table.columns;
-  if (new Set(listed).size < listed.length) fail("other", "a column is specified more than once");
-  const rows = tokens.take("VALUES", "VALUE") ? readRows(context, { columns: listed, isListed }) : undefined;
-  const source = rows ? `VALUES ${rows}` : readSelectedRows(context, { columns: listed, isListed });
+  const hasColumnList = !tokens.take("( )") && tokens.key() === "(" && tokens.key(1) !== "SELECT";
+  const targetColumns = hasColumnList ? tokens.names().map((name) => findColumn(context, table, name)) : table.columns;
+  if (new Set(targetColumns).size < targetColumns.length) fail("other", "a column is specified more than once");
+  const rows = tokens.take("VALUES", "VALUE")
+    ? readRows(context, { columns: targetColumns, hasColumnList })
+    : undefined;
+  const source = rows ? `VALUES ${rows}` : readSelectedRows(context, { columns: targetColumns, hasColumnList });
   // MySQL's subqueries would see the rows that the statement has already inserted.
   if (!context.isPostgres && rows?.slice(1).some((row) => readsTable(row, table)))
     fail("notSimulated", "a subquery on the target table after the first row of VALUES");
   const keepsZero = /NO_AUTO_VALUE_ON_ZERO/i.test(String(context.constant("@@sql_mode")));
   const values = table.columns.map((column) => {
     // SQLite names the columns of VALUES column1, column2 and so on
-    const value = listed.includes(column) ? `column${listed.indexOf(column) + 1}` : defaultOf(context, column);
+    const value = targetColumns.includes(column)
+      ? `column${targetColumns.indexOf(column) + 1}`
+      : defaultOf(context, column);
     if (!column.isAutoIncrement) return stored(value, column);
     // next_id('') generates an ID. NULL asks for one, and so does 0 unless NO_AUTO_VALUE_ON_ZERO is set.
-    const explicit = keepsZero ? stored(value, column) : `nullif(${stored(value, column)}, 0)`;
-    return `convert_or_refuse(next_id(ifnull(${explicit}, '')), ${typeText(column.type)})`;
+    const explicitId = keepsZero ? stored(value, column) : `nullif(${stored(value, column)}, 0)`;
+    return `convert_or_refuse(next_id(ifnull(${explicitId}, '')), ${typeText(column.type)})`;
   });
   // Without a WHERE clause, SQLite would parse the ON of ON CONFLICT as a join condition.
   let sql = `INSERT INTO ${sqliteName(table)} SELECT ${values} FROM (${source}) WHERE TRUE`;
-  if (ignores) sql += " ON CONFLICT DO NOTHING";
+  if (ignoresDuplicates) sql += " ON CONFLICT DO NOTHING";
   else if (tokens.take("ON CONFLICT")) {
     const conflictColumns = tokens.key() === "(" ? `(${tokens.names().map(quoteName)})` : "";
     sql += ` ON CONFLICT ${conflictColumns} ${tokens.expect("DO NOTHING")}`;
   }
   addToScope(context, table);
-  return withReturning(context, "INSERT", table, sql, rows?.length);
+  return planWithReturning(context, "INSERT", table, sql, rows?.length);
 }
 
 export function translateUpdate(context: SqlContext): SqlPlan {
@@ -190,22 +194,22 @@ export function translateUpdate(context: SqlContext): SqlPlan {
   addToScope(context, table, readAlias(context));
   context.scope.isStrict = true;
   context.tokens.expect("SET");
-  const [assignments, changes, values] = readAssignments(context, table);
+  const [assignments, changesRow, values] = readAssignments(context, table);
   const where = readCondition(context, "WHERE") || " WHERE TRUE";
   // With a FROM clause, SQLite computes all new rows first, so subqueries do not see the statement's own changes.
   const from = readsTable(assignments + where, table) ? " FROM (SELECT 1)" : "";
   const sql = `UPDATE ${sqliteName(table)} ${assignments}${from}${where}`;
   if (context.isPostgres) {
-    const plan = withReturning(context, "UPDATE", table, sql);
+    const plan = planWithReturning(context, "UPDATE", table, sql);
     return { ...plan, statements: [...constantChecks(context, values), ...plan.statements] };
   }
   // MySQL reports how many rows match the WHERE clause, but writes only those whose values change.
-  const matching = `SELECT count(*) FROM ${sqliteName(table)}${where}`;
+  const countMatchingRows = `SELECT count(*) FROM ${sqliteName(table)}${where}`;
   return {
     tag: "UPDATE",
     table,
     autoIncrement: autoIncrementOf(table),
-    statements: [matching, `${sql} AND (${changes})`],
+    statements: [countMatchingRows, `${sql} AND (${changesRow})`],
   };
 }
 
@@ -214,7 +218,7 @@ export function translateDelete(context: SqlContext): SqlPlan {
   addToScope(context, table, readAlias(context));
   context.scope.isStrict = context.tokens.dialect.product === "MySQL";
   const sql = `DELETE FROM ${sqliteName(table)}${readCondition(context, "WHERE")}`;
-  return withReturning(context, "DELETE", table, sql);
+  return planWithReturning(context, "DELETE", table, sql);
 }
 
 /**

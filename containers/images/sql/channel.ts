@@ -58,9 +58,9 @@ export function selectNumber(sql: string, isPostgres: boolean): SqlReply | undef
 export const GREETING = "the wire protocol is not simulated by mockube: use the command-line client in a pod";
 const MAX_LINE_LENGTH = 64 * 1024 * 1024;
 /** How long a client waits for the greeting before concluding that the server is another program. */
-const LOGIN_MS = 1000;
+const GREETING_TIMEOUT_MS = 1000;
 /** The estimated size of a parsed message in bytes, per character of its JSON text. */
-const PARSED_FACTOR = 3;
+const PARSED_BYTES_PER_CHAR = 3;
 
 /** One end of a connection between a SQL client and a server. */
 export class SqlChannel {
@@ -78,7 +78,7 @@ export class SqlChannel {
     address = "",
   ) {
     this.connection = wrapConnection(process, stream, address);
-    this.memory = new Allocation({ allocate: (bytes) => process.allocate(PARSED_FACTOR * bytes) });
+    this.memory = new Allocation({ allocate: (bytes) => process.allocate(PARSED_BYTES_PER_CHAR * bytes) });
   }
 
   /** Reads the next message. Returns undefined if the connection ends or the peer speaks another protocol. */
@@ -104,12 +104,12 @@ export class SqlChannel {
 
   /** Sends the credentials and returns the server's reply. If no greeting arrives, the reply is empty. */
   async login(login: SqlLogin): Promise<SqlReply> {
-    const cancel = this.process.after(LOGIN_MS, () => this.close());
+    const cancelTimeout = this.process.after(GREETING_TIMEOUT_MS, () => this.close());
     await this.send(login);
-    const greeting = await takeLine(this.connection.input, 1000).finally(cancel);
+    const greeting = await takeLine(this.connection.input, 1000).finally(cancelTimeout);
     this.isForeign = !greeting?.includes(GREETING);
-    const lost = { error: { code: "2013 (HY000)", message: "Lost connection to the server" } };
-    return this.isForeign ? {} : ((await this.receive<SqlReply>()) ?? lost);
+    const connectionLostReply = { error: { code: "2013 (HY000)", message: "Lost connection to the server" } };
+    return this.isForeign ? {} : ((await this.receive<SqlReply>()) ?? connectionLostReply);
   }
 
   /** Sends a statement. Returns its reply, or undefined if the connection is lost. */
@@ -132,14 +132,14 @@ export interface SqlDialFailure {
 }
 
 /** How long Linux waits for an answer to a connection attempt. */
-const CONNECT_SECONDS = 131;
+const CONNECT_TIMEOUT_SECONDS = 131;
 
 /** Tries each address of `host` in turn. Returns the first connection, or else the last failure. */
 export async function dialSql(
   process: Process,
   host: string,
   port: number,
-  seconds = CONNECT_SECONDS,
+  timeoutSeconds = CONNECT_TIMEOUT_SECONDS,
 ): Promise<SqlChannel | SqlDialFailure> {
   let failure: SqlDialFailure = {};
   for (const address of await resolveAddresses(process, host))
@@ -148,7 +148,7 @@ export async function dialSql(
     } catch (error) {
       if (!(error instanceof SystemError)) throw error;
       failure = { address, isTimeout: error.code === "ETIMEDOUT" };
-      if (failure.isTimeout) await process.sleep(seconds * 1000);
+      if (failure.isTimeout) await process.sleep(timeoutSeconds * 1000);
     }
   return failure;
 }

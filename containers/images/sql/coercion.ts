@@ -31,7 +31,7 @@ import { convert, convertOrRefuse } from "./values.js";
 /** Types earlier in this list are converted to later ones. */
 const COERCION_ORDER = ["unknown", "text", "boolean", "integer", "decimal", "float", "time", "date", "timestamp"];
 /** PostgreSQL's CHAR without a length. Unlike those of a CHAR(n) column, its values include their padding. */
-const PADDED: SqlType = { kind: "text", name: "bpchar" };
+const BPCHAR: SqlType = { kind: "text", name: "bpchar" };
 
 export const isNull = ({ sql, type }: SqlValue): boolean => type.name === "null" || sql === "NULL";
 /** Whether translated SQL refers to a column, which it always writes as "table"."column". */
@@ -42,11 +42,11 @@ export const isConstant = (value: SqlValue): boolean => value.isConstant ?? !rea
 /**
  * Returns SQL that reports `feature` as not simulated if `condition` holds for a row, and otherwise evaluates `sql`.
  */
-export const refuseIf = (condition: string, what: string, sql: string): string =>
-  `iif(${condition}, refuse(${quoteText(what)}), ${sql})`;
+export const refuseIf = (condition: string, feature: string, sql: string): string =>
+  `iif(${condition}, refuse(${quoteText(feature)}), ${sql})`;
 export const isWhole = ({ kind }: SqlType): boolean => kind === "integer" || kind === "boolean";
 /** Whether this is one of PostgreSQL's CHAR types, which are padded with spaces. */
-const isPadded = ({ name }: SqlType): boolean => name === "character" || name === PADDED.name;
+const isBlankPadded = ({ name }: SqlType): boolean => name === "character" || name === BPCHAR.name;
 const isBinary = (type: SqlType): boolean => type.isBinary || type.name === "json";
 /** Returns a copy of the type whose decimals are shown with trailing zeros up to its scale. */
 export const padded = (type: SqlType): SqlType => ({ ...type, isUnpadded: undefined });
@@ -145,10 +145,10 @@ export function cast(context: SqlContext, value: SqlValue, target: SqlType): str
   if (isNull(value) || type.kind === "unknown") return sql;
   if (familyOf(type) === "text") {
     if (isPostgres && from.kind === "boolean") return `(CASE ${sql} WHEN 1 THEN 'true' WHEN 0 THEN 'false' END)`;
-    if (type.name === PADDED.name) return asText(value);
+    if (type.name === BPCHAR.name) return asText(value);
     // CHAR(n) values are held without their padding, so they need no trimming.
     if (from.name === "character") return sql;
-    return isPadded(from) || isPadded(type) ? `rtrim(${asText(value)})` : asText(value);
+    return isBlankPadded(from) || isBlankPadded(type) ? `rtrim(${asText(value)})` : asText(value);
   }
   if (isPostgres && literal) return castLiteral(context, literal, type);
   if (isNumeric(type) || type.kind === "boolean") {
@@ -192,12 +192,13 @@ export function explicitCast(context: SqlContext, value: SqlValue, type: SqlType
   )
     fail("notSimulated", "casting a text from nullif() to a date or time");
   // Outside statements that write, MySQL casts an invalid date text to NULL instead of failing.
-  const mayBeNull = !isPostgres && !context.scope.isStrict && familyOf(type) === "date" && isTextual(value.type);
-  if (mayBeNull && value.type.name !== "uuid" && value.type.name !== "json")
+  const invalidBecomesNull =
+    !isPostgres && !context.scope.isStrict && familyOf(type) === "date" && isTextual(value.type);
+  if (invalidBecomesNull && value.type.name !== "uuid" && value.type.name !== "json")
     return `date_or_null(${value.sql}, ${typeText(type.kind === "date" ? { ...type, size: 6 } : type)})`;
   let sql = cast(context, value, isPostgres || type.kind !== "text" ? type : TEXT);
-  const cutsText = type.kind === "text" && type.size !== undefined && (isPostgres || !context.scope.isStrict);
-  if (cutsText) sql = `substr(${sql}, 1, ${type.size})`;
+  const truncatesText = type.kind === "text" && type.size !== undefined && (isPostgres || !context.scope.isStrict);
+  if (truncatesText) sql = `substr(${sql}, 1, ${type.size})`;
   if (isPostgres) return converted(sql, type);
   // Unlike a CHAR column, a cast to CHAR keeps trailing spaces.
   return `convert_or_refuse(${sql}, ${typeText(type.name === "char" ? { ...type, name: "varchar" } : type)})`;
@@ -222,8 +223,8 @@ export function assignable(context: SqlContext, value: SqlValue, { name, type }:
     return assignable(context, { sql: cast(context, value, from), type: from }, { name, type });
   // MySQL may append a time when it copies a DATE column to a numeric one. `column1`, `column2` and so on are the
   // columns of the query in INSERT … SELECT.
-  const isCopy = isColumn(value) || /^column\d+$/.test(sql);
-  if (isCopy && isNumeric(type) && from.kind === "date" && context.tokens.dialect.product === "MySQL")
+  const isColumnCopy = isColumn(value) || /^column\d+$/.test(sql);
+  if (isColumnCopy && isNumeric(type) && from.kind === "date" && context.tokens.dialect.product === "MySQL")
     return refuseIf(`${sql} IS NOT NULL`, "copying a DATE column to a numeric column", "NULL");
   if (isNumeric(type) && (isTemporal(from) || from.values || isMysqlJson(context, from)))
     return cast(context, value, DECIMAL);
@@ -300,9 +301,9 @@ function commonMysqlType(context: SqlContext, values: readonly SqlValue[]): SqlT
       scale,
       types.some((type) => type.hasHiddenDigits),
     );
-  const fitsSingle = ({ kind, bits }: SqlType): boolean =>
+  const fitsFloat32 = ({ kind, bits }: SqlType): boolean =>
     kind === "float" ? bits === 32 : kind === "integer" && bits !== 32;
-  return withScale(context, types.every(fitsSingle) ? { ...FLOAT, bits: 32 } : FLOAT, scale);
+  return withScale(context, types.every(fitsFloat32) ? { ...FLOAT, bits: 32 } : FLOAT, scale);
 }
 
 /**
@@ -310,18 +311,19 @@ function commonMysqlType(context: SqlContext, values: readonly SqlValue[]): SqlT
  * operands, and PostgreSQL's rules for operators apply.
  */
 export function commonType(context: SqlContext, values: readonly SqlValue[], operator?: string): SqlType {
-  const typed = values.filter((value) => (context.isPostgres ? value.type.kind !== "unknown" : !isNull(value)));
-  if (typed.length === 0) return context.isPostgres ? TEXT : { ...UNKNOWN, name: "null" };
-  if (!context.isPostgres) return commonMysqlType(context, typed);
-  const types = typed.map(({ type }) => type);
-  const other = types.find((type) => familyOf(type) !== familyOf(types[0]));
-  if (other && operator) fail("other", `operator does not exist: ${types[0].name} ${operator} ${other.name}`);
-  if (other) fail("other", `types ${types[0].name} and ${other.name} cannot be matched`);
+  const typedValues = values.filter((value) => (context.isPostgres ? value.type.kind !== "unknown" : !isNull(value)));
+  if (typedValues.length === 0) return context.isPostgres ? TEXT : { ...UNKNOWN, name: "null" };
+  if (!context.isPostgres) return commonMysqlType(context, typedValues);
+  const types = typedValues.map(({ type }) => type);
+  const mismatchedType = types.find((type) => familyOf(type) !== familyOf(types[0]));
+  if (mismatchedType && operator)
+    fail("other", `operator does not exist: ${types[0].name} ${operator} ${mismatchedType.name}`);
+  if (mismatchedType) fail("other", `types ${types[0].name} and ${mismatchedType.name} cannot be matched`);
   const widest = widestType(types);
   if (operator && widest.kind === "float" && types.some(({ name }) => name !== "real")) return FLOAT;
-  if (operator && types.some(isPadded))
+  if (operator && types.some(isBlankPadded))
     return types.some(({ name }) => name === "text") ? TEXT : { ...TEXT, name: "character" };
-  return isPadded(widest) ? PADDED : { ...widest, size: undefined, scale: undefined };
+  return isBlankPadded(widest) ? BPCHAR : { ...widest, size: undefined, scale: undefined };
 }
 
 /**
@@ -330,30 +332,31 @@ export function commonType(context: SqlContext, values: readonly SqlValue[], ope
  */
 export function comparisonType(context: SqlContext, values: readonly SqlValue[], operator: string): SqlType {
   if (context.isPostgres) return commonType(context, values, operator);
-  const typed = values.filter((value) => !isNull(value));
-  const types = typed.map(({ type }) => type);
+  const typedValues = values.filter((value) => !isNull(value));
+  const types = typedValues.map(({ type }) => type);
   if (types.some((type) => isMysqlJson(context, type)) && types.some(({ name }) => name !== "json"))
     fail("notSimulated", "comparing JSON with another type");
   if (types.some(isTemporal)) {
     // A sign after a colon starts a time zone offset, as in '10:00+02:00'.
-    const hasOffset = typed.some(({ literal }) => /:.*[+-]/.test(literal?.text ?? ""));
+    const hasOffset = typedValues.some(({ literal }) => /:.*[+-]/.test(literal?.text ?? ""));
     if (hasOffset && types.some(({ kind }) => kind === "date"))
       fail("notSimulated", "comparing a DATE with a time zone offset");
     // MySQL compares times as text, where '.5' differs from '.50', unless there are just two operands and each is a
     // literal or has a temporal type.
-    const isSimple = typed.length === 2 && typed.every(({ type, literal }) => literal || isTemporal(type));
-    const mixesFractions =
+    const isSimpleComparison =
+      typedValues.length === 2 && typedValues.every(({ type, literal }) => literal || isTemporal(type));
+    const mixesPrecisions =
       new Set(types.map(({ size }) => size)).size > 1 && types.some((type) => type.kind === "time" && type.size);
-    if (context.tokens.dialect.product === "MySQL" && mixesFractions && !isSimple)
+    if (context.tokens.dialect.product === "MySQL" && mixesPrecisions && !isSimpleComparison)
       fail("notSimulated", "this comparison of times with different precisions");
-    const isDay = ({ type, literal }: SqlValue): boolean =>
+    const isDateOnly = ({ type, literal }: SqlValue): boolean =>
       type.kind === "date" || /^[\d-]+$/.test(literal?.text ?? "");
-    if (types.some(({ kind }) => kind === "time") || typed.every(isDay)) return widestType(types);
+    if (types.some(({ kind }) => kind === "time") || typedValues.every(isDateOnly)) return widestType(types);
     return { kind: "timestamp", name: "datetime" };
   }
   if (types.every(isTextual) || types.some(({ name }) => name === "uuid")) return commonType(context, values);
   // A literal of up to 18 digits always fits in a BIGINT.
-  if (typed.every(({ type, literal }) => isWhole(type) || /^\d{1,18}$/.test(literal?.text ?? ""))) return BIGINT;
+  if (typedValues.every(({ type, literal }) => isWhole(type) || /^\d{1,18}$/.test(literal?.text ?? ""))) return BIGINT;
   const readsTextAsFloat = context.tokens.dialect.product === "MySQL" && types.some(isTextual);
   return readsTextAsFloat || types.some(({ kind }) => kind === "float") ? FLOAT : DECIMAL;
 }
@@ -362,17 +365,17 @@ export function comparisonType(context: SqlContext, values: readonly SqlValue[],
  * Returns the COLLATE clause for equality tests on a type, or for sorting if `isForSorting` is set. The lower-case
  * collations are defined in collations.ts.
  */
-export function collation(context: SqlContext, type: SqlType, isOrder = false): string {
+export function collation(context: SqlContext, type: SqlType, isForSorting = false): string {
   const { product, version, isPostgres } = context.tokens.dialect;
   if (isPostgres && type.name === "json") fail("other", "could not identify an equality operator for type json");
-  if (isOrder && (type.name === "jsonb" || isMysqlJson(context, type)))
+  if (isForSorting && (type.name === "jsonb" || isMysqlJson(context, type)))
     fail("notSimulated", "the order of JSON values");
-  if (isOrder && type.name === "uuid" && product === "MariaDB") return " COLLATE mariadb_uuid";
+  if (isForSorting && type.name === "uuid" && product === "MariaDB") return " COLLATE mariadb_uuid";
   if (type.isExact) return " COLLATE decimal";
   if (!["text", "unknown"].includes(familyOf(type)) || (type.isBinary && !isPostgres)) return " COLLATE BINARY";
-  if (isPostgres && isOrder) return " COLLATE en_us";
-  if (isPostgres) return type.name === PADDED.name ? " COLLATE RTRIM" : " COLLATE BINARY";
-  if (!isOrder) return " COLLATE NOCASE";
+  if (isPostgres && isForSorting) return " COLLATE en_us";
+  if (isPostgres) return type.name === BPCHAR.name ? " COLLATE RTRIM" : " COLLATE BINARY";
+  if (!isForSorting) return " COLLATE NOCASE";
   if (type.isNational && product === "MySQL") return " COLLATE general_ci";
   return isAtLeast(version, product === "MySQL" ? "8" : "11.5") ? " COLLATE unicode_ci" : " COLLATE general_ci";
 }

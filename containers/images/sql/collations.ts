@@ -20,11 +20,11 @@ function integerPartLength(heap: Uint8Array, start: number, end: number): number
 const compareDecimals: ByteComparison = (heap, a, aEnd, b, bEnd) => {
   const sign = heap[a] === MINUS ? -1 : 1;
   if ((heap[a] === MINUS) !== (heap[b] === MINUS)) return sign;
-  const point = integerPartLength(heap, a, aEnd);
-  let difference = point - integerPartLength(heap, b, bEnd);
+  const pointOffset = integerPartLength(heap, a, aEnd);
+  let difference = pointOffset - integerPartLength(heap, b, bEnd);
   // The decimal points are at the same offset here. Skip that offset, and pad the shorter fraction with zeros.
   for (let i = a, j = b; difference === 0 && (i < aEnd || j < bEnd); i++, j++)
-    if (i !== a + point) difference = (i < aEnd ? heap[i] : ZERO) - (j < bEnd ? heap[j] : ZERO);
+    if (i !== a + pointOffset) difference = (i < aEnd ? heap[i] : ZERO) - (j < bEnd ? heap[j] : ZERO);
   return sign * difference;
 };
 

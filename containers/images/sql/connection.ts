@@ -19,7 +19,7 @@ const MIB = 1024 * 1024;
 export const MAX_STATEMENT = MIB;
 /** The maximum size of a result, a value, or a transaction in the binary log. */
 export const MAX_RESULT = 8 * MIB;
-const MAX_DATABASE = 64 * MIB;
+const MAX_DATABASE_BYTES = 64 * MIB;
 const PAGE_BYTES = 4096;
 /** SQLite's virtual machine runs this many instructions between two checks of the deadline. */
 const INSTRUCTIONS_PER_CHECK = 200;
@@ -48,26 +48,27 @@ export interface SqlEvent {
 export function stopwatch(): () => number {
   const [start, usage] = [performance.now(), process.cpuUsage()];
   return () => {
-    const real = performance.now() - start;
-    if (real < 10) return real;
+    const wallMs = performance.now() - start;
+    if (wallMs < 10) return wallMs;
     const { user, system } = process.cpuUsage(usage);
-    return Math.min(real, (user + system) / 1000);
+    return Math.min(wallMs, (user + system) / 1000);
   };
 }
 
-const tooLarge = (): never => fail("limit", `a value, a result and a logged transaction to ${MAX_RESULT / MIB} MiB`);
+const failTooLarge = (): never =>
+  fail("limit", `a value, a result and a logged transaction to ${MAX_RESULT / MIB} MiB`);
 
 export class SqlConnection {
   /** The last value that the statement has written to each column, for error messages. */
   readonly written = new Map<string, { readonly value: SqlScalar; readonly row: number }>();
-  private ids: IdAllocator | undefined;
+  private idAllocator: IdAllocator | undefined;
   private readonly database: Database;
   private event: SqlEvent | undefined;
   /** The number of random values that the current statement has generated. */
-  private draws = 0;
+  private randomCount = 0;
   private isPastDeadline = (): boolean => false;
   /** The last error thrown by one of our SQL functions. It is kept here because SQLite passes on only its message. */
-  private thrown: unknown;
+  private functionError: unknown;
 
   constructor(
     private readonly file: SqliteFile,
@@ -77,7 +78,7 @@ export class SqlConnection {
     const { capi, wasm } = file.sqlite;
     const database = file.connect();
     this.database = database;
-    database.exec(`PRAGMA max_page_count = ${MAX_DATABASE / PAGE_BYTES}`);
+    database.exec(`PRAGMA max_page_count = ${MAX_DATABASE_BYTES / PAGE_BYTES}`);
     capi.sqlite3_limit(database, capi.SQLITE_LIMIT_LENGTH, MAX_RESULT);
     // Restrict SQLite itself, because a replica runs SQL from its source without passing it through the translator.
     capi.sqlite3_limit(database, capi.SQLITE_LIMIT_ATTACHED, 0);
@@ -86,9 +87,9 @@ export class SqlConnection {
     capi.sqlite3_set_authorizer(database, authorize, 0);
     capi.sqlite3_progress_handler(database, INSTRUCTIONS_PER_CHECK, () => Number(this.isPastDeadline()), 0);
     // Returns 64 pseudo-random hex digits. The same seed gives the same sequence.
-    const draw = (): string =>
+    const nextRandomHex = (): string =>
       createHash("sha256")
-        .update(`${this.event?.seed} ${this.draws++}`)
+        .update(`${this.event?.seed} ${this.randomCount++}`)
         .digest("hex");
     let heap = wasm.heap8u();
     for (const [name, compare] of Object.entries(COLLATIONS)) {
@@ -103,17 +104,17 @@ export class SqlConnection {
     this.defineFunctions(true, {
       ...runtimeFunctions(product),
       repeat: (text: string, count: number) =>
-        text.length * Number(count) > MAX_RESULT ? tooLarge() : text.repeat(Math.max(0, Number(count))),
+        text.length * Number(count) > MAX_RESULT ? failTooLarge() : text.repeat(Math.max(0, Number(count))),
     });
     this.defineFunctions(false, {
       now: () => new Date(this.event?.now ?? 0).toISOString(),
       // 13 hex digits are 52 bits, which a double holds exactly. The result is in [0, 1).
-      random: () => Number.parseInt(draw().slice(0, 13), 16) / 16 ** 13,
+      random: () => Number.parseInt(nextRandomHex().slice(0, 13), 16) / 16 ** 13,
       // Groups the digits as 8-4-4-4-12, with the version digit 4 and the variant digit a.
-      uuid: () => draw().replace(/(.{8})(.{4}).(.{3}).(.{3})(.{12}).*/, "$1-$2-4$3-a$4-$5"),
+      uuid: () => nextRandomHex().replace(/(.{8})(.{4}).(.{3}).(.{3})(.{12}).*/, "$1-$2-4$3-a$4-$5"),
       nextval,
       // The empty string asks for a generated ID, because a NULL argument would skip the call.
-      next_id: (explicit: number | "") => this.ids?.next(explicit === "" ? undefined : BigInt(explicit)),
+      next_id: (explicit: number | "") => this.idAllocator?.next(explicit === "" ? undefined : BigInt(explicit)),
       store: (value: SqlScalar, type: string, column: string) => {
         const row = (this.written.get(column)?.row ?? 0) + 1;
         const stored = convert(value, parseType(type), product, column, row);
@@ -127,16 +128,16 @@ export class SqlConnection {
   private defineFunctions(deterministic: boolean, functions: Record<string, (...args: never[]) => unknown>): void {
     const { capi } = this.file.sqlite;
     for (const [name, run] of Object.entries(functions)) {
-      const xFunc = (call: number, ...args: unknown[]) => {
+      const xFunc = (callContext: number, ...args: unknown[]) => {
         try {
           // SQLite checks the deadline only in loops, so check it here for long expressions
-          if (String(args[0]).length > 1000 && this.isPastDeadline()) throw this.translate("SQLITE_INTERRUPT");
+          if (String(args[0]).length > 1000 && this.isPastDeadline()) throw this.toSqlError("SQLITE_INTERRUPT");
           const result = args.includes(null) ? null : run(...(args as never[]));
           // Set these results directly: SQLite's JavaScript API would turn large integers into floats, and -0 into 0.
-          if (typeof result === "bigint") return capi.sqlite3_result_int64(call, result) as never;
-          return (Object.is(result, -0) ? capi.sqlite3_result_double(call, -0) : result) as SqlScalar;
+          if (typeof result === "bigint") return capi.sqlite3_result_int64(callContext, result) as never;
+          return (Object.is(result, -0) ? capi.sqlite3_result_double(callContext, -0) : result) as SqlScalar;
         } catch (error) {
-          this.thrown = error;
+          this.functionError = error;
           throw error;
         }
       };
@@ -154,23 +155,23 @@ export class SqlConnection {
     let size = 0;
     const callback = (row: unknown[]): void => {
       for (const value of row) size += VALUE_OVERHEAD_BYTES + String(value).length;
-      if (size > MAX_RESULT + MIB) tooLarge();
+      if (size > MAX_RESULT + MIB) failTooLarge();
       rows.push(row as SqlScalar[]);
     };
-    this.thrown = undefined;
+    this.functionError = undefined;
     try {
       this.database.exec(sql, { bind: values, rowMode: "array", callback });
       return rows;
     } catch (error) {
-      const cause = this.thrown ?? error;
-      throw cause instanceof SqlError ? cause : this.translate((cause as Error).message);
+      const cause = this.functionError ?? error;
+      throw cause instanceof SqlError ? cause : this.toSqlError((cause as Error).message);
     }
   }
 
-  private translate(message: string): SqlError {
+  private toSqlError(message: string): SqlError {
     if (message.includes("SQLITE_INTERRUPT")) return new SqlError("limit", `a statement to ${CPU_MS} ms of CPU time`);
     if (/SQLITE_(?:TOOBIG|NOMEM)/.test(message)) return new SqlError("limit", "the memory of a statement");
-    if (message.includes("SQLITE_FULL")) return new SqlError("diskFull", MAX_DATABASE / MIB);
+    if (message.includes("SQLITE_FULL")) return new SqlError("diskFull", MAX_DATABASE_BYTES / MIB);
     if (message.includes("after drop column"))
       return new SqlError("notSimulated", "dropping a column with a constraint");
     return new SqlError("other", message.replace(/^.*result code \d+: /, ""));
@@ -187,19 +188,19 @@ export class SqlConnection {
   ): { results: SqlScalar[][][]; changes: number; firstId?: SqlScalar } {
     const { capi } = this.file.sqlite;
     this.event = event;
-    this.draws = 0;
-    this.ids = event.autoIncrement && new IdAllocator(this, event.autoIncrement);
+    this.randomCount = 0;
+    this.idAllocator = event.autoIncrement && new IdAllocator(this, event.autoIncrement);
     this.written.clear();
     capi.sqlite3_db_config(this.database, capi.SQLITE_DBCONFIG_ENABLE_FKEY, Number(event.checksForeignKeys), 0);
-    const limit = timeFactor * (CPU_MS + Math.min(event.statements.join().length, MAX_STATEMENT) / 1000);
+    const limitMs = timeFactor * (CPU_MS + Math.min(event.statements.join().length, MAX_STATEMENT) / 1000);
     const elapsed = stopwatch();
     const watch = observer && watchRows(this.file.sqlite, this.database, observer);
     // Time spent on recording rows for the binary log extends the deadline, up to a limit of its own.
-    this.isPastDeadline = () => elapsed() > limit + Math.min(watch?.overheadMs ?? 0, LOGGING_FACTOR * limit);
+    this.isPastDeadline = () => elapsed() > limitMs + Math.min(watch?.overheadMs ?? 0, LOGGING_FACTOR * limitMs);
     try {
       const results = event.statements.map((sql) => this.query(sql));
       const [[changes]] = this.query("SELECT changes()") as number[][];
-      return { results, changes, firstId: this.ids?.finish() };
+      return { results, changes, firstId: this.idAllocator?.finish() };
     } finally {
       this.isPastDeadline = () => false;
       watch?.stop();
@@ -234,7 +235,7 @@ export class SqlConnection {
         return this.database.changes() > 0;
       });
     } catch (error) {
-      throw error instanceof SqlError ? error : this.translate((error as Error).message);
+      throw error instanceof SqlError ? error : this.toSqlError((error as Error).message);
     } finally {
       this.isPastDeadline = () => false;
       for (const statement of prepared.values()) statement.finalize();

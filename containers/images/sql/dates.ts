@@ -28,29 +28,32 @@ export function parseMoment(text: string, type: SqlType, product: SqlProduct): s
   const overflows = (Number(hour) >= 24 || second === "60") && (isPostgres || type.kind === "time");
   const lacksTime = type.kind === "time" && !/(?:^| )\d+:/.test(text);
   if (hasZeroPart || overflows || lacksTime) refuse();
-  const local = `${year}-${twoDigits(month)}-${twoDigits(day)}T${twoDigits(hour)}:${minute}:${second}`;
+  const localIso = `${year}-${twoDigits(month)}-${twoDigits(day)}T${twoDigits(hour)}:${minute}:${second}`;
   // An impossible date, such as February 30, does not survive a round trip through Date.
-  if (!new Date(`${local}Z`).toJSON()?.startsWith(local)) return undefined;
+  if (!new Date(`${localIso}Z`).toJSON()?.startsWith(localIso)) return undefined;
 
   // In MySQL, only the result of now() has a type with a time zone.
-  const hasZone = type.name.endsWith("with time zone");
-  const isMysqlValue = product === "MySQL" && !hasZone;
+  const typeHasZone = type.name.endsWith("with time zone");
+  const isZonelessMysqlType = product === "MySQL" && !typeHasZone;
   // For a type without a time zone, MariaDB accepts no zone in the text, and MySQL only the form `+hh:mm`.
-  if (zone && !isPostgres && !hasZone && !(isMysqlValue && zone.includes(":"))) return undefined;
+  if (zone && !isPostgres && !typeHasZone && !(isZonelessMysqlType && zone.includes(":"))) return undefined;
   // Pad `+hh` to `+hh00` for Date.parse. PostgreSQL ignores the offset if the type has no time zone.
-  const offset = /\d/.test(zone) && (hasZone || isMysqlValue) ? zone.padEnd(5, "0") : "Z";
-  const digits = isPostgres ? Math.min(type.size ?? 6, 6) : (type.size ?? 0);
+  const offset = /\d/.test(zone) && (typeHasZone || isZonelessMysqlType) ? zone.padEnd(5, "0") : "Z";
+  const fractionDigits = isPostgres ? Math.min(type.size ?? 6, 6) : (type.size ?? 0);
   // PostgreSQL and MySQL round the fraction, which can carry into the next second. For MariaDB and MySQL's now(), it is
   // truncated.
-  const seconds = isPostgres || isMysqlValue ? roundDecimal(fraction, digits) : `0${fraction.slice(0, digits + 1)}`;
-  const carry = Math.floor(Number(seconds));
-  const [date, time] = new Date(Date.parse(local + offset) + 1000 * carry).toISOString().split(/[T.]/);
+  const fractionalSeconds =
+    isPostgres || isZonelessMysqlType
+      ? roundDecimal(fraction, fractionDigits)
+      : `0${fraction.slice(0, fractionDigits + 1)}`;
+  const carriedSeconds = Math.floor(Number(fractionalSeconds));
+  const [date, time] = new Date(Date.parse(localIso + offset) + 1000 * carriedSeconds).toISOString().split(/[T.]/);
   // Refuse a year after 9999, which toISOString() starts with "+", and a time that was rounded up to midnight.
-  if (date.startsWith("+") || (type.kind === "time" && carry > 0 && time === "00:00:00")) refuse();
+  if (date.startsWith("+") || (type.kind === "time" && carriedSeconds > 0 && time === "00:00:00")) refuse();
   // Append the fraction without its integer digit and trailing zeros.
-  const exactTime = time + seconds.slice(1).replace(/\.?0*$/, "");
-  if (type.kind !== "timestamp") return type.kind === "date" ? date : exactTime;
-  const moment = `${date} ${exactTime}`;
+  const timeWithFraction = time + fractionalSeconds.slice(1).replace(/\.?0*$/, "");
+  if (type.kind !== "timestamp") return type.kind === "date" ? date : timeWithFraction;
+  const moment = `${date} ${timeWithFraction}`;
   // MySQL's TIMESTAMP counts seconds in 31 bits.
   const isOutOfRange = type.name === "timestamp" && (moment < "1970-01-01 00:00:01" || moment >= "2038-01-19 03:14:08");
   return isOutOfRange ? undefined : moment;

@@ -56,18 +56,18 @@ function leadingDigit({ digits, scale }: SqlDecimal): { weight: number; value: n
 }
 
 function divide(a: SqlDecimal, b: SqlDecimal, isPostgres: boolean): SqlDecimal {
-  const truncatedTo = (scale: number) => ({ digits: rescale(a, scale + b.scale).digits / b.digits, scale });
+  const truncatedQuotient = (scale: number) => ({ digits: rescale(a, scale + b.scale).digits / b.digits, scale });
   if (isPostgres) {
     // The quotient gets at least 16 significant digits. Source: select_div_scale in numeric.c.
     const [dividend, divisor] = [leadingDigit(a), leadingDigit(b)];
     const weight = dividend.weight - divisor.weight - Number(dividend.value <= divisor.value);
     const scale = Math.max(16 - 4 * weight, a.scale, b.scale);
-    return rescale(truncatedTo(scale + 1), scale);
+    return rescale(truncatedQuotient(scale + 1), scale);
   }
   // MySQL computes the fraction in whole groups of nine digits, so it has more digits than it shows. The 4 is the
   // default of div_precision_increment. Source: do_div_mod in decimal.c.
-  const groups = (scale: number): number => Math.ceil(scale / 9);
-  return truncatedTo(9 * Math.max(groups(a.scale) + groups(b.scale), groups(a.scale + b.scale + 4)));
+  const groupCount = (scale: number): number => Math.ceil(scale / 9);
+  return truncatedQuotient(9 * Math.max(groupCount(a.scale) + groupCount(b.scale), groupCount(a.scale + b.scale + 4)));
 }
 
 export function calculateDecimal(a: SqlDecimal, operator: string, b: SqlDecimal, isPostgres: boolean): SqlDecimal {

@@ -30,9 +30,9 @@ import { readType, typeText } from "./types.js";
 const AFFINITY: Readonly<Record<string, string>> = { integer: "INT", boolean: "INT", float: "BLOB" };
 const CONSTRAINTS = ["PRIMARY KEY", "UNIQUE KEY", "UNIQUE INDEX", "UNIQUE", "CHECK", "FOREIGN KEY", "REFERENCES"];
 
-const sequenceOf = ({ name }: SqlTable, column: SqlColumn): string => `${name}_${column.name}_seq`;
+const sequenceName = ({ name }: SqlTable, column: SqlColumn): string => `${name}_${column.name}_seq`;
 const sequenceKey = (table: SqlTable, column: SqlColumn): string =>
-  `sequence:${table.database}.${sequenceOf(table, column)}`;
+  `sequence:${table.database}.${sequenceName(table, column)}`;
 const isSerial = (column: SqlColumn) => column.default?.sql.startsWith("nextval(");
 
 const isLargeText = ({ type }: SqlColumn): boolean => /text$|^json$/.test(type.name);
@@ -83,12 +83,12 @@ class TableBuilder {
     return base + (sameNameCount || "");
   }
 
-  addIndex(kind: SqlIndex["kind"], names: readonly string[], given?: string): void {
+  addIndex(kind: SqlIndex["kind"], names: readonly string[], explicitName?: string): void {
     const { context, table } = this;
     const columns = names.map((name) => findColumn(context, table, name));
     checkIndexable(context, kind, columns);
     const isPrimary = kind === "PRIMARY KEY";
-    const name = isPrimary && !context.isPostgres ? "PRIMARY" : (given ?? this.generateIndexName(kind, names));
+    const name = isPrimary && !context.isPostgres ? "PRIMARY" : (explicitName ?? this.generateIndexName(kind, names));
     table.indexes.push({ name, kind, columns: columns.map((column) => column.name) });
     // A primary key needs no CREATE INDEX, because createTable() declares it.
     if (isPrimary) for (const column of columns) column.isRequired = true;
@@ -103,9 +103,9 @@ class TableBuilder {
     const { context, table } = this;
     const { tokens } = context;
     let name = tokens.take("CONSTRAINT") && tokens.name();
-    const word = tokens.take(...CONSTRAINTS, ...(column || context.isPostgres ? [] : ["KEY", "INDEX"]));
-    if (!word) return false;
-    if (word === "CHECK") {
+    const keyword = tokens.take(...CONSTRAINTS, ...(column || context.isPostgres ? [] : ["KEY", "INDEX"]));
+    if (!keyword) return false;
+    if (keyword === "CHECK") {
       // Let the condition refer to this table's columns, and collect those that it reads in `scope.used`.
       context.scope.sources[0] = { ...sourceOf(table), sql: sqliteName(table) };
       context.scope.used.length = 0;
@@ -119,10 +119,10 @@ class TableBuilder {
     }
     if (!column && tokens.key() !== "(") name = tokens.name();
     const columns = column ? [column.name] : tokens.names();
-    if (word === "FOREIGN KEY") tokens.expect("REFERENCES");
-    if (word === "FOREIGN KEY" || word === "REFERENCES") this.readReference(columns, word === "REFERENCES");
-    else if (word === "PRIMARY KEY") this.addIndex(word, columns, name);
-    else this.addIndex(word.startsWith("UNIQUE") ? "UNIQUE" : "INDEX", columns, name);
+    if (keyword === "FOREIGN KEY") tokens.expect("REFERENCES");
+    if (keyword === "FOREIGN KEY" || keyword === "REFERENCES") this.readReference(columns, keyword === "REFERENCES");
+    else if (keyword === "PRIMARY KEY") this.addIndex(keyword, columns, name);
+    else this.addIndex(keyword.startsWith("UNIQUE") ? "UNIQUE" : "INDEX", columns, name);
     return true;
   }
 
@@ -147,8 +147,9 @@ class TableBuilder {
       for (const [i, key] of keys.entries()) {
         const child = table.columns.find(({ name }) => name === columns[i]);
         const referenced = parentTable.columns.find(({ name }) => name === key);
-        const isOtherInteger = child && referenced?.type.kind === "integer" && child.type.name !== referenced.type.name;
-        if (isOtherInteger && !context.isPostgres) fail("badReference", child.name, key);
+        const integerTypesDiffer =
+          child && referenced?.type.kind === "integer" && child.type.name !== referenced.type.name;
+        if (integerTypesDiffer && !context.isPostgres) fail("badReference", child.name, key);
       }
     }
     table.parents.push(tableKey(parent));
@@ -164,11 +165,11 @@ class TableBuilder {
     if (value.sql === "NULL" && column.isRequired && !isPostgres) fail("badDefault", column.name);
     if (value.sql === "NULL") return;
     // This is undefined if the column is not an ENUM.
-    const isMember = column.type.values?.some(
+    const isEnumMember = column.type.values?.some(
       (member) => member.toLowerCase() === value.literal?.text.trimEnd().toLowerCase(),
     );
     const isParenthesized = start.text === "(";
-    if (isMember === false && !isParenthesized) fail("badDefault", column.name);
+    if (isEnumMember === false && !isParenthesized) fail("badDefault", column.name);
     if (tokens.dialect.product === "MySQL" && !isParenthesized) {
       if (isLargeText(column)) fail("textDefault", column.name);
       // Without parentheses, the only functions that MySQL accepts are those like now().
@@ -190,29 +191,29 @@ class TableBuilder {
     const { context, table } = this;
     const { tokens, isPostgres } = context;
     const name = tokens.name();
-    let isGenerated = tokens.key().endsWith("SERIAL");
+    let isAutoId = tokens.key().endsWith("SERIAL");
     const column: SqlColumn = { name, type: readType(tokens) };
     if (table.columns.some((other) => other.name === name)) fail("columnExists", name);
     table.columns.push(column);
-    const generators = isPostgres
+    const autoIdKeywords = isPostgres
       ? ["GENERATED ALWAYS AS IDENTITY", "GENERATED BY DEFAULT AS IDENTITY"]
       : ["AUTO_INCREMENT"];
     for (;;) {
-      const word = tokens.take("NOT NULL", "NULL", "DEFAULT", "ON UPDATE", ...generators);
-      if (word === "NOT NULL") column.isRequired = true;
-      else if (word === "ON UPDATE") column.onUpdate = expression(context, precedenceOf("NOT")).sql;
-      else if (word === "DEFAULT") this.readDefault(column);
-      else if (word) isGenerated ||= word !== "NULL";
+      const keyword = tokens.take("NOT NULL", "NULL", "DEFAULT", "ON UPDATE", ...autoIdKeywords);
+      if (keyword === "NOT NULL") column.isRequired = true;
+      else if (keyword === "ON UPDATE") column.onUpdate = expression(context, precedenceOf("NOT")).sql;
+      else if (keyword === "DEFAULT") this.readDefault(column);
+      else if (keyword) isAutoId ||= keyword !== "NULL";
       else if (!readOption(context) && !this.readConstraint(column)) break;
     }
-    if (isGenerated && isPostgres) {
+    if (isAutoId && isPostgres) {
       column.default = {
         sql: `nextval(${quoteText(sequenceKey(table, column))})`,
-        text: `nextval('${sequenceOf(table, column)}'::regclass)`,
+        text: `nextval('${sequenceName(table, column)}'::regclass)`,
       };
       this.statements.push(setEntry(sequenceKey(table, column), 0));
     }
-    return isGenerated ? Object.assign(column, { isRequired: true, isAutoIncrement: !isPostgres }) : column;
+    return isAutoId ? Object.assign(column, { isRequired: true, isAutoIncrement: !isPostgres }) : column;
   }
 
   /** Reads options such as ENGINE and AUTO_INCREMENT. Returns false if none follows. */
@@ -250,21 +251,21 @@ class TableBuilder {
    * Builds a plan that runs `leadingStatements`, then the collected statements, and then saves the table in the
    * catalog.
    */
-  plan(tag: string, ...first: readonly string[]): SqlPlan {
+  plan(tag: string, ...leadingStatements: readonly string[]): SqlPlan {
     const { table, statements } = this;
-    return { tag, table, statements: [...first, ...statements, setEntry(tableKey(table), table)] };
+    return { tag, table, statements: [...leadingStatements, ...statements, setEntry(tableKey(table), table)] };
   }
 }
 
 /** Skips a column, table or database option that has no effect here. Returns false if none follows. */
 export function readOption({ tokens }: SqlContext): boolean {
-  const words = ["ENGINE", "COMMENT", "CHARACTER SET", "CHARSET", "COLLATE", "ENCODING", "ENCRYPTION"];
-  const word = tokens.take(...words, ...words.map((option) => `DEFAULT ${option}`));
-  if (!word) return false;
+  const keywords = ["ENGINE", "COMMENT", "CHARACTER SET", "CHARSET", "COLLATE", "ENCODING", "ENCRYPTION"];
+  const keyword = tokens.take(...keywords, ...keywords.map((option) => `DEFAULT ${option}`));
+  if (!keyword) return false;
   tokens.take("=");
   const value = tokens.string();
   // Only case-insensitive collations, whose names end in `_ci`, are simulated.
-  if (word.endsWith("COLLATE") && !/_ci$/i.test(value)) fail("notSimulated", `the collation ${value}`);
+  if (keyword.endsWith("COLLATE") && !/_ci$/i.test(value)) fail("notSimulated", `the collation ${value}`);
   return true;
 }
 
@@ -283,15 +284,15 @@ export function createTable(context: SqlContext, owner: string): SqlPlan {
       ? { tag: "CREATE TABLE", statements: [], notice: `relation "${name}" already exists, skipping` }
       : fail("tableExists", name);
   const { primaryKey } = sourceOf(table);
-  const counter = table.columns.find((column) => column.isAutoIncrement);
-  if (counter && `${primaryKey}` !== counter.name)
+  const autoIncrementColumn = table.columns.find((column) => column.isAutoIncrement);
+  if (autoIncrementColumn && `${primaryKey}` !== autoIncrementColumn.name)
     fail("notSimulated", "AUTO_INCREMENT on a column that is not the primary key");
   // columnSql() already declares an AUTO_INCREMENT column as the primary key.
-  const key = primaryKey && !counter ? [`PRIMARY KEY (${primaryKey.map(quoteName)})`] : [];
+  const key = primaryKey && !autoIncrementColumn ? [`PRIMARY KEY (${primaryKey.map(quoteName)})`] : [];
   const parts = [...table.columns.map((column) => builder.columnSql(column)), ...key, ...builder.constraints];
   // WITHOUT ROWID keeps the rows in primary key order, as InnoDB does.
-  const order = key.length > 0 && !isPostgres ? " WITHOUT ROWID" : "";
-  return builder.plan("CREATE TABLE", `CREATE TABLE ${sqliteName(table)} (${parts})${order}`);
+  const rowidClause = key.length > 0 && !isPostgres ? " WITHOUT ROWID" : "";
+  return builder.plan("CREATE TABLE", `CREATE TABLE ${sqliteName(table)} (${parts})${rowidClause}`);
 }
 
 export function createIndex(context: SqlContext, kind: SqlIndex["kind"]): SqlPlan {
@@ -337,10 +338,10 @@ export function alterTable(context: SqlContext): SqlPlan {
   if (builder.constraints.length > 0 || column?.isAutoIncrement || sourceOf(table).primaryKey !== primaryKey)
     fail("notSimulated", "adding this constraint to an existing table");
   if (!column) return builder.plan("ALTER TABLE");
-  const implicit = column.isRequired && !isPostgres ? zeroValue(column) : "NULL";
+  const implicitDefault = column.isRequired && !isPostgres ? zeroValue(column) : "NULL";
   // SQLite needs a constant default to add a NOT NULL column, so add it with DEFAULT 0 and then write the real value.
-  const fill = `UPDATE ${sqliteName(table)} SET ${quoteName(column.name)} = ${stored(column.default?.sql ?? implicit, column)}`;
-  return builder.plan("ALTER TABLE", `${alter} ADD COLUMN ${builder.columnSql(column)} DEFAULT 0`, fill);
+  const fillExistingRows = `UPDATE ${sqliteName(table)} SET ${quoteName(column.name)} = ${stored(column.default?.sql ?? implicitDefault, column)}`;
+  return builder.plan("ALTER TABLE", `${alter} ADD COLUMN ${builder.columnSql(column)} DEFAULT 0`, fillExistingRows);
 }
 
 export const dropStatements = (table: SqlTable): string[] => [
@@ -364,10 +365,10 @@ function checkUnreferenced({ catalog, constant }: SqlContext, tables: readonly S
 
 export function dropTable(context: SqlContext): SqlPlan {
   const { tokens, catalog } = context;
-  const mayLack = tokens.take("IF EXISTS");
+  const mayBeMissing = tokens.take("IF EXISTS");
   const names = tokens.list(() => readTableName(context));
   const missing = names.find((name) => !catalog.get(tableKey(name)));
-  if (missing && !mayLack) fail("noTableToDrop", missing.database, missing.name);
+  if (missing && !mayBeMissing) fail("noTableToDrop", missing.database, missing.name);
   const tables = names.filter((name) => catalog.get(tableKey(name))).map((name) => findTable(context, name, "DROP"));
   checkUnreferenced(context, tables, tokens.take("CASCADE"));
   return {

@@ -51,9 +51,9 @@ export const listScripts = ({ files }: Process): string[] => listFiles(files, "/
  */
 async function runScript(process: Process, start: ProcessStart, onGap: () => void): Promise<number | undefined> {
   const knowledge = process.trace?.supervisor.options.knowledge;
-  let isUnknown = false;
+  let isAbandoned = false;
   const onAbandon = (): void => {
-    isUnknown = true;
+    isAbandoned = true;
     // A negative PID addresses the whole process group, which the script leads.
     process.machine.signal(-child.pid, "KILL");
   };
@@ -61,7 +61,7 @@ async function runScript(process: Process, start: ProcessStart, onGap: () => voi
   const child = process.run({ ...start, supervisor, leads: true });
   const code = await process.until(child.exited);
   supervisor?.finish(code);
-  return isUnknown ? undefined : code;
+  return isAbandoned ? undefined : code;
 }
 
 /**
@@ -70,7 +70,7 @@ async function runScript(process: Process, start: ProcessStart, onGap: () => voi
  */
 export async function runScripts(
   server: SqlServer,
-  client: readonly string[],
+  clientArgs: readonly string[],
   env: ReadonlyMap<string, string>,
   log: (text: string) => Promise<void>,
 ): Promise<number> {
@@ -81,16 +81,18 @@ export async function runScripts(
     state.hasSkipped = true;
   };
   for (const path of listScripts(process)) {
-    const [, kind] = /\.(sh|sql|sql\.gz|sql\.(?:bz2|xz|zst))$/.exec(path) ?? [];
-    await log(`/usr/local/bin/docker-entrypoint.sh: ${kind ? "running" : "ignoring"} ${path}`);
-    if (!kind) continue;
+    const [, extension] = /\.(sh|sql|sql\.gz|sql\.(?:bz2|xz|zst))$/.exec(path) ?? [];
+    await log(`/usr/local/bin/docker-entrypoint.sh: ${extension ? "running" : "ignoring"} ${path}`);
+    if (!extension) continue;
     // The command that prints the file's SQL. There is none for bz2, xz and zst, so those files are skipped.
-    const reader = { sql: "cat", "sql.gz": "gunzip -c" }[kind];
+    const printCommand = { sql: "cat", "sql.gz": "gunzip -c" }[extension];
     // In the pipeline, "$0" is the file's path and "$@" is the client's command line.
     const args =
-      kind === "sh" ? ["bash", "-e", path] : ["bash", "-o", "pipefail", "-c", `${reader} "$0" | "$@"`, path, ...client];
+      extension === "sh"
+        ? ["bash", "-e", path]
+        : ["bash", "-o", "pipefail", "-c", `${printCommand} "$0" | "$@"`, path, ...clientArgs];
     const hadSkipped = state.hasSkipped;
-    const code = reader || kind === "sh" ? await runScript(process, { args, env }, onGap) : undefined;
+    const code = printCommand || extension === "sh" ? await runScript(process, { args, env }, onGap) : undefined;
     // process.skip() records the skip, and returns false if skipping is not allowed.
     if (state.hasSkipped && !hadSkipped && !process.skip(path)) return UNSIMULATED_CODE;
     if (code === 0) continue;
