@@ -113,7 +113,7 @@ export function createProxy({ informers, addresses, random, now }: ProxyOptions)
       );
       const isClusterIP = service.spec.clusterIPs?.includes(to.address);
       if (!port) {
-        // | | The Service has no such port. The packets are lost, unless the address also belongs to a node.
+        // The Service has no such port. The packets are lost, unless the address also belongs to a node.
         if (isClusterIP || !addresses.node(to.address)) return "lost";
         continue;
       }

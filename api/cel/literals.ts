@@ -15,10 +15,10 @@ const isUnicodeScalar = (code: number): boolean => code <= 0x10ffff && !(code >=
 /** Decodes an escape sequence, given without its backslash. Returns the value or an error. */
 function unescapeOne(sequence: string, isBytes: boolean): string | { readonly error: string } {
   const [char] = sequence;
-  if (char === undefined) return { error: "unable to textValue string, found '\\' as last character" };
+  if (char === undefined) return { error: "unable to unescape string, found '\\' as last character" };
   if (SIMPLE_ESCAPES[char] !== undefined) return SIMPLE_ESCAPES[char];
   if ("\\'\"`?".includes(char)) return char;
-  if ((char === "u" || char === "U") && isBytes) return { error: "unable to textValue string" };
+  if ((char === "u" || char === "U") && isBytes) return { error: "unable to unescape string" };
   const code = /[xXuU]/.test(char) ? Number.parseInt(sequence.slice(1), 16) : Number.parseInt(sequence, 8);
   if (!isBytes && !isUnicodeScalar(code)) return { error: "invalid unicode code point" };
   // Bytes are kept as a string of characters below 256.

@@ -106,7 +106,7 @@ function parse(text: string, forRequest: boolean): GoURL {
     if (forRequest) throw new BadURL("invalid URI for request");
     if (rest.split("/")[0].includes(":")) throw new BadURL("first path segment in URL cannot contain colon");
   }
-  // | | `//` starts an authority. Without a scheme, it is part of the path in a request URI, or if a third slash
+  // `//` starts an authority. Without a scheme, it is part of the path in a request URI, or if a third slash
   // follows.
   if ((scheme || !(forRequest || rest.startsWith("///"))) && rest.startsWith("//")) {
     const slash = rest.indexOf("/", 2);

@@ -139,7 +139,7 @@ export function validateCallOptions(call: string, options: unknown, rules: Optio
       `${call}: options must be an object: { ${Object.keys(rules).join(", ")} }, not ${formatOptionValue(options)}`,
     );
   for (const { text, isForeign } of findOptionProblems(options as object, rules, call)) {
-    // | | The message for an unknown option already names the call, so only an invalid value needs the prefix.
+    // The message for an unknown option already names the call, so only an invalid value needs the prefix.
     if (!isForeign || !warnOnUnknown) throw new TypeError(isForeign === undefined ? `${call}: ${text}` : text);
     process.emitWarning(text);
   }

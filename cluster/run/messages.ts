@@ -62,7 +62,7 @@ export type FromProcess =
   | { readonly type: "exit"; readonly start: number; readonly code: number; readonly isLast: boolean }
   | { readonly type: "refused"; readonly id: number }
   /** A DNS query in base64. */
-  | { type: "ask"; readonly id: number; readonly message: string };
+  | { readonly type: "ask"; readonly id: number; readonly message: string };
 
 /**
  * Exchanges JSON messages over a connection, and returns the send function. A message that cannot be handled closes the

@@ -269,7 +269,7 @@ class ArithmeticParser {
         return value;
       };
     }
-    // | | Unless an assignment operator such as `=` or `+=` follows, the variable is only read.
+    // Unless an assignment operator such as `=` or `+=` follows, the variable is only read.
     if (nextOperator === undefined || !/^(?:[-+*/%&^|]|<<|>>)?=$/.test(nextOperator)) return variable.get;
     this.advance();
     if (++this.depth > MAX_DEPTH) throw this.unexpectedToken();

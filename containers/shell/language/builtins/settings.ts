@@ -97,7 +97,7 @@ export const set: ShellBuiltin = async (shell, args) => {
   try {
     result = setOptions(shell, args, 1, "Eh");
   } catch (error) {
-    // | shell.dialect | In ash, an error in a command with `-o` is only reported, instead of thrown.
+    // In ash, an error in a command with `-o` is only reported, instead of thrown.
     if (!(error instanceof ShellError) || shell.dialect !== "ash" || !args.some((arg) => /^[-+]\w*o$/.test(arg)))
       throw error;
     return shell.reportError(error);

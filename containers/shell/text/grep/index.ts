@@ -139,7 +139,7 @@ class Grep {
                 await this.out.add(prefix(lineNumber, ":") + colours.match(part) + terminator);
             continue;
           }
-          // | | Separate groups of lines that are not adjacent.
+          // Separate groups of lines that are not adjacent.
           if ((before > 0 || after > 0) && this.hasPrinted && lineNumber - beforeContext.length > lastPrintedLine + 1)
             await this.out.add(`${colours.mark("--")}\n`);
           for (let i = beforeContext.length; i > 0; i--)

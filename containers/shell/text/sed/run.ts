@@ -105,7 +105,7 @@ export class Sed {
         case "b":
         case "t":
         case "T":
-          // | | `b` always jumps, `t` only after a substitution, and `T` only without one.
+          // `b` always jumps, `t` only after a substitution, and `T` only without one.
           if (action.name === "b" || hasReplaced === (action.name === "t")) index = action.to - 1;
           if (action.name !== "b") hasReplaced = false;
           await this.process.turn();
@@ -124,7 +124,7 @@ export class Sed {
           await this.output.text(action.text);
           break;
         case "c":
-          // | | For a range, the text is printed only at its last line.
+          // For a range, the text is printed only at its last line.
           if (command.isInverse || !this.ranges.has(command.index)) await this.output.text(action.text);
           return "deleted";
         case "d":

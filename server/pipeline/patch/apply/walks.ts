@@ -39,7 +39,7 @@ function collect(type: MergeType, value: unknown, path: string[], builder: Field
         if (!memberType) continue;
         path.push(fieldElement(name));
         collect(memberType, child, path, builder);
-        // | | Nulls, empty maps and undeclared keys are members themselves. Other structs appear only through their
+        // Nulls, empty maps and undeclared keys are members themselves. Other structs appear only through their
         // fields.
         if (child === null || (isObject(child) && Object.keys(child).length === 0) || !map.fields.has(name))
           builder.insert(path);

@@ -33,7 +33,7 @@ function* readOperand(vi: ViSession, key: string, count: number | undefined): Vi
   const from = vi.cursor;
   const next = yield* readCount(yield);
   const totalCount = count === undefined && next.count === undefined ? undefined : (count ?? 1) * (next.count ?? 1);
-  // | | A doubled operator, such as `dd` or `guu`, acts on whole lines.
+  // A doubled operator, such as `dd` or `guu`, acts on whole lines.
   if (next.key === key || next.key === key.slice(-1)) {
     const isLast = from.line + 1 === vi.lines.length;
     return isLast && (totalCount ?? 1) > 1
