@@ -114,7 +114,7 @@ const CANONICAL = new RegExp(`^${DATE_AND_TIME}Z$`);
 const CANONICAL_MICRO = new RegExp(String.raw`^${DATE_AND_TIME}\.\d{6}Z$`);
 
 // a one-entry cache: objects that are written together usually have the same timestamps
-let lastCanonical = "";
+let lastCanonical: string | undefined;
 
 /** Normalizes a metav1.Time to UTC and whole seconds. Returns null for Go's zero time. Throws TimeError. */
 export function canonicalTime(text: string): string | null {

@@ -191,10 +191,6 @@ function watchUntil(
         { add: createHandler(observe), update: createHandler(observe), delete: createHandler(progress.forget) },
         CHANGES_ONLY,
       );
-    /**
-     * If the clock is manual, advances it to each next timer (`wanted()`) until the wait ends. It yields between steps,
-     * so that a controller that the test runs can act.
-     */
     advanceManualClock(context, async () => {
       await pendingCheck;
       return isFinished;

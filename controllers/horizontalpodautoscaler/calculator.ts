@@ -49,7 +49,7 @@ interface GroupedPods {
   readonly ready: number;
   readonly unready: readonly string[];
   /** The names of the pods without metrics. */
-  readonly missing: string[];
+  readonly missing: readonly string[];
   /** The samples of the pods that are included. */
   readonly samples: Samples;
 }

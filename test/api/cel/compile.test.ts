@@ -19,6 +19,7 @@ const SYNTAX: [string, string][] = [
     "object.x ==",
     `ERROR: <input>:1:12: Syntax error: mismatched input '<EOF>' expecting ${EXPRESSION}\n | object.x ==\n | ...........^`,
   ],
+  ["b'\\u0041'", "ERROR: <input>:1:1: unable to unescape string\n | b'\\u0041'\n | ^"],
   ["1 1", "ERROR: <input>:1:3: Syntax error: extraneous input '1' expecting <EOF>\n | 1 1\n | ..^"],
   ["(1", "ERROR: <input>:1:3: Syntax error: missing ')' at '<EOF>'\n | (1\n | ..^"],
   [

@@ -68,10 +68,6 @@ export function validatePod(
   if (namespacePolicy.errors.length === 0 && isFullyPrivileged(namespacePolicy.policy))
     addAuditAnnotation(ctx, "enforce-policy", "privileged:latest");
   else if (!attributes.old || isSignificantPodUpdate(pod.spec, attributes.old.spec))
-    /**
-     * Checks a pod or template against the namespace's three standards: `audit` annotates, `enforce` rejects, and
-     * `warn` warns.
-     */
     evaluatePod({ rules, release: services.kinds.release }, attributes, pod, namespacePolicy, ctx);
 }
 
@@ -126,6 +122,10 @@ function isSignificantPodUpdate(updated: PodSpec, old: PodSpec): boolean {
 
 type PodLike = Pick<PodTemplateSpec, "spec"> & { readonly metadata?: Pick<ObjectMeta, "annotations"> };
 
+/**
+ * Checks a pod or template against the namespace's three standards: `audit` annotates, `enforce` rejects, and
+ * `warn` warns.
+ */
 function evaluatePod(
   { rules, release }: { readonly rules: PodSecurityRules; readonly release: Release },
   attributes: AdmissionAttributes,
