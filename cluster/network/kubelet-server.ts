@@ -86,7 +86,7 @@ export function createKubeletServer(
     const kubeletHost = host();
     if (!kubeletHost) return void request.socket.destroy();
     const reply = createStreamReply(response);
-    const { words, query } = parsePath(request);
+    const { segments: words, query } = parsePath(request);
     const denial = await checkAccess(request, words[0] ?? "", kubeletHost.node.metadata.name ?? "");
     if (denial) return void reply.code(denial[0]).header("content-type", "text/plain; charset=utf-8").send(denial[1]);
     if (!isStreamEndpoint(words[0] ?? "")) return answerNode(kubeletHost, request, response);

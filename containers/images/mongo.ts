@@ -68,7 +68,7 @@ function createLogger(process: Process): MongoLog {
     const rest = JSON.stringify({ ctx, msg, ...(attr ? { attr } : {}) }).slice(1);
     const componentColumn = `"${component}",`.padEnd(12);
     const idColumn = `${id},`.padEnd(9);
-    sink?.put(
+    sink?.write(
       Buffer.from(`{"t":{"$date":"${timestamp}"},"s":"I",  "c":${componentColumn}"id":${idColumn}${rest}\n`),
       () => {},
     );

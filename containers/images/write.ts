@@ -13,7 +13,7 @@ export async function append(process: Process, path: string, text: string): Prom
   const log = open(process, path, { write: true, append: true, create: true });
   log.retain();
   try {
-    await process.until(new Promise((resolve) => log.sink?.put(Buffer.from(text), resolve)));
+    await process.until(new Promise((resolve) => log.sink?.write(Buffer.from(text), resolve)));
   } finally {
     log.release();
   }

@@ -7,9 +7,9 @@ export interface ByteSource {
    * Calls `done` once, possibly synchronously, with the next bytes, or with undefined at EOF. The returned function
    * cancels the read.
    */
-  take(done: (bytes: Uint8Array | undefined) => void): () => void;
+  read(done: (bytes: Uint8Array | undefined) => void): () => void;
   /** Pushes bytes back, to be read again. */
-  untake(bytes: Uint8Array): void;
+  unread(bytes: Uint8Array): void;
 }
 
 export interface ByteSink {
@@ -17,7 +17,7 @@ export interface ByteSink {
    * Calls `done` once, possibly synchronously: with true when more can be written, or false if the reader has closed.
    * The returned function cancels the wait.
    */
-  put(bytes: Uint8Array, done: (isOpen: boolean) => void): () => void;
+  write(bytes: Uint8Array, done: (isOpen: boolean) => void): () => void;
 }
 
 export interface Descriptor {
@@ -74,14 +74,14 @@ export const writableDescriptor = (sink: ByteSink, close: () => void = noop): De
 /** A descriptor that is always at EOF and discards writes. */
 export const DEV_NULL: Descriptor = {
   source: {
-    take(done) {
+    read(done) {
       done(undefined);
       return noop;
     },
-    untake: noop,
+    unread: noop,
   },
   sink: {
-    put(_, done) {
+    write(_, done) {
       done(true);
       return noop;
     },

@@ -8,7 +8,7 @@ const noop = (): void => {};
 export function toByteSource(stream: Readable): ByteSource {
   let pushedBack: Uint8Array | undefined;
   return {
-    take(done) {
+    read(done) {
       const readChunk = (): Uint8Array | null => {
         const bytes = pushedBack ?? (stream.read() as Uint8Array | null);
         pushedBack = undefined;
@@ -32,7 +32,7 @@ export function toByteSource(stream: Readable): ByteSource {
       for (const event of EVENTS) stream.on(event, tryRead);
       return removeListeners;
     },
-    untake(bytes) {
+    unread(bytes) {
       pushedBack = pushedBack ? Buffer.concat([bytes, pushedBack]) : bytes;
     },
   };
@@ -40,7 +40,7 @@ export function toByteSource(stream: Readable): ByteSource {
 
 export function toByteSink(stream: Writable): ByteSink {
   return {
-    put(bytes, done) {
+    write(bytes, done) {
       if (stream.destroyed || stream.writableEnded) {
         done(false);
         return noop;

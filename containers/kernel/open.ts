@@ -13,18 +13,18 @@ const noop = (): void => {};
 function fileStream(handle: Handle): Descriptor {
   let pushedBack: Uint8Array | undefined;
   const source: ByteSource = {
-    take(done) {
+    read(done) {
       const bytes = pushedBack ?? handle.read(CHUNK_BYTES);
       pushedBack = undefined;
       done(bytes.length > 0 ? bytes : undefined);
       return noop;
     },
-    untake(bytes) {
+    unread(bytes) {
       pushedBack = pushedBack ? Buffer.concat([bytes, pushedBack]) : bytes;
     },
   };
   const sink: ByteSink = {
-    put(bytes, done) {
+    write(bytes, done) {
       handle.write(bytes);
       done(true);
       return noop;
@@ -52,11 +52,11 @@ function fileStream(handle: Handle): Descriptor {
 const endlessStream = (fill: (bytes: Uint8Array) => Uint8Array): Descriptor => ({
   ...DEV_NULL,
   source: {
-    take(done) {
+    read(done) {
       done(fill(new Uint8Array(CHUNK_BYTES)));
       return noop;
     },
-    untake: noop,
+    unread: noop,
   },
 });
 

@@ -17,7 +17,7 @@ export class Pipe implements ByteSource, ByteSink {
   private hasReader = true;
   private hasWriter = true;
 
-  take(done: (bytes: Uint8Array | undefined) => void): () => void {
+  read(done: (bytes: Uint8Array | undefined) => void): () => void {
     const next = this.chunks.shift();
     if (next) {
       this.size -= next.length;
@@ -28,13 +28,13 @@ export class Pipe implements ByteSource, ByteSink {
     return () => this.pendingReads.delete(done);
   }
 
-  untake(bytes: Uint8Array): void {
+  unread(bytes: Uint8Array): void {
     if (bytes.length === 0) return;
     this.chunks.unshift(bytes);
     this.size += bytes.length;
   }
 
-  put(bytes: Uint8Array, done: (isOpen: boolean) => void): () => void {
+  write(bytes: Uint8Array, done: (isOpen: boolean) => void): () => void {
     const [pendingRead] = this.pendingReads;
     if (!this.hasReader) done(false);
     else if (bytes.length === 0) done(true);

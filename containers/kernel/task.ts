@@ -83,7 +83,7 @@ export class Task implements Process, Child {
     for (const descriptor of descriptors.values()) descriptor.retain();
     this.stdin = {
       read: () => markHandled(this.read(0)),
-      unread: (bytes) => this.descriptors.get(0)?.source?.untake(bytes),
+      unread: (bytes) => this.descriptors.get(0)?.source?.unread(bytes),
     };
     this.stdout = { write: (data) => markHandled(this.write(1, data)) };
     this.stderr = { write: (data) => markHandled(this.write(2, data)) };
@@ -258,7 +258,7 @@ export class Task implements Process, Child {
     await this.turn();
     const source = this.descriptors.get(fd)?.source;
     if (!source) throw new SystemError("EBADF");
-    return this.wait((done) => source.take(done));
+    return this.wait((done) => source.read(done));
   }
 
   private async write(fd: number, data: string | Uint8Array): Promise<void> {
@@ -267,7 +267,7 @@ export class Task implements Process, Child {
     if (!sink) throw new SystemError("EBADF");
     if (typeof data === "string") this.trace?.onOutput(data);
     const bytes = typeof data === "string" ? Buffer.from(data) : data;
-    const isReaderOpen = await this.wait<boolean>((done) => sink.put(bytes, done));
+    const isReaderOpen = await this.wait<boolean>((done) => sink.write(bytes, done));
     if (isReaderOpen) return;
     this.signal("PIPE");
     this.assertRunning();

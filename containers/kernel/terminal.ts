@@ -106,7 +106,7 @@ class LineDiscipline implements Terminal, ByteSource, ByteSink {
     this.echo = echo;
   }
 
-  take(done: (bytes: Uint8Array | undefined) => void): () => void {
+  read(done: (bytes: Uint8Array | undefined) => void): () => void {
     if (this.inputQueue.length > 0) {
       const bytes = this.inputQueue.shift();
       this.size -= bytes?.length ?? 0;
@@ -117,14 +117,14 @@ class LineDiscipline implements Terminal, ByteSource, ByteSink {
     return () => this.pendingReads.delete(done);
   }
 
-  untake(bytes: Uint8Array): void {
+  unread(bytes: Uint8Array): void {
     if (bytes.length === 0) return;
     this.inputQueue.unshift(bytes);
     this.size += bytes.length;
   }
 
-  put(bytes: Uint8Array, done: (isOpen: boolean) => void): () => void {
-    return this.options.output.put(toCrlf(bytes), done);
+  write(bytes: Uint8Array, done: (isOpen: boolean) => void): () => void {
+    return this.options.output.write(toCrlf(bytes), done);
   }
 
   resize({ columns, rows }: WindowSize): void {
@@ -150,7 +150,7 @@ class LineDiscipline implements Terminal, ByteSource, ByteSink {
     this.isPumping = true;
     while (!this.isReading && !this.hasEnded && this.size < INPUT_CAPACITY) {
       this.isReading = true;
-      this.cancelRead = this.options.input.take((bytes) => {
+      this.cancelRead = this.options.input.read((bytes) => {
         this.isReading = false;
         if (bytes) this.receive(bytes);
         else this.end();
@@ -224,7 +224,7 @@ class LineDiscipline implements Terminal, ByteSource, ByteSink {
   }
 
   private echoText(text: string): void {
-    if (this.echo && text !== "") this.put(Buffer.from(text), noop);
+    if (this.echo && text !== "") this.write(Buffer.from(text), noop);
   }
 }
 

@@ -18,7 +18,7 @@ export class ContainerInput {
   attach(stream: Readable, onEnd: () => void): () => void {
     const onData = (bytes: Uint8Array): void => {
       stream.pause();
-      this.writer.sink?.put(bytes, (isRead) => {
+      this.writer.sink?.write(bytes, (isRead) => {
         if (isRead) stream.resume();
       });
     };

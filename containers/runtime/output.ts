@@ -42,7 +42,7 @@ export class ContainerOutput implements ByteSink {
     if (this.replay) this.replay = this.replay.subarray(this.replay.lastIndexOf(NEWLINE) + 1);
   }
 
-  put(bytes: Uint8Array, done: (isRead: boolean) => void): () => void {
+  write(bytes: Uint8Array, done: (isRead: boolean) => void): () => void {
     // Give up on replaying once the output exceeds the limit. A client does not need the start of a long output.
     if (this.replay)
       this.replay =
@@ -53,7 +53,7 @@ export class ContainerOutput implements ByteSink {
       if (--pendingWrites === 0) done(true);
     };
     const cancels = [
-      this.log.put(bytes, onWritten),
+      this.log.write(bytes, onWritten),
       ...readers.map((reader) => this.writeTo(reader, bytes, onWritten)),
     ];
     return () => {
@@ -64,7 +64,7 @@ export class ContainerOutput implements ByteSink {
   private writeTo(reader: Writable, bytes: Uint8Array, done: () => void): () => void {
     let timer: unknown;
     let isWritten = false;
-    const stop = toByteSink(reader).put(bytes, (isRead) => {
+    const stop = toByteSink(reader).write(bytes, (isRead) => {
       isWritten = true;
       this.time.clearTimeout(timer);
       if (!isRead) this.readers.delete(reader);

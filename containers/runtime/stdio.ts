@@ -18,7 +18,7 @@ interface Stdio {
 }
 
 /** An input that never produces data. */
-const IDLE_INPUT: ByteSource = { take: () => () => {}, untake: () => {} };
+const IDLE_INPUT: ByteSource = { read: () => () => {}, unread: () => {} };
 const NULL_SINK = DEV_NULL.sink as ByteSink;
 
 export const createStdio = (stdin: Descriptor, stdout: Descriptor, stderr: Descriptor): Stdio => ({

@@ -23,7 +23,7 @@ function closeIfUnused(stream: Descriptor): void {
 export async function takeNext(process: Process, source: ByteSource): Promise<Uint8Array | undefined> {
   let cancel = (): void => {};
   const pendingRead = new Promise<Uint8Array | undefined>((resolve) => {
-    cancel = source.take(resolve);
+    cancel = source.read(resolve);
   });
   try {
     return await process.until(pendingRead);
@@ -37,14 +37,15 @@ export async function takeNext(process: Process, source: ByteSource): Promise<Ui
 export const toProgramInput = (process: Process, source: ByteSource): ProgramInput => ({
   read: () => takeNext(process, source),
   // an empty chunk would mean EOF
-  unread: (bytes) => void (bytes.length > 0 && source.untake(bytes)),
+  unread: (bytes) => void (bytes.length > 0 && source.unread(bytes)),
 });
 
 /** Adapts a byte sink to a program's output. Writes throw `closedError` once the reader has closed it. */
 export const toProgramOutput = (process: Process, sink: ByteSink, closedError: Errno = "EPIPE"): ProgramOutput => ({
   async write(data) {
     const bytes = typeof data === "string" ? Buffer.from(data) : data;
-    if (!(await process.until(new Promise((resolve) => sink.put(bytes, resolve))))) throw new SystemError(closedError);
+    if (!(await process.until(new Promise((resolve) => sink.write(bytes, resolve)))))
+      throw new SystemError(closedError);
   },
 });
 

@@ -4,7 +4,7 @@
  */
 import { type ControllerDecision, isSameObject, type NamedObject } from "../../client/component/journal.js";
 import { inEnglish } from "../../client/component/phrase.js";
-import { chain, type DecisionChain } from "./sentence.js";
+import { type DecisionChain, flattenChain } from "./sentence.js";
 
 /** The longest chain that is followed. */
 const MAX_DEPTH = 8;
@@ -62,10 +62,10 @@ export function explain(
   const seen = new Set<string>();
   const kept = new Set<DecisionChain>();
   // Visit the largest trees first, so that the trees contained in them are skipped.
-  for (const tree of [...trees].sort((a, b) => chain(b).length - chain(a).length)) {
+  for (const tree of [...trees].sort((a, b) => flattenChain(b).length - flattenChain(a).length)) {
     if (seen.has(decisionKey(tree))) continue;
     kept.add(tree);
-    for (const below of chain(tree)) seen.add(decisionKey(below));
+    for (const below of flattenChain(tree)) seen.add(decisionKey(below));
   }
   return trees.filter((tree) => kept.has(tree));
 }

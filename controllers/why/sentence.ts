@@ -50,14 +50,14 @@ function formatClause(link: DecisionChain, now: number, isFirst: boolean, transl
 }
 
 /** Flattens a decision and all decisions below it, depth first. */
-export const chain = (link: DecisionChain): DecisionChain[] => [link, ...link.below.flatMap(chain)];
+export const flattenChain = (link: DecisionChain): DecisionChain[] => [link, ...link.below.flatMap(flattenChain)];
 
 /**
  * Formats a chain as in `web-1 is not created: web-0 is not Ready (OrderedReady). web-0's container is in
  * CrashLoopBackOff, next try in 20 s`. `now` in milliseconds.
  */
 export const sentence = (link: DecisionChain, now: number, translate: PhraseTranslator): string =>
-  chain(link)
+  flattenChain(link)
     .map((decision, i) => translate(formatClause(decision, now, i === 0, translate)))
     .join(". ");
 
@@ -66,7 +66,7 @@ export const sentence = (link: DecisionChain, now: number, translate: PhraseTran
  * omitted.
  */
 export function paragraph(link: DecisionChain, now: number, translate: PhraseTranslator): string[] {
-  const remedies = chain(link).flatMap(({ unblocks, by, since }) =>
+  const remedies = flattenChain(link).flatMap(({ unblocks, by, since }) =>
     unblocks
       ? [
           since === undefined
@@ -80,7 +80,7 @@ export function paragraph(link: DecisionChain, now: number, translate: PhraseTra
 
 /** A reminder for clusters with a manual clock that timed steps do not happen by themselves. */
 export function explainStoppedClock(links: readonly DecisionChain[], now: number): Phrase {
-  const due = links.flatMap(chain).flatMap(({ next }) => (next && next.at > now ? [next.at] : []));
+  const due = links.flatMap(flattenChain).flatMap(({ next }) => (next && next.at > now ? [next.at] : []));
   const seconds = due.length > 0 ? Math.ceil((Math.min(...due) - now) / 1000) : 60;
   return say`time is paused in this cluster (--clock manual): mockube clock advance ${seconds}s`;
 }

@@ -131,7 +131,7 @@ class OpenLog implements LogWriter {
   private createSink(stream: OutputName): Sink {
     let splitter: Splitter | undefined;
     return {
-      put: (bytes, done) => {
+      write: (bytes, done) => {
         const now = this.now();
         // Drop the startup output, which a resumed log already contains.
         if (this.isResumed && this.backdateTo !== undefined) {

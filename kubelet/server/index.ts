@@ -79,7 +79,7 @@ const UNSUPPORTED_PATHS = ["checkpoint", "debug", "flagz", "statusz"];
 /** Splits a request's URL into path segments and a query. A trailing slash adds no segment. */
 export function parsePath({ url = "/" }: IncomingMessage): {
   readonly path: string;
-  readonly words: readonly string[];
+  readonly segments: readonly string[];
   readonly query: URLSearchParams;
 } {
   const queryStart = url.indexOf("?");
@@ -87,14 +87,14 @@ export function parsePath({ url = "/" }: IncomingMessage): {
   const segments = path.split("/").slice(1);
   return {
     path,
-    words: segments.length > 1 && segments.at(-1) === "" ? segments.slice(0, -1) : segments,
+    segments: segments.length > 1 && segments.at(-1) === "" ? segments.slice(0, -1) : segments,
     query: new URLSearchParams(queryStart < 0 ? "" : url.slice(queryStart + 1)),
   };
 }
 
 async function routeRequest(host: KubeletHost, request: IncomingMessage): Promise<KubeletResponse> {
   const { method = "GET" } = request;
-  const { path, words: segments, query } = parsePath(request);
+  const { path, segments, query } = parsePath(request);
   const [root = "", ...rest] = segments;
   if (UNSUPPORTED_PATHS.includes(root)) return text(`mockube does not support /${root} of a kubelet\n`, 501);
   const route = Object.hasOwn(ROUTES, root) ? ROUTES[root] : undefined;

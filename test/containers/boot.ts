@@ -18,7 +18,7 @@ export const ROOT: ProcessUser = { uid: 0, gid: 0, groups: [] };
 export function collector(): Descriptor & { readonly text: string; readonly bytes: Buffer } {
   const chunks: Uint8Array[] = [];
   const sink = {
-    put(bytes: Uint8Array, done: (isRead: boolean) => void) {
+    write(bytes: Uint8Array, done: (isRead: boolean) => void) {
       chunks.push(Uint8Array.from(bytes));
       done(true);
       return () => {};
@@ -34,11 +34,11 @@ export function collector(): Descriptor & { readonly text: string; readonly byte
 export function given(text: string | Uint8Array): Descriptor {
   const left: Uint8Array[] = text.length > 0 ? [Buffer.from(text)] : [];
   return readableDescriptor({
-    take(done) {
+    read(done) {
       done(left.shift());
       return () => {};
     },
-    untake: (bytes) => void left.unshift(bytes),
+    unread: (bytes) => void left.unshift(bytes),
   });
 }
 

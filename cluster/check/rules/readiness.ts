@@ -8,7 +8,7 @@ import type { Pod } from "../../../client/api.js";
 import { type Phrase, say, verbatim } from "../../../client/component/phrase.js";
 import { isPodReady, isTerminating } from "../../../client/helpers/pod-util.js";
 import { explain } from "../../../controllers/why/explain.js";
-import { chain, type DecisionChain, sentence } from "../../../controllers/why/sentence.js";
+import { type DecisionChain, flattenChain, sentence } from "../../../controllers/why/sentence.js";
 import { createWaitCheck, type WaitVerdict } from "../../calls/conditions.js";
 import type { CheckContext, Rule } from "../context.js";
 import { childrenOf, podSpecField, podsOf, type Subject, WORKLOADS } from "../workloads.js";
@@ -54,13 +54,13 @@ export function readinessOf(context: CheckContext, subject: Subject): WaitVerdic
 
 /** Returns the fix for the root cause, which is the last reason in the chain. */
 function fixFromReason(reason: DecisionChain | undefined): Phrase {
-  const unblocks = reason && chain(reason).findLast((link) => link.unblocks)?.unblocks;
+  const unblocks = reason && flattenChain(reason).findLast((link) => link.unblocks)?.unblocks;
   return unblocks ? say`it continues when ${unblocks}` : say`look at its Events, or wait longer`;
 }
 
 /** If the chain of reasons includes a claim, returns the workload's field that declares that claim. */
 function claimField({ ref, object }: Subject, reason: DecisionChain | undefined): string | undefined {
-  const claim = reason && chain(reason).find(({ about }) => about.kind === "PersistentVolumeClaim")?.about.name;
+  const claim = reason && flattenChain(reason).find(({ about }) => about.kind === "PersistentVolumeClaim")?.about.name;
   if (!claim) return undefined;
   const templates = isKind(object, "StatefulSet", ref.kind) ? (object.spec.volumeClaimTemplates ?? []) : [];
   const template = templates.find(({ metadata }) => claim.startsWith(`${metadata.name}-${ref.name}-`));
@@ -83,7 +83,7 @@ const SCHEDULING_FIELDS: Readonly<Partial<Record<string, string>>> = {
  * failed.
  */
 function schedulingField(reason: DecisionChain | undefined, pod: Pod | undefined): string | undefined {
-  const plugins = (reason ? chain(reason) : []).flatMap(({ rule }) =>
+  const plugins = (reason ? flattenChain(reason) : []).flatMap(({ rule }) =>
     typeof rule === "string" ? rule.split(", ") : [],
   );
   if (plugins.includes("NodeAffinity") && !pod?.spec.affinity?.nodeAffinity) return "nodeSelector";
@@ -99,10 +99,10 @@ export const checkReadiness: Rule = (context, subject, translate) => {
   const { ref } = subject;
   // the longest chain comes closest to the cause
   const reason = findWaitReasons(context, target)
-    .sort((a, b) => chain(b).length - chain(a).length)
+    .sort((a, b) => flattenChain(b).length - flattenChain(a).length)
     .at(0);
   const unready = podsOf(context.informers, target).filter(isUnready);
-  const blockingPodName = reason && chain(reason).findLast(({ about }) => about.kind === "Pod")?.about.name;
+  const blockingPodName = reason && flattenChain(reason).findLast(({ about }) => about.kind === "Pod")?.about.name;
   const pod = unready.find(({ metadata }) => metadata.name === blockingPodName) ?? unready.at(0);
   const cause = pod && findPodCause(context, pod);
   const field = cause?.field ?? schedulingField(reason, pod);

@@ -55,7 +55,7 @@ async function shell(process: Process, command: string): Promise<{ output?: stri
   const { reader, writer } = pipe();
   reader.retain();
   const read = (): Promise<Uint8Array | undefined> =>
-    process.until(new Promise((resolve) => reader.source?.take(resolve)));
+    process.until(new Promise((resolve) => reader.source?.read(resolve)));
   const child = process.run({
     supervisor: null,
     args: ["/bin/sh", "-c", command],

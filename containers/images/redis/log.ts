@@ -13,6 +13,6 @@ export function createLogger(process: Process, role: () => "C" | "M" | "S"): Red
   return (level, text) => {
     const at = new Date(process.now());
     const date = `${at.toUTCString().slice(5, 16)} ${at.toISOString().slice(11, 23)}`;
-    sink?.put(Buffer.from(`${process.pid}:${role()} ${date} ${level} ${text}\n`), () => {});
+    sink?.write(Buffer.from(`${process.pid}:${role()} ${date} ${level} ${text}\n`), () => {});
   };
 }

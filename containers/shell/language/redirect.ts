@@ -27,11 +27,11 @@ const OPEN_MODES: Readonly<Record<string, Opening>> = {
 function textStream(text: string): Descriptor {
   const unreadChunks = text === "" ? [] : [encode(text)];
   return readableDescriptor({
-    take(done) {
+    read(done) {
       done(unreadChunks.shift());
       return () => {};
     },
-    untake: (bytes) => void unreadChunks.unshift(bytes),
+    unread: (bytes) => void unreadChunks.unshift(bytes),
   });
 }
 

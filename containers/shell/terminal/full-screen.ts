@@ -64,7 +64,7 @@ export async function runFullScreen(
   const wasRaw = terminal.raw;
   const keys = new KeyReader(process, source, hasAlt);
   const write = (text: string): Promise<unknown> =>
-    process.until(new Promise((resolve) => sink.put(encode(text), resolve)));
+    process.until(new Promise((resolve) => sink.write(encode(text), resolve)));
   let lastFrame: ScreenFrame | undefined;
   const renderChanges = (): string => {
     const { columns, rows } = terminal;
@@ -78,7 +78,7 @@ export async function runFullScreen(
   terminal.raw = true;
   let hasExited = false;
   const redraw = (): void => {
-    if (!hasExited) sink.put(encode(renderChanges()), () => {});
+    if (!hasExited) sink.write(encode(renderChanges()), () => {});
   };
   terminal.redraw = () => {
     lastFrame = undefined;
@@ -101,7 +101,7 @@ export async function runFullScreen(
     hasExited = true;
     terminal.redraw = undefined;
     keys.unreadBuffered();
-    sink.put(encode(`${BRACKETED_PASTE.off}${ALTERNATE_SCREEN.off}`), () => {});
+    sink.write(encode(`${BRACKETED_PASTE.off}${ALTERNATE_SCREEN.off}`), () => {});
     terminal.raw = wasRaw;
   }
 }

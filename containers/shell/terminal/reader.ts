@@ -44,7 +44,7 @@ export class KeyReader {
 
   /** Pushes unread input back for the next program. */
   unreadBuffered(): void {
-    this.source.untake(this.buffered);
+    this.source.unread(this.buffered);
     this.buffered = new Uint8Array();
   }
 
@@ -65,7 +65,7 @@ export class KeyReader {
           if (interruptIndex < 0) readMore();
           else resolve(undefined);
         };
-        cancels.push(this.source.take(onInput));
+        cancels.push(this.source.read(onInput));
       };
       readMore();
     });

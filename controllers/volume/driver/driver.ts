@@ -96,7 +96,7 @@ export interface VolumeDriver {
   /**
    * Whether this is a CSI driver. Its volumes have the external-provisioner finalizer until their storage is deleted.
    */
-  readonly finalizer: boolean;
+  readonly isCsi: boolean;
   /** Creates a volume (CSI CreateVolume). */
   provision(request: ProvisionRequest): Promise<Provisioned>;
   /** Deletes a volume (CSI DeleteVolume). */

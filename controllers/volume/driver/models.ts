@@ -37,7 +37,7 @@ import {
 } from "./snapshot-parameters.js";
 
 /** A driver's responses, without any storage side effects. */
-export interface DriverModel extends Pick<VolumeDriver, "name" | "pod" | "finalizer" | "clones"> {
+export interface DriverModel extends Pick<VolumeDriver, "name" | "pod" | "isCsi" | "clones"> {
   /** Describes a new volume. `localPathRoot` is the node directory in which local-path creates volumes. */
   provision(request: ProvisionRequest, localPathRoot?: string): Provisioned;
   /** Whether a volume must be attached to the node that uses it. */
@@ -134,7 +134,7 @@ function csiDriver(name: string, options: CsiOptions = {}): DriverModel {
   return {
     name,
     pod,
-    finalizer: true,
+    isCsi: true,
     expand({ volume, size, parameters = {} }) {
       options.checkExpandSize?.(translateToCsi(volume)?.handle ?? "", Math.ceil(amount(size)), parameters);
       const capacity = roundSize(size);
@@ -241,7 +241,7 @@ export const NODE_VOLUMES = "nodes.mockube.dev";
 const LOCAL_PATH: DriverModel = {
   name: "rancher.io/local-path",
   pod: "local-path-provisioner-57c5987fd4-7x9bq",
-  finalizer: false,
+  isCsi: false,
   attaches: false,
   provision({ claim, storageClass, name, node }, localPathRoot) {
     // source: local-path-provisioner provisioner.go, provisionFor
@@ -400,7 +400,7 @@ const MODELS: readonly DriverModel[] = [
     // minikube's storage-provisioner has only one node, so its volumes have no node affinity.
     name: "k8s.io/minikube-hostpath",
     pod: "minikube",
-    finalizer: false,
+    isCsi: false,
     attaches: false,
     provision: ({ claim }) => ({
       source: {

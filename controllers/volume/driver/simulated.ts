@@ -60,11 +60,11 @@ function createSnapshotStorage(
 }
 
 function createDriver(model: DriverModel, directories: Directories, localPathRoot?: string): VolumeDriver {
-  const { name, pod, finalizer, clones, attaches, expand, modify, snapshotHandle } = model;
+  const { name, pod, isCsi: finalizer, clones, attaches, expand, modify, snapshotHandle } = model;
   return {
     name,
     pod,
-    finalizer,
+    isCsi: finalizer,
     clones,
     async provision(request) {
       const provisioned = model.provision(request, localPathRoot);

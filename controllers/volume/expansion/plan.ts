@@ -28,7 +28,7 @@ interface ResizeRetryState {
   /** Whether the last error was final, meaning that the driver is no longer working on the request. */
   readonly finalError: boolean;
   /** The last request was infeasible, and must wait. */
-  readonly slow: boolean;
+  readonly isRetryDelayed: boolean;
 }
 
 export type ResizePlan =
@@ -36,7 +36,7 @@ export type ResizePlan =
   /** The same request was infeasible, so the retry is delayed. */
   | { readonly do: "wait" }
   /** `isNewSize` is true if the size differs from the last attempt, which resets the resize status. */
-  | { readonly do: "resize"; readonly size: string; readonly fresh: boolean };
+  | { readonly do: "resize"; readonly size: string; readonly isNewSize: boolean };
 
 /**
  * Plans the next resize step. An expansion in progress finishes before a newer request is considered. After a final
@@ -65,7 +65,7 @@ export function planResize(
     size = allocated ?? requestedSize;
   }
   const isNewSize = allocated === undefined || amount(allocated) !== amount(size);
-  return !isNewSize && retryState.slow ? { do: "wait" } : { do: "resize", size, fresh: isNewSize };
+  return !isNewSize && retryState.isRetryDelayed ? { do: "wait" } : { do: "resize", size, isNewSize: isNewSize };
 }
 
 const isFileSystemPending = (claim: PersistentVolumeClaim): boolean =>
@@ -94,9 +94,9 @@ export function markResizeStarted(
   time: string,
 ): PersistentVolumeClaim {
   return withClaimStatus(withoutAnnotation(claim, NODE_EXPANSION_NOT_REQUIRED), {
-    conditions: mergeResizeConditions(claim.status?.conditions, [condition("Resizing", time)], !plan.fresh),
+    conditions: mergeResizeConditions(claim.status?.conditions, [condition("Resizing", time)], !plan.isNewSize),
     allocatedResources: { ...claim.status?.allocatedResources, storage: plan.size },
-    ...(plan.fresh && { allocatedResourceStatuses: resizeStates(claim, "ControllerResizeInProgress") }),
+    ...(plan.isNewSize && { allocatedResourceStatuses: resizeStates(claim, "ControllerResizeInProgress") }),
   });
 }
 

@@ -119,7 +119,7 @@ export class Resizer {
     if (!wantsExpansion(claim, volume)) return undefined;
     const delayMs = this.infeasibleDelays.remainingMs(key);
     if (resizeState(claim) === "ControllerResizeInfeasible") this.infeasibleDelays.begin(key);
-    const plan = planResize(claim, volume, { finalError: this.finalErrors.has(key), slow: delayMs > 0 });
+    const plan = planResize(claim, volume, { finalError: this.finalErrors.has(key), isRetryDelayed: delayMs > 0 });
     if (plan.do === "nothing") return undefined;
     if (plan.do === "wait") return { requeueAfterMs: delayMs };
     const failed = await this.resize(key, claim, volume, driver, plan);

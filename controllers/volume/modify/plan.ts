@@ -12,7 +12,7 @@ interface ModifyRetryState {
   /** The result of the last call is unknown: the driver may still work on it. */
   readonly uncertain: boolean;
   /** The last request was infeasible, and must wait. */
-  readonly slow: boolean;
+  readonly isRetryDelayed: boolean;
 }
 
 type ModifyPlan =
@@ -39,7 +39,7 @@ export const isSameClassRequested = (claim: PersistentVolumeClaim): boolean =>
 
 export function planModify(claim: PersistentVolumeClaim, retryState: ModifyRetryState): ModifyPlan {
   if (claim.status?.phase !== "Bound") return { do: "nothing" };
-  if (isSameClassRequested(claim) && retryState.slow) return { do: "wait" };
+  if (isSameClassRequested(claim) && retryState.isRetryDelayed) return { do: "wait" };
   if (!needsModification(claim)) return { do: "nothing" };
   const wanted = wantedClass(claim);
   const status = claim.status.modifyVolumeStatus;

@@ -87,7 +87,7 @@ export class VolumeModifier {
     if (!claim || !volume || !canModify(driver)) return undefined;
     if (!isSameClassRequested(claim)) this.infeasibleDelays.end(key);
     const delayMs = this.infeasibleDelays.remainingMs(key);
-    const plan = planModify(claim, { uncertain: this.uncertain.has(key), slow: delayMs > 0 });
+    const plan = planModify(claim, { uncertain: this.uncertain.has(key), isRetryDelayed: delayMs > 0 });
     const events = this.ctx.recorder(`external-resizer ${driver.name}`);
     switch (plan.do) {
       case "nothing":

@@ -34,7 +34,7 @@ export const isDueForDeletion = ({ spec, status }: PersistentVolume): boolean =>
  */
 export const shouldDelete = (volume: PersistentVolume, driver: VolumeDriver): boolean =>
   isDueForDeletion(volume) &&
-  !(driver.finalizer && volume.metadata.deletionTimestamp && !hasFinalizer(volume, EXTERNAL_FINALIZER));
+  !(driver.isCsi && volume.metadata.deletionTimestamp && !hasFinalizer(volume, EXTERNAL_FINALIZER));
 
 /**
  * Returns why a disk cannot be deleted yet, given all volumes that refer to it. Unlike upstream, a volume that can

@@ -178,7 +178,7 @@ export class ExternalProvisioner {
     if (this.informers.volumes.get("", volumeName)) return;
     const recorder = this.recorder(driver);
     // Source: canProvision. Only CSI drivers support block volumes, and the claim is not retried.
-    if (claim.spec.volumeMode === "Block" && !driver.finalizer)
+    if (claim.spec.volumeMode === "Block" && !driver.isCsi)
       return this.reportFailure(claim, driver, `${driver.name} does not support block volume provisioning`);
     const selectedNode = annotation(claim, SELECTED_NODE);
     if (selectedNode && !this.informers.nodes.get("", selectedNode))
@@ -245,7 +245,7 @@ export class ExternalProvisioner {
     const selectedNode = annotation(claim, SELECTED_NODE);
     const chosenNode = selectedNode ? nodes.get("", selectedNode) : chooseNode(claim, storageClass, nodes.list());
     const source = await this.resolveDataSource(claim, storageClass);
-    const sidecar = driver.finalizer ? readSidecarParameters(storageClass.parameters ?? {}, name, claim) : undefined;
+    const sidecar = driver.isCsi ? readSidecarParameters(storageClass.parameters ?? {}, name, claim) : undefined;
     if (sidecar?.provisionerSecret) await requireSecret(this.client, sidecar.provisionerSecret);
     const request: ProvisionRequest = {
       claim,
@@ -335,7 +335,7 @@ export class ExternalProvisioner {
    */
   private mutableParameters(claim: PersistentVolumeClaim, driver: VolumeDriver): Parameters | undefined {
     const name = claim.spec.volumeAttributesClassName;
-    if (!name || !driver.finalizer) return undefined;
+    if (!name || !driver.isCsi) return undefined;
     const attributesClass = this.informers.attributesClasses.get("", name);
     if (!attributesClass) throw new Error(`volumeattributesclasses.storage.k8s.io "${name}" not found`);
     if (attributesClass.driverName !== driver.name)
@@ -374,7 +374,7 @@ export class ExternalProvisioner {
 
   /** A volume with the reclaim policy Delete gets the finalizer when it is bound. Source: handleProtectionFinalizer. */
   private async syncFinalizer(volume: PersistentVolume, driver: VolumeDriver): Promise<void> {
-    if (!driver.finalizer) return;
+    if (!driver.isCsi) return;
     const isProtected = hasFinalizer(volume, EXTERNAL_FINALIZER);
     const needsProtection = volume.spec.persistentVolumeReclaimPolicy === "Delete";
     if (isProtected && !needsProtection) await this.writer.volume(volume, removeExternalFinalizer);

@@ -36,7 +36,7 @@ export const hasPopulator = (claim: PersistentVolumeClaim): boolean => {
 /** Returns an error message if the claim needs a feature that the driver lacks. Source: checkDriverCapabilities. */
 export function unsupportedClaim(claim: PersistentVolumeClaim, driver: VolumeDriver): string | undefined {
   const source = dataSourceOf(claim);
-  if (!driver.finalizer)
+  if (!driver.isCsi)
     // Reject a data source, with the message from pv_controller.go. Real non-CSI provisioners ignore it, and create an
     // empty volume that could be mistaken for a copy.
     return (

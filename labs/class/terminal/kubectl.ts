@@ -25,13 +25,13 @@ function pipeInput({ source }: Descriptor, child: SandboxedProcess): () => void 
   let cancel = (): void => {};
   const next = (): Promise<Uint8Array | undefined> =>
     new Promise((resolve) => {
-      cancel = source?.take(resolve) ?? cancel;
+      cancel = source?.read(resolve) ?? cancel;
     });
   void (async () => {
     while (!isDone) {
       const bytes = await next();
       // If piping stopped during the wait, push the bytes back for the next reader.
-      if (isDone && bytes) source?.untake(bytes);
+      if (isDone && bytes) source?.unread(bytes);
       else if (!child.write(bytes)) await child.ready();
       if (!bytes) return;
     }

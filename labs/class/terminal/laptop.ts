@@ -53,7 +53,7 @@ const MAX_HOME_BYTES = 100 * 1024 * 1024;
 const EDITOR_PORT = 61_000;
 /** Discards the output of the container's idle main process. */
 export const DISCARD: Sink = {
-  put(_, done) {
+  write(_, done) {
     done(true);
     return () => {};
   },

@@ -27,14 +27,14 @@ export async function typed(
   let give: ((bytes: Uint8Array) => void) | undefined;
   const { descriptor, resize } = createTerminal({
     input: {
-      take(done) {
+      read(done) {
         give = done;
         return () => {};
       },
-      untake() {},
+      unread() {},
     },
     output: {
-      put(bytes, done) {
+      write(bytes, done) {
         const text = Buffer.from(bytes).toString();
         shown += text;
         screen.write(text);

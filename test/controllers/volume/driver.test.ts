@@ -17,7 +17,7 @@ describe("a VolumeDriver", () => {
   const driver: VolumeDriver = {
     name: "real.example.com",
     pod: "real-0",
-    finalizer: true,
+    isCsi: true,
     async provision({ name, claim }) {
       calls.push(`provision ${claim.metadata.name}`);
       if (refuses) throw new DriverError("ResourceExhausted", "no space");

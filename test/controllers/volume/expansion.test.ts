@@ -117,9 +117,9 @@ describe("volume expansion planning", () => {
     ["does nothing with only a FileSystemResizePending condition", { ...grown, pending: true }, {}, { do: "nothing" }],
     ["resizes a claim whose PV already exceeds the request", { ...grown, holds: "4Gi" }, {}, resize("3Gi", true)],
   ])("%s", (_, state, memory, expected) =>
-    expect(planResize(asClaim(state), asVolume(state.holds), { finalError: false, slow: false, ...memory })).toEqual(
-      expected,
-    ),
+    expect(
+      planResize(asClaim(state), asVolume(state.holds), { finalError: false, isRetryDelayed: false, ...memory }),
+    ).toEqual(expected),
   );
 
   it("clears the resize error only for a new size, and keeps unrelated conditions", () => {
@@ -128,7 +128,7 @@ describe("volume expansion planning", () => {
     const types = (fresh: boolean) =>
       markResizeStarted(
         { ...before, status: { ...before.status, conditions } },
-        { do: "resize", size: "3Gi", fresh },
+        { do: "resize", size: "3Gi", isNewSize: fresh },
         "t",
       ).status?.conditions?.map((c) => c.type);
     expect(types(true)).toEqual(["Other", "Resizing"]);
@@ -164,7 +164,7 @@ describe("volume expansion with driver errors", () => {
   const driver: VolumeDriver = {
     name: "d",
     pod: "d-0",
-    finalizer: false,
+    isCsi: false,
     provision: async () => ({ source: {}, capacity: "0" }),
     delete: async () => {},
     async expand({ size }) {

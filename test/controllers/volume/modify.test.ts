@@ -74,7 +74,7 @@ describe("VolumeAttributesClass modification planning", () => {
       { do: "go-on", target: "gold" },
     ],
   ])("%s", (_, state, memory, expected) =>
-    expect(planModify(asClaim(state), { uncertain: false, slow: false, ...memory })).toEqual(expected),
+    expect(planModify(asClaim(state), { uncertain: false, isRetryDelayed: false, ...memory })).toEqual(expected),
   );
 });
 
@@ -85,7 +85,7 @@ describe("VolumeAttributesClass modification", () => {
   const driver: VolumeDriver = {
     name: "d.example.com",
     pod: "d-0",
-    finalizer: true,
+    isCsi: true,
     async provision({ name, mutableParameters }) {
       if (mutableParameters) asked.push({ new: mutableParameters });
       return { source: { csi: { driver: "d.example.com", volumeHandle: name } }, capacity: "1Gi" };

@@ -22,7 +22,7 @@ afterEach(() => {
   rmSync(folder, { recursive: true });
 });
 
-const say = (sink: Sink, text: string): void => void sink.put(Buffer.from(text), () => {});
+const say = (sink: Sink, text: string): void => void sink.write(Buffer.from(text), () => {});
 async function textOf(log: LogChunks): Promise<string> {
   const chunks: Uint8Array[] = [];
   for await (const bytes of log) chunks.push(Buffer.from(bytes));

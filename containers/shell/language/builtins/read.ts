@@ -43,7 +43,7 @@ export async function readUpTo(shell: Shell, source: ByteSource, { end, max, tim
   while (memory.size < max) {
     let stop = (): void => {};
     const pendingRead = new Promise<{ readonly bytes: Uint8Array | undefined }>((resolve) => {
-      stop = source.take((bytes) => resolve({ bytes }));
+      stop = source.read((bytes) => resolve({ bytes }));
     });
     const next = await shell.traps.interruptible(timer ? Promise.race([pendingRead, timer.exited]) : pendingRead);
     // `next` is undefined if a trapped signal interrupted the read, and a number if the timer exited.
@@ -57,7 +57,7 @@ export async function readUpTo(shell: Shell, source: ByteSource, { end, max, tim
     const index = allowedBytes.indexOf(end);
     const length = index < 0 ? allowedBytes.length : index;
     const used = index < 0 ? length : index + 1;
-    if (used < bytes.length) source.untake(bytes.subarray(used));
+    if (used < bytes.length) source.unread(bytes.subarray(used));
     chunks.push(bytes.subarray(0, length));
     if (index >= 0) return done(0);
     memory.grow(length);

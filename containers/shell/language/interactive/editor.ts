@@ -115,7 +115,7 @@ export class Editor {
       return await this.edit(prompt);
     } finally {
       terminal.redraw = undefined;
-      if (usesBracketedPaste) this.stream.sink?.put(encode(`${BRACKETED_PASTE.off}\r`), () => {});
+      if (usesBracketedPaste) this.stream.sink?.write(encode(`${BRACKETED_PASTE.off}\r`), () => {});
       terminal.raw = false;
     }
   }
@@ -138,7 +138,7 @@ export class Editor {
     };
     await this.show(line.draw());
     // kubectl attach resizes the terminal on connecting, to make the shell redraw its prompt. Source: kubectl attach
-    terminal.redraw = () => (sink as ByteSink).put(encode(line.redraw()), () => {});
+    terminal.redraw = () => (sink as ByteSink).write(encode(line.redraw()), () => {});
     for (;;) {
       const key = await keys.next();
       if (!key) return undefined;
@@ -277,6 +277,6 @@ export class Editor {
   private async show(text: string): Promise<void> {
     if (text === "") return;
     const { sink } = this.stream;
-    await this.process.until(new Promise<boolean>((resolve) => sink?.put(encode(text), resolve)));
+    await this.process.until(new Promise<boolean>((resolve) => sink?.write(encode(text), resolve)));
   }
 }

@@ -22,11 +22,11 @@ export class TerminalGate {
   constructor(inner: OpenedTerminal) {
     const { source, sink, terminal } = inner;
     const gatedSource: ByteSource | undefined = source && {
-      take: (done) => this.call(true, (finish) => source.take((bytes) => finish(() => done(bytes)))),
-      untake: (bytes) => source.untake(bytes),
+      read: (done) => this.call(true, (finish) => source.read((bytes) => finish(() => done(bytes)))),
+      unread: (bytes) => source.unread(bytes),
     };
     const gatedSink: ByteSink | undefined = sink && {
-      put: (bytes, done) => this.call(false, (finish) => sink.put(bytes, (isRead) => finish(() => done(isRead)))),
+      write: (bytes, done) => this.call(false, (finish) => sink.write(bytes, (isRead) => finish(() => done(isRead)))),
     };
     this.descriptor = {
       ...(gatedSource ? { source: gatedSource } : {}),

@@ -60,7 +60,7 @@ async function runCompleter(
   );
   if (!child) return "";
   // Read without `process.until`, because ^C may abandon this read before the program exits.
-  const readChunk = (): Promise<Uint8Array | undefined> => new Promise((resolve) => reader.source?.take(resolve));
+  const readChunk = (): Promise<Uint8Array | undefined> => new Promise((resolve) => reader.source?.read(resolve));
   const read = async (): Promise<string> => {
     const chunks: Uint8Array[] = [];
     let size = 0;

@@ -127,6 +127,6 @@ export class AwkStreams {
   private async put(end: Descriptor, data: string | Uint8Array): Promise<void> {
     const bytes = typeof data === "string" ? Buffer.from(data) : data;
     // Ignore a failed write: output to a command that has exited is discarded.
-    await this.process.until(new Promise<boolean>((resolve) => end.sink?.put(bytes, resolve)));
+    await this.process.until(new Promise<boolean>((resolve) => end.sink?.write(bytes, resolve)));
   }
 }
