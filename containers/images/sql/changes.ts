@@ -244,8 +244,8 @@ export function explainViolation(
     return new SqlError(tag === "DELETE" || table.parents.length === 0 ? "hasChildren" : "noParent", table.name);
   // The remaining case is UNIQUE. Find the unique index with exactly these columns.
   const index = table.indexes.find(({ kind, columns }) => kind !== "INDEX" && `${columns}` === `${names}`);
-  const values = table.columns
-    .filter(({ name }) => names.includes(name))
+  const values = names
+    .flatMap((name) => table.columns.filter((column) => column.name === name))
     .map(({ name, type }) => formatValue(written(name), type, tokens.dialect.product));
   const { product, version } = tokens.dialect;
   const prefix = product === "MySQL" && !version.startsWith("5.") ? `${table.name}.` : "";

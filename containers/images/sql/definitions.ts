@@ -76,11 +76,13 @@ class TableBuilder {
   /** PostgreSQL names a check after its column if it has only one, and appends a number if that name is taken. */
   private generateCheckName(): string {
     const { context, table, constraints } = this;
-    if (!context.isPostgres) return `${table.name}_chk_${constraints.length + 1}`;
+    const countWithPrefix = (prefix: string): number =>
+      constraints.filter((sql) => sql.startsWith(`CONSTRAINT "${prefix}`)).length;
+    const mysqlPrefix = `${table.name}_chk_`;
+    if (!context.isPostgres) return mysqlPrefix + (countWithPrefix(mysqlPrefix) + 1);
     const columns = [...new Set(context.scope.used.map(({ value }) => value.name))];
     const base = columns.length === 1 ? `${table.name}_${columns[0]}_check` : `${table.name}_check`;
-    const sameNameCount = constraints.filter((sql) => sql.startsWith(`CONSTRAINT "${base}`)).length;
-    return base + (sameNameCount || "");
+    return base + (countWithPrefix(base) || "");
   }
 
   addIndex(kind: SqlIndex["kind"], names: readonly string[], explicitName?: string): void {
@@ -306,7 +308,7 @@ export function createIndex(context: SqlContext, kind: SqlIndex["kind"]): SqlPla
   const tables = context.isPostgres ? context.catalog.list<SqlTable>(`table:${context.database}.`) : [builder.table];
   if (!tables.some(({ indexes }) => indexes.some((index) => index.name === name)))
     builder.addIndex(kind, columns, name);
-  else if (!mayExist) fail("tableExists", `${name}`);
+  else if (!mayExist) fail("indexExists", `${name}`);
   return builder.plan("CREATE INDEX");
 }
 

@@ -30,6 +30,7 @@ const MESSAGES = {
   noneSelected: "1046 3D000 No database selected|",
   noTable: "1146 42S02 Table '$1.$2' doesn't exist|relation \"$2\" does not exist",
   noTableToDrop: "1051 42S02 Unknown table '$1.$2'|table \"$2\" does not exist",
+  indexExists: "1061 42000 Duplicate key name '$1'|relation \"$1\" already exists",
   tableExists: "1050 42S01 Table '$1' already exists|relation \"$1\" already exists",
   referenced:
     "1451 23000 Cannot delete or update a parent row: a foreign key constraint fails|cannot drop table $1 because other objects depend on it",

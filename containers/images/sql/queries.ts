@@ -353,7 +353,9 @@ export function translateQuery(context: SqlContext): SqlQuery {
   // MariaDB applies the offset before it removes the duplicates.
   if (offset > 0 && isDistinctConstant && tokens.dialect.product === "MariaDB")
     fail("notSimulated", "an offset into DISTINCT constants");
-  if (first >= 0 || offset > 0) sql += ` LIMIT ${second ?? first} OFFSET ${offset}`;
+  // MySQL users write 2^64 - 1 for "all remaining rows", which is too large for SQLite.
+  const rowCount = Math.min(second ?? first, Number.MAX_SAFE_INTEGER);
+  if (first >= 0 || offset > 0) sql += ` LIMIT ${rowCount} OFFSET ${offset}`;
   if (sql.length > 4e6) fail("limit", "the size of a query");
   context.scope = outer;
   return { sql, columns };

@@ -355,6 +355,16 @@ describe("SQL details", () => {
     expect(await sql("SELECT round(1, -1)")).toContain("round() with these arguments is not simulated");
   });
 
+  it("names MySQL's checks and duplicate keys, and accepts the largest LIMIT", async () => {
+    const { sql } = await databases().server(IMAGES.mysql, { env: { MYSQL_DATABASE: "d" } });
+    await sql("CREATE TABLE d.t (a INT, b INT, UNIQUE k (b, a), CONSTRAINT small CHECK (a < 9), CHECK (a < b))");
+    await sql("INSERT INTO d.t VALUES (1, 2), (3, 45)");
+    expect.soft(await sql("INSERT INTO d.t VALUES (1, 2)")).toContain("Duplicate entry '2-1'");
+    expect.soft(await sql("INSERT INTO d.t VALUES (2, 1)")).toContain("'t_chk_1'");
+    expect.soft(await sql("CREATE INDEX k ON d.t (a)")).toMatch(/ERROR 1061 .*Duplicate key name 'k'/);
+    expect.soft(await sql("SELECT b FROM d.t ORDER BY a LIMIT 1, 18446744073709551615")).toBe("45");
+  });
+
   it("names PostgreSQL's checks, and keeps carriage returns in psql's strings", async () => {
     const { sql, sh } = await databases().server(IMAGES.postgres);
     await sql("CREATE TABLE u (a INT, b INT, CHECK (a < b), CHECK (a + b < 9))");
