@@ -1,6 +1,6 @@
 /**
  * Implements `cluster.why`. The explanation combines the reasons for waiting that controllers recorded in the journal
- * with the findings of `mockube check`. The `say` tag creates a translatable phrase.
+ * with the findings of `mockube check`.
  */
 import type { ConventionalObject } from "../../api/kinds/conventions.js";
 import { isKind } from "../../api/kinds/conventions.js";

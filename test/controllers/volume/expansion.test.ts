@@ -50,7 +50,7 @@ describe("volume expansion planning", () => {
   const grown = { asks: "3Gi", has: "1Gi", holds: "3Gi" };
   const small = { asks: "3Gi", has: "1Gi", holds: "1Gi" };
   const half = { asks: "3Gi", has: "1Gi", holds: "2Gi" };
-  const resize = (size: string, fresh: boolean) => ({ do: "resize", size, fresh });
+  const resize = (size: string, isNewSize: boolean) => ({ do: "resize", size, isNewSize });
   it.each<[string, State, { finalError?: boolean; slow?: boolean }, object]>([
     ["starts the first expansion", small, {}, resize("3Gi", true)],
     ["starts another expansion after a completed one", { ...small, allocated: "1Gi" }, {}, resize("3Gi", true)],
@@ -69,7 +69,7 @@ describe("volume expansion planning", () => {
     [
       "recovers when an infeasible request is lowered",
       { ...small, allocated: "9Ti", state: "ControllerResizeInfeasible" },
-      { slow: true, finalError: true },
+      { isRetryDelayed: true, finalError: true },
       resize("3Gi", true),
     ],
     [
@@ -81,7 +81,7 @@ describe("volume expansion planning", () => {
     [
       "backs off from a repeatedly infeasible expansion",
       { ...small, allocated: "3Gi", state: "ControllerResizeInfeasible" },
-      { slow: true },
+      { isRetryDelayed: true },
       { do: "wait" },
     ],
     [
@@ -125,10 +125,10 @@ describe("volume expansion planning", () => {
   it("clears the resize error only for a new size, and keeps unrelated conditions", () => {
     const conditions = ["Other", "ControllerResizeError", "Resizing"].map((type) => ({ type, status: "True" }));
     const before = asClaim(small);
-    const types = (fresh: boolean) =>
+    const types = (isNewSize: boolean) =>
       markResizeStarted(
         { ...before, status: { ...before.status, conditions } },
-        { do: "resize", size: "3Gi", isNewSize: fresh },
+        { do: "resize", size: "3Gi", isNewSize },
         "t",
       ).status?.conditions?.map((c) => c.type);
     expect(types(true)).toEqual(["Other", "Resizing"]);

@@ -51,13 +51,13 @@ describe("VolumeAttributesClass modification planning", () => {
     [
       "backs off from an infeasible target",
       { wants: "gold", status: "Infeasible", target: "gold" },
-      { slow: true },
+      { isRetryDelayed: true },
       { do: "wait" },
     ],
     [
       "starts a new target after an infeasible one",
       { wants: "gold", status: "Infeasible", target: "silver" },
-      { slow: true },
+      { isRetryDelayed: true },
       { do: "begin", target: "gold" },
     ],
     [

@@ -19,7 +19,7 @@ function memoryLogs(): LogStorage & { readonly texts: Record<string, string> } {
     texts,
     writer(attempt) {
       const sink = {
-        put(bytes: Uint8Array, done: (isRead: boolean) => void) {
+        write(bytes: Uint8Array, done: (isRead: boolean) => void) {
           texts[keyOf(attempt)] = (texts[keyOf(attempt)] ?? "") + Buffer.from(bytes).toString();
           done(true);
           return () => {};
