@@ -301,6 +301,9 @@ function commonMysqlType(context: SqlContext, values: readonly SqlValue[]): SqlT
       scale,
       types.some((type) => type.hasHiddenDigits),
     );
+  // Whether this result is a FLOAT depends on the display width of the rounded number, which is not tracked.
+  const hasRoundedInteger = values.some(({ name, type }) => isWhole(type) && /^(?:floor|ceil)/.test(name ?? ""));
+  if (widest.bits === 32 && hasRoundedInteger) fail("notSimulated", "combining a FLOAT with floor() or ceil()");
   const fitsFloat32 = ({ kind, bits }: SqlType): boolean =>
     kind === "float" ? bits === 32 : kind === "integer" && bits !== 32;
   return withScale(context, types.every(fitsFloat32) ? { ...FLOAT, bits: 32 } : FLOAT, scale);
@@ -337,8 +340,8 @@ export function comparisonType(context: SqlContext, values: readonly SqlValue[],
   if (types.some((type) => isMysqlJson(context, type)) && types.some(({ name }) => name !== "json"))
     fail("notSimulated", "comparing JSON with another type");
   if (types.some(isTemporal)) {
-    // A sign after a colon starts a time zone offset, as in '10:00+02:00'.
-    const hasOffset = typedValues.some(({ literal }) => /:.*[+-]/.test(literal?.text ?? ""));
+    // Looks for a time zone offset, as in '10:00+02:00', in any literal of a text operand.
+    const hasOffset = typedValues.some(({ sql, type }) => isTextual(type) && /\d:[\d. ]+[+-]\d/.test(sql));
     if (hasOffset && types.some(({ kind }) => kind === "date"))
       fail("notSimulated", "comparing a DATE with a time zone offset");
     // MySQL compares times as text, where '.5' differs from '.50', unless there are just two operands and each is a

@@ -316,7 +316,12 @@ function readPredicate(context: SqlContext, operator: string, left: SqlValue): s
     return `${test.endsWith("NULL") ? left.sql : asCondition(context, left)} IS ${test}`;
   }
   if (operator === "IN") return tokens.parenthesized(() => readIn(context, left));
-  if (operator !== "BETWEEN") return like(context, operator, left, expression(context, precedenceOf(operator)));
+  if (operator !== "BETWEEN") {
+    const pattern = expression(context, precedenceOf(operator));
+    // MariaDB may read the next predicate as part of the pattern.
+    if (!isPostgres && PREDICATES.includes(tokens.key())) fail("notSimulated", "a predicate directly after LIKE");
+    return like(context, operator, left, pattern);
+  }
   const low = expression(context, precedenceOf(isPostgres ? "AND" : "="));
   tokens.expect("AND");
   return isBetween(context, left, low, expression(context, precedenceOf(isPostgres ? "BETWEEN" : "=")));

@@ -231,6 +231,9 @@ function rounding(context: SqlContext, name: string, argument: SqlValue, digits?
 
 function nullIf(context: SqlContext, value: SqlValue, other: SqlValue): SqlValue {
   const isEqual = compare(context, "=", value, other).sql;
+  // MySQL may return the internal number of the time that it has read from the text.
+  if (context.tokens.dialect.product === "MySQL" && value.literal && other.type.kind === "time")
+    fail("notSimulated", "nullif() of a text and a time");
   // MySQL returns a date or time as text.
   if (context.tokens.dialect.product === "MySQL" && isTemporal(value.type))
     return { sql: `iif(${isEqual}, NULL, ${asText(value)})`, type: { ...TEXT, isUncertain: true } };

@@ -104,6 +104,10 @@ export function isInList(context: SqlContext, left: SqlValue, items: readonly Sq
 export function isBetween(context: SqlContext, value: SqlValue, low: SqlValue, high: SqlValue): string {
   if (context.isPostgres)
     return `${compare(context, ">=", value, low).sql} AND ${compare(context, "<=", value, high).sql}`;
+  // The servers may compare a text with each bound in a different type.
+  const hasNumberOrTime = [low, high].some(({ type }) => isNumeric(type) || type.kind === "time");
+  if (isPlainText(value) && [low, high].some(isPlainText) && hasNumberOrTime)
+    fail("notSimulated", "a text BETWEEN bounds of different types");
   const [subject, from, to] = comparable(context, ">=", [value, low, high]);
   return `${subject} BETWEEN ${from} AND ${to}`;
 }

@@ -299,7 +299,10 @@ function castBranch(context: SqlContext, value: SqlValue, source: string, type: 
   const literal = context.tokens.dialect.product === "MariaDB" && FLOAT_LITERAL.exec(source)?.[1];
   const mayBeCut = literal && String(Number(literal)).length > literal.length;
   if (hasHiddenDigits || isNarrowFloat || mayBeCut) fail("notSimulated", "a UNION of text with a quotient or a FLOAT");
-  return asStoredText(context, value, UNION_TEXT);
+  const text = asStoredText(context, value, UNION_TEXT);
+  if (kind !== "decimal" || !source.startsWith("calculate(")) return text;
+  // A calculated zero may lose its decimal places.
+  return refuseIf(`${value.sql} * 1.0 = 0`, "a UNION of text with a calculated decimal zero", text);
 }
 
 /** Reads the other branches of a UNION, and converts each column to the common type of all branches. */

@@ -51,7 +51,7 @@ describe("volume expansion planning", () => {
   const small = { asks: "3Gi", has: "1Gi", holds: "1Gi" };
   const half = { asks: "3Gi", has: "1Gi", holds: "2Gi" };
   const resize = (size: string, isNewSize: boolean) => ({ do: "resize", size, isNewSize });
-  it.each<[string, State, { finalError?: boolean; slow?: boolean }, object]>([
+  it.each<[string, State, { finalError?: boolean; isRetryDelayed?: boolean }, object]>([
     ["starts the first expansion", small, {}, resize("3Gi", true)],
     ["starts another expansion after a completed one", { ...small, allocated: "1Gi" }, {}, resize("3Gi", true)],
     [

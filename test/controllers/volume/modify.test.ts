@@ -29,7 +29,7 @@ const asClaim = ({ wants, has, status, target, modifying, phase = "Bound" }: Sta
 });
 
 describe("VolumeAttributesClass modification planning", () => {
-  it.each<[string, State, { uncertain?: boolean; slow?: boolean }, object]>([
+  it.each<[string, State, { uncertain?: boolean; isRetryDelayed?: boolean }, object]>([
     ["does nothing when the requested class is current", { wants: "gold", has: "gold" }, {}, { do: "nothing" }],
     ["does nothing without a class", {}, {}, { do: "nothing" }],
     ["does nothing for an unbound claim", { wants: "gold", phase: "Pending" }, {}, { do: "nothing" }],

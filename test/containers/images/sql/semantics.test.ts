@@ -280,6 +280,13 @@ const RESULTS: readonly [string, Readonly<Record<string, string>>][] = [
 ];
 
 const REFUSED = [
+  ["mariadb", "SELECT 'a' NOT LIKE '_' NOT IN (1)"],
+  ["mariadb", "SELECT 'b' NOT BETWEEN 'c' AND 5"],
+  ["mariadb", "SELECT 1.50 - 1.50 UNION SELECT 'b'"],
+  ["mysql", "SELECT nullif('09:30:15', CAST('12:00:00' AS TIME))"],
+  ["mysql", "SELECT '9:30' BETWEEN '09:30:15' AND CAST('12:00:00' AS TIME)"],
+  ["mysql", "SELECT date('2024-01-01') < if(TRUE, '2024-01-01 03:00:00+09:00', '2024-01-01')"],
+  ["mysql", "CREATE TABLE t (a FLOAT); SELECT ifnull(a, floor(3)) FROM t"],
   ["postgres", "SELECT 'NaN'::float"],
   ["postgres", "SELECT date('infinity')"],
   ["postgres", "SELECT '9'::jsonb < '10'::jsonb"],
