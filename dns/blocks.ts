@@ -25,7 +25,7 @@ const MAX_DEPTH = 16;
 
 const refused = emptyAnswer(RCODE.REFUSED, { fixed: true });
 
-/** Whether a plugin comes after `prometheus` in the chain, where questions are counted. */
+/** Whether a plugin comes later in the chain than `prometheus`, the plugin that counts queries. */
 export const followsMetricsPlugin = (name: string): boolean => ORDER.indexOf(name) > ORDER.indexOf("prometheus");
 
 function chain(plugins: readonly DnsPlugin[]): DnsHandler {
@@ -36,8 +36,9 @@ function chain(plugins: readonly DnsPlugin[]): DnsHandler {
 }
 
 /**
- * Sends each question to the block with the longest matching zone. Questions for DS go to the block of the parent zone
- * if there is one, because the parent zone has these records. Source: CoreDNS core/dnsserver/server.go ServeDNS.
+ * Routes each query to the server block with the longest matching zone. A query for DS records goes to the parent
+ * zone's block if there is one, because DS records are stored in the parent zone. Source: CoreDNS
+ * core/dnsserver/server.go ServeDNS.
  */
 export class Blocks {
   readonly #routes = new Map<string, DnsRoute>();

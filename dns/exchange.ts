@@ -23,7 +23,7 @@ export type DnsExchange = (
 ) => Buffer | undefined | Promise<Buffer | undefined>;
 
 interface ExchangeOptions {
-  /** The current server, which a reload replaces. */
+  /** Returns the current server blocks. Reloading the Corefile replaces them. */
   readonly blocks: () => Blocks;
   /** Returns a counter that changes whenever the cluster's DNS data does, which invalidates cached answers. */
   readonly generation: () => number;
@@ -48,9 +48,9 @@ const ID_BYTES = 2;
 const ADDITIONAL_COUNT_OFFSET = 10;
 
 /**
- * Creates the message handler. Encoded responses are cached by the query's bytes without its ID, so a repeated query is
- * not even parsed. A `fixed` answer is reused until the generation changes, and an answer of the `cache` plugin until
- * it expires. All other queries go through the plugins.
+ * Creates the DNS message handler. It caches encoded responses under the query's bytes without the ID, so a repeated
+ * query need not be parsed. An answer marked `fixed` is reused until the cluster's DNS data changes. An answer from the
+ * `cache` plugin is reused until it expires. All other queries go through the plugins.
  */
 export function createExchange({ blocks, generation, metrics, server, random }: ExchangeOptions): DnsExchange {
   let cache = new Map<string, CachedAnswer>();
@@ -91,7 +91,7 @@ export function createExchange({ blocks, generation, metrics, server, random }: 
     const started = performance.now();
     const key = bytes.toString("latin1", ID_BYTES) + transport;
     const cached = validCache().get(key);
-    // Undefined if the answer has expired, or does not age.
+    // `ttl` is undefined if the cached answer has expired, or if its TTL does not count down.
     const ttl = cached?.aging?.remainingTtl();
     if (cached && (ttl !== undefined || !cached.aging)) {
       const reply = reuseAnswer(cached, bytes, random, ttl);
@@ -149,7 +149,7 @@ function toDnsRequest(
 
 /**
  * Whether the query has no EDNS options. Options such as cookies make every query unique, so caching would be useless.
- * An OPT record without options ends in a zero length.
+ * If the query has an OPT record without options, its last two bytes are a data length of 0.
  */
 function isCacheableQuery(query: Buffer): boolean {
   const additionals = query.readUInt16BE(ADDITIONAL_COUNT_OFFSET);

@@ -11,11 +11,14 @@ export interface Listening {
 }
 
 /**
- * A TCP connection without a query is closed after this time. It is real time, because the client is outside the
- * cluster.
+ * An idle TCP connection is closed after this time. It is measured in real time, not on the cluster's clock, because
+ * the client is outside the cluster.
  */
 const IDLE_MS = 10_000;
-/** How many free TCP ports are tried until one is also free for UDP. */
+/**
+ * The server needs one port for both TCP and UDP. This is how many free TCP ports it tries in order to find one that is
+ * also free for UDP.
+ */
 const MAX_PORT_ATTEMPTS = 20;
 
 // The servers come from dns2, but messages are parsed by mockube's own code (see dns/wire/read.ts).
@@ -59,7 +62,7 @@ class TcpServer extends dns2.TCPServer {
     super();
   }
 
-  /** Called by dns2 for each connection. The messages are answered one after the other (RFC 7766). */
+  /** Called by dns2 for each connection. A connection can carry several queries (RFC 7766). */
   async handle(socket: Socket): Promise<void> {
     this.#open.add(socket);
     const peer = { address: socket.remoteAddress ?? "", port: socket.remotePort ?? 0 };
@@ -102,7 +105,8 @@ class TcpServer extends dns2.TCPServer {
 function write(socket: Socket, reply: Buffer | undefined): void {
   if (!reply || !socket.writable) return;
   // Apply backpressure: stop reading queries until the client has read its responses.
-  if (socket.write(addLengthPrefix(reply)) || socket.isPaused()) return;
+  const canWriteMore = socket.write(addLengthPrefix(reply));
+  if (canWriteMore || socket.isPaused()) return;
   socket.pause();
   socket.once("drain", () => socket.resume());
 }
@@ -111,7 +115,7 @@ const ignoreError = (): void => {};
 
 async function waitUntilListening(server: UdpServer | TcpServer): Promise<void> {
   await once(server, "listening");
-  // later errors only concern a single message
+  // Once the server is listening, an error affects only one message, so it can be ignored.
   server.on("error", ignoreError);
 }
 

@@ -6,15 +6,16 @@ import type { DnsPlugin, SetupContext } from "./plugin.js";
 type PluginContext = Omit<SetupContext, "block" | "resolve">;
 
 /**
- * The server that a Corefile describes. `applyBlocks` replaces its configuration atomically. Queries in flight finish with the
- * old one.
+ * A DNS server that is configured by a Corefile. `applyBlocks` replaces the configuration atomically, and queries in
+ * flight finish with the old configuration.
  */
 export class CorefileServer {
   #blocks = new Blocks([]);
   #plugins: readonly DnsPlugin[] = [];
 
   /**
-   * A secondary server skips plugins that open ports, which the primary one holds. `registry` defaults to all plugins.
+   * If `isSecondary` is set, plugins that open ports are not started, because the primary server already holds those
+   * ports. `registry` defaults to all plugins.
    */
   constructor(
     private readonly context: PluginContext,
@@ -26,7 +27,10 @@ export class CorefileServer {
     return this.#blocks;
   }
 
-  /** Applies a configuration. Throws if it is invalid or a plugin cannot open its port. `file` names it in errors. */
+  /**
+   * Applies a configuration. Throws if it is invalid or a plugin cannot open its port. `file` is the Corefile's name in
+   * error messages.
+   */
   async applyBlocks(blocks: readonly ServerBlock[], file?: string): Promise<void> {
     const built = await buildBlocks(
       blocks,
@@ -36,7 +40,7 @@ export class CorefileServer {
     const newBlocks = new Blocks(built);
     const oldPlugins = this.#plugins;
     const plugins = built.flatMap((block) => block.plugins).filter((plugin) => !(this.isSecondary && plugin.exclusive));
-    // plugins that hold a port stop before the new ones start
+    // Stop the old plugins that hold a port first, so that the new plugins can open the same ports.
     const portHolders = oldPlugins.filter((plugin) => plugin.exclusive);
     await stopAll(portHolders);
     try {

@@ -30,7 +30,7 @@ export function watchCluster(zone: ClusterZone, informers: Informers): ZoneFeed 
     const add = put.bind(zone);
     cleanups.push(informers.informer(resource).handle({ add, update: add, delete: remove.bind(zone) }));
   };
-  let pods = false;
+  let isWatchingPods = false;
   let isStopped = false;
   return {
     begin() {
@@ -41,8 +41,8 @@ export function watchCluster(zone: ClusterZone, informers: Informers): ZoneFeed 
       zone.synced = true;
     },
     pods() {
-      if (pods) return;
-      pods = true;
+      if (isWatchingPods) return;
+      isWatchingPods = true;
       mirrorIntoZone(PODS, zone.putPod, zone.removePod);
     },
     stop() {

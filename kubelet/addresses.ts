@@ -9,7 +9,7 @@ export interface Addresses {
   /** Finds the pod with this IP address, ignoring `hostNetwork` pods. */
   pod(address: string): Pod | undefined;
   node(address: string): Node | undefined;
-  /** The node that has the address, or whose pod has it. */
+  /** Finds the node that has this IP address, or that runs the pod with this IP address. */
   nodeOf(address: string): Node | undefined;
   nodeNamed(name: string | undefined): Node | undefined;
 }
@@ -24,8 +24,8 @@ export function isInCIDR(network: string, address: string): boolean {
 const BY_ADDRESS = "addresses/address";
 
 /**
- * The node's InternalIP. A node in a remote cluster lists it last, after the address at which that cluster's API server
- * reaches the kubelet (node/status.ts).
+ * Returns the node's own InternalIP. A node in a remote cluster has two: first the address at which that cluster's API
+ * server reaches the kubelet, and then its own (node/status.ts).
  */
 export function internalAddress(node: Pick<Node, "status"> | undefined): string | undefined {
   const addresses = (node?.status?.addresses ?? []).flatMap(({ type, address }) =>

@@ -3,8 +3,9 @@ import type { Place } from "../containers/container.js";
 const MAX_SESSIONS = 10_000;
 
 /**
- * Session affinity: moves a client's previous endpoint to the front, until the session times out. Source: the `recent`
- * rules of pkg/proxy/iptables/proxier.go.
+ * Creates a function that applies session affinity to a Service's endpoints. It moves the endpoint that the client used
+ * last to the front of the list, unless the session has timed out. Source: the `recent` rules of
+ * pkg/proxy/iptables/proxier.go.
  */
 export function createAffinity(
   now: () => number,

@@ -1,6 +1,7 @@
 /**
- * Detects probes of ports that a container does not listen on. The open ports are known only in a single-container pod
- * that runs an image with its default configuration, or a command that only sleeps.
+ * Detects probes that target a port on which the container does not listen. mockube knows the open ports only for a pod
+ * with one container. That container must run its image with the default configuration, or run a command that only
+ * sleeps.
  */
 
 import { isSidecar } from "../api/kinds/core/pod/visit.js";

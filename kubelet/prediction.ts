@@ -12,7 +12,7 @@ export interface ContainerEnding {
   readonly exitCode: number;
   /** The running time on the cluster's clock, or Infinity if the container never exits. A slower pace can extend it. */
   readonly seconds: number;
-  /** A reason that the exit code does not give, such as OOMKilled. */
+  /** The termination reason, if it does not follow from the exit code, such as OOMKilled. */
   readonly reason?: string;
 }
 
@@ -40,7 +40,10 @@ export interface ContainerPrediction {
 export const KILLED = 137;
 export const FOREVER: ContainerEnding = { exitCode: 0, seconds: Number.POSITIVE_INFINITY };
 const SUCCESS: ContainerEnding = { exitCode: 0, seconds: 0 };
-/** The kernel delivers SIGTERM to process 1 only where it has a handler: shells, `sleep` and `tail` have none. */
+/**
+ * The prediction for a shell, `sleep` or `tail` as process 1. The kernel delivers SIGTERM to process 1 only if it has a
+ * handler. These programs have none, so they end up being killed.
+ */
 const IGNORES_SIGTERM = { stopCode: KILLED, ignoresSigterm: true } as const;
 const NO_PORTS: readonly number[] = [];
 
@@ -106,8 +109,8 @@ function predictEntrypoint(
 }
 
 /**
- * Predicts a container from its command line. If the command uses unknown programs, it ends in a batch pod and keeps
- * running in others.
+ * Predicts a container's behaviour from its command line. A command with unknown programs is assumed to exit in a batch
+ * pod, and to keep running in any other pod.
  */
 function predictCommand(argv: readonly string[], isBatch: boolean): ContainerPrediction {
   if (NO_PROGRAM.test(argv[0] ?? "")) return { stopCode: KILLED, fault: startErrorMessage(argv[0] ?? "") };
@@ -146,7 +149,10 @@ export function predictContainer(
   };
 }
 
-/** The prediction for a placeholder, whose command does not run. Keeps the image's user and ports. */
+/**
+ * Predicts a container whose command is not run, because an idle process stands in for it. Keeps the image's user and
+ * ports from `prediction`.
+ */
 export const predictPlaceholder = (
   prediction: ContainerPrediction | undefined,
   isBatch: boolean,

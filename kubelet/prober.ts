@@ -93,7 +93,8 @@ export function nextProbe(view: ProbedPod, types = TYPES): Interrupt | undefined
 
 function scheduleProbe(view: ProbedPod, container: ContainerRuntime, type: ProbeType): Interrupt | undefined {
   const failureWindow = failureWindowOf(view, container, type);
-  // a readiness probe that passes from now on needs no more rounds
+  // If the simulated readiness failure is over and the container is ready, the probe will keep passing, so stop
+  // scheduling it.
   if (failureWindow)
     return type === "readiness" && container.ready
       ? undefined
@@ -125,8 +126,8 @@ function probeSchedule(container: ContainerRuntime, type: ProbeType): ProbeSched
  * Returns the index of the first round at or after `at`. Callers truncate the current time to seconds, to match
  * container start times.
  */
-const nextRound = ({ firstRoundAt: first, period }: ProbeSchedule, at: number): number =>
-  Math.max(0, Math.ceil((at - first) / period));
+const nextRound = ({ firstRoundAt, period }: ProbeSchedule, at: number): number =>
+  Math.max(0, Math.ceil((at - firstRoundAt) / period));
 const wholeSeconds = (ms: number): number => Math.floor(ms / 1000) * 1000;
 
 /** Schedules the next round of a probe with a simulated failure. Rounds before the failure window are skipped. */
@@ -137,7 +138,7 @@ function scheduleSimulatedProbe(
   failureWindow: ProbeFailureWindow,
 ): Interrupt {
   const schedule = probeSchedule(container, type);
-  const { probe, start, firstRoundAt: first, period } = schedule;
+  const { probe, start, firstRoundAt, period } = schedule;
   container.probes ??= {};
   container.probes[type] ??= {
     round: nextRound(schedule, Math.max(wholeSeconds(view.now), start + failureWindow.from * 1000)),
@@ -145,11 +146,11 @@ function scheduleSimulatedProbe(
     failures: 0,
   };
   const probeState = container.probes[type];
-  const dueAt = first + probeState.round * period;
+  const dueAt = firstRoundAt + probeState.round * period;
   const fails = dueAt >= start + failureWindow.from * 1000 && dueAt < start + failureWindow.until * 1000;
   return {
     at: dueAt,
-    // A probe error only records an Event.
+    // A probe that always errors only repeats its Event, so `settle()` need not wait for it after the first round.
     ...(failureWindow.error && probeState.round > 0 ? { isRoutine: true } : {}),
     apply() {
       probeState.round++;
@@ -164,8 +165,8 @@ function scheduleSimulatedProbe(
 }
 
 /**
- * The longest initial delay that faster paces skip. A longer delay means that the pod is meant to stay unready, as in
- * Kubernetes' e2e tests, which use PodStartTimeout plus 30 seconds.
+ * At paces faster than `real`, a probe's initial delay is skipped unless it exceeds this limit. A longer delay means
+ * that the pod is meant to stay unready, as in Kubernetes' e2e tests, which use PodStartTimeout plus 30 seconds.
  */
 const MAX_SKIPPED_DELAY_SECONDS = 300;
 
@@ -183,22 +184,23 @@ const EARLY_PROBE_DELAY = { brisk: 250, real: 0 };
 function scheduleProgramProbe(view: ProbedPod, container: ContainerRuntime, type: ProbeType): Interrupt | undefined {
   const { runtime, runner, pace } = view;
   const schedule = probeSchedule(container, type);
-  const { probe, start, firstRoundAt: first, period } = schedule;
+  const { probe, start, firstRoundAt, period } = schedule;
   container.probes ??= {};
-  const isEarly = type !== "liveness" && pace !== "real" && view.now < first && !hasLongInitialDelay(probe);
+  const isEarly = type !== "liveness" && pace !== "real" && view.now < firstRoundAt && !hasLongInitialDelay(probe);
   // Start with the early attempt, or else with the latest round that is already due.
   container.probes[type] ??= {
-    round: isEarly ? -1 : Math.max(0, Math.floor((view.now - first) / period)),
+    round: isEarly ? -1 : Math.max(0, Math.floor((view.now - firstRoundAt) / period)),
     successes: 0,
     failures: 0,
   };
   const probeState = container.probes[type];
   const { answer, round } = probeState;
+  const isEarlyAttempt = round < 0;
   // "open" means that the probe was sent and its result is pending.
   if (answer === "open") return undefined;
   if (!answer) {
     return {
-      at: round < 0 ? start + atPace(EARLY_PROBE_DELAY, pace) : first + round * period,
+      at: isEarlyAttempt ? start + atPace(EARLY_PROBE_DELAY, pace) : firstRoundAt + round * period,
       isRoutine: type === "liveness" || container.ready,
       apply() {
         probeState.answer = "open";
@@ -220,7 +222,7 @@ function scheduleProgramProbe(view: ProbedPod, container: ContainerRuntime, type
     apply() {
       delete probeState.answer;
       probeState.round = Math.max(round + 1, nextRound(schedule, wholeSeconds(view.now)));
-      return round < 0 && answer.result !== "passed"
+      return isEarlyAttempt && answer.result !== "passed"
         ? { events: [], silent: true }
         : applyResult(view, container, type, answer);
     },

@@ -29,7 +29,10 @@ interface ProxyServerOptions {
 
 const HEALTH_PORT = 10_256;
 const STATUS_PORT = 10_249;
-/** Whether kube-proxy may listen on a port: either a fixed port, or a node port, which health checks use. */
+/**
+ * Whether kube-proxy may be listening on a port. It has two fixed ports, and serves the health checks of Services in
+ * the node port range.
+ */
 export const isProxyPort = (port: number): boolean =>
   port === HEALTH_PORT || port === STATUS_PORT || (port >= 30_000 && port <= 32_767);
 const BY_HEALTH_PORT = "proxy/health";

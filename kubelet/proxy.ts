@@ -30,7 +30,7 @@ interface ProxyOptions {
  */
 export type ServiceProxy = (to: Place, from: string, protocol: Protocol) => Route | "lost" | undefined;
 
-/** Addresses outside of the cluster network at which nodes accept connections to a service. */
+/** Returns the external IPs and load balancer IPs for which nodes route connections to the Service. */
 const externalAddresses = ({ spec, status }: StoredService): readonly string[] => [
   ...(spec.externalIPs ?? []),
   ...(status?.loadBalancer?.ingress ?? []).flatMap(({ ip, ipMode = "VIP" }) =>
@@ -127,8 +127,9 @@ export function createProxy({ informers, addresses, random, now }: ProxyOptions)
       const ranges = service.spec.loadBalancerSourceRanges ?? [];
       const isBalancer = !service.spec.externalIPs?.includes(to.address);
       if (isBalancer && ranges.length > 0 && !ranges.some((range) => isInCIDR(range, from))) return "lost";
-      // All endpoints are eligible. In-cluster clients are routed as for the cluster IP, and a load balancer sends
-      // external clients only to nodes that have endpoints.
+      // For an external or load balancer IP, any endpoint may be used, even with a Local traffic policy. In-cluster
+      // clients are routed as for the cluster IP, and a load balancer sends external clients only to nodes that have
+      // endpoints.
       const isMasqueraded = service.spec.externalTrafficPolicy !== "Local";
       return route(
         service,

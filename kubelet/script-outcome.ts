@@ -80,7 +80,8 @@ function listOutcome(list: CommandList, predictCommand: CommandPredictor, hasErr
   for (const { first, rest, isBackground } of list)
     for (const [i, pipeline] of [first, ...rest.map((next) => next.pipeline)].entries()) {
       // Skip the right side of `&&` after a failure, and that of `||` after a success.
-      if (i > 0 && rest[i - 1].isAnd !== (total.exitCode === 0)) continue;
+      const isSkipped = i > 0 && (rest[i - 1].isAnd ? total.exitCode !== 0 : total.exitCode === 0);
+      if (isSkipped) continue;
       const [name, option = ""] = pipeline.commands.slice(0, 1).flatMap(wordsOf);
       stopsAtFailure ||= name === "set" && /^-[a-z]*e/.test(option);
       const outcome =

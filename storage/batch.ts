@@ -50,7 +50,10 @@ export function decideBatch(writes: readonly PendingWrite[], live: StoreView, re
 class BatchState {
   /** The latest entry of each changed key, or undefined if the key was deleted. */
   readonly #entries = new Map<string, KeyValue | undefined>();
-  /** The changed keys by resource, possibly with duplicates. This index keeps listing an unchanged resource cheap. */
+  /**
+   * The changed keys, grouped by resource, possibly with duplicates. With this index, listing one resource need not
+   * scan the changes to others.
+   */
   readonly #keys = new Map<string, string[]>();
 
   constructor(readonly live: StoreView) {}

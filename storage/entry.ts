@@ -2,18 +2,25 @@ import { isAscii } from "node:buffer";
 import type { EntryBytes } from "./large/pack.js";
 import type { EncodedValue, KeyValue } from "./store.js";
 
-/** `shrink` skips larger entries, because they share less structure and re-encoding them would delay requests. */
+/**
+ * `shrink` skips entries above this size. They have less in common with other entries, and serializing them again would
+ * delay requests.
+ */
 const MAX_SHRINK_BYTES = 64 * 1024;
 
-/** A live entry, or the tombstone of a deleted one. Its value is held as a string, compressed with other entries, left on disk, or
- * serialized from the parsed object on demand. Strings are preferred to buffers because V8 compacts its heap, while
- * freed buffers fragment native memory.
+/**
+ * A live entry, or the tombstone of a deleted one. Its value is held as a string, in a "pack", or only as a parsed
+ * object that is serialized on demand. A pack holds the values of many entries, either compressed or on disk. Strings
+ * are preferred to buffers because V8 compacts its heap, while freed buffers fragment native memory.
  */
 export class StoredEntry implements KeyValue {
   /** The cached parsed object, which is opaque to the store. */
   memo: unknown;
   readonly seldomRead: boolean;
-  /** `#size` and `#created` are 0 until they are read from the pack. */
+  /**
+   * For an entry whose value is in a pack (`EntryBytes`), `#size` and `#created` are loaded on first use, and are 0
+   * until then.
+   */
   #size = 0;
   #created: number;
   /** The value itself, or the pack that holds it together with other entries. Undefined after `shrink`. */
@@ -119,7 +126,7 @@ export class StoredEntry implements KeyValue {
     return this.#memoFormat?.text(this.memo) ?? "";
   }
 
-  /** Uses the bytes in a pack from now on. */
+  /** Replaces the entry's own bytes with a reference to their location in a pack. */
   moveTo({ pack, index }: PackLocation): void {
     this.#bytes = pack;
     this.#index = index;

@@ -38,8 +38,8 @@ export interface MemoFormat {
   /** Serializes the parsed object to the stored text. */
   text(memo: unknown): string;
   /**
-   * Called once the entry is no longer in active use. `memo` may replace its parts with equal parts of the preceding
-   * entry to save memory; its content must not change.
+   * Saves memory by replacing parts of `memo` with equal parts of `neighbour`, the parsed object of the preceding
+   * entry. The content of `memo` must not change. Called once the entry is no longer in active use.
    */
   share?(memo: unknown, neighbour: unknown): void;
 }
@@ -112,7 +112,9 @@ export interface StoreEvent {
   readonly type: "put" | "delete";
   readonly revision: number;
   readonly key: string;
-  /** The new entry; on delete the tombstone (final content at the deletion's revision). */
+  /**
+   * The new entry. For a deletion, this is a tombstone: the object's final content, with the revision of the deletion.
+   */
   readonly entry: KeyValue;
   /** The previous entry; undefined after a creation. */
   readonly previous: KeyValue | undefined;
@@ -122,7 +124,7 @@ export interface StoreEvent {
   readonly encoded: Map<string, Buffer>;
 }
 
-/** Thrown by reads and watches from before the compaction floor. */
+/** Thrown if a read or watch asks for a revision that compaction has already discarded. */
 export class CompactedError extends Error {
   constructor(
     readonly requested: number,

@@ -20,7 +20,8 @@ interface PrefixWatchers {
 export class Watchers {
   readonly #groups = new Map<string, PrefixWatchers>();
   /**
-   * The prefix lengths in use, shortest first, each with its number of groups and the final characters of its prefixes.
+   * One item for each length that a watched prefix has, shortest first. It counts the prefixes of that length, and
+   * lists their last characters.
    */
   readonly #lengths: { readonly length: number; groups: number; readonly lastCharCodes: number[] }[] = [];
   readonly #onError: (error: unknown) => void;
@@ -51,7 +52,8 @@ export class Watchers {
       let isWatched = false;
       for (const { length, lastCharCodes } of this.#lengths) {
         if (length > key.length) break;
-        // most prefixes end with a slash, which rules out most lengths without allocating a substring
+        // Compare the last character first, to avoid allocating a substring. Most prefixes end with a slash, so this
+        // rules out most lengths.
         if (length > 0 && !lastCharCodes.includes(key.charCodeAt(length - 1))) continue;
         const group = this.#groups.get(key.slice(0, length));
         if (group === undefined) continue;
@@ -103,6 +105,7 @@ export class Watchers {
     this.#countLength(prefix, -1);
   }
 
+  /** Updates `#lengths` after a watched prefix is added (`delta` 1) or removed (`delta` -1). */
   #countLength(prefix: string, delta: number): void {
     const { length } = prefix;
     const lastCharCode = prefix.charCodeAt(length - 1);

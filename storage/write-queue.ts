@@ -2,7 +2,7 @@ import type { PendingWrite } from "./batch.js";
 
 /** The maximum number of writes in one commit, so that it does not block the event loop for long. */
 const MAX_URGENT_WRITES = 512;
-/** The limit for background writes, which delay clients' requests by a few milliseconds per commit. */
+/** The maximum number of background writes in one commit. This many delay a client's request by a few milliseconds. */
 const MAX_BACKGROUND_WRITES = 48;
 
 interface QueuedWrite {
@@ -30,7 +30,7 @@ export class WriteQueue {
     (canWait ? this.#background : this.#urgent).push({ write, sequence: this.#arrived++ });
   }
 
-  /** The writes of the next commit, in the order of their arrival. */
+  /** Removes and returns the writes for the next commit, in the order of their arrival. */
   take(): readonly PendingWrite[] {
     const retries = this.#retries;
     if (retries.length > 0) {

@@ -41,7 +41,7 @@ export const createAvailabilityController = (servers: AggregatedServers): Contro
     let backends: BackendLookup | undefined;
     const queue = createWorkQueue(ctx, {
       name: "apiservice-availability",
-      // one server that does not answer must not delay the others
+      // Use several workers, so that an unresponsive server does not delay the checks of other servers.
       workers: 5,
       reconcile: async (name) => {
         const apiService = apiServices.get("", name);
@@ -80,8 +80,8 @@ export const createAvailabilityController = (servers: AggregatedServers): Contro
       queue.add(name);
     };
     /**
-     * Starts watching Services and EndpointSlices. It is called for the first aggregated API, because most clusters
-     * have none.
+     * Starts watching Services and EndpointSlices. Most clusters have no aggregated API, so the watches start only when
+     * the first one is reconciled.
      */
     function watchBackends(): BackendLookup {
       const services = ctx.informers.informer(SERVICES);

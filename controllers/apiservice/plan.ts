@@ -48,8 +48,8 @@ export function findBackendProblem(
 }
 
 /**
- * The new status of an APIService, or undefined if it is unchanged. `discoveryError` is set if the discovery request
- * failed.
+ * Computes the new status of an APIService, or returns undefined if it is unchanged. `discoveryError` is set if the
+ * discovery request failed.
  */
 export function planAvailability(
   apiService: APIService,

@@ -93,8 +93,8 @@ export const createCertificatesController = ({ sign }: { readonly sign: Sign }):
     }
 
     /**
-     * Writes the status through a subresource. Skips a CSR that has changed since it was read, because the change
-     * requeues it.
+     * Writes the CSR's status through a subresource. If the CSR has changed since it was read, nothing is written: that
+     * change has already queued another reconcile.
      */
     async function writeStatus(
       request: CertificateSigningRequest,

@@ -21,13 +21,19 @@ const hasCondition = (request: CertificateSigningRequest, type: string): boolean
   conditionsOf(request).some((condition) => condition.type === type);
 const usagesOf = (request: CertificateSigningRequest): readonly string[] => request.spec?.usages ?? [];
 
-/** A permission that auto-approves a CSR, and the message of that approval. */
+/**
+ * One way for a CSR to be approved automatically: the requester needs permission to create `subresource`. `message`
+ * goes into the Approved condition.
+ */
 interface AutoApproval {
   readonly subresource: "selfnodeclient" | "nodeclient";
   readonly message: string;
 }
 
-/** The permissions that would auto-approve a pending CSR. Source: approver/sarapprove.go. */
+/**
+ * Lists the permissions that qualify a pending CSR for automatic approval. The requester needs only one of them.
+ * Source: approver/sarapprove.go.
+ */
 export function planApproval(request: CertificateSigningRequest): readonly AutoApproval[] {
   const { status, spec } = request;
   if (

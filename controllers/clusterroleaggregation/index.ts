@@ -6,7 +6,10 @@ import { planAggregation } from "./plan.js";
 
 const CLUSTER_ROLES = typedResource<ClusterRole>("rbac.authorization.k8s.io", "clusterroles");
 const MANAGER = "clusterrole-aggregation-controller";
-/** All aggregated roles share one queue key: there are few, and any role may be selected by any of them. */
+/**
+ * All aggregated roles are reconciled together, under one queue key. There are few of them, and a change to any
+ * ClusterRole can affect each one.
+ */
 const QUEUE_KEY = "aggregated roles";
 
 /** Keeps the rules of aggregated ClusterRoles up to date. Source: pkg/controller/clusterroleaggregation. */
@@ -19,8 +22,8 @@ export const clusterRoleAggregationController: Controller = {
       name: MANAGER,
       reconcile: async () => {
         for (const { name, rules } of planAggregation(roles.list())) {
-          // without the UID, the apply would recreate a role that was just deleted, and `helm uninstall --wait` would
-          // hang
+          // Include the UID in the patch. Otherwise server-side apply would recreate a role that was just deleted, and
+          // `helm uninstall --wait` would hang.
           const uid = roles.get("", name)?.metadata.uid;
           if (uid === undefined) continue;
           const patch = {

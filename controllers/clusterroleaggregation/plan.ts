@@ -16,7 +16,10 @@ const upToDate = new WeakMap<ClusterRole, readonly ClusterRole[]>();
 const haveIdenticalItems = (a: readonly ClusterRole[] | undefined, b: readonly ClusterRole[]): boolean =>
   a?.length === b.length && b.every((role, i) => role === a[i]);
 
-/** The updates that aggregated ClusterRoles need, sorted by name. Nested aggregation takes one more sync. */
+/**
+ * Computes the new rules of each outdated aggregated ClusterRole, sorted by name. A role that selects another
+ * aggregated role picks up that role's new rules in the next sync.
+ */
 export function planAggregation(roles: readonly ClusterRole[]): Correction[] {
   return roles.flatMap((role) => {
     if (!role.aggregationRule || role.metadata.deletionTimestamp || haveIdenticalItems(upToDate.get(role), roles))

@@ -41,7 +41,9 @@ export const cronJobController: Controller = {
         recorder.event(withGvk(cronJob, CRON_JOB), "Warning", "UnParseableCronJobSchedule", message);
       }
     };
-    /** When the next Job starts; undefined for never. */
+    /**
+     * Returns the start time of the next Job, undefined if there will be none, or the error if the schedule is invalid.
+     */
     const nextStart = (cronJob: CronJob): number | undefined | Error => {
       try {
         return parseCronJobSchedule(cronJob).next(ctx.clock.now());

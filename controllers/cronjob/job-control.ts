@@ -83,8 +83,8 @@ export function createJobControl(jobClient: ResourceClient<Job>, jobs: Informer<
   };
 
   /**
-   * Creates the Job for a scheduled time. Returns undefined if another owner's Job has the name, or the status already
-   * lists it.
+   * Creates the Job for a scheduled time. If a Job of that name already exists, it is returned only if it belongs to
+   * this CronJob and is missing from `status.active`.
    */
   const create = async (
     cronJob: CronJob,

@@ -19,7 +19,7 @@ const REQUEUE_MARGIN_MS = 100;
 /** With more missed starts than this, the controller writes a warning Event. */
 const MAX_MISSED_SCHEDULES = 100;
 
-/** A schedule that is valid but has no date, such as the 31st of February. */
+/** Thrown for a schedule that is well-formed but matches no date, such as the 31st of February. */
 export class UnschedulableError extends Error {}
 
 interface MissedSchedules {
@@ -31,7 +31,10 @@ interface MissedSchedules {
   readonly count: number;
 }
 
-/** The scheduled times that have passed since the last run. `withDeadline` ignores those past the starting deadline. */
+/**
+ * Finds the scheduled times that have passed since the last run. If `withDeadline` is set, times older than
+ * `startingDeadlineSeconds` are ignored.
+ */
 function missedSchedules(
   cronJob: CronJob,
   status: CronJobStatus,
@@ -53,7 +56,8 @@ function missedSchedules(
     throw new UnschedulableError("time difference between two schedules is less than 1 second");
   // Estimate the count by assuming that every interval is as long as the first.
   const count = Math.trunc(Math.trunc((now - firstRun) / 1000) / intervalSeconds) + 1;
-  // Search for the most recent start from one interval before the estimate, because intervals can vary.
+  // Find the most recent scheduled time. Intervals can vary, so begin the search one interval before the estimated
+  // time.
   let scheduledAt: number | undefined;
   for (
     let next = schedule.next(firstRun + (count - 2) * intervalSeconds * 1000);
@@ -112,7 +116,10 @@ export function planCronJob(cronJob: CronJob, status: CronJobStatus, schedule: S
   };
 }
 
-/** The Job's name ends with the scheduled time in minutes since the epoch, so a Job is never created twice. */
+/**
+ * Builds a Job's name from its scheduled time, in minutes since the epoch. The same time always gives the same name,
+ * which prevents duplicate Jobs.
+ */
 export const jobName = (cronJob: CronJob, scheduledAt: number): string =>
   `${cronJob.metadata.name}-${Math.floor(scheduledAt / 60_000)}`;
 
@@ -159,7 +166,7 @@ export const finishedConditionType = (job: Job): "Complete" | "Failed" | undefin
     (condition) => (condition.type === "Complete" || condition.type === "Failed") && condition.status === "True",
   )?.type as "Complete" | "Failed" | undefined;
 
-/** The oldest finished Jobs beyond the history limits. */
+/** Selects the oldest finished Jobs, which must be deleted to stay within the CronJob's history limits. */
 export function findJobsOverLimit(cronJob: CronJob, jobs: readonly Job[]): Job[] {
   const { successfulJobsHistoryLimit: successLimit, failedJobsHistoryLimit: failureLimit } = cronJob.spec;
   const jobsOverLimit = (conditionType: "Complete" | "Failed", limit: number | undefined): Job[] => {

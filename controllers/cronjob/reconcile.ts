@@ -35,7 +35,10 @@ export function createReconcile(deps: CronJobDeps): Reconcile {
   const jobClient = deps.client.resource(JOBS);
   const control = createJobControl(jobClient, jobs);
 
-  /** Starts the Job that is due. `update` receives each intermediate status, so none is lost if a later step fails. */
+  /**
+   * Starts the Job that is due, if any. Each change to the status is reported through `onStatusChange`, so that the
+   * caller can save it even if a later step throws.
+   */
   const startDueJob = async (
     cronJob: CronJob,
     initialStatus: CronJobStatus,

@@ -8,8 +8,8 @@ export const loadTimeZone = (cronJob: CronJob): TimeZone =>
   cronJob.spec.timeZone === undefined ? UTC : loadLocation(cronJob.spec.timeZone);
 
 /**
- * Parses a CronJob's schedule, or throws ScheduleError. Ignores an unknown time zone, which the controller checks
- * earlier.
+ * Parses a CronJob's schedule, or throws ScheduleError. An unknown time zone is treated as UTC here; the controller
+ * reports that error separately.
  */
 export function parseCronJobSchedule(cronJob: CronJob): Schedule {
   let zone = UTC;

@@ -1,3 +1,4 @@
+/** Deletes the custom objects of a terminating CRD, and then removes the CRD's finalizer. */
 import {
   hasObjects,
   markDeletionFinished,
@@ -11,12 +12,18 @@ import type { ControllerContext, ReconcileResult } from "../../client/component/
 import { aggregate, errorMessage, isConflict, isNotFound } from "../../client/errors.js";
 import { explainTerminatingDefinition } from "./explanations.js";
 
-/** How often a CRD that waits for its objects is checked, in case an event was missed. Source: crd_finalizer.go. */
+/**
+ * How often to check whether a terminating CRD still has custom objects, in case a deletion event was missed. Source:
+ * crd_finalizer.go.
+ */
 const RESYNC_MS = 5000;
 
 interface CleanupDeps {
   readonly client: Client;
-  /** Writes the CRD, with its status and finalizers. */
+  /**
+   * Updates the status and finalizers of a CRD. `next` receives the current CRD, and returns the new one, or undefined
+   * for no change.
+   */
   readonly change: (
     name: string,
     next: (current: CustomResourceDefinition) => CustomResourceDefinition | undefined,

@@ -21,7 +21,7 @@ export function explainTerminatingDefinition(
 ): DecisionStatement[] {
   if (left.length === 0) return [];
   const { kind } = definition.spec.names;
-  // take one more than the message shows, to detect whether there are others
+  // Take one more object than the message can list, so that the message can say whether more exist.
   const named = left
     .slice(0, MAX_NAMES_SHOWN + 1)
     .map(

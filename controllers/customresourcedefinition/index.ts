@@ -14,12 +14,15 @@ import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js
 import { createCleanup } from "./cleanup.js";
 import { explainUnservedDefinition } from "./explanations.js";
 
-/** Charts install CRDs by the hundred: with many workers, their status writes share commits. */
+/**
+ * A Helm chart can install hundreds of CRDs. Reconciling many at once lets the store commit their status writes in
+ * batches.
+ */
 const WORKERS = 32;
 
 /**
- * Sets names and conditions of CRDs, and deletes their objects with them. Upstream has one controller for each
- * condition. Source: apiextensions-apiserver pkg/controller.
+ * Sets the accepted names and the conditions of CRDs. When a CRD is deleted, this controller deletes its custom
+ * objects. Upstream has one controller for each condition. Source: apiextensions-apiserver pkg/controller.
  */
 export const customResourceDefinitionController: Controller = {
   name: "customresourcedefinition-controller",
@@ -48,6 +51,10 @@ export const customResourceDefinitionController: Controller = {
         notes.record(name);
         return undefined;
       }
+      /**
+       * Returns the CRD with its new status, and reserves its names in `pendingWrites`. Returns undefined if the status
+       * is up to date.
+       */
       const withPlannedStatus = (current: CustomResourceDefinition): CustomResourceDefinition | undefined => {
         const status = planStatus(current, () => listOtherDefinitions(name), ctx.clock.now());
         if (!status) return undefined;
@@ -90,7 +97,7 @@ export const customResourceDefinitionController: Controller = {
         if (conditionOf(definition, "NamesAccepted")?.status === "False")
           conflictingDefinitions.set(name, definition.spec.group);
         else conflictingDefinitions.delete(name);
-        // status writes during cleanup need no resync
+        // The cleanup of a terminating CRD writes its status. Those updates need not trigger another reconcile.
         if (!awaitsCleanup(old)) enqueue(definition);
         enqueueConflicting(definition);
       },

@@ -14,8 +14,8 @@ export class FailedPodBackoff {
   private readonly entries = new Map<string, FailureBackoff>();
 
   /**
-   * Returns the full length of the current backoff in milliseconds. If it has expired, starts the next backoff and
-   * returns 0: the pod may be replaced now.
+   * If a backoff is running for `key`, returns its full length in milliseconds. Otherwise starts the next backoff and
+   * returns 0, which means that the pod may be replaced now.
    */
   wait(key: string, now: number): number {
     for (const [k, entry] of this.entries) if (now - entry.startedAt > 2 * MAX_BACKOFF_MS) this.entries.delete(k);

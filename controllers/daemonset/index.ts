@@ -34,8 +34,8 @@ function start(ctx: ControllerContext): RunningController {
     new Set(pods.byIndex(BY_NODE, node).map((pod) => `${pod.metadata.namespace}/${controllerOf(pod)?.name}`));
 
   /**
-   * A node change requeues the DaemonSets that must add or remove a pod there, or whose counts are outdated. Source:
-   * syncNodeUpdate.
+   * Handles changed nodes. It requeues each DaemonSet that must add or remove a pod on the node, or whose count of
+   * misscheduled pods may be outdated. Source: syncNodeUpdate.
    */
   const nodeQueue = createWorkQueue(ctx, {
     name: "daemonset-node-updates",

@@ -12,7 +12,10 @@ import { podFromTemplate } from "../../client/helpers/pod-template.js";
 export const DAEMON_SET = { apiVersion: "apps/v1", kind: "DaemonSet" } as const;
 /** The label that holds the template hash on pods and revisions. */
 export const REVISION_HASH = "controller-revision-hash";
-/** A pod label that predates revisions. Its value is copied from the DaemonSet's TEMPLATE_GENERATION annotation. */
+/**
+ * A pod label that identified the template before ControllerRevisions existed. Its value is copied from the DaemonSet's
+ * TEMPLATE_GENERATION annotation.
+ */
 const POD_GENERATION = "pod-template-generation";
 const TEMPLATE_GENERATION = "deprecated.daemonset.template.generation";
 
@@ -31,8 +34,8 @@ const TOLERATIONS: readonly Toleration[] = [
 const HOST_NETWORK_TOLERATION = toleration("network-unavailable", "NoSchedule");
 
 /**
- * Adds the daemon tolerations to the spec's, replacing any that differ only in `tolerationSeconds`. Source:
- * AddOrUpdateDaemonPodTolerations.
+ * Returns the pod's tolerations plus those that every daemon pod gets. A daemon toleration replaces an existing one
+ * that differs only in `tolerationSeconds`. Source: AddOrUpdateDaemonPodTolerations.
  */
 export function daemonTolerations(spec: PodSpec): Toleration[] {
   const matches = (a: Toleration, b: Toleration): boolean =>

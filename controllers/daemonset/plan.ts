@@ -53,8 +53,8 @@ function rollingUpdateLimits(set: DaemonSet, desired: number): { surge: number; 
 }
 
 /**
- * Plans one pod on each selected node and none elsewhere. `failedWait` returns the backoff for a node's failed pod in
- * milliseconds.
+ * Plans the creations and deletions that leave one pod on each selected node, and none elsewhere. `checkBackoff`
+ * returns the milliseconds to wait before a node's failed pod is replaced.
  */
 export function planDaemonSetUpkeep(
   { set, nodes, pods, hash, now }: DaemonSetState,
@@ -106,22 +106,24 @@ export function planDaemonSetUpkeep(
  * the new pod is available.
  */
 function surplusPods(running: Pod[], set: DaemonSet, hash: string, now: number): Pod[] {
-  const pods: Pod[] = [];
+  const surplus: Pod[] = [];
   let fresh: Pod | undefined;
   let stale: Pod | undefined;
   for (const pod of running.sort(byNodeAndAge)) {
-    if (pod.metadata.labels?.[REVISION_HASH] === hash) {
-      if (fresh) pods.push(pod);
-      else fresh = pod;
-    } else if (stale) pods.push(pod);
-    else stale = pod;
+    const isFresh = pod.metadata.labels?.[REVISION_HASH] === hash;
+    if (isFresh && !fresh) fresh = pod;
+    else if (!isFresh && !stale) stale = pod;
+    else surplus.push(pod);
   }
   if (fresh && stale && (!isPodReady(stale) || isPodAvailable(fresh, set.spec.minReadySeconds ?? 0, now)))
-    pods.push(stale);
-  return pods;
+    surplus.push(stale);
+  return surplus;
 }
 
-/** The new and the old pod of a node. Undefined if there are duplicates, which `planDaemonSetUpkeep` deletes first. */
+/**
+ * Finds a node's up-to-date pod and its outdated pod. Returns undefined if the node has two of either kind;
+ * `planDaemonSetUpkeep` deletes such duplicates.
+ */
 function findNewAndOldPod(
   set: DaemonSet,
   pods: readonly Pod[],
@@ -137,12 +139,12 @@ function findNewAndOldPod(
   return result;
 }
 
-/** The next step of a rolling update. */
+/** Plans the next step of a rolling update. */
 export function rollingUpdate(state: DaemonSetState): DaemonSetPlan {
   const { set, nodes } = state;
   const selectedNodes = nodes.filter((node) => shouldRun(set, node).run).map(nameOf);
   const { surge, unavailable } = rollingUpdateLimits(set, selectedNodes.length);
-  // Nodes without a pod count as unavailable.
+  // Include selected nodes that have no pod yet, because they count as unavailable.
   const nodeNames = [...new Set([...state.pods.keys(), ...selectedNodes])].sort();
   return surge === 0
     ? replaceInPlace(state, nodeNames, unavailable)
@@ -162,7 +164,7 @@ function replaceInPlace(
   for (const nodeName of nodeNames) {
     const pair = findNewAndOldPod(set, pods.get(nodeName) ?? [], hash);
     // A node counts as unavailable unless it has exactly one pod, and that pod is available.
-    if (!pair || Boolean(pair.fresh) === Boolean(pair.stale)) unavailableCount++;
+    if (!pair || (pair.fresh && pair.stale) || (!pair.fresh && !pair.stale)) unavailableCount++;
     else if (pair.fresh) unavailableCount += available(pair.fresh) ? 0 : 1;
     else if (pair.stale && !available(pair.stale)) {
       unavailableOldPods.push(nameOf(pair.stale));

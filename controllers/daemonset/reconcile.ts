@@ -117,7 +117,7 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
     const upkeep = planDaemonSetUpkeep(state, (node) => failedPodBackoff.wait(backoffKey(node), state.now));
     recordEndedPods(set, upkeep);
     await applyPlan(state, upkeep);
-    // If pods were created or deleted, the rolling update continues in the sync that this triggers.
+    // If pods were just created or deleted, postpone the rolling update. Those pod changes trigger another sync.
     const settled = upkeep.create.length === 0 && upkeep.delete.length === 0;
     if (settled && set.spec.updateStrategy?.type === "RollingUpdate") await applyPlan(state, rollingUpdate(state));
     await revisions.cleanUp(oldRevisions, await claimPods(set), set.spec.revisionHistoryLimit ?? 10);
@@ -147,7 +147,8 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
   return async (key): Promise<ReconcileResult> => {
     const { namespace, name } = splitKey(key);
     const set = sets.get(namespace, name);
-    // Revisions may be deleted before the pods of a terminating DaemonSet, so an explanation could be wrong.
+    // Clear the explanation for `mockube why`. It could be wrong for a terminating DaemonSet, whose revisions may be
+    // deleted before its pods.
     if (!set || set.metadata.deletionTimestamp) return notes.record(key);
     const { hash, old: oldRevisions } = await revisions.sync(set, () => claimPods(set));
     let retryMs: number | undefined;

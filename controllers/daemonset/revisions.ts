@@ -37,10 +37,10 @@ export class DaemonRevisions {
   }
 
   /**
-   * Finds or creates the revision for the current template, and gives it the highest revision number. `pods` is called
-   * only if duplicate revisions must be merged.
+   * Finds or creates the revision for the current template, and gives it the highest revision number. `claimPods` is
+   * called only if duplicate revisions must be merged.
    */
-  async sync(set: DaemonSet, pods: () => Promise<readonly Pod[]>): Promise<DaemonSetHistory> {
+  async sync(set: DaemonSet, claimPods: () => Promise<Pod[]>): Promise<DaemonSetHistory> {
     const { namespace = "", name = "", uid = "" } = set.metadata;
     const { revisions, informer } = this.deps;
     const claimed = await claimObjects({
@@ -62,7 +62,7 @@ export class DaemonRevisions {
     const revisionNumber = nextRevision(sortRevisions(old));
     const current = matching.at(-1);
     if (!current) return { hash: hashOf(await this.createRevision(set, revisionNumber)), old };
-    if (matching.length > 1) await this.mergeDuplicates(current, matching.slice(0, -1), await pods());
+    if (matching.length > 1) await this.mergeDuplicates(current, matching.slice(0, -1), await claimPods());
     if (current.revision < revisionNumber)
       await revisions.modify(namespace, current.metadata.name ?? "", (latest) =>
         latest.revision < revisionNumber ? { ...latest, revision: revisionNumber as number } : undefined,
@@ -136,7 +136,10 @@ export class DaemonRevisions {
       await this.deps.revisions.delete(metadata.namespace ?? "", metadata.name ?? "");
   }
 
-  /** Deletes the oldest revisions without pods, so that at most `limit` old ones stay. */
+  /**
+   * Deletes the oldest revisions until at most `limit` old ones remain. A revision that a pod still uses is never
+   * deleted.
+   */
   async cleanUp(old: readonly ControllerRevision[], pods: readonly Pod[], limit: number): Promise<void> {
     const hashesInUse = new Set(pods.map((pod) => pod.metadata.labels?.[REVISION_HASH]));
     const unusedRevisions = sortRevisions(old).filter((revision) => !hashesInUse.has(hashOf(revision)));

@@ -16,7 +16,7 @@ const MAX_INT32 = 0x7fffffff;
 
 type DeploymentAnnotations = Readonly<Record<string, string>>;
 
-/** Annotations that belong to a single object, and are not copied. */
+/** Annotations that are never copied between a Deployment and its ReplicaSets. */
 const UNCOPIED_ANNOTATIONS = new Set([
   "kubectl.kubernetes.io/last-applied-configuration",
   REVISION,
@@ -95,8 +95,8 @@ export function newSetAnnotations(
 }
 
 /**
- * Adds a revision to the list, and drops the oldest ones when the list gets too long; undefined when the revision alone
- * is too long.
+ * Appends a revision to the comma-separated history, and drops the oldest entries to stay within MAX_HISTORY. Returns
+ * undefined if the new revision alone is too long.
  */
 function appendRevision(history: string, revision: string): string | undefined {
   const revisions = history.split(",");
@@ -107,7 +107,10 @@ function appendRevision(history: string, revision: string): string | undefined {
   return length <= MAX_HISTORY ? [...revisions.slice(start), revision].join(",") : undefined;
 }
 
-/** Computes the Deployment's annotations after a rollback. They come from `set`, except for UNCOPIED_ANNOTATIONS. */
+/**
+ * Computes the Deployment's annotations after a rollback to the ReplicaSet `set`. The Deployment keeps its
+ * UNCOPIED_ANNOTATIONS, apart from the rollback request, and takes all others from `set`.
+ */
 export function annotationsAfterRollback(deployment: Deployment, set: ReplicaSet): Record<string, string> {
   const preserved = Object.entries(deployment.metadata.annotations ?? {}).filter(
     ([key]) => UNCOPIED_ANNOTATIONS.has(key) && key !== ROLLBACK_TO,

@@ -12,7 +12,7 @@ import {
   sizeOf,
   totalAvailable,
 } from "./replica-counts.js";
-import { findCondition, isComplete } from "./status.js";
+import { findCondition } from "./status.js";
 
 const replicaSetRef = (set: ReplicaSet): NamedObject => ({
   kind: "ReplicaSet",
@@ -45,7 +45,7 @@ export function explainRollout(deployment: Deployment, sets: Sets, hasOldPods: b
   const desired = desiredReplicas(deployment);
   const updated = newSet ? sizeOf(newSet) : 0;
   const outdated = oldSets.filter((set) => sizeOf(set) > 0 || (set.status?.replicas ?? 0) > 0);
-  const statements: DecisionStatement[] = [];
+
   const timedOut = findCondition(deployment.status?.conditions, "Progressing")?.reason === "ProgressDeadlineExceeded";
   const deadlineNote = timedOut
     ? say`, and has made no progress for progressDeadlineSeconds (${deployment.spec.progressDeadlineSeconds})`
@@ -64,7 +64,7 @@ export function explainRollout(deployment: Deployment, sets: Sets, hasOldPods: b
   }
   if (outdated.length === 0 && updated >= desired) return explainUnavailable(deployment, sets, deadlineNote);
   if (!isRollingUpdate(deployment)) {
-    if (!hasOldPods) return statements;
+    if (!hasOldPods) return [];
     return [
       {
         about,
@@ -93,12 +93,7 @@ export function explainRollout(deployment: Deployment, sets: Sets, hasOldPods: b
 /** Explains a rollout in which all pods are updated, but some are unavailable. */
 function explainUnavailable(deployment: Deployment, sets: Sets, deadlineNote: Phrase | ""): DecisionStatement[] {
   const { newSet } = sets;
-  if (
-    !newSet ||
-    (isComplete(deployment, deployment.status) && !hasUnavailableReplicas(newSet)) ||
-    !hasUnavailableReplicas(newSet)
-  )
-    return [];
+  if (!newSet || !hasUnavailableReplicas(newSet)) return [];
   return [
     {
       about: deploymentRef(deployment),

@@ -29,7 +29,8 @@ export const deploymentController: Controller = {
           enqueue: queue.add,
         }),
       }),
-      // The Recreate strategy waits until the last old pod is deleted, which ReplicaSet replica counts do not reveal.
+      // The Recreate strategy waits until the last old pod is gone. A ReplicaSet's replica counts do not show that
+      // moment, so watch for pod deletions.
       pods.handle({
         delete: (pod) => {
           const set = resolveControllerRef(sets, "ReplicaSet", pod);

@@ -21,14 +21,17 @@ import {
 
 export const HASH_LABEL = "pod-template-hash";
 
-/** Sets the size of a ReplicaSet. `force` writes its annotations even when the size stays. */
+/**
+ * A planned change to the size of a ReplicaSet. If `force` is set, its replica annotations are updated even if the size
+ * does not change.
+ */
 export interface Scale {
   readonly set: ReplicaSet;
   readonly to: number;
   readonly force?: boolean;
 }
 
-/** The new set, which has the Deployment's template, and the old ones. */
+/** A Deployment's ReplicaSets. `newSet` has the Deployment's current template, and `oldSets` are the others. */
 export interface Sets {
   readonly newSet: ReplicaSet | undefined;
   readonly oldSets: readonly ReplicaSet[];
@@ -67,8 +70,9 @@ export const isScalingEvent = (deployment: Deployment, sets: Sets): boolean =>
   });
 
 /**
- * Plans scaling outside a rollout. A single active ReplicaSet gets all replicas. If all desired pods are new and
- * available, the old ones are scaled to 0. Otherwise all are scaled proportionally.
+ * Plans scaling without advancing a rollout. If only one ReplicaSet has replicas, it is scaled to the desired count. If
+ * the new ReplicaSet is at full size and available, the old ReplicaSets are scaled to 0. Otherwise, with the
+ * RollingUpdate strategy, the ReplicaSets are scaled in proportion to their sizes.
  */
 export function planScaling(deployment: Deployment, sets: Sets): Scale[] {
   const replicaSets = allSets(sets);
@@ -140,7 +144,10 @@ export function planOldSets(deployment: Deployment, newSet: ReplicaSet, sets: Se
 /** Plans the first step of the Recreate strategy, which scales all old ReplicaSets to 0. */
 export const planRecreate = (sets: Sets): Scale[] => activeSets(sets.oldSets).map((set) => ({ set, to: 0 }));
 
-/** Old sets beyond the history limit that have no pods left, lowest revision first. */
+/**
+ * Selects the old ReplicaSets to delete, lowest revision first: those that exceed the history limit and have no pods
+ * left.
+ */
 export function planCleanup(deployment: Deployment, sets: Sets): ReplicaSet[] {
   const alive = sets.oldSets.filter((set) => !set.metadata.deletionTimestamp);
   const surplus = alive.length - (deployment.spec.revisionHistoryLimit ?? 0);

@@ -118,7 +118,7 @@ class DeploymentSync {
 
   async run(): Promise<ReconcileResult> {
     if (this.deployment.metadata.deletionTimestamp) {
-      await this.syncNewSet(false);
+      await this.syncNewSet({ createIfMissing: false });
       return this.updateStatus(
         calculateStatus(this.deployment, allSets(this.sets()), this.sets().newSet, this.context.clock.now()),
       );
@@ -126,11 +126,11 @@ class DeploymentSync {
     const pauseChange = pauseCondition(this.deployment, this.context.clock.now());
     if (pauseChange) await this.writeCondition(pauseChange);
     if (this.deployment.spec.paused) {
-      await this.syncNewSet(false);
+      await this.syncNewSet({ createIfMissing: false });
       return this.scaleOnly();
     }
     if (requestedRollbackRevision(this.deployment) !== undefined) return this.rollback();
-    await this.syncNewSet(false);
+    await this.syncNewSet({ createIfMissing: false });
     if (isScalingEvent(this.deployment, this.sets())) return this.scaleOnly();
     return this.deployment.spec.strategy?.type === "Recreate" ? this.recreate() : this.rollingUpdate();
   }
@@ -159,10 +159,11 @@ class DeploymentSync {
   }
 
   private async rollingUpdate(): Promise<ReconcileResult> {
-    await this.syncNewSet(true);
+    await this.syncNewSet({ createIfMissing: true });
     const sets = this.sets();
     const newSet = sets.newSet!;
-    if ((await this.scaleAll(planNewSet(this.deployment, newSet, sets))) > 0) return this.updateRolloutStatus(sets);
+    const resizedCount = await this.scaleAll(planNewSet(this.deployment, newSet, sets));
+    if (resizedCount > 0) return this.updateRolloutStatus(sets);
     // As upstream, ignore errors here: the next sync retries.
     const scaledDownCount = await this.scaleAll(planOldSets(this.deployment, newSet, sets)).catch(() => 0);
     if (scaledDownCount > 0) return this.updateRolloutStatus(sets);
@@ -172,9 +173,10 @@ class DeploymentSync {
 
   private async recreate(): Promise<ReconcileResult> {
     let sets = this.sets();
-    if ((await this.scaleAll(planRecreate(sets))) > 0 || this.hasOldPods(sets)) return this.updateRolloutStatus(sets);
+    const scaledDownCount = await this.scaleAll(planRecreate(sets));
+    if (scaledDownCount > 0 || this.hasOldPods(sets)) return this.updateRolloutStatus(sets);
     if (!sets.newSet) {
-      await this.syncNewSet(true);
+      await this.syncNewSet({ createIfMissing: true });
       sets = this.sets();
     }
     const newSet = sets.newSet!;
@@ -226,7 +228,7 @@ class DeploymentSync {
   /**
    * Updates the new ReplicaSet's annotations and the Deployment's revision. Optionally creates a missing ReplicaSet.
    */
-  private async syncNewSet(createIfMissing: boolean): Promise<void> {
+  private async syncNewSet({ createIfMissing }: { createIfMissing: boolean }): Promise<void> {
     const { newSet, oldSets } = this.sets();
     if (!newSet) {
       if (createIfMissing) await this.createNewSet(oldSets);
@@ -308,9 +310,12 @@ class DeploymentSync {
     await this.writeRevision(wanted.metadata.annotations?.[REVISION], createdCondition);
   }
 
-  /** The deprecated rollback through an annotation. Source: pkg/controller/deployment/rollback.go. */
+  /**
+   * Performs a rollback that was requested through the deprecated rollback annotation. Source:
+   * pkg/controller/deployment/rollback.go.
+   */
   private async rollback(): Promise<ReconcileResult> {
-    await this.syncNewSet(true);
+    await this.syncNewSet({ createIfMissing: true });
     const replicaSets = allSets(this.sets());
     const revision = requestedRollbackRevision(this.deployment) || lastRevision(replicaSets);
     const warn = (reason: string, message: string): void =>

@@ -34,8 +34,8 @@ export const totalAvailable = (sets: readonly ReplicaSet[]): number =>
   sets.reduce((sum, set) => sum + (set.status?.availableReplicas ?? 0), 0);
 
 /**
- * Returns the allowed size of the new ReplicaSet. `total` is the replica count of all ReplicaSets, including the new
- * one.
+ * Returns the allowed size of the new ReplicaSet. `currentSize` is its present size, and `totalReplicas` is the sum
+ * over all ReplicaSets, including the new one.
  */
 export function newSetSize(deployment: Deployment, total: number, current: number): number {
   const desired = desiredReplicas(deployment);
@@ -59,7 +59,9 @@ export const isSaturated = (deployment: Deployment, set: ReplicaSet | undefined)
 
 const roundHalfAwayFromZero = (x: number): number => Math.trunc(x < 0 ? x - 0.5 : x + 0.5);
 
-/** How many pods a set gains or loses, in proportion to its share of the Deployment's former size. */
+/**
+ * Computes how many pods a ReplicaSet must gain or lose to keep its share of the total when the Deployment is scaled.
+ */
 function proportionalChange(deployment: Deployment, set: ReplicaSet): number {
   if (desiredReplicas(deployment) === 0) return -sizeOf(set);
   const formerMaxReplicas = getIntAnnotation(set, MAX_REPLICAS) || (deployment.status?.replicas ?? 0);
@@ -71,8 +73,8 @@ function proportionalChange(deployment: Deployment, set: ReplicaSet): number {
 }
 
 /**
- * Distributes the change in replicas among the active ReplicaSets by size; the largest takes the remainder. The result
- * is in scaling order.
+ * Distributes the change in replicas among the active ReplicaSets, in proportion to their sizes. The largest ReplicaSet
+ * gets any remainder. Returns the ReplicaSets in the order in which to scale them.
  */
 export function proportionalSizes(
   deployment: Deployment,
@@ -81,7 +83,8 @@ export function proportionalSizes(
   const allowedTotal = desiredReplicas(deployment) > 0 ? desiredReplicas(deployment) + maxSurge(deployment) : 0;
   const totalChange = allowedTotal - totalSize(active);
   const sets = [...active];
-  // Among sets of one size, the newer grows first and the older shrinks first.
+  // Sort the largest ReplicaSets first. If sizes are equal, the newer one comes first when scaling up, and the older
+  // one when scaling down.
   if (totalChange > 0) sets.sort((a, b) => sizeOf(b) - sizeOf(a) || byAge(b, a));
   else if (totalChange < 0) sets.sort((a, b) => sizeOf(b) - sizeOf(a) || byAge(a, b));
   let distributed = 0;

@@ -59,7 +59,10 @@ const metadataWithAnnotations = (
 ): ReplicaSet["metadata"] =>
   annotations ? { ...set.metadata, annotations: { ...set.metadata.annotations, ...annotations } } : set.metadata;
 
-/** Updates the new set's annotations and minReadySeconds; undefined when they are already up to date. */
+/**
+ * Updates the new ReplicaSet's annotations and minReadySeconds. Returns undefined instead of a promise if they are
+ * already up to date.
+ */
 export function refreshNewSet(
   client: ResourceClient<ReplicaSet>,
   deployment: Deployment,

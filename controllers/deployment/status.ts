@@ -94,7 +94,7 @@ export function calculateStatus(
   });
 }
 
-/** Omits zero values as Go does. Pointer fields keep their 0. */
+/** Omits zeros and empty lists, as Go's `omitempty` does. Fields that are pointers in Go keep a value of 0. */
 function omitZeroValues(status: DeploymentStatus): DeploymentStatus {
   const pointerFields = new Set(["terminatingReplicas", "collisionCount"]);
   return Object.fromEntries(
@@ -184,7 +184,7 @@ function replicaFailure(set: ReplicaSet | undefined): DeploymentCondition | unde
   return { type, status, lastUpdateTime: lastTransitionTime, lastTransitionTime, reason, message };
 }
 
-/** Milliseconds until the deadline has to be checked again; undefined when there is no need. */
+/** Returns the milliseconds until the progress deadline must be checked again, or undefined if no check is needed. */
 export function nextProgressCheck(deployment: Deployment, status: DeploymentStatus, now: number): number | undefined {
   const current = findCondition(deployment.status?.conditions, "Progressing");
   if (
@@ -194,17 +194,18 @@ export function nextProgressCheck(deployment: Deployment, status: DeploymentStat
     current.reason === "ProgressDeadlineExceeded"
   )
     return undefined;
-  // A completed rollout cannot time out, even if it loses pods (DeploymentTimedOut), so it needs no recheck.
+  // A completed rollout cannot time out, even if it later loses pods. See upstream's DeploymentTimedOut.
   if (current.reason === "NewReplicaSetAvailable") return undefined;
   const remainingMs =
     (parseTime(current.lastUpdateTime) ?? 0) + (deployment.spec.progressDeadlineSeconds ?? 0) * 1000 - now;
-  // The check must come after the deadline: add a second, as upstream does, or 1 ms if less than a second remains.
+  // Schedule the check just after the deadline. The margin is one second, as upstream, or 1 ms if the deadline is less
+  // than a second away.
   return remainingMs < 1000 ? Math.max(remainingMs, 0) + 1 : remainingMs + 1000;
 }
 
 /**
- * The Progressing condition for a Deployment that was paused or resumed since the last sync; undefined when it has not
- * changed.
+ * Builds the Progressing condition for a Deployment that was paused or resumed since the last sync. Returns undefined
+ * if the condition needs no change.
  */
 export function pauseCondition(deployment: Deployment, now: number): DeploymentCondition | undefined {
   if (!hasProgressDeadline(deployment)) return undefined;

@@ -91,7 +91,8 @@ export const deviceTaintEvictionController: Controller = {
       claims.handle({ add: enqueuePodsOf, update: enqueuePodsOf }),
       pods.handle({
         update: (pod, old) => {
-          // Claims are reserved before the pod is bound, so check again once it has a node.
+          // A pod's claims are reserved before it is bound, but only bound pods are evicted. Check the pod again when
+          // it gets a node.
           if (pod.spec.resourceClaims && pod.spec.nodeName && !old.spec.nodeName) queue.add(keyOf(pod));
         },
         delete: ({ metadata }) => {

@@ -19,7 +19,7 @@ import {
 import { parseTime } from "../../client/helpers/time.js";
 import { ruleTaintsOf } from "../runtime/device-taint-rules.js";
 
-/** The slices of a pool. */
+/** Returns the ResourceSlices that make up a driver's device pool. */
 export type PoolLookup = (driver: string, pool: string) => readonly ResourceSlice[];
 
 export const hasNoExecuteTaint = ({ taints = [] }: Device): boolean =>
@@ -45,7 +45,10 @@ function toleratedSeconds(tolerations: readonly DeviceToleration[]): number {
     : Math.max(0, Math.min(...tolerations.map(({ tolerationSeconds }) => Number(tolerationSeconds))));
 }
 
-/** The eviction time for the pods of a claim, in milliseconds since the epoch; Infinity for never. */
+/**
+ * Computes when the pods that use a claim must be evicted, in milliseconds since the epoch. Returns Infinity if they
+ * may stay.
+ */
 export function claimDeadline(
   { status }: ResourceClaim,
   slicesOf: PoolLookup,
@@ -64,7 +67,7 @@ export function claimDeadline(
   return Math.min(...evictionTimes);
 }
 
-/** The earliest eviction time of the claims that are reserved for a scheduled pod. */
+/** Computes when a scheduled pod must be evicted: the earliest deadline among the claims that are reserved for it. */
 export function podDeadline(
   pod: Pod,
   claimOf: (name: string) => ResourceClaim | undefined,

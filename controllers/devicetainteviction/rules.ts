@@ -29,7 +29,10 @@ interface TaintRuleTracker extends RunningController {
   refreshStatus(): void;
 }
 
-/** `onChange` is called when the pods of all claims must be checked again. */
+/**
+ * Starts watching DeviceTaintRules and updating their status. Calls `onChange` when the pods of all claims must be
+ * checked for eviction again.
+ */
 export function trackTaintRules(
   ctx: ControllerContext,
   controller: string,
@@ -43,7 +46,10 @@ export function trackTaintRules(
   const slices = ctx.informers.informer<ResourceSlice>(RESOURCE_SLICES);
   const evictionsByUid = new Map<string | undefined, number>();
 
-  /** Whether this rule alone evicts the pod. The empty slice lookup excludes the devices' own taints. */
+  /**
+   * Whether this rule alone would evict the pod. The slice lookup returns nothing, so that the taints in ResourceSlices
+   * are ignored.
+   */
   const evicts = (rule: DeviceTaintRule, pod: Pod): boolean =>
     Number.isFinite(
       podDeadline(
@@ -99,7 +105,8 @@ export function trackTaintRules(
     });
   }
 
-  // This queue updates each rule's status, which must report pending evictions before they start.
+  // A rule's status must report pending evictions before they start. `onChange` starts them, so it is called after the
+  // status update.
   const queue = createWorkQueue(ctx, {
     name: "device-taint-rules",
     reconcile: (name) => updateStatus(name).finally(onChange),
@@ -107,7 +114,8 @@ export function trackTaintRules(
   const enqueue = ({ metadata }: DeviceTaintRule): void => queue.add(metadata.name ?? "");
   const unsubscribe = rules.handle({
     add(rule) {
-      // In a forked cluster, a rule keeps its inherited status, although the eviction count restarts at 0.
+      // In a forked cluster, the eviction count restarts at 0. A rule that inherited a status is not queued, so it
+      // keeps that status.
       if (!ctx.isResumed || !rule.status?.conditions) enqueue(rule);
     },
     update(rule, old) {

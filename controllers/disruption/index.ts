@@ -100,7 +100,7 @@ export const disruptionController = (served: ServedResources): Controller => ({
       const now = clock.now();
       const disruptions = findDisruptedPods(budget, selectedPods, now);
       const { namespace } = budget.metadata;
-      // Upstream's message also repeats the namespace.
+      // The message has the namespace twice, instead of the budget's name, to match upstream.
       for (const pod of disruptions.overdue)
         recorder.event(
           withGvk(pod, POD_GVK),
@@ -140,7 +140,7 @@ export const disruptionController = (served: ServedResources): Controller => ({
       },
     });
 
-    /** Resets the DisruptionTarget condition of pods that were never deleted. */
+    /** Resets the DisruptionTarget condition of a pod that was marked for disruption but not deleted in time. */
     const staleConditionQueue = createWorkQueue(ctx, {
       name: "stale-pod-disruption",
       reconcile: async (key) => {

@@ -29,7 +29,10 @@ interface Expectation {
   readonly desired: number;
 }
 
-/** The expected and desired healthy pod counts. `scale` is the total replica count of the pods' controllers. */
+/**
+ * Computes how many pods should exist, and how many must stay healthy. `scale` is the total replica count of the pods'
+ * controllers.
+ */
 export function expectedCounts(
   { minAvailable, maxUnavailable }: PodDisruptionBudget["spec"],
   pods: number,
@@ -107,7 +110,7 @@ export function buildStatus(
   };
 }
 
-/** The status after an error: it allows no disruption. */
+/** Builds the status for a failed sync, which allows no disruptions. */
 export function failedStatus(budget: PodDisruptionBudget, message: string, now: number): PodDisruptionBudgetStatus {
   const { status = {} } = budget;
   const update = { status: "False", reason: "SyncFailed", message };

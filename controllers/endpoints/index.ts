@@ -69,8 +69,8 @@ export const endpointsController: Controller = {
       ...watchServicesAndPods(services, pods, (key) => queue.add(key)),
       endpoints.handle({
         canWait: true,
-        // Cleans up Endpoints whose Service was deleted before a restart. Leader election records have no Service and
-        // are kept.
+        // At startup, queue the existing Endpoints, so that any whose Service no longer exists are deleted. Skip
+        // Endpoints that are used for leader election, which never have a Service.
         add: (endpoints) =>
           (isStarting || ctx.isOldWork?.()) &&
           endpoints.metadata.annotations?.[LEADER_ANNOTATION] === undefined &&

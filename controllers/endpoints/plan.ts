@@ -78,8 +78,8 @@ const countAddresses = (subsets: readonly EndpointSubset[], field: "addresses" |
   subsets.reduce((n, subset) => n + (subset[field]?.length ?? 0), 0);
 
 /**
- * Truncates the subsets proportionally to `max` addresses, preferring ready ones. Returns the same list if it fits.
- * Source: truncateEndpoints.
+ * Reduces the subsets to `max` addresses in total, shrinking each in proportion to its size. Addresses that are not
+ * ready are dropped first. Returns `subsets` itself if it is within the limit. Source: truncateEndpoints.
  */
 export function truncate(subsets: EndpointSubset[], max = MAX_ADDRESSES): EndpointSubset[] {
   const ready = countAddresses(subsets, "addresses");
@@ -110,11 +110,14 @@ export function truncate(subsets: EndpointSubset[], max = MAX_ADDRESSES): Endpoi
 /** Whether the Endpoints have the managed-by label and exactly the Service's labels, ignoring the headless label. */
 function labelsAreCorrect(
   labels: Readonly<Record<string, string>>,
-  service: Readonly<Record<string, string>>,
+  serviceLabels: Readonly<Record<string, string>>,
 ): boolean {
   if (labels[MANAGED_BY] !== CONTROLLER_NAME) return false;
-  const serviceLabels = Object.keys(labels).filter((k) => k !== HEADLESS_SERVICE_LABEL && k !== MANAGED_BY);
-  return serviceLabels.length === Object.keys(service).length && serviceLabels.every((k) => labels[k] === service[k]);
+  const copiedKeys = Object.keys(labels).filter((k) => k !== HEADLESS_SERVICE_LABEL && k !== MANAGED_BY);
+  return (
+    copiedKeys.length === Object.keys(serviceLabels).length &&
+    copiedKeys.every((key) => labels[key] === serviceLabels[key])
+  );
 }
 
 /** Serializes subsets for comparison, ignoring each target's resourceVersion. */
@@ -153,7 +156,7 @@ const serializeSubsets = (subsets: readonly EndpointSubset[]): string => {
 };
 
 /**
- * The desired Endpoints object, or undefined if `current` is up to date. `triggerTime` is in RFC 3339.
+ * Builds the desired Endpoints object, or returns undefined if `current` is up to date. `triggerTime` is in RFC 3339.
  * Source: syncService.
  */
 export function planEndpoints(
@@ -178,6 +181,8 @@ export function planEndpoints(
     return undefined;
   }
   const truncated = truncate(subsets);
+  // `truncate` returns its argument if it drops nothing.
+  const isOverCapacity = truncated !== subsets;
   const {
     [LAST_CHANGE_TRIGGER_TIME]: _,
     [OVER_CAPACITY]: _overCapacity,
@@ -185,7 +190,7 @@ export function planEndpoints(
   } = current?.metadata.annotations ?? {};
   const annotations = {
     ...rest,
-    ...(truncated === subsets ? {} : { [OVER_CAPACITY]: "truncated" }),
+    ...(isOverCapacity ? { [OVER_CAPACITY]: "truncated" } : {}),
     ...(triggerTime ? { [LAST_CHANGE_TRIGGER_TIME]: triggerTime } : {}),
   };
   const { [HEADLESS_SERVICE_LABEL]: _headless, ...labels } = serviceLabels;

@@ -11,7 +11,7 @@ import { type HintEvent, type HintState, hintsByTopology, type ZoneShares } from
 const TRAFFIC_DISTRIBUTIONS: readonly string[] = ["PreferClose", "PreferSameZone", "PreferSameNode"];
 const ANNOTATIONS = ["service.kubernetes.io/topology-aware-hints", "service.kubernetes.io/topology-mode"];
 
-/** Source: utils.go hintsEnabled. */
+/** Whether the Service's annotations turn on topology-aware hints. Source: utils.go hintsEnabled. */
 const wantsTopologyHints = ({ metadata: { annotations } }: Service): boolean => {
   const value = ANNOTATIONS.map((name) => annotations?.[name]).find((annotation) => annotation !== undefined);
   return value === "Auto" || value === "auto";

@@ -25,7 +25,7 @@ const MAX_PER_SUBSET = 1000;
 const LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration";
 
 interface MirrorPlan extends SliceChanges {
-  /** Reason and message of Events about the Endpoints. */
+  /** The Warning Events to record for the Endpoints object. */
   readonly warnings: readonly (readonly [reason: string, message: string])[];
 }
 
@@ -53,8 +53,8 @@ interface EndpointGroup {
 }
 
 /**
- * The changes that make the slices match the Endpoints. Without Endpoints to mirror, all slices are deleted. Source:
- * endpointslicemirroring/reconciler.go.
+ * Plans the writes that make the slices mirror an Endpoints object. If `endpoints` is undefined, all slices are
+ * deleted. Source: endpointslicemirroring/reconciler.go.
  */
 export function planMirror(endpoints: Endpoints | undefined, existing: readonly EndpointSlice[]): MirrorPlan {
   if (!endpoints) return { create: [], update: [], delete: [...existing], warnings: [] };
@@ -71,9 +71,10 @@ export function planMirror(endpoints: Endpoints | undefined, existing: readonly 
       changes.delete.push(...slices);
       continue;
     }
-    changes.delete.push(...slices.slice(1));
-    if (slices[0] && isUpToDate(slices[0], endpoints, group)) continue;
-    (slices[0] ? changes.update : changes.create).push(mirrorSlice(endpoints, group, slices[0]));
+    const [current, ...duplicates] = slices;
+    changes.delete.push(...duplicates);
+    if (!current) changes.create.push(mirrorSlice(endpoints, group));
+    else if (!isUpToDate(current, endpoints, group)) changes.update.push(mirrorSlice(endpoints, group, current));
   }
   for (const [key, slices] of existingByGroup) if (!groups.has(key)) changes.delete.push(...slices);
   return { ...reuseDeletedSlices(changes, () => true), warnings };
@@ -120,7 +121,7 @@ function desiredGroups(endpoints: Endpoints): { groups: Map<string, EndpointGrou
       "InvalidIPAddress",
       `Skipped ${invalidCount} invalid IP addresses when mirroring to EndpointSlices`,
     ]);
-  // The skipped addresses include the invalid ones. Any others exceeded the limit.
+  // `skippedCount` includes the invalid addresses. Any further skipped addresses exceeded MAX_PER_SUBSET.
   if (skippedCount > invalidCount) {
     warnings.push([
       "TooManyAddressesToMirror",
@@ -150,7 +151,7 @@ function isUpToDate(slice: EndpointSlice, endpoints: Endpoints, group: EndpointG
   );
 }
 
-function mirrorSlice(endpoints: Endpoints, group: EndpointGroup, old: EndpointSlice | undefined): EndpointSlice {
+function mirrorSlice(endpoints: Endpoints, group: EndpointGroup, old?: EndpointSlice): EndpointSlice {
   const { name: source = "", namespace, uid = "" } = endpoints.metadata;
   const annotations = omitKeys(endpoints.metadata.annotations, LAST_CHANGE_TRIGGER_TIME, LAST_APPLIED);
   return {

@@ -64,7 +64,8 @@ export const endpointSliceMirroringController: Controller = {
     const onSliceChange = (slice: EndpointSlice): void => {
       if (isManaged(slice)) queue.add(serviceOf(slice));
     };
-    // Skip Endpoints of Services with a selector, which would only cost a needless reconcile.
+    // The Endpoints of a Service with a selector are not mirrored. They need a reconcile only if old mirrored slices
+    // remain to be deleted.
     const onEndpointsChange = (object: ApiObject): void => {
       const service = services.get(object.metadata.namespace ?? "", object.metadata.name ?? "");
       if (!service?.spec?.selector || slices.byIndex(BY_SERVICE, keyOf(object)).length > 0) queue.add(keyOf(object));

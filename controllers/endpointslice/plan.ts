@@ -46,7 +46,9 @@ interface SlicePlan extends SliceChanges {
   readonly events: readonly HintEvent[];
 }
 
-/** Upstream's podToEndpoint. The addresses are empty if the pod has none of this IP family. */
+/**
+ * Builds the endpoint for a pod. Its address list is empty if the pod has no IP of this family. Source: podToEndpoint.
+ */
 export function podEndpoint(pod: Pod, node: Node | undefined, service: Service, addressType: AddressType): Endpoint {
   const serving = isReady(pod);
   const terminating = pod.metadata.deletionTimestamp !== undefined;
@@ -95,7 +97,7 @@ function addressTypes(service: Service): AddressType[] {
 }
 
 /**
- * The changes that make the slices match the service's pods, with as few writes as possible. Source:
+ * Plans the writes that make the slices match the Service's pods, using as few writes as possible. Source:
  * k8s.io/endpointslice Reconciler.Reconcile.
  */
 export function planSlices(input: SlicePlanInput): SlicePlan {
@@ -161,7 +163,7 @@ function planAddressType(
   // A service always has a slice, even if it is empty.
   if (existing.length === changes.delete.length && changes.create.length === 0) {
     const placeholder = newSlice(service, [], type, CONTROLLER_NAME);
-    // Keep an existing placeholder instead of deleting and recreating it.
+    // If the only slice is already empty, cancel its deletion instead of creating an identical one.
     if (changes.delete.length === 1 && isPlaceholder(changes.delete[0], placeholder)) changes.delete.length = 0;
     else changes.create.push(placeholder);
   }
@@ -219,7 +221,10 @@ function placeGroup(
   }
 }
 
-/** The slice that is closest to full after `newEndpoints` endpoints are added (getSliceToFill). */
+/**
+ * Finds the slice that would have the least room left after adding `addedCount` endpoints. Returns undefined if they
+ * fit in no slice. Source: getSliceToFill.
+ */
 function bestFit(slices: readonly EndpointSlice[], newEndpoints: number, max: number): EndpointSlice | undefined {
   let best: EndpointSlice | undefined;
   let minSpareCapacity = max;
@@ -233,7 +238,7 @@ function bestFit(slices: readonly EndpointSlice[], newEndpoints: number, max: nu
   return best;
 }
 
-/** Whether `slice` has no endpoints, no ports, and the same labels as `placeholder`. */
+/** Whether `slice` has no endpoints, no ports, and the same labels as `emptySlice`. */
 function isPlaceholder(slice: EndpointSlice, placeholder: EndpointSlice): boolean {
   const a = slice.metadata.labels ?? {};
   const b = placeholder.metadata.labels ?? {};

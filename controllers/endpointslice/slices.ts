@@ -25,7 +25,10 @@ export const serviceOf = ({ metadata: { namespace, labels } }: ApiObject): strin
 export const orNull = <T>(list: readonly T[]): T[] | null => (list.length > 0 ? [...list] : null);
 export const endpointsOf = (slice: EndpointSlice): readonly Endpoint[] => slice.endpoints ?? [];
 
-/** Sorts ports as upstream does for the key of a port map. Source: NewPortMapKey. */
+/**
+ * Sorts ports by their hashes, which is the order that upstream uses to group slices by port list. Source:
+ * NewPortMapKey.
+ */
 export const sortPorts = (ports: readonly SlicePort[]): SlicePort[] => sortByHash(ports, dumpSlicePort);
 /** A map key for a list of ports, independent of their order. */
 export const portsKey = (ports: readonly SlicePort[] | null | undefined): string =>
@@ -86,7 +89,7 @@ export function sliceLabels(
   };
 }
 
-/** A new slice of a service, without endpoints. */
+/** Builds a new slice for a Service, with no endpoints yet. */
 export function newSlice(
   service: Service,
   ports: readonly SlicePort[],
@@ -122,7 +125,10 @@ export function withTriggerTime(slice: EndpointSlice, time: string | undefined):
   return { ...slice, metadata: Object.keys(annotations).length > 0 ? { ...metadata, annotations } : metadata };
 }
 
-/** The metadata for a conditional update of a slice. */
+/**
+ * Returns the slice's name and resourceVersion. An update with this metadata fails if the slice has changed in the
+ * meantime.
+ */
 export const updatePrecondition = ({
   metadata: { name, resourceVersion },
 }: EndpointSlice): Pick<ObjectMeta, "name" | "resourceVersion"> => ({
@@ -131,8 +137,8 @@ export const updatePrecondition = ({
 });
 
 /**
- * Turns pairs of a delete and a create into one update, if address type and owner allow it. Source:
- * Reconciler.finalize.
+ * Saves writes by overwriting a slice that would be deleted with one that would be created. Both must have the same
+ * address type, and `canReuse` must accept the old slice. Source: Reconciler.finalize.
  */
 export function reuseDeletedSlices(changes: SliceChanges, canReuse: (slice: EndpointSlice) => boolean): SliceChanges {
   const create = [...changes.create];
@@ -149,8 +155,8 @@ export function reuseDeletedSlices(changes: SliceChanges, canReuse: (slice: Endp
 }
 
 /**
- * Whether an update needs a sync. The generation covers content and labels, but not owner references. Source:
- * k8s.io/endpointslice/util EndpointSliceTracker.ShouldSync.
+ * Whether a change to a slice requires a sync. A slice's generation increases when its content or labels change, but
+ * not when its owner references do. Source: k8s.io/endpointslice/util EndpointSliceTracker.ShouldSync.
  */
 export const isChanged = ({ metadata }: EndpointSlice, { metadata: old }: EndpointSlice): boolean =>
   metadata.generation !== old.generation || metadata.uid !== old.uid;

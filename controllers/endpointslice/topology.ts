@@ -30,7 +30,10 @@ const CONTROL_PLANE_LABELS = ["node-role.kubernetes.io/control-plane", "node-rol
 const addToZone = (counts: PerZone, zone: string, amount: number): void => {
   counts.set(zone, (counts.get(zone) ?? 0) + amount);
 };
-/** The fewest endpoints that can take the traffic of `desired` endpoints without exceeding `MAX_OVERLOAD`. */
+/**
+ * Returns the minimum number of endpoints for a zone that ideally has `desired`. With fewer, their extra traffic would
+ * exceed MAX_OVERLOAD.
+ */
 const minEndpointsFor = (desired: number): number => Math.ceil(desired * (1 / (1 + MAX_OVERLOAD)));
 
 /** The cached topology hints of a Service. */
@@ -63,7 +66,8 @@ export class HintState {
   /** Whether a zone has too few endpoints for its current share of the CPUs. Source: serviceOverloaded. */
   isOverloaded(shares: ZoneShares | undefined): boolean {
     return [...this.zones.values()].some((perZone) => {
-      if (perZone.size === 0 || !shares) return perZone.size > 0;
+      if (perZone.size === 0) return false;
+      if (!shares) return true;
       const total = [...perZone.values()].reduce((a, b) => a + b);
       // The -1 makes a zone without an allocation count as overloaded.
       return [...shares].some(([zone, share]) => (perZone.get(zone) ?? -1) < minEndpointsFor(total * share));
@@ -138,7 +142,7 @@ function countValidHints(
   return [...counts].every(isWithinMaximum) ? counts : undefined;
 }
 
-/** The number of endpoints that each zone gives away or receives. Source: getGivingAndReceivingZones. */
+/** Computes how many endpoints each zone must give away or receive. Source: getGivingAndReceivingZones. */
 function planTransfers(
   allocations: ReadonlyMap<string, ZoneAllocation>,
   allocatedByZone: ReadonlyMap<string, number>,
@@ -162,7 +166,7 @@ function planTransfers(
   for (;;) {
     const from = largestImbalance(givers, 1);
     const to = largestImbalance(receivers, -1);
-    // A transfer requires both zones to be off by at least half an endpoint, and one of them by a whole endpoint.
+    // Transfer an endpoint only if the surplus and the deficit are both at least 0.5, and one of them is at least 1.
     if ((from.count < 1 && to.count < 1) || from.count < 0.5 || to.count < 0.5) return { toGive, toReceive };
     addToZone(toGive, from.zone, 1);
     addToZone(toReceive, to.zone, 1);
@@ -201,15 +205,16 @@ export function hintsByTopology(
   }
   const { toGive, toReceive } = planTransfers(allocations, perZone);
   /**
-   * Gives a ready endpoint a hint for its own zone, or for a receiving zone while its own has endpoints left to give.
-   * Updates the counts.
+   * Sets the zone hint of a ready endpoint. The hint normally names the endpoint's own zone. If that zone must still
+   * give endpoints away, the hint names a receiving zone instead, and the counts are updated.
    */
   const assignHint = (endpoint: Endpoint): Endpoint => {
     const from = endpoint.zone;
     if (!endpoint.conditions?.ready || !from) return endpoint;
     const to = toGive.get(from) ? [...toReceive.keys()].find((zone) => toReceive.get(zone)) : undefined;
     if (to !== undefined) {
-      for (const counts of [toGive, perZone]) addToZone(counts, from, -1);
+      addToZone(toGive, from, -1);
+      addToZone(perZone, from, -1);
       addToZone(toReceive, to, -1);
       addToZone(perZone, to, 1);
     }

@@ -3,7 +3,10 @@ import type { Informer } from "../../client/client.js";
 import { isNodeReady } from "../../client/helpers/nodes.js";
 import { type ZoneShares, zoneOf, zoneShares } from "./topology.js";
 
-/** Tracks the CPUs of each zone. Calls `changed` when a node is added or removed, or changes its zone or readiness. */
+/**
+ * Tracks each zone's share of the CPUs. Calls `onChange` when a node is added or removed, or changes its zone or
+ * readiness.
+ */
 export function watchZones(nodes: Informer<Node>, changed: () => void) {
   let cached: { readonly shares: ZoneShares | undefined } | undefined;
   const shares = (): ZoneShares | undefined => {

@@ -113,9 +113,8 @@ export const createBalancerController = (environment: ClusterEnvironment): Contr
         const recordEvent = (reason: string, message: string, type: "Normal" | "Warning" = "Normal"): void =>
           recorder.event({ apiVersion: "v1", kind: "Service", ...service }, type, reason, message);
         try {
-          await (step === "ensure" ? ensureLoadBalancer : deleteLoadBalancer)(service, recordEvent).catch(
-            ignoreErrors(isNotFound),
-          );
+          const runStep = step === "ensure" ? ensureLoadBalancer : deleteLoadBalancer;
+          await runStep(service, recordEvent).catch(ignoreErrors(isNotFound));
         } catch (error) {
           notes.record(key, [explainFailedLoadBalancer(service, errorMessage(error))]);
           recordEvent("SyncLoadBalancerFailed", `Error syncing load balancer: ${errorMessage(error)}`, "Warning");

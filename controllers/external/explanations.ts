@@ -7,7 +7,10 @@ import { type Phrase, say, verbatim } from "../../client/component/phrase.js";
 
 const NO_ADDRESS_STATE = say`has no external address`;
 
-/** The command that sets an address manually, for testing programs that read it. */
+/**
+ * Suggests a kubectl command that sets an external address by hand. This helps users who test a program that reads the
+ * address.
+ */
 const manualAddressAdvice = ({ kind, namespace, name }: NamedObject): Phrase =>
   say`you set one: kubectl patch ${kind.toLowerCase()} ${name} -n ${namespace} --subresource=status --type=merge -p '{"status":{"loadBalancer":{"ingress":[{"ip":"192.0.2.1"}]}}}'`;
 

@@ -24,7 +24,10 @@ export const hasCleanupFinalizer = ({ metadata }: Service): boolean =>
   metadata.finalizers?.includes(CLEANUP_FINALIZER) === true;
 export const addressesOf = ({ status }: Service): LoadBalancerIngress[] => status?.loadBalancer?.ingress ?? [];
 
-/** Whether the Service's load balancer must be ensured or deleted. */
+/**
+ * Decides what to do with the Service's load balancer: create or update it ("ensure"), delete it, or nothing
+ * (undefined).
+ */
 export function neededStep(service: Service): "ensure" | "delete" | undefined {
   if (wantsBalancer(service) && !service.metadata.deletionTimestamp) return "ensure";
   return hasCleanupFinalizer(service) ? "delete" : undefined;
@@ -74,7 +77,10 @@ interface BalancerContext {
   isTaken(address: string): boolean;
 }
 
-/** The addresses of a new load balancer, or the provider's error message. */
+/**
+ * Chooses the addresses of a new load balancer. Returns the provider's error message instead if the load balancer
+ * cannot be created.
+ */
 export function balancerAddresses(
   environment: ClusterEnvironment,
   service: Service,
@@ -89,8 +95,12 @@ export function balancerAddresses(
     return [{ hostname: awsHostname(service, region) }];
   }
   if (loadBalancerIP) return [{ ip: loadBalancerIP }];
-  for (const network of NETWORKS)
-    for (let i = 1; i < 255; i++) if (!isTaken(`${network}.${i}`)) return [{ ip: `${network}.${i}` }];
+  for (const network of NETWORKS) {
+    for (let host = 1; host < 255; host++) {
+      const ip = `${network}.${host}`;
+      if (!isTaken(ip)) return [{ ip }];
+    }
+  }
   return "no address is left";
 }
 

@@ -21,8 +21,9 @@ const parseBool = (text: string | undefined): boolean | undefined => {
 };
 
 /**
- * Plans the writes for the default objects of one kind: mandatory objects are always restored, suggested ones unless a
- * user has taken them over, and obsolete ones are deleted. Source: pkg/registry/flowcontrol/ensurer.
+ * Plans the writes that maintain the default objects of one kind. Mandatory objects are always restored. Suggested
+ * objects are restored unless a user has opted out of automatic updates. Objects that are marked for automatic updates
+ * but are no longer defaults are deleted. Source: pkg/registry/flowcontrol/ensurer.
  */
 export function planUpkeep(
   kind: "FlowSchema" | "PriorityLevelConfiguration",
@@ -46,7 +47,8 @@ export function planUpkeep(
     const wantedSpec =
       name === "exempt" && kind === "PriorityLevelConfiguration" ? { ...spec, exempt: current.spec?.exempt } : spec;
     const isSpecStale = shouldAutoUpdate && !internalEqual(`${kind}Spec`, wantedSpec, current.spec);
-    if (!isSpecStale && autoUpdateAnnotation === shouldAutoUpdate) continue;
+    const isAnnotationCurrent = autoUpdateAnnotation === shouldAutoUpdate;
+    if (!isSpecStale && isAnnotationCurrent) continue;
     const annotations = { ...current.metadata.annotations, [AUTOUPDATE]: String(shouldAutoUpdate) };
     writes.push({
       action: "update",

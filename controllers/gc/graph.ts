@@ -7,7 +7,7 @@ export interface GraphKey {
   readonly name: string;
 }
 
-/** Formats a queue key. No part can contain "|". */
+/** Joins the parts of a graph key into a queue key. The separator "|" cannot occur in any part. */
 export const formatGraphKey = (key: GraphKey): string => `${key.resource}|${key.namespace}|${key.name}`;
 
 export function parseGraphKey(key: string): GraphKey {
@@ -15,7 +15,7 @@ export function parseGraphKey(key: string): GraphKey {
   return { resource, namespace, name };
 }
 
-/** Indexes dependents by the UIDs of their owners, whether or not these exist. */
+/** Maps each owner's UID to its dependents, even if the owner does not exist. */
 export class Graph {
   private readonly dependents = new Map<string, Map<string, GraphKey>>();
 

@@ -58,7 +58,10 @@ class GarbageCollector implements RunningController {
   private readonly graph = new Graph();
   private readonly monitors = new Map<string, ResourceMonitor>();
   private readonly monitorsByKind = new Map<string, ResourceMonitor>();
-  /** The queue keys of dependents that name an owner in a version that is not served. */
+  /**
+   * The queue keys of dependents that have an owner reference whose apiVersion is not served. They are requeued when
+   * the served resources change.
+   */
   private readonly dependentsOfUnservedOwners = new Set<string>();
   private readonly queue;
   private readonly unsubscribe: (() => void) | undefined;
@@ -112,7 +115,8 @@ class GarbageCollector implements RunningController {
       this.monitorsByKind.set(`${resource.group}/${resource.kind}`, monitor);
       return monitor;
     });
-    // Register all informers before processing any object, or owners of later kinds would seem absent.
+    // Add the handlers only after every monitor is registered. Otherwise an object could be processed before its
+    // owner's kind has a monitor, and the owner would not be found.
     for (const monitor of added) {
       const id = groupResourceKey(monitor.resource);
       const removeHandler = monitor.informer.handle(
@@ -121,8 +125,8 @@ class GarbageCollector implements RunningController {
           update: (object, old) => this.onUpdate(id, object, old),
           delete: (object) => this.onDelete(id, object),
         },
-        // A text filter: objects whose JSON contains neither key need no collection.
-        // The keys lack their opening quote, which makes the search faster.
+        // Only objects whose JSON contains one of these keys can need collection. The opening quotes are omitted to
+        // make the text search faster.
         ['ownerReferences"', 'deletionTimestamp"'],
       );
       monitor.stop = () => {
@@ -234,7 +238,8 @@ class GarbageCollector implements RunningController {
     const owners = (object.metadata.ownerReferences ?? []).map((ref): [OwnerReference, OwnerState] => {
       if (this.resources.serves?.(ref.apiVersion, ref.kind) !== false)
         return [ref, this.resolveOwner(ref, graphKey.namespace).owner];
-      // Upstream looks an owner up in the version of the reference (operations.go apiResource).
+      // Upstream looks up an owner in the reference's apiVersion (operations.go apiResource). That version is not
+      // served, so the owner's state is unknown.
       this.dependentsOfUnservedOwners.add(formatGraphKey(graphKey));
       return [ref, { is: "unknown" }];
     });
@@ -340,8 +345,8 @@ class GarbageCollector implements RunningController {
   }
 
   /**
-   * Deletes an object with a resourceVersion precondition. Retries on a conflict unless its owner references have
-   * changed. Source: operations.go deleteObject.
+   * Deletes an object, with its resourceVersion as a precondition. If the object has changed but still has the same
+   * owner references, it is deleted anyway. Source: operations.go deleteObject.
    */
   private async delete(
     graphKey: GraphKey,

@@ -16,7 +16,7 @@ export type GarbageDecision =
   | { readonly do: "nothing" }
   /** Remove the object from its dependents' owner references, then remove its orphan finalizer. */
   | { readonly do: "orphan dependents" }
-  /** The dependents that block its deletion are deleted first. */
+  /** Keep the object until the dependents that block its foreground deletion are gone. */
   | { readonly do: "wait for dependents" }
   | { readonly do: "drop finalizer" }
   /** Remove references to owners that no longer exist or are in foreground deletion. */
@@ -58,7 +58,8 @@ export function decide(
       ? { do: "nothing" }
       : { do: "drop references", uids: lostOwners.map(([owner]) => owner.uid) };
   }
-  // A dependent in foreground deletion may form a cycle with its owner, so its references are made non-blocking.
+  // If one of this object's dependents is also in foreground deletion, the owner references may form a cycle. To avoid
+  // a deadlock, this object then stops blocking its owners.
   if (deletingOwners.length > 0 && dependents.length > 0)
     return { do: "delete", policy: "Foreground", unblock: dependents.some(isInForegroundDeletion) };
   return { do: "delete", policy: policyFromFinalizers(object), unblock: false };

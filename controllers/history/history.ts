@@ -22,7 +22,10 @@ const revisionHash = (text: string, collisionCount: number | undefined): string 
 /** Builds a revision name such as `web-5d8c9f7b6`, truncating the parent's name to fit the length limit. */
 const revisionName = (parent: string, hash: string): string => `${parent.slice(0, 223)}-${hash}`;
 
-/** A new revision of a template, not yet written, with the template's labels and the parent's annotations. */
+/**
+ * Builds a ControllerRevision for a pod template, without storing it. It gets the template's labels and the parent's
+ * annotations.
+ */
 export function newRevision(
   parent: ApiObject,
   gvk: Gvk,

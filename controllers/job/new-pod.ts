@@ -15,7 +15,7 @@ import { matchPodFailurePolicy } from "./policies.js";
 export const JOB: Gvk = { apiVersion: "batch/v1", kind: "Job" };
 
 const INDEX_VARIABLE = "JOB_COMPLETION_INDEX";
-/** The longest prefix of a generated name, so that the suffix fits. */
+/** The maximum length of a pod's `generateName`, which leaves room for the random suffix. */
 const MAX_PREFIX = 58;
 
 function generateName(job: Job, index: number): string {
@@ -33,7 +33,10 @@ function withIndexVariable<T extends Container>(container: T): T {
   return { ...container, env: [...(container.env ?? []), variable] };
 }
 
-/** The failure counts of the index. `replaced` is its last failed pod. */
+/**
+ * Builds the annotations that tell how often a completion index has failed. `replacedPod` is the last failed pod with
+ * that index, if any.
+ */
 function failureCountAnnotations(job: Job, replaced: Pod | undefined): Record<string, string> {
   const countsTowardLimit = replaced ? matchPodFailurePolicy(job.spec.podFailurePolicy, replaced).counts : false;
   const failures = replaced ? indexFailures(replaced) + (countsTowardLimit ? 1 : 0) : 0;
@@ -42,8 +45,8 @@ function failureCountAnnotations(job: Job, replaced: Pod | undefined): Record<st
 }
 
 /**
- * Builds a pod from the Job's template. For an Indexed Job, `replaced` is the last failed pod with the same `index`, if
- * any.
+ * Builds a pod from the Job's template. For an Indexed Job, `replacedPod` is the last failed pod with the same `index`,
+ * if any.
  */
 export function buildJobPod(job: Job, index?: number, replaced?: Pod): Pod {
   const pod = podFromTemplate(job.spec.template, job, JOB);

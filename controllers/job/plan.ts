@@ -37,7 +37,10 @@ export const findCondition = (job: Job, type: string): JobCondition | undefined 
   job.status?.conditions?.find((condition) => condition.type === type);
 const isTrue = (condition: JobCondition | undefined): condition is JobCondition => condition?.status === "True";
 
-/** With restartPolicy OnFailure, containers restart in place, and the backoff limit counts their restarts. */
+/**
+ * Whether container restarts have reached the backoff limit. This applies only with restartPolicy OnFailure, where a
+ * failed container restarts in the same pod.
+ */
 function restartsExceedLimit(job: Job, pods: readonly Pod[]): boolean {
   if (job.spec.template.spec?.restartPolicy !== "OnFailure") return false;
   let restarts = 0;
@@ -68,8 +71,8 @@ export function deadline(job: Job): number | undefined {
 }
 
 /**
- * The condition that ends the Job early, if any. As upstream, checks existing conditions, then failures, then the
- * success policy.
+ * Returns the condition that ends the Job before it reaches its `completions`, if any. The checks run in upstream's
+ * order: existing conditions, failures, and then the success policy.
  */
 export function earlyFinishCondition(
   job: Job,
@@ -115,7 +118,7 @@ export function isComplete(job: Job, succeeded: number, active: number): boolean
 
 export interface JobPlan {
   readonly delete: readonly Pod[];
-  /** How many pods to create; for Indexed Jobs `indexes` names them. */
+  /** The number of pods to create. For an Indexed Job, `indexes` lists their completion indexes. */
   readonly create: number;
   readonly indexes?: readonly number[];
   /** The remaining backoff before pods may be created. */
@@ -156,7 +159,10 @@ function wantedActive(job: Job, { succeeded, active }: Survey): number {
   return Math.max(0, Math.min(completions - succeeded, parallelism));
 }
 
-/** Indexes without a pod that have neither succeeded nor failed permanently. */
+/**
+ * Finds up to `count` completion indexes that need a pod: they have none, and have neither succeeded nor failed
+ * permanently.
+ */
 function pendingIndexes(job: Job, { pods, active, indexes }: Survey, count: number): number[] {
   const busy = replacesOnlyFailed(job) ? [...active, ...pods.filter(isPodTerminating)] : active;
   const busyIndexes = Indexes.of(busy.flatMap((pod) => completionIndex(pod) ?? []));

@@ -26,7 +26,7 @@ export function completionIndex(pod: Pod): number | undefined {
   return text !== undefined && /^\+?\d+$/.test(text) ? Number(text) : undefined;
 }
 
-/** Whether the index belongs to the Job. */
+/** Whether the completion index is set, and is less than the Job's `completions`. */
 export function isValidIndex(index: number | undefined, job: Job): index is number {
   return index !== undefined && index < (job.spec.completions ?? 0);
 }
@@ -67,8 +67,8 @@ function latestEnd(initial: number | undefined, statuses: readonly ContainerStat
 }
 
 /**
- * When a pod finished, in milliseconds: from its containers, else from its Ready condition, its deletion or its
- * creation.
+ * Returns when a pod finished, in milliseconds. It uses the first of these times that is known: the last container
+ * exited, the pod became unready, its deletion was requested, or it was created.
  */
 export function finishTime(pod: Pod): number {
   const sidecars = new Set(

@@ -34,7 +34,10 @@ function matchExitCodes(pod: Pod, rule: PodFailurePolicyOnExitCodesRequirement):
   return pod.status?.containerStatuses?.find(matches) ?? pod.status?.initContainerStatuses?.find(matches);
 }
 
-/** Describes the match for a FailJob message. Returns undefined if the rule does not match. */
+/**
+ * Describes how a failed pod matches a rule, for the message of a FailJob action. Returns undefined if the pod does not
+ * match.
+ */
 function describeMatch(rule: PodFailurePolicyRule, pod: Pod): string | undefined {
   const name = `${pod.metadata.namespace}/${pod.metadata.name}`;
   if (rule.onExitCodes) {

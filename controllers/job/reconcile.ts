@@ -43,6 +43,7 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
       ? condition("Suspended", "True", "JobSuspended", "Job suspended", now)
       : condition("Suspended", "False", "JobResumed", "Job resumed", now);
     const conditions = withCondition(status.conditions, next);
+    // `withCondition` returns the same list if nothing changed, or an empty one if there were no conditions.
     if (conditions.length === 0 || conditions === status.conditions) return status;
     recordEvent(job, "Normal", job.spec.suspend ? "Suspended" : "Resumed", next.message ?? "");
     const { startTime: _, ...rest } = status;
@@ -98,9 +99,10 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
       finishCondition ? undefined : explainRunningJob(job, survey, now, waitMs, podCounts.failure),
     );
     status = { ...status, active: podCounts.active, ready: podCounts.ready, terminating: podCounts.terminating };
-    await trackStatus(job, survey, planTracking({ ...job, status }, status, survey, finishCondition, now), () =>
-      backoffRecords.set(key, survey.record),
-    ).catch(ignoreErrors(isNotFound));
+    const trackingPlan = planTracking({ ...job, status }, status, survey, finishCondition, now);
+    await trackStatus(job, survey, trackingPlan, () => backoffRecords.set(key, survey.record)).catch(
+      ignoreErrors(isNotFound),
+    );
     if (podCounts.failure !== undefined) throw podCounts.failure;
     const deadlineAt = deadline({ ...job, status });
     const delays = [waitMs, deadlineAt === undefined || finishCondition ? undefined : deadlineAt - now].filter(

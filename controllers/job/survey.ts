@@ -27,7 +27,7 @@ export interface Survey {
   readonly succeeded: number;
   /** The failures that count toward the backoff limit. */
   readonly failed: number;
-  /** The backoff record, with the pods that finished since the last status. */
+  /** The Job's backoff record, updated with the pods that have finished since the status was last written. */
   readonly record: BackoffRecord;
   /** The state of the completion indexes. Set only for Indexed Jobs. */
   readonly indexes?: {
@@ -37,8 +37,8 @@ export interface Survey {
     /** Set only with `backoffLimitPerIndex`. */
     readonly failed?: Indexes;
     /**
-     * The last failed pod of each index that has no replacement yet. It keeps its finalizer, as the replacement reads
-     * the failure count from it.
+     * The last failed pod of each index that has no replacement yet. Such a pod keeps its finalizer, because its
+     * failure count is needed to build the replacement.
      */
     readonly awaited: ReadonlyMap<number, Pod>;
   };

@@ -11,7 +11,7 @@ import { firstFailure, removeTrackingFinalizer } from "./manage-pods.js";
 import type { Survey } from "./survey.js";
 import { addTerminalCondition, countReleasedPods, type Tracking, trackedUids } from "./track.js";
 
-/** The status as it is stored, without counters that are zero. */
+/** Removes the pod counters that are zero, to match the form in which the status is stored. */
 function omitZeroValues(status: JobStatus): JobStatus {
   const { active, succeeded, failed, ...rest } = status;
   return { ...rest, ...(active ? { active } : {}), ...(succeeded ? { succeeded } : {}), ...(failed ? { failed } : {}) };
@@ -62,15 +62,17 @@ export function createStatusTracker(
   return async (job, survey, { status, release, final, more }, onSaved) => {
     let current = job;
     let storedStatus = omitZeroValues(job.status ?? {});
-    const save = async (next: JobStatus): Promise<void> => {
+    /** Writes the status if it differs from the stored one, and returns whether that produced a new Job object. */
+    const save = async (next: JobStatus): Promise<boolean> => {
       const normalized = omitZeroValues(next);
-      if (canonicalJson(normalized) === canonicalJson(storedStatus)) return;
+      if (canonicalJson(normalized) === canonicalJson(storedStatus)) return false;
+      const previous = current;
       current = await write(current, normalized);
       storedStatus = normalized;
+      return current !== previous;
     };
-    const jobBeforeSave = current;
-    await save(status);
-    if (current !== jobBeforeSave) onSaved();
+    const wasWritten = await save(status);
+    if (wasWritten) onSaved();
     const results = await Promise.allSettled(release.map((pod) => removeTrackingFinalizer(podClient, pod)));
     const uidsWithFinalizer = trackedUids(survey.pods);
     for (const [i, pod] of release.entries())

@@ -18,7 +18,8 @@ const MAX_UNCOUNTED = 500;
 const uidOf = (pod: Pod): string => pod.metadata.uid ?? "";
 
 /**
- * Moves pods without the finalizer from the lists of UIDs to the counters. Returns the same status when there are none.
+ * Counts the pods whose finalizer has been removed: drops their UIDs from `uncountedTerminatedPods`, and increments
+ * `succeeded` or `failed`. Returns `status` itself if there are no such pods.
  */
 export function countReleasedPods(status: JobStatus, tracked: ReadonlySet<string>): JobStatus {
   const { succeeded = [], failed = [] } = status.uncountedTerminatedPods ?? {};
@@ -50,7 +51,10 @@ export interface Tracking {
   readonly release: readonly Pod[];
   /** The terminal condition, to add once all pods are counted and none is terminating. */
   readonly final?: JobCondition;
-  /** There are more pods than one sync counts, so the Job cannot finish yet. */
+  /**
+   * Whether the MAX_UNCOUNTED limit was reached. More pods may remain to be counted, so the Job cannot finish in this
+   * sync.
+   */
   readonly more: boolean;
 }
 
@@ -68,7 +72,7 @@ function canRemoveFinalizer(
   return index === undefined || survey.indexes?.awaited.get(index)?.metadata.uid !== pod.metadata.uid;
 }
 
-/** Plans the status update and finalizer removals. `finished` is the condition that ends the Job, if any. */
+/** Plans the status update and finalizer removals. `finishCondition` is the condition that ends the Job, if any. */
 export function planTracking(
   job: Job,
   initialStatus: JobStatus,
@@ -100,7 +104,8 @@ export function planTracking(
     const index = completionIndex(pod);
     const hasValidIndex = !indexed || isValidIndex(index, job);
     if (isPodSucceeded(pod) && !alreadyListed.failed.has(uid)) {
-      // Recording the index already prevents counting a success twice.
+      // An Indexed Job records the pod's index instead of its UID. An index is stored only once, so the success cannot
+      // be counted twice.
       if (indexed && hasValidIndex && index !== undefined && !survey.indexes?.before.has(index)) {
         succeededIndexes.push(index);
         changed = true;
@@ -113,7 +118,7 @@ export function planTracking(
       !alreadyListed.failed.has(uid) &&
       hasValidIndex
     ) {
-      // Once a Job is finished, all pods that have not ended by then count as failed.
+      // Count a failure. If the Job itself has failed, this includes the pods that are still running.
       if (matchPodFailurePolicy(job.spec.podFailurePolicy, pod).counts) {
         failed.push(uid);
         changed = true;
@@ -192,8 +197,8 @@ export function addTerminalCondition(
 }
 
 /**
- * Adds or replaces a condition; a condition that was never True is not added as False. Returns the same list when
- * nothing changes.
+ * Adds a condition, or replaces the one of the same type. A False condition is never added; it only replaces an
+ * existing one. Returns the same list if nothing changes.
  */
 export function withCondition(conditions: JobCondition[] | undefined, next: JobCondition): JobCondition[] {
   const list = conditions ?? [];

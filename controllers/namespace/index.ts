@@ -24,13 +24,16 @@ const USER = "system:serviceaccount:kube-system:namespace-controller";
 
 const isPods = (resource: ResourceRef): boolean => resource.group === "" && resource.resource === "pods";
 
-/** The fallback delay before the next check: half of the estimated time, plus a second. */
+/**
+ * The delay before a terminating namespace is checked again, if no event triggers a check sooner. It is half of the
+ * estimated deletion time, plus a second.
+ */
 const recheckDelayMs = (estimateSeconds: number): number => (Math.floor(estimateSeconds / 2) + 1) * 1000;
 
 export interface NamespaceOptions {
   /**
-   * Milliseconds before a namespace is emptied, so that the client which deletes it still finds its content for a
-   * moment. Upstream waits 5 s (namespaceDeletionGracePeriod).
+   * Milliseconds between the deletion of a namespace and the deletion of its objects. During this time, the client that
+   * deleted the namespace can still read them. Upstream waits 5 s (namespaceDeletionGracePeriod).
    */
   readonly delayMs?: number;
   /** Deletes a namespace's objects in aggregated API servers, and reports the remaining objects. */
@@ -38,8 +41,8 @@ export interface NamespaceOptions {
 }
 
 /**
- * Deletes the contents of terminating namespaces, pods first, then removes the "kubernetes" finalizer. Each deletion
- * triggers a sync; upstream's estimated delay is only a fallback.
+ * Deletes the contents of terminating namespaces, pods first, and then removes the "kubernetes" finalizer. A namespace
+ * is checked again whenever one of its objects is gone. A timer based on upstream's time estimate is only a fallback.
  */
 export function createNamespaceController(resources: ServedResources, options: NamespaceOptions = {}): Controller {
   return { name: "namespace-controller", start: (ctx) => start(ctx, resources, options) };
@@ -71,7 +74,8 @@ function start(
         const namespace = object.metadata.namespace ?? "";
         if (terminating.has(namespace)) queue.add(namespace);
       };
-      // Existing objects matter only while a namespace is being deleted. Otherwise, the empty list skips them.
+      // Existing objects matter only if a namespace is already terminating. If none is, pass an empty filter to
+      // `handle`, so that it reports only later changes.
       watched.set(groupResourceKey(resource), {
         resource,
         stop: informer.handle(
@@ -152,7 +156,8 @@ function start(
     namespaces.handle({
       add: enqueueIfTerminating,
       update: (namespace, old) => {
-        // The controller's own writes of conditions cause no further sync.
+        // Queue the namespace only when its deletion begins or it is replaced. Otherwise this controller's own status
+        // writes would trigger more syncs.
         if (
           namespace.metadata.deletionTimestamp !== old.metadata.deletionTimestamp ||
           namespace.metadata.uid !== old.metadata.uid

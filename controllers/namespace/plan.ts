@@ -58,7 +58,8 @@ function findProblems(content: Content): Map<string, { reason: string; message: 
 }
 
 /**
- * The namespace's conditions after a round of deletions; undefined when they are already up to date. `now` is RFC 3339.
+ * Computes the namespace's conditions after a round of deletions. Returns undefined if they are already up to date.
+ * `now` is RFC 3339.
  */
 export function conditionsAfter(
   old: readonly NamespaceCondition[],
@@ -77,20 +78,19 @@ export function conditionsAfter(
       ...(problem ?? { reason, message }),
     };
     const i = next.findIndex((condition) => condition.type === type);
-    if (i < 0) next.push(wanted);
-    else if (next[i].status === wanted.status && next[i].reason === wanted.reason && next[i].message === wanted.message)
-      continue;
-    else
-      next[i] =
-        next[i].status === wanted.status ? { ...wanted, lastTransitionTime: next[i].lastTransitionTime } : wanted;
+    const current = next[i];
+    if (!current) next.push(wanted);
+    else if (current.status !== wanted.status) next[i] = wanted;
+    else if (current.reason === wanted.reason && current.message === wanted.message) continue;
+    else next[i] = { ...wanted, lastTransitionTime: current.lastTransitionTime };
     changed = true;
   }
   return changed ? next : undefined;
 }
 
 /**
- * Estimates the pods' termination time in seconds, or 0 once it has passed. Arguments are in milliseconds. Source:
- * estimateGracefulTermination.
+ * Estimates how many seconds the pods need to terminate, from their longest grace period. Returns 0 if that much time
+ * has passed since `deletedAt`. `deletedAt` and `now` are in milliseconds. Source: estimateGracefulTermination.
  */
 export function podEstimate(pods: readonly Pod[], deletedAt: number, now: number): number {
   const gracePeriods = pods

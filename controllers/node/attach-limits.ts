@@ -127,7 +127,10 @@ export function persistentDiskLimit(instanceType: string): number {
   return step?.[1] ?? GCP_DEFAULT_LIMIT;
 }
 
-/** Disk limits of the D series up to v2, by the number in the size's name, which is not a CPU count. */
+/**
+ * Disk limits of Azure's D series up to v2. The key is the number in the VM size's name, such as 11 in
+ * `Standard_D11_v2`; it is not a CPU count.
+ */
 const AZURE_LEGACY_LIMITS: Readonly<Record<string, number>> = {
   1: 4,
   2: 8,

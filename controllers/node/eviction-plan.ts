@@ -19,6 +19,7 @@ export function getTolerationTime(pod: Pod, taints: readonly Taint[]): number | 
   }
   if (minSeconds === undefined) return undefined;
   const tolerationMs = milliseconds(minSeconds);
-  // A negative duration results from int64 overflow, as with the maximum `tolerationSeconds`, and means forever.
+  // A very large `tolerationSeconds` overflows int64 and gives a negative duration. The taint is then tolerated
+  // forever.
   return tolerationMs < 0 ? undefined : tolerationMs;
 }

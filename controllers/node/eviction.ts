@@ -19,15 +19,18 @@ const differ = (a: unknown, b: unknown): boolean => !sameJson(a, b);
 /** A pod that will be evicted. */
 interface TimedEviction {
   readonly uid: string | undefined;
-  /** When the pod is deleted, in milliseconds; later changes of its tolerations do not move this. */
+  /**
+   * The time at which to delete the pod, in milliseconds. A later change to the length of its toleration does not move
+   * this time.
+   */
   readonly due: number;
   /** Whether the "Marking for deletion" Event has been recorded. */
   isAnnounced?: boolean;
 }
 
 /**
- * Deletes pods from nodes whose NoExecute taints they do not tolerate, or only for a limited time. Source:
- * pkg/controller/tainteviction.
+ * Evicts pods from nodes with NoExecute taints. A pod is deleted at once if it does not tolerate a taint, or later when
+ * its toleration expires. Source: pkg/controller/tainteviction.
  */
 export const taintEvictionController: Controller = {
   name: NAME,
@@ -63,14 +66,15 @@ export const taintEvictionController: Controller = {
         if (!pod?.spec.nodeName) return undefined;
         const now = ctx.clock.now();
         const node = nodes.get("", pod.spec.nodeName);
-        // If the node is gone, keep any planned eviction. Its `due` then only serves as a value that is neither
-        // undefined nor 0.
+        // If the node is gone, an eviction that is already scheduled must stay as it is. Using its `dueAt` here
+        // achieves that, because only undefined and 0 cancel an eviction below.
         const tolerationMs = node ? getTolerationTime(pod, noExecuteTaints(node)) : evictions.get(key)?.due;
         if (tolerationMs === undefined) {
           cancel(key);
           return undefined;
         }
         const planned = evictions.get(key);
+        // The pod no longer tolerates the taints, so replace its future eviction with an immediate one.
         if (tolerationMs === 0 && planned && planned.due > now) cancel(key);
         const eviction: TimedEviction = evictions.get(key) ?? { uid: pod.metadata.uid, due: now + tolerationMs };
         evictions.set(key, eviction);

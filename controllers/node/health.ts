@@ -29,8 +29,8 @@ export interface NodeHealth {
 }
 
 /**
- * Updates a node's health from `saved`, its last state. `lease` is true for a heartbeat that is only kept in memory
- * (client/component/heartbeats.ts).
+ * Computes a node's health from its heartbeats and its `previous` health. `lease` is the node's Lease, or true if the
+ * node sends its heartbeats in memory instead (client/component/heartbeats.ts).
  */
 export function observe(
   node: Node,
@@ -63,7 +63,10 @@ export const isUnresponsive = ({ lastSeenAt, reported }: NodeHealth, now: number
 /** The conditions that the kubelet reports. NetworkUnavailable is excluded, because the control plane sets it. */
 const KUBELET_CONDITIONS = ["Ready", "MemoryPressure", "DiskPressure", "PIDPressure"];
 
-/** The conditions of an unresponsive node; undefined when its Ready condition is Unknown already. `now` is RFC 3339. */
+/**
+ * Returns the conditions of an unresponsive node, with the kubelet's conditions set to Unknown. Returns undefined if
+ * Ready is already Unknown. `now` is RFC 3339.
+ */
 export function unknownConditions(node: Node, now: string): NodeCondition[] | undefined {
   if (readyCondition(node)?.status === "Unknown") return undefined;
   const conditions = node.status?.conditions ?? [];

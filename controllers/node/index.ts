@@ -39,10 +39,8 @@ export const nodeLifecycleController: Controller = {
         const node = nodes.get("", name);
         if (!node) return undefined;
         // A NoExecute taint needs a token from the rate limiter. Request one only once the other taints are up to date.
-        const evictionDelayMs =
-          missingEvictionTaint(node) && planTaints(node, now, false) === undefined
-            ? monitor.takeEvictionToken(node)
-            : undefined;
+        const needsToken = missingEvictionTaint(node) && planTaints(node, now, false) === undefined;
+        const evictionDelayMs = needsToken ? monitor.takeEvictionToken(node) : undefined;
         const mayEvict = evictionDelayMs === 0;
         if (mayEvict || planTaints(node, now, false)) {
           await client
@@ -60,9 +58,11 @@ export const nodeLifecycleController: Controller = {
     });
     const monitor = runMonitor(ctx, queue.add);
     const enqueue = (node: Node): void => {
+      // This only checks whether the taints would change, so the timestamp can be empty.
       if (missingEvictionTaint(node) || planTaints(node, "", false)) queue.add(node.metadata.name ?? "");
     };
-    // In a resumed cluster, the existing nodes, which `handle` replays at once, get no second RegisteredNode Event.
+    // `handle` immediately calls `add` for each existing node. In a resumed cluster, those nodes already have a
+    // RegisteredNode Event, and must not get another.
     let isReplayingKnownNodes = ctx.isResumed;
     const stop = nodes.handle({
       add: (node) => {

@@ -19,7 +19,10 @@ const PERIOD_MS = 5_000;
 
 /** Checks the health of all nodes. */
 interface Monitor extends RunningController {
-  /** Milliseconds until pods may be evicted from the node. Returning 0 consumes a rate limiter token. */
+  /**
+   * Asks the rate limiter whether pods may be evicted from the node. If so, consumes a token and returns 0. Otherwise
+   * returns the milliseconds to wait.
+   */
   takeEvictionToken(node: Node): number;
 }
 
@@ -34,13 +37,16 @@ export function runMonitor(ctx: ControllerContext, enqueue: (node: string) => vo
   const leases = ctx.informers.informer(LEASES);
   const recorder = ctx.recorder("node-controller");
   const healthByNode = new Map<string, NodeHealth>();
-  /** Nodes whose pods may not all be marked as not ready, because of an error or a restart. */
+  /**
+   * Unresponsive nodes that may still have pods marked as ready, because an error or a restart interrupted
+   * `markPodsNotReady`.
+   */
   const nodesWithUnmarkedPods = new Set<string>();
   const zones = new Zones();
   let lastCheckAt: number | undefined;
   const podsOn = indexByNode(pods);
 
-  /** Source: MarkPodsNotReady. */
+  /** Sets the Ready condition of every pod on the node to False. Source: MarkPodsNotReady. */
   const markPodsNotReady = async (name: string): Promise<void> => {
     const markNotReady = async (pod: Pod): Promise<void> => {
       const withNotReady = (current: Pod): Pod | undefined => {
@@ -73,7 +79,7 @@ export function runMonitor(ctx: ControllerContext, enqueue: (node: string) => vo
     const { name = "", uid } = node.metadata;
     let wasReady = false;
     const withUnknownConditions = (current: Node): Node | undefined => {
-      // the node has reported meanwhile
+      // Leave the node alone if it has sent a heartbeat since it was checked.
       if (readyCondition(current)?.lastHeartbeatTime !== readyCondition(node)?.lastHeartbeatTime) return undefined;
       const conditions = unknownConditions(current, timestamp(ctx.clock.now()));
       wasReady = conditions !== undefined && readyCondition(current)?.status === "True";
@@ -81,7 +87,7 @@ export function runMonitor(ctx: ControllerContext, enqueue: (node: string) => vo
     };
     await modifyIfSameUid(client.resource(NODES), node, withUnknownConditions, "status");
     if (!wasReady) return;
-    // the Event is written once, when the status changes
+    // Record the Event only when the node changes from ready to not ready.
     recorder.event(
       { apiVersion: "v1", kind: "Node", metadata: { name, uid } },
       "Normal",
@@ -99,7 +105,7 @@ export function runMonitor(ctx: ControllerContext, enqueue: (node: string) => vo
     const ready = readyCondition(node);
     if (!saved && ready?.status === "Unknown") nodesWithUnmarkedPods.add(name);
     if (ready?.status === "True") nodesWithUnmarkedPods.delete(name);
-    if (isUnresponsive(health, now) && unknownConditions(node, "")) await markUnresponsive(node);
+    if (isUnresponsive(health, now) && ready?.status !== "Unknown") await markUnresponsive(node);
     else if (nodesWithUnmarkedPods.has(name)) await markPodsNotReady(name);
     if (missingEvictionTaint(node)) enqueue(name);
   };
@@ -109,8 +115,11 @@ export function runMonitor(ctx: ControllerContext, enqueue: (node: string) => vo
     const now = ctx.clock.now();
     const allNodes = nodes.list();
     const change = zones.update(allNodes, now);
-    if (change === "stop")
-      for (const node of allNodes) if ((node.spec?.taints ?? []).some(isEvictionTaint)) void markNodeAsReachable(node);
+    if (change === "stop") {
+      for (const node of allNodes) {
+        if ((node.spec?.taints ?? []).some(isEvictionTaint)) void markNodeAsReachable(node);
+      }
+    }
     if (change === "resume")
       for (const [name, health] of healthByNode) healthByNode.set(name, { ...health, lastSeenAt: now });
   };
@@ -138,8 +147,8 @@ export function runMonitor(ctx: ControllerContext, enqueue: (node: string) => vo
     name: "node-monitor",
     reconcile: async () => {
       const now = ctx.clock.now();
-      // When the clock has jumped (after the machine slept, for example), no node could report meanwhile. Go's
-      // monotonic clock does not count that time either.
+      // If the clock has jumped, for example because the machine slept, no node could send a heartbeat in that time.
+      // Add the jump to each node's `lastSeenAt`. Go's monotonic clock does not count such time either.
       const clockJumpMs =
         lastCheckAt === undefined || now - lastCheckAt < 2 * PERIOD_MS ? 0 : now - lastCheckAt - PERIOD_MS;
       if (clockJumpMs > 0)

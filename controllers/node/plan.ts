@@ -42,9 +42,8 @@ export function missingEvictionTaint(node: Node): Taint | undefined {
 }
 
 /**
- * The node's taints for its conditions and `spec.unschedulable`; undefined when they are already up to date. Other
- * taints stay. `evict` allows a new NoExecute taint. `now` is RFC 3339. Sources: doNoScheduleTaintingPass,
- * processTaintBaseEviction.
+ * Computes the taints that follow from the node's conditions and `spec.unschedulable`, and keeps unrelated taints.
+ * Returns undefined if nothing changes. A first NoExecute taint is added only if `mayEvict` is set. `now` is RFC 3339.
  */
 export function planTaints(node: Node, now: string, evict: boolean): Taint[] | undefined {
   const taints = taintsOf(node);
@@ -56,7 +55,7 @@ export function planTaints(node: Node, now: string, evict: boolean): Taint[] | u
     if (type === "Ready" && (evict || taints.some(isEvictionTaint)))
       desired.push({ key, effect: "NoExecute", timeAdded: now });
   }
-  // A node that has not reported yet keeps the taint from admission.
+  // Admission adds the not-ready taint to a new node. Keep that taint until the node reports a Ready condition.
   const neverReported = !readyCondition(node);
   if (node.spec?.unschedulable) desired.push({ key: UNSCHEDULABLE, effect: "NoSchedule", timeAdded: now });
   const kept = taints.filter(

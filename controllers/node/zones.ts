@@ -16,7 +16,10 @@ const LARGE_ZONE = 50;
 /** The fraction of unready nodes at which a zone is unhealthy (--unhealthy-zone-threshold). */
 const UNHEALTHY_FRACTION = 0.55;
 
-/** Source: component-helpers node/topology GetZoneKey. */
+/**
+ * Builds a key from the node's region and zone labels. It is empty if the node has neither. Source: component-helpers
+ * node/topology GetZoneKey.
+ */
 export function zoneOf({ metadata: { labels = {} } }: Node): string {
   const zone = labels[BETA_ZONE] ?? labels[ZONE] ?? "";
   const region = labels[BETA_REGION] ?? labels[REGION] ?? "";
@@ -24,12 +27,12 @@ export function zoneOf({ metadata: { labels = {} } }: Node): string {
 }
 
 /**
- * `whole` is upstream's FullDisruption (no node is ready). `part` is PartialDisruption (at least 3 and 55% are not
- * ready).
+ * How much of a zone is down. `whole` means that no node is ready (upstream's FullDisruption). `part` means that at
+ * least 3 nodes, and at least 55% of the nodes, are not ready (PartialDisruption).
  */
 type ZoneState = "initial" | "normal" | "part" | "whole";
 
-/** Source: ComputeZoneState. */
+/** Classifies a zone by its numbers of ready and unready nodes. Source: ComputeZoneState. */
 export function zoneState(ready: number, unready: number): ZoneState {
   if (ready === 0 && unready > 0) return "whole";
   return unready > 2 && unready / (unready + ready) >= UNHEALTHY_FRACTION ? "part" : "normal";
@@ -68,8 +71,8 @@ export class Zones {
   private readonly zones = new Map<string, NodeZone>();
 
   /**
-   * Updates the zone states. Returns `stop` if no node is ready, which suggests a control plane fault and pauses
-   * evictions, and `resume` once a node is ready again.
+   * Updates the zone states. If no node is ready any more, the control plane is probably at fault, so evictions pause
+   * and the result is `stop`. The result is `resume` when a node is ready again.
    */
   update(nodes: readonly Node[], now: number): "stop" | "resume" | undefined {
     const counts = new Map<string, { ready: number; unready: number }>();
@@ -103,7 +106,10 @@ export class Zones {
     return wasFullyDisrupted ? "resume" : undefined;
   }
 
-  /** Milliseconds until a node of the zone may be evicted; Infinity for never. Returning 0 consumes a token. */
+  /**
+   * Consumes a token of the node's zone and returns 0, or returns the milliseconds until a token is available. Returns
+   * Infinity if the zone allows no evictions.
+   */
   takeEvictionToken(node: Node, now: number): number {
     const zone = this.zones.get(zoneOf(node));
     return zone ? takeToken(zone.bucket, now) : Number.POSITIVE_INFINITY;

@@ -1,6 +1,7 @@
 /**
- * Creates placeholders for missing Secrets that pods need, if a skipped container (one whose program mockube does not
- * simulate) might have created them. Kubernetes has no such controller.
+ * Creates Secrets with dummy values ("placeholders"), so that pods which need a missing Secret can start. mockube skips
+ * containers whose programs it does not simulate. A placeholder is created only if such a container might have created
+ * the real Secret. Kubernetes has no such controller.
  */
 import { keyOf, PODS, type Pod, SECRETS, splitKey } from "../../client/api.js";
 import { controllerClient } from "../../client/component/context.js";
@@ -9,7 +10,10 @@ import { CHANGES_ONLY } from "../../client/index.js";
 import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
 import { neededSecrets, planPlaceholder } from "./plan.js";
 
-/** The skipped containers that had permission to create Secrets. */
+/**
+ * Tracks the namespaces in which a container had permission to create Secrets, but was skipped because mockube does not
+ * simulate its program.
+ */
 export interface SecretCreators {
   hasSecretCreator(namespace: string): boolean;
   /** Calls `listener` when a namespace gains a Secret creator. Returns a function that removes the listener. */
@@ -37,7 +41,8 @@ export const createPlaceholderSecretController = (creators: SecretCreators): Con
         if (!creators.hasSecretCreator(namespace)) return;
         const existing = secrets.get(namespace, name);
         const secret = planPlaceholder(name, existing, pods.byIndex(BY_NEEDED_SECRET, key));
-        // both writes fail if a client has written the Secret in the meantime
+        // This cannot overwrite a real Secret: the update or create fails if a client has written the Secret in the
+        // meantime.
         if (secret) await (existing ? client.update(namespace, secret) : client.create(namespace, secret));
       },
     });

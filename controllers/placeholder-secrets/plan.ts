@@ -1,4 +1,6 @@
-/** Decides which placeholder Secrets pods need. Pure. */
+/**
+ * Decides which Secrets with dummy values ("placeholders") to write, so that pods can start. It has no side effects.
+ */
 import type * as core from "../../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../../client/api.js";
 import {
@@ -16,12 +18,13 @@ const PLACEHOLDER_VALUE = Buffer.from("placeholder").toString("base64");
 /** A valid Secret key: up to 253 letters, digits, `-`, `_` or `.`. It may not be `.` or start with `..`. */
 const VALID_KEY = /^(?!\.$|\.\.)[-.\w]{1,253}$/;
 
-/** A Secret stops being a placeholder as soon as a client stores a value of its own in it. */
+/** Whether this controller created the Secret, and it still holds only dummy values. */
 export const isPlaceholder = ({ metadata, data = {} }: Secret): boolean =>
   metadata.labels?.[PLACEHOLDER_LABEL] === "true" && Object.values(data).every((value) => value === PLACEHOLDER_VALUE);
 
 /**
- * Some charts ship an empty Secret for their operator to fill, so it lacks its real data just as a placeholder does.
+ * Whether a Secret holds only dummy values, or no values at all. Some charts ship an empty Secret for their operator to
+ * fill in.
  */
 export const lacksRealData = (secret: Secret): boolean =>
   isPlaceholder(secret) || Object.keys(secret.data ?? {}).length === 0;
@@ -48,7 +51,10 @@ function referencedKeys({ spec }: Pod, { keys, volume }: ConfigReference): reado
     .flatMap(({ name, subPath }) => (name === volume && subPath ? [subPath] : []));
 }
 
-/** The Secret to write for the pods that need it: a new placeholder, or an existing one with more keys. */
+/**
+ * Builds a Secret with a dummy value for each key that the pods need, or adds missing keys to such a Secret. Returns
+ * undefined if there is nothing to write.
+ */
 export function planPlaceholder(name: string, existing: Secret | undefined, pods: readonly Pod[]): Secret | undefined {
   if (pods.length === 0 || (existing && (!isPlaceholder(existing) || existing.immutable))) return undefined;
   const keys = pods

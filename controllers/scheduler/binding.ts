@@ -39,10 +39,10 @@ interface BindingWaiter {
 export class BindingCycle {
   private readonly volumeWriter: VolumeWriter;
   readonly reservations: DeviceReservations;
-  /** The pending waits to recheck when a claim changes, by claim key. */
+  /** The bindings that are waiting for each claim, by claim key. They are checked again when the claim changes. */
   private readonly waiters = new Map<string, Set<BindingWaiter>>();
   private readonly timers = new Set<Timer>();
-  /** Functions that cancel the wait of a pod, by its UID. */
+  /** Maps the UID of each pod that is waiting for volumes or devices to a function that cancels the wait. */
   private readonly cancels = new Map<string, (error: Error) => void>();
 
   constructor(
@@ -63,8 +63,8 @@ export class BindingCycle {
   }
 
   /**
-   * Rechecks the waits on a PersistentVolumeClaim or ResourceClaim. Call it when the claim, or a volume or pod that
-   * refers to the claim, changes.
+   * Rechecks the bindings that are waiting for a PersistentVolumeClaim or ResourceClaim. Call this after a change to
+   * the claim, or to a volume or pod that refers to it.
    */
   onClaimChange(key: string): void {
     for (const waiter of this.waiters.get(key) ?? []) waiter.check();
@@ -81,8 +81,8 @@ export class BindingCycle {
   }
 
   /**
-   * Resolves when the pod is bound, or rejects with the message for its condition. Counts as cluster activity, except
-   * while waiting for volumes.
+   * Binds the pod's volumes, reserves its devices, and then binds the pod. On failure, the error's message is meant for
+   * the pod's condition. Time spent waiting for volumes or devices does not count as cluster activity.
    */
   async run(pod: Pod, node: string, choice: SchedulingChoice): Promise<void> {
     if (choice.bindings.length || choice.provisions.length) {
@@ -95,7 +95,8 @@ export class BindingCycle {
     }
     if (choice.devices) {
       try {
-        await this.awaitDevices(pod, node, await this.reservations.reserve(pod, choice.devices));
+        const claimNames = await this.reservations.reserve(pod, choice.devices);
+        await this.awaitDevices(pod, node, claimNames);
       } catch (error) {
         throw new Error(`running PreBind plugin "DynamicResources": ${errorMessage(error)}`, { cause: error });
       }
@@ -116,7 +117,10 @@ export class BindingCycle {
     }
   }
 
-  /** Sets the pod's nominated node while the binding takes time, so that other components (an autoscaler) see it. */
+  /**
+   * Sets `status.nominatedNodeName`. Binding volumes can take a while, and other components, such as an autoscaler, can
+   * see the chosen node in the meantime.
+   */
   private async nominate(pod: Pod, node: string): Promise<void> {
     await this.client
       .resource(PODS)
@@ -178,7 +182,7 @@ export class BindingCycle {
     await this.waitUntil(pod.metadata.uid ?? "", claimKeys, () => this.allBound(pod, node, choice));
   }
 
-  /** Whether every claim is bound. Throws when that cannot happen any more. */
+  /** Whether all claims in `choice` are bound. Throws if the binding can no longer succeed. */
   private allBound(pod: Pod, node: string, choice: VolumeChoice): boolean {
     const { informers } = this.ctx;
     const claims = informers.informer(CLAIMS);

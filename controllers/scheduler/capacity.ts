@@ -32,7 +32,7 @@ const nodeHasAccess = (capacity: CSIStorageCapacity, labels: Readonly<Record<str
 
 /**
  * Whether the driver reports enough capacity for the claim. Drivers without `storageCapacity` always pass. As upstream,
- * claims are checked individually, so two claims may pass although they do not fit together.
+ * each claim is checked on its own, so two claims can pass even if they do not fit together.
  */
 export function hasEnoughCapacity(
   claim: PersistentVolumeClaim,

@@ -4,8 +4,8 @@ import { timestamp } from "../../client/helpers/time.js";
 import type { Pod } from "../volume/api.js";
 
 /**
- * Sets PodScheduled to False, or returns undefined if nothing changes. An empty `nominated` clears the nominated node,
- * and undefined keeps it.
+ * Returns a copy of the pod with PodScheduled set to False, or undefined if nothing would change. `nominated` sets the
+ * nominated node: pass "" to clear it, or omit the argument to keep it.
  */
 export function withPodScheduled(
   pod: Pod,

@@ -28,7 +28,10 @@ export type DeviceClaims = readonly ResourceClaim[];
 export interface ClaimChoice {
   readonly claim: ResourceClaim;
   readonly allocation?: AllocationResult;
-  /** Set if the claim is for extended resources, in which case it must be created first. */
+  /**
+   * Set if the scheduler built this claim for the pod's extended resources. Such a claim does not exist in the API yet,
+   * and must be created first.
+   */
   readonly mappings?: readonly ContainerExtendedResourceRequest[];
 }
 
@@ -41,28 +44,25 @@ export interface DeviceDemand {
 }
 
 /**
- * The pod's ResourceClaims. Undefined if one is missing, terminating or owned by another pod, which blocks scheduling.
+ * Looks up the pod's ResourceClaims. Returns undefined if a claim is missing, terminating or owned by another pod; the
+ * pod cannot be scheduled then.
  */
 export function deviceClaims(pod: Pod, listers: Pick<DeviceListers, "claim">): DeviceClaims | undefined {
   const claims: ResourceClaim[] = [];
   for (const entry of pod.spec.resourceClaims ?? []) {
     const reference = resolvePodClaim(pod, entry);
     if (reference === "unneeded") continue;
-    const claim = reference === "missing" ? undefined : listers.claim(pod.metadata.namespace ?? "", reference.name);
-    if (
-      !claim ||
-      claim.metadata.deletionTimestamp ||
-      (reference !== "missing" && reference.own && !isClaimForPod(pod, claim))
-    )
-      return undefined;
+    if (reference === "missing") return undefined;
+    const claim = listers.claim(pod.metadata.namespace ?? "", reference.name);
+    if (!claim || claim.metadata.deletionTimestamp || (reference.own && !isClaimForPod(pod, claim))) return undefined;
     if (!claims.includes(claim)) claims.push(claim);
   }
   return claims;
 }
 
 /**
- * Returns a message if the claims are unallocatable on every node, because a claim is being allocated for another pod
- * or its DeviceClass is missing.
+ * Checks for problems that rule out every node: a claim is being allocated for another pod, or its DeviceClass is
+ * missing. Returns the message for the first problem.
  */
 export function blockedClaims(claims: DeviceClaims, listers: DeviceListers): string | undefined {
   for (const claim of claims) {
@@ -107,8 +107,8 @@ export function chooseDevices(
 }
 
 /**
- * Finds an allocated claim that makes the pod unschedulable and that no other pod uses, so it can be reallocated.
- * Source: PostFilter.
+ * Finds a claim to deallocate, so that an unschedulable pod can get other devices. The claim's devices must be
+ * unavailable on some node, and no other pod may use the claim. Source: PostFilter.
  */
 export function claimToFree(
   claims: DeviceClaims,
@@ -119,8 +119,11 @@ export function claimToFree(
   const unsharedClaims = claims.filter(
     ({ status }) => status?.allocation && (status.reservedFor ?? []).every(({ uid }) => uid === pod.metadata.uid),
   );
-  if (unsharedClaims.length > 0)
-    for (const node of nodes) for (const claim of unsharedClaims) if (isUnavailable(claim, node, now)) return claim;
+  if (unsharedClaims.length === 0) return undefined;
+  for (const node of nodes) {
+    const unavailableClaim = unsharedClaims.find((claim) => isUnavailable(claim, node, now));
+    if (unavailableClaim) return unavailableClaim;
+  }
   return undefined;
 }
 

@@ -10,7 +10,10 @@ import type { PodInfo } from "./node-info.js";
 import { PREEMPTED } from "./preemption.js";
 
 export class Evictions {
-  /** Maps the key of each pod whose victims are being deleted to whether the pod must be retried afterwards. */
+  /**
+   * Has an entry, by pod key, for each pod whose preemption victims are being deleted. The value is true if the pod
+   * must be requeued when the deletions finish.
+   */
   private readonly needsRetryByPreemptor = new Map<string, boolean>();
 
   constructor(

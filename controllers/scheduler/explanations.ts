@@ -1,6 +1,6 @@
 /**
- * Explains for `mockube why` why a pod is not scheduled. In each statement, `because` is the cause, `rule` is the
- * responsible plugin or field, and `unblocks` is the change that would end the wait.
+ * Explains why a pod is not scheduled, for the `mockube why` command. In each statement, `because` is the cause, `rule`
+ * is the responsible plugin or field, and `unblocks` is the change that would end the wait.
  */
 import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
 import { type Phrase, say, verbatim } from "../../client/component/phrase.js";
@@ -155,7 +155,10 @@ export function explainVolumeWait(pod: Pod, node: string, claims: readonly strin
   };
 }
 
-/** Explains a claim that waits for the scheduler although its pods bypass it with `nodeName`. */
+/**
+ * Explains a WaitForFirstConsumer claim that stays unbound because its pods set `nodeName`, and so never pass through
+ * the scheduler.
+ */
 export function explainUnscheduledClaim(
   claim: PersistentVolumeClaim,
   pods: readonly Pod[],

@@ -11,9 +11,9 @@ import type { NodeInfo, PodInfo } from "./node-info.js";
 
 /** The annotation of claims that the scheduler makes. */
 export const EXTENDED_CLAIM = "resource.kubernetes.io/extended-resource-claim";
-/** A placeholder name, which is invalid in the API. */
+/** The claim's temporary name until the API server generates one. It is not a valid object name. */
 const UNNAMED = "<extended-resources>";
-/** Each class is also an extended resource with this prefix. */
+/** A pod can request any DeviceClass as an extended resource, by putting this prefix before the class name. */
 const CLASS_RESOURCE_PREFIX = "deviceclass.resource.kubernetes.io/";
 
 /** The extended resources that a class provides. */
@@ -92,8 +92,8 @@ interface ExtendedRequests {
 }
 
 /**
- * Builds the device requests for one resource. Init containers reuse the devices of later containers, and share one
- * extra request for any shortfall.
+ * Builds the device requests for one extended resource. An init container reuses the devices of containers that start
+ * after it. If init containers need more devices than that, they share one extra request.
  */
 function requestsFor(
   entries: readonly IndexedContainer[],

@@ -52,7 +52,10 @@ export type SchedulerPlugin =
   | "VolumeRestrictions"
   | "NodeVolumeLimits"
   | "VolumeBinding"
-  /** A part of VolumeBinding that runs before any node is checked: only changes of the claims can help. */
+  /**
+   * The part of VolumeBinding that checks a pod's claims before any node is considered. A different node cannot fix
+   * such a rejection.
+   */
   | "Claims"
   | "VolumeZone"
   | "PodTopologySpread"
@@ -87,7 +90,7 @@ export interface CycleState {
   readonly devices: DeviceClaims;
   /** The pod's DRA-backed extended resources, if any. */
   readonly extended: ExtendedState | undefined;
-  /** The steps left for the pod's device search. */
+  /** The remaining number of steps that the search for the pod's devices may take. */
   readonly budget: SearchBudget;
   /** The features that the node's kubelet must have. */
   readonly features: readonly string[];
@@ -143,6 +146,7 @@ export function preFilter(
 }
 
 export const UNSCHEDULABLE = { key: "node.kubernetes.io/unschedulable", effect: "NoSchedule" };
+/** Builds a rejection. `unresolvable` is true if preempting pods on the node would not help. */
 const rejection = (plugin: SchedulerPlugin, reason: string, unresolvable: boolean): Rejection => ({
   plugin,
   reasons: [reason],
@@ -201,8 +205,8 @@ function runFilters(state: CycleState, node: NodeInfo, context: SchedulingContex
     return rejection("NodeAffinity", "node(s) didn't match Pod's node affinity/selector", true);
   if (info.ports.some((port) => portTaken(port, node.ports)))
     return rejection("NodePorts", "node(s) didn't have free ports for the requested pod ports", false);
-  // Pods with equal requests usually share one `requests` object, so reference equality detects a check that already
-  // passed.
+  // `hasRoomFor` caches the last `requests` object that fit this node. Pods with equal requests usually share that
+  // object, so comparing references can skip the check.
   if (node.hasRoomFor !== info.requests) {
     const insufficient = fitResources(state, node);
     if (insufficient) return insufficient;
@@ -260,8 +264,9 @@ function runFilters(state: CycleState, node: NodeInfo, context: SchedulingContex
 }
 
 /**
- * Filters a node, taking nominations into account. The pod must fit both with and without the nominated pods of equal
- * or higher priority, because those pods may never be scheduled. Source: RunFilterPluginsWithNominatedPods.
+ * Runs the filters on a node for which other pods may be nominated. The pod must fit alongside the nominated pods of
+ * equal or higher priority. It must also fit without them, because they may never be scheduled there. Source:
+ * RunFilterPluginsWithNominatedPods.
  */
 export function filterNode(state: CycleState, node: NodeInfo, context: SchedulingContext): FilterVerdict {
   const { cluster, nominations } = context;

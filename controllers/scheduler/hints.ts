@@ -1,6 +1,7 @@
 /**
- * Queueing hints: for each plugin, the cluster changes that may make a pod that it rejected schedulable. Pure. Source:
- * EventsToRegister of pkg/scheduler/framework/plugins, with its queueing hints.
+ * Queueing hints decide when to retry an unschedulable pod. For each plugin that can reject a pod, they list the
+ * cluster changes that might remove the cause. This file has no side effects. Source: EventsToRegister of
+ * pkg/scheduler/framework/plugins, with its queueing hints.
  */
 import { semanticEqual } from "../../api/kinds/validation/equality.js";
 import type { VolumeAttachment } from "../../client/api.js";
@@ -92,7 +93,8 @@ function hasGrown({ waiting, now, old }: HintChange<Node>): boolean {
 
 /** Whether a pod was deleted, or now requests less of a resource that the waiting pod needs. */
 function makesRoom({ waiting, now, old }: HintChange<Pod>): boolean {
-  if (!now || !old) return !now;
+  if (!now) return true;
+  if (!old) return false;
   const before = podRequests(old);
   const after = podRequests(now);
   return ["cpu", "memory", "ephemeral-storage", ...waiting.requests.scalars.keys()].some(
@@ -151,7 +153,10 @@ function changesSpread({ waiting, now, old }: HintChange<Pod>): boolean {
   );
 }
 
-/** Whether a node joined, left or moved between the waiting pod's spread domains, or changed its taints within one. */
+/**
+ * Whether a node change affects the waiting pod's topology spread. That is the case if the node's topology labels
+ * changed, or if it has all those labels and its taints changed.
+ */
 function changesDomains({ waiting, now, old }: HintChange<Node>): boolean {
   const keys = spreadConstraints(waiting.pod, "DoNotSchedule").map((constraint) => constraint.topologyKey);
   /** The node's values for the topology keys, or undefined if it lacks any of them. */
@@ -182,8 +187,8 @@ function changesAffinity({ waiting, now, old, namespaceLabels }: HintChange<Pod>
 }
 
 /**
- * Whether a node entered a topology domain of the waiting pod's affinity. For anti-affinity, whether the node is new or
- * left a domain.
+ * Whether a node change may satisfy the waiting pod's inter-pod affinity rules. For affinity, the node must have
+ * entered a topology domain. For anti-affinity, it must be new or have left a domain.
  */
 function changesTopology({ waiting, now, old }: HintChange<Node>): boolean {
   if (!now) return false;
@@ -242,7 +247,8 @@ const HINTS: Readonly<Record<SchedulerPlugin, Hints>> = {
     CSINode: migratedPluginsChanged,
     Capacity: ({ now, old }) => !!now && (!old || (volumeLimit(now) ?? -1) > (volumeLimit(old) ?? -1)),
   },
-  // A new class may switch a claim to WaitForFirstConsumer. A new node only changes the count in the message.
+  // A new StorageClass may switch a claim to WaitForFirstConsumer. A new node cannot help the pod, but the retry
+  // updates the node count in its scheduling message.
   Claims: { Node: wasAdded, Claim: ownClaimChanged, Class: classTopologiesChanged },
   VolumeZone: {
     Node: relabelled,
@@ -264,8 +270,12 @@ const HINTS: Readonly<Record<SchedulerPlugin, Hints>> = {
     Node: (change) => relabelled(change) || !isEqual(change.now?.status?.allocatable, change.old?.status?.allocatable),
     DeviceClass: ({ now }) => !!now,
     // Requeue when a claim frees its devices. Pods that use the changed claim are retried regardless of this hint.
-    ResourceClaim: ({ now, old, waiting }) =>
-      !now?.status?.allocation && !!old && (!!old.status?.allocation || (!now && isClaimForPod(waiting.pod, old))),
+    ResourceClaim: ({ now, old, waiting }) => {
+      if (now?.status?.allocation || !old) return false;
+      const wasAllocated = !!old.status?.allocation;
+      const wasClaimDeleted = !now;
+      return wasAllocated || (wasClaimDeleted && isClaimForPod(waiting.pod, old));
+    },
     ResourceSlice: ({ now }) => !!now,
   },
   NodeDeclaredFeatures: {
@@ -294,7 +304,7 @@ export type Changed = <K extends keyof HintResources>(
   old?: HintResources[K],
 ) => void;
 
-/** Handlers of an informer that report every change. */
+/** Creates informer handlers that pass every addition, update and deletion to `onChange`. */
 export const changeHandlers = <K extends keyof HintResources>(resource: K, changed: Changed) => ({
   add: (now: HintResources[K]) => changed(resource, now),
   update: (now: HintResources[K], old: HintResources[K]) => changed(resource, now, old),

@@ -40,7 +40,10 @@ export function spreadConstraints(pod: Pod, action: "DoNotSchedule" | "ScheduleA
     });
 }
 
-/** Whether the node counts for the constraint. Source: matchNodeInclusionPolicies. */
+/**
+ * Whether the node is included when the constraint's pods are counted, according to its nodeAffinityPolicy and
+ * nodeTaintsPolicy. Source: matchNodeInclusionPolicies.
+ */
 export const isIncluded = (constraint: SpreadConstraint, pod: Pod, node: NodeInfo): boolean =>
   (!constraint.honorAffinity || matchesNodeAffinity(pod, node)) &&
   (!constraint.honorTaints ||
@@ -86,7 +89,7 @@ export function checkSpread(state: SpreadState, pod: Pod, node: NodeInfo): Sprea
     const value = node.labels[constraint.topologyKey];
     if (value === undefined) return "no-label";
     const domains = state.domains[i];
-    // With fewer domains than `minDomains`, the smallest count is 0.
+    // If there are fewer topology domains than `minDomains`, the missing domains count as having 0 pods.
     const minCount = domains.size < constraint.minDomains ? 0 : Math.min(...domains.values());
     const incomingCount = constraint.matches(pod.metadata.labels ?? {}) ? 1 : 0;
     if ((domains.get(value) ?? 0) + incomingCount - minCount > constraint.maxSkew) return "skew";

@@ -10,7 +10,10 @@ interface StorageUsage {
   capacity: number;
 }
 
-/** Sums the requests by storage class. If existing volumes match any claim, the claims to provision do not count. */
+/**
+ * Sums the requested and available storage for each storage class. Claims that need a new volume are counted only if no
+ * claim is matched to an existing volume.
+ */
 function sumUsage({ bindings, provisions }: VolumeChoice, node: NodeInfo, listers: VolumeListers): StorageUsage[] {
   const byClass = new Map<string, StorageUsage>();
   const addRequest = (claim: PersistentVolumeClaim): StorageUsage => {

@@ -36,7 +36,7 @@ import { Nominations } from "./nominations.js";
 const VOLUMES_BY_USE = "volume.use";
 const volumeIndexKey = (storageClass: string, claim = ""): string => `${storageClass} ${claim}`;
 
-/** Whether an update of a node may matter: most updates are heartbeats, which help no pod. */
+/** Whether a node update can affect scheduling. Most updates are heartbeats, which cannot. */
 const isRelevantChange = (node: Node, old: Node): boolean =>
   node.spec?.unschedulable !== old.spec?.unschedulable ||
   !isEqual(node.spec?.taints, old.spec?.taints) ||
@@ -49,13 +49,16 @@ export class SchedulerCache {
   readonly pods: Informer<Pod>;
   readonly devices: DeviceInventory;
   readonly context: SchedulingContext;
-  /** The UIDs of assumed pods by key. Their node is chosen, but the binding has not been observed yet. */
+  /**
+   * The UIDs of "assumed" pods, by pod key. The scheduler has chosen a node for such a pod, but has not yet seen the
+   * binding in the API.
+   */
   readonly assumed = new Map<string, string>();
   private readonly claims: Informer<PersistentVolumeClaim>;
   private readonly volumes: Informer<PersistentVolume>;
   private readonly classes: Informer<StorageClass>;
   private readonly assumedVolumes = new Map<string, PersistentVolume>();
-  /** The assumed node of each claim that awaits provisioning. */
+  /** The node chosen for each claim that still needs a new volume, by claim key. */
   private readonly assumedClaims = new Map<string, string>();
 
   constructor(
@@ -152,7 +155,10 @@ export class SchedulerCache {
       : claim;
   }
 
-  /** Assumes the pod on its node, with the chosen volumes and devices, before any of this is written. */
+  /**
+   * Records the pod's node, volumes and devices in the cache before they are written to the API, so that later
+   * scheduling decisions take them into account.
+   */
   assume(info: PodInfo, node: string, choice: SchedulingChoice): void {
     this.assumed.set(info.key, info.pod.metadata.uid ?? "");
     this.nominations.delete(info.key);

@@ -74,8 +74,8 @@ const isFullyBound = (claim: PersistentVolumeClaim): boolean =>
   !!claim.spec.volumeName && hasAnnotation(claim, BIND_COMPLETED);
 
 /**
- * Splits the pod's claims into bound and delayed, or returns why no node can fit. `volume` is set if the cause is a
- * missing PersistentVolume.
+ * Splits the pod's claims into those that are bound and those that wait for a node. If a claim rules out every node,
+ * returns the reason instead. `volume` is then set if a PersistentVolume is missing.
  */
 export function podClaims(
   pod: Pod,
@@ -84,7 +84,8 @@ export function podClaims(
   const namespace = pod.metadata.namespace ?? "";
   const volumes = pod.spec.volumes ?? [];
   let conflicts = false;
-  // VolumeRestrictions comes first, and checks only claims that the pod names directly.
+  // First run the checks of the VolumeRestrictions plugin. They cover only claims that the pod names directly, and not
+  // ephemeral volumes.
   for (const volume of volumes) {
     const name = volume.persistentVolumeClaim?.claimName;
     if (name === undefined) continue;
@@ -128,7 +129,10 @@ export function podClaims(
   return { bound, delayed, conflicts };
 }
 
-/** The volumes for the waiting claims, if the pod goes to this node. */
+/**
+ * How a pod's unbound claims would get their volumes on one node. `bindings` use existing volumes, and `provisions`
+ * need new ones.
+ */
 export interface VolumeChoice {
   readonly bindings: readonly { readonly claim: PersistentVolumeClaim; readonly volume: PersistentVolume }[];
   readonly provisions: readonly PersistentVolumeClaim[];
@@ -248,28 +252,29 @@ export function hasDiskConflict(pod: Pod, otherPods: Iterable<{ readonly pod: Po
   return false;
 }
 
+/**
+ * Whether `other` uses one of `disks`. Except for EBS volumes, two pods may share a disk if both mount it read-only.
+ */
 function conflictsWithPod(disks: readonly Volume[], other: Pod): boolean {
   const overlap = (a: readonly string[] | undefined | null, b: readonly string[] | undefined | null): boolean =>
     (a ?? []).some((x) => (b ?? []).includes(x));
-  for (const b of other.spec.volumes ?? [])
-    for (const a of disks) {
-      if (a.gcePersistentDisk && b.gcePersistentDisk && a.gcePersistentDisk.pdName === b.gcePersistentDisk.pdName)
-        if (!(a.gcePersistentDisk.readOnly && b.gcePersistentDisk.readOnly)) return true;
-      if (
-        a.awsElasticBlockStore &&
-        b.awsElasticBlockStore &&
-        a.awsElasticBlockStore.volumeID === b.awsElasticBlockStore.volumeID
-      )
-        return true;
-      if (a.iscsi && b.iscsi && a.iscsi.iqn === b.iscsi.iqn && !(a.iscsi.readOnly && b.iscsi.readOnly)) return true;
-      if (
-        a.rbd &&
-        b.rbd &&
-        a.rbd.image === b.rbd.image &&
-        (a.rbd.pool ?? "rbd") === (b.rbd.pool ?? "rbd") &&
-        overlap(a.rbd.monitors, b.rbd.monitors)
-      )
-        if (!(a.rbd.readOnly && b.rbd.readOnly)) return true;
-    }
-  return false;
+  const conflicts = (a: Volume, b: Volume): boolean => {
+    const isSameGceDisk =
+      a.gcePersistentDisk && b.gcePersistentDisk && a.gcePersistentDisk.pdName === b.gcePersistentDisk.pdName;
+    if (isSameGceDisk && !(a.gcePersistentDisk?.readOnly && b.gcePersistentDisk?.readOnly)) return true;
+    const isSameEbsVolume =
+      a.awsElasticBlockStore &&
+      b.awsElasticBlockStore &&
+      a.awsElasticBlockStore.volumeID === b.awsElasticBlockStore.volumeID;
+    if (isSameEbsVolume) return true;
+    const isSameIscsiTarget = a.iscsi && b.iscsi && a.iscsi.iqn === b.iscsi.iqn;
+    if (isSameIscsiTarget && !(a.iscsi?.readOnly && b.iscsi?.readOnly)) return true;
+    if (!a.rbd || !b.rbd) return false;
+    const isSameRbdImage =
+      a.rbd.image === b.rbd.image &&
+      (a.rbd.pool ?? "rbd") === (b.rbd.pool ?? "rbd") &&
+      overlap(a.rbd.monitors, b.rbd.monitors);
+    return isSameRbdImage && !(a.rbd.readOnly && b.rbd.readOnly);
+  };
+  return (other.spec.volumes ?? []).some((volume) => disks.some((disk) => conflicts(disk, volume)));
 }

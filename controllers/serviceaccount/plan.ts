@@ -7,7 +7,7 @@ const DESCRIPTION =
   "Contains a CA bundle that can be used to verify the kube-apiserver when using internal endpoints such as the internal service IP or " +
   "kubernetes.default.svc. No other usage is guaranteed across distributions of Kubernetes clusters.";
 
-/** The ConfigMap as it is published, without a namespace. */
+/** Builds the kube-root-ca.crt ConfigMap. The caller adds the namespace. */
 export const rootCAConfigMap = (caCert: string): ConfigMap => ({
   apiVersion: "v1",
   kind: "ConfigMap",
@@ -70,7 +70,10 @@ export function withTokenData(
   };
 }
 
-/** The account without its reference to this Secret; undefined if it has none. */
+/**
+ * Returns a copy of the ServiceAccount without its reference to the named Secret, or undefined if it has no such
+ * reference.
+ */
 export function withoutSecret(account: ServiceAccount, name: string | undefined): ServiceAccount | undefined {
   const secrets = account.secrets ?? [];
   const left = secrets.filter((secret) => secret.name !== name);

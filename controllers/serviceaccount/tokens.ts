@@ -41,7 +41,7 @@ export const createTokenController = ({ caCert, token }: TokenControllerOptions)
       if (!account || !belongsTo(secret, account)) return secrets.delete(namespace, name, { preconditions: { uid } });
       if (!needsUpdate(secret, caCert)) return;
       const issuedToken = token(account, secret);
-      // if the Secret has changed meanwhile, that change requeues it
+      // Skip the write if the Secret has changed since it was read. That change has already queued another reconcile.
       await secrets.modify(namespace, name, (current) =>
         current.metadata.resourceVersion === resourceVersion
           ? withTokenData(current, account, caCert, issuedToken)
@@ -59,10 +59,11 @@ export const createTokenController = ({ caCert, token }: TokenControllerOptions)
         const [namespace, name, account] = key.split("/") as [string, string, string?];
         const secret = secretInformer.get(namespace, name);
         try {
-          // Keep the reference if a Secret with that name exists again.
-          if (account !== undefined)
-            await (!secret && accounts.modify(namespace, account, (current) => withoutSecret(current, name)));
-          else if (secret && isTokenSecret(secret)) await populateSecret(secret);
+          // Remove the deleted Secret from the ServiceAccount's list, unless a Secret with that name has been created
+          // again.
+          if (account !== undefined) {
+            await (secret ? undefined : accounts.modify(namespace, account, (current) => withoutSecret(current, name)));
+          } else if (secret && isTokenSecret(secret)) await populateSecret(secret);
         } catch (error) {
           if (!isNotFound(error) && !isConflict(error)) throw error;
         }

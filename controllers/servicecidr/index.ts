@@ -14,7 +14,7 @@ import { timestamp } from "../../client/helpers/time.js";
 import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
 import { DEFAULT_READY, defaultServiceCIDR, FINALIZER, planServiceCIDR, type Ready } from "./plan.js";
 
-/** Server-side apply of the Ready condition, which `manager` then owns. */
+/** Sets a ServiceCIDR's Ready condition by server-side apply, with `manager` as the field manager. */
 async function applyReady(client: Client, name: string, manager: string, ready: Ready, now: number): Promise<void> {
   const conditions = [{ type: "Ready", ...ready, lastTransitionTime: timestamp(now) }];
   const body = { apiVersion: "networking.k8s.io/v1", kind: "ServiceCIDR", metadata: { name }, status: { conditions } };
@@ -84,7 +84,10 @@ export const serviceCIDRController: Controller = {
 const RECREATE_DELAY_MS = 10_000;
 const MANAGER = "kubernetes-service-cidr-controller";
 
-/** Creates the first ServiceCIDR of a cluster, and marks it as ready unless it has a condition already. */
+/**
+ * Creates the cluster's default ServiceCIDR if it is missing, and marks it as ready. A Ready condition that is already
+ * True or False is left alone.
+ */
 export async function ensureDefaultServiceCIDR(client: Client, cidrs: readonly string[], now: number): Promise<void> {
   const resources = client.resource(SERVICE_CIDRS);
   const wanted = defaultServiceCIDR(cidrs);

@@ -72,15 +72,18 @@ function readyConditionDiffers(object: ServiceCIDR, wanted: Ready): boolean {
   );
 }
 
-/** The writes for a ServiceCIDR. `addresses` is called only when the decision depends on them. */
+/**
+ * Plans the changes to a ServiceCIDR's finalizer and Ready condition. `listAddresses` is called only if the ServiceCIDR
+ * is being deleted.
+ */
 export function planServiceCIDR(
   object: ServiceCIDR,
   serviceCidrs: readonly ServiceCIDR[],
-  addresses: () => readonly IPAddress[],
+  listAddresses: () => readonly IPAddress[],
 ): ServiceCIDRPlan {
   const hasFinalizer = object.metadata.finalizers?.includes(FINALIZER) ?? false;
   if (object.metadata.deletionTimestamp) {
-    if (canDelete(object, serviceCidrs, addresses())) return hasFinalizer ? { finalizer: "remove" } : {};
+    if (canDelete(object, serviceCidrs, listAddresses())) return hasFinalizer ? { finalizer: "remove" } : {};
     return readyConditionDiffers(object, IN_USE) ? { ready: IN_USE } : {};
   }
   return {

@@ -18,9 +18,12 @@ export type Blocker =
   | { readonly blocks: "create"; readonly ordinal: number; readonly rule: "OrderedReady"; readonly by: Pod }
   /** Creation waits for the deletion of the PersistentVolumeClaim of the previous pod with this ordinal. */
   | { readonly blocks: "create"; readonly ordinal: number; readonly rule: "whenScaled" }
-  /** Deletion of this pod and all lower condemned pods is blocked. */
+  /** The deletion of `pod` is blocked, and so is that of the lower ordinals that the scale-down removes. */
   | { readonly blocks: "scale-in"; readonly pod: Pod; readonly by: StatefulSetReplica }
-  /** The update of this pod and all lower ordinals is blocked. With a broken template, a pod can block itself. */
+  /**
+   * The update of `pod` and all lower ordinals is blocked. `by` can be `pod` itself, if its old template is broken and
+   * it never becomes ready.
+   */
   | {
       readonly blocks: "update";
       readonly pod: Pod;
@@ -44,7 +47,7 @@ export interface BlockerInput {
   readonly set: StatefulSet;
   /** Name of the update revision. */
   readonly update: string;
-  /** All existing replicas and the lowest missing ones, by ordinal. */
+  /** The existing pods and the first missing replicas, sorted by ordinal. */
   readonly replicas: readonly StatefulSetReplica[];
   isUnavailable(replica: StatefulSetReplica): boolean;
 }
@@ -66,7 +69,7 @@ const outdatedPods = ({ update, replicas }: BlockerInput): Pod[] =>
     (replica): replica is Pod => !isMissing(replica) && revisionOf(replica) !== update && !isTerminating(replica),
   );
 
-/** Returns the outdated pods that a rolling update has to replace, by ordinal. */
+/** Returns the outdated pods that a rolling update has to replace, sorted by ordinal. */
 export const podsToUpdate = (input: BlockerInput): Pod[] =>
   isOnDelete(input.set) ? [] : outdatedPods(input).filter((pod) => indexOf(input.set, pod) >= partitionOf(input.set));
 
@@ -91,7 +94,10 @@ export function blockersForReplica(input: BlockerInput, by: Pod, nextCondemned: 
   return blockers.length > 0 ? blockers : [{ blocks: "nothing", by: [by] }];
 }
 
-/** The blockers of an OrderedReady scale-down that waits for `by`. `pod` is the next pod to delete, if any. */
+/**
+ * Lists what an OrderedReady set postpones while its scale-down waits for the replica `by`. `pod` is the next pod to
+ * delete, if any.
+ */
 export function blockersForScaleDown(
   input: BlockerInput,
   by: StatefulSetReplica,
@@ -103,7 +109,7 @@ export function blockersForScaleDown(
   return isMissing(by) ? NO_BLOCKERS : [{ blocks: "nothing", by: [by] }];
 }
 
-/** The blockers that remain after scaling. `rollout` is the blocker of the rolling update, if any. */
+/** Lists the blockers of a set whose scaling is not blocked. `rollout` is the blocker of the rolling update, if any. */
 export function remainingBlockers(
   input: BlockerInput,
   rollout: Blocker | undefined,

@@ -32,7 +32,7 @@ type WriteVerb = "Create" | "Update" | "Delete";
 export class Effects {
   constructor(private readonly deps: EffectsDeps) {}
 
-  /** Performs one step. A failed write is thrown, usually after a Warning Event. */
+  /** Performs one step. If a write fails, this throws the error, and usually records a Warning Event first. */
   async run(set: StatefulSet, step: StatefulSetStep): Promise<void> {
     switch (step.do) {
       case "create":
@@ -75,7 +75,7 @@ export class Effects {
   private async correctPod(set: StatefulSet, pod: Pod): Promise<void> {
     if (!storageMatches(set, pod)) await this.withFailureEvent("Update", set, pod, () => this.createClaims(set, pod));
     await this.withFailureEvent("Update", set, pod, () => this.setClaimOwners(set, pod));
-    // The pod is written, with an Event, even when only its claims were wrong.
+    // Update the pod and record an Event even if only its claims needed a correction.
     await this.withFailureEvent("Update", set, pod, () =>
       this.deps.pods.modify(set.metadata.namespace ?? "", pod.metadata.name ?? "", (current) => {
         const next: Pod = { ...current, metadata: { ...current.metadata }, spec: { ...current.spec } };

@@ -1,7 +1,7 @@
 /**
- * Turns a StatefulSet's blockers (see blockers.ts) into statements for `mockube why`. A statement says that the object
- * `about` is in a `state` `because` of some cause. `unblocks` is the change that would end the wait, and `next` is the
- * next timed event.
+ * Turns a StatefulSet's blockers (see blockers.ts) into statements for `mockube why`. In a statement, `about` names the
+ * object, `state` describes it, and `because` gives the cause. `unblocks` is the change that would end the wait, and
+ * `next` is the next timed event.
  */
 import type { Pod, StatefulSet } from "../../client/api.js";
 import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
@@ -196,7 +196,8 @@ function explainBlocker(set: StatefulSet, blocker: Blocker, counts: ReplicaCount
       if (!("pod" in blocker)) return explainPartialUpdate(set, blocker.pods, blocker.rule);
       if (blocker.pod !== blocker.by)
         return explainBlockedPod(set, blocker.pod.metadata.name ?? "", NOT_UPDATED, blocker.by, blocker.rule);
-      // A Ready pod only has to wait for minReadySeconds.
+      // The pod blocks its own update. If it is Ready, it only has to wait for minReadySeconds; otherwise the rollout
+      // is stuck.
       return isPodReady(blocker.pod)
         ? explainBlockedPod(set, blocker.pod.metadata.name ?? "", NOT_UPDATED, blocker.by, blocker.rule)
         : explainStuckRollout(set, blocker.pod);
@@ -240,8 +241,9 @@ export const explainStatefulSet = (
       ];
 
 /**
- * Explains a pod that is queued behind another blocked pod, or kept at an old revision. The set's `statements` name
- * only the first blocked pod, so its statement is adapted. `pod` is undefined if the pod does not exist.
+ * Explains a pod that is queued behind another blocked pod, or kept at an old revision. The StatefulSet's `statements`
+ * name only the first blocked pod, so a later pod gets an adapted copy of that statement. `pod` is undefined if the pod
+ * does not exist.
  */
 export function explainPod(
   set: StatefulSet,

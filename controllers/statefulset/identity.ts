@@ -29,8 +29,8 @@ export function parentAndOrdinal(podName: string): { parent: string; ordinal: nu
 }
 
 /**
- * The index of the digits after the last dash; -1 when the name does not end in digits. Compares characters for speed,
- * as each sync calls this for each pod.
+ * Returns the position of the ordinal in a pod name, or -1 if the name does not end in `-<digits>`. It scans character
+ * codes for speed, because every sync calls it for every pod.
  */
 function ordinalOffset(podName: string): number {
   let i = podName.length;
@@ -80,7 +80,10 @@ export function claimNames(set: StatefulSet, ordinal: number): string[] {
   return [...claimTemplates(set).keys()].map((name) => claimName(set, name, ordinal));
 }
 
-/** The claims to create for an ordinal. Labels of the selector replace those of the template. */
+/**
+ * Builds the PersistentVolumeClaims for an ordinal. The selector's `matchLabels` are added to each template's labels,
+ * and win in a conflict.
+ */
 export function claimsFor(set: StatefulSet, ordinal: number): PersistentVolumeClaim[] {
   return [...claimTemplates(set)].map(([name, template]) => {
     const claim = structuredClone(template) as PersistentVolumeClaim;
@@ -140,7 +143,7 @@ export function setStorage(set: StatefulSet, pod: Pod): void {
   if (claims.length + otherVolumes.length > 0) pod.spec.volumes = [...claims, ...otherVolumes];
 }
 
-/** The pod to create for an ordinal, at a revision. */
+/** Builds the pod for an ordinal from the template of `revision`. */
 export function newPod(set: StatefulSet, ordinal: number, revision: Revision): Pod {
   const pod = podFromTemplate(revision.template, set, STATEFUL_SET);
   pod.metadata.name = podName(set, ordinal);

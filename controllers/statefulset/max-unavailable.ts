@@ -28,10 +28,11 @@ export function planUpdateWithinBudget(input: BlockerInput, features: Features):
   const outdated = podsToUpdate(input).reverse();
   if (outdated.length === 0) return { deletions: [] };
   const maxUnavailable = resolveMaxUnavailable(set);
-  // Every replica counts, including missing ones and those below the partition.
+  // Count the unavailable replicas of the whole set, including missing ones and those below the partition.
   const unavailable = replicasOf(set) - replicas.filter((replica) => !isUnavailable(replica)).length;
   const budget = Math.max(maxUnavailable - unavailable, 0);
-  // Only a Parallel set gets here with unavailable pods. Replacing them does not reduce its availability.
+  // Replacing a pod that is already unavailable does not reduce availability, so with this feature it uses no budget.
+  // Only a Parallel set can have such pods at this point.
   const deletions = features.StatefulSetReplacesUnavailablePods
     ? [...outdated.filter(isUnavailable), ...outdated.filter((pod) => !isUnavailable(pod)).slice(0, budget)]
     : outdated.slice(0, budget);

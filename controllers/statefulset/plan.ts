@@ -57,7 +57,7 @@ export type StatefulSetStep =
   | { readonly do: "delete"; readonly pod: Pod; readonly why: "finished" | "scale-in" | "update" }
   /** Creates missing claims of a pending pod, and sets their owners. */
   | { readonly do: "claims"; readonly pod: Pod }
-  /** Corrects identity, volumes and owners of claims. */
+  /** Corrects the pod's identity labels and volumes, and the owner references of its claims. */
   | { readonly do: "correct"; readonly pod: Pod }
   /** Sets the owners of the claims of a pod that will be deleted. */
   | { readonly do: "retain"; readonly pod: Pod };
@@ -68,7 +68,10 @@ export interface StatefulSetPhase {
    * Whether pods are handled one at a time, rather than in slow-start batches. Either way, an error aborts the plan.
    */
   readonly ordered: boolean;
-  /** The steps of each pod. A pod without steps still takes a slot in its slow-start batch. */
+  /**
+   * The steps of each pod. A pod that needs no steps has an empty list, which still counts toward the size of its
+   * batch.
+   */
   readonly work: readonly (readonly StatefulSetStep[])[];
 }
 
@@ -108,7 +111,10 @@ export function replaceableAt(pod: Pod): number | undefined {
 
 const isRunningAndReady = (pod: Pod): boolean => pod.status?.phase === "Running" && isPodReady(pod);
 
-/** The most pods that one plan creates, like the burst of a ReplicaSet. Their creation triggers the next plan. */
+/**
+ * The maximum number of pods that one plan creates, as for a ReplicaSet. The new pods trigger another sync, which
+ * creates more.
+ */
 const MAX_CREATES = 500;
 
 const replicaAt = (input: PlanInput, podsByOrdinal: ReadonlyMap<number, Pod>, ordinal: number): StatefulSetReplica =>
@@ -167,17 +173,18 @@ export function plan(input: PlanInput): StatefulSetPlan {
   const replicaPlan = planReplicas(input, replicas, ordered, isAvailable);
   phases.push({ ordered, work: replicaPlan.work });
   const staleClaimBlockers: readonly Blocker[] =
-    replicaPlan.stale === undefined
+    replicaPlan.staleClaimOrdinal === undefined
       ? NO_BLOCKERS
-      : [{ blocks: "create", ordinal: replicaPlan.stale, rule: "whenScaled" }];
-  if (replicaPlan.blocked)
+      : [{ blocks: "create", ordinal: replicaPlan.staleClaimOrdinal, rule: "whenScaled" }];
+  if (replicaPlan.waitsFor)
     return finishPlan(
-      isMissing(replicaPlan.blocked)
+      isMissing(replicaPlan.waitsFor)
         ? staleClaimBlockers
-        : blockersForReplica(blockerInput, replicaPlan.blocked, condemned[0]),
+        : blockersForReplica(blockerInput, replicaPlan.waitsFor, condemned[0]),
     );
 
-  // The owners of claims must be right before their pod is deleted.
+  // Update the owner references of a pod's claims before the pod is deleted, because they decide whether the claims are
+  // deleted with it.
   const ownerUpdates = condemned.map((pod): StatefulSetStep[] =>
     claimsUpToDate(input, pod) ? [] : [{ do: "retain", pod }],
   );
@@ -195,12 +202,15 @@ export function plan(input: PlanInput): StatefulSetPlan {
     ? planUpdateWithinBudget(blockerInput, input.features)
     : planUpdateOfOnePod(input, podsByOrdinal, blockerInput);
   phases.push({ ordered: true, work: deletions.map((pod) => [{ do: "delete", pod, why: "update" }]) });
-  if (staleClaimBlockers === NO_BLOCKERS && !firstUnavailable && status.updatedReplicas === pods.length)
+  if (staleClaimBlockers.length === 0 && !firstUnavailable && status.updatedReplicas === pods.length)
     return finishPlan(NO_BLOCKERS);
   return finishPlan([...staleClaimBlockers, ...remainingBlockers(blockerInput, blocker, condemned)]);
 }
 
-/** Whether the claims' owners follow the policy; claims that do not exist yet do not matter. */
+/**
+ * Whether the owner references of the pod's claims match the set's retention policy. Claims that do not exist yet are
+ * ignored.
+ */
 function claimsUpToDate(input: PlanInput, pod: Pod): boolean {
   return claimNames(input.set, ordinalOf(pod)).every((name) => {
     const claim = input.claim(name);
@@ -209,24 +219,25 @@ function claimsUpToDate(input: PlanInput, pod: Pod): boolean {
 }
 
 /**
- * Plans the replicas in order. An OrderedReady set stops at the first one that it must wait for (`blocked`). `stale` is
- * the first ordinal that waits for its old claim to be deleted.
+ * Plans the steps of each replica, in order. An OrderedReady set stops at the first replica that it must wait for,
+ * which is returned as `waitsFor`. `staleClaimOrdinal` is the first ordinal whose pod cannot be created until an old
+ * claim is deleted.
  */
 function planReplicas(
   input: PlanInput,
   replicas: readonly StatefulSetReplica[],
   ordered: boolean,
   isAvailable: (pod: Pod) => boolean,
-): { work: StatefulSetStep[][]; blocked?: StatefulSetReplica; stale?: number } {
+): { work: StatefulSetStep[][]; waitsFor?: StatefulSetReplica; staleClaimOrdinal?: number } {
   const work: StatefulSetStep[][] = [];
-  let stale: number | undefined;
+  let staleClaimOrdinal: number | undefined;
   for (const replica of replicas) {
     const { steps, mustWait } = planReplica(input, replica, isAvailable);
     work.push(steps);
-    if (isMissing(replica) && steps.length === 0) stale ??= replica.missing;
-    if (mustWait && ordered) return { work, blocked: replica, stale };
+    if (isMissing(replica) && steps.length === 0) staleClaimOrdinal ??= replica.missing;
+    if (mustWait && ordered) return { work, waitsFor: replica, staleClaimOrdinal };
   }
-  return { work, stale };
+  return { work, staleClaimOrdinal };
 }
 
 /** Plans one replica. `mustWait` is true if an OrderedReady set must not proceed past it. */
@@ -272,7 +283,10 @@ function hasStaleClaim(input: PlanInput, ordinal: number): boolean {
   });
 }
 
-/** Whether a claim is missing, being deleted (an error to report), or has the wrong owners. */
+/**
+ * Whether one of the pod's claims is missing, has the wrong owners, or is being deleted. In the last case, the sync
+ * reports an error.
+ */
 function needsClaimSync(input: PlanInput, pod: Pod): boolean {
   return claimNames(input.set, ordinalOf(pod)).some((name) => {
     const claim = input.claim(name);
@@ -281,8 +295,9 @@ function needsClaimSync(input: PlanInput, pod: Pod): boolean {
 }
 
 /**
- * Plans the deletion of condemned pods, highest ordinal first. An OrderedReady set deletes one at a time, and deletes
- * an unavailable pod only if it is `firstUnavailable`. In the result, the deletion of `blockedPod` waits for `by`.
+ * Plans the deletion of the pods outside the desired range, highest ordinal first. An OrderedReady set deletes one at a
+ * time, and deletes an unavailable pod only if it is `firstUnavailable`. If a deletion must wait, `blockedPod` is the
+ * pod to delete, and `by` is the replica that it waits for.
  */
 function planCondemned(
   condemned: readonly Pod[],
@@ -305,7 +320,10 @@ function planCondemned(
   return { work, blocked: false };
 }
 
-/** Selects the highest outdated replica at or above the partition, unless a higher replica is not available yet. */
+/**
+ * Plans a rolling update that replaces one pod at a time. It deletes the outdated pod with the highest ordinal at or
+ * above the partition, once all higher replicas are available.
+ */
 function planUpdateOfOnePod(
   input: PlanInput,
   podsByOrdinal: ReadonlyMap<number, Pod>,

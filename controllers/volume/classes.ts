@@ -18,8 +18,8 @@ interface ClassPreset {
   readonly mountOptions?: string[];
   readonly allowedTopologies?: StorageClass["allowedTopologies"];
   /**
-   * Set if the class was created by `kubectl apply`. Lists the defaulted fields that its last-applied annotation
-   * includes.
+   * Set if the platform creates the class with `kubectl apply`, so that it has a last-applied annotation. Of
+   * `reclaimPolicy` and `volumeBindingMode`, the annotation includes only those listed here.
    */
   readonly applied?: readonly ("reclaimPolicy" | "volumeBindingMode")[];
 }

@@ -1,6 +1,6 @@
 /**
- * The CSIDriver objects of the drivers behind an environment's classes. Of their fields, only attachRequired matters
- * here.
+ * The CSIDriver objects for each environment's StorageClasses. The volume controllers use only their `attachRequired`
+ * field.
  */
 import type { CSIDriver } from "../../client/api.js";
 import type { ClusterEnvironment } from "./classes.js";
@@ -16,7 +16,7 @@ const PERSISTENT = { volumeLifecycleModes: ["Persistent"] };
 const DRIVERS: Readonly<Partial<Record<ClusterEnvironment, readonly CSIDriver[]>>> = {
   eks: [
     driver("ebs.csi.aws.com", { attachRequired: true, podInfoOnMount: false, fsGroupPolicy: "File", ...PERSISTENT }),
-    // A share is mounted over the network, and attached to no node.
+    // An EFS share is mounted over the network, so it need not be attached to a node.
     driver("efs.csi.aws.com", {
       attachRequired: false,
       podInfoOnMount: false,

@@ -46,7 +46,10 @@ export interface VolumeQueues {
 
 interface VolumeEvents {
   onClaim(claim: PersistentVolumeClaim, old?: PersistentVolumeClaim): void;
-  /** Called when a claim is bound or deleted, so that its clone source can be released. */
+  /**
+   * Called when a claim is bound or deleted. If it was cloned from another claim, that claim no longer needs protection
+   * from deletion.
+   */
   onCloneFinished(claim: PersistentVolumeClaim): void;
   onVolume(volume: PersistentVolume, old?: PersistentVolume): void;
   /** Called when a volume is detached, released or deleted, which may unblock the deletion of its disk. */

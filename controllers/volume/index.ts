@@ -58,7 +58,7 @@ export { snapshotDefinitionsFor } from "./snapshots/definitions.js";
 interface VolumeOptions {
   /** The directory for provisioned volumes of all drivers: `<volumesDir>/<name of the PV>`. Created on first use. */
   readonly volumesDir: string;
-  /** The environment whose drivers are imitated, where they differ. */
+  /** The platform to imitate, for driver details that differ between platforms. */
   readonly environment?: ClusterEnvironment;
   /** The drivers that make, attach and expand volumes; by default the simulated ones. */
   readonly drivers?: Drivers;
@@ -78,8 +78,8 @@ export const driversOf = ({ drivers, volumesDir, environment = "none" }: VolumeO
 /** The interval at which claims and volumes that are not Bound are reconciled again. */
 const RESYNC_MS = 15_000;
 /**
- * The number of workers per queue. It is high, so that many writes share a commit. Conflicting bindings are detected in
- * the commit.
+ * The number of workers per queue. With many workers, the store can commit their writes in batches. If two workers make
+ * conflicting bindings, the commit detects it.
  */
 const WORKERS = 64;
 /** The index of claims that need modification, by their requested VolumeAttributesClass. */
@@ -171,7 +171,7 @@ function start(ctx: ControllerContext, options: VolumeOptions): RunningControlle
         if (claim.spec.volumeName) queues.volumes.add(claim.spec.volumeName);
         for (const volume of volumes.byIndex(VOLUMES_BY_CLAIM, keyOf(claim)))
           queues.volumes.add(volume.metadata.name ?? "");
-        // a pod whose ephemeral volume has lost its claim gets a new one
+        // If the claim belonged to a pod's ephemeral volume, requeue the pod, so that the claim is recreated.
         for (const pod of pods.byIndex(PODS_BY_CLAIM, keyOf(claim))) onPod(pod);
       },
     }),

@@ -8,7 +8,7 @@ import { withDriverZones } from "../../client/helpers/topology-labels.js";
 import { amount } from "./amount.js";
 import { claimClass, type Node, type PersistentVolume, type PersistentVolumeClaim, volumeClass } from "./api.js";
 
-/** Whether the volume's claimRef names this claim, by name and, where it has one, by uid. */
+/** Whether the volume's claimRef refers to this claim. The UIDs are compared only if the claimRef has one. */
 export function isVolumeBoundToClaim(volume: PersistentVolume, claim: PersistentVolumeClaim): boolean {
   const ref = volume.spec.claimRef;
   if (!ref || ref.name !== claim.metadata.name || ref.namespace !== claim.metadata.namespace) return false;
@@ -26,8 +26,8 @@ const hasAccessModes = (claim: PersistentVolumeClaim, volume: PersistentVolume):
   (claim.spec.accessModes ?? []).every((mode) => volume.spec.accessModes?.includes(mode));
 
 /**
- * Whether a node may use the volume. Only labels count, not fields. Source: component-helpers storage/volume
- * CheckNodeAffinity.
+ * Whether a node's labels satisfy the volume's node affinity. The node's fields, such as its name, are not considered.
+ * Source: component-helpers storage/volume CheckNodeAffinity.
  */
 export function volumeFitsNode(volume: PersistentVolume, labels: Readonly<Record<string, string>>): boolean {
   const required = volume.spec.nodeAffinity?.required;
@@ -39,7 +39,10 @@ interface MatchOptions {
   readonly node?: Node;
   /** Names of volumes that are already chosen for other claims. */
   readonly excluded?: ReadonlySet<string>;
-  /** The claim waits for its first consumer: without a node, only a pre-bound volume fits. */
+  /**
+   * Set for a WaitForFirstConsumer claim. Unless `node` is given, such a claim matches only a volume that is pre-bound
+   * to it.
+   */
   readonly delayBinding?: boolean;
 }
 
@@ -81,7 +84,10 @@ export function findMatchingVolume(
   return smallest;
 }
 
-/** Finds the best volume for a claim: fewest sufficient access modes first, then smallest capacity. */
+/**
+ * Finds the best volume for a claim. Among the volumes that fit, it prefers those with the fewest access modes, and
+ * then the smallest.
+ */
 export function findBestMatch(
   claim: PersistentVolumeClaim,
   volumes: readonly PersistentVolume[],

@@ -23,7 +23,7 @@ import {
 } from "./api.js";
 import { isVolumeBoundToClaim } from "./match.js";
 
-/** The object has changed since it was planned. */
+/** Thrown if an object was replaced, or bound elsewhere, after the controller planned a write to it. */
 class StaleObjectError extends Error {}
 
 export interface VolumeWriter {
@@ -42,7 +42,7 @@ export interface VolumeWriter {
     phase: string,
     volume: PersistentVolume | undefined,
   ): Promise<{ claim: PersistentVolumeClaim; changed: boolean }>;
-  /** Changes the status, and annotations in the same write. */
+  /** Updates the claim through its status subresource. The same write can also change annotations. */
   updateClaimStatus(
     planned: PersistentVolumeClaim,
     change: (latest: PersistentVolumeClaim) => PersistentVolumeClaim | undefined,
@@ -52,7 +52,10 @@ export interface VolumeWriter {
     phase: string,
     message?: string,
   ): Promise<{ volume: PersistentVolume; changed: boolean }>;
-  /** Sets claimRef and annotation of the volume. */
+  /**
+   * Points the volume's `claimRef` at the claim. Adds the bound-by-controller annotation unless the volume was
+   * pre-bound.
+   */
   bindVolume(volume: PersistentVolume, claim: PersistentVolumeClaim): Promise<PersistentVolume>;
   /** Sets volumeName and annotations of the claim. */
   bindClaim(claim: PersistentVolumeClaim, volume: PersistentVolume): Promise<PersistentVolumeClaim>;
@@ -68,7 +71,10 @@ const withAnnotations = <T extends { metadata: { annotations?: Record<string, st
   metadata: { ...object.metadata, annotations: { ...object.metadata.annotations, ...addedAnnotations } },
 });
 
-/** The claim with its status in `phase`; undefined when nothing changes. Source: pv_controller.go updateClaimStatus. */
+/**
+ * Returns a copy of the claim with the given phase, and with status fields taken from `volume`. Returns undefined if
+ * nothing changes. Source: pv_controller.go updateClaimStatus.
+ */
 function claimWithStatus(
   claim: PersistentVolumeClaim,
   phase: string,

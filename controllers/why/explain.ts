@@ -8,7 +8,7 @@ import { type DecisionChain, flattenChain } from "./sentence.js";
 
 /** The longest chain that is followed. */
 const MAX_DEPTH = 8;
-/** How many of the objects that a decision waits for are followed. */
+/** A decision can wait for many objects. At most this many of them are explained in turn. */
 const MAX_WIDTH = 3;
 
 const decisionKey = ({ by, about, state, because }: ControllerDecision): string =>
@@ -20,7 +20,9 @@ const decisionKey = ({ by, about, state, because }: ControllerDecision): string 
 const leadsBack = ({ waitsFor = [] }: ControllerDecision, path: readonly NamedObject[]): boolean =>
   waitsFor.length > 0 && waitsFor.every((dependency) => path.some((object) => isSameObject(object, dependency)));
 
-/** Builds the tree of decisions that one decision waits for. Each appears once, even in a cycle. */
+/**
+ * Builds the tree of decisions that `root` waits for. No decision appears twice, even if objects wait for each other.
+ */
 function buildChain(
   root: ControllerDecision,
   getDecisions: (object: NamedObject) => readonly ControllerDecision[],
@@ -37,7 +39,8 @@ function buildChain(
   };
   const expandDependency = (dependency: NamedObject, path: readonly NamedObject[]): DecisionChain[] => {
     const candidates = getDecisions(dependency).filter((decision) => !leadsBack(decision, path));
-    // prefer statements about the object itself to those about other objects
+    // Prefer the decisions that were recorded for the dependency itself over those that were recorded for other
+    // objects.
     const direct = candidates.filter((decision) => isSameObject(decision.of, dependency));
     const unseen = (direct.length > 0 ? direct : candidates).filter((decision) => {
       const id = decisionKey(decision);

@@ -30,12 +30,13 @@ function finalOfLatin(word: string): FinalSound {
   if (/le?$/.test(lower)) return "rieul";
   // A final m, n or ng is transcribed as a consonant, as in 시스템, 볼륨, 존 and 스테이징.
   if (/([mn]e?|ng)$/.test(lower)) return "consonant";
-  // a stop after a short vowel closes the syllable (웹, 앱, 시크릿); otherwise it gets a vowel (클라이언트)
+  // A stop consonant (b, p, t, k) after a short vowel is transcribed as a final consonant, as in 웹, 앱 and 시크릿. In other
+  // cases the transcription ends in a vowel, as in 클라이언트.
   return /(^|[^aeiou])[aeiou](b|pp?|t|ck?|k)$/.test(lower) ? "consonant" : "vowel";
 }
 
 function finalSound(text: string): FinalSound {
-  // a remark in parentheses is not read, and neither is punctuation
+  // Ignore a trailing remark in parentheses, because it is not read aloud.
   const spoken = text.replace(/\([^()]*\)$/, "");
   // Take the last Hangul syllable, digit, camel-case word or run of capitals.
   const word = spoken.match(/[\uac00-\ud7a3]|\d|[A-Z]?[a-z]+|[A-Z]+/g)?.at(-1);
@@ -44,7 +45,10 @@ function finalSound(text: string): FinalSound {
   return /[a-z]/i.test(word) ? finalOfLatin(word) : finalOfHangul(word);
 }
 
-/** Maps each particle placeholder to the particle used after a consonant and after a vowel. */
+/**
+ * Translations write both forms of a particle, as in `은(는)`. This maps each such notation to the form after a consonant
+ * and the form after a vowel.
+ */
 const FORMS: Readonly<Record<string, readonly [string, string]>> = {
   "은(는)": ["은", "는"],
   "이(가)": ["이", "가"],

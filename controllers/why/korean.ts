@@ -3,7 +3,7 @@ import { formatPhraseValue, type Phrase } from "../../client/component/phrase.js
 import { resolveParticles } from "./korean-particles.js";
 import { KOREAN } from "./korean-phrases.js";
 
-/** The key of a phrase in a catalogue: `{0} is not Ready`. */
+/** Builds the key under which a phrase's translation is stored, such as `{0} is not Ready`. */
 const templateOf = ({ english }: Phrase): string =>
   english.map((text, i) => (i === 0 ? text : `{${i - 1}}${text}`)).join("");
 

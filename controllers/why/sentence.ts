@@ -16,8 +16,8 @@ const SHORT_KIND_NAMES: Readonly<Record<string, string>> = {
 };
 
 /**
- * Names an object in a sentence. Except for pods, the kind is included, as a nested phrase so that it is translated
- * too.
+ * Names an object in a sentence: a pod by its name alone, and other objects by kind and name. The kind is a nested
+ * phrase, so that it gets translated too.
  */
 export const subject = ({ kind, name }: NamedObject): Phrase =>
   kind === "Pod"
@@ -62,8 +62,8 @@ export const sentence = (link: DecisionChain, now: number, translate: PhraseTran
     .join(". ");
 
 /**
- * The sentence, followed by what would unblock each part, the component that reported it, and its age. Duplicates are
- * omitted.
+ * Formats a chain as lines of text. The first line is the explanation. Each further line says what would end one wait,
+ * which component reported it, and how long it has lasted. Duplicate lines are omitted.
  */
 export function paragraph(link: DecisionChain, now: number, translate: PhraseTranslator): string[] {
   const remedies = flattenChain(link).flatMap(({ unblocks, by, since }) =>

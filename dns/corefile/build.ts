@@ -19,8 +19,9 @@ function describeUnknownDirective(name: string, registry: Registry): string {
 }
 
 /**
- * Creates the plugins of all blocks, but starts none. Each directive is set up for all blocks before the next one
- * (Caddy's executeDirectives), so that the first error is the same as in CoreDNS. Throws a CorefileError.
+ * Creates the plugins of all server blocks, without starting them. Throws a CorefileError. Like Caddy's
+ * executeDirectives, it sets up one directive in every block before the next directive, so it reports the same first
+ * error as CoreDNS.
  */
 export async function buildBlocks(
   blocks: readonly ServerBlock[],

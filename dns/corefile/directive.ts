@@ -5,7 +5,7 @@ export interface CorefileDirective {
   readonly args: readonly string[];
   /** The 1-based line number. */
   readonly line: number;
-  /** The lines in braces; undefined without braces. */
+  /** The nested directives between braces, or undefined if the directive has no braces. */
   readonly block: readonly CorefileDirective[] | undefined;
 }
 

@@ -147,7 +147,7 @@ class CorefileParser {
     }
   }
 
-  /** Groups the words of a directive into lines and braces. */
+  /** Parses a directive's tokens into its name, its arguments and any nested directives. */
   #parseDirective(words: readonly CorefileToken[]): CorefileDirective {
     let index = 0;
     const parseDirective = (): CorefileDirective => {
@@ -224,7 +224,7 @@ class CorefileParser {
     if (transport !== "dns") throw this.error(line, `${text}: transport ${transport} is not supported, only dns`);
     try {
       const { hosts, port = DNS_PORT } = splitHostPort(rest);
-      // Port 53 is a placeholder: the real port is chosen when the responder starts.
+      // The Corefile must use port 53, which stands for whichever port the DNS server really listens on.
       if (port !== DNS_PORT)
         throw new Error(
           `${text}: port ${port} is not supported: 53 stands for the port of the responder, whatever that is`,

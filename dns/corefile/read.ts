@@ -42,7 +42,7 @@ export function atLine<T>(line: number, read: () => T): T {
   }
 }
 
-/** Parses a Go duration into milliseconds. `before` returns a prefix for the error message. */
+/** Parses a Go duration into milliseconds. `errorPrefix` returns a prefix for the error message. */
 export const parseDurationArg = (text: string, line: number, before?: (text: string) => string): number =>
   atLine(line, () => {
     try {

@@ -14,7 +14,10 @@ const UNSUPPORTED_SYNTAX: readonly [RegExp, string][] = [
   [/\(\?[imsU-]+:/, "flags for a part are not supported"],
 ];
 
-/** Converts a Go regular expression (RE2) to JavaScript. Syntax without an equivalent is an error with its line. */
+/**
+ * Converts a Go regular expression (RE2) to JavaScript. Throws a CorefileError for `line` if the syntax has no
+ * equivalent.
+ */
 export function compileGoRegexp(text: string, line: number): RegExp {
   const parseError = (reason: string): CorefileError =>
     new CorefileError(line, `error parsing regexp: ${reason}: \`${text}\``);

@@ -37,19 +37,18 @@ function parseCidr(text: string): { readonly address: DnsAddress; readonly bits:
   return address && bits <= address.bytes.length * 8 ? { address, bits } : undefined;
 }
 
-/** The reverse zones of a network: one, or several if the mask ends inside a label. */
+/**
+ * Returns the reverse DNS zones of a network. There is one zone if the prefix length is a multiple of 8 bits (4 for
+ * IPv6), and several otherwise.
+ */
 function reverseZones(address: DnsAddress, bits: number): string[] {
+  const isIPv4 = address.family === 4;
   const bitsPerLabel = LABEL_BITS[address.family];
   // One value per label: a byte for IPv4, or a nibble for IPv6.
-  const labelValues = [...address.bytes].flatMap((b) => (bitsPerLabel === 8 ? [b] : [b >> 4, b & 15]));
+  const labelValues = [...address.bytes].flatMap((b) => (isIPv4 ? [b] : [b >> 4, b & 15]));
   const fullLabels = Math.floor(bits / bitsPerLabel);
   const reverseZoneName = (labels: readonly number[]): string =>
-    [
-      ...labels.toReversed().map((d) => d.toString(bitsPerLabel === 8 ? 10 : 16)),
-      bitsPerLabel === 8 ? "in-addr" : "ip6",
-      "arpa",
-      "",
-    ].join(".");
+    [...labels.toReversed().map((d) => d.toString(isIPv4 ? 10 : 16)), isIPv4 ? "in-addr" : "ip6", "arpa", ""].join(".");
   const remainingBits = bits % bitsPerLabel;
   if (remainingBits === 0) return [reverseZoneName(labelValues.slice(0, fullLabels))];
   // List every value that the partly masked label can take.

@@ -71,7 +71,7 @@ function explainClusterName(labels: readonly string[], answer: DnsAnswer, zone: 
   if (kind !== "svc" && kind !== "pod") return withoutTarget(`below the domain there are svc and pod, and no ${kind}`);
   if (labels.length === 1)
     return withoutTarget("an intermediate level: it has names below it, but no records of its own");
-  const namespace = labels.length === 2 ? labels[0] : labels[labels.length - 2];
+  const namespace = labels[labels.length - 2];
   if (!zone.hasNamespace(namespace)) return withoutTarget(`there is no namespace ${namespace}`);
   if (labels.length === 2) return withoutTarget("a namespace: it has names below it, but no records of its own");
   if (kind === "svc")

@@ -8,8 +8,8 @@ export interface DnsAddress {
 }
 
 /**
- * Reads an address like Go's net.ParseIP: without leading zeros or a zone; an IPv4-mapped address counts as IPv4.
- * Undefined if it is invalid.
+ * Parses an IP address like Go's net.ParseIP, or returns undefined if it is invalid. Leading zeros and IPv6 zones are
+ * invalid. An IPv4-mapped address counts as IPv4.
  */
 export function parseAddress(text: string): DnsAddress | undefined {
   const ip = parseIPSloppy(text);

@@ -1,4 +1,4 @@
-/** Messages over TCP, where the length precedes each one. Source: RFC 1035, section 4.2.2. */
+/** Framing for DNS over TCP, which puts a two-byte length before each message. Source: RFC 1035, section 4.2.2. */
 
 export function addLengthPrefix(message: Buffer): Buffer {
   const bytes = Buffer.allocUnsafe(2 + message.length);
@@ -8,7 +8,8 @@ export function addLengthPrefix(message: Buffer): Buffer {
 }
 
 /**
- * Returns a function that gets the bytes of a connection as they come, and passes each complete message to `onMessage`.
+ * Creates a handler for a TCP connection's data. It buffers the chunks, and passes each complete DNS message to
+ * `onMessage`.
  */
 export function readFrames(onMessage: (message: Buffer) => void): (chunk: Buffer) => void {
   let buffered: Buffer = Buffer.alloc(0);

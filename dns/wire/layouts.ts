@@ -11,7 +11,8 @@ const MAX_WINDOW_BYTES = 32;
 const FIELD_BYTES: Readonly<Record<string, number>> = { b: 1, w: 2, l: 4, 6: 6, 8: 8, a: 4, q: 16 };
 
 /**
- * Skips a bitmap of types. Its windows have a number and a length; the numbers must rise, and no window may be empty.
+ * Skips a bitmap of record types. It consists of blocks ("windows"), each starting with its number and its length. The
+ * numbers must increase, and no block may be empty.
  */
 function skipTypeBitmap(reader: DnsReader, end: number): void {
   for (let last = -1; reader.offset < end; ) {
@@ -52,9 +53,9 @@ function skipField(reader: DnsReader, field: string, end: number): void {
 }
 
 /**
- * Skips the data of a record, which ends at `end`. Throws MalformedMessage if it does not have the fields of its type.
- * The data may be empty, as in dynamic updates, or end after any field. Source: miekg/dns, msg.go UnpackRRWithHeader
- * and the unpack functions of its types.
+ * Validates and skips a record's data, which ends at offset `end`. Throws MalformedMessage if the data does not fit the
+ * layout of the record type. It may be empty, as in dynamic updates, or end after any field. Source: miekg/dns, msg.go
+ * UnpackRRWithHeader and the unpack functions of its types.
  */
 export function skipData(reader: DnsReader, type: number, end: number): void {
   if (reader.offset === end) return;

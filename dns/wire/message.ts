@@ -12,7 +12,7 @@ const OPCODE_NOTIFY = 4;
 /** The bit position of the opcode in the header's flags. */
 const OPCODE_SHIFT = 11;
 const MIN_UDP_BYTES = 512;
-/** Longer answers get compressed names, so that they may fit into a single packet. */
+/** The response size in bytes above which names are compressed, to help the response fit into one packet. */
 const COMPRESSION_THRESHOLD: Readonly<Record<Transport, number>> = { udp4: 1480, udp6: 1220, tcp: MAX_MESSAGE };
 /**
  * An EDNS record's TTL field holds the high bits of the response code (1 byte), the version (1 byte) and flags (2
@@ -56,7 +56,7 @@ export interface QueryMessage {
   readonly compressAbove: number;
 }
 
-/** The result of reading a message: no answer at all, an immediate answer without any lookup, or a question. */
+/** The result of parsing a message: undefined to ignore it, a `reply` to send immediately, or a `query` to look up. */
 type Incoming = undefined | { readonly reply: Buffer; readonly query?: undefined } | { readonly query: QueryMessage };
 
 /**
@@ -85,7 +85,7 @@ export function parseQuery(bytes: Buffer, transport: Transport, anyClass = false
   return { query: { header, question, edns, limit, compressAbove } };
 }
 
-/** The bytes of an answer, truncated to the limit of the transport and the client's EDNS size. */
+/** Encodes the response to a query. It is truncated if it exceeds the transport's limit or the client's EDNS size. */
 export function encodeResponse(
   { header, question, edns, limit, compressAbove }: QueryMessage,
   answer: DnsAnswer,
@@ -101,7 +101,8 @@ export function encodeResponse(
     (answer.aa ? FLAG.aa : 0) | (answer.ra ? FLAG.ra : 0) | (answer.ad ? FLAG.ad : 0) | (answer.tc ? FLAG.tc : 0);
   const flags = message.flags | bits;
   if (!message.edns || (rcode < 16 && !options)) return encode({ ...message, flags }, limit, compressAbove);
-  // the upper byte of a long response code is in EDNS (RFC 6891, section 6.1.3)
+  // A response code above 15 does not fit in the header. Its upper 8 bits go into the top byte of the EDNS record's TTL
+  // field (RFC 6891, section 6.1.3).
   return encode(
     { ...message, flags, edns: { ...message.edns, ttl: message.edns.ttl + (rcode >> 4) * 0x1000000, options } },
     limit,

@@ -36,5 +36,5 @@ function isName(bytes: Buffer): boolean {
   return bytes[offset] === 0;
 }
 
-/** Whether the data of an option has the format of its code. */
+/** Whether an EDNS option's data is valid for its option code. Unknown codes are accepted. */
 export const isOption = (code: number, bytes: Buffer): boolean => OPTIONS[code]?.(bytes) ?? true;

@@ -16,7 +16,10 @@ export interface ReusableAnswer {
   readonly ttls: readonly number[];
 }
 
-/** A pointer to the name in the question, the only pointer that stays valid when records are reordered. */
+/**
+ * A compression pointer to the name in the question section. It is the only pointer that stays valid when records are
+ * reordered.
+ */
 const TO_QUESTION = 0xc000 | HEADER_SIZE;
 /** A length byte with these two bits set starts a compression pointer. */
 const POINTER = 0xc0;
@@ -106,7 +109,10 @@ export function prepare(
   return runs && { bytes: ages ? Buffer.from(answer) : answer, runs, ttls };
 }
 
-/** Returns a cached answer with a new message ID and, for aging answers, the given TTL. */
+/**
+ * Copies a cached response, gives it the ID of `query`, and shuffles its addresses if allowed. If its TTLs count down,
+ * they are set to `ttl`.
+ */
 export function reuseAnswer(
   { bytes, runs, ttls }: ReusableAnswer,
   query: Buffer,

@@ -4,12 +4,12 @@ import { layoutOf } from "./types.js";
 import type { DnsWriter } from "./write.js";
 
 /**
- * Types whose data may contain pointers into the message, so that it cannot be copied byte by byte: MD, MF, MB, MG, MR,
- * MINFO, RP, AFSDB, RT, PX, NAPTR, KX, DNAME (RFC 3597, section 4; RFC 1035, section 3.3).
+ * The record types whose data may contain compression pointers, and so cannot be copied verbatim into another message:
+ * MD, MF, MB, MG, MR, MINFO, RP, AFSDB, RT, PX, NAPTR, KX, DNAME (RFC 3597, section 4; RFC 1035, section 3.3).
  */
 const COMPRESSIBLE_TYPES = new Set([3, 4, 7, 8, 9, 14, 17, 18, 21, 26, 35, 36, 39]);
 
-/** The bytes of a name without pointers. */
+/** Encodes a domain name without compression. */
 const encodeName = (labels: readonly string[]): Buffer =>
   Buffer.concat([
     ...labels.map((label) => Buffer.from(String.fromCharCode(label.length) + label, "latin1")),
@@ -37,7 +37,7 @@ function readAddress(reader: DnsReader, family: 4 | 6, length: number): RecordDa
   return { type: family === 4 ? TYPE.A : TYPE.AAAA, address: { family, bytes, text: "" } };
 }
 
-/** Reads the data of a record up to `end`, and moves the reader behind it. May throw MalformedMessage. */
+/** Reads a record's data, which ends at offset `end`, and advances the reader past it. May throw MalformedMessage. */
 export function readData(reader: DnsReader, type: number, end: number): RecordData {
   if (type === TYPE.A || type === TYPE.AAAA) return readAddress(reader, type === TYPE.A ? 4 : 6, end - reader.offset);
   if (type === TYPE.TXT) {

@@ -4,9 +4,9 @@ import { readData } from "./rdata.js";
 import { DnsReader, HEADER_SIZE, MalformedMessage } from "./reader.js";
 import { CLASS_IN, type DnsQuestion, joinLabels, type ResourceRecord, TYPE } from "./records.js";
 
-// Reads messages (RFC 1035, section 4). dns2's own parser is not used: it loses the details that decide between
-// FORMERR, REFUSED and no answer, such as half a question or a missing record. It also compresses SRV targets against
-// RFC 2782, and is slow.
+// Parses DNS messages (RFC 1035, section 4). The dns2 library's parser is not used, because it does not report details
+// such as a truncated question or a missing record. Those decide whether a query gets FORMERR, REFUSED or no answer.
+// dns2 is also slow, and compresses SRV targets, which RFC 2782 forbids.
 
 /** A message header. `flags` is the entire second 16-bit word, including the opcode and response code. */
 export interface DnsHeader {
@@ -55,14 +55,15 @@ function readEdns(reader: DnsReader): Edns {
   const end = from + length;
   while (reader.offset < end) {
     const code = reader.word();
-    if (!isOption(code, reader.octets(reader.word()))) throw new MalformedMessage();
+    const optionLength = reader.word();
+    if (!isOption(code, reader.octets(optionLength))) throw new MalformedMessage();
   }
   if (reader.offset !== end) throw new MalformedMessage();
   reader.offset = from;
   return { size, ttl, options: reader.octets(length) };
 }
 
-/** Skips any other record after its name and type. */
+/** Validates and skips a record other than EDNS. Its name and type must have been read already. */
 function skipRecord(reader: DnsReader, type: number): void {
   // Skip the class (2 bytes) and the TTL (4 bytes).
   reader.skip(6);
@@ -89,7 +90,7 @@ export function readBody(bytes: Buffer, header: DnsHeader): QueryBody {
   const reader = new DnsReader(bytes);
   let question: DnsQuestion | undefined;
   let edns: Edns | undefined;
-  // The message ends after its header, regardless of the section counts.
+  // Accept a message that ends right after its header, even if the header announces a question or records.
   if (reader.ended) return { malformed: false };
   try {
     question = readQuestion(reader);
@@ -138,7 +139,8 @@ function readRecords(reader: DnsReader, count: number, onEdns: (edns: Edns) => v
     }
     const recordClass = reader.word();
     const ttl = reader.long();
-    const end = reader.word() + reader.offset;
+    const dataLength = reader.word();
+    const end = reader.offset + dataLength;
     const data = readData(reader, type, end);
     if (reader.offset !== end) throw new MalformedMessage();
     records.push(recordClass === CLASS_IN ? { name, ttl, data } : { name, class: recordClass, ttl, data });

@@ -46,7 +46,7 @@ export class DnsReader {
     return this.word() * 0x10000 + this.word();
   }
 
-  /** Returns a copy, so that the whole message need not stay in memory. */
+  /** Reads `length` bytes. They are copied, so that the result does not keep the whole message in memory. */
   octets(length: number): Buffer {
     const from = this.offset;
     this.skip(length);

@@ -40,7 +40,10 @@ export const FIELDS: Readonly<Record<number, ReturnType<typeof fieldsOf>>> = {
   }),
 };
 
-/** Marks records that are passed on unchanged; no real type has this number (RFC 6895, section 3.1). */
+/**
+ * The internal type of records whose data is passed on without being parsed. No real record type has the number 0 (RFC
+ * 6895, section 3.1).
+ */
 export const OPAQUE = 0;
 
 export const RCODE = { NOERROR: 0, FORMERR: 1, SERVFAIL: 2, NXDOMAIN: 3, NOTIMP: 4, REFUSED: 5 } as const;
@@ -92,7 +95,7 @@ export type RecordData =
   /** A record of another type (`actualType`), whose data is not parsed; names in it are uncompressed. */
   | { readonly type: typeof OPAQUE; readonly actualType: number; readonly bytes: Uint8Array };
 
-/** The type's number in messages. */
+/** Returns a record's type number as it is sent on the wire. */
 export const typeOf = (data: RecordData): number => (data.type === OPAQUE ? data.actualType : data.type);
 
 /** One resource record; `ttl` in seconds. */
@@ -130,7 +133,7 @@ export interface DnsAnswer {
   readonly tc?: boolean;
   /** EDNS options for clients that use EDNS. */
   readonly options?: Uint8Array;
-  /** Another server sent the answer, including any failure code. */
+  /** Set if the answer came from another server. If it has an error code, that server chose the code. */
   readonly received?: boolean;
   /**
    * Allows the response cache to reuse the answer until a zone or hosts file changes. A plugin that must see every

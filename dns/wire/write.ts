@@ -3,7 +3,7 @@ import type { Edns } from "./read.js";
 import { HEADER_SIZE } from "./reader.js";
 import { CLASS_IN, type DnsQuestion, FLAG, joinLabels, type ResourceRecord, TYPE, typeOf } from "./records.js";
 
-/** The size of the largest message in bytes, whose length must fit into two bytes over TCP. */
+/** The maximum size of a DNS message in bytes. Over TCP, the length must fit into a two-byte prefix. */
 export const MAX_MESSAGE = 65_535;
 /** The size of an EDNS record without options. */
 const EDNS_SIZE = 11;
@@ -68,7 +68,10 @@ export class DnsWriter {
     this.offset += this.bytes.write(value, this.offset, "latin1");
   }
 
-  /** Writes a name. If `pointers` is false, the name is not compressed, but later names may still point to it. */
+  /**
+   * Writes a domain name. If `mayCompress` is false, the name is written in full, but later names may still point to
+   * it.
+   */
   name(name: string, pointers = true): void {
     if (!this.#names && name.length > 0 && !name.includes("\\") && !name.endsWith(".")) {
       this.#plainName(name);
@@ -95,8 +98,8 @@ export class DnsWriter {
   }
 
   /**
-   * Writes a name without escapes and pointers in one step: first its text, then each dot is replaced by the length of
-   * the next label.
+   * A fast path for names that need no unescaping or compression. It copies the whole text, and then replaces each dot
+   * with the length of the label that follows.
    */
   #plainName(name: string): void {
     const { length } = name;
@@ -143,7 +146,7 @@ export class DnsWriter {
 function write(
   message: DnsMessage,
   limit: number,
-  compress: boolean,
+  { compress }: { compress: boolean },
 ): { readonly bytes: Buffer; readonly isComplete: boolean } {
   const writer = new DnsWriter(compress);
   const sections = [message.answers ?? [], message.authorities ?? [], message.additionals ?? []];
@@ -190,6 +193,6 @@ function write(
  * fit within `limit` are dropped. Source: CoreDNS request.go Scrub and the Truncate of its library.
  */
 export function encode(message: DnsMessage, limit: number = MAX_MESSAGE, compressAbove: number = limit): Buffer {
-  const uncompressed = write(message, Math.min(limit, compressAbove), false);
-  return uncompressed.isComplete ? uncompressed.bytes : write(message, limit, true).bytes;
+  const uncompressed = write(message, Math.min(limit, compressAbove), { compress: false });
+  return uncompressed.isComplete ? uncompressed.bytes : write(message, limit, { compress: true }).bytes;
 }

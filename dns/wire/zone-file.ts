@@ -57,7 +57,8 @@ function parseRecordData(type: string, words: readonly string[]): RecordData {
     expectCount(1);
     const address = parseAddress(words[0]);
     const isIPv4Mapped = typeCode === TYPE.AAAA && address?.family === 4 && words[0].includes(":");
-    if (!address || (address.family === 4) !== (typeCode === TYPE.A) || isIPv4Mapped)
+    const expectedFamily = typeCode === TYPE.A ? 4 : 6;
+    if (!address || address.family !== expectedFamily || isIPv4Mapped)
       throw new Error(`bad ${type} ${type}: ${JSON.stringify(words[0])}`);
     return { type: typeCode, address };
   }
@@ -84,7 +85,7 @@ function parseRecordData(type: string, words: readonly string[]): RecordData {
 export function parseRecord(text: string): ResourceRecord {
   const words = tokenize(text);
   if (words.length === 0) throw new Error("no record");
-  // relative names are below the root
+  // A name without a trailing dot is relative to the root zone, so the dot makes no difference.
   const name = withoutTrailingDot(words[0].text);
   let ttl = DEFAULT_TTL;
   let recordClass = CLASS_IN;

@@ -35,7 +35,8 @@ function checkOs({ metadata, spec }: Pod, node: Node): PodRejection | undefined 
 }
 
 /**
- * Rejects the pod for the first insufficient resource. Skips resources that the node does not list or a claim provides.
+ * Returns a rejection for the first resource of which the node has too little. A resource is not checked if the node
+ * does not list it, or if a ResourceClaim provides it.
  */
 function checkResources(
   { metadata, status }: Pod,
@@ -81,7 +82,9 @@ const SAFE_SYSCTLS = new Set([
 
 const TCP_LATENCY_SYSCTLS = ["net.ipv4.tcp_slow_start_after_idle", "net.ipv4.tcp_notsent_lowat"];
 
-/** Source: pkg/kubelet/sysctl/allowlist.go. */
+/**
+ * Returns a rejection if the pod sets a sysctl that is not on the safe list. Source: pkg/kubelet/sysctl/allowlist.go.
+ */
 function forbiddenSysctl({ spec }: Pod, features: Features): PodRejection | undefined {
   const names = (spec?.securityContext?.sysctls ?? []).map(({ name }) => name.replaceAll("/", "."));
   const unsafe = names.find(

@@ -9,7 +9,7 @@ import type { Container, PodSpec } from "../../api/kinds/schema/api/core.v1.js";
 import { quantityMilliValue, quantityValue } from "../../api/machinery/quantity.js";
 import type { Pod } from "../../client/api.js";
 
-/** Amounts by resource name: cpu in millicores, all else in units. */
+/** Amounts by resource name. CPU is in millicores, and other resources are in their base units, such as bytes. */
 type ResourceTotals = Readonly<Record<string, number>>;
 
 interface HostPortMapping {
@@ -36,7 +36,7 @@ const parseTotals = (list: Readonly<Record<string, unknown>> | undefined): Resou
     ]),
   );
 
-/** All addresses of a node. */
+/** The wildcard host IP, which binds a port on all addresses of a node. */
 export const ANY_ADDRESS = "0.0.0.0";
 
 /** Source: pkg/scheduler/util GetHostPorts. */
@@ -92,7 +92,7 @@ export class NodeCapacity {
       this.used.set(name, this.totalRequested(name) + amount);
   }
 
-  /** Removes a pod. Returns whether it was counted. */
+  /** Removes a pod's reservation. Returns false if it had none. */
   release(uid: string): boolean {
     const demand = this.demands.get(uid);
     if (!demand) return false;

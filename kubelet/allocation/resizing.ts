@@ -80,7 +80,10 @@ export interface Resizing {
   complete(status: PodStatus, pod: Pod, runtime: PodRuntime): PodStatus;
 }
 
-/** The resize condition; its transition time changes only with its reason. Source: updatedPodResizeCondition. */
+/**
+ * Builds a PodResizePending or PodResizeInProgress condition. It keeps the transition time of `old` if the reason is
+ * unchanged. Source: updatedPodResizeCondition.
+ */
 function resizeCondition(
   type: string,
   old: PodCondition | undefined,
@@ -115,7 +118,10 @@ function restartForResize(container: ContainerRuntime, now: string): PodEvent[] 
   return [killingEvent(container, `Container ${container.spec.name} resize requires restart`)];
 }
 
-/** Source: sortPendingResizes. The QoS class is not compared. */
+/**
+ * Sorts deferred resizes by pod priority, highest first, and then oldest first. The QoS class is not compared. Source:
+ * sortPendingResizes.
+ */
 const byUrgency = (a: PendingResize, b: PendingResize): number =>
   (b.pod.spec.priority ?? 0) - (a.pod.spec.priority ?? 0) || (a.since < b.since ? -1 : 1);
 
@@ -131,7 +137,10 @@ export function createResizing({ pace, now, allocate }: ResizingOptions): Resizi
   /** Deferred resizes, by pod UID. */
   const deferredResizes = new Map<string, PendingResize>();
 
-  /** Source: handlePodResourcesResize. */
+  /**
+   * Starts a resize if the node has room for it, and defers it otherwise. Returns the Events to record. Source:
+   * handlePodResourcesResize.
+   */
   const allocateOrDefer = (pod: Pod, resize: Resize): PodEvent[] => {
     const generation = pod.metadata.generation ?? 0;
     const rejection = allocate(pod);

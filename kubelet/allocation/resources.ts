@@ -42,7 +42,7 @@ const podLevelResources = ({ spec, status }: Pod): ResourceRequirements => {
   return spec.resources ? { ...readField("requests"), ...readField("limits") } : {};
 };
 
-/** The allocation that the pod's status shows, for a kubelet that has restarted. */
+/** Reads a pod's allocated resources from its status. The kubelet uses this to recover them after a restart. */
 export function readAllocationFromStatus(pod: Pod): PodAllocation {
   const allocation = new Map(readRequestedAllocation(pod)).set(POD_LEVEL, podLevelResources(pod));
   for (const { name = "", resources, allocatedResources } of statusesOf(pod))

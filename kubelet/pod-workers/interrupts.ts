@@ -32,7 +32,10 @@ const DEADLINE = {
   message: "Pod was active on the node longer than the specified deadline",
 } as const;
 
-/** An interrupt that is due `seconds` after the pod's start. */
+/**
+ * Creates an interrupt that is due `seconds` after the pod's start. Returns undefined if `seconds` is not set, or the
+ * pod has not started.
+ */
 const afterStart = (
   { runtime: { startTime } }: PodView,
   seconds: number | undefined,
@@ -42,14 +45,14 @@ const afterStart = (
     ? undefined
     : { at: Date.parse(startTime) + seconds * 1000, apply: () => ({ events: apply() }) };
 
-/** Source: pkg/kubelet/active_deadline.go. */
+/** Schedules the failure of a pod that exceeds its `activeDeadlineSeconds`. Source: pkg/kubelet/active_deadline.go. */
 const deadline = (view: PodView): Interrupt | undefined =>
   afterStart(view, view.pod.spec.activeDeadlineSeconds, () => [
     { type: "Normal", ...DEADLINE },
     ...failPod(view, DEADLINE),
   ]);
 
-/** The memory that the eviction message shows as available: less than the 100Mi that the kubelet keeps free. */
+/** A made-up amount of available memory for the eviction message. It is below the eviction threshold of 100Mi. */
 const AVAILABLE_MEMORY = "89364Ki";
 
 /**

@@ -17,7 +17,10 @@ export interface PodStep {
   apply(): readonly PodEvent[];
 }
 
-/** Returns the earlier interrupt, or `a` on a tie. The result is routine only if both interrupts are. */
+/**
+ * Returns the earlier of two interrupts, or `a` on a tie. `isRoutine` is set only if both have it, so that `settle()`
+ * still waits for the later one if needed.
+ */
 export function sooner(a: Interrupt | undefined, b: Interrupt | undefined): Interrupt | undefined {
   if (!a || !b) return a ?? b;
   return { ...(b.at < a.at ? b : a), isRoutine: a.isRoutine && b.isRoutine };
@@ -32,7 +35,9 @@ export function endOfStage(view: PodView): number | undefined {
   return stage && stage.name === view.runtime.waitingFor ? stageDueTime(stage, view) : undefined;
 }
 
-/** Returns the pod's next step. `repeated` provides the Events that recur for as long as their cause lasts. */
+/**
+ * Returns the pod's next step. `recurringEvents` is the interrupt that repeats Events for as long as their cause lasts.
+ */
 export function nextStep(
   view: PodView,
   interrupt: Interrupt | undefined,
@@ -59,7 +64,8 @@ export function nextStep(
       const { events, silent } = interrupting
         ? interrupting.apply()
         : { events: stage?.apply(view) ?? [], silent: stage?.silent };
-      // Restart the stage's timer, except after a probe of a terminating pod, which must not delay the termination.
+      // Clearing `waitingFor` restarts the stage's timer. Do not restart it when a probe interrupts a terminating pod,
+      // because that would delay the termination.
       if (!interrupting || !pod.metadata.deletionTimestamp) runtime.waitingFor = undefined;
       if (!silent) runtime.dirty = true;
       return events;

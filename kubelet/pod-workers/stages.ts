@@ -24,7 +24,10 @@ export interface PodStage {
   match(view: PodView): boolean;
   duration(view: PodView): PacedDuration;
   apply(view: PodView): PodEvent[];
-  /** The earliest time of the stage in milliseconds, at any pace. */
+  /**
+   * The earliest time at which the stage may complete, in milliseconds. Unlike `duration`, it does not depend on the
+   * simulation's pace.
+   */
   notBefore?(view: PodView): number;
   /** Lets later stages, which may concern other containers, run while this stage waits for `notBefore`. */
   readonly yields?: true;
@@ -65,8 +68,8 @@ const STARTING: readonly PodStage[] = [
 ];
 
 /**
- * Finds the first matching stage, skipping stages that yield and are not due yet. If all matches are skipped, returns
- * the match that is due soonest.
+ * Finds the first stage that matches the pod. A stage with `yields` is passed over until its `notBefore` time. If every
+ * matching stage is passed over, returns the one that is due soonest.
  */
 export function findCurrentStage(view: PodView): PodStage | undefined {
   let next: PodStage | undefined;

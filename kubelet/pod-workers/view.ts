@@ -15,7 +15,7 @@ export interface PodView {
   readonly now: number;
   readonly behaviour: Behaviour;
   readonly pace: Pace;
-  /** The shortest time of a graceful stop, in milliseconds. */
+  /** The minimum duration of a graceful stop, in milliseconds. */
   readonly shortestStopMs: number;
   readonly images: Pick<ImageManager, "ensureImageExists" | "syncWarnings">;
   readonly volumes: Pick<VolumeManager, "areReady" | "unprocessed" | "unattached" | "faults" | "setUp">;

@@ -29,7 +29,10 @@ interface PoliciesOptions {
   now(): number;
 }
 
-/** The address of the cluster's DNS. It has no pods in mockube, so policies see it with the labels of CoreDNS. */
+/**
+ * The IP address and port of the cluster's DNS server. mockube runs no DNS pods, so NetworkPolicies treat this address
+ * as a pod with CoreDNS's labels.
+ */
 export const NAME_SERVER: Place = { address: "10.244.0.1", port: 53 };
 const DNS_LABELS = { "k8s-app": "kube-dns" };
 

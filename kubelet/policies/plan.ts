@@ -10,7 +10,10 @@ import { isInCIDR } from "../addresses.js";
 export type PolicyProtocol = "TCP" | "UDP" | "SCTP";
 type PodLabels = Readonly<Record<string, string>>;
 
-/** A pod with a dedicated IP. Policies treat `hostNetwork` pods as plain addresses. */
+/**
+ * A pod that has its own IP address. A `hostNetwork` pod is not represented this way: policies match it only by IP
+ * address.
+ */
 export interface PolicyPod {
   readonly namespace: string;
   readonly name: string;
@@ -29,7 +32,7 @@ export interface PolicyPeer {
 
 export interface ConnectionAttempt {
   readonly from: PolicyPeer;
-  /** The endpoint of a service, not its cluster IP. */
+  /** The destination. For a connection to a Service, this is the chosen endpoint and not the cluster IP. */
   readonly to: PolicyPeer;
   readonly port: number;
   readonly protocol: PolicyProtocol;
@@ -39,7 +42,10 @@ export interface ConnectionAttempt {
 
 type Direction = "Egress" | "Ingress";
 
-/** A blocked connection: these policies select the pod for this direction, and none allows it. */
+/**
+ * Describes a blocked connection. `policies` names the NetworkPolicies that select `pod` for this direction, none of
+ * which allows the connection.
+ */
 export interface PolicyDenial {
   readonly direction: Direction;
   readonly pod: PolicyPod;

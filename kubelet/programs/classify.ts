@@ -33,8 +33,8 @@ const needsRealProbe = (container: ContainerSpec, isSilent: boolean): boolean =>
   });
 
 /**
- * Whether the container is predicted to exit by itself, either immediately or without being restarted. Its program must
- * then run, to leave a log.
+ * Whether the container is predicted to exit immediately, or to exit later and not be restarted. The program of such a
+ * container must really run, so that it leaves a log.
  */
 export const runsToCompletion = ({ prediction, spec }: ContainerRuntime, policy: string): boolean => {
   const { seconds = Number.POSITIVE_INFINITY } = prediction?.run ?? {};
@@ -59,8 +59,8 @@ function findWriteRestriction(
 }
 
 /**
- * Whether a mount point lies in a read-only emptyDir. The runtime cannot create such a mount point, so the container
- * must start to find out whether it exists.
+ * Whether a volume is mounted inside a read-only emptyDir mount. That works only if the inner mount point already
+ * exists, which is found out by starting the container.
  */
 export const hasMountBelowReadOnly = (
   { volumes = [] }: Pick<PodSpec, "volumes">,

@@ -6,7 +6,9 @@ import type { Pod } from "../../client/api.js";
 import type { ConfigKind, ConfigObject } from "../config.js";
 import type { PodRuntime } from "../runtime-manager/runtime.js";
 
-/** The resync interval, before up to 50% of jitter. Source: workerResyncIntervalJitterFactor. */
+/**
+ * The interval between a pod's periodic syncs. Jitter adds up to 50% to it. Source: workerResyncIntervalJitterFactor.
+ */
 const SYNC_MS = 60_000;
 const MAX_SYNC_MS = 1.5 * SYNC_MS;
 
@@ -16,7 +18,7 @@ interface ConfigChange {
   readonly before: ConfigObject | undefined;
 }
 
-/** The changes that some pods may not show yet. */
+/** Records recent changes to ConfigMaps and Secrets that the volumes of some pods may not reflect yet. */
 export class ConfigHistory {
   /** Changes by kind, namespace and name, with the most recently changed object last. */
   private readonly changes = new Map<string, ConfigChange[]>();

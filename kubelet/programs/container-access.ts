@@ -9,7 +9,8 @@ import type { ContainerProgram } from "./program.js";
 import type { ContainerAccess } from "./types.js";
 
 /**
- * Creates the function that starts a deferred program. It then calls `onChange`, because probes now reach the program.
+ * Creates a function that starts a container's program on first use. After the start, it calls `onChange` for the pod,
+ * because the pod's probes can now reach the program.
  */
 export function createLazyStarter(onChange: (runtime: PodRuntime) => void) {
   /** Programs that are starting, so that concurrent clients wait for the same start. */

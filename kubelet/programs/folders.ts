@@ -27,13 +27,15 @@ export interface Folders {
   /** The folder of a volume's disk. Undefined if the volume is a path on the node's own disk. */
   ofVolume(volume: PersistentVolume, node: string): VolumeFolder | undefined;
   /**
-   * The folder of a disk or an NFS export in a pod's spec. Undefined if the source names neither, or if an earlier
-   * release has put the pod's files into `podFolder`.
+   * Finds the folder of a disk or NFS export that is declared directly in a pod's spec. Returns undefined for other
+   * volume sources, or if an earlier mockube release already put the volume's files into `podFolder`.
    */
   ofInlineVolume(source: PersistentVolume["spec"], podFolder: string): VolumeFolder | undefined;
   /** Reads a short text file; undefined if there is none. Does not follow links. */
   read(folder: string, path: string): string | undefined;
-  /** Whether a path stays in the folder when its links are followed. The end of the path may be missing. */
+  /**
+   * Whether a path is still inside the folder after symlinks are resolved. The last parts of the path need not exist.
+   */
   contains(folder: string, path: string): boolean;
   /** Returns the type of the file at a path on a node's disk, or undefined if it is unknown. */
   onNode(node: string, path: string): FileKind | undefined;
@@ -43,7 +45,7 @@ export interface Folders {
   remove(owner: "pod" | "node", name: string): void;
 }
 
-/** Larger than any environment file. */
+/** The size limit for `read`, which is more than any environment file needs. */
 const MAX_READ_BYTES = 1024 * 1024;
 
 /** Whether a folder name is a UUID. Other entries of `pods` may be the user's own files. */
@@ -88,8 +90,8 @@ export function createFolders(stateFolder: string, hostPath: HostPathOf = join):
     hostPath,
     ofVolume(volume, node) {
       if (!hasUserPath(volume)) return locate(disks.assign(volume));
-      // The path may refer to a retained volume. However, files that pods have written at that path on the node take
-      // precedence.
+      // A host path chosen by the user may refer to the disk of a retained volume. However, if pods have already
+      // written files at that path on the node, use the node's files instead.
       const file = (volume.spec.hostPath ?? volume.spec.local)?.path ?? "";
       if (onNode(node, file) === "directory" && hasFiles(hostPath(path("node", node), normalizePath(file))))
         return undefined;

@@ -8,8 +8,9 @@ const volumeAt = (container: ContainerRuntime, path: string): string | undefined
   container.spec.volumeMounts?.find(({ mountPath }) => normalizePath(mountPath) === path)?.name;
 
 /**
- * Whether a container whose command was skipped can write to the volume at this mount path. The real command could have
- * put anything there, as Tekton's init containers do.
+ * Whether the volume at this mount path may lack files because mockube skipped a command. That is the case if the
+ * command belonged to another container that can write to the volume. Tekton's init containers, for example, fill such
+ * volumes.
  */
 export function isForeignVolume(
   { uid, containers }: PodRuntime,

@@ -5,8 +5,9 @@ import type { ProbeResult } from "./run-probe.js";
 
 const CHECK = "/grpc.health.v1.Health/Check";
 const STATES = ["UNKNOWN", "SERVING", "NOT_SERVING", "SERVICE_UNKNOWN"];
-/** gRPC's status code UNIMPLEMENTED, and the names of all codes as Go prints them. */
+/** gRPC's status code for a method that the server does not implement. */
 const UNIMPLEMENTED = 12;
+/** The names of gRPC's status codes 0 to 5, as Go prints them. */
 const CODES = ["OK", "Canceled", "Unknown", "InvalidArgument", "DeadlineExceeded", "NotFound"];
 
 /** Prepends the five-byte gRPC header, which holds the message length. */

@@ -24,20 +24,19 @@ interface HookContext {
 const isLoopback = (host: string): boolean => host === "localhost" || host === "::1" || host.startsWith("127.");
 
 /**
- * Runs an HTTP hook, for which any response counts as success. A request to the hook's pod also succeeds if no
- * simulated program listens there, because the real program might.
- *
- * The request comes from the node, so it can reach pod and Service IPs but does not use cluster DNS.
+ * Runs an HTTP hook, for which any response counts as success. The request comes from the node, so it can reach pod and
+ * Service IPs but does not use cluster DNS.
  */
 async function runHttpHook(
   { containers, container, ip, usesHostNetwork, recordEvent, skipped, kubernetesVersion }: HookContext,
   { httpGet }: LifecycleHandler,
 ): Promise<boolean> {
   const { host: explicitHost, path = "/", scheme, httpHeaders: headers = [] } = httpGet ?? {};
+  // The node's loopback address reaches the pod only if the pod shares the node's network.
   if (explicitHost && isLoopback(explicitHost) && !usesHostNetwork) return false;
   const host = !explicitHost || isLoopback(explicitHost) ? ip : explicitHost;
   const port = resolveProbePort(container.spec, { httpGet: httpGet && { ...httpGet, host: undefined } });
-  // Source: resolvePort. The hook names a port that the container does not declare.
+  // Fail if the hook names a port that the container does not declare. Source: resolvePort.
   if (port === undefined) return false;
   const isSecure = scheme === "HTTPS";
   const target = { isSecure, address: host, port, path, headers, agent: `kube-lifecycle/${kubernetesVersion}` };
@@ -45,6 +44,7 @@ async function runHttpHook(
   const send = (request: ProbeRequest): Promise<unknown> => get(network, request, new AbortController().signal);
   try {
     await send(target).catch(async (error) => {
+      // If the server answers an HTTPS request in plain HTTP, retry without TLS, and without the Authorization header.
       if (!(error instanceof NotTlsError && error.isHttp)) throw error;
       await send({
         ...target,
@@ -55,6 +55,8 @@ async function runHttpHook(
     });
     return true;
   } catch {
+    // If mockube does not fully simulate the pod's server, the real one might have answered. The hook then counts as
+    // successful. Passing undefined to `skipped` reports that the whole hook was skipped.
     const isResultUnknown = host === ip && (!containers.listens(host) || container.program?.hasSkippedProgram === true);
     if (isResultUnknown) skipped(undefined);
     return isResultUnknown;
@@ -74,6 +76,8 @@ export async function runHook(context: HookContext, handler: LifecycleHandler): 
   try {
     const running = container.program?.ensureStarted();
     const outcome = running && handler.exec && (await run(running, command, clock, skipped));
+    // There is no outcome if the container has no simulated program, or the hook has no command. Nothing ran that could
+    // fail, so the hook counts as successful.
     return !outcome || outcome.exitCode === 0;
   } catch {
     return false;

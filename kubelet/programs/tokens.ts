@@ -14,7 +14,7 @@ interface PodTokens {
   forget(uid: string): void;
 }
 
-/** A token is renewed after this part of its lifetime, or after a day. */
+/** A token is renewed after this fraction of its lifetime, or after a day if that comes first. */
 const REFRESH_FRACTION = 0.8;
 const MAX_AGE_MS = 24 * 3600_000;
 

@@ -12,23 +12,23 @@ import type { Skip } from "../logs/skipped.js";
 import type { Folders } from "./folders.js";
 import type { IssueToken } from "./tokens.js";
 
-/** All settings with which a container starts, except the time and its output. */
+/** A container's start configuration, without its start time and its output streams. */
 export type LaunchConfig = Omit<ContainerConfig, "stdout" | "stderr" | "startedAt">;
 
 /** The cluster state from which a pod's containers are configured. Each call returns the current value. */
 export interface PodEnvironment {
   /** The pod with its current status. */
   pod(): Pod;
-  /** An object in the pod's namespace. */
+  /** Looks up a ConfigMap or Secret in the pod's namespace. */
   readonly object: Lookup;
   /** Looks up the version of an object that the pod's volumes expose, which may be outdated. */
   readonly mounted: Lookup;
-  /** Lists all Services. The array keeps its identity until a Service changes. */
+  /** Lists all Services. The same array is returned until a Service changes. */
   services(): readonly StoredService[];
   node(): Node | undefined;
   /** The PersistentVolume that is bound to a claim in the pod's namespace. */
   volumeOf(claim: string): PersistentVolume | undefined;
-  /** A claim on devices in the pod's namespace. */
+  /** Looks up a ResourceClaim in the pod's namespace. */
   readonly deviceClaim: ClaimLookup;
   /** The address and the domain of the cluster's DNS. */
   readonly dns: { readonly address: string; readonly domain: string };
@@ -82,7 +82,7 @@ export type ContainerMode = (typeof CONTAINER_MODES)[number];
 export interface SimulationOptions {
   /** `simulated` by default. A pod's annotation overrides it. */
   readonly containerMode?: ContainerMode | undefined;
-  /** Whether a Secret lacks the data that a skipped program would have stored in it. */
+  /** Whether a Secret's real data is missing, because mockube skipped the program that would have stored it. */
   readonly isSecretUnknown?: ((namespace: string, name: string) => boolean) | undefined;
   /** Called when a command in a container is skipped because it is not simulated. */
   readonly onSkip?: ((pod: Pod, container: string, skip: Skip) => void) | undefined;
@@ -99,11 +99,14 @@ export interface ProgramOptions extends SimulationOptions {
 /** Access to containers for clients. */
 export interface ContainerAccess {
   /**
-   * The running container; its program starts now if needed. Undefined if the container does not run, or mockube lacks
-   * its program.
+   * Returns a running container, after starting its program if that was deferred. Resolves to undefined if the
+   * container is not running, or if mockube does not simulate its program.
    */
   container(uid: string, name: string): Promise<RunningContainer | undefined>;
-  /** Starts the deferred programs at an address of a pod or a node. False if no pod or node has the address. */
+  /**
+   * Starts any deferred programs behind the IP address of a pod or node. Resolves to false if no pod or node has that
+   * address.
+   */
   wakeAddress(address: string): Promise<boolean>;
   /** Whether the kubelet has synced the pod at least once. */
   hasSynced(uid: string): boolean;

@@ -10,7 +10,7 @@ import { containersToSignal, endPod, gracePeriodMs, stoppedAt } from "./stopping
 /** Whether only sidecars are left to run. */
 const isDone = (view: PodView): boolean => !view.runtime.terminated && (hasFinished(view) || hasInitFailed(view));
 
-/** Stops what still runs, with sidecars in the reverse order of their start. */
+/** Ends the pod and stops its remaining containers. Sidecars stop in the reverse order of their start. */
 function finish(view: PodView): PodEvent[] {
   const toKill = inStopOrder(view.runtime).filter((container) => !container.program?.stopping);
   endPod(view);

@@ -84,8 +84,8 @@ export function createRuntimeManager(ctx: ControllerContext, options: RuntimeMan
     for (const container of allContainers(runtime)) {
       if (container.state.kind !== "running") continue;
       const prediction = behaviour.predict(pod, container.spec, container.role);
-      // Only containers that an earlier version of mockube started have a prediction here (see recover.ts). They must
-      // keep running, so do not start a program that would exit at once.
+      // A prediction is already set here only if an older mockube version started the container (see recover.ts). Such
+      // a container must keep running, so do not start its program if that would exit at once.
       if (container.prediction && prediction.run?.seconds === 0) continue;
       container.prediction = container.prediction ? { ...prediction, run: FOREVER } : prediction;
       start(pod, runtime, container);

@@ -6,7 +6,8 @@ import { isOldID, resolveImage } from "../identity.js";
 import { allContainers, type ContainerExit, isJobPod, newRuntime, type PodRuntime, statusesOf } from "./runtime.js";
 
 /**
- * Clamps a timestamp to now. After the clock was set back, a future one would delay the container's exit and probes.
+ * Limits a timestamp to the current time. If the clock was set back, a stored timestamp can lie in the future, which
+ * would delay the container's exit and probes.
  */
 const notAfter = (now: number, time: string | null | undefined): string | null =>
   time && Date.parse(time) > now ? timestamp(now) : (time ?? null);
@@ -57,7 +58,8 @@ export function recoverRuntime(pod: Pod, now: number): PodRuntime {
       container.state = { kind: "running", startedAt: notAfter(now, containerStatus.state.running.startedAt) ?? "" };
     else if (containerStatus.state?.terminated)
       container.state = { kind: "terminated", ...toContainerExit(containerStatus.state.terminated, now) };
-    // the status does not contain the end of the back-off, so that the container restarts at once
+    // The status does not say when the back-off ends. Treat the container as just terminated, so that it restarts at
+    // once.
     else if (containerStatus.state?.waiting?.reason === "CrashLoopBackOff" && last)
       container.state = { kind: "terminated", ...last };
   }

@@ -25,7 +25,7 @@ function replace(view: PodView, container: ContainerRuntime): PodEvent[] {
   const { kind: _, ...exit } = state;
   container.last = exit;
   events.push(...startPodContainer(view, container));
-  // if the new image cannot start, the restart policy applies again
+  // If the new image cannot start, and the restart policy forbids a retry, leave the container terminated.
   if (
     isWaiting(container) &&
     !shouldRestartContainer(container, view.pod.spec?.restartPolicy ?? "Always", exit.exitCode)

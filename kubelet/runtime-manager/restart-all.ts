@@ -1,5 +1,5 @@
 /**
- * Restarts all containers of a pod, init containers first, where a restart rule asks for it. Source:
+ * Restarts all containers of a pod, init containers first, if a container's restart rule asks for that. Source:
  * RestartAllContainersOnContainerExits (on in 1.36), in kuberuntime_manager.go computePodActions.
  */
 import { timestamp } from "../../client/helpers/time.js";
@@ -9,13 +9,16 @@ import { KILLED } from "../prediction.js";
 import { needsPodRestart, RESTARTING_ALL, restartsAll } from "./restart-policy.js";
 import { type ContainerRuntime, stopContainer } from "./runtime.js";
 
-/** The kubelet checks its containers this often (PLEG). These restarts have no back-off. */
+/**
+ * The interval at which a kubelet checks its containers (the Pod Lifecycle Event Generator, PLEG). A restart of all
+ * containers waits this long, but has no back-off.
+ */
 const PLEG_PERIOD_MS = 1000;
 const MESSAGE = "The container is removed because RestartAllContainers in place";
 
 /**
- * Resets a container to the state that the pod's status shows afterwards. Source: kubelet_pods.go
- * convertToAPIContainerStatuses.
+ * Puts a container back into the waiting state, with the status that it shows during a restart of all containers.
+ * Source: kubelet_pods.go convertToAPIContainerStatuses.
  */
 function resetContainer(container: ContainerRuntime): void {
   container.last = {

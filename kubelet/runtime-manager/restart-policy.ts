@@ -19,7 +19,7 @@ const matchesExitCode = (
 const findRestartRule = ({ spec }: ContainerRuntime, exitCode: number): ContainerRestartRule | undefined =>
   spec.restartPolicyRules?.find((rule) => matchesExitCode(rule, exitCode));
 
-/** Source: ContainerShouldRestart. */
+/** Whether a container that exited with this code must be restarted. Source: ContainerShouldRestart. */
 export const shouldRestartContainer = (container: ContainerRuntime, podPolicy: string, exitCode: number): boolean => {
   if (findRestartRule(container, exitCode)) return true;
   // an init container that has succeeded does not run again, whatever the policy

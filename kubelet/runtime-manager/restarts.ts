@@ -8,8 +8,8 @@ import { shouldRestartContainer } from "./restart-policy.js";
 import type { ContainerRuntime } from "./runtime.js";
 
 /**
- * After this time without a failure the back-off starts again from the beginning. Source: client-go
- * flowcontrol.Backoff, twice the longest wait.
+ * A container's back-off is reset if it runs this long without failing. Source: client-go flowcontrol.Backoff, twice
+ * the longest wait.
  */
 const BACKOFF_RESET_MS = 600_000;
 const MAX_BACKOFF_SECONDS = 300;
@@ -38,8 +38,8 @@ export const hasInitFailed = (view: PodView): boolean => {
 };
 
 /**
- * How long a container is seen as ended before its first restart: the kubelet checks once a second which containers run
- * (PLEG).
+ * The delay before a container's first restart. A real kubelet notices an exit only at its next check (PLEG), which
+ * runs once a second.
  */
 const PLEG_DELAY: PacedDuration = { brisk: 400, real: 1000 };
 
@@ -59,13 +59,15 @@ export function backOff(view: PodView, container: ContainerRuntime): PodEvent[] 
   if (container.restartedAt !== undefined && view.now - container.restartedAt > BACKOFF_RESET_MS) container.crashes = 0;
   container.crashes = (container.crashes ?? 0) + 1;
   // If the kubelet stopped the container, it restarts it in the same sync, without the PLEG delay.
-  container.retryAt = view.now + (backOffMs(container) || (container.forceRestart ? 0 : atPace(PLEG_DELAY, view.pace)));
+  const firstRestartDelayMs = container.forceRestart ? 0 : atPace(PLEG_DELAY, view.pace);
+  container.retryAt = view.now + (backOffMs(container) || firstRestartDelayMs);
   return container.crashes === 1 ? [] : [restartBackOffEvent(container, podName(view))];
 }
 
 /**
- * When the status of a container that has ended becomes CrashLoopBackOff, in milliseconds. At pace `real` that is the
- * pod's next sync: when the back-off ends, or after a minute. Source: pod_workers.go completeWork.
+ * Returns the time at which an exited container's status changes to CrashLoopBackOff, in milliseconds. At pace `real`,
+ * this is the pod's next sync: just before the back-off ends, or after a minute if that is sooner. Source:
+ * pod_workers.go completeWork.
  */
 export function crashLoopsAt({ pace }: Pick<PodView, "pace">, container: ContainerRuntime): number | undefined {
   const wait = backOffMs(container);

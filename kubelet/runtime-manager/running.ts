@@ -36,7 +36,10 @@ function endsBeforeProbe(view: PodView, container: ContainerRuntime, type: "star
   return hasEnded || (run !== undefined && run.seconds <= (probe.initialDelaySeconds ?? 0));
 }
 
-/** Whether the container is waiting to be marked as started, with no startup probe that must really run. */
+/**
+ * Whether the container is running, and only needs to be marked as started. False if it has a startup probe that
+ * mockube really runs.
+ */
 const isStarting = (view: PodView, container: ContainerRuntime): boolean =>
   container.state.kind === "running" &&
   !container.started &&
@@ -64,8 +67,8 @@ function predictedExit(
 }
 
 /**
- * When a container becomes ready, in milliseconds; infinite if it is ready already, never will be, or its readiness
- * probe decides.
+ * Returns the time at which to mark a container as ready, in milliseconds. Returns Infinity if it is already ready,
+ * will never be ready, or has a readiness probe that mockube really runs.
  */
 function readyAt(view: PodView, container: ContainerRuntime): number {
   if (
@@ -84,8 +87,8 @@ const nextExitAt = (view: PodView): number =>
   earliest(allContainers(view.runtime), (container) => predictedExit(view, container)?.at);
 
 /**
- * Whether a program has already exited. Its exit is then reported without delay, or kubectl would see a running
- * container and try to attach.
+ * Whether a container that is due to exit at `exitAt` has a program that has already exited. That exit must be reported
+ * without delay; otherwise kubectl would see a running container and try to attach.
  */
 const hasProgramExited = (view: PodView, end: number): boolean =>
   allContainers(view.runtime).some(
@@ -178,8 +181,8 @@ export const RUNNING: readonly PodStage[] = [
     isRoutine: (view) => {
       const next = nextExitAt(view);
       const restartsAlways = (view.pod.spec?.restartPolicy ?? "Always") === "Always";
-      // Exits recur forever if the pod always restarts, and each container that is due exits by itself rather than by
-      // an annotation.
+      // `settle()` must not wait for exits that repeat forever. They do if the restart policy is Always, and the
+      // containers that exit next do so on their own, not because of an annotation.
       return (
         restartsAlways &&
         allContainers(view.runtime).every(

@@ -38,7 +38,7 @@ export interface ContainerExit {
 export const PROBES = { startup: "startupProbe", readiness: "readinessProbe", liveness: "livenessProbe" } as const;
 export type ProbeType = keyof typeof PROBES;
 export interface ProbeState {
-  /** The number of the next round. */
+  /** The index of the next periodic run of the probe. */
   round: number;
   /** How many probes in a row have passed or failed. */
   successes: number;
@@ -98,8 +98,8 @@ export interface ContainerRuntime {
 }
 
 /**
- * The node's state of a pod, from which the kubelet builds the pod's status. The kubelet reads the status from the API
- * only after a restart.
+ * A node's in-memory state for one pod. The kubelet builds the pod's status from this state, and does the reverse only
+ * after a restart.
  */
 export interface PodRuntime {
   readonly uid: string;
@@ -161,8 +161,8 @@ export const isBatchPod = (pod: Pod): boolean =>
   isJobPod(pod) || ((pod.spec.restartPolicy ?? "Always") !== "Always" && isAwaited(pod));
 
 /**
- * A container that has never started. With init containers, all containers first wait as PodInitializing. Source:
- * kubelet_pods.go convertToAPIContainerStatuses.
+ * Creates the state of a container that has not started yet. Its waiting reason is PodInitializing if the pod has init
+ * containers. Source: kubelet_pods.go convertToAPIContainerStatuses.
  */
 export const newContainer = (pod: Pod, spec: ContainerSpec, role: ContainerRuntime["role"]): ContainerRuntime => ({
   spec,
@@ -184,7 +184,7 @@ export function newRuntime(pod: Pod, now: number): PodRuntime {
     name: pod.metadata.name ?? "",
     node: pod.spec?.nodeName ?? "",
     mounted: false,
-    // Use concat, because a spread would allocate room for sixteen extra elements.
+    // Use concat to save memory. Building the array with a spread would allocate room for sixteen extra elements.
     containers: inits
       .map((container) => newContainer(pod, container, isSidecar(container) ? "sidecar" : "init"))
       .concat(createContainers("main", pod.spec?.containers)),
@@ -203,7 +203,8 @@ export const allContainers = ({ containers, ephemeral }: PodRuntime): readonly C
 
 /** Marks a container as running. */
 export function startContainer(runtime: PodRuntime, container: ContainerRuntime, at: string): void {
-  // Source: kuberuntime_container.go startContainer: it counts as a restart when the container existed before
+  // If the container already has an ID, it has run before, so this is a restart. Source: kuberuntime_container.go
+  // startContainer.
   if (container.id) container.restarts++;
   if (container.image?.name !== container.spec.image) container.image = resolveImage(container.spec.image ?? "");
   container.id = containerID(runtime.uid, container.spec.name, container.restarts);
@@ -226,8 +227,8 @@ export const inStopOrder = (runtime: PodRuntime): ContainerRuntime[] => {
 };
 
 /**
- * Marks a running container as ended. `reason` and `message` are needed only where the exit code does not explain the
- * end.
+ * Marks a running container as terminated. The default `reason` is Completed or Error, depending on the exit code. The
+ * default `message` is the program's termination message.
  */
 export function stopContainer(
   container: ContainerRuntime,

@@ -23,7 +23,10 @@ const RETRY_MS = 10_000;
 /** containerd's start time for a container that could not start. */
 const ZERO_START_TIME = "1970-01-01T00:00:00Z";
 
-/** The images of a container, mounted ones first. Source: kuberuntime_manager.go getImageVolumes. */
+/**
+ * Lists the images that a container needs: first those of its image volumes, and then its own. Source:
+ * kuberuntime_manager.go getImageVolumes.
+ */
 function neededImages({ spec }: Pod, { image = "", imagePullPolicy, volumeMounts = [] }: ContainerSpec): NeededImage[] {
   const mounted = (spec.volumes ?? []).flatMap(({ name, image: source }: Volume): NeededImage[] =>
     source && volumeMounts.some((mount) => mount.name === name)
@@ -81,6 +84,7 @@ export function startPodContainer(view: PodView, container: ContainerRuntime): P
     view.runner?.afterStart(runtime, container);
     return [...events, ...startedEvents(container)];
   }
+  // `stopContainer` copies the start time from the running state, so set containerd's zero time there first.
   container.state = { kind: "running", startedAt: ZERO_START_TIME };
   stopContainer(container, NOT_STARTED, timestamp(now), START_ERROR, startError);
   return [...events, ...startFailedEvents(container, startError)];

@@ -15,8 +15,8 @@ import { KILLED } from "../prediction.js";
 import { allContainers, type ContainerRuntime, inStopOrder, stopContainer } from "./runtime.js";
 
 /**
- * Whether the container's program is running and not stopping yet. A placeholder program, which does not run the
- * container's command, is never signalled.
+ * Whether the container's program still needs a stop signal. An idle process that only stands in for the container's
+ * command is never signalled.
  */
 export const needsStopSignal = ({ program }: ContainerRuntime): boolean =>
   program?.runsCommand === true && program.isRunning && !program.stopping;
@@ -88,8 +88,8 @@ export function stoppedAt(view: PodView, container: ContainerRuntime): number | 
 }
 
 /**
- * Stop times are rounded to this interval, so that pods that are deleted together disappear together. kubectl waits for
- * pods one by one, and would miss a deletion if the pod had already been recreated.
+ * Stop times are rounded up to a multiple of this, so that pods that are deleted together disappear together. kubectl
+ * waits for deleted pods one by one, and would miss the deletion of a pod that has already been recreated.
  */
 const STOP_ALIGNMENT_MS = 100;
 
@@ -125,7 +125,8 @@ export const STOPPING: readonly PodStage[] = [
     name: "stopped",
     match: ({ runtime }) => !runtime.terminated,
     duration: podStopDuration,
-    // A pod without running containers stops immediately, even on a manual clock.
+    // Align the stop time only if stopping takes time. A pod without running containers must stop immediately, even on
+    // a manual clock.
     notBefore: (view) => {
       const duration = view.shortestStopMs > 0 ? atPace(podStopDuration(view), view.pace) : 0;
       return duration > 0 ? Math.ceil((view.runtime.since + duration) / STOP_ALIGNMENT_MS) * STOP_ALIGNMENT_MS : 0;

@@ -8,7 +8,7 @@ import type { Summary } from "./summary.js";
 
 const sum = (numbers: readonly number[]): number => numbers.reduce((all, value) => all + value, 0);
 
-/** The bytes of a pod's containers, of their logs, and of its emptyDirs. */
+/** Measures the bytes used by a pod's writable container layers, logs and emptyDirs. */
 function measureDiskUsage(pod: Pod, { disk }: KubeletHost) {
   const { uid = "" } = pod.metadata;
   const containers = statusesOf(pod).map(({ name, restartCount }) => {

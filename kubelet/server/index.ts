@@ -124,10 +124,8 @@ async function send(response: ServerResponse, { status = 200, type, body, header
 
 /** Answers a request to the kubelet of a node. */
 export async function answerNode(host: KubeletHost, request: IncomingMessage, response: ServerResponse): Promise<void> {
-  await send(
-    response,
-    await routeRequest(host, request).catch((error: Error) =>
-      text(error.message, error instanceof ContainerLogError ? error.status : 500),
-    ),
+  const result = await routeRequest(host, request).catch((error: Error) =>
+    text(error.message, error instanceof ContainerLogError ? error.status : 500),
   );
+  await send(response, result);
 }

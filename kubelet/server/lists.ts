@@ -5,7 +5,10 @@ import { usageOfContainers } from "../usage.js";
 const encodePodList = (items: readonly object[]): string =>
   `${JSON.stringify({ kind: "PodList", apiVersion: "v1", metadata: {}, items })}\n`;
 
-/** The pod with the annotations that the kubelet adds to its copy. Source: pkg/kubelet/config. */
+/**
+ * Returns a copy of the pod with the two `kubernetes.io/config.*` annotations that a kubelet adds. Source:
+ * pkg/kubelet/config.
+ */
 function withConfigAnnotations({ metadata, spec, status }: Pod): object {
   const { ownerReferences, finalizers, managedFields, annotations, ...head } = metadata;
   const configAnnotations = {
@@ -27,7 +30,10 @@ function withConfigAnnotations({ metadata, spec, status }: Pod): object {
 
 export const encodePods = (pods: readonly Pod[]): string => encodePodList(pods.map(withConfigAnnotations));
 
-/** The pod as the container runtime knows it. Source: kubecontainer ToAPIPod. */
+/**
+ * Reduces a pod to the fields that a container runtime knows. Returns an empty list if no container is running. Source:
+ * kubecontainer ToAPIPod.
+ */
 function toRunningPod(pod: Pod): object[] {
   const names = [...usageOfContainers(pod).keys()];
   if (names.length === 0) return [];

@@ -19,7 +19,7 @@ export interface ClientCaBundle {
   readonly pem: string;
 }
 
-/** Reads authorities from PEM. Throws when there are none, or when one cannot be read. */
+/** Parses CA certificates from PEM text. Throws if there are none, or if one is malformed. */
 export function readAuthorities(text: string): ClientCaBundle {
   const blocks = pemBlocks(Buffer.from(text).toString("base64")).filter(
     ({ type, hasHeaders }) => type === "CERTIFICATE" && !hasHeaders,
@@ -29,7 +29,7 @@ export function readAuthorities(text: string): ClientCaBundle {
   return { certificates: certificates.map(readCertificate), pem: certificates.map(String).join("") };
 }
 
-/** The client certificate of a connection, the intermediate ones, and the cached result. */
+/** The certificates that a client presented on one connection, and the cached result of verifying them. */
 interface ClientCertificate {
   readonly certificate: Certificate;
   readonly intermediates: readonly Certificate[];
@@ -50,8 +50,9 @@ interface CertificateVerification {
 const FAILURE_CACHE_MS = 1000;
 
 /**
- * Authenticates users by the certificate of their connection. `authorities` returns the same object until they change,
- * `now` is in milliseconds since the epoch.
+ * Creates an authenticator that identifies users by their TLS client certificate. `authorities` must return the same
+ * object until the CAs change, because cached results are compared with it by reference. `now` returns milliseconds
+ * since the epoch.
  */
 export function clientCertificateAuthenticator(
   authorities: () => ClientCaBundle,
@@ -79,13 +80,13 @@ export function clientCertificateAuthenticator(
 }
 
 function verifyClientCertificate(
-  { certificate, intermediates: others }: ClientCertificate,
+  { certificate, intermediates }: ClientCertificate,
   authorities: ClientCaBundle,
   now: number,
 ): CertificateVerification {
   const verdict = verifyChain({
     certificate,
-    intermediates: others,
+    intermediates,
     authorities: authorities.certificates,
     purpose: CLIENT_AUTH,
     now,

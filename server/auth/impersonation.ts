@@ -1,7 +1,8 @@
 /**
- * Impersonation. The constrained modes (verbs such as impersonate:user-info, with a permission on the request itself)
- * are tried before the older verb "impersonate". Source: apiserver pkg/endpoints/filters/impersonation (gate
- * ConstrainedImpersonation, on in 1.36). Upstream caches a success for ten seconds; mockube checks every request.
+ * Authorizes impersonation. A "constrained" mode needs two permissions: one to impersonate the user, such as
+ * `impersonate:user-info`, and one to make this request while impersonating. These modes are tried before the legacy
+ * verb `impersonate`. Upstream caches a success for ten seconds; mockube checks every request. Source: apiserver
+ * pkg/endpoints/filters/impersonation (gate ConstrainedImpersonation, on in 1.36).
  */
 import { quote } from "../../api/machinery/field.js";
 import { isDNS1123Label, isDNS1123Subdomain, isDomainPrefixedPath } from "../../api/machinery/names.js";
@@ -21,13 +22,16 @@ const UNAUTHENTICATED = "system:unauthenticated";
 const ANONYMOUS = "system:anonymous";
 const EXTRA_HEADER = "impersonate-extra-";
 const NODE_KEY = "authentication.kubernetes.io/node-name";
-/** With at least this many groups or values, a wildcard permission is checked first. */
+/**
+ * If a request impersonates at least this many groups or extra values, the permission for `*` is tried before they are
+ * checked one by one.
+ */
 const WILDCARD_CHECK_THRESHOLD = 4;
 const MAX_REMEMBERED_USERS = 10_000;
 
 type UserExtra = Record<string, string[]>;
 
-/** Whether the headers ask for impersonation; fast, because most requests do not. */
+/** Whether a request has any impersonation header. This is a cheap first check, because most requests have none. */
 export function hasImpersonationHeaders(headers: object): boolean {
   for (const name in headers) if (name.startsWith("impersonate-")) return true;
   return false;
@@ -105,13 +109,16 @@ const MODES: readonly ImpersonationMode[] = [
 
 interface ImpersonatedUser {
   readonly user: UserInfo;
-  /** The verb of the constrained permission that allowed it; "" for legacy impersonation. */
+  /**
+   * The verb that allowed a constrained impersonation, such as `impersonate:user-info`. It is "" for legacy
+   * impersonation.
+   */
   readonly constraint: string;
 }
 
 /**
- * Creates the impersonation filter of one server. As upstream, it tries the mode that last succeeded for a user first,
- * which matters because the first of several refusals is returned.
+ * Creates the impersonation filter of one server. As upstream, it first tries the mode that last succeeded for the
+ * user. The order is visible to clients: if every mode refuses, they get the first mode's error.
  */
 export function createImpersonation(
   authorizer: Authorizer,
@@ -147,14 +154,15 @@ function authorizeImpersonation(
     const { allowed, reason } = authorizer.authorize(attributes);
     if (!allowed) throw forbiddenStatusError(attributes, reason);
   };
-  if (mode) check({ ...attributes, verb: `impersonate-on:${mode}:${attributes.verb}` });
+  const isConstrained = mode !== "";
+  if (isConstrained) check({ ...attributes, verb: `impersonate-on:${mode}:${attributes.verb}` });
   const permission = (
     resource: string,
     name: string,
     overrides: Partial<ResourceAttributes> = {},
   ): ResourceAttributes => ({
     user: attributes.user,
-    verb: mode ? `impersonate:${mode}` : "impersonate",
+    verb: isConstrained ? `impersonate:${mode}` : "impersonate",
     group: "authentication.k8s.io",
     resource,
     subresource: "",
@@ -163,18 +171,18 @@ function authorizeImpersonation(
     ...overrides,
   });
   // legacy impersonation looks up users, groups and service accounts in the core API group
-  const legacyOverrides = mode ? {} : { group: "" };
+  const legacyOverrides = isConstrained ? {} : { group: "" };
 
   const account = splitServiceAccountUsername(target.name);
-  const node = mode ? parseNodeUsername(target.name) : undefined;
+  const node = isConstrained ? parseNodeUsername(target.name) : undefined;
   if (account) check(permission("serviceaccounts", account.name, { ...legacyOverrides, namespace: account.namespace }));
   else if (node !== undefined) check(permission("nodes", mode === "associated-node" ? "*" : node));
   else check(permission("users", target.name, legacyOverrides));
   if (target.uid) check(permission("uids", target.uid));
-  checkGroups(target.groups, mode !== "", (name) => permission("groups", name, legacyOverrides), check);
+  checkGroups(target.groups, isConstrained, (name) => permission("groups", name, legacyOverrides), check);
   checkExtra(
     target.extra ?? {},
-    mode !== "",
+    isConstrained,
     (name, subresource) => permission("userextras", name, { subresource }),
     check,
   );
@@ -237,7 +245,10 @@ function checkExtra(
   for (const [key, values] of entries) for (const value of values) check(permission(value, key));
 }
 
-/** Source: validateExtra. Keys are in lower case already, because headers are. */
+/**
+ * Returns an error message if an impersonated extra has an invalid key or an empty value. Keys come from header names,
+ * which have already been lower-cased. Source: validateExtra.
+ */
 function validateExtra(entries: readonly (readonly [string, readonly string[]])[]): string | undefined {
   for (const [key, values] of entries) {
     if (key === "") return "impersonating the empty string key in extra is not allowed";
@@ -251,7 +262,10 @@ function validateExtra(entries: readonly (readonly [string, readonly string[]])[
 
 const hasOnlyName = ({ uid, groups, extra }: UserInfo): boolean => !uid && groups.length === 0 && !extra;
 
-/** Source: serviceaccount.SplitUsername. */
+/**
+ * Parses `system:serviceaccount:<namespace>:<name>`. Returns undefined for any other user name. Source:
+ * serviceaccount.SplitUsername.
+ */
 export function splitServiceAccountUsername(
   username: string,
 ): { readonly namespace: string; readonly name: string } | undefined {

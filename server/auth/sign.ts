@@ -14,13 +14,16 @@ interface CertificateTemplate {
   readonly seconds: number;
   /** Milliseconds since the epoch. */
   readonly now: number;
-  /** How much earlier the certificate becomes valid; default: five minutes. */
+  /** How long before `now` the certificate's validity begins. Defaults to five minutes. */
   readonly backdateMs?: number;
   /** The issuer's details. By default, they are parsed from the CA certificate. */
   readonly issuer?: Issuer;
 }
 
-/** Certificates are backdated to allow for clock skew. As upstream, the expiry of long-lived ones moves back too. */
+/**
+ * A certificate's validity starts this much early, to allow for clock skew. As upstream, a certificate that lasts at
+ * least SHORT_LIFETIME_SECONDS also expires this much early.
+ */
 const BACKDATE_MS = 5 * 60_000;
 const SHORT_LIFETIME_SECONDS = 8 * 3600;
 

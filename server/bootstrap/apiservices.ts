@@ -14,9 +14,9 @@ const AUTOMANAGED = "kube-aggregator.kubernetes.io/automanaged";
 const API_VERSION = "apiregistration.k8s.io/v1";
 
 /**
- * Registers each built-in group version with an APIService. This runs once at each start; an APIService whose label a
- * user has removed stays unchanged. Source: pkg/controlplane/apiserver/aggregator.go apiServicesToRegister,
- * kube-aggregator pkg/controllers/autoregister.
+ * Ensures that each built-in group version has an APIService. This runs once at each start. An APIService is left
+ * unchanged if a user has removed its `automanaged` label. Source: pkg/controlplane/apiserver/aggregator.go
+ * apiServicesToRegister, kube-aggregator pkg/controllers/autoregister.
  */
 export async function ensureAPIServices(services: Services): Promise<void> {
   await Promise.all(
@@ -30,8 +30,9 @@ export async function ensureAPIServices(services: Services): Promise<void> {
 }
 
 /**
- * Keeps the APIServices of custom kinds up to date: each is created with the first kind of its group version, deleted
- * with the last, and created again when a user deletes it. Source: pkg/controlplane/controller/crdregistration.
+ * Maintains an APIService for each group version that has custom kinds. It is created when the first kind appears, and
+ * deleted when the last kind is gone. If a user deletes it in between, it is recreated. Source:
+ * pkg/controlplane/controller/crdregistration.
  */
 export function registerCustomKinds(
   services: Services,
@@ -84,7 +85,7 @@ async function syncAPIService(services: Services, group: string, version: string
     return ensureAPIService(services, group, version, CUSTOM_PRIORITY, "true");
   const name = `${version}.${group}`;
   const entry = services.store.get(storageKey(apiService, "", name));
-  const { metadata } = entry ? decodeEntry(entry, apiService) : { metadata: undefined };
+  const metadata = entry ? decodeEntry(entry, apiService).metadata : undefined;
   if (metadata?.labels?.[AUTOMANAGED] !== "true") return;
   await remove(
     services,

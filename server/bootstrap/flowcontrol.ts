@@ -41,8 +41,8 @@ export async function ensureFlowControl(services: Services): Promise<void> {
 }
 
 /**
- * Lists a spec's managed field paths, whose FieldsV1 keys are separated by spaces. Structs are expanded, and lists are
- * atomic.
+ * Lists the paths of a spec's fields for `managedFields`, such as `f:spec f:type`. It descends into objects, but treats
+ * a list as a single field.
  */
 function managedFieldPaths(value: unknown, path: string, optionalStructs: readonly string[]): string[] {
   if (typeof value !== "object" || value === null || Array.isArray(value)) return [path];

@@ -44,7 +44,7 @@ interface BodyOptions {
   readonly protobuf?: boolean;
   /** Whether strict decoding errors are thrown, as for `fieldValidation=Strict`. */
   readonly strict?: boolean;
-  /** The version of Kubernetes, which may not know all fields. */
+  /** The cluster's Kubernetes version. Fields that exist only in other versions count as unknown. */
   readonly release?: Release;
 }
 
@@ -126,8 +126,9 @@ function summarizeBody(body: Buffer): string {
 }
 
 /**
- * Decodes a body for a create or an update. Throws DecodeError with the complete message of the 400: an unreadable
- * body, a type error, a wrong kind, strict errors (with `strict`), a wrong API version.
+ * Decodes the body of a create or update request. Throws a DecodeError with the complete message for the 400 response
+ * if the body is unreadable, or has a wrong field type, kind or API version. With `strict`, strict decoding errors are
+ * thrown too.
  */
 export async function decodeBody(
   body: Buffer,
@@ -184,7 +185,7 @@ export async function decodeBody(
 
 /** A parsed JSON, YAML or protobuf body that has not been decoded with a schema yet. */
 interface BodySource {
-  /** The type in the body; the expected type fills in missing values. */
+  /** Returns the group, version and kind that the body declares. Missing values are taken from `expected`. */
   gvk(expected: GroupVersionKind): GroupVersionKind;
   readonly strictErrors: readonly string[];
   decode(schema: KindSchema, gvk: GroupVersionKind): { object: ApiObject; strictErrors: readonly string[] };
@@ -209,7 +210,7 @@ export function jsonSource(body: Buffer): BodySource {
   try {
     text = new JsonText(body.toString("utf8"));
   } catch (error) {
-    // Upstream reads the type first, so that step reports the error.
+    // Upstream first parses the body to find its apiVersion and kind, so a syntax error gets that step's message.
     throw error instanceof DecodeError
       ? new DecodeError(`couldn't get version/kind; json parse error: ${error.message}`)
       : error;
@@ -255,7 +256,7 @@ function resolveSchema(gvk: GroupVersionKind, expected: ExpectedType): KindSchem
  */
 function checkConvertible(gvk: GroupVersionKind, expected: ExpectedType): void {
   const bodyPackage = internalPackage(gvk.group);
-  // each group once had a Scale of its own
+  // A Scale from the `apps` group is accepted too, because each API group once had its own Scale kind.
   const isExpectedKind =
     gvk.kind === expected.kind &&
     (bodyPackage === internalPackage(expected.group) ||
@@ -268,9 +269,9 @@ function checkConvertible(gvk: GroupVersionKind, expected: ExpectedType): void {
 }
 
 /**
- * Checks that a patch has not changed the type of a document. Returns "internal" for one without an apiVersion:
- * upstream decodes it into its internal type, whose fields have no JSON names. Throws DecodeError. Source: handlers
- * patcher, runtime.DecodeInto.
+ * Throws a DecodeError if a patch has changed a document's kind or apiVersion to an incompatible one. Returns
+ * "internal" if the patched document has no apiVersion. Upstream decodes such a document into its internal Go type,
+ * whose fields have no JSON names. Source: handlers patcher, runtime.DecodeInto.
  */
 export function checkPatched(value: unknown, expected: ExpectedType): "versioned" | "internal" {
   // a custom object is accepted with any type here; its validation checks the type

@@ -7,8 +7,8 @@ import { fastDecodeState } from "./plan.js";
 const NONE: ReadonlySet<unknown> = new Set();
 
 /**
- * Returns a canonical copy, equivalent to a Go decode/encode round trip. Raw fields and the already canonical values in
- * `kept` are shared. Throws DecodeError on a type mismatch.
+ * Returns a canonical copy, as if Go had decoded and re-encoded the value. Raw fields are not copied, and neither are
+ * the values in `kept`, which are already canonical. Throws DecodeError on a type mismatch.
  */
 export function canonical(schema: KindSchema, value: unknown, kept: ReadonlySet<unknown> = NONE): unknown {
   if (!schema.builtIn) return canonicalCustom(schema, value as ApiObject, kept);

@@ -37,8 +37,8 @@ function decodeInPlace({ structural }: CustomSchema, object: ApiObject): Decoded
 }
 
 /**
- * Decodes a JSON body, and reports its duplicate keys. `keys` is the number of keys in the text, or -1 if `value` came
- * from the lossless parser. A plain `value` is modified in place.
+ * Decodes a JSON body, and reports its duplicate keys. `body.keys` is the number of keys in the text, and `body.value`
+ * is modified in place. The exception is a value from the lossless parser: its `keys` is -1, and it is copied.
  */
 export function decodeCustomText(
   schema: CustomSchema,
@@ -79,7 +79,8 @@ function decodeMetadata(
 }
 
 /**
- * Sorts keys at all levels, because Go holds custom objects as maps. Returns the same value if they are sorted already.
+ * Sorts object keys recursively. Upstream holds custom objects as Go maps, which are encoded with sorted keys. Returns
+ * `value` itself if it is already sorted.
  */
 export function withSortedKeys<T>(value: T): T {
   if (typeof value !== "object" || value === null || value instanceof RawText || value instanceof NumberText)

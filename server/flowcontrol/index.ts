@@ -63,13 +63,13 @@ export class FlowControl {
     return level;
   }
 
-  /** Returns all levels by name, including deleted ones that still have requests. */
+  /** Returns all priority levels, sorted by name. This includes deleted levels that still have requests. */
   get all(): readonly PriorityLevel[] {
     for (const level of this.config.levels.values()) this.getLevel(level);
     return [...this.levels.values()].sort((a, b) => (a.name < b.name ? -1 : 1));
   }
 
-  /** How many seats each configured level may have. */
+  /** The lower, nominal and upper concurrency limits of each configured priority level. */
   get bounds(): readonly Pick<LevelConfig, "name" | "bounds">[] {
     return [...this.config.levels.values()].sort((a, b) => (a.name < b.name ? -1 : 1));
   }
@@ -125,7 +125,10 @@ export class FlowControl {
     }
   }
 
-  /** Periodically rebalances borrowed seats between levels, but only while there is demand. */
+  /**
+   * Schedules the next redistribution of seats (concurrent requests) among the priority levels. It repeats for as long
+   * as any level has demand.
+   */
   private watchDemand(): void {
     if (this.timer !== undefined) return;
     this.timer = this.clock.setTimeout(() => {

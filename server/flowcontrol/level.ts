@@ -1,8 +1,9 @@
 /**
- * The seats and queues of a priority level. A "seat" is the capacity for one concurrent request. Only requests that
- * wait for a webhook or another server hold one, because the event loop already serializes all others. Queues are
- * served fairly by "virtual time", which measures the seat time that each active queue has been entitled to: the queue
- * with the earliest virtual start goes next. Source: apiserver pkg/util/flowcontrol/fairqueuing/queueset.
+ * The concurrency limit and queues of a priority level. A "seat" is the capacity for one concurrent request. Only
+ * requests that wait for a webhook or another server hold a seat, because the event loop runs all others one at a time.
+ * To serve its queues fairly, a level keeps a "virtual time": the seat time that each active queue would have had with
+ * an equal share. A queue's virtual start time advances by the seat time that it uses, and the queue with the earliest
+ * one goes next. Source: apiserver pkg/util/flowcontrol/fairqueuing/queueset.
  */
 import type { PriorityLevelConfigurationSpec } from "../../api/kinds/schema/api/flowcontrol.v1.js";
 import type { StreamClock } from "../http/watch-stream.js";
@@ -10,7 +11,7 @@ import { Demand } from "./demand.js";
 import { RetryAfter } from "./retry-after.js";
 import { dealHand } from "./shuffle-sharding.js";
 
-/** A 429. Upstream returns it outside of the API, as plain text. */
+/** A 429 error. As upstream, it is sent as plain text instead of a Status object. */
 export class TooManyRequests extends Error {
   constructor(readonly retryAfter: number) {
     super("Too many requests, please try again later.");
@@ -40,7 +41,7 @@ interface QueuedRequest extends FlowRequest {
 interface FlowQueue {
   readonly waiting: QueuedRequest[];
   readonly seated: Set<FlowSeat>;
-  /** The virtual time at which its next request starts. */
+  /** The virtual time at which the queue's next request starts. */
   next: number;
 }
 
@@ -50,7 +51,9 @@ export interface FlowSeat extends FlowRequest {
   readonly began: number;
 }
 
-/** The maximum number of flow schemas with counts, because schemas can be deleted. */
+/**
+ * The per-schema counters are reset when they exceed this many flow schemas, so that deleted schemas do not accumulate.
+ */
 const MAX_SCHEMAS = 200;
 
 function incrementCount(counts: Map<string, number>, schema: string): void {
@@ -147,7 +150,7 @@ export class PriorityLevel {
   get hasFreeSeat(): boolean {
     const { held, waiting } = this.counts;
     if (this.isExempt || (held < this.limit && waiting === 0)) return true;
-    // a level without queues can always begin one request
+    // A level without queues always admits one request at a time, even if its limit is 0.
     return !this.queuing && held === 0;
   }
 
@@ -204,7 +207,7 @@ export class PriorityLevel {
     this.counts.held--;
     const { queue } = seat;
     (queue ?? this).seated.delete(seat);
-    // corrects the queue's progress from the assumed to the real duration
+    // The queue was charged an estimated duration when the request started. Replace that with the actual duration.
     if (queue) queue.next += now - seat.began - ESTIMATED_DURATION_MS;
     this.reportDemand();
     this.dispatch();
@@ -223,7 +226,10 @@ export class PriorityLevel {
     }
   }
 
-  /** Returns a queue's virtual start time. It is never before the request's arrival, so idle queues earn no credit. */
+  /**
+   * Returns the virtual time at which a queue's first request would start. This is never before that request's arrival,
+   * so a queue gains no advantage from having been idle.
+   */
   private virtualStart({ next, waiting }: FlowQueue): number {
     return Math.max(next, waiting[0]?.virtualArrival ?? 0);
   }
@@ -248,8 +254,8 @@ export class PriorityLevel {
   }
 
   /**
-   * Picks the shortest of the few queues that shuffle sharding assigns to the flow (its "hand"). The starting offset
-   * rotates to break ties.
+   * Picks the shortest of the few queues that shuffle sharding assigns to the flow (its "hand"). Each call starts at a
+   * different one, so that ties do not always go to the same queue.
    */
   private chooseQueue({ schema, distinguisher }: RequestFlow): FlowQueue {
     const { queues = 1, handSize = 1 } = this.queuing ?? {};

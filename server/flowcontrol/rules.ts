@@ -14,7 +14,7 @@ import {
 } from "../auth/authorizer.js";
 import type { UserInfo } from "../pipeline/types.js";
 
-/** A flow schema rule. `isForAll` means that it matches every request from its subjects. */
+/** A flow schema rule. `matchesAllRequests` means that it matches every request from its subjects. */
 export interface FlowRule extends PolicyRulesWithSubjects {
   readonly isForAll: boolean;
 }

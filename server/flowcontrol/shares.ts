@@ -20,7 +20,7 @@ export interface SeatBounds {
 export interface SeatDemand {
   /** The highest number of seats needed at once. */
   readonly peak: number;
-  /** An average that falls slowly. */
+  /** A moving average of the seats needed, which decays slowly when demand drops. */
   readonly smoothed: number;
 }
 
@@ -62,7 +62,8 @@ export function allocate(
         level.least +
         Math.round(((demands[i] - level.least) * (availableSeats - minimumSum)) / (demandSum - minimumSum)),
     );
-  // Otherwise share the seats by smoothed demand. A target must be positive, because it is used as a divisor.
+  // There are more seats than demanded, so divide them in proportion to each level's smoothed demand. The minimum of
+  // 0.001 prevents a division by zero in `fairShares`.
   const bounded = levels.map((level, i) => {
     const lower = demands[i];
     return { lower, upper: level.most, target: Math.max(lower, level.smoothed, 0.001) };
@@ -81,8 +82,9 @@ function fairShares(sum: number, levels: readonly Bounded[]): number[] {
   const share = (multiple: number): number[] =>
     levels.map(({ lower, upper, target }) => Math.max(lower, Math.min(upper, multiple * target)));
   const total = (multiple: number): number => share(multiple).reduce((a, b) => a + b, 0);
-  // Find the multiple of the targets at which the total equals `sum`. At each breakpoint a level reaches one of its
-  // bounds. In between, the total grows linearly, so the multiple can be interpolated.
+  // Each level gets its target times a common factor, clamped to its bounds. Find the factor at which the shares add up
+  // to `sum`. A breakpoint is a factor at which a level reaches a bound. Between breakpoints the total grows linearly,
+  // so the factor can be interpolated.
   const breakpoints = levels
     .flatMap(({ lower, upper, target }) => [lower / target, upper / target])
     .sort((a, b) => a - b);

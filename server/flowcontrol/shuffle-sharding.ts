@@ -4,7 +4,7 @@
  */
 import { createHash } from "node:crypto";
 
-/** Chooses `size` different queues. */
+/** Chooses `size` distinct queue indexes for a flow, from a hash of its name and schema. */
 export function dealHand(schema: string, flow: string, queues: number, size: number): number[] {
   let remainingHash = createHash("sha256").update(`${schema}\0${flow}`).digest().readBigUInt64LE();
   const drawn: number[] = [];
@@ -12,7 +12,7 @@ export function dealHand(schema: string, flow: string, queues: number, size: num
     drawn.push(Number(remainingHash % BigInt(undrawnCount)));
     remainingHash /= BigInt(undrawnCount);
   }
-  // each index counts only the queues not yet drawn, so convert it to an absolute one
+  // Each drawn number is a position among the queues that were still left. Convert it to an index among all queues.
   return drawn.map((index, at) =>
     drawn.slice(0, at).reduceRight((queue, earlierDraw) => (queue >= earlierDraw ? queue + 1 : queue), index),
   );

@@ -37,8 +37,8 @@ export function parseAccept(header: string): AcceptClause[] {
 }
 
 /**
- * Whether the router accepts a request for a handler with these types: by name or with a wildcard, without parameters.
- * Source: go-restful Route.matchesAccept.
+ * Whether an Accept header contains the full wildcard, or one of the media types in `produces`. Media type parameters
+ * are ignored. Source: go-restful Route.matchesAccept.
  */
 export function routeAccepts(header: string | undefined, produces: readonly string[]): boolean {
   // fast path for client-go, whose Accept header ends with a wildcard

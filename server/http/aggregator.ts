@@ -37,7 +37,7 @@ export function registeredGroups(kinds: KindCatalogue, store: Store, form: "plai
   }
   const ranked = [...groups].map(([name, versions]) => {
     const rank = Math.max(...versions.map((version) => version.priority.group));
-    // with equal priorities, the group whose service has the smaller name comes first
+    // If two groups have the same priority, plain discovery orders them by the names of their APIServices.
     const names = versions
       .filter((version) => version.priority.group === rank)
       .map((version) => `${version.version}.${name}`);

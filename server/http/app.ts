@@ -64,7 +64,7 @@ export interface AppOptions {
   readonly nonResource: NonResourceHandler;
   /** Serves logs, exec, attach and port-forward. Without it, these requests are rejected. */
   readonly pods?: StreamingRuntime;
-  /** Threads that serve expensive writes. Without them, this thread does. */
+  /** The worker threads for expensive writes. If absent, the main thread handles those writes too. */
   readonly replicas?: ReplicaPool;
   /** Injected faults. */
   readonly faults?: RequestFaults;
@@ -154,8 +154,8 @@ export function createRoutes(
     clientErrorHandler: handleClientError,
     ...serverOptions,
   };
-  // HTTP/1.1 only. HTTP/2 would make watches cheaper, but Node's HTTP/2 closes the connection, with all its watches, at
-  // a header or URL over 64 KB, where kube-apiserver accepts 1 MB.
+  // Serve HTTP/1.1 only, even though HTTP/2 would make watches cheaper. Node's HTTP/2 closes the whole connection, with
+  // all its watches, if a header or URL exceeds 64 KB. kube-apiserver accepts up to 1 MB.
   const app = Fastify(settings) as FastifyInstance;
   app.decorateRequest("audit", undefined);
   app.decorateRequest("flowControl", undefined);
@@ -164,7 +164,7 @@ export function createRoutes(
   const handler = (request: FastifyRequest, reply: FastifyReply): Promise<FastifyReply> =>
     handleRequest(getContext(request.raw), request, reply);
   app.route({ method: [...METHODS], url: "/*", handler });
-  // methods that Fastify does not route at all
+  // Fastify treats HTTP methods without a route as "not found". Send them to the same handler.
   app.setNotFoundHandler(handler);
   app.setErrorHandler(async (error, request, reply) => {
     request.flowControl?.releaseSeat();
@@ -222,7 +222,7 @@ function createRequestAuthorizer({ services: { authorizer }, flows }: AppOptions
       : { user: requestor, constraint: undefined };
     if (constraint !== undefined) request.audit?.impersonating(user, constraint);
     const authorize = (): UserInfo => {
-      // most requests come from privileged users and need no attributes
+      // Most requests come from privileged users, who are allowed without computing the authorization attributes.
       if (isPrivileged(user)) {
         request.audit?.authorized(true, "");
         return user;
@@ -348,10 +348,10 @@ function isCustomPath(
   method: string,
 ): boolean {
   const kind = kinds.find(group, version, resource);
-  return (
-    kind !== undefined &&
-    (kind.namespaced ? namespace !== "" || (["GET", "HEAD"].includes(method) && name === "") : namespace === "")
-  );
+  if (kind === undefined) return false;
+  if (!kind.namespaced) return namespace === "";
+  const isCollectionRead = ["GET", "HEAD"].includes(method) && name === "";
+  return namespace !== "" || isCollectionRead;
 }
 
 async function sendError(

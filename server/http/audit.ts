@@ -88,7 +88,8 @@ function auditResponse(response: ServerResponse, audit: RequestAudit): void {
     return response;
   }) as typeof end;
   response.once("close", ended);
-  // called for a protocol upgrade, and by Node itself after a response has been sent
+  // `detachSocket` is called for a protocol upgrade, and also by Node after a normal response. Only in an upgrade have
+  // no headers been sent yet.
   response.detachSocket = (socket: Socket) => {
     if (!response.headersSent) {
       audit.started(101);
@@ -118,7 +119,10 @@ function sourceIPs({ headers, socket }: IncomingMessage): string[] {
   return ips;
 }
 
-/** Records the object in a request's body, with its defaults. Source: audit.LogRequestObject. */
+/**
+ * Records the object from a request's body in the audit log, with defaults applied. Returns `object` unchanged. Source:
+ * audit.LogRequestObject.
+ */
 export function auditObject(request: FastifyRequest, kind: Kind, object: ApiObject, release: Release): ApiObject {
   request.audit?.logRequestObject(object.metadata, () => {
     const input = copyToEdit(object);
@@ -142,7 +146,10 @@ export function auditOptions<T extends object | undefined>(request: FastifyReque
   return options;
 }
 
-/** Records a patch, converting YAML to JSON. Upstream loses the whole event if the patch is not JSON. */
+/**
+ * Records a patch in the audit log. A YAML patch is converted to JSON, whereas upstream loses the whole audit event in
+ * that case.
+ */
 export function auditPatch(request: FastifyRequest, decoded: unknown): void {
   request.audit?.logRequestObject(undefined, () => {
     const text = (request.body as Buffer | undefined)?.toString("utf8") ?? "";

@@ -99,7 +99,8 @@ export async function decodeDeleteOptions(request: FastifyRequest): Promise<Reco
   const bytes = bodyBytes(request);
   if (bytes.length === 0) return undefined;
   const format = negotiateBodyFormat(request);
-  // upstream decodes these with another codec, which has shorter errors
+  // Upstream decodes DeleteOptions with a different codec than objects, so the error messages are shorter than those of
+  // `decodeBody`.
   return withBadRequestErrors(async () => {
     if (format === "protobuf") {
       const body = (await protobuf()).protobufBody(bytes);
@@ -142,8 +143,8 @@ export async function decodeApply(
   } catch (error) {
     if (!(error instanceof DecodeError)) throw error;
     const isYamlError = /^(yaml: |unsupported map key|json: unsupported value)/.test(error.message);
-    // With EarlyPatchDecoding, a YAML error is reported by an earlier check, which skips bodies that start with "{"
-    // (yaml.ToJSON).
+    // With EarlyPatchDecoding, upstream first converts the patch to JSON (yaml.ToJSON), and that step reports YAML
+    // errors with its own message. It skips bodies that start with "{".
     if (features.EarlyPatchDecoding && isYamlError && !/^\s*\{/.test(bodyBytes(request).toString()))
       throw badRequest(`error encoding patch: ${error.message}`);
     throw badRequest(

@@ -28,10 +28,16 @@ const encodeItems = ({ separator, item }: ListParts, entries: readonly KeyValue[
 export const joinList = (list: ListParts): Buffer =>
   Buffer.concat([list.head, ...encodeItems(list, list.entries), list.tail]);
 
-/** Chunks are large because each waits for an event loop turn, which is slow in a busy cluster. */
+/**
+ * The size of each chunk of a streamed list. Every chunk waits for a turn of the event loop, which is slow in a busy
+ * cluster, so chunks are large.
+ */
 const CHUNK_BYTES = 512 * 1024;
 
-/** Streams a long list: while a slow client reads, no copy of the list is kept. */
+/**
+ * Streams a long list, encoding it chunk by chunk. A slow client therefore does not keep the whole encoded list in
+ * memory.
+ */
 export const streamList = (list: ListParts): Readable => Readable.from(listChunks(list));
 
 function* listChunks({ head, separator, tail, entries, item }: ListParts): Iterable<Buffer> {
@@ -79,7 +85,8 @@ const MAX_ITEMS = 256;
 function endsGroup({ key }: KeyValue): boolean {
   let hash = 0;
   for (let i = Math.max(0, key.length - 12); i < key.length; i++) hash = (Math.imul(hash, 31) + key.charCodeAt(i)) | 0;
-  // neighbouring keys differ in few characters, so the difference must affect all bits (the last step of murmur3)
+  // Mix the hash with murmur3's final step. Neighbouring keys differ in only a few characters, and that difference must
+  // affect every bit.
   hash = Math.imul(hash ^ (hash >>> 16), 0x85ebca6b);
   hash = Math.imul(hash ^ (hash >>> 13), 0xc2b2ae35);
   return ((hash ^ (hash >>> 16)) & BOUNDARY_MASK) === 0;
@@ -121,7 +128,7 @@ function compressGroup(list: ListParts, entries: readonly KeyValue[]): Promise<G
     return cached.part;
   const part = compressPart(Buffer.concat(encodeItems(list, entries)));
   byEncoding.set(list.form, { entries, part });
-  // a part that could not be compressed is tried again
+  // If compression fails, drop the cache entry, so that the next request tries again.
   part.catch(() => byEncoding.delete(list.form));
   return part;
 }

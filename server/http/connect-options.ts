@@ -3,8 +3,9 @@ import type { BuiltInSchema } from "../../api/kinds/schema/schema.js";
 import { booleanParameter } from "./query.js";
 
 /**
- * Parses the options of a connection, such as PodExecOptions: each field is a query parameter, except for `path`, which
- * is the path after the subresource. Source: handlers.getRequestOptions.
+ * Parses the options of a connect subresource, such as PodExecOptions. Each field comes from the query parameter of the
+ * same name. The exception is `path`, which is the rest of the URL after the subresource. Source:
+ * handlers.getRequestOptions.
  */
 export function connectOptions({ name }: BuiltInSchema, query: URLSearchParams, path: string): Record<string, unknown> {
   const options: Record<string, unknown> = {};

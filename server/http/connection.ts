@@ -12,7 +12,8 @@ const RESET_AFTER_MS = 500;
 /** Responds to malformed requests and oversized headers as net/http does. */
 export function handleClientError(error: Error, socket: Socket): void {
   const { code } = error as { code?: string };
-  // each further piece of data causes this error again
+  // Do nothing if the connection is closed, or was already answered. Node reports the same error again for each further
+  // chunk of data.
   if (code === "ECONNRESET" || socket.destroyed || socket.writableEnded) return;
   // Close idle connections silently. A client would mistake an error message for the response to its next request.
   if (code === "ERR_HTTP_REQUEST_TIMEOUT") {
@@ -32,7 +33,10 @@ function destroyLater(socket: Socket): void {
   setTimeout(() => socket.destroy(), RESET_AFTER_MS).unref();
 }
 
-/** Delays the close after a response that is sent before the request's body has arrived. */
+/**
+ * Makes a socket close only after a delay. Use this when responding before the request's body has arrived, so that the
+ * client does not lose the response.
+ */
 export function closeGracefully(socket: Socket): void {
   // Node calls this after the last answer was sent
   socket.destroySoon = () => {
@@ -44,9 +48,9 @@ export function closeGracefully(socket: Socket): void {
 const leaveRunning = (): void => {};
 
 /**
- * Keeps the HTTP parser running while a response is being sent. Node would pause it, but a paused TLS socket still
- * delivers decrypted data, which a paused parser refuses with a 400 (HPE_PAUSED). `opened` names the event after which
- * HTTP uses the connection.
+ * Keeps the HTTP parser running while a response is being sent. Node would pause the socket and its parser. But a
+ * paused TLS socket still delivers decrypted data, which the paused parser rejects with a 400 (HPE_PAUSED).
+ * `connectionEvent` is the server event that hands a connection to HTTP.
  */
 export function keepParsing(server: Server, opened: "secureConnection" | "connection" = "secureConnection"): void {
   server.on(opened, (socket: { parser?: { pause?: () => void } }) => {
@@ -55,11 +59,11 @@ export function keepParsing(server: Server, opened: "secureConnection" | "connec
 }
 
 /**
- * Prepares a server for the clients of an API server: the number of headers is not limited, only their length, as in
- * net/http.
+ * Configures a server's connections to behave like Go's net/http, which limits the total size of the headers but not
+ * their number.
  */
 export function configureConnections(server: Server, opened?: "secureConnection" | "connection"): void {
-  // the default is 2,000, and Node drops further headers
+  // 0 means unlimited. By default, Node drops all headers after the first 2,000.
   server.maxHeadersCount = 0;
   keepParsing(server, opened);
 }

@@ -21,7 +21,7 @@ function hijackConnection({ take }: ConnectionHijack, { request, reply, open }: 
   open.add(stop);
   socket.on("close", () => open.delete(stop));
   take(socket);
-  // the client disconnected while the route was running
+  // If the client disconnected while the route was running, emit "close" again for the listeners that were just added.
   if (socket.destroyed) socket.emit("close");
 }
 

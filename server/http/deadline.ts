@@ -19,7 +19,10 @@ const TIMEOUT_STATUS = {
   code: 504,
 } as unknown as Status;
 
-/** Computes a request's deadline from its already validated `timeout` parameter. 0 selects the default. */
+/**
+ * Computes a request's deadline from its `timeout` parameter, which must have been validated. A missing or zero timeout
+ * gives the maximum.
+ */
 export function getRequestDeadline(query: URLSearchParams): RequestDeadline {
   const input = query.get("timeout");
   const ms = (input && parseDuration(input)) || Number.POSITIVE_INFINITY;

@@ -12,7 +12,7 @@ interface DiscoverySubresource {
   readonly verbs: readonly string[];
 }
 
-/** The subresources of a kind, by name. */
+/** Lists the subresources of a kind. Those of built-in kinds are sorted by name. */
 function subresourcesOf(kind: Kind): DiscoverySubresource[] {
   const subs: DiscoverySubresource[] = [];
   for (const name of [

@@ -63,7 +63,8 @@ export async function serveWithFaults(
     const { delay } = fault;
     const wait = (): Promise<boolean> => pause(server.clock, parseDelay(delay), reply);
     const { waitExternal } = server.services;
-    if (!(await (waitExternal ? waitExternal(wait) : wait()))) return void reply.hijack();
+    const isStillConnected = await (waitExternal ? waitExternal(wait) : wait());
+    if (!isStillConnected) return void reply.hijack();
   }
   if (fault.error !== undefined) return sendFaultError(fault, target, reply);
   if (fault.reset) {
@@ -88,14 +89,9 @@ const DECODE_ONLY_CONTEXT: RequestContext = {
  */
 async function readName(request: FastifyRequest, kind: Kind, release: Release): Promise<string> {
   try {
-    return (
-      auditObject(
-        request,
-        kind,
-        await decodeBody(request, kind.schema, kind, DECODE_ONLY_CONTEXT, { release }),
-        release,
-      ).metadata.name ?? ""
-    );
+    const object = await decodeBody(request, kind.schema, kind, DECODE_ONLY_CONTEXT, { release });
+    auditObject(request, kind, object, release);
+    return object.metadata.name ?? "";
   } catch {
     // the handler reports an invalid body
     return "";
@@ -111,7 +107,8 @@ export function getFaultTarget({ user, path, query, request }: ResourceRequest):
     { type: "resource", path },
     query,
   ) as ResourceAttributes;
-  // a watch may be served from the cache, unless it has sendInitialEvents without a resourceVersion
+  // Whether a cache may answer the request. That applies to any request with a resourceVersion, and to a watch without
+  // `sendInitialEvents`.
   const cached =
     Boolean(query.get("resourceVersion")) ||
     (attributes.verb === "watch" && booleanParameter(query, "sendInitialEvents") !== true);
@@ -119,8 +116,8 @@ export function getFaultTarget({ user, path, query, request }: ResourceRequest):
 }
 
 /**
- * Whether a silent fault applies immediately, as it does to a resumed watch. A new watch first gets its initial state,
- * so that the client can sync.
+ * Whether a "silent" fault holds back a watch's events from the very start. It does for a watch that resumes from a
+ * resourceVersion. A new watch first gets its initial state, so that the client can sync.
  */
 export const isSilentFromStart = (
   hit: TriggeredRequestFault | undefined,
@@ -161,7 +158,7 @@ export function registerWatch(
       try {
         resume?.();
       } catch {
-        // the missed events have been compacted
+        // Resuming fails if the events that the watch missed have been compacted. End the watch as too old.
         onGone();
       }
     },
@@ -179,8 +176,8 @@ interface BufferedResponse {
 }
 
 /**
- * Serves a request, but intercepts `reply.send` to hold back the response. If the request throws or streams its
- * response, the hit is not counted.
+ * Serves a request, but intercepts `reply.send` to hold back the response. If the handler throws or streams its
+ * response, the fault cannot apply, and is not counted as triggered.
  */
 async function bufferResponse(
   reply: FastifyReply,

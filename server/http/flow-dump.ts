@@ -13,7 +13,7 @@ const LEVEL_COLUMNS =
   "PriorityLevelName ActiveQueues IsIdle IsQuiescing WaitingRequests ExecutingRequests DispatchedRequests RejectedRequests TimedoutRequests CancelledRequests";
 const QUEUE_COLUMNS =
   "PriorityLevelName Index PendingRequests ExecutingRequests SeatsInUse NextDispatchR InitialSeatsSum MaxSeatsSum TotalWorkSum";
-// the fifth column has upstream's spelling
+// The misspelling "FlowDistingsher" matches upstream.
 const REQUEST_COLUMNS =
   "PriorityLevelName FlowSchemaName QueueIndex RequestIndexInQueue FlowDistingsher ArriveTime InitialSeats FinalSeats AdditionalLatency StartTime";
 const DETAIL_COLUMNS = "UserName Verb APIPath Namespace Name APIVersion Resource SubResource";

@@ -1,6 +1,7 @@
 /**
- * Terminates TLS for API servers that share a certificate, and dispatches each connection by port. Forks share the TLS
- * context and HTTP routes, because creating a context is slower than forking.
+ * Terminates TLS for several API servers that share a certificate, and dispatches each connection by port. Forked
+ * clusters share one TLS context and one set of HTTP routes, because creating a TLS context takes longer than the fork
+ * itself.
  */
 import { createServer, type IncomingMessage, type RequestListener, type Server } from "node:http";
 import type { Socket } from "node:net";
@@ -27,7 +28,7 @@ import { routeUpgrades } from "./upgrade.js";
 
 /** Shares one TLS context, which is slow to create, between servers. */
 export interface TlsTerminator {
-  /** Takes a new connection, does the TLS handshake, and passes it to this server. */
+  /** Performs the TLS handshake on a new TCP connection, and then passes the connection to `server`. */
   accept(socket: Socket, server: Server): void;
   /** Performs the TLS handshake for an in-process connection, and passes it to `server`. */
   acceptInProcess(connection: InProcessConnection, server: Server): void;
@@ -38,7 +39,7 @@ export type InProcessConnection = Duplex & Pick<Socket, "remoteAddress" | "remot
 
 const inProcessSockets = new WeakSet<Socket>();
 
-/** Whether a client is within this process, where it does not use the machine's network. */
+/** Whether a socket belongs to an in-process connection, as opposed to one over the machine's network. */
 export const isInProcessSocket = (socket: Socket | undefined): boolean =>
   socket !== undefined && inProcessSockets.has(socket);
 
@@ -48,7 +49,7 @@ const NOT_TLS = "HTTP/1.0 400 Bad Request\r\n\r\nClient sent an HTTP request to 
 export function createTlsTerminator(options: TlsOptions): TlsTerminator {
   const tlsServer = createTlsServer(tlsSettings(options));
   trackClientCertificates(tlsServer, options);
-  // identifies a connection across its TCP socket and the TLS socket that wraps it
+  // Builds a key that is the same for a TCP socket and for the TLS socket that wraps it.
   const addressKey = ({ localPort, remoteAddress, remotePort }: Socket): string =>
     `${localPort} ${remoteAddress} ${remotePort}`;
   const serversByAddress = new Map<string, { readonly server: Server }>();
@@ -100,11 +101,15 @@ export function createTlsTerminator(options: TlsOptions): TlsTerminator {
 const SERVER_CONTEXT = Symbol("the API server that is asked");
 type RequestWithContext = IncomingMessage & { [SERVER_CONTEXT]?: ServerContext };
 
-/** The routes can be shared, because they look up the cluster from each request's server. */
+/**
+ * One Fastify app serves all clusters in the process. That works because each request carries its own cluster's
+ * context, under SERVER_CONTEXT.
+ */
 let routes: FastifyInstance | undefined;
 
 /**
- * Creates an API server for connections that other code accepts, and passes with `server.emit("connection", socket)`.
+ * Creates an API server that does not listen on a port. The caller accepts connections, and hands each over with
+ * `server.emit("connection", socket)`.
  */
 export async function createAttachedServer(
   options: AppOptions,

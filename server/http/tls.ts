@@ -37,7 +37,7 @@ export const tlsSettings = ({ key, cert, clients }: TlsOptions): object => ({
 /** Records each connection's client certificates, and updates the advertised CAs when they change. */
 export function trackClientCertificates(server: Server | TlsServer, options: TlsOptions): void {
   let advertised = options.clients();
-  // before the TLS handshake
+  // Prepend this listener, so that a changed CA list takes effect before the connection's TLS handshake.
   (server as Server).prependListener("connection", () => {
     const current = options.clients();
     if (current === advertised) return;
@@ -45,8 +45,8 @@ export function trackClientCertificates(server: Server | TlsServer, options: Tls
     (server as unknown as TlsServer).setSecureContext(tlsSettings(options));
   });
   const chains = new CertificateChainCache();
-  // read the certificates immediately. This clears OpenSSL's verification error, which would otherwise fail the next
-  // read
+  // Read the client's certificates right after the handshake. Doing so clears OpenSSL's pending verification error,
+  // which would otherwise make the next read from the socket fail.
   (server as TlsServer).on("secureConnection", (socket: TLSSocket) => {
     const certificate = socket.getPeerX509Certificate();
     if (certificate)
@@ -57,7 +57,10 @@ export function trackClientCertificates(server: Server | TlsServer, options: Tls
 /** Caches clients' intermediate certificates, because a resumed TLS session provides only the leaf. */
 class CertificateChainCache {
   readonly #intermediatesByFingerprint = new Map<string, readonly Buffer[]>();
-  /** The cache size. Beyond it, some TLS sessions cannot be resumed. Sessions expire after minutes. */
+  /**
+   * The maximum number of cached certificate chains. A client whose chain was evicted cannot resume its TLS session.
+   * Sessions expire after minutes anyway.
+   */
   static readonly #MAX_ENTRIES = 1000;
 
   getIntermediates(certificate: X509Certificate, resumed: boolean): readonly X509Certificate[] {

@@ -26,8 +26,8 @@ export function isWebSocketRequest({ upgrade, connection }: IncomingHttpHeaders)
 }
 
 /**
- * Routes requests for another protocol. If such a request gets an HTTP answer, the connection closes after it, because
- * Node stops parsing it.
+ * Sends protocol upgrade requests through the normal routes. If one gets an ordinary HTTP response instead, its
+ * connection is then closed, because Node no longer parses HTTP on it.
  */
 export function routeUpgrades(server: Server, routing: FastifyInstance["routing"]): void {
   server.on("upgrade", (request: IncomingMessage, socket: Socket, head: Buffer) => {
@@ -52,7 +52,7 @@ function afterPendingResponses(socket: Socket, run: () => void): void {
   const { _httpMessage: response } = socket as Socket & { readonly _httpMessage?: ServerResponse | null };
   if (response) response.once("close", () => afterPendingResponses(socket, run));
   else if (!socket.destroyed) {
-    // removes the timeout of a connection that waits for its next request
+    // Clear the keep-alive timeout that applies while a connection waits for its next request.
     socket.setTimeout(0);
     run();
   }

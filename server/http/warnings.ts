@@ -17,7 +17,7 @@ const LONE_SURROGATE = /[\ud800-\udfff]/u;
  */
 function formatWarningHeader(text: string): string | undefined {
   if (CONTROL.test(text) || LONE_SURROGATE.test(text)) return undefined;
-  // Node writes header values as latin1, so this passes the bytes of UTF-8
+  // Node writes header values as Latin-1. To send UTF-8, represent each byte as one Latin-1 character.
   return Buffer.from(`299 - "${text.replace(/\\/g, "\\\\").replace(/"/g, '\\"')}"`).toString("latin1");
 }
 
@@ -33,8 +33,8 @@ export function warnFirstClient(server: Server, texts: readonly string[]): void 
 }
 
 /**
- * The `Warning` headers of one response: without duplicates and invalid texts, and shortened when they are too long in
- * total.
+ * Collects the `Warning` headers of one response. Duplicate and invalid messages are dropped. If the total gets too
+ * long, each message is truncated.
  */
 export class Warnings {
   private readonly texts = new Set<string>();

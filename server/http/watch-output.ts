@@ -27,7 +27,10 @@ export interface PausableOutput extends WatchOutput {
 export function makePausable(output: WatchOutput, onEvents?: (events: number) => void): PausableOutput {
   let buffered: Buffer[] | undefined;
   let bytes = 0;
-  /** Only the last callback is kept, because it covers the earlier batches too. */
+  /**
+   * The `onSent` callback of the latest buffered batch. Earlier callbacks are dropped: once this batch is sent, so are
+   * all before it.
+   */
   let whenSent: (() => void) | undefined;
   return {
     begin: (mediaType) => output.begin(mediaType),
@@ -80,8 +83,8 @@ export function bodyOutput(response: ServerResponse): WatchOutput {
 }
 
 /**
- * Like `bodyOutput`, but sends each batch as a complete gzip member, so that an idle watch holds no compressor. Source:
- * handlers perFlushGzipWriter.
+ * Like `bodyOutput`, but compresses each batch as a self-contained gzip unit (a "member"). An idle watch therefore
+ * keeps no compressor in memory. Source: handlers perFlushGzipWriter.
  */
 export function gzipBodyOutput(response: ServerResponse): WatchOutput {
   const output = bodyOutput(response);
@@ -90,7 +93,8 @@ export function gzipBodyOutput(response: ServerResponse): WatchOutput {
     response.setHeader("content-encoding", "gzip").setHeader("vary", "Accept-Encoding");
     begin(mediaType);
   };
-  // Go's gzip reader holds back the end of a member until it has read the next header.
+  // Follow each batch with an empty gzip member. Go's gzip reader holds back the end of a member until it has read the
+  // next member's header.
   const emptyMember = gzipSync("");
   output.send = (events, onSent) => send([gzipSync(Buffer.concat(events), { level: 1 }), emptyMember], onSent);
   return output;

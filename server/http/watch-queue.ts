@@ -30,7 +30,9 @@ export interface WatchEncoder {
 
 interface WatchBatch {
   readonly events: Iterator<QueuedWatchEvent | undefined>;
-  /** The stored size of waiting events; the initial state of the watch does not count. */
+  /**
+   * The total size of the batch's events in the store. It is 0 for the objects that a watch sends as its initial state.
+   */
   bytes: number;
 }
 

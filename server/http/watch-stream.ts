@@ -15,7 +15,10 @@ import { type IncludeObject, toPartialObjectMetadata, toTable } from "./table.js
 import type { WatchOutput } from "./watch-output.js";
 import { type QueuedWatchEvent, type WatchEncoder, WatchQueue } from "./watch-queue.js";
 
-/** The timers of streams. They run in real time, because clients do, even when the cluster's clock is moved. */
+/**
+ * The clock for the timers of streams. It always follows real time, as clients do, even if the cluster's clock is
+ * advanced manually.
+ */
 export interface StreamClock {
   now(): number;
   setTimeout(run: () => void, ms: number): unknown;
@@ -35,22 +38,20 @@ interface WatchStreamRequest {
 
 /** A client with more unread data than this is disconnected, and must list again. */
 const MAX_BUFFERED_BYTES = 16 * 1024 * 1024;
-/**
- * Bookmarks come about once a minute (cacher.bookmarkFrequency), and a watch without a timeout ends after half an hour
- * to an hour.
- */
+/** The interval between bookmark events (upstream's cacher.bookmarkFrequency). */
 const BOOKMARK_MS = 60_000;
+/** A watch without `timeoutSeconds` ends after a random time between this and twice this. */
 const MIN_TIMEOUT_MS = 1_800_000;
 /**
- * The last bookmark comes this long before the end, so that the client's next watch begins near the current revision
- * (cacheWatcher.nextBookmarkTime).
+ * The last bookmark is sent this long before the watch times out, so that the client's next watch starts near the
+ * current revision (cacheWatcher.nextBookmarkTime).
  */
 const BEFORE_END_MS = 2000;
 
 /**
- * Streams a watch until it times out, is stopped, or the client disconnects or falls too far behind. Errors before the
- * first byte are thrown. As upstream, a compacted version yields status 200 with an ERROR event. The returned stop
- * function can send a final error.
+ * Streams a watch until it times out, is stopped, or the client disconnects or falls too far behind. Returns a function
+ * that stops it, optionally with a final ERROR event. Errors during setup are thrown. As upstream, a compacted
+ * resourceVersion instead gets status 200 and an ERROR event.
  */
 export function streamWatch(
   services: Services,
@@ -61,7 +62,7 @@ export function streamWatch(
 ): (reason?: ApiError) => void {
   const { accepted, query, kind } = request;
   const { protobuf } = request;
-  // an invalid version is reported first
+  // Validate the resourceVersion now, so that its error takes precedence over an unacceptable media type.
   parseResourceVersion(query.resourceVersion, bareError);
   if (accepted.mediaType === "application/yaml")
     throw notAcceptable(["application/json;stream=watch", "application/vnd.kubernetes.protobuf;stream=watch"]);
@@ -86,13 +87,13 @@ export function streamWatch(
   try {
     watcher = watch(services, { kind, namespace: request.namespace, selection: request.selection }, query, sink);
   } catch (error) {
-    // errors about a valid version are sent in the stream (cacher.Watch)
+    // A resourceVersion that is too old (410) or too new (504) is reported as an event in the stream (cacher.Watch).
+    // Other errors fail the request.
     if (![410, 504].includes((error as ApiError).status?.code ?? 0)) throw error;
     failure = error as ApiError;
   }
-  /** Index 0 holds the watch's timeout, and index 1 the timer of the next bookmark. */
-  const timers: unknown[] = [];
-  // when a definition is deleted or changes, clients must watch its kind again (crdHandler.tearDown)
+  const timers: { timeout?: unknown; bookmark?: unknown } = {};
+  // End the watch if the kind's CRD is deleted or changed. The client must then start a new one (crdHandler.tearDown).
   const unsubscribe = kind.schema.builtIn
     ? undefined
     : services.kinds.subscribe(({ removed }) => removed.includes(kind) && stop());
@@ -104,7 +105,7 @@ export function streamWatch(
       output.send([protobuf ? protobufEvent(protobuf, "ERROR", reason.status) : jsonEvent("ERROR", reason.status)]);
     unsubscribe?.();
     watcher?.stop();
-    for (const timer of timers) clock.clearTimeout(timer);
+    for (const timer of Object.values(timers)) clock.clearTimeout(timer);
     output.end();
   }
   output.begin(protobuf ? `${accepted.mediaType};stream=watch` : accepted.mediaType);
@@ -115,16 +116,17 @@ export function streamWatch(
   }
   output.onClose(() => stop());
   const timeout = query.timeoutSeconds ? Math.max(0, query.timeoutSeconds) * 1000 : MIN_TIMEOUT_MS * (1 + random());
-  timers[0] = clock.setTimeout(stop, timeout);
+  timers.timeout = clock.setTimeout(stop, timeout);
   if (query.allowWatchBookmarks) {
     const deadline = clock.now() + timeout;
     const scheduleBookmark = (): void => {
       const wait = Math.min(BOOKMARK_MS, deadline - BEFORE_END_MS - clock.now());
-      if (wait > 0) timers[1] = clock.setTimeout(onBookmarkDue, wait);
+      if (wait > 0) timers.bookmark = clock.setTimeout(onBookmarkDue, wait);
     };
     const onBookmarkDue = (): void => {
       if (!isOpen) return;
-      // a watch that began at a future version gets no bookmark with an earlier one
+      // If the watch started at a resourceVersion that the store has not reached yet, a bookmark must not name an
+      // earlier one.
       const revision = Math.max(Number(query.resourceVersion || "0"), services.store.revision);
       watcher?.afterDelivery(() => send([{ type: "BOOKMARK", revision, initialEventsEnd: false }]));
       scheduleBookmark();
@@ -193,7 +195,7 @@ function createWatchEncoder(request: WatchStreamRequest, now: () => number): Wat
           kind.schema.builtIn ? withTypeMeta(entry.bytes, apiVersion, kind.kind) : entry.bytes,
           Buffer.from("}\n"),
         ]);
-  // watchers share an event's encodings, so the cache key identifies the representation
+  // All watchers share one cache of an event's encodings, so the key must include the format and API version.
   const cacheKeyPrefix = `${protobuf ? "protobuf " : ""}${kind.storedAs ? `${apiVersion} ` : ""}`;
   return {
     item: ({ type, entry, encoded }) => {
@@ -204,7 +206,8 @@ function createWatchEncoder(request: WatchStreamRequest, now: () => number): Wat
       encoded?.set(cacheKey, bytes);
       return bytes;
     },
-    // an object without data, but with the fields that Go always writes (`spec: {containers: null}`)
+    // A bookmark is an otherwise empty object of the watched kind. It still has the fields that Go always writes, such
+    // as `spec: {containers: null}`.
     bookmark(revision, isInitialEventsEnd) {
       const object = canonicalize(kind, { metadata: bookmarkMeta(revision, isInitialEventsEnd) });
       return encodeEvent("BOOKMARK", kind.schema.builtIn ? object : withSortedKeys(object));

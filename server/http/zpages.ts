@@ -21,7 +21,7 @@ interface ZPagesOptions {
   readonly version: string;
   /** All paths in the list at `/`. */
   readonly paths: () => readonly string[];
-  /** The flags with which kube-apiserver would behave like this server, where they differ from the defaults. */
+  /** Returns the non-default flags that would make a real kube-apiserver behave like this server. */
   readonly flags: () => Readonly<Record<string, string>>;
 }
 
@@ -47,7 +47,7 @@ function negotiateFormat(accept: string | undefined, kind: string): ZPagesFormat
   throw notAcceptable(MEDIA);
 }
 
-/** The separator changes from page to page, so that programs do not parse these pages. */
+/** Successive responses use different separators, to discourage programs from parsing the text. */
 const DELIMITERS = [":", ": ", "=", " "];
 
 /** Top-level paths that the page does not list. */

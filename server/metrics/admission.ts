@@ -41,7 +41,10 @@ class LabelledValues<T> {
 
 const zero = (): number => 0;
 
-/** Reading the clock costs more than most plugins, so only every nth step is timed. The others reuse its durations. */
+/**
+ * Only one in this many runs of an admission step is timed, because reading the clock takes longer than most plugins.
+ * The other runs report the last measured durations.
+ */
 const SAMPLE_INTERVAL = 32;
 
 /** The counts for one step of one operation. */

@@ -45,8 +45,8 @@ export class ServerMetrics {
 
   /** Wraps an authenticator, and counts the requests that it checks. */
   instrumentAuthenticator(authenticator: Authenticator): Authenticator {
-    // reading the clock costs more than authentication, so only every nth request is timed; the others reuse its
-    // duration
+    // Reading the clock takes longer than authentication, so time only one in SAMPLE_INTERVAL requests. The other
+    // requests report the last measured duration.
     let requestCount = 0;
     let seconds = 0;
     const record = (startTime: number | undefined, user: UserInfo | undefined): UserInfo | undefined => {

@@ -100,7 +100,7 @@ export class RequestMetrics {
     series.codes.set(429, (series.codes.get(429) ?? 0) + 1);
   }
 
-  /** Counts the events that a watch sends. */
+  /** Returns a function that adds to the count of watch events sent for a kind. */
   watching(kind: Kind): (events: number) => void {
     const resourceSeries = this.getResourceSeries(kind);
     return (events) => {
@@ -114,7 +114,7 @@ export class RequestMetrics {
     reply: FastifyReply,
     seconds: number,
   ): void {
-    // no headers are sent after a protocol upgrade, or if the client has disconnected
+    // Record code 0 if no HTTP headers were sent, which happens after a protocol upgrade or if the client disconnected.
     const code = reply.raw.headersSent ? reply.raw.statusCode : 0;
     codes.set(code, (codes.get(code) ?? 0) + 1);
     durations.observe(seconds);
@@ -131,9 +131,12 @@ export class RequestMetrics {
     const key = `${group}/${version}/${resource}`;
     let resourceSeries = this.resources.get(key);
     if (!resourceSeries) {
-      if (this.resources.size >= MAX_RESOURCES)
-        for (const [name, { path }] of this.resources)
-          if (!this.kinds.find(path.group, path.version, path.resource)) this.resources.delete(name);
+      if (this.resources.size >= MAX_RESOURCES) {
+        for (const [name, { path }] of this.resources) {
+          const isServed = this.kinds.find(path.group, path.version, path.resource) !== undefined;
+          if (!isServed) this.resources.delete(name);
+        }
+      }
       resourceSeries = { path: { group, version, resource }, series: [], watchEvents: 0 };
       this.resources.set(key, resourceSeries);
     }

@@ -11,7 +11,7 @@ export const MEMBER = {
   name: "default",
   term: 2n,
 } as const;
-/** The version of etcd whose API this is. */
+/** The etcd version that mockube imitates. */
 export const ETCD_VERSION = "3.6.8";
 
 export const responseHeader = (revision: number): ResponseHeader =>

@@ -30,7 +30,10 @@ const isPrefix = ({ key, rangeEnd }: KeyRange): boolean =>
   rangeEnd.length === key.length &&
   rangeEnd.every((byte, i) => byte === key[i] + Number(i === key.length - 1));
 
-/** The common prefix of all keys in the range, without an incomplete character. */
+/**
+ * Returns a prefix that all keys in the range share. It is shortened if it would end in the middle of a UTF-8
+ * character.
+ */
 export function rangePrefix(range: KeyRange): string {
   const { key, rangeEnd } = range;
   if (rangeEnd.length === 0 || isPrefix(range)) return decodeKey(key);
@@ -51,7 +54,8 @@ export function readRange(from: RangeSource, range: KeyRange, atRevision?: numbe
   const { key, rangeEnd } = range;
   if (rangeEnd.length === 0) {
     const name = decodeKey(key);
-    // For a single key at an old revision, list by prefix: an exact match sorts first.
+    // Only `list` can read an old revision, so list with the key as the prefix. If the key exists, it is the first
+    // result.
     const found = atRevision === undefined ? from.get(name) : from.list(name, { at: atRevision, limit: 1 }).entries[0];
     return found?.key === name ? [found] : [];
   }

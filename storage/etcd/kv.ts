@@ -50,8 +50,8 @@ export function createKvService({ store, contents }: EtcdOptions): GrpcService {
   async function applyOperation(operation: TxnOperation): Promise<TxnPlan & { readonly revision: number }> {
     const values = await decodePutValues(operation);
     for (;;) {
-      // Plan once up front to find the last write's key. The transaction is committed under that key, with the other
-      // writes attached by `alsoWrite`.
+      // `store.write` takes one main key, and further writes are attached with `alsoWrite`. The main key must be that
+      // of the transaction's last write, so plan once in advance to find it.
       const initialPlan = planTxn(operation, store, values, contents);
       const lastWrite = initialPlan.writes.at(-1);
       if (!lastWrite) return { ...initialPlan, revision: store.revision };
@@ -68,7 +68,7 @@ export function createKvService({ store, contents }: EtcdOptions): GrpcService {
     }
   }
 
-  /** Builds an operation's response. `before` is the revision before the transaction's first write. */
+  /** Builds an operation's response. `baseRevision` is the revision before the transaction's first write. */
   const buildResponse = (step: OperationPlan, before: number, revision: number): ResponseOp["response"] => {
     const header = responseHeader(revision);
     switch (step.op) {

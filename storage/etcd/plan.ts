@@ -24,7 +24,7 @@ interface TxnWrite {
 
 /** The data from which the response to one operation is built. */
 export type OperationPlan =
-  /** `after` counts the writes that precede this read in the transaction. */
+  /** `precedingWrites` is the number of writes that come before this read in the transaction. */
   | { readonly op: "range"; readonly request: RangeRequest; readonly after: number }
   | { readonly op: "put"; readonly previous: KeyValue | undefined }
   | { readonly op: "delete"; readonly deleted: readonly KeyValue[]; readonly includesPrevKvs: boolean }
@@ -35,7 +35,10 @@ export interface TxnPlan {
   readonly writes: readonly TxnWrite[];
 }
 
-/** The encoders for the values of all puts, made before the transaction. */
+/**
+ * Maps each put request to a function that encodes its value for the store. These functions are prepared before the
+ * transaction runs.
+ */
 export type PutValues = ReadonlyMap<PutRequest, (revision: number) => EncodedValue>;
 
 /**
@@ -109,7 +112,7 @@ export function planTxn(operation: TxnOperation, view: StoreView, values: PutVal
   return { step: plan(operation), writes };
 }
 
-/** All puts that may run, in all branches. */
+/** Collects the put requests of an operation, from both the success and the failure branches of its transactions. */
 export function collectPuts(operation: TxnOperation): readonly PutRequest[] {
   if (operation.case === "requestPut") return [operation.value];
   if (operation.case !== "requestTxn") return [];

@@ -54,7 +54,8 @@ interface SnapshotKeyValue {
 
 /** Returns the latest value of each key in a snapshot, in write order. Throws if the file is invalid or corrupt. */
 export function readSnapshot(file: Buffer): readonly SnapshotKeyValue[] {
-  // The database fills whole sectors, so 32 extra bytes are a checksum. A file copied from a data folder has none.
+  // The database's size is a multiple of 512 bytes, so 32 extra bytes at the end are a checksum. A file that was copied
+  // from etcd's data folder has no checksum.
   const hasChecksum = file.length % SECTOR === CHECKSUM_BYTES;
   const data = hasChecksum ? file.subarray(0, -CHECKSUM_BYTES) : file;
   if (hasChecksum && !snapshotChecksum(data).equals(file.subarray(-CHECKSUM_BYTES)))

@@ -1,10 +1,16 @@
 import type { EncodedValue, KeyValue, Store } from "../store.js";
 
-/** Converts the values of a store for clients of etcd, because the store does not know their format. */
+/**
+ * Converts values between the store's format and the one that etcd clients see. The caller supplies this, because the
+ * store treats values as opaque bytes.
+ */
 export interface ValueCodec {
-  /** The value of a key. */
+  /** Converts a stored entry to the value that etcd clients see. */
   toEtcdValue(entry: KeyValue): Buffer;
-  /** Reads the value that a client writes. Throws an EtcdError if the key cannot have it. */
+  /**
+   * Parses a value from an etcd client, and returns a function that encodes it for the store. Throws an EtcdError if
+   * the value is invalid for the key.
+   */
   fromEtcdValue(key: string, value: Buffer): Promise<(revision: number) => EncodedValue>;
   /** Encodes the value that watchers receive when an entry is deleted. */
   tombstone(entry: KeyValue, revision: number): EncodedValue;

@@ -8,8 +8,8 @@ import { acquireGuard, type ReleaseGuard } from "./guard.js";
 const LOCK_ATTEMPTS = 6;
 
 /**
- * Tries again for about 100 ms while the file is locked. Another process may only be testing the lock, and two that
- * start at the same moment can lock each other out.
+ * Runs `action`, and retries for about 100 ms while the file is locked. The lock may be brief: another process may only
+ * be testing it, or two processes that start together may have locked each other out.
  */
 export function retryWhileLocked<T>(action: () => T): T {
   for (let attempt = 1; ; attempt++) {
@@ -33,9 +33,9 @@ export const claimFile = (file: string, sqlite: SqliteDriver): ReleaseGuard =>
   });
 
 /**
- * Tests SQLite's lock with a read-only connection, which gets SQLITE_BUSY if the file is locked. If it is not,
- * exclusive mode makes the connection fail before it touches the WAL, because a read-only descriptor cannot take a
- * write lock.
+ * Whether another connection holds SQLite's lock, in which case a read-only connection gets SQLITE_BUSY. The test must
+ * not touch the WAL of an unlocked file. Exclusive mode ensures that: a read-only descriptor cannot take the write
+ * lock, so the connection fails first.
  */
 export function isLockedBySqlite(file: string, { open }: SqliteDriver): boolean {
   // Do not open an empty file, because SQLite would delete its WAL.

@@ -23,7 +23,7 @@ type EventRow = [
   previousValue: Buffer | null,
 ];
 
-/** The number of revisions that one sweep checks, which takes a millisecond or two. */
+/** The number of revisions whose obsolete rows one call of `sweep` deletes. That takes a millisecond or two. */
 const SWEEP_REVISIONS = 256;
 /** A store counts as busy if this much is written during one compaction. */
 const BUSY_BYTES = 16 * 1024 * 1024;
@@ -101,10 +101,13 @@ export class SqliteLog implements RevisionLog {
 
   append(events: readonly StoreEvent[]): void {
     this.#wal?.beforeWrite();
-    this.#transaction(() => {
-      for (let i = 0; i < events.length; i += ROWS_PER_INSERT) this.#insert(events.slice(i, i + ROWS_PER_INSERT));
-    }, events.length <= ROWS_PER_INSERT);
-    // the files can have been replaced during the commit
+    this.#transaction(
+      () => {
+        for (let i = 0; i < events.length; i += ROWS_PER_INSERT) this.#insert(events.slice(i, i + ROWS_PER_INSERT));
+      },
+      { isSingleStatement: events.length <= ROWS_PER_INSERT },
+    );
+    // Check the database files again, because they may have been replaced during the commit.
     this.monitor?.assertIntact();
     const bytes = events.reduce((sum, { entry }) => sum + entrySize(entry), 0);
     this.#appendedBytes += bytes;
@@ -166,7 +169,8 @@ export class SqliteLog implements RevisionLog {
       const current = live.get(key);
       const entry: KeyValue =
         current?.revision === revision ? current : { key, revision, created, bytes, memo: undefined };
-      // A compaction keeps, for each key, the row that was live at the floor, so the replaced row still exists.
+      // The replaced row always still exists, because compaction keeps each key's row that was current at the compacted
+      // revision.
       const previousEntry: KeyValue | undefined =
         previousBytes === null
           ? undefined
@@ -181,10 +185,14 @@ export class SqliteLog implements RevisionLog {
     this.#compacted = revision;
     this.#appendedBytes = 0;
     this.#wal?.scheduleCheckpoint();
-    // Compaction first runs soon after startup and then periodically, which suits refilling the reserve.
+    // Also recreate the reserve file if it is missing. This is a convenient place, because compaction runs soon after
+    // startup and then periodically.
     void this.reserve?.fill();
   }
 
+  /**
+   * Does one small step of deleting compacted rows or shrinking the file. Returns true if no further step is needed.
+   */
   sweep(): boolean {
     const compacted = this.#compacted;
     const swept = this.#readMeta("swept");
@@ -197,7 +205,8 @@ export class SqliteLog implements RevisionLog {
     const next = Math.min(compacted, swept + SWEEP_REVISIONS);
     this.#wal?.beforeWrite();
     this.#transaction(() => {
-      // The rows in this range name the earlier rows that they replaced, which can now be removed.
+      // Each row in this range points, through `previous`, to the row that it replaced. Delete those older rows, and
+      // the range's tombstones.
       this.#sweepReplaced.run(swept, next);
       this.#sweepDeleted.run(swept, next);
       this.#setMeta.run(next, "swept");
@@ -229,7 +238,8 @@ export class SqliteLog implements RevisionLog {
 
   #latestRevision(): number {
     const newest = this.#db.prepare("SELECT max(revision) FROM log").pluck().get() as number | null;
-    // The newest rows may have been removed as tombstones, but their revisions must not be used again.
+    // Include the compacted revision. If the newest rows were tombstones, compaction may have deleted them, and their
+    // revisions must not be reused.
     return Math.max(FIRST_REVISION, this.#compacted, newest ?? 0);
   }
 
@@ -240,7 +250,7 @@ export class SqliteLog implements RevisionLog {
   /**
    * Runs `work` in a transaction. `isSingleStatement` skips BEGIN and COMMIT, because one statement is already atomic.
    */
-  #transaction(work: () => void, isSingleStatement = false): void {
+  #transaction(work: () => void, { isSingleStatement = false } = {}): void {
     if (isSingleStatement) {
       work();
       return;

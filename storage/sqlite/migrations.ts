@@ -13,9 +13,9 @@ export interface Migration {
  */
 export const migrations: readonly Migration[] = [
   {
-    // The index of version 1 on (key, revision) did not say whether a row was a deletion, so a read at an old revision
-    // opened every row. Version 1 also had no `swept`, because it removed old rows at once; starting from 0 is
-    // harmless.
+    // Adds `deleted` to the index on (key, revision). Without it, a read at an old revision had to open every row to
+    // find the deletions. Also adds the `swept` counter, which version 1 lacked because it removed old rows at once.
+    // Starting that counter at 0 is harmless.
     to: 2,
     up(db) {
       db.exec(`

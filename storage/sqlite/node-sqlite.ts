@@ -35,7 +35,7 @@ export function openNodeSqlite({ DatabaseSync }: NodeSqlite, file: string, optio
   };
 }
 
-/** Whether a transaction is open, tested by beginning one: only one can be open at a time. */
+/** Whether a transaction is open. SQLite does not nest transactions, so BEGIN fails if there is one. */
 function isInTransaction(db: NodeSqliteDatabase): boolean {
   try {
     db.exec("BEGIN");
@@ -49,7 +49,10 @@ function isInTransaction(db: NodeSqliteDatabase): boolean {
 export type RowMapper = (row: unknown) => unknown;
 const asBuffer = (value: unknown): unknown =>
   value instanceof Uint8Array ? Buffer.from(value.buffer, value.byteOffset, value.byteLength) : value;
-/** Returns a row's values. Where node:sqlite lacks array mode, rows are objects, so column names must be unique. */
+/**
+ * Returns a row's values as an array. In Node versions without `setReturnArrays`, a row arrives as an object, so its
+ * columns must have unique names.
+ */
 const rowValues = (row: unknown): unknown[] => (Array.isArray(row) ? row : Object.values(row as object)).map(asBuffer);
 
 /** Node 22 binds an empty Buffer as NULL unless it has backing memory, so this is an empty view of one byte. */

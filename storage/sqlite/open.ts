@@ -38,7 +38,7 @@ export interface OpenDatabase {
 export interface OpenOptions {
   /** Each commit waits for the disk. */
   readonly fsync?: boolean;
-  /** The size in bytes from which the file is read ahead. Default: 256 MiB. */
+  /** Files of at least this many bytes are read ahead when they are opened. Default: 256 MiB. */
   readonly readAheadFrom?: number;
   /** Default: the driver of this process. */
   readonly sqlite?: SqliteDriver;
@@ -46,7 +46,7 @@ export interface OpenOptions {
   onNotice?(notice: string): void;
   /** Called once if the open file or its WAL is found to be removed, moved or replaced. All later writes fail. */
   onLost?(error: StorageError): void;
-  /** The caller already holds the guard, from `claimStore`. */
+  /** Set if the caller has already taken the guard lock (guard.ts) through `claimStore`. */
   readonly isClaimed?: boolean;
 }
 
@@ -59,9 +59,9 @@ const PAGE_BYTES = 8192;
 const CACHE_KIB = 4096;
 
 /**
- * Opens a file (made if missing) or ":memory:", migrates its schema, and locks it for this process. The lock belongs to
- * the kernel, so it also ends with kill -9. Throws StorageError: locked, unknown-version, not-ours, unwritable,
- * corrupt, no-sqlite.
+ * Opens a database file or ":memory:", migrates its schema, and locks it for this process. A missing file is created.
+ * The kernel releases the lock when the process ends, even after kill -9. Throws StorageError: locked, unknown-version,
+ * not-ours, unwritable, corrupt, no-sqlite.
  */
 export function openDatabase(name: string, schema: SqliteSchema, options: OpenOptions = {}): OpenDatabase {
   const sqlite = options.sqlite ?? driver();
@@ -121,8 +121,8 @@ function openFile(
   { fsync = false, readAheadFrom, onNotice, onLost }: OpenOptions,
 ): OpenDatabase {
   const walStatus = inspectWal(file, () => isLockedBySqlite(file, sqlite));
-  // Creating an empty file would take nine fsyncs, with no data to protect. The first checkpoint syncs it within
-  // seconds.
+  // Skip fsync while a new database is set up. That would take nine fsyncs, and there is no data to protect yet. The
+  // first checkpoint syncs the file within seconds.
   const skipsSync = !fsync && statSync(file).size === 0;
   let db: Database | undefined;
   try {
@@ -172,8 +172,8 @@ function openFile(
 }
 
 /**
- * Creates or migrates the tables while the file is locked, completely or not at all. The version is read again, because
- * another process may have been writing when the header was checked.
+ * Creates or migrates the tables atomically, under an exclusive lock. The schema version is read again here, because
+ * another process may have been writing when `inspectFile` checked the header.
  */
 function initializeSchema(
   db: Database,

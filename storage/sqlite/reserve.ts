@@ -45,8 +45,8 @@ export class FileReserve implements DiskReserve {
     if (this.monitor?.findLoss()) return;
     if (statSync(this.#file, { throwIfNoEntry: false })?.size === RESERVE_BYTES || !this.#hasFreeSpace()) return;
     try {
-      // An incomplete file is written again. It has its final name from the start, so that `release` can remove it at
-      // any time.
+      // Write directly to the final name instead of a temporary one, so that `release` can delete the file at any time.
+      // If the write is interrupted, the next `fill` repeats it.
       const descriptor = openSync(this.#file, "w", 0o600);
       await write(descriptor, Buffer.alloc(RESERVE_BYTES)).finally(() => closeSync(descriptor));
     } catch {

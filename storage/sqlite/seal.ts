@@ -9,7 +9,7 @@ export interface Seal {
   readonly id: string;
   /** The previous seal's ID, for as long as the file or the WAL may still contain it. */
   readonly before: string;
-  /** SQLite's schema version. It changes when VACUUM rewrites the file with other pages. */
+  /** SQLite's `schema_version` counter. It also changes when VACUUM rewrites the file and moves its pages. */
   readonly schema: number;
   /** Whether the database file is complete without its WAL. */
   readonly isWhole: boolean;
@@ -29,15 +29,9 @@ const ROW_HEAD_BYTES = 5;
 
 function parseSeal(text: string): Seal | undefined {
   const match = SEAL_PATTERN.exec(text);
-  return match
-    ? {
-        id: match[1],
-        before: match[2],
-        schema: Number.parseInt(match[3], 16),
-        isWhole: match[4] === "whole",
-        made: Number(match[5]),
-      }
-    : undefined;
+  if (!match) return undefined;
+  const [, id, before, schemaHex, state, made] = match;
+  return { id, before, schema: Number.parseInt(schemaHex, 16), isWhole: state === "whole", made: Number(made) };
 }
 
 /** The type of a page with rows. Source: sqlite.org/fileformat2.html, 1.6. */
@@ -47,7 +41,7 @@ const MIN_PAGE_BYTES = 512;
 const CELL_COUNT_AT = 3;
 const FIRST_CELL_POINTER_AT = 8;
 
-/** The seal on a page in SQLite's file format; undefined for all other pages. */
+/** Reads the seal from a raw SQLite page. Returns undefined if the page does not hold a seal. */
 export function parseSealPage(page: Buffer): Seal | undefined {
   if (page.length < MIN_PAGE_BYTES || page[0] !== TABLE_LEAF_PAGE || page.readUInt16BE(CELL_COUNT_AT) !== 1)
     return undefined;
@@ -56,8 +50,8 @@ export function parseSealPage(page: Buffer): Seal | undefined {
 }
 
 /**
- * Whether a WAL belongs to a file with this schema version. Either seal may be one renewal ahead of the other, because
- * the process may have ended in the middle of `Wal.#rotate`.
+ * Whether a WAL belongs to a database file, given both seals and the file's schema version. One seal may be the direct
+ * successor of the other, because the process may have ended in the middle of `Wal.#rotate`.
  */
 export const matchesWal = (wal: Seal, file: Seal | undefined, schema: number): boolean =>
   file !== undefined &&

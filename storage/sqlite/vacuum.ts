@@ -5,7 +5,7 @@ import type { Wal } from "./wal.js";
 const KEPT_PAGES = 512;
 /** The number of pages that one vacuum step releases, which takes less than a millisecond. */
 const STEP_PAGES = 64;
-/** A file with up to this many used pages is rewritten within a tenth of a second. */
+/** A full VACUUM runs only on files with at most this many used pages, for which it takes up to a tenth of a second. */
 const REWRITABLE_PAGES = 8192;
 /** The value of the auto_vacuum pragma that lets the file be shrunk step by step. */
 const INCREMENTAL = 2;
@@ -19,7 +19,7 @@ export function enableIncrementalVacuum(db: Database): void {
   if (readPragma(db, "auto_vacuum") !== INCREMENTAL) db.pragma(`auto_vacuum = ${INCREMENTAL}`);
 }
 
-/** Gives some of the free pages back to the disk. Returns whether there are more. */
+/** Releases a batch of the file's unused pages to the file system. Returns true if it should be called again. */
 export function incrementalVacuum(db: Database, wal?: Wal): boolean {
   const free = readPragma(db, "freelist_count");
   if (free <= KEPT_PAGES) return false;
@@ -35,8 +35,8 @@ export function incrementalVacuum(db: Database, wal?: Wal): boolean {
 }
 
 /**
- * Rewrites a mostly empty file from a release without incremental vacuum. Call it after `enableIncrementalVacuum`. A
- * failure leaves the file unchanged and usable.
+ * Runs a full VACUUM on a mostly empty file that an older mockube created without incremental vacuum. Call this after
+ * `enableIncrementalVacuum`. A failure leaves the file unchanged and usable.
  */
 export function vacuumIfMostlyFree(db: Database): void {
   if (readPragma(db, "auto_vacuum") === INCREMENTAL) return;
@@ -44,7 +44,8 @@ export function vacuumIfMostlyFree(db: Database): void {
   const used = readPragma(db, "page_count") - free;
   if (free <= Math.max(used, KEPT_PAGES) || used > REWRITABLE_PAGES) return;
   try {
-    // VACUUM changes the schema version, which would no longer match the seal of an existing WAL.
+    // Empty the WAL first. VACUUM changes the schema version, and an existing WAL would then no longer be recognized as
+    // this file's (see seal.ts).
     db.pragma("wal_checkpoint(TRUNCATE)");
     db.exec("VACUUM");
   } catch {

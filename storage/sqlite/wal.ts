@@ -10,13 +10,13 @@ import { sealedBytes } from "./inspect-wal.js";
 import { newSealId, readSeal, writeSeal } from "./seal.js";
 
 /**
- * The size at which the WAL is copied into the file: large enough that the fsync does not matter, small enough that a
- * restart after a crash is quick.
+ * The WAL size that triggers a checkpoint. It is large enough to make the cost of the checkpoint's fsync negligible,
+ * and small enough for a quick restart after a crash.
  */
 const WAL_BYTES = 16 * 1024 * 1024;
 /** The checkpoint threshold on a full disk. It is lower, so that the WAL's space is reused sooner. */
 const WAL_BYTES_WHEN_FULL = 256 * 1024;
-/** Delays the checkpoint that a starting cluster schedules until startup is over. */
+/** A cluster schedules a checkpoint while it starts. This delay postpones the checkpoint until startup is over. */
 const CHECKPOINT_DELAY_MS = 1000;
 
 /** RESTART keeps the WAL file's size, which is faster than growing it again. TRUNCATE empties the file. */
@@ -56,8 +56,8 @@ export class Wal {
   }
 
   /**
-   * Call this before each write. The seal is renewed lazily, so a store that is only read keeps its seal. Throws if the
-   * files were lost.
+   * Call this before each write. It renews the WAL's seal if needed; doing that here leaves a store that is only read
+   * unchanged. Throws if the database files were removed or replaced.
    */
   beforeWrite(): void {
     this.options.monitor.assertIntact();
@@ -92,7 +92,7 @@ export class Wal {
       const seal = readSeal(this.db);
       if (seal && !seal.isWhole) writeSeal(this.db, { ...seal, isWhole: true });
     } catch {
-      // the disk may be full: the next start reports that data may be missing
+      // Ignore the failure, which can be caused by a full disk. The next start then warns that data may be missing.
     }
   }
 
@@ -122,7 +122,7 @@ export class Wal {
 
   /** Runs a checkpoint. Returns true if the entire WAL was copied to the database file, so that the WAL restarts. */
   #checkpoint(mode: CheckpointMode): boolean {
-    // If the WAL has only a seal, SQLite need not wait for the disk. A power cut that loses the seal also loses only
+    // Skip fsync if the WAL holds nothing but a seal. If a power cut loses that seal, the only data lost with it are
     // the writes of about the next half minute.
     const skipsSync =
       !this.options.fsync &&
@@ -131,7 +131,7 @@ export class Wal {
       if (skipsSync) this.db.pragma("synchronous = OFF");
       return this.db.pragma(`wal_checkpoint(${mode})`, { simple: true }) === 0;
     } catch {
-      // the disk may be full: the WAL still has all data
+      // The checkpoint can fail if the disk is full. No data is lost, because it is still in the WAL.
       return false;
     } finally {
       this.options.monitor.allowShrinking();

@@ -45,7 +45,10 @@ function violatesPolicy(
   return step !== undefined && (quantityValue(amount) - quantityValue(min)) % quantityValue(step) !== 0;
 }
 
-/** The capacity that a request consumes on a device, or undefined if too little is left after the existing `shares`. */
+/**
+ * Computes how much of each capacity of a device a request would consume. Returns undefined if the device cannot
+ * satisfy the request, for example because the existing `shares` leave too little.
+ */
 export function consumedCapacity(
   device: Device,
   wanted: CapacityRequirements | undefined,

@@ -13,11 +13,16 @@ function serializeAttribute({ device, pool }: DeviceCandidate, name: string): st
   const attribute: DeviceAttribute | undefined =
     device.attributes?.[name] ?? (domain === pool.driver && id ? device.attributes?.[id] : undefined);
   if (!attribute) return undefined;
-  const value = Object.entries(attribute).find(([, fieldValue]) => fieldValue !== undefined);
-  return value && `${value[0]}:${value[1]}`;
+  const field = Object.entries(attribute).find(([, fieldValue]) => fieldValue !== undefined);
+  if (!field) return undefined;
+  const [type, value] = field;
+  return `${type}:${value}`;
 }
 
-/** Tracks a constraint during the search. Once it is violated, adding more devices cannot satisfy it. */
+/**
+ * Tracks one constraint while the search adds and removes devices. A device that violates it is rejected at once,
+ * because adding further devices could not undo the violation.
+ */
 export class ConstraintState {
   private readonly values: string[] = [];
 

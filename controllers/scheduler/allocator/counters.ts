@@ -1,6 +1,6 @@
 /**
- * The shared counters of a pool, which partitions of the same hardware consume. Source: allocator_incubating.go
- * checkAvailableCounters.
+ * Tracks what is left of a pool's shared counters. Devices that are partitions of the same hardware consume the same
+ * counters. Source: allocator_incubating.go checkAvailableCounters.
  */
 
 import type { Device } from "../../../api/kinds/schema/api/resource.v1.js";
@@ -28,7 +28,10 @@ export class PoolCounters {
     }
   }
 
-  /** Takes the counters that the device needs; false when there are too few. */
+  /**
+   * Subtracts the device's consumption from the counters. If a counter would be negative, changes nothing and returns
+   * false.
+   */
   tryConsume(device: Device): boolean {
     this.adjust(device, subQuantity);
     for (const left of this.remaining.values())

@@ -23,7 +23,9 @@ export interface DevicePool {
   readonly state: "usable" | "incomplete" | "invalid";
   /** The devices that the node may use, in the order in which they are tried. */
   readonly devices: readonly DeviceCandidate[];
-  /** All slices of the pool, also for other nodes, as their devices may use the same counters. */
+  /**
+   * All slices of the pool. This includes slices for other nodes, because their devices may consume the same counters.
+   */
   readonly slices: readonly ResourceSlice[];
 }
 
@@ -50,7 +52,9 @@ function isRelevant(slice: ResourceSlice, node: SelectableNode): boolean {
     : selectsNode(slice.spec, node);
 }
 
-/** Whether a name occurs twice, or a device uses a counter that the pool does not have. */
+/**
+ * Whether two devices or two counter sets have the same name, or a device uses a counter that the pool does not have.
+ */
 function isInvalid(nodeSlices: readonly ResourceSlice[], poolSlices: readonly ResourceSlice[]): boolean {
   const names = new Set<string>();
   for (const { name } of nodeSlices.flatMap(({ spec }) => spec.devices ?? [])) {
@@ -67,7 +71,10 @@ function isInvalid(nodeSlices: readonly ResourceSlice[], poolSlices: readonly Re
   return poolSlices.some(({ spec }) => spec.devices?.some((device) => device.consumesCounters?.some(isUnknown)));
 }
 
-/** The pool that these slices belong to; undefined when a newer generation has replaced them. */
+/**
+ * Builds a pool from those of its slices that are relevant to the node. Returns undefined if a newer generation of the
+ * pool has replaced these slices.
+ */
 function buildPool(
   nodeSlices: readonly ResourceSlice[],
   node: SelectableNode,

@@ -66,7 +66,10 @@ const isSameRequirement = (a: NodeSelectorRequirement, b: NodeSelectorRequiremen
   a.operator === b.operator &&
   [...(a.values ?? [])].sort().join() === [...(b.values ?? [])].sort().join();
 
-/** The nodes that can use all of the devices; undefined when all nodes can. */
+/**
+ * Builds a selector for the nodes that can access every chosen device. Returns undefined if the devices do not restrict
+ * the node.
+ */
 function buildNodeSelector(chosen: readonly ChosenDevice[], node: string): NodeSelector | undefined {
   const fields: NodeSelectorRequirement[] = [];
   const expressions: NodeSelectorRequirement[] = [];

@@ -24,8 +24,8 @@ import {
 } from "./requests.js";
 
 /**
- * The search steps left for one pod across all nodes, about half a second's worth. Upstream allows ten seconds per
- * node.
+ * Limits the device search for one pod, across all nodes. The initial number of steps takes about half a second.
+ * Upstream instead allows ten seconds per node.
  */
 export interface SearchBudget {
   steps: number;
@@ -62,8 +62,8 @@ type SearchOutcome = "found" | "none" | "full";
 
 /** The option being tried, with the indexes of its claim and request. */
 interface SearchPosition {
-  readonly claim: number;
-  readonly request: number;
+  readonly claimIndex: number;
+  readonly requestIndex: number;
   readonly option: RequestOption;
 }
 
@@ -128,14 +128,15 @@ export class DeviceSearch {
   }
 
   /** Allocates the request at these indexes, then all later requests and claims. */
-  private searchRequest(claim: number, request: number): SearchOutcome {
-    if (claim === this.claims.length) return "found";
-    const options = this.claims[claim].requests[request];
-    // This claim is complete. The device limit is per claim, so a later claim's "full" becomes "none".
-    if (!options) return this.searchRequest(claim + 1, 0) === "found" ? "found" : "none";
+  private searchRequest(claimIndex: number, requestIndex: number): SearchOutcome {
+    if (claimIndex === this.claims.length) return "found";
+    const options = this.claims[claimIndex].requests[requestIndex];
+    // Every request of this claim is allocated, so continue with the next claim. If that claim hits its own device
+    // limit, report "none" instead of "full", because this claim has not hit its limit.
+    if (!options) return this.searchRequest(claimIndex + 1, 0) === "found" ? "found" : "none";
     let areAllOptionsFull = true;
     for (const option of options) {
-      const outcome = this.searchDevices({ claim, request, option }, 0, 0);
+      const outcome = this.searchDevices({ claimIndex, requestIndex, option }, 0, 0);
       if (outcome === "found") return outcome;
       if (outcome === "none") areAllOptionsFull = false;
     }
@@ -146,13 +147,14 @@ export class DeviceSearch {
   private searchDevices(position: SearchPosition, allocatedCount: number, firstUntriedIndex: number): SearchOutcome {
     if (--this.budget.steps < 0) throw new AllocationError(`node ${this.node}: timed out trying to allocate devices`);
     const { option } = position;
-    const { claim, chosen } = this.claims[position.claim];
+    const { claim, chosen } = this.claims[position.claimIndex];
     const allModeDevices = this.allModeDevices.get(option);
     const wantedCount = allModeDevices?.length ?? option.request.count ?? 1;
     if (wantedCount === 0) return "none";
-    if (allocatedCount >= wantedCount) return this.searchRequest(position.claim, position.request + 1);
+    if (allocatedCount >= wantedCount) return this.searchRequest(position.claimIndex, position.requestIndex + 1);
     if (chosen.length + wantedCount - allocatedCount > MAX_DEVICES) return "full";
-    // With `allocationMode: All`, order does not matter, so only one permutation is tried.
+    // With `allocationMode: All`, every matching device is needed and their order does not matter, so try only the next
+    // one. Otherwise try each remaining candidate.
     const [first, end] = allModeDevices
       ? [allocatedCount, allocatedCount + 1]
       : [firstUntriedIndex, this.candidates.length];
@@ -169,10 +171,13 @@ export class DeviceSearch {
     return "none";
   }
 
-  /** Whether the device is unused. With admin access, only a use by the same claim counts. */
-  private isFree({ claim, option }: SearchPosition, { id }: DeviceCandidate): boolean {
+  /**
+   * Whether the request may take the device. A request with admin access may take a device that other claims use, but
+   * not one that its own claim already has.
+   */
+  private isFree({ claimIndex, option }: SearchPosition, { id }: DeviceCandidate): boolean {
     const holders = this.holdersByDevice.get(id);
-    return option.adminAccess ? !holders?.includes(claim) : !holders?.length && !this.input.allocated.isTaken(id);
+    return option.adminAccess ? !holders?.includes(claimIndex) : !holders?.length && !this.input.allocated.isTaken(id);
   }
 
   /** Whether the device matches the CEL selectors of both the DeviceClass and the request. */
@@ -214,10 +219,7 @@ export class DeviceSearch {
   }
 
   /** Allocates the device to the request. Returns an undo function, or undefined if the device cannot be used. */
-  private tryAllocate(
-    { claim: claimIndex, option }: SearchPosition,
-    candidate: DeviceCandidate,
-  ): (() => void) | undefined {
+  private tryAllocate({ claimIndex, option }: SearchPosition, candidate: DeviceCandidate): (() => void) | undefined {
     const { id, device, pool } = candidate;
     const { claim, constraints, chosen } = this.claims[claimIndex];
     const consumed = this.capacityConsumedBy(option, candidate);

@@ -3,7 +3,10 @@ import type { ProvisionRequest } from "./driver.js";
 
 type CsiAccessMode = "SINGLE_NODE_WRITER" | "MULTI_NODE_READER_ONLY" | "MULTI_NODE_MULTI_WRITER";
 
-/** Source: csi-translation of PVC access modes, external-provisioner pkg/controller getVolumeCapability. */
+/**
+ * Maps a claim's access modes to CSI's. Modes that are not listed become SINGLE_NODE_WRITER. Source: csi-translation of
+ * PVC access modes, external-provisioner pkg/controller getVolumeCapability.
+ */
 const CSI_MODES: Readonly<Record<string, CsiAccessMode>> = {
   ReadOnlyMany: "MULTI_NODE_READER_ONLY",
   ReadWriteMany: "MULTI_NODE_MULTI_WRITER",
@@ -35,13 +38,19 @@ export function validateAccessModes(rule: AccessRule, request: ProvisionRequest)
 
 const isForOneNode = (mode: CsiAccessMode): boolean => mode === "SINGLE_NODE_WRITER";
 
-/** Source: aws-ebs-csi-driver pkg/driver/controller.go isValidCapability. */
+/**
+ * EBS accepts single-node access, and ReadWriteMany for raw block volumes. Source: aws-ebs-csi-driver
+ * pkg/driver/controller.go isValidCapability.
+ */
 export const ebsAccess: AccessRule = ({ mode, isBlock }) =>
   isForOneNode(mode) || (isBlock && mode === "MULTI_NODE_MULTI_WRITER")
     ? undefined
     : "Volume capabilities not supported";
 
-/** Source: azuredisk-csi-driver pkg/azureutils IsValidVolumeCapabilities. */
+/**
+ * Azure Disk accepts multi-node access only for a raw block volume whose class sets `maxShares` to 2 or more. Source:
+ * azuredisk-csi-driver pkg/azureutils IsValidVolumeCapabilities.
+ */
 export const azureDiskAccess: AccessRule = ({ mode, isBlock }, { storageClass: { parameters = {} } }) => {
   if (isForOneNode(mode)) return undefined;
   if (!isBlock) return `mountVolume is not supported for access mode: ${mode}`;
@@ -50,7 +59,8 @@ export const azureDiskAccess: AccessRule = ({ mode, isBlock }, { storageClass: {
 };
 
 /**
- * Source: gcp-compute-persistent-disk-csi-driver pkg/gce-pd-csi-driver validateVolumeCapability, createVolumeInternal.
+ * A GCE disk accepts ReadWriteMany only as a raw block volume, and ReadOnlyMany only if it has a data source. Source:
+ * gcp-compute-persistent-disk-csi-driver pkg/gce-pd-csi-driver validateVolumeCapability, createVolumeInternal.
  */
 export const gceDiskAccess: AccessRule = ({ mode, isBlock }, { source }) => {
   if (mode === "MULTI_NODE_MULTI_WRITER" && !isBlock)
@@ -60,7 +70,10 @@ export const gceDiskAccess: AccessRule = ({ mode, isBlock }, { source }) => {
     : undefined;
 };
 
-/** Source: ceph-csi internal/rbd/controllerserver.go parseVolCreateRequest. */
+/**
+ * Ceph RBD accepts ReadWriteMany only for raw block volumes. Source: ceph-csi internal/rbd/controllerserver.go
+ * parseVolCreateRequest.
+ */
 export const rbdAccess: AccessRule = ({ mode, isBlock }) =>
   mode === "MULTI_NODE_MULTI_WRITER" && !isBlock
     ? "multi node access modes are only supported on rbd `block` type volumes"

@@ -1,6 +1,7 @@
 /**
- * CSI's controller service, as the provisioner, attacher and resizer call it. models.ts has the simulated drivers.
- * Calls must be idempotent, and throw a DriverError (errors.ts) on failure.
+ * The interface of a volume driver, modelled on the CSI controller service. The provisioner, attacher and resizer call
+ * it, and models.ts has the simulated drivers. Methods must be idempotent, and throw a DriverError (errors.ts) on
+ * failure.
  */
 import type { NodeSelectorRequirement, PersistentVolumeSpec } from "../../../api/kinds/schema/api/core.v1.js";
 import type { Node, PersistentVolume, PersistentVolumeClaim, StorageClass } from "../api.js";
@@ -21,7 +22,7 @@ export interface ProvisionRequest {
   readonly fsType?: string;
   /** The parameters of the claim's VolumeAttributesClass. */
   readonly mutableParameters?: Parameters;
-  /** Absent for an empty volume. */
+  /** The volume or snapshot to copy into the new volume. If absent, the volume starts empty. */
   readonly source?: ContentSource;
 }
 
@@ -74,7 +75,7 @@ interface SnapshotRequest {
 /** A snapshot on the storage system. */
 export interface TakenSnapshot {
   readonly handle: string;
-  /** The smallest size of a volume that it can be restored to, in bytes. */
+  /** The minimum size of a volume that is restored from this snapshot, in bytes. */
   readonly size: number;
   /** Milliseconds since the epoch. */
   readonly created: number;
@@ -114,9 +115,12 @@ export interface VolumeDriver {
   modify?(volume: PersistentVolume, parameters: Parameters): Promise<void>;
   /** Whether a volume can be a copy of another one. */
   readonly clones?: boolean;
-  /** Absent where the driver has no snapshots. */
+  /** The driver's snapshot operations. Absent if it does not support snapshots. */
   readonly snapshots?: SnapshotStorage;
 }
 
-/** The driver with this name; undefined when it is not installed, so that its claims wait. */
+/**
+ * Looks up a driver by name. Returns undefined if the driver is not installed, in which case claims that need it stay
+ * pending.
+ */
 export type Drivers = (name: string | undefined) => VolumeDriver | undefined;

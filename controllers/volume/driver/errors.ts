@@ -14,7 +14,7 @@ export type GrpcCode =
   | "Internal"
   | "Unavailable";
 
-/** The codes after which the operation may still be in progress. */
+/** The gRPC error codes that leave open whether the driver is still working on the operation. */
 const UNCERTAIN: ReadonlySet<GrpcCode> = new Set<GrpcCode>([
   "Canceled",
   "DeadlineExceeded",

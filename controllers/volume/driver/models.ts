@@ -89,7 +89,10 @@ interface CsiOptions {
   readonly pod?: string;
   /** Candidate topology keys; the driver uses the first that the node has. Absent for network file systems. */
   readonly topology?: readonly string[];
-  /** Builds a handle that contains the volume's name. client/helpers/disk-identity.ts must recognize its format. */
+  /**
+   * Builds the volume handle, which contains the volume's name. client/helpers/disk-identity.ts must recognize the
+   * handle's format.
+   */
   readonly handle?: (request: ProvisionRequest) => string;
   readonly attributes?: (request: ProvisionRequest) => Record<string, string>;
   /** The default filesystem type, or "" for a network filesystem without a device. */
@@ -110,13 +113,16 @@ interface CsiOptions {
   /** Throws if the driver rejects a StorageClass's parameters. */
   readonly checkClass?: (parameters: Parameters) => void;
   /**
-   * The accepted VolumeAttributesClass parameters. Integer parameters map to their name in parse errors, and string
-   * parameters to undefined.
+   * The keys are the accepted VolumeAttributesClass parameters. For an integer parameter, the value is the name to show
+   * in parse errors. For a string parameter, it is undefined.
    */
   readonly mutable?: Readonly<Record<string, string | undefined>>;
   /** Throws if the cloud would reject the values of VolumeAttributesClass parameters. */
   readonly checkModify?: (handle: string, parameters: Parameters) => void;
-  /** The in-tree plugin that this driver replaces: volumes of its classes keep the in-tree source. */
+  /**
+   * The in-tree plugin that this driver replaces. If a StorageClass names that plugin, its volumes get the in-tree
+   * volume source instead of `csi`.
+   */
   readonly inTree?: {
     readonly plugin: string;
     source(handle: string, fsType: string | undefined, request: ProvisionRequest): Partial<PersistentVolumeSpec>;
@@ -124,11 +130,12 @@ interface CsiOptions {
 }
 
 /**
- * A CSI driver with its csi-provisioner sidecar. Source: kubernetes-csi/external-provisioner pkg/controller,
- * csi-translation-lib.
+ * Builds the model of a CSI driver, including the behaviour of its csi-provisioner sidecar. Source:
+ * kubernetes-csi/external-provisioner pkg/controller, csi-translation-lib.
  */
 function csiDriver(name: string, options: CsiOptions = {}): DriverModel {
   const { mutable } = options;
+  const isNetworkFileSystem = options.fsType === "";
   const roundSize = (size: string): string => (options.rounds === false ? size : roundUpToGiB(size));
   const pod = options.pod ?? `${name.split(".")[0]}-csi-controller-0`;
   return {
@@ -145,7 +152,7 @@ function csiDriver(name: string, options: CsiOptions = {}): DriverModel {
       };
     },
     // Block devices must be attached to a node, but network file systems need not be.
-    attaches: options.fsType !== "",
+    attaches: !isNetworkFileSystem,
     ...(mutable && {
       modify(volume, parameters) {
         checkParameters(mutable, parameters);
@@ -172,7 +179,7 @@ function csiDriver(name: string, options: CsiOptions = {}): DriverModel {
       });
       const handle = options.handle?.(request) ?? provisionedHandle(name, request.name);
       const isRawBlock = claim.spec.volumeMode === "Block";
-      const fsType = isRawBlock || options.fsType === "" ? undefined : (request.fsType ?? options.fsType ?? "ext4");
+      const fsType = isRawBlock || isNetworkFileSystem ? undefined : (request.fsType ?? options.fsType ?? "ext4");
       const format = options.isDirectory ? undefined : fsType;
       const capacity = roundSize(requestedSize(claim));
       const topologyLabel = options.topology ? findLabel(node, ...options.topology, ZONE) : undefined;
@@ -211,7 +218,10 @@ function csiDriver(name: string, options: CsiOptions = {}): DriverModel {
   };
 }
 
-/** Builds a stable `<timestamp in ms>-<four digits>-<driver>`. Both numbers are derived from the driver's name. */
+/**
+ * Builds the `csiProvisionerIdentity` attribute, `<timestamp in ms>-<four digits>-<driver>`. Both numbers come from a
+ * hash of the driver's name, so they never change.
+ */
 function provisionerIdentity(name: string): string {
   const timestampMs = 1_700_000_000_000 + Number.parseInt(digest(name).slice(0, 8), 16);
   const fourDigits = (Number.parseInt(digest(name).slice(8, 12), 16) % 9000) + 1000;
@@ -237,7 +247,9 @@ const RBD: CsiOptions = { access: rbdAccess, capabilities: CLONES_AND_SNAPSHOTS 
 /** The provisioner that `mockube nodes` brings into a cluster. It works like local-path. */
 export const NODE_VOLUMES = "nodes.mockube.dev";
 
-/** rancher/local-path-provisioner makes a directory on the node of the first consumer. */
+/**
+ * Models rancher/local-path-provisioner, which creates a directory on the node of the first pod that uses the claim.
+ */
 const LOCAL_PATH: DriverModel = {
   name: "rancher.io/local-path",
   pod: "local-path-provisioner-57c5987fd4-7x9bq",
@@ -423,6 +435,6 @@ const BY_NAME: ReadonlyMap<string, DriverModel> = new Map(MODELS.map((model) => 
 export const findDriverModel = (name: string | undefined): DriverModel | undefined =>
   name === undefined ? undefined : BY_NAME.get(name);
 
-/** A driver's name as the source of Events: `<driver>_<pod>_<uid>`. */
+/** Builds the source component of a driver's Events: `<driver>_<pod>_<uid>`. */
 export const driverComponent = (driver: Pick<VolumeDriver, "name" | "pod">): string =>
   `${driver.name}_${driver.pod}_${uidOf(`${driver.name}/identity`)}`;

@@ -30,7 +30,7 @@ function folderToCopy({ disks }: Directories, volume: PersistentVolume): string 
   return folder;
 }
 
-/** Makes a volume's directory, with the files of its source. */
+/** Creates a volume's directory. If `source` is set, copies that volume's or snapshot's files into it. */
 async function populate(directories: Directories, name: string, source: ContentSource | undefined): Promise<void> {
   const { snapshots } = directories;
   if (!source) await directories.create(name);
@@ -60,22 +60,24 @@ function createSnapshotStorage(
 }
 
 function createDriver(model: DriverModel, directories: Directories, localPathRoot?: string): VolumeDriver {
-  const { name, pod, isCsi: finalizer, clones, attaches, expand, modify, snapshotHandle } = model;
+  const { name, pod, isCsi, clones, attaches, expand, modify, snapshotHandle } = model;
   return {
     name,
     pod,
-    isCsi: finalizer,
+    isCsi,
     clones,
     async provision(request) {
       const provisioned = model.provision(request, localPathRoot);
       await populate(directories, request.name, request.source);
-      // mke2fs creates this directory, and some databases refuse to initialize next to it
+      // A new ext file system has a `lost+found` directory, created by mke2fs. Simulate that, because some databases
+      // refuse to initialize in a directory that contains it.
       if (!request.source && provisioned.format?.startsWith("ext"))
         await mkdir(join(directories.path(request.name), "lost+found"), { recursive: true, mode: 0o700 });
       return provisioned;
     },
     async delete(volume) {
-      // Drivers of network file systems delete only what they have provisioned, never a whole share.
+      // A driver that does not attach volumes, such as one for NFS, deletes only volumes that it provisioned. It never
+      // deletes an existing share.
       if (attaches || hasAnnotation(volume, PROVISIONED_BY)) await directories.removeDisk(volume);
     },
     // The volume is a directory, so attaching needs no work and gives the node no parameters.

@@ -1,5 +1,5 @@
 /**
- * Makes the claims of generic ephemeral volumes, owned by their pod. Source:
+ * Creates a PersistentVolumeClaim for each generic ephemeral volume of a pod. The pod owns these claims. Source:
  * pkg/controller/volume/ephemeral/controller.go.
  */
 

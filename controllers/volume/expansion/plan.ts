@@ -27,20 +27,24 @@ export function wantsExpansion(claim: PersistentVolumeClaim, volume: PersistentV
 interface ResizeRetryState {
   /** Whether the last error was final, meaning that the driver is no longer working on the request. */
   readonly finalError: boolean;
-  /** The last request was infeasible, and must wait. */
+  /**
+   * Whether the driver rejected the last request as impossible, and the delay before the next attempt has not passed
+   * yet.
+   */
   readonly isRetryDelayed: boolean;
 }
 
 export type ResizePlan =
   | { readonly do: "nothing" }
-  /** The same request was infeasible, so the retry is delayed. */
+  /** The driver has rejected this same size as impossible, so wait before trying again. */
   | { readonly do: "wait" }
   /** `isNewSize` is true if the size differs from the last attempt, which resets the resize status. */
   | { readonly do: "resize"; readonly size: string; readonly isNewSize: boolean };
 
 /**
- * Plans the next resize step. An expansion in progress finishes before a newer request is considered. After a final
- * error the newer request applies, so that a user can lower a request that was too large.
+ * Plans the next resize step. If the user changes the requested size during an expansion, that expansion finishes
+ * first. If it has definitely failed, the new size applies instead, so that a user can lower a request that was too
+ * large.
  */
 export function planResize(
   claim: PersistentVolumeClaim,
@@ -65,7 +69,7 @@ export function planResize(
     size = allocated ?? requestedSize;
   }
   const isNewSize = allocated === undefined || amount(allocated) !== amount(size);
-  return !isNewSize && retryState.isRetryDelayed ? { do: "wait" } : { do: "resize", size, isNewSize: isNewSize };
+  return !isNewSize && retryState.isRetryDelayed ? { do: "wait" } : { do: "resize", size, isNewSize };
 }
 
 const isFileSystemPending = (claim: PersistentVolumeClaim): boolean =>
@@ -125,7 +129,9 @@ export function markControllerResizeDone(claim: PersistentVolumeClaim, size: str
   };
 }
 
-/** The claim after a driver error. `infeasible` means that retrying cannot succeed. */
+/**
+ * Returns a copy of the claim with the driver's error in its status. `infeasible` means that retrying cannot succeed.
+ */
 export function markResizeFailed(
   claim: PersistentVolumeClaim,
   error: string,
@@ -143,8 +149,8 @@ export function markResizeFailed(
 }
 
 /**
- * The volume with its new size. While a file system must still be expanded, an annotation keeps the claim's old
- * capacity.
+ * Returns a copy of the volume with its new size. If a node must still expand the file system, the claim's old capacity
+ * is saved in an annotation.
  */
 export function expandedVolume(
   volume: PersistentVolume,

@@ -20,8 +20,8 @@ import { createWriter, type VolumeWriter } from "../write.js";
 import { claimCapacity, wantsExpansion } from "./plan.js";
 
 /**
- * Whether the controller handles a change of a claim: a new claim, a larger request, or more capacity. Source:
- * NewExpandController.
+ * Whether a claim needs a sync by the expand controller: the claim is new, or its request or capacity has grown.
+ * Source: NewExpandController.
  */
 export const shouldEnqueueExpansion = (claim: PersistentVolumeClaim, old?: PersistentVolumeClaim): boolean =>
   !old ||

@@ -45,8 +45,8 @@ import {
 import { RETRY_MAX_MS, RETRY_START_MS, SlowSet } from "./slow-set.js";
 
 /**
- * Whether a resizer handles a change of a claim: its request, its resizer, its capacity or its resize status. Source:
- * resizeController.updatePVC.
+ * Whether a claim needs a sync by the resizer. That is the case if the claim is new, its capacity has grown, or its
+ * request, resizer annotation or resize status has changed. Source: resizeController.updatePVC.
  */
 export const shouldEnqueueResize = (claim: PersistentVolumeClaim, old?: PersistentVolumeClaim): boolean =>
   !old ||

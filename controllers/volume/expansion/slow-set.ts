@@ -1,8 +1,8 @@
 import type { Clock } from "../../../client/component/types.js";
 
 /**
- * --retry-interval-start and --retry-interval-max, in milliseconds. The latter is also the pause after an infeasible
- * request.
+ * The initial and the maximum retry backoff (--retry-interval-start and --retry-interval-max). A request that the
+ * driver rejects as impossible waits for the maximum.
  */
 export const RETRY_START_MS = 1_000;
 export const RETRY_MAX_MS = 300_000;

@@ -48,8 +48,8 @@ export type SnapshotAction =
   | { readonly do: "nothing" }
   /** Writes an Event, and tries again later. */
   | { readonly do: "wait"; readonly event: SnapshotEvent }
-  /** Like "wait", but also puts the error in the status. Sets readyToUse to false unless `isReady` is true. */
-  | { readonly do: "fail"; readonly event: SnapshotEvent; readonly isReady: boolean }
+  /** Like "wait", but also puts the error in the status. Sets readyToUse to false, unless `keepsReadiness` is true. */
+  | { readonly do: "fail"; readonly event: SnapshotEvent; readonly keepsReadiness: boolean }
   | { readonly do: "set-class"; readonly className: string }
   | { readonly do: "set-finalizers"; readonly finalizers: readonly string[] }
   | { readonly do: "protect-claim" | "release-claim"; readonly claim: PersistentVolumeClaim }
@@ -57,10 +57,10 @@ export type SnapshotAction =
   | { readonly do: "bind-content" | "mark-content" | "delete-content"; readonly content: VolumeSnapshotContent }
   | { readonly do: "set-status"; readonly status: SnapshotStatus; readonly events: readonly SnapshotEvent[] };
 
-const fail = (reason: string, message: string, isReady = false): SnapshotAction => ({
+const fail = (reason: string, message: string, { keepsReadiness = false } = {}): SnapshotAction => ({
   do: "fail",
   event: { type: "Warning", reason, message },
-  isReady,
+  keepsReadiness,
 });
 
 export function planSnapshot(snapshot: VolumeSnapshot, input: SnapshotPlanInput): SnapshotAction {
@@ -95,7 +95,7 @@ export function planSnapshot(snapshot: VolumeSnapshot, input: SnapshotPlanInput)
   return planContent(snapshot, claim, input);
 }
 
-/** The name of the content that the controller makes for a snapshot. */
+/** The name of the VolumeSnapshotContent that the controller creates for a snapshot. */
 const contentNameOf = ({ metadata }: VolumeSnapshot): string => `snapcontent-${metadata.uid}`;
 
 /**
@@ -109,12 +109,14 @@ function planClass(snapshot: VolumeSnapshot, input: SnapshotPlanInput): Snapshot
     return fail(
       "GetSnapshotClassFailed",
       `Failed to get snapshot class with error volumesnapshotclass.${SNAPSHOT_GROUP} "${name}" not found`,
-      true,
+      { keepsReadiness: true },
     );
   }
   if (source.volumeSnapshotContentName !== undefined) return undefined;
   const failed = (cause: string): SnapshotAction =>
-    fail("SetDefaultSnapshotClassFailed", `Failed to set default snapshot class with error ${cause}`, true);
+    fail("SetDefaultSnapshotClassFailed", `Failed to set default snapshot class with error ${cause}`, {
+      keepsReadiness: true,
+    });
   const volume = findSourceVolume(snapshot, input);
   if (typeof volume === "string") return failed(volume);
   const driver = volume.spec.csi?.driver;
@@ -130,7 +132,10 @@ function planClass(snapshot: VolumeSnapshot, input: SnapshotPlanInput): Snapshot
   return { do: "set-class", className: defaults[0].metadata.name ?? "" };
 }
 
-/** The volume to take the snapshot of, or why there is none. Source: getVolumeFromVolumeSnapshot. */
+/**
+ * Finds the volume behind the snapshot's source claim. Returns an error message if there is none. Source:
+ * getVolumeFromVolumeSnapshot.
+ */
 function findSourceVolume(snapshot: VolumeSnapshot, input: SnapshotPlanInput): PersistentVolume | string {
   const name = snapshot.spec.source.persistentVolumeClaimName ?? "";
   const claim = input.claim(name);
@@ -148,7 +153,10 @@ function findSourceVolume(snapshot: VolumeSnapshot, input: SnapshotPlanInput): P
 const misbound = (name: string | undefined): SnapshotAction =>
   fail("SnapshotContentMisbound", `VolumeSnapshotContent [${name}] is bound to a different snapshot`);
 
-/** The content that was made for the snapshot. Source: getDynamicallyProvisionedContentFromStore. */
+/**
+ * Finds the VolumeSnapshotContent that the controller created for the snapshot. Returns a failure action if it does not
+ * match the snapshot. Source: getDynamicallyProvisionedContentFromStore.
+ */
 function findDynamicContent(
   snapshot: VolumeSnapshot,
   input: SnapshotPlanInput,
@@ -164,7 +172,10 @@ function findDynamicContent(
   return isContentOf(content, snapshot) ? content : misbound(name);
 }
 
-/** The snapshot's pre-provisioned content. Source: getPreprovisionedContentFromStore. */
+/**
+ * Finds the pre-provisioned VolumeSnapshotContent that the snapshot names. Returns a failure action if it does not
+ * match the snapshot. Source: getPreprovisionedContentFromStore.
+ */
 function findPreprovisionedContent(
   snapshot: VolumeSnapshot,
   input: SnapshotPlanInput,
@@ -184,7 +195,10 @@ function findPreprovisionedContent(
   return isOurs ? content : misbound(content.metadata.name);
 }
 
-/** Makes the content, from which the driver's sidecar takes the snapshot. Source: createSnapshotContent. */
+/**
+ * Plans the creation of the VolumeSnapshotContent, which tells the driver's sidecar to take the snapshot. Source:
+ * createSnapshotContent.
+ */
 function planContent(
   snapshot: VolumeSnapshot,
   claim: PersistentVolumeClaim | undefined,
@@ -226,7 +240,9 @@ function planContent(
   return { do: "create-content", content: { metadata: { name: contentNameOf(snapshot) }, spec } };
 }
 
-/** Binds both objects, and shows the content's status on the snapshot. */
+/**
+ * Plans to bind the VolumeSnapshotContent to the snapshot. Once it is bound, plans to copy its status to the snapshot.
+ */
 function planBinding(snapshot: VolumeSnapshot, content: VolumeSnapshotContent): SnapshotAction {
   const { volumeSnapshotRef: ref, volumeSnapshotClassName } = content.spec;
   if (!ref.uid || (snapshot.spec.volumeSnapshotClassName !== undefined && volumeSnapshotClassName === undefined))
@@ -234,7 +250,9 @@ function planBinding(snapshot: VolumeSnapshot, content: VolumeSnapshotContent): 
   return planStatus(snapshot, content);
 }
 
-/** Source: updateSnapshotStatus. */
+/**
+ * Plans to copy the status of the VolumeSnapshotContent to the snapshot, if they differ. Source: updateSnapshotStatus.
+ */
 function planStatus(snapshot: VolumeSnapshot, content: VolumeSnapshotContent): SnapshotAction {
   const oldStatus = snapshot.status ?? {};
   const { creationTime, restoreSize, readyToUse = false, error } = content.status ?? {};
@@ -267,7 +285,7 @@ function planStatus(snapshot: VolumeSnapshot, content: VolumeSnapshotContent): S
 const formatNanoseconds = (nanoseconds: number | bigint): string =>
   `${new Date(Number(BigInt(nanoseconds) / 1_000_000n)).toISOString().slice(0, "YYYY-MM-DDThh:mm:ss".length)}Z`;
 
-/** Source: syncReadySnapshot. */
+/** Checks that a ready snapshot's VolumeSnapshotContent still exists and is bound to it. Source: syncReadySnapshot. */
 function planReady(snapshot: VolumeSnapshot, input: SnapshotPlanInput): SnapshotAction {
   const content = input.content(snapshot.status?.boundVolumeSnapshotContentName ?? "");
   if (!content) return fail("SnapshotContentMissing", "VolumeSnapshotContent is missing");

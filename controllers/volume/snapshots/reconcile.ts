@@ -1,4 +1,7 @@
-/** The snapshot controller: binds VolumeSnapshots to their contents, with one action of plan.ts per sync. */
+/**
+ * The snapshot controller, which binds VolumeSnapshots to VolumeSnapshotContents. Each sync performs one action, chosen
+ * by plan.ts.
+ */
 import type { Client, Informer, ResourceClient } from "../../../client/client.js";
 import type { DecisionNotes } from "../../../client/component/journal.js";
 import { say, verbatim } from "../../../client/component/phrase.js";
@@ -108,7 +111,7 @@ export class SnapshotBinder {
       case "wait":
         return this.recordEvent(snapshot, action.event);
       case "fail":
-        return this.fail(snapshot, action.event, action.isReady);
+        return this.fail(snapshot, action.event, action.keepsReadiness);
       case "set-class":
         return modifyIfSameUid(this.snapshots, snapshot, (current) => ({
           ...current,
@@ -170,7 +173,10 @@ export class SnapshotBinder {
   }
 }
 
-/** The content with the snapshot's uid and class. Source: checkandBindSnapshotContent. */
+/**
+ * Returns a copy of the VolumeSnapshotContent, with the snapshot's UID and class filled in. Source:
+ * checkandBindSnapshotContent.
+ */
 const boundContent = (
   content: VolumeSnapshotContent,
   { metadata: { uid }, spec }: VolumeSnapshot,

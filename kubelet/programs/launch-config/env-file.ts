@@ -4,7 +4,7 @@
  */
 
 export interface EnvFileValue {
-  /** The value; "" where the name is absent. */
+  /** The variable's value, or "" if the file does not define it. */
   readonly text?: string;
   /** The syntax error, if one occurs before the variable is found. */
   readonly fault?: string;
@@ -24,7 +24,7 @@ export function readEnvFileValue(content: string, key: string): EnvFileValue {
     if (name.trim() === "") return invalid(i + 1, "empty variable name");
     if (/[ \t]$/.test(name)) return invalid(i + 1, "whitespace before '=' is not allowed");
     let rest = line.slice(equals + 1);
-    // A shell reads this as an empty value with a command after it.
+    // Whitespace after `=` makes the value empty, as in a shell, which would read the rest of the line as a command.
     if (/^[ \t]/.test(rest)) {
       if (name === key) return { text: "" };
       continue;

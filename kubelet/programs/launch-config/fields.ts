@@ -18,7 +18,10 @@ const formatMap = (map: Readonly<Record<string, string>> = {}): string =>
 /** Matches `metadata.labels['app']`. */
 const SUBSCRIPT = /^metadata\.(annotations|labels)\['(.*)'\]$/s;
 
-/** The kubelet adds two annotations to its own copy of a pod. Source: pkg/kubelet/config/config.go. */
+/**
+ * Returns the pod's annotations, plus the two that a kubelet adds to its own copy of the pod. Source:
+ * pkg/kubelet/config/config.go.
+ */
 const annotationsOf = ({ annotations, creationTimestamp }: ObjectMeta): Readonly<Record<string, string>> => ({
   ...annotations,
   "kubernetes.io/config.seen": creationTimestamp ?? "",

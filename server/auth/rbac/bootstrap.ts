@@ -51,9 +51,12 @@ function innermostFirst(roles: readonly RbacObject[]): RbacObject[] {
     if (!role.aggregationRule || sorted.includes(role)) return;
     for (const { matchLabels } of role.aggregationRule.clusterRoleSelectors as {
       matchLabels: Record<string, string>;
-    }[])
-      for (const [label, value] of Object.entries(matchLabels))
-        for (const selectedRole of roles) if (selectedRole.metadata.labels?.[label] === value) visit(selectedRole);
+    }[]) {
+      for (const [label, value] of Object.entries(matchLabels)) {
+        const selectedRoles = roles.filter(({ metadata }) => metadata.labels?.[label] === value);
+        for (const selectedRole of selectedRoles) visit(selectedRole);
+      }
+    }
     sorted.push(role);
   };
   for (const role of roles) visit(role);

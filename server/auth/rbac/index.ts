@@ -24,9 +24,9 @@ const missingRoleMessage = ({ missing, name }: MissingRole): string =>
   `${missing.toLowerCase()}.${RBAC_GROUP} ${quote(name)} not found`;
 
 /**
- * Authorizes by roles and bindings. The rules of a user are cached until a role or a binding changes; the store reports
- * changes in the turn of the commit, so the next request sees them. The watch starts with the first request. Source:
- * plugin/pkg/auth/authorizer/rbac.
+ * Creates the RBAC authorizer. It caches each user's rules, and clears the cache when a role or binding changes. The
+ * store reports such changes synchronously with the commit, so the next request already sees them. The store is watched
+ * from the first request on. Source: plugin/pkg/auth/authorizer/rbac.
  */
 export function rbacAuthorizer(store: Store): Authorizer {
   const cache = new Map<string, readonly ResolvedRule[]>();

@@ -17,18 +17,21 @@ export interface MissingRole {
   readonly name: string;
 }
 
-/** A rule that applies, with its binding; or a binding whose role does not exist. */
+/**
+ * A rule that applies to a user, with the binding and subject that grant it. A binding whose role does not exist gives
+ * a `MissingRole` instead.
+ */
 export type ResolvedRule =
   | { readonly rule: PolicyRule; readonly binding: RoleBinding; readonly subject: Subject }
   | MissingRole;
 
 const ACCOUNT = "system:serviceaccount:";
 
-/** Returns the rules of all ClusterRoleBindings, sorted by name. */
+/** Returns the rules that ClusterRoleBindings grant to the user, in the order of the bindings' names. */
 export const clusterRules = (store: StoreView, user: UserInfo): ResolvedRule[] =>
   resolveBindings(store, clusterRoleBinding, user, "");
 
-/** Returns the rules of all RoleBindings in a namespace. */
+/** Returns the rules that a namespace's RoleBindings grant to the user. */
 export const namespaceRules = (store: StoreView, user: UserInfo, namespace: string): ResolvedRule[] =>
   resolveBindings(store, roleBinding, user, namespace);
 

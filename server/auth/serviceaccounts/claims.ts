@@ -49,7 +49,9 @@ export interface TokenParameters {
   /** Milliseconds since the epoch. */
   readonly now: number;
   readonly seconds: number;
-  /** After this many seconds the client should have a new token, and the audit log records the use of the old one. */
+  /**
+   * The token's age in seconds at which the client should have replaced it. Later uses are flagged in the audit log.
+   */
   readonly warnAfter?: number;
   readonly id: string;
 }
@@ -97,7 +99,10 @@ export type ObjectFinder = <R extends keyof TokenObjects>(
   name: string,
 ) => TokenObjects[R] | undefined;
 
-/** The seconds allowed for clock skew, and after the deletion of a bound object. Source: go-jose jwt.DefaultLeeway. */
+/**
+ * The tolerance for clock skew, in seconds. A token also stays valid this long after the deletion timestamp of an
+ * object that it is bound to. Source: go-jose jwt.DefaultLeeway.
+ */
 const LEEWAY_SECONDS = 60;
 
 function checkTime({ exp, iat, nbf }: TokenClaims, now: number): void {
@@ -137,7 +142,7 @@ export function validateClaims(claims: TokenClaims, find: ObjectFinder, now: num
   };
   checkBound("secrets", secret, "secret");
   checkBound("pods", pod, "pod");
-  // a pod's token names the node only for information
+  // Check the node only if the token is bound to it. In a pod-bound token, the node is only informational.
   if (!pod) checkBound("nodes", node, "node");
   return userFromClaims(claims);
 }

@@ -11,7 +11,7 @@ export interface OpenIdDocuments {
 
 interface OpenIdOptions {
   readonly issuer: string;
-  /** The URL of the keys; by default at `address`. */
+  /** The URL at which the public keys are published. Defaults to `/openid/v1/jwks` on this server. */
   readonly jwksUri?: string;
   /** The server's host and port, such as `127.0.0.1:6443`. */
   readonly address: string;

@@ -79,8 +79,8 @@ export const createObjectFinder =
   };
 
 /**
- * The lifetime that the admission plugin sets by default. Such tokens stay valid for a year, because many programs
- * never read their token again.
+ * The lifetime that the admission plugin requests for a pod's default token. A token with exactly this lifetime is
+ * extended to a year, because many programs never reload their token.
  */
 const INJECTED_SECONDS = 3607;
 const EXTENDED_SECONDS = 365 * 24 * 3600;

@@ -27,7 +27,7 @@ const HASHES: Readonly<Record<SigningAlgorithm, string>> = {
   ES512: "sha512",
 };
 
-/** Generates a PEM signing key. The key type is fast to generate, because every cluster needs one. */
+/** Generates a signing key in PEM format. It is a P-256 key, which is fast to generate; every new cluster needs one. */
 export const generateSigningKey = (): string =>
   generateKeyPairSync("ec", {
     namedCurve: "P-256",
@@ -96,8 +96,8 @@ export function signingKey(text: string): SigningKey {
 export function publicKeys(text: string): PublicKey[] {
   const keys = parsePemBlocks(text).flatMap(({ label, pem }) => {
     const key = tryParseKey(() => createPublicKey(pem));
-    // upstream ignores these formats here: it reads public keys only in PKIX, and private EC keys only in their own
-    // format
+    // As upstream, ignore RSA public keys in PKCS#1 format, and EC private keys in PKCS#8 format. It reads public keys
+    // only as PKIX, and EC private keys only as `EC PRIVATE KEY`.
     const isUnsupported = label === "RSA PUBLIC KEY" || (label === "PRIVATE KEY" && key?.asymmetricKeyType === "ec");
     return key && !isUnsupported ? [publicKey(key)] : [];
   });

@@ -18,7 +18,7 @@ import { SECRET_ISSUER, type SecretTokenOptions, validateSecretToken } from "./s
 interface TokenVerifierOptions extends SecretTokenOptions {
   /** The issuers whose tokens are checked. */
   readonly issuers: readonly string[];
-  /** The audiences of tokens that name none. */
+  /** The audiences to assume for a token that has no `aud` claim. */
   readonly audiences: readonly string[];
   keys(): readonly PublicKey[];
   /** The cluster's clock. */

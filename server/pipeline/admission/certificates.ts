@@ -29,8 +29,8 @@ export function isAuthorizedForSigner(
 }
 
 /**
- * To approve or deny a request, a user needs a permission on its signer. The signer is that of the stored request.
- * Source: plugin/pkg/admission/certificates/approval.
+ * Requires the `approve` permission on a CSR's signer to approve or deny it. The signer name is taken from the stored
+ * CSR, not from the update. Source: plugin/pkg/admission/certificates/approval.
  */
 export const certificateApproval: AdmissionPlugin = {
   name: "CertificateApproval",
@@ -44,7 +44,7 @@ export const certificateApproval: AdmissionPlugin = {
 };
 
 /**
- * To add the certificate or conditions to a request, a user needs the right to sign for its signer. Source:
+ * Requires the `sign` permission on a CSR's signer to change its certificate or conditions. Source:
  * plugin/pkg/admission/certificates/signing.
  */
 export const certificateSigning: AdmissionPlugin = {

@@ -111,7 +111,8 @@ export type AdmissionStep = "admit" | "validate";
 
 /** Creates the chain for a list of plugins. */
 export function createAdmissionChain(plugins: readonly AdmissionPlugin[], metrics?: ChainMetrics): Admission {
-  // most plugins implement only one phase and a few operations
+  // Work out in advance which plugins run for each operation. Most plugins implement only one phase and a few
+  // operations.
   const byOperation = (step: AdmissionStep): Readonly<Record<AdmissionOperation, readonly AdmissionPlugin[]>> => {
     const pluginsFor = (operation: AdmissionOperation): AdmissionPlugin[] =>
       plugins.filter((plugin) => plugin[step] && (plugin.operations?.includes(operation) ?? true));
@@ -138,7 +139,8 @@ export function createAdmissionChain(plugins: readonly AdmissionPlugin[], metric
         timestamps?.push(performance.now());
       }
     } catch (error) {
-      // a write that waits for an external call is retried, and counted then
+      // PendingDecision is not a rejection: the write is waiting for an external call. It runs through admission again
+      // afterwards, and is counted then.
       if (!(error instanceof PendingDecision)) metrics?.endStep(step, operation, list, index);
       throw error;
     }

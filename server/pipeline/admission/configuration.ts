@@ -27,8 +27,8 @@ const POD_SECURITY: ConfigurationFormat = {
 };
 
 /**
- * The plugins whose settings mockube rejects as unsupported. PodSecurity's are applied, and those of any other plugin
- * are ignored.
+ * mockube rejects a configuration for any of these plugins as unsupported. It applies the configuration of PodSecurity,
+ * and ignores that of all other plugins.
  */
 const CONFIGURABLE = [
   "ResourceQuota",
@@ -43,8 +43,9 @@ const CONFIGURABLE = [
 ];
 
 /**
- * Adds the file's settings to the flags. `read` returns the text of another file that it names. Throws errors with
- * upstream's message, or for settings that mockube does not support.
+ * Parses an admission configuration file, and returns its settings merged with `flags`. `read` loads other files that
+ * it refers to. Throws if the file is invalid, with upstream's message, or if it has settings that mockube does not
+ * support.
  */
 export async function readConfiguration(
   text: string,

@@ -35,8 +35,9 @@ export function lookupObjects<T extends ApiObject>(
 }
 
 /**
- * The error for a name that is not a valid path segment. On a cache miss, upstream's plugins query the API server, and
- * their client rejects such names. Source: client-go rest.Request.Name.
+ * Returns an error message if a name is not a valid URL path segment. Upstream's admission plugins report this error
+ * because they fetch an object that is not in their cache through client-go, which rejects such names. Source:
+ * client-go rest.Request.Name.
  */
 export function lookupNameError(name: string): string | undefined {
   if (name === "") return "resource name may not be empty";

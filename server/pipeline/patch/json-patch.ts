@@ -58,8 +58,8 @@ export function patchValue(patch: unknown, prefix: string): unknown {
 const OP_FIELDS = ["op", "path", "from"] as const;
 
 /**
- * Throws the type errors that Go reports when it decodes a patch. They name the handler's own types, or those of the
- * json-patch library if field validation is off.
+ * Throws a 400 if the patch is not a list of operations with the right field types. The messages are Go's, and name Go
+ * types: those of upstream's handler, or those of the json-patch library if field validation is off.
  */
 function checkShape(patch: unknown, skipsValidation: boolean): void {
   const prefix = skipsValidation ? "" : "error decoding patch: ";
@@ -99,10 +99,10 @@ export function jsonPatchStrictErrors(patch: unknown): string[] {
 }
 
 /**
- * Applies an RFC 6902 patch as evanphx/json-patch v4 does in kube-apiserver, and returns the patched document. The
- * given document is not modified, and unchanged parts are shared with it. Clients rely on these deviations from the
- * RFC: `replace` of a missing map key adds it, copying a missing key copies null, negative indices count from the end.
- * Throws a 400 for an invalid patch, a 413 for too many operations, a 422 for a failing operation.
+ * Applies an RFC 6902 patch as evanphx/json-patch v4 does in kube-apiserver, and returns the patched document. `doc` is
+ * not modified, and shares its unchanged parts with the result. Clients rely on three deviations from the RFC:
+ * `replace` adds a missing map key, `copy` of a missing key copies null, and negative indexes count from the end.
+ * Throws a 400 for an invalid patch, a 413 for too many operations, and a 422 if an operation fails.
  */
 export function applyJsonPatch<T>(doc: T, patch: unknown, options: PatchDecoding = {}): T {
   const skipsValidation = options.fieldValidation === "Ignore";
@@ -148,7 +148,7 @@ class JsonPatcher {
       case "add": {
         const path = requirePointer(op.path, `add operation failed to decode path: ${MISSING}`);
         const [container, key] =
-          this.findParent(path, true) ??
+          this.findParent(path, { forWrite: true }) ??
           fail(`add operation does not apply: doc is missing path: "${path}": ${MISSING}`);
         withErrorContext(`error in add for path: '${path}'`, () => add(container, key, value(op)));
         break;
@@ -156,7 +156,7 @@ class JsonPatcher {
       case "remove": {
         const path = requirePointer(op.path, `remove operation failed to decode path: ${MISSING}`);
         const [container, key] =
-          this.findParent(path, true) ??
+          this.findParent(path, { forWrite: true }) ??
           fail(`remove operation does not apply: doc is missing path: "${path}": ${MISSING}`);
         withErrorContext(`error in remove for path: '${path}'`, () => remove(container, key));
         break;
@@ -167,7 +167,7 @@ class JsonPatcher {
       case "move": {
         const source = requirePointer(op.from, `move operation failed to decode from: ${NO_FROM}`);
         const [from, key] =
-          this.findParent(source, true) ??
+          this.findParent(source, { forWrite: true }) ??
           fail(`move operation does not apply: doc is missing from path: ${source}: ${MISSING}`);
         const moved = withErrorContext(`error in move for path: '${key}'`, () => {
           const found = get(from, key);
@@ -176,7 +176,7 @@ class JsonPatcher {
         });
         const path = requirePointer(op.path, `move operation failed to decode path: ${NO_PATH}`);
         const [to, target] =
-          this.findParent(path, true) ??
+          this.findParent(path, { forWrite: true }) ??
           fail(`move operation does not apply: doc is missing destination path: ${path}: ${MISSING}`);
         withErrorContext(`error in move for path: '${path}'`, () => add(to, target, moved ?? null));
         break;
@@ -195,12 +195,12 @@ class JsonPatcher {
   private copy(op: Readonly<Record<string, unknown>>): void {
     const source = requirePointer(op.from, `copy operation failed to decode from: ${NO_FROM}`);
     const [from, key] =
-      this.findParent(source, false) ??
+      this.findParent(source, { forWrite: false }) ??
       fail(`copy operation does not apply: doc is missing from path: ${source}: ${MISSING}`);
     const copied = withErrorContext(`error in copy for from: '${source}'`, () => get(from, key));
     const path = requirePointer(op.path, `copy operation failed to decode path: ${MISSING}`);
     const [to, target] =
-      this.findParent(path, true) ??
+      this.findParent(path, { forWrite: true }) ??
       fail(`copy operation does not apply: doc is missing destination path: ${path}: ${MISSING}`);
     this.copiedBytes += stringify(copied ?? null).length;
     if (this.copiedBytes > MAX_COPIED_BYTES)
@@ -219,7 +219,8 @@ class JsonPatcher {
       return;
     }
     const [container, key] =
-      this.findParent(path, true) ?? fail(`replace operation does not apply: doc is missing path: ${path}: ${MISSING}`);
+      this.findParent(path, { forWrite: true }) ??
+      fail(`replace operation does not apply: doc is missing path: ${path}: ${MISSING}`);
     try {
       get(container, key);
     } catch (error) {
@@ -235,7 +236,8 @@ class JsonPatcher {
     let actual: unknown = this.root;
     if (path !== "") {
       const [container, key] =
-        this.findParent(path, false) ?? fail(`test operation does not apply: is missing path: ${path}: ${MISSING}`);
+        this.findParent(path, { forWrite: false }) ??
+        fail(`test operation does not apply: is missing path: ${path}: ${MISSING}`);
       actual = withErrorContext(`error in test for path: '${path}'`, () => get(container, key));
     }
     if (!sameJson(actual ?? null, op.value ?? null))
@@ -246,7 +248,7 @@ class JsonPatcher {
    * Resolves a JSON Pointer to its parent container and last token, or undefined. With `forWrite`, the containers on
    * the path are replaced by mutable copies. As upstream, text before the first slash is ignored.
    */
-  private findParent(path: string, forWrite: boolean): [PatchContainer, string] | undefined {
+  private findParent(path: string, { forWrite }: { forWrite: boolean }): [PatchContainer, string] | undefined {
     const tokens = path.split("/");
     if (tokens.length < 2) return undefined;
     if (forWrite) this.root = this.copyOnWrite(this.root);

@@ -45,7 +45,7 @@ function merge(doc: PatchDocument, patch: PatchDocument): PatchDocument {
       continue;
     }
     const current = Object.hasOwn(result, key) ? result[key] : undefined;
-    // upstream keeps the nulls in a list that replaces a map, and drops all others
+    // As upstream, null fields are dropped from a new value, unless that value is a list which replaces a map.
     if (isObject(current)) setOwnProperty(result, key, isObject(value) ? merge(current, value) : value);
     else setOwnProperty(result, key, withoutNulls(value));
   }

@@ -141,7 +141,10 @@ function sortBy(
   return [...positioned.map(({ item }) => item), ...deleted];
 }
 
-/** Upstream's comparison is inconsistent for items without a position, so only insertion sort reproduces its result. */
+/**
+ * Sorts items of which some have no position (-1). Upstream's comparison is not a consistent order for such items, so
+ * the result depends on the algorithm. Insertion sort reproduces upstream's result.
+ */
 function insertionSort(positioned: { readonly position: number }[]): void {
   const less = (a: { readonly position: number }, b: { readonly position: number }): boolean =>
     a.position < 0 || b.position < 0 || a.position < b.position;

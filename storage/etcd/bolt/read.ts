@@ -22,7 +22,8 @@ const invalidDatabase = (why: string): Error => new Error(`not an etcd database:
  */
 function readMeta(file: Buffer): { readonly pageSize: number; readonly root: number } {
   const metas: { readonly pageSize: number; readonly root: number; readonly transaction: bigint }[] = [];
-  // The offset of the second meta page depends on the page size, which is unknown if the first one is damaged.
+  // Try each possible offset of a meta page. The second one starts one page into the file, but the page size is unknown
+  // if the first one is damaged.
   for (
     let offset = 0;
     offset + SIZE.header + SIZE.meta + CHECKSUM_BYTES <= file.length && offset <= MAX_PAGE_SIZE;

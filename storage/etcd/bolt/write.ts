@@ -13,7 +13,7 @@ import {
   VERSION,
 } from "./format.js";
 
-/** Keys in byte order, without duplicates. */
+/** The key-value pairs of a bucket. The keys must be unique, and sorted by their bytes. */
 export type BucketEntries = Iterable<readonly [key: Uint8Array, value: Uint8Array]>;
 
 interface PageElement {
@@ -24,7 +24,7 @@ interface PageElement {
   readonly page?: number;
 }
 
-/** The pages of a new file, in their order, each with its overflow pages. */
+/** Collects the pages of a new file, in order. Content that exceeds one page continues in overflow pages. */
 class PageWriter {
   readonly #written: Buffer[] = [];
   /** The number of the next page to write. Pages 0 and 1 are the meta pages. */

@@ -35,8 +35,9 @@ export interface WriteContext {
   /** The time of the write in RFC 3339. It is truncated to seconds when stored. */
   readonly nowIso: string;
   /**
-   * Fields that the resource's strategy resets at this endpoint, with all fields below: `[["status"]]` for the main
-   * resource, `[["spec"], …]` for its status.
+   * The paths of the fields that a write to this endpoint cannot change, because the resource's strategy resets them.
+   * Each path includes all fields below it. Examples: `[["status"]]` for the main resource, and `[["spec"], …]` for its
+   * status subresource.
    */
   readonly resetFields?: readonly (readonly string[])[];
   /**
@@ -93,7 +94,10 @@ export function createFieldFilter(context: WriteContext): FieldFilter {
 /** Truncates an RFC 3339 time to seconds, the precision of metav1.Time. */
 export const truncateToSeconds = (iso: string): string => (iso.includes(".") ? iso.replace(/\.\d+/, "") : iso);
 
-/** Lazily computes the diff in each other manager's API version. */
+/**
+ * Returns a function that gives the write's diff in another API version, for managers that wrote in that version. Each
+ * diff is computed on first use.
+ */
 export function otherVersions(
   context: WriteContext,
   live: ApiObject,
@@ -101,7 +105,8 @@ export function otherVersions(
   requestDiff: Comparison,
 ): (apiVersion: string) => Comparison | undefined {
   const cache = new Map<string, Comparison | undefined>();
-  // for custom objects each version resets only its own status (customResourceStrategy.GetResetFields)
+  // For a write to a custom object's main resource, status is reset only in the request's version
+  // (customResourceStrategy.GetResetFields). The diffs in other versions are therefore not filtered.
   const filter = context.schema.builtIn || context.subresource ? createFieldFilter(context) : {};
   return (apiVersion) => {
     if (!cache.has(apiVersion)) {
@@ -113,8 +118,8 @@ export function otherVersions(
 }
 
 /**
- * Converts objects to other versions, if the kind has any. Throws VersionConversionError: upstream stops at the first
- * version that cannot represent the object.
+ * Creates a converter to the kind's other API versions, or returns undefined if it needs none. As upstream, the
+ * converter throws VersionConversionError if a version cannot represent the object.
  */
 export const createManagerConverter = (context: WriteContext): VersionConverter | undefined =>
   context.convert && checkedConverter((object, apiVersion) => context.convert?.(object, apiVersion));
@@ -159,8 +164,8 @@ function decodeOrEmpty(entries: readonly ManagedFieldsEntry[] | null | undefined
 }
 
 /**
- * Returns the managers before a write. Valid managedFields sent to the main resource override the stored ones, and a
- * reset clears them.
+ * Returns the field managers that a write starts from. These are normally the stored ones. In a write to the main
+ * resource, a client can replace them by sending valid managedFields, or clear them (see `isReset`).
  */
 function startingManagers(context: UpdateContext): ManagedFields {
   const stored = context.live?.metadata?.managedFields;
@@ -180,9 +185,9 @@ export function withManagedFields<T extends ApiObject>(object: T, entries: Manag
 }
 
 /**
- * Adapts the field sets of a custom resource's managers to its current schema. Modifies `managed`. Throws
- * VersionConversionError when the object does not fit a version that one of them wrote. Source: merge.Updater
- * reconcileManagedFieldsWithSchemaChanges.
+ * Adapts the field sets of a custom object's managers to its current schema. Modifies `managed`. Throws
+ * VersionConversionError if the object cannot be converted to the API version of one of the managers. Source:
+ * merge.Updater reconcileManagedFieldsWithSchemaChanges.
  */
 export function reconcileManaged(
   context: WriteContext,
@@ -236,7 +241,7 @@ export function trackUpdate(
     const subresource = context.subresource ?? "";
     const id = managerIdentifier(manager, "Update", context.apiVersion, subresource);
     const previous = managed.get(id);
-    // the time changes only here, so a write without changes keeps it
+    // The manager's timestamp is updated only here, so a write that changes no field leaves it as it was.
     managed.set(id, {
       manager,
       operation: "Update",
@@ -286,9 +291,9 @@ export function sameEntries(
 }
 
 /**
- * Restores the old times in managedFields when the stored and the new object are otherwise equal, so that the write
- * counts as unchanged. Call it on the final object, directly before the comparison that skips unchanged writes. Source:
- * handlers/fieldmanager/equality.go IgnoreManagedFieldsTimestampsTransformer.
+ * If the new object differs from the stored one only in the timestamps of managedFields, restores the old timestamps,
+ * so that the write counts as a no-op. Call this on the final object, just before the check that skips no-op writes.
+ * Source: handlers/fieldmanager/equality.go IgnoreManagedFieldsTimestampsTransformer.
  */
 export function ignoreTimestamps(live: ApiObject, next: ApiObject): ApiObject {
   const before = live.metadata?.managedFields;

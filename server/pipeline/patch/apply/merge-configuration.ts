@@ -11,7 +11,10 @@ import { type MergeType, withoutViews } from "./types.js";
 import { goView } from "./values.js";
 import { formatTypeErrors, validate } from "./walks.js";
 
-/** A configuration that does not fit the schema, or that would replace more than it contains. */
+/**
+ * Thrown if a configuration does not fit the schema, or sets an atomic list, map or struct, which would overwrite all
+ * of its content.
+ */
 export class ApplyConfigurationError extends Error {}
 
 /** Finds the paths of atomic lists, maps and structs, which are replaced as a whole. */

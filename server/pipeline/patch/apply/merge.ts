@@ -48,7 +48,10 @@ const preferRight = (lhs: unknown, rhs: unknown): MergeResult => ({ out: rhs !==
 
 const isBlank = (document: PatchDocument | undefined): boolean => !document || Object.keys(document).length === 0;
 
-/** List items by path element. A duplicate element maps to null, and is not merged. */
+/**
+ * A list's items, indexed by the key or value that identifies each. If several items have the same identity, it maps to
+ * null, and they are not merged.
+ */
 interface IndexedItems {
   readonly names: readonly string[];
   readonly items: ReadonlyMap<string, unknown>;
@@ -62,7 +65,8 @@ class MergeWalker {
     if (rhs === undefined) return this.mergeForm(type, formOrDefault(type, lhs), lhs, rhs, path);
     if (lhs === undefined || !allowsSeveralForms(type) || formOf(type, lhs) === formOf(type, rhs))
       return this.mergeForm(type, formOrDefault(type, rhs), lhs, rhs, path);
-    // the value changed between scalar, list and map, so the new value wins; the old form is walked only for its errors
+    // The value changes its form, for example from a list to a map, so the new value wins. The first call only collects
+    // errors for the old form.
     this.mergeForm(type, formOrDefault(type, lhs), lhs, rhs, path);
     return this.mergeForm(type, formOrDefault(type, rhs), lhs, rhs, path);
   }
@@ -96,7 +100,7 @@ class MergeWalker {
       if (leftValue === undefined && rightValue === undefined) continue;
       const memberType = fieldType(map, name);
       if (rightValue === undefined || !memberType) {
-        // nothing to merge in: the walk would only copy
+        // There is nothing to merge into this field, so keep the live value without walking it.
         setOwnProperty(result, name, leftValue);
         hasFields = true;
         continue;

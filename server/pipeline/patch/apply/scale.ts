@@ -8,8 +8,8 @@ const SCALE_REPLICAS = setOfFields([["spec", "replicas"]]);
 const SCALE_PATH = ["f:spec", "f:replicas"];
 
 /**
- * The path of the replicas in each version of the resource: `{"apps/v1": ["spec", "replicas"]}`; null in a version
- * without scale. All are leaf fields.
+ * The path of the replicas field in each API version of a resource, such as `{"apps/v1": ["spec", "replicas"]}`. Each
+ * path ends at a leaf field. It is null for a version without a scale subresource.
  */
 export type ReplicasPaths = Readonly<Record<string, readonly string[] | null>>;
 
@@ -62,7 +62,8 @@ export function fromScaleManagedFields(
   const replicas: FieldSet = replicasPath ? setOfFields([replicasPath]) : EMPTY;
   for (const [id, manager] of scaleManagers) {
     if (!has(manager.set, SCALE_PATH)) continue;
-    // upstream looks up the time in the resource's entries, so a manager that is new there has none
+    // As upstream, take the timestamp from the parent's managedFields. A manager that is new to the parent therefore
+    // gets no timestamp.
     managed.set(id, { ...manager, apiVersion, set: replicas, time: parentManagers.get(id)?.time, source: undefined });
   }
   return encodeManaged(managed);

@@ -10,13 +10,13 @@ import { checkScalar, type TypeValidationError, validate } from "./walks.js";
 const mayMismatchCache = new WeakMap<MergeType, boolean>();
 
 /**
- * Whether a Go struct can fail type checking, which requires list items with optional keys, such as a ServiceAccount's
- * `secrets: [{}]`.
+ * Whether a value of this Go type can fail type checking. That is possible only if it contains a keyed list whose keys
+ * are optional, as in a ServiceAccount's `secrets: [{}]`.
  */
 function mayMismatch(type: MergeType): boolean {
   const cached = mayMismatchCache.get(type);
   if (cached !== undefined) return cached;
-  // types may be recursive
+  // Cache a provisional result first, so that a recursive type does not recurse forever.
   mayMismatchCache.set(type, false);
   const { list, map } = type;
   /** Whether a key field can be absent: Go omits it when unset, and it has no default. */
@@ -55,7 +55,7 @@ function hasItemWithoutKey(type: MergeType, value: unknown): boolean {
   return false;
 }
 
-/** A fast check whether a value fits its type: most values do. */
+/** Whether a value fits its type. This is a fast check that builds no error messages, because most values do fit. */
 function matchesType(type: MergeType, value: unknown): boolean {
   if (value === undefined || value === null) return true;
   switch (formOf(type, value)) {

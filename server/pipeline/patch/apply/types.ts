@@ -87,7 +87,7 @@ const SPECIALS: Readonly<Record<GoSpecial, MergeType>> = {
   MicroTime: UNTYPED,
   Duration: STRING,
   Quantity: UNTYPED,
-  // the served schema has no type for it: its value is checked when the object is decoded
+  // The OpenAPI schema gives IntOrString no type. Its value is checked when the object is decoded instead.
   IntOrString: DEDUCED,
   RawExtension: UNTYPED_ATOMIC,
   FieldsV1: FREE_MAP,
@@ -225,7 +225,8 @@ function createNormalizer(field: FieldFact): (value: unknown) => unknown {
 const baseTypes = new WeakMap<MergeType, MergeType>();
 
 /**
- * Returns the type without Go's zero-value normalization, for applied configurations, where only explicit fields count.
+ * Returns a copy of a type that does not add or omit zero values as Go does. It is used for applied configurations, in
+ * which only the fields that the client wrote count.
  */
 export function withoutViews(type: MergeType): MergeType {
   if (!type.map && !type.list) return type;

@@ -54,8 +54,8 @@ export class FieldConflictsError extends Error {
 }
 
 /**
- * Removes changed and deleted fields from all managers but `self`. A changed field is a conflict unless `force` is set.
- * Modifies `managed`.
+ * Removes the fields that a write changed or deleted from every manager except `writerId`. Changing another manager's
+ * field is a conflict, unless `force` is set. Modifies `managed`.
  */
 function updateOwnership(managed: ManagedFields, writerId: string, changesIn: OtherVersion, force: boolean): void {
   const conflicts: Conflict[] = [];
@@ -84,7 +84,10 @@ function updateOwnership(managed: ManagedFields, writerId: string, changesIn: Ot
   for (const [id, manager] of managed) if (isEmpty(manager.set)) managed.delete(id);
 }
 
-/** Takes the fields that an update changed from their managers, and returns them for the writer. Modifies `managed`. */
+/**
+ * Removes the fields that an update changed from their previous managers. Returns the added and modified fields, which
+ * the writer now owns. Modifies `managed`.
+ */
 export function updateOwnershipAfterWrite(
   managed: ManagedFields,
   changes: Comparison,
@@ -123,9 +126,9 @@ interface ApplyStep {
 }
 
 /**
- * Applies a configuration: merges it, removes fields that only its manager had applied before, and updates the owners
- * in `managed`. Returns the new object, or undefined when it equals the live one. Throws FieldConflictsError and
- * MergeError.
+ * Performs a server-side apply. It merges the configuration into the live object, and removes the fields that the
+ * manager no longer applies, unless another manager owns them. Then it updates the owners in `managed`. Returns the new
+ * object, or undefined if nothing changed. Throws FieldConflictsError or MergeError.
  */
 export function applyConfiguration(step: ApplyStep): unknown {
   const { type, live, config, managed, apiVersion, filter } = step;

@@ -19,8 +19,8 @@ export interface VersionedObject {
 export class VersionConversionError extends Error {}
 
 /**
- * Converts an object to another version; undefined if that does not exist any more. `errorContext` is upstream's description in
- * errors.
+ * Converts an object to another API version, or returns undefined if that version no longer exists. `errorContext` is
+ * upstream's prefix for error messages.
  */
 export type VersionConverter = (
   object: ApiObject,
@@ -79,8 +79,8 @@ function addBack(state: PruneState, apiVersion: string, owned: FieldSet, convert
 }
 
 /**
- * Prunes no longer applied fields when managers use different API versions. Ownership is checked in each manager's
- * version. Nested fields that were never applied are kept.
+ * Removes the fields that a manager no longer applies, for an object whose managers use different API versions. Each
+ * manager's ownership is checked in its own version. Nested fields that were never applied are kept.
  */
 export function pruneAcrossVersions(
   merged: ApiObject,

@@ -39,8 +39,8 @@ function collect(type: MergeType, value: unknown, path: string[], builder: Field
         if (!memberType) continue;
         path.push(fieldElement(name));
         collect(memberType, child, path, builder);
-        // Nulls, empty maps and undeclared keys are members themselves. Other structs appear only through their
-        // fields.
+        // A null, an empty map or an undeclared key gets its own path in the set. Any other struct is represented only
+        // by the paths of its fields.
         if (child === null || (isObject(child) && Object.keys(child).length === 0) || !map.fields.has(name))
           builder.insert(path);
         path.pop();
@@ -56,7 +56,7 @@ function collectItems(list: ListType, items: readonly unknown[], path: string[],
   items.forEach((item, i) => {
     const element = names[i];
     path.push(element);
-    // duplicates are owned as one item, without their fields
+    // Items with the same key are owned together as one item, and their fields are not listed.
     if (count.get(element) === 1) collect(list.of, item, path, builder);
     builder.insert(path);
     path.pop();
@@ -77,11 +77,14 @@ export function formatTypeErrors(errors: readonly TypeValidationError[]): string
 
 interface TypeRules {
   readonly allowDuplicates: boolean;
-  /** Whether this field of an object counts as unknown, although its type has it. */
+  /** Whether to treat a field as unknown even if the type declares it. */
   isUndeclared?(object: object, name: string): boolean;
 }
 
-/** Checks a value against its type. Source: typed/validate.go; clients of apply get these texts. */
+/**
+ * Checks a value against its type. The error messages are sent to clients of server-side apply. Source:
+ * typed/validate.go.
+ */
 export function validate(
   type: MergeType,
   value: unknown,
@@ -119,7 +122,7 @@ function check(type: MergeType, value: unknown, path: string, rules: TypeRules, 
           errors.push({ path: `${path}.${name}`, message: "field not declared in schema" });
           return;
         }
-        // most values are valid scalars, so their paths are not computed
+        // Skip the recursive call for valid scalars, which are the common case, to avoid building their path strings.
         if (typeof child === "object" || !memberType.scalar || checkScalar(memberType.scalar, child))
           check(memberType, child, `${path}.${name}`, rules, errors);
       }
