@@ -59,7 +59,7 @@ export function createExchange({ blocks, generation, metrics, server, random }: 
   let cachedGeneration = -1;
 
   /** Returns the response cache, after clearing it if it is stale or full. */
-  const validCache = (): Map<string, CachedAnswer> => {
+  const getOrResetCache = (): Map<string, CachedAnswer> => {
     if (
       cachedGeneration !== generation() ||
       cachedBlocks !== blocks() ||
@@ -88,14 +88,14 @@ export function createExchange({ blocks, generation, metrics, server, random }: 
     });
 
   return (bytes, transport, peer) => {
-    const started = performance.now();
+    const startedAt = performance.now();
     const key = bytes.toString("latin1", ID_BYTES) + transport;
-    const cached = validCache().get(key);
+    const cached = getOrResetCache().get(key);
     // `ttl` is undefined if the cached answer has expired, or if its TTL does not count down.
     const ttl = cached?.aging?.remainingTtl();
     if (cached && (ttl !== undefined || !cached.aging)) {
       const reply = reuseAnswer(cached, bytes, random, ttl);
-      cached.series.observe(bytes.length, reply.length, (performance.now() - started) / 1000);
+      cached.series.observe(bytes.length, reply.length, (performance.now() - startedAt) / 1000);
       return reply;
     }
     const incoming = parseQuery(bytes, transport, blocks().anyClass);
@@ -107,7 +107,7 @@ export function createExchange({ blocks, generation, metrics, server, random }: 
     const encodeAndCache = (answer: DnsAnswer): Buffer => {
       const reply = encodeResponse(query, answer.shuffle ? shuffleAnswer(answer, random) : answer);
       const series = seriesOf(request, route, answer);
-      series.observe(bytes.length, reply.length, (performance.now() - started) / 1000);
+      series.observe(bytes.length, reply.length, (performance.now() - startedAt) / 1000);
       if (
         (answer.fixed || answer.aging) &&
         isCacheableQuery(bytes) &&
@@ -124,15 +124,15 @@ export function createExchange({ blocks, generation, metrics, server, random }: 
       return reply;
     };
     // an error in one query must not end the server
-    const sendFailure = (error: unknown): Buffer => {
+    const encodeFailure = (error: unknown): Buffer => {
       metrics.countPanic();
       return encodeAndCache(emptyAnswer(RCODE.SERVFAIL, { error: String(error) }));
     };
     try {
       const answer = route.handle(request);
-      return answer instanceof Promise ? answer.then(encodeAndCache).catch(sendFailure) : encodeAndCache(answer);
+      return answer instanceof Promise ? answer.then(encodeAndCache).catch(encodeFailure) : encodeAndCache(answer);
     } catch (error) {
-      return sendFailure(error);
+      return encodeFailure(error);
     }
   };
 }

@@ -69,31 +69,31 @@ class TcpServer extends dns2.TCPServer {
     socket.setTimeout(IDLE_MS, () => socket.destroy());
     socket.on("close", () => this.#open.delete(socket));
     socket.on("error", () => socket.destroy());
-    let pending = 0;
-    let ended = false;
+    let pendingReplies = 0;
+    let hasClientEnded = false;
     const endWhenAnswered = (): void => {
-      if (ended && pending === 0) socket.end();
+      if (hasClientEnded && pendingReplies === 0) socket.end();
     };
     socket.on("end", () => {
-      ended = true;
+      hasClientEnded = true;
       endWhenAnswered();
     });
-    const answer = (message: Buffer): void => {
+    const answerQuery = (message: Buffer): void => {
       const reply = this.exchange(message, "tcp", peer);
       if (!(reply instanceof Promise)) {
         write(socket, reply);
         return;
       }
-      pending++;
+      pendingReplies++;
       reply
         .then((resolved) => {
-          pending--;
+          pendingReplies--;
           write(socket, resolved);
           endWhenAnswered();
         })
         .catch(() => socket.destroy());
     };
-    socket.on("data", readFrames(answer));
+    socket.on("data", readFrames(answerQuery));
   }
 
   stop(): Promise<void> {
@@ -121,7 +121,7 @@ async function waitUntilListening(server: UdpServer | TcpServer): Promise<void> 
 
 /** Listens on one port for UDP and TCP; 0 picks a port that is free for both. Leaves no socket open if it throws. */
 export async function listen(host: string, port: number, exchange: DnsExchange): Promise<Listening> {
-  for (let tries = MAX_PORT_ATTEMPTS; ; tries--) {
+  for (let attemptsLeft = MAX_PORT_ATTEMPTS; ; attemptsLeft--) {
     const tcp = new TcpServer(exchange);
     tcp.listen(port, host);
     await waitUntilListening(tcp);
@@ -132,7 +132,7 @@ export async function listen(host: string, port: number, exchange: DnsExchange):
       await waitUntilListening(udp);
     } catch (error) {
       await tcp.stop();
-      if (port !== 0 || tries === 1 || (error as NodeJS.ErrnoException).code !== "EADDRINUSE") throw error;
+      if (port !== 0 || attemptsLeft === 1 || (error as NodeJS.ErrnoException).code !== "EADDRINUSE") throw error;
       continue;
     }
     return {

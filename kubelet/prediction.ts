@@ -48,7 +48,8 @@ const IGNORES_SIGTERM = { stopCode: KILLED, ignoresSigterm: true } as const;
 const NO_PORTS: readonly number[] = [];
 
 /** Program names such as `does-not-exist`, which simulate a missing executable. */
-const NO_PROGRAM = /(?:^|\/)(?:not-?exist(?:ing|s)?|does-?not-?exist|non-?existent|no-such-[\w-]*|not-?found)$/;
+const MISSING_PROGRAM_PATTERN =
+  /(?:^|\/)(?:not-?exist(?:ing|s)?|does-?not-?exist|non-?existent|no-such-[\w-]*|not-?found)$/;
 
 /** runc's messages by error code. */
 const REASONS: Readonly<Record<string, string>> = {
@@ -113,7 +114,7 @@ function predictEntrypoint(
  * pod, and to keep running in any other pod.
  */
 function predictCommand(argv: readonly string[], isBatch: boolean): ContainerPrediction {
-  if (NO_PROGRAM.test(argv[0] ?? "")) return { stopCode: KILLED, fault: startErrorMessage(argv[0] ?? "") };
+  if (MISSING_PROGRAM_PATTERN.test(argv[0] ?? "")) return { stopCode: KILLED, fault: startErrorMessage(argv[0] ?? "") };
   const { exitCode, seconds, unknown, isServer } = readCommand(argv);
   if (isServer) return { run: FOREVER, stopCode: 0 };
   const run = { exitCode, seconds };

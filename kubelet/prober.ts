@@ -186,10 +186,11 @@ function scheduleProgramProbe(view: ProbedPod, container: ContainerRuntime, type
   const schedule = probeSchedule(container, type);
   const { probe, start, firstRoundAt, period } = schedule;
   container.probes ??= {};
-  const isEarly = type !== "liveness" && pace !== "real" && view.now < firstRoundAt && !hasLongInitialDelay(probe);
+  const needsEarlyAttempt =
+    type !== "liveness" && pace !== "real" && view.now < firstRoundAt && !hasLongInitialDelay(probe);
   // Start with the early attempt, or else with the latest round that is already due.
   container.probes[type] ??= {
-    round: isEarly ? -1 : Math.max(0, Math.floor((view.now - firstRoundAt) / period)),
+    round: needsEarlyAttempt ? -1 : Math.max(0, Math.floor((view.now - firstRoundAt) / period)),
     successes: 0,
     failures: 0,
   };

@@ -58,8 +58,8 @@ export function createProxy({ informers, addresses, random, now }: ProxyOptions)
       port.nodePort ? [`${protocolOf(port)} ${port.nodePort}`] : [],
     ),
   );
-  const affinity = createAffinity(now);
-  const hostPort = createHostPorts(informers);
+  const applySessionAffinity = createAffinity(now);
+  const findHostPortTarget = createHostPorts(informers);
 
   const listEndpoints = (
     service: StoredService,
@@ -97,7 +97,12 @@ export function createProxy({ informers, addresses, random, now }: ProxyOptions)
     if (sessionAffinity !== "ClientIP") return { places, as: snatAddress };
     const seconds = sessionAffinityConfig?.clientIP?.timeoutSeconds ?? DEFAULT_AFFINITY_SECONDS;
     return {
-      places: affinity(`${service.metadata.uid} ${protocolOf(port)} ${port.port}`, from, places, seconds * 1000),
+      places: applySessionAffinity(
+        `${service.metadata.uid} ${protocolOf(port)} ${port.port}`,
+        from,
+        places,
+        seconds * 1000,
+      ),
       as: snatAddress,
     };
   };
@@ -125,8 +130,8 @@ export function createProxy({ informers, addresses, random, now }: ProxyOptions)
           from,
         );
       const ranges = service.spec.loadBalancerSourceRanges ?? [];
-      const isBalancer = !service.spec.externalIPs?.includes(to.address);
-      if (isBalancer && ranges.length > 0 && !ranges.some((range) => isInCIDR(range, from))) return "lost";
+      const isLoadBalancerIP = !service.spec.externalIPs?.includes(to.address);
+      if (isLoadBalancerIP && ranges.length > 0 && !ranges.some((range) => isInCIDR(range, from))) return "lost";
       // For an external or load balancer IP, any endpoint may be used, even with a Local traffic policy. In-cluster
       // clients are routed as for the cluster IP, and a load balancer sends external clients only to nodes that have
       // endpoints.
@@ -139,7 +144,7 @@ export function createProxy({ informers, addresses, random, now }: ProxyOptions)
         isMasqueraded ? internalAddress(clientNode) : undefined,
       );
     }
-    // Otherwise try a node port or a `hostPort`. For a `hostNetwork` pod, loopback means its own node.
+    // Otherwise try a node port or a `findHostPortTarget`. For a `hostNetwork` pod, loopback means its own node.
     const address = to.address.startsWith("127.") ? from : to.address;
     const node = addresses.node(address);
     if (!node) return undefined;
@@ -148,12 +153,18 @@ export function createProxy({ informers, addresses, random, now }: ProxyOptions)
       (candidate) => candidate.nodePort === to.port && protocolOf(candidate) === protocol,
     );
     if (!service || !port) {
-      const pod = hostPort(node.metadata.name ?? "", to.address, to.port, protocol);
-      return pod && { places: [pod] };
+      const podEndpoint = findHostPortTarget(node.metadata.name ?? "", to.address, to.port, protocol);
+      return podEndpoint && { places: [podEndpoint] };
     }
     const isLocal = service.spec.externalTrafficPolicy === "Local";
     const isSameNode = clientNode?.metadata.name === node.metadata.name;
-    const target = { node: node.metadata.name, zone: node.metadata.labels?.[ZONE] };
-    return route(service, port, { ...target, isLocal: isLocal && !isSameNode }, from, isLocal ? undefined : address);
+    const nodeLocation = { node: node.metadata.name, zone: node.metadata.labels?.[ZONE] };
+    return route(
+      service,
+      port,
+      { ...nodeLocation, isLocal: isLocal && !isSameNode },
+      from,
+      isLocal ? undefined : address,
+    );
   };
 }

@@ -77,7 +77,7 @@ class BatchState {
   }
 }
 
-const NONE: ReadonlySet<string> = new Set();
+const NO_KEYS: ReadonlySet<string> = new Set();
 
 /** The view of the store that one `decide` callback gets. It records the callback's reads and collects its changes. */
 class WriteDraft implements Draft {
@@ -126,7 +126,7 @@ class WriteDraft implements Draft {
 
   #changedUnder(prefix: string): ReadonlySet<string> {
     const changedKeys = this.latest.changedKeysOfResource(prefix);
-    if (!changedKeys && this.changes.length === 0) return NONE;
+    if (!changedKeys && this.changes.length === 0) return NO_KEYS;
     return new Set(
       [...(changedKeys ?? []), ...this.changes.map(({ key }) => key)].filter((key) => key.startsWith(prefix)),
     );

@@ -39,12 +39,12 @@ export function startCompaction(
     timer = clock.setTimeout(tick, everyMs, "periodic");
   };
   const tick = () => {
-    const due = previousRevision;
+    const targetRevision = previousRevision;
     previousRevision = store.revision;
     // Schedule the next run first, so that slow compactions cause no drift.
     scheduleNext();
-    if (due === undefined) return;
-    store.compact(due).catch((error: unknown) => {
+    if (targetRevision === undefined) return;
+    store.compact(targetRevision).catch((error: unknown) => {
       if (!stopped) onError?.(error);
     });
   };

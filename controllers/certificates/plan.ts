@@ -45,22 +45,22 @@ export function planApproval(request: CertificateSigningRequest): readonly AutoA
     return [];
   const parsed = parseCertificateRequest(spec.request);
   if (validateKubeletClientCSR(parsed, usagesOf(request)) !== undefined) return [];
-  const node: AutoApproval = {
+  const nodeApproval: AutoApproval = {
     subresource: "nodeclient",
     message: "Auto approving kubelet client certificate after SubjectAccessReview.",
   };
-  const self: AutoApproval = {
+  const selfApproval: AutoApproval = {
     subresource: "selfnodeclient",
     message: "Auto approving self kubelet client certificate after SubjectAccessReview.",
   };
-  return spec.username === parsed.subject.commonName ? [self, node] : [node];
+  return spec.username === parsed.subject.commonName ? [selfApproval, nodeApproval] : [nodeApproval];
 }
 
 /** The certificate's lifetime in seconds, or the reason why the CSR fails. */
-type Signing = { readonly seconds: number } | { readonly fault: string };
+type SigningPlan = { readonly seconds: number } | { readonly fault: string };
 
 /** Decides whether a built-in signer signs or fails a CSR. Source: signer/signer.go. */
-export function planSigning(request: CertificateSigningRequest): Signing | undefined {
+export function planSigning(request: CertificateSigningRequest): SigningPlan | undefined {
   if (request.status?.certificate || !hasCondition(request, "Approved") || hasCondition(request, "Denied"))
     return undefined;
   if (conditionsOf(request).some((condition) => condition.type === "Failed" && (condition.status ?? "True") === "True"))

@@ -3,7 +3,7 @@ import type { ClusterRole, PolicyRule } from "../../api/kinds/schema/api/rbac.v1
 import { semanticEqual } from "../../api/kinds/validation/equality.js";
 
 /** The new rules of an aggregated role that is out of date. */
-interface Correction {
+interface RulesUpdate {
   readonly name: string;
   readonly rules: readonly PolicyRule[];
 }
@@ -20,7 +20,7 @@ const haveIdenticalItems = (a: readonly ClusterRole[] | undefined, b: readonly C
  * Computes the new rules of each outdated aggregated ClusterRole, sorted by name. A role that selects another
  * aggregated role picks up that role's new rules in the next sync.
  */
-export function planAggregation(roles: readonly ClusterRole[]): Correction[] {
+export function planAggregation(roles: readonly ClusterRole[]): RulesUpdate[] {
   return roles.flatMap((role) => {
     if (!role.aggregationRule || role.metadata.deletionTimestamp || haveIdenticalItems(upToDate.get(role), roles))
       return [];

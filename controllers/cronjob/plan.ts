@@ -35,7 +35,7 @@ interface MissedSchedules {
  * Finds the scheduled times that have passed since the last run. If `withDeadline` is set, times older than
  * `startingDeadlineSeconds` are ignored.
  */
-function missedSchedules(
+function findMissedSchedules(
   cronJob: CronJob,
   status: CronJobStatus,
   schedule: Schedule,
@@ -72,7 +72,7 @@ function missedSchedules(
 export function untilNext(cronJob: CronJob, status: CronJobStatus, schedule: Schedule, now: number): number {
   let from = now;
   try {
-    const { since, at: scheduledAt, count } = missedSchedules(cronJob, status, schedule, now, false);
+    const { since, at: scheduledAt, count } = findMissedSchedules(cronJob, status, schedule, now, false);
     from = scheduledAt ?? (count === 0 ? since : now);
   } catch (error) {
     if (!(error instanceof UnschedulableError)) throw error;
@@ -98,21 +98,21 @@ interface CronJobDecision {
 
 /** Decides whether to start a Job, given the CronJob's latest `status`. Throws if the schedule has no valid date. */
 export function planCronJob(cronJob: CronJob, status: CronJobStatus, schedule: Schedule, now: number): CronJobDecision {
-  const { at: scheduledAt, count } = missedSchedules(cronJob, status, schedule, now, true);
+  const { at: scheduledAt, count } = findMissedSchedules(cronJob, status, schedule, now, true);
   if (scheduledAt === undefined) return { action: "none", tooMany: false };
-  const tooMany = count > MAX_MISSED_SCHEDULES;
+  const hasTooManyMissedStarts = count > MAX_MISSED_SCHEDULES;
   const deadline = cronJob.spec.startingDeadlineSeconds;
   if (deadline !== undefined && scheduledAt + milliseconds(deadline) < now)
-    return { at: scheduledAt, action: "late", tooMany };
+    return { at: scheduledAt, action: "late", tooMany: hasTooManyMissedStarts };
   const active = status.active ?? [];
   const isAlreadyStarted =
     active.some((ref) => ref.name === jobName(cronJob, scheduledAt)) ||
     parseTime(status.lastScheduleTime) === scheduledAt;
-  if (isAlreadyStarted) return { at: scheduledAt, action: "none", tooMany };
+  if (isAlreadyStarted) return { at: scheduledAt, action: "none", tooMany: hasTooManyMissedStarts };
   return {
     at: scheduledAt,
     action: cronJob.spec.concurrencyPolicy === "Forbid" && active.length > 0 ? "blocked" : "start",
-    tooMany,
+    tooMany: hasTooManyMissedStarts,
   };
 }
 
@@ -171,11 +171,11 @@ export function findJobsOverLimit(cronJob: CronJob, jobs: readonly Job[]): Job[]
   const { successfulJobsHistoryLimit: successLimit, failedJobsHistoryLimit: failureLimit } = cronJob.spec;
   const jobsOverLimit = (conditionType: "Complete" | "Failed", limit: number | undefined): Job[] => {
     if (limit === undefined) return [];
-    const ended = jobs.filter((job) => finishedConditionType(job) === conditionType);
+    const finishedJobs = jobs.filter((job) => finishedConditionType(job) === conditionType);
     const startTimeOf = (job: Job): number => parseTime(job.status?.startTime) ?? Number.POSITIVE_INFINITY;
     const byStart = (a: Job, b: Job): number =>
       startTimeOf(a) - startTimeOf(b) || ((a.metadata.name ?? "") < (b.metadata.name ?? "") ? -1 : 1);
-    return ended.sort(byStart).slice(0, Math.max(0, ended.length - limit));
+    return finishedJobs.sort(byStart).slice(0, Math.max(0, finishedJobs.length - limit));
   };
   return [...jobsOverLimit("Complete", successLimit), ...jobsOverLimit("Failed", failureLimit)];
 }

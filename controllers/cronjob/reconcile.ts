@@ -25,7 +25,7 @@ interface CronJobDeps {
 }
 
 /** Formats a time in RFC 1123 style: `Mon, 02 Jan 2006 15:04:05 +0000`. */
-const rfc1123 = (at: number): string => new Date(at).toUTCString().replace("GMT", "+0000");
+const formatRfc1123 = (at: number): string => new Date(at).toUTCString().replace("GMT", "+0000");
 
 export function createReconcile(deps: CronJobDeps): Reconcile {
   const { clock } = deps;
@@ -33,7 +33,7 @@ export function createReconcile(deps: CronJobDeps): Reconcile {
   const jobs = deps.informers.informer(JOBS);
   const cronJobClient = deps.client.resource(CRON_JOBS);
   const jobClient = deps.client.resource(JOBS);
-  const control = createJobControl(jobClient, jobs);
+  const jobControl = createJobControl(jobClient, jobs);
 
   /**
    * Starts the Job that is due, if any. Each change to the status is reported through `onStatusChange`, so that the
@@ -43,7 +43,7 @@ export function createReconcile(deps: CronJobDeps): Reconcile {
     cronJob: CronJob,
     initialStatus: CronJobStatus,
     recordEvent: RecordCronJobEvent,
-    update: (status: CronJobStatus) => void,
+    onStatusChange: (status: CronJobStatus) => void,
   ): Promise<ReconcileResult> => {
     let status = initialStatus;
     const { spec } = cronJob;
@@ -94,7 +94,7 @@ export function createReconcile(deps: CronJobDeps): Reconcile {
         "too many missed start times. Set or decrease .spec.startingDeadlineSeconds or check clock skew",
       );
     if (at !== undefined && action === "late")
-      recordEvent("Warning", "MissSchedule", `Missed scheduled time to start a job: ${rfc1123(at)}`);
+      recordEvent("Warning", "MissSchedule", `Missed scheduled time to start a job: ${formatRfc1123(at)}`);
     if (action === "blocked")
       recordEvent(
         "Normal",
@@ -104,23 +104,23 @@ export function createReconcile(deps: CronJobDeps): Reconcile {
     if (at === undefined || action !== "start") return requeueForNextStart();
     if (spec.concurrencyPolicy === "Replace") {
       for (const ref of status.active ?? []) {
-        let running: Job;
+        let runningJob: Job;
         try {
-          running = await jobClient.get(ref.namespace ?? "", ref.name ?? "");
+          runningJob = await jobClient.get(ref.namespace ?? "", ref.name ?? "");
         } catch (error) {
           recordEvent("Warning", "FailedGet", `Get job: ${errorMessage(error)}`);
           throw error;
         }
-        const [updatedStatus, deleted] = await control.remove(running, status, recordEvent);
+        const [updatedStatus, deleted] = await jobControl.remove(runningJob, status, recordEvent);
         if (!deleted) throw new Error(`could not replace job ${ref.namespace}/${ref.name}`);
         status = updatedStatus;
-        update(status);
+        onStatusChange(status);
       }
     }
-    const job = await control.create(cronJob, at, status, recordEvent);
+    const job = await jobControl.create(cronJob, at, status, recordEvent);
     if (!job) return undefined;
     status = { ...status, active: [...(status.active ?? []), referenceTo(job)], lastScheduleTime: timestamp(at) };
-    update(status);
+    onStatusChange(status);
     return requeueForNextStart();
   };
 
@@ -135,8 +135,9 @@ export function createReconcile(deps: CronJobDeps): Reconcile {
       .list(namespace)
       .filter((job) => controllerOf(job)?.[ownerField] === cronJob.metadata[ownerField]);
     let status: CronJobStatus = cronJob.status ?? {};
-    for (const job of findJobsOverLimit(cronJob, children)) [status] = await control.remove(job, status, recordEvent);
-    status = control.syncActiveJobs(children, status, recordEvent);
+    for (const job of findJobsOverLimit(cronJob, children))
+      [status] = await jobControl.remove(job, status, recordEvent);
+    status = jobControl.syncActiveJobs(children, status, recordEvent);
     let result: ReconcileResult;
     // An error is rethrown only after the status is saved.
     let failure: unknown;

@@ -24,7 +24,7 @@ interface CleanupDeps {
    * Updates the status and finalizers of a CRD. `next` receives the current CRD, and returns the new one, or undefined
    * for no change.
    */
-  readonly change: (
+  readonly modifyCrd: (
     name: string,
     next: (current: CustomResourceDefinition) => CustomResourceDefinition | undefined,
   ) => Promise<CustomResourceDefinition>;
@@ -50,7 +50,7 @@ function servedVersionsOf({ spec }: CustomResourceDefinition): ResourceRef[] {
     .map(({ name }) => ({ group, version: name, resource: names.plural }));
 }
 
-export function createCleanup(ctx: ControllerContext, { client, change, requeue, notes }: CleanupDeps): Cleanup {
+export function createCleanup(ctx: ControllerContext, { client, modifyCrd, requeue, notes }: CleanupDeps): Cleanup {
   /**
    * Maps the name of each terminating CRD to a function that stops watching its objects. The watch requeues the CRD as
    * soon as an object is deleted.
@@ -63,9 +63,9 @@ export function createCleanup(ctx: ControllerContext, { client, change, requeue,
 
   /** Lists the CRD's objects through a served version. Returns undefined if no version is served. */
   const listObjects = async (
-    definition: CustomResourceDefinition,
+    crd: CustomResourceDefinition,
   ): Promise<{ ref: ResourceRef; items: readonly ApiObject[] } | undefined> => {
-    for (const ref of servedVersionsOf(definition)) {
+    for (const ref of servedVersionsOf(crd)) {
       try {
         return { ref, items: (await client.resource(ref).list("")).items };
       } catch (error) {
@@ -81,11 +81,11 @@ export function createCleanup(ctx: ControllerContext, { client, change, requeue,
   };
 
   /** Deletes the CRD's objects, and returns the objects that still exist. */
-  const deleteObjects = async (definition: CustomResourceDefinition): Promise<readonly ApiObject[]> => {
-    const listing = await listObjects(definition);
+  const deleteObjects = async (crd: CustomResourceDefinition): Promise<readonly ApiObject[]> => {
+    const listing = await listObjects(crd);
     if (!listing || listing.items.length === 0) return [];
     const { ref, items } = listing;
-    watchObjects(definition.metadata.name ?? "", ref);
+    watchObjects(crd.metadata.name ?? "", ref);
     const resource = client.resource(ref);
     const errors: unknown[] = [];
     for (const { metadata } of items) {
@@ -103,21 +103,21 @@ export function createCleanup(ctx: ControllerContext, { client, change, requeue,
 
   return {
     async run(name) {
-      const definition = await change(name, (current) => markDeletionInProgress(current, ctx.clock.now()));
+      const crd = await modifyCrd(name, (current) => markDeletionInProgress(current, ctx.clock.now()));
       try {
-        const remaining = hasObjects(definition) ? await deleteObjects(definition) : [];
-        notes.record(name, explainTerminatingDefinition(definition, remaining));
+        const remaining = hasObjects(crd) ? await deleteObjects(crd) : [];
+        notes.record(name, explainTerminatingDefinition(crd, remaining));
         if (remaining.length > 0) return { requeueAfterMs: RESYNC_MS };
       } catch (error) {
         const failure = {
           reason: "InstanceDeletionFailed",
           message: `could not issue all deletes: ${errorMessage(error)}`,
         };
-        await change(name, (current) => markDeletionInProgress(current, ctx.clock.now(), failure));
+        await modifyCrd(name, (current) => markDeletionInProgress(current, ctx.clock.now(), failure));
         throw error;
       }
       forget(name);
-      await change(name, (current) => markDeletionFinished(current, ctx.clock.now()));
+      await modifyCrd(name, (current) => markDeletionFinished(current, ctx.clock.now()));
       return undefined;
     },
     forget,

@@ -6,32 +6,32 @@ import type { DecisionStatement, NamedObject } from "../../client/component/jour
 import { say, verbatim } from "../../client/component/phrase.js";
 import { explainBlockedDeletion, MAX_NAMES_SHOWN } from "../runtime/explanations.js";
 
-const definitionRef = ({ metadata }: ApiObject): NamedObject => ({
+const crdRef = ({ metadata }: ApiObject): NamedObject => ({
   kind: "CustomResourceDefinition",
   name: metadata.name ?? "",
 });
 
-const nameOf = ({ kind, name, namespace }: NamedObject): string =>
+const describeObject = ({ kind, name, namespace }: NamedObject): string =>
   `${kind.toLowerCase()} ${name}${namespace ? ` in namespace ${namespace}` : ""}`;
 
 /** Explains why a deleted CRD still exists, given its remaining objects. */
 export function explainTerminatingDefinition(
-  definition: CustomResourceDefinition,
-  left: readonly ApiObject[],
+  crd: CustomResourceDefinition,
+  remainingObjects: readonly ApiObject[],
 ): DecisionStatement[] {
-  if (left.length === 0) return [];
-  const { kind } = definition.spec.names;
+  if (remainingObjects.length === 0) return [];
+  const { kind } = crd.spec.names;
   // Take one more object than the message can list, so that the message can say whether more exist.
-  const named = left
+  const objectRefs = remainingObjects
     .slice(0, MAX_NAMES_SHOWN + 1)
     .map(
       ({ metadata: { name = "", namespace } }): NamedObject => ({ kind, name, ...(namespace ? { namespace } : {}) }),
     );
   return [
     explainBlockedDeletion(
-      definitionRef(definition),
-      named,
-      nameOf,
+      crdRef(crd),
+      objectRefs,
+      describeObject,
       [say`still exists`, say`still exist`],
       say`the objects of a definition are deleted first`,
     ),
@@ -39,13 +39,13 @@ export function explainTerminatingDefinition(
 }
 
 /** Explains why a CRD is not served, or why some of its names were not accepted. */
-export function explainUnservedDefinition(definition: CustomResourceDefinition): DecisionStatement[] {
-  const condition = conditionOf(definition, "NamesAccepted");
+export function explainUnservedDefinition(crd: CustomResourceDefinition): DecisionStatement[] {
+  const condition = conditionOf(crd, "NamesAccepted");
   if (condition?.status !== "False") return [];
-  const isServed = conditionOf(definition, "Established")?.status === "True";
+  const isServed = conditionOf(crd, "Established")?.status === "True";
   return [
     {
-      about: definitionRef(definition),
+      about: crdRef(crd),
       state: isServed ? say`is not served under its new names` : say`is not served`,
       because: verbatim(condition.message ?? ""),
       rule: condition.reason,

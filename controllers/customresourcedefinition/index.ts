@@ -28,7 +28,7 @@ export const customResourceDefinitionController: Controller = {
   name: "customresourcedefinition-controller",
   start(ctx: ControllerContext): RunningController {
     const client = ctx.client.as("system:apiserver", "kube-apiserver");
-    const definitions = ctx.informers.informer(CRDS);
+    const crds = ctx.informers.informer(CRDS);
     const notes = ctx.journal.notes("customresourcedefinition-controller", "CustomResourceDefinition");
 
     const modifyStatus = (
@@ -39,15 +39,17 @@ export const customResourceDefinitionController: Controller = {
     /**
      * CRDs with a status write in flight. Their names are reserved, so that another CRD cannot claim them meanwhile.
      */
-    const planned = new Map<string, CustomResourceDefinition>();
-    const listOtherDefinitions = (name: string): CustomResourceDefinition[] =>
-      definitions
+    const pendingWrites = new Map<string, CustomResourceDefinition>();
+    const listOtherCrds = (name: string): CustomResourceDefinition[] =>
+      crds
         .list()
-        .flatMap((other) => (other.metadata.name === name ? [] : [planned.get(other.metadata.name ?? "") ?? other]));
+        .flatMap((other) =>
+          other.metadata.name === name ? [] : [pendingWrites.get(other.metadata.name ?? "") ?? other],
+        );
 
     const reconcile = async (name: string): Promise<ReconcileResult> => {
-      const definition = definitions.get("", name);
-      if (!definition) {
+      const crd = crds.get("", name);
+      if (!crd) {
         notes.record(name);
         return undefined;
       }
@@ -55,57 +57,55 @@ export const customResourceDefinitionController: Controller = {
        * Returns the CRD with its new status, and reserves its names in `pendingWrites`. Returns undefined if the status
        * is up to date.
        */
-      const withPlannedStatus = (current: CustomResourceDefinition): CustomResourceDefinition | undefined => {
-        const status = planStatus(current, () => listOtherDefinitions(name), ctx.clock.now());
+      const planStatusAndReserveNames = (current: CustomResourceDefinition): CustomResourceDefinition | undefined => {
+        const status = planStatus(current, () => listOtherCrds(name), ctx.clock.now());
         if (!status) return undefined;
-        const changed = { ...current, status };
-        planned.set(name, changed);
-        return changed;
+        const updatedCrd = { ...current, status };
+        pendingWrites.set(name, updatedCrd);
+        return updatedCrd;
       };
       try {
-        const changed = withPlannedStatus(definition);
+        const updatedCrd = planStatusAndReserveNames(crd);
         // Plan again only if the CRD has changed since it was read.
-        if (changed)
-          await modifyStatus(name, (current) => (current === definition ? changed : withPlannedStatus(current)));
-        if (awaitsCleanup(definition)) return await cleanup.run(name);
-        notes.record(name, explainUnservedDefinition(changed ?? definition));
+        if (updatedCrd)
+          await modifyStatus(name, (current) => (current === crd ? updatedCrd : planStatusAndReserveNames(current)));
+        if (awaitsCleanup(crd)) return await cleanup.run(name);
+        notes.record(name, explainUnservedDefinition(updatedCrd ?? crd));
         return undefined;
       } catch (error) {
         if (!isNotFound(error)) throw error;
         return undefined;
       } finally {
-        planned.delete(name);
+        pendingWrites.delete(name);
       }
     };
 
     const queue = createWorkQueue(ctx, { name: "customresourcedefinition", workers: WORKERS, reconcile });
-    const cleanup = createCleanup(ctx, { client, change: modifyStatus, requeue: (name) => queue.add(name), notes });
+    const cleanup = createCleanup(ctx, { client, modifyCrd: modifyStatus, requeue: (name) => queue.add(name), notes });
     const enqueue = ({ metadata }: CustomResourceDefinition): void => queue.add(metadata.name ?? "");
     /**
      * Maps the name of each CRD with a name conflict to its API group. A change to another CRD in that group may
      * resolve the conflict.
      */
-    const conflictingDefinitions = new Map<string, string>();
+    const conflictingCrds = new Map<string, string>();
     const enqueueConflicting = ({ spec, metadata }: CustomResourceDefinition): void => {
-      for (const [name, group] of conflictingDefinitions)
-        if (group === spec.group && name !== metadata.name) queue.add(name);
+      for (const [name, group] of conflictingCrds) if (group === spec.group && name !== metadata.name) queue.add(name);
     };
-    const stop = definitions.handle({
+    const stop = crds.handle({
       add: enqueue,
-      update(definition, old) {
-        const { name = "" } = definition.metadata;
-        if (conditionOf(definition, "NamesAccepted")?.status === "False")
-          conflictingDefinitions.set(name, definition.spec.group);
-        else conflictingDefinitions.delete(name);
+      update(crd, old) {
+        const { name = "" } = crd.metadata;
+        if (conditionOf(crd, "NamesAccepted")?.status === "False") conflictingCrds.set(name, crd.spec.group);
+        else conflictingCrds.delete(name);
         // The cleanup of a terminating CRD writes its status. Those updates need not trigger another reconcile.
-        if (!awaitsCleanup(old)) enqueue(definition);
-        enqueueConflicting(definition);
+        if (!awaitsCleanup(old)) enqueue(crd);
+        enqueueConflicting(crd);
       },
-      delete(definition) {
-        const { name = "" } = definition.metadata;
-        conflictingDefinitions.delete(name);
+      delete(crd) {
+        const { name = "" } = crd.metadata;
+        conflictingCrds.delete(name);
         cleanup.forget(name);
-        enqueueConflicting(definition);
+        enqueueConflicting(crd);
       },
     });
     return stoppable(stop, cleanup.stop, queue.stop);

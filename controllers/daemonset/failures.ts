@@ -18,7 +18,8 @@ export class FailedPodBackoff {
    * returns 0, which means that the pod may be replaced now.
    */
   wait(key: string, now: number): number {
-    for (const [k, entry] of this.entries) if (now - entry.startedAt > 2 * MAX_BACKOFF_MS) this.entries.delete(k);
+    for (const [otherKey, entry] of this.entries)
+      if (now - entry.startedAt > 2 * MAX_BACKOFF_MS) this.entries.delete(otherKey);
     const entry = this.entries.get(key);
     if (entry && now - entry.startedAt < entry.durationMs) return entry.durationMs;
     this.entries.set(key, {

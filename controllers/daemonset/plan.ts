@@ -58,7 +58,7 @@ function rollingUpdateLimits(set: DaemonSet, desired: number): { surge: number; 
  */
 export function planDaemonSetUpkeep(
   { set, nodes, pods, hash, now }: DaemonSetState,
-  failedWait: (node: string) => number,
+  checkBackoff: (node: string) => number,
 ): DaemonSetUpkeep {
   const create: string[] = [];
   const podsToDelete: string[] = [];
@@ -78,8 +78,8 @@ export function planDaemonSetUpkeep(
           running.push(pod);
           continue;
         }
-        const wait = phase === "Failed" ? failedWait(name) : 0;
-        if (wait > 0) retryMs = Math.min(retryMs ?? wait, wait);
+        const backoffMs = phase === "Failed" ? checkBackoff(name) : 0;
+        if (backoffMs > 0) retryMs = Math.min(retryMs ?? backoffMs, backoffMs);
         else {
           ended.push({ pod, node: name });
           podsToDelete.push(nameOf(pod));
@@ -124,7 +124,7 @@ function surplusPods(running: Pod[], set: DaemonSet, hash: string, now: number):
  * Finds a node's up-to-date pod and its outdated pod. Returns undefined if the node has two of either kind;
  * `planDaemonSetUpkeep` deletes such duplicates.
  */
-function findNewAndOldPod(
+function findFreshAndStalePod(
   set: DaemonSet,
   pods: readonly Pod[],
   hash: string,
@@ -157,16 +157,16 @@ function replaceInPlace(
   nodeNames: readonly string[],
   limit: number,
 ): DaemonSetPlan {
-  const available = (pod: Pod): boolean => isPodAvailable(pod, set.spec.minReadySeconds ?? 0, now);
+  const isAvailable = (pod: Pod): boolean => isPodAvailable(pod, set.spec.minReadySeconds ?? 0, now);
   const unavailableOldPods: string[] = [];
   const availableOldPods: string[] = [];
   let unavailableCount = 0;
   for (const nodeName of nodeNames) {
-    const pair = findNewAndOldPod(set, pods.get(nodeName) ?? [], hash);
+    const pair = findFreshAndStalePod(set, pods.get(nodeName) ?? [], hash);
     // A node counts as unavailable unless it has exactly one pod, and that pod is available.
     if (!pair || (pair.fresh && pair.stale) || (!pair.fresh && !pair.stale)) unavailableCount++;
-    else if (pair.fresh) unavailableCount += available(pair.fresh) ? 0 : 1;
-    else if (pair.stale && !available(pair.stale)) {
+    else if (pair.fresh) unavailableCount += isAvailable(pair.fresh) ? 0 : 1;
+    else if (pair.stale && !isAvailable(pair.stale)) {
       unavailableOldPods.push(nameOf(pair.stale));
       unavailableCount++;
     } else if (pair.stale && unavailableCount < limit) availableOldPods.push(nameOf(pair.stale));
@@ -184,7 +184,7 @@ function replaceBySurge(
   limit: number,
   selectedNodes: ReadonlySet<string>,
 ): DaemonSetPlan {
-  const available = (pod: Pod): boolean => isPodAvailable(pod, set.spec.minReadySeconds ?? 0, now);
+  const isAvailable = (pod: Pod): boolean => isPodAvailable(pod, set.spec.minReadySeconds ?? 0, now);
   const podsToDelete: string[] = [];
   const podsOnUnselectedNodes: string[] = [];
   // These nodes have an unavailable old pod, and get a new pod regardless of the limit.
@@ -194,19 +194,19 @@ function replaceBySurge(
   let surgeCount = 0;
   let availableCount = 0;
   for (const nodeName of nodeNames) {
-    const pair = findNewAndOldPod(set, pods.get(nodeName) ?? [], hash);
+    const pair = findFreshAndStalePod(set, pods.get(nodeName) ?? [], hash);
     if (!pair) {
       surgeCount++;
       continue;
     }
     const { fresh, stale } = pair;
     const servingPod = stale ?? fresh;
-    if (servingPod && available(servingPod)) availableCount++;
+    if (servingPod && isAvailable(servingPod)) availableCount++;
     if (!stale) continue;
     if (fresh) {
-      if (available(fresh)) podsToDelete.push(nameOf(stale));
+      if (isAvailable(fresh)) podsToDelete.push(nameOf(stale));
       else surgeCount++;
-    } else if (!available(stale)) {
+    } else if (!isAvailable(stale)) {
       if (selectedNodes.has(nodeName)) immediateNodes.push(nodeName);
       else podsToDelete.push(nameOf(stale));
     } else if (!selectedNodes.has(nodeName)) podsOnUnselectedNodes.push(nameOf(stale));

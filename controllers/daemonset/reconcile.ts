@@ -33,7 +33,7 @@ import { DaemonRevisions } from "./revisions.js";
 import { calculateStatus } from "./status.js";
 
 /** The maximum number of pods created or deleted in one sync. */
-const BURST = 250;
+const MAX_PODS_PER_SYNC = 250;
 
 export function createReconcile(deps: ReconcilerDeps): Reconcile {
   const { client, informers, clock, recorder, notes } = deps;
@@ -66,7 +66,7 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
     });
   };
 
-  const readState = async (set: DaemonSet, hash: string): Promise<DaemonSetState> => {
+  const claimPodsAndReadState = async (set: DaemonSet, hash: string): Promise<DaemonSetState> => {
     const byNode = new Map<string, Pod[]>();
     for (const pod of await claimPods(set)) {
       // Ignore a terminated pod that is only waiting for a finalizer.
@@ -79,10 +79,12 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
 
   /** Attempts the planned creations and deletions, then throws their aggregated errors. */
   const applyPlan = async ({ set, hash }: DaemonSetState, plan: DaemonSetPlan): Promise<void> => {
-    const { errors } = await slowStartBatch(Math.min(plan.create.length, BURST), (i) =>
+    const { errors } = await slowStartBatch(Math.min(plan.create.length, MAX_PODS_PER_SYNC), (i) =>
       podControl.create(set, buildDaemonPod(set, plan.create[i], hash)),
     );
-    const deletions = await Promise.allSettled(plan.delete.slice(0, BURST).map((name) => podControl.delete(set, name)));
+    const deletions = await Promise.allSettled(
+      plan.delete.slice(0, MAX_PODS_PER_SYNC).map((name) => podControl.delete(set, name)),
+    );
     const failure = aggregate([
       ...errors,
       ...deletions.flatMap((result) => (result.status === "rejected" ? [result.reason] : [])),
@@ -112,14 +114,15 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
     hash: string,
     oldRevisions: readonly ControllerRevision[],
   ): Promise<number | undefined> => {
-    const state = await readState(set, hash);
+    const state = await claimPodsAndReadState(set, hash);
     const backoffKey = (node: string): string => `${set.metadata.uid}/${set.status?.observedGeneration ?? 0}/${node}`;
     const upkeep = planDaemonSetUpkeep(state, (node) => failedPodBackoff.wait(backoffKey(node), state.now));
     recordEndedPods(set, upkeep);
     await applyPlan(state, upkeep);
     // If pods were just created or deleted, postpone the rolling update. Those pod changes trigger another sync.
-    const settled = upkeep.create.length === 0 && upkeep.delete.length === 0;
-    if (settled && set.spec.updateStrategy?.type === "RollingUpdate") await applyPlan(state, rollingUpdate(state));
+    const isUpkeepComplete = upkeep.create.length === 0 && upkeep.delete.length === 0;
+    if (isUpkeepComplete && set.spec.updateStrategy?.type === "RollingUpdate")
+      await applyPlan(state, rollingUpdate(state));
     await revisions.cleanUp(oldRevisions, await claimPods(set), set.spec.revisionHistoryLimit ?? 10);
     return upkeep.retryMs;
   };
@@ -158,7 +161,7 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
     } catch (error) {
       failure = error;
     }
-    const state = await readState(set, hash);
+    const state = await claimPodsAndReadState(set, hash);
     await updateStatus(state);
     const activePods = [...state.pods.values()].flat().filter((pod) => !isPodTerminal(pod));
     notes.record(key, explainDaemonSet({ ...set, status: calculateStatus(state) }, activePods, failure, state.now));

@@ -43,7 +43,7 @@ export function nextRevision(oldSets: readonly ReplicaSet[]): Int64 {
 }
 
 /** The second highest revision, which is the default target of a rollback; 0 if there is none. */
-export const lastRevision = (sets: readonly ReplicaSet[]): Int64 => revisionsOf(sets)[1] ?? 0;
+export const previousRevision = (sets: readonly ReplicaSet[]): Int64 => revisionsOf(sets)[1] ?? 0;
 
 /** Parses an integer annotation. Returns undefined if it is missing or out of range. */
 export function getIntAnnotation(set: ReplicaSet, name: string): number | undefined {

@@ -43,35 +43,35 @@ export function explainRollout(deployment: Deployment, sets: Sets, hasOldPods: b
   const about = deploymentRef(deployment);
   const { newSet, oldSets } = sets;
   const desired = desiredReplicas(deployment);
-  const updated = newSet ? sizeOf(newSet) : 0;
-  const outdated = oldSets.filter((set) => sizeOf(set) > 0 || (set.status?.replicas ?? 0) > 0);
+  const updatedCount = newSet ? sizeOf(newSet) : 0;
+  const outdatedSets = oldSets.filter((set) => sizeOf(set) > 0 || (set.status?.replicas ?? 0) > 0);
 
   const timedOut = findCondition(deployment.status?.conditions, "Progressing")?.reason === "ProgressDeadlineExceeded";
   const deadlineNote = timedOut
     ? say`, and has made no progress for progressDeadlineSeconds (${deployment.spec.progressDeadlineSeconds})`
     : "";
   if (deployment.spec.paused) {
-    if (newSet && outdated.length === 0) return explainUnavailable(deployment, sets, deadlineNote);
+    if (newSet && outdatedSets.length === 0) return explainUnavailable(deployment, sets, deadlineNote);
     return [
       {
         about,
         state: say`is not rolled out`,
-        because: say`it is paused with ${updated} of ${desired} pods updated`,
+        because: say`it is paused with ${updatedCount} of ${desired} pods updated`,
         rule: "spec.paused",
         unblocks: say`it is resumed: kubectl rollout resume deployment/${deployment.metadata.name}`,
       },
     ];
   }
-  if (outdated.length === 0 && updated >= desired) return explainUnavailable(deployment, sets, deadlineNote);
+  if (outdatedSets.length === 0 && updatedCount >= desired) return explainUnavailable(deployment, sets, deadlineNote);
   if (!isRollingUpdate(deployment)) {
     if (!hasOldPods) return [];
     return [
       {
         about,
         state: say`is not rolled out${deadlineNote}`,
-        because: say`pods of ${outdated.map((set) => set.metadata.name).join(", ")} still exist`,
+        because: say`pods of ${outdatedSets.map((set) => set.metadata.name).join(", ")} still exist`,
         rule: "Recreate",
-        waitsFor: outdated.map(replicaSetRef),
+        waitsFor: outdatedSets.map(replicaSetRef),
         unblocks: say`they are gone`,
       },
     ];
@@ -81,7 +81,7 @@ export function explainRollout(deployment: Deployment, sets: Sets, hasOldPods: b
   return [
     {
       about,
-      state: say`has ${updated} of ${desired} pods updated${deadlineNote}`,
+      state: say`has ${updatedCount} of ${desired} pods updated${deadlineNote}`,
       because: say`${available} pods are available, at least ${minAvailable} must be, and there may be at most ${desired + maxSurge(deployment)}`,
       rule: `RollingUpdate with maxUnavailable ${deployment.spec.strategy?.rollingUpdate?.maxUnavailable}, maxSurge ${deployment.spec.strategy?.rollingUpdate?.maxSurge}`,
       waitsFor: allSets(sets).filter(hasUnavailableReplicas).map(replicaSetRef),

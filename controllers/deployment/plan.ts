@@ -100,15 +100,15 @@ export function planNewSet(deployment: Deployment, newSet: ReplicaSet, sets: Set
  * maxUnavailable allows. A ReplicaSet can appear in the result once for each step.
  */
 export function planOldSets(deployment: Deployment, newSet: ReplicaSet, sets: Sets): Scale[] {
-  const old = activeSets(sets.oldSets).sort(byAge);
-  if (old.length === 0) return [];
+  const activeOldSets = activeSets(sets.oldSets).sort(byAge);
+  if (activeOldSets.length === 0) return [];
   const minAvailable = desiredReplicas(deployment) - maxUnavailable(deployment);
   const newUnavailable = sizeOf(newSet) - (newSet.status?.availableReplicas ?? 0);
   // Unavailable new pods limit the scale-down; otherwise a broken rollout would delete all old pods.
   const maxScaleDown = totalSize(allSets(sets)) - minAvailable - newUnavailable;
   if (maxScaleDown <= 0) return [];
 
-  const sizes = new Map(old.map((set) => [set, sizeOf(set)]));
+  const sizes = new Map(activeOldSets.map((set) => [set, sizeOf(set)]));
   const steps: Scale[] = [];
   const shrink = (set: ReplicaSet, amount: number): void => {
     const to = sizes.get(set)! - amount;
@@ -117,7 +117,7 @@ export function planOldSets(deployment: Deployment, newSet: ReplicaSet, sets: Se
   };
 
   let unhealthyRemoved = 0;
-  for (const set of old) {
+  for (const set of activeOldSets) {
     if (unhealthyRemoved >= maxScaleDown) break;
     const unhealthy = sizes.get(set)! - (set.status?.availableReplicas ?? 0);
     if (unhealthy === 0) continue;
@@ -129,9 +129,9 @@ export function planOldSets(deployment: Deployment, newSet: ReplicaSet, sets: Se
     unhealthyRemoved += amount;
   }
 
-  const availableAboveMinimum = totalAvailable([...old, newSet]) - minAvailable;
+  const availableAboveMinimum = totalAvailable([...activeOldSets, newSet]) - minAvailable;
   let healthyRemoved = 0;
-  for (const set of old) {
+  for (const set of activeOldSets) {
     if (healthyRemoved >= availableAboveMinimum) break;
     const amount = Math.min(sizes.get(set)!, availableAboveMinimum - healthyRemoved);
     if (amount === 0) continue;
@@ -149,8 +149,8 @@ export const planRecreate = (sets: Sets): Scale[] => activeSets(sets.oldSets).ma
  * left.
  */
 export function planCleanup(deployment: Deployment, sets: Sets): ReplicaSet[] {
-  const alive = sets.oldSets.filter((set) => !set.metadata.deletionTimestamp);
-  const surplus = alive.length - (deployment.spec.revisionHistoryLimit ?? 0);
+  const undeletedSets = sets.oldSets.filter((set) => !set.metadata.deletionTimestamp);
+  const surplus = undeletedSets.length - (deployment.spec.revisionHistoryLimit ?? 0);
   if (surplus <= 0) return [];
   const byRevision = (a: ReplicaSet, b: ReplicaSet): number => {
     const revisionA = revisionOf(a);
@@ -159,7 +159,7 @@ export function planCleanup(deployment: Deployment, sets: Sets): ReplicaSet[] {
       ? byAge(a, b)
       : compareInt64(revisionA, revisionB);
   };
-  return alive
+  return undeletedSets
     .sort(byRevision)
     .slice(0, surplus)
     .filter(

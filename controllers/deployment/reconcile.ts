@@ -28,7 +28,7 @@ import { isPodTerminal } from "../../client/helpers/pod-util.js";
 import { addControllerIndex, claimObjects, orphans, ownedBy } from "../runtime/adoption.js";
 import type { ReconcilerDeps } from "../runtime/reconciler-deps.js";
 import { modifyIfSameUid } from "../runtime/writes.js";
-import { annotationsAfterRollback, lastRevision, REVISION, ROLLBACK_TO, revisionOf } from "./annotations.js";
+import { annotationsAfterRollback, previousRevision, REVISION, ROLLBACK_TO, revisionOf } from "./annotations.js";
 import { explainFailedSync, explainRollout } from "./explanations.js";
 import {
   allSets,
@@ -119,7 +119,7 @@ class DeploymentSync {
   async run(): Promise<ReconcileResult> {
     if (this.deployment.metadata.deletionTimestamp) {
       await this.syncNewSet({ createIfMissing: false });
-      return this.updateStatus(
+      return this.writeStatusIfChanged(
         calculateStatus(this.deployment, allSets(this.sets()), this.sets().newSet, this.context.clock.now()),
       );
     }
@@ -155,7 +155,9 @@ class DeploymentSync {
     await this.scaleAll(planScaling(this.deployment, sets));
     if (this.deployment.spec.paused && requestedRollbackRevision(this.deployment) === undefined)
       await this.deleteOldRevisions(sets);
-    return this.updateStatus(calculateStatus(this.deployment, allSets(sets), sets.newSet, this.context.clock.now()));
+    return this.writeStatusIfChanged(
+      calculateStatus(this.deployment, allSets(sets), sets.newSet, this.context.clock.now()),
+    );
   }
 
   private async rollingUpdate(): Promise<ReconcileResult> {
@@ -201,19 +203,19 @@ class DeploymentSync {
    * changed a size.
    */
   private async scaleAll(steps: readonly Scale[]): Promise<number> {
-    let scaled = 0;
+    let resizedCount = 0;
     for (const step of steps) {
       const set = this.ownedSets.find((owned) => owned.metadata.uid === step.set.metadata.uid) ?? step.set;
       const from = sizeOf(set);
-      const changed = await scaleSet(this.context.replicaSets, this.context.recorder, this.deployment, {
+      const updatedSet = await scaleSet(this.context.replicaSets, this.context.recorder, this.deployment, {
         ...step,
         set,
       });
-      if (!changed) continue;
-      this.replaceOwnedSet(changed);
-      if (from !== step.to) scaled++;
+      if (!updatedSet) continue;
+      this.replaceOwnedSet(updatedSet);
+      if (from !== step.to) resizedCount++;
     }
-    return scaled;
+    return resizedCount;
   }
 
   private async deleteOldRevisions(sets: Sets): Promise<void> {
@@ -234,10 +236,10 @@ class DeploymentSync {
       if (createIfMissing) await this.createNewSet(oldSets);
       return;
     }
-    const refreshed = refreshNewSet(this.context.replicaSets, this.deployment, newSet, oldSets);
-    if (refreshed) {
+    const pendingUpdate = refreshNewSet(this.context.replicaSets, this.deployment, newSet, oldSets);
+    if (pendingUpdate) {
       // This write triggers another sync, which updates the Deployment's revision.
-      this.replaceOwnedSet(await refreshed);
+      this.replaceOwnedSet(await pendingUpdate);
       return;
     }
     const foundCondition =
@@ -258,10 +260,10 @@ class DeploymentSync {
     const wanted = newReplicaSet(deployment, oldSets, this.context.release);
     const { namespace = "", name } = wanted.metadata;
     const now = this.context.clock.now();
-    let existed = false;
-    let created: ReplicaSet;
+    let alreadyExisted = false;
+    let newSet: ReplicaSet;
     try {
-      created = await this.context.replicaSets.create(namespace, wanted);
+      newSet = await this.context.replicaSets.create(namespace, wanted);
     } catch (error) {
       if (isAlreadyExists(error)) {
         const existing = await this.context.replicaSets.get(namespace, name ?? "");
@@ -276,8 +278,8 @@ class DeploymentSync {
           });
           throw error;
         }
-        existed = true;
-        created = existing;
+        alreadyExisted = true;
+        newSet = existing;
       } else {
         if (!isNamespaceTerminating(error)) {
           const message = `Failed to create new replica set "${name}": ${errorMessage(error)}`;
@@ -291,19 +293,19 @@ class DeploymentSync {
         throw error;
       }
     }
-    this.ownedSets = [...this.ownedSets, created];
-    const size = sizeOf(created);
-    if (!existed && size > 0) {
-      const message = `Scaled up replica set ${created.metadata.name} from 0 to ${size}`;
+    this.ownedSets = [...this.ownedSets, newSet];
+    const size = sizeOf(newSet);
+    if (!alreadyExisted && size > 0) {
+      const message = `Scaled up replica set ${newSet.metadata.name} from 0 to ${size}`;
       this.context.recorder.event(withGvk(deployment, DEPLOYMENT), "Normal", "ScalingReplicaSet", message);
     }
     const createdCondition =
-      !existed && hasProgressDeadline(deployment)
+      !alreadyExisted && hasProgressDeadline(deployment)
         ? condition(
             "Progressing",
             "True",
             "NewReplicaSetCreated",
-            `Created new replica set "${created.metadata.name}"`,
+            `Created new replica set "${newSet.metadata.name}"`,
             now,
           )
         : undefined;
@@ -317,22 +319,22 @@ class DeploymentSync {
   private async rollback(): Promise<ReconcileResult> {
     await this.syncNewSet({ createIfMissing: true });
     const replicaSets = allSets(this.sets());
-    const revision = requestedRollbackRevision(this.deployment) || lastRevision(replicaSets);
+    const revision = requestedRollbackRevision(this.deployment) || previousRevision(replicaSets);
     const warn = (reason: string, message: string): void =>
       this.context.recorder.event(withGvk(this.deployment, DEPLOYMENT), "Warning", reason, message);
     const target = revision === 0 ? undefined : replicaSets.find((set) => revisionOf(set) === revision);
     const { namespace = "", name = "" } = this.deployment.metadata;
-    const unchanged = target !== undefined && sameTemplate(target.spec.template, this.deployment.spec.template);
+    const hasSameTemplate = target !== undefined && sameTemplate(target.spec.template, this.deployment.spec.template);
     if (revision === 0) warn("DeploymentRollbackRevisionNotFound", "Unable to find last revision.");
     else if (!target) warn("DeploymentRollbackRevisionNotFound", "Unable to find the revision to rollback to.");
-    else if (unchanged)
+    else if (hasSameTemplate)
       warn(
         "DeploymentRollbackTemplateUnchanged",
         `The rollback revision contains the same template as current deployment "${name}"`,
       );
     await this.context.deployments.modify(namespace, name, (current) => {
       const { [ROLLBACK_TO]: _, ...annotations } = current.metadata.annotations ?? {};
-      if (!target || unchanged) return { ...current, metadata: { ...current.metadata, annotations } };
+      if (!target || hasSameTemplate) return { ...current, metadata: { ...current.metadata, annotations } };
       const template = structuredClone(target.spec.template ?? { spec: { containers: [] } });
       delete template.metadata?.labels?.[HASH_LABEL];
       return {
@@ -341,7 +343,7 @@ class DeploymentSync {
         spec: { ...current.spec, template },
       };
     });
-    if (target && !unchanged) {
+    if (target && !hasSameTemplate) {
       this.context.recorder.event(
         withGvk(this.deployment, DEPLOYMENT),
         "Normal",
@@ -358,28 +360,33 @@ class DeploymentSync {
   private async updateRolloutStatus({ newSet, oldSets }: Sets): Promise<ReconcileResult> {
     const now = this.context.clock.now();
     const status = calculateRolloutStatus(this.deployment, allSets({ newSet, oldSets }), newSet, now);
-    if (!sameStatus(this.deployment.status, status)) return this.updateStatus(status);
+    if (!sameStatus(this.deployment.status, status)) return this.writeStatusIfChanged(status);
     const delayMs = nextProgressCheck(this.deployment, status, now);
     return delayMs === undefined ? undefined : { requeueAfterMs: delayMs };
   }
 
-  private async updateStatus(status: DeploymentStatus): Promise<ReconcileResult> {
+  private async writeStatusIfChanged(status: DeploymentStatus): Promise<ReconcileResult> {
     if (!sameStatus(this.deployment.status, status)) await this.writeStatus(status);
     return undefined;
   }
 
-  private async writeCondition(next: DeploymentCondition): Promise<void> {
+  private async writeCondition(newCondition: DeploymentCondition): Promise<void> {
     await this.writeStatus({
       ...this.deployment.status,
-      conditions: [...withCondition(this.deployment.status?.conditions ?? [], next)],
+      conditions: [...withCondition(this.deployment.status?.conditions ?? [], newCondition)],
     });
   }
 
   /** Saves the Deployment's revision annotation and an optional condition in one write. */
-  private async writeRevision(revision: string | undefined, next: DeploymentCondition | undefined): Promise<void> {
+  private async writeRevision(
+    revision: string | undefined,
+    newCondition: DeploymentCondition | undefined,
+  ): Promise<void> {
     const isRevisionCurrent = revision === undefined || this.deployment.metadata.annotations?.[REVISION] === revision;
-    if (isRevisionCurrent && !next) return;
-    const conditions = next ? { conditions: [...withCondition(this.deployment.status?.conditions ?? [], next)] } : {};
+    if (isRevisionCurrent && !newCondition) return;
+    const conditions = newCondition
+      ? { conditions: [...withCondition(this.deployment.status?.conditions ?? [], newCondition)] }
+      : {};
     await this.writeStatus({ ...this.deployment.status, ...conditions }, isRevisionCurrent ? undefined : revision);
   }
 

@@ -37,12 +37,14 @@ export const totalAvailable = (sets: readonly ReplicaSet[]): number =>
  * Returns the allowed size of the new ReplicaSet. `currentSize` is its present size, and `totalReplicas` is the sum
  * over all ReplicaSets, including the new one.
  */
-export function newSetSize(deployment: Deployment, total: number, current: number): number {
+export function newSetSize(deployment: Deployment, totalReplicas: number, currentSize: number): number {
   const desired = desiredReplicas(deployment);
   if (!isRollingUpdate(deployment)) return desired;
   const headroom =
-    desired + scaledValueFromIntOrPercent(deployment.spec.strategy?.rollingUpdate?.maxSurge, desired, true) - total;
-  return headroom <= 0 ? current : current + Math.min(headroom, desired - current);
+    desired +
+    scaledValueFromIntOrPercent(deployment.spec.strategy?.rollingUpdate?.maxSurge, desired, true) -
+    totalReplicas;
+  return headroom <= 0 ? currentSize : currentSize + Math.min(headroom, desired - currentSize);
 }
 
 /** Sorts ReplicaSets oldest first, breaking ties by name. */

@@ -123,10 +123,10 @@ export function isComplete(deployment: Deployment, status: DeploymentStatus | un
 /** Whether the rollout has more updated, ready or available pods, or fewer old ones, than in the last status. */
 function isProgressing(deployment: Deployment, next: DeploymentStatus): boolean {
   const old = deployment.status ?? {};
-  const outdated = (status: DeploymentStatus): number => (status.replicas ?? 0) - (status.updatedReplicas ?? 0);
+  const countOutdated = (status: DeploymentStatus): number => (status.replicas ?? 0) - (status.updatedReplicas ?? 0);
   return (
     (next.updatedReplicas ?? 0) > (old.updatedReplicas ?? 0) ||
-    outdated(next) < outdated(old) ||
+    countOutdated(next) < countOutdated(old) ||
     (next.readyReplicas ?? 0) > (old.readyReplicas ?? 0) ||
     (next.availableReplicas ?? 0) > (old.availableReplicas ?? 0)
   );
@@ -150,10 +150,10 @@ export function calculateRolloutStatus(
   const status = calculateStatus(deployment, sets, newSet, now);
   let conditions: DeploymentConditions = status.conditions ?? [];
   const current = findCondition(deployment.status?.conditions, "Progressing");
-  const finished =
+  const wasAlreadyComplete =
     (status.replicas ?? 0) === (status.updatedReplicas ?? 0) && current?.reason === "NewReplicaSetAvailable";
   if (!hasProgressDeadline(deployment)) conditions = withoutCondition(conditions, "Progressing");
-  else if (!finished) {
+  else if (!wasAlreadyComplete) {
     const subject = newSet ? `ReplicaSet "${newSet.metadata.name}"` : `Deployment "${deployment.metadata.name}"`;
     if (isComplete(deployment, status)) {
       conditions = withCondition(

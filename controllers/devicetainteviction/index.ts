@@ -43,7 +43,7 @@ export const deviceTaintEvictionController: Controller = {
         message,
       );
 
-    const rules = ctx.release.features.DRADeviceTaintRules
+    const ruleTracker = ctx.release.features.DRADeviceTaintRules
       ? trackTaintRules(ctx, NAME, slicesOf, () => claims.list().forEach(enqueuePodsOf))
       : undefined;
     const queue = createWorkQueue(ctx, {
@@ -55,16 +55,16 @@ export const deviceTaintEvictionController: Controller = {
         if (!pod?.spec.nodeName || pod.metadata.deletionTimestamp) return undefined;
         const { uid = "" } = pod.metadata;
         const now = ctx.clock.now();
-        const evictAt = podDeadline(pod, (claim) => claims.get(namespace, claim), slicesOf, rules?.list());
+        const evictAt = podDeadline(pod, (claim) => claims.get(namespace, claim), slicesOf, ruleTracker?.list());
         if (evictAt === Number.POSITIVE_INFINITY) {
           if (pendingEvictions.delete(uid)) recordEvent(pod, "Cancelling deletion");
           return undefined;
         }
         pendingEvictions.add(uid);
-        rules?.refreshStatus();
+        ruleTracker?.scheduleStatusUpdate();
         if (evictAt > now) return { requeueAfterMs: evictAt - now };
         recordEvent(pod, "Marking for deletion");
-        const evictingRules = rules?.evicting(pod) ?? [];
+        const evictingRules = ruleTracker?.findEvictingRules(pod) ?? [];
         await addConditionAndDeletePod(
           client,
           pod,
@@ -72,22 +72,26 @@ export const deviceTaintEvictionController: Controller = {
           "Device Taint manager: deleting due to NoExecute taint",
           timestamp(now),
         );
-        rules?.countEviction(evictingRules);
+        ruleTracker?.countEviction(evictingRules);
         return undefined;
       },
     });
     const enqueuePodsOf = (claim: ResourceClaim): void => {
-      const isTainted = claimDeadline(claim, slicesOf, rules?.list()) !== Number.POSITIVE_INFINITY;
+      const isTainted = claimDeadline(claim, slicesOf, ruleTracker?.list()) !== Number.POSITIVE_INFINITY;
       for (const { name, uid } of claim.status?.reservedFor ?? [])
         if (isTainted || pendingEvictions.has(uid)) queue.add(`${claim.metadata.namespace}/${name}`);
     };
-    const onSlice = (slice: ResourceSlice, old?: ResourceSlice): void => {
+    const onSliceChange = (slice: ResourceSlice, old?: ResourceSlice): void => {
       const { driver, pool, devices = [] } = slice.spec;
       if ([...devices, ...(old?.spec.devices ?? [])].some(hasNoExecuteTaint))
         for (const claim of claims.byIndex(BY_POOL, `${driver}/${pool.name}`)) enqueuePodsOf(claim);
     };
     return stoppable(
-      slices.handle({ add: (slice) => onSlice(slice), update: onSlice, delete: (slice) => onSlice(slice) }),
+      slices.handle({
+        add: (slice) => onSliceChange(slice),
+        update: onSliceChange,
+        delete: (slice) => onSliceChange(slice),
+      }),
       claims.handle({ add: enqueuePodsOf, update: enqueuePodsOf }),
       pods.handle({
         update: (pod, old) => {
@@ -96,10 +100,10 @@ export const deviceTaintEvictionController: Controller = {
           if (pod.spec.resourceClaims && pod.spec.nodeName && !old.spec.nodeName) queue.add(keyOf(pod));
         },
         delete: ({ metadata }) => {
-          if (pendingEvictions.delete(metadata.uid ?? "")) rules?.refreshStatus();
+          if (pendingEvictions.delete(metadata.uid ?? "")) ruleTracker?.scheduleStatusUpdate();
         },
       }),
-      () => rules?.stop(),
+      () => ruleTracker?.stop(),
       queue.stop,
     );
   },

@@ -19,30 +19,31 @@ export function evictionCondition(
   effect: string | undefined,
   { podNamespaces, publishedDevices, allocatedDevices, evictedPods }: RuleImpact,
 ): Pick<Condition, "type" | "status" | "reason" | "message"> {
-  const evicted = evictedPods > 0 ? [`${formatCount(evictedPods, "pod")} evicted since starting the controller.`] : [];
+  const evictedSentences =
+    evictedPods > 0 ? [`${formatCount(evictedPods, "pod")} evicted since starting the controller.`] : [];
   const condition = (status: "True" | "False", reason: string, ...sentences: string[]) => ({
     type: "EvictionInProgress",
     status,
     reason,
-    message: [...sentences, ...evicted].join(" "),
+    message: [...sentences, ...evictedSentences].join(" "),
   });
-  const pods = podNamespaces.length;
-  const namespaces = formatCount(new Set(podNamespaces).size, "namespace", "different namespaces");
+  const podCount = podNamespaces.length;
+  const namespacesText = formatCount(new Set(podNamespaces).size, "namespace", "different namespaces");
   if (effect === "None")
     return condition(
       "False",
       "NoEffect",
       `${formatCount(publishedDevices, "published device")} selected.`,
       `${formatCount(allocatedDevices, "allocated device")} selected.`,
-      `${formatCount(pods, "pod")} would be evicted in ${namespaces} if the effect was NoExecute.`,
+      `${formatCount(podCount, "pod")} would be evicted in ${namespacesText} if the effect was NoExecute.`,
       "This information will not be updated again. Recreate the DeviceTaintRule to trigger an update.",
     );
   if (effect !== "NoExecute")
     return condition("False", "OtherEffect", "Eviction only happens for the NoExecute effect.");
-  if (pods === 0) return condition("False", evictedPods > 0 ? "Completed" : "NotStarted");
+  if (podCount === 0) return condition("False", evictedPods > 0 ? "Completed" : "NotStarted");
   return condition(
     "True",
     "PodsPendingEviction",
-    `${formatCount(pods, "pod needs", "pods need")} to be evicted in ${namespaces}.`,
+    `${formatCount(podCount, "pod needs", "pods need")} to be evicted in ${namespacesText}.`,
   );
 }

@@ -23,10 +23,10 @@ const STATUS_DELAY_MS = 10_000;
 interface TaintRuleTracker extends RunningController {
   list(): readonly DeviceTaintRule[];
   /** Returns the rules that evict a pod, now or when its tolerations end. */
-  evicting(pod: Pod): readonly DeviceTaintRule[];
-  countEviction(causes: readonly DeviceTaintRule[]): void;
+  findEvictingRules(pod: Pod): readonly DeviceTaintRule[];
+  countEviction(evictingRules: readonly DeviceTaintRule[]): void;
   /** Schedules a status update for the NoExecute rules. */
-  refreshStatus(): void;
+  scheduleStatusUpdate(): void;
 }
 
 /**
@@ -35,11 +35,11 @@ interface TaintRuleTracker extends RunningController {
  */
 export function trackTaintRules(
   ctx: ControllerContext,
-  controller: string,
+  controllerName: string,
   slicesOf: PoolLookup,
   onChange: () => void,
 ): TaintRuleTracker {
-  const client = controllerClient(ctx.client, controller).resource(DEVICE_TAINT_RULES);
+  const client = controllerClient(ctx.client, controllerName).resource(DEVICE_TAINT_RULES);
   const rules = ctx.informers.informer(DEVICE_TAINT_RULES);
   const pods = ctx.informers.informer(PODS);
   const claims = ctx.informers.informer<ResourceClaim>(RESOURCE_CLAIMS);
@@ -100,7 +100,7 @@ export function trackTaintRules(
     };
     await client.patch("", name, "application/apply-patch+yaml", configuration, {
       subresource: "status",
-      fieldManager: controller,
+      fieldManager: controllerName,
       force: true,
     });
   }
@@ -128,11 +128,12 @@ export function trackTaintRules(
   });
   return {
     list: () => rules.list(),
-    evicting: (pod) => rules.list().filter((rule) => evicts(rule, pod)),
-    countEviction(causes) {
-      for (const { metadata } of causes) evictionsByUid.set(metadata.uid, (evictionsByUid.get(metadata.uid) ?? 0) + 1);
+    findEvictingRules: (pod) => rules.list().filter((rule) => evicts(rule, pod)),
+    countEviction(evictingRules) {
+      for (const { metadata } of evictingRules)
+        evictionsByUid.set(metadata.uid, (evictionsByUid.get(metadata.uid) ?? 0) + 1);
     },
-    refreshStatus() {
+    scheduleStatusUpdate() {
       for (const { metadata, spec } of rules.list())
         if (spec.taint?.effect === "NoExecute") queue.addAfter(metadata.name ?? "", STATUS_DELAY_MS);
     },

@@ -6,9 +6,9 @@ import { isPodReady, isPodTerminal, podCondition } from "../../client/helpers/po
 import { parseTime, timestamp } from "../../client/helpers/time.js";
 
 /** If an evicted pod is not deleted within this time, it counts as healthy again. */
-const DELETION_TIMEOUT = 120_000;
+const DELETION_TIMEOUT_MS = 120_000;
 /** How long a pod may have the DisruptionTarget condition without being deleted. */
-const STALE_TIMEOUT = 120_000;
+const STALE_CONDITION_TIMEOUT_MS = 120_000;
 
 /** Whether the budget depends on the replica counts of the pods' controllers. */
 export const needsControllerScale = ({ minAvailable, maxUnavailable }: PodDisruptionBudget["spec"]): boolean =>
@@ -22,7 +22,7 @@ function resolveIntOrPercent(value: number | string, total: number): number {
   return Math.ceil((Number.parseInt(value, 10) * total) / 100);
 }
 
-interface Expectation {
+interface ExpectedPodCounts {
   /** The number of pods that should exist. */
   readonly expected: number;
   /** The number of pods that must stay healthy. */
@@ -35,17 +35,17 @@ interface Expectation {
  */
 export function expectedCounts(
   { minAvailable, maxUnavailable }: PodDisruptionBudget["spec"],
-  pods: number,
+  podCount: number,
   scale: number,
-): Expectation {
+): ExpectedPodCounts {
   if (maxUnavailable !== undefined)
     return { expected: scale, desired: Math.max(0, scale - resolveIntOrPercent(maxUnavailable, scale)) };
-  if (typeof minAvailable === "number") return { expected: pods, desired: minAvailable };
+  if (typeof minAvailable === "number") return { expected: podCount, desired: minAvailable };
   if (minAvailable !== undefined) return { expected: scale, desired: resolveIntOrPercent(minAvailable, scale) };
   return { expected: 0, desired: 0 };
 }
 
-interface Disrupted {
+interface DisruptedPods {
   /** Pods that still have to be deleted, with the time of their eviction. */
   readonly pods: Record<string, string>;
   /** Pods that were not deleted in time. */
@@ -54,14 +54,14 @@ interface Disrupted {
   readonly recheckAt?: number;
 }
 
-export function findDisruptedPods(budget: PodDisruptionBudget, pods: readonly Pod[], now: number): Disrupted {
+export function findDisruptedPods(budget: PodDisruptionBudget, pods: readonly Pod[], now: number): DisruptedPods {
   const awaitingDeletion: Record<string, string> = {};
   const overdue: Pod[] = [];
   let recheckAt: number | undefined;
   for (const pod of pods) {
     const evictedAt = budget.status?.disruptedPods?.[pod.metadata.name ?? ""];
     if (evictedAt === undefined || pod.metadata.deletionTimestamp) continue;
-    const deletionDeadline = (parseTime(evictedAt) ?? 0) + DELETION_TIMEOUT;
+    const deletionDeadline = (parseTime(evictedAt) ?? 0) + DELETION_TIMEOUT_MS;
     if (deletionDeadline < now) overdue.push(pod);
     else {
       awaitingDeletion[pod.metadata.name ?? ""] = evictedAt;
@@ -79,14 +79,14 @@ export const countHealthyPods = (
 ): number =>
   pods.filter((pod) => {
     const evictedAt = disruptedPods[pod.metadata.name ?? ""];
-    const isEvicted = evictedAt !== undefined && (parseTime(evictedAt) ?? 0) + DELETION_TIMEOUT > now;
+    const isEvicted = evictedAt !== undefined && (parseTime(evictedAt) ?? 0) + DELETION_TIMEOUT_MS > now;
     return !pod.metadata.deletionTimestamp && !isEvicted && isPodReady(pod);
   }).length;
 
 /** Builds the new status. If no pods are expected, no disruptions are allowed, as pods may be about to be created. */
 export function buildStatus(
   budget: PodDisruptionBudget,
-  { expected, desired }: Expectation,
+  { expected, desired }: ExpectedPodCounts,
   currentHealthy: number,
   disruptedPods: Record<string, string>,
   now: number,
@@ -129,5 +129,5 @@ export function getDisruptionTimeout(pod: Pod, now: number): number | undefined 
   if (pod.metadata.deletionTimestamp || isPodTerminal(pod)) return undefined;
   const condition = podCondition(pod, "DisruptionTarget");
   if (condition?.status !== "True" || condition.reason === "TerminationByKubelet") return undefined;
-  return Math.max(0, (parseTime(condition.lastTransitionTime) ?? 0) + STALE_TIMEOUT - now);
+  return Math.max(0, (parseTime(condition.lastTransitionTime) ?? 0) + STALE_CONDITION_TIMEOUT_MS - now);
 }

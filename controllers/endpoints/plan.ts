@@ -82,17 +82,17 @@ const countAddresses = (subsets: readonly EndpointSubset[], field: "addresses" |
  * ready are dropped first. Returns `subsets` itself if it is within the limit. Source: truncateEndpoints.
  */
 export function truncate(subsets: EndpointSubset[], max = MAX_ADDRESSES): EndpointSubset[] {
-  const ready = countAddresses(subsets, "addresses");
-  const notReady = countAddresses(subsets, "notReadyAddresses");
-  if (ready + notReady <= max) return subsets;
+  const readyCount = countAddresses(subsets, "addresses");
+  const notReadyCount = countAddresses(subsets, "notReadyAddresses");
+  if (readyCount + notReadyCount <= max) return subsets;
   // If the ready addresses alone exceed the limit, truncate them and drop the others. Otherwise truncate only the
   // addresses that are not ready.
-  const truncatesReady = ready > max;
+  const truncatesReady = readyCount > max;
   const field = truncatesReady ? "addresses" : "notReadyAddresses";
-  const capacity = truncatesReady ? max : max - ready;
+  const capacity = truncatesReady ? max : max - readyCount;
   let remainingCapacity = capacity;
   return subsets.map((subset) => {
-    const fractionOfTotal = (subset[field]?.length ?? 0) / (truncatesReady ? ready : notReady);
+    const fractionOfTotal = (subset[field]?.length ?? 0) / (truncatesReady ? readyCount : notReadyCount);
     const share = Math.min(Math.ceil(fractionOfTotal * capacity), remainingCapacity);
     const kept = (subset[field] ?? []).slice(0, share);
     remainingCapacity -= kept.length;
@@ -167,7 +167,7 @@ export function planEndpoints(
 ): Endpoints | undefined {
   const subsets = subsetsFor(service, pods);
   const serviceLabels = service.metadata.labels ?? {};
-  const total = current
+  const currentAddressCount = current
     ? countAddresses(current.subsets ?? [], "addresses") + countAddresses(current.subsets ?? [], "notReadyAddresses")
     : 0;
   if (
@@ -175,7 +175,7 @@ export function planEndpoints(
     (serializeSubsets(current.subsets ?? []) === serializeSubsets(subsets) ||
       serializeSubsets(repackSubsets(current.subsets ?? [])) === serializeSubsets(subsets)) &&
     labelsAreCorrect(current.metadata.labels ?? {}, serviceLabels) &&
-    total <= MAX_ADDRESSES &&
+    currentAddressCount <= MAX_ADDRESSES &&
     current.metadata.annotations?.[OVER_CAPACITY] === undefined
   ) {
     return undefined;

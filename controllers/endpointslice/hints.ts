@@ -9,11 +9,11 @@ import { type AddressType, endpointsOf, type SliceChanges } from "./slices.js";
 import { type HintEvent, type HintState, hintsByTopology, type ZoneShares } from "./topology.js";
 
 const TRAFFIC_DISTRIBUTIONS: readonly string[] = ["PreferClose", "PreferSameZone", "PreferSameNode"];
-const ANNOTATIONS = ["service.kubernetes.io/topology-aware-hints", "service.kubernetes.io/topology-mode"];
+const TOPOLOGY_ANNOTATIONS = ["service.kubernetes.io/topology-aware-hints", "service.kubernetes.io/topology-mode"];
 
 /** Whether the Service's annotations turn on topology-aware hints. Source: utils.go hintsEnabled. */
 const wantsTopologyHints = ({ metadata: { annotations } }: Service): boolean => {
-  const value = ANNOTATIONS.map((name) => annotations?.[name]).find((annotation) => annotation !== undefined);
+  const value = TOPOLOGY_ANNOTATIONS.map((name) => annotations?.[name]).find((annotation) => annotation !== undefined);
   return value === "Auto" || value === "auto";
 };
 
@@ -60,11 +60,11 @@ const sameHints = (a: EndpointSlice, b: EndpointSlice): boolean =>
 
 /** Applies `change` to every endpoint. An otherwise unchanged slice is added to the updates if its hints change. */
 function updateAllEndpoints({ changes, unchanged }: HintInput, change: (endpoint: Endpoint) => Endpoint): SliceChanges {
-  const hinted = (slice: EndpointSlice): EndpointSlice => mapEndpoints(slice, change);
-  const stale = unchanged.filter((slice) => !sameHints(hinted(slice), slice));
+  const withUpdatedHints = (slice: EndpointSlice): EndpointSlice => mapEndpoints(slice, change);
+  const stale = unchanged.filter((slice) => !sameHints(withUpdatedHints(slice), slice));
   return {
-    create: changes.create.map(hinted),
-    update: [...changes.update, ...stale].map(hinted),
+    create: changes.create.map(withUpdatedHints),
+    update: [...changes.update, ...stale].map(withUpdatedHints),
     delete: changes.delete,
   };
 }
@@ -84,7 +84,7 @@ export function withHints(
           message: "Topology Aware Hints has been disabled",
         } as const)
       : undefined;
-    state.drop(type);
+    state.clearAllocation(type);
     return {
       event,
       changes: updateAllEndpoints(
@@ -95,7 +95,7 @@ export function withHints(
   }
   const topologyHints = hintsByTopology([...changes.create, ...changes.update], unchanged, input.shares?.());
   if ("message" in topologyHints) {
-    state.drop(type);
+    state.clearAllocation(type);
     return {
       event: { type: "Warning", reason: "TopologyAwareHintsDisabled", message: topologyHints.message },
       changes: updateAllEndpoints(input, withoutHints),

@@ -17,7 +17,7 @@ import {
 import { explainService } from "./explanations.js";
 import { hasHintsByTopology } from "./hints.js";
 import { CONTROLLER_NAME, planSlices } from "./plan.js";
-import { isChanged, MANAGED_BY, SERVICE_NAME, serviceOf, withTriggerTime } from "./slices.js";
+import { isChanged, MANAGED_BY, SERVICE_NAME, serviceKeyOf, withTriggerTime } from "./slices.js";
 import { HintState } from "./topology.js";
 import { watchZones } from "./zones.js";
 
@@ -39,7 +39,7 @@ export const endpointSliceController: Controller = {
     const pods: Informer<Pod> = ctx.informers.informer(PODS);
     const nodes: Informer<Node> = ctx.informers.informer(NODES);
     const slices: Informer<EndpointSlice> = ctx.informers.informer(ENDPOINT_SLICES);
-    slices.addIndex(SERVICE_INDEX, (slice) => (isManaged(slice) ? [serviceOf(slice)] : []));
+    slices.addIndex(SERVICE_INDEX, (slice) => (isManaged(slice) ? [serviceKeyOf(slice)] : []));
     /** The hint state of each Service that has topology hints. */
     const hintStateByService = new Map<string, HintState>();
     const zones = watchZones(nodes, () => {
@@ -127,7 +127,7 @@ export const endpointSliceController: Controller = {
       reconcile: sync,
     });
     const onSliceChange = (slice: EndpointSlice): void => {
-      if (isManaged(slice)) queue.add(serviceOf(slice));
+      if (isManaged(slice)) queue.add(serviceKeyOf(slice));
     };
     const cleanups = [
       ctx.journal.source("endpoint-slice-controller", ({ kind, namespace = "", name }) => {

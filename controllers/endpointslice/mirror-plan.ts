@@ -8,7 +8,7 @@ import {
   endpointKey,
   endpointsOf,
   MANAGED_BY,
-  orNull,
+  nullIfEmpty,
   portsKey,
   reuseDeletedSlices,
   SERVICE_NAME,
@@ -73,8 +73,8 @@ export function planMirror(endpoints: Endpoints | undefined, existing: readonly 
     }
     const [current, ...duplicates] = slices;
     changes.delete.push(...duplicates);
-    if (!current) changes.create.push(mirrorSlice(endpoints, group));
-    else if (!isUpToDate(current, endpoints, group)) changes.update.push(mirrorSlice(endpoints, group, current));
+    if (!current) changes.create.push(buildMirrorSlice(endpoints, group));
+    else if (!isUpToDate(current, endpoints, group)) changes.update.push(buildMirrorSlice(endpoints, group, current));
   }
   for (const [key, slices] of existingByGroup) if (!groups.has(key)) changes.delete.push(...slices);
   return { ...reuseDeletedSlices(changes, () => true), warnings };
@@ -101,9 +101,9 @@ function desiredGroups(endpoints: Endpoints): { groups: Map<string, EndpointGrou
       ...(subset.addresses ?? []).map((address) => [address, true] as const),
       ...(subset.notReadyAddresses ?? []).map((address) => [address, false] as const),
     ];
-    let added = 0;
+    let addedCount = 0;
     for (const [address, ready] of addresses) {
-      if (added >= MAX_PER_SUBSET) break;
+      if (addedCount >= MAX_PER_SUBSET) break;
       const type = familyOf(address.ip);
       if (!type) {
         invalidCount++;
@@ -111,9 +111,9 @@ function desiredGroups(endpoints: Endpoints): { groups: Map<string, EndpointGrou
       }
       const endpoint = toEndpoint(address, ready);
       groups.get(`${type}-${portsKey(ports)}`)?.endpoints.set(endpointKey(endpoint), endpoint);
-      added++;
+      addedCount++;
     }
-    skippedCount += addresses.length - added;
+    skippedCount += addresses.length - addedCount;
   }
   const warnings: [string, string][] = [];
   if (invalidCount > 0)
@@ -133,11 +133,11 @@ function desiredGroups(endpoints: Endpoints): { groups: Map<string, EndpointGrou
 
 function isUpToDate(slice: EndpointSlice, endpoints: Endpoints, group: EndpointGroup): boolean {
   const current = endpointsOf(slice);
-  const owned = (slice.metadata.ownerReferences ?? []).some(
+  const isOwned = (slice.metadata.ownerReferences ?? []).some(
     (owner) => owner.kind === "Endpoints" && owner.uid === endpoints.metadata.uid,
   );
   return (
-    owned &&
+    isOwned &&
     current.length === group.endpoints.size &&
     current.every((endpoint) => {
       const wanted = group.endpoints.get(endpointKey(endpoint));
@@ -151,23 +151,23 @@ function isUpToDate(slice: EndpointSlice, endpoints: Endpoints, group: EndpointG
   );
 }
 
-function mirrorSlice(endpoints: Endpoints, group: EndpointGroup, old?: EndpointSlice): EndpointSlice {
-  const { name: source = "", namespace, uid = "" } = endpoints.metadata;
+function buildMirrorSlice(endpoints: Endpoints, group: EndpointGroup, old?: EndpointSlice): EndpointSlice {
+  const { name: endpointsName = "", namespace, uid = "" } = endpoints.metadata;
   const annotations = omitKeys(endpoints.metadata.annotations, LAST_CHANGE_TRIGGER_TIME, LAST_APPLIED);
   return {
     apiVersion: "discovery.k8s.io/v1",
     kind: "EndpointSlice",
     metadata: {
-      ...(old ? updatePrecondition(old) : { generateName: `${source}-` }),
+      ...(old ? updatePrecondition(old) : { generateName: `${endpointsName}-` }),
       namespace,
-      labels: { ...endpoints.metadata.labels, [SERVICE_NAME]: source, [MANAGED_BY]: MIRRORING_NAME },
+      labels: { ...endpoints.metadata.labels, [SERVICE_NAME]: endpointsName, [MANAGED_BY]: MIRRORING_NAME },
       ...(Object.keys(annotations).length > 0 ? { annotations } : {}),
       ownerReferences: [
-        { apiVersion: "v1", kind: "Endpoints", name: source, uid, controller: true, blockOwnerDeletion: true },
+        { apiVersion: "v1", kind: "Endpoints", name: endpointsName, uid, controller: true, blockOwnerDeletion: true },
       ],
     },
     addressType: group.type,
-    endpoints: orNull([...group.endpoints.values()].slice(0, MAX_PER_SUBSET)),
-    ports: orNull(group.ports),
+    endpoints: nullIfEmpty([...group.endpoints.values()].slice(0, MAX_PER_SUBSET)),
+    ports: nullIfEmpty(group.ports),
   };
 }

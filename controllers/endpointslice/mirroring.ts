@@ -7,7 +7,7 @@ import type { Controller } from "../../client/component/types.js";
 import { ignoreErrors, isNamespaceTerminating, isNotFound } from "../../client/errors.js";
 import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
 import { MIRRORING_NAME, planMirror } from "./mirror-plan.js";
-import { isChanged, MANAGED_BY, serviceOf } from "./slices.js";
+import { isChanged, MANAGED_BY, serviceKeyOf } from "./slices.js";
 
 const BY_SERVICE = "endpointslicemirroring/service";
 
@@ -31,7 +31,7 @@ export const endpointSliceMirroringController: Controller = {
     const services: Informer<Service> = ctx.informers.informer(SERVICES);
     const endpoints: Informer<Endpoints> = ctx.informers.informer(ENDPOINTS);
     const slices: Informer<EndpointSlice> = ctx.informers.informer(ENDPOINT_SLICES);
-    slices.addIndex(BY_SERVICE, (slice) => (isManaged(slice) ? [serviceOf(slice)] : []));
+    slices.addIndex(BY_SERVICE, (slice) => (isManaged(slice) ? [serviceKeyOf(slice)] : []));
 
     const queue = createWorkQueue(ctx, {
       name: "endpointslice-mirroring-controller",
@@ -62,7 +62,7 @@ export const endpointSliceMirroringController: Controller = {
       if (endpoints.get(service.metadata.namespace ?? "", service.metadata.name ?? "")) queue.add(keyOf(service));
     };
     const onSliceChange = (slice: EndpointSlice): void => {
-      if (isManaged(slice)) queue.add(serviceOf(slice));
+      if (isManaged(slice)) queue.add(serviceKeyOf(slice));
     };
     // The Endpoints of a Service with a selector are not mirrored. They need a reconcile only if old mirrored slices
     // remain to be deleted.

@@ -107,7 +107,7 @@ export function planSlices(input: SlicePlanInput): SlicePlan {
   const hints = input.hints?.copy() ?? new HintState();
   const allChanges: SliceChanges = { create: [], update: [], delete: [] };
   const unsupportedSlices = input.existing.filter((slice) => !(types as string[]).includes(slice.addressType));
-  for (const { addressType } of unsupportedSlices) hints.drop(addressType as AddressType);
+  for (const { addressType } of unsupportedSlices) hints.clearAllocation(addressType as AddressType);
   for (const type of types) {
     const { changes, event } = planAddressType(input, type, errors, hints);
     if (event) events.push({ ...event, message: `${event.message}, addressType: ${type}` });
@@ -157,24 +157,24 @@ function planAddressType(
     if (endpoint.addresses?.length) group.endpoints.set(endpointKey(endpoint), endpoint);
   }
   for (const [key, group] of desiredByPorts)
-    placeGroup({ service, type, max }, existingByPorts.get(key) ?? [], group, changes);
+    distributeEndpoints({ service, type, max }, existingByPorts.get(key) ?? [], group, changes);
   for (const [key, slices] of existingByPorts) if (!desiredByPorts.has(key)) changes.delete.push(...slices);
 
   // A service always has a slice, even if it is empty.
   if (existing.length === changes.delete.length && changes.create.length === 0) {
-    const placeholder = newSlice(service, [], type, CONTROLLER_NAME);
+    const emptySlice = newSlice(service, [], type, CONTROLLER_NAME);
     // If the only slice is already empty, cancel its deletion instead of creating an identical one.
-    if (changes.delete.length === 1 && isPlaceholder(changes.delete[0], placeholder)) changes.delete.length = 0;
-    else changes.create.push(placeholder);
+    if (changes.delete.length === 1 && matchesEmptySlice(changes.delete[0], emptySlice)) changes.delete.length = 0;
+    else changes.create.push(emptySlice);
   }
-  const touched = new Set([...changes.update, ...changes.delete].map((slice) => slice.metadata.name));
-  const unchanged = existing.filter((slice) => !touched.has(slice.metadata.name));
+  const changedNames = new Set([...changes.update, ...changes.delete].map((slice) => slice.metadata.name));
+  const unchanged = existing.filter((slice) => !changedNames.has(slice.metadata.name));
   const hinted = withHints({ service, type, changes, unchanged, shares: input.shares }, hints);
   return { ...hinted, changes: reuseDeletedSlices(hinted.changes, (slice) => ownedBy(slice, service)) };
 }
 
 /** Distributes the endpoints of one set of ports over its slices. Source: reconcileByPortMapping. */
-function placeGroup(
+function distributeEndpoints(
   { service, type, max }: { readonly service: Service; readonly type: AddressType; readonly max: number },
   existing: readonly EndpointSlice[],
   group: { ports: SlicePort[]; endpoints: Map<string, Endpoint> },
@@ -186,17 +186,17 @@ function placeGroup(
   let unchanged: EndpointSlice[] = [];
   for (const slice of existing) {
     const kept: Endpoint[] = [];
-    let changed = false;
+    let hasChangedEndpoint = false;
     for (const endpoint of endpointsOf(slice)) {
       const key = endpointKey(endpoint);
       const wanted = unplacedByKey.get(key);
       if (!wanted) continue;
-      if (!sameEndpoint(wanted, endpoint)) changed = true;
+      if (!sameEndpoint(wanted, endpoint)) hasChangedEndpoint = true;
       kept.push(wanted);
       unplacedByKey.delete(key);
     }
     const { labels, isOutdated: hasOutdatedLabels } = sliceLabels(slice, service, CONTROLLER_NAME);
-    if (changed || kept.length !== endpointsOf(slice).length) {
+    if (hasChangedEndpoint || kept.length !== endpointsOf(slice).length) {
       if (kept.length === 0) changes.delete.push(slice);
       else updated.push({ ...slice, metadata: { ...slice.metadata, labels }, endpoints: kept });
     } else if (hasOutdatedLabels) updated.push({ ...slice, metadata: { ...slice.metadata, labels } });
@@ -225,11 +225,11 @@ function placeGroup(
  * Finds the slice that would have the least room left after adding `addedCount` endpoints. Returns undefined if they
  * fit in no slice. Source: getSliceToFill.
  */
-function bestFit(slices: readonly EndpointSlice[], newEndpoints: number, max: number): EndpointSlice | undefined {
+function bestFit(slices: readonly EndpointSlice[], addedCount: number, max: number): EndpointSlice | undefined {
   let best: EndpointSlice | undefined;
   let minSpareCapacity = max;
   for (const slice of slices) {
-    const spareCapacity = max - (newEndpoints + endpointsOf(slice).length);
+    const spareCapacity = max - (addedCount + endpointsOf(slice).length);
     if (spareCapacity >= 0 && spareCapacity < minSpareCapacity) {
       best = slice;
       minSpareCapacity = spareCapacity;
@@ -239,9 +239,9 @@ function bestFit(slices: readonly EndpointSlice[], newEndpoints: number, max: nu
 }
 
 /** Whether `slice` has no endpoints, no ports, and the same labels as `emptySlice`. */
-function isPlaceholder(slice: EndpointSlice, placeholder: EndpointSlice): boolean {
+function matchesEmptySlice(slice: EndpointSlice, emptySlice: EndpointSlice): boolean {
   const a = slice.metadata.labels ?? {};
-  const b = placeholder.metadata.labels ?? {};
+  const b = emptySlice.metadata.labels ?? {};
   const sameLabels = Object.keys({ ...a, ...b }).every((k) => (a[k] ?? "") === (b[k] ?? ""));
   return sameLabels && endpointsOf(slice).length === 0 && (slice.ports ?? []).length === 0;
 }

@@ -18,11 +18,11 @@ export const MANAGED_BY = "endpointslice.kubernetes.io/managed-by";
 const RESERVED_LABELS = new Set([SERVICE_NAME, MANAGED_BY, HEADLESS_SERVICE_LABEL]);
 
 /** The key of the Service that a slice belongs to. */
-export const serviceOf = ({ metadata: { namespace, labels } }: ApiObject): string =>
+export const serviceKeyOf = ({ metadata: { namespace, labels } }: ApiObject): string =>
   `${namespace}/${labels?.[SERVICE_NAME] ?? ""}`;
 
 /** Copies a list, or returns null if it is empty. */
-export const orNull = <T>(list: readonly T[]): T[] | null => (list.length > 0 ? [...list] : null);
+export const nullIfEmpty = <T>(list: readonly T[]): T[] | null => (list.length > 0 ? [...list] : null);
 export const endpointsOf = (slice: EndpointSlice): readonly Endpoint[] => slice.endpoints ?? [];
 
 /**
@@ -108,7 +108,7 @@ export function newSlice(
     },
     addressType,
     endpoints: null,
-    ports: orNull(ports),
+    ports: nullIfEmpty(ports),
   };
 }
 

@@ -14,7 +14,7 @@ import { type AddressType, endpointsOf } from "./slices.js";
 
 /** Each zone's fraction of the cluster's CPUs. There are at least two zones. */
 export type ZoneShares = ReadonlyMap<string, number>;
-type PerZone = Map<string, number>;
+type CountsByZone = Map<string, number>;
 
 export interface HintEvent {
   readonly type: "Normal" | "Warning";
@@ -27,7 +27,7 @@ const MAX_OVERLOAD = 0.2;
 export const zoneOf = ({ metadata }: ApiObject): string | undefined => metadata.labels?.[ZONE];
 const CONTROL_PLANE_LABELS = ["node-role.kubernetes.io/control-plane", "node-role.kubernetes.io/master"];
 
-const addToZone = (counts: PerZone, zone: string, amount: number): void => {
+const addToZone = (counts: CountsByZone, zone: string, amount: number): void => {
   counts.set(zone, (counts.get(zone) ?? 0) + amount);
 };
 /**
@@ -54,7 +54,7 @@ export class HintState {
     this.isAnnounced = true;
   }
 
-  drop(type: AddressType): void {
+  clearAllocation(type: AddressType): void {
     this.zones.delete(type);
     this.isAnnounced = false;
   }
@@ -80,7 +80,7 @@ export class HintState {
  * there are fewer than two zones. Source: SetNodes.
  */
 export function zoneShares(nodes: readonly Node[]): ZoneShares | undefined {
-  const perZone: PerZone = new Map();
+  const perZone: CountsByZone = new Map();
   for (const node of nodes) {
     const zone = zoneOf(node);
     const labels = node.metadata.labels ?? {};
@@ -131,8 +131,8 @@ function countValidHints(
   slice: EndpointSlice,
   allocatedByZone: ReadonlyMap<string, number>,
   allocations: ReadonlyMap<string, ZoneAllocation>,
-): PerZone | undefined {
-  const counts: PerZone = new Map();
+): CountsByZone | undefined {
+  const counts: CountsByZone = new Map();
   for (const { hints } of readyEndpoints(slice)) {
     if (!hints?.forZones?.length) return undefined;
     for (const { name } of hints.forZones) addToZone(counts, name, 1);
@@ -146,12 +146,12 @@ function countValidHints(
 function planTransfers(
   allocations: ReadonlyMap<string, ZoneAllocation>,
   allocatedByZone: ReadonlyMap<string, number>,
-): { readonly toGive: PerZone; readonly toReceive: PerZone } {
+): { readonly toGive: CountsByZone; readonly toReceive: CountsByZone } {
   const surplus = new Map(
     [...allocations].map(([zone, { desired }]) => [zone, (allocatedByZone.get(zone) ?? 0) - desired]),
   );
-  const toGive: PerZone = new Map();
-  const toReceive: PerZone = new Map();
+  const toGive: CountsByZone = new Map();
+  const toReceive: CountsByZone = new Map();
   const givers = [...surplus.keys()].filter((zone) => (surplus.get(zone) ?? 0) > 0).sort();
   const receivers = [...surplus.keys()].filter((zone) => (surplus.get(zone) ?? 0) < 0).sort();
   /** Finds the zone with the largest surplus (`sign` 1) or deficit (`sign` -1). */
@@ -192,7 +192,7 @@ export function hintsByTopology(
     shares,
   );
   if (typeof allocations === "string") return { message: allocations };
-  const perZone: PerZone = new Map();
+  const perZone: CountsByZone = new Map();
   const slices = [...slicesToWrite];
   for (const slice of unchanged) {
     const hints = countValidHints(slice, perZone, allocations);

@@ -7,7 +7,7 @@ import { type ZoneShares, zoneOf, zoneShares } from "./topology.js";
  * Tracks each zone's share of the CPUs. Calls `onChange` when a node is added or removed, or changes its zone or
  * readiness.
  */
-export function watchZones(nodes: Informer<Node>, changed: () => void) {
+export function watchZones(nodes: Informer<Node>, onChange: () => void) {
   let cached: { readonly shares: ZoneShares | undefined } | undefined;
   const shares = (): ZoneShares | undefined => {
     cached ??= { shares: zoneShares(nodes.list()) };
@@ -15,7 +15,7 @@ export function watchZones(nodes: Informer<Node>, changed: () => void) {
   };
   const invalidate = (): void => {
     cached = undefined;
-    changed();
+    onChange();
   };
   const update = (node: Node, old: Node): void => {
     if (isNodeReady(node) !== isNodeReady(old) || zoneOf(node) !== zoneOf(old)) invalidate();

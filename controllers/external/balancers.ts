@@ -129,10 +129,10 @@ export const createBalancerController = (environment: ClusterEnvironment): Contr
     const onNodeChange = (): void => {
       if (backendsByService.size === 0) return;
       const current = backendNodeNames();
-      for (const [key, before] of backendsByService) {
+      for (const [key, previousBackends] of backendsByService) {
         const { namespace, name } = splitKey(key);
         const service = services.get(namespace, name);
-        if (!service || current === before) continue;
+        if (!service || current === previousBackends) continue;
         backendsByService.set(key, current);
         const [type, reason, message] =
           current === ""

@@ -70,7 +70,7 @@ function awsHostname({ metadata: { uid = "", annotations = {} } }: Service, regi
 }
 
 /** Ranges reserved for documentation, so no real host has these addresses. Source: RFC 5737. */
-const NETWORKS = ["203.0.113", "198.51.100"];
+const DOCUMENTATION_NETWORKS = ["203.0.113", "198.51.100"];
 
 interface BalancerContext {
   readonly region: string | undefined;
@@ -95,7 +95,7 @@ export function balancerAddresses(
     return [{ hostname: awsHostname(service, region) }];
   }
   if (loadBalancerIP) return [{ ip: loadBalancerIP }];
-  for (const network of NETWORKS) {
+  for (const network of DOCUMENTATION_NETWORKS) {
     for (let host = 1; host < 255; host++) {
       const ip = `${network}.${host}`;
       if (!isTaken(ip)) return [{ ip }];

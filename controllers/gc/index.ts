@@ -83,13 +83,15 @@ class GarbageCollector implements RunningController {
     this.unsubscribe = resources.onChange?.(() => {
       for (const key of this.dependentsOfUnservedOwners) this.queue.add(key);
       this.dependentsOfUnservedOwners.clear();
-      const added = new Set(this.syncMonitors().map((monitor) => `${monitor.resource.group}/${monitor.resource.kind}`));
-      if (added.size === 0) return;
+      const addedKinds = new Set(
+        this.syncMonitors().map((monitor) => `${monitor.resource.group}/${monitor.resource.kind}`),
+      );
+      if (addedKinds.size === 0) return;
       // Owners of the newly served kinds can now be resolved.
       for (const graphKey of this.graph.all())
         if (
           this.getObject(graphKey)?.metadata.ownerReferences?.some((ref) =>
-            added.has(`${groupOf(ref.apiVersion)}/${ref.kind}`),
+            addedKinds.has(`${groupOf(ref.apiVersion)}/${ref.kind}`),
           )
         )
           this.enqueue(graphKey);
@@ -118,12 +120,12 @@ class GarbageCollector implements RunningController {
     // Add the handlers only after every monitor is registered. Otherwise an object could be processed before its
     // owner's kind has a monitor, and the owner would not be found.
     for (const monitor of added) {
-      const id = groupResourceKey(monitor.resource);
+      const resourceKey = groupResourceKey(monitor.resource);
       const removeHandler = monitor.informer.handle(
         {
-          add: (object) => this.onAdd(id, object),
-          update: (object, old) => this.onUpdate(id, object, old),
-          delete: (object) => this.onDelete(id, object),
+          add: (object) => this.onAdd(resourceKey, object),
+          update: (object, old) => this.onUpdate(resourceKey, object, old),
+          delete: (object) => this.onDelete(resourceKey, object),
         },
         // Only objects whose JSON contains one of these keys can need collection. The opening quotes are omitted to
         // make the text search faster.
@@ -205,7 +207,7 @@ class GarbageCollector implements RunningController {
       this.graph.link(graphKey, object.metadata.ownerReferences);
       if (!graphKey.namespace) this.reportCrossNamespaceOwners(graphKey, object, object.metadata.ownerReferences);
       // A former owner may have been waiting for this object, and the new owners may not exist.
-      this.enqueueOwners(old);
+      this.enqueueWaitingOwners(old);
       this.enqueue(graphKey);
     }
     if (object.metadata.deletionTimestamp && this.hasCollectorFinalizer(object))
@@ -217,11 +219,11 @@ class GarbageCollector implements RunningController {
     this.graph.unlink(graphKey, object.metadata.ownerReferences);
     this.dependentsOfUnservedOwners.delete(formatGraphKey(graphKey));
     for (const dependent of this.graph.dependentsOf(object.metadata.uid)) this.enqueue(dependent);
-    this.enqueueOwners(object);
+    this.enqueueWaitingOwners(object);
   }
 
   /** Queues the object's owners that are in foreground deletion, since they may be waiting for it. */
-  private enqueueOwners(object: ApiObject): void {
+  private enqueueWaitingOwners(object: ApiObject): void {
     for (const ref of object.metadata.ownerReferences ?? []) {
       const { owner, graphKey } = this.resolveOwner(ref, object.metadata.namespace ?? "");
       if (graphKey && owner.is === "there" && isInForegroundDeletion(owner.object)) this.enqueue(graphKey);

@@ -16,12 +16,12 @@ export const JOB: Gvk = { apiVersion: "batch/v1", kind: "Job" };
 
 const INDEX_VARIABLE = "JOB_COMPLETION_INDEX";
 /** The maximum length of a pod's `generateName`, which leaves room for the random suffix. */
-const MAX_PREFIX = 58;
+const MAX_PREFIX_LENGTH = 58;
 
 function generateName(job: Job, index: number): string {
   const suffix = `-${index}-`;
   const prefix = `${job.metadata.name}${suffix}`;
-  return prefix.length > MAX_PREFIX ? prefix.slice(0, MAX_PREFIX - suffix.length) + suffix : prefix;
+  return prefix.length > MAX_PREFIX_LENGTH ? prefix.slice(0, MAX_PREFIX_LENGTH - suffix.length) + suffix : prefix;
 }
 
 function withIndexVariable<T extends Container>(container: T): T {
@@ -37,10 +37,12 @@ function withIndexVariable<T extends Container>(container: T): T {
  * Builds the annotations that tell how often a completion index has failed. `replacedPod` is the last failed pod with
  * that index, if any.
  */
-function failureCountAnnotations(job: Job, replaced: Pod | undefined): Record<string, string> {
-  const countsTowardLimit = replaced ? matchPodFailurePolicy(job.spec.podFailurePolicy, replaced).counts : false;
-  const failures = replaced ? indexFailures(replaced) + (countsTowardLimit ? 1 : 0) : 0;
-  const ignored = replaced ? ignoredIndexFailures(replaced) + (countsTowardLimit ? 0 : 1) : 0;
+function failureCountAnnotations(job: Job, replacedPod: Pod | undefined): Record<string, string> {
+  const countsTowardLimit = replacedPod
+    ? matchPodFailurePolicy(job.spec.podFailurePolicy, replacedPod).countsTowardLimit
+    : false;
+  const failures = replacedPod ? indexFailures(replacedPod) + (countsTowardLimit ? 1 : 0) : 0;
+  const ignored = replacedPod ? ignoredIndexFailures(replacedPod) + (countsTowardLimit ? 0 : 1) : 0;
   return { [FAILURE_COUNT]: String(failures), ...(ignored > 0 ? { [IGNORED_FAILURE_COUNT]: String(ignored) } : {}) };
 }
 
@@ -48,7 +50,7 @@ function failureCountAnnotations(job: Job, replaced: Pod | undefined): Record<st
  * Builds a pod from the Job's template. For an Indexed Job, `replacedPod` is the last failed pod with the same `index`,
  * if any.
  */
-export function buildJobPod(job: Job, index?: number, replaced?: Pod): Pod {
+export function buildJobPod(job: Job, index?: number, replacedPod?: Pod): Pod {
   const pod = podFromTemplate(job.spec.template, job, JOB);
   const { metadata } = pod;
   if (!metadata.finalizers?.includes(FINALIZER)) metadata.finalizers = [...(metadata.finalizers ?? []), FINALIZER];
@@ -58,7 +60,7 @@ export function buildJobPod(job: Job, index?: number, replaced?: Pod): Pod {
   metadata.annotations = {
     ...metadata.annotations,
     [COMPLETION_INDEX]: String(index),
-    ...(job.spec.backoffLimitPerIndex === undefined ? {} : failureCountAnnotations(job, replaced)),
+    ...(job.spec.backoffLimitPerIndex === undefined ? {} : failureCountAnnotations(job, replacedPod)),
   };
   const { initContainers, containers } = pod.spec;
   pod.spec = {

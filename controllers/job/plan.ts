@@ -16,7 +16,7 @@ import { matchPodFailurePolicy, matchSuccessPolicy } from "./policies.js";
 import { isIndexed, type Survey } from "./survey.js";
 
 /** The maximum number of pods created or deleted in one sync. */
-const BURST = 500;
+const MAX_PODS_PER_SYNC = 500;
 
 export const condition = (
   type: string,
@@ -63,11 +63,11 @@ function podFailurePolicyMessage(job: Job, pods: readonly Pod[]): string | undef
 }
 
 /** When the Job reaches its active deadline; undefined when it has none, or has not started. */
-export function deadline(job: Job): number | undefined {
-  const started = parseTime(job.status?.startTime);
-  return job.spec.activeDeadlineSeconds === undefined || started === undefined || job.spec.suspend
+export function activeDeadlineAt(job: Job): number | undefined {
+  const startedAt = parseTime(job.status?.startTime);
+  return job.spec.activeDeadlineSeconds === undefined || startedAt === undefined || job.spec.suspend
     ? undefined
-    : started + milliseconds(job.spec.activeDeadlineSeconds);
+    : startedAt + milliseconds(job.spec.activeDeadlineSeconds);
 }
 
 /**
@@ -90,7 +90,7 @@ export function earlyFinishCondition(
   if (message !== undefined) return failure("PodFailurePolicy", message);
   if (failed > (job.spec.backoffLimit ?? 0) || restartsExceedLimit(job, pods))
     return failure("BackoffLimitExceeded", "Job has reached the specified backoff limit");
-  const deadlineAt = deadline(job);
+  const deadlineAt = activeDeadlineAt(job);
   if (deadlineAt !== undefined && now >= deadlineAt)
     return failure("DeadlineExceeded", "Job was active longer than specified deadline");
   if (!indexes) return undefined;
@@ -103,8 +103,10 @@ export function earlyFinishCondition(
     if (count > 0 && count + indexes.succeeded.total >= completions)
       return failure("FailedIndexes", "Job has failed indexes");
   }
-  const success = matchSuccessPolicy(job.spec.successPolicy, completions, indexes.succeeded);
-  return success === undefined ? undefined : condition("SuccessCriteriaMet", "True", "SuccessPolicy", success, now);
+  const successMessage = matchSuccessPolicy(job.spec.successPolicy, completions, indexes.succeeded);
+  return successMessage === undefined
+    ? undefined
+    : condition("SuccessCriteriaMet", "True", "SuccessPolicy", successMessage, now);
 }
 
 /**
@@ -153,7 +155,7 @@ function selectPodsToDelete(job: Job, active: readonly Pod[], atLeast: number): 
   return [...pods, ...sortPodsForDeletion(remaining).slice(0, atLeast - pods.length)];
 }
 
-function wantedActive(job: Job, { succeeded, active }: Survey): number {
+function desiredActiveCount(job: Job, { succeeded, active }: Survey): number {
   const { completions, parallelism = 1 } = job.spec;
   if (completions === undefined) return succeeded > 0 ? active.length : parallelism;
   return Math.max(0, Math.min(completions - succeeded, parallelism));
@@ -176,16 +178,19 @@ function pendingIndexes(job: Job, { pods, active, indexes }: Survey, count: numb
 export function plan(job: Job, survey: Survey, now: number): JobPlan {
   const { active } = survey;
   if (job.spec.suspend) return { delete: selectPodsToDelete(job, active, active.length), create: 0 };
-  const wanted = wantedActive(job, survey);
-  const podsToDelete = selectPodsToDelete(job, active, Math.max(0, active.length - wanted)).slice(0, BURST);
+  const wanted = desiredActiveCount(job, survey);
+  const podsToDelete = selectPodsToDelete(job, active, Math.max(0, active.length - wanted)).slice(0, MAX_PODS_PER_SYNC);
   if (podsToDelete.length > 0) return { delete: podsToDelete, create: 0 };
-  const missing = Math.min(wanted - active.length - (replacesOnlyFailed(job) ? survey.terminating : 0), BURST);
-  if (missing <= 0) return EMPTY_PLAN;
+  const missingCount = Math.min(
+    wanted - active.length - (replacesOnlyFailed(job) ? survey.terminating : 0),
+    MAX_PODS_PER_SYNC,
+  );
+  if (missingCount <= 0) return EMPTY_PLAN;
   const hasBackoffPerIndex = survey.indexes?.failed !== undefined;
-  const wait = hasBackoffPerIndex ? 0 : remainingTime(survey.record, now);
-  if (wait > 0) return { ...EMPTY_PLAN, waitMs: wait };
-  if (!isIndexed(job)) return { delete: [], create: missing };
-  const indexes = pendingIndexes(job, survey, missing);
+  const backoffMs = hasBackoffPerIndex ? 0 : remainingTime(survey.record, now);
+  if (backoffMs > 0) return { ...EMPTY_PLAN, waitMs: backoffMs };
+  if (!isIndexed(job)) return { delete: [], create: missingCount };
+  const indexes = pendingIndexes(job, survey, missingCount);
   if (!hasBackoffPerIndex) return { delete: [], create: indexes.length, indexes };
   const delays = indexes.map((index) => remainingTimeOfIndex(survey.indexes?.awaited.get(index), now));
   const dueIndexes = indexes.filter((_, i) => delays[i] === 0);

@@ -56,7 +56,7 @@ export function isPodFailed(pod: Pod, job: Job): boolean {
 export const isPodSucceeded = (pod: Pod): boolean => pod.status?.phase === "Succeeded";
 
 /** The latest of `initial` and the containers' finish times. Undefined if a container has not terminated. */
-function latestEnd(initial: number | undefined, statuses: readonly ContainerStatus[]): number | undefined {
+function latestFinishTime(initial: number | undefined, statuses: readonly ContainerStatus[]): number | undefined {
   let latest = initial;
   for (const status of statuses) {
     const finishedAt = parseTime(status.state?.terminated?.finishedAt);
@@ -76,9 +76,9 @@ export function finishTime(pod: Pod): number {
       .filter((container) => container.restartPolicy === "Always")
       .map((container) => container.name),
   );
-  const ended = latestEnd(undefined, pod.status?.containerStatuses ?? []);
-  const lastExit = latestEnd(
-    ended,
+  const containersFinishedAt = latestFinishTime(undefined, pod.status?.containerStatuses ?? []);
+  const lastExit = latestFinishTime(
+    containersFinishedAt,
     (pod.status?.initContainerStatuses ?? []).filter((status) => sidecars.has(status.name)),
   );
   if (lastExit !== undefined) return lastExit;

@@ -16,11 +16,11 @@ interface FailureVerdict {
   /** If set, the whole Job fails with this message. */
   readonly failsJob?: string;
   /** Whether the failure counts for the backoff limits. */
-  readonly counts: boolean;
+  readonly countsTowardLimit: boolean;
   readonly failsIndex: boolean;
 }
 
-const COUNTED: FailureVerdict = { counts: true, failsIndex: false };
+const COUNTED: FailureVerdict = { countsTowardLimit: true, failsIndex: false };
 
 /** The first terminated container whose exit code matches the rule. */
 function matchExitCodes(pod: Pod, rule: PodFailurePolicyOnExitCodesRequirement): ContainerStatus | undefined {
@@ -60,8 +60,8 @@ export function matchPodFailurePolicy(policy: PodFailurePolicy | undefined, pod:
   for (const [i, rule] of (policy?.rules ?? []).entries()) {
     const description = describeMatch(rule, pod);
     if (description === undefined) continue;
-    if (rule.action === "Ignore") return { counts: false, failsIndex: false };
-    if (rule.action === "FailIndex") return { counts: true, failsIndex: true };
+    if (rule.action === "Ignore") return { countsTowardLimit: false, failsIndex: false };
+    if (rule.action === "FailIndex") return { countsTowardLimit: true, failsIndex: true };
     if (rule.action === "FailJob")
       return { ...COUNTED, failsJob: `${description} matching FailJob rule at index ${i}` };
     return COUNTED;

@@ -13,7 +13,7 @@ import { type BackoffRecord, NO_FAILURES } from "./backoff.js";
 import { explainFinishedJob, explainRunningJob } from "./explanations.js";
 import { createJobPods, type ManagedPods } from "./manage-pods.js";
 import { JOB } from "./new-pod.js";
-import { condition, deadline, earlyFinishCondition, isComplete, plan } from "./plan.js";
+import { activeDeadlineAt, condition, earlyFinishCondition, isComplete, plan } from "./plan.js";
 import { surveyPods } from "./survey.js";
 import { planTracking, withCondition } from "./track.js";
 import { createStatusTracker } from "./track-status.js";
@@ -104,7 +104,7 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
       ignoreErrors(isNotFound),
     );
     if (podCounts.failure !== undefined) throw podCounts.failure;
-    const deadlineAt = deadline({ ...job, status });
+    const deadlineAt = activeDeadlineAt({ ...job, status });
     const delays = [waitMs, deadlineAt === undefined || finishCondition ? undefined : deadlineAt - now].filter(
       (ms) => ms !== undefined,
     );

@@ -32,7 +32,7 @@ export interface Survey {
   /** The state of the completion indexes. Set only for Indexed Jobs. */
   readonly indexes?: {
     /** The completed indexes in the current status. */
-    readonly before: Indexes;
+    readonly previouslySucceeded: Indexes;
     readonly succeeded: Indexes;
     /** Set only with `backoffLimitPerIndex`. */
     readonly failed?: Indexes;
@@ -53,7 +53,7 @@ function newlyFinishedPods(
   job: Job,
   pods: readonly Pod[],
   listedUids: readonly string[] | undefined,
-  finished: (pod: Pod) => boolean,
+  isFinished: (pod: Pod) => boolean,
 ): Pod[] {
   const listed = new Set(listedUids ?? []);
   return pods.filter(
@@ -61,7 +61,7 @@ function newlyFinishedPods(
       isTracked(pod) &&
       !listed.has(pod.metadata.uid ?? "") &&
       (!isIndexed(job) || isValidIndex(completionIndex(pod), job)) &&
-      finished(pod),
+      isFinished(pod),
   );
 }
 
@@ -75,7 +75,9 @@ const validIndexes = (job: Job, pods: readonly Pod[], filter: (pod: Pod) => bool
 function failsIndex(job: Job, pod: Pod): boolean {
   if (!isPodFailed(pod, job)) return false;
   const verdict = matchPodFailurePolicy(job.spec.podFailurePolicy, pod);
-  return verdict.failsIndex || (verdict.counts && indexFailures(pod) >= (job.spec.backoffLimitPerIndex ?? 0));
+  return (
+    verdict.failsIndex || (verdict.countsTowardLimit && indexFailures(pod) >= (job.spec.backoffLimitPerIndex ?? 0))
+  );
 }
 
 /** Finds the last failed pod of each index that still needs a replacement pod. */
@@ -85,13 +87,13 @@ function podsAwaitingReplacement(
   active: readonly Pod[],
   finishedIndexes: Indexes,
 ): Map<number, Pod> {
-  const running = new Set(active.map(completionIndex));
+  const runningIndexes = new Set(active.map(completionIndex));
   const result = new Map<number, Pod>();
   for (const pod of pods) {
     const index = completionIndex(pod);
     if (!isTracked(pod) || !isValidIndex(index, job) || !isPodFailed(pod, job)) continue;
     // If the index has a running pod, that pod's annotations already carry the failure count.
-    if (finishedIndexes.has(index) || running.has(index)) continue;
+    if (finishedIndexes.has(index) || runningIndexes.has(index)) continue;
     const latest = result.get(index);
     if (!latest || (allIndexFailures(latest) <= allIndexFailures(pod) && finishTime(pod) >= finishTime(latest)))
       result.set(index, pod);
@@ -106,7 +108,7 @@ export function surveyPods(job: Job, pods: readonly Pod[], record: BackoffRecord
   const newlySucceeded = newlyFinishedPods(job, pods, listedSucceeded, isPodSucceeded);
   const newlyFailed = newlyFinishedPods(job, pods, listedFailed, (pod) => isPodFailed(pod, job));
   const policy = job.spec.podFailurePolicy;
-  const countedFailures = newlyFailed.filter((pod) => matchPodFailurePolicy(policy, pod).counts);
+  const countedFailures = newlyFailed.filter((pod) => matchPodFailurePolicy(policy, pod).countsTowardLimit);
   const base = {
     pods,
     active,
@@ -118,18 +120,20 @@ export function surveyPods(job: Job, pods: readonly Pod[], record: BackoffRecord
   };
   if (!isIndexed(job)) return base;
   const completions = job.spec.completions ?? 0;
-  const before = Indexes.parse(status.completedIndexes, completions);
-  const succeeded = before.union(Indexes.of(validIndexes(job, pods, isPodSucceeded)));
+  const previouslySucceeded = Indexes.parse(status.completedIndexes, completions);
+  const succeeded = previouslySucceeded.union(Indexes.of(validIndexes(job, pods, isPodSucceeded)));
   const hasBackoffPerIndex = job.spec.backoffLimitPerIndex !== undefined;
   const failed = hasBackoffPerIndex
     ? Indexes.parse(status.failedIndexes, completions).union(
         Indexes.of(validIndexes(job, pods, (pod) => failsIndex(job, pod))),
       )
     : undefined;
-  const awaited = failed ? podsAwaitingReplacement(job, pods, active, succeeded.union(failed)) : new Map<number, Pod>();
+  const awaitingReplacement = failed
+    ? podsAwaitingReplacement(job, pods, active, succeeded.union(failed))
+    : new Map<number, Pod>();
   return {
     ...base,
     succeeded: succeeded.total,
-    indexes: { before, succeeded, ...(failed ? { failed } : {}), awaited },
+    indexes: { previouslySucceeded, succeeded, ...(failed ? { failed } : {}), awaited: awaitingReplacement },
   };
 }

@@ -9,7 +9,7 @@ import type { ResourceClient } from "../../client/client.js";
 import { canonicalJson } from "../runtime/hash.js";
 import { firstFailure, removeTrackingFinalizer } from "./manage-pods.js";
 import type { Survey } from "./survey.js";
-import { addTerminalCondition, countReleasedPods, type Tracking, trackedUids } from "./track.js";
+import { addTerminalCondition, countReleasedPods, type TrackingPlan, trackedUids } from "./track.js";
 
 /** Removes the pod counters that are zero, to match the form in which the status is stored. */
 function omitZeroValues(status: JobStatus): JobStatus {
@@ -23,7 +23,7 @@ type RecordJobEvent = (job: Job, type: "Normal" | "Warning", reason: string, mes
  * Writes the status, removes finalizers and writes the status again, so that each pod is counted once. Calls `onSaved`
  * after the first write.
  */
-type TrackStatus = (job: Job, survey: Survey, tracking: Tracking, onSaved: () => void) => Promise<void>;
+type TrackStatus = (job: Job, survey: Survey, tracking: TrackingPlan, onSaved: () => void) => Promise<void>;
 
 export function createStatusTracker(
   jobClient: ResourceClient<Job>,
@@ -31,7 +31,7 @@ export function createStatusTracker(
   recordEvent: RecordJobEvent,
 ): TrackStatus {
   /** Writes the status of a Job. On a conflict, the Job is requeued. */
-  const write = async (job: Job, status: JobStatus): Promise<Job> => {
+  const writeStatus = async (job: Job, status: JobStatus): Promise<Job> => {
     const { namespace = "", name = "", uid, resourceVersion } = job.metadata;
     return jobClient.modify(
       namespace,
@@ -63,15 +63,15 @@ export function createStatusTracker(
     let current = job;
     let storedStatus = omitZeroValues(job.status ?? {});
     /** Writes the status if it differs from the stored one, and returns whether that produced a new Job object. */
-    const save = async (next: JobStatus): Promise<boolean> => {
+    const saveIfChanged = async (next: JobStatus): Promise<boolean> => {
       const normalized = omitZeroValues(next);
       if (canonicalJson(normalized) === canonicalJson(storedStatus)) return false;
       const previous = current;
-      current = await write(current, normalized);
+      current = await writeStatus(current, normalized);
       storedStatus = normalized;
       return current !== previous;
     };
-    const wasWritten = await save(status);
+    const wasWritten = await saveIfChanged(status);
     if (wasWritten) onSaved();
     const results = await Promise.allSettled(release.map((pod) => removeTrackingFinalizer(podClient, pod)));
     const uidsWithFinalizer = trackedUids(survey.pods);
@@ -80,12 +80,12 @@ export function createStatusTracker(
     const countedStatus = countReleasedPods(status, uidsWithFinalizer);
     const failure = firstFailure(results);
     if (failure !== undefined) {
-      await save(countedStatus);
+      await saveIfChanged(countedStatus);
       throw failure;
     }
     const finishedStatus =
       final && !more ? addTerminalCondition(countedStatus, final, status.terminating ?? 0) : undefined;
-    await save(finishedStatus ?? countedStatus);
+    await saveIfChanged(finishedStatus ?? countedStatus);
     if (finishedStatus && final) recordFinish(current, final);
   };
 }

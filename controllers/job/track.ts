@@ -44,7 +44,7 @@ export function countReleasedPods(status: JobStatus, tracked: ReadonlySet<string
 /** UIDs of the pods that have the finalizer. */
 export const trackedUids = (pods: readonly Pod[]): Set<string> => new Set(pods.filter(isTracked).map(uidOf));
 
-export interface Tracking {
+export interface TrackingPlan {
   /** The status to write before any finalizer is removed. It is the input object if nothing changed. */
   readonly status: JobStatus;
   /** The pods whose finalizer is removed once the status is written. */
@@ -62,10 +62,10 @@ function canRemoveFinalizer(
   job: Job,
   pod: Pod,
   survey: Survey,
-  finished: JobCondition | undefined,
+  finishCondition: JobCondition | undefined,
   failed: boolean,
 ): boolean {
-  if (job.metadata.deletionTimestamp || finished || isPodSucceeded(pod)) return true;
+  if (job.metadata.deletionTimestamp || finishCondition || isPodSucceeded(pod)) return true;
   if (!failed) return false;
   // The last failed pod of an index keeps its finalizer until it has a replacement.
   const index = completionIndex(pod);
@@ -77,9 +77,9 @@ export function planTracking(
   job: Job,
   initialStatus: JobStatus,
   survey: Survey,
-  finished: JobCondition | undefined,
+  finishCondition: JobCondition | undefined,
   now: number,
-): Tracking {
+): TrackingPlan {
   const indexed = isIndexed(job);
   const pods = indexed
     ? [...survey.pods].sort((a, b) => (completionIndex(a) ?? -1) - (completionIndex(b) ?? -1))
@@ -92,21 +92,21 @@ export function planTracking(
     failed: new Set(initialStatus.uncountedTerminatedPods?.failed),
   };
   const succeededIndexes: number[] = [];
-  const release: Pod[] = [];
+  const podsToRelease: Pod[] = [];
   let changed = false;
   let hasMore = false;
   for (const pod of pods) {
     if (!isTracked(pod)) continue;
     const isFailed = isPodFailed(pod, job);
-    if (!canRemoveFinalizer(job, pod, survey, finished, isFailed)) continue;
-    release.push(pod);
+    if (!canRemoveFinalizer(job, pod, survey, finishCondition, isFailed)) continue;
+    podsToRelease.push(pod);
     const uid = uidOf(pod);
     const index = completionIndex(pod);
     const hasValidIndex = !indexed || isValidIndex(index, job);
     if (isPodSucceeded(pod) && !alreadyListed.failed.has(uid)) {
       // An Indexed Job records the pod's index instead of its UID. An index is stored only once, so the success cannot
       // be counted twice.
-      if (indexed && hasValidIndex && index !== undefined && !survey.indexes?.before.has(index)) {
+      if (indexed && hasValidIndex && index !== undefined && !survey.indexes?.previouslySucceeded.has(index)) {
         succeededIndexes.push(index);
         changed = true;
       } else if (!indexed && !alreadyListed.succeeded.has(uid)) {
@@ -114,12 +114,12 @@ export function planTracking(
         changed = true;
       }
     } else if (
-      (isFailed || (finished && finished.type !== "SuccessCriteriaMet")) &&
+      (isFailed || (finishCondition && finishCondition.type !== "SuccessCriteriaMet")) &&
       !alreadyListed.failed.has(uid) &&
       hasValidIndex
     ) {
       // Count a failure. If the Job itself has failed, this includes the pods that are still running.
-      if (matchPodFailurePolicy(job.spec.podFailurePolicy, pod).counts) {
+      if (matchPodFailurePolicy(job.spec.podFailurePolicy, pod).countsTowardLimit) {
         failed.push(uid);
         changed = true;
       }
@@ -138,16 +138,16 @@ export function planTracking(
       },
     };
   if (indexed && survey.indexes) status = withIndexes(status, survey.indexes, succeededIndexes);
-  const [statusWithCondition, final] = addInterimCondition(status, finished, now);
-  return { status: statusWithCondition, release, ...(final ? { final } : {}), more: hasMore };
+  const [statusWithCondition, final] = addInterimCondition(status, finishCondition, now);
+  return { status: statusWithCondition, release: podsToRelease, ...(final ? { final } : {}), more: hasMore };
 }
 
 function withIndexes(
   status: JobStatus,
   { succeeded, failed }: NonNullable<Survey["indexes"]>,
-  done: readonly number[],
+  newlySucceededIndexes: readonly number[],
 ): JobStatus {
-  const allSucceeded = succeeded.union(Indexes.of(done));
+  const allSucceeded = succeeded.union(Indexes.of(newlySucceededIndexes));
   const { completedIndexes, failedIndexes, ...rest } = status;
   const next = { completed: allSucceeded.toString(), failed: failed?.toString() };
   if (
@@ -167,14 +167,14 @@ function withIndexes(
 /** Adds the interim condition (FailureTarget or SuccessCriteriaMet), and returns the terminal one to add later. */
 function addInterimCondition(
   status: JobStatus,
-  finished: JobCondition | undefined,
+  finishCondition: JobCondition | undefined,
   now: number,
 ): [JobStatus, JobCondition | undefined] {
-  if (!finished) return [status, undefined];
-  const { type, reason = "", message = "" } = finished;
-  if (type === "Failed") return [status, finished];
+  if (!finishCondition) return [status, undefined];
+  const { type, reason = "", message = "" } = finishCondition;
+  if (type === "Failed") return [status, finishCondition];
   const hasCondition = status.conditions?.some((condition) => condition.type === type && condition.status === "True");
-  const next = hasCondition ? status : { ...status, conditions: [...(status.conditions ?? []), finished] };
+  const next = hasCondition ? status : { ...status, conditions: [...(status.conditions ?? []), finishCondition] };
   return [next, condition(type === "FailureTarget" ? "Failed" : "Complete", "True", reason, message, now)];
 }
 

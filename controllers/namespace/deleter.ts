@@ -15,15 +15,15 @@ import { MAX_NAMES_SHOWN } from "../runtime/explanations.js";
 import type { ServedResource } from "../runtime/served-resources.js";
 import { modifyIfSameUid } from "../runtime/writes.js";
 import { explainTerminatingNamespace } from "./explanations.js";
-import { type Content, conditionsAfter } from "./plan.js";
+import { conditionsAfter, type RemainingContent } from "./plan.js";
 
 const FINALIZER = "kubernetes";
 
 interface ResourcesDeleter {
   /** Deletes the objects of these resources, and returns the remaining content. */
-  deleteContents(resources: readonly ServedResource[], namespace: string): Promise<Content>;
+  deleteContents(resources: readonly ServedResource[], namespace: string): Promise<RemainingContent>;
   /** Describes the remaining content in the namespace's conditions. */
-  report(namespace: Namespace, content: Content): Promise<void>;
+  report(namespace: Namespace, content: RemainingContent): Promise<void>;
   /** Removes the finalizer, which lets the namespace be deleted. */
   finalize(namespace: Namespace): Promise<void>;
   forget(namespace: string): void;
@@ -44,7 +44,7 @@ export function createResourcesDeleter(ctx: ControllerContext, client: Client): 
     await modifyIfSameUid(client.resource(NAMESPACES), namespace, withoutFinalizer, "finalize");
   };
 
-  const report = async (namespace: Namespace, content: Content): Promise<void> => {
+  const report = async (namespace: Namespace, content: RemainingContent): Promise<void> => {
     const now = timestamp(ctx.clock.now());
     const withConditions = (current: Namespace): Namespace | undefined => {
       const conditions = conditionsAfter(current.status?.conditions ?? [], content, now);
@@ -57,7 +57,7 @@ export function createResourcesDeleter(ctx: ControllerContext, client: Client): 
   const deleteAllOf = async (
     resource: ServedResource,
     namespace: string,
-  ): Promise<{ left: readonly ApiObject[]; errors: string[] }> => {
+  ): Promise<{ remainingObjects: readonly ApiObject[]; errors: string[] }> => {
     const informer: Informer = ctx.informers.informer(resource);
     const errors: string[] = [];
     await Promise.all(
@@ -74,22 +74,23 @@ export function createResourcesDeleter(ctx: ControllerContext, client: Client): 
           }
         }),
     );
-    return { left: informer.list(namespace), errors };
+    return { remainingObjects: informer.list(namespace), errors };
   };
 
-  const deleteContents = async (resources: readonly ServedResource[], namespace: string): Promise<Content> => {
+  const deleteContents = async (resources: readonly ServedResource[], namespace: string): Promise<RemainingContent> => {
     const errors: string[] = [];
     const remaining = new Map<string, number>();
     const finalizers = new Map<string, number>();
     const examples: NamedObject[] = [];
     await Promise.all(
       resources.map(async (resource) => {
-        const { left, errors: resourceErrors } = await deleteAllOf(resource, namespace);
+        const { remainingObjects, errors: resourceErrors } = await deleteAllOf(resource, namespace);
         errors.push(...resourceErrors);
-        if (left.length > 0) remaining.set(`${resource.resource}.${resource.group}`, left.length);
-        for (const object of left.slice(0, MAX_NAMES_SHOWN))
+        if (remainingObjects.length > 0)
+          remaining.set(`${resource.resource}.${resource.group}`, remainingObjects.length);
+        for (const object of remainingObjects.slice(0, MAX_NAMES_SHOWN))
           examples.push({ kind: resource.kind, namespace, name: object.metadata.name ?? "" });
-        for (const object of left)
+        for (const object of remainingObjects)
           for (const finalizer of object.metadata.finalizers ?? [])
             finalizers.set(finalizer, (finalizers.get(finalizer) ?? 0) + 1);
       }),

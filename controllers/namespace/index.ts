@@ -18,7 +18,7 @@ import {
   type WatchedResource,
 } from "../runtime/served-resources.js";
 import { createResourcesDeleter } from "./deleter.js";
-import { type Content, FINALIZER_ESTIMATE, NO_CONTENT, podEstimate } from "./plan.js";
+import { FINALIZER_ESTIMATE_SECONDS, NO_CONTENT, podEstimate, type RemainingContent } from "./plan.js";
 
 const USER = "system:serviceaccount:kube-system:namespace-controller";
 
@@ -37,7 +37,7 @@ export interface NamespaceOptions {
    */
   readonly delayMs?: number;
   /** Deletes a namespace's objects in aggregated API servers, and reports the remaining objects. */
-  readonly others?: (namespace: string) => Promise<Pick<Content, "remaining" | "errors">>;
+  readonly others?: (namespace: string) => Promise<Pick<RemainingContent, "remaining" | "errors">>;
 }
 
 /**
@@ -121,7 +121,7 @@ function start(
         // in the conditions.
         if (content.remaining.size > 0) {
           await deleter.report(namespace, { ...NO_CONTENT, errors: content.errors });
-          return { requeueAfterMs: recheckDelayMs(estimateSeconds || FINALIZER_ESTIMATE) };
+          return { requeueAfterMs: recheckDelayMs(estimateSeconds || FINALIZER_ESTIMATE_SECONDS) };
         }
       }
       const local = await deleter.deleteContents(
@@ -138,7 +138,7 @@ function start(
         : local;
       await deleter.report(namespace, content);
       if (content.errors.length > 0) throw new Error(content.errors.join(", "));
-      if (content.remaining.size > 0) return { requeueAfterMs: recheckDelayMs(FINALIZER_ESTIMATE) };
+      if (content.remaining.size > 0) return { requeueAfterMs: recheckDelayMs(FINALIZER_ESTIMATE_SECONDS) };
       await deleter.finalize(namespace);
     } catch (error) {
       if (!isNotFound(error)) throw error;

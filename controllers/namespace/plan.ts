@@ -1,7 +1,7 @@
 import type { NamespaceCondition, Pod } from "../../api/kinds/schema/api/core.v1.js";
 
 /** The content that remains in a terminating namespace after a round of deletions. */
-export interface Content {
+export interface RemainingContent {
   readonly errors: readonly string[];
   /** Object counts by `<resource>.<group>`, such as `configmaps.` or `statefulsets.apps`. */
   readonly remaining: ReadonlyMap<string, number>;
@@ -9,7 +9,7 @@ export interface Content {
   readonly finalizers: ReadonlyMap<string, number>;
 }
 
-export const NO_CONTENT: Content = { errors: [], remaining: new Map(), finalizers: new Map() };
+export const NO_CONTENT: RemainingContent = { errors: [], remaining: new Map(), finalizers: new Map() };
 
 /**
  * The conditions when nothing is wrong, in upstream's order. Source:
@@ -34,7 +34,7 @@ const formatCounts = (counts: ReadonlyMap<string, number>, text: (name: string, 
     .sort()
     .join(", ");
 
-function findProblems(content: Content): Map<string, { reason: string; message: string }> {
+function findProblems(content: RemainingContent): Map<string, { reason: string; message: string }> {
   const problems = new Map<string, { reason: string; message: string }>();
   if (content.remaining.size > 0) {
     problems.set("NamespaceContentRemaining", {
@@ -63,7 +63,7 @@ function findProblems(content: Content): Map<string, { reason: string; message: 
  */
 export function conditionsAfter(
   old: readonly NamespaceCondition[],
-  content: Content,
+  content: RemainingContent,
   now: string,
 ): NamespaceCondition[] | undefined {
   const problems = findProblems(content);
@@ -101,4 +101,4 @@ export function podEstimate(pods: readonly Pod[], deletedAt: number, now: number
 }
 
 /** The estimated time that finalizers take, in seconds. */
-export const FINALIZER_ESTIMATE = 15;
+export const FINALIZER_ESTIMATE_SECONDS = 15;

@@ -10,7 +10,7 @@ export const isUnlimited = (instanceType: string): boolean => /^(mockube\..*)?$/
  * EC2 attach limits. Each key lists instance families. Each value is their default limit, followed by `size=limit` for
  * the sizes that differ.
  */
-const AWS: Readonly<Record<string, string>> = {
+const EBS_LIMITS: Readonly<Record<string, string>> = {
   "c1 c3 c4 d2 h1 i2 i3 m1 m2 m3 m4 r3 r4 t1 t2 x1 x1e": "39 metal=27",
   "a1 c5 c5n c6a c6g c6i c6in c7g c7gn m5 m5n m5zn m6a m6g m6i m6in m7g mac-m4 mac-m4pro r5 r5b r5n r6a r6g r6i r6in r7g x2iezn":
     "27 metal=31",
@@ -71,14 +71,14 @@ const AWS: Readonly<Record<string, string>> = {
 /** Returns an EC2 instance type's EBS volume limit, minus one attachment for the root disk. */
 export function ebsLimit(instanceType: string): number {
   const [family = "", size = ""] = instanceType.split(".");
-  const [, limitsText] = Object.entries(AWS).find(([families]) => families.split(" ").includes(family)) ?? [];
+  const [, limitsText] = Object.entries(EBS_LIMITS).find(([families]) => families.split(" ").includes(family)) ?? [];
   const [defaultLimit = "27", ...overrides] = limitsText?.split(" ") ?? [];
   const override = overrides.find((entry) => entry.startsWith(`${size}=`));
   return Math.max(1, Number(override?.slice(size.length + 1) ?? defaultLimit) - 1);
 }
 
 /** The disk limits of newer GCP machine series. The first entry whose CPU count is at least the machine's applies. */
-const GCP: Readonly<Record<string, readonly (readonly [processors: number, disks: number])[]>> = {
+const GCP_LIMITS: Readonly<Record<string, readonly (readonly [processors: number, disks: number])[]>> = {
   c4: [
     [2, 7],
     [4, 15],
@@ -122,7 +122,7 @@ export function persistentDiskLimit(instanceType: string): number {
   if (SHARED_CORE_MACHINES.includes(instanceType)) return 15;
   if (instanceType.startsWith("x4-")) return 39;
   const [series = "", , size = ""] = instanceType.split("-");
-  const steps = /^\d+$/.test(size) ? GCP[series] : undefined;
+  const steps = /^\d+$/.test(size) ? GCP_LIMITS[series] : undefined;
   const step = steps?.find(([processors]) => Number(size) <= processors) ?? steps?.at(-1);
   return step?.[1] ?? GCP_DEFAULT_LIMIT;
 }

@@ -23,7 +23,7 @@ interface TimedEviction {
    * The time at which to delete the pod, in milliseconds. A later change to the length of its toleration does not move
    * this time.
    */
-  readonly due: number;
+  readonly dueAt: number;
   /** Whether the "Marking for deletion" Event has been recorded. */
   isAnnounced?: boolean;
 }
@@ -68,17 +68,17 @@ export const taintEvictionController: Controller = {
         const node = nodes.get("", pod.spec.nodeName);
         // If the node is gone, an eviction that is already scheduled must stay as it is. Using its `dueAt` here
         // achieves that, because only undefined and 0 cancel an eviction below.
-        const tolerationMs = node ? getTolerationTime(pod, noExecuteTaints(node)) : evictions.get(key)?.due;
+        const tolerationMs = node ? getTolerationTime(pod, noExecuteTaints(node)) : evictions.get(key)?.dueAt;
         if (tolerationMs === undefined) {
           cancel(key);
           return undefined;
         }
         const planned = evictions.get(key);
         // The pod no longer tolerates the taints, so replace its future eviction with an immediate one.
-        if (tolerationMs === 0 && planned && planned.due > now) cancel(key);
-        const eviction: TimedEviction = evictions.get(key) ?? { uid: pod.metadata.uid, due: now + tolerationMs };
+        if (tolerationMs === 0 && planned && planned.dueAt > now) cancel(key);
+        const eviction: TimedEviction = evictions.get(key) ?? { uid: pod.metadata.uid, dueAt: now + tolerationMs };
         evictions.set(key, eviction);
-        if (eviction.due > now) return { requeueAfterMs: eviction.due - now };
+        if (eviction.dueAt > now) return { requeueAfterMs: eviction.dueAt - now };
         if (!eviction.isAnnounced) recordEvent(key, "Marking for deletion");
         eviction.isAnnounced = true;
         await addConditionAndDeletePod(

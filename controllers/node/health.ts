@@ -35,24 +35,26 @@ export interface NodeHealth {
 export function observe(
   node: Node,
   lease: Lease | boolean | undefined,
-  saved: NodeHealth | undefined,
+  previous: NodeHealth | undefined,
   now: number,
 ): NodeHealth {
   const ready = readyCondition(node);
   let renewTime: string | undefined;
   if (lease === true) renewTime = new Date(now).toISOString();
   else if (lease) renewTime = lease.spec?.renewTime;
-  const renewed =
+  const isLeaseRenewed =
     renewTime !== undefined &&
-    (saved?.renewTime === undefined || (parseTime(renewTime) ?? 0) > (parseTime(saved.renewTime) ?? 0));
+    (previous?.renewTime === undefined || (parseTime(renewTime) ?? 0) > (parseTime(previous.renewTime) ?? 0));
   const hasNewHeartbeat =
-    lease === true || renewed || (ready && (!saved?.reported || saved.heartbeat !== ready.lastHeartbeatTime));
-  const previouslySeenAt = saved?.lastSeenAt ?? (ready ? now : (parseTime(node.metadata.creationTimestamp) ?? now));
+    lease === true ||
+    isLeaseRenewed ||
+    (ready && (!previous?.reported || previous.heartbeat !== ready.lastHeartbeatTime));
+  const previouslySeenAt = previous?.lastSeenAt ?? (ready ? now : (parseTime(node.metadata.creationTimestamp) ?? now));
   return {
     lastSeenAt: hasNewHeartbeat ? now : previouslySeenAt,
     reported: ready !== undefined,
     heartbeat: ready?.lastHeartbeatTime,
-    renewTime: renewed ? renewTime : saved?.renewTime,
+    renewTime: isLeaseRenewed ? renewTime : previous?.renewTime,
   };
 }
 

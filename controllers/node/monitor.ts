@@ -99,11 +99,16 @@ export function runMonitor(ctx: ControllerContext, enqueue: (node: string) => vo
 
   const checkNode = async (node: Node, now: number): Promise<void> => {
     const name = node.metadata.name ?? "";
-    const saved = healthByNode.get(name);
-    const health = observe(node, ctx.heartbeats.isBeating(name) || leases.get(LEASE_NAMESPACE, name), saved, now);
+    const previousHealth = healthByNode.get(name);
+    const health = observe(
+      node,
+      ctx.heartbeats.isBeating(name) || leases.get(LEASE_NAMESPACE, name),
+      previousHealth,
+      now,
+    );
     healthByNode.set(name, health);
     const ready = readyCondition(node);
-    if (!saved && ready?.status === "Unknown") nodesWithUnmarkedPods.add(name);
+    if (!previousHealth && ready?.status === "Unknown") nodesWithUnmarkedPods.add(name);
     if (ready?.status === "True") nodesWithUnmarkedPods.delete(name);
     if (isUnresponsive(health, now) && ready?.status !== "Unknown") await markUnresponsive(node);
     else if (nodesWithUnmarkedPods.has(name)) await markPodsNotReady(name);

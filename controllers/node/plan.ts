@@ -45,14 +45,14 @@ export function missingEvictionTaint(node: Node): Taint | undefined {
  * Computes the taints that follow from the node's conditions and `spec.unschedulable`, and keeps unrelated taints.
  * Returns undefined if nothing changes. A first NoExecute taint is added only if `mayEvict` is set. `now` is RFC 3339.
  */
-export function planTaints(node: Node, now: string, evict: boolean): Taint[] | undefined {
+export function planTaints(node: Node, now: string, mayEvict: boolean): Taint[] | undefined {
   const taints = taintsOf(node);
   const desired: Taint[] = [];
   for (const { type, status } of conditionsOf(node)) {
     const key = TAINT_KEY_BY_CONDITION[type]?.[status];
     if (!key) continue;
     desired.push({ key, effect: "NoSchedule", timeAdded: now });
-    if (type === "Ready" && (evict || taints.some(isEvictionTaint)))
+    if (type === "Ready" && (mayEvict || taints.some(isEvictionTaint)))
       desired.push({ key, effect: "NoExecute", timeAdded: now });
   }
   // Admission adds the not-ready taint to a new node. Keep that taint until the node reports a Ready condition.

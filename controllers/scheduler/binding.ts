@@ -43,7 +43,7 @@ export class BindingCycle {
   private readonly waiters = new Map<string, Set<BindingWaiter>>();
   private readonly timers = new Set<Timer>();
   /** Maps the UID of each pod that is waiting for volumes or devices to a function that cancels the wait. */
-  private readonly cancels = new Map<string, (error: Error) => void>();
+  private readonly cancelByPodUid = new Map<string, (error: Error) => void>();
 
   constructor(
     private readonly ctx: ControllerContext,
@@ -59,7 +59,7 @@ export class BindingCycle {
     for (const timer of this.timers) this.ctx.clock.clearTimeout(timer);
     this.timers.clear();
     this.waiters.clear();
-    this.cancels.clear();
+    this.cancelByPodUid.clear();
   }
 
   /**
@@ -75,7 +75,7 @@ export class BindingCycle {
    * waiting.
    */
   cancel(pod: Pod, cause: string): boolean {
-    const cancel = this.cancels.get(pod.metadata.uid ?? "");
+    const cancel = this.cancelByPodUid.get(pod.metadata.uid ?? "");
     cancel?.(new Error(cause));
     return cancel !== undefined;
   }
@@ -140,8 +140,10 @@ export class BindingCycle {
     const { namespace = "", name: podName = "", uid = "" } = pod.metadata;
     const { informers } = this.ctx;
     const claimOf = (name: string) => informers.informer<ResourceClaim>(RESOURCE_CLAIMS).get(namespace, name);
-    const waiting = claimNames.filter((name) => hasBindingConditions(claimOf(name) ?? { metadata: {}, spec: {} }));
-    if (waiting.length === 0) return;
+    const pendingClaimNames = claimNames.filter((name) =>
+      hasBindingConditions(claimOf(name) ?? { metadata: {}, spec: {} }),
+    );
+    if (pendingClaimNames.length === 0) return;
     this.events(
       pod,
       "Normal",
@@ -152,7 +154,7 @@ export class BindingCycle {
     const areReady = (): boolean => {
       if (informers.informer(PODS).get(namespace, podName)?.metadata.uid !== uid)
         throw new Error(`pod "${podName}" not found`);
-      return waiting.every((name) => {
+      return pendingClaimNames.every((name) => {
         const claim = claimOf(name);
         if (!claim) throw new Error(`resourceclaim "${name}" not found`);
         const readiness = claimReadiness(claim);
@@ -160,7 +162,7 @@ export class BindingCycle {
         return readiness;
       });
     };
-    const claimKeys = waiting.map((name) => `${namespace}/${name}`);
+    const claimKeys = pendingClaimNames.map((name) => `${namespace}/${name}`);
     await this.waitUntil(uid, claimKeys, areReady, {
       ms: READY_WITHIN_MS,
       message: "device binding timeout: context deadline exceeded",
@@ -179,11 +181,11 @@ export class BindingCycle {
             },
       );
     const claimKeys = [...choice.bindings.map((b) => keyOf(b.claim)), ...choice.provisions.map(keyOf)];
-    await this.waitUntil(pod.metadata.uid ?? "", claimKeys, () => this.allBound(pod, node, choice));
+    await this.waitUntil(pod.metadata.uid ?? "", claimKeys, () => this.areClaimsBound(pod, node, choice));
   }
 
   /** Whether all claims in `choice` are bound. Throws if the binding can no longer succeed. */
-  private allBound(pod: Pod, node: string, choice: VolumeChoice): boolean {
+  private areClaimsBound(pod: Pod, node: string, choice: VolumeChoice): boolean {
     const { informers } = this.ctx;
     const claims = informers.informer(CLAIMS);
     const volumes = informers.informer(VOLUMES);
@@ -248,7 +250,7 @@ export class BindingCycle {
         hasEnded = true;
         clock.clearTimeout(timer);
         this.timers.delete(timer);
-        this.cancels.delete(uid);
+        this.cancelByPodUid.delete(uid);
         for (const key of claimKeys) {
           const claimWaiters = this.waiters.get(key);
           claimWaiters?.delete(waiter);
@@ -272,7 +274,7 @@ export class BindingCycle {
         claimWaiters.add(waiter);
         this.waiters.set(key, claimWaiters);
       }
-      this.cancels.set(uid, (error) => endWait(() => reject(error)));
+      this.cancelByPodUid.set(uid, (error) => endWait(() => reject(error)));
       timer = clock.setTimeout(() => endWait(() => reject(new Error(timeout.message))), timeout.ms);
       this.timers.add(timer);
       // Waiting does not count as activity, or `cluster.settle()` would hang on a missing provisioner.

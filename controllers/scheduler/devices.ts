@@ -10,7 +10,7 @@ import type { Pod } from "../volume/api.js";
 import { allocateDevices, type DeviceAllocatorInput } from "./allocator/index.js";
 import { nameOfClaim } from "./allocator/requests.js";
 import type { SearchBudget } from "./allocator/search.js";
-import { type ExtendedResourceListers, type ExtendedState, extendedClaim } from "./extended.js";
+import { buildExtendedClaim, type ExtendedResourceListers, type ExtendedState } from "./extended.js";
 import type { NodeInfo, PodInfo } from "./node-info.js";
 import { hasFailed } from "./readiness.js";
 
@@ -64,7 +64,7 @@ export function deviceClaims(pod: Pod, listers: Pick<DeviceListers, "claim">): D
  * Checks for problems that rule out every node: a claim is being allocated for another pod, or its DeviceClass is
  * missing. Returns the message for the first problem.
  */
-export function blockedClaims(claims: DeviceClaims, listers: DeviceListers): string | undefined {
+export function findClaimProblem(claims: DeviceClaims, listers: DeviceListers): string | undefined {
   for (const claim of claims) {
     if (claim.status?.allocation) continue;
     if (listers.isPending(claim)) return `resource claim ${nameOfClaim(claim)} is in the process of being allocated`;
@@ -92,7 +92,7 @@ export function chooseDevices(
   listers: DeviceListers,
 ): readonly ClaimChoice[] | string {
   if (extended?.stale) return "cannot schedule extended resource claim";
-  const newClaim = extended && extendedClaim(info.pod, extended, node);
+  const newClaim = extended && buildExtendedClaim(info.pod, extended, node);
   const claims = newClaim ? [...devices, newClaim.claim] : devices;
   const unallocated = claims.filter((claim) => !claim.status?.allocation);
   const allocations = unallocated.length > 0 ? allocateDevices(unallocated, node, listers, budget) : [];

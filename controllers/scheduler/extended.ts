@@ -45,8 +45,8 @@ export function extendedState({ pod, requests }: PodInfo, listers: ExtendedResou
   if (requests.scalars.size === 0) return undefined;
   const resources = new Map(
     [...requests.scalars.keys()].flatMap((name) => {
-      const found = listers.classFor(name);
-      return found ? [[name, found.metadata.name ?? ""] as const] : [];
+      const deviceClass = listers.classFor(name);
+      return deviceClass ? [[name, deviceClass.metadata.name ?? ""] as const] : [];
     }),
   );
   if (resources.size === 0) return undefined;
@@ -70,7 +70,7 @@ interface IndexedContainer {
 const requestedCount = ({ container }: IndexedContainer, resource: string): number =>
   amount(container.resources?.requests?.[resource] ?? 0);
 
-function requestFor(
+function buildContainerRequest(
   { container, index }: IndexedContainer,
   resource: string,
   deviceClassName: string,
@@ -95,7 +95,7 @@ interface ExtendedRequests {
  * Builds the device requests for one extended resource. An init container reuses the devices of containers that start
  * after it. If init containers need more devices than that, they share one extra request.
  */
-function requestsFor(
+function buildResourceRequests(
   entries: readonly IndexedContainer[],
   initContainerCount: number,
   resource: string,
@@ -113,18 +113,19 @@ function requestsFor(
     .filter((entry) => !isRegularInitContainer(entry))
     .map((entry) => ({
       entry,
-      request: requestFor(entry, resource, className, requestedCount(entry, resource)),
+      request: buildContainerRequest(entry, resource, className, requestedCount(entry, resource)),
     }));
   const reusedMappings: ContainerExtendedResourceRequest[] = [];
   const shortfalls: { readonly entry: IndexedContainer; readonly request: DeviceRequest }[] = [];
   for (const entry of requesting.filter(isRegularInitContainer)) {
-    let missing = requestedCount(entry, resource);
+    let missingCount = requestedCount(entry, resource);
     for (const { entry: lender, request } of longRunning) {
-      if (missing <= 0 || lender.index < entry.index) continue;
+      if (missingCount <= 0 || lender.index < entry.index) continue;
       reusedMappings.push(mapping(entry, request.name));
-      missing -= request.exactly?.count ?? 0;
+      missingCount -= request.exactly?.count ?? 0;
     }
-    if (missing > 0) shortfalls.push({ entry, request: requestFor(entry, resource, className, missing) });
+    if (missingCount > 0)
+      shortfalls.push({ entry, request: buildContainerRequest(entry, resource, className, missingCount) });
   }
   // Regular init containers run one at a time, so the largest shortfall covers all of them.
   const [largest] = [...shortfalls].sort((a, b) => (b.request.exactly?.count ?? 0) - (a.request.exactly?.count ?? 0));
@@ -139,7 +140,7 @@ function requestsFor(
 }
 
 /** Builds the claim for the resources that must come from DRA on this node, if there are any. */
-export function extendedClaim(
+export function buildExtendedClaim(
   pod: Pod,
   state: ExtendedState,
   node: NodeInfo,
@@ -151,7 +152,7 @@ export function extendedClaim(
     .sort(([a], [b]) => (a < b ? -1 : 1));
   if (wanted.length === 0) return undefined;
   const requestsPerResource = wanted.map(([resource, className]) =>
-    requestsFor(entries, initContainers.length, resource, className),
+    buildResourceRequests(entries, initContainers.length, resource, className),
   );
   const { namespace, name = "", uid = "" } = pod.metadata;
   const claim: ResourceClaim = {

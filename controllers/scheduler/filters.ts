@@ -10,12 +10,12 @@ import { tolerates, untoleratedTaint } from "../../client/helpers/nodes.js";
 import type { Pod } from "../volume/api.js";
 import { createSearchBudget, type SearchBudget } from "./allocator/search.js";
 import {
-  blockedClaims,
   type ClaimChoice,
   chooseDevices,
   type DeviceClaims,
   type DeviceListers,
   deviceClaims,
+  findClaimProblem,
 } from "./devices.js";
 import { comesFromDevices, type ExtendedState, extendedState } from "./extended.js";
 import { declaredFeatures, neededFeatures } from "./features.js";
@@ -125,7 +125,7 @@ export function preFilter(
   const spread = spreadState(pod, context.cluster);
   const affinity = affinityState(info, context.cluster, context.namespaceLabels);
   const devices = pod.spec.resourceClaims ? (deviceClaims(pod, context.devices) ?? []) : [];
-  const blockedReason = blockedClaims(devices, context.devices);
+  const blockedReason = findClaimProblem(devices, context.devices);
   if (blockedReason) return { plugin: "DynamicResources", reason: blockedReason };
   const mayAttachVolumes = (pod.spec.volumes ?? []).some((volume) => attaches(pod, volume));
   return {
@@ -153,7 +153,7 @@ const rejection = (plugin: SchedulerPlugin, reason: string, unresolvable: boolea
   unresolvable,
 });
 
-export const portTaken = (wanted: HostPort, used: readonly HostPort[]): boolean =>
+export const isPortTaken = (wanted: HostPort, used: readonly HostPort[]): boolean =>
   used.some(
     (port) =>
       port.protocol === wanted.protocol &&
@@ -203,7 +203,7 @@ function runFilters(state: CycleState, node: NodeInfo, context: SchedulingContex
     return rejection("TaintToleration", "node(s) had untolerated taint(s)", true);
   if (state.selectsNodes && !matchesNodeAffinity(pod, node))
     return rejection("NodeAffinity", "node(s) didn't match Pod's node affinity/selector", true);
-  if (info.ports.some((port) => portTaken(port, node.ports)))
+  if (info.ports.some((port) => isPortTaken(port, node.ports)))
     return rejection("NodePorts", "node(s) didn't have free ports for the requested pod ports", false);
   // `hasRoomFor` caches the last `requests` object that fit this node. Pods with equal requests usually share that
   // object, so comparing references can skip the check.

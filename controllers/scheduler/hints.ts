@@ -23,7 +23,7 @@ import {
 import { type CSIStorageCapacity, volumeLimit } from "./capacity.js";
 import { resourcesOfClass } from "./extended.js";
 import { declaredFeatures } from "./features.js";
-import { portTaken, type SchedulerPlugin, UNSCHEDULABLE } from "./filters.js";
+import { isPortTaken, type SchedulerPlugin, UNSCHEDULABLE } from "./filters.js";
 import { attaches, type CSINode, volumeLimits } from "./limits.js";
 import { hostPorts, type PodInfo } from "./node-info.js";
 import { affinityTerm, type NamespaceLabels } from "./pod-affinity.js";
@@ -104,7 +104,7 @@ function makesRoom({ waiting, now, old }: HintChange<Pod>): boolean {
 
 function freesPort({ waiting, now, old }: HintChange<Pod>): boolean {
   const ports = !now && old ? hostPorts(old) : [];
-  return waiting.ports.some((port) => portTaken(port, ports));
+  return waiting.ports.some((port) => isPortTaken(port, ports));
 }
 
 function freesVolume({ waiting, now, old }: HintChange<Pod>): boolean {
@@ -157,7 +157,7 @@ function changesSpread({ waiting, now, old }: HintChange<Pod>): boolean {
  * Whether a node change affects the waiting pod's topology spread. That is the case if the node's topology labels
  * changed, or if it has all those labels and its taints changed.
  */
-function changesDomains({ waiting, now, old }: HintChange<Node>): boolean {
+function changesSpreadDomains({ waiting, now, old }: HintChange<Node>): boolean {
   const keys = spreadConstraints(waiting.pod, "DoNotSchedule").map((constraint) => constraint.topologyKey);
   /** The node's values for the topology keys, or undefined if it lacks any of them. */
   const domains = (node: Node | undefined): string[] | undefined => {
@@ -190,7 +190,7 @@ function changesAffinity({ waiting, now, old, namespaceLabels }: HintChange<Pod>
  * Whether a node change may satisfy the waiting pod's inter-pod affinity rules. For affinity, the node must have
  * entered a topology domain. For anti-affinity, it must be new or have left a domain.
  */
-function changesTopology({ waiting, now, old }: HintChange<Node>): boolean {
+function changesAffinityDomains({ waiting, now, old }: HintChange<Node>): boolean {
   if (!now) return false;
   const labelOf = (node: Node | undefined, key: string): string | undefined => node?.metadata.labels?.[key];
   const affinityDomainChanged = waiting.affinity.some(
@@ -257,12 +257,12 @@ const HINTS: Readonly<Record<SchedulerPlugin, Hints>> = {
     Class: ({ now, old }) => !!now && !old && now.volumeBindingMode === "WaitForFirstConsumer",
   },
   PodTopologySpread: {
-    Node: changesDomains,
+    Node: changesSpreadDomains,
     Pod: changesSpread,
     Self: (change) => changesSpread(change) || tolerationsChanged(change),
   },
   InterPodAffinity: {
-    Node: changesTopology,
+    Node: changesAffinityDomains,
     Pod: changesAffinity,
     Self: ({ now, old }) => !isEqual(now?.metadata.labels, old?.metadata.labels),
   },
@@ -305,8 +305,8 @@ export type Changed = <K extends keyof HintResources>(
 ) => void;
 
 /** Creates informer handlers that pass every addition, update and deletion to `onChange`. */
-export const changeHandlers = <K extends keyof HintResources>(resource: K, changed: Changed) => ({
-  add: (now: HintResources[K]) => changed(resource, now),
-  update: (now: HintResources[K], old: HintResources[K]) => changed(resource, now, old),
-  delete: (old: HintResources[K]) => changed(resource, undefined, old),
+export const changeHandlers = <K extends keyof HintResources>(resource: K, onChange: Changed) => ({
+  add: (now: HintResources[K]) => onChange(resource, now),
+  update: (now: HintResources[K], old: HintResources[K]) => onChange(resource, now, old),
+  delete: (old: HintResources[K]) => onChange(resource, undefined, old),
 });

@@ -59,7 +59,7 @@ export class SchedulerCache {
   private readonly classes: Informer<StorageClass>;
   private readonly assumedVolumes = new Map<string, PersistentVolume>();
   /** The node chosen for each claim that still needs a new volume, by claim key. */
-  private readonly assumedClaims = new Map<string, string>();
+  private readonly assumedNodeByClaim = new Map<string, string>();
 
   constructor(
     private readonly informers: Informers,
@@ -104,30 +104,30 @@ export class SchedulerCache {
    * Watches all resources except pods, starting with nodes, and returns unsubscribe functions. Calls `onClaimChange`
    * whenever a claim or its volume changes.
    */
-  watch(changed: Changed, onClaimChange: (key: string) => void): (() => void)[] {
-    const classes = changeHandlers("Class", changed);
+  watch(onChange: Changed, onClaimChange: (key: string) => void): (() => void)[] {
+    const classes = changeHandlers("Class", onChange);
     const onVolume = (current: PersistentVolume | undefined, old?: PersistentVolume): void => {
       const ref = (current ?? old)?.spec.claimRef;
       if (ref?.name) onClaimChange(`${ref.namespace}/${ref.name}`);
-      changed("Volume", current, old);
+      onChange("Volume", current, old);
     };
     const onClaim = (claim: PersistentVolumeClaim, old?: PersistentVolumeClaim): void => {
       onClaimChange(keyOf(claim));
-      changed("Claim", claim, old);
+      onChange("Claim", claim, old);
     };
     return [
       this.informers.informer(NODES).handle({
         add: (node) => {
           this.cluster.setNode(node);
-          changed("Node", node);
+          onChange("Node", node);
         },
         update: (node, old) => {
           this.cluster.setNode(node);
-          if (isRelevantChange(node, old)) changed("Node", node, old);
+          if (isRelevantChange(node, old)) onChange("Node", node, old);
         },
         delete: (node) => {
           this.cluster.removeNode(node.metadata.name ?? "");
-          changed("Node", undefined, node);
+          onChange("Node", undefined, node);
         },
       }),
       this.classes.handle(classes),
@@ -140,13 +140,13 @@ export class SchedulerCache {
         { add: (claim) => onClaim(claim), update: onClaim, delete: (claim) => onClaimChange(keyOf(claim)) },
         CHANGES_ONLY,
       ),
-      ...this.devices.watch(changed),
-      ...watchCsi(this.informers, changed),
+      ...this.devices.watch(onChange),
+      ...watchCsi(this.informers, onChange),
     ];
   }
 
   private withAssumedNode(claim: PersistentVolumeClaim | undefined): PersistentVolumeClaim | undefined {
-    const node = claim && this.assumedClaims.get(keyOf(claim));
+    const node = claim && this.assumedNodeByClaim.get(keyOf(claim));
     return claim && node
       ? {
           ...claim,
@@ -168,14 +168,14 @@ export class SchedulerCache {
         ...volume,
         spec: { ...volume.spec, claimRef: claimReference(claim) },
       });
-    for (const claim of choice.provisions) this.assumedClaims.set(keyOf(claim), node);
+    for (const claim of choice.provisions) this.assumedNodeByClaim.set(keyOf(claim), node);
     if (choice.devices) this.devices.assume(choice.devices);
   }
 
   /** Drops assumed volume and device choices, once they are stored or abandoned. */
   forgetChoice(choice: SchedulingChoice): void {
     for (const { volume } of choice.bindings) this.assumedVolumes.delete(volume.metadata.name ?? "");
-    for (const claim of choice.provisions) this.assumedClaims.delete(keyOf(claim));
+    for (const claim of choice.provisions) this.assumedNodeByClaim.delete(keyOf(claim));
     if (choice.devices) this.devices.forget(choice.devices);
   }
 }

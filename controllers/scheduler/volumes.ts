@@ -142,7 +142,7 @@ export const NO_CHOICE: VolumeChoice = { bindings: [], provisions: [] };
 
 const NODE_CONFLICT = "node(s) didn't match PersistentVolume's node affinity";
 const BIND_CONFLICT = "node(s) didn't find available persistent volumes to bind";
-const NOT_ENOUGH = "node(s) did not have enough free storage";
+const NOT_ENOUGH_STORAGE = "node(s) did not have enough free storage";
 
 /**
  * Whether node labels satisfy a class's allowedTopologies. An empty list matches every node, but an empty term matches
@@ -211,7 +211,7 @@ export function chooseVolumes(
         topologyAllows(storageClass, withDriverZones(node.labels));
       if (!canBindAll || !storageClass) break;
       if (hasEnoughCapacity(claim, storageClass, node.labels, listers)) continue;
-      reasons.push(NOT_ENOUGH);
+      reasons.push(NOT_ENOUGH_STORAGE);
       break;
     }
   }

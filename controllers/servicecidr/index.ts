@@ -12,10 +12,16 @@ import type { Controller } from "../../client/component/types.js";
 import { isNotFound } from "../../client/errors.js";
 import { timestamp } from "../../client/helpers/time.js";
 import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
-import { DEFAULT_READY, defaultServiceCIDR, FINALIZER, planServiceCIDR, type Ready } from "./plan.js";
+import { DEFAULT_READY, defaultServiceCIDR, FINALIZER, planServiceCIDR, type ReadyCondition } from "./plan.js";
 
 /** Sets a ServiceCIDR's Ready condition by server-side apply, with `manager` as the field manager. */
-async function applyReady(client: Client, name: string, manager: string, ready: Ready, now: number): Promise<void> {
+async function applyReady(
+  client: Client,
+  name: string,
+  manager: string,
+  ready: ReadyCondition,
+  now: number,
+): Promise<void> {
   const conditions = [{ type: "Ready", ...ready, lastTransitionTime: timestamp(now) }];
   const body = { apiVersion: "networking.k8s.io/v1", kind: "ServiceCIDR", metadata: { name }, status: { conditions } };
   await client.resource(SERVICE_CIDRS).patch("", name, "application/apply-patch+yaml", body, {
@@ -48,9 +54,9 @@ export const serviceCIDRController: Controller = {
     const queue = createWorkQueue(ctx, {
       name: "service-cidr-controller",
       reconcile: async (name) => {
-        const object = cidrs.get("", name);
-        if (!object) return;
-        const { finalizer, ready } = planServiceCIDR(object, cidrs.list(), () => addresses.list());
+        const serviceCidr = cidrs.get("", name);
+        if (!serviceCidr) return;
+        const { finalizer, ready } = planServiceCIDR(serviceCidr, cidrs.list(), () => addresses.list());
         try {
           if (finalizer) await patchFinalizer(client, name, finalizer);
           if (ready) await applyReady(client, name, "service-cidr-controller", ready, ctx.clock.now());
@@ -59,18 +65,18 @@ export const serviceCIDRController: Controller = {
         }
       },
     });
-    const add = (object: ServiceCIDR): void => queue.add(object.metadata.name ?? "");
+    const add = (serviceCidr: ServiceCIDR): void => queue.add(serviceCidr.metadata.name ?? "");
     // An added or deleted address matters only to ServiceCIDRs that are being deleted.
     const onAddressChange = (address: IPAddress): void => {
       if (!isAllocated(address)) return;
-      const terminating = cidrs.list().filter((object) => object.metadata.deletionTimestamp);
+      const terminating = cidrs.list().filter((serviceCidr) => serviceCidr.metadata.deletionTimestamp);
       for (const name of new Set(findServiceCIDRsOf(address.metadata.name ?? "", terminating))) queue.add(name);
     };
     const cleanups = [
       cidrs.handle({
-        add(object) {
-          add(object);
-          for (const name of overlapping(object, cidrs.list())) queue.add(name);
+        add(serviceCidr) {
+          add(serviceCidr);
+          for (const name of overlapping(serviceCidr, cidrs.list())) queue.add(name);
         },
         update: add,
       }),
@@ -92,19 +98,19 @@ export async function ensureDefaultServiceCIDR(client: Client, cidrs: readonly s
   const resources = client.resource(SERVICE_CIDRS);
   const wanted = defaultServiceCIDR(cidrs);
   const name = wanted.metadata.name ?? "";
-  let object: ServiceCIDR;
+  let serviceCidr: ServiceCIDR;
   try {
-    object = await resources.get("", name);
+    serviceCidr = await resources.get("", name);
   } catch (error) {
     if (!isNotFound(error)) throw error;
-    object = await resources.create("", wanted);
+    serviceCidr = await resources.create("", wanted);
   }
-  const conditions = object.status?.conditions ?? [];
+  const conditions = serviceCidr.status?.conditions ?? [];
   const ready = conditions.find((condition) => condition.type === "Ready")?.status ?? "Unknown";
   if (
-    object.metadata.deletionTimestamp ||
+    serviceCidr.metadata.deletionTimestamp ||
     ready !== "Unknown" ||
-    JSON.stringify(object.spec?.cidrs) !== JSON.stringify(cidrs)
+    JSON.stringify(serviceCidr.spec?.cidrs) !== JSON.stringify(cidrs)
   )
     return;
   await applyReady(client, name, MANAGER, DEFAULT_READY, now);
@@ -121,8 +127,8 @@ export const createDefaultServiceCIDRController = (options: { readonly cidrs: re
       reconcile: () => ensureDefaultServiceCIDR(client, options.cidrs, ctx.clock.now()),
     });
     const stop = ctx.informers.informer(SERVICE_CIDRS).handle({
-      delete(object) {
-        if (object.metadata.name === name) queue.addAfter(name, RECREATE_DELAY_MS);
+      delete(serviceCidr) {
+        if (serviceCidr.metadata.name === name) queue.addAfter(name, RECREATE_DELAY_MS);
       },
     });
     return stoppable(stop, queue.stop);

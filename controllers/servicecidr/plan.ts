@@ -10,13 +10,13 @@ import type { IPAddress, ServiceCIDR } from "../../api/kinds/schema/api/networki
 export const FINALIZER = "networking.k8s.io/service-cidr-finalizer";
 
 /** A condition of type Ready, for server-side apply. */
-export interface Ready {
+export interface ReadyCondition {
   readonly status: "True" | "False";
   readonly reason: string;
   readonly message: string;
 }
-const READY: Ready = { status: "True", reason: "", message: "Kubernetes Service CIDR is ready" };
-const IN_USE: Ready = {
+const READY: ReadyCondition = { status: "True", reason: "", message: "Kubernetes Service CIDR is ready" };
+const IN_USE: ReadyCondition = {
   status: "False",
   reason: "Terminating",
   message: "There are still IPAddresses referencing the ServiceCIDR, please remove them or create a new ServiceCIDR",
@@ -25,7 +25,7 @@ const IN_USE: Ready = {
 interface ServiceCIDRPlan {
   /** Whether the finalizer is added or removed. */
   readonly finalizer?: "add" | "remove";
-  readonly ready?: Ready;
+  readonly ready?: ReadyCondition;
 }
 
 const nameOf = (object: ApiObject): string => object.metadata.name ?? "";
@@ -62,7 +62,7 @@ function canDelete(
   );
 }
 
-function readyConditionDiffers(object: ServiceCIDR, wanted: Ready): boolean {
+function readyConditionDiffers(object: ServiceCIDR, wanted: ReadyCondition): boolean {
   const conditions = object.status?.conditions ?? [];
   const current = conditions.find((condition) => condition.type === "Ready");
   return (
@@ -99,4 +99,8 @@ export const defaultServiceCIDR = (cidrs: readonly string[]): ServiceCIDR => ({
   metadata: { name: "kubernetes" },
   spec: { cidrs: [...cidrs] },
 });
-export const DEFAULT_READY: Ready = { status: "True", reason: "", message: "Kubernetes default Service CIDR is ready" };
+export const DEFAULT_READY: ReadyCondition = {
+  status: "True",
+  reason: "",
+  message: "Kubernetes default Service CIDR is ready",
+};

@@ -74,7 +74,7 @@ export const podsToUpdate = (input: BlockerInput): Pod[] =>
   isOnDelete(input.set) ? [] : outdatedPods(input).filter((pod) => indexOf(input.set, pod) >= partitionOf(input.set));
 
 /** Returns the next pod to update among those with an index less than `below`. */
-export const outdatedBelow = (input: BlockerInput, below = Number.POSITIVE_INFINITY): Pod | undefined =>
+export const nextPodToUpdate = (input: BlockerInput, below = Number.POSITIVE_INFINITY): Pod | undefined =>
   podsToUpdate(input).findLast((pod) => indexOf(input.set, pod) < below);
 
 /** Lists the operations that an OrderedReady set postpones while it waits for the pod `by`. */
@@ -83,10 +83,10 @@ export function blockersForReplica(input: BlockerInput, by: Pod, nextCondemned: 
   const blockers: Blocker[] = [];
   const index = indexOf(input.set, by);
   // If the awaited pod is itself outdated, it blocks its own update.
-  if (outdatedBelow(input, index + 1) === by && !isPodTerminal(by))
+  if (nextPodToUpdate(input, index + 1) === by && !isPodTerminal(by))
     blockers.push({ blocks: "update", pod: by, rule: "OrderedReady", by });
   const missing = replicas.find(isMissing);
-  const outdated = outdatedBelow(input);
+  const outdated = nextPodToUpdate(input);
   if (missing) blockers.push({ blocks: "create", ordinal: missing.missing, rule: "OrderedReady", by });
   else if (nextCondemned && !isTerminating(nextCondemned))
     blockers.push({ blocks: "scale-in", pod: nextCondemned, by });
@@ -104,7 +104,7 @@ export function blockersForScaleDown(
   pod: Pod | undefined,
 ): readonly Blocker[] {
   if (pod) return [{ blocks: "scale-in", pod, by }];
-  const outdated = outdatedBelow(input);
+  const outdated = nextPodToUpdate(input);
   if (outdated) return [{ blocks: "update", pod: outdated, rule: "OrderedReady", by }];
   return isMissing(by) ? NO_BLOCKERS : [{ blocks: "nothing", by: [by] }];
 }

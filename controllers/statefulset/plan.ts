@@ -16,7 +16,7 @@ import {
   blockersForScaleDown,
   isMissing,
   NO_BLOCKERS,
-  outdatedBelow,
+  nextPodToUpdate,
   remainingBlockers,
   type StatefulSetReplica,
 } from "./blockers.js";
@@ -127,9 +127,9 @@ const replicaAt = (input: PlanInput, podsByOrdinal: ReadonlyMap<number, Pod>, or
 function listReplicas(input: PlanInput, podsByOrdinal: ReadonlyMap<number, Pod>): StatefulSetReplica[] {
   const replicas: StatefulSetReplica[] = [];
   let nextOrdinal = startOrdinal(input.set);
-  for (let creates = 0; creates < MAX_CREATES && inRange(input.set, nextOrdinal); nextOrdinal++) {
+  for (let createCount = 0; createCount < MAX_CREATES && inRange(input.set, nextOrdinal); nextOrdinal++) {
     replicas.push(replicaAt(input, podsByOrdinal, nextOrdinal));
-    if (!podsByOrdinal.has(nextOrdinal) && !hasStaleClaim(input, nextOrdinal)) creates++;
+    if (!podsByOrdinal.has(nextOrdinal) && !hasStaleClaim(input, nextOrdinal)) createCount++;
   }
   const higher = [...podsByOrdinal].filter(([ordinal]) => ordinal >= nextOrdinal).sort(([a], [b]) => a - b);
   return replicas.concat(higher.map(([, pod]) => pod));
@@ -276,10 +276,10 @@ function planReplica(
  */
 function hasStaleClaim(input: PlanInput, ordinal: number): boolean {
   if (!deletesWhenScaled(input.set)) return false;
-  const placeholderPod: Pod = { metadata: { name: `${input.set.metadata.name}-${ordinal}` }, spec: { containers: [] } };
+  const futurePod: Pod = { metadata: { name: `${input.set.metadata.name}-${ordinal}` }, spec: { containers: [] } };
   return claimNames(input.set, ordinal).some((name) => {
     const claim = input.claim(name);
-    return claim !== undefined && isClaimStale(claim, placeholderPod);
+    return claim !== undefined && isClaimStale(claim, futurePod);
   });
 }
 
@@ -337,7 +337,7 @@ function planUpdateOfOnePod(
     if (!isMissing(replica) && revisionOf(replica) !== input.update.name && !isTerminating(replica))
       return { deletions: [replica] };
     if (!blockerInput.isUnavailable(replica)) continue;
-    const pod = outdatedBelow(blockerInput, index);
+    const pod = nextPodToUpdate(blockerInput, index);
     return { deletions: [], blocker: pod && { blocks: "update", pod, rule: "RollingUpdate", by: replica } };
   }
   return { deletions: [] };

@@ -89,8 +89,8 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
   ): Promise<void> => {
     const limit = set.spec.revisionHistoryLimit ?? 10;
     if (limit < 0 || revisions.sorted.length <= limit) return;
-    const live = new Set([revisions.current.name, revisions.update.name, ...members.map(revisionOf)]);
-    for (const revision of expendableRevisions(revisions.sorted, live, limit)) await history.delete(revision);
+    const revisionsInUse = new Set([revisions.current.name, revisions.update.name, ...members.map(revisionOf)]);
+    for (const revision of expendableRevisions(revisions.sorted, revisionsInUse, limit)) await history.delete(revision);
   };
 
   return async (key): Promise<ReconcileResult> => {
@@ -115,13 +115,13 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
     const failures: StepFailure[] = [];
     let { currentReplicas } = status;
     const runStep = async (step: StatefulSetStep): Promise<void> => {
-      const isUpdate = step.do === "delete" && step.why === "update";
+      const isDeletionForUpdate = step.do === "delete" && step.why === "update";
       try {
         await effects.run(set, step);
-        if (isUpdate) currentReplicas--;
+        if (isDeletionForUpdate) currentReplicas--;
       } catch (error) {
         // A pod that was already gone counts as deleted, but the error is still reported and retried.
-        if (isUpdate && isNotFound(error)) currentReplicas--;
+        if (isDeletionForUpdate && isNotFound(error)) currentReplicas--;
         failures.push({ step, error });
         throw error;
       }

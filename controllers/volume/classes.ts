@@ -43,7 +43,7 @@ function lastApplied(storageClass: Partial<StorageClass>): string {
   return `${JSON.stringify(sortKeysDeep({ ...storageClass, metadata }))}\n`;
 }
 
-function build(preset: ClassPreset): StorageClass {
+function buildStorageClass(preset: ClassPreset): StorageClass {
   const annotations: Record<string, string> = {
     ...preset.annotations,
     ...(preset.isDefault ? { [DEFAULT_CLASS]: "true" } : {}),
@@ -182,4 +182,4 @@ const PRESETS: Readonly<Record<ClusterEnvironment, readonly ClassPreset[]>> = {
 
 /** Returns fresh copies of the StorageClasses that an environment ships. */
 export const storageClassesFor = (environment: ClusterEnvironment): StorageClass[] =>
-  PRESETS[environment].map((preset) => structuredClone(build(preset)));
+  PRESETS[environment].map((preset) => structuredClone(buildStorageClass(preset)));

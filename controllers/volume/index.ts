@@ -122,19 +122,19 @@ function start(ctx: ControllerContext, options: VolumeOptions): RunningControlle
   const resizer = new Resizer(ctx, { claims, volumes, pods, classes, attributesClasses }, drivers);
   const modifier = new VolumeModifier(ctx, { claims, volumes, attributesClasses }, drivers);
   const ephemeral = new EphemeralVolumes(ctx, pods, claims);
-  const queue = (name: string, reconcile: Reconcile): WorkQueue =>
+  const createQueue = (name: string, reconcile: Reconcile): WorkQueue =>
     createWorkQueue(ctx, { name, workers: WORKERS, reconcile });
   const queues: VolumeQueues = {
-    claims: queue("persistentvolume claims", (key) => binder.syncClaim(key)),
-    volumes: queue("persistentvolume volumes", (key) => binder.syncVolume(key)),
-    provision: queue("external-provisioner claims", (key) => provisioner.syncClaim(key)),
-    remove: queue("external-provisioner volumes", (key) => provisioner.syncVolume(key)),
-    claimProtection: queue("pvc-protection", (key) => protection.syncClaim(key)),
-    volumeProtection: queue("pv-protection", (key) => protection.syncVolume(key)),
-    expand: queue("expand", (key) => expansion.syncClaim(key)),
-    resize: queue("external-resizer", (key) => resizer.syncClaim(key)),
-    modify: queue("external-resizer modify", (key) => modifier.syncClaim(key)),
-    ephemeral: queue("ephemeral", (key) => ephemeral.syncPod(key)),
+    claims: createQueue("persistentvolume claims", (key) => binder.syncClaim(key)),
+    volumes: createQueue("persistentvolume volumes", (key) => binder.syncVolume(key)),
+    provision: createQueue("external-provisioner claims", (key) => provisioner.syncClaim(key)),
+    remove: createQueue("external-provisioner volumes", (key) => provisioner.syncVolume(key)),
+    claimProtection: createQueue("pvc-protection", (key) => protection.syncClaim(key)),
+    volumeProtection: createQueue("pv-protection", (key) => protection.syncVolume(key)),
+    expand: createQueue("expand", (key) => expansion.syncClaim(key)),
+    resize: createQueue("external-resizer", (key) => resizer.syncClaim(key)),
+    modify: createQueue("external-resizer modify", (key) => modifier.syncClaim(key)),
+    ephemeral: createQueue("ephemeral", (key) => ephemeral.syncPod(key)),
   };
   const { onClaim, onCloneFinished, onVolume, onDiskFreed, onClass, onPod } = createVolumeEvents(
     { claims, volumes },

@@ -63,14 +63,14 @@ export function findMatchingVolume(
   let smallestSize = 0;
   for (const volume of volumes) {
     if (options.excluded?.has(volume.metadata.name ?? "")) continue;
-    const bound = isVolumeBoundToClaim(volume, claim);
-    if (volume.spec.claimRef && !bound) continue;
+    const isPreBound = isVolumeBoundToClaim(volume, claim);
+    if (volume.spec.claimRef && !isPreBound) continue;
     const size = amount(volumeCapacity(volume));
     if (size < requested || volumeModeMismatch(claim, volume)) continue;
     if ((claim.spec.volumeAttributesClassName ?? "") !== (volume.spec.volumeAttributesClassName ?? "")) continue;
     if (volume.metadata.deletionTimestamp) continue;
     const fitsNode = !options.node || volumeFitsNode(volume, labels);
-    if (bound) return fitsNode ? volume : undefined;
+    if (isPreBound) return fitsNode ? volume : undefined;
     if (!options.node && options.delayBinding) continue;
     if (volume.status?.phase !== "Available") continue;
     if (selector && !selector.matches(volume.metadata.labels ?? {})) continue;

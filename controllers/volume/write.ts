@@ -121,7 +121,7 @@ export function createWriter(client: Client): VolumeWriter {
   const claims = client.resource<PersistentVolumeClaim>(CLAIMS);
   const volumes = client.resource<PersistentVolume>(VOLUMES);
   /** Modifies an object, and throws if it was replaced after planning. `kind` names it in the error message. */
-  const changePlanned = async <T extends ApiObject>(
+  const modifyUnlessReplaced = async <T extends ApiObject>(
     kind: string,
     resource: ResourceClient<T>,
     planned: T,
@@ -134,8 +134,8 @@ export function createWriter(client: Client): VolumeWriter {
     return result;
   };
   type ChangeOf<T> = (planned: T, change: (latest: T) => T | undefined, subresource?: string) => Promise<T>;
-  const changeClaim: ChangeOf<PersistentVolumeClaim> = (...args) => changePlanned("claim", claims, ...args);
-  const changeVolume: ChangeOf<PersistentVolume> = (...args) => changePlanned("volume", volumes, ...args);
+  const changeClaim: ChangeOf<PersistentVolumeClaim> = (...args) => modifyUnlessReplaced("claim", claims, ...args);
+  const changeVolume: ChangeOf<PersistentVolume> = (...args) => modifyUnlessReplaced("volume", volumes, ...args);
   const writer: VolumeWriter = {
     claim: (planned, change) => changeClaim(planned, change),
     volume: (planned, change) => changeVolume(planned, change),

@@ -39,25 +39,25 @@ function formatNextStep({ next }: ControllerDecision, now: number): Phrase | "" 
   return next.at > now ? say`, ${next.what} in ${formatTimeSpan(next.at - now)}` : say`, ${next.what} now`;
 }
 
-function formatClause(link: DecisionChain, now: number, isFirst: boolean, translate: PhraseTranslator): Phrase {
-  const { about, state, because, rule } = link;
+function formatClause(chain: DecisionChain, now: number, isFirst: boolean, translate: PhraseTranslator): Phrase {
+  const { about, state, because, rule } = chain;
   // messages of the API server may end with a full stop
   const reason = translate(because).replace(/\.$/, "");
   // `part` means that the reason describes a part of the object, such as its container.
-  if (link.part && !isFirst) return say`${subject(about)}'s ${reason}${formatNextStep(link, now)}`;
-  const cause = link.part ? say`its ${reason}` : reason;
-  return say`${subject(about)} ${state}: ${cause}${formatNextStep(link, now)}${rule ? say` (${rule})` : ""}`;
+  if (chain.part && !isFirst) return say`${subject(about)}'s ${reason}${formatNextStep(chain, now)}`;
+  const cause = chain.part ? say`its ${reason}` : reason;
+  return say`${subject(about)} ${state}: ${cause}${formatNextStep(chain, now)}${rule ? say` (${rule})` : ""}`;
 }
 
 /** Flattens a decision and all decisions below it, depth first. */
-export const flattenChain = (link: DecisionChain): DecisionChain[] => [link, ...link.below.flatMap(flattenChain)];
+export const flattenChain = (chain: DecisionChain): DecisionChain[] => [chain, ...chain.below.flatMap(flattenChain)];
 
 /**
  * Formats a chain as in `web-1 is not created: web-0 is not Ready (OrderedReady). web-0's container is in
  * CrashLoopBackOff, next try in 20 s`. `now` in milliseconds.
  */
-export const sentence = (link: DecisionChain, now: number, translate: PhraseTranslator): string =>
-  flattenChain(link)
+export const sentence = (chain: DecisionChain, now: number, translate: PhraseTranslator): string =>
+  flattenChain(chain)
     .map((decision, i) => translate(formatClause(decision, now, i === 0, translate)))
     .join(". ");
 
@@ -65,8 +65,8 @@ export const sentence = (link: DecisionChain, now: number, translate: PhraseTran
  * Formats a chain as lines of text. The first line is the explanation. Each further line says what would end one wait,
  * which component reported it, and how long it has lasted. Duplicate lines are omitted.
  */
-export function paragraph(link: DecisionChain, now: number, translate: PhraseTranslator): string[] {
-  const remedies = flattenChain(link).flatMap(({ unblocks, by, since }) =>
+export function paragraph(chain: DecisionChain, now: number, translate: PhraseTranslator): string[] {
+  const remedies = flattenChain(chain).flatMap(({ unblocks, by, since }) =>
     unblocks
       ? [
           since === undefined
@@ -75,12 +75,12 @@ export function paragraph(link: DecisionChain, now: number, translate: PhraseTra
         ]
       : [],
   );
-  return [sentence(link, now, translate), ...new Set(remedies.map((remedy) => `  ${translate(remedy)}`))];
+  return [sentence(chain, now, translate), ...new Set(remedies.map((remedy) => `  ${translate(remedy)}`))];
 }
 
 /** A reminder for clusters with a manual clock that timed steps do not happen by themselves. */
-export function explainStoppedClock(links: readonly DecisionChain[], now: number): Phrase {
-  const due = links.flatMap(flattenChain).flatMap(({ next }) => (next && next.at > now ? [next.at] : []));
-  const seconds = due.length > 0 ? Math.ceil((Math.min(...due) - now) / 1000) : 60;
+export function explainStoppedClock(chains: readonly DecisionChain[], now: number): Phrase {
+  const dueTimes = chains.flatMap(flattenChain).flatMap(({ next }) => (next && next.at > now ? [next.at] : []));
+  const seconds = dueTimes.length > 0 ? Math.ceil((Math.min(...dueTimes) - now) / 1000) : 60;
   return say`time is paused in this cluster (--clock manual): mockube clock advance ${seconds}s`;
 }

@@ -43,12 +43,12 @@ export function atLine<T>(line: number, read: () => T): T {
 }
 
 /** Parses a Go duration into milliseconds. `errorPrefix` returns a prefix for the error message. */
-export const parseDurationArg = (text: string, line: number, before?: (text: string) => string): number =>
+export const parseDurationArg = (text: string, line: number, errorPrefix?: (text: string) => string): number =>
   atLine(line, () => {
     try {
       return parseDuration(text);
     } catch (error) {
-      throw before ? new Error(before(text) + (error as Error).message) : error;
+      throw errorPrefix ? new Error(errorPrefix(text) + (error as Error).message) : error;
     }
   });
 
@@ -71,11 +71,11 @@ export function parseProperties<T>(
   directive: CorefileDirective,
   defaults: T,
   readers: PropertyReaders<T>,
-  unknown = unknownProperty,
+  createUnknownError = unknownProperty,
 ): T {
   let options = defaults;
   for (const property of blockProperties(directive)) {
-    if (!Object.hasOwn(readers, property.name)) throw unknown(property);
+    if (!Object.hasOwn(readers, property.name)) throw createUnknownError(property);
     options = { ...options, ...readers[property.name](property, options) };
   }
   return options;

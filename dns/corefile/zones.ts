@@ -26,7 +26,7 @@ export function isDomainName(name: string): boolean {
     .replace(/\\(\d{3}|.)/gs, "x");
   const labels = bytes.split(".");
   // The wire format adds two bytes: the first label's length and the terminating zero.
-  return labels.every((l) => l.length > 0 && l.length <= MAX_LABEL) && bytes.length + 2 <= MAX_NAME + 1;
+  return labels.every((label) => label.length > 0 && label.length <= MAX_LABEL) && bytes.length + 2 <= MAX_NAME + 1;
 }
 
 /** Parses CIDR notation, like Go's net.ParseCIDR. */
@@ -45,10 +45,15 @@ function reverseZones(address: DnsAddress, bits: number): string[] {
   const isIPv4 = address.family === 4;
   const bitsPerLabel = LABEL_BITS[address.family];
   // One value per label: a byte for IPv4, or a nibble for IPv6.
-  const labelValues = [...address.bytes].flatMap((b) => (isIPv4 ? [b] : [b >> 4, b & 15]));
+  const labelValues = [...address.bytes].flatMap((byte) => (isIPv4 ? [byte] : [byte >> 4, byte & 15]));
   const fullLabels = Math.floor(bits / bitsPerLabel);
   const reverseZoneName = (labels: readonly number[]): string =>
-    [...labels.toReversed().map((d) => d.toString(isIPv4 ? 10 : 16)), isIPv4 ? "in-addr" : "ip6", "arpa", ""].join(".");
+    [
+      ...labels.toReversed().map((value) => value.toString(isIPv4 ? 10 : 16)),
+      isIPv4 ? "in-addr" : "ip6",
+      "arpa",
+      "",
+    ].join(".");
   const remainingBits = bits % bitsPerLabel;
   if (remainingBits === 0) return [reverseZoneName(labelValues.slice(0, fullLabels))];
   // List every value that the partly masked label can take.

@@ -2,7 +2,7 @@
  * Checks the bytes of EDNS options that have a defined format, by code. Sources: the RFCs next to them; miekg/dns,
  * edns.go.
  */
-const OPTIONS: Readonly<Record<number, (bytes: Buffer) => boolean>> = {
+const OPTION_VALIDATORS: Readonly<Record<number, (bytes: Buffer) => boolean>> = {
   // long-lived queries
   1: ({ length }) => length >= 18,
   // update lease
@@ -37,4 +37,4 @@ function isName(bytes: Buffer): boolean {
 }
 
 /** Whether an EDNS option's data is valid for its option code. Unknown codes are accepted. */
-export const isOption = (code: number, bytes: Buffer): boolean => OPTIONS[code]?.(bytes) ?? true;
+export const isOption = (code: number, bytes: Buffer): boolean => OPTION_VALIDATORS[code]?.(bytes) ?? true;

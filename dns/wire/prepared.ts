@@ -13,14 +13,14 @@ export interface ReusableAnswer {
   readonly bytes: Buffer;
   readonly runs: readonly RecordRun[];
   /** The offsets of the TTLs, before records are reordered. */
-  readonly ttls: readonly number[];
+  readonly ttlOffsets: readonly number[];
 }
 
 /**
  * A compression pointer to the name in the question section. It is the only pointer that stays valid when records are
  * reordered.
  */
-const TO_QUESTION = 0xc000 | HEADER_SIZE;
+const POINTER_TO_QUESTION = 0xc000 | HEADER_SIZE;
 /** A length byte with these two bits set starts a compression pointer. */
 const POINTER = 0xc0;
 /** The header offset of the 16-bit record counts of the answer, authority and additional sections. */
@@ -47,7 +47,7 @@ function skipName(bytes: Buffer, offset: number): readonly [end: number, pointsT
   for (let i = offset; ; ) {
     const length = bytes[i];
     if (length === 0) return [i + 1, false];
-    if (length >= POINTER) return [i + 2, bytes.readUInt16BE(i) !== TO_QUESTION];
+    if (length >= POINTER) return [i + 2, bytes.readUInt16BE(i) !== POINTER_TO_QUESTION];
     i += length + 1;
   }
 }
@@ -102,11 +102,11 @@ export function prepare(
   if (shuffle && truncated) return undefined;
   const positions = shuffle || ages ? recordPositions(answer) : [];
   const runs = shuffle ? findAddressRuns(positions) : [];
-  const ttls = ages
+  const ttlOffsets = ages
     ? positions.filter(({ type }) => type !== TYPE.OPT).map(({ fieldsStart }) => fieldsStart + FIELD_OFFSET.ttl)
     : [];
   // Copy the buffer, because reuse rewrites its TTLs while the first response may still be waiting to be sent.
-  return runs && { bytes: ages ? Buffer.from(answer) : answer, runs, ttls };
+  return runs && { bytes: ages ? Buffer.from(answer) : answer, runs, ttlOffsets };
 }
 
 /**
@@ -114,13 +114,13 @@ export function prepare(
  * they are set to `ttl`.
  */
 export function reuseAnswer(
-  { bytes, runs, ttls }: ReusableAnswer,
+  { bytes, runs, ttlOffsets }: ReusableAnswer,
   query: Buffer,
   random: () => number,
   ttl = 0,
 ): Buffer {
   // Set the TTLs in the cached buffer before shuffling, while their offsets are still valid.
-  for (const offset of ttls) bytes.writeUInt32BE(ttl, offset);
+  for (const offset of ttlOffsets) bytes.writeUInt32BE(ttl, offset);
   const answer = Buffer.allocUnsafe(bytes.length);
   bytes.copy(answer);
   // Copy the query's two-byte ID.

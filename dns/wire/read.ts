@@ -27,9 +27,9 @@ export interface Edns {
 }
 
 /** The DNSSEC OK bit in the OPT record's TTL field (RFC 3225). */
-const DO = 0x8000;
+const DNSSEC_OK = 0x8000;
 
-export const wantsSignatures = (edns: Edns | undefined): boolean => ((edns?.ttl ?? 0) & DO) !== 0;
+export const wantsSignatures = (edns: Edns | undefined): boolean => ((edns?.ttl ?? 0) & DNSSEC_OK) !== 0;
 
 /** The parsed body of a query. `malformed` is true if the question or a record could not be parsed. */
 export interface QueryBody {

@@ -72,7 +72,7 @@ export class DnsWriter {
    * Writes a domain name. If `mayCompress` is false, the name is written in full, but later names may still point to
    * it.
    */
-  name(name: string, pointers = true): void {
+  name(name: string, mayCompress = true): void {
     if (!this.#names && name.length > 0 && !name.includes("\\") && !name.endsWith(".")) {
       this.#plainName(name);
       return;
@@ -83,7 +83,7 @@ export class DnsWriter {
         const suffixOffset = this.#names.get(suffix);
         if (suffixOffset === undefined) {
           if (this.offset < MAX_POINTER) this.#names.set(suffix, this.offset);
-        } else if (pointers) {
+        } else if (mayCompress) {
           this.word(POINTER_TAG | suffixOffset);
           return;
         }

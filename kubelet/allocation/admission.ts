@@ -85,7 +85,7 @@ const TCP_LATENCY_SYSCTLS = ["net.ipv4.tcp_slow_start_after_idle", "net.ipv4.tcp
 /**
  * Returns a rejection if the pod sets a sysctl that is not on the safe list. Source: pkg/kubelet/sysctl/allowlist.go.
  */
-function forbiddenSysctl({ spec }: Pod, features: Features): PodRejection | undefined {
+function checkSysctls({ spec }: Pod, features: Features): PodRejection | undefined {
   const names = (spec?.securityContext?.sysctls ?? []).map(({ name }) => name.replaceAll("/", "."));
   const unsafe = names.find(
     (name) => !SAFE_SYSCTLS.has(name) && !(features.SafeTCPLatencySysctls && TCP_LATENCY_SYSCTLS.includes(name)),
@@ -103,7 +103,7 @@ export function findRejection(
   capacity: NodeCapacity,
   features: Features,
 ): PodRejection | undefined {
-  const rejection = forbiddenSysctl(pod, features) ?? checkOs(pod, node) ?? checkResources(pod, demand, node, capacity);
+  const rejection = checkSysctls(pod, features) ?? checkOs(pod, node) ?? checkResources(pod, demand, node, capacity);
   if (rejection) return rejection;
   if (!fitsNodeAffinity(pod.spec, { name: node.metadata.name ?? "", labels: node.metadata.labels ?? {} }))
     return predicateFailure("NodeAffinity", "node(s) didn't match Pod's node affinity/selector");

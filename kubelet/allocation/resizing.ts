@@ -178,7 +178,7 @@ export function createResizing({ pace, now, allocate }: ResizingOptions): Resizi
   };
 
   /** Applies the allocated resources to the containers, and restarts those whose resize policy requires it. */
-  const actuate = (pod: Pod, runtime: PodRuntime, resize: Resize): PodEvent[] => {
+  const applyResize = (pod: Pod, runtime: PodRuntime, resize: Resize): PodEvent[] => {
     const events: PodEvent[] = [];
     for (const container of runtime.containers) {
       const from = resize.actual.get(container.spec.name);
@@ -239,19 +239,19 @@ export function createResizing({ pace, now, allocate }: ResizingOptions): Resizi
       if (!resize?.progress || runtime.terminated) return undefined;
       // A container's program may not have been started yet (`isDeferred`). Start it before the container restarts, so
       // that `kubectl logs --previous` has output.
-      const idle = runtime.containers.find(({ spec, program }) => {
+      const unstartedContainer = runtime.containers.find(({ spec, program }) => {
         const to = resize.allocated.get(spec.name);
         return program?.isDeferred && to && needsRestart(spec, resize.actual.get(spec.name), to);
       });
-      if (idle && runner)
+      if (unstartedContainer && runner)
         return {
           at: now(),
           apply() {
-            runner.startIdle(runtime, idle);
+            runner.startIdle(runtime, unstartedContainer);
             return { events: [], silent: true };
           },
         };
-      return { at: resize.progress.due, apply: () => ({ events: actuate(pod, runtime, resize) }) };
+      return { at: resize.progress.due, apply: () => ({ events: applyResize(pod, runtime, resize) }) };
     },
     waitingOn: (node) =>
       [...deferredResizes.values()]

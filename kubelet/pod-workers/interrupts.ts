@@ -36,7 +36,7 @@ const DEADLINE = {
  * Creates an interrupt that is due `seconds` after the pod's start. Returns undefined if `seconds` is not set, or the
  * pod has not started.
  */
-const afterStart = (
+const scheduleAfterStart = (
   { runtime: { startTime } }: PodView,
   seconds: number | undefined,
   apply: () => PodEvent[],
@@ -46,8 +46,8 @@ const afterStart = (
     : { at: Date.parse(startTime) + seconds * 1000, apply: () => ({ events: apply() }) };
 
 /** Schedules the failure of a pod that exceeds its `activeDeadlineSeconds`. Source: pkg/kubelet/active_deadline.go. */
-const deadline = (view: PodView): Interrupt | undefined =>
-  afterStart(view, view.pod.spec.activeDeadlineSeconds, () => [
+const scheduleDeadline = (view: PodView): Interrupt | undefined =>
+  scheduleAfterStart(view, view.pod.spec.activeDeadlineSeconds, () => [
     { type: "Normal", ...DEADLINE },
     ...failPod(view, DEADLINE),
   ]);
@@ -69,8 +69,8 @@ function evictionMessage(view: PodView): string {
   return `The node was low on resource: memory. Threshold quantity: 100Mi, available: ${AVAILABLE_MEMORY}. ${usages.join("")}`;
 }
 
-const eviction = (view: PodView): Interrupt | undefined =>
-  afterStart(view, view.behaviour.evictedAfter?.(view.pod), () => {
+const scheduleMemoryEviction = (view: PodView): Interrupt | undefined =>
+  scheduleAfterStart(view, view.behaviour.evictedAfter?.(view.pod), () => {
     const message = evictionMessage(view);
     view.onEviction(view.runtime.node);
     return [
@@ -83,7 +83,7 @@ const eviction = (view: PodView): Interrupt | undefined =>
 const MONITORING_PERIOD: PacedDuration = { instant: 1000, brisk: 1000, real: 10_000 };
 
 /** Schedules the next ephemeral storage check. Only pods in which a program may have written files are checked. */
-function storageEviction(view: PodView): Interrupt | undefined {
+function scheduleStorageCheck(view: PodView): Interrupt | undefined {
   const { runtime, pod, pace, now } = view;
   const programs = allContainers(runtime).flatMap(({ program }) => (program?.needsUsageCheck ? program : []));
   if (programs.length === 0 || !hasStorageLimit(pod)) {
@@ -113,7 +113,12 @@ export function nextInterrupt(view: PodView): Interrupt | undefined {
   // A terminating pod only runs readiness probes. Source: prober/worker.go doProbe
   if (pod.metadata.deletionTimestamp) return nextProbe(view, ["readiness"]);
   let next: Interrupt | undefined;
-  const candidates = [deadline(view), eviction(view), storageEviction(view), nextProbe(view)];
+  const candidates = [
+    scheduleDeadline(view),
+    scheduleMemoryEviction(view),
+    scheduleStorageCheck(view),
+    nextProbe(view),
+  ];
   for (const interrupt of candidates) if (interrupt && (!next || interrupt.at < next.at)) next = interrupt;
   return next && { ...next, isRoutine: candidates.every((interrupt) => !interrupt || interrupt.isRoutine) };
 }

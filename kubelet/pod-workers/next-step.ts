@@ -41,11 +41,11 @@ export function endOfStage(view: PodView): number | undefined {
 export function nextStep(
   view: PodView,
   interrupt: Interrupt | undefined,
-  repeated: Interrupt | undefined,
+  recurringEvents: Interrupt | undefined,
 ): PodStep | undefined {
   const { pod, runtime, now } = view;
   const stage = findCurrentStage(view);
-  const earliestInterrupt = sooner(interrupt, repeated);
+  const earliestInterrupt = sooner(interrupt, recurringEvents);
   if (!stage && !earliestInterrupt) return undefined;
   // The pod has entered a new stage, so start timing it.
   if (stage && runtime.waitingFor !== stage.name) {

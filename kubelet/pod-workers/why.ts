@@ -52,7 +52,7 @@ function containerPhrase(container: ContainerRuntime, runtime: PodRuntime): Phra
   return container.role === "sidecar" ? say`sidecar ${container.spec.name}` : say`container ${container.spec.name}`;
 }
 
-type FaultRemedy = Pick<DecisionStatement, "because" | "rule" | "unblocks" | "next">;
+type ContainerExplanation = Pick<DecisionStatement, "because" | "rule" | "unblocks" | "next">;
 
 /** Suggests a fix for a volume or configuration error, based on its message. */
 const suggestRemedy = (message: string): Phrase => {
@@ -74,7 +74,7 @@ function volumeRemedy({ spec }: Pod, { volume, message }: VolumeFailure): Phrase
 function explainContainer(
   container: ContainerRuntime,
   { pod, runtime, due, pullSecrets = [] }: PodDiagnostics & { runtime: PodRuntime },
-): FaultRemedy | undefined {
+): ContainerExplanation | undefined {
   const name = containerPhrase(container, runtime);
   const stageEnd = due === undefined ? {} : { next: { what: say`done`, at: due } };
   if (container.state.kind === "waiting") {
@@ -126,7 +126,7 @@ function explainContainer(
       unblocks: say`it succeeds`,
       ...stageEnd,
     };
-  const explainProbe = (probeName: Phrase, field: string): FaultRemedy => ({
+  const explainProbe = (probeName: Phrase, field: string): ContainerExplanation => ({
     because: say`${name} has not passed its ${probeName} probe`,
     rule: field,
     unblocks: say`the probe passes`,
@@ -137,16 +137,16 @@ function explainContainer(
 }
 
 function whyTerminating({ pod, runtime, node }: PodDiagnostics): DecisionStatement[] {
-  const deletedAt = parseTime(pod.metadata.deletionTimestamp);
+  const killAt = parseTime(pod.metadata.deletionTimestamp);
   if (runtime?.terminated || pod.metadata.deletionGracePeriodSeconds === 0) return [];
-  const grace = Number(pod.metadata.deletionGracePeriodSeconds ?? 0);
+  const graceSeconds = Number(pod.metadata.deletionGracePeriodSeconds ?? 0);
   if (node && isStopped(node)) return [explainUnreachableNode(pod, node, say`is not gone`)];
   return [
     podStatement(pod, say`is not gone`, {
       because: say`its containers have been told to stop`,
-      rule: `terminationGracePeriodSeconds ${grace}`,
+      rule: `terminationGracePeriodSeconds ${graceSeconds}`,
       unblocks: say`they have stopped`,
-      ...(deletedAt === undefined ? {} : { next: { what: say`killed`, at: deletedAt } }),
+      ...(killAt === undefined ? {} : { next: { what: say`killed`, at: killAt } }),
     }),
   ];
 }
@@ -277,12 +277,16 @@ export function whyPod(diagnostics: PodDiagnostics): DecisionStatement[] {
         next: { what: say`next try`, at: runtime.sandboxRetryAt },
       },
     ];
-  const inits = runtime.containers.filter((container) => container.role !== "main");
-  const blockingInit = inits.find((container) =>
+  const initContainers = runtime.containers.filter((container) => container.role !== "main");
+  const blockingInit = initContainers.find((container) =>
     container.role === "sidecar" ? !container.started : !container.ready,
   );
-  const relevant = blockingInit ? [blockingInit] : runtime.containers.filter((container) => container.role !== "init");
-  const causes = relevant.flatMap((container) => explainContainer(container, { ...diagnostics, runtime }) ?? []);
+  const containersToExplain = blockingInit
+    ? [blockingInit]
+    : runtime.containers.filter((container) => container.role !== "init");
+  const causes = containersToExplain.flatMap(
+    (container) => explainContainer(container, { ...diagnostics, runtime }) ?? [],
+  );
   // `part` marks a cause that describes a container rather than the whole pod.
   if (causes.length > 0) return causes.map((details) => ({ about, state, part: true, since, ...details }));
   const gates = unmetReadinessGates(pod);

@@ -91,7 +91,7 @@ export function createPolicies({ informers, addresses, journal, now }: PoliciesO
   const namespaces = informers.informer(NAMESPACES);
   policies.addIndex(BY_NAMESPACE, ({ metadata }) => [metadata.namespace ?? ""]);
   let policyCount = 0;
-  const blocked = new Map<string, TrackedConnection>();
+  const blockedConnections = new Map<string, TrackedConnection>();
 
   const toPolicyPod = (pod: Pod): PolicyPod => ({
     namespace: pod.metadata.namespace ?? "",
@@ -101,7 +101,7 @@ export function createPolicies({ informers, addresses, journal, now }: PoliciesO
     nodeAddress: internalAddress(addresses.nodeNamed(pod.spec.nodeName)),
     port: (name, protocol) => findNamedPort(pod, name, protocol),
   });
-  const nameServer = (): PolicyPod => ({
+  const nameServerPod = (): PolicyPod => ({
     namespace: "kube-system",
     name: "coredns",
     labels: DNS_LABELS,
@@ -113,7 +113,7 @@ export function createPolicies({ informers, addresses, journal, now }: PoliciesO
       ({ dns: protocol === "UDP" ? 53 : undefined, "dns-tcp": protocol === "TCP" ? 53 : undefined })[name],
   });
   const peerAt = (address: string): PolicyPeer => {
-    if (address === NAME_SERVER.address) return { address, pod: nameServer() };
+    if (address === NAME_SERVER.address) return { address, pod: nameServerPod() };
     const pod = addresses.pod(address);
     return { address, pod: pod && toPolicyPod(pod) };
   };
@@ -133,7 +133,7 @@ export function createPolicies({ informers, addresses, journal, now }: PoliciesO
     policies.handle({ add: () => void policyCount++, delete: () => void policyCount-- }),
     journal.source("network", (about) => {
       if (about.kind !== "Pod") return [];
-      return [...blocked.values()].flatMap((connection) => {
+      return [...blockedConnections.values()].flatMap((connection) => {
         const { peers, denial } = evaluate(connection);
         const isInvolved = [peers.from, peers.to].some(
           ({ pod }) => pod?.name === about.name && pod.namespace === about.namespace,
@@ -147,10 +147,11 @@ export function createPolicies({ informers, addresses, journal, now }: PoliciesO
       if (policyCount === 0) return true;
       const { denial } = evaluate({ from, to, protocol, snatAddress });
       const key = `${protocol} ${from} ${to.address}:${to.port}`;
-      if (!denial) blocked.delete(key);
-      else if (!blocked.has(key)) {
-        if (blocked.size === MAX_TRACKED_CONNECTIONS) blocked.delete(blocked.keys().next().value as string);
-        blocked.set(key, { from, to, protocol, snatAddress, since: now() });
+      if (!denial) blockedConnections.delete(key);
+      else if (!blockedConnections.has(key)) {
+        if (blockedConnections.size === MAX_TRACKED_CONNECTIONS)
+          blockedConnections.delete(blockedConnections.keys().next().value as string);
+        blockedConnections.set(key, { from, to, protocol, snatAddress, since: now() });
       }
       return denial === undefined;
     },

@@ -68,9 +68,11 @@ export function lastSync({ metadata }: Pod, { uid, startTime, containers }: PodR
   // Derive a stable jitter from the pod's UID.
   const interval = SYNC_MS + ((Number.parseInt(uid.slice(0, 4), 16) || 0) % (MAX_SYNC_MS - SYNC_MS));
   const lastPeriodicSync = startedAt + Math.floor((now - startedAt) / interval) * interval;
-  const started = latest(containers.map(({ state }) => (state.kind === "running" ? state.startedAt : undefined)));
-  const changed = latest(
+  const lastContainerStart = latest(
+    containers.map(({ state }) => (state.kind === "running" ? state.startedAt : undefined)),
+  );
+  const lastClientChange = latest(
     (metadata.managedFields ?? []).map(({ subresource, time }) => (subresource === "status" ? undefined : time)),
   );
-  return Math.max(lastPeriodicSync, Math.min(now, Math.max(started, changed)));
+  return Math.max(lastPeriodicSync, Math.min(now, Math.max(lastContainerStart, lastClientChange)));
 }

@@ -31,12 +31,12 @@ export async function run(
   container: RunningContainer,
   command: readonly string[],
   clock: Clock,
-  skipped: OnSkipped,
+  onSkipped: OnSkipped,
   timeoutMs = Number.POSITIVE_INFINITY,
 ): Promise<ExecOutcome | undefined> {
   const stdout = createOutputCollector();
   const stderr = createOutputCollector();
-  const execution = container.exec(command, { stdout: stdout.stream, stderr: stderr.stream }, undefined, skipped);
+  const execution = container.exec(command, { stdout: stdout.stream, stderr: stderr.stream }, undefined, onSkipped);
   let timer: unknown;
   const timeout = new Promise<undefined>((resolve) => {
     if (Number.isFinite(timeoutMs)) timer = clock.setTimeout(() => resolve(undefined), timeoutMs, "periodic");

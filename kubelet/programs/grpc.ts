@@ -3,7 +3,7 @@ import { connect } from "node:http2";
 import type { Duplex } from "node:stream";
 import type { ProbeResult } from "./run-probe.js";
 
-const CHECK = "/grpc.health.v1.Health/Check";
+const HEALTH_CHECK_PATH = "/grpc.health.v1.Health/Check";
 const STATES = ["UNKNOWN", "SERVING", "NOT_SERVING", "SERVICE_UNKNOWN"];
 /** gRPC's status code for a method that the server does not implement. */
 const UNIMPLEMENTED = 12;
@@ -56,7 +56,7 @@ export function checkHealth(
     signal.addEventListener("abort", () => fail(new Error("late")), { once: true });
     const stream = session.request({
       ":method": "POST",
-      ":path": CHECK,
+      ":path": HEALTH_CHECK_PATH,
       "content-type": "application/grpc",
       te: "trailers",
       "user-agent": userAgent,

@@ -74,8 +74,8 @@ export async function runHook(context: HookContext, handler: LifecycleHandler): 
   if (handler.httpGet) return runHttpHook(context, handler);
   const command = handler.exec?.command ?? [];
   try {
-    const running = container.program?.ensureStarted();
-    const outcome = running && handler.exec && (await run(running, command, clock, skipped));
+    const runningContainer = container.program?.ensureStarted();
+    const outcome = runningContainer && handler.exec && (await run(runningContainer, command, clock, skipped));
     // There is no outcome if the container has no simulated program, or the hook has no command. Nothing ran that could
     // fail, so the hook counts as successful.
     return !outcome || outcome.exitCode === 0;

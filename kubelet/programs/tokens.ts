@@ -19,19 +19,19 @@ const REFRESH_FRACTION = 0.8;
 const MAX_AGE_MS = 24 * 3600_000;
 
 export function createPodTokens(issue: IssueToken, now: () => number): PodTokens {
-  const pods = new Map<string, Map<string, { readonly token: string; readonly since: number }>>();
+  const tokensByPod = new Map<string, Map<string, { readonly token: string; readonly issuedAt: number }>>();
   return {
     getToken(pod, audience = "", seconds) {
       const { uid = "" } = pod.metadata;
       const key = `${seconds}/${audience}`;
-      const cached = pods.get(uid)?.get(key);
-      if (cached && now() - cached.since <= Math.min(seconds * 1000 * REFRESH_FRACTION, MAX_AGE_MS))
+      const cached = tokensByPod.get(uid)?.get(key);
+      if (cached && now() - cached.issuedAt <= Math.min(seconds * 1000 * REFRESH_FRACTION, MAX_AGE_MS))
         return cached.token;
       const token = issue(pod, audience || undefined, seconds);
       if (token === undefined) return cached?.token;
-      pods.set(uid, (pods.get(uid) ?? new Map()).set(key, { token, since: now() }));
+      tokensByPod.set(uid, (tokensByPod.get(uid) ?? new Map()).set(key, { token, since: now() }));
       return token;
     },
-    forget: (uid) => void pods.delete(uid),
+    forget: (uid) => void tokensByPod.delete(uid),
   };
 }

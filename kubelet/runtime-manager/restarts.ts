@@ -31,10 +31,13 @@ export const hasFinished = (view: PodView): boolean =>
 
 /** Whether an init container has failed permanently. */
 export const hasInitFailed = (view: PodView): boolean => {
-  const ended = view.runtime.containers.filter(
+  const failedInitContainers = view.runtime.containers.filter(
     (container) => container.role === "init" && container.state.kind === "terminated" && container.state.exitCode !== 0,
   );
-  return ended.length > 0 && ended.some((container) => !findContainersToRestart(view).includes(container));
+  return (
+    failedInitContainers.length > 0 &&
+    failedInitContainers.some((container) => !findContainersToRestart(view).includes(container))
+  );
 };
 
 /**
@@ -70,10 +73,10 @@ export function backOff(view: PodView, container: ContainerRuntime): PodEvent[] 
  * pod_workers.go completeWork.
  */
 export function crashLoopsAt({ pace }: Pick<PodView, "pace">, container: ContainerRuntime): number | undefined {
-  const wait = backOffMs(container);
-  if (container.state.kind !== "terminated" || container.retryAt === undefined || wait === 0) return undefined;
-  const backOffStart = container.retryAt - wait;
-  return backOffStart + atPace({ brisk: 1000, real: Math.min(wait - 1000, 60_000) }, pace);
+  const delayMs = backOffMs(container);
+  if (container.state.kind !== "terminated" || container.retryAt === undefined || delayMs === 0) return undefined;
+  const backOffStart = container.retryAt - delayMs;
+  return backOffStart + atPace({ brisk: 1000, real: Math.min(delayMs - 1000, 60_000) }, pace);
 }
 
 /** Saves a terminated container's exit as its `lastState`. */

@@ -90,9 +90,9 @@ const nextExitAt = (view: PodView): number =>
  * Whether a container that is due to exit at `exitAt` has a program that has already exited. That exit must be reported
  * without delay; otherwise kubectl would see a running container and try to attach.
  */
-const hasProgramExited = (view: PodView, end: number): boolean =>
+const hasProgramExited = (view: PodView, exitAt: number): boolean =>
   allContainers(view.runtime).some(
-    (container) => container.program?.hasExited && predictedExit(view, container)?.at === end,
+    (container) => container.program?.hasExited && predictedExit(view, container)?.at === exitAt,
   );
 const nextReadyAt = (view: PodView): number =>
   earliest(view.runtime.containers, (container) => readyAt(view, container));

@@ -13,24 +13,24 @@ export class ContainerLogError extends Error {
   }
 }
 
-const UNREADABLE = '{"message": "Unable to decode query."}';
-const NUMBERS = ["tailLines", "limitBytes", "sinceSeconds"] as const;
-const FLAGS = ["follow", "previous", "timestamps"] as const;
+const INVALID_QUERY_BODY = '{"message": "Unable to decode query."}';
+const NUMBER_PARAMETERS = ["tailLines", "limitBytes", "sinceSeconds"] as const;
+const BOOLEAN_PARAMETERS = ["follow", "previous", "timestamps"] as const;
 
 function parseLogOptions(query: URLSearchParams): PodLogOptions {
   // The `tail` parameter overrides `tailLines`.
   const tail = query.get("tail");
   if (tail) query.delete("tailLines");
   if (tail && tail !== "all") query.set("tailLines", tail);
-  const numbers = NUMBERS.flatMap((name) => {
+  const numbers = NUMBER_PARAMETERS.flatMap((name) => {
     const text = query.get(name);
     if (text === null) return [];
-    if (!/^-?\d{1,15}$/.test(text)) throw new ContainerLogError(400, UNREADABLE);
+    if (!/^-?\d{1,15}$/.test(text)) throw new ContainerLogError(400, INVALID_QUERY_BODY);
     if (Number(text) < (name === "tailLines" ? 0 : 1))
       throw new ContainerLogError(422, '{"message": "Invalid request."}');
     return [[name, Number(text)]];
   });
-  const flags = FLAGS.filter((name) => query.has(name)).map((name) => [
+  const flags = BOOLEAN_PARAMETERS.filter((name) => query.has(name)).map((name) => [
     name,
     !["false", "0"].includes((query.get(name) ?? "").toLowerCase()),
   ]);

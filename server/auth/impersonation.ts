@@ -49,7 +49,7 @@ export function parseImpersonatedUser(rawHeaders: readonly string[]): UserInfo |
   for (let i = 0; i < rawHeaders.length; i += 2) {
     const header = rawHeaders[i].toLowerCase();
     if (!header.startsWith(EXTRA_HEADER)) continue;
-    const key = unescaped(header.slice(EXTRA_HEADER.length));
+    const key = decodeExtraKey(header.slice(EXTRA_HEADER.length));
     const existingValues = extraByKey.get(key);
     if (existingValues) existingValues.push(rawHeaders[i + 1]);
     else extraByKey.set(key, [rawHeaders[i + 1]]);
@@ -64,7 +64,7 @@ export function parseImpersonatedUser(rawHeaders: readonly string[]): UserInfo |
   throw new ApiError(error.status, NO_SNIFF);
 }
 
-function unescaped(key: string): string {
+function decodeExtraKey(key: string): string {
   try {
     return decodeURIComponent(key);
   } catch {
@@ -150,12 +150,12 @@ function authorizeImpersonation(
   attributes: AuthorizationAttributes,
   target: UserInfo,
 ): UserInfo {
-  const check = (attributes: AuthorizationAttributes): void => {
+  const requirePermission = (attributes: AuthorizationAttributes): void => {
     const { allowed, reason } = authorizer.authorize(attributes);
     if (!allowed) throw forbiddenStatusError(attributes, reason);
   };
   const isConstrained = mode !== "";
-  if (isConstrained) check({ ...attributes, verb: `impersonate-on:${mode}:${attributes.verb}` });
+  if (isConstrained) requirePermission({ ...attributes, verb: `impersonate-on:${mode}:${attributes.verb}` });
   const permission = (
     resource: string,
     name: string,
@@ -175,16 +175,19 @@ function authorizeImpersonation(
 
   const account = splitServiceAccountUsername(target.name);
   const node = isConstrained ? parseNodeUsername(target.name) : undefined;
-  if (account) check(permission("serviceaccounts", account.name, { ...legacyOverrides, namespace: account.namespace }));
-  else if (node !== undefined) check(permission("nodes", mode === "associated-node" ? "*" : node));
-  else check(permission("users", target.name, legacyOverrides));
-  if (target.uid) check(permission("uids", target.uid));
-  checkGroups(target.groups, isConstrained, (name) => permission("groups", name, legacyOverrides), check);
+  if (account)
+    requirePermission(
+      permission("serviceaccounts", account.name, { ...legacyOverrides, namespace: account.namespace }),
+    );
+  else if (node !== undefined) requirePermission(permission("nodes", mode === "associated-node" ? "*" : node));
+  else requirePermission(permission("users", target.name, legacyOverrides));
+  if (target.uid) requirePermission(permission("uids", target.uid));
+  checkGroups(target.groups, isConstrained, (name) => permission("groups", name, legacyOverrides), requirePermission);
   checkExtra(
     target.extra ?? {},
     isConstrained,
     (name, subresource) => permission("userextras", name, { subresource }),
-    check,
+    requirePermission,
   );
 
   let { groups } = target;
@@ -200,11 +203,11 @@ function authorizeImpersonation(
 }
 
 const passesCheck = (
-  check: (attributes: AuthorizationAttributes) => void,
+  requirePermission: (attributes: AuthorizationAttributes) => void,
   attributes: AuthorizationAttributes,
 ): boolean => {
   try {
-    check(attributes);
+    requirePermission(attributes);
     return true;
   } catch {
     return false;
@@ -215,23 +218,23 @@ function checkGroups(
   groups: readonly string[],
   constrained: boolean,
   permission: (name: string) => AuthorizationAttributes,
-  check: (attributes: AuthorizationAttributes) => void,
+  requirePermission: (attributes: AuthorizationAttributes) => void,
 ): void {
   if (constrained) {
     if (groups.includes(""))
       throw forbiddenStatusError(permission(""), "impersonating the empty string group is not allowed");
     if (groups.includes(PRIVILEGED_GROUP))
       throw forbiddenStatusError(permission(PRIVILEGED_GROUP), "impersonating the system:masters group is not allowed");
-    if (groups.length >= WILDCARD_CHECK_THRESHOLD && passesCheck(check, permission("*"))) return;
+    if (groups.length >= WILDCARD_CHECK_THRESHOLD && passesCheck(requirePermission, permission("*"))) return;
   }
-  for (const group of groups) check(permission(group));
+  for (const group of groups) requirePermission(permission(group));
 }
 
 function checkExtra(
   extra: Readonly<Record<string, readonly string[]>>,
   constrained: boolean,
   permission: (name: string, key: string) => AuthorizationAttributes,
-  check: (attributes: AuthorizationAttributes) => void,
+  requirePermission: (attributes: AuthorizationAttributes) => void,
 ): void {
   const entries = Object.entries(extra);
   if (constrained && entries.length) {
@@ -240,9 +243,9 @@ function checkExtra(
     const triesWildcard =
       entries.length >= WILDCARD_CHECK_THRESHOLD ||
       entries.reduce((sum, [, values]) => sum + values.length, 0) >= WILDCARD_CHECK_THRESHOLD;
-    if (triesWildcard && passesCheck(check, permission("*", "*"))) return;
+    if (triesWildcard && passesCheck(requirePermission, permission("*", "*"))) return;
   }
-  for (const [key, values] of entries) for (const value of values) check(permission(value, key));
+  for (const [key, values] of entries) for (const value of values) requirePermission(permission(value, key));
 }
 
 /**
@@ -282,10 +285,10 @@ function parseNodeUsername(username: string): string | undefined {
 
 /** Whether the requestor is a service account whose token is bound to the node that `username` names. */
 function isOwnNode(requestor: UserInfo, username: string): boolean {
-  const bound = requestor.extra?.[NODE_KEY];
+  const boundNodeNames = requestor.extra?.[NODE_KEY];
   return (
     splitServiceAccountUsername(requestor.name) !== undefined &&
-    bound?.length === 1 &&
-    parseNodeUsername(username) === bound[0]
+    boundNodeNames?.length === 1 &&
+    parseNodeUsername(username) === boundNodeNames[0]
   );
 }

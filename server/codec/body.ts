@@ -20,8 +20,8 @@ import { decodeForRelease } from "./run.js";
 import { jsonTypeName } from "./specials.js";
 
 // loaded only for clients that use these formats
-const protobuf = loadOnce(() => import("./protobuf/body.js"));
-const yaml = loadOnce(() => import("./yaml.js"));
+const loadProtobuf = loadOnce(() => import("./protobuf/body.js"));
+const loadYaml = loadOnce(() => import("./yaml.js"));
 
 /** A decoded body. `strictErrors` are handled according to `fieldValidation`. */
 interface DecodedBody {
@@ -142,19 +142,19 @@ export async function decodeBody(
     if (options.protobuf) source = await protobufSource(body);
     else if (options.yaml) source = await yamlSource(body);
     else source = jsonSource(body);
-    const missing = (field: string): DecodeError =>
+    const missingFieldError = (field: string): DecodeError =>
       new DecodeError(`Object '${field}' is missing in '${body.toString("utf8")}'`);
     let decoded: ReturnType<BodySource["decode"]>;
     if (expected.schema.builtIn) {
       gvk = source.gvk(expected);
-      if (gvk.version === "") throw missing("apiVersion");
+      if (gvk.version === "") throw missingFieldError("apiVersion");
       const bodyType = gvk;
       decoded = decodeForRelease(release, () => source.decode(resolveSchema(bodyType, expected), bodyType));
       checkConvertible(gvk, expected);
     } else {
       // a custom object must state its own kind and apiVersion
       const declaredGvk = source.gvk(EMPTY_GVK);
-      if (declaredGvk.kind === "") throw missing("Kind");
+      if (declaredGvk.kind === "") throw missingFieldError("Kind");
       gvk = declaredGvk;
       decoded = source.decode(expected.schema, gvk);
     }
@@ -192,7 +192,7 @@ interface BodySource {
 }
 
 async function protobufSource(body: Buffer): Promise<BodySource> {
-  const { protobufBody } = await protobuf();
+  const { protobufBody } = await loadProtobuf();
   const opened = protobufBody(body);
   return {
     gvk: (expected) => {
@@ -223,7 +223,7 @@ export function jsonSource(body: Buffer): BodySource {
 }
 
 export async function yamlSource(body: Buffer): Promise<BodySource> {
-  const { yamlToJson, duplicatesMessage } = await yaml();
+  const { yamlToJson, duplicatesMessage } = await loadYaml();
   const { value, duplicates } = await yamlToJson(body);
   const isObject =
     typeof value === "object" && value !== null && !Array.isArray(value) && !(value instanceof NumberText);

@@ -49,14 +49,14 @@ export class FlowControl {
   classify(user: UserInfo, getAttributes: () => AuthorizationAttributes): FlowSchemaConfig {
     const { schemas } = this.config;
     for (const { schema, rule } of this.rulesFor(user, schemas))
-      if (rule.isForAll || isCovered(rule, getAttributes())) return schema;
+      if (rule.matchesAllRequests || isCovered(rule, getAttributes())) return schema;
     return schemas.find(({ name }) => name === "catch-all") as FlowSchemaConfig;
   }
 
   getLevel({ name, spec }: LevelConfig): PriorityLevel {
     let level = this.levels.get(name);
     if (!level) {
-      level = new PriorityLevel(name, this.clock, () => this.watchDemand());
+      level = new PriorityLevel(name, this.clock, () => this.scheduleRebalancing());
       level.configure(spec, this.config.idle.get(name) ?? 0);
       this.levels.set(name, level);
     }
@@ -88,7 +88,7 @@ export class FlowControl {
       schema.rules.filter((rule) => matchesSubject(rule, user)).map((rule) => ({ schema, rule })),
     );
     // Rules after one that matches every request can never apply.
-    const matchAllIndex = all.findIndex(({ rule }) => rule.isForAll);
+    const matchAllIndex = all.findIndex(({ rule }) => rule.matchesAllRequests);
     const candidates = matchAllIndex < 0 ? all : all.slice(0, matchAllIndex + 1);
     if (this.candidatesByUser.size >= MAX_CACHED_USERS) this.candidatesByUser.clear();
     this.candidatesByUser.set(name, { groups, candidates });
@@ -129,7 +129,7 @@ export class FlowControl {
    * Schedules the next redistribution of seats (concurrent requests) among the priority levels. It repeats for as long
    * as any level has demand.
    */
-  private watchDemand(): void {
+  private scheduleRebalancing(): void {
     if (this.timer !== undefined) return;
     this.timer = this.clock.setTimeout(() => {
       this.timer = undefined;
@@ -138,7 +138,7 @@ export class FlowControl {
       this.lastAdjusted = now;
       for (const { demand } of this.levels.values()) demand.endPeriod(now, periods);
       this.allocateSeats(this.config);
-      if ([...this.levels.values()].some(({ demand }) => !demand.isIdle)) this.watchDemand();
+      if ([...this.levels.values()].some(({ demand }) => !demand.isIdle)) this.scheduleRebalancing();
     }, ADJUSTMENT_PERIOD_MS);
   }
 }

@@ -42,7 +42,7 @@ interface FlowQueue {
   readonly waiting: QueuedRequest[];
   readonly seated: Set<FlowSeat>;
   /** The virtual time at which the queue's next request starts. */
-  next: number;
+  nextVirtualStart: number;
 }
 
 /** A seat, which a request holds until it ends. */
@@ -136,7 +136,8 @@ export class PriorityLevel {
   get queues(): readonly FlowQueue[] {
     const { allocatedQueues } = this;
     const queueCount = this.queuing?.queues ?? 0;
-    while (allocatedQueues.length < queueCount) allocatedQueues.push({ waiting: [], seated: new Set(), next: 0 });
+    while (allocatedQueues.length < queueCount)
+      allocatedQueues.push({ waiting: [], seated: new Set(), nextVirtualStart: 0 });
     while (
       allocatedQueues.length > queueCount &&
       allocatedQueues.at(-1)?.waiting.length === 0 &&
@@ -170,7 +171,7 @@ export class PriorityLevel {
     const queue = this.chooseQueue(flow);
     if (this.counts.held >= this.limit && queue.waiting.length >= (queuing.queueLengthLimit ?? 0))
       throw this.rejectionError(flow);
-    if (queue.waiting.length + queue.seated.size === 0) queue.next = this.virtualTime;
+    if (queue.waiting.length + queue.seated.size === 0) queue.nextVirtualStart = this.virtualTime;
     return new Promise((resolve, reject) => {
       let timer: unknown;
       const waiter: QueuedRequest = {
@@ -208,7 +209,7 @@ export class PriorityLevel {
     const { queue } = seat;
     (queue ?? this).seated.delete(seat);
     // The queue was charged an estimated duration when the request started. Replace that with the actual duration.
-    if (queue) queue.next += now - seat.began - ESTIMATED_DURATION_MS;
+    if (queue) queue.nextVirtualStart += now - seat.began - ESTIMATED_DURATION_MS;
     this.reportDemand();
     this.dispatch();
   }
@@ -220,7 +221,7 @@ export class PriorityLevel {
         .filter((candidate) => candidate.waiting.length > 0)
         .reduce((a, b) => (this.virtualStart(b) < this.virtualStart(a) ? b : a));
       const waiter = queue.waiting.shift() as QueuedRequest;
-      queue.next = Math.max(queue.next, waiter.virtualArrival) + ESTIMATED_DURATION_MS;
+      queue.nextVirtualStart = Math.max(queue.nextVirtualStart, waiter.virtualArrival) + ESTIMATED_DURATION_MS;
       this.counts.waiting--;
       waiter.admit(this.occupySeat(waiter.flow, queue, waiter.since));
     }
@@ -230,8 +231,8 @@ export class PriorityLevel {
    * Returns the virtual time at which a queue's first request would start. This is never before that request's arrival,
    * so a queue gains no advantage from having been idle.
    */
-  private virtualStart({ next, waiting }: FlowQueue): number {
-    return Math.max(next, waiting[0]?.virtualArrival ?? 0);
+  private virtualStart({ nextVirtualStart, waiting }: FlowQueue): number {
+    return Math.max(nextVirtualStart, waiting[0]?.virtualArrival ?? 0);
   }
 
   private occupySeat(flow: RequestFlow, queue: FlowQueue | undefined, since: number): FlowSeat {

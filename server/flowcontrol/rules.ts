@@ -16,7 +16,7 @@ import type { UserInfo } from "../pipeline/types.js";
 
 /** A flow schema rule. `matchesAllRequests` means that it matches every request from its subjects. */
 export interface FlowRule extends PolicyRulesWithSubjects {
-  readonly isForAll: boolean;
+  readonly matchesAllRequests: boolean;
 }
 
 /** Whether a list is `["*"]`. Validation forbids combining a wildcard with other items. */
@@ -27,7 +27,7 @@ const matchesValue = (list: readonly string[] | null | undefined, value: string)
 export const compileFlowRules = ({ rules = [] }: FlowSchemaSpec): FlowRule[] =>
   rules.map((rule) => ({
     ...rule,
-    isForAll:
+    matchesAllRequests:
       rule.resourceRules?.some(
         (entry) =>
           entry.clusterScope === true &&

@@ -79,9 +79,9 @@ interface Bounded {
 
 /** Divides `sum` among the levels in proportion to their targets, within their bounds. */
 function fairShares(sum: number, levels: readonly Bounded[]): number[] {
-  const share = (multiple: number): number[] =>
-    levels.map(({ lower, upper, target }) => Math.max(lower, Math.min(upper, multiple * target)));
-  const total = (multiple: number): number => share(multiple).reduce((a, b) => a + b, 0);
+  const sharesAt = (factor: number): number[] =>
+    levels.map(({ lower, upper, target }) => Math.max(lower, Math.min(upper, factor * target)));
+  const total = (factor: number): number => sharesAt(factor).reduce((a, b) => a + b, 0);
   // Each level gets its target times a common factor, clamped to its bounds. Find the factor at which the shares add up
   // to `sum`. A breakpoint is a factor at which a level reaches a bound. Between breakpoints the total grows linearly,
   // so the factor can be interpolated.
@@ -89,10 +89,10 @@ function fairShares(sum: number, levels: readonly Bounded[]): number[] {
     .flatMap(({ lower, upper, target }) => [lower / target, upper / target])
     .sort((a, b) => a - b);
   const next = breakpoints.findIndex((breakpoint) => total(breakpoint) >= sum);
-  if (next < 0) return share(breakpoints.at(-1) ?? 0);
+  if (next < 0) return sharesAt(breakpoints.at(-1) ?? 0);
   const from = breakpoints[next - 1] ?? 0;
   const to = breakpoints[next];
   const low = total(from);
   const high = total(to);
-  return share(high > low ? from + ((to - from) * (sum - low)) / (high - low) : to);
+  return sharesAt(high > low ? from + ((to - from) * (sum - low)) / (high - low) : to);
 }

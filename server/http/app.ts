@@ -233,8 +233,8 @@ function createRequestAuthorizer({ services: { authorizer }, flows }: AppOptions
       if (!allowed) throw forbiddenStatusError(attributes, reason);
       return user;
     };
-    const seat = flows && applyFlowControl(flows, user, getAttributes, apiRequest);
-    return seat ? seat.then(authorize) : authorize();
+    const seatAcquired = flows && applyFlowControl(flows, user, getAttributes, apiRequest);
+    return seatAcquired ? seatAcquired.then(authorize) : authorize();
   };
 }
 

@@ -17,8 +17,8 @@ import { checkTypeMeta } from "../pipeline/type-meta.js";
 import type { RequestContext } from "../pipeline/types.js";
 import { getContentType, parseMediaType } from "./content-type.js";
 
-const protobuf = loadOnce(() => import("../codec/protobuf/body.js"));
-const yamlCodec = loadOnce(() => import("../codec/yaml.js"));
+const loadProtobuf = loadOnce(() => import("../codec/protobuf/body.js"));
+const loadYamlCodec = loadOnce(() => import("../codec/yaml.js"));
 
 type BodyFormat = "json" | "yaml" | "protobuf";
 
@@ -103,7 +103,7 @@ export async function decodeDeleteOptions(request: FastifyRequest): Promise<Reco
   // `decodeBody`.
   return withBadRequestErrors(async () => {
     if (format === "protobuf") {
-      const body = (await protobuf()).protobufBody(bytes);
+      const body = (await loadProtobuf()).protobufBody(bytes);
       checkDeleteOptions(body.gvk);
       return body.decode(DELETE_OPTIONS.schema, DELETE_OPTIONS);
     }
@@ -129,7 +129,7 @@ export async function decodeApply(
   request: FastifyRequest,
   { features }: Release,
 ): Promise<{ body: unknown; strictErrors: readonly string[] }> {
-  const { yamlToJson } = await yamlCodec();
+  const { yamlToJson } = await loadYamlCodec();
   try {
     const { value, duplicates } = await yamlToJson(bodyBytes(request));
     if (value !== null && (typeof value !== "object" || Array.isArray(value))) {

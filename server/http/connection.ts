@@ -52,8 +52,11 @@ const leaveRunning = (): void => {};
  * paused TLS socket still delivers decrypted data, which the paused parser rejects with a 400 (HPE_PAUSED).
  * `connectionEvent` is the server event that hands a connection to HTTP.
  */
-export function keepParsing(server: Server, opened: "secureConnection" | "connection" = "secureConnection"): void {
-  server.on(opened, (socket: { parser?: { pause?: () => void } }) => {
+export function keepParsing(
+  server: Server,
+  connectionEvent: "secureConnection" | "connection" = "secureConnection",
+): void {
+  server.on(connectionEvent, (socket: { parser?: { pause?: () => void } }) => {
     if (socket.parser?.pause) socket.parser.pause = leaveRunning;
   });
 }
@@ -62,8 +65,8 @@ export function keepParsing(server: Server, opened: "secureConnection" | "connec
  * Configures a server's connections to behave like Go's net/http, which limits the total size of the headers but not
  * their number.
  */
-export function configureConnections(server: Server, opened?: "secureConnection" | "connection"): void {
+export function configureConnections(server: Server, connectionEvent?: "secureConnection" | "connection"): void {
   // 0 means unlimited. By default, Node drops all headers after the first 2,000.
   server.maxHeadersCount = 0;
-  keepParsing(server, opened);
+  keepParsing(server, connectionEvent);
 }

@@ -14,19 +14,26 @@ interface DiscoverySubresource {
 
 /** Lists the subresources of a kind. Those of built-in kinds are sorted by name. */
 function subresourcesOf(kind: Kind): DiscoverySubresource[] {
-  const subs: DiscoverySubresource[] = [];
+  const subresources: DiscoverySubresource[] = [];
   for (const name of [
     ...(kind.status ? ["status"] : []),
     ...(kind.views ?? []).map((subresource) => subresource.name),
   ]) {
     const view = getSubresourceView(kind, name);
-    if (view) subs.push({ name, kind: kind.kind, group: "", version: "", verbs: view.verbs });
+    if (view) subresources.push({ name, kind: kind.kind, group: "", version: "", verbs: view.verbs });
   }
-  if (kind.scale) subs.push({ name: "scale", kind: "Scale", group: "autoscaling", version: "v1", verbs: VIEW_VERBS });
-  for (const c of kind.connect ?? [])
-    subs.push({ name: c.name, kind: c.kind, group: c.group ?? "", version: c.version ?? "", verbs: c.verbs });
+  if (kind.scale)
+    subresources.push({ name: "scale", kind: "Scale", group: "autoscaling", version: "v1", verbs: VIEW_VERBS });
+  for (const connect of kind.connect ?? [])
+    subresources.push({
+      name: connect.name,
+      kind: connect.kind,
+      group: connect.group ?? "",
+      version: connect.version ?? "",
+      verbs: connect.verbs,
+    });
   // custom resources keep the fixed order status, scale
-  return kind.schema.builtIn ? subs.sort((a, b) => (a.name < b.name ? -1 : 1)) : subs;
+  return kind.schema.builtIn ? subresources.sort((a, b) => (a.name < b.name ? -1 : 1)) : subresources;
 }
 
 const sortByResource = (kinds: readonly Kind[]): Kind[] =>
@@ -53,15 +60,15 @@ export function resourceList(group: string, version: string, kinds: readonly Kin
       ...(kind.categories?.length ? { categories: kind.categories } : {}),
       ...(verbsOf(kind).includes("list") && !kind.computed ? { storageVersionHash: storageVersionHash(kind) } : {}),
     });
-    for (const sub of subresourcesOf(kind))
+    for (const subresource of subresourcesOf(kind))
       resources.push({
-        name: `${kind.resource}/${sub.name}`,
+        name: `${kind.resource}/${subresource.name}`,
         singularName: "",
         namespaced: kind.namespaced,
-        ...(sub.group ? { group: sub.group } : {}),
-        ...(sub.version ? { version: sub.version } : {}),
-        kind: sub.kind,
-        verbs: sub.verbs,
+        ...(subresource.group ? { group: subresource.group } : {}),
+        ...(subresource.version ? { version: subresource.version } : {}),
+        kind: subresource.kind,
+        verbs: subresource.verbs,
       });
   }
   const groupVersion = apiVersionOf({ group, version });
@@ -120,7 +127,7 @@ export function aggregateDiscovery(
 }
 
 function describeResource(kind: Kind): object {
-  const subs = subresourcesOf(kind);
+  const subresources = subresourcesOf(kind);
   return {
     resource: kind.resource,
     responseKind: { group: "", version: "", kind: kind.kind },
@@ -129,9 +136,9 @@ function describeResource(kind: Kind): object {
     verbs: verbsOf(kind),
     ...(kind.shortNames?.length ? { shortNames: kind.shortNames } : {}),
     ...(kind.categories?.length ? { categories: kind.categories } : {}),
-    ...(subs.length
+    ...(subresources.length
       ? {
-          subresources: subs.map((subresource) => ({
+          subresources: subresources.map((subresource) => ({
             subresource: subresource.name,
             responseKind: { group: subresource.group, version: subresource.version, kind: subresource.kind },
             verbs: subresource.verbs,

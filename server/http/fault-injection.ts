@@ -44,7 +44,7 @@ export async function serveWithFaults(
       ? server.services.kinds.find(path.group, path.version, path.resource)
       : undefined;
   const target = kind
-    ? { ...pathTarget, name: await readName(request, kind, server.services.kinds.release) }
+    ? { ...pathTarget, name: await auditBodyAndReadName(request, kind, server.services.kinds.release) }
     : pathTarget;
   const triggered = faults.choose(target);
   if (!triggered) return serve(server);
@@ -87,7 +87,7 @@ const DECODE_ONLY_CONTEXT: RequestContext = {
  * Reads the object's name from the body of a create request. The object is audited here, because a fault may keep the
  * handler from running.
  */
-async function readName(request: FastifyRequest, kind: Kind, release: Release): Promise<string> {
+async function auditBodyAndReadName(request: FastifyRequest, kind: Kind, release: Release): Promise<string> {
   try {
     const object = await decodeBody(request, kind.schema, kind, DECODE_ONLY_CONTEXT, { release });
     auditObject(request, kind, object, release);

@@ -53,13 +53,13 @@ function priorityLevelRow(level: PriorityLevel, isKnown: boolean): DumpRow {
 }
 
 const queueRows = ({ name, queues }: PriorityLevel): DumpRow[] =>
-  queues.map(({ waiting: { length }, seated, next }, index) => [
+  queues.map(({ waiting: { length }, seated, nextVirtualStart }, index) => [
     name,
     index,
     length,
     seated.size,
     seated.size,
-    seatSeconds(next),
+    seatSeconds(nextVirtualStart),
     length,
     length,
     seatSeconds(length * WORK_MS),

@@ -120,8 +120,8 @@ export function streamWatch(
   if (query.allowWatchBookmarks) {
     const deadline = clock.now() + timeout;
     const scheduleBookmark = (): void => {
-      const wait = Math.min(BOOKMARK_MS, deadline - BEFORE_END_MS - clock.now());
-      if (wait > 0) timers.bookmark = clock.setTimeout(onBookmarkDue, wait);
+      const delayMs = Math.min(BOOKMARK_MS, deadline - BEFORE_END_MS - clock.now());
+      if (delayMs > 0) timers.bookmark = clock.setTimeout(onBookmarkDue, delayMs);
     };
     const onBookmarkDue = (): void => {
       if (!isOpen) return;

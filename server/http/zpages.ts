@@ -101,16 +101,16 @@ export class ZPages {
     fields: object,
     text: (delimiter: string) => string,
   ): Promise<void> {
-    const form = negotiateFormat(request.headers.accept, kind);
+    const format = negotiateFormat(request.headers.accept, kind);
     const page = kind.toLowerCase();
-    if (form === "text") {
+    if (format === "text") {
       const head = `\napiserver ${page}\nWarning: This endpoint is not meant to be machine parseable, has no formatting compatibility guarantees and is for debugging purposes only.\n`;
       reply
         .header("content-type", "text/plain; charset=utf-8")
         .send(`${head}${text(DELIMITERS[this.pageCount++ % DELIMITERS.length])}\n`);
       return;
     }
-    const { mediaType, version } = form;
+    const { mediaType, version } = format;
     if (version === "v1alpha1")
       reply.header(
         "warning",

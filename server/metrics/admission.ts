@@ -57,7 +57,7 @@ interface AdmissionStepMetrics {
 }
 
 export class AdmissionMetrics {
-  private readonly byStep: Readonly<Record<AdmissionStep, Map<string, AdmissionStepMetrics>>> = {
+  private readonly metricsByStep: Readonly<Record<AdmissionStep, Map<string, AdmissionStepMetrics>>> = {
     admit: new Map(),
     validate: new Map(),
   };
@@ -86,7 +86,9 @@ export class AdmissionMetrics {
   ): void {
     const metrics = this.metricsFor(step, operation);
     if (metrics.plugins.length === 0)
-      metrics.plugins = plugins.map(({ name }) => this.histogram({ name, type: step, operation, rejected: "false" }));
+      metrics.plugins = plugins.map(({ name }) =>
+        this.pluginHistogram({ name, type: step, operation, rejected: "false" }),
+      );
     if (timestamps) metrics.seconds = plugins.map((_, i) => (timestamps[i + 1] - timestamps[i]) / 1000);
     let sum = 0;
     for (let i = 0; i < (rejectedIndex ?? plugins.length); i++) {
@@ -106,16 +108,16 @@ export class AdmissionMetrics {
     this.steps.get(`${step} ${operation} true`, () => labels).value.observe(sum);
   }
 
-  private histogram(labels: MetricLabels): Histogram {
+  private pluginHistogram(labels: MetricLabels): Histogram {
     return this.plugins.get(Object.values(labels).join(" "), () => labels).value;
   }
 
   private metricsFor(type: AdmissionStep, operation: string): AdmissionStepMetrics {
-    let metrics = this.byStep[type].get(operation);
+    let metrics = this.metricsByStep[type].get(operation);
     if (!metrics) {
       const all = this.steps.get(`${type} ${operation} false`, () => ({ type, operation, rejected: "false" })).value;
       metrics = { runCount: 0, plugins: [], seconds: [], all };
-      this.byStep[type].set(operation, metrics);
+      this.metricsByStep[type].set(operation, metrics);
     }
     return metrics;
   }

@@ -67,7 +67,7 @@ export class RequestMetrics {
   /** Indexes the series by kind, to avoid building a key for each request. */
   private readonly byKind = new WeakMap<Kind, ResourceSeries>();
   /** The current and peak numbers of in-flight read-only and mutating requests. */
-  private readonly inFlight = { readOnly: new Peak(), mutating: new Peak() };
+  private readonly inFlight = { readOnly: new PeakGauge(), mutating: new PeakGauge() };
 
   constructor(private readonly kinds: KindCatalogue) {}
 
@@ -260,7 +260,7 @@ export class RequestMetrics {
 }
 
 /** A gauge that also tracks its maximum over the last second. */
-class Peak {
+class PeakGauge {
   private current = 0;
   private max = 0;
   private windowStart = 0;

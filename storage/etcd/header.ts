@@ -25,11 +25,11 @@ export const responseHeader = (revision: number): ResponseHeader =>
 /** The version of a key. The store does not count changes, so it is 1 for a new key and 2 for a changed one. */
 export const keyVersion = ({ created, revision }: KeyValue): bigint => (created === revision ? 1n : 2n);
 
-export const toKeyValueMessage = (entry: KeyValue, contents?: ValueCodec): KeyValueMessage =>
+export const toKeyValueMessage = (entry: KeyValue, codec?: ValueCodec): KeyValueMessage =>
   create(KeyValueSchema, {
     key: Buffer.from(entry.key),
     createRevision: BigInt(entry.created),
     modRevision: BigInt(entry.revision),
     version: keyVersion(entry),
-    value: contents?.toEtcdValue(entry) ?? new Uint8Array(),
+    value: codec?.toEtcdValue(entry) ?? new Uint8Array(),
   });

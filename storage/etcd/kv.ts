@@ -69,11 +69,14 @@ export function createKvService({ store, contents }: EtcdOptions): GrpcService {
   }
 
   /** Builds an operation's response. `baseRevision` is the revision before the transaction's first write. */
-  const buildResponse = (step: OperationPlan, before: number, revision: number): ResponseOp["response"] => {
+  const buildResponse = (step: OperationPlan, baseRevision: number, revision: number): ResponseOp["response"] => {
     const header = responseHeader(revision);
     switch (step.op) {
       case "range":
-        return { case: "responseRange", value: executeRange(store, contents, step.request, before + step.after) };
+        return {
+          case: "responseRange",
+          value: executeRange(store, contents, step.request, baseRevision + step.precedingWrites),
+        };
       case "put":
         return {
           case: "responsePut",
@@ -90,7 +93,7 @@ export function createKvService({ store, contents }: EtcdOptions): GrpcService {
         };
       }
       case "txn": {
-        const responses = step.steps.map((child) => ({ response: buildResponse(child, before, revision) }));
+        const responses = step.steps.map((child) => ({ response: buildResponse(child, baseRevision, revision) }));
         return {
           case: "responseTxn",
           value: create(TxnResponseSchema, { header, succeeded: step.succeeded, responses }),

@@ -22,8 +22,11 @@ export function createMaintenanceService({ store, contents, size }: EtcdOptions)
         const piece = { header: snapshotHeader, blob, remainingBytes: BigInt(remaining), version: STORAGE_VERSION };
         if (!call.write(piece) && !call.cancelled) await Promise.race([once(call, "drain"), once(call, "cancelled")]);
       };
-      for (let at = 0; at < file.length && !call.cancelled; at += SNAPSHOT_CHUNK_BYTES)
-        await send(file.subarray(at, at + SNAPSHOT_CHUNK_BYTES), Math.max(file.length - at - SNAPSHOT_CHUNK_BYTES, 0));
+      for (let offset = 0; offset < file.length && !call.cancelled; offset += SNAPSHOT_CHUNK_BYTES)
+        await send(
+          file.subarray(offset, offset + SNAPSHOT_CHUNK_BYTES),
+          Math.max(file.length - offset - SNAPSHOT_CHUNK_BYTES, 0),
+        );
       await send(snapshotChecksum(file), 0);
       call.end();
     } catch (error) {

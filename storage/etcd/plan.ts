@@ -25,7 +25,7 @@ interface TxnWrite {
 /** The data from which the response to one operation is built. */
 export type OperationPlan =
   /** `precedingWrites` is the number of writes that come before this read in the transaction. */
-  | { readonly op: "range"; readonly request: RangeRequest; readonly after: number }
+  | { readonly op: "range"; readonly request: RangeRequest; readonly precedingWrites: number }
   | { readonly op: "put"; readonly previous: KeyValue | undefined }
   | { readonly op: "delete"; readonly deleted: readonly KeyValue[]; readonly includesPrevKvs: boolean }
   | { readonly op: "txn"; readonly succeeded: boolean; readonly steps: readonly OperationPlan[] };
@@ -44,28 +44,24 @@ export type PutValues = ReadonlyMap<PutRequest, (revision: number) => EncodedVal
 /**
  * Reads the value to compare, by etcd's CompareTarget: 0 version, 1 create revision, 2 mod revision, 3 value, 4 lease.
  */
-const TARGETS: Readonly<
-  Record<number, (entry: KeyValue | undefined, contents: ValueCodec) => bigint | Buffer | undefined>
+const COMPARE_TARGETS: Readonly<
+  Record<number, (entry: KeyValue | undefined, codec: ValueCodec) => bigint | Buffer | undefined>
 > = {
   0: (entry) => (entry ? keyVersion(entry) : 0n),
   1: (entry) => BigInt(entry?.created ?? 0),
   2: (entry) => BigInt(entry?.revision ?? 0),
   // Comparing the value of a missing key always fails.
-  3: (entry, contents) => entry && contents.toEtcdValue(entry),
+  3: (entry, codec) => entry && codec.toEtcdValue(entry),
   4: () => 0n,
 };
 
 /** Whether a transaction's condition holds for every key in its range. Source: etcdserver/txn/txn.go applyCompare. */
-function applyCompare(
-  { result, target, targetUnion, ...range }: Compare,
-  view: StoreView,
-  contents: ValueCodec,
-): boolean {
+function applyCompare({ result, target, targetUnion, ...range }: Compare, view: StoreView, codec: ValueCodec): boolean {
   const found = readRange(view, range);
   // A single key is compared even if it is missing.
   const entries = found.length > 0 || range.rangeEnd.length > 0 ? found : [undefined];
   return entries.every((entry) => {
-    const actual = TARGETS[target]?.(entry, contents);
+    const actual = COMPARE_TARGETS[target]?.(entry, codec);
     if (actual === undefined) return false;
     const wanted = targetUnion.value ?? (typeof actual === "bigint" ? 0n : Buffer.alloc(0));
     const order =
@@ -76,18 +72,18 @@ function applyCompare(
 }
 
 /** Plans a transaction's writes and responses. Throws an EtcdError if a key is written twice. */
-export function planTxn(operation: TxnOperation, view: StoreView, values: PutValues, contents: ValueCodec): TxnPlan {
+export function planTxn(operation: TxnOperation, view: StoreView, values: PutValues, codec: ValueCodec): TxnPlan {
   const writes: TxnWrite[] = [];
-  const written = new Set<string>();
+  const writtenKeys = new Set<string>();
   const write = (key: string, decision: WriteDecision): void => {
-    if (written.has(key)) throw duplicateKey();
-    written.add(key);
+    if (writtenKeys.has(key)) throw duplicateKey();
+    writtenKeys.add(key);
     writes.push({ key, decision });
   };
   const plan = (op: TxnOperation): OperationPlan => {
     switch (op.case) {
       case "requestRange":
-        return { op: "range", request: op.value, after: writes.length };
+        return { op: "range", request: op.value, precedingWrites: writes.length };
       case "requestPut": {
         const key = decodeKey(op.value.key);
         write(key, { action: "put", encode: values.get(op.value) as (revision: number) => EncodedValue });
@@ -96,11 +92,11 @@ export function planTxn(operation: TxnOperation, view: StoreView, values: PutVal
       case "requestDeleteRange": {
         const deleted = readRange(view, op.value);
         for (const entry of deleted)
-          write(entry.key, { action: "delete", encode: (revision) => contents.tombstone(entry, revision) });
+          write(entry.key, { action: "delete", encode: (revision) => codec.tombstone(entry, revision) });
         return { op: "delete", deleted, includesPrevKvs: op.value.prevKv };
       }
       case "requestTxn": {
-        const succeeded = op.value.compare.every((compare) => applyCompare(compare, view, contents));
+        const succeeded = op.value.compare.every((compare) => applyCompare(compare, view, codec));
         const chosen = succeeded ? op.value.success : op.value.failure;
         return { op: "txn", succeeded, steps: chosen.map(({ request }) => plan(request)) };
       }

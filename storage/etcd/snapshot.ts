@@ -14,7 +14,7 @@ import type { ValueCodec } from "./types.js";
 /** The version of etcd that uses this data format. */
 export const STORAGE_VERSION = "3.6.0";
 const CHECKSUM_BYTES = 32;
-const SECTOR = 512;
+const SECTOR_BYTES = 512;
 
 /** The other buckets of etcd. They are empty in a snapshot of a cluster without users, leases and alarms. */
 const EMPTY_BUCKETS = ["alarm", "auth", "authRoles", "authUsers", "cluster", "lease", "members", "members_removed"];
@@ -29,10 +29,10 @@ const revisionKey = (revision: number): Buffer =>
   Buffer.concat([encodeUint64(revision), Buffer.from("_"), encodeUint64(0)]);
 
 /** Writes the current state, without history. */
-export function writeSnapshot(store: Store, contents: ValueCodec): Buffer {
+export function writeSnapshot(store: Store, codec: ValueCodec): Buffer {
   const entries = [...store.list("").entries].sort((a, b) => a.revision - b.revision);
   const keys = entries.map(
-    (entry) => [revisionKey(entry.revision), toBinary(KeyValueSchema, toKeyValueMessage(entry, contents))] as const,
+    (entry) => [revisionKey(entry.revision), toBinary(KeyValueSchema, toKeyValueMessage(entry, codec))] as const,
   );
   const compacted = revisionKey(store.revision);
   const meta: BucketEntries = [
@@ -56,7 +56,7 @@ interface SnapshotKeyValue {
 export function readSnapshot(file: Buffer): readonly SnapshotKeyValue[] {
   // The database's size is a multiple of 512 bytes, so 32 extra bytes at the end are a checksum. A file that was copied
   // from etcd's data folder has no checksum.
-  const hasChecksum = file.length % SECTOR === CHECKSUM_BYTES;
+  const hasChecksum = file.length % SECTOR_BYTES === CHECKSUM_BYTES;
   const data = hasChecksum ? file.subarray(0, -CHECKSUM_BYTES) : file;
   if (hasChecksum && !snapshotChecksum(data).equals(file.subarray(-CHECKSUM_BYTES)))
     throw new Error("the snapshot is damaged: its checksum does not match");

@@ -195,23 +195,23 @@ export class SqliteLog implements RevisionLog {
    */
   sweep(): boolean {
     const compacted = this.#compacted;
-    const swept = this.#readMeta("swept");
-    if (swept >= compacted) {
+    const sweptRevision = this.#readMeta("swept");
+    if (sweptRevision >= compacted) {
       // Skip vacuuming a busy store, which would reuse its free pages immediately.
       if (this.#appendedBytes > BUSY_BYTES) return true;
       const hasMoreToVacuum = incrementalVacuum(this.#db, this.#wal);
       return !hasMoreToVacuum;
     }
-    const next = Math.min(compacted, swept + SWEEP_REVISIONS);
+    const endRevision = Math.min(compacted, sweptRevision + SWEEP_REVISIONS);
     this.#wal?.beforeWrite();
     this.#transaction(() => {
       // Each row in this range points, through `previous`, to the row that it replaced. Delete those older rows, and
       // the range's tombstones.
-      this.#sweepReplaced.run(swept, next);
-      this.#sweepDeleted.run(swept, next);
-      this.#setMeta.run(next, "swept");
+      this.#sweepReplaced.run(sweptRevision, endRevision);
+      this.#sweepDeleted.run(sweptRevision, endRevision);
+      this.#setMeta.run(endRevision, "swept");
     });
-    this.#wal?.afterWrite(next - swept, 0);
+    this.#wal?.afterWrite(endRevision - sweptRevision, 0);
     return false;
   }
 

@@ -79,7 +79,7 @@ export function openDatabase(name: string, schema: SqliteSchema, options: OpenOp
     try {
       if (fileIdentity(file) !== identity) throw lockedError(file);
       inspectFile(file, schema);
-      const database = retryWithReserve(file, () => openFile(file, identity, schema, sqlite, options));
+      const database = retryAfterFreeingReserve(file, () => openFile(file, identity, schema, sqlite, options));
       return {
         ...database,
         close() {
@@ -101,7 +101,7 @@ export function openDatabase(name: string, schema: SqliteSchema, options: OpenOp
  * Calls `open`, and retries after deleting the reserve file if the disk is full. The cluster must be able to start on a
  * full disk, so that the user can delete objects.
  */
-function retryWithReserve(file: string, open: () => OpenDatabase): OpenDatabase {
+function retryAfterFreeingReserve(file: string, open: () => OpenDatabase): OpenDatabase {
   try {
     return open();
   } catch (error) {
@@ -145,7 +145,7 @@ function openFile(
     if (fileIdentity(file) !== identity) throw lockedError(file);
     const notices = checkCopiedFile(db, file, walStatus);
     vacuumIfMostlyFree(db);
-    const stopReading = readAhead(file, readAheadFrom);
+    const stopReadAhead = readAhead(file, readAheadFrom);
     const unmarkOpen = markFileOpen(file);
     const opened = db;
     const walFile = walPath(file);
@@ -161,7 +161,7 @@ function openFile(
         wal.close();
         monitor.stop();
         opened.close();
-        stopReading();
+        stopReadAhead();
         unmarkOpen();
       },
     };
@@ -186,10 +186,10 @@ function initializeSchema(
   db.pragma(`page_size = ${PAGE_BYTES}`);
   enableIncrementalVacuum(db);
   db.exec("BEGIN EXCLUSIVE");
-  const empty = db.prepare("SELECT count(*) FROM sqlite_schema").pluck().get() === 0;
+  const isEmpty = db.prepare("SELECT count(*) FROM sqlite_schema").pluck().get() === 0;
   const applicationId = db.pragma("application_id", { simple: true });
   const version = db.pragma("user_version", { simple: true }) as number;
-  if (empty && applicationId === 0 && version === 0) {
+  if (isEmpty && applicationId === 0 && version === 0) {
     schema.create(db);
     writeSeal(db, firstSeal());
     writeSchemaVersion(db, schema.version);

@@ -53,10 +53,10 @@ export function parseSealPage(page: Buffer): Seal | undefined {
  * Whether a WAL belongs to a database file, given both seals and the file's schema version. One seal may be the direct
  * successor of the other, because the process may have ended in the middle of `Wal.#rotate`.
  */
-export const matchesWal = (wal: Seal, file: Seal | undefined, schema: number): boolean =>
-  file !== undefined &&
-  wal.schema === schema &&
-  (file.id === wal.id || file.before === wal.id || file.id === wal.before);
+export const matchesWal = (walSeal: Seal, fileSeal: Seal | undefined, schema: number): boolean =>
+  fileSeal !== undefined &&
+  walSeal.schema === schema &&
+  (fileSeal.id === walSeal.id || fileSeal.before === walSeal.id || fileSeal.id === walSeal.before);
 
 export const newSealId = (): string => randomBytes(8).toString("hex");
 

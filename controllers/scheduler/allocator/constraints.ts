@@ -28,13 +28,13 @@ export class ConstraintState {
 
   constructor(private readonly constraint: DeviceConstraint) {}
 
-  private appliesTo({ parent, name }: RequestOption): boolean {
+  private appliesTo({ parentName: parent, name }: RequestOption): boolean {
     const { requests = [] } = this.constraint;
     return requests.length === 0 || requests.includes(parent) || requests.includes(name);
   }
 
   /** Adds the device. Returns false if it violates the constraint. */
-  add(option: RequestOption, candidate: DeviceCandidate): boolean {
+  tryAdd(option: RequestOption, candidate: DeviceCandidate): boolean {
     if (!this.appliesTo(option)) return true;
     const { matchAttribute, distinctAttribute = "" } = this.constraint;
     const value = serializeAttribute(candidate, matchAttribute ?? distinctAttribute);

@@ -17,7 +17,7 @@ export interface RequestOption {
   /** The name in allocation results: `gpu`, or `gpu/large` for a subrequest. */
   readonly name: string;
   /** The name of the request in the claim. */
-  readonly parent: string;
+  readonly parentName: string;
   /** The last part of the name, for error messages. */
   readonly shortName: string;
   readonly request: ExactDeviceRequest | DeviceSubRequest;
@@ -31,7 +31,7 @@ export const nameOfClaim = ({ metadata }: ResourceClaim): string => `${metadata.
 
 function buildOption(
   claim: ResourceClaim,
-  parent: string,
+  parentName: string,
   shortName: string,
   request: ExactDeviceRequest | DeviceSubRequest,
   classes: ClassLister,
@@ -42,7 +42,7 @@ function buildOption(
       `claim ${nameOfClaim(claim)}, request ${shortName}: could not retrieve device class ${request.deviceClassName}`,
     );
   const adminAccess = "adminAccess" in request && request.adminAccess === true;
-  return { name: parent, parent, shortName, request, deviceClass, adminAccess, matches: new Map() };
+  return { name: parentName, parentName, shortName, request, deviceClass, adminAccess, matches: new Map() };
 }
 
 export type ClassLister = (name: string) => DeviceClass | undefined;

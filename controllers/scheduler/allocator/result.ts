@@ -55,7 +55,7 @@ function collectConfig({ claim, chosen, requests }: ClaimSearch): DeviceAllocati
     const times =
       names.length === 0
         ? 1
-        : chosenOptions.filter(({ name, parent }) => names.includes(parent) || names.includes(name)).length;
+        : chosenOptions.filter(({ name, parentName }) => names.includes(parentName) || names.includes(name)).length;
     for (let i = 0; i < times; i++) result.push(entry);
   }
   return result;

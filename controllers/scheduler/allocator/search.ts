@@ -237,7 +237,7 @@ export class DeviceSearch {
       undoSteps.push(() => counters.release(device));
     }
     for (const constraint of constraints) {
-      if (constraint.add(option, candidate)) {
+      if (constraint.tryAdd(option, candidate)) {
         undoSteps.push(() => constraint.remove(option));
         continue;
       }

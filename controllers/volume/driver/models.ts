@@ -155,7 +155,7 @@ function csiDriver(name: string, options: CsiOptions = {}): DriverModel {
     attaches: !isNetworkFileSystem,
     ...(mutable && {
       modify(volume, parameters) {
-        checkParameters(mutable, parameters);
+        checkMutableParameters(mutable, parameters);
         options.checkModify?.(translateToCsi(volume)?.handle ?? "", parameters);
       },
     }),
@@ -170,7 +170,7 @@ function csiDriver(name: string, options: CsiOptions = {}): DriverModel {
       options.checkClass?.(
         Object.fromEntries(Object.entries(parameters).filter(([key]) => !(inTree && /^zones?$/i.test(key)))),
       );
-      if (mutableParameters) checkParameters(mutable ?? {}, mutableParameters);
+      if (mutableParameters) checkMutableParameters(mutable ?? {}, mutableParameters);
       const accessError = options.access && validateAccessModes(options.access, request);
       if (accessError !== undefined) throw new DriverError("InvalidArgument", accessError);
       options.checkCreateSize?.(request.name, Math.ceil(amount(requestedSize(claim))), {
@@ -229,7 +229,7 @@ function provisionerIdentity(name: string): string {
 }
 
 /** Throws for unknown parameters and for invalid integers. */
-function checkParameters(supported: Readonly<Record<string, string | undefined>>, parameters: Parameters): void {
+function checkMutableParameters(supported: Readonly<Record<string, string | undefined>>, parameters: Parameters): void {
   const unknown = Object.keys(parameters).filter((key) => !(key in supported));
   if (unknown.length) throw new DriverError("InvalidArgument", `invalid parameters: [${unknown.sort().join(" ")}]`);
   for (const [key, value] of Object.entries(parameters)) {
@@ -262,13 +262,13 @@ const LOCAL_PATH: DriverModel = {
       throw new Error("NodePath only supports ReadWriteOnce and ReadWriteOncePod (1.22+) access modes");
     if (!annotation(claim, SELECTED_NODE)) throw new Error("configuration error, no node was specified");
     const hostname = findLabel(node, HOSTNAME);
-    const host = node?.metadata.name ?? "";
+    const nodeName = node?.metadata.name ?? "";
     const path = `${storageClass.parameters?.nodePath ?? localPathRoot ?? "/opt/local-path-provisioner"}/${name}_${claim.metadata.namespace}_${claim.metadata.name}`;
     const local = localVolumeType(claim, storageClass) === "local";
     return {
       source: local ? { local: { path } } : { hostPath: { path, type: "DirectoryOrCreate" } },
       capacity: requestedSize(claim),
-      annotations: { "local.path.provisioner/selected-node": host },
+      annotations: { "local.path.provisioner/selected-node": nodeName },
       ...(hostname && { topology: [labelRequirement(HOSTNAME, hostname.value)] }),
     };
   },

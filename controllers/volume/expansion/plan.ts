@@ -53,22 +53,23 @@ export function planResize(
 ): ResizePlan {
   const requestedSize = requestedStorage(claim);
   // The size that the last resize attempt requested from the driver.
-  const allocated = claim.status?.allocatedResources?.storage;
+  const lastAttemptedSize = claim.status?.allocatedResources?.storage;
   const state = resizeState(claim);
   let size = requestedSize;
   if (amount(volumeCapacity(volume)) < amount(requestedSize)) {
-    if (state === "NodeResizeInfeasible") size = allocated ?? requestedSize;
+    if (state === "NodeResizeInfeasible") size = lastAttemptedSize ?? requestedSize;
     else if (state === "NodeResizePending" || state === "NodeResizeInProgress") {
-      size = allocated ?? requestedSize;
+      size = lastAttemptedSize ?? requestedSize;
       if (amount(volumeCapacity(volume)) >= amount(size)) return { do: "nothing" };
-    } else if (state === "ControllerResizeInProgress" && !retryState.finalError) size = allocated ?? requestedSize;
+    } else if (state === "ControllerResizeInProgress" && !retryState.finalError)
+      size = lastAttemptedSize ?? requestedSize;
   } else {
     // The volume is already large enough, so only the node expansion or the status update remains.
     if (state === "NodeResizePending" || state === "NodeResizeInProgress") return { do: "nothing" };
-    if (!state && allocated === undefined && isFileSystemPending(claim)) return { do: "nothing" };
-    size = allocated ?? requestedSize;
+    if (!state && lastAttemptedSize === undefined && isFileSystemPending(claim)) return { do: "nothing" };
+    size = lastAttemptedSize ?? requestedSize;
   }
-  const isNewSize = allocated === undefined || amount(allocated) !== amount(size);
+  const isNewSize = lastAttemptedSize === undefined || amount(lastAttemptedSize) !== amount(size);
   return !isNewSize && retryState.isRetryDelayed ? { do: "wait" } : { do: "resize", size, isNewSize };
 }
 
@@ -105,7 +106,7 @@ export function markResizeStarted(
 }
 
 /** Marks a claim as waiting for a node to expand its file system. */
-export function nodeResizePending(claim: PersistentVolumeClaim, time: string): PersistentVolumeClaim {
+export function markNodeResizePending(claim: PersistentVolumeClaim, time: string): PersistentVolumeClaim {
   const pending = condition(
     "FileSystemResizePending",
     time,

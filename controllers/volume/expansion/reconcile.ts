@@ -38,7 +38,7 @@ export function expansionMessage(volume: PersistentVolume): string {
 
 export class ExpandController {
   private readonly events: EventRecorder;
-  private readonly write: VolumeWriter;
+  private readonly writer: VolumeWriter;
 
   constructor(
     ctx: ControllerContext,
@@ -46,7 +46,7 @@ export class ExpandController {
     private readonly volumes: Informer<PersistentVolume>,
   ) {
     this.events = ctx.recorder("volume_expand");
-    this.write = createWriter(
+    this.writer = createWriter(
       ctx.client.as("system:serviceaccount:kube-system:expand-controller", "kube-controller-manager"),
     );
   }
@@ -59,7 +59,7 @@ export class ExpandController {
     this.events.event(asClaim(claim), "Normal", "ExternalExpanding", expansionMessage(volume));
     const csiDriverName = annotation(volume, MIGRATED_TO);
     if (csiDriverName && annotation(claim, STORAGE_RESIZER) !== csiDriverName)
-      await this.write.updateClaimStatus(claim, (current) => ({
+      await this.writer.updateClaimStatus(claim, (current) => ({
         ...current,
         metadata: {
           ...current.metadata,

@@ -35,9 +35,9 @@ import {
   clearPreResizeCapacity,
   expandedVolume,
   markControllerResizeDone,
+  markNodeResizePending,
   markResizeFailed,
   markResizeStarted,
-  nodeResizePending,
   planResize,
   type ResizePlan,
   wantsExpansion,
@@ -82,10 +82,10 @@ interface ResizerInformers {
 
 export class Resizer {
   private readonly client: Client;
-  private readonly write: VolumeWriter;
+  private readonly writer: VolumeWriter;
   private readonly backoff = exponentialBackoff(RETRY_START_MS, RETRY_MAX_MS);
   /** The keys of claims whose last error was final, meaning that the driver is no longer working on the request. */
-  private readonly finalErrors = new Set<string>();
+  private readonly claimsWithFinalError = new Set<string>();
   private readonly infeasibleDelays: SlowSet;
   /** The keys of claims that the driver refused to expand while a pod uses them. */
   private readonly offlineOnlyClaims = new Set<string>();
@@ -97,13 +97,13 @@ export class Resizer {
   ) {
     this.infeasibleDelays = new SlowSet(ctx.clock);
     this.client = ctx.client.as("system:serviceaccount:kube-system:csi-resizer", "csi-resizer");
-    this.write = createWriter(this.client);
+    this.writer = createWriter(this.client);
   }
 
   /** Forgets a claim that is gone. */
   forget(key: string): void {
     this.backoff.forget(key);
-    this.finalErrors.delete(key);
+    this.claimsWithFinalError.delete(key);
     this.infeasibleDelays.end(key);
     this.offlineOnlyClaims.delete(key);
   }
@@ -115,11 +115,14 @@ export class Resizer {
     const driver = claim && volume && resizerOf(this.drivers, claim, volume);
     if (!claim || !volume || !driver || !canExpand(driver)) return undefined;
     if (clearPreResizeCapacity(volume, claim))
-      await this.write.volume(volume, (current) => clearPreResizeCapacity(current, claim));
+      await this.writer.volume(volume, (current) => clearPreResizeCapacity(current, claim));
     if (!wantsExpansion(claim, volume)) return undefined;
     const delayMs = this.infeasibleDelays.remainingMs(key);
     if (resizeState(claim) === "ControllerResizeInfeasible") this.infeasibleDelays.begin(key);
-    const plan = planResize(claim, volume, { finalError: this.finalErrors.has(key), isRetryDelayed: delayMs > 0 });
+    const plan = planResize(claim, volume, {
+      finalError: this.claimsWithFinalError.has(key),
+      isRetryDelayed: delayMs > 0,
+    });
     if (plan.do === "nothing") return undefined;
     if (plan.do === "wait") return { requeueAfterMs: delayMs };
     const failed = await this.resize(key, claim, volume, driver, plan);
@@ -139,7 +142,7 @@ export class Resizer {
     plan: ResizePlan & { do: "resize" },
   ): Promise<boolean> {
     const events = this.ctx.recorder(`external-resizer ${driver.name}`);
-    const claim = await this.write.updateClaimStatus(originalClaim, (current) =>
+    const claim = await this.writer.updateClaimStatus(originalClaim, (current) =>
       markResizeStarted(current, plan, this.currentTimestamp()),
     );
     if (this.offlineOnlyClaims.has(key) && this.isInUse(key)) {
@@ -159,14 +162,14 @@ export class Resizer {
       events.event(asClaim(claim), "Warning", "VolumeResizeFailed", text);
       return true;
     }
-    this.finalErrors.delete(key);
+    this.claimsWithFinalError.delete(key);
     this.infeasibleDelays.end(key);
     // Write the volume first. After a crash at this point, the resizer only repeats an idempotent driver call.
-    await this.write.volume(volume, (current) =>
+    await this.writer.volume(volume, (current) =>
       expandedVolume(current, expanded.capacity, claimCapacity(originalClaim), expanded.nodeExpansion),
     );
     if (expanded.nodeExpansion) {
-      await this.write.updateClaimStatus(claim, (current) => nodeResizePending(current, this.currentTimestamp()));
+      await this.writer.updateClaimStatus(claim, (current) => markNodeResizePending(current, this.currentTimestamp()));
       events.event(
         asClaim(claim),
         "Normal",
@@ -174,7 +177,7 @@ export class Resizer {
         "Require file system resize of volume on node",
       );
     } else {
-      await this.write.updateClaimStatus(claim, (current) => markControllerResizeDone(current, expanded.capacity));
+      await this.writer.updateClaimStatus(claim, (current) => markControllerResizeDone(current, expanded.capacity));
       events.event(asClaim(claim), "Normal", "VolumeResizeSuccessful", "Resize volume succeeded");
     }
     return false;
@@ -184,13 +187,13 @@ export class Resizer {
     if (error instanceof DriverError && error.code === "FailedPrecondition") this.offlineOnlyClaims.add(key);
     if (!DriverError.isFinal(error)) {
       this.infeasibleDelays.end(key);
-      this.finalErrors.delete(key);
+      this.claimsWithFinalError.delete(key);
       return;
     }
-    this.finalErrors.add(key);
+    this.claimsWithFinalError.add(key);
     const infeasible = DriverError.isInfeasible(error);
     if (!infeasible) this.infeasibleDelays.end(key);
-    await this.write.updateClaimStatus(claim, (current) =>
+    await this.writer.updateClaimStatus(claim, (current) =>
       markResizeFailed(current, errorMessage(error), infeasible, this.currentTimestamp()),
     );
   }

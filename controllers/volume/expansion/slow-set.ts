@@ -9,19 +9,19 @@ export const RETRY_MAX_MS = 300_000;
 
 /** Delays retries for claims whose request is infeasible. Source: external-resizer pkg/util slowset. */
 export class SlowSet {
-  private readonly since = new Map<string, number>();
+  private readonly delayedSince = new Map<string, number>();
 
   constructor(private readonly clock: Clock) {}
 
   begin(key: string): void {
-    if (!this.since.has(key)) this.since.set(key, this.clock.now());
+    if (!this.delayedSince.has(key)) this.delayedSince.set(key, this.clock.now());
   }
   end(key: string): void {
-    this.since.delete(key);
+    this.delayedSince.delete(key);
   }
   /** Milliseconds until the claim may be retried. */
   remainingMs(key: string): number {
-    const remainingMs = (this.since.get(key) ?? Number.NEGATIVE_INFINITY) + RETRY_MAX_MS - this.clock.now();
+    const remainingMs = (this.delayedSince.get(key) ?? Number.NEGATIVE_INFINITY) + RETRY_MAX_MS - this.clock.now();
     if (remainingMs <= 0) this.end(key);
     return Math.max(0, remainingMs);
   }

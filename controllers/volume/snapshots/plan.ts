@@ -92,7 +92,7 @@ export function planSnapshot(snapshot: VolumeSnapshot, input: SnapshotPlanInput)
   if (content) return planBinding(snapshot, content);
   if (spec.source.volumeSnapshotContentName !== undefined)
     return fail("SnapshotContentMissing", "VolumeSnapshotContent is missing");
-  return planContent(snapshot, claim, input);
+  return planContentCreation(snapshot, claim, input);
 }
 
 /** The name of the VolumeSnapshotContent that the controller creates for a snapshot. */
@@ -199,7 +199,7 @@ function findPreprovisionedContent(
  * Plans the creation of the VolumeSnapshotContent, which tells the driver's sidecar to take the snapshot. Source:
  * createSnapshotContent.
  */
-function planContent(
+function planContentCreation(
   snapshot: VolumeSnapshot,
   claim: PersistentVolumeClaim | undefined,
   input: SnapshotPlanInput,

@@ -111,7 +111,7 @@ export class SnapshotBinder {
       case "wait":
         return this.recordEvent(snapshot, action.event);
       case "fail":
-        return this.fail(snapshot, action.event, action.keepsReadiness);
+        return this.recordFailure(snapshot, action.event, action.keepsReadiness);
       case "set-class":
         return modifyIfSameUid(this.snapshots, snapshot, (current) => ({
           ...current,
@@ -155,10 +155,10 @@ export class SnapshotBinder {
   }
 
   /** Records an error, unless the status already has it. Source: updateSnapshotErrorStatusWithEvent. */
-  private async fail(snapshot: VolumeSnapshot, event: SnapshotEvent, isReady: boolean): Promise<void> {
+  private async recordFailure(snapshot: VolumeSnapshot, event: SnapshotEvent, keepsReadiness: boolean): Promise<void> {
     if (snapshot.status?.error?.message === event.message) return;
     const error = { time: timestamp(this.ctx.clock.now()), message: event.message };
-    const status = { ...snapshot.status, error, ...(!isReady && { readyToUse: false }) };
+    const status = { ...snapshot.status, error, ...(!keepsReadiness && { readyToUse: false }) };
     await modifyIfSameUid(this.snapshots, snapshot, (current) => ({ ...current, status }), "status");
     this.recordEvent(snapshot, event);
   }

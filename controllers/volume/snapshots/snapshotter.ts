@@ -37,7 +37,7 @@ export class Snapshotter {
       await this.applyAction(content, action, storage);
     } catch (error) {
       if (isNotFound(error)) return;
-      if (action.do !== "delete") await this.fail(content, errorMessage(error));
+      if (action.do !== "delete") await this.recordFailure(content, errorMessage(error));
       else this.recordWarning(content, "SnapshotDeleteError", "Failed to delete snapshot");
       throw error;
     }
@@ -112,7 +112,7 @@ export class Snapshotter {
   }
 
   /** Records an error, unless the status already has it. Source: updateContentErrorStatusWithEvent. */
-  private async fail(content: VolumeSnapshotContent, error: string): Promise<void> {
+  private async recordFailure(content: VolumeSnapshotContent, error: string): Promise<void> {
     const { reason, message } = failureEvent(content, error);
     if (content.status?.error?.message === message) return;
     const status = { ...content.status, readyToUse: false, error: { time: timestamp(this.ctx.clock.now()), message } };

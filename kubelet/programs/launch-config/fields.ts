@@ -87,6 +87,6 @@ export function resourceField(
   if (list === "limits" && WITH_DEFAULT.has(name) && isZeroQuantity(amount))
     amount = amountOf(defaults, name) ?? amount;
   const unit = divisor === undefined || isZeroQuantity(divisor) ? "1" : divisor;
-  const value = name === "cpu" ? quantityMilliValue : quantityValue;
-  return `${Math.ceil(value(amount) / value(unit))}`;
+  const toNumber = name === "cpu" ? quantityMilliValue : quantityValue;
+  return `${Math.ceil(toNumber(amount) / toNumber(unit))}`;
 }

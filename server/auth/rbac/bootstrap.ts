@@ -31,17 +31,17 @@ export async function ensurePolicy(
   const roles = [...policy.filter((object) => object.kind === "ClusterRole"), ...extraRoles].sort((a, b) =>
     (a.metadata.name ?? "") < (b.metadata.name ?? "") ? -1 : 1,
   );
-  const work: Promise<unknown>[] = [];
+  const writes: Promise<unknown>[] = [];
   // Aggregated roles can be nested, so resolve the innermost first.
   for (const role of aggregate ? innermostFirst(roles) : []) role.rules = aggregatedRules(role, roles);
   for (const object of policy) {
     const kind = services.kinds.findKind(RBAC_GROUP, "v1", object.kind as string) as Kind;
     const key = storageKey(kind, object.metadata.namespace ?? "", object.metadata.name as string);
     const entry = services.store.get(key);
-    if (!entry) work.push(writeNew(services, key, object, aggregate));
-    else work.push(reconcile(services, kind, decodeEntry(entry, kind), object));
+    if (!entry) writes.push(writeNew(services, key, object, aggregate));
+    else writes.push(reconcile(services, kind, decodeEntry(entry, kind), object));
   }
-  await Promise.all(work);
+  await Promise.all(writes);
 }
 
 /** Sorts aggregated roles in dependency order: view, edit, admin. */

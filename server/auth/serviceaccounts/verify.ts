@@ -25,7 +25,7 @@ interface TokenVerifierOptions extends SecretTokenOptions {
   now(): number;
 }
 
-const jose = loadOnce(() => import("jose"));
+const loadJose = loadOnce(() => import("jose"));
 
 /** The maximum number of cached tokens, meant to cover all that are in use at once. Each takes about a kilobyte. */
 const TOKEN_CACHE_SIZE = 1024;
@@ -115,7 +115,7 @@ export function serviceAccountTokenAuthenticator({
     return user instanceof Promise ? user.then((resolved) => ({ user: resolved, audiences })) : { user, audiences };
   };
 
-  const withUserResolver = (claims: TokenClaims): SignedToken => ({
+  const toBoundToken = (claims: TokenClaims): SignedToken => ({
     ...claims,
     resolveUser(time, annotate) {
       const user = validateClaims(claims, secretOptions.find, time);
@@ -128,7 +128,7 @@ export function serviceAccountTokenAuthenticator({
       return user;
     },
   });
-  const secretToken = (payload: Uint8Array, token: string): SignedToken => {
+  const toSecretToken = (payload: Uint8Array, token: string): SignedToken => {
     const claims = parseSecretClaims(payload);
     return {
       ...claims,
@@ -136,14 +136,14 @@ export function serviceAccountTokenAuthenticator({
     };
   };
 
-  const verify = async (
+  const verifySignature = async (
     token: string,
     { kid }: TokenHeader,
     parsePayload: (payload: Uint8Array) => SignedToken,
   ): Promise<SignedToken> => {
     const candidateKeys = keys().filter(({ id }) => !kid || id === kid);
     if (candidateKeys.length === 0) throw new InvalidCredentialsError("invalid signature, no keys found");
-    const { compactVerify } = await jose();
+    const { compactVerify } = await loadJose();
     for (const { algorithm, key } of candidateKeys) {
       const result = await compactVerify(token, key, {
         algorithms: algorithm === "RS256" ? RSA_ALGORITHMS : [algorithm],
@@ -166,8 +166,8 @@ export function serviceAccountTokenAuthenticator({
     const isKnownIssuer = issuers.includes(parsed.issuer);
     const isSecretToken = parsed.issuer === SECRET_ISSUER && !(isKnownIssuer && parsed.isBound);
     if (!isKnownIssuer && !isSecretToken) return undefined;
-    return verify(token, parsed.header, (payload) =>
-      isSecretToken ? secretToken(payload, token) : withUserResolver(parseClaims(payload)),
+    return verifySignature(token, parsed.header, (payload) =>
+      isSecretToken ? toSecretToken(payload, token) : toBoundToken(parseClaims(payload)),
     ).then((signed) => {
       cacheToken(digest, signed);
       return validate(signed, requestedAudiences, annotate);

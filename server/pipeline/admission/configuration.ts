@@ -30,7 +30,7 @@ const POD_SECURITY: ConfigurationFormat = {
  * mockube rejects a configuration for any of these plugins as unsupported. It applies the configuration of PodSecurity,
  * and ignores that of all other plugins.
  */
-const CONFIGURABLE = [
+const PLUGINS_WITH_UNSUPPORTED_CONFIG = [
   "ResourceQuota",
   "MutatingAdmissionPolicy",
   "MutatingAdmissionWebhook",
@@ -60,7 +60,7 @@ export async function readConfiguration(
     if (configuration !== undefined && configuration !== null) return stringifyLossless(configuration);
     return path ? read(path) : "";
   };
-  for (const name of CONFIGURABLE)
+  for (const name of PLUGINS_WITH_UNSUPPORTED_CONFIG)
     if (await readPluginSettings(name))
       throw new Error(`mockube does not support a configuration of the admission plugin ${name}`);
   const podSecurityText = await readPluginSettings("PodSecurity");
@@ -73,17 +73,19 @@ export async function readConfiguration(
   return { ...flags, podSecurity: { defaults, exemptions } };
 }
 
-async function decode<T>(text: string, format: ConfigurationFormat, task: string): Promise<T> {
+async function decode<T>(text: string, format: ConfigurationFormat, errorPrefix: string): Promise<T> {
   try {
     const { gvk, decode } = await readDocument(text);
-    const missing = gvk.kind === "" ? "Kind" : gvk.version === "" ? "apiVersion" : undefined;
-    if (missing) throw new DecodeError(`Object '${missing}' is missing in '${text}'`);
+    const missingField = gvk.kind === "" ? "Kind" : gvk.version === "" ? "apiVersion" : undefined;
+    if (missingField) throw new DecodeError(`Object '${missingField}' is missing in '${text}'`);
     if (gvk.kind !== format.kind || !format.apiVersions.includes(apiVersionText(gvk)))
       throw createNotRegisteredError(gvk);
     const { object, strictErrors } = decode(format.schema);
     if (strictErrors.length > 0) throw new DecodeError(`strict decoding error: ${strictErrors.join(", ")}`);
     return object as T;
   } catch (error) {
-    throw error instanceof DecodeError ? new Error(`failed to apply admission: ${task}: ${error.message}`) : error;
+    throw error instanceof DecodeError
+      ? new Error(`failed to apply admission: ${errorPrefix}: ${error.message}`)
+      : error;
   }
 }

@@ -18,12 +18,12 @@ export const defaultTolerationSeconds: AdmissionPlugin = {
     if (!isWriteOf(attributes, PODS)) return;
     const { object } = attributes;
     const tolerations: Toleration[] = object.spec.tolerations ?? [];
-    const has = (key: string) =>
+    const isTolerated = (key: string) =>
       tolerations.some(
         (toleration) =>
           (toleration.key === key || !toleration.key) && (toleration.effect === "NoExecute" || !toleration.effect),
       );
-    const missing = [NOT_READY, UNREACHABLE].filter((key) => !has(key));
+    const missing = [NOT_READY, UNREACHABLE].filter((key) => !isTolerated(key));
     if (missing.length === 0) return;
     object.spec.tolerations = [
       ...tolerations,

@@ -121,23 +121,23 @@ function validateClaimLimits(item: LimitRangeItem, claim: PersistentVolumeClaim)
   const requests: SomeList = claim.spec?.resources?.requests;
   return [
     ...sortedAmounts(item.min).flatMap(([name, bound]) =>
-      belowMin(item.type, name, bound, amountOf(requests, name), undefined),
+      checkMin(item.type, name, bound, amountOf(requests, name), undefined),
     ),
     ...sortedAmounts(item.max).flatMap(([name, bound]) =>
-      aboveMaxRequest(item.type, name, bound, amountOf(requests, name)),
+      checkMaxRequest(item.type, name, bound, amountOf(requests, name)),
     ),
   ];
 }
 
 function checkLimits(item: LimitRangeItem, requests: SomeList, limits: SomeList): string[] {
-  const checkAll = (list: SomeList, rule: typeof belowMin): string[] =>
+  const checkAll = (list: SomeList, rule: typeof checkMin): string[] =>
     sortedAmounts(list).flatMap(([name, bound]) =>
       rule(item.type, name, bound, canonicalAmount(requests, name), canonicalAmount(limits, name)),
     );
   return [
-    ...checkAll(item.min, belowMin),
-    ...checkAll(item.max, aboveMax),
-    ...checkAll(item.maxLimitRequestRatio, aboveRatio),
+    ...checkAll(item.min, checkMin),
+    ...checkAll(item.max, checkMax),
+    ...checkAll(item.maxLimitRequestRatio, checkRatio),
   ];
 }
 
@@ -155,14 +155,14 @@ type LimitRule = (
   limit: string | undefined,
 ) => string[];
 
-const belowMin: LimitRule = (type, name, bound, request, limit) => {
+const checkMin: LimitRule = (type, name, bound, request, limit) => {
   const messagePrefix = `minimum ${name} usage per ${type} is ${canonicalQuantity(bound)}`;
   if (request === undefined) return [`${messagePrefix}.  No request is specified`];
   if (compareQuantity(request, bound) < 0) return [`${messagePrefix}, but request is ${request}`];
   return limit !== undefined && compareQuantity(limit, bound) < 0 ? [`${messagePrefix}, but limit is ${limit}`] : [];
 };
 
-const aboveMax: LimitRule = (type, name, bound, request, limit) => {
+const checkMax: LimitRule = (type, name, bound, request, limit) => {
   const messagePrefix = `maximum ${name} usage per ${type} is ${canonicalQuantity(bound)}`;
   if (limit === undefined) return [`${messagePrefix}.  No limit is specified`];
   if (compareQuantity(limit, bound) > 0) return [`${messagePrefix}, but limit is ${limit}`];
@@ -171,13 +171,13 @@ const aboveMax: LimitRule = (type, name, bound, request, limit) => {
     : [];
 };
 
-function aboveMaxRequest(type: string, name: string, bound: string, request: string | undefined): string[] {
+function checkMaxRequest(type: string, name: string, bound: string, request: string | undefined): string[] {
   const messagePrefix = `maximum ${name} usage per ${type} is ${canonicalQuantity(bound)}`;
   if (request === undefined) return [`${messagePrefix}.  No request is specified`];
   return compareQuantity(request, bound) > 0 ? [`${messagePrefix}, but request is ${request}`] : [];
 }
 
-const aboveRatio: LimitRule = (type, name, bound, request, limit) => {
+const checkRatio: LimitRule = (type, name, bound, request, limit) => {
   const messagePrefix = `${name} max limit to request ratio per ${type} is ${canonicalQuantity(bound)}`;
   if (request === undefined || isZeroQuantity(request))
     return [`${messagePrefix}, but no request is specified or request is 0`];

@@ -175,10 +175,10 @@ class JsonPatcher {
           return found;
         });
         const path = requirePointer(op.path, `move operation failed to decode path: ${NO_PATH}`);
-        const [to, target] =
+        const [to, targetKey] =
           this.findParent(path, { forWrite: true }) ??
           fail(`move operation does not apply: doc is missing destination path: ${path}: ${MISSING}`);
-        withErrorContext(`error in move for path: '${path}'`, () => add(to, target, moved ?? null));
+        withErrorContext(`error in move for path: '${path}'`, () => add(to, targetKey, moved ?? null));
         break;
       }
       case "copy":
@@ -199,7 +199,7 @@ class JsonPatcher {
       fail(`copy operation does not apply: doc is missing from path: ${source}: ${MISSING}`);
     const copied = withErrorContext(`error in copy for from: '${source}'`, () => get(from, key));
     const path = requirePointer(op.path, `copy operation failed to decode path: ${MISSING}`);
-    const [to, target] =
+    const [to, targetKey] =
       this.findParent(path, { forWrite: true }) ??
       fail(`copy operation does not apply: doc is missing destination path: ${path}: ${MISSING}`);
     this.copiedBytes += stringify(copied ?? null).length;
@@ -207,7 +207,7 @@ class JsonPatcher {
       throw new JsonPatchError(
         `Unable to complete the copy, the accumulated size increase of copy is ${this.copiedBytes}, exceeding the limit ${MAX_COPIED_BYTES}`,
       );
-    withErrorContext("error while adding value during copy", () => add(to, target, cloneJson(copied) ?? null));
+    withErrorContext("error while adding value during copy", () => add(to, targetKey, cloneJson(copied) ?? null));
   }
 
   private replace(path: string, op: Readonly<Record<string, unknown>>): void {

@@ -48,7 +48,7 @@ class PageWriter {
     return this.nextPage - pages;
   }
 
-  take(): Buffer[] {
+  allPages(): Buffer[] {
     return this.#written;
   }
 }
@@ -138,5 +138,5 @@ export function writeBolt(buckets: Readonly<Record<string, BucketEntries>>): Buf
   const root = writeTree(pages, roots, true);
   const freelist = pages.add(FLAG.freelist, 0, [], 0);
   const meta = [0, 1].map((id) => metaPage(id, root, freelist, pages.nextPage));
-  return Buffer.concat([...meta, ...pages.take()]);
+  return Buffer.concat([...meta, ...pages.allPages()]);
 }

@@ -219,7 +219,7 @@ export function trackUpdate(
 ): void {
   const filter = createFieldFilter(context);
   reconcileManaged(context, type, live, managed);
-  const acquireChangedFields = (): FieldSet => {
+  const takeChangedFields = (): FieldSet => {
     const changes = compare(type, live, next, isManagedFields);
     return stripMeta(
       updateOwnershipAfterWrite(
@@ -234,8 +234,8 @@ export function trackUpdate(
   const { schema, subresource: requestSubresource = "" } = context;
   const isNewObject = !context.live && managed.size === 0;
   const acquired = isNewObject
-    ? cachedFieldSet(schema, requestSubresource, next, acquireChangedFields)
-    : acquireChangedFields();
+    ? cachedFieldSet(schema, requestSubresource, next, takeChangedFields)
+    : takeChangedFields();
   if (!isEmpty(acquired)) {
     const manager = context.manager || "unknown";
     const subresource = context.subresource ?? "";

@@ -33,9 +33,9 @@ export class MergeError extends Error {
  * configuration reorders them. Unchanged parts are shared. Throws MergeError.
  */
 export function merge(type: MergeType, lhs: unknown, rhs: unknown): unknown {
-  const merging = new MergeWalker();
-  const { out } = merging.mergeValue(type, lhs, rhs, "");
-  if (merging.errors.length) throw new MergeError(merging.errors);
+  const walker = new MergeWalker();
+  const { out } = walker.mergeValue(type, lhs, rhs, "");
+  if (walker.errors.length) throw new MergeError(walker.errors);
   return out;
 }
 

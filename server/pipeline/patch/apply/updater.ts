@@ -37,7 +37,7 @@ export function filterComparison(comparison: Comparison, filter: FieldFilter): C
 /**
  * Returns the filtered comparison in another API version. Undefined if that version is gone, which drops its managers.
  */
-type OtherVersion = (apiVersion: string) => Comparison | undefined;
+type DiffInVersion = (apiVersion: string) => Comparison | undefined;
 
 /** Two managers want different values for a field. */
 export interface Conflict {
@@ -57,7 +57,7 @@ export class FieldConflictsError extends Error {
  * Removes the fields that a write changed or deleted from every manager except `writerId`. Changing another manager's
  * field is a conflict, unless `force` is set. Modifies `managed`.
  */
-function updateOwnership(managed: ManagedFields, writerId: string, changesIn: OtherVersion, force: boolean): void {
+function updateOwnership(managed: ManagedFields, writerId: string, changesIn: DiffInVersion, force: boolean): void {
   const conflicts: Conflict[] = [];
   const managerUpdates: [string, Manager | undefined][] = [];
   for (const id of force ? managed.keys() : [...managed.keys()].sort()) {
@@ -68,12 +68,12 @@ function updateOwnership(managed: ManagedFields, writerId: string, changesIn: Ot
       managerUpdates.push([id, undefined]);
       continue;
     }
-    const lost = intersection(manager.set, union(comparison.modified, comparison.added));
-    if (!isEmpty(lost) && !force) {
-      iterate(lost, (path) => conflicts.push({ id, manager, path: path.slice() }));
+    const lostFields = intersection(manager.set, union(comparison.modified, comparison.added));
+    if (!isEmpty(lostFields) && !force) {
+      iterate(lostFields, (path) => conflicts.push({ id, manager, path: path.slice() }));
       continue;
     }
-    const kept = difference(difference(manager.set, lost), comparison.removed);
+    const kept = difference(difference(manager.set, lostFields), comparison.removed);
     if (kept !== manager.set) managerUpdates.push([id, { ...manager, set: kept, source: undefined }]);
   }
   if (conflicts.length) throw new FieldConflictsError(conflicts);
@@ -93,7 +93,7 @@ export function updateOwnershipAfterWrite(
   changes: Comparison,
   apiVersion: string,
   filter: FieldFilter,
-  other: OtherVersion,
+  other: DiffInVersion,
 ): FieldSet {
   const filteredChanges = filterComparison(changes, filter);
   if (isSame(filteredChanges)) {
