@@ -37,7 +37,7 @@ export interface PodDnsOptions {
   readonly corefile: string;
   /** The container's `/etc/hosts`. */
   readonly hosts: string;
-  /** The container's variables, for `{$NAME}`. */
+  /** The container's environment variables, which replace `{$NAME}` in the Corefile. */
   readonly env: Readonly<Record<string, string>>;
   readonly print: Print;
 }

@@ -27,8 +27,8 @@ export interface KubeletOptions extends SimulationOptions {
   /** Milliseconds between a node's Lease renewals (10 s as upstream). */
   readonly leaseRenewMs?: number;
   /**
-   * The minimum duration of a graceful stop at any pace. Default: 0. If a StatefulSet recreates a pod within
-   * milliseconds, `kubectl delete` can miss the deletion and wait forever.
+   * The minimum time that a graceful pod stop takes, regardless of `pace`. Default: 0. Without a minimum, a StatefulSet
+   * can recreate a pod within milliseconds, so that `kubectl delete` misses the deletion and waits forever.
    */
   readonly shortestStopMs?: number;
   /**
@@ -38,7 +38,7 @@ export interface KubeletOptions extends SimulationOptions {
   readonly inside?: NodePodsOptions["inside"];
   /** The address at which a remote API server reaches a node's kubelet. Default: the node's own address. */
   readonly reach?: (node: string) => KubeletEndpoint;
-  /** Counts the containers that end. */
+  /** Counters that are incremented when containers terminate. */
   readonly terminations?: NodePodsOptions["terminations"];
 }
 
@@ -48,10 +48,10 @@ export interface Kubelet extends Controller {
   readonly inside: ContainerAccess;
 }
 
-/** KWOK's annotation of simulated nodes. On such a node every image exists and runs, as with KWOK. */
+/** The annotation with which KWOK marks its fake nodes. As in KWOK, every image exists and runs on such a node. */
 const FAKE_NODE = "kwok.x-k8s.io/node";
 
-/** Selects the behaviour of the pods on a node. */
+/** Creates a function that returns how pods behave on a given node. */
 function behaviours(images: ImageChoice): (node: Node | undefined) => Behaviour {
   const standard = createAnnotatedBehaviour(images);
   const fake = images === "any" ? standard : createAnnotatedBehaviour("any");

@@ -42,7 +42,7 @@ export interface NodePodsOptions extends Pick<RuntimeManagerOptions, "inside"> {
   readonly shortestStopMs: number;
   /** Called when a node evicts a pod for lack of memory. */
   onEviction(node: string): void;
-  /** The API server is in another process, so the informer of pods can lag behind that of nodes. */
+  /** Whether the API server runs in another process. If so, the pod informer can lag behind the node informer. */
   readonly isRemote?: boolean;
   readonly terminations?: TerminationCounts | undefined;
 }
@@ -51,7 +51,7 @@ interface NodePods extends RunningController {
   readonly runner: Runner | undefined;
 }
 
-/** The informers that the parts share. */
+/** Creates the informers and lookups that the kubelet's managers share. */
 function createCaches({ informers }: ControllerContext) {
   const pods = informers.informer<Pod>(PODS);
   const [configMaps, secrets] = ["configmaps", "secrets"].map((resource) =>
@@ -92,6 +92,7 @@ function createParts(ctx: ControllerContext, { pods, podsOn, nodes, lookup }: Ku
     for (const event of events) recorder.event(involved, event.type, event.reason, event.message, event.fieldPath);
   };
 
+  /** Whether an image needs no pull, because the user supplied its program or the node's status lists it. */
   const isLoaded = (node: string, image: string): boolean =>
     inside?.containers.isOwn(image) === true ||
     (nodes.get("", node)?.status?.images?.some(({ names }) => names?.includes(image)) ?? false);
@@ -177,7 +178,7 @@ function createParts(ctx: ControllerContext, { pods, podsOn, nodes, lookup }: Ku
   });
   const workers = createPodWorkers(ctx, {
     podOf: (namespace, name) => pods.get(namespace, name),
-    // a stopped node does not change its pods
+    // Treat a stopped node as missing, so that its pods are not synced.
     nodeOf({ spec }) {
       const node = spec?.nodeName ? nodes.get("", spec.nodeName) : undefined;
       return node && !isStopped(node) ? node : undefined;
@@ -230,8 +231,8 @@ function watchPods(
       if (pod.metadata.uid !== old.metadata.uid) forget(old);
       if (isPodTerminal(pod) && !isPodTerminal(old)) allocations.release(pod);
       if (needsSync(pod, old)) workers.update(keyOf(pod));
-      // Rewrite the status if the readiness gates changed, or the node controller marked the pod unready. With a remote
-      // API server, that update can arrive after the node has recovered.
+      // Write the status again if the readiness gates changed, or if the node controller marked the pod unready. The
+      // second check is for a remote API server, whose pod update can arrive after the node has already recovered.
       if (readinessGatesChanged(pod, old) || (isRemote && isMarkedUnready(pod, old))) {
         const runtime = runtimes.find(pod.metadata.uid ?? "");
         if (runtime) runtime.dirty = true;

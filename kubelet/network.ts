@@ -1,7 +1,7 @@
 /**
- * Addresses of nodes and pods. A node has an address in 172.18.0.0/16 and a /24 for its pods, and gets another /24 when
- * it is full. An address is reused as late as possible, as host-local IPAM does, so that an old DNS answer does not
- * lead to another pod.
+ * Allocates IP addresses for nodes and pods. Each node gets an address in 172.18.0.0/16, and a /24 for its pods; a
+ * further /24 is added when that is full. As in host-local IPAM, a freed pod address is reused as late as possible, so
+ * that a stale DNS answer does not point to another pod.
  */
 import { createSubnets } from "./subnets.js";
 
@@ -122,8 +122,8 @@ export function createNetwork(services?: string): AddressAllocator {
       const assigned = ipByPod.get(podUID);
       if (assigned) return assigned;
       let ip: string | undefined;
-      // A subnet that is new to the node can already be full: pods keep their addresses across a restart, and after
-      // their node is deleted.
+      // Keep trying subnets, because even a newly added one can be full. Its addresses may be held by pods from before
+      // a restart, or by pods of a deleted node.
       for (let index = 0; ip === undefined; index++) {
         const subnet = getOrAddSubnet(node, index);
         if (subnet === undefined) return undefined;

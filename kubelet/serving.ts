@@ -45,7 +45,7 @@ function portForwardError(uid: string, port: number, usesHostNetwork: boolean | 
   return `error forwarding port ${port} to pod ${id}, uid : failed to execute portforward in network namespace "${networkNamespace}": failed to connect to localhost:${port} inside namespace "${id}", IPv4: ${v4} IPv6 ${v6} `;
 }
 
-/** An exec whose command could not start. */
+/** Builds the result of an exec whose command could not be started. */
 const failedExecution = (code: number, refusal: string): Execution & { readonly refusal: string } => ({
   exited: Promise.resolve(code),
   resize: () => {},
@@ -61,7 +61,7 @@ export function createServing({ inside, logs, containers, pod: getPod, now }: Se
   };
   return {
     async logs({ namespace, pod, uid, container }: ContainerKey, options: PodLogOptions): Promise<LogChunks> {
-      // A container's program may not run until it is needed. Start it now, so that the log has its startup output.
+      // Containers start their programs lazily. Start this one now, so that its log includes the startup output.
       const started = options.previous ? undefined : await inside.container(uid, container).catch(() => undefined);
       started?.markLogRead();
       const currentPod = getPod(namespace, pod);

@@ -1,6 +1,6 @@
 /**
- * The /24 networks of nodes, by number. The first 256 are those of 10.244.0.0/16. Larger clusters also use the rest of
- * 10.0.0.0/8, except the networks that overlap with the addresses of Services.
+ * Numbers the /24 subnets that nodes use for their pods. The first 256 are in 10.244.0.0/16. Larger clusters also use
+ * the rest of 10.0.0.0/8, except the parts that overlap the Service CIDR.
  */
 import { cidrContains, type ParsedCIDR, parseCIDRSloppy } from "../api/machinery/ip.js";
 

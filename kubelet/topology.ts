@@ -11,7 +11,7 @@ export interface ServiceEndpoint extends Endpoint {
 export interface TrafficOrigin {
   readonly node: string | undefined;
   readonly zone: string | undefined;
-  /** The traffic policy is Local, so that only endpoints on the node count. */
+  /** Whether the traffic policy is Local, which allows only endpoints on the client's node. */
   readonly isLocal: boolean;
 }
 
@@ -30,14 +30,14 @@ function filterByHints(ready: readonly ServiceEndpoint[], { node, zone }: Traffi
   const hintKinds = [
     {
       isHinted: ({ hints }: Endpoint) => (hints?.forNodes?.length ?? 0) > 0,
-      isHere: ({ hints }: Endpoint) => has(hints?.forNodes, node),
+      matchesClient: ({ hints }: Endpoint) => has(hints?.forNodes, node),
     },
     {
       isHinted: ({ hints }: Endpoint) => (hints?.forZones?.length ?? 0) > 0,
-      isHere: ({ hints }: Endpoint) => has(hints?.forZones, zone),
+      matchesClient: ({ hints }: Endpoint) => has(hints?.forZones, zone),
     },
   ];
-  for (const { isHinted, isHere: matchesClient } of hintKinds)
+  for (const { isHinted, matchesClient } of hintKinds)
     if (ready.every(isHinted) && ready.some(matchesClient)) return ready.filter(matchesClient);
   return ready;
 }

@@ -1,10 +1,10 @@
-/** The user that a container runs as. */
+/** Determines and checks the user that a container runs as. */
 import type { Pod } from "../client/api.js";
 import type { ContainerSpec } from "./runtime-manager/runtime.js";
 
 /**
- * Returns an error message if `runAsNonRoot` forbids the container to start. `user` is the image's user, if known.
- * Source: kuberuntime/security_context_others.go verifyRunAsNonRoot.
+ * Returns an error message if `runAsNonRoot` forbids the container to start. `imageUser` is undefined if it is not
+ * known. Source: kuberuntime/security_context_others.go verifyRunAsNonRoot.
  */
 export function verifyRunAsNonRoot(
   pod: Pod,
@@ -22,7 +22,10 @@ export function verifyRunAsNonRoot(
   return user === 0 ? `container has runAsNonRoot and image will run as root ${context}` : undefined;
 }
 
-/** The user in the container's status; undefined if the image's user is a name instead of a numeric UID. */
+/**
+ * Builds the `user` field of a container's status. Returns undefined if the user is known only by the name in the
+ * image, and not by a numeric UID.
+ */
 export function buildContainerUser(pod: Pod, container: ContainerSpec, user: number | string = 0): object | undefined {
   const {
     runAsUser = user,

@@ -20,8 +20,7 @@ export const sqliteName = (): SqliteDriver["name"] => driver().name;
 
 export interface StoreOptions extends LiveOptions, Pick<OpenOptions, "onLost" | "isClaimed"> {
   /**
-   * The path of the file, which is made with its folder if missing, or ":memory:" for a store that lives as long as the
-   * process.
+   * The path of the database file, or ":memory:" for a store that is not saved. A missing file or folder is created.
    */
   readonly file: string;
   /**
@@ -39,13 +38,16 @@ export interface StoreOptions extends LiveOptions, Pick<OpenOptions, "onLost" | 
   /** Called with a one-line notice if the database file was copied or replaced. */
   onNotice?(notice: string): void;
   /**
-   * Called if a watcher throws, which it must not do; the watcher is stopped. By default the error goes unhandled,
-   * which ends the process.
+   * Called if a watcher's callback throws, which is a bug. The watcher is stopped. If this option is omitted, the error
+   * becomes an uncaught exception and ends the process.
    */
   onWatcherError?(error: unknown): void;
 }
 
-/** The default size of the recent history, which far exceeds the changes between a list and the following watch. */
+/**
+ * The default size of the recent history. It holds far more changes than occur between a client's list and its
+ * following watch.
+ */
 const RECENT: RingLimits = { events: 2048, bytes: 2 * 1024 * 1024 };
 /**
  * The size of the recent history for in-memory stores. Their log already holds all events, so this history only serves
@@ -84,8 +86,8 @@ export function openStore({
 }
 
 /**
- * Keeps other processes from opening a store until the returned function is called, even if it is damaged. Changes no
- * file. Throws StorageError: locked.
+ * Locks a store against other processes, and returns a function that unlocks it. Works even if the store is damaged,
+ * and changes no file. Throws StorageError: locked.
  */
 export const claimStore = (file: string, sqlite: SqliteDriver = driver()): (() => void) => claimFile(file, sqlite);
 

@@ -5,14 +5,17 @@ import { type KeySlot, SortedLeaves } from "./leaves.js";
 import type { KeyValue } from "./store.js";
 
 /**
- * The number of entries that must be packed or unpacked before the leaves are repacked. Small clusters never reach it.
- * Repacking visits every slot, so the count must also reach PACK_SCAN_RATIO of all slots.
+ * The leaves are repacked only after this many entries were packed or unpacked, which never happens in a small cluster.
  */
 const PACK_SCAN_THRESHOLD = 2048;
+/** Repacking visits every slot, so the number of changes must also reach this fraction of all slots. */
 const PACK_SCAN_RATIO = 1 / 4;
 
 const NO_SLOTS: ReadonlyMap<string, KeySlot> = new Map();
-/** The overlay is merged with the shared map when it exceeds this fraction of that map's size. */
+/**
+ * An index merges its own slots (the overlay) with the slots shared with forks once it has more than this many own
+ * slots per shared slot.
+ */
 const OVERLAY_MERGE_RATIO = 1 / 4;
 
 /**
@@ -22,8 +25,8 @@ const OVERLAY_MERGE_RATIO = 1 / 4;
  */
 export class KeyIndex {
   /**
-   * Identifies the slots that this index may modify in place. A fork replaces it, so that shared slots are copied on
-   * write.
+   * A token that marks the slots which this index may modify in place. `fork` creates a new token, so that all existing
+   * slots become copy-on-write.
    */
   #owner: object = {};
   /** The read-only slots that this index shares with its forks. */
@@ -31,7 +34,10 @@ export class KeyIndex {
   /** This index's own slots, which shadow shared ones. A slot without an entry marks a shared key as deleted. */
   #overlay = new Map<string, KeySlot>();
   readonly #leaves = new SortedLeaves((entry) => this.#newSlot(entry.key, entry));
-  /** The number of keys per resource prefix, which speeds up the many requests for resources without objects. */
+  /**
+   * The number of keys per resource prefix. Many requests are for resources that have no objects, and this answers them
+   * without a search.
+   */
   #keyCounts = new Map<string, number>();
   /** The number of entries that were packed or unpacked since the last scan. */
   #changesSinceScan = 0;
@@ -81,7 +87,8 @@ export class KeyIndex {
 
   get(key: string): KeyValue | undefined {
     const slot = this.#find(key);
-    if (slot || this.#isEmpty(key)) return slot?.entry;
+    if (slot) return slot.entry;
+    if (this.#isEmpty(key)) return undefined;
     const leaf = this.#leaves.findLeaf(key);
     // `findLeaf` may have loaded a lazy range and created the slot.
     return leaf instanceof PackedLeaf ? leaf.get(key) : this.#find(key)?.entry;
@@ -100,6 +107,7 @@ export class KeyIndex {
 
   delete(key: string): void {
     if (!this.get(key)) return;
+    // The shared map is read-only, so hide its slot behind an empty one.
     if (this.#shared.has(key)) this.#newSlot(key, undefined);
     else this.#overlay.delete(key);
     this.#adjustCount(key, -1);
@@ -144,7 +152,7 @@ export class KeyIndex {
   #newSlot(key: string, entry: KeyValue | undefined): KeySlot {
     const slot = { key, entry, owner: this.#owner };
     this.#overlay.set(key, slot);
-    // Merge a large overlay, because the shared map keeps replaced entries alive.
+    // Merge once the overlay is large. Until then, the shared map keeps the old versions of replaced entries in memory.
     if (this.#overlay.size > this.#shared.size * OVERLAY_MERGE_RATIO) this.#mergeOverlay();
     return slot;
   }
@@ -166,7 +174,10 @@ export class KeyIndex {
     if (resource !== undefined) this.#keyCounts.set(resource, (this.#keyCounts.get(resource) ?? 0) + change);
   }
 
-  /** Whether the prefix certainly has no keys. */
+  /**
+   * Whether the resource that this key or prefix belongs to has no keys. A false result does not prove that the prefix
+   * has any.
+   */
   #isEmpty(prefix: string): boolean {
     const resource = resourcePrefix(prefix);
     return resource !== undefined && !this.#keyCounts.get(resource);

@@ -23,7 +23,7 @@ export function utf8SortRank(unit: number): number {
  * prefix).
  */
 export function prefixEnd(prefix: string): string | undefined {
-  // the fast path for prefixes that end in a slash, as in every list of a namespace
+  // Fast path: if the prefix ends in an ASCII character, usually a slash, increment that character.
   const tail = prefix.charCodeAt(prefix.length - 1);
   if (tail < 0x7f) return prefix.slice(0, -1) + String.fromCharCode(tail + 1);
   const points = Array.from(prefix, (character) => character.codePointAt(0)!);

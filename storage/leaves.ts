@@ -82,7 +82,7 @@ export class SortedLeaves {
     const newLeaf = leaf.toSpliced(offset, isNew ? 0 : 1, this.#slotFor(entry));
     if (newLeaf.length <= LEAF_LIMIT) this.#leaves[index] = newLeaf;
     else this.#leaves.splice(index, 1, newLeaf.slice(0, LEAF_LIMIT / 2), newLeaf.slice(LEAF_LIMIT / 2));
-    return { isNew, unpacked: leaf === found ? 0 : found.length };
+    return { isNew, unpacked: hasSlots(found) ? 0 : found.length };
   }
 
   /** Deletes a key, which must exist. */
@@ -192,6 +192,7 @@ export class SortedLeaves {
       else high = middle;
     }
     if (!(this.#leaves[low] instanceof LazyKeyRange)) return low;
+    // Loading a lazy range can split it into several leaves, so search again afterwards.
     this.#leafAt(low);
     return this.#leafIndexOf(key);
   }

@@ -27,7 +27,7 @@ export interface LogStoreOptions {
   /** The name of the store in messages. */
   readonly name: string;
   readonly ring: RingLimits;
-  /** Called if a watcher throws, which it must not do. */
+  /** Called if a watcher's callback throws, which is a bug. */
   onWatcherError(error: unknown): void;
 }
 
@@ -57,9 +57,9 @@ export class LogStore implements OpenedStore {
   /** Entries up to this revision may be shared with a fork, so their parsed objects are kept. */
   #forkRevision = 0;
   #isCommitScheduled = false;
-  /** The disk is full, so no new objects are stored until there is room. */
+  /** Set while the disk is full. Creating objects is rejected during that time. */
   #isDiskFull = false;
-  /** The next commit repeats writes that have failed once. */
+  /** Set if the next commit retries writes that failed because the disk was full. */
   #isRetry = false;
   #closing: Promise<void> | undefined;
   #sweeping: Promise<void> | undefined;
@@ -99,6 +99,7 @@ export class LogStore implements OpenedStore {
     const { from, limit, at = this.#revision } = options;
     if (at > this.#revision) throw new FutureRevisionError(at, this.#revision);
     if (at < this.compacted) throw new CompactedError(at, this.compacted);
+    // The live state stays readable after closing, but past revisions need the log.
     if (at !== this.#revision) this.#checkOpen();
     const { entries, remaining } =
       at === this.#revision
@@ -120,7 +121,7 @@ export class LogStore implements OpenedStore {
     if (after < this.compacted) throw new CompactedError(after, this.compacted);
     // Replaying past events and subscribing happen synchronously, so no commit can come between them.
     let deliveredRevision = after;
-    // Events up to the ring buffer's floor come from the log, in batches.
+    // Events that are too old for the ring buffer are read from the log, in batches.
     while (deliveredRevision < this.#ring.floor) {
       const batch = this.#log.events(prefix, deliveredRevision, this.#ring.floor, CATCH_UP_LIMIT, this.#keys);
       if (batch.length > 0) onEvents(batch);
@@ -146,7 +147,8 @@ export class LogStore implements OpenedStore {
 
   fork(): Store {
     this.#checkOpen();
-    // Fork the index first. That loads the lazy ranges, so that forking the log also reads their values.
+    // Fork the index before the log. Forking the index loads its lazy key ranges, and forking the log reads values only
+    // for keys that are loaded.
     const keys = this.#keys.fork();
     const fork = new LogStore(this.#log.fork(), this.#options, keys);
     this.#forkRevision = this.#revision;
@@ -178,8 +180,8 @@ export class LogStore implements OpenedStore {
   }
 
   /**
-   * Commits at the end of this turn of the event loop, after the input of all sockets. So writes that arrive together
-   * share a commit, and a single write hardly waits.
+   * Schedules a commit for the end of this event loop turn, after all sockets have been read. Writes that arrive
+   * together then share one commit, while a single write is barely delayed.
    */
   #scheduleCommit(): void {
     if (this.#isCommitScheduled) return;
@@ -252,8 +254,8 @@ export class LogStore implements OpenedStore {
   }
 
   /**
-   * Removes old records in small steps, so that requests are served in between. If the store is closed, the next
-   * compaction continues.
+   * Deletes compacted records in small batches, so that requests are served in between. If the store closes first, the
+   * remaining records are left for the next compaction.
    */
   async #sweep(): Promise<void> {
     let done = false;

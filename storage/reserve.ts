@@ -20,8 +20,8 @@ export const noSpaceError = (name: string, cause?: unknown): StorageError =>
   new StorageError("full", `${name}: there is no space left on the disk`, cause);
 
 /**
- * Wraps a write so that it fails if it would create an object. Updates stay allowed on a full disk, because a deletion
- * often starts with one.
+ * Wraps a write so that it fails if it would create an object. Updates stay allowed on a full disk, because deleting an
+ * object often begins with an update.
  */
 export const rejectCreates =
   (name: string) =>

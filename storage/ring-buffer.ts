@@ -26,7 +26,7 @@ export class EventRingBuffer {
     this.#newest = revision;
   }
 
-  /** All events after this revision are available. */
+  /** The buffer holds every event after this revision. */
   get floor(): number {
     return this.#floor;
   }

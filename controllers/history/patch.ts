@@ -24,7 +24,10 @@ export const templatePatch = (template: PodTemplateSpec): object =>
 
 const patchTexts = new WeakMap<PodTemplateSpec, string>();
 
-/** The serialized `templatePatch`. It is cached by template object, which is frozen and survives status updates. */
+/**
+ * Returns `templatePatch` as JSON. The text is cached per template object, because that object is frozen and is reused
+ * when its owner's status is updated.
+ */
 export function patchText(template: PodTemplateSpec): string {
   let text = patchTexts.get(template);
   if (text === undefined) {
@@ -37,8 +40,8 @@ export function patchText(template: PodTemplateSpec): string {
 const dataTexts = new WeakMap<object, string>();
 
 /**
- * A revision's data as text for hashes and comparisons. The order of keys does not matter, so revisions from older
- * versions of mockube or from backups still match.
+ * Serializes a revision's data for hashing and comparison. Keys are sorted first, so that revisions from backups or
+ * older versions of mockube match even if their key order differs.
  */
 export function dataText(revision: ControllerRevision): string {
   const data = (revision.data ?? {}) as object;
@@ -50,7 +53,7 @@ export function dataText(revision: ControllerRevision): string {
   return text;
 }
 
-/** The template in a revision; undefined when its data have none. */
+/** Returns the pod template stored in a revision, or undefined if the revision has none. */
 export function extractTemplate(revision: ControllerRevision): PodTemplateSpec | undefined {
   const data = revision.data instanceof RawText ? JSON.parse(revision.data.text) : revision.data;
   const template = (data as { spec?: { template?: PodTemplateSpec & { $patch?: string } } } | undefined)?.spec

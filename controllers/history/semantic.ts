@@ -42,8 +42,8 @@ function normalize(value: unknown, type: TypeRef): unknown {
 }
 
 /**
- * Serializes a normalized pod template. Returns undefined for other values, because a revision's data can be any
- * object.
+ * Normalizes a pod template, applies its defaults and serializes it. Returns undefined if that fails, which can happen
+ * because a revision's data can be any object.
  */
 function semanticText(template: unknown): string | undefined {
   try {

@@ -26,13 +26,16 @@ const EXTERNAL_VERSION = "v1beta1";
 /** The default period over which a metric was measured. Source: metricServerDefaultMetricWindow. */
 const WINDOW_SECONDS = 60;
 
-/** Resolves to the JSON response, or rejects with client-go's message. */
+/**
+ * Sends a request to an aggregated API server. Resolves to the JSON text of the response, or rejects with the error
+ * message that client-go would give.
+ */
 export type AggregatedApiFetcher = (request: AggregatedApiRequest) => Promise<string>;
 
 interface MetricValue {
   readonly describedObject?: { readonly name?: string };
   readonly timestamp?: string;
-  /** The metric's window, named `window` in older API versions. */
+  /** The period over which the metric was measured. Older API versions call this field `window`. */
   readonly windowSeconds?: number;
   readonly window?: number;
   readonly value: string;
@@ -84,7 +87,7 @@ export type Adapters = (
 ) => Promise<AdapterResponses>;
 
 export function createAdapters({ client, served, fetchAggregatedApi }: AdaptersOptions): Adapters {
-  /** The versions of a group by their priority, as discovery lists them. */
+  /** Lists the registered versions of an API group, highest priority first, as discovery does. */
   const listGroupVersions = async (group: string): Promise<readonly string[]> => {
     const { items } = await client.resource(API_SERVICES).list("");
     const groupServices = items
@@ -116,6 +119,7 @@ export function createAdapters({ client, served, fetchAggregatedApi }: AdaptersO
     labelSelector?: string,
   ): Promise<readonly MetricReading[]> {
     const [resource, name] = target;
+    // The metrics of a namespace itself have a different path from those of the objects in it.
     const isNamespace = resource === "namespaces";
     const subpath = isNamespace ? `metrics/${metric.name}` : `${resource}/${name}/${metric.name}`;
     const metricLabelSelector = String(labelSelectorAsSelector(metric.selector));
@@ -158,12 +162,9 @@ export function createAdapters({ client, served, fetchAggregatedApi }: AdaptersO
     const hasCustomMetrics = metrics.some(({ pods, object }) => pods || object);
     const versions = hasCustomMetrics ? await listGroupVersions(CUSTOM_GROUP) : [];
     const supportedVersion = versions.find((version) => CUSTOM_VERSIONS.includes(version));
-    const fetchMetric = ({
-      pods,
-      object,
-      external: source,
-    }: MetricSpec): Promise<readonly MetricReading[]> | undefined => {
-      if (source) return fetchExternalMetric(source.metric, namespace);
+    /** Returns undefined for a metric that needs no adapter, or if no custom metrics API is registered. */
+    const fetchMetric = ({ pods, object, external }: MetricSpec): Promise<readonly MetricReading[]> | undefined => {
+      if (external) return fetchExternalMetric(external.metric, namespace);
       if (versions.length === 0 || !(pods ?? object)) return undefined;
       if (!supportedVersion) throw new Error("no known available metric versions found");
       if (pods) return fetchCustomMetric(supportedVersion, namespace, ["pods", "*"], pods.metric, selector);

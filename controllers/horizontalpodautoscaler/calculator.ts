@@ -39,9 +39,9 @@ export interface CalculatorInput {
 
 export interface ReplicaProposal {
   readonly replicas: number;
-  /** The average over the counted pods, in thousandths. */
+  /** The metric's average over the measured pods, in milli-units. */
   readonly average: number;
-  /** The average as a percentage of the requests. */
+  /** The average usage, as a percentage of the pods' resource requests. */
   readonly utilization?: number;
 }
 
@@ -50,7 +50,7 @@ interface GroupedPods {
   readonly unready: readonly string[];
   /** The names of the pods without metrics. */
   readonly missing: readonly string[];
-  /** The samples of the pods that are included. */
+  /** The samples that remain after those of terminating, failed and unready pods are removed. */
   readonly samples: Samples;
 }
 
@@ -97,7 +97,7 @@ interface UsageRatio {
 /** The target value that the metric is compared with. */
 interface UsageTarget {
   ratio(samples: Samples): UsageRatio;
-  /** The usage assumed for a pod without metrics when the autoscaler may scale in. */
+  /** Returns the usage to assume for a pod without metrics, if the other pods' metrics call for a scale-down. */
   fallbackUsage(pod: string): number;
 }
 
@@ -133,9 +133,9 @@ function propose(
   )
     return unchanged;
   const proposedReplicas = Math.ceil(adjustedRatio * adjustedSamples.size);
-  return (adjustedRatio < 1 && proposedReplicas > replicas) || (adjustedRatio > 1 && proposedReplicas < replicas)
-    ? unchanged
-    : { replicas: proposedReplicas, ...status };
+  const contradictsRatio =
+    (adjustedRatio < 1 && proposedReplicas > replicas) || (adjustedRatio > 1 && proposedReplicas < replicas);
+  return contradictsRatio ? unchanged : { replicas: proposedReplicas, ...status };
 }
 
 const NO_PODS = "no pods returned by selector while calculating replica count";

@@ -23,7 +23,7 @@ export type AdapterResponses = ReadonlyMap<MetricSpec, AdapterResponse>;
 
 type MetricOutcome = MetricProposal | MetricFailure;
 
-/** client-go's response for a path that is not served. */
+/** Returns client-go's error message for a resource that the server does not serve. */
 export const notServedMessage = (resource: string): string =>
   `the server could not find the requested resource (get ${resource})`;
 
@@ -93,7 +93,8 @@ export function proposeForObject(
     labelSelectorAsSelector(metric.selector);
     if (!isPerPod && (type !== "Value" || value === undefined))
       throw new Error("invalid object metric source: neither a value target nor an average value target was set");
-    // The odd order of the namespace, name and slash in the older message matches upstream.
+    // Without HPARewordedErrors, the slash comes after the name instead of before it. Upstream's older message does the
+    // same.
     const fetchErrorPrefix = metricsContext.features.HPARewordedErrors
       ? `unable to get metric ${metric.name} on ${describedObject.kind} ${metricsContext.namespace}/${describedObject.name}: `
       : `unable to get metric ${metric.name}: ${describedObject.kind} on ${metricsContext.namespace} ${describedObject.name}/`;
@@ -137,7 +138,7 @@ export function proposeForExternal(
   else if (value !== undefined) errorPrefix = `failed to get external metric ${name}: `;
   else errorPrefix = "";
   return tryProposal("FailedGetExternalMetric", `failed to get ${name} external metric value: ${errorPrefix}`, () => {
-    if (errorPrefix === "")
+    if (averageValue === undefined && value === undefined)
       throw new Error("invalid external metric source: neither a value target nor an average value target was set");
     // Throws if the selector is invalid.
     labelSelectorAsSelector(selector);

@@ -5,6 +5,7 @@
 import type { HorizontalPodAutoscalerBehavior, HPAScalingRules } from "../../api/kinds/schema/api/autoscaling.v2.js";
 
 interface ScaleRecord {
+  /** For a recommendation, the replica count. For a scale event, the number of replicas added or removed. */
   readonly replicas: number;
   /** Milliseconds since the epoch. */
   readonly at: number;
@@ -79,7 +80,7 @@ const SCALE_DOWN_LIMIT: ScalingReason = {
   message: "the desired replica count is decreasing faster than the maximum scale rate",
 };
 
-/** The first recommendation of a new autoscaler is the current size. */
+/** Creates the history of a new autoscaler, with the current replica count as its first recommendation. */
 export const beginHistory = (replicas: number, now: number): ScaleHistory => ({
   recommendations: [{ replicas, at: now }],
   scaleUpEvents: [],
@@ -87,8 +88,8 @@ export const beginHistory = (replicas: number, now: number): ScaleHistory => ({
 });
 
 /**
- * Records an entry, overwriting the last one older than `since`. As upstream, other old entries remain, and a longer
- * period may still count them.
+ * Returns a copy of `records` with `record` added. It replaces the last record older than `since`, if there is one. As
+ * upstream, other expired records are kept, so they count again if a longer period is used.
  */
 function withRecord(records: readonly ScaleRecord[], since: number, record: ScaleRecord): readonly ScaleRecord[] {
   const expiredIndex = records.findLastIndex(({ at }) => at < since);
@@ -104,7 +105,10 @@ interface StabilizedRecommendation {
   readonly held?: ScalingReason;
 }
 
-/** The highest recommendation in the stabilization window. */
+/**
+ * Raises the desired replica count to the highest recommendation in the default stabilization window, and records the
+ * new recommendation.
+ */
 function stabilize({ recommendations }: ScaleHistory, { now, desired }: ScalingRequest): StabilizedRecommendation {
   const since = now - STABILIZATION_SECONDS * 1000;
   const replicas = Math.max(desired, ...recommendations.filter(({ at }) => at >= since).map(replicasOf));
@@ -115,19 +119,22 @@ function stabilize({ recommendations }: ScaleHistory, { now, desired }: ScalingR
   };
 }
 
-/** Stabilizes with a window for each direction: the size changes only if all recommendations in the window agree. */
+/**
+ * Applies the separate scale-up and scale-down windows of `spec.behavior`. The replica count moves in a direction only
+ * as far as every recommendation in that direction's window allows.
+ */
 function stabilizeWithBehavior(
   { recommendations }: ScaleHistory,
   { now, current, desired }: ScalingRequest,
   up: HPAScalingRules,
   down: HPAScalingRules,
 ): StabilizedRecommendation {
-  const since = ({ stabilizationWindowSeconds = 0 }: HPAScalingRules): number =>
+  const windowStart = ({ stabilizationWindowSeconds = 0 }: HPAScalingRules): number =>
     now - stabilizationWindowSeconds * 1000;
   const recommendedSince = (cutoff: number): number[] =>
     recommendations.filter(({ at }) => at > cutoff).map(replicasOf);
-  const upSince = since(up);
-  const downSince = since(down);
+  const upSince = windowStart(up);
+  const downSince = windowStart(down);
   const lowestInUpWindow = Math.min(desired, ...recommendedSince(upSince));
   const highestInDownWindow = Math.max(desired, ...recommendedSince(downSince));
   const replicas = Math.min(Math.max(current, lowestInUpWindow), highestInDownWindow);
@@ -218,7 +225,10 @@ export function normalizeDesiredReplicas(history: ScaleHistory, request: Scaling
   };
 }
 
-/** The history after the target was resized. */
+/**
+ * Returns the history with a scale-up or scale-down event added. Events are only recorded if the autoscaler has
+ * `spec.behavior`.
+ */
 export function recordScaleEvent(
   history: ScaleHistory,
   behavior: HorizontalPodAutoscalerBehavior | undefined,

@@ -23,7 +23,7 @@ export const horizontalPodAutoscalerController = (
     const { reconcile, forget, autoscalersForPod, autoscalersInNamespace } = createReconcile({
       features,
       client,
-      adapters: createAdapters({ client, served, fetchAggregatedApi }),
+      fetchAdapterMetrics: createAdapters({ client, served, fetchAggregatedApi }),
       autoscalers,
       pods,
       served,
@@ -38,7 +38,8 @@ export const horizontalPodAutoscalerController = (
       update: (hpa, old) => enqueue(hpa, features.HPAGeneration && hpa.metadata.generation !== old.metadata.generation),
       delete: (hpa) => forget(keyOf(hpa)),
     });
-    // pod usage may have changed, so let a fast-forwarding clock advance to the next sync
+    // A change to a pod or Service may change the pods' usage. Marking the next sync as "scheduled" lets a
+    // fast-forwarding clock advance to that sync.
     const scheduleSyncs = (keys: readonly string[]): void => {
       for (const key of keys) queue.addAfter(key, SYNC_MS, "scheduled");
     };

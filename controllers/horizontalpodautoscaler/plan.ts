@@ -37,7 +37,7 @@ export interface ScaleTarget {
   readonly pods: readonly Pod[];
   /** The pods' resource usage, or an error message. Fetched only if `needsMetrics` is true. */
   readonly metrics: MetricsContext["metrics"];
-  /** The adapters' responses. */
+  /** The responses of the custom and external metrics APIs. */
   readonly answers?: MetricsContext["answers"];
   /** `status.replicas`. Defaults to `spec.replicas`. */
   readonly running?: number;
@@ -101,7 +101,7 @@ function buildStatus(
   } as AutoscalerStatus;
 }
 
-/** The plan for a target whose scale is not available. */
+/** Builds the plan for when the target's scale subresource cannot be read. The plan only reports the error. */
 export function planWithoutScale(hpa: Autoscaler, error: string, now: number): AutoscalerPlan {
   const message = `the HPA controller was unable to get the target's current scale: ${error}`;
   const conditions = setCondition(
@@ -120,14 +120,16 @@ function rescaleIntoBounds({ spec }: Autoscaler, currentReplicas: number): Autos
   const { maxReplicas, minReplicas = 1 } = spec;
   if (currentReplicas > maxReplicas)
     return { replicas: maxReplicas, reason: "Current number of replicas above Spec.MaxReplicas" };
-  // From zero replicas, the metrics decide, and may propose more than the minimum.
+  // A target with zero replicas is not raised to minReplicas here. Its metrics decide instead, and may propose more
+  // than the minimum.
   return currentReplicas > 0 && currentReplicas < minReplicas
     ? { replicas: minReplicas, reason: "Current number of replicas below Spec.MinReplicas" }
     : undefined;
 }
 
 /**
- * Whether the target has no replicas and stays that way. Scaling resumes only if the autoscaler itself scaled to zero.
+ * Whether autoscaling is off because the target has zero replicas. It stays on if the autoscaler itself scaled the
+ * target to zero.
  */
 const isScalingDisabled = ({ status }: Autoscaler, replicas: number, features: Features): boolean =>
   replicas === 0 &&
@@ -180,7 +182,7 @@ export function plan(
   return { history, ...(invalidSelectorPlan ?? planMetrics(hpa, target, baseConditions, now, history)) };
 }
 
-/** The plan after a failure: keeps the replica count and adds a warning Event. */
+/** Builds the plan for a failed sync, which keeps the replica count and adds a warning Event. */
 const planFailure = (
   hpa: Autoscaler,
   status: AutoscalerStatus,
@@ -191,7 +193,10 @@ const planFailure = (
   events: [...events, warning("FailedComputeMetricsReplicas", error)],
 });
 
-/** The plan for a selector that cannot be used. */
+/**
+ * Builds a failure plan if the target's selector is missing, invalid or ambiguous. Returns undefined if the selector is
+ * usable.
+ */
 function planInvalidSelector(
   hpa: Autoscaler,
   target: ScaleTarget,
@@ -257,9 +262,10 @@ function planMetrics(
   const failures = outcomes.filter((result): result is MetricFailure => "error" in result);
   const proposals = outcomes.filter((result): result is MetricProposal => "status" in result);
   const highest = proposals.reduce<MetricProposal | undefined>(
-    (a, b) => (!a || a.replicas === 0 || b.replicas > a.replicas ? b : a),
+    (best, proposal) => (!best || best.replicas === 0 || proposal.replicas > best.replicas ? proposal : best),
     undefined,
   );
+  // A failed metric gets an empty entry, so that the statuses line up with `spec.metrics`.
   const statuses = outcomes.map((result) => ("status" in result ? result.status : { type: "" }));
   const events = failures.map(({ reason, message }) => warning(reason, message));
   const hasSettlingPods = pods.some((pod) => isSettling(pod, now));

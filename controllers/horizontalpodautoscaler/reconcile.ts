@@ -39,7 +39,7 @@ const MAX_RESIZE_ATTEMPTS = 5;
 interface AutoscalerDeps {
   readonly features: Features;
   readonly client: Client;
-  readonly adapters: Adapters;
+  readonly fetchAdapterMetrics: Adapters;
   readonly autoscalers: Informer<Autoscaler>;
   readonly pods: Informer<Pod>;
   readonly served: ServedResources;
@@ -63,12 +63,13 @@ interface AutoscalerReconciler {
 
 /** Creates the reconciler. It requeues every autoscaler after the sync period, even after an error. */
 export function createReconcile(deps: AutoscalerDeps): AutoscalerReconciler {
-  const { features, client, adapters, autoscalers, pods, served, clock, recorder } = deps;
+  const { features, client, fetchAdapterMetrics, autoscalers, pods, served, clock, recorder } = deps;
   /** The last seen selector of each autoscaler's target, used to detect autoscalers that control the same pods. */
   const selectors = new Map<string, Selector>();
   /** As upstream, scaling history is kept only in memory, so a restart begins from the current replica count. */
   const histories = new Map<string, ScaleHistory>();
 
+  /** Tries each served resource of the target's kind until one returns a scale. Throws the first error if none does. */
   async function fetchScale(hpa: Autoscaler): Promise<ResourceScale> {
     const { apiVersion = "", kind, name } = hpa.spec.scaleTargetRef;
     const group = groupOf(apiVersion);
@@ -86,7 +87,10 @@ export function createReconcile(deps: AutoscalerDeps): AutoscalerReconciler {
     throw firstError;
   }
 
-  /** Remembers the selector, and finds out whether another autoscaler selects the same pods. */
+  /**
+   * Stores the autoscaler's selector in `selectors`. Returns a fault if the selector is invalid, or if another
+   * autoscaler selects the same pods.
+   */
   function validateSelector(hpa: Autoscaler, text: string): ScaleTarget["selectorFault"] {
     let selector: Selector;
     try {
@@ -147,7 +151,7 @@ export function createReconcile(deps: AutoscalerDeps): AutoscalerReconciler {
   const autoscalersInNamespace = (namespace?: string): readonly string[] =>
     [...selectors.keys()].filter((key) => splitKey(key).namespace === namespace);
 
-  /** The pods' resource usage, or client-go's error message. */
+  /** Fetches the pods' resource usage. If that fails, returns the error message that client-go would give. */
   async function fetchPodMetrics(namespace: string, labelSelector: string): Promise<ScaleTarget["metrics"]> {
     try {
       return (await client.resource<PodMetrics>(POD_METRICS).list(namespace, { labelSelector })).items;
@@ -165,6 +169,10 @@ export function createReconcile(deps: AutoscalerDeps): AutoscalerReconciler {
       : notServedMessage("pods.metrics.k8s.io");
   }
 
+  /**
+   * Fetches the target's scale and metrics, and resizes the target if needed. Returns the status, Events and history
+   * for the caller to record.
+   */
   async function planFor(hpa: Autoscaler): Promise<AutoscalerPlan> {
     let target: ResourceScale;
     try {
@@ -175,26 +183,32 @@ export function createReconcile(deps: AutoscalerDeps): AutoscalerReconciler {
     const selector: string = target.scale.status?.selector ?? "";
     const { namespace = "" } = hpa.metadata;
     const key = keyOf(hpa);
-    const scale = {
+    const targetState = {
       features,
       replicas: target.scale.spec?.replicas ?? 0,
       selector,
       selectorFault: selector === "" ? undefined : validateSelector(hpa, selector),
     };
-    const metricSpecs = needsMetrics(hpa, scale) ? (hpa.spec.metrics ?? []) : [];
+    const metricSpecs = needsMetrics(hpa, targetState) ? (hpa.spec.metrics ?? []) : [];
     const metrics = metricSpecs.some(({ resource, containerResource }) => resource ?? containerResource)
       ? await fetchPodMetrics(namespace, selector)
       : [];
-    const answers = await adapters(metricSpecs, namespace, selector);
+    const answers = await fetchAdapterMetrics(metricSpecs, namespace, selector);
     const running = target.scale.status?.replicas ?? 0;
     const parsedSelector = selectors.get(key);
     const selected = parsedSelector
       ? pods.list(namespace).filter((pod) => parsedSelector.matches(pod.metadata.labels ?? {}))
       : [];
-    const planned = plan(hpa, { ...scale, metrics, answers, running, pods: selected }, clock.now(), histories.get(key));
-    const result = planned.rescale
-      ? planAfterRescale(hpa, planned, await resize(target, planned.rescale.replicas), clock.now(), features)
-      : planned;
+    let result = plan(
+      hpa,
+      { ...targetState, metrics, answers, running, pods: selected },
+      clock.now(),
+      histories.get(key),
+    );
+    if (result.rescale) {
+      const resizeError = await resize(target, result.rescale.replicas);
+      result = planAfterRescale(hpa, result, resizeError, clock.now(), features);
+    }
     if (!features.HPAGeneration) return result;
     return { ...result, status: { observedGeneration: hpa.metadata.generation ?? 0, ...result.status } };
   }
@@ -208,6 +222,7 @@ export function createReconcile(deps: AutoscalerDeps): AutoscalerReconciler {
       if (history) histories.set(key, history);
       await writeStatus(hpa, status);
       for (const { type, reason, message } of events) recorder.event(withGvk(hpa, GVK), type, reason, message);
+      // If the next sync may decide differently, "scheduled" lets a fast-forwarding clock advance to it.
       return { requeueAfterMs: SYNC_MS, periodic: waits ? "scheduled" : "periodic" };
     },
     forget(key) {

@@ -13,6 +13,7 @@ const NAME = "ipallocator-repair-controller";
 /** How often all objects are checked: an IPAddress that a client deletes is restored at the next check. */
 const RESYNC_MS = 3 * 60_000;
 
+/** Keeps IPAddresses consistent with the cluster IPs of Services: creates missing ones, and deletes leaked ones. */
 export const ipAddressRepairController: Controller = {
   name: NAME,
   start(ctx) {
@@ -55,7 +56,8 @@ export const ipAddressRepairController: Controller = {
         await removeAddress(name);
       },
     });
-    // the allocator writes Service and IPAddress together, so most changes need no repair
+    // The allocator writes a Service and its IPAddress together, so most changes need no repair. Only the objects that
+    // need one are queued.
     const enqueueService = (service: Service): void => {
       if (planService(service, listers).length > 0) serviceQueue.add(keyOf(service));
     };

@@ -22,7 +22,7 @@ interface AddressProblem {
 
 interface AddressFix {
   readonly address: string;
-  /** Absent if the problem is only reported. */
+  /** How to repair the IPAddress. If omitted, the problem is reported but not repaired. */
   readonly write?: "create" | "recreate";
   readonly finding?: AddressProblem;
 }
@@ -37,6 +37,10 @@ export interface AddressListers {
 const hasClusterIP = (service: Service | undefined, address: string): boolean =>
   (service?.spec?.clusterIPs ?? []).includes(address);
 
+/**
+ * Checks that a cluster IP is in range and has an IPAddress that refers to its Service. Returns undefined if nothing is
+ * wrong.
+ */
 function planClusterIP(service: Service, address: string, listers: AddressListers): AddressFix | undefined {
   const { namespace = "", name = "" } = service.metadata;
   const label = `[${familyOf(address)}]: ${address}`;
@@ -68,6 +72,7 @@ function planClusterIP(service: Service, address: string, listers: AddressLister
   const labelled = hasAllocatorLabels(ipAddress, address);
   const isOwned = (parent.namespace ?? "") === namespace && parent.name === name;
   if (isOwned) return labelled ? undefined : { address, write: "recreate" };
+  // The IPAddress refers to a different Service.
   const referencedService = listers.service(parent.namespace ?? "", parent.name ?? "");
   if (!referencedService) return wrongReferenceFix;
   const duplicateNote = `Cluster IP [${familyOf(address)}]:${address} was assigned to multiple services; please recreate service`;
@@ -80,14 +85,20 @@ function planClusterIP(service: Service, address: string, listers: AddressLister
   };
 }
 
-/** The repairs for the addresses of one Service. */
+/** Returns the repairs that the IPAddresses of a Service's cluster IPs need. */
 export function planService(service: Service, listers: AddressListers): AddressFix[] {
   const addresses: readonly string[] = service.spec?.clusterIPs ?? [];
   if (service.spec?.type === "ExternalName" || addresses[0] === "None") return [];
-  return addresses.flatMap((text) => (parseIPSloppy(text) && planClusterIP(service, addressName(text), listers)) || []);
+  return addresses.flatMap((clusterIP) => {
+    if (!parseIPSloppy(clusterIP)) return [];
+    return planClusterIP(service, addressName(clusterIP), listers) ?? [];
+  });
 }
 
-/** Either deletes an IPAddress with an Event, or checks it again after `againMs`. Undefined leaves it alone. */
+/**
+ * What to do with an IPAddress: delete it and record an Event (`remove`), check it again later (`againMs`), or nothing
+ * (undefined).
+ */
 type AddressPlan = { readonly remove: AddressProblem } | { readonly againMs: number } | undefined;
 
 export function planAddress(ipAddress: IPAddress, listers: Pick<AddressListers, "service">, now: number): AddressPlan {

@@ -52,6 +52,9 @@ export const jobController: Controller = {
         if (isTracked(pod) && selects(job, pod.metadata.labels)) orphanQueue.add(keyOf(pod));
     };
 
+    /**
+     * Queues the pod's Job. If the Job is gone or finished, queues the removal of the pod's tracking finalizer instead.
+     */
     const onPodDelete = (pod: Pod): void => {
       const job = jobOf(pod);
       if (!job || isJobFinished(job.status?.conditions)) {
@@ -65,7 +68,8 @@ export const jobController: Controller = {
       }
       const job = jobOf(pod);
       if (job) enqueue(job);
-      // The rest handles orphans, which any Job with a matching selector may adopt.
+      // From here on, only pods without a controller are handled. Any Job with a matching selector may adopt such a
+      // pod.
       if (controllerOf(pod)) return;
       if (isTracked(pod)) orphanQueue.add(keyOf(pod));
       if (!pod.metadata.labels) return;

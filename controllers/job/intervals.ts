@@ -17,7 +17,7 @@ export class Indexes {
   /** Parses a list such as `0,2-5`, skipping malformed parts and indexes of `completions` or above. */
   static parse(text: string | undefined, completions: number): Indexes {
     const intervals: IndexInterval[] = [];
-    for (const part of (text ?? "") === "" ? [] : (text as string).split(",")) {
+    for (const part of text ? text.split(",") : []) {
       const limits = part.split("-").map((limit) => (/^[+-]?\d+$/.test(limit) ? Number(limit) : Number.NaN));
       const [first = Number.NaN, last = first] = limits;
       if (Number.isNaN(first)) continue;
@@ -25,6 +25,7 @@ export class Indexes {
       if (Number.isNaN(last)) continue;
       const end = Math.min(last, completions - 1);
       const previous = intervals.at(-1);
+      // Merge with the previous interval if the two are adjacent.
       if (previous && previous[1] === first - 1) intervals[intervals.length - 1] = [previous[0], end];
       else intervals.push([first, end]);
     }
@@ -64,11 +65,12 @@ export class Indexes {
     let j = 0;
     let count = 0;
     while (i < this.intervals.length && j < other.intervals.length) {
-      const a = this.intervals[i];
-      const b = other.intervals[j];
-      count += Math.max(0, Math.min(a[1], b[1]) - Math.max(a[0], b[0]) + 1);
-      if (a[1] <= b[1]) i++;
-      if (b[1] <= a[1]) j++;
+      const [first, last] = this.intervals[i];
+      const [otherFirst, otherLast] = other.intervals[j];
+      count += Math.max(0, Math.min(last, otherLast) - Math.max(first, otherFirst) + 1);
+      // Move past whichever interval ends first.
+      if (last <= otherLast) i++;
+      if (otherLast <= last) j++;
     }
     return count;
   }

@@ -39,7 +39,7 @@ export interface ManagedPods {
 }
 
 interface JobPods {
-  /** The pods of a Job; adopts matching pods without an owner. */
+  /** Returns the pods of a Job, after adopting the matching pods that have no owner. */
   list(job: Job): Promise<Pod[]>;
   remove(job: Job, survey: Survey, podsToDelete: readonly Pod[], removeFinalizer: boolean): Promise<ManagedPods>;
   manage(job: Job, survey: Survey, plan: JobPlan): Promise<ManagedPods>;
@@ -51,7 +51,10 @@ export function createJobPods(client: Client, pods: Informer<Pod>, recorder: Eve
   const podControl = createPodControl(podClient, recorder, JOB);
   addControllerIndex(pods);
 
-  /** Deletes pods; with `removeFinalizer`, they are not counted as succeeded or failed. */
+  /**
+   * Deletes pods. If `removeFinalizer` is true, their tracking finalizer is removed first, so that they count as
+   * neither succeeded nor failed.
+   */
   const remove = async (
     job: Job,
     survey: Survey,

@@ -16,7 +16,7 @@ import { type Collected, isTerminatedOrTerminating, planCollection } from "./pla
 const PERIOD_MS = 20_000;
 /** The number of terminated pods to keep (--terminated-pod-gc-threshold). */
 const THRESHOLD = 12_500;
-/** Lists all terminated and terminating pods under a single, empty key. */
+/** The name of a pod index that holds all terminated and terminating pods under the key "". */
 const FINISHING_INDEX = "podgc/leaving";
 
 export const podGCController: Controller = {
@@ -25,11 +25,11 @@ export const podGCController: Controller = {
     const pods = ctx.informers.informer(PODS);
     const nodes = ctx.informers.informer(NODES);
     const client = controllerClient(ctx.client, "pod-garbage-collector").resource(PODS);
-    /** Maps each missing node to the time until which it may come back. */
+    /** For each missing node, the time at which the controller stops waiting for the node and deletes its pods. */
     const quarantine = new Map<string, number>();
     const podsOn = indexByNode(pods);
     pods.addIndex(FINISHING_INDEX, (pod) => (isTerminatedOrTerminating(pod) ? [""] : []));
-    /** Nodes that have pods but may not exist. */
+    /** The names of nodes that were deleted, or that did not exist when a pod was bound to them. */
     const missingNodes = new Set<string>();
     const noteMissingNode = ({ spec: { nodeName } }: Pod): void => {
       if (nodeName && !nodes.get("", nodeName)) missingNodes.add(nodeName);
@@ -106,6 +106,7 @@ export const podGCController: Controller = {
         return { requeueAfterMs: PERIOD_MS, periodic: "periodic" };
       },
     });
+    // Each run checks the whole cluster, so the queue has only one key.
     queue.add("");
     return stoppable(...cleanups, queue.stop);
   },

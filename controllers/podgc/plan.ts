@@ -15,7 +15,7 @@ const OUT_OF_SERVICE = "node.kubernetes.io/out-of-service";
 const isTerminated = (pod: Pod): boolean => !["Pending", "Running", "Unknown"].includes(pod.status?.phase ?? "");
 const isEvicted = (pod: Pod): boolean => pod.status?.phase === "Failed" && pod.status.reason === "Evicted";
 
-/** Whether a pod can be collected although its node exists. */
+/** Whether a pod is a candidate for garbage collection even if its node still exists. */
 export const isTerminatedOrTerminating = (pod: Pod): boolean => isTerminated(pod) || isTerminating(pod);
 
 /** Sorts evicted pods first, then the oldest pods. Source: byEvictionAndCreationTimestamp. */
@@ -27,8 +27,8 @@ function byDeletionOrder(a: Pod, b: Pod): number {
 }
 
 /**
- * Whether an administrator has marked the node as out of service: its kubelet will not report the end of terminating
- * pods.
+ * Whether the node is not ready and an administrator has tainted it as out of service. Its kubelet will then never
+ * confirm that terminating pods have stopped.
  */
 const isOutOfService = (node: Node | undefined): boolean =>
   node !== undefined && !isNodeReady(node) && (node.spec?.taints ?? []).some((taint) => taint.key === OUT_OF_SERVICE);
@@ -40,10 +40,13 @@ export interface Collected {
 }
 
 export interface PodGCInput {
-  /** Must include all terminated and terminating pods, and those on missing nodes. */
+  /** The candidate pods. The list must include every terminated or terminating pod, and every pod on a missing node. */
   readonly pods: readonly Pod[];
   nodeOf(name: string): Node | undefined;
-  /** Maps each missing node to the time until which it may come back. `planCollection` updates this map. */
+  /**
+   * For each missing node, the time at which the controller stops waiting for the node and deletes its pods.
+   * `planCollection` updates this map.
+   */
   readonly quarantine: Map<string, number>;
   /** The number of terminated pods to keep (--terminated-pod-gc-threshold); 0 means no limit. */
   readonly threshold: number;
@@ -66,12 +69,17 @@ export function planCollection({ pods, nodeOf, quarantine, threshold, now }: Pod
     if (node && !quarantine.has(node) && !nodeOf(node)) quarantine.set(node, now + QUARANTINE_MS);
     if (isTerminating(pod) && (!node || isOutOfService(nodeOf(node)))) collect(pod);
   }
+  // A quarantine ends when the node returns or the deadline passes. If the node is still missing then, its pods are
+  // orphans.
   const gone = new Set<string>();
   for (const [node, due] of quarantine) {
     if (due > now && !nodeOf(node)) continue;
     quarantine.delete(node);
     if (!nodeOf(node)) gone.add(node);
   }
-  if (gone.size > 0) for (const pod of pods) if (gone.has(pod.spec.nodeName ?? "")) collect(pod, true);
+  if (gone.size > 0) {
+    const orphans = pods.filter((pod) => gone.has(pod.spec.nodeName ?? ""));
+    for (const pod of orphans) collect(pod, true);
+  }
   return [...collected.values()];
 }

@@ -1,6 +1,6 @@
 /**
- * ReplicaSet and ReplicationController, which share one controller. Source: pkg/controller/replication, which wraps
- * pkg/controller/replicaset.
+ * Describes the differences between ReplicaSets and ReplicationControllers, so that one controller can manage both.
+ * Source: pkg/controller/replication, which wraps pkg/controller/replicaset.
  */
 
 import type { LabelSelector } from "../../api/kinds/schema/api/meta.v1.js";
@@ -10,10 +10,11 @@ import type { ResourceRef } from "../../client/client.js";
 export interface Flavour {
   readonly gvk: Gvk;
   readonly resource: ResourceRef;
-  /** Names the service account, and the source of Events. */
+  /** The name of the controller's service account, which is also the source of its Events. */
   readonly component: string;
   /**
-   * Returns the selector, converting a ReplicationController's plain map. All other fields are the same in both kinds.
+   * Returns the object's selector as a LabelSelector. A ReplicationController stores a plain map of labels instead; its
+   * other fields need no conversion.
    */
   selectorOf(set: ReplicaSet): LabelSelector | undefined;
   /** Whether the status counts terminating pods. */

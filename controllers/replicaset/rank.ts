@@ -7,7 +7,10 @@ import { byProgress, byRestarts } from "../runtime/active-pods.js";
 
 const DELETION_COST = "controller.kubernetes.io/pod-deletion-cost";
 
-/** The cost annotation; 0 when absent or malformed (leading zeros and plus signs are malformed). */
+/**
+ * Parses the pod's deletion cost annotation. Returns 0 if it is missing or malformed, which includes a leading zero or
+ * plus sign.
+ */
 function deletionCost(pod: Pod): number {
   const text = pod.metadata.annotations?.[DELETION_COST] ?? "";
   const cost = /^(-[0-9]+|0|[1-9][0-9]*)$/.test(text) ? Number(text) : 0;
@@ -16,8 +19,8 @@ function deletionCost(pod: Pod): number {
 }
 
 /**
- * The integer log2 of an age in nanoseconds, so that pods of about the same age rank equally. It is -1 unless `since`
- * is in the past.
+ * Returns the integer log2 of an age in nanoseconds, so that pods of about the same age rank equally. Returns -1 if
+ * `since` is not in the past.
  */
 const ageRank = (since: number, now: number): number => (now > since ? Math.trunc(Math.log2((now - since) * 1e6)) : -1);
 

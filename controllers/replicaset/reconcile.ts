@@ -19,6 +19,10 @@ interface ReplicaSetDeps extends ReconcilerDeps {
   readonly flavour: Flavour;
 }
 
+/**
+ * Creates the reconciler, which claims a ReplicaSet's pods, creates or deletes pods to match its replica count, and
+ * updates its status.
+ */
 export function createReconcile(deps: ReplicaSetDeps): Reconcile {
   const { gvk, resource, selectorOf } = deps.flavour;
   const sets = deps.informers.informer<ReplicaSet>(resource);
@@ -30,7 +34,10 @@ export function createReconcile(deps: ReplicaSetDeps): Reconcile {
 
   const podControl = createPodControl(podClient, deps.recorder, gvk);
 
-  /** Pods of all ReplicaSets with the same controller; none when the set has no controller. */
+  /**
+   * Lists the pods of every ReplicaSet that has the same owner as `set`, usually a Deployment. Returns no pods if `set`
+   * has no owner.
+   */
   const relatedPods = (set: ReplicaSet): Pod[] => {
     const owner = controllerOf(set);
     if (!owner) return [];
@@ -46,12 +53,12 @@ export function createReconcile(deps: ReplicaSetDeps): Reconcile {
 
   /** Creates and deletes the planned pods. Returns the first error. */
   const applyPlan = async (set: ReplicaSet, { create, delete: podsToDelete }: ReplicaSetPlan): Promise<unknown> => {
-    if (create > 0)
-      return (
-        await slowStartBatch(create, () =>
-          podControl.create(set, podFromTemplate(set.spec.template ?? { spec: { containers: [] } }, set, gvk)),
-        )
-      ).errors[0];
+    if (create > 0) {
+      const { errors } = await slowStartBatch(create, () =>
+        podControl.create(set, podFromTemplate(set.spec.template ?? { spec: { containers: [] } }, set, gvk)),
+      );
+      return errors[0];
+    }
     const results = await Promise.allSettled(
       podsToDelete.map((pod) => podControl.delete(set, pod.metadata.name ?? "")),
     );
@@ -61,6 +68,7 @@ export function createReconcile(deps: ReplicaSetDeps): Reconcile {
   return async (key): Promise<ReconcileResult> => {
     const { namespace, name } = splitKey(key);
     const set = sets.get(namespace, name);
+    // Recording nothing clears the `mockube why` notes of a deleted ReplicaSet.
     if (!set) return deps.notes.record(key);
     const selector = labelSelectorAsSelector(selectorOf(set));
     const uid = set.metadata.uid ?? "";
@@ -91,6 +99,7 @@ export function createReconcile(deps: ReplicaSetDeps): Reconcile {
       );
     if (failure !== undefined) throw failure;
     const minReadySeconds = set.spec.minReadySeconds ?? 0;
+    // No watch event marks the end of minReadySeconds, so check again when the next pod becomes available.
     if (minReadySeconds > 0 && (status.readyReplicas ?? 0) !== (status.availableReplicas ?? 0)) {
       return { requeueAfterMs: nextAvailabilityCheck(active, minReadySeconds, now) ?? minReadySeconds * 1000 };
     }

@@ -11,7 +11,10 @@ import type { ResourceClaim, ResourceClaimTemplate } from "../../client/helpers/
 
 type Consumer = v1.ResourceClaimConsumerReference;
 
-/** Protects an allocated claim. The scheduler adds it, and the component that removes the allocation removes it too. */
+/**
+ * The finalizer that protects an allocated claim from deletion. The scheduler adds it, and whichever component
+ * deallocates the claim removes it.
+ */
 export const FINALIZER = "resource.kubernetes.io/delete-protection";
 /** Names the entry of the pod's `spec.resourceClaims` that a claim was created for. */
 export const POD_CLAIM_ANNOTATION = "resource.kubernetes.io/pod-claim-name";
@@ -23,8 +26,8 @@ export const isDone = (pod: Pod): boolean =>
   isPodTerminal(pod) || (pod.metadata.deletionTimestamp !== undefined && !pod.spec.nodeName);
 
 /**
- * Builds a claim's `generateName` from the pod's name and the entry's. If it is too long, both are truncated
- * proportionally.
+ * Builds a claim's `generateName` from the names of the pod and of its `spec.resourceClaims` entry. If the result is
+ * too long, both names are truncated proportionally.
  */
 function baseName(pod: string, entry: string): string {
   const fullName = `${pod}-${entry}-`;
@@ -34,7 +37,7 @@ function baseName(pod: string, entry: string): string {
   return `${cut(pod)}-${cut(entry)}`;
 }
 
-/** The claim for an entry that names a template. */
+/** Builds a ResourceClaim from a template, for one entry of the pod's `spec.resourceClaims`. */
 export function buildClaim(template: ResourceClaimTemplate, pod: Pod, entry: core.PodResourceClaim): ResourceClaim {
   const { labels, annotations } = template.spec.metadata ?? {};
   const { name = "", uid = "", namespace } = pod.metadata;
@@ -55,7 +58,8 @@ export function buildClaim(template: ResourceClaimTemplate, pod: Pod, entry: cor
 const isPod = (consumer: Consumer): boolean => !consumer.apiGroup && consumer.resource === "pods";
 
 /**
- * The reservation to add for a scheduled pod. Undefined if the claim is unallocated, full or already reserved for it.
+ * Builds the `reservedFor` entry for a pod. Returns undefined if the pod is unscheduled, or if the claim is
+ * unallocated, full or already reserved for the pod.
  */
 export function reservation(pod: Pod, claim: ResourceClaim): Consumer | undefined {
   const { allocation, reservedFor = [] } = claim.status ?? {};
@@ -80,6 +84,10 @@ interface ClaimPlan {
   readonly remove?: true;
 }
 
+/**
+ * Plans the cleanup of a claim: drops stale reservations, deallocates an unused claim, and deletes a generated claim
+ * that its pod no longer needs.
+ */
 export function planClaim(claim: ResourceClaim, podOf: (name: string) => Pod | undefined): ClaimPlan {
   const validReservations = filterReservations(claim, podOf);
   const hasFinalizer = claim.metadata.finalizers?.includes(FINALIZER) ?? false;
@@ -95,13 +103,15 @@ export function planClaim(claim: ResourceClaim, podOf: (name: string) => Pod | u
     };
     if (hasFinalizer && !keptAllocation) plan.unprotect = true;
   } else if (hasFinalizer && claim.metadata.deletionTimestamp && validReservations.length === 0) {
+    // The claim is unused and being deleted. Deallocate it and let the deletion finish.
     if (allocation) plan.status = rest;
     plan.unprotect = true;
   }
   const owner = controllerOf(claim);
   if (validReservations.length === 0 && owner?.kind === "Pod" && owner.apiVersion === "v1") {
     const pod = podOf(owner.name);
-    // When a pod is gone, the garbage collector deletes its claims.
+    // Delete the claim if its pod has finished or was replaced. If the pod no longer exists, the garbage collector
+    // deletes the claim instead.
     if (pod && (pod.metadata.uid !== owner.uid || isDone(pod))) plan.remove = true;
   }
   return plan;

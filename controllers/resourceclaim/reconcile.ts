@@ -48,8 +48,8 @@ export class ResourceClaims {
     const claimStatuses: { name: string; resourceClaimName: string }[] = [];
     for (const entry of pod.spec.resourceClaims ?? []) {
       try {
-        const claim = await this.ensureClaim(namespace, pod, entry);
-        if (claim) claimStatuses.push({ name: entry.name, resourceClaimName: claim });
+        const claimName = await this.ensureClaim(namespace, pod, entry);
+        if (claimName) claimStatuses.push({ name: entry.name, resourceClaimName: claimName });
       } catch (error) {
         const text = `PodResourceClaim ${entry.name}: ${errorMessage(error)}`;
         this.events.event(
@@ -82,7 +82,7 @@ export class ResourceClaims {
       const claim = this.claims.get(namespace, reference.name);
       if (claim && isClaimForPod(pod, claim)) return reference.name;
     }
-    // The claim may exist although the pod's status does not name it yet.
+    // The claim may already have been created, even if the pod's status does not list it yet.
     const unlistedClaim = this.claims
       .byIndex(BY_POD, pod.metadata.uid ?? "")
       .find((claim) => claim.metadata.annotations?.[POD_CLAIM_ANNOTATION] === entry.name);
@@ -95,7 +95,7 @@ export class ResourceClaims {
     try {
       return (await this.claimClient.create(namespace, buildClaim(claimTemplate, pod, entry))).metadata.name;
     } catch (error) {
-      // Upstream's text has an empty name here.
+      // The claim's name is missing before the colon, as in upstream's message.
       throw new Error(`create ResourceClaim : ${errorMessage(error)}`, { cause: error });
     }
   }
@@ -113,11 +113,15 @@ export class ResourceClaims {
     });
   }
 
+  /**
+   * Reserves the pod's allocated claims for it. Stops at the first claim that does not exist or was generated for
+   * another pod.
+   */
   private async reserve(namespace: string, pod: Pod): Promise<void> {
     const current = this.pods.get(namespace, pod.metadata.name ?? "") ?? pod;
     for (const entry of current.spec.resourceClaims ?? []) {
       const reference = resolvePodClaim(current, entry);
-      if (typeof reference !== "object") continue;
+      if (reference === "missing" || reference === "unneeded") continue;
       const claim = this.claims.get(namespace, reference.name);
       if (!claim) return;
       if (reference.own && !isClaimForPod(current, claim)) return;
@@ -149,6 +153,7 @@ export class ResourceClaims {
     if (plan.unprotect)
       await this.modifyClaim(namespace, name, "", (latest) => {
         const { finalizers } = latest.metadata;
+        // Keep the finalizer if the latest version of the claim is allocated.
         return latest.status?.allocation
           ? undefined
           : { ...latest, metadata: { ...latest.metadata, finalizers: finalizers?.filter((f) => f !== FINALIZER) } };

@@ -39,8 +39,8 @@ import {
 import { blocksReplacements, isComplete, plan } from "./plan.js";
 
 /**
- * The interval of full recounts (--resource-quota-sync-period). They are needed because a pod stuck in termination
- * stops counting without any event.
+ * The interval between full recounts (--resource-quota-sync-period). A pod that is stuck terminating eventually stops
+ * counting against the quota, and no watch event announces that.
  */
 const FULL_RESYNC_MS = 5 * 60_000;
 /** Changes within this period are batched into one recount. */
@@ -65,7 +65,7 @@ class Quotas implements RunningController {
   /** The usage freed since the last recount, by quota key. */
   private readonly released = new Map<string, ResourceList>();
   private readonly cleanups: (() => void)[] = [];
-  /** Resources that a quota limits, whose objects are watched. */
+  /** The running watches, by group and resource. A resource is watched once a quota limits it. */
   private readonly watched = new Map<string, WatchedResource>();
   private resyncTimer: Timer | undefined;
 
@@ -116,7 +116,10 @@ class Quotas implements RunningController {
     this.priorityQueue.stop();
   }
 
-  /** Recounts immediately if the batch delay could make admission reject replacements for deleted objects. */
+  /**
+   * Skips the batch delay if the quota is nearly full. Deleted objects still count until the recount, so admission
+   * could otherwise reject their replacements.
+   */
   private recountIfFull(quota: ResourceQuota): void {
     const released = this.released.get(keyOf(quota));
     if (released && blocksReplacements(quota, released)) this.priorityQueue.add(keyOf(quota));
@@ -128,6 +131,9 @@ class Quotas implements RunningController {
     for (const quota of this.quotas.list()) this.queue.add(keyOf(quota));
   }
 
+  /**
+   * Starts the timer for the next full recount, unless it is already running. The timer repeats while any quota exists.
+   */
   private scheduleResync(): void {
     const resync = (): void => {
       this.resyncTimer = undefined;
@@ -138,7 +144,7 @@ class Quotas implements RunningController {
     this.resyncTimer ??= this.ctx.clock.setTimeout(resync, FULL_RESYNC_MS, "periodic");
   }
 
-  /** All namespaced resources that quotas can limit, each once. */
+  /** Lists the namespaced resources that quotas can limit. A resource with several versions is listed once. */
   private countableResources(): CountedResource[] {
     const seen = new Set<string>();
     return this.served.list().flatMap((resource) => {
@@ -182,9 +188,11 @@ class Quotas implements RunningController {
     const status = plan(quota, calculateUsage(quota.spec ?? {}, measured, context));
     if (!status) return;
     try {
-      // The resourceVersion guards the write: usage that admission has added meanwhile must not be lost.
+      // If admission has added usage since the quota was read, the old resourceVersion causes a conflict, so that usage
+      // is not overwritten.
       await this.client.updateStatus(namespace, { ...quota, status });
-      // Admission does not charge a limit until it has a usage, so recount to catch objects created before this write.
+      // Admission only tracks the limits that appear in `status.used`. If this write added one, count again to include
+      // objects that were created just before the write.
       if (!isComplete(quota)) return { requeueAfterMs: 0 };
     } catch (error) {
       if (isConflict(error)) return { requeueAfterMs: 0 };

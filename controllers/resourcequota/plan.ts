@@ -1,4 +1,4 @@
-/** The new status of a quota. Source: pkg/controller/resourcequota syncResourceQuota. */
+/** Computes the status of a ResourceQuota. Source: pkg/controller/resourcequota syncResourceQuota. */
 import {
   addLists,
   equalLists,
@@ -11,8 +11,8 @@ import {
 import type { ResourceQuota } from "../../client/api.js";
 
 /**
- * The new status from the measured usage; undefined when nothing differs. Usage that could not be measured stays as it
- * was.
+ * Builds the new status from the measured usage, or returns undefined if the status is unchanged. A resource that could
+ * not be measured keeps its previous usage.
  */
 export function plan(
   quota: ResourceQuota,
@@ -31,8 +31,8 @@ export const isComplete = ({ spec, status }: ResourceQuota): boolean =>
   Object.keys(status?.hard ?? {}).every((name) => status?.used?.[name] !== undefined);
 
 /**
- * Whether admission would reject replacements for deleted objects, because the status still includes their usage,
- * `released`.
+ * Whether recreating deleted objects would exceed the quota. `released` is the usage of those objects, which the status
+ * still includes.
  */
 export function blocksReplacements({ status }: ResourceQuota, released: ResourceList): boolean {
   const hard = maskList(listOf(status?.hard), Object.keys(withoutZeros(released)));

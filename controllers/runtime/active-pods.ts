@@ -29,5 +29,8 @@ const compare = (a: Pod, b: Pod): number =>
   byRestarts(a, b) ||
   laterFirst(parseTime(a.metadata.creationTimestamp), parseTime(b.metadata.creationTimestamp));
 
-/** The pods in the order of deletion: unassigned, pending, not ready, newly ready, often restarted, young. */
+/**
+ * Returns the pods in deletion order. In order of precedence, a pod comes first if it is unscheduled, pending, not
+ * ready, more recently ready, restarted more often, or younger.
+ */
 export const sortPodsForDeletion = (pods: readonly Pod[]): Pod[] => [...pods].sort(compare);

@@ -36,7 +36,7 @@ interface ClaimObjectsOptions<T extends ApiObject> {
   readonly candidates: readonly T[];
   /** An extra condition that objects must meet, in addition to the selector. */
   readonly filter?: (object: T) => boolean;
-  /** Kind of the candidates, for error messages: `Pod`. */
+  /** The kind of the candidates, such as `Pod`. Used in error messages. */
   readonly kind: string;
   readonly resource: ResourceClient<T>;
   /** A finalizer that adopted objects get and released ones lose. */

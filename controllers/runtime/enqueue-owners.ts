@@ -51,6 +51,7 @@ export function enqueueOwnersHandler<T extends ApiObject>({
       const newController = controllerOf(dependent);
       const oldController = controllerOf(old);
       if (oldController && oldController.uid !== newController?.uid) enqueueController(old);
+      // A dependent that remains an orphan is skipped if it still has the same labels object.
       if (newController || oldController || dependent.metadata.labels !== old.metadata.labels) enqueueOwners(dependent);
     },
     delete: enqueueController,

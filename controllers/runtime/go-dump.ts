@@ -23,16 +23,17 @@ export const goDump = (struct: string, value: object, release: Release): string 
 function dumpStruct(name: string, value: StructFields, absent: FieldNames): string {
   const fields = mustStruct(name).fields.filter((field) => !absent[name]?.includes(field.name));
   const result: string[] = [];
-  for (let i = 0; i < fields.length; i++) {
+  let i = 0;
+  while (i < fields.length) {
     const { inlineOf } = fields[i];
     if (inlineOf === undefined) {
       result.push(dumpField(fields[i], value, absent));
+      i++;
       continue;
     }
     // Consecutive fields with the same `inlineOf` belong to an embedded struct, which Go prints as one nested field.
     const inner: string[] = [];
     for (; fields[i]?.inlineOf === inlineOf; i++) inner.push(dumpField(fields[i], value, absent));
-    i--;
     result.push(`${bareName(inlineOf)}:(${goType({ k: "struct", name: inlineOf })}){${inner.join(" ")}}`);
   }
   return `{${result.join(" ")}}`;

@@ -4,8 +4,8 @@ import type { ApiObject } from "../../client/api.js";
 import type { Informer } from "../../client/client.js";
 
 /**
- * The maximum number of label indexes, each of which slows down every update. Most clusters select by only a few keys,
- * such as `app`.
+ * The maximum number of label indexes per informer. It is limited because every index slows down updates. Most clusters
+ * select by only a few keys, such as `app`.
  */
 const MAX_LABEL_INDEXES = 16;
 
@@ -19,7 +19,8 @@ export const byName = (a: ApiObject, b: ApiObject): number =>
 function ensureIndex<T extends ApiObject>(informer: Informer<T>, key: string): boolean {
   const keys = indexedLabelKeys.get(informer) ?? new Set<string>();
   indexedLabelKeys.set(informer, keys);
-  if (keys.has(key) || keys.size === MAX_LABEL_INDEXES) return keys.has(key);
+  if (keys.has(key)) return true;
+  if (keys.size === MAX_LABEL_INDEXES) return false;
   keys.add(key);
   informer.addIndex(`label/${key}`, ({ metadata: { namespace, labels } }) =>
     labels?.[key] === undefined ? [] : [`${namespace}/${labels[key]}`],
@@ -28,8 +29,8 @@ function ensureIndex<T extends ApiObject>(informer: Informer<T>, key: string): b
 }
 
 /**
- * The objects of a namespace that `matches` accepts, sorted by name. `wanted` holds labels that every match must have,
- * for the index lookup.
+ * Lists the objects in a namespace that `matches` accepts, sorted by name. `requiredLabels` are labels that every match
+ * is known to have; they narrow the search through an index.
  */
 export function listByLabels<T extends ApiObject>(
   informer: Informer<T>,
@@ -51,8 +52,9 @@ const BY_SELECTOR = "selector";
 const selectorIndexKey = (namespace = "", label: readonly string[] = []): string => `${namespace}/${label.join("=")}`;
 
 /**
- * Returns a function that finds the objects whose selector may match given labels, sorted by name. `wantedBy` returns
- * the labels that an object's selector requires.
+ * Indexes objects that have a selector, such as Services. The returned function takes a labelled object, such as a pod,
+ * and lists by name the objects that may select it. `requiredLabelsOf` returns the labels that an object's selector
+ * requires.
  */
 export function indexBySelector<T extends ApiObject>(
   informer: Informer<T>,

@@ -1,6 +1,6 @@
 /**
- * The alphabet for generated names. It omits vowels, so that no words form, and easily confused characters. Source:
- * apimachinery pkg/util/rand.
+ * The alphabet for generated names. It has no vowels, so that names cannot spell words, and no easily confused
+ * characters. Source: apimachinery pkg/util/rand.
  */
 const ALPHABET = "bcdfghjklmnpqrstvwxz2456789";
 

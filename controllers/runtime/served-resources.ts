@@ -21,9 +21,9 @@ const isSameResource = (a: ServedResource, b: ServedResource | undefined): boole
 /** The served resources. The list changes with custom resource definitions. */
 export interface ServedResources {
   list(): readonly ServedResource[];
-  /** Whether a kind is served in this version. If absent, all versions count as served. */
+  /** Whether a kind is served in this version. If this method is omitted, every version counts as served. */
   serves?(apiVersion: string, kind: string): boolean;
-  /** Calls back after the list has changed; returns a function that stops this. */
+  /** Calls `listener` whenever the list changes. Returns a function that unsubscribes it. */
   onChange?(listener: () => void): () => void;
 }
 

@@ -2,8 +2,8 @@
 const MAX_BATCH = 500;
 
 /**
- * Calls `run(0)`…`run(count-1)` in batches of 1, 2, 4 …, and stops after the first batch with errors, so that a common
- * cause such as a quota does not give `count` errors.
+ * Calls `run` for each index below `count`, in batches that double in size. Stops after the first batch with errors, so
+ * that one cause, such as a full quota, does not produce `count` errors.
  */
 export async function slowStartBatch(
   count: number,

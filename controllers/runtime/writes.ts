@@ -1,4 +1,4 @@
-/** Writes that several controllers make. */
+/** Write operations that are shared by several controllers. */
 
 import type { ApiObject, Pod } from "../../client/api.js";
 import type { ResourceClient } from "../../client/client.js";

@@ -124,7 +124,7 @@ export class DeviceInventory implements DeviceListers {
     ];
   }
 
-  /** Counts the devices as allocated from now on. */
+  /** Marks the chosen devices as allocated before the allocations are written, so that no other pod gets them. */
   assume(choices: readonly ClaimChoice[]): void {
     for (const { claim, allocation } of choices) {
       if (!allocation) continue;
@@ -133,7 +133,9 @@ export class DeviceInventory implements DeviceListers {
     }
   }
 
-  /** Drops assumed allocations, once they are stored or abandoned. */
+  /**
+   * Undoes `assume` after the allocations were written or abandoned. From then on, each claim's stored status counts.
+   */
   forget(choices: readonly ClaimChoice[]): void {
     for (const { claim, allocation } of choices) {
       if (!allocation) continue;

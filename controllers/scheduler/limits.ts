@@ -18,7 +18,7 @@ import type { VolumeListers } from "./volumes.js";
 
 export type CSINode = storage.CSINode;
 
-/** The limits that nodes report for their drivers, and the attached volumes. */
+/** Looks up a node's CSINode, which has its drivers' volume limits, and its VolumeAttachments. */
 export interface VolumeLimitListers {
   csiNode(node: string): CSINode | undefined;
   attachments(node: string): readonly VolumeAttachment[];
@@ -27,7 +27,10 @@ export interface VolumeLimitListers {
 /** Maps unique volume names to their drivers. */
 type CountedVolumes = Map<string, string>;
 
-/** In-tree plugins whose volumes count for their CSI driver. Source: utils.go isCSIMigrationOn. */
+/**
+ * The in-tree plugins whose volumes count toward the limit of the CSI driver that replaces the plugin. Source: utils.go
+ * isCSIMigrationOn.
+ */
 const COUNTED_PLUGINS: ReadonlySet<string> = new Set([
   "kubernetes.io/aws-ebs",
   "kubernetes.io/gce-pd",
@@ -36,7 +39,10 @@ const COUNTED_PLUGINS: ReadonlySet<string> = new Set([
   "kubernetes.io/portworx-volume",
 ]);
 
-/** Returns a volume source's in-tree plugin and volume ID. Attach limits never apply to azure-file and vsphere. */
+/**
+ * Returns a volume source's in-tree plugin and volume ID. azure-file and vsphere are left out, because attach limits
+ * never apply to them.
+ */
 function inTreeVolume(
   source: core.PersistentVolumeSpec | core.Volume,
 ): readonly [plugin: string, id: string] | undefined {
@@ -63,8 +69,10 @@ function countInTree(
   counted: CountedVolumes,
 ): void {
   const inTree = csiNode && inTreeVolume(source);
-  const driver = inTree && migratedDriver(inTree[0]);
-  if (inTree && driver) counted.set(uniqueVolumeName(driver, inTree[1]), driver);
+  if (!inTree) return;
+  const [plugin, volumeId] = inTree;
+  const driver = migratedDriver(plugin);
+  if (driver) counted.set(uniqueVolumeName(driver, volumeId), driver);
 }
 
 function countClaim(
@@ -82,6 +90,7 @@ function countClaim(
     const provisioner = listers.storageClass(claimClass(claim))?.provisioner;
     if (!provisioner) return;
     const migrated = migratedDriver(provisioner);
+    // A claim with an in-tree provisioner counts only if attach limits apply to that plugin and the node has a CSINode.
     if (migrated && !(csiNode && COUNTED_PLUGINS.has(provisioner))) return;
     const driver = migrated ?? provisioner;
     counted.set(`claim ${claim.metadata.namespace}/${claim.metadata.name}`, driver);
@@ -89,8 +98,8 @@ function countClaim(
 }
 
 /**
- * Adds the pod's attachable volumes to `counted`. Skips missing claims and claims of other pods, because other plugins
- * reject the pod for those.
+ * Adds the pod's attachable volumes to `counted`. Skips a claim that is missing or belongs to another pod, because
+ * other plugins reject the pod in those cases.
  */
 function countPod(pod: Pod, csiNode: CSINode | undefined, listers: VolumeListers, counted: CountedVolumes): void {
   for (const volume of pod.spec.volumes ?? []) {
@@ -121,12 +130,12 @@ export function exceedsVolumeLimits(pod: Pod, node: NodeInfo, listers: VolumeLis
   countPod(pod, csiNode, listers, neededVolumes);
   if (neededVolumes.size === 0) return false;
   const attachments = listers.attachments(node.name);
-  // Fast path: even an upper bound on the number of volumes is within the lowest limit.
+  // Skip the exact count if even an overestimate of the node's volumes is within the lowest limit.
   if (node.volumes + attachments.length + neededVolumes.size <= Math.min(...limits.values())) return false;
   const attached: CountedVolumes = new Map();
   for (const other of node.pods.values()) countPod(other.pod, csiNode, listers, attached);
   for (const name of attached.keys()) neededVolumes.delete(name);
-  // A volume without a pod counts until it is detached.
+  // A volume that no pod uses any more still counts toward the limit until it is detached.
   for (const { spec } of attachments) {
     const csi = spec.source.persistentVolumeName
       ? listers.volume(spec.source.persistentVolumeName)?.spec.csi

@@ -35,6 +35,7 @@ export class MatchingPods {
   countsFor(namespace: string, matcher: PodMatcher, nodes: Iterable<NodeInfo>): PodsByNode {
     const key = `${namespace} ${matcher}`;
     const entry = this.cache.get(key) ?? this.count({ namespace, matcher, byNode: new Map() }, nodes);
+    // Reinsert the entry to mark it as the most recently used.
     this.cache.delete(key);
     this.cache.set(key, entry);
     for (const oldest of this.cache.keys()) {

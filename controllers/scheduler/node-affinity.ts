@@ -1,4 +1,7 @@
-/** Node selectors of pods. Pure. Source: component-helpers scheduling/corev1/nodeaffinity. */
+/**
+ * Matches nodes against a pod's nodeSelector and node affinity. Source: component-helpers
+ * scheduling/corev1/nodeaffinity.
+ */
 import { fitsNodeAffinity, nodeTermMatches } from "../../client/helpers/nodes.js";
 import type { Pod } from "../volume/api.js";
 import type { NodeInfo } from "./node-info.js";
@@ -7,13 +10,15 @@ import type { NodeInfo } from "./node-info.js";
 export const matchesNodeAffinity = (pod: Pod, node: NodeInfo): boolean => fitsNodeAffinity(pod.spec, node);
 
 /**
- * Returns the node names that the pod's affinity requires through `matchFields`. Returns undefined unless every term
- * names nodes, and an empty set if the terms conflict.
+ * Returns the names of the nodes that the pod's required affinity allows through `matchFields`. The set is empty if
+ * those requirements contradict each other. Returns undefined if the affinity does not restrict nodes by name.
  */
 export function namedNodes(pod: Pod): ReadonlySet<string> | undefined {
   const terms =
     pod.spec.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms ?? [];
   if (terms.length === 0) return undefined;
+  // A node must meet all requirements of any one term, so intersect the names within a term, and unite them across
+  // terms.
   const all = new Set<string>();
   for (const term of terms) {
     let names: Set<string> | undefined;

@@ -57,16 +57,19 @@ const NO_SCALARS: SchedulerResources["scalars"] = new Map();
 let recentRequests: readonly SchedulerResources[] = [];
 const MAX_RECENT_REQUESTS = 16;
 
-/** Returns a shared object with the same amounts. Requests with scalar resources are not shared. */
+/**
+ * Returns a recently used object with the same amounts if there is one, so that pods share it. Requests that include
+ * scalar resources are returned unchanged.
+ */
 function internRequests(requests: SchedulerResources): SchedulerResources {
   if (requests.scalars.size > 0) return requests;
   const interned = recentRequests.find(
     ({ cpu, memory, ephemeral }) =>
       cpu === requests.cpu && memory === requests.memory && ephemeral === requests.ephemeral,
   );
-  if (!interned)
-    recentRequests = [{ ...requests, scalars: NO_SCALARS }, ...recentRequests.slice(0, MAX_RECENT_REQUESTS - 1)];
-  return interned ?? recentRequests[0];
+  if (interned) return interned;
+  recentRequests = [{ ...requests, scalars: NO_SCALARS }, ...recentRequests.slice(0, MAX_RECENT_REQUESTS - 1)];
+  return recentRequests[0];
 }
 
 /** Computes a pod's scheduling data. Reuses the requests of `neighbour` if both pods come from the same template. */
@@ -106,8 +109,8 @@ export class NodeInfo {
   hasHostname = false;
   zone: string | undefined;
   podCount = 0;
-  // The requests that last fitted on this node. Valid until the node changes. Source: the idea of upstream's
-  // opportunistic batching.
+  // The last requests that fitted on this node, cached until the node or its pods change. Source: the idea of
+  // upstream's opportunistic batching.
   hasRoomFor: SchedulerResources | undefined;
 
   constructor(readonly name: string) {}
@@ -162,7 +165,10 @@ export class ClusterInfo {
   private readonly placements = new Map<string, { node: NodeInfo; info: PodInfo }>();
   /** The number of pods that use each PersistentVolumeClaim, by claim key. */
   private readonly claimUsers = new Map<string, number>();
-  /** The pods that have anti-affinity. A new pod without affinity rules needs checking only against these pods. */
+  /**
+   * The placed pods that have required anti-affinity. Only these pods can conflict with a new pod that has no affinity
+   * rules of its own.
+   */
   readonly withAntiAffinity = new Map<string, { node: NodeInfo; info: PodInfo }>();
   readonly preferences = new PlacedPreferences();
   private readonly matching = new MatchingPods();
@@ -195,7 +201,7 @@ export class ClusterInfo {
     info.setNode(node);
   }
 
-  /** Removes the node; its pods stay counted, as the node may come back. */
+  /** Removes a node. Its pods stay in the cache, because the node may come back. */
   removeNode(name: string): void {
     const info = this.byName.get(name);
     if (!info) return;
@@ -242,7 +248,10 @@ export class ClusterInfo {
     for (const claim of info.claims) this.claimUsers.set(claim, (this.claimUsers.get(claim) ?? 0) + 1);
   }
 
-  /** Swaps in a newer pod object after an irrelevant update, so that the old one can be garbage-collected. */
+  /**
+   * Replaces the cached pod object after an update that does not affect scheduling, so that the old object can be
+   * garbage-collected.
+   */
   renewPod(key: string, pod: Pod): void {
     const info = this.placements.get(key)?.info;
     if (info) info.pod = pod;
@@ -259,6 +268,7 @@ export class ClusterInfo {
       if (users > 0) this.claimUsers.set(claim, users);
       else this.claimUsers.delete(claim);
     }
+    // The entry of a missing Node is kept only while pods are assigned to it.
     if (!placement.node.node && placement.node.pods.size === 0) this.byName.delete(placement.node.name);
   }
 
@@ -266,7 +276,7 @@ export class ClusterInfo {
     return this.placements.get(key)?.node;
   }
 
-  /** Whether a pod with a node uses the claim. */
+  /** Whether any pod that is assigned to a node uses this PersistentVolumeClaim. */
   claimInUse(key: string): boolean {
     return this.claimUsers.has(key);
   }

@@ -26,9 +26,9 @@ export interface NoFit {
   readonly filterMessage: string;
   /** The plugins that rejected the pod; empty when there are no nodes at all. */
   readonly plugins: ReadonlySet<SchedulerPlugin>;
-  /** The new nominated node, "" for none; undefined keeps the current one. */
+  /** The pod's new nominated node. "" clears the nomination, and undefined leaves it unchanged. */
   readonly nominated?: string;
-  /** The pods that preemption removes from that node, most important first. */
+  /** The pods to evict from the nominated node, highest priority first. */
   readonly victims: readonly PodInfo[];
   /** A claim to deallocate, so that the pod can get other devices. */
   readonly frees?: ResourceClaim;
@@ -67,8 +67,8 @@ function postFilter(
 }
 
 /**
- * The number of feasible nodes to find: all in a small cluster, a percentage in a large one. Source:
- * numFeasibleNodesToFind.
+ * Returns how many feasible nodes the search must find before it stops. A small cluster is searched completely; in a
+ * large one, a percentage of the nodes is enough. Source: numFeasibleNodesToFind.
  */
 function numFeasibleNodesToFind(total: number): number {
   if (total < 100) return total;
@@ -99,6 +99,7 @@ export function planPod(
       next: 0,
     };
   const state = preFilter(info, context);
+  // A PreFilter plugin rejected the pod before any node was checked.
   if ("reason" in state) {
     const filterMessage = `0/${total} nodes are available: ${state.reason}`;
     const plugins = new Set([state.plugin]);
@@ -116,19 +117,22 @@ export function planPod(
     const node = chooseNode({ info, nodes: feasible, context, choices, deviceScore });
     return { node, choice: choices.get(node) ?? NO_CHOICE, next: (start + evaluated) % total };
   }
+  // No node fits. Summarize the rejections for the failure message.
   const nodeCountByReason = new Map<string, number>();
   const plugins = new Set<SchedulerPlugin>();
   for (const rejection of rejected.values()) {
     plugins.add(rejection.plugin);
     for (const reason of rejection.reasons) nodeCountByReason.set(reason, (nodeCountByReason.get(reason) ?? 0) + 1);
   }
+  // Nodes outside `allowedNodeNames` were never filtered, so they are missing from `rejected`.
   if (state.allowedNodeNames) {
     plugins.add("NodeAffinity");
     if (rejected.size < total)
       nodeCountByReason.set("node(s) didn't satisfy plugin(s) [NodeAffinity]", total - rejected.size);
   }
   const filterMessage = `0/${total} nodes are available: ${histogram(nodeCountByReason)}`;
-  // If devices were the obstacle, release an allocated claim, or else the pod's stale claim for extended resources.
+  // If nodes were rejected because of devices, look for a claim to release. Prefer an allocated claim, and fall back to
+  // the pod's outdated claim for extended resources.
   const claimToRelease = plugins.has("DynamicResources")
     ? (claimToFree(state.devices, info.pod, rejected.keys(), context.devices.now()) ?? state.extended?.stale)
     : undefined;
@@ -156,10 +160,9 @@ function nominatedNode(
   context: SchedulingContext,
 ): { readonly node: NodeInfo; readonly choice: SchedulingChoice } | undefined {
   const name = context.nominations.nodeOf(state.info.key);
-  const node =
-    name === undefined || (state.allowedNodeNames && !state.allowedNodeNames.has(name))
-      ? undefined
-      : context.cluster.node(name);
+  if (name === undefined) return undefined;
+  if (state.allowedNodeNames && !state.allowedNodeNames.has(name)) return undefined;
+  const node = context.cluster.node(name);
   const verdict = node && filterNode(state, node, context);
   return verdict && "choice" in verdict ? { node, choice: verdict.choice } : undefined;
 }

@@ -7,7 +7,7 @@ import type { PodAffinityTerm } from "../../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../volume/api.js";
 import type { ClusterInfo, NodeInfo, PodInfo } from "./node-info.js";
 
-/** Labels of a namespace, for terms that choose namespaces by selector. */
+/** Looks up a namespace's labels, which are needed for affinity terms with a `namespaceSelector`. */
 export type NamespaceLabels = (name: string) => Readonly<Record<string, string>> | undefined;
 
 /** A pod affinity term with parsed selectors. */
@@ -22,7 +22,7 @@ export function affinityTerm(term: PodAffinityTerm, owner: Pod, namespaceLabels:
   const selector = selectorOf(term);
   const namespaceSelector = term.namespaceSelector ? labelSelectorAsSelector(term.namespaceSelector) : undefined;
   const namespaces = new Set(term.namespaces ?? []);
-  // Without namespaces, the term means the pod's own namespace.
+  // A term that specifies no namespaces applies to the namespace of the pod that declares it.
   if (namespaces.size === 0 && !namespaceSelector) namespaces.add(owner.metadata.namespace ?? "");
   return {
     topologyKey: term.topologyKey,
@@ -39,11 +39,9 @@ const pairOf = (key: string, value: string): string => `${key}=${value}`;
 export interface AffinityState {
   readonly affinity: readonly AffinityTerm[];
   readonly antiAffinity: readonly AffinityTerm[];
-  /**
-   * Matching pods for each topology pair. For affinity a pod must match all terms, for anti-affinity each term counts
-   * alone.
-   */
+  /** For each topology pair, the number of existing pods that match all of the affinity terms. */
   readonly affinityCounts: ReadonlyMap<string, number>;
+  /** For each topology pair, the number of matches between existing pods and individual anti-affinity terms. */
   readonly antiAffinityCounts: ReadonlyMap<string, number>;
   /** The topology pairs in which existing pods' anti-affinity rejects the incoming pod. */
   readonly existing: ReadonlyMap<string, number>;

@@ -16,7 +16,7 @@ export const PREEMPTED = "PreemptionByScheduler";
 const MIN_CANDIDATE_NODES_PERCENTAGE = 10;
 const MIN_CANDIDATE_NODES = 100;
 
-/** A pod that has not started counts as the youngest. */
+/** Returns the pod's start time, or Infinity if it has not started, so that such a pod sorts as the youngest. */
 const startOf = (pod: Pod): number => parseTime(pod.status?.startTime) ?? Number.POSITIVE_INFINITY;
 /** Sorts pods by descending priority, then by start time. */
 const byImportance = (a: PodInfo, b: PodInfo): number =>
@@ -55,7 +55,8 @@ function ineligibilityReason(
   const name = context.nominations.nodeOf(info.key);
   const node = name === undefined ? undefined : context.cluster.node(name);
   // If preemption can no longer help on the nominated node, the pod may preempt on another node.
-  if (!node || rejected.get(node)?.unresolvable !== false) return undefined;
+  const canPreemptionHelp = node && rejected.get(node)?.unresolvable === false;
+  if (!canPreemptionHelp) return undefined;
   return lowerPriorityPods(info, node).some((other) => isPreempted(other.pod))
     ? "not eligible due to a terminating pod on the nominated node."
     : undefined;
@@ -82,19 +83,21 @@ function splitByBudget(
     for (const entry of allowances) {
       if (entry.budget.metadata.namespace !== namespace || entry.selector.empty || !entry.selector.matches(labels))
         continue;
-      // the budget has counted the pod already when it was evicted
+      // A pod in `disruptedPods` has already been subtracted from the budget's allowed disruptions.
       if (entry.budget.status?.disruptedPods?.[name] !== undefined) continue;
       entry.allowed--;
       if (entry.allowed < 0) violated = true;
     }
-    (violated && Object.keys(labels).length > 0 ? violating : nonViolating).push(info);
+    const hasLabels = Object.keys(labels).length > 0;
+    if (violated && hasLabels) violating.push(info);
+    else nonViolating.push(info);
   }
   return [violating, nonViolating];
 }
 
 /**
- * The fewest victims that make room on the node, or the reasons why preemption does not help. Source:
- * SelectVictimsOnNode.
+ * Selects as few pods as possible whose eviction lets the pod fit on the node. If eviction cannot help, returns the
+ * reasons instead. Source: SelectVictimsOnNode.
  */
 function selectVictims(
   info: PodInfo,
@@ -116,11 +119,12 @@ function selectVictims(
     const [violating, nonViolating] = splitByBudget(potentialVictims, context.budgets());
     const victims: PodInfo[] = [];
     let violations = 0;
-    // The pod fits without any lower-priority pods. Put them back one by one, starting with those that a budget
-    // protects. A pod is a victim if the incoming pod no longer fits beside it.
+    // The incoming pod fits now that all lower-priority pods are removed. Put them back one by one, starting with those
+    // that a budget protects. Each pod whose return stops the incoming pod from fitting is a victim.
     for (const other of [...violating, ...nonViolating]) {
       putBack(other);
-      if (!("reasons" in rerunFilters(info, node, context))) continue;
+      const stillFits = !("reasons" in rerunFilters(info, node, context));
+      if (stillFits) continue;
       cluster.removePod(other.key);
       removed.add(other);
       victims.push(other);
@@ -138,7 +142,7 @@ function selectVictims(
 const COSTS: readonly ((candidate: PreemptionCandidate) => number)[] = [
   ({ violations }) => violations,
   ({ victims }) => victims[0].priority,
-  // the offset makes every victim add to the cost, even with a negative priority
+  // The sum of the victims' priorities. Adding 2^31 keeps a negative priority from lowering the cost.
   ({ victims }) => victims.reduce((sum, { priority }) => sum + priority + 2 ** 31, 0),
   ({ victims }) => victims.length,
   // prefer the node whose highest-priority victim started last

@@ -12,7 +12,10 @@ export interface WeightedTerm {
   readonly term: PodAffinityTerm;
 }
 
-/** The score that a scheduled pod's required affinity adds: the default of `hardPodAffinityWeight`. */
+/**
+ * The weight that a scheduled pod's required affinity term has in scoring. This is the default of
+ * `hardPodAffinityWeight`.
+ */
 const REQUIRED_WEIGHT = 1;
 
 export function preferredTerms({ spec: { affinity } }: Pod): readonly WeightedTerm[] {

@@ -20,8 +20,8 @@ interface Parked {
 }
 
 /**
- * The initial backoff after an error. Unschedulable pods have no backoff, which is how upstream treats them when its
- * active queue is empty (SchedulerPopFromBackoffQ).
+ * The initial backoff after an error. A pod that is merely unschedulable gets no backoff. Upstream does the same when
+ * its active queue is empty (SchedulerPopFromBackoffQ).
  */
 const BACKOFF_MS = 1_000;
 const BACKOFF_MAX_MS = 10_000;
@@ -116,7 +116,7 @@ export class SchedulingQueue {
     if (mayHelp(parked.plugins)) this.add(info.key);
   }
 
-  /** Makes all pods active that have waited for longer than `ms`. */
+  /** Activates the unschedulable pods that have waited for at least `ms`. */
   activateStale(ms: number): void {
     const cutoff = this.clock.now() - ms;
     for (const [key, parked] of this.parked) if (parked.since <= cutoff) this.add(key);

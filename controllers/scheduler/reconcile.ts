@@ -42,6 +42,8 @@ import { resizeState } from "./resources.js";
 import { SchedulerCache } from "./view.js";
 
 const NAME = "default-scheduler";
+/** The node name that clears a pod's nomination. */
+const NO_NOMINATION = "";
 /** How long scheduling may run before it yields to the event loop. */
 const TIME_SLICE_MS = 4;
 /** Unschedulable pods are retried after this time even if nothing has changed. */
@@ -80,7 +82,10 @@ export class Scheduler implements RunningController {
     this.queue = new SchedulingQueue(
       ctx.clock,
       () => this.wake(),
-      (key) => this.getPod(key) && (this.getPod(key)?.spec.priority ?? 0),
+      (key) => {
+        const pod = this.getPod(key);
+        return pod ? (pod.spec.priority ?? 0) : undefined;
+      },
     );
     this.listen();
     const flushUnschedulable = (): void => {
@@ -116,7 +121,10 @@ export class Scheduler implements RunningController {
       }),
     );
 
-  /** Watches the cluster. Pods come last, so that their nodes are known at the start. */
+  /**
+   * Registers the informer handlers. The pod handlers are added last, so that nodes are already in the cache when the
+   * existing pods arrive.
+   */
   private listen(): void {
     const { pods, devices } = this.cache;
     this.cleanups.push(
@@ -155,7 +163,8 @@ export class Scheduler implements RunningController {
     this.dequeue(key);
     this.cache.assumed.delete(key);
     const oldAssignedPod = old?.spec.nodeName ? old : undefined;
-    // Most updates of a scheduled pod change only its status, where only a resize matters.
+    // Most updates of a scheduled pod change only its status. Those do not affect scheduling, unless they report a
+    // resize.
     const unchanged =
       oldAssignedPod !== undefined &&
       this.cache.cluster.nodeOfPod(key)?.name === pod.spec.nodeName &&
@@ -179,7 +188,8 @@ export class Scheduler implements RunningController {
       return;
     }
     if (this.cache.assumed.has(key)) return;
-    // Another component may nominate a node, or this scheduler did so before a restart.
+    // Adopt the nomination in the pod's status. It may come from another component, or from this scheduler before a
+    // restart.
     const nominated = pod.status?.nominatedNodeName ?? "";
     if (nominated !== (old?.status?.nominatedNodeName ?? "")) this.nominate(podInfo(pod), nominated);
     if (!this.queue.has(key)) this.queue.add(key);
@@ -242,12 +252,13 @@ export class Scheduler implements RunningController {
     if (wasNominated || wasPlaced) this.onNodeReleased(pod);
   }
 
+  /** Removes a pod from the queue, and clears its `mockube why` notes. */
   private dequeue(key: string): void {
     this.queue.remove(key);
     this.notes.record(key);
   }
 
-  /** Schedules pods until the active queue is empty. */
+  /** Starts draining the active queue in the next turn of the event loop, unless that is already under way. */
   private wake(): void {
     if (this.isDraining || this.stopped) return;
     this.isDraining = true;
@@ -255,6 +266,9 @@ export class Scheduler implements RunningController {
     setImmediate(() => this.drainQueue());
   }
 
+  /**
+   * Schedules the active pods one by one. Continues in a later turn when the time slice ends or no more work may start.
+   */
   private drainQueue(): void {
     if (this.stopped) return;
     const sliceEnd = performance.now() + TIME_SLICE_MS;
@@ -301,10 +315,10 @@ export class Scheduler implements RunningController {
     } catch (error) {
       if (!(error instanceof AllocationError)) throw error;
       const message = `running "DynamicResources" filter plugin: ${error.message}`;
-      this.nominate(info, "");
+      this.nominate(info, NO_NOMINATION);
       this.queue.retry(info.key);
       this.notes.record(info.key, [explainSchedulingError(info.pod, message)]);
-      this.runInBackground(this.reportFailure(info.pod, "SchedulerError", message, ""));
+      this.runInBackground(this.reportFailure(info.pod, "SchedulerError", message, NO_NOMINATION));
       return undefined;
     }
   }
@@ -314,7 +328,8 @@ export class Scheduler implements RunningController {
     { message, filterMessage, plugins, nominated, victims, frees: claimToRelease }: NoFit,
   ): void {
     const { pod, key } = info;
-    // do this before requeueing, so that releasing its own nomination does not reactivate the pod
+    // Changing a nomination reactivates parked pods. Change it before this pod is parked, so that the pod does not
+    // reactivate itself.
     if (nominated !== undefined) this.nominate(info, nominated);
     this.queue.park(info, plugins);
     const claimStatements = plugins.has("VolumeBinding") ? explainWaitingClaims(pod, this.cache.context) : [];
@@ -334,7 +349,7 @@ export class Scheduler implements RunningController {
 
   /** Clears a pod's nominated node, because a higher-priority pod needs the capacity. */
   private async displace(info: PodInfo): Promise<void> {
-    this.nominate(info, "");
+    this.nominate(info, NO_NOMINATION);
     const clearNomination = (current: Pod): Pod | undefined => {
       if (!current.status?.nominatedNodeName) return undefined;
       const { nominatedNodeName: _, ...status } = current.status;
@@ -352,6 +367,10 @@ export class Scheduler implements RunningController {
       .finally(() => this.ctx.activity.end());
   }
 
+  /**
+   * Binds an assumed pod to its node. If that fails, frees the pod's place in the cache and retries the pod with
+   * backoff.
+   */
   private async bind(info: PodInfo, node: string, choice: SchedulingChoice): Promise<void> {
     const { pod, key } = info;
     const pendingClaimKeys = [...choice.bindings.map(({ claim }) => keyOf(claim)), ...choice.provisions.map(keyOf)];
@@ -365,13 +384,14 @@ export class Scheduler implements RunningController {
       if (this.cache.assumed.get(key) !== pod.metadata.uid) return;
       this.cache.assumed.delete(key);
       const current = this.getPod(key);
+      // The pod has a node despite the error, so it stays in the cache.
       if (current?.spec.nodeName) return;
       this.removeFromNode(pod);
       if (!current || current.metadata.uid !== pod.metadata.uid) return;
       this.queue.retry(key);
       if (choice.devices) this.runInBackground(this.binding.reservations.release(pod, choice.devices));
       this.notes.record(key, [explainSchedulingError(current, errorMessage(error))]);
-      return this.reportFailure(current, "SchedulerError", errorMessage(error), "");
+      return this.reportFailure(current, "SchedulerError", errorMessage(error), NO_NOMINATION);
     }
     this.cache.forgetChoice(choice);
     this.recordEvent(

@@ -20,7 +20,10 @@ const isReservedFor = ({ status }: ResourceClaim, pod: Pod): boolean =>
   status?.reservedFor?.some(({ uid }) => uid === pod.metadata.uid) ?? false;
 
 export class DeviceReservations {
-  /** Maps each planned claim for extended resources to the created one. */
+  /**
+   * Claims for extended resources exist only in memory during planning. This maps each of them to the claim created in
+   * the API.
+   */
   private readonly createdClaims = new WeakMap<ResourceClaim, ResourceClaim>();
 
   constructor(
@@ -73,7 +76,7 @@ export class DeviceReservations {
     return claim;
   }
 
-  /** Names the claim for extended resources in the pod's status. */
+  /** Records in the pod's status which claim was created for its extended resources. */
   private async updatePodStatus(
     pod: Pod,
     claim: ResourceClaim,
@@ -107,8 +110,8 @@ export class DeviceReservations {
   }
 
   /**
-   * Deallocates a claim that makes its only pod unschedulable. A claim for extended resources is deleted, and recreated
-   * later.
+   * Deallocates a claim whose allocation keeps its only pod from being scheduled. A claim for extended resources is
+   * deleted instead, and is recreated later.
    */
   async free(claim: ResourceClaim): Promise<void> {
     if (claim.metadata.annotations?.[EXTENDED_CLAIM] === "true") {
@@ -129,6 +132,9 @@ export class DeviceReservations {
     ).catch(ignoreErrors(isNotFound));
   }
 
+  /**
+   * Modifies a claim, unless it was replaced by one with another UID. An empty `subresource` selects the claim itself.
+   */
   private async modify(
     claim: ResourceClaim,
     subresource: string,

@@ -1,6 +1,6 @@
 /**
- * Requests and capacities as numbers. Pure. Source: component-helpers resource.PodRequests, pkg/scheduler/framework
- * Resource.
+ * Converts resource requests and node capacities to numbers, and adds them up. Source: component-helpers
+ * resource.PodRequests, pkg/scheduler/framework Resource.
  */
 
 import type { Container, ContainerStatus } from "../../api/kinds/schema/api/core.v1.js";
@@ -59,6 +59,7 @@ export function addTo(a: SchedulerResources, b: SchedulerResources, sign: 1 | -1
   }
 }
 
+/** Raises each amount in `a` to at least the amount in `b`, in place. */
 function maxInto(a: SchedulerResources, b: SchedulerResources): void {
   a.cpu = Math.max(a.cpu, b.cpu);
   a.memory = Math.max(a.memory, b.memory);
@@ -113,7 +114,10 @@ const sameContainer = (a: Container, b: Container): boolean =>
 const sameStatus = (a: ContainerStatus, b: ContainerStatus): boolean =>
   a.name === b.name && a.resources === b.resources && a.allocatedResources === b.allocatedResources;
 
-/** Whether all inputs of `podRequests` are equal by reference. That holds for pods of one template in a large store. */
+/**
+ * A cheap check that two pods have the same requests: it compares the inputs of `podRequests` by reference. It succeeds
+ * for pods of one template in a large store, where objects share their identical parts.
+ */
 export const sharesRequests = (a: Pod, b: Pod): boolean =>
   a.spec.resources === b.spec.resources &&
   a.spec.overhead === b.spec.overhead &&
@@ -152,6 +156,7 @@ export function podRequests(pod: Pod, nonZero = false): SchedulerResources {
     }
   }
   maxInto(total, initPeak);
+  // Pod-level requests override the containers' totals for CPU, memory and huge pages.
   const podLevel = spec.resources?.requests;
   if (podLevel) {
     const podLevelResources = fromList(podLevel);

@@ -66,7 +66,7 @@ export function balanceScore({ requests }: PodInfo, { requested, allocatable }: 
   return 50 + Math.trunc((50 + after - before) / 2);
 }
 
-/** Turns raw numbers into 0–100: the largest gets 100, or with `reverse` the smallest. */
+/** Scales scores so that the largest becomes 100. If `reverse` is true, each result is then subtracted from 100. */
 function normalize(raw: number[], reverse = false): number[] {
   const max = Math.max(...raw);
   if (max <= 0) return raw.map(() => (reverse ? 100 : 0));

@@ -26,7 +26,7 @@ const SPREAD_OWNERS: ReadonlySet<string> = new Set([
 interface ScoredConstraint {
   readonly topologyKey: string;
   readonly maxSkew: number;
-  /** The pods of the group. */
+  /** For each node, the number of pods that the constraint spreads. */
   readonly pods: PodsByNode;
   includes(node: NodeInfo): boolean;
 }
@@ -101,6 +101,7 @@ export function scoreSpread(
   const penalties = scoredNodes.map(() => 0);
   for (const constraint of constraints) {
     const isHost = constraint.topologyKey === HOSTNAME;
+    // With the hostname key, each node is its own domain, so the per-node counts are used directly.
     const domains = isHost ? undefined : podsByDomain(constraint, scoredNodes, isCounted);
     // A constraint with more domains weighs more. Adding 2 keeps the logarithm positive.
     const weight = Math.log((domains?.size ?? scoredNodes.length) + 2);

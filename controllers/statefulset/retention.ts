@@ -1,6 +1,6 @@
 /**
- * The owner references of claims for persistentVolumeClaimRetentionPolicy. Source:
- * pkg/controller/statefulset/stateful_set_utils.go.
+ * Implements persistentVolumeClaimRetentionPolicy, by deciding which owner references a StatefulSet's claims must have.
+ * Source: pkg/controller/statefulset/stateful_set_utils.go.
  */
 import type { ApiObject, Gvk, OwnerReference, PersistentVolumeClaim, Pod, StatefulSet } from "../../client/api.js";
 import { controllerRef } from "../../client/helpers/pod-template.js";
@@ -22,7 +22,8 @@ function hasStaleOwner(claim: PersistentVolumeClaim, owner: ApiObject, gvk: Gvk)
 }
 
 /**
- * Whether the claim belongs to an earlier pod of this name and will be deleted with it, so that the new pod must wait.
+ * Whether the claim is owned by an earlier pod with the same name. Such a claim is about to be deleted, so the new pod
+ * must wait.
  */
 export const isClaimStale = (claim: PersistentVolumeClaim, pod: Pod): boolean => hasStaleOwner(claim, pod, POD);
 
@@ -31,7 +32,10 @@ const deletesWhenDeleted = (set: StatefulSet): boolean =>
 export const deletesWhenScaled = (set: StatefulSet): boolean =>
   set.spec.persistentVolumeClaimRetentionPolicy?.whenScaled === "Delete";
 
-/** Whether another controller manages the claim, while the policy wants the set or its pod as owner. */
+/**
+ * Whether the claim is controlled by something other than this StatefulSet or pod. Always false if the retention policy
+ * never deletes claims.
+ */
 export function hasUnexpectedController(claim: PersistentVolumeClaim, set: StatefulSet, pod: Pod): boolean {
   if (!deletesWhenDeleted(set) && !deletesWhenScaled(set)) return false;
   for (const ref of refsOf(claim)) {
@@ -44,20 +48,23 @@ export function hasUnexpectedController(claim: PersistentVolumeClaim, set: State
   return false;
 }
 
-/** Whether the policy wants the set or the pod as owner. The pod becomes owner only when it is scaled away. */
+/**
+ * Decides whether the StatefulSet, the pod or neither should own the pod's claims. The pod becomes the owner only when
+ * a scale-down removes it.
+ */
 function desiredOwners(set: StatefulSet, pod: Pod): { set: boolean; pod: boolean } {
   const condemned = !inRange(set, ordinalOf(pod));
   const byPod = deletesWhenScaled(set) && condemned;
   return { set: deletesWhenDeleted(set) && !byPod, pod: byPod };
 }
 
-/**
- * Returns false if the claim's owner references must change. A claim of an earlier set or pod with the same name is
- * left alone. A claim with another controller must not be owned by this set or pod.
- */
+/** Returns false if the claim's owner references must be updated to match the retention policy. */
 export function isOwnerUpToDate(claim: PersistentVolumeClaim, set: StatefulSet, pod: Pod): boolean {
+  // A claim of an earlier StatefulSet or pod with the same name is left alone.
   if (hasStaleOwner(claim, set, STATEFUL_SET) || hasStaleOwner(claim, pod, POD)) return true;
+  // A claim with another controller must not also be owned by this StatefulSet or pod.
   if (hasUnexpectedController(claim, set, pod)) return !ownedBy(claim, set) && !ownedBy(claim, pod);
+  // A reference to the StatefulSet or pod must be marked as the controller.
   if (refsOf(claim).some((ref) => (ref.uid === uidOf(set) || ref.uid === uidOf(pod)) && !ref.controller)) return false;
   const want = desiredOwners(set, pod);
   return want.set === ownedBy(claim, set) && want.pod === ownedBy(claim, pod);

@@ -1,6 +1,6 @@
 /**
- * The revisions of the set's template. Source: pkg/controller/statefulset getStatefulSetRevisions, getPatch,
- * ApplyRevision.
+ * Maintains the ControllerRevisions that record a StatefulSet's pod templates. Source: pkg/controller/statefulset
+ * getStatefulSetRevisions, getPatch, ApplyRevision.
  */
 
 import type { ControllerRevision, PodTemplateSpec, StatefulSet } from "../../client/api.js";

@@ -91,7 +91,7 @@ export function isStatusStale(set: StatefulSet, counts: ReplicaCounts): boolean 
   );
 }
 
-/** The status to write, in Go's field order. */
+/** Builds the status to write, in Go's field order and without optional fields that are zero or empty. */
 export function statusFields(counts: ReplicaCounts): StatefulSetStatus {
   return {
     ...(counts.observedGeneration ? { observedGeneration: counts.observedGeneration } : {}),

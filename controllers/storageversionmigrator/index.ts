@@ -102,6 +102,10 @@ export const createStorageVersionMigrator = (kinds: KindCatalogue): Controller =
       return setConditions(migration, runningCondition(0, objects.length), SUCCEEDED);
     }
 
+    /**
+     * Runs one step of a started migration. The first step stores the latest resourceVersion in the status, and the
+     * second rewrites the objects up to that version.
+     */
     async function migrate(migration: StorageVersionMigration): Promise<ReconcileResult> {
       const kind = findPreferredVersion(kinds, migration);
       if (!kind) {

@@ -1,4 +1,7 @@
-/** The order and the conditions of migrations. Pure. Source: pkg/controller/storageversionmigrator. */
+/**
+ * Decides which storage version migration runs next, and builds its status conditions. Source:
+ * pkg/controller/storageversionmigrator.
+ */
 import type { CustomResourceDefinition } from "../../api/kinds/schema/api/apiextensions.v1.js";
 import type { Condition } from "../../api/kinds/schema/api/meta.v1.js";
 import type { StorageVersionMigration } from "../../api/kinds/schema/api/storagemigration.v1.js";
@@ -22,7 +25,7 @@ const STORAGE_MIGRATING = "StorageMigrating";
 const isTerminal = (migration: StorageVersionMigration): boolean =>
   hasMigrationState(migration, "Succeeded") || hasMigrationState(migration, "Failed");
 
-/** The migrations of one resource run one at a time, oldest first. */
+/** Returns the next step for the migrations of one resource. They run one at a time, oldest first. */
 export function nextStep(migrations: readonly StorageVersionMigration[]): MigrationStep | undefined {
   const active = migrations.find((migration) => hasMigrationState(migration, "Running"));
   if (active) return { action: isTerminal(active) ? "finish" : "migrate", migration: active };
@@ -30,7 +33,8 @@ export function nextStep(migrations: readonly StorageVersionMigration[]): Migrat
   const [oldest] = migrations
     .filter((migration) => !isTerminal(migration))
     .sort((a, b) => (sortKey(a) < sortKey(b) ? -1 : 1));
-  // Upstream never overwrites a Running condition that a client has set to False.
+  // If a client has set the Running condition to False, the migration does not start. Upstream never overwrites that
+  // condition either.
   const isHeld = oldest?.status?.conditions?.some(({ type }) => type === "Running");
   return oldest && !isHeld ? { action: "start", migration: oldest } : undefined;
 }
@@ -64,7 +68,10 @@ export const COMPLETED: MigrationCondition = {
   message: "Migration completed",
 };
 
-/** Source: apimachinery pkg/api/meta SetStatusCondition. */
+/**
+ * Returns a copy of the migration with these conditions set. A transition time changes only if the condition's status
+ * does. Source: apimachinery pkg/api/meta SetStatusCondition.
+ */
 export function withConditions(
   migration: StorageVersionMigration,
   updates: readonly MigrationCondition[],
@@ -90,7 +97,10 @@ export const definitionAtStart = ({ metadata }: StorageVersionMigration): Defini
   },
 });
 
-/** Trims storedVersions unless the CRD has changed since the start. Upstream does so even after a failure. */
+/**
+ * Builds the CRD's status update for a finished migration. If the CRD is unchanged since the migration started,
+ * `storedVersions` is reduced to the storage version. As upstream, that happens even if the migration failed.
+ */
 export function definitionAtFinish(
   migration: StorageVersionMigration,
   { metadata, spec, status }: CustomResourceDefinition,

@@ -6,6 +6,7 @@ import type { Controller } from "../../client/component/types.js";
 import { ignoreErrors, isConflict, isNotFound } from "../../client/errors.js";
 import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
 
+/** Deletes bootstrap token Secrets when they expire. */
 export const tokenCleanerController: Controller = {
   name: "token-cleaner",
   start(ctx) {

@@ -8,8 +8,8 @@ import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js
 const NAME = "ttl-controller";
 
 /**
- * Annotates nodes with the time for which their kubelets may cache objects. As upstream, a node gets a new value with
- * its next change, not when the cluster grows. Source: pkg/controller/ttl.
+ * Annotates each node with how long its kubelet may cache objects, which depends on the number of nodes. As upstream,
+ * adding nodes does not update the existing ones; each is updated the next time it changes. Source: pkg/controller/ttl.
  */
 export const ttlController: Controller = {
   name: NAME,
@@ -17,7 +17,9 @@ export const ttlController: Controller = {
     const nodes = ctx.informers.informer(NODES);
     const client = controllerClient(ctx.client, NAME).resource(NODES);
     let nodeCount = 0;
-    /** The node with an updated annotation, or undefined if it is up to date. */
+    /**
+     * Returns a copy of the node with the correct TTL annotation, or undefined if the annotation is already correct.
+     */
     const withTtlAnnotation = (node: Node): Node | undefined => {
       const { annotations } = node.metadata;
       const ttl = nodeTtl(nodeCount, annotations?.[TTL_ANNOTATION]);

@@ -21,8 +21,9 @@ function expiry(job: Job): number | undefined {
 }
 
 /**
- * Creates the controller, which keeps a finished Job for at least `minRetentionMs`. This imitates the delay of
- * upstream's API requests. Without it, Helm 4 can see a hook's success and deletion together, and fail with NotFound.
+ * Creates the controller. A finished Job is kept for at least `minRetentionMs`, to imitate the latency of upstream's
+ * API requests. Without that delay, a hook's Job can be gone by the time Helm 4 sees it succeed, and Helm fails with
+ * NotFound.
  */
 export const createTtlAfterFinishedController = (minRetentionMs = 0): Controller => ({
   name: "ttl-after-finished-controller",

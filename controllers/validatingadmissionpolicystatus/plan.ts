@@ -6,8 +6,8 @@ import type {
 } from "../../api/kinds/schema/api/admissionregistration.v1.js";
 
 /**
- * The status to apply to a policy; undefined when its generation was checked already. Source:
- * pkg/controller/validatingadmissionpolicystatus reconcile.
+ * Type-checks a policy and returns its new status. Returns undefined if this generation of the policy was already
+ * checked. Source: pkg/controller/validatingadmissionpolicystatus reconcile.
  */
 export function planStatus(
   policy: ValidatingAdmissionPolicy,

@@ -1,8 +1,9 @@
-/** Quantities as numbers, to compare and add sizes and requests. */
+/** Converts between quantities and numbers, so that sizes and requests can be compared and added. */
 import { formatQuantity, quantityMilliValue } from "../../api/machinery/quantity.js";
 
 /**
- * The quantity's value in units (bytes, cores), to a thousandth; 0 when absent. Admission refuses malformed quantities.
+ * Converts a quantity to base units, such as bytes or cores, with a precision of 0.001. Returns 0 for a missing
+ * quantity, and for a malformed one, which admission would have rejected.
  */
 export function amount(quantity: string | number | undefined | null): number {
   if (quantity === undefined || quantity === null || quantity === "") return 0;

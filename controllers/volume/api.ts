@@ -58,7 +58,10 @@ export const BETA_STORAGE_PROVISIONER = "volume.beta.kubernetes.io/storage-provi
 export const STORAGE_RESIZER = "volume.kubernetes.io/storage-resizer";
 /** The volume annotation that records the claim's previous capacity until the filesystem is expanded. */
 export const PRE_RESIZE_CAPACITY = "volume.alpha.kubernetes.io/pre-resize-capacity";
-/** The annotation that named the class before there was a field. It takes precedence over the field. */
+/**
+ * The annotation that selected a StorageClass before `spec.storageClassName` existed. It takes precedence over that
+ * field.
+ */
 export const BETA_CLASS = "volume.beta.kubernetes.io/storage-class";
 /** The provisioner name of classes with statically provisioned volumes. */
 export const NO_PROVISIONER = "kubernetes.io/no-provisioner";
@@ -101,7 +104,7 @@ export const claimHasClass = (claim: PersistentVolumeClaim): boolean =>
 export const volumeClass = (volume: PersistentVolume): string =>
   annotation(volume, BETA_CLASS) ?? volume.spec.storageClassName ?? "";
 
-/** A reference to a claim with its resourceVersion, as from GetReference. */
+/** Builds a reference to a claim. Like upstream's GetReference, it includes the resourceVersion. */
 export const claimReference = (claim: PersistentVolumeClaim): ObjectReference => ({
   kind: "PersistentVolumeClaim",
   namespace: claim.metadata.namespace,
@@ -111,15 +114,15 @@ export const claimReference = (claim: PersistentVolumeClaim): ObjectReference =>
   resourceVersion: claim.metadata.resourceVersion,
 });
 
-/** The object with its apiVersion and kind, which Events need. */
+/** Returns the claim with its apiVersion and kind set, which are needed to record an Event about it. */
 export const asClaim = (claim: PersistentVolumeClaim): PersistentVolumeClaim =>
   withGvk(claim, { apiVersion: "v1", kind: "PersistentVolumeClaim" });
 export const asVolume = (volume: PersistentVolume): PersistentVolume =>
   withGvk(volume, { apiVersion: "v1", kind: "PersistentVolume" });
 
 /**
- * The claim of a pod's volume; undefined for other kinds of volumes. Source: component-helpers storage/ephemeral
- * VolumeClaimName.
+ * Returns the name of the claim behind a pod's persistentVolumeClaim or ephemeral volume. Returns undefined for other
+ * volume types. Source: component-helpers storage/ephemeral VolumeClaimName.
  */
 export const claimNameOf = (pod: Pod, volume: core.Volume): string | undefined =>
   volume.persistentVolumeClaim?.claimName ?? (volume.ephemeral ? `${pod.metadata.name}-${volume.name}` : undefined);

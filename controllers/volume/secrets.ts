@@ -4,8 +4,8 @@ import type { Client } from "../../client/client.js";
 import { errorMessage } from "../../client/errors.js";
 
 /**
- * Reads the Secret that a sidecar would pass to its driver, and throws if that fails. The simulated drivers accept any
- * content. `failure` is the error message's prefix, and defaults to the wording of the provisioner and the resizer.
+ * Checks that the Secret for a CSI driver call can be read, and throws otherwise. Its content is not checked, because
+ * simulated drivers accept anything. `errorPrefix` defaults to the wording of the provisioner and the resizer.
  */
 export async function requireSecret(
   client: Client,

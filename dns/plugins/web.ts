@@ -41,7 +41,10 @@ interface PluginWebServer {
   readonly pages: PluginPage[];
 }
 
-/** The open servers by owner and address, because plugins of several blocks may use the same address. */
+/**
+ * The running HTTP servers, by cluster and address. Plugins that use the same address share a server, even across
+ * server blocks.
+ */
 const listening = new WeakMap<object, Map<string, PluginWebServer>>();
 
 function servePage({ pages }: PluginWebServer, url: string, response: ServerResponse): void {

@@ -28,8 +28,10 @@ export function hasTag(
   { versions, namedTags = "", versionSuffixes = "", suffixes = DEFAULT_SUFFIXES, needsFullVersion }: ImageProfile,
   tag: string,
 ): boolean {
+  // A profile without a list of versions accepts every tag.
   if (versions === undefined) return true;
   const [nameOrVersion = "", ...tagSuffixes] = tag.split("-");
+  // Suffixes are compared without their trailing version. A suffix that is only a number is listed as "0".
   if (!tagSuffixes.every((word) => includesWord(suffixes, withoutNumber(word) || "0"))) return false;
   const [, prefix = "", version = "", versionSuffix = ""] = /^(v?)(\d+(?:\.\d+)*)(.*)$/.exec(nameOrVersion) ?? [];
   if (version === "" || includesWord(namedTags, nameOrVersion))
@@ -37,11 +39,8 @@ export function hasTag(
   // In `versionSuffixes`, `#` stands for any number, so `rc#` matches `rc1`.
   if (versionSuffix !== "" && !includesWord(versionSuffixes, versionSuffix.replace(/\d+/, "#"))) return false;
   const numbers = version.split(".");
-  return versions
-    .split(" ")
-    .some(
-      (pattern) =>
-        pattern.startsWith("v") === (prefix === "v") &&
-        matchesVersion(pattern.replace(/^v/, ""), numbers, needsFullVersion === true),
-    );
+  return versions.split(" ").some((pattern) => {
+    const patternPrefix = pattern.startsWith("v") ? "v" : "";
+    return patternPrefix === prefix && matchesVersion(pattern.replace(/^v/, ""), numbers, needsFullVersion === true);
+  });
 }

@@ -1,9 +1,9 @@
-/** Notifies a reader at the end of a log of new output, including output that arrived before it began to wait. */
+/** Lets a reader wait for new output at the end of a log. Output that arrives between two waits is not missed. */
 export class LogFollower {
   private hasData = false;
   private hasEnded = false;
   private wake: (() => void) | undefined;
-  /** The segment that the reader is at. */
+  /** The number of the log file that the reader is currently reading. */
   segment = 0;
 
   readonly notify = (): void => {

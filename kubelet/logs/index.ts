@@ -23,13 +23,13 @@ export interface ContainerLogs {
   /** Opens a log for writing. `startedAt` is the container's start time in milliseconds. */
   writer(attempt: ContainerAttempt, startedAt?: number): LogWriter;
   /**
-   * Reads a log as `kubectl logs` shows it. With `follow` it ends with the container. Empty if the container has
-   * written nothing.
+   * Reads a log as `kubectl logs` shows it. With `follow`, reading continues until the container exits. Yields nothing
+   * if the container has no output.
    */
   read(attempt: ContainerAttempt, options: PodLogOptions): LogChunks;
   /** Reads a log as it is on the disk. */
   file(attempt: ContainerAttempt): LogChunks;
-  /** The bytes of a log on the disk. */
+  /** Returns the size of a log's files, in bytes. */
   size(attempt: ContainerAttempt): number;
   /** Returns the last `lines` lines of a log, truncated to `bytes` bytes. */
   tail(attempt: ContainerAttempt, lines: number, bytes: number): string;
@@ -46,14 +46,20 @@ interface LogsOptions {
   readonly folder: string;
   /** The clock in milliseconds. */
   now(): number;
-  /** True once the folder's path may belong to another cluster. */
+  /**
+   * Returns true if the state folder was removed or replaced. Nothing may be written then, because its path may now
+   * belong to another cluster.
+   */
   isFolderLost?(): boolean;
 }
 
 /** Output of one turn of the event loop is written together, up to this size. */
 const MAX_BUFFERED_BYTES = 256 * 1024;
 
-/** Output is backdated to the container's start for at most this long, even if the program never becomes idle. */
+/**
+ * Startup output is stamped with the container's start time. This limits how long that lasts if the program never
+ * becomes idle.
+ */
 const MAX_BACKDATE_MS = 200;
 
 /** A log that is being written. */
@@ -68,7 +74,10 @@ class OpenLog implements LogWriter {
   private readonly followers = new Set<LogFollower>();
 
   private readonly segments: Segments;
-  /** Whether an earlier process wrote this log, which then already has the container's startup output. */
+  /**
+   * Whether this log was started before the cluster restarted. If so, it already contains the container's startup
+   * output.
+   */
   private readonly isResumed: boolean;
   private readonly openedAt = performance.now();
 
@@ -86,6 +95,7 @@ class OpenLog implements LogWriter {
     this.backdateTo = undefined;
   }
 
+  /** Returns the timestamp for new output. Also ends backdating once MAX_BACKDATE_MS has passed. */
   private now(): number {
     if (this.backdateTo !== undefined && performance.now() - this.openedAt > MAX_BACKDATE_MS)
       this.backdateTo = undefined;
@@ -195,7 +205,7 @@ export function createLogs(options: LogsOptions): ContainerLogs {
       openLogs.get(logFolder)?.end();
       const log = new OpenLog(logFolder, options, () => openLogs.delete(logFolder), startedAt);
       openLogs.set(logFolder, log);
-      // a kubelet keeps the logs of one earlier run
+      // Like a real kubelet, keep only the logs of the current and the previous run.
       if (attempt.restarts > 1 && !isFolderLost?.()) remove(folderOf({ ...attempt, restarts: attempt.restarts - 2 }));
       return log;
     },

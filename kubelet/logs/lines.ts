@@ -54,10 +54,10 @@ export class Splitter {
 
   /** Formats output as log lines. The result is a copy, so the program may reuse its buffer. */
   split(bytes: Uint8Array, now: number): Uint8Array[] {
-    // Find the range of complete lines. It excludes the rest of a previously unfinished line, and any new unfinished
-    // line.
+    // `from` and `to` enclose the lines that both start and end in this write. Those take the fast path.
     const from = this.partialBytes > 0 ? bytes.indexOf(NEWLINE) + 1 : 0;
-    const to = this.partialBytes > 0 && from === 0 ? 0 : bytes.lastIndexOf(NEWLINE) + 1;
+    const onlyContinuesLine = this.partialBytes > 0 && from === 0;
+    const to = onlyContinuesLine ? 0 : bytes.lastIndexOf(NEWLINE) + 1;
     const completeLines =
       to > from ? prefixLines(bytes.subarray(from, to), `${formatLogTime(now)} ${this.stream} F `) : undefined;
     const parts = completeLines
@@ -155,7 +155,8 @@ export function createFilter({ since, stream, timestamps, isRaw }: LogLineOption
     for (let from = 0, end = bytes.indexOf(NEWLINE); end >= 0; from = end + 1, end = bytes.indexOf(NEWLINE, from)) {
       if (end - from < TEXT_OFFSET) continue;
       if (since !== undefined && bytes.toString("latin1", from, from + STAMP_LENGTH) < since) continue;
-      if (stream && (bytes[from + STREAM_LETTER_OFFSET] === STDERR_LETTER) !== (stream === "stderr")) continue;
+      const lineStream = bytes[from + STREAM_LETTER_OFFSET] === STDERR_LETTER ? "stderr" : "stdout";
+      if (stream && lineStream !== stream) continue;
       const isPartial = bytes[from + TAG_OFFSET] === PARTIAL_TAG;
       // A line that was split into parts shows only the timestamp of its first part.
       if (timestamps && !isContinuation) emit(from, from + STAMP_LENGTH + 1);

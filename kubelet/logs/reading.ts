@@ -14,8 +14,8 @@ interface LogReadOptions extends LogLineOptions {
   readonly tail?: number;
   readonly limitBytes?: number;
   /**
-   * Resolves to true when there is more, or to false at the end of the log. Without it, only the current output is
-   * read.
+   * Waits for more output, and resolves to false if the log has ended. If this callback is omitted, only existing
+   * output is read.
    */
   waitForMore?(): Promise<boolean>;
   /** Called when the reading of a segment begins. */
@@ -48,7 +48,7 @@ async function withSegment<T>(
 
 /** Finds where the last `count` lines begin, by scanning backwards. Source: pkg/kubelet/kuberuntime/logs/tail.go. */
 async function findTailStart(folder: string, segments: readonly number[], count: number): Promise<LogPosition> {
-  // The extra newline is the one that ends the line before the tail.
+  // Count one extra newline: the one just before the first requested line.
   let newlinesLeft = count + 1;
   const chunk = Buffer.allocUnsafe(CHUNK_BYTES);
   for (const segment of segments.toReversed()) {
@@ -85,8 +85,8 @@ function findEndOfLines(bytes: Buffer, lines: number): { readonly end: number; r
 }
 
 /**
- * Finds the current end of the log. Without `follow`, reading stops there, because it might never catch up with a
- * container that keeps writing.
+ * Finds the current end of the log. A read without `follow` stops at this position. Otherwise it might never finish
+ * while the container keeps writing.
  */
 async function findLogEnd(folder: string): Promise<LogPosition> {
   const segment = listSegments(folder).at(-1) ?? 0;
@@ -106,6 +106,7 @@ export async function* readLog(folder: string, options: LogReadOptions): AsyncGe
   // Without `follow`, stop after `tail` lines even if the container writes more. Source: logs.go ReadLogs limitedMode
   let remainingLines = waitForMore || tail === undefined ? Number.POSITIVE_INFINITY : tail;
   if (remainingLines === 0) return;
+  const findNextSegment = (): number | undefined => listSegments(folder).find((other) => other > segment);
   let stopAt: LogPosition | undefined;
   const chunk = Buffer.allocUnsafeSlow(CHUNK_BYTES);
   for (;;) {
@@ -134,17 +135,17 @@ export async function* readLog(folder: string, options: LogReadOptions): AsyncGe
           continue;
         }
         // This segment is exhausted: move on to a newer one, or wait for more output.
-        if (listSegments(folder).some((other) => other > segment)) break;
+        if (findNextSegment() !== undefined) break;
         if (!waitForMore || !(await waitForMore())) return;
       }
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== "ENOENT") throw error;
       // The segment was rotated away, or has not been created yet.
-      if (!listSegments(folder).some((other) => other > segment) && !(await waitForMore?.())) return;
+      if (findNextSegment() === undefined && !(await waitForMore?.())) return;
     } finally {
       await file?.close();
     }
-    const next = listSegments(folder).find((other) => other > segment);
+    const next = findNextSegment();
     if (next !== undefined) {
       segment = next;
       position = 0;

@@ -1,4 +1,7 @@
-/** The log files of one container. The newest is written; old ones are deleted. */
+/**
+ * Stores a container's log in numbered files ("segments"). Appends to the newest file, starts a new one when it is
+ * full, and deletes old ones.
+ */
 import { closeSync, mkdirSync, openSync, readdirSync, rmSync, statSync, writeSync, writevSync } from "node:fs";
 import path from "node:path";
 

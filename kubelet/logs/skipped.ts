@@ -32,7 +32,8 @@ export interface Skip {
 export const affectsCommand = ({ source }: Skip): boolean => ["image", "opaque", "command"].includes(source);
 
 /**
- * If the skip reports that a database's init scripts left tables incomplete, returns the text that names those tables.
+ * Returns the description of the affected tables if this skip means that a database's init scripts left some tables
+ * incomplete.
  */
 export const incompleteDataOf = ({ missing }: Skip): string | undefined =>
   missing?.startsWith(INCOMPLETE_DATA_PREFIX) ? missing.slice(INCOMPLETE_DATA_PREFIX.length) : undefined;
@@ -69,12 +70,10 @@ export function createSkippedCommands(folder: string, isFolderLost?: () => boole
     add(uid, container, skip) {
       const recorded = list(uid, container).filter(({ source }) => source === skip.source);
       const line = formatSkip(skip);
-      if (
-        recorded.map(formatSkip).includes(line) ||
-        (skip.missing && !incompleteDataOf(skip) && recorded.length >= MAX_SKIPS_PER_SOURCE) ||
-        isFolderLost?.()
-      )
-        return;
+      if (recorded.map(formatSkip).includes(line)) return;
+      // The limit does not apply to an entirely skipped source, or to a report of incomplete data.
+      if (skip.missing && !incompleteDataOf(skip) && recorded.length >= MAX_SKIPS_PER_SOURCE) return;
+      if (isFolderLost?.()) return;
       try {
         mkdirSync(path.join(folder, uid), { recursive: true });
         appendFileSync(fileOf(uid, container), `${line}\n`, { mode: 0o600 });

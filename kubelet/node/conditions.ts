@@ -10,8 +10,9 @@ import { isStopped, isUnreachable, nodeRef, overwrittenConditions, withCondition
 const STATUS_UPDATE_MS = 10_000;
 
 /**
- * Restores the kubelet's conditions that another client has overwritten. A real kubelet compares them every ten seconds;
- * here only a change starts a timer. Source: kubelet_node_status.go tryUpdateNodeStatus.
+ * Restores the node conditions that the kubelet owns, if another client overwrites them. A real kubelet checks every
+ * ten seconds. Here, the ten-second timer starts only when a condition is overwritten. Source: kubelet_node_status.go
+ * tryUpdateNodeStatus.
  */
 export function restoreConditions(
   ctx: ControllerContext,

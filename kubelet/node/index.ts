@@ -39,7 +39,7 @@ export function runNodes(ctx: ControllerContext, options: NodesOptions): Running
   const clients = new PerNode((node) => clientAs(ctx.client, node).resource<Node>(NODES));
   const leases = runLeases(ctx, { nodes, renewMs: options.leaseRenewMs });
   const startedAt = ctx.clock.now();
-  /** The uids of nodes whose kubelet has recorded its start. */
+  /** The UIDs of the nodes for which the kubelet's startup Events have been recorded. */
   const announced = new Set<string>();
   /** The names of nodes whose kubelet has restarted, but has not posted the node status yet. */
   const starting = new Set<string>();
@@ -74,8 +74,8 @@ export function runNodes(ctx: ControllerContext, options: NodesOptions): Running
   /** Registers the node's existing pod CIDR and IP with the address allocator. */
   const adoptAddresses = ({ metadata: { name = "" }, spec, status }: Node): void => {
     const podCIDR = network.podCIDR(name, spec?.podCIDR);
-    // Processes that share a cluster do not know each other's addresses. So use the gateway of the node's pod CIDR,
-    // which is unique.
+    // With a remote API server, several processes run nodes, and none knows which addresses the others assigned. The
+    // gateway of the node's pod CIDR is unique, so use it as the node's address.
     const nodeIP = reach ? podCIDR && gatewayOf(podCIDR) : internalAddress({ status });
     if (nodeIP) network.adoptNode(name, nodeIP);
   };
@@ -106,7 +106,7 @@ export function runNodes(ctx: ControllerContext, options: NodesOptions): Running
         },
       );
     starting.delete(name);
-    // Moving to another process does not count as a kubelet start.
+    // A remote node that is already Ready has only moved here from another process, so it gets no startup Events.
     if (!reach || !isNodeReady(node)) recordStartEvents(node);
   };
 
@@ -121,7 +121,8 @@ export function runNodes(ctx: ControllerContext, options: NodesOptions): Running
   const stopReporting = nodes.handle({ canWait: true, add: (node) => statusQueue.add(node.metadata.name ?? "") });
   const stop = nodes.handle({
     add: (node) => {
-      // Do this before any pod starts, or the node could be given addresses that belong to another node.
+      // Reserve the node's existing addresses before any pod starts. Otherwise the allocator could give a node the
+      // addresses of another.
       if (reach || internalAddress(node)) adoptAddresses(node);
       // A MemoryPressure condition from before this process started is stale, so report a fresh status.
       if (isUnderPressure(node) && Date.parse(node.metadata.creationTimestamp ?? "") < startedAt)

@@ -20,7 +20,7 @@ export type NodeLease = coordination.Lease;
 
 export const LEASES: ResourceRef = { group: "coordination.k8s.io", version: "v1", resource: "leases" };
 export const LEASE_NAMESPACE = "kube-node-lease";
-/** The default of nodeLeaseDurationSeconds. A kubelet renews after a quarter of it. */
+/** The default of nodeLeaseDurationSeconds. A kubelet renews its Lease four times within this period. */
 export const LEASE_SECONDS = 40;
 /** How often a stopped node is checked until it is NotReady: the node controller's --node-monitor-period. */
 const NODE_MONITOR_PERIOD_MS = 5000;

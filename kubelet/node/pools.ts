@@ -36,14 +36,14 @@ export interface NodePool extends NodeMachine {
   readonly zones?: readonly string[];
 }
 
-/** Label of a Node: the name of its pool. */
+/** The Node label that holds the name of the node's pool. */
 export const POOL = "mockube.dev/node-pool";
 export const ZONES: readonly string[] = ["local-a", "local-b", "local-c"];
 
 /** The region of a zone: `us-east-1` for `us-east-1a`, `europe-west1` for `europe-west1-b`. */
 const regionOf = (zone: string): string => /^(.*\d)[a-z]$|^(.+)-[a-z\d]$/.exec(zone)?.slice(1).find(Boolean) ?? "local";
 
-/** One Node object, as a kubelet registers it. */
+/** Builds a Node object, as a kubelet would register it. */
 export function buildNode(
   name: string,
   zone: string,
@@ -96,14 +96,14 @@ function forNewCluster(nodes: readonly Node[], services?: string): Node[] {
   });
 }
 
-/** Node objects `node-0` and so on in three zones, for a new cluster. */
+/** Builds the default Nodes of a new cluster: `node-0`, `node-1` and so on, spread over three zones. */
 export const defaultNodes = (count: number, services?: string): Node[] =>
   forNewCluster(
     Array.from({ length: count }, (_, i) => buildNode(`node-${i}`, ZONES[i % ZONES.length])),
     services,
   );
 
-/** The nodes of all pools. */
+/** Builds the Node objects of all pools. */
 export const expandPools = (pools: readonly NodePool[]): Node[] =>
   pools.flatMap(({ name, count = 1, zones = ZONES, ...machine }) =>
     Array.from({ length: count }, (_, i) =>
@@ -111,6 +111,6 @@ export const expandPools = (pools: readonly NodePool[]): Node[] =>
     ),
   );
 
-/** The nodes of all pools, for a new cluster. */
+/** Builds the Node objects of all pools for a new cluster, with their pod CIDRs and TTL annotations already set. */
 export const poolNodes = (pools: readonly NodePool[], services?: string): Node[] =>
   forNewCluster(expandPools(pools), services);

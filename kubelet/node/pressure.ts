@@ -49,7 +49,7 @@ export function runPressure(ctx: ControllerContext): Pressure {
       const end = pressureEndByNode.get(name);
       const node = nodes.get("", name);
       if (end === undefined || !node) return undefined;
-      // A restarted kubelet has no memory of the pressure, and reports a healthy node.
+      // Forget the pressure when the kubelet stops, because a restarted kubelet reports a healthy node.
       if (isStopped(node)) {
         pressureEndByNode.delete(name);
         return undefined;

@@ -7,7 +7,8 @@ import type { Node } from "../../client/api.js";
 import { isNodeReady, readyCondition } from "../../client/helpers/nodes.js";
 
 /**
- * The node as its kubelet's Events refer to it. The kubelet uses the name as uid: nodeRef in pkg/kubelet/kubelet.go.
+ * Builds the reference to a node that its kubelet's Events use. As upstream, the UID is the node's name. Source:
+ * nodeRef in pkg/kubelet/kubelet.go.
  */
 export const nodeRef = (name: string): ApiObject => ({
   apiVersion: "v1",
@@ -91,8 +92,8 @@ export const KUBELET_PORT = 10250;
 const internalIP = (address: string): NodeAddress => ({ type: "InternalIP", address });
 
 /**
- * The addresses of a remote cluster's node, the reachable one first. There is no Hostname, because the API server would
- * prefer it and fail to resolve it.
+ * Builds a node's addresses for a remote API server, with the address that it can reach first. Hostname is omitted,
+ * because the API server would prefer it and then fail to resolve it.
  */
 const remoteAddresses = ({ address }: KubeletEndpoint, ip: string): NodeAddress[] => [
   internalIP(address),
@@ -107,8 +108,8 @@ const hasMoved = ({ status }: Pick<Node, "status">, reach: KubeletEndpoint | und
   (status?.addresses?.[0]?.address !== reach.address || status.daemonEndpoints?.kubeletEndpoint?.Port !== reach.port);
 
 /**
- * The status that a kubelet reports when it registers. Existing capacity, allocatable, addresses and other clients'
- * conditions stay.
+ * Builds the status that a kubelet reports when it registers. Keeps the node's existing capacity, allocatable and
+ * addresses, and the conditions of other clients.
  */
 export function nodeStatus(
   node: Pick<Node, "metadata" | "status">,
@@ -172,9 +173,11 @@ const DECLARED_FEATURES = [
 
 /** Whether the status is from an earlier version of mockube, or from a start with another version of Kubernetes. */
 function isOutdated({ status }: Pick<Node, "status">, release: Release): boolean {
+  // Only a status that mockube itself wrote can be outdated.
   if (status?.nodeInfo?.osImage !== OS_IMAGE) return false;
   const { kubeletVersion } = status.nodeInfo;
-  // Replace only the version of another release that mockube knows, not a custom version that a client has set.
+  // A different kubelet version is outdated only if it is one of mockube's own releases. A custom version set by a
+  // client is kept.
   const isUpgraded = kubeletVersion !== release.gitVersion && getRelease(kubeletVersion).gitVersion === kubeletVersion;
   return isUpgraded || (status.declaredFeatures === undefined && release.features.NodeDeclaredFeatures);
 }
@@ -219,7 +222,10 @@ const reportedConditions = (hasMemoryPressure: boolean): ReportedCondition[] =>
     hasMemoryPressure && type === "MemoryPressure" ? { type, ...UNDER_PRESSURE } : { type, status, reason, message },
   );
 
-/** The kubelet's conditions that the node lacks, or has with another status. */
+/**
+ * Returns the conditions that the kubelet must write again, because they are missing from the node or have a different
+ * status there.
+ */
 export const overwrittenConditions = (node: Node, hasMemoryPressure: boolean): ReportedCondition[] =>
   reportedConditions(hasMemoryPressure).filter(
     ({ type, status }) => node.status?.conditions?.find((condition) => condition.type === type)?.status !== status,
@@ -231,7 +237,9 @@ export function withConditions(node: Node, states: readonly ReportedCondition[],
   for (const state of states) {
     const index = conditions.findIndex((condition) => condition.type === state.type);
     const since = conditions[index]?.status === state.status ? (conditions[index].lastTransitionTime ?? now) : now;
-    conditions[index < 0 ? conditions.length : index] = { ...state, lastHeartbeatTime: now, lastTransitionTime: since };
+    const updated = { ...state, lastHeartbeatTime: now, lastTransitionTime: since };
+    if (index < 0) conditions.push(updated);
+    else conditions[index] = updated;
   }
   return { ...node, status: { ...node.status, conditions } };
 }
@@ -240,7 +248,10 @@ export function withConditions(node: Node, states: readonly ReportedCondition[],
 export const withPressure = (node: Node, hasMemoryPressure: boolean, now: string): Node =>
   withConditions(node, reportedConditions(hasMemoryPressure).slice(0, 1), now);
 
-/** Annotation of a Node: with the value "true" its kubelet does not run, and nothing happens on the node. */
+/**
+ * The Node annotation that stops the node's kubelet when set to "true". Nothing happens on the node while it is
+ * stopped.
+ */
 export const STOPPED = "simulate.mockube.dev/stopped";
 
 export const isStopped = (node: Pick<Node, "metadata">): boolean => node.metadata.annotations?.[STOPPED] === "true";

@@ -47,7 +47,7 @@ export interface PodWorkersOptions
 interface PodWorkers extends RunningController {
   /** Enqueues a pod by its `namespace/name`. */
   update(key: string): void;
-  /** Retries pods that wait for a claim, or for a ConfigMap or Secret of the namespace. */
+  /** Retries a namespace's pods that are waiting for a claim ("volumes"), or for a ConfigMap or Secret ("config"). */
   retry(dependency: "volumes" | "config", namespace: string | undefined): void;
   /** When the pod's current stage ends, in milliseconds; undefined if only a change in the API can end it. */
   due(pod: Pod): number | undefined;
@@ -56,8 +56,8 @@ interface PodWorkers extends RunningController {
 }
 
 /**
- * One queue serves the pods of all nodes. A sync runs all steps that are due, writes the status once, and requeues the
- * pod for its next step.
+ * Creates the pod workers, which share one queue for all nodes. Each sync runs the pod's due steps, writes its status
+ * once, and requeues it for its next step.
  */
 export function createPodWorkers(ctx: ControllerContext, options: PodWorkersOptions): PodWorkers {
   const {
@@ -84,7 +84,8 @@ export function createPodWorkers(ctx: ControllerContext, options: PodWorkersOpti
       runtime,
       now: ctx.clock.now(),
       behaviour,
-      // a cluster is ready when its add-ons are, so they must not wait for a slow pace or a manual clock
+      // The cluster only becomes ready once its add-on pods are. Run them instantly, so that a slow pace or a manual
+      // clock cannot delay its start.
       pace: isAddon(pod) ? "instant" : pace,
       shortestStopMs,
       images,
@@ -96,7 +97,7 @@ export function createPodWorkers(ctx: ControllerContext, options: PodWorkersOpti
     };
   };
 
-  /** A rejected pod is Failed at once, and its containers never start. Source: kubelet.go rejectPod. */
+  /** Marks a pod that failed admission as Failed, without starting its containers. Source: kubelet.go rejectPod. */
   const reject = async (pod: Pod, runtime: PodRuntime, rejection: PodRejection): Promise<void> => {
     await statuses.reject(pod, runtime, rejection);
     runtime.startTime = timestamp(ctx.clock.now());
@@ -130,8 +131,9 @@ export function createPodWorkers(ctx: ControllerContext, options: PodWorkersOpti
 
   /** Deletes the API object of a pod that has stopped. Source: status_manager.go syncPod. */
   const remove = async ({ metadata }: Pod, { uid, node }: PodRuntime): Promise<void> => {
-    // With a zero grace period, only finalizers should keep the pod. If it has none, delete it again: deletion takes
-    // two commits, and a restart, fork or snapshot may have come between them.
+    // A zero grace period means that the final deletion was already requested, so a pod with finalizers only waits for
+    // them. A pod without finalizers is deleted again, because deletion takes two commits, and a restart, fork or
+    // snapshot may have come between them.
     if (metadata.deletionGracePeriodSeconds === 0 && metadata.finalizers?.length) return;
     await options
       .client(node)
@@ -148,7 +150,8 @@ export function createPodWorkers(ctx: ControllerContext, options: PodWorkersOpti
     applySpec(resized.pod, runtime);
     const next = await advance(pod, runtime);
     waiting.add(keyOf(pod), runtime);
-    if (next || !(isPodTerminal(pod) && runtime.terminated)) await statuses.sync(pod, runtime);
+    const isStatusFinal = !next && isPodTerminal(pod) && runtime.terminated;
+    if (!isStatusFinal) await statuses.sync(pod, runtime);
     if (next) {
       // An infinite due time means that the pod waits for a change in the API.
       if (!Number.isFinite(next.at)) return undefined;

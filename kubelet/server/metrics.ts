@@ -66,7 +66,7 @@ export function resourceMetrics(host: KubeletHost): string {
   ]);
 }
 
-/** cadvisor's labels for the containers of a pod. */
+/** Builds the metric labels that cAdvisor gives to one container of a pod. */
 function cadvisorLabels({ metadata, spec, status }: Pod, name: string): Readonly<Record<string, string>> {
   const containerStatus = status?.containerStatuses?.find((container) => container.name === name);
   const id = containerStatus?.containerID?.replace(/^.*:\/\//, "") ?? "";

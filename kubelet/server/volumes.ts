@@ -1,5 +1,5 @@
 /**
- * The usage of the volumes of claims. Source: pkg/kubelet/server/stats parsePodVolumeStats, with
+ * Reports the disk usage of a pod's PersistentVolumeClaims. Source: pkg/kubelet/server/stats parsePodVolumeStats, with
  * pkg/kubelet/metrics/collectors/volume_stats.go.
  */
 import type { Pod } from "../../client/api.js";

@@ -1,8 +1,8 @@
 import type { NodeLease } from "../node/lease.js";
 
 /**
- * A process renews its membership Lease every ten seconds. If the watch shows no such renewal for this long, it is also
- * missing other processes' renewals.
+ * This process renews its membership Lease every ten seconds. If its watch delivers none of those renewals for this
+ * long, the watch is considered stale: it must be missing the other processes' renewals too.
  */
 const STALE_MS = 25_000;
 

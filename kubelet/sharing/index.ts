@@ -20,7 +20,10 @@ import { repeat } from "./repeating.js";
 interface SharingOptions {
   /** Informers of the whole cluster. */
   readonly informers: Informers;
-  /** A client that does not wait behind other writes: a late renewal would lose the node. */
+  /**
+   * The client for Leases. Its requests do not queue behind other writes, because a late renewal would lose the node to
+   * another process.
+   */
   readonly leases: ResourceClient<NodeLease>;
   readonly clock: Clock;
   readonly log: Logger;
@@ -29,7 +32,7 @@ interface SharingOptions {
   readonly identity: string;
   /** Starts and stops running a node in this process. */
   readonly own: { add(node: string): Promise<void> | void; delete(node: string): void };
-  /** Whether the node is among the nodes that are distributed. */
+  /** Whether this node should be distributed among the processes. */
   isShared(node: Node): boolean;
 }
 
@@ -42,7 +45,9 @@ export interface Sharing {
 
 const RENEWAL_CHECK_INTERVAL_MS = 1000;
 const REBALANCE_INTERVAL_MS = 2000;
-/** Renewals are spread over this time. */
+/**
+ * A node's first renewal happens at a random moment within this time, so that the Leases are not all renewed at once.
+ */
 const SPREAD_MS = 10_000;
 /** The label that marks membership Leases. */
 const MEMBER_LABEL = "mockube.dev/nodes";
@@ -113,12 +118,14 @@ export function shareByLeases({
     );
   };
 
+  /** Returns the process that runs a node, if any. A stopped node keeps its holder even if its Lease has expired. */
   const holderOf = (node: Node): string | undefined => {
     const { name = "" } = node.metadata;
     if (nodeLeases.has(name)) return identity;
     const lease = nodeLeases.find(name);
     return lease && (isStopped(node) || !expiry.isExpired(lease)) ? lease.spec?.holderIdentity : undefined;
   };
+  /** Acquires this process's share of the free nodes, and hands its surplus nodes to other processes. */
   const rebalance = async (): Promise<void> => {
     const shared = nodes.list().filter((node) => isShared(node) && !node.metadata.deletionTimestamp);
     const holders = shared.map((node) => ({ name: node.metadata.name ?? "", holder: holderOf(node) }));
@@ -171,7 +178,8 @@ export function shareByLeases({
         await client.delete(LEASE_NAMESPACE, memberName).catch(ignoreErrors(isNotFound));
         await forEachConcurrently(names, (name) => nodeLeases.handOver(name, undefined));
       } catch (error) {
-        // Log the cause as `reason`, because lines with an `error` field are suppressed during an outage.
+        // Use the field name `reason` instead of `error`, because log lines with an `error` field are suppressed during
+        // an outage.
         log.warn(
           { reason: describeError(error) },
           "cannot release the Leases: other processes take the nodes when they expire",

@@ -16,7 +16,7 @@ interface LeaseWriterOptions {
   now(): number;
 }
 
-/** Source: component-helpers/apimachinery/lease/controller.go. */
+/** The interval between Lease renewals. Source: component-helpers/apimachinery/lease/controller.go. */
 const RENEW_MS = 10_000;
 
 interface HeldLease {
@@ -39,6 +39,7 @@ export class HeldLeases {
 
   has = (name: string): boolean => this.held.has(name);
   names = (): string[] => [...this.held.keys()];
+  /** Returns the names of the Leases that are due for renewal. */
   due(): string[] {
     const now = this.options.now();
     return [...this.held].flatMap(([name, { due }]) => (due <= now ? [name] : []));
@@ -53,6 +54,7 @@ export class HeldLeases {
     return cached;
   }
 
+  /** Records a Lease as held by this process, and schedules its next renewal. */
   track(name: string, lease: NodeLease, renewInMs = RENEW_MS): void {
     this.held.set(name, { lease, due: this.options.now() + renewInMs });
   }
@@ -103,6 +105,7 @@ export class HeldLeases {
       else {
         const latest = await client.get(LEASE_NAMESPACE, name);
         if (latest.spec?.holderIdentity !== identity) return false;
+        // This process still holds the Lease, but had an outdated copy. Make the renewal due again at once.
         trackIfStillHeld(latest, 0);
       }
     }

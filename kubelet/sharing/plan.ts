@@ -26,7 +26,8 @@ export function shareNodes(nodes: readonly SharedNode[], members: readonly strin
     else nodesByMember.get(holder)?.push(name);
   }
   const count = (member: string): number => nodesByMember.get(member)?.length ?? 0;
-  // The remainder goes to the processes with the most nodes, which avoids needless moves.
+  // If the nodes do not divide evenly, the extra ones go to the processes that already have the most. That avoids
+  // needless moves.
   const ranked = [...members].sort((a, b) => count(b) - count(a) || (a < b ? -1 : 1));
   const total = free.length + ranked.reduce((sum, member) => sum + count(member), 0);
   const fairShare = (rank: number): number =>

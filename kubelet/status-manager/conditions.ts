@@ -31,9 +31,10 @@ const falseBecause = (reason: string, message?: string): ConditionState => ({
 });
 const formatNames = (list: readonly string[]): string => `[${list.join(" ")}]`;
 
-/** Source: pkg/kubelet/status/generate.go GeneratePodInitializedCondition. */
+/** Computes the Initialized condition. Source: pkg/kubelet/status/generate.go GeneratePodInitializedCondition. */
 function initializedCondition(runtime: PodRuntime, phase: string): ConditionState {
   if (phase === "Succeeded") return { status: "True", reason: "PodCompleted" };
+  // Initialization is complete once any main container has run.
   if (
     runtime.containers.some(
       (container) => container.role === "main" && (container.state.kind !== "waiting" || container.last),
@@ -50,7 +51,7 @@ function initializedCondition(runtime: PodRuntime, phase: string): ConditionStat
     : TRUE;
 }
 
-/** Source: GenerateContainersReadyCondition. */
+/** Computes the ContainersReady condition. Source: GenerateContainersReadyCondition. */
 function containersReady(runtime: PodRuntime, phase: string): ConditionState {
   if (phase === "Succeeded") return falseBecause("PodCompleted");
   if (phase === "Failed") return falseBecause("PodFailed");
@@ -87,7 +88,7 @@ function readyConditionState(
   return gateProblems.length > 0 ? falseBecause("ReadinessGatesNotReady", gateProblems.join(", ")) : TRUE;
 }
 
-/** Source: GenerateAllContainersRestartingCondition. */
+/** Computes the AllContainersRestarting condition. Source: GenerateAllContainersRestartingCondition. */
 function allRestarting(runtime: PodRuntime, phase: string): ConditionState {
   if (phase === "Succeeded") return falseBecause("PodCompleted");
   if (phase === "Failed") return falseBecause("PodFailed");
@@ -100,8 +101,8 @@ function allRestarting(runtime: PodRuntime, phase: string): ConditionState {
 }
 
 /**
- * All conditions of the pod: those of other clients first, then the kubelet's. The transition time changes only with
- * the status. Source: kubelet_pods.go generateAPIPodStatus, status_manager.go mergePodStatus.
+ * Builds the pod's conditions: first those written by other clients, then the kubelet's own. A condition's transition
+ * time changes only if its status does. Source: kubelet_pods.go generateAPIPodStatus, status_manager.go mergePodStatus.
  */
 export function podConditions(pod: Pod, runtime: PodRuntime, phase: string, now: string): PodCondition[] {
   const old: readonly PodCondition[] = pod.status?.conditions ?? [];

@@ -26,7 +26,7 @@ interface StatusManagerOptions {
 export interface StatusManager {
   /** Writes the pod's status if it has changed since the last write. */
   sync(pod: Pod, runtime: PodRuntime): Promise<void>;
-  /** Writes that the node has rejected the pod. */
+  /** Sets the pod's status to Failed, with the reason why its node rejected it. */
   reject(pod: Pod, runtime: PodRuntime, rejection: PodRejection): Promise<void>;
 }
 

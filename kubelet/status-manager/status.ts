@@ -7,7 +7,7 @@ import { type ContainerExit, type ContainerRuntime, type PodRuntime, START_ERROR
 import { buildContainerUser } from "../user.js";
 import { KUBELET_CONDITIONS, NO_TIME, podConditions } from "./conditions.js";
 
-/** The phase that follows from the states of the containers. Source: kubelet_pods.go getPhase. */
+/** Computes a pod's phase from the states of its containers. Source: kubelet_pods.go getPhase. */
 export function podPhase(pod: Pod, runtime: PodRuntime): string {
   if (runtime.failure) return "Failed";
   const policy: string = pod.spec?.restartPolicy ?? "Always";
@@ -15,6 +15,8 @@ export function podPhase(pod: Pod, runtime: PodRuntime): string {
   const hasMainStarted = runtime.containers.some(
     (container) => container.role === "main" && container.state.kind !== "waiting",
   );
+  // `waiting` and `running` count main containers and sidecars. The three counters after them count only main
+  // containers.
   let pendingInit = 0;
   let pendingSidecars = 0;
   let waiting = 0;
@@ -46,7 +48,7 @@ export function podPhase(pod: Pod, runtime: PodRuntime): string {
       if (container.state.kind === "terminated" && lastExit.exitCode === 0) succeeded++;
     } else waiting++;
   }
-  // status_manager.go TerminatePod: a pod that stops before all its containers have run is Failed.
+  // A pod that is stopped before all of its containers have run is Failed. Source: status_manager.go TerminatePod.
   if (isPodStopped && (pendingInit > 0 || waiting > 0)) return "Failed";
   if (pendingInit > 0 || (pendingSidecars > 0 && !hasMainStarted) || waiting > 0) return "Pending";
   if (running > 0) return "Running";
@@ -113,7 +115,7 @@ function containerStatus(pod: Pod, actual: ContainerRuntime): ContainerStatus {
     image: container.image?.full ?? container.spec.image ?? "",
     imageID: container.image?.id ?? "",
     ...(exists ? { containerID: container.id } : {}),
-    // prober_manager.go UpdatePodStatus: ephemeral containers have no probes, and so no `started`
+    // Ephemeral containers have no probes, so they do not report `started`. Source: prober_manager.go UpdatePodStatus.
     ...(container.role === "ephemeral" ? {} : { started: container.started }),
     ...(exists && container.spec.resources?.requests ? { allocatedResources: container.spec.resources.requests } : {}),
     ...(exists ? { resources: container.spec.resources ?? {} } : {}),
@@ -147,11 +149,12 @@ const foreignFields = (status: PodStatus): Partial<PodStatus> =>
   Object.fromEntries(FOREIGN_FIELDS.flatMap((name) => (status[name] === undefined ? [] : [[name, status[name]]])));
 
 /**
- * The kubelet reports a container as waiting until its postStart hook is done. Source: kuberuntime_container.go
- * startContainer.
+ * Returns the runtime as it should be reported: a container counts as waiting until its postStart hook has finished.
+ * Source: kuberuntime_container.go startContainer.
  */
 function withPendingHooks(runtime: PodRuntime): PodRuntime {
   if (!runtime.containers.some((container) => container.postStart === "open")) return runtime;
+  // Init containers come first, so a main container at index 0 means that the pod has none.
   const state = {
     kind: "waiting",
     reason: runtime.containers[0].role === "main" ? "ContainerCreating" : "PodInitializing",
@@ -177,9 +180,12 @@ export function podStatus(pod: Pod, actual: PodRuntime, hostIP: string, now: str
   const inits = runtime.containers.filter((container) => container.role !== "main");
   const mains = runtime.containers.filter((container) => container.role === "main").sort(byName);
   const ip = runtime.ip ?? (pod.spec?.hostNetwork ? hostIP : undefined);
-  /** The field from the kubelet's own failure, or else its old value while the phase is unchanged. */
+  /**
+   * Returns the status's `message` or `reason`. A failure recorded by the kubelet takes precedence. Otherwise the old
+   * value is kept if the phase is unchanged.
+   */
   const failureField = (field: "message" | "reason"): object => {
-    const text = runtime.failure?.[field] ?? (old.phase === phase && old[field]);
+    const text = runtime.failure?.[field] ?? (old.phase === phase ? old[field] : undefined);
     return text ? { [field]: text } : {};
   };
   const status: PodStatus = {
@@ -215,10 +221,7 @@ export function podStatus(pod: Pod, actual: PodRuntime, hostIP: string, now: str
   return status;
 }
 
-/**
- * The status of a pod that its node has rejected. Sources: kubelet.go rejectPod, status_manager.go
- * updateStatusInternal, mergePodStatus.
- */
+/** Builds the status of a pod that its node has rejected. */
 export function rejectedStatus(pod: Pod, { reason, message }: PodRejection, now: string): PodStatus {
   const { conditions = [], qosClass, startTime = now, ...old } = pod.status ?? {};
   const otherConditions = conditions.filter(

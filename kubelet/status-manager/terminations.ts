@@ -20,7 +20,7 @@ interface TerminationCount {
 export class TerminationCounts {
   private readonly nodes = new Map<string, Map<string, TerminationCount>>();
 
-  /** Counts the containers that end between two statuses of a pod. */
+  /** Increments the counters for the containers that are terminated in `after` but were not in `before`. */
   recordStatusChange(node: string, before: PodStatus | undefined, after: PodStatus): void {
     for (const [list, type] of Object.entries(LISTS)) {
       const statusesIn = (status: PodStatus | undefined): readonly ContainerStatus[] =>

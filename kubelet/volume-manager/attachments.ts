@@ -33,7 +33,10 @@ interface AttachmentsOptions {
 }
 
 interface Attachments extends RunningController {
-  /** The pod's PersistentVolumes that are not attached to its node yet. `wake` is called when they are. */
+  /**
+   * Returns the pod's PersistentVolumes that are not attached to its node yet, and arranges for `wake` to be called
+   * when they are. Also has the node report the pod's volumes as in use.
+   */
   missing(pod: Pod): string[];
   /** Call this when the pod has mounted or unmounted its volumes. */
   changed(pod: Pod): void;
@@ -134,15 +137,15 @@ export function runAttachments(ctx: ControllerContext, options: AttachmentsOptio
       const wanted = [...findAttachableVolumes(pod)];
       // Report volumes as in use even if the controller has already attached them.
       if (wanted.some(([, uniqueName]) => !node?.status?.volumesInUse?.includes(uniqueName))) queue.add(name);
-      const missing = wanted.filter(([, uniqueName]) => !attached.has(uniqueName));
-      if (missing.length === 0) return [];
+      const unattached = wanted.filter(([, uniqueName]) => !attached.has(uniqueName));
+      if (unattached.length === 0) return [];
       const waiters = waiting.get(name) ?? new Map<string, Set<string>>();
       waiting.set(name, waiters);
-      for (const [, uniqueName] of missing) {
+      for (const [, uniqueName] of unattached) {
         const keys = waiters.get(uniqueName) ?? new Set<string>();
         waiters.set(uniqueName, keys.add(`${pod.metadata.namespace}/${pod.metadata.name}`));
       }
-      return missing.map(([volume]) => volume);
+      return unattached.map(([volume]) => volume);
     },
     changed(pod) {
       if (pod.spec?.nodeName && options.claimsOf(pod).length > 0) queue.add(pod.spec.nodeName);

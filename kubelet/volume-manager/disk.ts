@@ -51,9 +51,12 @@ export class NodeDisk {
   private readonly simulatedPaths = new Map<string, HostPathKind>();
 
   constructor(
-    /** Returns the type of the file that the host stores for a path of the node. */
+    /** Returns the type of a path on the node, according to the node's files on the host's disk. */
     private readonly stat: (path: string) => HostPathKind | "link" | undefined = () => undefined,
-    /** Creates a path on the host's disk, so that it outlives this kubelet even if no program mounts it. */
+    /**
+     * Creates a node's path on the host's disk. The path then survives a restart, even if no running program has
+     * mounted it.
+     */
     private readonly create: (path: string, kind: HostPathKind) => void = () => {},
   ) {}
 
@@ -71,7 +74,7 @@ export class NodeDisk {
       else this.createPath(normalized, "file");
     }
     const kind = this.kindOf(normalized);
-    // a simulated file can stand for a socket or a device of the system
+    // In a system directory, a regular file is also accepted as a socket or device.
     const isStandIn = kind === "file" && type !== "Directory" && type !== "DirectoryOrCreate" && isSystem(normalized);
     const matchesType = kind === "any" || isStandIn || (kind !== undefined && description === `a ${kind}`);
     return matchesType ? undefined : `hostPath type check failed: ${path} is not ${description}`;
@@ -95,7 +98,7 @@ export class NodeDisk {
   /** The type of the file at a path: undefined if it is missing, or "any" if it passes every type check. */
   private kindOf(path: string): HostPathKind | "any" | undefined {
     const real = this.stat(path);
-    // the target of the link is not checked
+    // A symbolic link passes every type check, because its target is not examined.
     if (real === "link") return "any";
     const knownKind = real ?? this.simulatedPaths.get(path);
     if (knownKind) return knownKind;

@@ -54,7 +54,7 @@ interface ExpansionOptions {
 }
 
 interface NodeExpansion {
-  /** Whether the pod must wait for the claim's file system to be expanded. Also starts the expansion. */
+  /** Starts expanding the claim's file system if that is needed. Returns whether the pod must wait for it. */
   mustWaitForExpansion(pod: Pod, name: string): boolean;
   stop(): void;
 }
@@ -71,6 +71,10 @@ export function runExpansion(ctx: ControllerContext, options: ExpansionOptions):
     return claim && volume && nodeExpansionSize(claim, volume);
   };
 
+  /**
+   * Simulates the expansion of a claim's file system: marks it as in progress, and completes it after
+   * EXPANSION_DURATION.
+   */
   const expand = async (key: string): Promise<ReconcileResult> => {
     const [namespace, name] = key.split("/");
     const claim = claims.get(namespace, name);

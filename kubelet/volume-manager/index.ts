@@ -47,13 +47,13 @@ interface VolumeManagerOptions {
   isProvisionedPath?(volume: PersistentVolume, node: string): boolean;
   /** Whether the API server is remote, in which case `lookup` covers only namespaces that have pods. */
   readonly isRemote?: boolean | undefined;
-  /** The runtime of a pod, which is created on the first call. */
+  /** Returns the kubelet's in-memory state for a pod, creating it if necessary. */
   runtimeOf(pod: Pod): Pick<PodRuntime, "mounted" | "terminated">;
-  /** The runtime of a pod, if there is one. */
+  /** Returns the kubelet's in-memory state for a pod, if it exists. */
   find(uid: string): Pick<PodRuntime, "mounted" | "terminated"> | undefined;
   /** Whether the pod's remote volume files have arrived. If not, the pod is requeued later. */
   isPrepared(pod: Pod): boolean;
-  /** Called for a waiting pod (`namespace/name`) when it can go on. */
+  /** Requeues a pod, given as `namespace/name`, that was waiting for its volumes. */
   wake(key: string): void;
 }
 
@@ -68,7 +68,10 @@ interface VolumeBlockers {
 }
 
 export interface VolumeManager extends RunningController {
-  /** Whether all claims of the pod are bound, attached and expanded, and have the volume mode that the pod uses. */
+  /**
+   * Whether all of the pod's claims are bound, attached and expanded, and have the volume mode that the pod uses. Also
+   * requests a missing attachment or expansion.
+   */
   areReady(pod: Pod): boolean;
   /** Volumes that the node cannot begin to mount, for example because their claim is unbound. */
   unprocessed(pod: Pod): readonly VolumeFailure[];
@@ -189,6 +192,7 @@ export function createVolumeManager(ctx: ControllerContext, options: VolumeManag
     }),
     changed(pod) {
       attachments.changed(pod);
+      // If only one pod may use a volume, another pod on the node may be waiting for this one to unmount it.
       for (const name of claimsOf(pod)) {
         const volume = volumes.get("", claims.get(pod.metadata.namespace ?? "", name)?.spec?.volumeName ?? "");
         if (volume && isForOnePod(volume)) for (const other of neighboursOf(pod, name)) wake(keyOf(other));

@@ -16,7 +16,7 @@ export const MOUNTING: readonly PodStage[] = [
     notBefore: ({ runtime }) => runtime.mounting?.retryAt ?? 0,
     apply: ({ runtime, now, volumes, pod }) => {
       const failures = runtime.mounting?.failures ?? 0;
-      // Source: exponentialbackoff.go: 500 ms, doubling up to 2 min 2 s
+      // The backoff starts at 500 ms and doubles up to 2 min 2 s. Source: exponentialbackoff.go.
       runtime.mounting = { failures: failures + 1, retryAt: now + Math.min(500 * 2 ** failures, 122_000) };
       return volumes.faults(pod).map((fault) => fault.event);
     },
@@ -36,16 +36,14 @@ export const MOUNTING: readonly PodStage[] = [
 
 /** How long the kubelet waits before it first checks the volumes: podAttachAndMountRetryInterval. */
 const FIRST_CHECK_MS = 300;
-/**
- * How often the kubelet checks a pod again, after a failure (backOffPeriod) and without one (resyncInterval). Source:
- * pod_workers.go.
- */
+/** The interval between checks of a pod after a failure (backOffPeriod). Source: pod_workers.go. */
 const BACK_OFF_MS = 10_000;
+/** The interval between checks of a pod without failures (resyncInterval). */
 const RESYNC_MS = 60_000;
 
 /**
- * Repeats events while their cause lasts: volumes that cannot be mounted, and missing pull secrets. The returned
- * function gives the next repetition, if any.
+ * Creates a function that schedules a pod's next repeated warning, if it needs one. Warnings about unmountable volumes
+ * and missing pull secrets repeat until the problem is fixed.
  */
 export function createEventRepeater(): (view: PodView) => Interrupt | undefined {
   const checks = new WeakMap<PodRuntime, { readonly isMounted: boolean; readonly at: number }>();
@@ -57,6 +55,7 @@ export function createEventRepeater(): (view: PodView) => Interrupt | undefined 
     if (problems.length === 0) return undefined;
     const period = isMounted && !runtime.containers.some(isBackingOff) ? RESYNC_MS : BACK_OFF_MS;
     let check = checks.get(runtime);
+    // Start a new schedule at the first check, and again when the volumes become mounted.
     if (check?.isMounted !== isMounted) {
       check = { isMounted, at: now + (isMounted ? period : FIRST_CHECK_MS) };
       checks.set(runtime, check);

@@ -20,7 +20,7 @@ export const externalAddresses = (): readonly string[] =>
 const isLoopback = (host: string): boolean =>
   host === "localhost" || host === "::1" || (isIP(host) === 4 && host.startsWith("127."));
 
-/** Whether only this machine can open the links. */
+/** Whether the class's host is a loopback address, so that its links work only on this machine. */
 export const isLocal = ({ host }: ClassAddress): boolean => isLoopback(host);
 
 /** Determines the listen address for a host. Throws UserError for a wildcard address, which browsers cannot open. */

@@ -6,7 +6,8 @@ import { requestedLanguage } from "../engine/routes.js";
 import { type LabSession, localized } from "../engine/steps.js";
 
 export function withTeacherHints(routes: ControlRoutes, session: () => Promise<LabSession>): ControlRoutes {
-  // `begun` is the time at which the step was started or reset. The count applies only while that time is unchanged.
+  // The number of hints that the teacher has opened. `begun` is the step's start time, so the count stops applying when
+  // the step changes or is reset.
   let openedByTeacher = { begun: 0, count: 0 };
   /** Returns the step's hints, and how many of them the learner or the teacher has opened. */
   async function hintsFor(query: URLSearchParams) {

@@ -35,7 +35,10 @@ export interface CheckFailure {
   readonly output?: string;
   /** The error output of a `run` check, or the reason why `get` failed. */
   readonly error?: string;
-  /** Set if the check was not evaluated, because its `before` record was missing and has just been created. */
+  /**
+   * Set if the check was skipped because the UIDs for its `before` variable had not been saved. They have been saved
+   * now.
+   */
   readonly wasRecordMissing?: boolean;
 }
 
@@ -63,7 +66,10 @@ export interface LabCheckContext {
   readonly api: ClusterApi;
   /** The working folder and environment of commands that run on the host. */
   readonly desk: CommandEnvironment;
-  /** The learner's folder in a class with terminals. Otherwise it is the folder in `desk`. */
+  /**
+   * The learner's sandboxed home folder, in a class with terminals. If omitted, the learner's files are in
+   * `desk.folder`.
+   */
   readonly home?: LearnerHome;
   /** The step that is checked. */
   readonly progress: { readonly step: number };
@@ -98,7 +104,10 @@ export async function recordStart({ checks }: StepDefinition, context: LabCheckC
   if (results.size > 0) await saveUids(context.api, context.progress.step, results);
 }
 
-/** Records the start of a step again if a check's record is missing, and returns that check. */
+/**
+ * Finds a check that uses `before` but whose saved UIDs are missing. If there is one, saves the current UIDs and
+ * returns that check.
+ */
 export async function replaceMissingRecord(
   step: StepDefinition,
   context: LabCheckContext,
@@ -150,7 +159,7 @@ export async function isDone({ checks }: StepDefinition, context: LabCheckContex
 async function failuresNow({ checks }: StepDefinition, context: LabCheckContext): Promise<readonly CheckFailure[]> {
   const failures: CheckFailure[] = [];
   for (const check of checks) {
-    // checks with the same name share one message
+    // Checks with the same name share one failure message, so report only the first that fails.
     if (failures.some((failure) => failure.check.name === check.name)) continue;
     const failure = await evaluateCheck(check, context);
     if (failure) failures.push(failure);

@@ -14,7 +14,7 @@ export interface ScriptResult {
 export interface CommandEnvironment {
   readonly folder: string;
   readonly env: NodeJS.ProcessEnv;
-  /** Limits how many checks and preparations run at once, where many learners share a machine. */
+  /** Limits how many checks and setup scripts run at once. Set if many learners share a machine. */
   readonly schedule?: Limiter;
 }
 
@@ -24,7 +24,7 @@ export const withLimit = <T>({ schedule }: CommandEnvironment, work: () => Promi
 /** The script timeout, far longer than any lab command needs. */
 export const SCRIPT_TIMEOUT_MS = 60_000;
 
-/** Ends a script that prints without end, for example because it reads a link to /dev/zero. */
+/** A script is killed if its output exceeds this length, for example because it reads a link to /dev/zero. */
 const MAX_OUTPUT_LENGTH = 64 * 1024 * 1024;
 
 export const TOO_MUCH_OUTPUT = "the command printed too much\n";

@@ -13,7 +13,7 @@ import { beginStep, type LabSession, localized, prepareStep, scoreNow, stepAt, w
 
 /** How long a check waits for the cluster to do what the learner asked for. */
 const CHECK_TIMEOUT_MS = 5000;
-/** A check gives up after this long without changes, which is longer than any stage of a simulated pod. */
+/** A check gives up if the cluster has not changed for this long. No stage of a simulated pod takes longer. */
 const QUIET_MS = 2000;
 
 /** Loads the session of the lab that is running in a cluster. `env` must point kubectl at that cluster. */
@@ -74,8 +74,8 @@ export function solutions(session: LabSession): readonly { readonly title: strin
 }
 
 /**
- * Solves a step that the learner skips, because later steps build on it. `ran` holds the commands, unless the step was
- * already done.
+ * Runs the solution of a step that the learner skips, because later steps build on it. In the result, `ran` holds the
+ * commands, and is omitted if the step was already solved.
  */
 export async function solveStep(session: LabSession): Promise<{ readonly solved: LabSession; readonly ran?: string }> {
   const step = stepAt(session);

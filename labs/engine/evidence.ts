@@ -49,7 +49,7 @@ export async function explainFailure(session: LabSession, { check }: CheckFailur
   });
   const { code, body } = await api.ask("GET", `/mockube/why?${query}`);
   const reasons: readonly Reason[] = code === 200 ? body.reasons : [];
-  // Replicas usually fail for the same reason, so one of them is enough.
+  // Replicas usually fail for the same reason, so keep one sentence per distinct reason.
   const distinct = new Map(reasons.flatMap(rootCauses).map(({ because, sentence }) => [because, sentence]));
   return [...distinct.values()].slice(0, MAX_LINES).map(shorten);
 }

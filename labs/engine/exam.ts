@@ -1,4 +1,4 @@
-/** The result of an exam. Pure. */
+/** Computes an exam's remaining time and its result. */
 import type { ExamSummary } from "../../ui/lab/state.js";
 import { inLanguage, type Lab } from "./format.js";
 import type { Progress } from "./progress.js";

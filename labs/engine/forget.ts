@@ -11,8 +11,8 @@ const CREDENTIALS = "credentials.json";
 const LAB_FOLDERS = ["bin", "files", "shell"];
 
 /**
- * Empties the folder of a cluster, which then starts as new with the same token and certificate authority. Throws
- * StorageError if the cluster is running.
+ * Empties a cluster's state folder, except for its credentials. The cluster then starts afresh, with the same token and
+ * certificate authority. Throws StorageError if the cluster is running.
  */
 export async function clearClusterState(folder: string, isRemoved = (_name: string): boolean => true): Promise<void> {
   const names = (await readdir(folder).catch((): string[] => [])).filter(

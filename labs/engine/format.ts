@@ -27,7 +27,9 @@ export interface LabCheck {
   /** A command to run. Its entire output must equal `prints`. */
   readonly run?: string;
   readonly prints?: string;
-  /** On failure, show only error messages. Use it where the output would mislead or reveal the answer. */
+  /**
+   * If the check fails, show only error messages. Set this if the command's output would mislead or reveal the answer.
+   */
   readonly quiet?: boolean;
 }
 
@@ -38,7 +40,10 @@ export interface StepDefinition {
   readonly namespace?: string;
   /** The lab that teaches what an exam's task asks for. */
   readonly lesson?: string;
-  /** The object that the map scrolls to, as `kubectl get` arguments. Default: the first one that a check names. */
+  /**
+   * The object that the page's cluster map scrolls to, as `kubectl get` arguments. Default: the first object that a
+   * check names.
+   */
   readonly show?: string;
   /** Commands that prepare the step. */
   readonly before?: string;
@@ -89,7 +94,7 @@ const isMapping = (value: unknown): value is LabFields =>
   typeof value === "object" && value !== null && !Array.isArray(value);
 
 type LabFieldPath = readonly (string | number)[];
-/** A field's path, and the error message that follows it. */
+/** A validation problem: the field's path, and the message to print after it. */
 type LabProblem = readonly [field: LabFieldPath, problem: string];
 
 function* unknownFields(fields: LabFields, known: ReadonlySet<string>, at: LabFieldPath): Generator<LabProblem> {
@@ -129,9 +134,12 @@ function* validateLab(lab: LabFields): Generator<LabProblem> {
       if (!isNonEmptyString(check.name)) yield [[...checkPath, "name"], "is missing"];
       if (check.quiet !== undefined && typeof check.quiet !== "boolean")
         yield [[...checkPath, "quiet"], "must be true or false"];
-      if (isNonEmptyString(check.get) === isNonEmptyString(check.run))
+      const hasGet = isNonEmptyString(check.get);
+      const hasRun = isNonEmptyString(check.run);
+      const hasExpectedResult = hasGet ? isNonEmptyString(check.holds) : check.prints !== undefined;
+      if ((hasGet && hasRun) || (!hasGet && !hasRun))
         yield [checkPath, "must have either get and holds, or run and prints"];
-      else if (isNonEmptyString(check.get) ? !isNonEmptyString(check.holds) : check.prints === undefined)
+      else if (!hasExpectedResult)
         yield [checkPath, `has no expected result: ${check.get ? "holds" : "prints"} is missing`];
     }
   }
@@ -223,7 +231,7 @@ export async function readLab(folder: string): Promise<Lab> {
   return { name: path.basename(folder), folder, level, minutes, order, exam, steps, texts };
 }
 
-/** The built-in labs. The path is the same from this file and from the bundle. */
+/** The folder of the built-in labs. The relative path works both from this file and from the bundle. */
 const LESSONS = fileURLToPath(new URL("../../labs/lessons", import.meta.url));
 
 const isLab = (folder: string): boolean => existsSync(path.join(folder, "lab.yaml"));

@@ -2,7 +2,7 @@ import { mkdir, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { UserError } from "../../client/user-error.js";
 
-/** The files of a new lab, which can be played at once and then edited. */
+/** The starter files of a new lab. They form a working lab that its author can then edit. */
 const FILES: Readonly<Record<string, string>> = {
   "lab.yaml": `level: beginner   # or intermediate, advanced
 minutes: 5

@@ -35,7 +35,10 @@ export interface Progress {
 export type ExamScore = readonly (readonly number[] | undefined)[];
 
 const NOT_BEGUN = "-";
-/** Separates tasks with ";" and their failed checks with ",". `;0,2;-` is a solved, a failed and an unstarted task. */
+/**
+ * Serializes a score, with ";" between tasks and "," between the indexes of failed checks. For example, `;0,2;-` means
+ * that the first task was solved, the second failed checks 0 and 2, and the third was never started.
+ */
 const formatScore = (score: ExamScore): string => score.map((failed) => failed?.join(",") ?? NOT_BEGUN).join(";");
 const readScore = (text: string): ExamScore =>
   text.split(";").map((failed) => (failed === NOT_BEGUN ? undefined : failed.split(",").filter(Boolean).map(Number)));
@@ -137,7 +140,7 @@ export async function snapshotStep(api: ClusterApi): Promise<void> {
   await requireSuccess(api.ask("POST", `/mockube/snapshots?name=${SNAPSHOT}`));
 }
 
-/** Whether the step's snapshot exists. It does not if the process was killed while the step began. */
+/** Whether the step's snapshot exists. It can be missing if the process was killed while starting the step. */
 export async function hasStepSnapshot(api: ClusterApi): Promise<boolean> {
   const { snapshots } = await requireSuccess(api.ask("GET", "/mockube/snapshots"));
   return snapshots.some(({ name }: { name: string }) => name === SNAPSHOT);

@@ -1,4 +1,4 @@
-/** The routes of the page for a lab. */
+/** The HTTP routes that a lab's web page calls. */
 
 import { UserError } from "../../client/user-error.js";
 import { type ControlRoutes, requiredParameter } from "../../server/http/control.js";
@@ -23,7 +23,7 @@ interface LabRouteOptions {
   readonly after?: () => Promise<Lab | undefined>;
   /** Called after each check, with the messages of its failures. */
   readonly onChecked?: (missing: readonly string[]) => void;
-  /** Replaces `restartStep` where a reset repairs more than the cluster. */
+  /** Resets the step. Defaults to `restartStep`; set it if more than the cluster must be restored. */
   readonly reset?: (session: LabSession) => Promise<LabSession>;
 }
 

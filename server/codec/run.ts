@@ -1,4 +1,4 @@
-/** Runs a compiled decoder, in its fast or in its complete mode. */
+/** Runs a compiled decoder, either in fast mode or with error tracking. */
 import type { ApiObject } from "../../api/kinds/object.js";
 import type { Release } from "../../api/kinds/releases/types.js";
 import { DecodeError } from "./errors.js";
@@ -6,7 +6,10 @@ import type { ExactJson } from "./json.js";
 import { type Decoder, fastDecodeState, RETRY } from "./plan.js";
 import { DecodeTracker } from "./tracker.js";
 
-/** The canonical object, and the errors of strict decoding, with upstream's message and order. */
+/**
+ * A decoded object in canonical form, and its strict decoding errors (unknown and duplicate fields), worded and ordered
+ * as upstream.
+ */
 export interface Decoded {
   readonly object: ApiObject;
   readonly strictErrors: readonly string[];
@@ -36,7 +39,10 @@ export function decodeFast(decoder: Decoder, value: ExactJson, counting: boolean
   }
 }
 
-/** Runs a synchronous decode in which the fields of other Kubernetes versions are unknown, whatever their values. */
+/**
+ * Runs `decode`, which must be synchronous. During it, fields that this Kubernetes version does not have are treated as
+ * unknown, regardless of their values.
+ */
 export function decodeForRelease<T>({ unknownFields }: Release, decode: () => T): T {
   fastDecodeState.unknownFields = unknownFields;
   try {

@@ -35,7 +35,7 @@ function catchAsInvalid<T>(read: () => T): T | InvalidSpecialValue {
 }
 
 function decodeQuantity(value: ExactJson): unknown {
-  // Go parses the raw text of any value.
+  // Go parses a quantity from the JSON text without checking its type, so there is no type mismatch error here.
   if (typeof value === "string") {
     const text = value.trim();
     return catchAsInvalid(() => canonicalQuantity(text));
@@ -115,7 +115,8 @@ export const READERS: Readonly<Record<Exclude<GoSpecial, `JSONSchemaProps${strin
   IntOrString: intOrString,
   RawExtension: decodeRaw,
   FieldsV1: decodeFieldsV1,
-  // schemas are kept as parsed values (apiextensions conversion.go Convert_v1_JSON_To_apiextensions_JSON)
+  // A `JSON` value is stored parsed, and not as raw text. Source: apiextensions conversion.go
+  // Convert_v1_JSON_To_apiextensions_JSON.
   JSON: (value) => sortedDeep(toPlainJson(value)),
 };
 
@@ -135,7 +136,9 @@ export const SPECIAL_ZERO: Readonly<Record<GoSpecial, unknown>> = {
 };
 
 const PADDING = "=".charCodeAt(0);
-/** Base64 that is canonical already: unused bits are zero. */
+/**
+ * Matches base64 that is already canonical: correctly padded, with the unused bits of its last character set to zero.
+ */
 const CANONICAL_BASE64 = /^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/][AQgw]==|[A-Za-z0-9+/]{2}[AEIMQUYcgkosw048]=)?$/;
 
 /**
@@ -169,7 +172,8 @@ export function canonicalBase64(text: string): string | InvalidSpecialValue {
     if (offset < src.length) return invalidAt(offset);
     filled = 0;
   }
-  // The error for missing characters names the beginning of the group, not counting newlines.
+  // The last group of four characters is incomplete. Report the offset at which it would start if it contained no
+  // newlines.
   if (filled !== 0) return invalidAt(src.length - filled);
   return Buffer.from(text, "base64").toString("base64");
 }

@@ -1,7 +1,7 @@
 import { quote } from "../../api/machinery/field.js";
 import { DecodeError } from "./errors.js";
 
-/** Go's UnmarshalTypeError before its context is known. */
+/** The details of Go's UnmarshalTypeError, before the path of the enclosing struct is added. */
 export interface TypeMismatch {
   /** Describes the JSON value, such as `string`, `number 1.5` or `object`. */
   readonly value: string;
@@ -10,7 +10,10 @@ export interface TypeMismatch {
   readonly field: readonly string[];
 }
 
-/** A type mismatch that stopped the decoding. An enclosing decoding puts its own path before the mismatch's. */
+/**
+ * Thrown for a type mismatch that aborts decoding. If this was a nested decode, the outer one prepends its own field
+ * path.
+ */
 export class TypeMismatchError extends DecodeError {
   constructor(
     message: string,
@@ -33,9 +36,13 @@ export class DecodeTracker {
   path = "";
   struct = "";
   fields: readonly string[] = [];
-  /** The first type error; decoding continues after it, because a failing unmarshaller further on takes precedence. */
+  /**
+   * The first type error. Decoding continues after it, because a later error from a custom unmarshaller would be
+   * reported instead.
+   */
   error: { message: string; mismatch?: TypeMismatch } | undefined;
 
+  /** Returns the path of a field or map key of the current value. */
   key(name: string): string {
     return this.path ? `${this.path}.${name}` : name;
   }
@@ -54,13 +61,13 @@ export class DecodeTracker {
     return `json: cannot unmarshal ${mismatch.value} into Go ${target} of type ${mismatch.type}`;
   }
 
-  /** Records a value of the wrong type, if it is the first. */
+  /** Records a type mismatch, unless an error was already recorded. */
   mismatch(value: string, type: string): void {
     const mismatch = { value, type, field: this.fields };
     this.error ??= { message: this.#text({ value, type, field: [] }), mismatch };
   }
 
-  /** Records another error after which Go continues. */
+  /** Records an error that is not a type mismatch and does not abort decoding. Only the first error is kept. */
   recordError(message: string): void {
     this.error ??= { message };
   }

@@ -1,7 +1,7 @@
 /**
- * Converts an untyped object (the result of a strategic merge) to a struct, with the errors of apimachinery's
- * unstructured converter: it stops at the first value of the wrong type, in the order of the struct's fields, and sorts
- * the unknown fields. Source: pkg/runtime/converter.go.
+ * Converts an untyped object, such as the result of a strategic merge, to a struct. Errors match those of
+ * apimachinery's unstructured converter. That converter checks fields in struct order, stops at the first wrong type,
+ * and reports unknown fields sorted. Source: pkg/runtime/converter.go.
  */
 
 import { dropUnknown } from "../../api/kinds/apiextensions/objects/prune.js";
@@ -16,7 +16,7 @@ import type { ExactJson } from "./json.js";
 import { fastDecodeState } from "./plan.js";
 import { canonicalBase64, getOwnValue, InvalidSpecialValue, READERS } from "./specials.js";
 
-/** Like `decodeValue`, with the converter's errors. `value` has the types of JSON.parse. */
+/** Like `decodeValue`, but reports errors as the unstructured converter does. `value` must be parsed JSON. */
 export function fromUnstructured(schema: KindSchema, value: unknown): Decoded {
   // Decode a custom object without its schema, so that validation still sees the nulls in an applied object.
   if (!schema.builtIn) {
@@ -39,7 +39,7 @@ export function fromUnstructured(schema: KindSchema, value: unknown): Decoded {
   };
 }
 
-/** Returns go's kind of an untyped value. */
+/** Returns the name of the reflect.Kind that Go would give an untyped JSON value. */
 function goKindName(value: unknown): string {
   if (typeof value === "string") return "string";
   if (typeof value === "boolean") return "bool";
@@ -134,7 +134,8 @@ function convertScalar(type: TypeRef & { k: "scalar" }, value: unknown, kind: st
     if (type.name === "float64") return Number(number);
     if (typeof number === "bigint" || Number.isInteger(number)) return truncateInteger(number, type.name);
   }
-  // In Go's reflection integers can be converted to strings, by code point, but the converter refuses to do so.
+  // The converter words the error differently if Go's reflection could convert the value (an integer to a string, or a
+  // float to an integer), but the converter refuses to.
   const couldConvert =
     (kind === "int64" && expectedKind === "string") || (kind === "float64" && expectedKind === "number");
   if (couldConvert) throw new DecodeError(`cannot convert ${kind} to ${goType(type)}`);

@@ -15,7 +15,7 @@ const isBreak = (char: string | undefined): boolean =>
 const isBlankOrEnd = (char: string | undefined): boolean =>
   char === undefined || char === " " || char === "\t" || char === "\0" || isBreak(char);
 
-/** Whether a character needs no escape; characters beyond the basic plane do. */
+/** Whether a character can be written without escaping. Characters above U+FFFF are always escaped. */
 function isPrintable(char: string): boolean {
   const code = char.codePointAt(0) as number;
   return (
@@ -103,7 +103,7 @@ function escapeCharacter(char: string): string {
 
 type Style = "plain" | "single" | "double" | "literal";
 
-/** The position of a node. */
+/** Where a node is written within its parent. */
 interface YamlPosition {
   /**
    * The indentation of the enclosing collection. It is -2 at the root, so that the root's children start at column 0.
@@ -146,7 +146,8 @@ class Emitter {
     this.isInIndentation = true;
   }
 
-  writeIndicator(text: string, needSpace: boolean, keepsIndentation = false): void {
+  /** Writes a syntax character. With `keepsIndentation`, it counts as part of the line's indentation. */
+  writeIndicator(text: string, { needSpace = false, keepsIndentation = false } = {}): void {
     if (needSpace && !this.isAfterWhitespace) this.put(" ");
     for (const char of text) this.put(char);
     this.isAfterWhitespace = false;
@@ -163,15 +164,15 @@ class Emitter {
 
   private writeSequence(items: readonly unknown[], { indent, inMapping }: YamlPosition): void {
     if (items.length === 0) {
-      this.writeIndicator("[", true);
-      this.writeIndicator("]", false);
+      this.writeIndicator("[", { needSpace: true });
+      this.writeIndicator("]");
       return;
     }
     // A list that follows its key is not indented further.
     const childIndent = inMapping && !this.isInIndentation ? indent : indent + 2;
     for (const item of items) {
       this.indentTo(childIndent);
-      this.writeIndicator("-", true, true);
+      this.writeIndicator("-", { needSpace: true, keepsIndentation: true });
       this.writeNode(item, { indent: childIndent });
     }
   }
@@ -179,8 +180,8 @@ class Emitter {
   private writeMapping(entries: ReadonlyMap<string, unknown>, { indent }: YamlPosition): void {
     const keys = [...entries.keys()].sort(compareNaturally);
     if (keys.length === 0) {
-      this.writeIndicator("{", true);
-      this.writeIndicator("}", false);
+      this.writeIndicator("{", { needSpace: true });
+      this.writeIndicator("}");
       return;
     }
     const childIndent = indent + 2;
@@ -188,12 +189,12 @@ class Emitter {
       this.indentTo(childIndent);
       if (!/[\n\r\u0085\u2028\u2029]/.test(key) && Buffer.byteLength(key) <= MAX_SIMPLE_KEY) {
         this.writeString(key, { indent: childIndent, key: true });
-        this.writeIndicator(":", false);
+        this.writeIndicator(":");
       } else {
-        this.writeIndicator("?", true, true);
+        this.writeIndicator("?", { needSpace: true, keepsIndentation: true });
         this.writeString(key, { indent: childIndent, inMapping: true });
         this.indentTo(childIndent);
-        this.writeIndicator(":", true, true);
+        this.writeIndicator(":", { needSpace: true, keepsIndentation: true });
       }
       this.writeNode(entries.get(key), { indent: childIndent, inMapping: true });
     }
@@ -221,7 +222,7 @@ class Emitter {
 
   /** Writes plain and single-quoted text, which is folded at single spaces after the maximum width. */
   private writeFolded(chars: readonly string[], indent: number, mayBreak: boolean, quoted: boolean): void {
-    if (quoted) this.writeIndicator("'", true);
+    if (quoted) this.writeIndicator("'", { needSpace: true });
     else if (!this.isAfterWhitespace) this.put(" ");
     let afterSpace = false;
     let afterBreak = false;
@@ -245,14 +246,14 @@ class Emitter {
         afterBreak = false;
       }
     }
-    if (quoted) this.writeIndicator("'", false);
+    if (quoted) this.writeIndicator("'");
     this.isAfterWhitespace = false;
     this.isInIndentation = false;
   }
 
   private writeDoubleQuoted(chars: readonly string[], indent: number, mayBreak: boolean): void {
-    this.writeIndicator('"', true);
-    // a string that begins with a byte order mark is escaped to its end
+    this.writeIndicator('"', { needSpace: true });
+    // If a string starts with a byte order mark, every character in it is escaped.
     const hasBom = chars[0] === "\ufeff";
     let afterSpace = false;
     for (const [i, char] of chars.entries()) {
@@ -270,7 +271,7 @@ class Emitter {
         afterSpace = false;
       }
     }
-    this.writeIndicator('"', false);
+    this.writeIndicator('"');
   }
 
   /**
@@ -278,11 +279,11 @@ class Emitter {
    * trailing empty lines.
    */
   private writeLiteral(chars: readonly string[], indent: number): void {
-    this.writeIndicator("|", true);
-    if (chars[0] === " " || isBreak(chars[0])) this.writeIndicator("2", false);
+    this.writeIndicator("|", { needSpace: true });
+    if (chars[0] === " " || isBreak(chars[0])) this.writeIndicator("2");
     const last = chars.at(-1);
-    if (!isBreak(last)) this.writeIndicator("-", false);
-    else if (chars.length === 1 || isBreak(chars.at(-2))) this.writeIndicator("+", false);
+    if (!isBreak(last)) this.writeIndicator("-");
+    else if (chars.length === 1 || isBreak(chars.at(-2))) this.writeIndicator("+");
     this.newline();
     this.isInIndentation = true;
     this.isAfterWhitespace = true;
@@ -308,7 +309,7 @@ const entriesOf = (object: object): ReadonlyMap<string, unknown> =>
 function plainText(value: unknown): string {
   if (value === null || value === undefined) return "null";
   if (typeof value !== "number" && !(value instanceof NumberText)) return String(value);
-  // upstream reads the JSON text as YAML first, where the spelling distinguishes integers from floats
+  // Upstream converts JSON by first parsing it as YAML. So a number is an integer only if it is written as one.
   const integer = parseYamlInteger(value instanceof NumberText ? value.text : String(value));
   return integer === undefined ? goFloat(Number(value instanceof NumberText ? value.text : value)) : String(integer);
 }
@@ -325,7 +326,8 @@ export function compareNaturally(a: string, b: string): number {
     if (isLetter(left[i]) !== isLetter(right[i])) return isLetter(left[i]) ? 1 : -1;
     const codePointOrder = (left[i].codePointAt(0) ?? 0) - (right[i].codePointAt(0) ?? 0);
     if (isLetter(left[i])) return codePointOrder;
-    // Zeros after a non-zero digit are significant, which a leading 1 preserves.
+    // The strings may differ in the middle of a number, as in 100 and 11. A zero there is not a leading zero if a
+    // non-zero digit precedes it. In that case, prepend 1 to both remainders so that the zero counts.
     let leadingDigit = 0n;
     if (left[i] === "0" || right[i] === "0")
       for (let j = i - 1; j >= 0 && isDigit(left[j]); j--) if (left[j] !== "0") leadingDigit = 1n;

@@ -1,4 +1,7 @@
-/** The type of a plain scalar in YAML 1.1. Source: go.yaml.in/yaml/v2 resolve.go. */
+/**
+ * Recognizes the types of unquoted scalars in YAML 1.1: keywords, numbers and timestamps. Source: go.yaml.in/yaml/v2
+ * resolve.go.
+ */
 
 const KEYWORDS = new Map<string, boolean | null>();
 for (const word of ["y", "Y", "yes", "Yes", "YES", "true", "True", "TRUE", "on", "On", "ON"]) KEYWORDS.set(word, true);
@@ -13,8 +16,8 @@ const INT64_LIMIT = 2n ** 63n;
 
 /** Parses an int64 or uint64 like strconv.ParseInt with base 0 (0x, 0o, 0b, 0777). Returns undefined if invalid. */
 export function parseYamlInteger(text: string): bigint | undefined {
-  // The groups are the sign, and the hex, octal, binary or decimal digits. Their lengths are limited to 64 bits,
-  // because parsing a million digits takes long.
+  // The groups capture the sign, and the hex, octal, binary or decimal digits. The number of digits is capped at what
+  // 64 bits need, because BigInt would be slow on a huge number.
   const match =
     /^([-+]?)(?:0[xX]0*([0-9a-fA-F]{1,16})|0[oO]?0*([0-7]{1,22})|0[bB]0*([01]{1,64})|(0|[1-9]\d{0,19}))$/.exec(text);
   if (!match) return undefined;
@@ -65,7 +68,7 @@ export function isTimestamp(text: string): boolean {
   return month >= 1 && month <= 12 && day >= 1 && day <= daysInMonth;
 }
 
-/** Whether YAML would not read the unquoted text as the same string. */
+/** Whether a string must be quoted, because YAML would otherwise read it as a number, boolean, null or timestamp. */
 export function needsQuoting(text: string): boolean {
   const first = text[0];
   // Only these characters can start a number or a keyword.

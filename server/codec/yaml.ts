@@ -19,7 +19,7 @@ export const duplicatesMessage = (duplicates: readonly string[]): string =>
   `yaml: unmarshal errors:\n  ${duplicates.join("\n  ")}`;
 
 /**
- * Reads JSON text, which is also YAML and parses much faster. Undefined for other text, and for JSON that YAML reads
+ * A fast path for YAML that is also JSON. Returns undefined if the text is not JSON, or if a YAML parser would read it
  * differently.
  */
 function jsonInYaml(text: string): YamlJson | undefined {
@@ -31,7 +31,7 @@ function jsonInYaml(text: string): YamlJson | undefined {
       const exact = parseExactly(text);
       return needsYaml(exact) ? undefined : { value: sortedDeep(toPlainJson(exact)), duplicates: [] };
     }
-    // fewer keys in the value than in the text: there are duplicates
+    // If the parsed value has fewer keys than the text, there are duplicate keys, which the YAML parser must report.
     return keys === countKeysDeep(value) ? { value: sortedDeep(value), duplicates: [] } : undefined;
   } catch {
     return undefined;
@@ -39,8 +39,8 @@ function jsonInYaml(text: string): YamlJson | undefined {
 }
 
 /**
- * Whether YAML reads a losslessly parsed JSON value differently: because of duplicate keys, a number that is too large
- * for a float (it becomes a string), or one that only fits a uint64.
+ * Whether the YAML parser would read this JSON value differently. That is the case for duplicate keys, for integers
+ * above the int64 range, and for numbers too large for a float, which YAML reads as strings.
  */
 function needsYaml(value: ExactJson): boolean {
   if (value instanceof NumberText) return !Number.isFinite(value.value) || (value.integer ?? 0n) >= 2n ** 63n;

@@ -1,6 +1,7 @@
 /**
- * Builds a gzip stream from parts that are compressed separately, so that an unchanged part need not be compressed
- * again. The stream has a single member, which every client can read; formats: RFC 1951 (deflate), RFC 1952 (gzip).
+ * Builds a gzip stream from separately compressed parts, so that an unchanged part need not be compressed again. The
+ * parts form one gzip member instead of one each, so every client can read the result. Sources: RFC 1951 (deflate), RFC
+ * 1952 (gzip).
  */
 import * as zlib from "node:zlib";
 
@@ -55,7 +56,7 @@ export function joinGzipParts(parts: readonly GzipPart[]): Buffer {
 /** The polynomial of CRC-32, bits reversed. */
 const POLYNOMIAL = 0xedb88320;
 
-/** Computes the product of two polynomials over GF(2), modulo the CRC's. */
+/** Multiplies two polynomials over GF(2), modulo the CRC polynomial. */
 function multiply(a: number, b: number): number {
   let product = 0;
   let factor = b;
@@ -66,10 +67,10 @@ function multiply(a: number, b: number): number {
   return product >>> 0;
 }
 
-/** x^(8·2^k), by k: the effect of 2^k zero bytes on a CRC. */
+/** Entry k is the polynomial x^(8·2^k). Multiplying a CRC by it has the effect of appending 2^k zero bytes. */
 const POWERS: number[] = [];
 {
-  // x^8, for one byte: in this representation x^0 is the highest bit
+  // Start with x^8, which stands for one zero byte. The bits are reversed, so the highest bit is x^0.
   let power = 0x00800000;
   for (let bit = 0; bit < 32; bit++) {
     POWERS.push(power);

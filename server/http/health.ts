@@ -53,7 +53,7 @@ const BOOTSTRAP_HOOKS = new Set(
   ),
 );
 
-/** Returns all paths of the checks, for the list at `/`. */
+/** Returns the paths of all health checks, which `GET /` lists. */
 export const healthPaths = (): string[] =>
   Object.entries(CHECKS).flatMap(([type, names]) => [`/${type}`, ...names.map((name) => `/${type}/${name}`)]);
 
@@ -79,7 +79,7 @@ export class ServerHealth {
     call.reply.header("content-type", "text/plain; charset=utf-8").send("ok");
   }
 
-  /** Source: handleRootHealth. */
+  /** Runs all checks of a health endpoint, except those in the `exclude` parameter. Source: handleRootHealth. */
   private serveAllChecks(type: string, names: readonly string[], { query, reply }: NonResourceRequest): void {
     const excluded = new Set(query.getAll("exclude"));
     const unknown = [...excluded].filter((name) => !names.includes(name)).sort();

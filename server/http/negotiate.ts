@@ -10,7 +10,7 @@ type Transform = "Table" | "PartialObjectMetadata" | "PartialObjectMetadataList"
 export interface NegotiatedMediaType {
   readonly mediaType: MediaType;
   readonly as?: Transform;
-  /** `v` of the transform: v1 or v1beta1. */
+  /** The API version of the `as` representation, from the `v=` parameter: v1 or v1beta1. */
   readonly version?: string;
   /** The parameters after the media type in the response's Content-Type. */
   readonly parameters?: string;
@@ -23,18 +23,21 @@ const TRANSFORMS: ReadonlySet<string> = new Set(["Table", "PartialObjectMetadata
 
 /** The response formats that an endpoint supports. */
 interface EndpointRestrictions {
-  /** Whether it can answer with a watch. */
+  /** Whether the endpoint supports watches. */
   readonly watchable?: boolean;
-  /** false if a response cannot be a Table or partial metadata: errors and discovery. */
+  /** Whether the response can be converted to a Table or partial metadata. False for errors and discovery. */
   readonly transforms?: boolean;
   /** Whether Table responses are supported. Objects posted to a subresource support only partial metadata. */
   readonly tables?: boolean;
   /** Whether upstream's router checks the media types first. False for paths that the aggregator serves. */
   readonly routed?: boolean;
-  /** Whether the endpoint returns plain text, as for logs. Clients still cannot request only text/plain. */
+  /**
+   * Whether the endpoint returns plain text, as logs do. Even then, an Accept header with only text/plain is rejected.
+   */
   readonly plain?: boolean;
   /**
-   * Whether the objects support protobuf. False for custom resources, but this does not restrict transformed responses.
+   * Whether the objects can be encoded as protobuf. False for custom resources, whose partial metadata can still be
+   * sent as protobuf.
    */
   readonly protobuf?: boolean;
 }
@@ -57,14 +60,15 @@ const restrictionsKey = ({
 const STREAMS = ["application/json;stream=watch", "application/vnd.kubernetes.protobuf;stream=watch"];
 
 /**
- * The router's error when no handler of the path has the requested types. Source: go-restful RouterJSR311.detectRoute.
+ * Builds the 406 that upstream's router returns if a route produces none of the accepted media types. Source:
+ * go-restful RouterJSR311.detectRoute.
  */
 export const routeNotAcceptable = (produces: readonly string[]): ApiError =>
   customError(406, "NotAcceptable", `406: Not Acceptable\n\nAvailable representations: ${produces.join(", ")}`, {});
 
 /**
- * Negotiates the response's media type, or throws a 406. The error has the router's message if no type matches, and the
- * negotiator's if only parameters mismatch. Source: negotiation.NegotiateMediaTypeOptions.
+ * Negotiates the response's media type, or throws a 406. The error is `routeNotAcceptable` if no media type matches,
+ * and `notAcceptable` if a type matches but its parameters do not. Source: negotiation.NegotiateMediaTypeOptions.
  */
 export function negotiate(header: string | undefined, options: EndpointRestrictions = {}): NegotiatedMediaType {
   if (!header) return { mediaType: "application/json" };
@@ -120,8 +124,9 @@ function selectMediaType(
 }
 
 /**
- * Negotiates the media type for aggregated discovery. Returns undefined unless the client accepts v2, because v2beta1
- * was removed (AggregatedDiscoveryRemoveBetaType). Source: apiserver pkg/endpoints/discovery/aggregated WrappedHandler.
+ * Negotiates the media type for aggregated discovery. Returns undefined if the client does not accept v2. v2beta1 is no
+ * longer served (AggregatedDiscoveryRemoveBetaType). Source: apiserver pkg/endpoints/discovery/aggregated
+ * WrappedHandler.
  */
 export function negotiateAggregated(header: string | undefined): NegotiatedMediaType | undefined {
   if (!header?.includes("APIGroupDiscoveryList")) return undefined;

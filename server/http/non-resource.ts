@@ -70,7 +70,7 @@ export interface NonResourceOptions {
   readonly serverMetrics: ServerMetrics;
 }
 
-/** The handler of one server. */
+/** Creates a server's handler for non-resource paths. */
 export function nonResourceHandler(options: NonResourceOptions): NonResourceHandler {
   const { services } = options;
   const { release } = services.kinds;
@@ -153,7 +153,7 @@ async function serveOpenIdDocument(
   if (document === undefined || parts.slice(1).join("/") !== path) return plainNotFound(reply);
   if (request.method !== "GET") throw methodNotSupported();
   if (!routeAccepts(request.headers.accept, types)) throw routeNotAcceptable(types);
-  // as bytes, because Fastify adds a charset to strings
+  // Send a Buffer, because Fastify would add a charset to the content type of a string.
   reply.header("content-type", types[0]).header("cache-control", "public, max-age=3600").send(Buffer.from(document));
 }
 
@@ -170,7 +170,8 @@ async function serveDiscovery(
   const { request, reply } = call;
   const { accept } = request.headers;
   const { kinds, store } = options.services;
-  // the aggregator answers /apis and the groups itself, for every method; other paths have a router
+  // Upstream's aggregator serves `/apis` and `/apis/<group>` directly, for any HTTP method. The other paths go through
+  // its router, which checks the method and the Accept header.
   const routed = head === "api" || third !== undefined;
   if (routed && second === undefined && request.method !== "GET") throw methodNotSupported();
   if (second === undefined) {
@@ -178,7 +179,7 @@ async function serveDiscovery(
     if (aggregatedType) {
       const groups = head === "api" ? kinds.groups : registeredGroups(kinds, store, "aggregated");
       // `/api` lists only the core group, and `/apis` all the others.
-      const picked = groups.filter((group) => (head === "api") === (group.name === ""));
+      const picked = groups.filter((group) => (head === "api" ? group.name === "" : group.name !== ""));
       const remote = await discoverAggregated(options.aggregator, kinds, picked);
       return sendAggregated(call, aggregateDiscovery(picked, kinds.all, remote), aggregatedType);
     }

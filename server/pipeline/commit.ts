@@ -39,7 +39,7 @@ function toWriteDecision(
 ): WriteDecision {
   if (action === "none") return { action };
   const unchanged = entry !== undefined && object === current;
-  // an unchanged object is not converted, because this could change the order of its fields
+  // Reuse the stored form of an unchanged object, because converting it could reorder its fields.
   const stored =
     unchanged && (kind.schema.builtIn || action === "delete")
       ? decodeEntry(entry, storedKind(kind))
@@ -116,7 +116,7 @@ export async function commit<T extends ApiObject>(
   const { action, object } = decision as CommitDecision;
   const response = decision?.action === "delete" ? decision.response : undefined;
   const entry = ctx.dryRun && action !== "none" ? undefined : outcome.entry;
-  // an object in another version is converted, which may need a webhook
+  // Reading the entry back may convert it from the storage version, which can require a webhook call.
   const read = (): ApiObject => (entry ? decodeEntry(entry, kind) : object);
   const responseObject =
     response ?? (kind.storedAs || usesConversionWebhook(kind) ? await retryWhilePending(read) : read());

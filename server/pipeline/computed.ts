@@ -8,7 +8,10 @@ import { type ComputedQuery, getResourceHook } from "./resources/types.js";
 import { EVERYTHING, type Selection } from "./selection.js";
 import type { RequestTarget, Services, VerbResponse } from "./types.js";
 
-/** Reads virtual resources, which are computed per request and have no resourceVersions or pagination. */
+/**
+ * Computes the objects of a virtual resource, and wraps them as store entries. Such objects are never stored, so they
+ * have no resourceVersion and are not paginated.
+ */
 
 function computeEntries(
   kind: Kind,

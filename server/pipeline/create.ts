@@ -83,9 +83,9 @@ function checkNoResourceVersion({ metadata: { resourceVersion = "" } }: ApiObjec
 
 function existsError(kind: Kind, object: ApiObject, current: ApiObject): ApiError {
   const error = alreadyExists(resourceName(kind), object.metadata.name ?? "");
-  // this error applies even if the object also has an explicit name
+  // Any object with `generateName` gets this error, even if it also has an explicit name.
   if (object.metadata.generateName) return generatedNameConflict(kind, error);
   if (!current.metadata.deletionTimestamp) return error;
-  // Source: registry.Store.Create
+  // Tell the client that the existing object is terminating. Source: registry.Store.Create
   return new ApiError({ ...error.status, message: `object is being deleted: ${error.status.message}` });
 }

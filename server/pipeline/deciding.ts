@@ -11,9 +11,10 @@ import type { DecisionServices, ExternalCall, Services } from "./types.js";
 const MAX_ATTEMPTS = 100;
 
 /**
- * Thrown to abort a read or write attempt, which is retried once `until` resolves. If `until` rejects, so does the
- * request. Throw it only from code that caches its results, such as custom object conversion. Admission uses
- * `DecisionServices.callExternal` instead. It is not an Error, because capturing a stack is expensive.
+ * Thrown to abort a read or write attempt. The attempt is retried when `until` resolves, and the request fails if it
+ * rejects. The code that throws this must cache the awaited result for the retry, as custom object conversion does.
+ * Admission plugins use `DecisionServices.callExternal` instead. This is not an Error, because capturing a stack trace
+ * is expensive.
  */
 export class PendingDecision {
   constructor(readonly until: () => Promise<unknown>) {}
@@ -92,7 +93,10 @@ class WriteAttempts implements DecisionServices {
     this.authenticateToken = services.authenticateToken;
   }
 
-  /** Begins an attempt. */
+  /**
+   * Starts an attempt on `draft`. Rewinds the UIDs and random numbers, so that the attempt gets the same ones as
+   * before.
+   */
   begin(draft: Draft): this {
     this.store = draft;
     this.#nextUid = 0;

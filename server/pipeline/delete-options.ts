@@ -1,11 +1,14 @@
 import { type FieldError, invalid as invalidField, notSupported } from "../../api/machinery/field.js";
 import type { DeleteParameters } from "./delete.js";
 
-/** Validates the options of a deletion. Source: apimachinery pkg/apis/meta/v1/validation ValidateDeleteOptions. */
+/**
+ * Validates the `dryRun` option, whose only allowed value is "All".
+ */
 
 export const validateDryRun = (values: readonly string[]): FieldError[] =>
   values.some((value) => value !== "All") ? [notSupported("dryRun", values, ["All"])] : [];
 
+/** Validates the options of a deletion. Source: apimachinery pkg/apis/meta/v1/validation ValidateDeleteOptions. */
 export function validateDeleteOptions(
   options: DeleteParameters & { readonly dryRun?: readonly string[] },
 ): FieldError[] {

@@ -35,7 +35,7 @@ const FOREGROUND = "foregroundDeletion";
 
 /** Set when a deletion is part of another request. */
 interface DeletionOrigin {
-  /** Part of a deletecollection, for which admission gets no name. */
+  /** Set if the deletion is part of a deletecollection request. Admission then sees an empty name. */
   readonly collection?: true;
   /** The enclosing request, such as an eviction, has already passed admission. */
   readonly skipAdmission?: true;
@@ -69,6 +69,7 @@ export async function remove(
   // deletion needs only metadata, so it works on the storage version
   const kind = storedKind(target.kind);
   warnOfPropagation(kind, ctx, options);
+  // Read the object first and discard it, so that the request fails if the conversion webhook does.
   if (!ctx.trusted && usesConversionWebhook(target.kind)) await readOne(services, target, () => {});
   const key = storageKey(kind, target.namespace, target.name);
   const deletion: Deletion = { target, options, origin };
@@ -78,7 +79,8 @@ export async function remove(
     outcome = plannedOutcome;
     return decision;
   });
-  // a client that says orphanDependents=false is told whether the object is still there (handlers.DeleteResource)
+  // If the object is not removed at once, the status code is 202 for `orphanDependents=false`, and 200 otherwise.
+  // Source: handlers.DeleteResource.
   const pendingCode = options.orphanDependents === false ? 202 : 200;
   const afterDelete = async (object: ApiObject): Promise<void> => {
     if (!ctx.dryRun) await getResourceHook(services, kind)?.afterDelete?.(object, ctx, services);
@@ -96,6 +98,7 @@ export async function remove(
       ? retryWhilePending(() => entryResponse(pendingCode, target.kind, entry))
       : objectResponse(pendingCode, await servedObject());
   }
+  // The outcome is "zero-grace": the object is now marked, and a second commit removes it.
   if (ctx.dryRun) return objectResponse(200, await servedObject());
   const removal = await commit(services, ctx, kind, key, (current, attempt) => {
     if (!current || current.metadata.uid !== result.object.metadata.uid)
@@ -129,6 +132,7 @@ function deletionResponse(kind: Kind, object: ApiObject, code: VerbResponse["cod
   return objectResponse(code, { kind: "Status", apiVersion: "v1", metadata: {}, status: "Success", details });
 }
 
+/** Checks preconditions, runs admission, and decides whether to remove the object or only mark it as terminating. */
 function planDeletion(
   services: DecisionServices,
   ctx: RequestContext,
@@ -213,8 +217,9 @@ export function checkPreconditions(
 }
 
 /**
- * Sets deletion time and grace on `meta`. Returns the grace in seconds, undefined if the kind has no graceful deletion,
- * "pending" when a deletion with the same or a shorter grace is under way. Source: rest.BeforeDelete.
+ * Sets the deletion timestamp and grace period on `meta`, and returns the grace period in seconds. Returns undefined if
+ * the deletion is not graceful, and "pending" if the object is already terminating with the same or a shorter grace
+ * period. Source: rest.BeforeDelete.
  */
 function applyGracePeriod(
   services: DecisionServices,
@@ -224,6 +229,7 @@ function applyGracePeriod(
   options: DeleteParameters,
 ): number | undefined | "pending" {
   if (!kind.gracefulDeletion) return undefined;
+  // A negative grace period counts as one second.
   const requested =
     options.gracePeriodSeconds !== undefined && options.gracePeriodSeconds < 0 ? 1 : options.gracePeriodSeconds;
   if (meta.deletionTimestamp) {
@@ -249,7 +255,7 @@ function applyGracePeriod(
   return grace;
 }
 
-/** Source: registry.markAsDeleting. */
+/** Marks an object as terminating from now on, with a grace period of zero. Source: registry.markAsDeleting. */
 function markDeleting(services: DecisionServices, meta: ObjectMeta): void {
   if (!meta.deletionTimestamp && meta.generation) meta.generation++;
   if (!meta.deletionTimestamp || Date.parse(meta.deletionTimestamp) > services.now())

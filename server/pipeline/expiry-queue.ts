@@ -10,10 +10,13 @@ export interface ExpiryItem {
 
 /** The number of items per compressed block. Compressing a block takes 0.5 ms and saves 90% of its memory. */
 const BLOCK_SIZE = 512;
-/** The number of blocks that are cleaned up at a time: enough to remove items faster than new ones arrive. */
+/**
+ * The number of blocks that one `cleanUp` call processes. This is enough to remove stale items faster than new ones
+ * arrive.
+ */
 const BLOCKS_PER_CLEANUP = 2;
 
-/** Consecutive items. Blocks that wait for a long time are compressed. */
+/** A run of consecutive queue items, which can be compressed while they wait. */
 class ExpiryBlock {
   #items: readonly ExpiryItem[] | string;
 
@@ -36,7 +39,7 @@ class ExpiryBlock {
     const { items } = this;
     const columns = [items.map(({ key }) => key), items.map(({ revision }) => revision), items.map(({ due }) => due)];
     deflateRaw(JSON.stringify(columns), { level: 3 }, (error, bytes) => {
-      // stored as a string, because V8's heap does not fragment
+      // Store the bytes as a string. Unlike Buffers, strings are on V8's heap, which does not fragment.
       if (!error) this.#items = bytes.toString("latin1");
     });
   }
@@ -89,7 +92,10 @@ export class ExpiryQueue {
     this.#length--;
   }
 
-  /** Removes some items that are no longer needed. Repeated calls reach all items. */
+  /**
+   * Removes the items for which `isLive` is false from one part of the queue. Successive calls cycle through the whole
+   * queue.
+   */
   cleanUp(isLive: (key: string, revision: number) => boolean): void {
     const keepLive = (items: readonly ExpiryItem[]): ExpiryItem[] => {
       const kept = items.filter(({ key, revision }) => isLive(key, revision));

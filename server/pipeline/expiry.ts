@@ -27,17 +27,17 @@ interface ExpiryOptions {
 
 const HOUR = 3_600_000;
 
-/** The number of removed entries in the queue after which it is cleaned up. */
+/** The queue is cleaned up when its length exceeds twice the number of Events by more than this. */
 const CLEANUP_THRESHOLD = 1000;
-/** The number of Events that are removed at a time. After a pause of an hour, all are due. */
+/** The number of Events deleted per batch. If the cluster was stopped for an hour, every Event expires at once. */
 const DELETE_BATCH_SIZE = 512;
 /** The number of Events that are read or sorted in one step. */
 const SCAN_BATCH_SIZE = 1024;
 
 /**
- * Deletes Events one hour after their last write, like an etcd lease. Events that exist at startup use their newest
- * timestamp. All Events share one TTL, so a FIFO and a single timer suffice. Source: pkg/registry/core/event/storage
- * (TTLFunc), etcd3 lease manager.
+ * Deletes Events one hour after their last write, as an etcd lease would. For an Event that exists at startup, its
+ * newest timestamp is taken as the last write. All Events have the same TTL, so they expire in write order, and one
+ * timer is enough. Source: pkg/registry/core/event/storage (TTLFunc), etcd3 lease manager.
  */
 export function startEventExpiry(
   services: Services,
@@ -65,7 +65,10 @@ export function startEventExpiry(
     return Math.min(entry ? writtenAt(entry, kind) : startTime, startTime) + ttlMs;
   };
   const isLive = (key: string, revision: number): boolean => services.store.get(key)?.revision === revision;
-  /** The Events from before startup are drained first. Nothing expires until they are sorted. */
+  /**
+   * Returns the queue to expire Events from: first `existing`, then `queue`. Returns undefined while the existing
+   * Events are still being sorted.
+   */
   const currentQueue = (): ExpiryQueue | undefined => (existing?.length === 0 ? queue : existing);
   const scheduleExpiry = (): void => {
     if (timer !== undefined || isDeleting || stopped) return;

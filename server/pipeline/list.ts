@@ -28,9 +28,9 @@ export const DEFAULT_LIST_PARAMETERS: ListParameters = {
 export interface ListPage {
   readonly kind: Kind;
   readonly entries: readonly KeyValue[];
-  /** "" for objects that are not stored. */
+  /** The list's resourceVersion, or "" for a virtual resource. */
   readonly resourceVersion: string;
-  /** "" on the last page. */
+  /** The token for the next page, or "" on the last page. */
   readonly continue: string;
   readonly remainingItemCount?: number;
 }
@@ -172,7 +172,10 @@ function buildPage(
 const nextStart = (kind: Kind, prefix: string, { key }: KeyValue): string =>
   `${kind.uncached ? "" : "/"}${key.slice(prefix.length)}\0`;
 
-/** Source: storage.EncodeContinue. An `rv` of -1 means the latest revision (inconsistent continuation). */
+/**
+ * Encodes a continue token. An `rv` of -1 continues at the latest revision, so the pages may be inconsistent. Source:
+ * storage.EncodeContinue.
+ */
 function encodeContinue(start: string, rv: number): string {
   const token = JSON.stringify({ v: "meta.k8s.io/v1", rv, start });
   return Buffer.from(token).toString("base64url");
@@ -197,8 +200,8 @@ function decodeContinue(token: string): { rv: number; start: string } {
   if (token.length % 4 === 1) throw badContinue(`illegal base64 data at input byte ${token.length - 1}`);
   const bytes = Buffer.from(token, "base64url");
   const [firstByte = 0] = bytes;
-  // A non-ASCII first byte is reported alone, as Go's scanner does, even if it starts a UTF-8 sequence. Bytes below
-  // 0xa0 are control characters, and are escaped.
+  // Go's JSON scanner reports a non-ASCII first byte as a character of its own, even if it starts a UTF-8 sequence.
+  // Bytes below 0xa0 are control characters, so they are escaped in the message.
   if (firstByte >= 0x80)
     throw badContinue(
       `invalid character '${firstByte < 0xa0 ? `\\u00${firstByte.toString(16)}` : String.fromCharCode(firstByte)}' looking for beginning of value`,
@@ -217,8 +220,8 @@ function decodeContinue(token: string): { rv: number; start: string } {
   ) as typeof value;
   for (const [name, type] of TOKEN_FIELDS) {
     const part: unknown = value[name];
-    if (part === undefined || part === null || (type === "int64" ? Number.isInteger(part) : typeof part === type))
-      continue;
+    const hasExpectedType = type === "int64" ? Number.isInteger(part) : typeof part === type;
+    if (part === undefined || part === null || hasExpectedType) continue;
     const description = typeof part === "number" && type === "int64" ? `number ${part}` : jsonKind(part);
     throw badContinue(
       `json: cannot unmarshal ${description} into Go struct field continueToken.${name} of type ${type}`,

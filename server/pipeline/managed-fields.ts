@@ -82,7 +82,8 @@ export function trackUpdate<T extends ApiObject>(
   return updateManagedFields({
     schema: kind.schema,
     live,
-    // the built-in controllers may write fields that an older Kubernetes version lacks
+    // Drop the fields that the cluster's Kubernetes version lacks, because the built-in controllers may still write
+    // them.
     next: withoutUnknownFields(services.kinds.release, kind.schema, next),
     manager: getFieldManager(ctx),
     subresource,

@@ -98,6 +98,7 @@ function planUpdate(
   const hook = getResourceHook(services, kind);
   const restored = hook?.restoreHiddenFields?.(current) ?? current;
   const object = change.transform(restored, services);
+  // `transform` returns its argument to signal that there is nothing to update.
   if (object === restored) return { action: "none", object: current };
   setTypeMeta(object, kind);
 
@@ -127,7 +128,8 @@ function planUpdate(
     return { action: "delete", object: current, response: next };
   }
   if (!sameContent(next, current)) return { action: "put", object: isMutated ? pruneUnknownFields(kind, next) : next };
-  // a custom object is rewritten if its storage version or schema has changed
+  // The content is unchanged. A custom object is still passed on as a put, because its stored form changes with the
+  // storage version or schema. `commit` skips the write if the bytes are equal.
   return { action: kind.schema.builtIn ? "none" : "put", object: current };
 }
 

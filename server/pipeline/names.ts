@@ -37,7 +37,7 @@ export async function createWithGeneratedName(
   }
 }
 
-/** Source: errors.NewGenerateNameConflict. */
+/** Builds the 409 error for a generated name that is already taken. Source: errors.NewGenerateNameConflict. */
 export function generatedNameConflict(kind: Kind, error: ApiError): ApiError {
   const name = error.status.details?.name ?? "";
   const message = `${qualifiedResource(resourceName(kind))} ${quote(name)} already exists, the server was not able to generate a unique name for the object`;

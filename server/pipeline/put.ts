@@ -66,9 +66,12 @@ function editToChange(ctx: RequestContext, target: RequestTarget, edit: Edit): O
       else kind.defaults?.(object, services.kinds.release, services.now());
       // For a status update, reuse the unchanged top-level fields of `current`, so that comparisons can skip them by
       // identity.
-      if (subresource === "status")
-        for (const name in object)
-          if (name !== "metadata" && name !== "status" && next[name] === current?.[name]) object[name] = next[name];
+      if (subresource === "status") {
+        for (const name in object) {
+          if (name === "metadata" || name === "status") continue;
+          if (next[name] === current?.[name]) object[name] = next[name];
+        }
+      }
       return trackUpdate(services, ctx, target, current, object);
     },
   };

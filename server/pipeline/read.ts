@@ -5,7 +5,10 @@ import { retryWhilePending } from "./deciding.js";
 import { convertUncached } from "./objects.js";
 import type { RequestTarget, Services } from "./types.js";
 
-/** Pins a store's state at the first read, so that it stays consistent while waiting for a webhook. */
+/**
+ * Wraps a store so that repeating a get or list returns its first result. A read that is retried after a webhook call
+ * then sees the same state.
+ */
 function snapshotStore(store: Store): Store {
   const entries = new Map<string, KeyValue | undefined>();
   const lists = new Map<string, ListResult>();
@@ -50,8 +53,8 @@ export function read<T>(
 }
 
 /**
- * Reads one object, bypassing the conversion cache. Upstream also reads from etcd for gets and deletes, so webhook
- * changes show immediately. Source: apiserver pkg/storage/cacher/delegator.go Get.
+ * Reads one object, bypassing the conversion cache, so that a change in the webhook's behaviour shows immediately.
+ * Upstream likewise bypasses its cache for gets and deletes. Source: apiserver pkg/storage/cacher/delegator.go Get.
  */
 export function readOne<T>(
   services: Services,

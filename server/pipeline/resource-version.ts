@@ -11,9 +11,9 @@ export function validateResourceVersion(text: string): string | undefined {
 const MAX_UINT64 = 2n ** 64n - 1n;
 
 /**
- * Parses a resourceVersion, returning 0 if it is empty. `createError` wraps upstream's message, because status codes
- * differ by verb. Values beyond 2^53 are rounded, since they are in the future anyway. Source:
- * storage.APIObjectVersioner.ParseResourceVersion.
+ * Parses a resourceVersion, returning 0 if it is empty. The caller supplies `createError`, because the status code for
+ * an invalid value differs by verb. Values above 2^53 lose precision, which is harmless because no store reaches them.
+ * Source: storage.APIObjectVersioner.ParseResourceVersion.
  */
 export function parseResourceVersion(text: string, createError: (reason: string) => Error): number {
   if (text === "") return 0;

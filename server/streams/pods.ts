@@ -5,7 +5,7 @@
 import type { Duplex, Readable, Writable } from "node:stream";
 import type { PodLogOptions } from "../../api/kinds/schema/api/core.v1.js";
 
-/** One container of a pod that exists. */
+/** Identifies a container of an existing pod. */
 export interface ContainerReference {
   readonly namespace: string;
   readonly pod: string;
@@ -42,7 +42,9 @@ export interface LogStream extends AsyncIterable<Uint8Array> {
 
 /** Streaming operations on pods. Errors have the kubelet's message, and an HTTP `status` that defaults to 500. */
 export interface StreamingRuntime {
-  /** The log as text that is ready to send. With `follow` it ends with the container. */
+  /**
+   * Opens a container's log, formatted for the client. With `follow`, the stream stays open until the container exits.
+   */
   logs(target: ContainerReference, options: PodLogOptions): Promise<LogStream>;
   /** Runs a command. With `terminal`, it gets a TTY of that size, and all output goes to stdout. */
   exec(

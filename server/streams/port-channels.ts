@@ -41,7 +41,8 @@ export async function forwardChannels(
     } catch (failure) {
       channels.send(errorChannel, Buffer.from(publicMessage(failure)));
     }
-    // The pod's connection can close while data is still buffered for a slow client.
+    // Wait until the output is sent, because the pod can close its connection while data is still buffered for a slow
+    // client.
     await flush(sink);
   };
   await Promise.all(ports.map(forward));

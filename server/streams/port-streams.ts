@@ -8,7 +8,10 @@ import type { SpdyStream } from "./spdy/stream.js";
 
 export type PodReference = Omit<ContainerReference, "container">;
 
-/** The timeout for the second stream of a pair. Source: DefaultStreamCreationTimeout. */
+/**
+ * How long to wait for a connection's second stream (data or error) after the first one was opened. Source:
+ * DefaultStreamCreationTimeout.
+ */
 const PAIRING_TIMEOUT_MS = 30_000;
 
 interface StreamPair {
@@ -40,8 +43,8 @@ export class PortStreams implements SpdyHandler {
 
   open(stream: SpdyStream): void {
     const type = stream.headers.get("streamtype") as "data" | "error";
-    // Old clients send no request ID, so use the error stream's ID. They open the data stream directly after it, and
-    // client stream IDs increase by 2.
+    // Old clients send no request ID, so the error stream's ID is used instead. For a data stream that is its own ID
+    // minus 2, because it is opened right after the error stream and client stream IDs go up by 2.
     const requestId = stream.headers.get("requestid") || String(type === "error" ? stream.id : stream.id - 2);
     const pair = this.pendingPairs.get(requestId) ?? this.addPendingPair(requestId);
     if (pair[type]) {

@@ -5,7 +5,8 @@ import type { WireClock } from "./call.js";
 const IDLE_TIMEOUT_MS = 1000;
 
 /**
- * Passes data between client and port until both have ended. Rejects with the error that broke the port's connection.
+ * Copies data in both directions between the client and a pod's port, until the connection to the port closes. Rejects
+ * if that connection failed.
  */
 export function pump(
   client: { readonly source: Readable; readonly sink: Writable },

@@ -5,8 +5,8 @@ const MAX_MESSAGE_LENGTH = 1024;
 const MAX_DIMENSION = 65_535;
 
 /**
- * Reads the sizes of a client's terminal from a stream of JSON: `{"Width":80,"Height":24}`. Invalid ones are skipped,
- * as in containerd.
+ * Creates a decoder for a stream of terminal resize messages, such as `{"Width":80,"Height":24}`. Invalid messages are
+ * skipped, as in containerd.
  */
 export function createResizeDecoder(report: (size: TerminalSize) => void): (bytes: Uint8Array) => void {
   let text = "";

@@ -7,10 +7,10 @@ import type { CommandOutcome } from "./outcome.js";
 import type { CommandStreams, ContainerSession, TerminalSize } from "./pods.js";
 import type { TerminalSizes } from "./terminal-sizes.js";
 
-/** The client's streams, for every protocol. */
+/** An exec or attach client, independent of whether it uses SPDY or WebSocket. */
 export interface StreamClient {
   readonly streams: CommandStreams;
-  /** Calls `run` for every size of the client's terminal. */
+  /** Calls `run` each time the client reports its terminal size. */
   onResize(run: (size: TerminalSize) => void): void;
   onClose(run: () => void): void;
   /** Sends the result and closes the connection. */
@@ -23,6 +23,7 @@ export interface StreamClient {
  */
 const LAST_INPUT_MS = 50;
 
+/** Discards input until the stream closes, for at most LAST_INPUT_MS. */
 async function drain(stream: Readable | undefined, clock: WireClock): Promise<void> {
   if (!stream || stream.readableEnded || stream.destroyed) return;
   stream.resume();

@@ -52,7 +52,8 @@ export function spdyClient(
           // the client's data on all other streams is discarded
           if (type !== "stdin" && type !== "resize") stream.resume();
           streams.set(type, stream);
-          if (!TYPES.every((name) => !needed[name] || streams.has(name))) return;
+          const isStreamMissing = TYPES.some((name) => needed[name] && !streams.has(name));
+          if (isStreamMissing) return;
           clock.clearTimeout(timer);
           resolve(client);
         },

@@ -1,11 +1,11 @@
 import type { WireClock } from "./call.js";
 import type { TerminalSize } from "./pods.js";
 
-/** Clients send the size of their terminal directly after they connect. This is the time to wait for it. */
+/** How long to wait for the initial terminal size, which clients send right after connecting. */
 const INITIAL_SIZE_TIMEOUT_MS = 100;
 const DEFAULT_SIZE: TerminalSize = { columns: 80, rows: 24 };
 
-/** The sizes of a client's terminal, which may arrive before the session exists. */
+/** Forwards a client's terminal sizes to its session, and buffers those that arrive before the session exists. */
 export class TerminalSizes {
   /** The first size, or the default when the client sends none. */
   readonly first: Promise<TerminalSize>;

@@ -5,7 +5,7 @@ import { loadOnce } from "../codec/lazy.js";
 import type { UpgradeConnection } from "../http/upgrade.js";
 import { MessageWriter } from "./message-writer.js";
 
-/** A longer message ends the connection. Source: x/net/websocket DefaultMaxPayloadBytes. */
+/** The size limit for a message. Exceeding it ends the connection. Source: x/net/websocket DefaultMaxPayloadBytes. */
 const MAX_MESSAGE_BYTES = 32 * 1024 * 1024;
 /** The interval of TCP keep-alive probes. Source: net.ListenConfig. */
 const KEEP_ALIVE_MS = 15_000;
@@ -21,7 +21,7 @@ export const requestedProtocols = (response: ServerResponse): string[] => {
 export interface NegotiatedWebSocket {
   readonly socket: WebSocket;
   readonly messages: MessageWriter;
-  /** "" when the client named none. */
+  /** The negotiated subprotocol, or "" if the client requested none. */
   readonly protocol: string;
 }
 
@@ -55,7 +55,7 @@ export async function openWebSocket(
   server.handleUpgrade(response.req, socket, head, (client) => {
     opened = client;
   });
-  // the library has answered an invalid handshake already
+  // If the handshake was invalid, `ws` has already sent an error response.
   if (!opened) return undefined;
   socket.setKeepAlive(true, KEEP_ALIVE_MS);
   return { socket: opened.on("error", () => {}), messages: new MessageWriter(opened, socket), protocol };

@@ -1,7 +1,4 @@
-/**
- * The URL in a webhook's configuration. Sources: apiserver pkg/util/webhook/client.go hookClientConfig; client-go
- * rest.Request URL.
- */
+/** Builds the request URL from a webhook's `clientConfig`. */
 import { posix } from "node:path";
 import { quote } from "../../api/machinery/field.js";
 
@@ -59,7 +56,7 @@ export function webhookUrl({ url = "", service }: WebhookAddress, timeoutSeconds
   return { protocol, host, path: cleanPath(path) + query };
 }
 
-/** The target of a redirect. */
+/** Resolves a redirect's Location header against the current URL. */
 export function resolveRedirect(from: UrlParts, to: string): UrlParts {
   if (!URL.canParse(to, formatUrl(from)))
     throw new Error(`failed to parse Location header ${quote(to)}: parse ${quote(to)}: invalid URL`);

@@ -49,9 +49,9 @@ const MAX_RETRIES = 10;
 const CLIENT_TIMEOUT_SECONDS = 30;
 
 /**
- * Creates the webhook client. With `servicesOnly`, webhooks configured by URL are unreachable. `findProxy` applies only
- * to those webhooks, because Services are reached in-process. (kube-apiserver also proxies Services, unless NO_PROXY
- * has `.svc`.)
+ * Creates the webhook client. If `servicesOnly` is true, webhooks configured by URL are unreachable. `findProxy` is
+ * used only for webhooks configured by URL, because Services are reached in-process. This differs from kube-apiserver,
+ * which also proxies Services unless NO_PROXY has `.svc`.
  */
 export function createWebhookClient(
   findService: FindService,
@@ -95,7 +95,7 @@ interface WebhookTransports {
 
 /** A webhook request that follows redirects and honours Retry-After. */
 class RetryingWebhookRequest {
-  /** The last URL, for errors. */
+  /** The most recently requested URL, which error messages include. */
   lastUrl: string;
 
   constructor(
@@ -185,6 +185,7 @@ class RetryingWebhookRequest {
   }
 }
 
+/** Returns the body of a successful response (101, or 200 to 206). Throws for other codes, and for an empty body. */
 function bodyOrThrow({ code, headers, text }: WebhookReply): string {
   const type = headers["content-type"];
   if (code !== 101 && (code < 200 || code > 206)) throw new WebhookError(responseErrorText(code, type, text));

@@ -27,7 +27,7 @@ const MAX_IDLE_SOCKETS = 25;
 const peerOf = (options: ClientRequestArgs | undefined): ConnectionPeer =>
   (options as unknown as { readonly peer: ConnectionPeer }).peer;
 
-/** Creates the connections for `request({ agent, peer })`. Errors already have Go's message. */
+/** An HTTP agent that connects to the `peer` in the request options. Its connection errors are worded as in Go. */
 export class WebhookAgent extends Agent {
   constructor() {
     super({ keepAlive: true, timeout: IDLE_MS, maxFreeSockets: MAX_IDLE_SOCKETS });

@@ -1,7 +1,4 @@
-/**
- * Calls the conversion webhook of a definition. Source: apiextensions-apiserver
- * pkg/apiserver/conversion/webhook_converter.go.
- */
+/** Calls a CRD's conversion webhook. Source: apiextensions-apiserver pkg/apiserver/conversion/webhook_converter.go. */
 import { readConvertedObject } from "../../api/kinds/apiextensions/conversion/converted.js";
 import {
   ConversionReviewError,
@@ -43,7 +40,8 @@ export function createWebhookConverter(
       );
     } catch (error) {
       if (!(error instanceof WebhookError || error instanceof ConversionReviewError)) throw error;
-      // only the webhook can convert to the other version, so the request cannot continue without a response
+      // Unlike an admission webhook, a conversion webhook cannot be skipped if its pods are only simulated. Fail with
+      // the explanatory warning instead.
       const reason = error instanceof SimulatedServiceError ? error.warning : error.message;
       throw new ConversionReviewError(
         `conversion webhook for ${kindText(object.apiVersion ?? "", object.kind ?? "")} failed: ${reason}`,

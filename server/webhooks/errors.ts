@@ -11,9 +11,9 @@ export class WebhookConfigError extends WebhookError {
 }
 
 /**
- * The pods of the webhook's service are simulated, so they cannot answer. Admission continues without the response, and
- * sends the client `warning`, which is the same for all webhooks of a service. With strict webhooks this error does not
- * occur.
+ * Thrown if the pods behind a webhook's Service are only simulated, and so cannot respond. Admission then skips the
+ * webhook, and sends `warning` to the client. All webhooks of a Service have the same warning. Never thrown with strict
+ * webhooks.
  */
 export class SimulatedServiceError extends WebhookError {
   override name = "SimulatedService";

@@ -27,8 +27,8 @@ export interface WebhookReply {
 }
 
 /**
- * A deadline in `performance.now()` time. It records whether it is the HTTP client's timeout, for which Go has
- * different errors.
+ * A request's deadline, in `performance.now()` time. `isClientTimeout` is true if it comes from the HTTP client's own
+ * timeout, for which Go has different error messages.
  */
 export interface Deadline {
   readonly at: number;
@@ -42,8 +42,8 @@ export const HEADERS = {
 };
 
 /**
- * 1.5 times the request size limit, which fits a base64 patch of any object. kube-apiserver has no limit, but here a
- * huge response would block other clients.
+ * The size limit for a webhook's response. It is 1.5 times the request size limit, so a base64 patch of any object
+ * fits. kube-apiserver has no such limit, but here a huge response would block other clients.
  */
 const MAX_RESPONSE_BYTES = 4.5 * 1024 * 1024;
 
@@ -53,7 +53,7 @@ const readBodyError = (reason: string): WebhookError =>
 
 const DEADLINE_EXCEEDED = "context deadline exceeded";
 
-/** Go's error after the deadline. */
+/** Builds Go's error for a request that exceeded its deadline. */
 export function createTimeoutError({ isClientTimeout }: Deadline, hasResponse: boolean): Error {
   if (hasResponse)
     return readBodyError(

@@ -11,7 +11,10 @@ const CONNECT_ERRORS: Readonly<Record<string, string>> = {
   ETIMEDOUT: "i/o timeout",
 };
 
-/** Node's additional fields in errors. If a name has several addresses, there is one error for each. */
+/**
+ * The extra fields that Node adds to socket errors. If a host name has several addresses, `errors` has one failure per
+ * address.
+ */
 interface SocketFailure extends NodeJS.ErrnoException {
   readonly reason?: string;
   readonly address?: string;
@@ -40,7 +43,7 @@ const formatAddress = (address = "", port = 0): string => `${address.includes(":
  */
 export function goError(failure: NodeJS.ErrnoException, host: string, socketAddresses: string): string {
   // If the host had several addresses, report the error of the first.
-  const { errors: [first = failure as SocketFailure] = [] } = failure as SocketFailure;
+  const first = (failure as SocketFailure).errors?.[0] ?? (failure as SocketFailure);
   const { code = "", message, syscall, address = host, port, reason, rawPacket } = first;
   if (syscall === "connect" && Object.hasOwn(CONNECT_ERRORS, code))
     return `dial tcp ${formatAddress(address, port)}: ${CONNECT_ERRORS[code]}`;

@@ -1,4 +1,4 @@
-/** Programs outside the cluster that serve as a Service's backend. */
+/** Parses the addresses of programs that run outside the cluster and act as a Service's backend. */
 import { isIP } from "node:net";
 
 export interface ProgramAddress {

@@ -35,8 +35,8 @@ export interface ServiceRouting {
 }
 
 /**
- * Finds the program that a user has put behind a service. Throws when the service's annotation is not an address on
- * this machine.
+ * Returns the address of the external program that the user configured as a Service's backend, if any. Throws if the
+ * Service's served-at annotation is not a loopback address.
  */
 export function findServiceProgram(
   programs: ServiceRouting["programs"],
@@ -51,7 +51,7 @@ export function findServiceProgram(
   );
 }
 
-/** The service's address for the API server. */
+/** The address at which the API server reaches a Service. */
 interface ResolvedService {
   /** The cluster IP, or the external name. */
   readonly host: string;
@@ -82,6 +82,7 @@ export function createServiceResolver(
 ): FindService {
   return (namespace, name, port) => {
     const { host, isExternal, annotations } = resolveService(store, namespace, name, port);
+    // With `isClosed`, the served-at annotation is ignored.
     const program = findServiceProgram(programs, namespace, name, port, isClosed ? {} : annotations);
     if (program) return program;
     if (isExternal && isClosed) throw unreachable(host, port);
@@ -111,7 +112,7 @@ export function createServiceResolver(
   };
 }
 
-/** Node's error for a failed connection. */
+/** Builds an error like the one that Node reports for a failed connection. */
 const connectionError = (code: string | undefined, address: string, port: number): NodeJS.ErrnoException =>
   Object.assign(new Error(code), { code, syscall: "connect", address, port });
 

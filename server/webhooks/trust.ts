@@ -10,7 +10,7 @@ import { verifyHostname } from "./hostname.js";
 
 /** The CAs to trust, from a caBundle or the system. */
 export interface WebhookTrust {
-  /** Part of the connection pool's key. */
+  /** A unique ID, so that pooled connections are not shared between different trust settings. */
   readonly id: number;
   readonly context: SecureContext;
   readonly bundle: readonly X509Certificate[];
@@ -52,7 +52,8 @@ export class TrustCache {
       caBundle === "" ? undefined : splitPemCertificates(Buffer.from(caBundle, "base64").toString("latin1"));
     const trust = {
       id: this.#next++,
-      // Go trusts every certificate in the bundle, even if it is not an authority
+      // Go trusts every certificate in the bundle, even one that is not a CA. `allowPartialTrustChain` makes Node do so
+      // too.
       context: createSecureContext({
         ...this.identity?.(),
         ca: certificates && [...certificates],
@@ -87,14 +88,17 @@ export function verifyServerCertificate(
   // Knative issues such certificates.
   const isSignedByBundle =
     reason === "DEPTH_ZERO_SELF_SIGNED_CERT" && bundle.some((authority) => hasSigned(authority, certificate, now));
-  if (isSignedByBundle && (certificate.keyUsage?.some((purpose) => SERVER_USAGES.includes(purpose)) ?? true))
-    return undefined;
+  if (isSignedByBundle && allowsServerAuth(certificate)) return undefined;
   if (isSignedByBundle || reason === "INVALID_PURPOSE") return "x509: certificate specifies an incompatible key usage";
   return `x509: certificate signed by unknown authority${wrongAuthorityHint(certificate, bundle, now)}`;
 }
 
 /** The OIDs of the extended key usages `serverAuth` and `anyExtendedKeyUsage`. */
 const SERVER_USAGES = ["1.3.6.1.5.5.7.3.1", "2.5.29.37.0"];
+
+/** A certificate without extended key usages may be used for any purpose. */
+const allowsServerAuth = ({ keyUsage }: X509Certificate): boolean =>
+  keyUsage?.some((purpose) => SERVER_USAGES.includes(purpose)) ?? true;
 
 const hasSigned = (authority: X509Certificate, certificate: X509Certificate, now: Date): boolean =>
   authority.ca &&

@@ -16,23 +16,25 @@ export interface DiskRow {
 /** Several rows in one result: three JSON arrays of numbers, and the concatenated values. */
 type JoinedRows = [revisions: string, created: string, sizes: string, values: Buffer | null];
 
-/** The maximum number of rows that are read at once. The largest objects have 1.5 MiB. */
+/** The maximum number of rows in one batch. A single row can be as large as 1.5 MiB. */
 const MAX_READ_AHEAD_ROWS = 32;
 
 /**
- * Reads rows by revision. A driver call costs five times as much as a row, so sequential reads fetch growing batches.
+ * Reads rows by revision. Calling the SQLite driver costs five times as much as fetching one more row, so rows that are
+ * requested in sequence are fetched in growing batches.
  */
 export class RowReader {
   readonly #selectOne: SqliteStatement;
   readonly #selectMany: SqliteStatement;
-  /** The most recently fetched batch of rows. `#next` is the revision that a sequential reader would request next. */
+  /** The most recently fetched rows, by revision. */
   #lastBatch = new Map<number, DiskRow>();
+  /** The revision that a sequential reader would request after the last batch. */
   #next: number | undefined;
   #isClosed = false;
 
   constructor(db: Database) {
     this.#selectOne = db.prepare("SELECT created, value FROM log WHERE revision = ?").raw();
-    // The values are returned as bytes, because libsql ends the process if a text is invalid.
+    // The values are cast to a BLOB, because libsql aborts the process if a TEXT result is not valid text.
     this.#selectMany = db
       .prepare(
         `SELECT json_group_array(revision), json_group_array(created), json_group_array(length(log.value)), CAST(group_concat(log.value, '') AS BLOB)
@@ -66,7 +68,9 @@ export class RowReader {
 
   #readOne(revision: number): Map<number, DiskRow> {
     const row = this.#selectOne.get(revision) as [created: number, bytes: Buffer] | undefined;
-    return new Map(row && [[revision, { created: row[0], bytes: row[1] }]]);
+    if (!row) return new Map();
+    const [created, bytes] = row;
+    return new Map([[revision, { created, bytes }]]);
   }
 
   /**
@@ -74,9 +78,13 @@ export class RowReader {
    * store.
    */
   #readMany(wanted: readonly number[]): Map<number, DiskRow> | undefined {
-    const columns = this.#selectMany.get(JSON.stringify(wanted)) as JoinedRows;
-    const [revisions, created, sizes] = [0, 1, 2].map((i) => JSON.parse(columns[i] as string) as number[]);
-    const values = columns[3] ?? Buffer.alloc(0);
+    const [revisionsJson, createdJson, sizesJson, joinedValues] = this.#selectMany.get(
+      JSON.stringify(wanted),
+    ) as JoinedRows;
+    const [revisions, created, sizes] = [revisionsJson, createdJson, sizesJson].map(
+      (json) => JSON.parse(json) as number[],
+    );
+    const values = joinedValues ?? Buffer.alloc(0);
     const rows = new Map<number, DiskRow>();
     let end = 0;
     for (const [i, revision] of revisions.entries()) {

@@ -1,25 +1,37 @@
-/** Saves memory in large stores by keeping cold entries only in parsed form. */
+/**
+ * Saves memory in large stores by "shrinking" entries: dropping their encoded bytes, and keeping only the parsed
+ * object.
+ */
 import { entrySize, isShrinkableEntry, type StoredEntry } from "../entry.js";
 import type { ChangeEvent } from "../event.js";
 import { resourcePrefix } from "../keys.js";
 import type { KeyValue } from "../store.js";
 
-/** The growth in unshrunk bytes that triggers the next scan. */
+/** The next scan is due when the entries that could be shrunk have grown by this many bytes. */
 const STEP_BYTES = 4 * 1024 * 1024;
 
 /** Shrinking this many entries blocks the event loop for about a millisecond. */
 const ENTRIES_PER_TURN = 64;
-/** A scan normally waits for this long without writes, and with event loop utilization below IDLE_UTILIZATION. */
+/**
+ * A due scan waits until the store has been idle for this long. Idle means no writes, and event loop utilization below
+ * IDLE_UTILIZATION.
+ */
 const IDLE_MS = 100;
 const IDLE_UTILIZATION = 0.5;
-/** A scan runs at once if the unshrunk bytes exceed their limit by this many times STEP_BYTES. */
+/** A due scan stops waiting for idle time once BUSY_STEPS * STEP_BYTES more bytes have accumulated. */
 const BUSY_STEPS = 2;
 /** When this many entries have been shrunk, the store counts as large. */
 const LARGE_STORE_ENTRIES = 5000;
-/** Entries of one resource in the same size bucket are probably similar, such as pods in the same phase. */
+/**
+ * Entries are grouped by size, in buckets of this width. Entries of one resource in the same bucket are probably
+ * similar, such as pods in the same phase.
+ */
 const SIZE_BUCKET_BYTES = 256;
 
-/** Shrinks entries in the order of their keys, because neighbours have the most in common. */
+/**
+ * Shrinks the entries, a few per event loop turn. Each shares parts with its predecessor in key order, because adjacent
+ * entries have the most in common.
+ */
 async function shrinkAll(
   entries: readonly (readonly [entry: StoredEntry, neighbour: KeyValue | undefined])[],
 ): Promise<void> {
@@ -100,11 +112,13 @@ export class EntryShrinker {
         this.#newestRevision === revisionAtStart &&
         performance.eventLoopUtilization(utilizationAtStart).utilization < IDLE_UTILIZATION;
       if (isQuiet) this.#scan(live());
-      // Recently written entries can only be shrunk by another scan.
+      // A scan skips the entries written since the previous scan, so they need one more. Also try again if the store
+      // was busy.
       if (hasUnscannedWrites || !isQuiet) this.#scanWhenIdle(live);
     }, IDLE_MS).unref();
   }
 
+  /** Shrinks the entries that are unchanged since the previous scan, and sets the limit for the next scan. */
   #scan(live: readonly KeyValue[]): void {
     this.#bytes = 0;
     const cold: [StoredEntry, KeyValue | undefined][] = [];

@@ -1,8 +1,9 @@
 import type { KeyValue } from "../store.js";
 
 /**
- * A key range that is counted at startup but loaded on first use. Loading the Event keys of a large cluster would add
- * seconds to startup. The range cannot go stale, because every write looks up its key first.
+ * A range of keys that is only counted at startup, and loaded on first use. Loading the Event keys of a large cluster
+ * would add seconds to startup. The count stays correct, because every write first looks up its key, which loads the
+ * range.
  */
 export class LazyKeyRange {
   constructor(

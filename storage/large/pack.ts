@@ -6,7 +6,10 @@ import type { StoredEntry } from "../entry.js";
 export interface EntryBytes {
   bytesAt(index: number): Buffer;
   sizeAt(index: number): number;
-  /** Whether the bytes are in the database file, from which compaction removes them once the entry is replaced. */
+  /**
+   * Whether the bytes are read from the database file. If so, compaction can delete them after the entry has been
+   * replaced.
+   */
   readonly isOnDisk?: boolean;
   /** An entry's create revision, for entries that load it lazily. */
   createRevisionAt?(index: number): number;
@@ -16,7 +19,7 @@ export interface EntryBytes {
 class Pack implements EntryBytes {
   /** The end offset of each entry in the decompressed bytes. */
   readonly #ends: Uint32Array;
-  /** Stored as a one-byte string, because Buffers fragment native memory. */
+  /** The compressed bytes. They are kept in a Latin-1 string, because many Buffers would fragment native memory. */
   readonly #compressed: string;
   /** Caches the decompressed bytes, because adjacent entries are usually read together. */
   #unpacked: WeakRef<Buffer> | undefined;
@@ -45,8 +48,8 @@ class Pack implements EntryBytes {
 }
 
 /**
- * The size of a pack before compression. It shrinks to a fifteenth, and reading one entry takes a fraction of a
- * millisecond.
+ * The uncompressed size of a pack. At this size, a pack compresses about 15:1, and reading one entry from it takes
+ * under a millisecond.
  */
 const PACK_BYTES = 128 * 1024;
 /** Brotli settings that are fast, with output 25% smaller than deflate's fastest level. */

@@ -8,7 +8,9 @@ import { utf8SortRank } from "../keys.js";
 import type { KeyValue } from "../store.js";
 import type { EntryBytes } from "./pack.js";
 
-/** The number of entries in a leaf: finding or removing one takes a few microseconds. */
+/**
+ * The maximum number of entries in a packed leaf. At this size, finding or removing an entry takes a few microseconds.
+ */
 export const PACKED_LEAF_LIMIT = 64;
 
 /** Each entry takes four 32-bit words, at the offsets below. */
@@ -45,8 +47,8 @@ export function asPackedEntry(entry: KeyValue | undefined): PackedEntry | undefi
 }
 
 /**
- * An immutable run of adjacent cold entries, using tens of bytes per entry instead of hundreds. Keys are
- * prefix-compressed. Each read allocates a new entry object.
+ * An immutable, compact list of seldom-read entries with adjacent keys. It uses tens of bytes per entry instead of
+ * hundreds, but each read has to allocate a new entry object.
  */
 export class PackedLeaf {
   readonly length: number;
@@ -134,8 +136,8 @@ export class PackedLeaf {
       const keyLengths = this.#numbers[i * WORDS_PER_ENTRY + KEY_LENGTHS_WORD];
       const sharedLength = Math.floor(keyLengths / UINT16_RANGE);
       const end = cursor + (keyLengths % UINT16_RANGE);
-      // Keys are sorted. A key that diverges from its predecessor within the matched prefix is greater than the search
-      // key. One that diverges later is still smaller, and is skipped.
+      // The previous key was smaller than the search key. If this key shares fewer than `matchedLength` characters with
+      // the previous one, it is greater than the search key. If it shares more, it is still smaller.
       if (sharedLength < matchedLength) return { offset: i, found: false };
       if (sharedLength === matchedLength) {
         while (cursor < end && this.#keySuffixes.charCodeAt(cursor) === key.charCodeAt(matchedLength)) {

@@ -12,8 +12,8 @@ const LARGE_BYTES = 256 * MIB;
 const [BUFFER_BYTES, FILLS] = [4 * MIB, 400];
 
 /**
- * Starts reading, and returns a function that stops it. Call that only after the database is closed: closing any
- * descriptor of a file removes the process's locks on it.
+ * Starts reading the file in the background, and returns a function that stops. Call that function only after the
+ * database is closed, because closing any descriptor of a file releases the process's locks on it.
  */
 export function readAhead(file: string, largeBytes = LARGE_BYTES): () => void {
   const { size } = statSync(file);

@@ -17,8 +17,8 @@ const CHUNK_SIZE = 64;
 /** The estimated memory of a change in addition to its entries' bytes. */
 const CHANGE_OVERHEAD_BYTES = 300;
 /**
- * The memory limit for history. It holds at least 5,000 changes, far more than occur between a list and the following
- * watch or page. Watches from older revisions get a 410, as in kube-apiserver.
+ * The memory limit for history. It is enough for at least 5,000 changes, far more than occur between a list and the
+ * following watch or page. A watch from a dropped revision gets 410 Gone, as in kube-apiserver.
  */
 const HISTORY_BYTES = 16 * 1024 * 1024;
 
@@ -30,11 +30,12 @@ interface MemoryLogOptions {
   readonly limit?: number;
 }
 
-/** The history of a store in memory: its changes, which share their entries with the store. */
+/** The revision log of an in-memory store. It refers to the store's entry objects instead of copying them. */
 export class MemoryLog implements RevisionLog {
   #chunks: MemoryChange[][] = [];
   /**
-   * The revision of the first change in the first chunk. Revisions are consecutive, so they give the index of a change.
+   * The revision of the oldest retained change. Revisions are consecutive, so a change's index is its revision minus
+   * this value.
    */
   #start: number;
   #revision: number;
@@ -81,6 +82,7 @@ export class MemoryLog implements RevisionLog {
       if (entry.key.startsWith(prefix) && (from === undefined || compareKeys(entry.key, from) >= 0))
         pastEntries.set(entry.key, previous);
     }
+    // Fetch one extra entry per changed key, because changed keys are filtered out below.
     const current = live.list(prefix, from, limit === undefined ? undefined : limit + pastEntries.size);
     if (pastEntries.size === 0) return current;
     const changed = [...pastEntries];

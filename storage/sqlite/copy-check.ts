@@ -7,9 +7,8 @@ import { readSeal } from "./seal.js";
 const COPY_ADVICE = "copy the whole folder while mockube is stopped, or use `mockube export`";
 
 /**
- * Returns notices for the user if the database file was copied or replaced. Throws StorageError (corrupt) for an
- * incomplete copy. The integrity check runs only if the WAL is missing, or lacks the seal that ties it to the file
- * (seal.ts).
+ * Detects a database file that was copied or replaced, and returns notices for the user. Throws StorageError (corrupt)
+ * if the file is a damaged or empty copy.
  */
 export function checkCopiedFile(
   db: Database,
@@ -22,6 +21,7 @@ export function checkCopiedFile(
       : [`${file} replaced another database file: the old ${path.basename(file)}-wal was moved to ${movedTo}`];
   const seal = readSeal(db);
   const isWalMissing = !walExists && seal !== undefined && !seal.isWhole;
+  // Check integrity only if the WAL is missing, or lacks the seal that ties it to the file (seal.ts).
   if (!isWalMissing && !isUnsealed) return notices;
   const integrity = db.prepare("PRAGMA integrity_check(1)").pluck().get();
   if (integrity !== "ok")

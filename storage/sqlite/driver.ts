@@ -55,7 +55,7 @@ export function chooseDriver(choices: readonly DriverCandidate[] = candidates): 
   for (const { name, load } of choices) {
     try {
       const open = load();
-      // better-sqlite3 loads its binary only with the first database
+      // Open a database as a test, because better-sqlite3 does not load its native binary until then.
       open(":memory:").close();
       return { name, open };
     } catch (error) {
@@ -124,8 +124,8 @@ const CODES: Readonly<Record<number, string>> = {
 };
 
 /**
- * The name of SQLite's result code: better-sqlite3 and libsql give the name, node:sqlite the extended number. Undefined
- * for other errors.
+ * Returns the name of an error's SQLite result code, or undefined if it is not a SQLite error. better-sqlite3 and
+ * libsql report the name, while node:sqlite reports the extended code as a number.
  */
 export function sqliteErrorCode(error: unknown): string | undefined {
   const { code, errcode } = error as { readonly code?: unknown; readonly errcode?: unknown };

@@ -10,8 +10,8 @@ function describeChange(before: FileState, current: FileState | undefined): stri
 }
 
 /**
- * Notices when the paths of an open database and its WAL no longer lead to the open files. SQLite would keep committing
- * to files that no later start reads (sqlite.org/howtocorrupt.html, 1.3 and 2.4).
+ * Detects that an open database file or its WAL was removed, moved or replaced. SQLite does not notice, and would keep
+ * committing to files that the next start never reads (sqlite.org/howtocorrupt.html, 1.3 and 2.4).
  */
 export class FileMonitor {
   readonly #lastStates = new Map<string, FileState | undefined>();
@@ -44,12 +44,15 @@ export class FileMonitor {
     if (this.findLoss()) throw this.#loss;
   }
 
-  /** Call this after a checkpoint, the only time at which SQLite truncates the files. */
+  /**
+   * Forgets the file sizes, so that a smaller file is not reported as overwritten. Call this after a checkpoint, the
+   * only time at which SQLite truncates the files.
+   */
   allowShrinking(): void {
     for (const [path, state] of this.#lastStates) if (state) this.#lastStates.set(path, { ...state, size: 0n });
   }
 
-  /** Call this before closing, which removes the WAL. */
+  /** Stops monitoring. Call this before closing the database, because closing deletes the WAL. */
   stop(): void {
     this.#lastStates.clear();
   }
@@ -58,7 +61,8 @@ export class FileMonitor {
     try {
       return statSync(path, { bigint: true, throwIfNoEntry: false });
     } catch (error) {
-      // other errors, such as a missing permission, do not show that the file is gone
+      // ENOTDIR means that the file is gone. Other errors, such as a missing permission, prove nothing, so keep the
+      // last state.
       return (error as NodeJS.ErrnoException).code === "ENOTDIR" ? undefined : this.#lastStates.get(path);
     }
   }

@@ -32,7 +32,9 @@ const openFiles = new Set<string | undefined>();
 
 export const isOpenHere = (file: string): boolean => openFiles.has(fileIdentity(file));
 
-/** SQLite follows a symbolic link, and keeps the WAL next to its target. */
+/**
+ * Returns the path of a database's WAL. If the file is a symbolic link, SQLite puts the WAL next to the link's target.
+ */
 export const walPath = (file: string): string =>
   `${lstatSync(file, { throwIfNoEntry: false })?.isSymbolicLink() ? realpathSync(file) : file}-wal`;
 
@@ -124,7 +126,8 @@ function createPrivate(file: string): void {
 function checkHeader(file: string, header: Buffer, schema: SqliteSchema): void {
   if (header.length < HEADER_BYTES || header.toString("latin1", 0, MAGIC.length) !== MAGIC)
     throw foreignFileError(file);
-  // A file has only a header if the process was killed between `enableIncrementalVacuum` and creating the tables.
+  // Accept a database without tables. One is left behind if the process is killed between `enableIncrementalVacuum` and
+  // creating the tables.
   if (
     header.readInt32BE(INCREMENTAL_VACUUM_AT) !== 0 &&
     [SCHEMA_COOKIE_AT, USER_VERSION_AT, APPLICATION_ID_AT].every((at) => header.readInt32BE(at) === 0)

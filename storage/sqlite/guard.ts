@@ -13,7 +13,10 @@ export type ReleaseGuard = () => void;
 
 /** A no-op, used when the file is missing or a sandbox forbids the lock. */
 const NO_GUARD: ReleaseGuard = () => {};
-/** The size of `sun_path`. Some Node versions pad shorter abstract names, so they would bind different addresses. */
+/**
+ * Abstract socket names are padded to this length, the size of `sun_path`. Only some Node versions pad names
+ * themselves, so different versions would otherwise bind different addresses.
+ */
 const ABSTRACT_NAME_BYTES = 108;
 /** On macOS and the BSDs, this flag makes open(2) take a lock like flock(2). Node has no constant for it. */
 const O_EXLOCK = 0x20;
@@ -32,8 +35,8 @@ export function acquireGuard(file: string): ReleaseGuard {
 function lockSocket(name: string): ReleaseGuard | undefined {
   const release = bind(name);
   if (release) return release;
-  // Node reports the error code asynchronously, so try an unused name. If that fails too, binding is not allowed at
-  // all.
+  // Either the name is taken, or binding is forbidden here. Node reports the error code only asynchronously, so tell
+  // the cases apart by binding a random name.
   const releaseUnused = bind(`mockube-${randomUUID()}`);
   releaseUnused?.();
   return releaseUnused ? undefined : NO_GUARD;

@@ -6,7 +6,7 @@ import { closeSync, existsSync, fstatSync, openSync, readSync, renameSync } from
 import { lockedError, walPath } from "./file.js";
 import { matchesWal, parseSealPage, type Seal } from "./seal.js";
 
-/** Source: sqlite.org/fileformat2.html, 4.1. */
+/** The sizes and offsets of the WAL file format. Source: sqlite.org/fileformat2.html, 4.1. */
 const WAL_HEADER_BYTES = 32;
 const FRAME_HEADER_BYTES = 24;
 const PAGE_SIZE_AT = 8;
@@ -14,7 +14,7 @@ const HEADER_CHECKSUM_AT = 24;
 const FRAME_CHECKSUM_AT = WAL_HEADER_BYTES + 16;
 const BIG_ENDIAN_MAGIC = 0x377f0683;
 const MAX_PAGE_BYTES = 65536;
-/** An offset in the header of the database file. */
+/** The offset of the schema version in the database file's header. */
 const SCHEMA_VERSION_AT = 40;
 
 /** The size of a WAL that contains only a seal. */
@@ -43,8 +43,9 @@ interface WalHeader {
 }
 
 /**
- * Checks the WAL of a file before SQLite reads it, and renames it if it belongs to another file. The caller holds the
- * guard. `isLocked` finds an owner that does not use the guard. Throws StorageError: locked.
+ * Checks a database's WAL before SQLite reads it, and renames the WAL if it belongs to another file. The caller must
+ * hold the guard lock (guard.ts). `isLocked` detects a process that has the database open without that lock. Throws
+ * StorageError: locked.
  */
 export function inspectWal(file: string, isLocked: () => boolean): WalStatus {
   const wal = walPath(file);
@@ -76,8 +77,9 @@ function readWalHeader(wal: string): WalHeader | undefined {
 }
 
 /**
- * Whether the checksum of the first frame matches (sqlite.org/fileformat2.html, 4.2). If not, SQLite ignores the WAL. A
- * write that is in progress, or that kill -9 interrupted, leaves a mix of the new seal and the old one there.
+ * Whether the first frame's checksum is correct (sqlite.org/fileformat2.html, 4.2). SQLite ignores the WAL if it is
+ * not. That happens during a write, or after kill -9 interrupted one, when the frame holds parts of both the old and
+ * the new seal.
  */
 function isFirstFrameValid(head: Buffer, content: Buffer): boolean {
   // The checksum covers the WAL header up to its own checksum, the first 8 bytes of the frame header, and the page.

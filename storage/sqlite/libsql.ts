@@ -30,7 +30,8 @@ export function openLibsql(DatabaseClass: Libsql, file: string): Database {
   const prepare = (sql: string): SqliteStatement => new LibsqlStatementAdapter(db.prepare(sql));
   const pragma: Database["pragma"] = (text, options) => {
     const statement = db.prepare(`PRAGMA ${text}`);
-    // run() only performs the first step, and each step of incremental_vacuum frees one page
+    // Use exec(), which runs a statement to completion. run() performs only one step, so incremental_vacuum would free
+    // only one page.
     if (!statement.reader) return db.exec(`PRAGMA ${text}`);
     statement.raw();
     const rows = statement.all([]) as unknown[][];
@@ -44,7 +45,8 @@ export function openLibsql(DatabaseClass: Libsql, file: string): Database {
     exec: (sql) => db.exec(sql),
     pragma,
     close() {
-      // releaseLock removes the WAL by its path, which may be another database's by now
+      // `releaseLock` deletes the WAL by its path. Skip it if the file was replaced, because that WAL may then belong
+      // to another database.
       if (identity !== undefined && fileIdentity(file) === identity) releaseLock(db, pragma);
       db.close();
     },

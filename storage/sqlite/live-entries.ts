@@ -7,8 +7,8 @@ import type { Database, SqliteStatement } from "./driver.js";
 /** The number of keys aggregated into one result row, because the SQLite drivers have a high cost per row. */
 const KEYS_PER_QUERY = 4096;
 /**
- * Limits the values loaded eagerly. They stay on the heap without structural sharing, so a restart could otherwise need
- * more memory than the previous run.
+ * The maximum size of the values that are loaded at startup. These values do not share identical parts in memory, so
+ * without a limit a restart could need more memory than the previous run.
  */
 const MAX_FETCHED_BYTES = 8 * 1024 * 1024;
 /** Greater than every key, because SQLite sorts blobs after text. */
@@ -21,8 +21,8 @@ export interface LiveOptions {
    */
   readonly seldomRead?: string | undefined;
   /**
-   * The maximum number of entries outside `seldomRead` for which values are loaded eagerly. Default: 20,000, which take
-   * half a second to read and parse.
+   * Values are loaded at startup only if there are at most this many entries outside `seldomRead`. Default: 20,000,
+   * which take half a second to read and parse.
    */
   readonly readAtOnce?: number | undefined;
 }
@@ -110,6 +110,7 @@ class LiveKeyReader {
         if (revisions[i] === 0) continue;
         const seldomRead = this.seldomRead !== undefined && keys[i].startsWith(this.seldomRead);
         const pack = seldomRead ? packs.seldom : packs.often;
+        // A create revision of 0 means that it is read from disk on demand.
         entries.push(new StoredEntry(keys[i], revisions[i], 0, { pack, index: pack.add(revisions[i]), seldomRead }));
       }
       // This is undefined after a partial batch, which ends the loop.

@@ -15,7 +15,7 @@ export const HEADLESS_SERVICE_LABEL = "service.kubernetes.io/headless";
 export const ENDPOINTS_BATCH_PERIOD_MS = 50;
 /** Services with fewer endpoints are updated immediately, as upstream does: batching only helps large ones. */
 export const MIN_ENDPOINTS_TO_BATCH = 16;
-/** The cost of writing an endpoint, relative to examining a pod. */
+/** The cost of writing one endpoint, if examining one pod costs 1. */
 export const ENDPOINT_WEIGHT = 4;
 export const LAST_CHANGE_TRIGGER_TIME = "endpoints.kubernetes.io/last-change-trigger-time";
 
@@ -26,7 +26,10 @@ const readyCondition = (pod: Pod): PodCondition | undefined =>
 export const isReady = (pod: Pod): boolean => readyCondition(pod)?.status === "True";
 export const podIPs = (pod: Pod): string[] => (pod.status?.podIPs ?? []).map((podIp) => podIp.ip);
 
-/** Source: ShouldPodBeInEndpoints. */
+/**
+ * Whether a pod has an IP and has not finished. A terminating pod qualifies only if `includeTerminating` is true.
+ * Source: ShouldPodBeInEndpoints.
+ */
 export const shouldPodBeInEndpoints = (pod: Pod, includeTerminating: boolean): boolean =>
   !isTerminal(pod) &&
   Boolean(pod.status?.podIP || pod.status?.podIPs?.length) &&
@@ -40,7 +43,10 @@ export const endpointHostname = (pod: Pod, service: Service): string | undefined
     ? pod.spec.hostname
     : undefined;
 
-/** The pod's port for a port of the service; undefined when the pod has no port of that name (FindPort). */
+/**
+ * Resolves a Service's target port to a port number of the pod. Returns undefined if the pod has no port with the
+ * target's name. Source: FindPort.
+ */
 export function findPort(pod: Pod, port: ServicePort): number | undefined {
   const target = port.targetPort ?? port.port;
   if (typeof target === "number") return target;
@@ -58,8 +64,8 @@ export function findPort(pod: Pod, port: ServicePort): number | undefined {
 export const isHeadless = (service: Service): boolean => !service.spec?.clusterIP || service.spec.clusterIP === "None";
 
 /**
- * Whether the controllers manage the service's endpoints. An empty selector counts as none, as protobuf does not keep
- * it.
+ * Whether the controllers manage the Service's endpoints, which requires a selector. An empty selector is treated as
+ * missing, because protobuf cannot tell the two apart.
  */
 export const hasManagedEndpoints = (service: Service): boolean =>
   service.spec?.type !== "ExternalName" && Object.keys(service.spec?.selector ?? {}).length > 0;

@@ -12,8 +12,8 @@ const byAddress = (a: EndpointAddress, b: EndpointAddress): number =>
   compare(a.ip, b.ip) || compare(a.targetRef?.uid ?? "", b.targetRef?.uid ?? "");
 
 /**
- * The canonical form of subsets: each set of addresses once, with all its ports, sorted. An address listed as both
- * ready and not ready counts as not ready. Source: pkg/api/v1/endpoints RepackSubsets.
+ * Converts subsets to their canonical, sorted form, in which ports with the same addresses share one subset. An address
+ * listed as both ready and not ready counts as not ready. Source: pkg/api/v1/endpoints RepackSubsets.
  */
 export function repackSubsets(subsets: readonly EndpointSubset[]): EndpointSubset[] {
   // First collect the addresses of each port. Equal addresses share one object, so that they can be map keys.
@@ -35,6 +35,7 @@ export function repackSubsets(subsets: readonly EndpointSubset[]): EndpointSubse
     if (entry.addresses.get(canonical) !== false) entry.addresses.set(canonical, ready);
   };
   for (const subset of subsets) {
+    // The addresses of a subset without ports are collected under the port `undefined`.
     for (const port of subset.ports?.length ? subset.ports : [undefined]) {
       for (const address of subset.addresses ?? []) addAddress(address, port, true);
       for (const address of subset.notReadyAddresses ?? []) addAddress(address, port, false);

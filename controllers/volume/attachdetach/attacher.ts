@@ -88,6 +88,7 @@ export class ExternalAttacher {
               ? undefined
               : withFinalizer(current, finalizer),
           );
+        // The finalizer was not added if the volume's deletion began in the meantime.
         if (!hasFinalizer(updated, finalizer))
           throw new Error(`PersistentVolume "${volume.metadata.name}" is marked for deletion`);
       }
@@ -112,6 +113,7 @@ export class ExternalAttacher {
         "status",
       );
     } catch (error) {
+      // `syncAttachment` ignores NotFound. Other errors are recorded in the status before they are rethrown.
       if (isNotFound(error)) throw error;
       const attachError = { message: errorMessage(error), time: timestamp(this.ctx.clock.now()) };
       await this.modifyAttachment(
@@ -123,6 +125,10 @@ export class ExternalAttacher {
     }
   }
 
+  /**
+   * Asks the driver to detach the volume, then removes the attachment's finalizer. A driver error is written to the
+   * attachment's status.
+   */
   private async detach(attachment: VolumeAttachment, driver: VolumeDriver): Promise<void> {
     const { attacher, nodeName, source } = attachment.spec;
     const finalizer = attacherFinalizer(attacher);

@@ -12,7 +12,7 @@ import type { AttachableVolume, VolumeAttachment } from "./api.js";
 
 /** How long the controller waits for an unhealthy node to unmount a volume. */
 export const MAX_WAIT_FOR_UNMOUNT_MS = 6 * 60_000;
-/** How long one attempt waits for the driver. */
+/** How long an attach attempt waits for the driver before it times out. */
 const ATTACH_TIMEOUT_MS = 2 * 60_000;
 const FIRST_BACKOFF_MS = 500;
 const MAX_BACKOFF_MS = 2 * 60_000 + 2_000;
@@ -45,7 +45,7 @@ export interface AttachPlanInput {
   readonly features: Features;
   readonly volume: PersistentVolume;
   readonly attachable: AttachableVolume;
-  /** Pods that need the volume, on nodes whose volumes the controller attaches. */
+  /** The pods that need the volume. Only pods on nodes with controller-managed attachment are included. */
   readonly pods: readonly Pod[];
   /** The volume's attachments that this controller made. */
   readonly attachments: readonly VolumeAttachment[];
@@ -59,7 +59,10 @@ export interface AttachPlan {
   /** Nodes to attach the volume to. */
   readonly attach: readonly string[];
   readonly detach: readonly VolumeAttachment[];
-  /** Nodes that must wait while other nodes use the volume, with the Event for each pod there. */
+  /**
+   * The nodes that cannot attach the volume yet because another node has it. `messages` holds the Event message for
+   * each waiting pod.
+   */
   readonly blocked: readonly {
     readonly node: string;
     readonly messages: readonly (readonly [pod: Pod, text: string])[];
@@ -126,6 +129,7 @@ export function planAttachments(input: AttachPlanInput): AttachPlan {
   const unattachedNodes = [...podsByNode.keys()].filter((node) => !attachmentByNode.has(node));
   const plan = { detach, blocked: [], ...(retryAfterMs === undefined ? {} : { again: retryAfterMs }) };
   if (allowsMultiAttach(volume)) return { ...plan, attach: unattachedNodes };
+  // The volume allows only one node, so the node with the oldest pod gets it.
   if (attachments.length === 0) return { ...plan, attach: unattachedNodes.slice(0, 1) };
   // While the volume is being attached or detached, no other step starts, and no Event is written.
   if (
@@ -145,7 +149,10 @@ export function planAttachments(input: AttachPlanInput): AttachPlan {
   return { ...plan, attach: [], blocked };
 }
 
-/** The time (ms) at which the given attempt, counted from 0, times out. */
+/**
+ * Returns when attach attempt number `attempt` (counted from 0) times out, if the first attempt started at `since`.
+ * Times are in milliseconds.
+ */
 export function attemptDeadline(since: number, attempt: number): number {
   let deadline = since + ATTACH_TIMEOUT_MS;
   for (let i = 0; i < attempt; i++) deadline += Math.min(FIRST_BACKOFF_MS * 2 ** i, MAX_BACKOFF_MS) + ATTACH_TIMEOUT_MS;
@@ -159,8 +166,8 @@ export interface AttachedVolume {
 }
 
 /**
- * The new list of attached volumes for a Node's status, with new ones last; undefined when the list is right already.
- * Source: statusupdater/node_status_updater.go.
+ * Computes a Node's new `status.volumesAttached`, with newly attached volumes at the end. Returns undefined if the list
+ * needs no change. Source: statusupdater/node_status_updater.go.
  */
 export function volumesAttached(
   listed: readonly AttachedVolume[] | undefined,

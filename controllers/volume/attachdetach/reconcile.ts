@@ -98,8 +98,8 @@ export class AttachDetach {
     const syncedVolume = volumes.get("", name);
     const csiVolume = syncedVolume && translateToCsi(syncedVolume);
     if (!syncedVolume || !csiVolume) return undefined;
-    // This is undefined if the driver needs no attachments. No pod counts as a user then, so existing attachments are
-    // removed.
+    // `attachable` is undefined if the driver does not require attachments. In that case the volume's pods are ignored,
+    // which causes its existing attachments to be removed.
     const attachable = getAttachableVolume(syncedVolume, (driver) => drivers.get("", driver));
     const now = this.ctx.clock.now();
     const sameDiskVolumes = attachable ? volumes.byIndex(BY_UNIQUE_NAME, csiVolume.uniqueName) : [syncedVolume];
@@ -117,13 +117,17 @@ export class AttachDetach {
       this.multiAttachReported.delete(csiVolume.uniqueName);
       return undefined;
     }
-    const volumeOn = (node: string): PersistentVolume =>
-      [...volumeByPod].find(([pod]) => pod.spec.nodeName === node)?.[1] ?? syncedVolume;
-    // Whether multi-attach is allowed depends on the access modes of the waiting pod's volume.
-    const volumeToAttach =
-      [...volumeByPod].find(
-        ([pod]) => !managedAttachments.some((attachment) => attachment.spec.nodeName === pod.spec.nodeName),
-      )?.[1] ?? syncedVolume;
+    /** Returns the volume of the first pod that matches, or the synced volume if no pod does. */
+    const volumeOfFirstPod = (matches: (pod: Pod) => boolean): PersistentVolume => {
+      for (const [pod, volume] of volumeByPod) if (matches(pod)) return volume;
+      return syncedVolume;
+    };
+    const volumeOn = (node: string): PersistentVolume => volumeOfFirstPod((pod) => pod.spec.nodeName === node);
+    // Volumes that share a handle can have different access modes. Plan with the volume of a pod that is still waiting,
+    // because its access modes decide whether multi-attach is allowed.
+    const volumeToAttach = volumeOfFirstPod(
+      (pod) => !managedAttachments.some((attachment) => attachment.spec.nodeName === pod.spec.nodeName),
+    );
     for (const attachment of managedAttachments) {
       if (pods.some((pod) => pod.spec.nodeName === attachment.spec.nodeName)) this.unneeded.delete(nameOf(attachment));
       else if (!this.unneeded.has(nameOf(attachment))) this.unneeded.set(nameOf(attachment), now);
@@ -159,6 +163,7 @@ export class AttachDetach {
       this.reportAttachFailures(attachment, volumeOn(attachment.spec.nodeName), csiVolume, pods),
     );
     const delayMs = Math.min(plan.again ?? Number.POSITIVE_INFINITY, ...nextEventDelays);
+    // If only timeout Events are due, use a periodic timer, which `settle()` does not wait for.
     return Number.isFinite(delayMs)
       ? { requeueAfterMs: delayMs, ...(plan.again === undefined ? { periodic: "periodic" as const } : {}) }
       : undefined;
@@ -195,8 +200,8 @@ export class AttachDetach {
   }
 
   /**
-   * Writes Events about an attachment that fails, or that its driver does not answer. Returns the milliseconds until
-   * the next Event.
+   * Records Events if attaching has failed or timed out. Returns the milliseconds until the next timeout, or Infinity
+   * if no pod is waiting for the attachment.
    */
   private reportAttachFailures(
     attachment: VolumeAttachment,

@@ -1,4 +1,7 @@
-/** Protects a VolumeAttributesClass while a claim or a volume names it. Source: pkg/controller/volume/vacprotection. */
+/**
+ * Prevents the deletion of a VolumeAttributesClass while a claim or volume refers to it. Source:
+ * pkg/controller/volume/vacprotection.
+ */
 
 import type { Controller } from "../../../client/component/types.js";
 import { ignoreErrors, isNotFound } from "../../../client/errors.js";
@@ -15,7 +18,7 @@ import {
 const FINALIZER = "kubernetes.io/vac-protection";
 const INDEX = "volume.attributesclass";
 
-/** Names of the classes that a claim has, had, or asks for. */
+/** Returns the names of a claim's requested, current and target VolumeAttributesClasses. */
 export function claimClasses({ spec, status }: Pick<PersistentVolumeClaim, "spec" | "status">): string[] {
   const names = [
     spec?.volumeAttributesClassName,
@@ -66,6 +69,7 @@ export const attributesClassProtectionController: Controller = {
       },
     });
     const enqueue = (attributesClass: AttributesClass): void => {
+      // Assume here that the class is unused. The reconcile checks whether it really is.
       if (planFinalizers(attributesClass, false)) queue.add(attributesClass.metadata.name ?? "");
     };
     const enqueueAll = (names: readonly string[]): void => {

@@ -121,8 +121,8 @@ function planUnbound(claim: PersistentVolumeClaim, input: ClaimPlanInput): Claim
     reason: "FailedBinding",
     message: `volume "${volume.metadata.name}" already bound to a different claim.`,
   };
-  // A claim whose user chose the volume stays Pending. If the controller chose it, a client must have removed the
-  // bind-completed annotation, which is an error.
+  // The requested volume belongs to another claim. If the user requested it, this claim stays Pending. If the
+  // controller chose it, a client must have removed this claim's bind-completed annotation, so report an error.
   if (!hasAnnotation(claim, BOUND_BY_CONTROLLER)) return { do: "pending", note };
   const { namespace, name } = volume.spec.claimRef;
   const key = `${claim.metadata.namespace}/${claim.metadata.name}`;
@@ -147,7 +147,10 @@ function planBound(claim: PersistentVolumeClaim, input: ClaimPlanInput): ClaimAc
   return lost("ClaimMisbound", "Two claims are bound to the same volume, this one is bound incorrectly");
 }
 
-/** Whether a volume has changed in a way that concerns the claim that was bound to it. */
+/**
+ * Whether a volume's claimRef or access modes have changed. Either change affects the claim that was bound to the
+ * volume.
+ */
 export function affectsBoundClaim({ spec }: PersistentVolume, { spec: old }: PersistentVolume): boolean {
   return (
     spec.claimRef?.uid !== old.claimRef?.uid ||
@@ -157,13 +160,13 @@ export function affectsBoundClaim({ spec }: PersistentVolume, { spec: old }: Per
   );
 }
 
-/** Source: syncClaim. */
+/** Plans the binder's next action for a claim. Source: syncClaim. */
 export const planClaim = (claim: PersistentVolumeClaim, input: ClaimPlanInput): ClaimAction =>
   hasAnnotation(claim, BIND_COMPLETED) ? planBound(claim, input) : planUnbound(claim, input);
 
 export type VolumeAction =
   | { readonly do: "phase"; readonly phase: "Available" | "Bound" }
-  /** The sync of the claim completes the binding. */
+  /** Queues the volume's claim, whose sync completes the binding. */
   | { readonly do: "sync-claim" }
   | { readonly do: "mismatch"; readonly onVolume: BinderEvent; readonly onClaim: BinderEvent }
   /** Marks the volume as Released unless it is already Released or Failed, then applies the reclaim policy. */
@@ -176,6 +179,7 @@ export type VolumeAction =
  */
 export function planVolume(volume: PersistentVolume, claim: PersistentVolumeClaim | undefined): VolumeAction {
   const ref = volume.spec.claimRef;
+  // A claimRef without a UID only reserves the volume; it is not bound yet.
   if (!ref?.uid) return { do: "phase", phase: "Available" };
   // The bound claim was deleted, or replaced by one with the same name.
   if (!claim || claim.metadata.uid !== ref.uid) return { do: "reclaim" };
@@ -197,6 +201,7 @@ export function planVolume(volume: PersistentVolume, claim: PersistentVolumeClai
     };
   }
   if (claim.spec.volumeName === volumeName) return { do: "phase", phase: "Bound" };
+  // The claim is bound to a different volume, so this one is no longer needed for it.
   if (hasAnnotation(volume, PROVISIONED_BY) && volume.spec.persistentVolumeReclaimPolicy === "Delete")
     return { do: "reclaim" };
   return { do: "unbind" };
@@ -214,8 +219,9 @@ export function isVolumeReleased(volume: PersistentVolume, claim: PersistentVolu
 }
 
 /**
- * Returns the annotations with `migrated-to` set to the CSI driver that replaces the in-tree provisioner, or without it
- * if there is none. Returns undefined if they are unchanged. Source: updateMigrationAnnotations.
+ * Computes the object's annotations with a corrected `migrated-to`. That annotation names the CSI driver that replaces
+ * the in-tree provisioner, and is removed if there is no such driver. Returns undefined if nothing changes. Source:
+ * updateMigrationAnnotations.
  */
 export function migrationAnnotations(
   object: { metadata: { annotations?: Record<string, string> } },
@@ -254,10 +260,14 @@ export function deletionFinalizers(volume: PersistentVolume): string[] | undefin
   if (policy === "Delete" && !hasInTreeFinalizer) next = [...next, IN_TREE_FINALIZER];
   else if ((policy === "Retain" || policy === "Recycle") && hasInTreeFinalizer) next = without(IN_TREE_FINALIZER, next);
   if (next.includes(EXTERNAL_FINALIZER)) next = without(EXTERNAL_FINALIZER, next);
+  // Each change above creates a new array, so the same array means that nothing changed.
   return next === current ? undefined : next;
 }
 
-/** The index keys of an unbound or lost claim: `class:<name>`, or `volume:<name>` when it names a volume. */
+/**
+ * Returns index keys for what an unbound or lost claim is waiting for: `volume:<name>` if it requests a specific
+ * volume, and otherwise `class:<name>`. A claim that sets no class also gets `no-class`.
+ */
 export const waitingKeys = (claim: PersistentVolumeClaim): string[] => {
   if (hasAnnotation(claim, BIND_COMPLETED) && claim.status?.phase !== "Lost") return [];
   if (claim.spec.volumeName) return [`volume:${claim.spec.volumeName}`];

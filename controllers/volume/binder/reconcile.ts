@@ -224,7 +224,10 @@ export class Binder {
     this.recordClaimEvent(claim, { type: "Warning", reason: "ProvisioningFailed", message });
   }
 
-  /** Provisions a hostPath volume directly. For an external provisioner, only annotates the claim with its name. */
+  /**
+   * Provisions a hostPath volume directly. If the class has an external provisioner, only writes that provisioner's
+   * name into the claim's annotations.
+   */
   private async provision(
     claim: PersistentVolumeClaim,
     storageClass: StorageClass | undefined,
@@ -276,6 +279,7 @@ export class Binder {
     }
     const claim = await this.setProvisioner(planned, HOST_PATH);
     const name = `pvc-${claim.metadata.uid}`;
+    // An earlier sync may already have created the volume.
     if (this.informers.volumes.get("", name)) return;
     if (storageClass.mountOptions?.length) {
       const options = storageClass.mountOptions.join(" ");
@@ -324,6 +328,7 @@ export class Binder {
   }
 
   private async reclaim(volume: PersistentVolume): Promise<void> {
+    // A migrated volume is left to its CSI driver.
     if (annotation(volume, MIGRATED_TO)) return;
     switch (volume.spec.persistentVolumeReclaimPolicy) {
       case "Retain":
@@ -341,13 +346,16 @@ export class Binder {
     }
   }
 
-  /** Marks the volume as Failed, and writes one Event. */
+  /** Marks the volume as Failed. Records an Event only if the status changed. */
   private async markFailed(volume: PersistentVolume, reason: string, text: string): Promise<void> {
     const { volume: updated, changed } = await this.writer.volumePhase(volume, "Failed", text);
     if (changed) this.recordVolumeEvent(updated, { type: "Warning", reason, message: text });
   }
 
-  /** Applies the Delete reclaim policy. Volumes of external provisioners and CSI drivers are left to them. */
+  /**
+   * Applies the Delete reclaim policy. Skips volumes of external provisioners and CSI drivers, which delete their own
+   * volumes.
+   */
   private async deleteVolume(volume: PersistentVolume): Promise<void> {
     const name = volume.metadata.name ?? "";
     const provisioner = annotation(volume, PROVISIONED_BY);
@@ -392,6 +400,7 @@ export class Binder {
     const users = this.informers.pods
       .byIndex(PODS_BY_CLAIM, `${ref.namespace}/${ref.name}`)
       .filter((pod) => !isPodTerminal(pod));
+    // Pods refer to claims by name. If a claim with that name exists, they use that claim and not this released volume.
     if (users.length > 0 && !this.claimOf(latest)) {
       const names = [...new Set(users.map(keyOf))].sort().join(",");
       return this.recordVolumeEvent(latest, {

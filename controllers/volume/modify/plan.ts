@@ -9,15 +9,15 @@ import { DriverError } from "../driver/errors.js";
 
 /** The outcome of the last attempt to modify a claim's volume. */
 interface ModifyRetryState {
-  /** The result of the last call is unknown: the driver may still work on it. */
+  /** Whether the result of the last driver call is unknown, so that the modification may still be in progress. */
   readonly uncertain: boolean;
-  /** The last request was infeasible, and must wait. */
+  /** Whether the driver rejected the last request as infeasible, and the delay before the retry has not passed yet. */
   readonly isRetryDelayed: boolean;
 }
 
 type ModifyPlan =
   | { readonly do: "nothing" }
-  /** The same request was infeasible, so the retry is delayed. */
+  /** The requested class was recently rejected as infeasible, so wait before retrying it. */
   | { readonly do: "wait" }
   /** The claim no longer requests a modification. */
   | { readonly do: "roll-back" }
@@ -46,6 +46,7 @@ export function planModify(claim: PersistentVolumeClaim, retryState: ModifyRetry
   const inProgress = status?.status === "InProgress";
   if (!wanted && !inProgress)
     return claim.status.conditions?.some(isModifying) ? { do: "roll-back" } : { do: "nothing" };
+  // Finish the running modification if its result is unknown, or if there is no new class to switch to.
   if (inProgress && (retryState.uncertain || !wanted))
     return { do: "go-on", target: status.targetVolumeAttributesClassName ?? "" };
   return { do: "begin", target: wanted };
@@ -124,7 +125,10 @@ export function modifyFailed(claim: PersistentVolumeClaim, error: DriverError, t
   });
 }
 
-/** The claim after a successful modification. */
+/**
+ * Returns a copy of the claim with `target` as its current class, and with the modification's status and conditions
+ * removed.
+ */
 export function modifyDone(claim: PersistentVolumeClaim, target: string): PersistentVolumeClaim {
   const conditions = (claim.status?.conditions ?? []).filter((condition) => !isModifyCondition(condition));
   const done = withClaimStatus(claim, { currentVolumeAttributesClassName: target, conditions });

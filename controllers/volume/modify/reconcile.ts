@@ -62,7 +62,10 @@ export class VolumeModifier {
     this.write = createWriter(ctx.client.as("system:serviceaccount:kube-system:csi-resizer", "csi-resizer"));
   }
 
-  /** Claims whose last driver call has an unknown result. Starts with those that were in progress before a restart. */
+  /**
+   * The keys of the claims whose last driver call has an unknown result. On first use, the set is filled with the
+   * claims whose modification was in progress before a restart.
+   */
   private get uncertain(): Set<string> {
     this.#uncertain ??= new Set(
       this.informers.claims
@@ -72,7 +75,7 @@ export class VolumeModifier {
     return this.#uncertain;
   }
 
-  /** Forgets a claim that is gone. */
+  /** Clears a claim's retry state, after the claim was deleted or successfully modified. */
   forget(key: string): void {
     this.backoff.forget(key);
     this.#uncertain?.delete(key);
@@ -124,6 +127,7 @@ export class VolumeModifier {
     }
   }
 
+  /** Calls the driver, and records the result on the volume and the claim. A driver error is retried with backoff. */
   private async modify(
     key: string,
     claim: PersistentVolumeClaim,
@@ -155,7 +159,7 @@ export class VolumeModifier {
       return { requeueAfterMs: this.backoff.next(key) };
     }
     this.forget(key);
-    // The volume is written first, so that it has the class before its claim does.
+    // Update the volume first, so that the claim never reports a class that its volume does not have yet.
     await this.write.volume(volume, (current) => ({
       ...current,
       spec: { ...current.spec, volumeAttributesClassName: target },

@@ -14,13 +14,16 @@ import {
 
 export type ProtectionAction = "add" | "remove" | "leave";
 
-/** Whether no container runs any more and the volumes are unpublished, so that only garbage collection is left. */
+/**
+ * Whether a deleted pod's grace period is 0. This means that its containers have stopped and its volumes are unmounted,
+ * and only the Pod object is left.
+ */
 const isShutDown = (pod: Pod): boolean =>
   pod.metadata.deletionTimestamp !== undefined && pod.metadata.deletionGracePeriodSeconds === 0;
 
 /**
- * Whether a scheduled pod uses the claim, even if the pod has finished. An ephemeral volume's claim is released once
- * its pod is shut down, or the pod and the claim would block each other's deletion.
+ * Whether a pod blocks the claim's deletion. Any scheduled pod that uses the claim does, even after it has finished.
+ * The exception is a shut-down pod and its ephemeral claim, which would otherwise block each other's deletion.
  */
 export function podHoldsClaim(pod: Pod, claim: PersistentVolumeClaim): boolean {
   if (!pod.spec.nodeName) return false;
@@ -42,7 +45,10 @@ export function planClaimProtection(claim: PersistentVolumeClaim, pods: readonly
   return isProtected ? "leave" : "add";
 }
 
-/** A volume is protected while it is Bound. */
+/**
+ * Decides whether to add or remove a volume's protection finalizer. A terminating volume keeps the finalizer while it
+ * is Bound.
+ */
 export function planVolumeProtection(volume: PersistentVolume): ProtectionAction {
   const isProtected = volume.metadata.finalizers?.includes(VOLUME_PROTECTION) ?? false;
   if (volume.metadata.deletionTimestamp) return isProtected && volume.status?.phase !== "Bound" ? "remove" : "leave";

@@ -24,7 +24,10 @@ const usesClaim = (pod: Pod, claim: PersistentVolumeClaim): boolean =>
     (volume) => claimNameOf(pod, volume) === claim.metadata.name && (!volume.ephemeral || claimIsForPod(pod, claim)),
   );
 
-/** Returns the claim with a new Unused condition, or undefined if it needs no change. `pods` refer to the claim. */
+/**
+ * Returns the claim with an updated Unused condition, or undefined if it needs no change. `pods` are the pods that
+ * refer to the claim.
+ */
 export function planUnusedCondition(
   claim: PersistentVolumeClaim,
   pods: readonly Pod[],
@@ -36,7 +39,8 @@ export function planUnusedCondition(
   const isUnused = !pods.some((pod) => usesClaim(pod, claim));
   const conditions = claim.status?.conditions ?? [];
   const index = conditions.findIndex(({ type }) => type === "Unused");
-  if (index >= 0 && (conditions[index].status === "True") === isUnused) return undefined;
+  const wasUnused = index >= 0 ? conditions[index].status === "True" : undefined;
+  if (wasUnused === isUnused) return undefined;
   const condition = { type: "Unused", lastTransitionTime: timestamp(now), ...(isUnused ? UNUSED : IN_USE) };
   return {
     ...claim,

@@ -20,11 +20,10 @@ import path from "node:path";
 const SEPARATOR = Buffer.from(path.sep);
 
 /**
- * Copies a directory synchronously, preserving modes, times, symbolic links and hard links. Uses copy-on-write where
- * the filesystem supports it.
- *
- * Skips named pipes, sockets and devices. Also skips files that disappear, because another thread removes the files of
- * deleted pods. Never overwrites or merges in the target, whose filesystem may treat two source names as equal.
+ * Copies a directory synchronously, preserving modes, times, symbolic links and hard links. Uses copy-on-write if the
+ * filesystem supports it. Named pipes, sockets and devices are skipped. So are files that disappear during the copy, as
+ * when another thread cleans up a deleted pod. Throws instead of overwriting or merging if a name already exists in the
+ * target, whose filesystem may treat two source names as equal.
  */
 export function copyTree(source: string, target: string): void {
   /** The path of an existing copy of each hard-linked file, by device and inode. */
@@ -40,7 +39,7 @@ export function copyTree(source: string, target: string): void {
   function copyDirectory(from: Buffer, to: Buffer, { mode }: BigIntStats, isTop: boolean): void {
     // Read names as bytes, because they may not be valid UTF-8.
     const names = readdirSync(from, "buffer");
-    // the owner keeps full access, or the copy could be neither filled nor removed
+    // Give the owner full access to the new directory. Otherwise it might be impossible to fill or remove.
     mkdirSync(to, { recursive: isTop });
     chmodSync(to, Number(mode) | 0o700);
     for (const name of names) copy(Buffer.concat([from, SEPARATOR, name]), Buffer.concat([to, SEPARATOR, name]));
@@ -60,7 +59,8 @@ export function copyTree(source: string, target: string): void {
         throw new Error(
           `cannot copy ${from}: ${to} already exists. That file system may ignore case or Unicode normalization in names`,
         );
-      if (code !== "ENOENT" || lstatSync(from, { throwIfNoEntry: false })) throw error;
+      const sourceDisappeared = code === "ENOENT" && !lstatSync(from, { throwIfNoEntry: false });
+      if (!sourceDisappeared) throw error;
     }
   }
 

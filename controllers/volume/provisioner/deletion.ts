@@ -17,8 +17,8 @@ const hasOwnDisk = (volume: PersistentVolume): boolean =>
   identifyDisk(volume)?.isProvisionedAs?.(volume.metadata.name ?? "") ?? false;
 
 /**
- * All volumes that share this volume's disk. Two provisioned volumes never share a disk, even if they have the same
- * path.
+ * Lists the volumes that use this volume's disk, including the volume itself. Two dynamically provisioned volumes
+ * always have separate disks, even if their paths are equal.
  */
 export const volumesOnDisk = (volume: PersistentVolume, volumes: Informer<PersistentVolume>): PersistentVolume[] =>
   diskKeys(volume)
@@ -29,17 +29,17 @@ export const isDueForDeletion = ({ spec, status }: PersistentVolume): boolean =>
   status?.phase === "Released" && spec.persistentVolumeReclaimPolicy === "Delete";
 
 /**
- * Whether the volume's disk should be deleted. A deleted CSI volume without the finalizer keeps its disk. Source:
- * sig-storage-lib shouldDelete.
+ * Whether the volume's disk should be deleted. The disk is kept if a CSI volume is already terminating and lacks the
+ * provisioner's finalizer. Source: sig-storage-lib shouldDelete.
  */
 export const shouldDelete = (volume: PersistentVolume, driver: VolumeDriver): boolean =>
   isDueForDeletion(volume) &&
   !(driver.isCsi && volume.metadata.deletionTimestamp && !hasFinalizer(volume, EXTERNAL_FINALIZER));
 
 /**
- * Returns why a disk cannot be deleted yet, given all volumes that refer to it. Unlike upstream, a volume that can
- * still be mounted also blocks deletion, or its pods would get an empty directory. Source: external-provisioner
- * canDeleteVolume.
+ * Returns the reason why a disk cannot be deleted yet, if there is one. `volumes` are all volumes that use the disk.
+ * Unlike upstream, any of them that can still be mounted blocks the deletion, because its pods would get an empty
+ * directory. Source: external-provisioner canDeleteVolume.
  */
 export function findDeletionBlocker(
   volumes: readonly PersistentVolume[],

@@ -12,11 +12,11 @@ export interface Directories {
   create(volumeName: string): Promise<string>;
   /** Removes the directory with its content; a missing one is no error. */
   remove(volumeName: string): Promise<void>;
-  /** Removes the directory of the volume's disk, whatever its name. */
+  /** Removes the directory of the volume's disk, even if that directory is not named after the volume. */
   removeDisk(volume: PersistentVolume): Promise<void>;
   /** Removes the files on the volume's disk. */
   scrub(volume: PersistentVolume): Promise<void>;
-  /** Whether a path is inside `root`. */
+  /** Whether a path is inside the folder that holds all volume directories. */
   contains(path: string): boolean;
   readonly disks: DiskFolders;
   readonly snapshots: SnapshotFolders;
@@ -49,7 +49,10 @@ export function createDirectories(root: string): Directories {
     await rm(join(root, `.${name}.owners`), { force: true });
   };
   const disks = createDiskFolders(root);
-  /** An NFS export inside another one has no directory of its own. */
+  /**
+   * Returns the name of the directory of a volume's disk. Returns undefined for an NFS export nested in another export,
+   * because it has no directory of its own.
+   */
   const directoryOf = (volume: PersistentVolume): string | undefined => {
     const found = disks.find(volume);
     return found?.path ? undefined : found?.folder;

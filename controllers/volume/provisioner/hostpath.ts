@@ -16,8 +16,8 @@ import type { Directories } from "./directory.js";
 export const HOST_PATH = "kubernetes.io/host-path";
 
 /**
- * Whether the plugins of kube-controller-manager can delete or recycle a volume, by its source. Source:
- * cmd/kube-controller-manager/app/plugins.go.
+ * Returns whether kube-controller-manager's plugin for this type of volume can delete and recycle it. Returns undefined
+ * if there is no such plugin. Source: cmd/kube-controller-manager/app/plugins.go.
  */
 export function inTreePlugin(
   volume: PersistentVolume,

@@ -28,7 +28,8 @@ import { CLAIMS_BY_SOURCE, sourceKeys } from "./source.js";
 const WORKERS = 64;
 
 /**
- * After a node is added, the delay before all claims and volumes are resynced. It batches nodes that arrive together.
+ * How long to wait after a node is added before resyncing all claims and volumes. Nodes that are added within this time
+ * share one resync.
  */
 const RESYNC_DELAY_MS = 1000;
 

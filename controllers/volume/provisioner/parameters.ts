@@ -58,12 +58,13 @@ export interface SidecarParameters {
  * verifyAndGetSecretNameAndNamespaceTemplate.
  */
 function findTemplates(purpose: SecretUse, parameters: Parameters): SecretName | undefined {
-  const [names, namespaces] = ["Name", "Namespace"].map((part) =>
+  const valuesOf = (part: string): string[] =>
     [
       `${PREFIX}${SECRET_USES[purpose]}secret-${part.toLowerCase()}`,
       ...(USES_WITH_DEPRECATED_NAMES.includes(purpose) ? [`csi${purpose}Secret${part}`] : []),
-    ].flatMap((key) => parameters[key] ?? []),
-  );
+    ].flatMap((key) => parameters[key] ?? []);
+  const names = valuesOf("Name");
+  const namespaces = valuesOf("Namespace");
   const invalid = (reason: string): Error =>
     new Error(
       `failed to get ${purpose === "Default" ? "default " : ""}name and namespace template from params: ${reason}`,
@@ -78,7 +79,10 @@ function findTemplates(purpose: SecretUse, parameters: Parameters): SecretName |
   return { name: names[0], namespace: namespaces[0] };
 }
 
-/** Longer than any valid name. Values are cut here, because a template can repeat a huge annotation. */
+/**
+ * Substituted values are truncated to this length, which is longer than any valid name. Without a limit, a template
+ * that repeats a large annotation could produce a huge string.
+ */
 const MAX_TOKEN_LENGTH = 256;
 
 /** Replaces tokens such as `${pvc.name}`, and validates the result. Source: resolveTemplate. */
@@ -108,7 +112,8 @@ function findSecret(
 ): SecretName | undefined {
   const templates = findTemplates(purpose, parameters) ?? findTemplates("Default", parameters);
   if (!templates) return undefined;
-  // The author of a claim must not be able to choose the Secret's namespace.
+  // The namespace template cannot use the claim's name or annotations, or the claim's author could choose the Secret's
+  // namespace.
   const trustedTokens = new Map(Object.entries({ "pv.name": volumeName, "pvc.namespace": namespace }));
   const allTokens = new Map(trustedTokens).set("pvc.name", name);
   for (const [key, value] of Object.entries(annotations)) allTokens.set(`pvc.annotations['${key}']`, value);
@@ -125,7 +130,9 @@ export function readSidecarParameters(
   claim: PersistentVolumeClaim,
 ): SidecarParameters {
   const entries = Object.entries(parameters);
-  const fsTypes = entries.filter(([key]) => key.toLowerCase() === "fstype" || key === FS_TYPE);
+  const fsTypes = entries
+    .filter(([key]) => key.toLowerCase() === "fstype" || key === FS_TYPE)
+    .map(([, value]) => value);
   if (fsTypes.length > 1) throw new Error(`fstype specified in parameters with both "fstype" and "${FS_TYPE}" keys`);
   const secret = (use: SecretUse): SecretName | undefined => findSecret(use, parameters, volumeName, claim);
   const provisionerSecret = secret("Provisioner");
@@ -144,7 +151,7 @@ export function readSidecarParameters(
     );
   return {
     forDriver: Object.fromEntries(entries.filter(([key]) => !key.startsWith(PREFIX))),
-    fsType: fsTypes[0]?.[1] || undefined,
+    fsType: fsTypes[0] || undefined,
     provisionerSecret,
     secretRefs: Object.fromEntries(Object.entries(secretRefs).filter(([, ref]) => ref)),
     annotations: {

@@ -65,7 +65,7 @@ interface ProvisionerInformers {
   readonly classes: Informer<StorageClass>;
   readonly attributesClasses: Informer<AttributesClass>;
   readonly nodes: Informer<Node>;
-  /** Absent where no driver attaches volumes. */
+  /** Omitted if no driver attaches volumes. */
   readonly attachments?: Informer<VolumeAttachment>;
 }
 
@@ -177,7 +177,8 @@ export class ExternalProvisioner {
     const volumeName = `pvc-${claim.metadata.uid}`;
     if (this.informers.volumes.get("", volumeName)) return;
     const recorder = this.recorder(driver);
-    // Source: canProvision. Only CSI drivers support block volumes, and the claim is not retried.
+    // Only CSI drivers support block volumes. Return without throwing, so that the claim is not retried.
+    // Source: canProvision.
     if (claim.spec.volumeMode === "Block" && !driver.isCsi)
       return this.reportFailure(claim, driver, `${driver.name} does not support block volume provisioning`);
     const selectedNode = annotation(claim, SELECTED_NODE);
@@ -232,7 +233,10 @@ export class ExternalProvisioner {
     });
   }
 
-  /** Source: external-provisioner prepareProvision. */
+  /**
+   * Validates the claim, has the driver create a disk, and creates the PersistentVolume for it. Source:
+   * external-provisioner prepareProvision.
+   */
   private async provision(
     claim: PersistentVolumeClaim,
     storageClass: StorageClass,
@@ -261,7 +265,10 @@ export class ExternalProvisioner {
     await this.client.resource<PersistentVolume>(VOLUMES).create("", provisionedVolume(request, provisioned, sidecar));
   }
 
-  /** Resolves a claim's dataSource to a volume or snapshot. Returns undefined if the claim has none. */
+  /**
+   * Resolves a claim's dataSource to a volume or snapshot, or returns undefined if it has none. If the source is
+   * another claim, also adds the cloning finalizer to that claim.
+   */
   private async resolveDataSource(
     claim: PersistentVolumeClaim,
     storageClass: StorageClass,
@@ -345,6 +352,9 @@ export class ExternalProvisioner {
     return attributesClass.parameters ?? {};
   }
 
+  /**
+   * Updates a volume's finalizer. If the volume is released and its reclaim policy is Delete, deletes it and its disk.
+   */
   async syncVolume(name: string): Promise<ReconcileResult> {
     const volume = this.informers.volumes.get("", name);
     const driver = volume && driverForVolume(this.drivers, volume);
@@ -372,7 +382,10 @@ export class ExternalProvisioner {
     }
   }
 
-  /** A volume with the reclaim policy Delete gets the finalizer when it is bound. Source: handleProtectionFinalizer. */
+  /**
+   * Adds the provisioner's finalizer to a bound CSI volume whose reclaim policy is Delete, and removes it under any
+   * other policy. Source: handleProtectionFinalizer.
+   */
   private async syncFinalizer(volume: PersistentVolume, driver: VolumeDriver): Promise<void> {
     if (!driver.isCsi) return;
     const isProtected = hasFinalizer(volume, EXTERNAL_FINALIZER);

@@ -1,7 +1,7 @@
 /**
- * The files of snapshots, beside the directories of volumes. Each snapshot is a folder `snapshot_<hash of its handle>`;
- * no PersistentVolume can have such a name. Files are copied in one turn of the event loop: programs run in this
- * process, so nothing changes meanwhile.
+ * Stores the files of volume snapshots next to the volume directories. Each snapshot's folder is named `snapshot_<hash
+ * of its handle>`, which is not a valid PersistentVolume name. Copies are consistent because they are synchronous: the
+ * containers' programs run in this process, and cannot write during a copy.
  */
 import { createHash } from "node:crypto";
 import { copyFileSync, existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
@@ -15,13 +15,13 @@ interface RecordedFolder {
 }
 
 export interface SnapshotFolders {
-  /** Makes the directory of one volume as a copy of another's. */
+  /** Creates the directory of the volume `to` as a copy of the volume `from`. */
   copy(from: string, to: string): void;
   /** Saves a volume's files as a snapshot, together with its metadata. */
   take(handle: string, volumeName: string, metadata: object): void;
   /** The snapshot's metadata, or undefined if the snapshot does not exist. */
   find(handle: string): unknown;
-  /** Makes the directory of a volume with the snapshot's files. */
+  /** Creates a volume's directory and fills it with the snapshot's files. */
   restore(handle: string, volumeName: string): void;
   remove(handle: string): void;
 }
@@ -44,8 +44,8 @@ export function createSnapshotFolders(root: string, path: (volumeName: string) =
   });
   const metadataFile = (folder: string): string => join(folder, "about.json");
   /**
-   * Fills a staging folder, then renames it. Leftovers such as `.pvc-1.gone` are removed at the next start
-   * (kubelet/programs/folders.ts).
+   * Fills a staging folder, then renames it to `name`. If a staging folder such as `.pvc-1.gone` is left behind, the
+   * cluster's next start removes it (kubelet/programs/folders.ts).
    */
   const createAtomically = (name: string, fill: (folder: string) => void): void => {
     const staging = join(root, `.${name}.gone`);

@@ -63,7 +63,10 @@ interface CloneSource {
 const bytesOf = (claim: PersistentVolumeClaim): number => Math.ceil(amount(requestedStorage(claim)));
 const modeOf = (spec: { volumeMode?: string }): string => spec.volumeMode ?? "Filesystem";
 
-/** The volume to copy. Throws the provisioner's error. Source: getPVCSource. */
+/**
+ * Checks that the source claim can be cloned, and returns its volume. Otherwise throws the error that
+ * external-provisioner would report. Source: getPVCSource.
+ */
 export function claimSource(
   claim: PersistentVolumeClaim,
   { provisioner }: StorageClass,
@@ -102,7 +105,10 @@ export function claimSource(
 const goStatus = ({ status }: PersistentVolumeClaim): string =>
   `{${status?.phase ?? ""} [] map[] [] map[] map[] <nil> <nil>}`;
 
-/** The snapshot to restore. Throws the provisioner's error. Source: getSnapshotSource. */
+/**
+ * Checks that the snapshot can be restored into the claim, and returns its handle. Otherwise throws the error that
+ * external-provisioner would report. Source: getSnapshotSource.
+ */
 export function snapshotSource(
   claim: PersistentVolumeClaim,
   { provisioner, metadata }: StorageClass,

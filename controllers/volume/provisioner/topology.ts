@@ -17,7 +17,10 @@ const standardKey = (key: string): string => (key.endsWith("/zone") ? ZONE : key
 const matches = ({ metadata: { labels = {} } }: Node, term: TopologyTerm): boolean =>
   term.every(({ key, values }) => values.includes(labels[key] ?? labels[standardKey(key)]));
 
-/** The class's allowedTopologies, or the zones in the parameters of an in-tree plugin. Empty if any place will do. */
+/**
+ * Returns the topologies that a StorageClass allows, from `allowedTopologies` or an in-tree plugin's `zone` or `zones`
+ * parameter. An empty list means no restriction.
+ */
 function allowedTerms({ provisioner, parameters = {}, allowedTopologies = [] }: StorageClass): TopologyTerm[] {
   const zonesParameter =
     migratedDriver(provisioner) && Object.entries(parameters).find(([key]) => /^zones?$/i.test(key));
@@ -30,8 +33,9 @@ function allowedTerms({ provisioner, parameters = {}, allowedTopologies = [] }: 
 }
 
 /**
- * Chooses a node for a claim that has no selected node. The choice is deterministic, and rotates over the claims of a
- * StatefulSet. For an allowed zone without nodes, returns a placeholder node with the zone's labels.
+ * Chooses a node for a claim that has no selected node. It hashes the claim's key, so the choice is deterministic and a
+ * StatefulSet's claims are spread out. If the chosen zone has no nodes, returns a made-up Node that has only the zone's
+ * labels.
  */
 export function chooseNode(
   claim: PersistentVolumeClaim,

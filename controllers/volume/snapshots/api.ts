@@ -1,5 +1,5 @@
 /**
- * The kinds of external-snapshotter as the controllers use them. Source: client/apis/volumesnapshot/v1/types.go,
+ * Types, finalizers and annotations of the volume snapshot API. Source: client/apis/volumesnapshot/v1/types.go,
  * pkg/utils/util.go.
  */
 
@@ -49,7 +49,7 @@ export type VolumeSnapshotContent = {
   };
   readonly status?: {
     readonly snapshotHandle?: string;
-    /** Nanoseconds since the epoch, which a number cannot hold. */
+    /** Nanoseconds since the epoch. Such values need a bigint to be exact. */
     readonly creationTime?: number | bigint;
     readonly restoreSize?: number | bigint;
     readonly readyToUse?: boolean;
@@ -68,9 +68,9 @@ export type VolumeSnapshotClass = {
 
 const PREFIX = "snapshot.storage.kubernetes.io";
 export const DEFAULT_SNAPSHOT_CLASS = `${PREFIX}/is-default-class`;
-/** Keeps a VolumeSnapshot until its content is deleted. */
+/** The finalizer that keeps a VolumeSnapshot until its VolumeSnapshotContent is deleted. */
 export const BOUND_PROTECTION = `${PREFIX}/volumesnapshot-bound-protection`;
-/** Keeps a VolumeSnapshot while a claim is restored from it. */
+/** The finalizer that keeps a VolumeSnapshot while a claim is being restored from it. */
 export const AS_SOURCE_PROTECTION = `${PREFIX}/volumesnapshot-as-source-protection`;
 export const CONTENT_PROTECTION = `${PREFIX}/volumesnapshotcontent-bound-protection`;
 /** The finalizer that protects a claim from deletion while it is being snapshotted. */
@@ -78,7 +78,7 @@ export const CLAIM_AS_SOURCE_PROTECTION = `${PREFIX}/pvc-as-source-protection`;
 /** Marks a VolumeSnapshotContent whose VolumeSnapshot is being deleted. */
 export const BEING_DELETED = `${PREFIX}/volumesnapshot-being-deleted`;
 
-/** Whether snapshot and content refer to each other. */
+/** Whether the VolumeSnapshotContent refers to this VolumeSnapshot, by name, namespace and UID. */
 export const isContentOf = (
   { spec: { volumeSnapshotRef: to } }: VolumeSnapshotContent,
   { metadata }: VolumeSnapshot,

@@ -26,7 +26,7 @@ export type ContentAction =
 interface ContentPlanInput {
   /** Whether the driver is installed and supports snapshots. */
   readonly hasDriver: boolean;
-  /** The class that the content names. */
+  /** The VolumeSnapshotClass that the VolumeSnapshotContent refers to, if it exists. */
   readonly snapshotClass: VolumeSnapshotClass | undefined;
 }
 
@@ -50,6 +50,7 @@ export function planContentStep(
     className !== undefined && !snapshotClass
       ? `volumesnapshotclass.${SNAPSHOT_GROUP} "${className}" not found`
       : undefined;
+  // A source with `snapshotHandle` imports an existing snapshot, and one with `volumeHandle` asks for a new one.
   if (snapshotHandle !== undefined) {
     if (missingClassError === undefined) return { do: "find", snapshotHandle };
     return {
@@ -67,11 +68,14 @@ export function planContentStep(
 }
 
 const CSI_PREFIX = "csi.storage.k8s.io/";
-/** Parameters for the sidecar itself: the Secrets that a driver needs. */
+/** Matches the parameters that name Secrets. They are meant for the sidecar, and are not passed to the driver. */
 const SIDECAR_PARAMETER =
   /^csi\.storage\.k8s\.io\/(snapshotter|snapshotter-list|group-snapshotter|group-snapshotter-get)-secret-(name|namespace)$/;
 
-/** Source: createSnapshotWrapper, pkg/utils RemovePrefixedParameters. */
+/**
+ * Plans a new snapshot, without the parameters that are reserved for the sidecar. Fails on an unknown reserved
+ * parameter. Source: createSnapshotWrapper, pkg/utils RemovePrefixedParameters.
+ */
 function planCreateSnapshot(volumeHandle: string, parameters: Readonly<Record<string, string>>): ContentAction {
   const prefixed = Object.keys(parameters).filter((name) => name.startsWith(CSI_PREFIX));
   const unknownParameter = prefixed.find((name) => !SIDECAR_PARAMETER.test(name));
@@ -87,15 +91,17 @@ function planCreateSnapshot(volumeHandle: string, parameters: Readonly<Record<st
 }
 
 /**
- * Whether a terminating content can be removed: its snapshot is being deleted, or it never had one. Source:
- * shouldDelete.
+ * Whether a terminating VolumeSnapshotContent can be cleaned up, because its VolumeSnapshot is being deleted or it was
+ * never bound to one. Source: shouldDelete.
  */
 const isAbandoned = ({ metadata, spec }: VolumeSnapshotContent): boolean =>
   metadata.deletionTimestamp !== undefined &&
   (metadata.annotations?.[BEING_DELETED] !== undefined ||
     (spec.source.snapshotHandle !== undefined && !spec.volumeSnapshotRef.uid));
 
-/** Source: updateSnapshotContentStatus. */
+/**
+ * Builds the VolumeSnapshotContent's status for a snapshot that is ready to use. Source: updateSnapshotContentStatus.
+ */
 export const readyStatus = ({ handle, size, created }: TakenSnapshot): ContentStatus => ({
   snapshotHandle: handle,
   readyToUse: true,
@@ -107,8 +113,8 @@ export const readyStatus = ({ handle, size, created }: TakenSnapshot): ContentSt
 export const clearedStatus = ({ error }: ContentStatus = {}): ContentStatus => (error ? { error } : {});
 
 /**
- * The Event for a failure. The first attempt to create a snapshot has its own reason. Source: createSnapshot,
- * checkandUpdateContentStatus.
+ * Builds the Event for a failure. Its reason is SnapshotCreationFailed only for the first attempt to create a snapshot.
+ * Source: createSnapshot, checkandUpdateContentStatus.
  */
 export const failureEvent = (
   { spec, status }: VolumeSnapshotContent,

@@ -75,7 +75,7 @@ function start(
     workers: 8,
     reconcile: (key) => snapshotter.sync(key),
   });
-  // Guard against a missing spec: a user-supplied CRD may allow that, and informers must not throw.
+  // `spec` may be missing if the user's CRD does not require it, and an index function must not throw.
   informers.snapshots.addIndex(SNAPSHOTS_BY_CLAIM, ({ metadata, spec }) => {
     const claim = spec?.source?.persistentVolumeClaimName;
     return claim === undefined ? [] : [`${metadata.namespace}/${claim}`];
@@ -87,11 +87,15 @@ function start(
   };
   const onSnapshot = (snapshot: VolumeSnapshot, old?: VolumeSnapshot): void => {
     snapshotQueue.add(keyOf(snapshot));
+    // When a snapshot becomes ready, provision the claims that are waiting to be restored from it.
     if (!snapshot.status?.readyToUse || old?.status?.readyToUse) return;
     for (const claim of claims.byIndex(CLAIMS_BY_SOURCE, sourceKey("VolumeSnapshot", keyOf(snapshot))))
       provision(keyOf(claim));
   };
-  /** Called when a claim is bound or deleted. Snapshots may be waiting for either. */
+  /**
+   * Queues the snapshots that may be waiting for this claim to be bound or deleted: those taken of it, and the one that
+   * it is restored from.
+   */
   const onClaim = (claim: PersistentVolumeClaim): void => {
     for (const snapshot of informers.snapshots.byIndex(SNAPSHOTS_BY_CLAIM, keyOf(claim)))
       if (!snapshot.status?.readyToUse) snapshotQueue.add(keyOf(snapshot));
@@ -109,7 +113,7 @@ function start(
       delete: (snapshot) => snapshotQueue.add(keyOf(snapshot)),
     }),
     informers.contents.handle({ add: onContent, update: onContent, delete: onContent }),
-    // snapshots and contents may name a class before it exists
+    // Retry unready snapshots and contents when a class is created, because they may have been waiting for it.
     informers.classes.handle({
       add() {
         for (const snapshot of informers.snapshots.list())

@@ -63,7 +63,7 @@ export function hostsOptions(directive: CorefileDirective, zones: readonly strin
   for (const property of blockProperties(directive)) {
     if (Object.hasOwn(PROPERTIES, property.name))
       options = { ...options, ...PROPERTIES[property.name](property, options) };
-    // no hosts are allowed after `fallthrough`
+    // Any other line is an inline hosts entry. Such entries must come before `fallthrough`.
     else if (options.fallthrough.length > 0) throw unknownProperty(property);
     else inline.push([property.name, ...property.args].join(" "));
   }
@@ -72,7 +72,10 @@ export function hostsOptions(directive: CorefileDirective, zones: readonly strin
   return { ...options, inline: inline.join("\n") };
 }
 
-/** Reads the file again when its time or its size has changed. */
+/**
+ * Creates a function that returns the file's text if its modification time or size has changed since the last call, and
+ * undefined otherwise.
+ */
 function createChangeReader(file: string): HostsFile["read"] {
   let lastVersion = "";
   return async () => {
@@ -89,7 +92,9 @@ function createChangeReader(file: string): HostsFile["read"] {
   };
 }
 
-/** Accepts a file that does not exist, because it may be created later. */
+/**
+ * Throws if the hosts file cannot be accessed. A missing file only causes a warning, because it may be created later.
+ */
 function checkHostsFile({ args, line }: CorefileDirective, file: string, log: SetupContext["log"]): void {
   if (args.length === 0) return;
   try {

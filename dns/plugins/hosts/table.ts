@@ -9,7 +9,7 @@ const MAX_WORD = 1024;
  */
 export interface Table {
   readonly addresses: ReadonlyMap<string, readonly DnsAddress[]>;
-  /** The keys are addresses in their canonical form. */
+  /** The host names for each IP address, keyed by the address's canonical text. */
   readonly names: ReadonlyMap<string, readonly string[]>;
 }
 
@@ -22,8 +22,8 @@ function push<V>(map: Map<string, V[]>, key: string, value: V): void {
 }
 
 /**
- * Reads the names in `zones` from the text of a hosts file; with `reverse`, also names by address. Lines that do not
- * begin with an address are ignored. Source: CoreDNS plugin/hosts/hostsfile.go.
+ * Parses a hosts file, keeping only the names within `zones`. If `reverse` is true, also indexes the names by address.
+ * Lines that do not begin with an address are ignored. Source: CoreDNS plugin/hosts/hostsfile.go.
  */
 export function parseHosts(text: string, zones: readonly string[], reverse: boolean): Table {
   const addresses = new Map<string, DnsAddress[]>();
@@ -33,7 +33,7 @@ export function parseHosts(text: string, zones: readonly string[], reverse: bool
       .replace(/#.*/s, "")
       .split(/[ \t\v\f\r]+/)
       .filter(Boolean);
-    // the zone of a link-local address follows a percent sign
+    // Strip an IPv6 zone ID, as in `fe80::1%eth0`.
     const address = parseAddress(first.replace(/%.*/s, ""));
     if (!address) continue;
     for (const word of rest) {

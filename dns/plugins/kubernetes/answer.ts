@@ -40,7 +40,7 @@ export const DEFAULT_OPTIONS: AnswerOptions = {
   pods: "insecure",
 };
 
-/** The version of the Kubernetes DNS specification, and the TTL of the record with it. */
+/** The version of the Kubernetes DNS specification, and the TTL of the `dns-version` TXT record that reports it. */
 const DNS_VERSION = "1.1.0";
 const DNS_VERSION_TTL = 28800;
 /** How many CNAME records are followed. */
@@ -51,7 +51,7 @@ type NameTarget =
   | { readonly address: DnsAddress; readonly host: string; readonly port: number; readonly alias?: undefined }
   | { readonly alias: string; readonly address?: undefined };
 
-/** Neither the name nor a name below it exists: NXDOMAIN. */
+/** The result for NXDOMAIN, which means that neither the name nor any name below it exists. */
 type NoSuchName = undefined;
 
 /**
@@ -123,6 +123,7 @@ function findServiceTargets(query: ZoneQuery, zone: ZoneView): readonly NameTarg
   const found = zone.service(namespace, service);
   if (!found) return undefined;
   const serviceName = `${found.name}.${found.namespace}.svc.${query.zone}`;
+  // An ExternalName Service has no endpoint or port names, and an IP address cannot be a CNAME target.
   if (found.kind === "ExternalName")
     return leadingLabels.length > 0 || parseAddress(found.externalName) ? undefined : [{ alias: found.externalName }];
   const targets: NameTarget[] = [];
@@ -148,7 +149,7 @@ function findServiceTargets(query: ZoneQuery, zone: ZoneView): readonly NameTarg
 
 function findPodTargets(query: ZoneQuery, zone: ZoneView, options: AnswerOptions): readonly NameTarget[] | NoSuchName {
   if (options.pods === "disabled") return undefined;
-  // further labels before the pod are ignored
+  // The labels end with `<dashed IP>.<namespace>.pod`. Any labels before those are ignored.
   const [pod, namespace] = query.base.length === 2 ? ["", query.base[0]] : query.base.slice(-3, -1);
   if (pod === "") return [];
   // Dashes stand for the dots of an IPv4 address, or the colons of an IPv6 address.
@@ -160,8 +161,8 @@ function findPodTargets(query: ZoneQuery, zone: ZoneView, options: AnswerOptions
 }
 
 /**
- * The targets of a name. An empty list means that only the name exists (NODATA), undefined that it does not exist. The
- * name has the form [endpoint | port.protocol].service.namespace.(svc|pod). Source: CoreDNS plugin/kubernetes parse.go
+ * Looks up a name of the form [endpoint | port.protocol].service.namespace.(svc|pod). Returns an empty list if the name
+ * exists but has no targets (NODATA), and undefined if it does not exist. Source: CoreDNS plugin/kubernetes parse.go
  * and kubernetes.go (Records, findServices, findPods).
  */
 function lookup(query: ZoneQuery, zone: ZoneView, options: AnswerOptions): readonly NameTarget[] | NoSuchName {
@@ -177,8 +178,8 @@ function lookup(query: ZoneQuery, zone: ZoneView, options: AnswerOptions): reado
 }
 
 /**
- * Whether the name is `ns.dns.<zone>`, the name in the SOA, which has no address here. As in CoreDNS, the zone must be
- * written in lower case.
+ * Whether the name is `ns.dns.<zone>`, the name server listed in the SOA record. mockube gives it no address. As in
+ * CoreDNS, it matches only if the query has the zone in lower case.
  */
 const isNameServer = (query: ZoneQuery): boolean =>
   query.base.length === 2 &&
@@ -186,12 +187,13 @@ const isNameServer = (query: ZoneQuery): boolean =>
   query.base[1] === "dns" &&
   query.zone === query.zone.toLowerCase();
 
+/** Like `lookup`, except that the zone's name server exists too, without any targets. */
 const resolve = (query: ZoneQuery, zone: ZoneView, options: AnswerOptions): readonly NameTarget[] | NoSuchName =>
   isNameServer(query) ? [] : lookup(query, zone, options);
 
 /**
- * The A or AAAA records of a name, through aliases that stay in the zone. An alias without a target in the zone is left
- * out (CoreDNS plugin/backend_lookup.go A, AAAA).
+ * Builds a name's A or AAAA records, following CNAMEs within the zone. A CNAME is omitted if its target is in the zone
+ * but has no records. Source: CoreDNS plugin/backend_lookup.go A, AAAA.
  */
 function addressRecords(
   query: ZoneQuery,
@@ -234,8 +236,8 @@ function addressRecords(
 }
 
 /**
- * The SRV records of a name, with the addresses of their targets. Each port of each endpoint counts for the weights,
- * even duplicates (CoreDNS plugin/backend_lookup.go SRV).
+ * Builds a name's SRV records, with their targets' addresses as additional records. The weights are computed over all
+ * endpoint ports, before duplicates are removed. Source: CoreDNS plugin/backend_lookup.go SRV.
  */
 function srvRecords(query: ZoneQuery, zone: ZoneView, options: AnswerOptions): AnswerRecords | NoSuchName {
   const targets = resolve(query, zone, options)?.filter((target) => target.address !== undefined);
@@ -272,7 +274,7 @@ function srvRecords(query: ZoneQuery, zone: ZoneView, options: AnswerOptions): A
 
 function ptrRecords(query: ZoneQuery, zone: ZoneView, options: AnswerOptions): AnswerRecords | NoSuchName {
   const address = query.reverse && reverseAddress(query.reverse);
-  // a name that is not an address has no PTR record, but it may exist
+  // A name that does not encode an IP address has no PTR record. Look it up only to choose between NODATA and NXDOMAIN.
   if (address === undefined) return lookup(query, zone, options) && { answers: [] };
   const [service] = zone.servicesAt(address);
   const names = service
@@ -353,20 +355,18 @@ function findRecords(
 const REFUSED = emptyAnswer(RCODE.REFUSED);
 
 /**
- * Answers a question of class IN from the zone, like the kubernetes plugin of CoreDNS 1.15; undefined for names outside
- * its zones. Pure. Zone transfers are REFUSED.
+ * Answers a question of class IN, like the kubernetes plugin of CoreDNS 1.15. Returns undefined for names outside the
+ * served zones, and REFUSED for zone transfers. Has no side effects.
  */
 export function answerFromZone(question: DnsQuestion, zone: ZoneView, options: AnswerOptions): DnsAnswer | undefined {
   const query = matchZone(question.labels, options);
   if (!query) return undefined;
   if (question.type === TYPE.AXFR || question.type === TYPE.IXFR) return REFUSED;
-  // Below, REFUSED only supplies the defaults of an empty answer; its response code is replaced.
   const found = findRecords(question.type, query, zone, options);
   if (found?.answers.length)
-    return { ...REFUSED, rcode: RCODE.NOERROR, aa: true, answers: found.answers, additionals: found.additionals ?? [] };
+    return { ...emptyAnswer(RCODE.NOERROR), aa: true, answers: found.answers, additionals: found.additionals ?? [] };
   return {
-    ...REFUSED,
-    rcode: found ? RCODE.NOERROR : RCODE.NXDOMAIN,
+    ...emptyAnswer(found ? RCODE.NOERROR : RCODE.NXDOMAIN),
     aa: true,
     authorities: [soa(query, zone, options)],
   };

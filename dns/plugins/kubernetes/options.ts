@@ -14,7 +14,7 @@ export interface KubernetesOptions extends AnswerOptions {
   readonly noEndpoints: boolean;
   /** Whether ClusterIP Services without ready endpoints are hidden (`ignore empty_service`). */
   readonly ignoreEmpty: boolean;
-  /** Unknown names in these zones go to the next plugin ("" for all). */
+  /** In these zones, a query for an unknown name is passed to the next plugin. The root zone "" covers all names. */
   readonly fallthrough: readonly string[];
 }
 

@@ -21,8 +21,8 @@ function unresolvedCnames(request: DnsRequest, { answers }: DnsAnswer): Readonly
 export function kubernetes(options: KubernetesOptions, context: Pick<SetupContext, "cluster" | "resolve">): DnsPlugin {
   const view = createZoneView(context.cluster, options);
   /**
-   * Looks up each CNAME target through the server's whole plugin chain, and inserts its records after the CNAME. The
-   * client can look up unresolved targets elsewhere.
+   * Resolves each CNAME target through the whole plugin chain, and inserts the resulting records after the CNAME. If a
+   * target cannot be resolved, the CNAME is returned alone, for the client to follow.
    */
   const resolveCnameTargets = (
     request: DnsRequest,

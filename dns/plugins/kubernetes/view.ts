@@ -2,9 +2,9 @@ import type { KubernetesOptions } from "./options.js";
 import type { ClusterZone, PlacedEndpoint, ZoneEndpoint, ZoneService, ZoneView } from "./zone.js";
 
 /**
- * Filters a zone by the options of a `kubernetes` directive. Namespaces and labels select what CoreDNS would list and
- * watch (plugin/kubernetes/controller.go). PTR records depend only on the list of namespaces, not on whether the
- * namespace exists.
+ * Returns a view of the zone that applies a `kubernetes` directive's options. Its namespace and label filters hide the
+ * objects that CoreDNS would not watch (plugin/kubernetes/controller.go). PTR lookups obey the `namespaces` option, but
+ * do not check that the namespace exists.
  */
 export function createZoneView(zone: ClusterZone, options: KubernetesOptions): ZoneView {
   const { podNames, namespaces, labels, namespaceLabels, noEndpoints, ignoreEmpty } = options;
@@ -47,7 +47,7 @@ class FilteredZoneView implements ZoneView {
 
   service(namespace: string, name: string): ZoneService | undefined {
     const service = this.zone.service(namespace, name);
-    if (!service || !(this.options.labels?.(service.labels) ?? true)) return undefined;
+    if (!service || (this.options.labels && !this.options.labels(service.labels))) return undefined;
     const empty = (): boolean => this.endpoints(namespace, name).length === 0;
     return this.options.ignoreEmpty && service.kind === "ClusterIP" && empty() ? undefined : service;
   }

@@ -56,7 +56,7 @@ export interface ZoneView {
   servicesAt(address: string): readonly ZoneService[];
   /** Ready endpoints with this address, each with its namespace and service. */
   endpointsAt(address: string): readonly PlacedEndpoint[];
-  /** Whether a pod that has not finished has this address (as text). */
+  /** Whether an unfinished pod in the namespace has this IP address. */
   hasPod(namespace: string, address: string): boolean;
   /** False until all initial objects are known. */
   readonly synced: boolean;
@@ -106,8 +106,8 @@ function toZonePorts(list: readonly PortObject[] | null | undefined): readonly Z
 }
 
 /**
- * The label of an endpoint without a hostname. Source: CoreDNS plugin/kubernetes endpointHostname (no label may end in
- * a dash).
+ * Converts an IP address to the DNS label of an endpoint without a hostname. Appends 0 if the label would end in a
+ * dash, which is not allowed. Source: CoreDNS plugin/kubernetes endpointHostname (no label may end in a dash).
  */
 function dashed(address: string): string {
   const label = address.replaceAll(/[.:]/g, "-");
@@ -138,7 +138,7 @@ function toSlice(object: EndpointSlice): Slice {
   const labels: ZoneLabels = object.metadata.labels ?? {};
   const endpoints: ZoneEndpoint[] = [];
   for (const endpoint of object.endpoints ?? []) {
-    // an unknown state counts as ready
+    // An endpoint without a `ready` condition counts as ready.
     if (endpoint.conditions?.ready === false) continue;
     for (const text of endpoint.addresses ?? []) {
       const address = parseAddress(text);
@@ -289,6 +289,7 @@ export class ClusterZone implements ZoneView {
     this.#slices.put(key, slice);
     this.#invalidateHosts(old);
     this.#invalidateHosts(slice);
+    // If only the labels changed, drop cached responses but keep the SOA serial.
     if (hasSameRecords) this.generation++;
     else this.#touch();
   }
@@ -351,7 +352,7 @@ export class ClusterZone implements ZoneView {
     let hosts = this.#hosts[hostField].get(key);
     if (!hosts) {
       hosts = this.#indexHosts(key, hostField);
-      // unknown names are not stored, because clients could fill the memory with them
+      // Cache only Services that have endpoints. Otherwise queries for made-up names could fill the memory.
       if (hosts.get("")?.length) this.#hosts[hostField].set(key, hosts);
     }
     return hosts.get(host) ?? NONE;
@@ -379,7 +380,7 @@ export class ClusterZone implements ZoneView {
   endpointsAt(address: string, hostField: "host" | "podHost" = "host"): readonly PlacedEndpoint[] {
     const placed: PlacedEndpoint[] = [];
     for (const { namespace, service, labels, endpoints } of this.#slices.listGroup(address)) {
-      // a slice without a service has no name
+      // The endpoints of a slice that belongs to no Service have no DNS name.
       if (service === "") continue;
       for (const endpoint of endpoints)
         if (endpoint.address?.text === address) placed.push({ namespace, service, host: endpoint[hostField], labels });

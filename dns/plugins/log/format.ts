@@ -6,7 +6,7 @@ import { type DnsAnswer, FLAG, opcodeOf } from "../../wire/records.js";
 import { className, typeName } from "../../wire/types.js";
 import { encode, MAX_MESSAGE } from "../../wire/write.js";
 
-/** Source: CoreDNS plugin/log/log.go. */
+/** CoreDNS's predefined log formats, `{common}` and `{combined}`. Source: CoreDNS plugin/log/log.go. */
 export const COMMON =
   '{remote}:{port} - {>id} "{type} {class} {name} {proto} {size} {>do} {>bufsize}" {rcode} {>rflags} {rsize} {duration}';
 export const COMBINED = `${COMMON} "{>opcode}"`;
@@ -50,7 +50,7 @@ const formatSeconds = (ms: number): string => `${(ms / 1000).toFixed(9).replace(
 
 const bracketed = (address: string): string => (isIPv6(address) ? `[${address}]` : address);
 
-/** The fields in braces. Source: CoreDNS plugin/pkg/replacer. */
+/** Maps each placeholder of a log format to a function that computes its value. Source: CoreDNS plugin/pkg/replacer. */
 const FIELDS: Readonly<Record<string, (entry: DnsLogEntry) => string>> = {
   "{type}": ({ request }) => typeName(request.question.type),
   "{name}": ({ request }) => `${request.name}.`,
@@ -59,7 +59,7 @@ const FIELDS: Readonly<Record<string, (entry: DnsLogEntry) => string>> = {
   "{size}": ({ request, answer }) => String(countedSize(request, answer)),
   "{remote}": ({ request }) => bracketed(request.peer.address),
   "{port}": ({ request }) => String(request.peer.port),
-  // the responder does not know at which of its addresses the query arrived
+  // Always empty, because the responder does not know which local address received the query.
   "{local}": () => EMPTY,
   "{>id}": ({ request }) => String(request.id),
   "{>opcode}": ({ request }) => String(opcodeOf(request)),

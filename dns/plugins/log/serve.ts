@@ -5,14 +5,20 @@ import { formatLogLine } from "./format.js";
 
 export type ResponseClass = "all" | "success" | "denial" | "error";
 
-/** Logs questions in a zone (lower case, without the trailing dot) if their answers belong to one of the classes. */
+/**
+ * A rule that selects queries to log: the name must be in `zone`, and the answer in one of `classes`. `zone` is lower
+ * case, without the trailing dot.
+ */
 export interface DnsLogRule {
   readonly zone: string;
   readonly format: string;
   readonly classes: readonly ResponseClass[];
 }
 
-/** Source: CoreDNS plugin/pkg/response Typify and Classify. */
+/**
+ * Classifies an answer as a success, a denial (NXDOMAIN or NODATA) or an error. Source: CoreDNS plugin/pkg/response
+ * Typify and Classify.
+ */
 export function classifyAnswer(
   { rcode, answers, authorities }: DnsAnswer,
   type: number,

@@ -19,7 +19,7 @@ function parseClasses(property: CorefileDirective): ResponseClass[] {
 function parseRules(directive: CorefileDirective): DnsLogRule[] {
   const { args } = directive;
   const last = args.at(-1) ?? "";
-  // a single argument is always a name
+  // The last argument is a format if it contains a placeholder. A lone argument is always treated as a name.
   const hasFormat = args.length > 1 && last.includes("{");
   const format = hasFormat ? last.replaceAll("{common}", COMMON).replaceAll("{combined}", COMBINED) : COMMON;
   const names = hasFormat ? args.slice(0, -1) : args;

@@ -6,7 +6,10 @@ const MIN_INTERVAL = 2000;
 const MIN_JITTER = 1000;
 const DEFAULT_INTERVAL = 30_000;
 
-/** How often the file is checked, in milliseconds. The jitter is not needed, because there is only one server. */
+/**
+ * Parses the interval at which the Corefile is checked for changes, in milliseconds. The jitter is validated but
+ * ignored, because there is only one server.
+ */
 function parseInterval(directive: CorefileDirective): number {
   const { line } = directive;
   const [every, jitter] = expectArgs(directive, 0, 2);

@@ -2,7 +2,8 @@ import { CorefileError } from "../../corefile/directive.js";
 import { compileGoRegexp } from "../../corefile/regexp.js";
 import { normalizeZone } from "../../corefile/zones.js";
 
-// Names here are in lower case and end with a dot, as in CoreDNS, because prefixes and parts of names depend on it.
+// Names in this file are lower case and end with a dot, as in CoreDNS. That affects which prefixes and substrings
+// match.
 
 /** Returns the new name, or undefined if the name does not match. */
 export type Replace = (name: string) => string | undefined;
@@ -47,7 +48,10 @@ export const byPattern = (pattern: RegExp, to: string): Replace => {
   };
 };
 
-/** Matches a name and all names below it. */
+/**
+ * Creates a replacer that moves a name from the zone `from` to the zone `to`. It matches `from` itself and all names
+ * below it.
+ */
 export const byZone =
   (from: string, to: string): Replace =>
   (name) => {

@@ -12,7 +12,7 @@ import {
 import type { ResponseRule, RewriteRule } from "./rules.js";
 
 interface AnswerRewrites {
-  /** The original name is restored in the answer. */
+  /** Set by `answer auto`, which restores the originally queried name in the answer. */
   readonly auto: boolean;
   readonly responseRules: readonly ResponseRule[];
 }

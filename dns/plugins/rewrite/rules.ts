@@ -27,13 +27,18 @@ export interface RewriteRule {
   rewrite(question: RewriteQuestion): Rewritten | undefined;
 }
 
-/** Rewrites a name, or returns it unchanged if the rule does not match. Neither has a trailing dot. */
+/**
+ * Rewrites a name, or returns it unchanged if the rule does not match. The name and the result have no trailing dot.
+ */
 function rewriteName(name: string, replace: Replace): string {
   const text = replace(`${name}.`);
   return text === undefined ? name : withoutTrailingDot(text);
 }
 
-/** Source: CoreDNS plugin/rewrite/reverter.go getRecordValueForRewrite. */
+/**
+ * Rewrites the domain name in a record's data: its target, or a SOA record's primary server. Source: CoreDNS
+ * plugin/rewrite/reverter.go getRecordValueForRewrite.
+ */
 function withValue(data: RecordData, replace: Replace): RecordData {
   if ("target" in data) return { ...data, target: rewriteName(data.target, replace) };
   return data.type === TYPE.SOA ? { ...data, primary: rewriteName(data.primary, replace) } : data;
@@ -61,7 +66,7 @@ export function rewriteAnswer(answer: DnsAnswer, responseRules: readonly Respons
     (code, rule) => (rule.kind === "rcode" && rule.from === code ? rule.to : code),
     answer.rcode,
   );
-  // a cache cannot count down a TTL that the rule has limited
+  // If a rule clamps the TTLs, a cache can no longer count them down, so drop `aging`.
   const aging = responseRules.some(({ kind }) => kind === "ttl") ? undefined : answer.aging;
   return {
     ...answer,

@@ -22,7 +22,7 @@ export const rewrite = (rules: readonly RewriteRule[]): DnsPlugin => ({
     }
     if (!renamed && current.type === request.question.type && responseRules.length === 0) return next(request);
     const name = withoutTrailingDot(current.name);
-    // an unchanged name keeps its upper and lower case
+    // If no rule changed the name, keep the original labels with the client's capitalization.
     const question = {
       ...request.question,
       labels: renamed ? splitLabels(name) : request.question.labels,

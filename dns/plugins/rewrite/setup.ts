@@ -57,6 +57,7 @@ const answerRule =
         line,
         `${kind} rule supports only exact, prefix, suffix, substring, and regex name matching`,
       );
+    // The replacer is only used to test whether a name matches, so its replacement is empty.
     const replace = createReplacer(match, name, "", line);
     return {
       stop,

@@ -143,6 +143,8 @@ export function template(
           onMatch(data);
           return renderAnswer(rule, data, request);
         }
+        // The template covers this zone and type, but no pattern matched. That is an error unless `fallthrough`
+        // applies.
         if (!rule.fallthrough.some((fallthroughZone) => isInZone(name, fallthroughZone))) return servfail();
       }
       return next(request);

@@ -38,7 +38,7 @@ function compileAction(action: string): TemplatePart {
   // Matches `.Group.name` and `index .Group "name"`.
   const [, dotted, quoted] = /^(?:\.Group\.(\w+)|index\s+\.Group\s+"([^"]*)")$/.exec(action) ?? [];
   const group = dotted ?? quoted;
-  // Go prints this for a missing key of a map
+  // For a missing map key, Go prints "<no value>" with the dot syntax, and "" with `index`.
   if (group !== undefined) return ({ Group }) => Group[group] ?? (dotted !== undefined ? "<no value>" : "");
   throw new Error(
     `{{ ${action} }} is not supported; understood are .Name, .Zone, .Type, .Class, .Regex, .Remote, .Question.Name, .Group.NAME and index .Match NUMBER`,

@@ -1,7 +1,7 @@
 /**
- * Editors for `kubectl edit`. kubectl runs `$KUBE_EDITOR FILE`, but the sandbox has no other program. So KUBE_EDITOR is
- * a kubectl command that requests the file's path from this server, which responds once the learner has edited the file
- * in the simulated shell. Source: kubectl pkg/cmd/util/editor/editor.go Launch.
+ * Makes `kubectl edit` work in the sandbox. kubectl runs `$KUBE_EDITOR FILE`, but the sandbox contains no editor. So
+ * KUBE_EDITOR is set to `kubectl get --raw`, which sends the file's path to this server. The server opens an editor in
+ * the learner's simulated shell, and responds when it exits. Source: kubectl pkg/cmd/util/editor/editor.go Launch.
  */
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import path from "node:path";
@@ -15,7 +15,7 @@ interface EditorSession {
 }
 
 export interface EditorBridge {
-  /** The port in the sandbox. */
+  /** The port at which kubectl reaches this bridge from inside the sandbox. */
   readonly port: number;
   /** Takes a connection from the sandbox. */
   accept(connection: Duplex): void;
@@ -33,10 +33,10 @@ export function createEditorBridge(port: number, folder: string): EditorBridge {
     const file = decodeURI(request.url ?? "");
     // KUBE_EDITOR passes the session's ID with `--as`, which kubectl sends as the Impersonate-User header.
     const process = processesBySession.get(String(request.headers["impersonate-user"]));
-    // some versions of kubectl first ask for the version of the server
+    // Answer other requests with 404. Some versions of kubectl first ask for the server's version.
     if (!process || !file.startsWith(`${folder}/`)) return void response.writeHead(404).end();
     const editor = process.env.get("KUBE_EDITOR") || process.env.get("EDITOR") || "vi";
-    // the process may end before its editor does
+    // Await the editor directly, because the kubectl process may end before the editor does.
     const code = await process.run({ args: [...editor.split(" "), file] }).exited;
     response.writeHead(code === 0 ? 200 : 500).end();
   }

@@ -11,7 +11,7 @@ interface NewHome {
   readonly kubeconfig: string;
 }
 
-/** Creates the folder unless it exists, so the learner's changes are kept. */
+/** Creates a learner's home folder. An existing folder is left alone, to keep the learner's changes. */
 export async function makeHome({ folder, files, kubeconfig }: NewHome): Promise<void> {
   if (await stat(folder).catch(() => undefined)) return;
   // Build it under another name, so that it appears atomically.

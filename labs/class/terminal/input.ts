@@ -1,5 +1,6 @@
 /**
- * Infers from kubectl's arguments what it will read. Pure. Forwarding stdin needlessly would steal the shell's input.
+ * Infers from kubectl's arguments whether it needs stdin, a terminal or local files. Stdin is forwarded only if needed,
+ * because kubectl would otherwise consume input meant for the shell.
  */
 const argsBeforeSeparator = (args: readonly string[]): readonly string[] =>
   args.includes("--") ? args.slice(0, args.indexOf("--")) : args;

@@ -61,6 +61,7 @@ async function attach(process: Process, child: SandboxedProcess, hasTerminal: bo
   process.on("WINCH", () => terminal && hasTerminal && child.resize(terminal));
   const readsStdin = readsInput(process.args);
   const stopPiping = readsStdin && input ? pipeInput(input, child) : undefined;
+  // Writing undefined closes kubectl's stdin.
   if (hasTerminal && terminal) terminal.raw = true;
   else if (!readsStdin) child.write(undefined);
   try {
@@ -109,7 +110,7 @@ export const createKubectlProgram =
         if (error instanceof SandboxBusy) return error.message;
         throw error;
       });
-      // A string is the message of a sandbox that refused to start kubectl.
+      // `child` is an error message if the sandbox was too busy to start kubectl.
       if (typeof child === "string") return await fail(process, child);
       const code = await attach(process, child, hasTerminal);
       hasExited = true;

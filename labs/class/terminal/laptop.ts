@@ -116,7 +116,7 @@ export function createLaptop(owner: LaptopOwner, { folder, address, containers, 
       workingDir: home,
       mounts: [
         { path: home, source: { kind: "folder", folder, mode: 0o755, size: () => MAX_HOME_BYTES } },
-        // The learner has UID 0, which owns the files that kubectl writes.
+        // The learner gets UID 0, because the files that kubectl writes appear to be owned by that UID.
         { path: "/etc/passwd", source: { kind: "file", content: () => `${learner.id}:x:0:0::${home}:/bin/bash\n` } },
         { path: "/etc/bash.bashrc", source: { kind: "file", content: () => bashrc(learner.id) } },
       ],

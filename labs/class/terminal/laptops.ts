@@ -32,7 +32,7 @@ export interface Laptops {
   close(): Promise<void>;
 }
 
-/** Terminals that a learner can have open at a time. */
+/** The maximum number of terminals that a learner can have open. */
 const MAX_TERMINALS = 10;
 
 /** Gives a lab access to a learner's files. `unsupported` caches the results of `findUnsupported` for all learners. */
@@ -67,7 +67,7 @@ export function createLaptops(folder: string, openSandbox: OpenSandbox): Laptops
     ask: async (question) => nxdomain(question),
     // A laptop may connect only to its own address.
     lets: (from, to) => from === to.address,
-    // Ports that no simulated program listens on lead to the API server or to the sandbox's port-forwards.
+    // If no simulated program listens on a port, connect to the API server or to a port-forward in the sandbox.
     beyond: async (address, port) => laptops.get(address)?.connect(port),
     laptop: {
       kubectl: createKubectlProgram(laptopOf),

@@ -1,4 +1,7 @@
-/** The `mockube` command of a learner's simulated shell. It provides `why` and `lab reset`, which checks suggest. */
+/**
+ * The `mockube` command of a learner's simulated shell. It supports only `why` and `lab reset`, the commands that the
+ * messages of failed checks suggest.
+ */
 import { decodeKubeconfig } from "../../../client/kubeconfig/fields.js";
 import { parseTargetArguments } from "../../../cluster/calls/target-arguments.js";
 import type { Process, Program } from "../../../containers/program.js";

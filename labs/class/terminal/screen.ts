@@ -4,7 +4,7 @@ import { StringDecoder } from "node:string_decoder";
 import type { ContainerCommand, RunningContainer, WindowSize } from "../../../containers/container.js";
 import type { TerminalShell } from "../../../ui/server/terminal.js";
 
-/** Used if the browser sends input before its size. */
+/** The terminal size to use if the browser sends input before it reports a size. */
 const DEFAULT_SIZE = { columns: 80, rows: 24 };
 /**
  * The maximum number of characters per message. Output is batched because many programs write only a few characters at

@@ -17,7 +17,7 @@ import { makeHome } from "./home.js";
 import { DISCARD, nxdomain } from "./laptop.js";
 import { runScript } from "./script.js";
 
-/** The time limit of a dry run. It has no cluster, so a script that waits for one would never end. */
+/** The time limit for a dry run. A dry run has no cluster, so a script that waits for the cluster would never end. */
 const DRY_RUN_MS = 3000;
 const DRY_RUN_PROGRAMS: Readonly<Record<string, Program>> = {
   kubectl: async () => 0,

@@ -3,7 +3,7 @@ import type { WireType } from "@bufbuild/protobuf/wire";
 const INITIAL_SIZE = 16 * 1024;
 /** A buffer that has grown beyond this size is not kept for the next message. */
 const MAX_RETAINED_SIZE = 256 * 1024;
-/** Above this length, a native call is faster than a loop over the characters. */
+/** Strings up to this length are copied character by character. For longer ones, Buffer's native `write` is faster. */
 const MAX_SHORT_STRING = 40;
 const UINT32_RANGE = 0x1_0000_0000;
 
@@ -15,7 +15,7 @@ const UINT32_RANGE = 0x1_0000_0000;
 export class ProtobufSink {
   #data = Buffer.allocUnsafe(INITIAL_SIZE);
   #pos = 0;
-  /** The offsets of the lengths of open messages. */
+  /** For each unfinished nested message, the offset of the byte reserved for its length. */
   readonly #open: number[] = [];
 
   /** Starts a new message, discarding any partial output. */
@@ -60,7 +60,7 @@ export class ProtobufSink {
     return this;
   }
 
-  /** Opens a nested message: `join` writes its length. */
+  /** Starts a nested message. Call `join` to end it and write its length. */
   fork(): this {
     this.#reserve(1);
     this.#open.push(this.#pos++);
@@ -76,7 +76,7 @@ export class ProtobufSink {
     }
     // The size of the length as a varint, at 7 bits per byte.
     const bytes = length < 0x4000 ? 2 : length < 0x20_0000 ? 3 : length < 0x1000_0000 ? 4 : 5;
-    // reserve before moving the position back, because growing copies only the bytes before it
+    // Grow the buffer before rewinding `#pos`, because growing keeps only the bytes before `#pos`.
     this.#reserve(bytes - 1);
     const end = this.#pos;
     this.#pos = start;

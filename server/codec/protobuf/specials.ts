@@ -52,8 +52,8 @@ function writeTimestamp(writer: ProtobufSink, text: string): void {
 }
 
 /**
- * Writes the content of a special type's message; undefined is Go's zero value. `struct` returns the writer of a
- * struct.
+ * Creates the encoder for a special type. The encoder treats undefined as Go's zero value. `structEncoder` looks up the
+ * encoder of a named struct.
  */
 export function writeSpecial(name: GoSpecial, struct: (name: string) => ValueEncoder): ValueEncoder {
   switch (name) {
@@ -83,6 +83,7 @@ export function writeSpecial(name: GoSpecial, struct: (name: string) => ValueEnc
     case "JSON":
       return writeRawJson;
     default: {
+      // The remaining types are the JSONSchemaPropsOr* unions, which hold a schema, a boolean or a list.
       const schema = struct(SCHEMA);
       const writeSchema = (writer: ProtobufSink, fieldNumber: number, value: unknown): void => {
         writer.tag(fieldNumber, WireType.LengthDelimited).fork();
@@ -111,7 +112,7 @@ const ZERO_TIME = -62_135_596_800;
 
 /** The decoder functions that `readSpecial` depends on. */
 export interface SpecialReader {
-  /** Calls `read` for each field of a message until its end; skips the fields for which it returns false. */
+  /** Calls `read` for each field of a message. If `read` returns false, the field is skipped as unknown. */
   fields(
     reader: ProtobufCursor,
     message: string,
@@ -150,7 +151,10 @@ function parseQuantity(text: string): string {
   }
 }
 
-/** Reads a special type's message into its JSON form; undefined is Go's zero value. The caller makes it canonical. */
+/**
+ * Decodes a special type's message into its JSON form, which the caller must still canonicalize. Returns undefined for
+ * Go's zero value.
+ */
 export function readSpecial(name: GoSpecial, reader: ProtobufCursor, decoder: SpecialReader): unknown {
   switch (name) {
     case "Time":
@@ -170,7 +174,7 @@ export function readSpecial(name: GoSpecial, reader: ProtobufCursor, decoder: Sp
       });
       if (name === "Time") return seconds === ZERO_TIME ? undefined : `${rfc3339(seconds)}Z`;
       const micros = Math.trunc(nanos / 1000);
-      // time.Unix also accepts nanoseconds outside of one second
+      // Like Go's time.Unix, accept nanoseconds that are negative or exceed a second, and carry them into the seconds.
       const carry = Math.floor(micros / 1_000_000);
       const fraction = micros - carry * 1_000_000;
       if (seconds + carry === ZERO_TIME && fraction === 0) return undefined;

@@ -1,4 +1,4 @@
-/** Scalars after `|` and `>`. Source: yaml_parser_scan_block_scalar. */
+/** Scans YAML block scalars, which start with `|` (literal) or `>` (folded). Source: yaml_parser_scan_block_scalar. */
 import { END, isBlank, isBreak, SPACE, TAB } from "./chars.js";
 import type { YamlCursor } from "./cursor.js";
 import { Breaks } from "./lines.js";
@@ -8,7 +8,7 @@ export class BlockScalar {
   private readonly line: number;
   private readonly leadingBreak = new Breaks();
   private readonly trailingBreaks = new Breaks();
-  /** `+` keeps the empty lines at the end, `-` also removes the last line break. */
+  /** The chomping indicator. `+` keeps all trailing line breaks, `-` removes them all, and "" keeps one. */
   private chomping = "";
   /** The indentation of the lines; 0 until the first line determines it. */
   private indent = 0;
@@ -29,11 +29,12 @@ export class BlockScalar {
     // The header has a chomping sign and an indentation digit, each optional and in either order.
     const header = /^(?:([-+])(\d?)|(\d)([-+]?))/.exec(text.slice(cursor.offset, cursor.offset + 2));
     if (header) {
-      const digit = header[2] || header[3];
+      const [headerText, leadingSign, trailingDigit, leadingDigit, trailingSign] = header;
+      const digit = trailingDigit || leadingDigit;
       if (digit === "0") cursor.fail("found an indentation indicator equal to 0");
       if (digit) this.indent = Math.max(cursor.indent, 0) + Number(digit);
-      this.chomping = header[1] ?? header[4];
-      cursor.offset += header[0].length;
+      this.chomping = leadingSign ?? trailingSign;
+      cursor.offset += headerText.length;
     }
     cursor.skipRestOfLine();
     const code = text.charCodeAt(cursor.offset);
@@ -57,7 +58,7 @@ export class BlockScalar {
       const isIndented = isBlank(code);
       const lineBreak = leadingBreak.flush();
       const blankLines = trailingBreaks.flush();
-      // lines are joined by a space, except for lines with more indentation
+      // A folded scalar joins lines with a space, unless either line has extra indentation.
       if (!this.literal && !this.wasPreviousLineIndented && !isIndented && lineBreak === "\n")
         value += blankLines || " ";
       else value += lineBreak + blankLines;

@@ -1,4 +1,4 @@
-/** A position in a YAML text, and the context that scalars need. */
+/** Tracks the scanner's position in a YAML text, with the indentation and nesting there. */
 import { DASH, DOT, END, HASH, isBlank, isBlankOrEnd, isBreak, NEWLINE, RETURN } from "./chars.js";
 
 /** A syntax error, with libyaml's message. */
@@ -26,7 +26,8 @@ export class YamlCursor {
   }
 
   fail(problem: string): never {
-    // The input was truncated at an invalid character. For a failure near that end, report the encoding error instead.
+    // If the input has an invalid character, the text was cut off there. That can cause a syntax error near the end, so
+    // report the encoding error instead.
     if (this.encodingError !== undefined && this.offset >= this.text.length - 8)
       throw new YamlSyntaxError(this.encodingError);
     throw new YamlSyntaxError(this.line > 0 ? `line ${this.line + 1}: ${problem}` : problem);

@@ -1,4 +1,4 @@
-/** Line breaks in scalars of several lines. */
+/** Handles the line breaks in multi-line scalars. */
 import { isBreak, SPACE, TAB } from "./chars.js";
 import type { YamlCursor } from "./cursor.js";
 

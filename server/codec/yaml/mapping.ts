@@ -6,7 +6,7 @@ import { NumberText } from "../json.js";
 import { goFloat } from "../yaml-scalar.js";
 import { goSyntax, isFloat, type YamlScalar } from "./resolve.js";
 
-/** A key. `1` and `"1"` are different in YAML, but equal in JSON. */
+/** A mapping key with its YAML type. The keys `1` and `"1"` differ in YAML, but become the same key in JSON. */
 export interface YamlKey {
   readonly name: string;
   /** Undefined for strings. */
@@ -27,7 +27,10 @@ export function toYamlKey(value: YamlScalar, text: string): YamlKey {
   return { name, type: value instanceof NumberText && BigInt(name) >= INT64 ? "uint64" : "int" };
 }
 
-/** Source: strconv.FormatFloat(f, 'g', -1, 32): the shortest text for the same float32. */
+/**
+ * Formats a number as the shortest text that parses to the same float32, like Go's strconv.FormatFloat(f, 'g', -1, 32).
+ * Source: strconv.FormatFloat(f, 'g', -1, 32): the shortest text for the same float32.
+ */
 function formatFloat32(value: number): string {
   const single = Math.fround(value);
   if (!Number.isFinite(single)) {

@@ -1,6 +1,6 @@
 /**
- * The nodes of a document in the order of the text, in parallel arrays: a document of 3 MB has a million nodes, and
- * objects for them would cost too much garbage collection.
+ * Stores a document's nodes in document order. It uses parallel arrays instead of objects, because a 3 MB document has
+ * a million nodes, which would cause too much garbage collection.
  */
 
 /** `plain` is an unquoted scalar of any type, `text` is always a string; `end` closes a collection. */

@@ -20,7 +20,10 @@ type NodeContext = "flow" | "block" | "beside key";
 export class YamlParser {
   readonly nodes = new Nodes();
   done = false;
-  /** The line, counted from 0, at which text follows the document without a marker. go-yaml ignores that text. */
+  /**
+   * The zero-based line of any text that follows the document without a `---` or `...` separator. go-yaml ignores such
+   * text.
+   */
   trailingLine: number | undefined;
 
   private state: YamlParserState = this.documentStart;
@@ -40,10 +43,11 @@ export class YamlParser {
   }
 
   private fail(problem: string, { line }: { line: number }): never {
-    // the parser counts lines from 0, and its error omits line 0
+    // Parser errors report a zero-based line number, and omit it if it is 0.
     throw new YamlSyntaxError(line > 0 ? `line ${line}: ${problem}` : problem);
   }
 
+  /** Consumes the current token, and peeks at the following one. */
   private next(): YamlToken {
     this.scanner.skip();
     return this.scanner.peek();
@@ -196,7 +200,7 @@ export class YamlParser {
     return this.endCollection();
   }
 
-  /** A list with the same indentation as its key. */
+  /** Parses an entry of a sequence whose dashes have the same indentation as its parent key. */
   private indentlessSequenceEntry(): YamlParserState {
     const token = this.scanner.peek();
     if (token.type !== "-") return this.endCollection();
@@ -260,7 +264,7 @@ export class YamlParser {
     const token = this.scanner.peek();
     if (![":", ",", "]"].includes(token.type))
       return this.parseNodeOrEmpty([], token, token.line, this.pairValue, "flow");
-    // as in libyaml, an empty key consumes the token
+    // The key is empty. As in libyaml, the `:`, `,` or `]` that follows is skipped.
     this.scanner.skip();
     this.nodes.add("plain", token.line, "");
     return this.pairValue;
@@ -277,6 +281,7 @@ export class YamlParser {
   }
 
   private pairEnd(): YamlParserState {
+    // Peeking scans the next token, and throws if it is invalid.
     this.scanner.peek();
     this.nodes.end();
     return this.nextFlowEntry;

@@ -1,4 +1,4 @@
-/** Scalars without quotes. Source: yaml_parser_scan_plain_scalar. */
+/** Scans plain (unquoted) YAML scalars. Source: yaml_parser_scan_plain_scalar. */
 import { COLON, HASH, isBlank, isBlankOrEnd, isBreak, isFlowIndicator, NEWLINE, SPACE, TAB } from "./chars.js";
 import type { YamlCursor } from "./cursor.js";
 import { readGap } from "./lines.js";
@@ -6,7 +6,7 @@ import { YamlToken } from "./token.js";
 
 export class PlainScalar {
   private readonly line: number;
-  /** Further lines need more indentation than the parent of the scalar. */
+  /** The minimum indentation of a continuation line, which is one more than the enclosing collection's. */
   private readonly indent: number;
   private text = "";
   private gap = "";

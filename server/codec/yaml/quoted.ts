@@ -1,4 +1,4 @@
-/** Scalars in quotes. Source: yaml_parser_scan_flow_scalar. */
+/** Scans single-quoted and double-quoted YAML scalars. Source: yaml_parser_scan_flow_scalar. */
 import { APOSTROPHE, BACKSLASH, END, isBlank, isBreak } from "./chars.js";
 import type { YamlCursor } from "./cursor.js";
 import { readGap } from "./lines.js";

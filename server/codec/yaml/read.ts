@@ -1,4 +1,7 @@
-/** Reads YAML as kubectl and kube-apiserver do, with their errors: text becomes tokens, nodes and values. */
+/**
+ * Parses YAML as kubectl and kube-apiserver do, with the same errors. The scanner produces tokens, the parser turns
+ * them into nodes, and YamlValues converts the nodes to JSON values.
+ */
 import { DecodeError } from "../errors.js";
 import { YamlSyntaxError } from "./cursor.js";
 import { YamlParser } from "./parser.js";

@@ -12,8 +12,8 @@ export type YamlScalar = string | number | boolean | null | NumberText;
 const TAG_PREFIX = "tag:yaml.org,2002:";
 
 /**
- * First characters of unquoted scalars that may not be strings: a digit, a sign, a dot, or a letter of `yes`, `no`,
- * `true`, `false`, `on`, `off`, `null`.
+ * The characters with which a number, boolean or null can start. An unquoted scalar that starts with any other
+ * character is a string.
  */
 const NON_STRING_STARTS = new Set([..."+-.0123456789yYnNtTfFoO~"].map((c) => c.charCodeAt(0)));
 
@@ -29,8 +29,8 @@ function parseSignedBinary(text: string): number | undefined {
 }
 
 /**
- * Resolves the value of a scalar without quotes and tag. Timestamps and sexagesimals stay strings. Infinities can be
- * keys, but not values.
+ * Resolves an unquoted, untagged scalar to its value. Timestamps and base-60 numbers stay strings. The result can be an
+ * infinity, which is valid only as a mapping key.
  */
 export function resolvePlain(text: string): YamlScalar {
   if (text !== "" && !NON_STRING_STARTS.has(text.charCodeAt(0))) return text;
@@ -45,7 +45,7 @@ export function resolvePlain(text: string): YamlScalar {
     if (/nan$/i.test(text)) return Number.NaN;
     return text.startsWith("-") ? -Infinity : Infinity;
   }
-  // after a dot Go accepts underscores only between digits
+  // Underscores in numbers are ignored. But if the number starts with a dot, Go allows them only between digits.
   const digits = code === DOT && /(?<!\d)_|_(?!\d)/.test(text) ? text : text.replaceAll("_", "");
   const integer = parseYamlInteger(digits);
   if (integer !== undefined)

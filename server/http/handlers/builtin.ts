@@ -1,4 +1,7 @@
-/** Requests on built-in kinds. Source: apiserver pkg/endpoints/installer.go registerResourceHandlers. */
+/**
+ * Routing rules and errors for requests on built-in kinds. Source: apiserver pkg/endpoints/installer.go
+ * registerResourceHandlers.
+ */
 import { scale } from "../../../api/kinds/autoscaling/scale/index.js";
 import type { Verb } from "../../../api/kinds/kind.js";
 import { serves } from "../../../api/kinds/releases/index.js";
@@ -20,16 +23,17 @@ export const BUILT_IN_ROUTING: KindRouting = {
   scale,
   pathFor: (path) => path,
   collectionVerb: (method) => COLLECTION_VERBS[method],
-  // with an empty namespace, a list covers all namespaces and a create fails validation
+  // Only paths that name an object are checked. For a collection, an empty namespace makes a list cover all namespaces,
+  // and makes a create fail validation.
   checkNamespace({ kind, path }) {
     if (kind.namespaced && path.inNamespace && path.namespace === "") throw badRequest("Namespace parameter required.");
   },
-  // Source: go-restful RouterJSR311.detectRoute
+  // Rejects an unknown patch type with the router's error. Source: go-restful RouterJSR311.detectRoute
   checkPatch(type) {
     if (!PATCH_TYPES.includes(type)) throw customError(415, "UnsupportedMediaType", "415: Unsupported Media Type", {});
   },
   methodError({ reply }) {
-    // the router refuses before the handler that would warn
+    // Upstream's router rejects the method before any handler runs, so the response has no deprecation warning.
     reply.removeHeader("warning");
     return methodNotSupported();
   },

@@ -17,12 +17,12 @@ import type { KindRouting } from "./routing.js";
 export interface DispatchServices {
   readonly services: Services;
   readonly clock: StreamClock;
-  /** Streams that are open, so that closing the server ends them. */
+  /** A function for each open stream that ends it. They are called when the server closes. */
   readonly streams: Set<() => void>;
   readonly pods?: StreamingRuntime;
   readonly faults?: RequestFaults;
   readonly metrics?: Pick<RequestMetrics, "watching">;
-  /** The fault that hits this watch request. */
+  /** The injected fault that this watch request triggered, if any. */
   readonly hit?: TriggeredRequestFault;
   /** See `RequestContext.trusted`. */
   readonly trusted?: boolean;
@@ -48,7 +48,10 @@ export const VERB_BY_METHOD: Readonly<Record<string, string>> = {
   DELETE: "delete",
 };
 
-/** Whether upstream has no table converter for the resource: reviews, connect subresources and a few views. */
+/**
+ * Whether a resource cannot be returned as a Table, because upstream has no table converter for it. That applies to
+ * connect subresources, a few other subresources, and reviews, which have only one verb.
+ */
 const isTableless = ({ verbs, views, connect }: Kind, subresource: string): boolean =>
   subresource
     ? views?.some(({ name, tableless }) => name === subresource && tableless) === true ||

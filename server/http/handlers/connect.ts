@@ -21,7 +21,10 @@ const proxy = loadOnce(() => import("../../proxy/index.js"));
 
 type KindConnection = NonNullable<Kind["connect"]>[number];
 
-/** Source: handlers.ConnectResource; handlers.CreateNamedResource for subresources with a request body. */
+/**
+ * Runs admission for an action subresource, then serves it as a proxy, a pod stream or a POST. Source:
+ * handlers.ConnectResource; handlers.CreateNamedResource for subresources with a request body.
+ */
 export async function connectObject(call: ResourceCall): Promise<void> {
   const { kind, method, path, query, request, server, target } = call;
   const connect = kind.connect?.find(({ name }) => name === path.subresource);
@@ -49,6 +52,7 @@ export async function connectObject(call: ResourceCall): Promise<void> {
 /** Serves log, exec, attach and portforward. Returns false for other subresources. */
 async function servePodSubresource(call: ResourceCall, pods: StreamingRuntime): Promise<boolean> {
   const { subresource } = call.path;
+  // This only validates the Accept header.
   if (subresource === "log") negotiate(call.request.headers.accept, { tables: false, plain: true });
   const { serveRunningPod } = await loadStreams();
   return serveRunningPod(subresource, createPodCall(call, pods));
@@ -66,6 +70,7 @@ async function createSubresource(call: ResourceCall, connect: KindConnection, ve
   const { services } = server;
   const post = getResourceHook(services, kind)?.connect?.[path.subresource];
   if (!post) {
+    // Throw NotFound for a missing object before reporting the subresource as unimplemented.
     get(services, target);
     throw notImplemented(`${kind.resource}/${path.subresource}`);
   }

@@ -1,4 +1,7 @@
-/** Requests on custom kinds. Source: apiextensions-apiserver pkg/apiserver/customresource_handler.go ServeHTTP. */
+/**
+ * Routing rules and errors for requests on custom resources. Source: apiextensions-apiserver
+ * pkg/apiserver/customresource_handler.go ServeHTTP.
+ */
 import { customPrinter } from "../../../api/kinds/apiextensions/objects/printer.js";
 import { scale } from "../../../api/kinds/autoscaling/scale/index.js";
 import type { Verb } from "../../../api/kinds/kind.js";
@@ -20,7 +23,7 @@ const nameMissing = (): Error => badRequest("name must be provided");
 
 export const CUSTOM_ROUTING: KindRouting = {
   hasRouter: false,
-  // Source: customresource_handler.go scaleTable
+  // A custom resource's Scale has its own table columns. Source: customresource_handler.go scaleTable
   scale: {
     ...scale,
     printer: customPrinter([
@@ -29,7 +32,7 @@ export const CUSTOM_ROUTING: KindRouting = {
       { name: "Age", type: "date", description: AGE_COLUMN.description, jsonPath: ".metadata.creationTimestamp" },
     ]),
   },
-  // a create needs no name in the path, and what follows a subresource is ignored
+  // A create ignores any name in the path. Path segments after a subresource are ignored too.
   pathFor: (path, method) => ({ ...path, name: method === "POST" && !path.subresource ? "" : path.name, rest: "" }),
   collectionVerb(method) {
     if (method === "PUT") throw nameMissing();
@@ -42,7 +45,8 @@ export const CUSTOM_ROUTING: KindRouting = {
   },
   methodError: ({ kind, method }) => actionNotSupported(resourceName(kind), VERB_BY_METHOD[method] ?? ""),
   subresourceError: ({ kind, path }) => notFound(resourceName(kind), path.name),
-  // upstream fails to name the expected kind, because its scheme lacks Scale (rest.go transformDecodeError)
+  // Reproduces an upstream quirk: it fails while building the decoding error, because Scale is not registered in its
+  // scheme. Source: rest.go transformDecodeError.
   scaleError: (error) =>
     isBadRequest(error)
       ? badRequest('no kind is registered for the type v1.Scale in scheme "pkg/runtime/scheme.go:111"')

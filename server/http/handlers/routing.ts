@@ -16,17 +16,17 @@ export interface KindRouting {
   readonly scale: Kind;
   /** Drops the parts of the path that the handlers ignore. */
   pathFor(path: ResourcePath, method: string): ResourcePath;
-  /** The verb of a request that names no object. */
+  /** Returns the verb for an HTTP method on a collection's path. */
   collectionVerb(method: string): Verb | undefined;
   /** Throws if the namespace is missing in the path of an object. */
   checkNamespace(call: ResourceCall): void;
   /** Throws if the kind does not support the patch type. */
   checkPatch(type: PatchType, path: ResourcePath): void;
-  /** The error for a method that the path does not have. */
+  /** Builds the error for an HTTP method that the path does not support. */
   methodError(call: ResourceCall): ApiError;
   /** The error for a subresource that the kind does not have. */
   subresourceError(call: ResourceCall): ApiError;
-  /** The error for a Scale that cannot be decoded. */
+  /** Converts an error from decoding a Scale into the error that the client gets. */
   scaleError(error: unknown): unknown;
 }
 

@@ -16,7 +16,10 @@ const PATCH_TYPES: readonly string[] = [
 const CONVENTIONS = "https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md";
 
 const listKind = (kind: Kind): string => kind.listKind ?? `${kind.kind}List`;
-/** Returns the name of the list's definition: the kind's definition name with the list kind after the last dot. */
+/**
+ * Returns the OpenAPI definition name of a kind's list, by replacing the last segment of the kind's own definition
+ * name.
+ */
 const listName = (kind: Kind): string => kind.schema.name.replace(/[^.]+$/, listKind(kind));
 
 interface CustomOperation
@@ -172,7 +175,7 @@ export function defineCustom(
   });
   const reference = (name: string, description: string): OpenApiDocument =>
     version === 2 ? { description, ...schemas.ref(name) } : { description, allOf: [schemas.ref(name)] };
-  // all built-in kinds have the same descriptions for these two fields
+  // Borrow the descriptions of `apiVersion` and `kind` from Pod. They are the same for all built-in kinds.
   const typeMeta = (): OpenApiDocument =>
     Object.fromEntries(
       ["apiVersion", "kind"].map((f) => [
@@ -289,6 +292,7 @@ function restrictForV2(schema: OpenApiDocument, result: OpenApiDocument): void {
     (schema[PRESERVE_UNKNOWN_FIELDS] === true && schema.type === "object")
   )
     delete result.type;
+  // v2 cannot express null, so nullable properties are not listed as required.
   const nullableProperties = Object.entries(
     (schema.properties as Record<string, OpenApiDocument> | undefined) ?? {},
   ).filter(([, document]) => document.nullable === true);

@@ -49,7 +49,7 @@ interface DocumentOptions {
   readonly release?: Release;
 }
 
-/** The inputs for OpenAPI definitions, in addition to the generated schema. */
+/** The field descriptions and the Kubernetes release that documents are built from. */
 interface DocumentSources {
   readonly text: Descriptions;
   readonly release: Release;
@@ -77,12 +77,12 @@ function buildDocument(
 }
 
 /**
- * Builds a group version's v3 document. It may outlive its `OpenApiDocuments`, so it holds no reference to other
- * documents' data.
+ * Builds a group version's v3 document. A document can be reused after its `OpenApiDocuments` is replaced, so it must
+ * not keep the other documents' data in memory.
  */
 function versionDocument(gv: GroupVersion, sources: DocumentSources): OpenApiDocument {
-  // documents of custom resources list all versions of DeleteOptions in the scheme, other documents only those of their
-  // own group version
+  // The scope decides which group versions are listed for DeleteOptions: all of them in a custom resource's document,
+  // and otherwise only the document's own.
   const scope: OpenApiScope = gv.custom ? { version: 3 } : { version: 3, group: gv.group, groupVersion: gv.version };
   return buildDocument(sources, routesOfVersion(gv, sources.text), scope, gv.kinds, gv.custom);
 }

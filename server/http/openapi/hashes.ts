@@ -1,6 +1,6 @@
 /**
- * The SHA-512 of each v3 document of kube-apiserver 1.36.3. Clients fetch the index with all hashes first, and
- * rendering every document for it would take as long as startup. Source: its /openapi/v3.
+ * The precomputed SHA-512 of each OpenAPI v3 document. Clients first fetch the index, which lists every hash, and
+ * rendering all documents to compute them would take as long as startup. Source: /openapi/v3 of kube-apiserver 1.36.3.
  */
 export const HASHES: Readonly<Record<string, string>> = {
   ".well-known/openid-configuration":

@@ -8,7 +8,7 @@ const GVK_EXTENSION = "x-kubernetes-group-version-kind";
 const DEFINITIONS = "#/definitions/";
 const PARAMETERS = "#/parameters/";
 
-/** A copy of the value in which `visit` replaces each reference. */
+/** Returns a deep copy of the value, with each `$ref` replaced by the result of `visit`. */
 function mapRefs<T>(value: T, visit: (ref: string) => string): T {
   if (Array.isArray(value)) return value.map((item) => mapRefs(item, visit)) as T;
   if (typeof value !== "object" || value === null) return value;

@@ -1,6 +1,6 @@
 /**
- * The common model of both OpenAPI versions: routes as kube-apiserver registers them with go-restful, and the types of
- * the documents.
+ * Describes API routes as kube-apiserver registers them with go-restful. Both the OpenAPI v2 and v3 documents are built
+ * from these descriptions.
  */
 
 /** A JSON document, or a part of one. */
@@ -50,8 +50,8 @@ const byNameAndLocation = (a: Param, b: Param): number => compareStrings(a.name,
 const keyOf = (param: Param): string => `${param.in} ${param.name}`;
 
 /**
- * Groups routes into sorted path items, hoisting shared parameters to the path. `operation` receives each route's
- * remaining parameters. Source: kube-openapi builder findCommonParameters.
+ * Groups routes into sorted path items. Parameters that all of a path's routes share are moved to the path item, and
+ * `renderOperation` receives each route's remaining ones. Source: kube-openapi builder findCommonParameters.
  */
 export function buildPaths(
   routes: readonly OpenApiOperation[],

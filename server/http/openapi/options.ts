@@ -38,9 +38,9 @@ export function metaParams(
 }
 
 /**
- * Query parameters of a connect or log request, from the fields of its options (`io.k8s.api.core.v1.PodExecOptions`). A
- * list becomes a repeated parameter with the type of its items. Structs are left out, as in installer.AddObjectParams,
- * and times too, because they have no type there.
+ * Builds the query parameters of a connect or log request from its options type, such as
+ * `io.k8s.api.core.v1.PodExecOptions`. A list field becomes a repeated parameter. Struct and time fields are omitted,
+ * as in upstream's installer.AddObjectParams.
  */
 export function objectParams(schema: string, text: ParamText): Param[] {
   const params: Param[] = [];

@@ -194,6 +194,7 @@ function mergeList(
   if (meta.mergeKey === "") throw bareError(`cannot merge lists without merge key for ${goKindName(meta.type)}`);
   const [live, patchItems] = applyItemDirectives(original as PatchDocument[], patch as PatchDocument[], meta.mergeKey);
   const merged = live.slice();
+  // Index the existing items by merge key. If a key occurs twice, the first item wins.
   const positions = new Map<unknown, number>();
   live.forEach((item, i) => {
     if (Object.hasOwn(item, meta.mergeKey) && !positions.has(item[meta.mergeKey]))
@@ -208,7 +209,8 @@ function mergeList(
       merged.push(item);
     } else {
       merged[index] = mergeMap(merged[index], item, meta.type);
-      // A null merge key has just been deleted from the item, so later patch items cannot match it.
+      // If the merge key's value is null, the merge has just removed that key from the item, so later patch items
+      // cannot match the item.
       if (key === null) positions.delete(key);
     }
   }

@@ -61,7 +61,7 @@ const checkPolicy: PolicyPermissionCheck<PolicyObject> = (object, old, { user },
   const [kind, oldParamKind]: readonly (ParamKind | undefined)[] = [object.spec?.paramKind, old?.spec?.paramKind];
   if (!kind || (oldParamKind?.kind === kind.kind && oldParamKind?.apiVersion === kind.apiVersion)) return undefined;
   const { group, resource } = resolveParamResource(kind, services);
-  // a permission for one namespace or for some names is not enough
+  // The user needs the permission for every namespace and every name.
   if (
     services.authorizer.authorize({ user, verb: "get", group, resource, subresource: "", namespace: "*", name: "*" })
       .allowed
@@ -71,8 +71,8 @@ const checkPolicy: PolicyPermissionCheck<PolicyObject> = (object, old, { user },
 };
 
 /**
- * Creates the permission check for a binding's paramRef. Every update of a binding is checked, because upstream
- * compares the pointers in paramRef instead of their values.
+ * Creates the permission check for a binding's paramRef. It also runs for updates that leave paramRef unchanged,
+ * because upstream compares paramRef's pointers instead of their values.
  */
 const checkBinding =
   (

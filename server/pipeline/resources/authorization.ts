@@ -1,7 +1,4 @@
-/**
- * Reviews that tell a client what a user may do. Sources: pkg/registry/authorization/<kind>/rest.go,
- * pkg/registry/authorization/util.
- */
+/** Implements the SubjectAccessReview kinds and SelfSubjectRulesReview, which tell a client what a user may do. */
 
 import { parseFieldSelector } from "../../../api/kinds/fields.js";
 import { labelSelectorAsSelector, parseLabelSelector } from "../../../api/kinds/labels.js";
@@ -33,7 +30,10 @@ const review = (
   },
 });
 
-/** Validates a review. Errors name no kind, because upstream validates the internal object, which has none. */
+/**
+ * Validates a review. The error has an empty kind, because upstream validates its internal form of the object, in which
+ * the kind is not set.
+ */
 function validate(object: ApiObject, { kind }: RequestTarget, release: Release): void {
   const errors = collectErrors(() => kind.validate?.(object, release) ?? []);
   if (errors.length) throw invalid({ group: GROUP, kind: "" }, "", errors);

@@ -103,7 +103,10 @@ function checkAndDecrement(
   };
 }
 
-/** Decrements the budget for the pod, as the API server's own user. A dry run only checks it. */
+/**
+ * Uses up one of the budget's allowed disruptions for this pod, writing as the API server's own user. A dry run only
+ * checks that a disruption is allowed.
+ */
 export async function takeDisruption(
   services: Services,
   ctx: RequestContext,

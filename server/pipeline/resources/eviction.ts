@@ -17,7 +17,7 @@ import { withPodCondition } from "./pod-conditions.js";
 type EvictionOptions = DeleteParameters & { readonly dryRun?: readonly string[] };
 
 const EVICTION_KIND = { group: "policy", kind: "Eviction" };
-/** Limits the retries after a conflict, for a pod that needs no budget check. */
+/** The maximum number of attempts to delete a pod that needs no budget check, if the attempts fail with a conflict. */
 const MAX_ATTEMPTS = 20;
 
 /**
@@ -41,7 +41,8 @@ export async function evict(
       break;
     }
     try {
-      // the precondition fails if a pending pod has meanwhile become subject to the budget
+      // A pending pod could start running before it is deleted, and would then need a budget check. The resourceVersion
+      // precondition detects that.
       await addConditionAndDeletePod(
         services,
         ctx,
@@ -100,7 +101,8 @@ async function evictWithBudget(
     return addConditionAndDeletePod(services, ctx, target, options);
   }
   try {
-    // the precondition fails if the pod has meanwhile become ready
+    // The budget was skipped only because the pod is unready. The resourceVersion precondition fails if it has become
+    // ready since.
     await addConditionAndDeletePod(services, ctx, target, withVersionPrecondition(options, pod));
   } catch (error) {
     throw isConflict(error) && options.preconditions?.resourceVersion === undefined
@@ -109,7 +111,10 @@ async function evictWithBudget(
   }
 }
 
-/** An unready pod can be evicted under AlwaysAllow, or if the budget has enough healthy pods. */
+/**
+ * Whether the pod is unready and may be evicted without using up a disruption. That requires the AlwaysAllow policy, or
+ * enough other healthy pods.
+ */
 function canEvictUnhealthy(pod: Pod, budget: PodDisruptionBudget): boolean {
   const ready = (pod.status?.conditions ?? []).some(
     (condition: PodCondition) => condition.type === "Ready" && condition.status === "True",
@@ -157,7 +162,7 @@ async function addConditionAndDeletePod(
       (current, attempt) => {
         if (!current) throw notFound({ group: "", resource: "pods" }, target.name);
         const { uid, resourceVersion } = options.preconditions ?? {};
-        // A precondition that is an empty string is skipped here, and checked by the deletion below.
+        // Empty preconditions are ignored at this step. The deletion below still checks an empty UID.
         checkPreconditions(target.kind, current, {
           preconditions: { uid: uid || undefined, resourceVersion: resourceVersion || undefined },
         });

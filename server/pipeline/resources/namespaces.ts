@@ -31,8 +31,8 @@ function isFinalized(object: Namespace): boolean {
 }
 
 /**
- * Computes a deleted namespace's finalizers. Existing finalizers stay if no option is set, and orphanDependents=false
- * means foreground.
+ * Computes the finalizers of a namespace that is being deleted. They are unchanged if the client sets no propagation
+ * option. For namespaces, `orphanDependents=false` means foreground deletion.
  */
 function computeFinalizers(current: Namespace, options: DeleteParameters): string[] | undefined {
   if (options.orphanDependents !== undefined)

@@ -17,12 +17,15 @@ export function staticBand([first, last]: PortRange): number {
   return Math.min(MAX_BAND_SIZE, Math.max(MIN_BAND_SIZE, Math.floor(size / BAND_DIVISOR)));
 }
 
-/** A dry run's placeholder ports start after this one, outside the usual range. */
+/**
+ * A dry run reports made-up ports, which count up from the port after this one. They are outside the usual node port
+ * range.
+ */
 const DRY_RUN_PORT = 32768;
 
 /**
- * Allocates a Service's node ports in one write. `taken` includes the Service's existing ports, which are released only
- * after the write. A dry run returns placeholder ports without checking the range.
+ * Allocates the node ports for one write of a Service. `taken` includes the Service's existing ports, which are
+ * released only after the write. A dry run returns made-up ports, and does not check the range.
  */
 export class PortOperation {
   private readonly taken: Set<number>;

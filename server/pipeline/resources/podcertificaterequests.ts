@@ -25,7 +25,8 @@ export const podCertificateRequests: ResourceHook<PodCertificateRequest> = {
   validate(request, old, { kind, subresource }, ctx, services) {
     if (!old || subresource !== "status" || !kind.schema.builtIn) return [];
     const errors = collectErrors(() => validateRequestStatusUpdate(request, old, signerTime(request, services.now())));
-    // The only valid change of the status is from pending to an outcome.
+    // The permission is needed only if this update gives a pending request its outcome. No other status change is
+    // valid.
     if (errors.length > 0 || outcomeOf(old) || !outcomeOf(request)) return errors;
     const { signerName } = old.spec;
     if (isAuthorizedForSigner("sign", signerName, ctx, services)) return [];

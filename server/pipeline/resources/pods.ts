@@ -21,7 +21,7 @@ import type { ResourceHook } from "./types.js";
 
 const BINDING = { group: "", resource: "pods/binding" };
 
-/** Source: pkg/registry/core/pod/storage. */
+/** Handles the `binding` and `eviction` subresources of pods. Source: pkg/registry/core/pod/storage. */
 export const pods: ResourceHook<Pod> = { connect: { binding: bind, eviction: evict } };
 
 /**

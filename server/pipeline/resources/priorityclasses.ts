@@ -3,7 +3,7 @@ import { forbidden } from "../../errors.js";
 import { resourceName } from "../objects.js";
 import type { ResourceHook } from "./types.js";
 
-/** Source: pkg/registry/scheduling/priorityclass/storage Delete. */
+/** Forbids deleting the system PriorityClasses. Source: pkg/registry/scheduling/priorityclass/storage Delete. */
 export const priorityClasses: ResourceHook = {
   beforeDelete({ kind, name }) {
     if (SYSTEM_PRIORITY_CLASSES.some((c) => c.name === name))

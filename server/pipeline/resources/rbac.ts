@@ -83,20 +83,21 @@ const guardBinding: EscalationCheck<RoleBinding> = (object, _old, target, ctx, s
   const { kind, namespace } = target;
   const ref: RoleRef = object.roleRef;
   const resource = ({ ClusterRole: "clusterroles", Role: "roles" } as Readonly<Record<string, string>>)[ref.kind];
-  if (resource) {
-    const bindAttributes = {
-      user: ctx.user,
-      verb: "bind",
-      group: ref.apiGroup ?? "",
-      resource,
-      subresource: "",
-      namespace,
-      name: ref.name ?? "",
-    };
-    if (services.authorizer.authorize(bindAttributes).allowed) return;
-  } else throw bareError(`unsupported role reference kind: ${quote(ref.kind ?? "")}`);
+  if (!resource) throw bareError(`unsupported role reference kind: ${quote(ref.kind ?? "")}`);
+  const bindAttributes = {
+    user: ctx.user,
+    verb: "bind",
+    group: ref.apiGroup ?? "",
+    resource,
+    subresource: "",
+    namespace,
+    name: ref.name ?? "",
+  };
+  if (services.authorizer.authorize(bindAttributes).allowed) return;
+
   const rules = getRoleReferenceRules(services.store, ref, namespace);
-  // upstream looks the role up in the request's own registry, so the error names the request's resource
+  // The error names the binding's resource instead of the role's. Upstream does the same, because it looks up the role
+  // through the binding's registry.
   if (!Array.isArray(rules)) throw notFound(resourceName(kind), (rules as MissingRole).name);
   confirmNoEscalation(rules, object, target, ctx, services);
 };
@@ -114,22 +115,24 @@ function confirmNoEscalation(
   const { name, groups } = ctx.user;
   const userLabel = `user ${quote(name)} (groups=${quoteAll(groups)})`;
   // Also report bindings to roles that do not exist, because they may explain the missing permissions.
-  const errors = held.errors.map((roleName) => `${qualifiedResource(resourceName(kind))} ${quote(roleName)} not found`);
+  const errors = held.missingRoles.map(
+    (roleName) => `${qualifiedResource(resourceName(kind))} ${quote(roleName)} not found`,
+  );
   const errorSuffix = errors.length ? `; resolution errors: [${aggregate(errors)}]` : "";
   const reason = `${userLabel} is attempting to grant RBAC permissions not currently held:\n${describeMissing(missing)}${errorSuffix}`;
   throw forbidden(resourceName(kind), object.metadata.name ?? "", reason);
 }
 
-/** Returns the user's current rules. `errors` has the names of bound roles that do not exist. */
+/** Returns the user's current rules, and the names of any roles that the user is bound to but that do not exist. */
 function getUserRules(
   { user }: RequestContext,
   { store }: DecisionServices,
   namespace: string,
-): { rules: PolicyRule[]; errors: string[] } {
+): { rules: PolicyRule[]; missingRoles: string[] } {
   const effectiveRules = [...clusterRules(store, user), ...(namespace ? namespaceRules(store, user, namespace) : [])];
   return {
     rules: effectiveRules.flatMap((entry) => ("missing" in entry ? [] : [entry.rule])),
-    errors: effectiveRules.flatMap((entry) => ("missing" in entry ? [entry.name] : [])),
+    missingRoles: effectiveRules.flatMap((entry) => ("missing" in entry ? [entry.name] : [])),
   };
 }
 

@@ -26,7 +26,10 @@ import type { ResourceHook } from "./types.js";
 const ADMIN_LABEL = "resource.kubernetes.io/admin-access";
 const NODE_NAME = "authentication.kubernetes.io/node-name";
 
-/** Admin access is allowed only in labeled namespaces. `path` is the field that requests it, if any. */
+/**
+ * Rejects admin access unless the namespace has the admin-access label. `path` is the field that requests admin access,
+ * or undefined if none does.
+ */
 function validateAdminAccess(
   path: string | undefined,
   { namespace }: RequestTarget,
@@ -42,7 +45,10 @@ function validateAdminAccess(
   ];
 }
 
-/** Returns the path of the first request for admin access. As upstream, it omits `exactly` and a template's `spec`. */
+/**
+ * Returns the field path of the first device request that asks for admin access. As upstream, the path leaves out the
+ * `exactly` segment, and the second `spec` of a template.
+ */
 function adminRequestPath(requests: readonly DeviceRequest[] | null | undefined): string | undefined {
   const index = (requests ?? []).findIndex((request) => request.exactly?.adminAccess === true);
   return index < 0 ? undefined : `spec.devices.requests[${index}].adminAccess`;
@@ -116,7 +122,10 @@ function runsOn(user: UserInfo, node: string): boolean {
   );
 }
 
-/** Changing a driver's device status needs the `arbitrary-node` verb, or `associated-node` on the device's own node. */
+/**
+ * Checks the permission to change each driver's device statuses. The verb `arbitrary-node` always suffices.
+ * `associated-node` suffices if the caller runs on the device's node.
+ */
 function authorizeDeviceStatus(
   status: ResourceClaimStatus,
   old: ResourceClaimStatus,
@@ -130,7 +139,8 @@ function authorizeDeviceStatus(
     : [anywhere];
   return modifiedDrivers(status, old).flatMap((name) => {
     const denial = verbs.map((verb) => denialReason({ ...base, verb, subresource: "driver", name }, services));
-    if (denial.includes(undefined)) return [];
+    const isAnyVerbAllowed = denial.includes(undefined);
+    if (isAnyVerbAllowed) return [];
     return [
       forbidden(
         "status.devices",

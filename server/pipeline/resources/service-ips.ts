@@ -1,12 +1,15 @@
 /**
- * Cluster IPs: the addresses in the networks of ServiceCIDRs. Only single-stack IPv4.
- * Source: pkg/registry/core/service/ipallocator (cidrallocator.go, ipallocator.go).
+ * Picks cluster IPs from the networks of ServiceCIDRs. Supports only single-stack IPv4. Source:
+ * pkg/registry/core/service/ipallocator (cidrallocator.go, ipallocator.go).
  */
 
 import type { ServiceCIDR } from "../../../api/kinds/schema/api/networking.v1.js";
 import { cidrText, parseCIDRSloppy, parseIPSloppy } from "../../../api/machinery/ip.js";
 
-/** An IPv4 network for cluster IPs; several ServiceCIDRs may contain it. Addresses are numbers. */
+/**
+ * An IPv4 network from which cluster IPs are allocated. Several ServiceCIDRs may list the same one. Addresses are
+ * stored as 32-bit integers.
+ */
 export interface AddressRange {
   readonly cidr: string;
   readonly ready: boolean;
@@ -35,13 +38,13 @@ const numberOf = (bytes: readonly number[]): number => bytes.slice(12).reduce((n
 /** Formats a numeric IPv4 address in dotted notation. */
 const addressText = (n: number): string => [24, 16, 8, 0].map((shift) => Math.floor(n / 2 ** shift) % 256).join(".");
 
-/** Returns the nth address of a network, for the fixed addresses of a cluster's first Services. */
+/** Returns the nth address of a network. Used for the built-in Services, which have fixed addresses. */
 export const serviceAddress = (cidr: string, n: number): string =>
   addressText(numberOf(parseCIDRSloppy(cidr)?.network ?? []) + n);
 
 /**
- * Returns the static band's size: 1/16 of the range, clamped to 16-256. Ranges of up to 16 addresses have none. Source:
- * calculateRangeOffset.
+ * Returns how many addresses at the start of a range are reserved for explicitly requested IPs. That is 1/16 of the
+ * range, clamped to 16–256, or none for a range of up to 16 addresses. Source: calculateRangeOffset.
  */
 const staticBand = (size: number): number => (size <= 16 ? 0 : Math.min(256, Math.max(16, Math.floor(size / 16))));
 

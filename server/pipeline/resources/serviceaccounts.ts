@@ -111,6 +111,7 @@ function resolveBoundObject(
     const hint = isGated ? " (feature gate APIServerWebhookAuthenticationToken is disabled)" : "";
     throw badRequest(`cannot bind token to object of type ${group}/${version}, Kind=${kind}${hint}`);
   }
+  // The first entry is the referenced object. For a pod, its node follows.
   const [object] = Object.values(bound) as [ApiObject];
   const { uid: actual } = object.metadata;
   if (uid && uid !== actual)

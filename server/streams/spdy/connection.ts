@@ -31,9 +31,9 @@ const SERVER_PING_ID = 2;
 const GOAWAY_OK = 0;
 const GOAWAY_PROTOCOL_ERROR = 1;
 const MAX_STREAMS = 10_000;
-/** The maximum size of responses that the client has not read. */
+/** If more than this many bytes are waiting to be sent to the client, the next control frame closes the connection. */
 const MAX_UNREAD_BYTES = 16 * 1024 * 1024;
-/** The time for the client to close a finished connection. */
+/** How long to wait for the client to close a finished connection before destroying it. */
 const LINGER_MS = 10_000;
 
 export class SpdyConnection implements SpdyTransport {
@@ -141,7 +141,10 @@ export class SpdyConnection implements SpdyTransport {
     }
   }
 
-  /** Returns the RST_STREAM status for a new stream that must be rejected, or undefined to accept it. */
+  /**
+   * Checks a new stream and records its ID as the latest. Returns the RST_STREAM status to reject it with, or undefined
+   * to accept it.
+   */
   private resetStatusFor(id: number, headers: SpdyHeaders): number | undefined {
     // A client's stream IDs must be odd and increasing.
     if (id % 2 === 0 || id <= this.lastStreamId) return RESET.protocolError;

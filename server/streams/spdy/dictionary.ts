@@ -22,5 +22,5 @@ export function encodeWithLength(text: string): Buffer {
 // Each word is preceded by its length as a 32-bit integer. The "_" in "200_OK" stands for a space within one word.
 const withLengths = WORDS.split(" ").map((word) => `\0\0\0${String.fromCharCode(word.length)}${word}`);
 export const DICTIONARY = Buffer.from(withLengths.join("").replace("_", " ") + REST);
-/** The dictionary's ID in a compressed stream: its Adler-32. */
+/** The dictionary's Adler-32 checksum, by which a zlib stream refers to it. */
 export const DICTIONARY_ID = 0xe3c6a7c2;

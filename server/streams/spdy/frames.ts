@@ -20,7 +20,7 @@ export const RESET = { protocolError: 1, refused: 3, cancel: 5 } as const;
 const VERSION = 3;
 const CONTROL_BIT = 0x80000000;
 const HEADER_BYTES = 8;
-/** A longer control frame ends the connection. */
+/** The size limit for a control frame. Exceeding it ends the connection. */
 const MAX_CONTROL_BYTES = 64 * 1024;
 const FLAG_FIN = 1;
 const STREAM_ID_MASK = 0x7fffffff;
@@ -37,7 +37,7 @@ const FRAME_TYPE = {
 
 interface FrameHandler {
   control(frame: SpdyFrame): void;
-  /** Gets the data of a stream as soon as it arrives. */
+  /** Called with stream data as soon as it arrives, even if its frame is incomplete. */
   data(id: number, bytes: Buffer, isLast: boolean): void;
 }
 
@@ -76,7 +76,8 @@ export class FrameReader {
       }
       if (length > MAX_CONTROL_BYTES) throw new SpdyError("a control frame is too long");
       if (data.length < HEADER_BYTES + length) break;
-      if (firstWord >>> 16 !== ((CONTROL_BIT >>> 16) | VERSION)) throw new SpdyError("not SPDY/3");
+      const version = (firstWord >>> 16) & 0x7fff;
+      if (version !== VERSION) throw new SpdyError("not SPDY/3");
       this.handler.control(this.parse(firstWord & 0xffff, flags, data.subarray(HEADER_BYTES, HEADER_BYTES + length)));
       data = data.subarray(HEADER_BYTES + length);
     }
@@ -147,6 +148,7 @@ function controlFrame(type: number, isLast: boolean, ...body: readonly (number |
   return Buffer.concat([head, ...bytes]);
 }
 
+/** Encodes a SYN_STREAM frame with no associated stream, and with priority and slot 0. */
 export const streamFrame = (id: number, headers: SpdyHeaders, writer: HeaderWriter, isLast = false): Buffer =>
   controlFrame(FRAME_TYPE.synStream, isLast, id, 0, Buffer.alloc(2), writer.write(headers));
 export const replyFrame = (id: number, writer: HeaderWriter): Buffer =>

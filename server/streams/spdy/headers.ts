@@ -1,4 +1,7 @@
-/** Headers of SPDY frames. All headers in one direction are one zlib stream, which is flushed after each frame. */
+/**
+ * Compresses and decompresses the headers of SPDY frames. All header blocks sent in one direction form a single zlib
+ * stream, which is flushed after each frame.
+ */
 import { constants, inflateRawSync } from "node:zlib";
 import { publicMessage } from "../../../api/machinery/engine-errors.js";
 import { DICTIONARY, DICTIONARY_ID, encodeWithLength } from "./dictionary.js";
@@ -82,7 +85,7 @@ function parse(text: Buffer): SpdyHeaders {
  */
 const FLUSH = Buffer.of(0, 0, 0, 0xff, 0xff);
 
-/** Writes blocks that every zlib reader accepts, without compression, because they are short. */
+/** Encodes header blocks as a valid zlib stream. They are short, so it uses uncompressed deflate blocks. */
 export class HeaderWriter {
   private isFirst = true;
 

@@ -60,7 +60,7 @@ export const toNonExemptRequest = (
 export function toWebhookRequest(attributes: AdmissionAttributes): WebhookRequest {
   const { operation, kind, subresource, object } = attributes;
   const { group, version, resource } = kind;
-  // a name that is yet to be generated is empty
+  // For a create, use the name in the object. It is still empty if it will come from generateName.
   const name = operation === "CREATE" && subresource === "" ? (object?.metadata.name ?? "") : attributes.name;
   const namespace = isNamespaces(attributes) ? name : attributes.namespace;
   return { attributes, name, subject: { operation, group, version, resource, subresource, namespace } };
@@ -68,7 +68,7 @@ export function toWebhookRequest(attributes: AdmissionAttributes): WebhookReques
 
 /** Returns the same resource in its other versions and groups. */
 function equivalentResources({ kind, subresource }: AdmissionAttributes, { kinds }: DecisionServices): readonly Kind[] {
-  // including versions that are not served
+  // The list also includes versions that are not served.
   let versions: readonly Kind[] = [];
   if (kind.versions) versions = kind.versions.all;
   else if (kinds.hasMultipleVersions(kind))
@@ -77,7 +77,8 @@ function equivalentResources({ kind, subresource }: AdmissionAttributes, { kinds
 }
 
 /**
- * Returns the version of the resource that the rules match; earlier rules win. Only policy rules have resourceNames.
+ * Returns the version of the resource that the rules match, if any. The request's own version is preferred, then an
+ * equivalent version that matches the earliest rule. `resourceNames` occurs only in the rules of policies.
  */
 export function matchRules(
   rules: readonly Rule[],
@@ -90,7 +91,7 @@ export function matchRules(
   if (rules.some((rule) => matches(rule, subject))) return attributes.kind;
   if (matchPolicy !== "Equivalent" || rules.length === 0) return undefined;
   const equivalents = equivalentResources(attributes, services);
-  for (const rule of equivalents.length > 0 ? rules : [])
+  for (const rule of rules)
     for (const other of equivalents)
       if (matches(rule, { ...subject, group: other.group, version: other.version, resource: other.resource }))
         return other;
@@ -138,8 +139,8 @@ function matchesNamespaceSelector(
 }
 
 /**
- * Whether the objectSelector matches the new or old object. The options of a CONNECT request have no metadata. Source:
- * predicates/object.
+ * Whether the objectSelector matches the new or the old object. An object without metadata, such as the options of a
+ * CONNECT request, matches only an empty selector. Source: predicates/object.
  */
 const matchesObjectSelector = (
   selectors: WebhookSelectors,

@@ -1,4 +1,4 @@
-/** Source: apiserver pkg/admission/plugin/webhook/mutating. */
+/** The MutatingAdmissionWebhook admission plugin. Source: apiserver pkg/admission/plugin/webhook/mutating. */
 import { mutatingWebhookConfiguration } from "../../../../api/kinds/admissionregistration/mutatingwebhookconfiguration/index.js";
 import type { Kind } from "../../../../api/kinds/kind.js";
 import { goJson } from "../../../../api/machinery/go-json.js";
@@ -100,6 +100,7 @@ class WebhookDispatch {
       if (error instanceof PendingDecision) throw error;
       annotateMutation(false);
       if (!(error instanceof WebhookCallError)) throw error;
+      // A failed call is tolerated if the webhook is optional, or if the failure comes with a warning for the client.
       if (!hook.isOptional && error.warning === undefined) throw failedCallError(hook, error.message);
       if (error.warning !== undefined) ctx.warn(error.warning);
       addAuditAnnotation(ctx, `failed-open.${MUTATION}${keySuffix}`, hook.name);

@@ -31,7 +31,9 @@ interface WebhookPatchResult {
   readonly isChanged: boolean;
 }
 
-/** Source: jsonpatch.DecodePatch. */
+/**
+ * Parses a JSON Patch into its operations. Throws WebhookCallError if it is malformed. Source: jsonpatch.DecodePatch.
+ */
 function decodePatch(text: string): readonly (JsonPatchOperation | null)[] {
   const undecodable = (reason: string): WebhookCallError =>
     new WebhookCallError(`received undecodable patch in webhook response: ${reason}`);
@@ -50,7 +52,10 @@ function decodePatch(text: string): readonly (JsonPatchOperation | null)[] {
   return value;
 }
 
-/** Rejects a patch that changes the type of the object. A missing apiVersion or kind keeps its value. */
+/**
+ * Throws if a patch has changed the object's apiVersion or kind. A built-in object may omit these fields, in which case
+ * they count as unchanged.
+ */
 export function checkType(type: ObjectType, { kind, apiVersion, ...rest }: ApiObject): void {
   if (!type.schema.builtIn) {
     if (!kind || !apiVersion)
@@ -92,7 +97,8 @@ export function applyWebhookPatch(
   try {
     const next = applyOperations(object, operations);
     checkType(type, next);
-    // upstream drops unknown fields of custom objects only when it reads them from storage
+    // Unknown fields are dropped here only for built-in kinds. Upstream drops those of a custom object when it reads
+    // the object from storage.
     const decoded = canonicalize(
       type,
       type.schema.builtIn ? decodeForRelease(release, () => decodeLoosely(type.schema, next)) : next,

@@ -1,4 +1,4 @@
-/** Source: apiserver pkg/admission/plugin/webhook/validating. */
+/** The ValidatingAdmissionWebhook admission plugin. Source: apiserver pkg/admission/plugin/webhook/validating. */
 import { validatingWebhookConfiguration } from "../../../../api/kinds/admissionregistration/validatingwebhookconfiguration/index.js";
 import type { Store } from "../../../../storage/store.js";
 import type { ApiError } from "../../../errors.js";

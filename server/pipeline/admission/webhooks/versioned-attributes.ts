@@ -25,8 +25,8 @@ function convertForWebhook(services: DecisionServices, object: ApiObject, from: 
 }
 
 /**
- * Returns the type in which a webhook gets the object. For some subresources it is the same in all versions of the
- * resource.
+ * Returns the type of the object that is sent to a webhook. This is the matched version of the resource, unless the
+ * subresource has its own type, such as Scale.
  */
 export const webhookObjectType = ({ type }: AdmissionAttributes, matchedKind: Kind): ObjectType => type ?? matchedKind;
 
@@ -54,9 +54,9 @@ export class VersionedAccessor {
   #versioned: VersionedAttributes | undefined;
   #isChanged = false;
   /**
-   * Whether upstream's managedFields would still hold this write's time in nanoseconds. Patching truncates it to
-   * seconds, so even a no-op patch then counts as a change. False for custom objects, whose times are already
-   * truncated.
+   * Whether upstream would still have a nanosecond timestamp in the object's managedFields. Applying any patch
+   * truncates that timestamp to seconds, so upstream counts even a no-op patch as a change. Always false for custom
+   * objects, whose timestamps are already truncated.
    */
   hasExactTimes: boolean;
 
@@ -67,6 +67,7 @@ export class VersionedAccessor {
     private readonly warn: (text: string) => void,
   ) {
     const { type = attributes.kind, object, old } = attributes;
+    // Unchanged managedFields entries are shared with the old object, so any other entry comes from this write.
     const before = old?.metadata?.managedFields ?? [];
     this.hasExactTimes =
       !isSecondRound &&
