@@ -63,9 +63,9 @@ const forwarding =
   (_directive, _context, directives) => {
     const zones = directives.map(({ args: [from = "."] }) => normalizeZone(from));
     // A real upstream server would answer NXDOMAIN for a name that the cluster's DNS refuses.
-    const adjust = (answer: DnsAnswer): DnsAnswer =>
+    const asUpstreamAnswer = (answer: DnsAnswer): DnsAnswer =>
       preventCaching(answer.rcode === RCODE.REFUSED ? { ...answer, rcode: RCODE.NXDOMAIN } : answer);
-    const serve: DnsHandler = (request) => mapAnswer(resolve(request), adjust);
+    const serve: DnsHandler = (request) => mapAnswer(resolve(request), asUpstreamAnswer);
     return {
       name: "forward",
       serve: (request, next) => (zones.some((zone) => isInZone(request.name, zone)) ? serve(request) : next(request)),
@@ -83,16 +83,16 @@ export async function createPodServer(options: PodDnsOptions, context: PodDnsCon
     hosts: async () => hostsWith(options.hosts),
     forward: async () => forwarding(context.resolve),
   };
-  const parts = {
+  const setupContext = {
     ...context,
     print: options.print,
     metrics,
     pods: undefined,
-    resolve: ((request) => running.resolve(request)) as DnsHandler,
+    resolve: ((request) => runningBlocks.resolve(request)) as DnsHandler,
   };
-  const built = await buildBlocks(blocks, parts, { registry });
-  const running = new Blocks(built);
-  for (const { plugins } of built) for (const plugin of plugins) await plugin.start?.();
+  const builtBlocks = await buildBlocks(blocks, setupContext, { registry });
+  const runningBlocks = new Blocks(builtBlocks);
+  for (const { plugins } of builtBlocks) for (const plugin of plugins) await plugin.start?.();
   const pages = blocks.flatMap(({ directives }) =>
     directives.flatMap((directive): PodDnsPage[] => {
       const [port, path] = PAGES[directive.name] ?? [];
@@ -103,7 +103,7 @@ export async function createPodServer(options: PodDnsOptions, context: PodDnsCon
     }),
   );
   const exchange = createExchange({
-    blocks: () => running,
+    blocks: () => runningBlocks,
     generation: () => context.cluster.generation,
     metrics,
     server: context.server,

@@ -52,7 +52,7 @@ export interface Kubelet extends Controller {
 const FAKE_NODE = "kwok.x-k8s.io/node";
 
 /** Creates a function that returns how pods behave on a given node. */
-function behaviours(images: ImageChoice): (node: Node | undefined) => Behaviour {
+function createBehaviourSelector(images: ImageChoice): (node: Node | undefined) => Behaviour {
   const standard = createAnnotatedBehaviour(images);
   const fake = images === "any" ? standard : createAnnotatedBehaviour("any");
   return (node) => (node?.metadata.annotations?.[FAKE_NODE] === undefined ? standard : fake);
@@ -84,7 +84,7 @@ export function createKubelet(options: KubeletOptions = {}): Kubelet {
         onEviction: pressure.onEviction,
         network,
         pace: options.pace ?? "brisk",
-        behaviourOn: behaviour ? () => behaviour : behaviours(options.images ?? "known"),
+        behaviourOn: behaviour ? () => behaviour : createBehaviourSelector(options.images ?? "known"),
         shortestStopMs: options.shortestStopMs ?? 0,
         isRemote: reach !== undefined,
         terminations: options.terminations,

@@ -77,7 +77,11 @@ type KubeletCaches = ReturnType<typeof createCaches>;
  * Creates the managers. They depend on each other in cycles, so some callbacks refer to managers that are declared
  * further down.
  */
-function createParts(ctx: ControllerContext, { pods, podsOn, nodes, lookup }: KubeletCaches, options: NodePodsOptions) {
+function createManagers(
+  ctx: ControllerContext,
+  { pods, podsOn, nodes, lookup }: KubeletCaches,
+  options: NodePodsOptions,
+) {
   const { network, pace, shortestStopMs, onEviction, inside } = options;
   const now = (): number => ctx.clock.now();
   const history = pace === "real" ? new ConfigHistory(now) : undefined;
@@ -201,11 +205,11 @@ function createParts(ctx: ControllerContext, { pods, podsOn, nodes, lookup }: Ku
   });
   return { certificates, clients, history, images, runtimes, volumes, allocations, resizing, workers, retryResizes };
 }
-type KubeletParts = ReturnType<typeof createParts>;
+type KubeletManagers = ReturnType<typeof createManagers>;
 
 function watchPods(
   { pods }: KubeletCaches,
-  { runtimes, volumes, allocations, resizing, workers }: KubeletParts,
+  { runtimes, volumes, allocations, resizing, workers }: KubeletManagers,
   { network, isRemote }: NodePodsOptions,
 ): () => void {
   const forget = (pod: Pod): void => {
@@ -221,7 +225,7 @@ function watchPods(
       if (spec?.nodeName && status?.podIP && !spec.hostNetwork) network.adopt(metadata.uid ?? "", status.podIP);
     },
   });
-  const stopWaking = pods.handle({
+  const stopSyncing = pods.handle({
     canWait: true,
     add(pod) {
       if (pod.spec?.nodeName) workers.update(keyOf(pod));
@@ -241,12 +245,12 @@ function watchPods(
     },
     delete: forget,
   });
-  return stoppable(stopReservingIPs, stopWaking).stop;
+  return stoppable(stopReservingIPs, stopSyncing).stop;
 }
 
 function watchNodes(
   { nodes, podsOn }: KubeletCaches,
-  { clients, images, runtimes, volumes, allocations, workers, retryResizes }: KubeletParts,
+  { clients, images, runtimes, volumes, allocations, workers, retryResizes }: KubeletManagers,
 ): () => void {
   return nodes.handle(
     {
@@ -264,7 +268,7 @@ function watchNodes(
         }
       },
       delete({ metadata: { name = "" } }) {
-        for (const part of [images, volumes, allocations]) part.forgetNode(name);
+        for (const manager of [images, volumes, allocations]) manager.forgetNode(name);
         clients.forget(name);
       },
     },
@@ -275,16 +279,16 @@ function watchNodes(
 /** Runs the pods of all nodes. */
 export function runPods(ctx: ControllerContext, options: NodePodsOptions): NodePods {
   const caches = createCaches(ctx);
-  const parts = createParts(ctx, caches, options);
-  const { history, images, runtimes, volumes, workers } = parts;
+  const managers = createManagers(ctx, caches, options);
+  const { history, images, runtimes, volumes, workers } = managers;
   const configHandler = (kind: ConfigKind): InformerHandler<ConfigObject> => {
-    const wake = (object: ConfigObject, before: ConfigObject | undefined): void => {
+    const onConfigChange = (object: ConfigObject, before: ConfigObject | undefined): void => {
       history?.recordChange(kind, object, before);
       workers.retry("config", object.metadata.namespace);
     };
     return {
-      add: (object) => wake(object, undefined),
-      update: wake,
+      add: (object) => onConfigChange(object, undefined),
+      update: onConfigChange,
       delete: (object) => history?.recordChange(kind, object, object),
     };
   };
@@ -311,8 +315,8 @@ export function runPods(ctx: ControllerContext, options: NodePodsOptions): NodeP
         due: workers.due(pod),
       });
     }),
-    watchPods(caches, parts, options),
-    watchNodes(caches, parts),
+    watchPods(caches, managers, options),
+    watchNodes(caches, managers),
     caches.claims.handle({ canWait: true, add: onVolumeClaim, update: onVolumeClaim }),
     ctx.informers.informer<ResourceClaim>(RESOURCE_CLAIMS).handle({ update: onResourceClaim }),
     caches.configMaps.handle(configHandler("ConfigMap"), CHANGES_ONLY),
@@ -322,7 +326,7 @@ export function runPods(ctx: ControllerContext, options: NodePodsOptions): NodeP
     runner: runtimes.runner,
     stop() {
       for (const stop of cleanups) stop();
-      for (const part of [runtimes, workers, volumes, parts.certificates]) part?.stop();
+      for (const manager of [runtimes, workers, volumes, managers.certificates]) manager?.stop();
     },
   };
 }

@@ -25,7 +25,7 @@ const LAST_HOST = 254;
 const HOSTS_PER_SUBNET = LAST_HOST - FIRST_HOST + 1;
 
 /** Gives out the lowest free number. */
-class FreeNumbers {
+class NumberPool {
   private readonly taken = new Set<number>();
   private next = 0;
 
@@ -57,10 +57,10 @@ function nodeNumber(ip: string): number | undefined {
 export function createNetwork(services?: string): AddressAllocator {
   const ranges = createSubnets(services);
   const nodeIPs = new Map<string, string>();
-  const freeNodes = new FreeNumbers();
+  const nodeNumbers = new NumberPool();
   /** Each node's subnet prefixes, such as `10.244.7`. */
   const subnetsByNode = new Map<string, string[]>();
-  const freeSubnets = new FreeNumbers();
+  const subnetNumbers = new NumberPool();
   const ipByPod = new Map<string, string>();
   const podByIP = new Map<string, string>();
   /** The host number at which the next search of each subnet begins. */
@@ -70,22 +70,22 @@ export function createNetwork(services?: string): AddressAllocator {
     subnetsByNode.set(node, [...(subnetsByNode.get(node) ?? []), subnet]);
     return subnet;
   };
-  const nextSubnet = (node: string): string | undefined => {
-    const number = freeSubnets.take();
+  const allocateSubnet = (node: string): string | undefined => {
+    const number = subnetNumbers.take();
     if (number < ranges.count) return addSubnet(node, ranges.prefixOf(number));
-    freeSubnets.release(number);
+    subnetNumbers.release(number);
     return undefined;
   };
   /** Returns the node's subnet at `index`, allocating a new subnet if there is none. */
   const getOrAddSubnet = (node: string, index: number): string | undefined =>
-    subnetsByNode.get(node)?.[index] ?? nextSubnet(node);
+    subnetsByNode.get(node)?.[index] ?? allocateSubnet(node);
   /**
    * Reserves a subnet and returns whether the node may use it. A subnet outside mockube's ranges, as an external
    * controller manager may assign, is accepted unless it is in 10.0.0.0/8.
    */
-  const claim = (prefix: string): boolean => {
+  const claimSubnet = (prefix: string): boolean => {
     const number = ranges.numberOf(prefix);
-    return number === undefined ? !prefix.startsWith("10.") : freeSubnets.claim(number);
+    return number === undefined ? !prefix.startsWith("10.") : subnetNumbers.claim(number);
   };
   const findFreeAddress = (prefix: string): string | undefined => {
     const from = nextHostBySubnet.get(prefix) ?? FIRST_HOST;
@@ -103,10 +103,10 @@ export function createNetwork(services?: string): AddressAllocator {
     nodeIP(node) {
       const assigned = nodeIPs.get(node);
       if (assigned) return assigned;
-      const number = freeNodes.take();
+      const number = nodeNumbers.take();
       const ip = nodeAddress(number);
       if (number >= 256 * HOSTS_PER_SUBNET) {
-        freeNodes.release(number);
+        nodeNumbers.release(number);
         throw new Error("no free node address in 172.18.0.0/16");
       }
       nodeIPs.set(node, ip);
@@ -114,7 +114,7 @@ export function createNetwork(services?: string): AddressAllocator {
     },
     podCIDR(node, wanted) {
       const prefix = wanted?.endsWith(".0/24") ? wanted.slice(0, -".0/24".length) : undefined;
-      if (prefix !== undefined && !subnetsByNode.has(node) && claim(prefix)) addSubnet(node, prefix);
+      if (prefix !== undefined && !subnetsByNode.has(node) && claimSubnet(prefix)) addSubnet(node, prefix);
       const firstSubnet = getOrAddSubnet(node, 0);
       return firstSubnet && `${firstSubnet}.0/24`;
     },
@@ -140,7 +140,7 @@ export function createNetwork(services?: string): AddressAllocator {
     },
     adoptNode(node, ip) {
       const number = nodeNumber(ip);
-      if (nodeIPs.has(node) || (number !== undefined && !freeNodes.claim(number))) return;
+      if (nodeIPs.has(node) || (number !== undefined && !nodeNumbers.claim(number))) return;
       nodeIPs.set(node, ip);
     },
     release(podUID) {
@@ -151,12 +151,12 @@ export function createNetwork(services?: string): AddressAllocator {
     },
     releaseNode(node) {
       const number = nodeNumber(nodeIPs.get(node) ?? "");
-      if (number !== undefined) freeNodes.release(number);
+      if (number !== undefined) nodeNumbers.release(number);
       nodeIPs.delete(node);
       // Free the node's subnets. Addresses that pods still hold in them stay reserved individually.
       for (const prefix of subnetsByNode.get(node) ?? []) {
         const number = ranges.numberOf(prefix);
-        if (number !== undefined) freeSubnets.release(number);
+        if (number !== undefined) subnetNumbers.release(number);
       }
       subnetsByNode.delete(node);
     },

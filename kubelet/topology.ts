@@ -25,16 +25,16 @@ const isServingTerminating = ({ conditions }: Endpoint): boolean =>
  * or zone.
  */
 function filterByHints(ready: readonly ServiceEndpoint[], { node, zone }: TrafficOrigin): readonly ServiceEndpoint[] {
-  const has = (list: readonly { readonly name: string }[] | undefined, name: string | undefined): boolean =>
+  const includesName = (list: readonly { readonly name: string }[] | undefined, name: string | undefined): boolean =>
     list?.some((hint) => hint.name === name) === true;
   const hintKinds = [
     {
       isHinted: ({ hints }: Endpoint) => (hints?.forNodes?.length ?? 0) > 0,
-      matchesClient: ({ hints }: Endpoint) => has(hints?.forNodes, node),
+      matchesClient: ({ hints }: Endpoint) => includesName(hints?.forNodes, node),
     },
     {
       isHinted: ({ hints }: Endpoint) => (hints?.forZones?.length ?? 0) > 0,
-      matchesClient: ({ hints }: Endpoint) => has(hints?.forZones, zone),
+      matchesClient: ({ hints }: Endpoint) => includesName(hints?.forZones, zone),
     },
   ];
   for (const { isHinted, matchesClient } of hintKinds)

@@ -9,7 +9,7 @@ import type { ContainerSpec } from "./runtime-manager/runtime.js";
 export function verifyRunAsNonRoot(
   pod: Pod,
   container: ContainerSpec,
-  user: number | string | undefined,
+  imageUser: number | string | undefined,
 ): string | undefined {
   const { runAsNonRoot, runAsUser } = { ...pod.spec?.securityContext, ...container.securityContext };
   if (!runAsNonRoot) return undefined;
@@ -17,18 +17,22 @@ export function verifyRunAsNonRoot(
   const context = `(pod: "${name}_${namespace}(${uid})", container: ${container.name})`;
   if (runAsUser !== undefined)
     return runAsUser === 0 ? `container's runAsUser breaks non-root policy ${context}` : undefined;
-  if (typeof user === "string")
-    return `container has runAsNonRoot and image has non-numeric user (${user}), cannot verify user is non-root ${context}`;
-  return user === 0 ? `container has runAsNonRoot and image will run as root ${context}` : undefined;
+  if (typeof imageUser === "string")
+    return `container has runAsNonRoot and image has non-numeric user (${imageUser}), cannot verify user is non-root ${context}`;
+  return imageUser === 0 ? `container has runAsNonRoot and image will run as root ${context}` : undefined;
 }
 
 /**
  * Builds the `user` field of a container's status. Returns undefined if the user is known only by the name in the
  * image, and not by a numeric UID.
  */
-export function buildContainerUser(pod: Pod, container: ContainerSpec, user: number | string = 0): object | undefined {
+export function buildContainerUser(
+  pod: Pod,
+  container: ContainerSpec,
+  imageUser: number | string = 0,
+): object | undefined {
   const {
-    runAsUser = user,
+    runAsUser = imageUser,
     runAsGroup: gid = 0,
     supplementalGroups = [],
     fsGroup,

@@ -75,14 +75,16 @@ export class SortedLeaves {
    */
   put(entry: KeyValue): { readonly isNew: boolean; readonly unpacked: number } {
     const index = this.#leafIndexForInsert(entry.key);
-    const found = this.#leafAt(index) ?? [];
-    const leaf = hasSlots(found) ? found : found.slice().map((neighbour) => this.#slotFor(neighbour));
+    const existingLeaf = this.#leafAt(index) ?? [];
+    const leaf = hasSlots(existingLeaf)
+      ? existingLeaf
+      : existingLeaf.slice().map((neighbour) => this.#slotFor(neighbour));
     const offset = lowerBound(leaf, entry.key);
     const isNew = leaf[offset]?.key !== entry.key;
     const newLeaf = leaf.toSpliced(offset, isNew ? 0 : 1, this.#slotFor(entry));
     if (newLeaf.length <= LEAF_LIMIT) this.#leaves[index] = newLeaf;
     else this.#leaves.splice(index, 1, newLeaf.slice(0, LEAF_LIMIT / 2), newLeaf.slice(LEAF_LIMIT / 2));
-    return { isNew, unpacked: hasSlots(found) ? 0 : found.length };
+    return { isNew, unpacked: hasSlots(existingLeaf) ? 0 : existingLeaf.length };
   }
 
   /** Deletes a key, which must exist. */

@@ -80,13 +80,17 @@ interface AdaptersOptions {
 }
 
 /** Fetches the current values of an autoscaler's metrics, given the selector of its pods. */
-export type Adapters = (
+export type AdapterMetricsFetcher = (
   metrics: readonly MetricSpec[],
   namespace: string,
   selector: string,
 ) => Promise<AdapterResponses>;
 
-export function createAdapters({ client, served, fetchAggregatedApi }: AdaptersOptions): Adapters {
+export function createAdapterMetricsFetcher({
+  client,
+  served,
+  fetchAggregatedApi,
+}: AdaptersOptions): AdapterMetricsFetcher {
   /** Lists the registered versions of an API group, highest priority first, as discovery does. */
   const listGroupVersions = async (group: string): Promise<readonly string[]> => {
     const { items } = await client.resource(API_SERVICES).list("");
@@ -160,12 +164,12 @@ export function createAdapters({ client, served, fetchAggregatedApi }: AdaptersO
   return async (metrics, namespace, selector) => {
     const responses = new Map<MetricSpec, AdapterResponse>();
     const hasCustomMetrics = metrics.some(({ pods, object }) => pods || object);
-    const versions = hasCustomMetrics ? await listGroupVersions(CUSTOM_GROUP) : [];
-    const supportedVersion = versions.find((version) => CUSTOM_VERSIONS.includes(version));
+    const customApiVersions = hasCustomMetrics ? await listGroupVersions(CUSTOM_GROUP) : [];
+    const supportedVersion = customApiVersions.find((version) => CUSTOM_VERSIONS.includes(version));
     /** Returns undefined for a metric that needs no adapter, or if no custom metrics API is registered. */
     const fetchMetric = ({ pods, object, external }: MetricSpec): Promise<readonly MetricReading[]> | undefined => {
       if (external) return fetchExternalMetric(external.metric, namespace);
-      if (versions.length === 0 || !(pods ?? object)) return undefined;
+      if (customApiVersions.length === 0 || !(pods ?? object)) return undefined;
       if (!supportedVersion) throw new Error("no known available metric versions found");
       if (pods) return fetchCustomMetric(supportedVersion, namespace, ["pods", "*"], pods.metric, selector);
       const { describedObject, metric } = object as NonNullable<MetricSpec["object"]>;

@@ -59,15 +59,15 @@ const parseTimestamp = (text: string | null | undefined): number => Date.parse(t
 /** Whether a pod's cpu usage does not count yet: the pod is starting, or was never ready. */
 function isWarmingUp(pod: Pod, sample: AutoscalerSample, now: number): boolean {
   const condition = podCondition(pod, "Ready");
-  const started = parseTimestamp(pod.status?.startTime);
-  if (!condition || Number.isNaN(started)) return true;
+  const startedAt = parseTimestamp(pod.status?.startTime);
+  if (!condition || Number.isNaN(startedAt)) return true;
   const readinessChangedAt = parseTimestamp(condition.lastTransitionTime);
   const isUnready = condition.status === "False";
   // During initialization, the pod must have been ready for the sample's whole window. Later, an unready pod is ignored
   // only if its readiness last changed within the initial delay.
-  return started + INITIALIZATION_MS > now
+  return startedAt + INITIALIZATION_MS > now
     ? isUnready || sample.at < readinessChangedAt + sample.window
-    : isUnready && started + READINESS_DELAY_MS > readinessChangedAt;
+    : isUnready && startedAt + READINESS_DELAY_MS > readinessChangedAt;
 }
 
 function groupPods({ pods, samples, resource, now }: CalculatorInput): GroupedPods {
@@ -111,13 +111,13 @@ function propose(
   target: UsageTarget,
 ): ReplicaProposal {
   const { replicas, tolerances } = input;
-  const { usageRatio, ...status } = target.ratio(samples);
-  const unchanged: ReplicaProposal = { replicas, ...status };
+  const { usageRatio, ...measuredUsage } = target.ratio(samples);
+  const unchanged: ReplicaProposal = { replicas, ...measuredUsage };
   const countsUnreadyPods = unready.length > 0 && usageRatio > 1;
   if (!countsUnreadyPods && missing.length === 0)
     return isWithinTolerance(tolerances, usageRatio)
       ? unchanged
-      : { replicas: Math.ceil(usageRatio * ready), ...status };
+      : { replicas: Math.ceil(usageRatio * ready), ...measuredUsage };
   const adjustedSamples = new Map(samples);
   const assumeUsage = (pods: readonly string[], value: (pod: string) => number): void => {
     for (const pod of pods) adjustedSamples.set(pod, { value: value(pod), at: 0, window: 0 });
@@ -135,7 +135,7 @@ function propose(
   const proposedReplicas = Math.ceil(adjustedRatio * adjustedSamples.size);
   const contradictsRatio =
     (adjustedRatio < 1 && proposedReplicas > replicas) || (adjustedRatio > 1 && proposedReplicas < replicas);
-  return contradictsRatio ? unchanged : { replicas: proposedReplicas, ...status };
+  return contradictsRatio ? unchanged : { replicas: proposedReplicas, ...measuredUsage };
 }
 
 const NO_PODS = "no pods returned by selector while calculating replica count";

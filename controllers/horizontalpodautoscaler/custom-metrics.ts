@@ -146,7 +146,7 @@ export function proposeForExternal(
       `unable to get external metric ${metricsContext.namespace}/${name}/${formatLabelSelectorAsGo(selector)}: `,
       () => requireReadings(response ?? notServedMessage(`${name}.external.metrics.k8s.io`), "external"),
     );
-    const sum = readings.reduce((all, reading) => all + reading.value, 0);
+    const sum = readings.reduce((total, reading) => total + reading.value, 0);
     const description = `external metric ${name}(${formatLabelSelectorAsGo(selector)})`;
     const buildStatus = (current: object): MetricProposal["status"] => ({
       type: "External",

@@ -48,7 +48,7 @@ export interface NormalizedReplicas {
 const STABILIZATION_SECONDS = 300;
 
 /** Without `spec.behavior`, one step scales up to at most twice the current size, or to 4 if that is more. */
-const DEFAULT_SCALE_UP = { factor: 2, least: 4 };
+const DEFAULT_SCALE_UP = { factor: 2, minReplicas: 4 };
 
 const READY: ScalingReason = { reason: "ReadyForNewScale", message: "recommended size matches current size" };
 const SCALE_DOWN_STABILIZED: ScalingReason = {
@@ -133,14 +133,17 @@ function stabilizeWithBehavior(
     now - stabilizationWindowSeconds * 1000;
   const recommendedSince = (cutoff: number): number[] =>
     recommendations.filter(({ at }) => at > cutoff).map(replicasOf);
-  const upSince = windowStart(up);
-  const downSince = windowStart(down);
-  const lowestInUpWindow = Math.min(desired, ...recommendedSince(upSince));
-  const highestInDownWindow = Math.max(desired, ...recommendedSince(downSince));
+  const upWindowStart = windowStart(up);
+  const downWindowStart = windowStart(down);
+  const lowestInUpWindow = Math.min(desired, ...recommendedSince(upWindowStart));
+  const highestInDownWindow = Math.max(desired, ...recommendedSince(downWindowStart));
   const replicas = Math.min(Math.max(current, lowestInUpWindow), highestInDownWindow);
   const held = desired >= current ? SCALE_UP_STABILIZED : SCALE_DOWN_STABILIZED;
-  const recommended = withRecord(recommendations, Math.min(upSince, downSince), { replicas: desired, at: now });
-  return { replicas, recommendations: recommended, held: replicas === desired ? undefined : held };
+  const updatedRecommendations = withRecord(recommendations, Math.min(upWindowStart, downWindowStart), {
+    replicas: desired,
+    at: now,
+  });
+  return { replicas, recommendations: updatedRecommendations, held: replicas === desired ? undefined : held };
 }
 
 const replicaChangeInPeriod = (changes: readonly ScaleRecord[], seconds: number, now: number): number =>
@@ -173,7 +176,7 @@ const limited = (replicas: number, reason: ScalingReason) => ({ replicas, limit:
 const unlimited = (replicas: number) => ({ replicas, limit: { ...WITHIN_RANGE, isLimited: false } });
 
 function applyDefaultLimits(desired: number, { current, min, max }: ScalingRequest) {
-  const rateLimit = Math.max(DEFAULT_SCALE_UP.factor * current, DEFAULT_SCALE_UP.least);
+  const rateLimit = Math.max(DEFAULT_SCALE_UP.factor * current, DEFAULT_SCALE_UP.minReplicas);
   if (desired < min) return limited(min, TOO_FEW);
   if (desired > Math.min(max, rateLimit))
     return max > rateLimit ? limited(rateLimit, SCALE_UP_LIMIT) : limited(max, TOO_MANY);
@@ -214,14 +217,14 @@ export function normalizeDesiredReplicas(history: ScaleHistory, request: Scaling
     ? applyBehaviorLimits(history, stabilized, request, up, down)
     : applyDefaultLimits(stabilized, request);
   const { selectPolicy } = stabilized > request.current ? up : down;
-  const isTooFast =
+  const isRateLimited =
     (limit.reason === SCALE_UP_LIMIT.reason || limit.reason === SCALE_DOWN_LIMIT.reason) && selectPolicy !== "Disabled";
   return {
     replicas,
     history: { ...history, recommendations },
     ableToScale: held ?? READY,
     limit,
-    waits: held !== undefined || isTooFast,
+    waits: held !== undefined || isRateLimited,
   };
 }
 

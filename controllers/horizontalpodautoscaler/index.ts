@@ -4,7 +4,7 @@ import { explainKind } from "../../client/component/journal.js";
 import type { Controller } from "../../client/component/types.js";
 import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
 import type { ServedResources } from "../runtime/served-resources.js";
-import { type AggregatedApiFetcher, createAdapters } from "./adapters.js";
+import { type AggregatedApiFetcher, createAdapterMetricsFetcher } from "./adapters.js";
 import { explainAutoscaler } from "./explanations.js";
 import type { Autoscaler } from "./plan.js";
 import { AUTOSCALERS, createReconcile, SYNC_MS } from "./reconcile.js";
@@ -23,7 +23,7 @@ export const horizontalPodAutoscalerController = (
     const { reconcile, forget, autoscalersForPod, autoscalersInNamespace } = createReconcile({
       features,
       client,
-      fetchAdapterMetrics: createAdapters({ client, served, fetchAggregatedApi }),
+      fetchAdapterMetrics: createAdapterMetricsFetcher({ client, served, fetchAggregatedApi }),
       autoscalers,
       pods,
       served,

@@ -166,8 +166,14 @@ export function plan(
   );
   if (isScalingDisabled(hpa, currentReplicas, target.features)) {
     const message = "scaling is disabled since the replica count of the target is zero";
-    const inactive = setCondition(baseConditions, ["ScalingActive", "False", "ScalingDisabled", message], now);
-    const conditions = target.features.HPAScaleToZero ? inactive : removeCondition(inactive, "ScaledToZero");
+    const inactiveConditions = setCondition(
+      baseConditions,
+      ["ScalingActive", "False", "ScalingDisabled", message],
+      now,
+    );
+    const conditions = target.features.HPAScaleToZero
+      ? inactiveConditions
+      : removeCondition(inactiveConditions, "ScaledToZero");
     return { status: buildStatus(hpa, 0, 0, conditions), events: [], history };
   }
   const boundsRescale = rescaleIntoBounds(hpa, currentReplicas);
@@ -325,10 +331,11 @@ export function planAfterRescale(
 ): AutoscalerPlan {
   const { replicas = 0, reason = "" } = rescalePlan.rescale ?? {};
   const { conditions = [], currentReplicas = 0, currentMetrics } = rescalePlan.status;
-  const withEvent = (type: AutoscalerEvent["type"], name: string, message: string): readonly AutoscalerEvent[] => [
-    ...rescalePlan.events,
-    { type, reason: name, message },
-  ];
+  const withEvent = (
+    type: AutoscalerEvent["type"],
+    eventReason: string,
+    message: string,
+  ): readonly AutoscalerEvent[] => [...rescalePlan.events, { type, reason: eventReason, message }];
   if (error !== undefined) {
     const message = `the HPA controller was unable to update the target scale: ${error}`;
     const failureConditions = setCondition(
@@ -348,11 +355,14 @@ export function planAfterRescale(
     replicas === 0
       ? ["ScaledToZero", "True", "ScaledToZero", "the HPA controller scaled the workload to zero"]
       : ["ScaledToZero", "False", "NotScaledToZero", "the HPA controller did not scale the workload to zero"];
-  const rescaled = features.HPAScaleToZero
+  const finalConditions = features.HPAScaleToZero
     ? setCondition(successConditions, scaledToZero, now)
     : removeCondition(successConditions, "ScaledToZero");
   return {
-    status: { ...buildStatus(hpa, currentReplicas, replicas, rescaled, currentMetrics), lastScaleTime: timestamp(now) },
+    status: {
+      ...buildStatus(hpa, currentReplicas, replicas, finalConditions, currentMetrics),
+      lastScaleTime: timestamp(now),
+    },
     events: withEvent("Normal", "SuccessfulRescale", `New size: ${replicas}; reason: ${reason}`),
     history:
       rescalePlan.history && recordScaleEvent(rescalePlan.history, hpa.spec.behavior, currentReplicas, replicas, now),

@@ -14,7 +14,7 @@ import type { Client, Informer, ScaleObject } from "../../client/client.js";
 import type { Clock, EventRecorder, ReconcileResult } from "../../client/component/types.js";
 import { errorMessage, isConflict, isNotFound } from "../../client/errors.js";
 import type { ServedResource, ServedResources } from "../runtime/served-resources.js";
-import type { Adapters } from "./adapters.js";
+import type { AdapterMetricsFetcher } from "./adapters.js";
 import { notServedMessage } from "./custom-metrics.js";
 import type { ScaleHistory } from "./history.js";
 import {
@@ -39,7 +39,7 @@ const MAX_RESIZE_ATTEMPTS = 5;
 interface AutoscalerDeps {
   readonly features: Features;
   readonly client: Client;
-  readonly fetchAdapterMetrics: Adapters;
+  readonly fetchAdapterMetrics: AdapterMetricsFetcher;
   readonly autoscalers: Informer<Autoscaler>;
   readonly pods: Informer<Pod>;
   readonly served: ServedResources;
@@ -91,7 +91,7 @@ export function createReconcile(deps: AutoscalerDeps): AutoscalerReconciler {
    * Stores the autoscaler's selector in `selectors`. Returns a fault if the selector is invalid, or if another
    * autoscaler selects the same pods.
    */
-  function validateSelector(hpa: Autoscaler, text: string): ScaleTarget["selectorFault"] {
+  function registerSelector(hpa: Autoscaler, text: string): ScaleTarget["selectorFault"] {
     let selector: Selector;
     try {
       selector = parseLabelSelector(text);
@@ -122,16 +122,16 @@ export function createReconcile(deps: AutoscalerDeps): AutoscalerReconciler {
 
   /** Sets the target's replica count, retrying on conflicts. Returns the error message if that fails. */
   async function resize({ resource, scale }: ResourceScale, replicas: number): Promise<string | undefined> {
-    const target = client.resource(resource);
+    const targetClient = client.resource(resource);
     const { namespace = "", name = "" } = scale.metadata;
     let latest = scale;
     for (let attempt = 1; ; attempt++) {
       try {
-        await target.updateScale(namespace, { ...latest, spec: { ...latest.spec, replicas } });
+        await targetClient.updateScale(namespace, { ...latest, spec: { ...latest.spec, replicas } });
         return undefined;
       } catch (error) {
         if (!isConflict(error) || attempt >= MAX_RESIZE_ATTEMPTS) return errorMessage(error);
-        latest = await target.getScale(namespace, name).catch(() => latest);
+        latest = await targetClient.getScale(namespace, name).catch(() => latest);
       }
     }
   }
@@ -173,7 +173,7 @@ export function createReconcile(deps: AutoscalerDeps): AutoscalerReconciler {
    * Fetches the target's scale and metrics, and resizes the target if needed. Returns the status, Events and history
    * for the caller to record.
    */
-  async function planFor(hpa: Autoscaler): Promise<AutoscalerPlan> {
+  async function syncTarget(hpa: Autoscaler): Promise<AutoscalerPlan> {
     let target: ResourceScale;
     try {
       target = await fetchScale(hpa);
@@ -187,21 +187,21 @@ export function createReconcile(deps: AutoscalerDeps): AutoscalerReconciler {
       features,
       replicas: target.scale.spec?.replicas ?? 0,
       selector,
-      selectorFault: selector === "" ? undefined : validateSelector(hpa, selector),
+      selectorFault: selector === "" ? undefined : registerSelector(hpa, selector),
     };
     const metricSpecs = needsMetrics(hpa, targetState) ? (hpa.spec.metrics ?? []) : [];
     const metrics = metricSpecs.some(({ resource, containerResource }) => resource ?? containerResource)
       ? await fetchPodMetrics(namespace, selector)
       : [];
-    const answers = await fetchAdapterMetrics(metricSpecs, namespace, selector);
+    const adapterResponses = await fetchAdapterMetrics(metricSpecs, namespace, selector);
     const running = target.scale.status?.replicas ?? 0;
     const parsedSelector = selectors.get(key);
-    const selected = parsedSelector
+    const selectedPods = parsedSelector
       ? pods.list(namespace).filter((pod) => parsedSelector.matches(pod.metadata.labels ?? {}))
       : [];
     let result = plan(
       hpa,
-      { ...targetState, metrics, answers, running, pods: selected },
+      { ...targetState, metrics, answers: adapterResponses, running, pods: selectedPods },
       clock.now(),
       histories.get(key),
     );
@@ -218,7 +218,7 @@ export function createReconcile(deps: AutoscalerDeps): AutoscalerReconciler {
       const { namespace, name } = splitKey(key);
       const hpa = autoscalers.get(namespace, name);
       if (!hpa) return undefined;
-      const { status, events, history, waits } = await planFor(hpa);
+      const { status, events, history, waits } = await syncTarget(hpa);
       if (history) histories.set(key, history);
       await writeStatus(hpa, status);
       for (const { type, reason, message } of events) recorder.event(withGvk(hpa, GVK), type, reason, message);

@@ -43,13 +43,13 @@ const hasClusterIP = (service: Service | undefined, address: string): boolean =>
  */
 function planClusterIP(service: Service, address: string, listers: AddressListers): AddressFix | undefined {
   const { namespace = "", name = "" } = service.metadata;
-  const label = `[${familyOf(address)}]: ${address}`;
+  const description = `[${familyOf(address)}]: ${address}`;
   if (!listers.inRange(address))
     return {
       address,
       finding: {
         reason: "ClusterIPOutOfRange",
-        note: `Cluster IP ${label} is not within any configured Service CIDR; please recreate service`,
+        note: `Cluster IP ${description} is not within any configured Service CIDR; please recreate service`,
       },
     };
   const ipAddress = listers.address(address);
@@ -57,7 +57,7 @@ function planClusterIP(service: Service, address: string, listers: AddressLister
     return {
       address,
       write: "create",
-      finding: { reason: "ClusterIPNotAllocated", note: `Cluster IP ${label} is not allocated; repairing` },
+      finding: { reason: "ClusterIPNotAllocated", note: `Cluster IP ${description} is not allocated; repairing` },
     };
   const parent: Partial<ParentReference> = ipAddress.spec?.parentRef ?? {};
   const wrongReferenceFix: AddressFix = {
@@ -65,20 +65,20 @@ function planClusterIP(service: Service, address: string, listers: AddressLister
     write: "recreate",
     finding: {
       reason: "ClusterIPNotAllocated",
-      note: `the ClusterIP ${label} for Service ${namespace}/${name} has a wrong reference; repairing`,
+      note: `the ClusterIP ${description} for Service ${namespace}/${name} has a wrong reference; repairing`,
     },
   };
   if (parent.group || parent.resource !== "services") return wrongReferenceFix;
-  const labelled = hasAllocatorLabels(ipAddress, address);
-  const isOwned = (parent.namespace ?? "") === namespace && parent.name === name;
-  if (isOwned) return labelled ? undefined : { address, write: "recreate" };
+  const hasExpectedLabels = hasAllocatorLabels(ipAddress, address);
+  const refersToService = (parent.namespace ?? "") === namespace && parent.name === name;
+  if (refersToService) return hasExpectedLabels ? undefined : { address, write: "recreate" };
   // The IPAddress refers to a different Service.
   const referencedService = listers.service(parent.namespace ?? "", parent.name ?? "");
   if (!referencedService) return wrongReferenceFix;
   const duplicateNote = `Cluster IP [${familyOf(address)}]:${address} was assigned to multiple services; please recreate service`;
   return {
     address,
-    ...(labelled ? {} : { write: "recreate" as const }),
+    ...(hasExpectedLabels ? {} : { write: "recreate" as const }),
     ...(hasClusterIP(referencedService, address)
       ? { finding: { reason: "ClusterIPAlreadyAllocated", note: duplicateNote } }
       : {}),
@@ -107,10 +107,10 @@ export function planAddress(ipAddress: IPAddress, listers: Pick<AddressListers, 
   const { group = "", resource = "", namespace = "", name = "" } = ipAddress.spec?.parentRef ?? {};
   const remove = (reason: string, note: string): AddressPlan => ({ remove: { reason, note } });
   if (group !== "" || resource !== "services") {
-    const label = `&ParentReference{Group:${group},Resource:${resource},Namespace:${namespace},Name:${name},}`;
+    const description = `&ParentReference{Group:${group},Resource:${resource},Namespace:${namespace},Name:${name},}`;
     return remove(
       "IPAddressNotAllocated",
-      `IPAddress ${address} appears to have been modified, not referencing a Service ${label}: cleaning up`,
+      `IPAddress ${address} appears to have been modified, not referencing a Service ${description}: cleaning up`,
     );
   }
   const service = listers.service(namespace, name);

@@ -11,13 +11,13 @@ import { timestamp } from "../../client/helpers/time.js";
 import { describeError } from "../../client/user-error.js";
 import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
 import { modifyIfSameUid } from "../runtime/writes.js";
-import { type Collected, isTerminatedOrTerminating, planCollection } from "./plan.js";
+import { isTerminatedOrTerminating, type PodToCollect, planCollection } from "./plan.js";
 
 const PERIOD_MS = 20_000;
 /** The number of terminated pods to keep (--terminated-pod-gc-threshold). */
 const THRESHOLD = 12_500;
 /** The name of a pod index that holds all terminated and terminating pods under the key "". */
-const FINISHING_INDEX = "podgc/leaving";
+const TERMINATED_OR_TERMINATING_INDEX = "podgc/leaving";
 
 export const podGCController: Controller = {
   name: "pod-garbage-collector",
@@ -28,7 +28,7 @@ export const podGCController: Controller = {
     /** For each missing node, the time at which the controller stops waiting for the node and deletes its pods. */
     const quarantine = new Map<string, number>();
     const podsOn = indexByNode(pods);
-    pods.addIndex(FINISHING_INDEX, (pod) => (isTerminatedOrTerminating(pod) ? [""] : []));
+    pods.addIndex(TERMINATED_OR_TERMINATING_INDEX, (pod) => (isTerminatedOrTerminating(pod) ? [""] : []));
     /** The names of nodes that were deleted, or that did not exist when a pod was bound to them. */
     const missingNodes = new Set<string>();
     const noteMissingNode = ({ spec: { nodeName } }: Pod): void => {
@@ -47,10 +47,10 @@ export const podGCController: Controller = {
      * Finds collectable pods through indexes. Scanning all pods, as upstream does, would block a large cluster for a
      * second.
      */
-    const candidates = (): Pod[] => {
+    const findCandidatePods = (): Pod[] => {
       for (const node of missingNodes) if (nodes.get("", node) || podsOn(node).length === 0) missingNodes.delete(node);
       const found = new Set([
-        ...pods.byIndex(FINISHING_INDEX, ""),
+        ...pods.byIndex(TERMINATED_OR_TERMINATING_INDEX, ""),
         ...[...missingNodes].flatMap((node) => podsOn(node)),
       ]);
       return [...found].sort((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1));
@@ -60,7 +60,7 @@ export const podGCController: Controller = {
      * Deletes a pod after setting its phase to Failed, so that watchers do not see a Running pod disappear. Source:
      * markFailedAndDeletePodWithCondition.
      */
-    const forceDelete = async ({ pod, orphan }: Collected): Promise<void> => {
+    const forceDelete = async ({ pod, orphan }: PodToCollect): Promise<void> => {
       const { namespace = "", name = "", uid } = pod.metadata;
       const disruptionCondition = {
         type: "DisruptionTarget",
@@ -96,7 +96,7 @@ export const podGCController: Controller = {
       reconcile: async () => {
         const nodeOf = (name: string): Node | undefined => nodes.get("", name);
         const podsToCollect = planCollection({
-          pods: candidates(),
+          pods: findCandidatePods(),
           nodeOf,
           quarantine,
           threshold: THRESHOLD,

@@ -21,8 +21,8 @@ export const isTerminatedOrTerminating = (pod: Pod): boolean => isTerminated(pod
 /** Sorts evicted pods first, then the oldest pods. Source: byEvictionAndCreationTimestamp. */
 function byDeletionOrder(a: Pod, b: Pod): number {
   if (isEvicted(a) !== isEvicted(b)) return isEvicted(a) ? -1 : 1;
-  const age = (parseTime(a.metadata.creationTimestamp) ?? 0) - (parseTime(b.metadata.creationTimestamp) ?? 0);
-  if (age !== 0) return age;
+  const creationOrder = (parseTime(a.metadata.creationTimestamp) ?? 0) - (parseTime(b.metadata.creationTimestamp) ?? 0);
+  if (creationOrder !== 0) return creationOrder;
   return (a.metadata.name ?? "") < (b.metadata.name ?? "") ? -1 : 1;
 }
 
@@ -34,7 +34,7 @@ const isOutOfService = (node: Node | undefined): boolean =>
   node !== undefined && !isNodeReady(node) && (node.spec?.taints ?? []).some((taint) => taint.key === OUT_OF_SERVICE);
 
 /** A pod to force-delete. `orphan` is true if its node no longer exists. */
-export interface Collected {
+export interface PodToCollect {
   readonly pod: Pod;
   readonly orphan: boolean;
 }
@@ -54,8 +54,8 @@ export interface PodGCInput {
 }
 
 /** Selects the pods to delete now. */
-export function planCollection({ pods, nodeOf, quarantine, threshold, now }: PodGCInput): Collected[] {
-  const collected = new Map<Pod, Collected>();
+export function planCollection({ pods, nodeOf, quarantine, threshold, now }: PodGCInput): PodToCollect[] {
+  const collected = new Map<Pod, PodToCollect>();
   const collect = (pod: Pod, orphan = false): void => {
     if (!collected.has(pod)) collected.set(pod, { pod, orphan });
   };
@@ -71,14 +71,14 @@ export function planCollection({ pods, nodeOf, quarantine, threshold, now }: Pod
   }
   // A quarantine ends when the node returns or the deadline passes. If the node is still missing then, its pods are
   // orphans.
-  const gone = new Set<string>();
-  for (const [node, due] of quarantine) {
-    if (due > now && !nodeOf(node)) continue;
+  const goneNodes = new Set<string>();
+  for (const [node, deadline] of quarantine) {
+    if (deadline > now && !nodeOf(node)) continue;
     quarantine.delete(node);
-    if (!nodeOf(node)) gone.add(node);
+    if (!nodeOf(node)) goneNodes.add(node);
   }
-  if (gone.size > 0) {
-    const orphans = pods.filter((pod) => gone.has(pod.spec.nodeName ?? ""));
+  if (goneNodes.size > 0) {
+    const orphans = pods.filter((pod) => goneNodes.has(pod.spec.nodeName ?? ""));
     for (const pod of orphans) collect(pod, true);
   }
   return [...collected.values()];

@@ -32,9 +32,9 @@ export const isDone = (pod: Pod): boolean =>
 function baseName(pod: string, entry: string): string {
   const fullName = `${pod}-${entry}-`;
   if (fullName.length <= MAX_BASE_NAME_LENGTH) return fullName;
-  const cut = (name: string): string =>
+  const truncate = (name: string): string =>
     name.slice(0, Math.trunc((name.length * MAX_BASE_NAME_LENGTH) / fullName.length));
-  return `${cut(pod)}-${cut(entry)}`;
+  return `${truncate(pod)}-${truncate(entry)}`;
 }
 
 /** Builds a ResourceClaim from a template, for one entry of the pod's `spec.resourceClaims`. */
@@ -91,20 +91,20 @@ interface ClaimPlan {
 export function planClaim(claim: ResourceClaim, podOf: (name: string) => Pod | undefined): ClaimPlan {
   const validReservations = filterReservations(claim, podOf);
   const hasFinalizer = claim.metadata.finalizers?.includes(FINALIZER) ?? false;
-  const { allocation, reservedFor = [], ...rest } = claim.status ?? {};
+  const { allocation, reservedFor = [], ...otherStatus } = claim.status ?? {};
   const plan: { status?: v1.ResourceClaimStatus; unprotect?: true; remove?: true } = {};
   if (validReservations.length < reservedFor.length) {
     // Deallocate a claim without consumers, so that its devices can be reused.
     const keptAllocation = validReservations.length === 0 && hasFinalizer ? undefined : allocation;
     plan.status = {
-      ...rest,
+      ...otherStatus,
       ...(keptAllocation ? { allocation: keptAllocation } : {}),
       ...(validReservations.length ? { reservedFor: validReservations } : {}),
     };
     if (hasFinalizer && !keptAllocation) plan.unprotect = true;
   } else if (hasFinalizer && claim.metadata.deletionTimestamp && validReservations.length === 0) {
     // The claim is unused and being deleted. Deallocate it and let the deletion finish.
-    if (allocation) plan.status = rest;
+    if (allocation) plan.status = otherStatus;
     plan.unprotect = true;
   }
   const owner = controllerOf(claim);

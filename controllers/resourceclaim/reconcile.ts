@@ -63,7 +63,7 @@ export class ResourceClaims {
     }
     if (claimStatuses.some(({ name: entry, resourceClaimName }) => !this.isInPodStatus(pod, entry, resourceClaimName)))
       await this.updatePodStatus(namespace, name, claimStatuses);
-    if (pod.spec.nodeName) await this.reserve(namespace, pod);
+    if (pod.spec.nodeName) await this.reserveClaims(namespace, pod);
   }
 
   private isInPodStatus = (pod: Pod, entry: string, claim: string): boolean =>
@@ -117,7 +117,7 @@ export class ResourceClaims {
    * Reserves the pod's allocated claims for it. Stops at the first claim that does not exist or was generated for
    * another pod.
    */
-  private async reserve(namespace: string, pod: Pod): Promise<void> {
+  private async reserveClaims(namespace: string, pod: Pod): Promise<void> {
     const current = this.pods.get(namespace, pod.metadata.name ?? "") ?? pod;
     for (const entry of current.spec.resourceClaims ?? []) {
       const reference = resolvePodClaim(current, entry);

@@ -48,7 +48,7 @@ const BATCH_DELAY_MS = 50;
 
 /** Creates the ResourceQuota controller, which can count the resources in `served`. */
 export function createResourceQuotaController(served: ServedResources): Controller {
-  return { name: "resourcequota-controller", start: (ctx) => new Quotas(ctx, served) };
+  return { name: "resourcequota-controller", start: (ctx) => new QuotaController(ctx, served) };
 }
 
 interface CountedResource {
@@ -56,7 +56,7 @@ interface CountedResource {
   readonly evaluator: Evaluator;
 }
 
-class Quotas implements RunningController {
+class QuotaController implements RunningController {
   private readonly quotas;
   private readonly client;
   private readonly queue;
@@ -181,11 +181,11 @@ class Quotas implements RunningController {
       ({ evaluator }) => evaluator.matching(limitNames, context).length > 0,
     );
     for (const counted of limitedResources) this.watchResource(counted);
-    const measured = limitedResources.map(({ resource, evaluator }) => ({
+    const usageSources = limitedResources.map(({ resource, evaluator }) => ({
       evaluator,
       objects: () => this.ctx.informers.informer(resource).list(namespace),
     }));
-    const status = plan(quota, calculateUsage(quota.spec ?? {}, measured, context));
+    const status = plan(quota, calculateUsage(quota.spec ?? {}, usageSources, context));
     if (!status) return;
     try {
       // If admission has added usage since the quota was read, the old resourceVersion causes a conflict, so that usage
@@ -206,24 +206,24 @@ class Quotas implements RunningController {
     const id = `${group}/${name}`;
     if (this.watched.has(id)) return;
     /** Records the usage that an update or deletion freed, and requeues the quotas that limit it. */
-    const replenish = (old: ApiObject, object?: ApiObject): void => {
+    const releaseUsage = (old: ApiObject, object?: ApiObject): void => {
       const context = this.evaluationContext();
       let freed: ResourceList | undefined;
       for (const quota of this.quotas.list(old.metadata.namespace)) {
-        const limited = evaluator.matching(Object.keys(quota.status?.hard ?? {}), context);
-        if (limited.length === 0) continue;
+        const matchingLimits = evaluator.matching(Object.keys(quota.status?.hard ?? {}), context);
+        if (matchingLimits.length === 0) continue;
         const key = keyOf(quota);
         freed ??= subtractLists(evaluator.usage(old, context), object && evaluator.usage(object, context));
-        this.released.set(key, addLists(this.released.get(key), maskList(freed, limited)));
+        this.released.set(key, addLists(this.released.get(key), maskList(freed, matchingLimits)));
         this.queue.add(key);
         this.recountIfFull(quota);
       }
     };
     const stop = this.ctx.informers.informer(resource).handle({
       update: (object, old) => {
-        if (changesCharge(group, name, object, old, this.ctx.clock.now())) replenish(old, object);
+        if (changesCharge(group, name, object, old, this.ctx.clock.now())) releaseUsage(old, object);
       },
-      delete: (object) => replenish(object),
+      delete: (object) => releaseUsage(object),
     });
     this.watched.set(id, { resource, stop });
   }

@@ -32,9 +32,9 @@ function dumpStruct(name: string, value: StructFields, absent: FieldNames): stri
       continue;
     }
     // Consecutive fields with the same `inlineOf` belong to an embedded struct, which Go prints as one nested field.
-    const inner: string[] = [];
-    for (; fields[i]?.inlineOf === inlineOf; i++) inner.push(dumpField(fields[i], value, absent));
-    result.push(`${bareName(inlineOf)}:(${goType({ k: "struct", name: inlineOf })}){${inner.join(" ")}}`);
+    const embeddedFields: string[] = [];
+    for (; fields[i]?.inlineOf === inlineOf; i++) embeddedFields.push(dumpField(fields[i], value, absent));
+    result.push(`${bareName(inlineOf)}:(${goType({ k: "struct", name: inlineOf })}){${embeddedFields.join(" ")}}`);
   }
   return `{${result.join(" ")}}`;
 }
@@ -46,10 +46,10 @@ const getLabelCache = memoizePerSchema(
 
 function dumpField(field: FieldFact, value: StructFields, absent: FieldNames): string {
   const labels = getLabelCache(absent);
-  const { name, go, type, pointer } = field;
+  const { name, go: goName, type, pointer } = field;
   let cached = labels.get(field);
   if (!cached) {
-    const label = `${go}:(${pointer ? "*" : ""}${goType(type)})`;
+    const label = `${goName}:(${pointer ? "*" : ""}${goType(type)})`;
     cached = [label, label + (pointer ? NIL : dumpValue(type, undefined, absent))];
     labels.set(field, cached);
   }

@@ -35,11 +35,11 @@ function ensureIndex<T extends ApiObject>(informer: Informer<T>, key: string): b
 export function listByLabels<T extends ApiObject>(
   informer: Informer<T>,
   namespace: string,
-  wanted: Readonly<Record<string, string>> | undefined,
+  requiredLabels: Readonly<Record<string, string>> | undefined,
   matches: (object: T) => boolean,
 ): T[] {
   let smallestCandidateList: readonly T[] | undefined;
-  for (const [key, value] of Object.entries(wanted ?? {})) {
+  for (const [key, value] of Object.entries(requiredLabels ?? {})) {
     const found = ensureIndex(informer, key) ? informer.byIndex(`label/${key}`, `${namespace}/${value}`) : undefined;
     if (found && found.length < (smallestCandidateList?.length ?? Number.POSITIVE_INFINITY))
       smallestCandidateList = found;
@@ -58,11 +58,11 @@ const selectorIndexKey = (namespace = "", label: readonly string[] = []): string
  */
 export function indexBySelector<T extends ApiObject>(
   informer: Informer<T>,
-  wantedBy: (object: T) => Readonly<Record<string, string>> | undefined,
+  requiredLabelsOf: (object: T) => Readonly<Record<string, string>> | undefined,
 ): (labelled: ApiObject) => T[] {
   // Index each object under the first label that it requires, or under its namespace alone if it requires none.
   informer.addIndex(BY_SELECTOR, (object) => [
-    selectorIndexKey(object.metadata.namespace, Object.entries(wantedBy(object) ?? {})[0]),
+    selectorIndexKey(object.metadata.namespace, Object.entries(requiredLabelsOf(object) ?? {})[0]),
   ]);
   return ({ metadata: { namespace, labels = {} } }) => {
     const found = [...informer.byIndex(BY_SELECTOR, selectorIndexKey(namespace))];

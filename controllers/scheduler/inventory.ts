@@ -26,7 +26,7 @@ import { type Changed, changeHandlers } from "./hints.js";
 const BY_NODE = "resourceslice/node";
 const BY_POOL = "resourceslice/pool";
 const BY_RESOURCE = "deviceclass/resource";
-const BY_POD = "resourceclaim/extended";
+const EXTENDED_CLAIMS_BY_POD = "resourceclaim/extended";
 const uidOf = ({ metadata }: ResourceClaim): string => metadata.uid ?? "";
 
 export class DeviceInventory implements DeviceListers {
@@ -41,7 +41,7 @@ export class DeviceInventory implements DeviceListers {
   /** Maps each slice to a copy with the taints of the current DeviceTaintRules. */
   private taintedSlices = new WeakMap<ResourceSlice, ResourceSlice>();
   /** Allocations that the scheduler is writing, by the UID of their claim. */
-  private readonly pending = new Map<string, AllocationResult>();
+  private readonly pendingAllocations = new Map<string, AllocationResult>();
 
   constructor(
     informers: Informers,
@@ -52,7 +52,7 @@ export class DeviceInventory implements DeviceListers {
     this.claims = informers.informer<ResourceClaim>(RESOURCE_CLAIMS);
     this.deviceClasses = informers.informer<DeviceClass>(DEVICE_CLASSES);
     this.deviceClasses.addIndex(BY_RESOURCE, resourcesOfClass);
-    this.claims.addIndex(BY_POD, ({ metadata: { annotations, ownerReferences = [] } }) =>
+    this.claims.addIndex(EXTENDED_CLAIMS_BY_POD, ({ metadata: { annotations, ownerReferences = [] } }) =>
       annotations?.[EXTENDED_CLAIM] === "true"
         ? ownerReferences.filter(({ controller }) => controller).map(({ uid }) => uid)
         : [],
@@ -90,24 +90,24 @@ export class DeviceInventory implements DeviceListers {
     )[0];
   }
   extendedClaimOf(podUid: string): ResourceClaim | undefined {
-    return this.claims.byIndex(BY_POD, podUid)[0];
+    return this.claims.byIndex(EXTENDED_CLAIMS_BY_POD, podUid)[0];
   }
   isPending(claim: ResourceClaim): boolean {
-    return this.pending.has(uidOf(claim));
+    return this.pendingAllocations.has(uidOf(claim));
   }
 
   /** Watches claims, classes and slices. Returns functions that remove the handlers. */
-  watch(changed: Changed): (() => void)[] {
+  watch(notifyChange: Changed): (() => void)[] {
     const onClaim = (current: ResourceClaim, old?: ResourceClaim): void => {
       if (old && uidOf(old) !== uidOf(current)) this.allocated.set(uidOf(old), undefined);
-      this.allocated.set(uidOf(current), current.status?.allocation ?? this.pending.get(uidOf(current)));
-      changed("ResourceClaim", current, old);
+      this.allocated.set(uidOf(current), current.status?.allocation ?? this.pendingAllocations.get(uidOf(current)));
+      notifyChange("ResourceClaim", current, old);
     };
     // DeviceTaintRules add taints to slices, so a rule change is reported as a slice change.
     const onRule = (rule: DeviceTaintRule, old?: DeviceTaintRule): void => {
       if (rule.metadata.generation === old?.metadata.generation) return;
       this.taintedSlices = new WeakMap();
-      changed("ResourceSlice", rule, old);
+      notifyChange("ResourceSlice", rule, old);
     };
     return [
       ...(this.taintRules ? [this.taintRules.handle({ add: onRule, update: onRule, delete: onRule })] : []),
@@ -116,11 +116,11 @@ export class DeviceInventory implements DeviceListers {
         update: onClaim,
         delete: (claim) => {
           this.allocated.set(uidOf(claim), undefined);
-          changed("ResourceClaim", undefined, claim);
+          notifyChange("ResourceClaim", undefined, claim);
         },
       }),
-      this.deviceClasses.handle(changeHandlers("DeviceClass", changed)),
-      this.allSlices.handle(changeHandlers("ResourceSlice", changed)),
+      this.deviceClasses.handle(changeHandlers("DeviceClass", notifyChange)),
+      this.allSlices.handle(changeHandlers("ResourceSlice", notifyChange)),
     ];
   }
 
@@ -128,7 +128,7 @@ export class DeviceInventory implements DeviceListers {
   assume(choices: readonly ClaimChoice[]): void {
     for (const { claim, allocation } of choices) {
       if (!allocation) continue;
-      this.pending.set(uidOf(claim), allocation);
+      this.pendingAllocations.set(uidOf(claim), allocation);
       this.allocated.set(uidOf(claim), allocation);
     }
   }
@@ -139,7 +139,7 @@ export class DeviceInventory implements DeviceListers {
   forget(choices: readonly ClaimChoice[]): void {
     for (const { claim, allocation } of choices) {
       if (!allocation) continue;
-      this.pending.delete(uidOf(claim));
+      this.pendingAllocations.delete(uidOf(claim));
       const current = this.claims.get(claim.metadata.namespace ?? "", claim.metadata.name ?? "");
       this.allocated.set(
         uidOf(claim),

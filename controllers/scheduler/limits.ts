@@ -63,7 +63,7 @@ export const attaches = (pod: Pod, volume: core.Volume): boolean =>
 const uniqueVolumeName = (driver: string, handle: string): string => `${driver}/${handle}`;
 
 /** Counts an in-tree volume toward its CSI driver, unless the node has no CSINode. */
-function countInTree(
+function addInTreeVolume(
   source: core.PersistentVolumeSpec | core.Volume,
   csiNode: CSINode | undefined,
   counted: CountedVolumes,
@@ -75,7 +75,7 @@ function countInTree(
   if (driver) counted.set(uniqueVolumeName(driver, volumeId), driver);
 }
 
-function countClaim(
+function addClaimVolume(
   claim: PersistentVolumeClaim,
   csiNode: CSINode | undefined,
   listers: VolumeListers,
@@ -84,15 +84,15 @@ function countClaim(
   const volume = claim.spec.volumeName ? listers.volume(claim.spec.volumeName) : undefined;
   if (volume?.spec.csi)
     counted.set(uniqueVolumeName(volume.spec.csi.driver, volume.spec.csi.volumeHandle), volume.spec.csi.driver);
-  else if (volume) countInTree(volume.spec, csiNode, counted);
+  else if (volume) addInTreeVolume(volume.spec, csiNode, counted);
   else {
     // Without a PersistentVolume, count the claim as one volume of its StorageClass's driver.
     const provisioner = listers.storageClass(claimClass(claim))?.provisioner;
     if (!provisioner) return;
-    const migrated = migratedDriver(provisioner);
+    const replacementDriver = migratedDriver(provisioner);
     // A claim with an in-tree provisioner counts only if attach limits apply to that plugin and the node has a CSINode.
-    if (migrated && !(csiNode && COUNTED_PLUGINS.has(provisioner))) return;
-    const driver = migrated ?? provisioner;
+    if (replacementDriver && !(csiNode && COUNTED_PLUGINS.has(provisioner))) return;
+    const driver = replacementDriver ?? provisioner;
     counted.set(`claim ${claim.metadata.namespace}/${claim.metadata.name}`, driver);
   }
 }
@@ -101,13 +101,13 @@ function countClaim(
  * Adds the pod's attachable volumes to `counted`. Skips a claim that is missing or belongs to another pod, because
  * other plugins reject the pod in those cases.
  */
-function countPod(pod: Pod, csiNode: CSINode | undefined, listers: VolumeListers, counted: CountedVolumes): void {
+function addPodVolumes(pod: Pod, csiNode: CSINode | undefined, listers: VolumeListers, counted: CountedVolumes): void {
   for (const volume of pod.spec.volumes ?? []) {
     const name = claimNameOf(pod, volume);
-    if (name === undefined) countInTree(volume, csiNode, counted);
+    if (name === undefined) addInTreeVolume(volume, csiNode, counted);
     else {
       const claim = listers.claim(pod.metadata.namespace ?? "", name);
-      if (claim && (!volume.ephemeral || claimIsForPod(pod, claim))) countClaim(claim, csiNode, listers, counted);
+      if (claim && (!volume.ephemeral || claimIsForPod(pod, claim))) addClaimVolume(claim, csiNode, listers, counted);
     }
   }
 }
@@ -127,13 +127,13 @@ export function exceedsVolumeLimits(pod: Pod, node: NodeInfo, listers: VolumeLis
   const limits = volumeLimits(csiNode);
   if (limits.size === 0) return false;
   const neededVolumes: CountedVolumes = new Map();
-  countPod(pod, csiNode, listers, neededVolumes);
+  addPodVolumes(pod, csiNode, listers, neededVolumes);
   if (neededVolumes.size === 0) return false;
   const attachments = listers.attachments(node.name);
   // Skip the exact count if even an overestimate of the node's volumes is within the lowest limit.
   if (node.volumes + attachments.length + neededVolumes.size <= Math.min(...limits.values())) return false;
   const attached: CountedVolumes = new Map();
-  for (const other of node.pods.values()) countPod(other.pod, csiNode, listers, attached);
+  for (const other of node.pods.values()) addPodVolumes(other.pod, csiNode, listers, attached);
   for (const name of attached.keys()) neededVolumes.delete(name);
   // A volume that no pod uses any more still counts toward the limit until it is detached.
   for (const { spec } of attachments) {
@@ -154,7 +154,7 @@ export function exceedsVolumeLimits(pod: Pod, node: NodeInfo, listers: VolumeLis
 export function findMissingDriver(pod: Pod, node: NodeInfo, listers: VolumeListers): string | undefined {
   const csiNode = listers.csiNode(node.name);
   const neededVolumes: CountedVolumes = new Map();
-  countPod(pod, csiNode, listers, neededVolumes);
+  addPodVolumes(pod, csiNode, listers, neededVolumes);
   return [...neededVolumes.values()].find(
     (driver) =>
       listers.driver(driver)?.spec.preventPodSchedulingIfMissing &&

@@ -34,7 +34,7 @@ export class MatchingPods {
   /** Counts the matching pods on each node. `nodes` must include every node that has pods. */
   countsFor(namespace: string, matcher: PodMatcher, nodes: Iterable<NodeInfo>): PodsByNode {
     const key = `${namespace} ${matcher}`;
-    const entry = this.cache.get(key) ?? this.count({ namespace, matcher, byNode: new Map() }, nodes);
+    const entry = this.cache.get(key) ?? this.fillCounts({ namespace, matcher, byNode: new Map() }, nodes);
     // Reinsert the entry to mark it as the most recently used.
     this.cache.delete(key);
     this.cache.set(key, entry);
@@ -45,13 +45,13 @@ export class MatchingPods {
     return entry.byNode;
   }
 
-  private count(fresh: CachedMatcher, nodes: Iterable<NodeInfo>): CachedMatcher {
+  private fillCounts(entry: CachedMatcher, nodes: Iterable<NodeInfo>): CachedMatcher {
     for (const node of nodes) {
       let sum = 0;
-      for (const info of node.pods.values()) if (isCounted(fresh, info)) sum++;
-      if (sum > 0) fresh.byNode.set(node, sum);
+      for (const info of node.pods.values()) if (isCounted(entry, info)) sum++;
+      if (sum > 0) entry.byNode.set(node, sum);
     }
-    return fresh;
+    return entry;
   }
 
   /** Call this when a pod is added to or removed from a node. */

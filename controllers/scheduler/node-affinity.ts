@@ -19,18 +19,18 @@ export function namedNodes(pod: Pod): ReadonlySet<string> | undefined {
   if (terms.length === 0) return undefined;
   // A node must meet all requirements of any one term, so intersect the names within a term, and unite them across
   // terms.
-  const all = new Set<string>();
+  const allowedNames = new Set<string>();
   for (const term of terms) {
-    let names: Set<string> | undefined;
+    let termNames: Set<string> | undefined;
     for (const field of term.matchFields ?? []) {
       if (field.key !== "metadata.name" || field.operator !== "In") continue;
       const values = new Set(field.values ?? []);
-      names = names ? new Set([...names].filter((n) => values.has(n))) : values;
+      termNames = termNames ? new Set([...termNames].filter((n) => values.has(n))) : values;
     }
-    if (!names) return undefined;
-    for (const name of names) all.add(name);
+    if (!termNames) return undefined;
+    for (const name of termNames) allowedNames.add(name);
   }
-  return all;
+  return allowedNames;
 }
 
 /** The sum of the weights of the preferred terms that a node matches. */

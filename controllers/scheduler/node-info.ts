@@ -210,14 +210,14 @@ export class ClusterInfo {
     if (info.pods.size === 0) this.byName.delete(name);
   }
 
-  private count(info: PodInfo, node: NodeInfo, sign: 1 | -1): void {
+  private adjustCounts(info: PodInfo, node: NodeInfo, sign: 1 | -1): void {
     node.count(info, sign);
-    this.countOwned(info, node, sign);
+    this.adjustOwnerCount(info, node, sign);
     this.matching.onPodChange(info, node, sign);
     this.preferences.onPodChange(info, node, sign);
   }
 
-  private countOwned({ owner, pod }: PodInfo, node: NodeInfo, sign: 1 | -1): void {
+  private adjustOwnerCount({ owner, pod }: PodInfo, node: NodeInfo, sign: 1 | -1): void {
     if (!owner || pod.metadata.deletionTimestamp) return;
     const pods = this.podCountsByOwner.get(owner) ?? new Map<NodeInfo, number>();
     const sum = (pods.get(node) ?? 0) + sign;
@@ -241,7 +241,7 @@ export class ClusterInfo {
   setPod(info: PodInfo, nodeName: string): void {
     this.removePod(info.key);
     const node = this.getOrCreateNode(nodeName);
-    this.count(info, node, 1);
+    this.adjustCounts(info, node, 1);
     const placement = { node, info };
     this.placements.set(info.key, placement);
     if (info.antiAffinity.length) this.withAntiAffinity.set(info.key, placement);
@@ -260,7 +260,7 @@ export class ClusterInfo {
   removePod(key: string): void {
     const placement = this.placements.get(key);
     if (!placement) return;
-    this.count(placement.info, placement.node, -1);
+    this.adjustCounts(placement.info, placement.node, -1);
     this.placements.delete(key);
     this.withAntiAffinity.delete(key);
     for (const claim of placement.info.claims) {

@@ -15,7 +15,7 @@ import {
   type SchedulingContext,
 } from "./filters.js";
 import type { NodeInfo, PodInfo } from "./node-info.js";
-import { histogram, preempt } from "./preemption.js";
+import { formatReasonCounts, preempt } from "./preemption.js";
 import { chooseNode } from "./scores.js";
 import { NO_CHOICE } from "./volumes.js";
 
@@ -70,11 +70,11 @@ function postFilter(
  * Returns how many feasible nodes the search must find before it stops. A small cluster is searched completely; in a
  * large one, a percentage of the nodes is enough. Source: numFeasibleNodesToFind.
  */
-function numFeasibleNodesToFind(total: number): number {
-  if (total < 100) return total;
+function numFeasibleNodesToFind(nodeCount: number): number {
+  if (nodeCount < 100) return nodeCount;
   // Start at 50%, and subtract a point for every 125 nodes, down to 5%.
-  const percentage = Math.max(5, 50 - Math.floor(total / 125));
-  return Math.max(100, Math.floor((total * percentage) / 100));
+  const percentage = Math.max(5, 50 - Math.floor(nodeCount / 125));
+  return Math.max(100, Math.floor((nodeCount * percentage) / 100));
 }
 
 /**
@@ -87,9 +87,9 @@ export function planPod(
   start = 0,
 ): SchedulePlan & { readonly next: number } {
   const nodes = context.cluster.nodes;
-  const total = nodes.length;
+  const nodeCount = nodes.length;
   const noNodesMessage = "no nodes available to schedule pods";
-  if (total === 0)
+  if (nodeCount === 0)
     return {
       message: noNodesMessage,
       filterMessage: noNodesMessage,
@@ -101,21 +101,21 @@ export function planPod(
   const state = preFilter(info, context);
   // A PreFilter plugin rejected the pod before any node was checked.
   if ("reason" in state) {
-    const filterMessage = `0/${total} nodes are available: ${state.reason}`;
+    const filterMessage = `0/${nodeCount} nodes are available: ${state.reason}`;
     const plugins = new Set([state.plugin]);
     // Upstream appends "not found", because its first PostFilter plugin has no PreFilter state to read.
     if (state.plugin !== "DynamicResources")
       return { message: `${filterMessage}. not found`, filterMessage, plugins, victims: [], next: start };
     return { ...postFilter(info, filterMessage, NO_CLAIMS, new Map(), context), filterMessage, plugins, next: start };
   }
-  const nominatedPlacement = nominatedNode(state, context);
+  const nominatedPlacement = tryNominatedNode(state, context);
   if (nominatedPlacement) return { ...nominatedPlacement, next: start };
-  const { feasible, choices, rejected, evaluated } = filterAll(state, nodes, context, start);
+  const { feasible, choices, rejected, evaluated } = findFeasibleNodes(state, nodes, context, start);
   if (feasible.length) {
     const deviceScore =
       state.devices.length > 0 ? (node: NodeInfo): number => scoreDevices(choices.get(node)?.devices ?? []) : undefined;
     const node = chooseNode({ info, nodes: feasible, context, choices, deviceScore });
-    return { node, choice: choices.get(node) ?? NO_CHOICE, next: (start + evaluated) % total };
+    return { node, choice: choices.get(node) ?? NO_CHOICE, next: (start + evaluated) % nodeCount };
   }
   // No node fits. Summarize the rejections for the failure message.
   const nodeCountByReason = new Map<string, number>();
@@ -127,10 +127,10 @@ export function planPod(
   // Nodes outside `allowedNodeNames` were never filtered, so they are missing from `rejected`.
   if (state.allowedNodeNames) {
     plugins.add("NodeAffinity");
-    if (rejected.size < total)
-      nodeCountByReason.set("node(s) didn't satisfy plugin(s) [NodeAffinity]", total - rejected.size);
+    if (rejected.size < nodeCount)
+      nodeCountByReason.set("node(s) didn't satisfy plugin(s) [NodeAffinity]", nodeCount - rejected.size);
   }
-  const filterMessage = `0/${total} nodes are available: ${histogram(nodeCountByReason)}`;
+  const filterMessage = `0/${nodeCount} nodes are available: ${formatReasonCounts(nodeCountByReason)}`;
   // If nodes were rejected because of devices, look for a claim to release. Prefer an allocated claim, and fall back to
   // the pod's outdated claim for extended resources.
   const claimToRelease = plugins.has("DynamicResources")
@@ -155,7 +155,7 @@ export function planPod(
  * Returns the pod's nominated node if the pod now fits there, in which case no other node is checked. Source:
  * evaluateNominatedNode.
  */
-function nominatedNode(
+function tryNominatedNode(
   state: CycleState,
   context: SchedulingContext,
 ): { readonly node: NodeInfo; readonly choice: SchedulingChoice } | undefined {
@@ -168,7 +168,7 @@ function nominatedNode(
 }
 
 /** Filters the nodes from index `start`, wrapping around, until enough feasible nodes are found. */
-function filterAll(state: CycleState, nodes: readonly NodeInfo[], context: SchedulingContext, start: number) {
+function findFeasibleNodes(state: CycleState, nodes: readonly NodeInfo[], context: SchedulingContext, start: number) {
   const feasible: NodeInfo[] = [];
   /** The chosen volumes and devices, for each node on which the pod needs any. */
   const choices = new Map<NodeInfo, SchedulingChoice>();

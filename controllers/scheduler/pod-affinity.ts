@@ -44,9 +44,9 @@ export interface AffinityState {
   /** For each topology pair, the number of matches between existing pods and individual anti-affinity terms. */
   readonly antiAffinityCounts: ReadonlyMap<string, number>;
   /** The topology pairs in which existing pods' anti-affinity rejects the incoming pod. */
-  readonly existing: ReadonlyMap<string, number>;
+  readonly existingAntiAffinityCounts: ReadonlyMap<string, number>;
   /** Whether the pod matches its own affinity terms, which lets it be scheduled before any matching pod exists. */
-  readonly selfMatch: boolean;
+  readonly matchesOwnAffinity: boolean;
 }
 
 const incrementDomain = (counts: Map<string, number>, node: NodeInfo, key: string): void => {
@@ -60,13 +60,14 @@ export function affinityState(
   cluster: ClusterInfo,
   namespaceLabels: NamespaceLabels,
 ): AffinityState | undefined {
-  const existing = new Map<string, number>();
+  const existingAntiAffinityCounts = new Map<string, number>();
   for (const { node, info: other } of cluster.withAntiAffinity.values())
-    for (const raw of other.antiAffinity) {
-      const term = affinityTerm(raw, other.pod, namespaceLabels);
-      if (term.matches(info.pod)) incrementDomain(existing, node, term.topologyKey);
+    for (const termSpec of other.antiAffinity) {
+      const term = affinityTerm(termSpec, other.pod, namespaceLabels);
+      if (term.matches(info.pod)) incrementDomain(existingAntiAffinityCounts, node, term.topologyKey);
     }
-  if (existing.size === 0 && info.affinity.length === 0 && info.antiAffinity.length === 0) return undefined;
+  if (existingAntiAffinityCounts.size === 0 && info.affinity.length === 0 && info.antiAffinity.length === 0)
+    return undefined;
   const affinity = info.affinity.map((term) => affinityTerm(term, info.pod, namespaceLabels));
   const antiAffinity = info.antiAffinity.map((term) => affinityTerm(term, info.pod, namespaceLabels));
   const affinityCounts = new Map<string, number>();
@@ -84,8 +85,8 @@ export function affinityState(
     antiAffinity,
     affinityCounts,
     antiAffinityCounts,
-    existing,
-    selfMatch: affinity.every((term) => term.matches(info.pod)),
+    existingAntiAffinityCounts,
+    matchesOwnAffinity: affinity.every((term) => term.matches(info.pod)),
   };
 }
 
@@ -99,14 +100,14 @@ export function checkAffinity(state: AffinityState, node: NodeInfo): AffinityVer
     if (value === undefined) return "affinity";
     if (!state.affinityCounts.get(pairOf(term.topologyKey, value))) hasMatchingPods = false;
   }
-  const isFirstOfItsGroup = state.affinityCounts.size === 0 && state.selfMatch;
+  const isFirstOfItsGroup = state.affinityCounts.size === 0 && state.matchesOwnAffinity;
   if (!hasMatchingPods && !isFirstOfItsGroup) return "affinity";
   for (const term of state.antiAffinity) {
     const value = node.labels[term.topologyKey];
     if (value !== undefined && state.antiAffinityCounts.get(pairOf(term.topologyKey, value))) return "anti-affinity";
   }
-  if (state.existing.size)
+  if (state.existingAntiAffinityCounts.size)
     for (const [key, value] of Object.entries(node.labels))
-      if (state.existing.get(pairOf(key, value))) return "existing";
+      if (state.existingAntiAffinityCounts.get(pairOf(key, value))) return "existing";
   return "fits";
 }

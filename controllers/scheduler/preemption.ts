@@ -17,11 +17,11 @@ const MIN_CANDIDATE_NODES_PERCENTAGE = 10;
 const MIN_CANDIDATE_NODES = 100;
 
 /** Returns the pod's start time, or Infinity if it has not started, so that such a pod sorts as the youngest. */
-const startOf = (pod: Pod): number => parseTime(pod.status?.startTime) ?? Number.POSITIVE_INFINITY;
+const startTimeOf = (pod: Pod): number => parseTime(pod.status?.startTime) ?? Number.POSITIVE_INFINITY;
 /** Sorts pods by descending priority, then by start time. */
 const byImportance = (a: PodInfo, b: PodInfo): number =>
   b.priority - a.priority ||
-  (startOf(a.pod) === startOf(b.pod) ? 0 : startOf(a.pod) - startOf(b.pod)) ||
+  (startTimeOf(a.pod) === startTimeOf(b.pod) ? 0 : startTimeOf(a.pod) - startTimeOf(b.pod)) ||
   (a.key < b.key ? -1 : 1);
 
 interface PreemptionCandidate {
@@ -146,7 +146,7 @@ const COSTS: readonly ((candidate: PreemptionCandidate) => number)[] = [
   ({ victims }) => victims.reduce((sum, { priority }) => sum + priority + 2 ** 31, 0),
   ({ victims }) => victims.length,
   // prefer the node whose highest-priority victim started last
-  ({ victims }) => -startOf(victims[0].pod),
+  ({ victims }) => -startTimeOf(victims[0].pod),
 ];
 
 function cheapest(candidates: readonly PreemptionCandidate[]): PreemptionCandidate {
@@ -159,7 +159,7 @@ function cheapest(candidates: readonly PreemptionCandidate[]): PreemptionCandida
 }
 
 /** Formats reasons with their counts, sorted as strings. Source: FitError.Error. */
-export function histogram(reasons: ReadonlyMap<string, number>): string {
+export function formatReasonCounts(reasons: ReadonlyMap<string, number>): string {
   return [...reasons]
     .map(([reason, n]) => `${n} ${reason}`)
     .sort()
@@ -171,7 +171,7 @@ export function histogram(reasons: ReadonlyMap<string, number>): string {
  */
 export function preempt(
   info: PodInfo,
-  total: number,
+  nodeCount: number,
   rejected: ReadonlyMap<NodeInfo, Rejection>,
   context: SchedulingContext,
 ): Preemption {
@@ -183,15 +183,19 @@ export function preempt(
     Math.max(MIN_CANDIDATE_NODES, Math.floor((potentialNodes.length * MIN_CANDIDATE_NODES_PERCENTAGE) / 100)),
   );
   const candidates: PreemptionCandidate[] = [];
-  const counts = new Map<string, number>();
+  const nodeCountByReason = new Map<string, number>();
   for (const node of potentialNodes) {
     const result = selectVictims(info, node, context);
-    if ("reasons" in result) for (const reason of result.reasons) counts.set(reason, (counts.get(reason) ?? 0) + 1);
+    if ("reasons" in result)
+      for (const reason of result.reasons) nodeCountByReason.set(reason, (nodeCountByReason.get(reason) ?? 0) + 1);
     else candidates.push(result);
     if (candidates.length >= maxCandidates && candidates.some((candidate) => candidate.violations === 0)) break;
   }
   if (candidates.length > 0) return cheapest(candidates);
-  if (total > potentialNodes.length)
-    counts.set("Preemption is not helpful for scheduling", total - potentialNodes.length);
-  return { message: `preemption: 0/${total} nodes are available: ${histogram(counts)}.`, nomination: "ends" };
+  if (nodeCount > potentialNodes.length)
+    nodeCountByReason.set("Preemption is not helpful for scheduling", nodeCount - potentialNodes.length);
+  return {
+    message: `preemption: 0/${nodeCount} nodes are available: ${formatReasonCounts(nodeCountByReason)}.`,
+    nomination: "ends",
+  };
 }

@@ -61,7 +61,7 @@ export class Scheduler implements RunningController {
   private readonly recordEvent: EventSeriesRecorder;
   private readonly notes: DecisionNotes;
   private readonly cleanups: (() => void)[] = [];
-  private timer: Timer;
+  private flushTimer: Timer;
   /** The last pod added to a node. `podInfo` reuses its computed requests for a pod of the same template. */
   private lastPlacedPod: PodInfo | undefined;
   /** The node index at which the next scheduling cycle starts its search. */
@@ -87,17 +87,17 @@ export class Scheduler implements RunningController {
         return pod ? (pod.spec.priority ?? 0) : undefined;
       },
     );
-    this.listen();
+    this.registerHandlers();
     const flushUnschedulable = (): void => {
       this.queue.activateStale(MAX_UNSCHEDULABLE_MS);
-      this.timer = ctx.clock.setTimeout(flushUnschedulable, MAX_UNSCHEDULABLE_MS, "periodic");
+      this.flushTimer = ctx.clock.setTimeout(flushUnschedulable, MAX_UNSCHEDULABLE_MS, "periodic");
     };
-    this.timer = ctx.clock.setTimeout(flushUnschedulable, MAX_UNSCHEDULABLE_MS, "periodic");
+    this.flushTimer = ctx.clock.setTimeout(flushUnschedulable, MAX_UNSCHEDULABLE_MS, "periodic");
   }
 
   stop(): void {
     this.stopped = true;
-    this.ctx.clock.clearTimeout(this.timer);
+    this.ctx.clock.clearTimeout(this.flushTimer);
     for (const stop of this.cleanups) stop();
     if (this.isDraining) this.ctx.activity.end();
     this.isDraining = false;
@@ -125,7 +125,7 @@ export class Scheduler implements RunningController {
    * Registers the informer handlers. The pod handlers are added last, so that nodes are already in the cache when the
    * existing pods arrive.
    */
-  private listen(): void {
+  private registerHandlers(): void {
     const { pods, devices } = this.cache;
     this.cleanups.push(
       this.ctx.journal.source(NAME, ({ kind, namespace = "", name }) => {
@@ -133,9 +133,9 @@ export class Scheduler implements RunningController {
         if (pod) return explainSkippedPod(pod, NAME, this.waitsForDevices(pod));
         const { volumes } = this.cache.context;
         const claim = kind === "PersistentVolumeClaim" ? volumes.claim(namespace, name) : undefined;
-        const users = (key: string): Pod[] =>
+        const activePodsUsingClaim = (key: string): Pod[] =>
           pods.list(namespace).filter((pod) => !isPodTerminal(pod) && claimKeysOf(pod).includes(key));
-        return claim ? explainUnscheduledClaim(claim, users(keyOf(claim)), volumes) : [];
+        return claim ? explainUnscheduledClaim(claim, activePodsUsingClaim(keyOf(claim)), volumes) : [];
       }),
       ...this.cache.watch(this.onClusterChange, (claim) => this.binding.onClaimChange(claim)),
       devices.claims.handle({
@@ -340,7 +340,7 @@ export class Scheduler implements RunningController {
       ...claimStatements,
     ]);
     this.runInBackground(this.reportFailure(pod, "Unschedulable", message, nominated));
-    if (claimToRelease) this.runInBackground(this.binding.reservations.free(claimToRelease));
+    if (claimToRelease) this.runInBackground(this.binding.reservations.deallocate(claimToRelease));
     if (!nominated || victims.length === 0) return;
     const displaced = this.cache.nominations.podsOn(nominated).filter((other) => other.priority < info.priority);
     for (const other of displaced) this.runInBackground(this.displace(other));
@@ -389,7 +389,7 @@ export class Scheduler implements RunningController {
       this.removeFromNode(pod);
       if (!current || current.metadata.uid !== pod.metadata.uid) return;
       this.queue.retry(key);
-      if (choice.devices) this.runInBackground(this.binding.reservations.release(pod, choice.devices));
+      if (choice.devices) this.runInBackground(this.binding.reservations.unreserve(pod, choice.devices));
       this.notes.record(key, [explainSchedulingError(current, errorMessage(error))]);
       return this.reportFailure(current, "SchedulerError", errorMessage(error), NO_NOMINATION);
     }

@@ -95,10 +95,10 @@ export class DeviceReservations {
   }
 
   /** Removes the pod's reservations after a failed binding. Its claims stay allocated. */
-  async release(pod: Pod, choices: readonly ClaimChoice[]): Promise<void> {
+  async unreserve(pod: Pod, choices: readonly ClaimChoice[]): Promise<void> {
     for (const { claim, mappings } of choices) {
       const created = this.createdClaims.get(claim);
-      if (created) await this.free(created);
+      if (created) await this.deallocate(created);
       if (mappings) continue;
       await this.modify(claim, "status", (latest) => {
         if (!isReservedFor(latest, pod)) return undefined;
@@ -113,7 +113,7 @@ export class DeviceReservations {
    * Deallocates a claim whose allocation keeps its only pod from being scheduled. A claim for extended resources is
    * deleted instead, and is recreated later.
    */
-  async free(claim: ResourceClaim): Promise<void> {
+  async deallocate(claim: ResourceClaim): Promise<void> {
     if (claim.metadata.annotations?.[EXTENDED_CLAIM] === "true") {
       const { namespace = "", name = "" } = claim.metadata;
       const removeFinalizer = (latest: ResourceClaim): ResourceClaim => ({

@@ -11,7 +11,7 @@ import { matchesNodeAffinity } from "./node-affinity.js";
 import type { ClusterInfo, NodeInfo, PodInfo } from "./node-info.js";
 import { hasTopology, isIncluded, selectedPods, spreadConstraints } from "./spread.js";
 
-const DEFAULTS = [
+const DEFAULT_CONSTRAINTS = [
   { topologyKey: HOSTNAME, maxSkew: 3 },
   { topologyKey: ZONE, maxSkew: 5 },
 ] as const;
@@ -54,11 +54,11 @@ function defaultConstraints(
       ({ controller, apiVersion, kind }) => controller && SPREAD_OWNERS.has(`${apiVersion} ${kind}`),
     )
   )
-    return DEFAULTS.map((constraint) => ({ ...constraint, includes, pods: cluster.podsOf(owner) }));
+    return DEFAULT_CONSTRAINTS.map((constraint) => ({ ...constraint, includes, pods: cluster.podsOf(owner) }));
   const selector = serviceSelector(pod);
   if (selector.empty) return [];
   const pods = cluster.matchingPods(pod.metadata.namespace ?? "", selector);
-  return DEFAULTS.map((constraint) => ({ ...constraint, includes, pods }));
+  return DEFAULT_CONSTRAINTS.map((constraint) => ({ ...constraint, includes, pods }));
 }
 
 const domainOf = (node: NodeInfo, key: string): string | undefined => (key === ZONE ? node.zone : node.labels[key]);
@@ -90,14 +90,14 @@ export function scoreSpread(
   cluster: ClusterInfo,
   serviceSelector: (pod: Pod) => Selector,
 ): number[] {
-  const isDefault = !info.pod.spec.topologySpreadConstraints?.length;
-  const constraints = isDefault
+  const usesDefaultConstraints = !info.pod.spec.topologySpreadConstraints?.length;
+  const constraints = usesDefaultConstraints
     ? defaultConstraints(info, cluster, serviceSelector)
     : explicitConstraints(info.pod, cluster);
   if (constraints.length === 0) return nodes.map(() => 0);
   // With the default constraints, nodes without a zone are still scored by hostname.
-  const isCounted = (node: NodeInfo): boolean => isDefault || hasTopology(constraints, node);
-  const scoredNodes = isDefault ? nodes : nodes.filter(isCounted);
+  const isCounted = (node: NodeInfo): boolean => usesDefaultConstraints || hasTopology(constraints, node);
+  const scoredNodes = usesDefaultConstraints ? nodes : nodes.filter(isCounted);
   const penalties = scoredNodes.map(() => 0);
   for (const constraint of constraints) {
     const isHost = constraint.topologyKey === HOSTNAME;

@@ -53,9 +53,9 @@ export function hasUnexpectedController(claim: PersistentVolumeClaim, set: State
  * a scale-down removes it.
  */
 function desiredOwners(set: StatefulSet, pod: Pod): { set: boolean; pod: boolean } {
-  const condemned = !inRange(set, ordinalOf(pod));
-  const byPod = deletesWhenScaled(set) && condemned;
-  return { set: deletesWhenDeleted(set) && !byPod, pod: byPod };
+  const isScaledAway = !inRange(set, ordinalOf(pod));
+  const isOwnedByPod = deletesWhenScaled(set) && isScaledAway;
+  return { set: deletesWhenDeleted(set) && !isOwnedByPod, pod: isOwnedByPod };
 }
 
 /** Returns false if the claim's owner references must be updated to match the retention policy. */
@@ -66,8 +66,8 @@ export function isOwnerUpToDate(claim: PersistentVolumeClaim, set: StatefulSet, 
   if (hasUnexpectedController(claim, set, pod)) return !ownedBy(claim, set) && !ownedBy(claim, pod);
   // A reference to the StatefulSet or pod must be marked as the controller.
   if (refsOf(claim).some((ref) => (ref.uid === uidOf(set) || ref.uid === uidOf(pod)) && !ref.controller)) return false;
-  const want = desiredOwners(set, pod);
-  return want.set === ownedBy(claim, set) && want.pod === ownedBy(claim, pod);
+  const desired = desiredOwners(set, pod);
+  return desired.set === ownedBy(claim, set) && desired.pod === ownedBy(claim, pod);
 }
 
 /**
@@ -76,12 +76,12 @@ export function isOwnerUpToDate(claim: PersistentVolumeClaim, set: StatefulSet, 
 export function ownersFor(claim: PersistentVolumeClaim, set: StatefulSet, pod: Pod): OwnerReference[] | undefined {
   const refs = refsOf(claim).filter((ref) => !refersTo(ref, set, STATEFUL_SET) && !refersTo(ref, pod, POD));
   if (!hasUnexpectedController(claim, set, pod)) {
-    const want = desiredOwners(set, pod);
+    const desired = desiredOwners(set, pod);
     const add = (owner: ApiObject, gvk: Gvk): void => {
       if (!refs.some((ref) => ref.uid === uidOf(owner))) refs.push(controllerRef(owner, gvk));
     };
-    if (want.set) add(set, STATEFUL_SET);
-    if (want.pod) add(pod, POD);
+    if (desired.set) add(set, STATEFUL_SET);
+    if (desired.pod) add(pod, POD);
   }
   return refs.length > 0 ? refs : undefined;
 }

@@ -13,9 +13,9 @@ import { parseTime, timestamp } from "../../client/helpers/time.js";
 import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
 import {
   COMPLETED,
-  type DefinitionUpdate,
+  type CrdStatusUpdate,
+  crdStatusAtStart,
   definitionAtFinish,
-  definitionAtStart,
   failedCondition,
   type MigrationCondition,
   nextStep,
@@ -41,18 +41,18 @@ export const createStorageVersionMigrator = (kinds: KindCatalogue): Controller =
     const client = controllerClient(ctx.client, NAME);
     const migrationClient = client.resource(STORAGE_VERSION_MIGRATIONS);
     const migrations = ctx.informers.informer(STORAGE_VERSION_MIGRATIONS);
-    const definitions = ctx.informers.informer(CRDS);
+    const crds = ctx.informers.informer(CRDS);
     migrations.addIndex(BY_RESOURCE, (migration) => [migratedResourceName(migration)]);
 
     async function setConditions(migration: StorageVersionMigration, ...updates: MigrationCondition[]): Promise<void> {
       await migrationClient.updateStatus("", withConditions(migration, updates, timestamp(ctx.clock.now())));
     }
 
-    async function updateDefinition(
-      definition: CustomResourceDefinition,
-      { condition, ...status }: DefinitionUpdate,
+    async function updateCrdStatus(
+      crd: CustomResourceDefinition,
+      { condition, ...status }: CrdStatusUpdate,
     ): Promise<void> {
-      const { name = "", resourceVersion, generation } = definition.metadata;
+      const { name = "", resourceVersion, generation } = crd.metadata;
       const conditions = [
         { ...condition, lastTransitionTime: timestamp(ctx.clock.now()), observedGeneration: generation },
       ];
@@ -131,11 +131,11 @@ export const createStorageVersionMigrator = (kinds: KindCatalogue): Controller =
       if (!step) return undefined;
       const { action, migration } = step;
       if (action === "migrate") return migrate(migration);
-      const definition = definitions.get("", resourceName);
-      if (definition)
-        await updateDefinition(
-          definition,
-          action === "start" ? definitionAtStart(migration) : definitionAtFinish(migration, definition),
+      const crd = crds.get("", resourceName);
+      if (crd)
+        await updateCrdStatus(
+          crd,
+          action === "start" ? crdStatusAtStart(migration) : definitionAtFinish(migration, crd),
         );
       return setConditions(migration, action === "start" ? runningCondition() : COMPLETED);
     }

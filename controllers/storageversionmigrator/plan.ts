@@ -15,7 +15,7 @@ interface MigrationStep {
 }
 
 /** The fields that a migration writes to the status of a CRD. */
-export interface DefinitionUpdate {
+export interface CrdStatusUpdate {
   readonly condition: MigrationCondition;
   readonly storedVersions?: readonly string[];
 }
@@ -35,8 +35,8 @@ export function nextStep(migrations: readonly StorageVersionMigration[]): Migrat
     .sort((a, b) => (sortKey(a) < sortKey(b) ? -1 : 1));
   // If a client has set the Running condition to False, the migration does not start. Upstream never overwrites that
   // condition either.
-  const isHeld = oldest?.status?.conditions?.some(({ type }) => type === "Running");
-  return oldest && !isHeld ? { action: "start", migration: oldest } : undefined;
+  const hasRunningCondition = oldest?.status?.conditions?.some(({ type }) => type === "Running");
+  return oldest && !hasRunningCondition ? { action: "start", migration: oldest } : undefined;
 }
 
 export function runningCondition(remaining = 0, total = 0, transientError?: string): MigrationCondition {
@@ -88,7 +88,7 @@ export function withConditions(
   return { ...migration, status: { ...migration.status, conditions: [...conditions.values()] } };
 }
 
-export const definitionAtStart = ({ metadata }: StorageVersionMigration): DefinitionUpdate => ({
+export const crdStatusAtStart = ({ metadata }: StorageVersionMigration): CrdStatusUpdate => ({
   condition: {
     type: STORAGE_MIGRATING,
     status: "True",
@@ -104,7 +104,7 @@ export const definitionAtStart = ({ metadata }: StorageVersionMigration): Defini
 export function definitionAtFinish(
   migration: StorageVersionMigration,
   { metadata, spec, status }: CustomResourceDefinition,
-): DefinitionUpdate {
+): CrdStatusUpdate {
   const isUnchanged =
     status?.conditions?.find(({ type }) => type === STORAGE_MIGRATING)?.observedGeneration === metadata.generation;
   const result = isUnchanged

@@ -19,9 +19,9 @@ export const tokenCleanerController: Controller = {
         const secret = secrets.get(namespace, name);
         const expiry = secret && bootstrapExpiry(secret);
         if (expiry === undefined) return undefined;
-        const left = expiry - ctx.clock.now();
+        const remainingMs = expiry - ctx.clock.now();
         // Use a periodic timer, so that `settle()` does not wait for the token to expire.
-        if (left > 0) return { requeueAfterMs: left, periodic: "periodic" };
+        if (remainingMs > 0) return { requeueAfterMs: remainingMs, periodic: "periodic" };
         await client
           .delete(namespace, name, { preconditions: { uid: secret?.metadata.uid } })
           .catch(ignoreErrors(isNotFound, isConflict));

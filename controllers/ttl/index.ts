@@ -35,15 +35,15 @@ export const ttlController: Controller = {
           await client.modify("", name, withTtlAnnotation).catch(ignoreErrors(isNotFound));
       },
     });
-    const check = (node: Node): void => {
+    const enqueueIfOutdated = (node: Node): void => {
       if (withTtlAnnotation(node)) queue.add(node.metadata.name ?? "");
     };
     const stop = nodes.handle({
       add: (node) => {
         nodeCount++;
-        check(node);
+        enqueueIfOutdated(node);
       },
-      update: check,
+      update: enqueueIfOutdated,
       delete: () => {
         nodeCount--;
       },

@@ -36,9 +36,9 @@ export const createTtlAfterFinishedController = (minRetentionMs = 0): Controller
       reconcile: async (key) => {
         const { namespace, name } = splitKey(key);
         const job = jobs.get(namespace, name);
-        const timeMs = job && expiry(job);
-        if (timeMs === undefined) return undefined;
-        const remainingMs = timeMs - ctx.clock.now();
+        const expiresAt = job && expiry(job);
+        if (expiresAt === undefined) return undefined;
+        const remainingMs = expiresAt - ctx.clock.now();
         if (remainingMs > 0) return { requeueAfterMs: remainingMs };
         await client
           .delete(namespace, name, { propagationPolicy: "Foreground", preconditions: { uid: job?.metadata.uid ?? "" } })

@@ -10,12 +10,12 @@ import { errorMessage } from "../../client/errors.js";
 export async function requireSecret(
   client: Client,
   ref: SecretReference | undefined,
-  failure = `error getting secret ${ref?.name} in namespace ${ref?.namespace}`,
+  errorPrefix = `error getting secret ${ref?.name} in namespace ${ref?.namespace}`,
 ): Promise<void> {
   if (!ref) return;
   try {
     await client.resource(SECRETS).get(ref.namespace ?? "", ref.name ?? "");
   } catch (error) {
-    throw new Error(`${failure}: ${errorMessage(error)}`);
+    throw new Error(`${errorPrefix}: ${errorMessage(error)}`);
   }
 }

@@ -13,7 +13,7 @@ const TEXT_OFFSET = STAMP_LENGTH + " stdout F ".length;
 const TAG_OFFSET = TEXT_OFFSET - 2;
 
 const NEWLINE = 10;
-const RETURN = 13;
+const CARRIAGE_RETURN = 13;
 /** containerd's max_container_log_line_size. */
 const MAX_LINE_BYTES = 16_384;
 const LINE_END = Buffer.from("\n");
@@ -35,10 +35,10 @@ function prefixLines(bytes: Uint8Array, prefix: string): Uint8Array | undefined 
   let writeOffset = 0;
   while (from < output.length) {
     const end = output.indexOf(NEWLINE, from);
-    const last = end > from && output[end - 1] === RETURN ? end - 1 : end;
-    output.copyWithin(writeOffset + prefixBytes.length, from, last);
+    const textEnd = end > from && output[end - 1] === CARRIAGE_RETURN ? end - 1 : end;
+    output.copyWithin(writeOffset + prefixBytes.length, from, textEnd);
     output.set(prefixBytes, writeOffset);
-    writeOffset += prefixBytes.length + last - from;
+    writeOffset += prefixBytes.length + textEnd - from;
     output[writeOffset++] = NEWLINE;
     from = end + 1;
   }
@@ -78,8 +78,8 @@ export class Splitter {
     const fullLinePrefix = Buffer.from(`${stamp} ${this.stream} F `);
     let from = 0;
     for (let end = bytes.indexOf(NEWLINE); end >= 0; end = bytes.indexOf(NEWLINE, from)) {
-      const hasCarriageReturn = end > from && bytes[end - 1] === RETURN;
-      if (end === from) this.dropReturn();
+      const hasCarriageReturn = end > from && bytes[end - 1] === CARRIAGE_RETURN;
+      if (end === from) this.dropCarriageReturn();
       this.appendPartial(bytes.subarray(from, hasCarriageReturn ? end - 1 : end), stamp, lines);
       lines.push(fullLinePrefix, ...this.partial, LINE_END);
       this.partial = [];
@@ -97,9 +97,9 @@ export class Splitter {
   }
 
   /** Removes the carriage return of a CRLF that was split across two writes. */
-  private dropReturn(): void {
+  private dropCarriageReturn(): void {
     const last = this.partial.at(-1);
-    if (last?.at(-1) !== RETURN) return;
+    if (last?.at(-1) !== CARRIAGE_RETURN) return;
     this.partial[this.partial.length - 1] = last.subarray(0, -1);
     this.partialBytes--;
   }

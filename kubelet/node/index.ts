@@ -40,15 +40,15 @@ export function runNodes(ctx: ControllerContext, options: NodesOptions): Running
   const leases = runLeases(ctx, { nodes, renewMs: options.leaseRenewMs });
   const startedAt = ctx.clock.now();
   /** The UIDs of the nodes for which the kubelet's startup Events have been recorded. */
-  const announced = new Set<string>();
+  const announcedNodeUids = new Set<string>();
   /** The names of nodes whose kubelet has restarted, but has not posted the node status yet. */
-  const starting = new Set<string>();
+  const restartedNodes = new Set<string>();
 
   /** Records the Events of a kubelet's start. NodeReady is omitted if the node was already Ready. */
   const recordStartEvents = (node: Node): void => {
     const name = node.metadata.name ?? "";
-    if (announced.has(node.metadata.uid ?? "")) return;
-    announced.add(node.metadata.uid ?? "");
+    if (announcedNodeUids.has(node.metadata.uid ?? "")) return;
+    announcedNodeUids.add(node.metadata.uid ?? "");
     const ref = nodeRef(name);
     const recorder = ctx.recorder("kubelet", name);
     recorder.event(ref, "Normal", "Starting", "Starting kubelet.");
@@ -86,7 +86,7 @@ export function runNodes(ctx: ControllerContext, options: NodesOptions): Running
     await syncAllocatable(node);
     const endpoint = reach?.(name);
     const needsReport = (current: Node): boolean =>
-      !isStopped(current) && (starting.has(name) || needsStatus(current, endpoint, options.release));
+      !isStopped(current) && (restartedNodes.has(name) || needsStatus(current, endpoint, options.release));
     if (!needsReport(node)) return;
     const machine = {
       ip: network.nodeIP(name),
@@ -105,7 +105,7 @@ export function runNodes(ctx: ControllerContext, options: NodesOptions): Running
           subresource: "status",
         },
       );
-    starting.delete(name);
+    restartedNodes.delete(name);
     // A remote node that is already Ready has only moved here from another process, so it gets no startup Events.
     if (!reach || !isNodeReady(node)) recordStartEvents(node);
   };
@@ -126,33 +126,33 @@ export function runNodes(ctx: ControllerContext, options: NodesOptions): Running
       if (reach || internalAddress(node)) adoptAddresses(node);
       // A MemoryPressure condition from before this process started is stale, so report a fresh status.
       if (isUnderPressure(node) && Date.parse(node.metadata.creationTimestamp ?? "") < startedAt)
-        starting.add(node.metadata.name ?? "");
+        restartedNodes.add(node.metadata.name ?? "");
       leases.update(node.metadata.name ?? "");
     },
     update: (node, old) => {
       const name = node.metadata.name ?? "";
       if (isStopped(old) && !isStopped(node)) {
-        starting.add(name);
-        announced.delete(node.metadata.uid ?? "");
+        restartedNodes.add(name);
+        announcedNodeUids.delete(node.metadata.uid ?? "");
         leases.update(name);
       }
       if (isStopped(node) && !isStopped(old)) leases.update(name);
       // Report immediately if the control plane has marked the node unreachable. Conditions written by other clients
       // are restored in conditions.ts.
-      const isDue =
+      const needsFullStatus =
         node.metadata.uid !== old.metadata.uid ||
         !node.status?.conditions?.length ||
         isUnreachable(node) ||
-        starting.has(name);
-      if (isDue || changedAllocatable(node)) statusQueue.add(name);
+        restartedNodes.has(name);
+      if (needsFullStatus || changedAllocatable(node)) statusQueue.add(name);
     },
     delete: (node) => {
       const name = node.metadata.name ?? "";
       network.releaseNode(name);
       clients.forget(name);
       leases.forget(name);
-      announced.delete(node.metadata.uid ?? "");
-      starting.delete(name);
+      announcedNodeUids.delete(node.metadata.uid ?? "");
+      restartedNodes.delete(name);
     },
   });
   return {

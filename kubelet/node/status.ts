@@ -77,14 +77,14 @@ export function changedAllocatable({
   status: { allocatable, capacity } = {},
 }: Pick<Node, "status">): Record<string, string> | undefined {
   if (!isNonEmpty(allocatable) || !isNonEmpty(capacity)) return undefined;
-  const names = Object.keys({ ...allocatable, ...capacity }).filter(
+  const changedNames = Object.keys({ ...allocatable, ...capacity }).filter(
     (name) => allocatable[name] !== capacity[name] && isExtendedResource(name),
   );
-  if (names.length === 0) return undefined;
-  const unchanged = Object.entries(allocatable).filter(([name]) => !names.includes(name));
+  if (changedNames.length === 0) return undefined;
+  const unchanged = Object.entries(allocatable).filter(([name]) => !changedNames.includes(name));
   return Object.fromEntries([
     ...unchanged,
-    ...names.flatMap((name) => (capacity[name] === undefined ? [] : [[name, capacity[name]]])),
+    ...changedNames.flatMap((name) => (capacity[name] === undefined ? [] : [[name, capacity[name]]])),
   ]);
 }
 

@@ -98,7 +98,7 @@ export function createPodWorkers(ctx: ControllerContext, options: PodWorkersOpti
   };
 
   /** Marks a pod that failed admission as Failed, without starting its containers. Source: kubelet.go rejectPod. */
-  const reject = async (pod: Pod, runtime: PodRuntime, rejection: PodRejection): Promise<void> => {
+  const rejectPod = async (pod: Pod, runtime: PodRuntime, rejection: PodRejection): Promise<void> => {
     await statuses.reject(pod, runtime, rejection);
     runtime.startTime = timestamp(ctx.clock.now());
     runtime.terminated = true;
@@ -106,7 +106,7 @@ export function createPodWorkers(ctx: ControllerContext, options: PodWorkersOpti
   };
 
   /** Takes all steps that are due, and returns the next one; undefined if none is left. */
-  const advance = async (pod: Pod, runtime: PodRuntime): Promise<PodStep | undefined> => {
+  const runDueSteps = async (pod: Pod, runtime: PodRuntime): Promise<PodStep | undefined> => {
     for (;;) {
       // A pod that a client has marked as finished stays as it is.
       if (isPodTerminal(pod) && !pod.metadata.deletionTimestamp) return undefined;
@@ -130,7 +130,7 @@ export function createPodWorkers(ctx: ControllerContext, options: PodWorkersOpti
   };
 
   /** Deletes the API object of a pod that has stopped. Source: status_manager.go syncPod. */
-  const remove = async ({ metadata }: Pod, { uid, node }: PodRuntime): Promise<void> => {
+  const deletePodObject = async ({ metadata }: Pod, { uid, node }: PodRuntime): Promise<void> => {
     // A zero grace period means that the final deletion was already requested, so a pod with finalizers only waits for
     // them. A pod without finalizers is deleted again, because deletion takes two commits, and a restart, fork or
     // snapshot may have come between them.
@@ -144,11 +144,11 @@ export function createPodWorkers(ctx: ControllerContext, options: PodWorkersOpti
     const runtime = runtimes.getOrCreate(pod);
     const needsAdmission = !runtime.startTime && !isPodTerminal(pod) && !pod.metadata.deletionTimestamp;
     const rejection = needsAdmission ? allocations.admit(pod, node) : undefined;
-    if (rejection) return reject(pod, runtime, rejection);
+    if (rejection) return rejectPod(pod, runtime, rejection);
     const resized = resizing.isDue(pod, runtime) ? resizing.sync(pod, runtime) : { pod, events: [] };
     recordEvents(pod, resized.events);
     applySpec(resized.pod, runtime);
-    const next = await advance(pod, runtime);
+    const next = await runDueSteps(pod, runtime);
     waiting.add(keyOf(pod), runtime);
     const isStatusFinal = !next && isPodTerminal(pod) && runtime.terminated;
     if (!isStatusFinal) await statuses.sync(pod, runtime);
@@ -157,7 +157,7 @@ export function createPodWorkers(ctx: ControllerContext, options: PodWorkersOpti
       if (!Number.isFinite(next.at)) return undefined;
       return { requeueAfterMs: next.at - ctx.clock.now(), ...(next.isRoutine() ? { periodic: "periodic" } : {}) };
     }
-    if (pod.metadata.deletionTimestamp && runtime.terminated) await remove(pod, runtime);
+    if (pod.metadata.deletionTimestamp && runtime.terminated) await deletePodObject(pod, runtime);
     return undefined;
   };
 

@@ -41,16 +41,16 @@ export function resourceMetrics(host: KubeletHost): string {
     })),
   );
   const samplesByScope = { node: [{ labels: {}, used: node }], pod: podSamples, container: containerSamples };
-  const families = Object.entries(samplesByScope).flatMap(([scope, list]): MetricFamily[] => [
+  const families = Object.entries(samplesByScope).flatMap(([scope, samples]): MetricFamily[] => [
     counter(
       `${scope}_cpu_usage_seconds_total`,
       `[STABLE] Cumulative cpu time consumed by the ${scope} in core-seconds`,
-      list.map(({ labels, used }) => ({ labels, value: used.cpu.usageCoreNanoSeconds / NANO, time })),
+      samples.map(({ labels, used }) => ({ labels, value: used.cpu.usageCoreNanoSeconds / NANO, time })),
     ),
     gauge(
       `${scope}_memory_working_set_bytes`,
       `[STABLE] Current working set of the ${scope} in bytes`,
-      list.map(({ labels, used }) => ({ labels, value: used.memory.workingSetBytes, time })),
+      samples.map(({ labels, used }) => ({ labels, value: used.memory.workingSetBytes, time })),
     ),
   ]);
   return formatMetrics([
@@ -71,13 +71,13 @@ function cadvisorLabels({ metadata, spec, status }: Pod, name: string): Readonly
   const containerStatus = status?.containerStatuses?.find((container) => container.name === name);
   const id = containerStatus?.containerID?.replace(/^.*:\/\//, "") ?? "";
   const qosSuffix = status?.qosClass === "Guaranteed" ? "" : `-${(status?.qosClass ?? "BestEffort").toLowerCase()}`;
-  const slice = `kubepods${qosSuffix}`;
+  const qosSlice = `kubepods${qosSuffix}`;
   const uid = (metadata.uid ?? "").replaceAll("-", "_");
   const image = containerStatus?.image ?? spec?.containers?.find((container) => container.name === name)?.image ?? "";
-  const parents = qosSuffix ? `/kubepods.slice/${slice}.slice` : "/kubepods.slice";
+  const parentCgroup = qosSuffix ? `/kubepods.slice/${qosSlice}.slice` : "/kubepods.slice";
   return {
     // The container's cgroup path.
-    id: `${parents}/${slice}-pod${uid}.slice/cri-containerd-${id}.scope`,
+    id: `${parentCgroup}/${qosSlice}-pod${uid}.slice/cri-containerd-${id}.scope`,
     name: id,
     image,
     pod: metadata.name ?? "",

@@ -13,7 +13,7 @@ import { describeError } from "../../client/user-error.js";
 import { LEASE_NAMESPACE, LEASES, type NodeLease } from "../node/lease.js";
 import { isStopped } from "../node/status.js";
 import { Expiry } from "./expiry.js";
-import { HeldLeases, ownedBy } from "./leases.js";
+import { HeldLeases, nodeOwnerMetadata } from "./leases.js";
 import { shareNodes } from "./plan.js";
 import { repeat } from "./repeating.js";
 
@@ -61,7 +61,7 @@ export function shareByLeases({
   leases: client,
   random,
   identity,
-  own,
+  own: ownNodes,
   isShared,
   ...timing
 }: SharingOptions): Sharing {
@@ -80,14 +80,14 @@ export function shareByLeases({
 
   const dropNode = (name: string): void => {
     nodeLeases.forget(name);
-    own.delete(name);
+    ownNodes.delete(name);
   };
   const renew = async (name: string): Promise<void> => {
     const node = nodes.get("", name);
     // A stopped node's Lease is not renewed, but the node stays assigned to this process.
     if (isStopping || (node && isStopped(node))) return;
     try {
-      const isStillHeld = node && (await nodeLeases.renew(name, ownedBy(node)));
+      const isStillHeld = node && (await nodeLeases.renew(name, nodeOwnerMetadata(node)));
       if (!isStillHeld) dropNode(name);
     } catch (error) {
       nodeLeases.postpone(name, random() * RETRY_MS);
@@ -104,7 +104,7 @@ export function shareByLeases({
       renewals.set(name, renewal);
     }
   };
-  const renewMember = async (): Promise<void> => {
+  const renewMembership = async (): Promise<void> => {
     const metadata = { labels: { [MEMBER_LABEL]: "member" } };
     if (!memberLease.has(memberName)) await memberLease.acquire(memberName, metadata);
     else if (memberLease.due().length > 0) await memberLease.renew(memberName, metadata);
@@ -127,14 +127,14 @@ export function shareByLeases({
   };
   /** Acquires this process's share of the free nodes, and hands its surplus nodes to other processes. */
   const rebalance = async (): Promise<void> => {
-    const shared = nodes.list().filter((node) => isShared(node) && !node.metadata.deletionTimestamp);
-    const holders = shared.map((node) => ({ name: node.metadata.name ?? "", holder: holderOf(node) }));
+    const sharedNodes = nodes.list().filter((node) => isShared(node) && !node.metadata.deletionTimestamp);
+    const holders = sharedNodes.map((node) => ({ name: node.metadata.name ?? "", holder: holderOf(node) }));
     // Adopt the nodes that another process has handed over.
     for (const { name, holder } of holders) {
       const lease = holder === identity && !nodeLeases.has(name) ? nodeLeases.find(name) : undefined;
       if (!lease) continue;
       nodeLeases.track(name, lease, 0);
-      await own.add(name);
+      await ownNodes.add(name);
     }
     const members = leases
       .byIndex(MEMBER_INDEX, MEMBER_LABEL)
@@ -143,12 +143,12 @@ export function shareByLeases({
     await forEachConcurrently(take, async (name) => {
       const node = nodes.get("", name);
       if (!node || isStopping) return;
-      const isAcquired = await nodeLeases.acquire(name, ownedBy(node), random() * SPREAD_MS);
-      if (isAcquired) await own.add(name);
+      const isAcquired = await nodeLeases.acquire(name, nodeOwnerMetadata(node), random() * SPREAD_MS);
+      if (isAcquired) await ownNodes.add(name);
     });
     await forEachConcurrently(pass, async ({ node, to }) => {
       // Stop the node's pods here before the other process starts them.
-      own.delete(node);
+      ownNodes.delete(node);
       await nodeLeases.handOver(node, to);
     });
   };
@@ -161,19 +161,29 @@ export function shareByLeases({
     },
     delete: (lease) => expiry.forget(lease),
   });
-  const membership = repeat(renewMember, RENEWAL_CHECK_INTERVAL_MS, "cannot renew the Lease of this process", timing);
-  const renewing = repeat(startRenewals, RENEWAL_CHECK_INTERVAL_MS, "cannot renew the Leases of nodes", timing);
-  const sharing = membership.firstRun.then(() =>
+  const membershipLoop = repeat(
+    renewMembership,
+    RENEWAL_CHECK_INTERVAL_MS,
+    "cannot renew the Lease of this process",
+    timing,
+  );
+  const renewalLoop = repeat(startRenewals, RENEWAL_CHECK_INTERVAL_MS, "cannot renew the Leases of nodes", timing);
+  const rebalanceLoop = membershipLoop.firstRun.then(() =>
     repeat(rebalance, REBALANCE_INTERVAL_MS, "cannot share the nodes with other processes", timing),
   );
   return {
-    firstRun: sharing.then(({ firstRun }) => firstRun),
+    firstRun: rebalanceLoop.then(({ firstRun }) => firstRun),
     async stop() {
       isStopping = true;
-      await Promise.all([sharing.then(({ stop }) => stop()), membership.stop(), renewing.stop(), ...renewals.values()]);
+      await Promise.all([
+        rebalanceLoop.then(({ stop }) => stop()),
+        membershipLoop.stop(),
+        renewalLoop.stop(),
+        ...renewals.values(),
+      ]);
       unsubscribe();
       const names = nodeLeases.names();
-      for (const name of names) own.delete(name);
+      for (const name of names) ownNodes.delete(name);
       try {
         await client.delete(LEASE_NAMESPACE, memberName).catch(ignoreErrors(isNotFound));
         await forEachConcurrently(names, (name) => nodeLeases.handOver(name, undefined));

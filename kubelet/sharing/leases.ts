@@ -26,7 +26,7 @@ interface HeldLease {
 }
 
 const versionOf = ({ metadata }: NodeLease): bigint => BigInt(metadata.resourceVersion ?? "0");
-export const ownedBy = ({ metadata: { name = "", uid = "" } }: Node): object => ({
+export const nodeOwnerMetadata = ({ metadata: { name = "", uid = "" } }: Node): object => ({
   ownerReferences: [{ apiVersion: "v1", kind: "Node", name, uid }],
 });
 

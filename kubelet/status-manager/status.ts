@@ -177,8 +177,8 @@ export function podStatus(pod: Pod, actual: PodRuntime, hostIP: string, now: str
   let phase = podPhase(pod, runtime);
   // A pod never leaves a terminal phase, whichever client has set it.
   if (old.phase === "Succeeded" || old.phase === "Failed") phase = old.phase;
-  const inits = runtime.containers.filter((container) => container.role !== "main");
-  const mains = runtime.containers.filter((container) => container.role === "main").sort(byName);
+  const initContainers = runtime.containers.filter((container) => container.role !== "main");
+  const mainContainers = runtime.containers.filter((container) => container.role === "main").sort(byName);
   const ip = runtime.ip ?? (pod.spec?.hostNetwork ? hostIP : undefined);
   /**
    * Returns the status's `message` or `reason`. A failure recorded by the kubelet takes precedence. Otherwise the old
@@ -198,8 +198,10 @@ export function podStatus(pod: Pod, actual: PodRuntime, hostIP: string, now: str
     hostIPs: [{ ip: hostIP }],
     ...(ip ? { podIP: ip, podIPs: [{ ip }] } : {}),
     ...(runtime.startTime ? { startTime: runtime.startTime } : {}),
-    ...(inits.length > 0 ? { initContainerStatuses: inits.map((container) => containerStatus(pod, container)) } : {}),
-    containerStatuses: mains.map((container) => containerStatus(pod, container)),
+    ...(initContainers.length > 0
+      ? { initContainerStatuses: initContainers.map((container) => containerStatus(pod, container)) }
+      : {}),
+    containerStatuses: mainContainers.map((container) => containerStatus(pod, container)),
     ...(runtime.ephemeral.length > 0
       ? {
           ephemeralContainerStatuses: [...runtime.ephemeral]

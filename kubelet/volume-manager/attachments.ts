@@ -37,7 +37,7 @@ interface Attachments extends RunningController {
    * Returns the pod's PersistentVolumes that are not attached to its node yet, and arranges for `wake` to be called
    * when they are. Also has the node report the pod's volumes as in use.
    */
-  missing(pod: Pod): string[];
+  requestAttachments(pod: Pod): string[];
   /** Call this when the pod has mounted or unmounted its volumes. */
   changed(pod: Pod): void;
 }
@@ -70,7 +70,7 @@ export function runAttachments(ctx: ControllerContext, options: AttachmentsOptio
     return uniqueNames;
   };
 
-  const inUse = (node: string): string[] => [
+  const volumesInUseOn = (node: string): string[] => [
     ...new Set(
       pods
         .byIndex(BY_NODE, node)
@@ -85,7 +85,7 @@ export function runAttachments(ctx: ControllerContext, options: AttachmentsOptio
       const node = nodes.get("", name);
       if (!node || isStopped(node) || !isControllerAttached(node)) return;
       const reported = node.status?.volumesInUse ?? [];
-      const used = inUse(name);
+      const used = volumesInUseOn(name);
       // Volumes keep the order in which they came into use.
       const next = [
         ...reported.filter((value) => used.includes(value)),
@@ -129,15 +129,16 @@ export function runAttachments(ctx: ControllerContext, options: AttachmentsOptio
   });
 
   return {
-    missing(pod) {
+    requestAttachments(pod) {
       const name = pod.spec?.nodeName ?? "";
       const node = nodes.get("", name);
       if (options.claimsOf(pod).length === 0 || !isControllerAttached(node)) return [];
       const attached = new Set((node?.status?.volumesAttached ?? []).map((volume) => volume.name));
-      const wanted = [...findAttachableVolumes(pod)];
+      const attachableVolumes = [...findAttachableVolumes(pod)];
       // Report volumes as in use even if the controller has already attached them.
-      if (wanted.some(([, uniqueName]) => !node?.status?.volumesInUse?.includes(uniqueName))) queue.add(name);
-      const unattached = wanted.filter(([, uniqueName]) => !attached.has(uniqueName));
+      if (attachableVolumes.some(([, uniqueName]) => !node?.status?.volumesInUse?.includes(uniqueName)))
+        queue.add(name);
+      const unattached = attachableVolumes.filter(([, uniqueName]) => !attached.has(uniqueName));
       if (unattached.length === 0) return [];
       const waiters = waiting.get(name) ?? new Map<string, Set<string>>();
       waiting.set(name, waiters);

@@ -26,7 +26,13 @@ const SYSTEM_DIRECTORIES = [
   "/var",
 ];
 /** Paths of other container runtimes, which do not exist. */
-const ABSENT = ["/run/docker.sock", "/var/run/docker.sock", "/var/lib/docker", "/run/crio", "/var/run/crio"];
+const OTHER_RUNTIME_PATHS = [
+  "/run/docker.sock",
+  "/var/run/docker.sock",
+  "/var/lib/docker",
+  "/run/crio",
+  "/var/run/crio",
+];
 const EMPTY_DIRECTORIES = new Set(["/", "/media", "/mnt", "/opt", "/root", "/srv", "/tmp"]);
 
 const TYPE_DESCRIPTIONS: Readonly<Record<string, string>> = {
@@ -44,7 +50,8 @@ const cleanPath = (path: string): string => path.replace(/\/+/g, "/").replace(/(
 const parentOf = (path: string): string => path.slice(0, path.lastIndexOf("/")) || "/";
 const isBelow = (path: string, trees: readonly string[]): boolean =>
   trees.some((tree) => path === tree || path.startsWith(`${tree}/`));
-const isSystem = (path: string): boolean => isBelow(path, SYSTEM_DIRECTORIES) && !isBelow(path, ABSENT);
+const isSystemPath = (path: string): boolean =>
+  isBelow(path, SYSTEM_DIRECTORIES) && !isBelow(path, OTHER_RUNTIME_PATHS);
 
 export class NodeDisk {
   /** Paths that exist only in the simulation, not on the host's disk. */
@@ -75,7 +82,8 @@ export class NodeDisk {
     }
     const kind = this.kindOf(normalized);
     // In a system directory, a regular file is also accepted as a socket or device.
-    const isStandIn = kind === "file" && type !== "Directory" && type !== "DirectoryOrCreate" && isSystem(normalized);
+    const isStandIn =
+      kind === "file" && type !== "Directory" && type !== "DirectoryOrCreate" && isSystemPath(normalized);
     const matchesType = kind === "any" || isStandIn || (kind !== undefined && description === `a ${kind}`);
     return matchesType ? undefined : `hostPath type check failed: ${path} is not ${description}`;
   }
@@ -97,13 +105,13 @@ export class NodeDisk {
 
   /** The type of the file at a path: undefined if it is missing, or "any" if it passes every type check. */
   private kindOf(path: string): HostPathKind | "any" | undefined {
-    const real = this.stat(path);
+    const kindOnHost = this.stat(path);
     // A symbolic link passes every type check, because its target is not examined.
-    if (real === "link") return "any";
-    const knownKind = real ?? this.simulatedPaths.get(path);
+    if (kindOnHost === "link") return "any";
+    const knownKind = kindOnHost ?? this.simulatedPaths.get(path);
     if (knownKind) return knownKind;
     if (EMPTY_DIRECTORIES.has(path)) return "directory";
-    return isSystem(path) ? "any" : undefined;
+    return isSystemPath(path) ? "any" : undefined;
   }
 
   private createPath(path: string, kind: HostPathKind): void {

@@ -55,7 +55,7 @@ interface ExpansionOptions {
 
 interface NodeExpansion {
   /** Starts expanding the claim's file system if that is needed. Returns whether the pod must wait for it. */
-  mustWaitForExpansion(pod: Pod, name: string): boolean;
+  startExpansionIfNeeded(pod: Pod, name: string): boolean;
   stop(): void;
 }
 
@@ -66,7 +66,7 @@ export function runExpansion(ctx: ControllerContext, options: ExpansionOptions):
   /** The time at which each claim's expansion started. */
   const startedAt = new Map<string, number>();
 
-  const sizeFor = (claim: PersistentVolumeClaim | undefined): string | undefined => {
+  const pendingSizeOf = (claim: PersistentVolumeClaim | undefined): string | undefined => {
     const volume = claim?.spec?.volumeName ? volumes.get("", claim.spec.volumeName) : undefined;
     return claim && volume && nodeExpansionSize(claim, volume);
   };
@@ -78,14 +78,16 @@ export function runExpansion(ctx: ControllerContext, options: ExpansionOptions):
   const expand = async (key: string): Promise<ReconcileResult> => {
     const [namespace, name] = key.split("/");
     const claim = claims.get(namespace, name);
-    const size = sizeFor(claim);
+    const size = pendingSizeOf(claim);
     const pod = claim && size && options.users(namespace, name).find((pod) => mountsWritable(pod, name));
     if (!claim || !size || !pod) {
       startedAt.delete(key);
       return undefined;
     }
     const node = pod.spec.nodeName as string;
-    const write = (change: (current: PersistentVolumeClaim) => PersistentVolumeClaim): Promise<PersistentVolumeClaim> =>
+    const updateClaimStatus = (
+      change: (current: PersistentVolumeClaim) => PersistentVolumeClaim,
+    ): Promise<PersistentVolumeClaim> =>
       options
         .client(node)
         .resource<PersistentVolumeClaim>(CLAIMS)
@@ -100,7 +102,7 @@ export function runExpansion(ctx: ControllerContext, options: ExpansionOptions):
     const since = startedAt.get(key);
     if (since === undefined) {
       startedAt.set(key, ctx.clock.now());
-      if (resizeState(claim) === "NodeResizePending") await write(markNodeResizeInProgress);
+      if (resizeState(claim) === "NodeResizePending") await updateClaimStatus(markNodeResizeInProgress);
     }
     const remainingMs = (since ?? ctx.clock.now()) + atPace(EXPANSION_DURATION, options.pace) - ctx.clock.now();
     if (remainingMs > 0) return { requeueAfterMs: remainingMs };
@@ -113,7 +115,7 @@ export function runExpansion(ctx: ControllerContext, options: ExpansionOptions):
       "FileSystemResizeSuccessful",
       text,
     );
-    await write((current) => markResizeFinished(current, size));
+    await updateClaimStatus((current) => markResizeFinished(current, size));
     startedAt.delete(key);
     return undefined;
   };
@@ -131,7 +133,7 @@ export function runExpansion(ctx: ControllerContext, options: ExpansionOptions):
     },
   });
   const enqueue = (claim: PersistentVolumeClaim): void => {
-    if (sizeFor(claim)) queue.add(keyOf(claim));
+    if (pendingSizeOf(claim)) queue.add(keyOf(claim));
   };
   const stop = claims.handle({
     canWait: true,
@@ -140,9 +142,9 @@ export function runExpansion(ctx: ControllerContext, options: ExpansionOptions):
     delete: (claim) => void startedAt.delete(keyOf(claim)),
   });
   return {
-    mustWaitForExpansion(pod, name) {
+    startExpansionIfNeeded(pod, name) {
       const { namespace = "" } = pod.metadata;
-      if (!sizeFor(claims.get(namespace, name)) || !mountsWritable(pod, name)) return false;
+      if (!pendingSizeOf(claims.get(namespace, name)) || !mountsWritable(pod, name)) return false;
       queue.add(`${namespace}/${name}`);
       return true;
     },

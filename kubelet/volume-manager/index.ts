@@ -114,7 +114,7 @@ export function createVolumeManager(ctx: ControllerContext, options: VolumeManag
   });
   const findConfigFailures = (pod: Pod): VolumeFailure[] =>
     findVolumeFailures(pod, options.lookup(pod.metadata.namespace ?? ""), options.certificates);
-  const unprocessedOf = (pod: Pod): VolumeFailure[] => findUnmountableVolumes(pod, storageOf(pod));
+  const unmountableVolumesOf = (pod: Pod): VolumeFailure[] => findUnmountableVolumes(pod, storageOf(pod));
   /** The other pods on the pod's node that use the claim. */
   const neighboursOf = ({ metadata, spec }: Pod, claim: string): Pod[] =>
     pods
@@ -143,7 +143,7 @@ export function createVolumeManager(ctx: ControllerContext, options: VolumeManag
       pods.byIndex(BY_CLAIM, `${namespace}/${name}`).filter((pod) => {
         if (!nodes.get("", pod.spec.nodeName ?? "") || isPodTerminal(pod)) return false;
         const runtime = runtimeOf(pod);
-        return !runtime.terminated && (runtime.mounted || unprocessedOf(pod).length === 0);
+        return !runtime.terminated && (runtime.mounted || unmountableVolumesOf(pod).length === 0);
       }),
   });
   const attachments = runAttachments(ctx, {
@@ -158,13 +158,13 @@ export function createVolumeManager(ctx: ControllerContext, options: VolumeManag
   return {
     // A pending filesystem expansion must finish before any container starts.
     areReady: (pod) =>
-      unprocessedOf(pod).length === 0 &&
-      attachments.missing(pod).length === 0 &&
-      !claimsOf(pod).some((name) => expansion.mustWaitForExpansion(pod, name)) &&
+      unmountableVolumesOf(pod).length === 0 &&
+      attachments.requestAttachments(pod).length === 0 &&
+      !claimsOf(pod).some((name) => expansion.startExpansionIfNeeded(pod, name)) &&
       options.isPrepared(pod),
-    unprocessed: unprocessedOf,
+    unprocessed: unmountableVolumesOf,
     unattached(pod) {
-      const names = attachments.missing(pod);
+      const names = attachments.requestAttachments(pod);
       if (names.length === 0) return [];
       const boundVolume = (claim = ""): string =>
         claims.get(pod.metadata.namespace ?? "", claim)?.spec?.volumeName ?? "";
@@ -181,7 +181,7 @@ export function createVolumeManager(ctx: ControllerContext, options: VolumeManag
       unbound: claimsOf(pod).filter(
         (name) => claims.get(pod.metadata.namespace ?? "", name)?.status?.phase !== "Bound",
       ),
-      unattached: find(pod.metadata.uid ?? "")?.mounted ? [] : attachments.missing(pod),
+      unattached: find(pod.metadata.uid ?? "")?.mounted ? [] : attachments.requestAttachments(pod),
       faults: [
         ...findConfigFailures(pod),
         ...(find(pod.metadata.uid ?? "")?.mounted === false ? setUpFailuresOf(pod) : []).map(({ volume, event }) => ({

@@ -156,7 +156,7 @@ export async function isDone({ checks }: StepDefinition, context: LabCheckContex
   return true;
 }
 
-async function failuresNow({ checks }: StepDefinition, context: LabCheckContext): Promise<readonly CheckFailure[]> {
+async function collectFailures({ checks }: StepDefinition, context: LabCheckContext): Promise<readonly CheckFailure[]> {
   const failures: CheckFailure[] = [];
   for (const check of checks) {
     // Checks with the same name share one failure message, so report only the first that fails.
@@ -193,5 +193,5 @@ export async function pollChecks(
     }
     await sleep(pauseMs);
   }
-  return withLimit(desk, () => failuresNow(step, context));
+  return withLimit(desk, () => collectFailures(step, context));
 }

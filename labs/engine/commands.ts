@@ -39,27 +39,29 @@ function killGroup({ pid }: ChildProcess, signal: NodeJS.Signals = "SIGKILL"): v
   }
 }
 
-const running = new Set<ChildProcess>();
+const runningScripts = new Set<ChildProcess>();
 
 function killRunning(): void {
-  for (const child of running) killGroup(child);
+  for (const child of runningScripts) killGroup(child);
 }
 
 /** Kills the running scripts, because Ctrl-C does not reach their process groups, and then re-raises the signal. */
-function stop(signal: NodeJS.Signals): void {
+function killAndReraise(signal: NodeJS.Signals): void {
   killRunning();
-  process.off("SIGINT", stop).off("SIGTERM", stop);
+  process.off("SIGINT", killAndReraise).off("SIGTERM", killAndReraise);
   process.kill(process.pid, signal);
 }
 
 function track(child: ChildProcess): void {
-  if (running.size === 0) process.on("SIGINT", stop).on("SIGTERM", stop).on("exit", killRunning);
-  running.add(child);
+  if (runningScripts.size === 0)
+    process.on("SIGINT", killAndReraise).on("SIGTERM", killAndReraise).on("exit", killRunning);
+  runningScripts.add(child);
 }
 
 function untrack(child: ChildProcess): void {
-  running.delete(child);
-  if (running.size === 0) process.off("SIGINT", stop).off("SIGTERM", stop).off("exit", killRunning);
+  runningScripts.delete(child);
+  if (runningScripts.size === 0)
+    process.off("SIGINT", killAndReraise).off("SIGTERM", killAndReraise).off("exit", killRunning);
 }
 
 /** Runs a script, stopping at the first failed command. */

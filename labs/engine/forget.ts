@@ -14,9 +14,12 @@ const LAB_FOLDERS = ["bin", "files", "shell"];
  * Empties a cluster's state folder, except for its credentials. The cluster then starts afresh, with the same token and
  * certificate authority. Throws StorageError if the cluster is running.
  */
-export async function clearClusterState(folder: string, isRemoved = (_name: string): boolean => true): Promise<void> {
+export async function clearClusterState(
+  folder: string,
+  shouldRemove = (_name: string): boolean => true,
+): Promise<void> {
   const names = (await readdir(folder).catch((): string[] => [])).filter(
-    (name) => name !== CREDENTIALS && isRemoved(name),
+    (name) => name !== CREDENTIALS && shouldRemove(name),
   );
   if (names.length === 0) return;
   const release = claimStore(path.join(folder, STORE));

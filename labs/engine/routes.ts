@@ -122,12 +122,12 @@ export function labRoutes(options: LabRouteOptions): ControlRoutes {
     // Report failures in the lab's language, which the teacher's board uses.
     onChecked?.(failures.map((failure) => failureMessage(current.lab, current.progress, failure)));
   }
-  async function course(current: LabSession): Promise<LabCourse> {
+  async function describeCourseWithLastCheck(current: LabSession): Promise<LabCourse> {
     const checked = await lastCheck.resultFor(current);
     return { ...(await describeCourse(current, options)), ...(checked ? { checked } : {}) };
   }
   return {
-    "GET lab": async (query) => course(await session(query)),
+    "GET lab": async (query) => describeCourseWithLastCheck(await session(query)),
     async "POST lab/check"(query) {
       const current = await session(query);
       const failures = await checkStep(current);
@@ -141,13 +141,13 @@ export function labRoutes(options: LabRouteOptions): ControlRoutes {
       // A passed step is checked again, because the next one builds on the cluster's state.
       const needsCheck = !current.lab.exam && !hasPassedAll(current);
       const failures = needsCheck ? await checkStep(current) : [];
-      if (failures.length === 0) return course(await nextStep(current));
+      if (failures.length === 0) return describeCourseWithLastCheck(await nextStep(current));
       recordCheck(current, failures);
       throw new UserError(phrasesFor(localized(current)).notDone);
     },
     "POST lab/step": async (query) =>
-      course(await goTo(await session(query), Number(requiredParameter(query, "number")))),
-    "POST lab/reset": async (query) => course(await reset(await session(query))),
+      describeCourseWithLastCheck(await goTo(await session(query), Number(requiredParameter(query, "number")))),
+    "POST lab/reset": async (query) => describeCourseWithLastCheck(await reset(await session(query))),
     "POST lab/finish": async (query): Promise<ExamSummary> => finishExam(await session(query)),
   };
 }

@@ -83,10 +83,12 @@ function convertValue(type: TypeRef, value: unknown, path: string, unknownFieldE
       return convertScalar(type, value, kind);
     case "special": {
       if (type.name.startsWith("JSONSchemaProps")) return value;
-      const read = READERS[type.name as keyof typeof READERS](value as never);
-      if (!(read instanceof InvalidSpecialValue)) return value;
-      if (typeof read.reason === "string") throw new DecodeError(read.reason);
-      throw new DecodeError(`json: cannot unmarshal ${read.reason.value} into Go value of type ${read.reason.type}`);
+      const decoded = READERS[type.name as keyof typeof READERS](value as never);
+      if (!(decoded instanceof InvalidSpecialValue)) return value;
+      if (typeof decoded.reason === "string") throw new DecodeError(decoded.reason);
+      throw new DecodeError(
+        `json: cannot unmarshal ${decoded.reason.value} into Go value of type ${decoded.reason.type}`,
+      );
     }
     case "struct":
       return convertStruct(type.name, value, path, unknownFieldErrors);

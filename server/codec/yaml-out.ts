@@ -35,7 +35,7 @@ interface AllowedStyles {
 }
 
 /** Finds the styles that can represent a string. An "indicator" is a character that YAML would read as syntax. */
-function analyze(chars: readonly string[]): AllowedStyles {
+function findAllowedStyles(chars: readonly string[]): AllowedStyles {
   if (chars.length === 0) return { multiline: false, plain: true, single: true, block: false };
   const start = chars.slice(0, 3).join("");
   let hasIndicator = start === "---" || start === "...";
@@ -209,11 +209,11 @@ class Emitter {
   }
 
   private writeScalar(chars: readonly string[], preferredStyle: Style, { indent, key = false }: YamlPosition): void {
-    const analysis = analyze(chars);
-    let style = key && analysis.multiline ? "double" : preferredStyle;
-    if (style === "plain" && (!analysis.plain || (chars.length === 0 && key))) style = "single";
-    if (style === "single" && !analysis.single) style = "double";
-    if (style === "literal" && (!analysis.block || key)) style = "double";
+    const allowed = findAllowedStyles(chars);
+    let style = key && allowed.multiline ? "double" : preferredStyle;
+    if (style === "plain" && (!allowed.plain || (chars.length === 0 && key))) style = "single";
+    if (style === "single" && !allowed.single) style = "double";
+    if (style === "literal" && (!allowed.block || key)) style = "double";
     const childIndent = indent + 2;
     if (style === "literal") this.writeLiteral(chars, childIndent);
     else if (style === "double") this.writeDoubleQuoted(chars, childIndent, !key);
@@ -228,8 +228,9 @@ class Emitter {
     let afterBreak = false;
     for (const [i, char] of chars.entries()) {
       if (char === " ") {
-        const inside = !quoted || (i > 0 && i < chars.length - 1);
-        if (mayBreak && !afterSpace && this.column > WIDTH && inside && chars[i + 1] !== " ") this.indentTo(indent);
+        const isBreakablePosition = !quoted || (i > 0 && i < chars.length - 1);
+        if (mayBreak && !afterSpace && this.column > WIDTH && isBreakablePosition && chars[i + 1] !== " ")
+          this.indentTo(indent);
         else this.put(char);
         afterSpace = true;
       } else if (isBreak(char)) {

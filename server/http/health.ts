@@ -64,7 +64,7 @@ export class ServerHealth {
 
   constructor(
     private readonly ready: () => boolean,
-    private readonly started: number,
+    private readonly startedAt: number,
   ) {}
 
   private passes = (name: string): boolean => this.ready() || !BOOTSTRAP_HOOKS.has(name);
@@ -91,7 +91,7 @@ export class ServerHealth {
         continue;
       }
       const ok = this.passes(name);
-      this.observe(name, type, ok);
+      this.recordResult(name, type, ok);
       healthy &&= ok;
       lines += ok ? `[+]${name} ok\n` : `[-]${name} failed: reason withheld\n`;
     }
@@ -105,7 +105,7 @@ export class ServerHealth {
       .send(healthy ? successBody : `${lines}${type} check failed\n`);
   }
 
-  private observe(name: string, type: string, ok: boolean): void {
+  private recordResult(name: string, type: string, ok: boolean): void {
     const key = `${name} ${type}`;
     const result = this.results.get(key) ?? { last: ok, success: 0, error: 0 };
     result.last = ok;
@@ -120,21 +120,21 @@ export class ServerHealth {
       reply.header("content-type", "text/plain; charset=utf-8").send("metrics reset\n");
       return;
     }
-    const all = [...this.results].map(([key, result]) => ({
+    const sortedResults = [...this.results].map(([key, result]) => ({
       ...result,
       name: key.split(" ")[0],
       type: key.split(" ")[1],
     }));
-    all.sort((a, b) => {
+    sortedResults.sort((a, b) => {
       if (a.name === b.name) return a.type < b.type ? -1 : 1;
       return a.name < b.name ? -1 : 1;
     });
-    const gauges = all.map(
+    const gauges = sortedResults.map(
       ({ name, type, last }) => `kubernetes_healthcheck{name="${name}",type="${type}"} ${last ? 1 : 0}`,
     );
-    const counters = [...new Set(all.map(({ name }) => name))].flatMap((name) =>
+    const counters = [...new Set(sortedResults.map(({ name }) => name))].flatMap((name) =>
       (["error", "success"] as const).flatMap((status) =>
-        all
+        sortedResults
           .filter((result) => result.name === name && result[status] > 0)
           .map(
             (result) =>
@@ -142,26 +142,26 @@ export class ServerHealth {
           ),
       ),
     );
-    const family = (name: string, type: string, help: string, lines: readonly string[]): string =>
+    const formatFamily = (name: string, type: string, help: string, lines: readonly string[]): string =>
       lines.length ? `# HELP ${name} ${help}\n# TYPE ${name} ${type}\n${lines.join("\n")}\n` : "";
-    const startSeconds = this.started / 1000;
+    const startSeconds = this.startedAt / 1000;
     reply
       .header("content-type", "text/plain; version=0.0.4; charset=utf-8; escaping=underscores")
       .header("process-start-time-unix", String(Math.floor(startSeconds)))
       .send(
-        family(
+        formatFamily(
           "kubernetes_healthcheck",
           "gauge",
           "[STABLE] This metric records the result of a single healthcheck.",
           gauges,
         ) +
-          family(
+          formatFamily(
             "kubernetes_healthchecks_total",
             "counter",
             "[STABLE] This metric records the results of all healthcheck.",
             counters,
           ) +
-          family(
+          formatFamily(
             "process_start_time_seconds",
             "gauge",
             "[ALPHA] Start time of the process since unix epoch in seconds.",

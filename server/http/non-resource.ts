@@ -74,13 +74,13 @@ export interface NonResourceOptions {
 export function nonResourceHandler(options: NonResourceOptions): NonResourceHandler {
   const { services } = options;
   const { release } = services.kinds;
-  const started = services.now();
+  const startedAt = services.now();
   const openapi = openApiHandler(services.kinds, options.aggregator);
   const pprof = pprofHandler(options.recorder);
-  const health = new ServerHealth(options.ready, started);
+  const health = new ServerHealth(options.ready, startedAt);
   const pages = new ZPages({
     now: services.now,
-    started,
+    started: startedAt,
     goVersion: release.goVersion,
     version: release.gitVersion.slice(1),
     paths: () => listRootPaths(options),
@@ -179,9 +179,9 @@ async function serveDiscovery(
     if (aggregatedType) {
       const groups = head === "api" ? kinds.groups : registeredGroups(kinds, store, "aggregated");
       // `/api` lists only the core group, and `/apis` all the others.
-      const picked = groups.filter((group) => (head === "api" ? group.name === "" : group.name !== ""));
-      const remote = await discoverAggregated(options.aggregator, kinds, picked);
-      return sendAggregated(call, aggregateDiscovery(picked, kinds.all, remote), aggregatedType);
+      const listedGroups = groups.filter((group) => (head === "api" ? group.name === "" : group.name !== ""));
+      const remote = await discoverAggregated(options.aggregator, kinds, listedGroups);
+      return sendAggregated(call, aggregateDiscovery(listedGroups, kinds.all, remote), aggregatedType);
     }
     const accepted = negotiate(accept, { transforms: false, routed });
     return sendValue(

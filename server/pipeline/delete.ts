@@ -294,13 +294,13 @@ function shouldSetFinalizer(
   policy: string,
   finalizers: readonly string[],
   finalizer: string,
-  other: string,
+  opposingFinalizer: string,
 ): boolean | undefined {
   if (options.orphanDependents !== undefined) return policy === "Orphan" ? options.orphanDependents : false;
   if (options.propagationPolicy) return options.propagationPolicy === policy;
   for (const f of finalizers) {
     if (f === finalizer) return true;
-    if (f === other) return false;
+    if (f === opposingFinalizer) return false;
   }
   return undefined;
 }

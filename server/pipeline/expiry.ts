@@ -100,20 +100,20 @@ export function startEventExpiry(
 
   const startRevision = services.store.revision;
   const startupQueue = new ExpiryQueue();
-  const steps = enqueueExisting(services.store, prefix, startRevision, startupQueue);
-  const begin = (): void => {
+  const sortSteps = enqueueExisting(services.store, prefix, startRevision, startupQueue);
+  const finishStartup = (): void => {
     existing = startupQueue;
     scheduleExpiry();
   };
   if (services.store.count(prefix) > sortedAtOnce)
     Promise.resolve(sortsAfter)
-      .then(() => forEachYielding(steps, () => {}))
-      .then(begin)
+      .then(() => forEachYielding(sortSteps, () => {}))
+      .then(finishStartup)
       .catch(reportError);
   else {
     // Run the generator to completion.
-    Array.from(steps);
-    begin();
+    Array.from(sortSteps);
+    finishStartup();
   }
   const watcher = services.store.watch({
     prefix,
@@ -128,7 +128,7 @@ export function startEventExpiry(
   return {
     stop() {
       stopped = true;
-      steps.return();
+      sortSteps.return();
       watcher.stop();
       clock.clearTimeout(timer);
     },

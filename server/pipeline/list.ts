@@ -133,8 +133,8 @@ function listPage(services: Services, kind: Kind, prefix: string, range: ListRan
     const result = store.list(prefix, { from: range.from, limit: range.limit || undefined, at: range.at });
     ensureConverted(result.entries, kind);
     const hasMore = range.limit > 0 && result.remaining > 0;
-    const found = buildPage(kind, prefix, result.entries, result, hasMore);
-    return hasMore ? { ...found, remainingItemCount: result.remaining } : found;
+    const page = buildPage(kind, prefix, result.entries, result, hasMore);
+    return hasMore ? { ...page, remainingItemCount: result.remaining } : page;
   }
   // scan until the page is full; it gets a continue token if any keys remain, even if none of them match
   const matching: KeyValue[] = [];

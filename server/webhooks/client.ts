@@ -60,10 +60,10 @@ export function createWebhookClient(
 ): WebhookClient {
   const agent = new WebhookAgent();
   const transports: WebhookTransports = { agent, servicesOnly, findProxy };
-  const trusts = new TrustCache();
+  const trustCache = new TrustCache();
   return {
     async post(to, body, timeoutSeconds) {
-      const trust = trusts.forBundle(to.caBundle);
+      const trust = trustCache.forBundle(to.caBundle);
       const location = webhookUrl(to, timeoutSeconds);
       const deadline = {
         at: performance.now() + timeoutSeconds * 1000,

@@ -72,12 +72,12 @@ export function exchange(agent: WebhookAgent, call: WebhookCall, deadline: Deadl
   return new Promise((resolve, reject) => {
     let hasResponse = false;
     let socketAddresses = "";
-    const end = (settle: () => void): void => {
+    const clearTimerAndSettle = (settle: () => void): void => {
       clearTimeout(timer);
       settle();
     };
     const fail = (error: Error): void =>
-      end(() => {
+      clearTimerAndSettle(() => {
         reject(error);
         clientRequest.destroy();
       });
@@ -105,7 +105,7 @@ export function exchange(agent: WebhookAgent, call: WebhookCall, deadline: Deadl
     });
     clientRequest.on("error", (error: NodeJS.ErrnoException) => {
       if (!hasResponse && clientRequest.reusedSocket && error.code === "ECONNRESET")
-        end(() => exchange(agent, call, deadline).then(resolve, reject));
+        clearTimerAndSettle(() => exchange(agent, call, deadline).then(resolve, reject));
       else if (hasResponse) fail(readBodyError(bodyErrorText(error.code)));
       else
         fail(
@@ -118,7 +118,7 @@ export function exchange(agent: WebhookAgent, call: WebhookCall, deadline: Deadl
       hasResponse = true;
       const { statusCode: code = 0, headers } = response;
       readResponseBody(response, headers, code < 300).then(
-        (text) => end(() => resolve({ code, headers, text })),
+        (text) => clearTimerAndSettle(() => resolve({ code, headers, text })),
         (error: Error) => fail(error),
       );
     };

@@ -93,7 +93,7 @@ export function createServiceResolver(
         ? new GoDialError(refusedMessage)
         : new SimulatedServiceError(refusedMessage, simulatedWarning(`${name}.${namespace}`));
     };
-    if (!hasEndpoints(store, namespace, name))
+    if (!hasReadyEndpoint(store, namespace, name))
       throw new GoDialError(goError(connectionError("ECONNREFUSED", host, port), host, ""));
     const podRuntime = pods?.();
     if (!podRuntime) throw noBackendError();
@@ -130,7 +130,7 @@ const simulatedWarning = (serviceName: string): string =>
   `to run it on this machine, use mockube run, or start mockube with --service ${serviceName}=127.0.0.1:PORT`;
 
 /** Whether the service has a ready endpoint. */
-function hasEndpoints(store: StoreView, namespace: string, name: string): boolean {
+function hasReadyEndpoint(store: StoreView, namespace: string, name: string): boolean {
   const slices = store
     .list(`${storagePrefix(endpointSlice)}${namespace}/`)
     .entries.map((entry) => decodeEntry(entry, endpointSlice));

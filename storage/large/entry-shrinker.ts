@@ -67,13 +67,13 @@ export class EntryShrinker {
   readonly #lastShrunk = new Map<string, unknown>();
 
   constructor(
-    private readonly step = STEP_BYTES,
+    private readonly stepBytes = STEP_BYTES,
     private readonly largeStoreEntries = LARGE_STORE_ENTRIES,
   ) {
-    this.#limit = step;
+    this.#limit = stepBytes;
   }
 
-  onCommit(events: readonly ChangeEvent[], live: () => readonly KeyValue[]): void {
+  onCommit(events: readonly ChangeEvent[], liveEntries: () => readonly KeyValue[]): void {
     if (this.#shrunkCount >= this.largeStoreEntries) {
       this.#shrinkLastCommit();
       this.#lastCommit = events;
@@ -83,8 +83,8 @@ export class EntryShrinker {
       this.#bytes += (type === "put" ? shrinkableBytes(entry) : 0) - shrinkableBytes(previous);
     this.#newestRevision = events[events.length - 1].revision;
     if (this.#bytes <= this.#limit) return;
-    if (this.#bytes > this.#limit + BUSY_STEPS * this.step) this.#scan(live());
-    else if (!this.#idleTimer) this.#scanWhenIdle(live);
+    if (this.#bytes > this.#limit + BUSY_STEPS * this.stepBytes) this.#scan(liveEntries());
+    else if (!this.#idleTimer) this.#scanWhenIdle(liveEntries);
   }
 
   /** Cancels the idle timer, which would keep a closed store in memory in a process that is never idle. */
@@ -102,7 +102,7 @@ export class EntryShrinker {
     }
   }
 
-  #scanWhenIdle(live: () => readonly KeyValue[]): void {
+  #scanWhenIdle(liveEntries: () => readonly KeyValue[]): void {
     const revisionAtStart = this.#newestRevision;
     const utilizationAtStart = performance.eventLoopUtilization();
     this.#idleTimer = setTimeout(() => {
@@ -111,29 +111,29 @@ export class EntryShrinker {
       const isQuiet =
         this.#newestRevision === revisionAtStart &&
         performance.eventLoopUtilization(utilizationAtStart).utilization < IDLE_UTILIZATION;
-      if (isQuiet) this.#scan(live());
+      if (isQuiet) this.#scan(liveEntries());
       // A scan skips the entries written since the previous scan, so they need one more. Also try again if the store
       // was busy.
-      if (hasUnscannedWrites || !isQuiet) this.#scanWhenIdle(live);
+      if (hasUnscannedWrites || !isQuiet) this.#scanWhenIdle(liveEntries);
     }, IDLE_MS).unref();
   }
 
   /** Shrinks the entries that are unchanged since the previous scan, and sets the limit for the next scan. */
-  #scan(live: readonly KeyValue[]): void {
+  #scan(liveEntries: readonly KeyValue[]): void {
     this.#bytes = 0;
-    const cold: [StoredEntry, KeyValue | undefined][] = [];
+    const unchangedEntries: [StoredEntry, KeyValue | undefined][] = [];
     let neighbour: KeyValue | undefined;
-    for (const entry of live) {
+    for (const entry of liveEntries) {
       const size = shrinkableBytes(entry);
       if (entry.revision > this.#scannedRevision) this.#bytes += size;
       else {
-        if (size > 0) cold.push([entry as StoredEntry, neighbour]);
+        if (size > 0) unchangedEntries.push([entry as StoredEntry, neighbour]);
         neighbour = entry;
       }
     }
-    void shrinkAll(cold);
-    this.#shrunkCount += cold.length;
+    void shrinkAll(unchangedEntries);
+    this.#shrunkCount += unchangedEntries.length;
     this.#scannedRevision = this.#newestRevision;
-    this.#limit = this.#bytes + this.step;
+    this.#limit = this.#bytes + this.stepBytes;
   }
 }

@@ -69,11 +69,11 @@ export class PackedLeaf {
       const { entry, packed } = packedEntries[i];
       const { key, revision } = entry;
       const sharedLength = commonPrefixLength(previousKey, key);
-      const pack = packs.get(packed.pack) ?? packs.size;
-      packs.set(packed.pack, pack);
+      const packIndex = packs.get(packed.pack) ?? packs.size;
+      packs.set(packed.pack, packIndex);
       this.#numbers[i * WORDS_PER_ENTRY + REVISION_WORD] = revision;
       this.#numbers[i * WORDS_PER_ENTRY + CREATED_WORD] = packed.pack.createRevisionAt ? 0 : entry.created;
-      this.#numbers[i * WORDS_PER_ENTRY + LOCATION_WORD] = pack * UINT16_RANGE + packed.index;
+      this.#numbers[i * WORDS_PER_ENTRY + LOCATION_WORD] = packIndex * UINT16_RANGE + packed.index;
       this.#numbers[i * WORDS_PER_ENTRY + KEY_LENGTHS_WORD] = sharedLength * UINT16_RANGE + key.length - sharedLength;
       suffixes += key.slice(sharedLength);
       previousKey = key;
@@ -106,11 +106,11 @@ export class PackedLeaf {
   slice(start = 0, end = this.length): StoredEntry[] {
     const entries: StoredEntry[] = [];
     let key = "";
-    for (let i = 0, cursor = 0; i < end; i++) {
+    for (let i = 0, suffixOffset = 0; i < end; i++) {
       const keyLengths = this.#numbers[i * WORDS_PER_ENTRY + KEY_LENGTHS_WORD];
-      const next = cursor + (keyLengths % UINT16_RANGE);
-      key = key.slice(0, Math.floor(keyLengths / UINT16_RANGE)) + this.#keySuffixes.slice(cursor, next);
-      cursor = next;
+      const suffixEnd = suffixOffset + (keyLengths % UINT16_RANGE);
+      key = key.slice(0, Math.floor(keyLengths / UINT16_RANGE)) + this.#keySuffixes.slice(suffixOffset, suffixEnd);
+      suffixOffset = suffixEnd;
       if (i < start) continue;
       const location = this.#numbers[i * WORDS_PER_ENTRY + LOCATION_WORD];
       entries.push(
@@ -132,26 +132,26 @@ export class PackedLeaf {
   #search(key: string): { readonly offset: number; readonly found: boolean } {
     /** The length of the prefix that the previous key shares with the search key. */
     let matchedLength = 0;
-    for (let i = 0, cursor = 0; i < this.length; i++) {
+    for (let i = 0, suffixOffset = 0; i < this.length; i++) {
       const keyLengths = this.#numbers[i * WORDS_PER_ENTRY + KEY_LENGTHS_WORD];
       const sharedLength = Math.floor(keyLengths / UINT16_RANGE);
-      const end = cursor + (keyLengths % UINT16_RANGE);
+      const end = suffixOffset + (keyLengths % UINT16_RANGE);
       // The previous key was smaller than the search key. If this key shares fewer than `matchedLength` characters with
       // the previous one, it is greater than the search key. If it shares more, it is still smaller.
       if (sharedLength < matchedLength) return { offset: i, found: false };
       if (sharedLength === matchedLength) {
-        while (cursor < end && this.#keySuffixes.charCodeAt(cursor) === key.charCodeAt(matchedLength)) {
-          cursor++;
+        while (suffixOffset < end && this.#keySuffixes.charCodeAt(suffixOffset) === key.charCodeAt(matchedLength)) {
+          suffixOffset++;
           matchedLength++;
         }
-        if (matchedLength === key.length) return { offset: i, found: cursor === end };
+        if (matchedLength === key.length) return { offset: i, found: suffixOffset === end };
         if (
-          cursor < end &&
-          utf8SortRank(this.#keySuffixes.charCodeAt(cursor)) > utf8SortRank(key.charCodeAt(matchedLength))
+          suffixOffset < end &&
+          utf8SortRank(this.#keySuffixes.charCodeAt(suffixOffset)) > utf8SortRank(key.charCodeAt(matchedLength))
         )
           return { offset: i, found: false };
       }
-      cursor = end;
+      suffixOffset = end;
     }
     return { offset: this.length, found: false };
   }

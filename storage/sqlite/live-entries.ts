@@ -46,19 +46,19 @@ export function readLiveEntries(
     entries = keyReader.read("", BEYOND_ALL_KEYS);
   else {
     const leadingEntries: LiveState["entries"] = keyReader.read("", seldomRead);
-    const { lazyRanges, last } = keyReader.count(seldomRead);
+    const { lazyRanges, last } = keyReader.countIntoLazyRanges(seldomRead);
     entries = leadingEntries.concat(lazyRanges, keyReader.read(last, BEYOND_ALL_KEYS));
   }
   const frequentEntries = entries.filter(
     (entry): entry is StoredEntry => entry instanceof StoredEntry && !entry.seldomRead,
   );
-  const areAllLoaded = frequentEntries.length <= readAtOnce && fetchAll(frequentEntries);
+  const areAllLoaded = frequentEntries.length <= readAtOnce && loadValues(frequentEntries);
   if (!areAllLoaded) keyReader.onDisk.push(...keyReader.frequentlyRead);
   return { entries, onDisk: keyReader.onDisk };
 }
 
 /** Loads the entries' values into memory. Returns false if it stopped at the size limit. */
-function fetchAll(entries: readonly StoredEntry[]): boolean {
+function loadValues(entries: readonly StoredEntry[]): boolean {
   let bytes = 0;
   for (const entry of entries) {
     if (bytes > MAX_FETCHED_BYTES) return false;
@@ -72,7 +72,7 @@ function fetchAll(entries: readonly StoredEntry[]): boolean {
  * Builds the query for the newest row of each key. With a single max(), SQLite takes the other columns from the row
  * with the maximum.
  */
-const newestRows = (upTo: "<" | "<="): string =>
+const newestRowsQuery = (upTo: "<" | "<="): string =>
   `SELECT key, max(revision) AS revision, deleted FROM log WHERE key > ? AND key ${upTo} ? GROUP BY key ORDER BY key LIMIT ${KEYS_PER_QUERY}`;
 
 class LiveKeyReader {
@@ -90,16 +90,16 @@ class LiveKeyReader {
   ) {
     this.#selectNextKeys = db
       .prepare(
-        `SELECT json_group_array(key), json_group_array(CASE deleted WHEN 0 THEN revision ELSE 0 END) FROM (${newestRows("<=")})`,
+        `SELECT json_group_array(key), json_group_array(CASE deleted WHEN 0 THEN revision ELSE 0 END) FROM (${newestRowsQuery("<=")})`,
       )
       .raw();
   }
 
-  /** The live entries with `first` < key <= `last`. */
-  read(first: string, last: string | Buffer): StoredEntry[] {
+  /** Reads the live entries with `lowerBound` < key <= `last`. */
+  read(lowerBound: string, last: string | Buffer): StoredEntry[] {
     this.reader.checkOpen();
     const entries: StoredEntry[] = [];
-    for (let after: string | undefined = first; after !== undefined && after !== last; ) {
+    for (let after: string | undefined = lowerBound; after !== undefined && after !== last; ) {
       const [keys, revisions] = (this.#selectNextKeys.get(after, last) as string[]).map((column) =>
         JSON.parse(column),
       ) as [string[], number[]];
@@ -120,9 +120,9 @@ class LiveKeyReader {
   }
 
   /** Counts the keys under a prefix. `last` is the greatest key, including deleted keys. */
-  count(prefix: string): { readonly lazyRanges: readonly LazyKeyRange[]; readonly last: string } {
+  countIntoLazyRanges(prefix: string): { readonly lazyRanges: readonly LazyKeyRange[]; readonly last: string } {
     const countStatement = this.db
-      .prepare(`SELECT json_quote(max(key)), sum(deleted = 0) FROM (${newestRows("<")})`)
+      .prepare(`SELECT json_quote(max(key)), sum(deleted = 0) FROM (${newestRowsQuery("<")})`)
       .raw();
     const lazyRanges: LazyKeyRange[] = [];
     for (let after = prefix; ; ) {
@@ -130,8 +130,8 @@ class LiveKeyReader {
       // The key is selected as JSON, because some drivers truncate strings at a NUL byte.
       const last = JSON.parse(lastKeyJson) as string | null;
       if (last === null) return { lazyRanges, last: after };
-      const first = after;
-      if (liveCount > 0) lazyRanges.push(new LazyKeyRange(liveCount, last, () => this.read(first, last)));
+      const lowerBound = after;
+      if (liveCount > 0) lazyRanges.push(new LazyKeyRange(liveCount, last, () => this.read(lowerBound, last)));
       after = last;
     }
   }

@@ -111,36 +111,37 @@ export function indexServices(services: Informer<Service>): (pod: Pod) => Servic
  */
 export class TriggerTimeTracker {
   /** For each Service, the times seen at its last sync: its creation time, and each pod's last readiness change. */
-  private readonly seen = new Map<string, { service: number; pods: Map<string, number> }>();
+  private readonly lastSyncByService = new Map<string, { service: number; pods: Map<string, number> }>();
 
   /**
    * Records a sync and returns its trigger time, or undefined if nothing changed. The first sync uses the Service's
    * creation time.
    */
   next(key: string, service: Service, pods: readonly Pod[]): string | undefined {
-    const last = this.seen.get(key);
-    const created = parseTime(service.metadata.creationTimestamp) ?? 0;
-    const current = { service: created, pods: new Map<string, number>() };
+    const previous = this.lastSyncByService.get(key);
+    const createdAt = parseTime(service.metadata.creationTimestamp) ?? 0;
+    const current = { service: createdAt, pods: new Map<string, number>() };
     let earliest: number | undefined;
     for (const pod of pods) {
       const readinessChangedAt = parseTime(readyCondition(pod)?.lastTransitionTime);
       if (readinessChangedAt === undefined) continue;
       current.pods.set(pod.metadata.name ?? "", readinessChangedAt);
-      if (readinessChangedAt > (last?.pods.get(pod.metadata.name ?? "") ?? Number.NEGATIVE_INFINITY))
+      if (readinessChangedAt > (previous?.pods.get(pod.metadata.name ?? "") ?? Number.NEGATIVE_INFINITY))
         earliest = Math.min(earliest ?? readinessChangedAt, readinessChangedAt);
     }
-    if (created > (last?.service ?? Number.NEGATIVE_INFINITY)) earliest = Math.min(earliest ?? created, created);
-    this.seen.set(key, current);
-    if (!last) return created ? timestamp(created) : undefined;
+    if (createdAt > (previous?.service ?? Number.NEGATIVE_INFINITY))
+      earliest = Math.min(earliest ?? createdAt, createdAt);
+    this.lastSyncByService.set(key, current);
+    if (!previous) return createdAt ? timestamp(createdAt) : undefined;
     return earliest === undefined ? undefined : timestamp(earliest);
   }
 
   /** The number of pods with a Ready condition at the Service's last sync. */
   podCount(key: string): number {
-    return this.seen.get(key)?.pods.size ?? 0;
+    return this.lastSyncByService.get(key)?.pods.size ?? 0;
   }
 
   forget(key: string): void {
-    this.seen.delete(key);
+    this.lastSyncByService.delete(key);
   }
 }

@@ -25,7 +25,7 @@ export class ExternalAttacher {
   constructor(
     private readonly ctx: ControllerContext,
     private readonly informers: Pick<AttachInformers, "volumes" | "attachments">,
-    private readonly drivers: Drivers,
+    private readonly findDriver: Drivers,
   ) {
     this.client = ctx.client.as("system:serviceaccount:kube-system:csi-attacher", "csi-attacher");
   }
@@ -41,7 +41,7 @@ export class ExternalAttacher {
   /** Attaches or detaches the VolumeAttachment with this name. */
   async syncAttachment(name: string): Promise<void> {
     const attachment = this.informers.attachments.get("", name);
-    const driver = this.drivers(attachment?.spec.attacher);
+    const driver = this.findDriver(attachment?.spec.attacher);
     if (!attachment || !driver) return;
     try {
       if (attachment.metadata.deletionTimestamp) await this.detach(attachment, driver);

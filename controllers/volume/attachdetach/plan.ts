@@ -121,9 +121,9 @@ export function planAttachments(input: AttachPlanInput): AttachPlan {
   let retryAfterMs: number | undefined;
   for (const attachment of attachments) {
     if (podsByNode.has(attachment.spec.nodeName) || attachment.metadata.deletionTimestamp) continue;
-    const wait = detachDelay(attachment, input);
-    if (wait === 0) detach.push(attachment);
-    else if (wait !== undefined) retryAfterMs = Math.min(retryAfterMs ?? wait, wait);
+    const delayMs = detachDelay(attachment, input);
+    if (delayMs === 0) detach.push(attachment);
+    else if (delayMs !== undefined) retryAfterMs = Math.min(retryAfterMs ?? delayMs, delayMs);
   }
   const attachmentByNode = new Map(attachments.map((attachment) => [attachment.spec.nodeName, attachment]));
   const unattachedNodes = [...podsByNode.keys()].filter((node) => !attachmentByNode.has(node));

@@ -49,7 +49,7 @@ export class AttachDetach {
   private readonly client: Client;
   private readonly recorder: EventRecorder;
   /** For each attachment that no pod needs, the time at which it became unneeded. */
-  private readonly unneeded = new Map<string, number>();
+  private readonly unneededSinceByAttachment = new Map<string, number>();
   /** Attachments that are about to be deleted, and must no longer appear in the node's status. */
   private readonly detaching = new Set<string>();
   /** For each volume, the nodes for which a Multi-Attach Event was recorded. */
@@ -122,17 +122,20 @@ export class AttachDetach {
       for (const [pod, volume] of volumeByPod) if (matches(pod)) return volume;
       return syncedVolume;
     };
-    const volumeOn = (node: string): PersistentVolume => volumeOfFirstPod((pod) => pod.spec.nodeName === node);
+    const volumeUsedOnNode = (node: string): PersistentVolume => volumeOfFirstPod((pod) => pod.spec.nodeName === node);
     // Volumes that share a handle can have different access modes. Plan with the volume of a pod that is still waiting,
     // because its access modes decide whether multi-attach is allowed.
     const volumeToAttach = volumeOfFirstPod(
       (pod) => !managedAttachments.some((attachment) => attachment.spec.nodeName === pod.spec.nodeName),
     );
     for (const attachment of managedAttachments) {
-      if (pods.some((pod) => pod.spec.nodeName === attachment.spec.nodeName)) this.unneeded.delete(nameOf(attachment));
-      else if (!this.unneeded.has(nameOf(attachment))) this.unneeded.set(nameOf(attachment), now);
+      if (pods.some((pod) => pod.spec.nodeName === attachment.spec.nodeName))
+        this.unneededSinceByAttachment.delete(nameOf(attachment));
+      else if (!this.unneededSinceByAttachment.has(nameOf(attachment)))
+        this.unneededSinceByAttachment.set(nameOf(attachment), now);
     }
-    const unneededSince = (attachment: VolumeAttachment): number => this.unneeded.get(nameOf(attachment)) ?? now;
+    const unneededSince = (attachment: VolumeAttachment): number =>
+      this.unneededSinceByAttachment.get(nameOf(attachment)) ?? now;
     const plan = planAttachments({
       features: this.ctx.release.features,
       volume: volumeToAttach,
@@ -144,7 +147,7 @@ export class AttachDetach {
       now,
     });
     for (const attachment of plan.detach) await this.detach(attachment, csiVolume);
-    for (const node of plan.attach) await this.attach(volumeOn(node), csiVolume, node);
+    for (const node of plan.attach) await this.attach(volumeUsedOnNode(node), csiVolume, node);
     // Record the Multi-Attach Event only once per node while its pods wait.
     const reportedNodes = new Set(
       [...(this.multiAttachReported.get(csiVolume.uniqueName) ?? [])].filter((node) =>
@@ -160,7 +163,7 @@ export class AttachDetach {
     if (reportedNodes.size) this.multiAttachReported.set(csiVolume.uniqueName, reportedNodes);
     else this.multiAttachReported.delete(csiVolume.uniqueName);
     const nextEventDelays = managedAttachments.map((attachment) =>
-      this.reportAttachFailures(attachment, volumeOn(attachment.spec.nodeName), csiVolume, pods),
+      this.reportAttachFailures(attachment, volumeUsedOnNode(attachment.spec.nodeName), csiVolume, pods),
     );
     const delayMs = Math.min(plan.again ?? Number.POSITIVE_INFINITY, ...nextEventDelays);
     // If only timeout Events are due, use a periodic timer, which `settle()` does not wait for.
@@ -297,7 +300,12 @@ export class AttachDetach {
 
   /** Forgets an attachment that is gone. */
   forget(attachment: VolumeAttachment): void {
-    for (const collection of [this.unneeded, this.detaching, this.reportedErrors, this.timedOutAttempts])
+    for (const collection of [
+      this.unneededSinceByAttachment,
+      this.detaching,
+      this.reportedErrors,
+      this.timedOutAttempts,
+    ])
       collection.delete(nameOf(attachment));
   }
 }

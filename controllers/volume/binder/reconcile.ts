@@ -93,7 +93,7 @@ export class Binder {
         const annotations = migrationAnnotations(latest, "claim");
         return annotations && { ...latest, metadata: { ...latest.metadata, annotations } };
       });
-    const input = this.planInput(claim);
+    const input = this.buildPlanInput(claim);
     const action = planClaim(claim, input);
     const statement =
       action.do === "bind"
@@ -187,7 +187,7 @@ export class Binder {
     await this.writer.claimStatus(claim, "Bound", volume);
   }
 
-  private planInput(claim: PersistentVolumeClaim): ClaimPlanInput {
+  private buildPlanInput(claim: PersistentVolumeClaim): ClaimPlanInput {
     const { volumes, classes, pods } = this.informers;
     const key = keyOf(claim);
     return {
@@ -210,15 +210,15 @@ export class Binder {
 
   private recordClaimEvent(
     claim: PersistentVolumeClaim,
-    note: { type: "Normal" | "Warning"; reason: string; message: string },
+    event: { type: "Normal" | "Warning"; reason: string; message: string },
   ): void {
-    this.events.event(asClaim(claim), note.type, note.reason, note.message);
+    this.events.event(asClaim(claim), event.type, event.reason, event.message);
   }
   private recordVolumeEvent(
     volume: PersistentVolume,
-    note: { type: "Normal" | "Warning"; reason: string; message: string },
+    event: { type: "Normal" | "Warning"; reason: string; message: string },
   ): void {
-    this.events.event(asVolume(volume), note.type, note.reason, note.message);
+    this.events.event(asVolume(volume), event.type, event.reason, event.message);
   }
   private recordProvisioningFailure(claim: PersistentVolumeClaim, message: string): void {
     this.recordClaimEvent(claim, { type: "Warning", reason: "ProvisioningFailed", message });
@@ -271,13 +271,13 @@ export class Binder {
     });
   }
 
-  private async provisionHostPath(planned: PersistentVolumeClaim, storageClass: StorageClass): Promise<void> {
-    if (planned.spec.dataSource) {
+  private async provisionHostPath(originalClaim: PersistentVolumeClaim, storageClass: StorageClass): Promise<void> {
+    if (originalClaim.spec.dataSource) {
       const text = `plugin "${HOST_PATH}" is not a CSI plugin. Only CSI plugin can provision a claim with a datasource`;
-      this.recordProvisioningFailure(planned, text);
+      this.recordProvisioningFailure(originalClaim, text);
       throw new Error(text);
     }
-    const claim = await this.setProvisioner(planned, HOST_PATH);
+    const claim = await this.setProvisioner(originalClaim, HOST_PATH);
     const name = `pvc-${claim.metadata.uid}`;
     // An earlier sync may already have created the volume.
     if (this.informers.volumes.get("", name)) return;

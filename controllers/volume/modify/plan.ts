@@ -41,15 +41,15 @@ export function planModify(claim: PersistentVolumeClaim, retryState: ModifyRetry
   if (claim.status?.phase !== "Bound") return { do: "nothing" };
   if (isSameClassRequested(claim) && retryState.isRetryDelayed) return { do: "wait" };
   if (!needsModification(claim)) return { do: "nothing" };
-  const wanted = wantedClass(claim);
+  const requestedClass = wantedClass(claim);
   const status = claim.status.modifyVolumeStatus;
   const inProgress = status?.status === "InProgress";
-  if (!wanted && !inProgress)
+  if (!requestedClass && !inProgress)
     return claim.status.conditions?.some(isModifying) ? { do: "roll-back" } : { do: "nothing" };
   // Finish the running modification if its result is unknown, or if there is no new class to switch to.
-  if (inProgress && (retryState.uncertain || !wanted))
+  if (inProgress && (retryState.uncertain || !requestedClass))
     return { do: "go-on", target: status.targetVolumeAttributesClassName ?? "" };
-  return { do: "begin", target: wanted };
+  return { do: "begin", target: requestedClass };
 }
 
 const isModifying = (condition: PersistentVolumeClaimCondition): boolean => condition.type === "ModifyingVolume";
@@ -71,12 +71,12 @@ function mergeConditions(
       before && (before.reason ?? "") === (condition.reason ?? "") && before.status === condition.status;
     return { ...condition, lastTransitionTime: isUnchanged ? before.lastTransitionTime : condition.lastProbeTime };
   };
-  const kept = old.map((before) => {
+  const updatedExisting = old.map((before) => {
     const condition = updates.find((candidate) => candidate.type === before.type);
     return condition ? withTransitionTime(condition, before) : before;
   });
   return [
-    ...kept,
+    ...updatedExisting,
     ...updates
       .filter((condition) => !old.some((before) => before.type === condition.type))
       .map((condition) => withTransitionTime(condition)),
@@ -91,11 +91,15 @@ const modifyingCondition = (time: string, message: string): PersistentVolumeClai
 });
 
 /** Marks a modification as pending because its class does not exist. Leaves the conditions unchanged. */
-export const modifyPending = (claim: PersistentVolumeClaim): PersistentVolumeClaim =>
+export const withModifyPending = (claim: PersistentVolumeClaim): PersistentVolumeClaim =>
   withClaimStatus(claim, { modifyVolumeStatus: { ...claim.status?.modifyVolumeStatus, status: "Pending" } });
 
 /** Marks a modification as in progress, before the driver is called. */
-export const modifyBegun = (claim: PersistentVolumeClaim, target: string, time: string): PersistentVolumeClaim =>
+export const withModifyInProgress = (
+  claim: PersistentVolumeClaim,
+  target: string,
+  time: string,
+): PersistentVolumeClaim =>
   withClaimStatus(claim, {
     modifyVolumeStatus: { targetVolumeAttributesClassName: target, status: "InProgress" },
     conditions: mergeConditions(claim.status?.conditions, [
@@ -104,7 +108,7 @@ export const modifyBegun = (claim: PersistentVolumeClaim, target: string, time: 
   });
 
 /** Records a driver error in the claim's status. Only an invalid argument makes the request infeasible. */
-export function modifyFailed(claim: PersistentVolumeClaim, error: DriverError, time: string): PersistentVolumeClaim {
+export function withModifyError(claim: PersistentVolumeClaim, error: DriverError, time: string): PersistentVolumeClaim {
   const target = claim.status?.modifyVolumeStatus?.targetVolumeAttributesClassName ?? "";
   const outcome = DriverError.isFinal(error) ? "failed. Waiting for retry." : "is still in progress.";
   return withClaimStatus(claim, {
@@ -129,7 +133,7 @@ export function modifyFailed(claim: PersistentVolumeClaim, error: DriverError, t
  * Returns a copy of the claim with `target` as its current class, and with the modification's status and conditions
  * removed.
  */
-export function modifyDone(claim: PersistentVolumeClaim, target: string): PersistentVolumeClaim {
+export function withModifyCompleted(claim: PersistentVolumeClaim, target: string): PersistentVolumeClaim {
   const conditions = (claim.status?.conditions ?? []).filter((condition) => !isModifyCondition(condition));
   const done = withClaimStatus(claim, { currentVolumeAttributesClassName: target, conditions });
   const { modifyVolumeStatus: _, ...status } = done.status ?? {};
@@ -137,5 +141,5 @@ export function modifyDone(claim: PersistentVolumeClaim, target: string): Persis
 }
 
 /** Removes the ModifyingVolume condition, keeping the last error in the claim's conditions. */
-export const clearModifyStatus = (claim: PersistentVolumeClaim): PersistentVolumeClaim =>
+export const withoutModifyingCondition = (claim: PersistentVolumeClaim): PersistentVolumeClaim =>
   withClaimStatus(claim, { conditions: claim.status?.conditions?.filter((condition) => !isModifying(condition)) });

@@ -19,15 +19,15 @@ import { DriverError } from "../driver/errors.js";
 import { RETRY_MAX_MS, RETRY_START_MS, SlowSet } from "../expansion/slow-set.js";
 import { createWriter, type VolumeWriter } from "../write.js";
 import {
-  clearModifyStatus,
   isSameClassRequested,
-  modifyBegun,
-  modifyDone,
-  modifyFailed,
-  modifyPending,
   needsModification,
   planModify,
   wantedClass,
+  withModifyCompleted,
+  withModifyError,
+  withModifyInProgress,
+  withModifyPending,
+  withoutModifyingCondition,
 } from "./plan.js";
 
 /**
@@ -48,7 +48,7 @@ interface ModifierInformers {
 }
 
 export class VolumeModifier {
-  private readonly write: VolumeWriter;
+  private readonly writer: VolumeWriter;
   private readonly backoff = exponentialBackoff(RETRY_START_MS, RETRY_MAX_MS);
   #uncertain: Set<string> | undefined;
   private readonly infeasibleDelays: SlowSet;
@@ -56,10 +56,10 @@ export class VolumeModifier {
   constructor(
     private readonly ctx: ControllerContext,
     private readonly informers: ModifierInformers,
-    private readonly drivers: Drivers,
+    private readonly findDriver: Drivers,
   ) {
     this.infeasibleDelays = new SlowSet(ctx.clock);
-    this.write = createWriter(ctx.client.as("system:serviceaccount:kube-system:csi-resizer", "csi-resizer"));
+    this.writer = createWriter(ctx.client.as("system:serviceaccount:kube-system:csi-resizer", "csi-resizer"));
   }
 
   /**
@@ -86,7 +86,7 @@ export class VolumeModifier {
     const { namespace, name } = splitKey(key);
     const claim = this.informers.claims.get(namespace, name);
     const volume = claim?.spec.volumeName ? this.informers.volumes.get("", claim.spec.volumeName) : undefined;
-    const driver = this.drivers(volume?.spec.csi?.driver);
+    const driver = this.findDriver(volume?.spec.csi?.driver);
     if (!claim || !volume || !canModify(driver)) return undefined;
     if (!isSameClassRequested(claim)) this.infeasibleDelays.end(key);
     const delayMs = this.infeasibleDelays.remainingMs(key);
@@ -99,7 +99,7 @@ export class VolumeModifier {
         return { requeueAfterMs: delayMs };
       case "roll-back":
         events.event(asClaim(claim), "Normal", "VolumeModifyCanceled", "Cancelled modify.");
-        await this.write.updateClaimStatus(claim, clearModifyStatus);
+        await this.writer.updateClaimStatus(claim, withoutModifyingCondition);
         return undefined;
       case "begin":
       case "go-on": {
@@ -107,13 +107,13 @@ export class VolumeModifier {
         if (!attributes) {
           events.event(asClaim(claim), "Warning", "VolumeModifyFailed", `VAC "${plan.target}" does not exist.`);
           if (plan.do === "go-on") return { requeueAfterMs: this.backoff.next(key) };
-          await this.write.updateClaimStatus(claim, modifyPending);
+          await this.writer.updateClaimStatus(claim, withModifyPending);
           return undefined;
         }
         let latestClaim = claim;
         if (plan.do === "begin") {
-          latestClaim = await this.write.updateClaimStatus(claim, (current) =>
-            modifyBegun(current, plan.target, this.currentTimestamp()),
+          latestClaim = await this.writer.updateClaimStatus(claim, (current) =>
+            withModifyInProgress(current, plan.target, this.currentTimestamp()),
           );
           events.event(
             asClaim(latestClaim),
@@ -143,28 +143,28 @@ export class VolumeModifier {
       await driver.modify(volume, attributes.parameters ?? {});
     } catch (error) {
       if (!(error instanceof DriverError)) throw error;
-      const final = DriverError.isFinal(error);
-      if (final) this.uncertain.delete(key);
+      const isFinalError = DriverError.isFinal(error);
+      if (isFinalError) this.uncertain.delete(key);
       else this.uncertain.add(key);
-      const failedClaim = await this.write.updateClaimStatus(claim, (current) =>
-        modifyFailed(current, error, this.currentTimestamp()),
+      const failedClaim = await this.writer.updateClaimStatus(claim, (current) =>
+        withModifyError(current, error, this.currentTimestamp()),
       );
       if (failedClaim.status?.modifyVolumeStatus?.status === "Infeasible") this.infeasibleDelays.begin(key);
       events.event(
         asClaim(failedClaim),
         "Warning",
         "VolumeModifyFailed",
-        final ? error.message : `${error.message}. Still modifying to VAC ${target}`,
+        isFinalError ? error.message : `${error.message}. Still modifying to VAC ${target}`,
       );
       return { requeueAfterMs: this.backoff.next(key) };
     }
     this.forget(key);
     // Update the volume first, so that the claim never reports a class that its volume does not have yet.
-    await this.write.volume(volume, (current) => ({
+    await this.writer.volume(volume, (current) => ({
       ...current,
       spec: { ...current.spec, volumeAttributesClassName: target },
     }));
-    await this.write.updateClaimStatus(claim, (current) => modifyDone(current, target));
+    await this.writer.updateClaimStatus(claim, (current) => withModifyCompleted(current, target));
     events.event(
       asClaim(claim),
       "Normal",

@@ -23,7 +23,11 @@ import { createWriter, type VolumeWriter } from "../write.js";
 import { type ProtectionAction, planClaimProtection, planVolumeProtection, podHoldsClaim } from "./plan.js";
 import { planUnusedCondition } from "./unused.js";
 
-function apply<T extends KubeMeta>(object: T, action: ProtectionAction, finalizer: string): T | undefined {
+function applyFinalizerAction<T extends KubeMeta>(
+  object: T,
+  action: ProtectionAction,
+  finalizer: string,
+): T | undefined {
   if (action === "leave") return undefined;
   return action === "add" ? withFinalizer(object, finalizer) : withoutFinalizer(object, finalizer);
 }
@@ -55,41 +59,45 @@ export class Protection {
     const claim = this.claims.get(namespace, name);
     const users = this.pods.byIndex(PODS_BY_CLAIM, key);
     if (!claim || planClaimProtection(claim, users) === "leave") {
-      const isProtected = claim?.metadata.deletionTimestamp && hasFinalizer(claim, CLAIM_PROTECTION);
-      const holders = isProtected ? users.filter((pod) => podHoldsClaim(pod, claim)) : [];
-      this.claimNotes.record(key, isProtected ? [explainProtectedClaim(claim, holders)] : undefined);
+      const isDeletionBlocked = claim?.metadata.deletionTimestamp && hasFinalizer(claim, CLAIM_PROTECTION);
+      const holders = isDeletionBlocked ? users.filter((pod) => podHoldsClaim(pod, claim)) : [];
+      this.claimNotes.record(key, isDeletionBlocked ? [explainProtectedClaim(claim, holders)] : undefined);
       if (claim) await this.syncUnusedCondition(claim, users);
       return;
     }
     this.claimNotes.record(key);
     // Plan again inside the commit, where the informers are up to date, so that no new pod is missed.
     const decide = (current: PersistentVolumeClaim): PersistentVolumeClaim | undefined =>
-      apply(current, planClaimProtection(current, this.pods.byIndex(PODS_BY_CLAIM, key)), CLAIM_PROTECTION);
+      applyFinalizerAction(
+        current,
+        planClaimProtection(current, this.pods.byIndex(PODS_BY_CLAIM, key)),
+        CLAIM_PROTECTION,
+      );
     // Removing the last finalizer deletes the object, so NotFound is expected.
     await this.claimWriter.claim(claim, decide).catch(ignoreErrors(isNotFound));
   }
 
   private async syncUnusedCondition(claim: PersistentVolumeClaim, pods: readonly Pod[]): Promise<void> {
-    const update = (current: PersistentVolumeClaim): PersistentVolumeClaim | undefined =>
+    const withUnusedCondition = (current: PersistentVolumeClaim): PersistentVolumeClaim | undefined =>
       planUnusedCondition(current, pods, this.ctx.release.features, this.ctx.clock.now());
-    if (!update(claim)) return;
+    if (!withUnusedCondition(claim)) return;
     const { namespace = "", name = "" } = claim.metadata;
     await this.claimClient
       .resource(CLAIMS)
-      .modify(namespace, name, update, { subresource: "status" })
+      .modify(namespace, name, withUnusedCondition, { subresource: "status" })
       .catch(ignoreErrors(isNotFound));
   }
 
   async syncVolume(name: string): Promise<void> {
     const volume = this.volumes.get("", name);
     if (!volume || planVolumeProtection(volume) === "leave") {
-      const isProtected = volume?.metadata.deletionTimestamp && hasFinalizer(volume, VOLUME_PROTECTION);
-      this.volumeNotes.record(name, isProtected ? [explainProtectedVolume(volume)] : undefined);
+      const isDeletionBlocked = volume?.metadata.deletionTimestamp && hasFinalizer(volume, VOLUME_PROTECTION);
+      this.volumeNotes.record(name, isDeletionBlocked ? [explainProtectedVolume(volume)] : undefined);
       return;
     }
     this.volumeNotes.record(name);
     await this.volumeWriter
-      .volume(volume, (current) => apply(current, planVolumeProtection(current), VOLUME_PROTECTION))
+      .volume(volume, (current) => applyFinalizerAction(current, planVolumeProtection(current), VOLUME_PROTECTION))
       .catch(ignoreErrors(isNotFound));
   }
 }

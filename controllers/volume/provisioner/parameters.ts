@@ -57,25 +57,23 @@ export interface SidecarParameters {
  * Reads the templates for a Secret's name and namespace, under their current or deprecated parameter names. Source:
  * verifyAndGetSecretNameAndNamespaceTemplate.
  */
-function findTemplates(purpose: SecretUse, parameters: Parameters): SecretName | undefined {
+function findTemplates(use: SecretUse, parameters: Parameters): SecretName | undefined {
   const valuesOf = (part: string): string[] =>
     [
-      `${PREFIX}${SECRET_USES[purpose]}secret-${part.toLowerCase()}`,
-      ...(USES_WITH_DEPRECATED_NAMES.includes(purpose) ? [`csi${purpose}Secret${part}`] : []),
+      `${PREFIX}${SECRET_USES[use]}secret-${part.toLowerCase()}`,
+      ...(USES_WITH_DEPRECATED_NAMES.includes(use) ? [`csi${use}Secret${part}`] : []),
     ].flatMap((key) => parameters[key] ?? []);
   const names = valuesOf("Name");
   const namespaces = valuesOf("Namespace");
   const invalid = (reason: string): Error =>
-    new Error(
-      `failed to get ${purpose === "Default" ? "default " : ""}name and namespace template from params: ${reason}`,
-    );
+    new Error(`failed to get ${use === "Default" ? "default " : ""}name and namespace template from params: ${reason}`);
   if (names.length > 1 || namespaces.length > 1)
-    throw invalid(`${purpose} secrets specified in parameters with both "csi" and "${PREFIX}" keys`);
+    throw invalid(`${use} secrets specified in parameters with both "csi" and "${PREFIX}" keys`);
   if (names.length !== namespaces.length)
-    throw invalid(`either name and namespace for ${purpose} secrets specified, Both must be specified`);
+    throw invalid(`either name and namespace for ${use} secrets specified, Both must be specified`);
   if (names.length === 0) return undefined;
   if (!names[0] || !namespaces[0])
-    throw invalid(`${purpose} secrets specified in parameters but value of either namespace or name is empty`);
+    throw invalid(`${use} secrets specified in parameters but value of either namespace or name is empty`);
   return { name: names[0], namespace: namespaces[0] };
 }
 
@@ -105,12 +103,12 @@ function resolveTemplate(template: string, tokens: ReadonlyMap<string, string>, 
 }
 
 function findSecret(
-  purpose: SecretUse,
+  use: SecretUse,
   parameters: Parameters,
   volumeName: string,
   { metadata: { name = "", namespace = "", annotations = {} } }: PersistentVolumeClaim,
 ): SecretName | undefined {
-  const templates = findTemplates(purpose, parameters) ?? findTemplates("Default", parameters);
+  const templates = findTemplates(use, parameters) ?? findTemplates("Default", parameters);
   if (!templates) return undefined;
   // The namespace template cannot use the claim's name or annotations, or the claim's author could choose the Secret's
   // namespace.
@@ -134,16 +132,16 @@ export function readSidecarParameters(
     .filter(([key]) => key.toLowerCase() === "fstype" || key === FS_TYPE)
     .map(([, value]) => value);
   if (fsTypes.length > 1) throw new Error(`fstype specified in parameters with both "fstype" and "${FS_TYPE}" keys`);
-  const secret = (use: SecretUse): SecretName | undefined => findSecret(use, parameters, volumeName, claim);
-  const provisionerSecret = secret("Provisioner");
+  const secretFor = (use: SecretUse): SecretName | undefined => findSecret(use, parameters, volumeName, claim);
+  const provisionerSecret = secretFor("Provisioner");
   const secretRefs = {
-    controllerPublishSecretRef: secret("ControllerPublish"),
-    nodeStageSecretRef: secret("NodeStage"),
-    nodePublishSecretRef: secret("NodePublish"),
-    controllerExpandSecretRef: secret("ControllerExpand"),
-    nodeExpandSecretRef: secret("NodeExpand"),
+    controllerPublishSecretRef: secretFor("ControllerPublish"),
+    nodeStageSecretRef: secretFor("NodeStage"),
+    nodePublishSecretRef: secretFor("NodePublish"),
+    controllerExpandSecretRef: secretFor("ControllerExpand"),
+    nodeExpandSecretRef: secretFor("NodeExpand"),
   };
-  const modifySecret = secret("ControllerModify");
+  const modifySecret = secretFor("ControllerModify");
   const unknownEntry = entries.find(([key]) => key.startsWith(PREFIX) && !KNOWN_PARAMETERS.has(key));
   if (unknownEntry)
     throw new Error(

@@ -50,14 +50,14 @@ import { readSidecarParameters, type SidecarParameters } from "./parameters.js";
 import {
   CLAIMS_BY_SOURCE,
   CLONING_PROTECTION,
-  claimSource,
   dataSourceOf,
   hasPopulator,
+  requireCloneSource,
   snapshotSource,
   sourceKey,
-  unsupportedClaim,
+  unsupportedFeatureError,
 } from "./source.js";
-import { chooseNode, moveToSource } from "./topology.js";
+import { chooseNode, chooseNodeNearSource } from "./topology.js";
 
 interface ProvisionerInformers {
   readonly claims: Informer<PersistentVolumeClaim>;
@@ -97,13 +97,13 @@ export const driverForVolume = (drivers: Drivers, volume: PersistentVolume): Vol
   drivers(annotation(volume, MIGRATED_TO)) ?? drivers(annotation(volume, PROVISIONED_BY) ?? volume.spec.csi?.driver);
 
 /**
- * Builds the PersistentVolume for a provisioned claim, which the binder then marks as Bound. `sidecar` is absent for
- * non-CSI drivers.
+ * Builds the PersistentVolume for a provisioned claim, which the binder then marks as Bound. `sidecarParameters` is
+ * omitted for non-CSI drivers.
  */
-function provisionedVolume(
+function buildPersistentVolume(
   request: ProvisionRequest,
   provisioned: Provisioned,
-  sidecar?: SidecarParameters,
+  sidecarParameters?: SidecarParameters,
 ): PersistentVolume {
   const { claim, storageClass, name } = request;
   const policy = storageClass.reclaimPolicy ?? "Delete";
@@ -113,13 +113,17 @@ function provisionedVolume(
     metadata: {
       name,
       ...(provisioned.labels && { labels: { ...provisioned.labels } }),
-      annotations: { ...provisioned.annotations, ...sidecar?.annotations, [PROVISIONED_BY]: storageClass.provisioner },
-      ...(sidecar && policy === "Delete" ? { finalizers: [EXTERNAL_FINALIZER] } : {}),
+      annotations: {
+        ...provisioned.annotations,
+        ...sidecarParameters?.annotations,
+        [PROVISIONED_BY]: storageClass.provisioner,
+      },
+      ...(sidecarParameters && policy === "Delete" ? { finalizers: [EXTERNAL_FINALIZER] } : {}),
     },
     spec: {
       capacity: { storage: provisioned.capacity },
       ...provisioned.source,
-      ...(provisioned.source.csi && { csi: { ...provisioned.source.csi, ...sidecar?.secretRefs } }),
+      ...(provisioned.source.csi && { csi: { ...provisioned.source.csi, ...sidecarParameters?.secretRefs } }),
       accessModes: claim.spec.accessModes,
       claimRef: claimReference(claim),
       persistentVolumeReclaimPolicy: policy,
@@ -243,33 +247,37 @@ export class ExternalProvisioner {
     driver: VolumeDriver,
     name: string,
   ): Promise<void> {
-    const unsupported = unsupportedClaim(claim, driver);
+    const unsupported = unsupportedFeatureError(claim, driver);
     if (unsupported !== undefined) throw new Error(unsupported);
     const { nodes } = this.informers;
     const selectedNode = annotation(claim, SELECTED_NODE);
     const chosenNode = selectedNode ? nodes.get("", selectedNode) : chooseNode(claim, storageClass, nodes.list());
-    const source = await this.resolveDataSource(claim, storageClass);
-    const sidecar = driver.isCsi ? readSidecarParameters(storageClass.parameters ?? {}, name, claim) : undefined;
-    if (sidecar?.provisionerSecret) await requireSecret(this.client, sidecar.provisionerSecret);
+    const source = await this.prepareDataSource(claim, storageClass);
+    const sidecarParameters = driver.isCsi
+      ? readSidecarParameters(storageClass.parameters ?? {}, name, claim)
+      : undefined;
+    if (sidecarParameters?.provisionerSecret) await requireSecret(this.client, sidecarParameters.provisionerSecret);
     const request: ProvisionRequest = {
       claim,
       storageClass,
       name,
-      node: moveToSource(chosenNode, source, storageClass, () => nodes.list()),
+      node: chooseNodeNearSource(chosenNode, source, storageClass, () => nodes.list()),
       source,
-      parameters: sidecar?.forDriver ?? storageClass.parameters,
-      fsType: sidecar?.fsType,
+      parameters: sidecarParameters?.forDriver ?? storageClass.parameters,
+      fsType: sidecarParameters?.fsType,
       mutableParameters: this.mutableParameters(claim, driver),
     };
     const provisioned = await driver.provision(request);
-    await this.client.resource<PersistentVolume>(VOLUMES).create("", provisionedVolume(request, provisioned, sidecar));
+    await this.client
+      .resource<PersistentVolume>(VOLUMES)
+      .create("", buildPersistentVolume(request, provisioned, sidecarParameters));
   }
 
   /**
    * Resolves a claim's dataSource to a volume or snapshot, or returns undefined if it has none. If the source is
    * another claim, also adds the cloning finalizer to that claim.
    */
-  private async resolveDataSource(
+  private async prepareDataSource(
     claim: PersistentVolumeClaim,
     storageClass: StorageClass,
   ): Promise<ContentSource | undefined> {
@@ -283,7 +291,7 @@ export class ExternalProvisioner {
       source =
         dataSource.kind === "VolumeSnapshot"
           ? await this.resolveSnapshotSource(claim, storageClass, dataSource.name)
-          : claimSource(claim, storageClass, {
+          : requireCloneSource(claim, storageClass, {
               claim: sourceClaim,
               volume: sourceClaim?.spec.volumeName ? volumes.get("", sourceClaim.spec.volumeName) : undefined,
             });

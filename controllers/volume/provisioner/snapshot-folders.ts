@@ -9,7 +9,7 @@ import { join } from "node:path";
 import { copyTree } from "./copy-tree.js";
 
 /** A folder, and the record of its files' owners (containers/files/disk.ts). */
-interface RecordedFolder {
+interface FolderWithOwners {
   readonly files: string;
   readonly owners: string;
 }
@@ -26,7 +26,7 @@ export interface SnapshotFolders {
   remove(handle: string): void;
 }
 
-function copyRecorded(from: RecordedFolder, to: RecordedFolder): void {
+function copyWithOwners(from: FolderWithOwners, to: FolderWithOwners): void {
   mkdirSync(to.files, { recursive: true });
   copyTree(from.files, to.files);
   if (existsSync(from.owners)) copyFileSync(from.owners, to.owners);
@@ -35,10 +35,13 @@ function copyRecorded(from: RecordedFolder, to: RecordedFolder): void {
 
 /** Creates the snapshot storage under `root`. `path` maps a volume name to its directory there. */
 export function createSnapshotFolders(root: string, path: (volumeName: string) => string): SnapshotFolders {
-  const volumeFolder = (name: string): RecordedFolder => ({ files: path(name), owners: join(root, `.${name}.owners`) });
+  const volumeFolder = (name: string): FolderWithOwners => ({
+    files: path(name),
+    owners: join(root, `.${name}.owners`),
+  });
   const folderName = (handle: string): string =>
     `snapshot_${createHash("sha256").update(handle).digest("hex").slice(0, 32)}`;
-  const snapshotContents = (folder: string): RecordedFolder => ({
+  const snapshotContents = (folder: string): FolderWithOwners => ({
     files: join(folder, "files"),
     owners: join(folder, "owners"),
   });
@@ -55,13 +58,13 @@ export function createSnapshotFolders(root: string, path: (volumeName: string) =
     fill(staging);
     renameSync(staging, target);
   };
-  const fillVolume = (from: RecordedFolder, to: string): void =>
-    createAtomically(to, (files) => copyRecorded(from, { ...volumeFolder(to), files }));
+  const fillVolume = (from: FolderWithOwners, to: string): void =>
+    createAtomically(to, (files) => copyWithOwners(from, { ...volumeFolder(to), files }));
   return {
     copy: (from, to) => fillVolume(volumeFolder(from), to),
     take: (handle, volumeName, metadata) =>
       createAtomically(folderName(handle), (folder) => {
-        copyRecorded(volumeFolder(volumeName), snapshotContents(folder));
+        copyWithOwners(volumeFolder(volumeName), snapshotContents(folder));
         writeFileSync(metadataFile(folder), JSON.stringify(metadata));
       }),
     find(handle) {

@@ -34,7 +34,7 @@ export const hasPopulator = (claim: PersistentVolumeClaim): boolean => {
 };
 
 /** Returns an error message if the claim needs a feature that the driver lacks. Source: checkDriverCapabilities. */
-export function unsupportedClaim(claim: PersistentVolumeClaim, driver: VolumeDriver): string | undefined {
+export function unsupportedFeatureError(claim: PersistentVolumeClaim, driver: VolumeDriver): string | undefined {
   const source = dataSourceOf(claim);
   if (!driver.isCsi)
     // Reject a data source, with the message from pv_controller.go. Real non-CSI provisioners ignore it, and create an
@@ -67,7 +67,7 @@ const modeOf = (spec: { volumeMode?: string }): string => spec.volumeMode ?? "Fi
  * Checks that the source claim can be cloned, and returns its volume. Otherwise throws the error that
  * external-provisioner would report. Source: getPVCSource.
  */
-export function claimSource(
+export function requireCloneSource(
   claim: PersistentVolumeClaim,
   { provisioner }: StorageClass,
   cloneSource: CloneSource,

@@ -61,7 +61,7 @@ export function chooseNode(
  * Returns a node in the same topology as a clone's source, preferring `chosen`. Throws if there is none. Source:
  * aws-ebs-csi-driver checkSourceTopology, gce-pd cloningLocationRequirements.
  */
-export function moveToSource(
+export function chooseNodeNearSource(
   chosen: Node | undefined,
   source: ContentSource | undefined,
   storageClass: StorageClass,

@@ -2,7 +2,7 @@ import { isInZone, normalizeZone } from "../../corefile/zones.js";
 import { type DnsAddress, formatAddress, parseAddress } from "../../wire/address.js";
 
 /** The maximum length of a name in the file, in bytes. */
-const MAX_WORD = 1024;
+const MAX_NAME_BYTES = 1024;
 
 /**
  * The content of a hosts file: addresses by name (`*.` before a name is a wildcard), and names by address. Immutable.
@@ -29,16 +29,16 @@ export function parseHosts(text: string, zones: readonly string[], reverse: bool
   const addresses = new Map<string, DnsAddress[]>();
   const names = new Map<string, string[]>();
   for (const line of text.split("\n")) {
-    const [first = "", ...rest] = line
+    const [addressText = "", ...hostNames] = line
       .replace(/#.*/s, "")
       .split(/[ \t\v\f\r]+/)
       .filter(Boolean);
     // Strip an IPv6 zone ID, as in `fe80::1%eth0`.
-    const address = parseAddress(first.replace(/%.*/s, ""));
+    const address = parseAddress(addressText.replace(/%.*/s, ""));
     if (!address) continue;
-    for (const word of rest) {
-      const name = normalizeZone(word);
-      if (Buffer.byteLength(word) > MAX_WORD || !zones.some((zone) => isInZone(name, zone))) continue;
+    for (const hostName of hostNames) {
+      const name = normalizeZone(hostName);
+      if (Buffer.byteLength(hostName) > MAX_NAME_BYTES || !zones.some((zone) => isInZone(name, zone))) continue;
       push(addresses, name, address);
       if (reverse && !name.startsWith("*.")) push(names, formatAddress(address), name);
     }

@@ -44,7 +44,7 @@ export const DEFAULT_OPTIONS: AnswerOptions = {
 const DNS_VERSION = "1.1.0";
 const DNS_VERSION_TTL = 28800;
 /** How many CNAME records are followed. */
-const MAX_CHAIN = 10;
+const MAX_CNAME_CHAIN = 10;
 
 /** The target of a name: either an IP address, with a host and port for SRV records, or a CNAME target. */
 type NameTarget =
@@ -110,7 +110,7 @@ const primaryZone = (options: AnswerOptions): string => options.zones.find((zone
 const matchesPort = (port: ZonePort, name: string, protocol: string): boolean =>
   (name === "" || name === port.name) && (protocol === "" || protocol === port.protocol);
 
-const unprefixed = (label: string): string => (label.startsWith("_") ? label.slice(1) : label);
+const withoutUnderscore = (label: string): string => (label.startsWith("_") ? label.slice(1) : label);
 
 function findServiceTargets(query: ZoneQuery, zone: ZoneView): readonly NameTarget[] | NoSuchName {
   const { base } = query;
@@ -119,10 +119,10 @@ function findServiceTargets(query: ZoneQuery, zone: ZoneView): readonly NameTarg
   const leadingLabels = base.slice(0, -3);
   // One label before the Service names an endpoint. Two labels name a port and a protocol, with optional underscores.
   const host = leadingLabels.length === 1 ? leadingLabels[0] : "";
-  const [port, protocol] = leadingLabels.length === 2 ? leadingLabels.map(unprefixed) : ["", ""];
+  const [port, protocol] = leadingLabels.length === 2 ? leadingLabels.map(withoutUnderscore) : ["", ""];
   const found = zone.service(namespace, service);
   if (!found) return undefined;
-  const serviceName = `${found.name}.${found.namespace}.svc.${query.zone}`;
+  const serviceDomain = `${found.name}.${found.namespace}.svc.${query.zone}`;
   // An ExternalName Service has no endpoint or port names, and an IP address cannot be a CNAME target.
   if (found.kind === "ExternalName")
     return leadingLabels.length > 0 || parseAddress(found.externalName) ? undefined : [{ alias: found.externalName }];
@@ -133,7 +133,7 @@ function findServiceTargets(query: ZoneQuery, zone: ZoneView): readonly NameTarg
         if (matchesPort(endpointPort, port, protocol))
           targets.push(
             endpoint.address
-              ? { address: endpoint.address, host: `${endpoint.host}.${serviceName}`, port: endpointPort.port }
+              ? { address: endpoint.address, host: `${endpoint.host}.${serviceDomain}`, port: endpointPort.port }
               : { alias: endpoint.alias },
           );
       }
@@ -142,7 +142,7 @@ function findServiceTargets(query: ZoneQuery, zone: ZoneView): readonly NameTarg
   }
   for (const endpointPort of found.ports) {
     if (matchesPort(endpointPort, port, protocol))
-      for (const address of found.addresses) targets.push({ address, host: serviceName, port: endpointPort.port });
+      for (const address of found.addresses) targets.push({ address, host: serviceDomain, port: endpointPort.port });
   }
   return targets.length ? targets : undefined;
 }
@@ -188,8 +188,11 @@ const isNameServer = (query: ZoneQuery): boolean =>
   query.zone === query.zone.toLowerCase();
 
 /** Like `lookup`, except that the zone's name server exists too, without any targets. */
-const resolve = (query: ZoneQuery, zone: ZoneView, options: AnswerOptions): readonly NameTarget[] | NoSuchName =>
-  isNameServer(query) ? [] : lookup(query, zone, options);
+const lookupIncludingNameServer = (
+  query: ZoneQuery,
+  zone: ZoneView,
+  options: AnswerOptions,
+): readonly NameTarget[] | NoSuchName => (isNameServer(query) ? [] : lookup(query, zone, options));
 
 /**
  * Builds a name's A or AAAA records, following CNAMEs within the zone. A CNAME is omitted if its target is in the zone
@@ -200,9 +203,9 @@ function addressRecords(
   family: 4 | 6,
   zone: ZoneView,
   options: AnswerOptions,
-  chain: readonly string[] = [],
+  followedAliases: readonly string[] = [],
 ): readonly ResourceRecord[] | NoSuchName {
-  const targets = resolve(query, zone, options);
+  const targets = lookupIncludingNameServer(query, zone, options);
   if (!targets) return undefined;
   const records: ResourceRecord[] = [];
   const seen = new Set<string>();
@@ -220,7 +223,11 @@ function addressRecords(
     const alias = target.alias.replace(/\.$/, "");
     const labels = alias.split(".");
     // Skip a CNAME that points to the name itself or below it, because resolving it would loop.
-    if (endsWith(lower(labels), lower(query.name.split("."))) || chain.length > MAX_CHAIN || chain.includes(alias))
+    if (
+      endsWith(lower(labels), lower(query.name.split("."))) ||
+      followedAliases.length > MAX_CNAME_CHAIN ||
+      followedAliases.includes(alias)
+    )
       continue;
     const record: ResourceRecord = { name: query.name, ttl: options.ttl, data: { type: TYPE.CNAME, target: alias } };
     const aliasQuery = matchZone(labels, options);
@@ -229,7 +236,7 @@ function addressRecords(
       records.push(record);
       continue;
     }
-    const aliasRecords = addressRecords(aliasQuery, family, zone, options, [...chain, alias]);
+    const aliasRecords = addressRecords(aliasQuery, family, zone, options, [...followedAliases, alias]);
     if (aliasRecords?.length) records.push(record, ...aliasRecords);
   }
   return records;
@@ -240,7 +247,7 @@ function addressRecords(
  * endpoint ports, before duplicates are removed. Source: CoreDNS plugin/backend_lookup.go SRV.
  */
 function srvRecords(query: ZoneQuery, zone: ZoneView, options: AnswerOptions): AnswerRecords | NoSuchName {
-  const targets = resolve(query, zone, options)?.filter((target) => target.address !== undefined);
+  const targets = lookupIncludingNameServer(query, zone, options)?.filter((target) => target.address !== undefined);
   if (!targets) return undefined;
   // Each target gets an equal share of 100, but at least 1.
   const weight = Math.floor((100 / (100 * targets.length)) * 100) || 1;
@@ -301,7 +308,7 @@ function txtRecords(query: ZoneQuery, zone: ZoneView, options: AnswerOptions): A
 }
 
 function cnameRecords(query: ZoneQuery, zone: ZoneView, options: AnswerOptions): AnswerRecords | NoSuchName {
-  const targets = resolve(query, zone, options);
+  const targets = lookupIncludingNameServer(query, zone, options);
   if (!targets) return undefined;
   const alias = targets[0]?.alias?.replace(/\.$/, "");
   return {
@@ -310,7 +317,7 @@ function cnameRecords(query: ZoneQuery, zone: ZoneView, options: AnswerOptions):
   };
 }
 
-function soa(query: ZoneQuery, zone: ZoneView, options: AnswerOptions): ResourceRecord {
+function soaRecord(query: ZoneQuery, zone: ZoneView, options: AnswerOptions): ResourceRecord {
   const data: RecordData = {
     type: TYPE.SOA,
     primary: `ns.dns.${query.zone}`,
@@ -346,9 +353,9 @@ function findRecords(
       return cnameRecords(query, zone, options);
     case TYPE.SOA:
       // A SOA query never gets NXDOMAIN, so names below the apex need no lookup.
-      return { answers: query.base.length === 0 ? [soa(query, zone, options)] : [] };
+      return { answers: query.base.length === 0 ? [soaRecord(query, zone, options)] : [] };
     default:
-      return resolve(query, zone, options) && { answers: [] };
+      return lookupIncludingNameServer(query, zone, options) && { answers: [] };
   }
 }
 
@@ -368,7 +375,7 @@ export function answerFromZone(question: DnsQuestion, zone: ZoneView, options: A
   return {
     ...emptyAnswer(found ? RCODE.NOERROR : RCODE.NXDOMAIN),
     aa: true,
-    authorities: [soa(query, zone, options)],
+    authorities: [soaRecord(query, zone, options)],
   };
 }
 

@@ -48,8 +48,8 @@ class FilteredZoneView implements ZoneView {
   service(namespace: string, name: string): ZoneService | undefined {
     const service = this.zone.service(namespace, name);
     if (!service || (this.options.labels && !this.options.labels(service.labels))) return undefined;
-    const empty = (): boolean => this.endpoints(namespace, name).length === 0;
-    return this.options.ignoreEmpty && service.kind === "ClusterIP" && empty() ? undefined : service;
+    const hasNoEndpoints = (): boolean => this.endpoints(namespace, name).length === 0;
+    return this.options.ignoreEmpty && service.kind === "ClusterIP" && hasNoEndpoints() ? undefined : service;
   }
 
   endpoints(namespace: string, service: string, host?: string): readonly ZoneEndpoint[] {

@@ -83,8 +83,8 @@ interface Slice {
 
 const SERVICE_NAME = "kubernetes.io/service-name";
 const NO_PORT: readonly ZonePort[] = [{ name: "", protocol: "", port: -1 }];
-const NONE: readonly ZoneEndpoint[] = [];
-const ENDED = new Set(["Succeeded", "Failed", "Unknown"]);
+const NO_ENDPOINTS: readonly ZoneEndpoint[] = [];
+const FINISHED_PHASES = new Set(["Succeeded", "Failed", "Unknown"]);
 
 const sameLabels = (a: ZoneLabels, b: ZoneLabels): boolean => a === b || JSON.stringify(a) === JSON.stringify(b);
 
@@ -109,7 +109,7 @@ function toZonePorts(list: readonly PortObject[] | null | undefined): readonly Z
  * Converts an IP address to the DNS label of an endpoint without a hostname. Appends 0 if the label would end in a
  * dash, which is not allowed. Source: CoreDNS plugin/kubernetes endpointHostname (no label may end in a dash).
  */
-function dashed(address: string): string {
+function addressToLabel(address: string): string {
   const label = address.replaceAll(/[.:]/g, "-");
   return label.endsWith("-") ? `${label}0` : label;
 }
@@ -142,7 +142,7 @@ function toSlice(object: EndpointSlice): Slice {
     if (endpoint.conditions?.ready === false) continue;
     for (const text of endpoint.addresses ?? []) {
       const address = parseAddress(text);
-      const host = endpoint.hostname || dashed(text);
+      const host = endpoint.hostname || addressToLabel(text);
       const podHost = endpoint.hostname || podLabel(endpoint) || host;
       endpoints.push(
         address ? { host, podHost, ports, labels, address } : { host, podHost, ports, labels, alias: text },
@@ -206,7 +206,7 @@ class GroupedObjects<T> {
 
 const serviceKey = ({ namespace, service }: Slice): string => `${namespace}/${service}`;
 
-type Hosts = Map<string, ZoneEndpoint[]>;
+type EndpointsByHost = Map<string, ZoneEndpoint[]>;
 
 /**
  * An in-memory index of the cluster's DNS data, updated one object at a time. Putting an existing object replaces it,
@@ -235,7 +235,7 @@ export class ClusterZone implements ZoneView {
    * Caches each Service's endpoints by DNS label. Entries are rebuilt at the first query after a change. The empty
    * label maps to all endpoints.
    */
-  readonly #hosts = { host: new Map<string, Hosts>(), podHost: new Map<string, Hosts>() };
+  readonly #hosts = { host: new Map<string, EndpointsByHost>(), podHost: new Map<string, EndpointsByHost>() };
 
   /** `now` returns milliseconds since the epoch. */
   constructor(private readonly now: () => number) {
@@ -310,7 +310,7 @@ export class ClusterZone implements ZoneView {
   /** Indexes a pod's addresses, which only `pods verified` needs. */
   putPod(object: Pod): void {
     const key = keyOf(object);
-    if (ENDED.has(object.status?.phase ?? "")) {
+    if (FINISHED_PHASES.has(object.status?.phase ?? "")) {
       this.removePod(object);
       return;
     }
@@ -355,12 +355,12 @@ export class ClusterZone implements ZoneView {
       // Cache only Services that have endpoints. Otherwise queries for made-up names could fill the memory.
       if (hosts.get("")?.length) this.#hosts[hostField].set(key, hosts);
     }
-    return hosts.get(host) ?? NONE;
+    return hosts.get(host) ?? NO_ENDPOINTS;
   }
 
-  #indexHosts(key: string, hostField: "host" | "podHost"): Hosts {
+  #indexHosts(key: string, hostField: "host" | "podHost"): EndpointsByHost {
     const all: ZoneEndpoint[] = [];
-    const hosts: Hosts = new Map([["", all]]);
+    const hosts: EndpointsByHost = new Map([["", all]]);
     for (const { endpoints } of this.#slices.listGroup(key)) {
       for (const endpoint of endpoints) {
         all.push(endpoint);

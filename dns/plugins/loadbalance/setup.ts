@@ -11,9 +11,9 @@ export const setup: PluginSetup = (directive, _context, directives) => {
     throw new CorefileError(directive.line, "the policy weighted is not supported; round_robin is");
   if (policy !== "round_robin") throw new CorefileError(directive.line, `unknown policy: ${policy}`);
   if (extraArgs.length > 0) throw new CorefileError(directive.line, `unknown property for ${policy}`);
-  for (const line of blockProperties(directive)) {
-    if (line.name === "prefer") throw new CorefileError(line.line, "prefer is not supported");
-    throw unknownProperty(line);
+  for (const property of blockProperties(directive)) {
+    if (property.name === "prefer") throw new CorefileError(property.line, "prefer is not supported");
+    throw unknownProperty(property);
   }
   return loadbalance();
 };

@@ -6,7 +6,7 @@ import { pagePlugin, webAddress } from "../web.js";
 const ADDRESS = "localhost:9153";
 
 /** Validates a property. Only `runtime_metrics` is accepted, and it has no effect because there is no Go runtime. */
-function check(property: CorefileDirective): void {
+function checkProperty(property: CorefileDirective): void {
   if (property.name === "tls") throw new CorefileError(property.line, "tls is not supported");
   if (property.name !== "runtime_metrics") throw new CorefileError(property.line, `unknown option: ${property.name}`);
   expectArgs(property, 0);
@@ -18,12 +18,12 @@ function check(property: CorefileDirective): void {
  */
 export const setup: PluginSetup = (directive, { cluster, metrics }, directives) => {
   requireOnce(directives);
-  const [text = ADDRESS] = expectArgs(directive, 0, 1);
-  for (const line of blockProperties(directive)) check(line);
+  const [address = ADDRESS] = expectArgs(directive, 0, 1);
+  for (const property of blockProperties(directive)) checkProperty(property);
   const page = {
     path: "/metrics",
     type: "text/plain; version=0.0.4; charset=utf-8",
     respond: () => ({ text: metrics.text() }),
   };
-  return pagePlugin("prometheus", cluster, webAddress(text, directive.line), page);
+  return pagePlugin("prometheus", cluster, webAddress(address, directive.line), page);
 };

@@ -19,9 +19,9 @@ function checkMonitor(property: CorefileDirective): void {
  */
 export const setup: PluginSetup = (directive, { cluster, block }, directives) => {
   requireOnce(directives);
-  const [text = ADDRESS] = expectArgs(directive, 0, 1);
-  for (const line of blockProperties(directive)) checkMonitor(line);
+  const [address = ADDRESS] = expectArgs(directive, 0, 1);
+  for (const property of blockProperties(directive)) checkMonitor(property);
   const hasKubernetesPlugin = block.directives.some(({ name }) => name === "kubernetes");
   const respond = () => (hasKubernetesPlugin && !cluster.synced ? { code: 503, text: "kubernetes" } : { text: "OK" });
-  return pagePlugin("ready", cluster, webAddress(text, directive.line), { path: "/ready", respond });
+  return pagePlugin("ready", cluster, webAddress(address, directive.line), { path: "/ready", respond });
 };

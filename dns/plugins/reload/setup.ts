@@ -12,11 +12,11 @@ const DEFAULT_INTERVAL = 30_000;
  */
 function parseInterval(directive: CorefileDirective): number {
   const { line } = directive;
-  const [every, jitter] = expectArgs(directive, 0, 2);
-  const interval = every === undefined ? DEFAULT_INTERVAL : parseDurationArg(every, line);
+  const [intervalText, jitterText] = expectArgs(directive, 0, 2);
+  const interval = intervalText === undefined ? DEFAULT_INTERVAL : parseDurationArg(intervalText, line);
   if (interval < MIN_INTERVAL) throw new CorefileError(line, "interval value must be greater or equal to 2s");
-  const spread = jitter === undefined ? 0 : parseDurationArg(jitter, line);
-  if (spread !== 0 && spread < MIN_JITTER)
+  const jitterMs = jitterText === undefined ? 0 : parseDurationArg(jitterText, line);
+  if (jitterMs !== 0 && jitterMs < MIN_JITTER)
     throw new CorefileError(line, "jitter value must be 0 or greater or equal to 1s");
   return interval;
 }

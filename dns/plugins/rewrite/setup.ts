@@ -31,8 +31,8 @@ function parseTtlRange(text: string, line: number): { readonly min: number; read
   const [, single, lower, upper] = /^(?:(\d+)|(\d*)-(\d*))$/.exec(text) ?? [];
   const min = Number(single ?? (lower || 0));
   const max = Number(single ?? (upper || UNBOUNDED_TTL));
-  const given = single !== undefined || lower || upper;
-  if (!given || min > max || max > MAX_TTL) throw new CorefileError(line, `invalid TTL '${text}' for a ttl rule`);
+  const hasBound = single !== undefined || lower || upper;
+  if (!hasBound || min > max || max > MAX_TTL) throw new CorefileError(line, `invalid TTL '${text}' for a ttl rule`);
   return { min, max };
 }
 
@@ -103,10 +103,10 @@ function parseRule(directive: CorefileDirective): RewriteRule {
   const [type, ...rest] = hasMode ? args.slice(1) : args;
   const kind = type.toLowerCase();
   if (Object.hasOwn(RULES, kind)) return RULES[kind](mode !== "continue", rest, line);
-  const isKnown = UNSUPPORTED.includes(kind);
+  const isUnsupported = UNSUPPORTED.includes(kind);
   throw new CorefileError(
     line,
-    isKnown
+    isUnsupported
       ? `${kind} rules are not supported; name, type, ttl and rcode rules are`
       : `invalid rule type ${JSON.stringify(args[0])}`,
   );

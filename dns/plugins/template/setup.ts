@@ -63,12 +63,12 @@ function parseTemplateDirective(directive: CorefileDirective, blockZones: readon
   const [classText, type, ...zones] = expectArgs(directive, 2, Number.POSITIVE_INFINITY);
   const queryClass = classNumber(classText);
   if (queryClass === undefined) throw new CorefileError(line, `invalid query class ${classText}`);
-  const number = type === type.toUpperCase() ? typeNumber(type) : undefined;
-  if (number === undefined) throw new CorefileError(line, `invalid RR class ${type}`);
+  const queryType = type === type.toUpperCase() ? typeNumber(type) : undefined;
+  if (queryType === undefined) throw new CorefileError(line, `invalid RR class ${type}`);
   const defaults: Template = {
     zones: resolvePluginZones(zones, blockZones),
     class: queryClass,
-    type: number,
+    type: queryType,
     patterns: [],
     answers: [],
     authorities: [],

@@ -21,11 +21,11 @@ const FILE_FLAG = /^(?:-[fk]|--(?:filename|kustomize|from-file|from-env-file|pat
  * Lists the local files that arguments refer to, as in `-f web.yaml`, `--from-file=key=web.yaml` or `cp notes web:/`.
  */
 export function findFileArguments([command, ...args]: readonly string[]): readonly string[] {
-  const copied = command === "cp" ? args.filter((arg) => !arg.startsWith("-") && !arg.includes(":")) : [];
+  const localCopyPaths = command === "cp" ? args.filter((arg) => !arg.startsWith("-") && !arg.includes(":")) : [];
   const flagValues = argsBeforeSeparator(args).flatMap((arg, i, flags) => {
-    const [option, ...value] = arg.split("=");
+    const [option, ...valueParts] = arg.split("=");
     if (!FILE_FLAG.test(option)) return [];
-    return value.length > 0 ? (value.at(-1) ?? []) : (flags[i + 1] ?? []);
+    return valueParts.length > 0 ? (valueParts.at(-1) ?? []) : (flags[i + 1] ?? []);
   });
-  return [...copied, ...flagValues].filter((file) => file !== "-" && !/^https?:/.test(file));
+  return [...localCopyPaths, ...flagValues].filter((file) => file !== "-" && !/^https?:/.test(file));
 }

@@ -23,13 +23,13 @@ const isBelow = (folder: string, path: string): boolean => `${path}/`.startsWith
 function pipeInput({ source }: Descriptor, child: SandboxedProcess): () => void {
   let isDone = false;
   let cancel = (): void => {};
-  const next = (): Promise<Uint8Array | undefined> =>
+  const readChunk = (): Promise<Uint8Array | undefined> =>
     new Promise((resolve) => {
       cancel = source?.read(resolve) ?? cancel;
     });
   void (async () => {
     while (!isDone) {
-      const bytes = await next();
+      const bytes = await readChunk();
       // If piping stopped during the wait, push the bytes back for the next reader.
       if (isDone && bytes) source?.unread(bytes);
       else if (!child.write(bytes)) await child.ready();
@@ -96,7 +96,7 @@ export const createKubectlProgram =
     const hasTerminal =
       terminal !== undefined && process.descriptors.get(1)?.terminal === terminal && needsTerminal(args);
     const editorSession = editors.open(process);
-    const started = host.sandbox().then((sandbox) =>
+    const childPromise = host.sandbox().then((sandbox) =>
       sandbox.run({
         args,
         folder: isBelow(home, process.files.folder) ? process.files.folder : home,
@@ -106,7 +106,7 @@ export const createKubectlProgram =
     );
     let hasExited = false;
     try {
-      const child = await process.until(started).catch(async (error: Error) => {
+      const child = await process.until(childPromise).catch(async (error: Error) => {
         if (error instanceof SandboxBusy) return error.message;
         throw error;
       });
@@ -119,7 +119,7 @@ export const createKubectlProgram =
       editorSession.close();
       // If the simulated process ended first, kill the real kubectl.
       if (!hasExited)
-        started.then(
+        childPromise.then(
           (child) => child.signal("SIGKILL"),
           () => {},
         );

@@ -106,7 +106,7 @@ export function createLaptop(owner: LaptopOwner, { folder, address, containers, 
   let sandbox: Promise<Sandbox> | undefined;
   let container: Promise<RunningContainer> | undefined;
 
-  async function start(): Promise<RunningContainer> {
+  async function startContainer(): Promise<RunningContainer> {
     await makeHome({ folder, files: owner.files, kubeconfig });
     return containers.start({
       image: "laptop",
@@ -141,11 +141,11 @@ export function createLaptop(owner: LaptopOwner, { folder, address, containers, 
       return sandbox;
     },
     container() {
-      container ??= start();
+      container ??= startContainer();
       return container;
     },
     async restoreKubeconfig() {
-      container ??= start();
+      container ??= startContainer();
       // Write the file from inside the container. On the host, the learner's symlinks could escape the home folder.
       const { code, stderr } = await runScript(await container, restoreScript(`${home}/.kube`, kubeconfig));
       if (code !== 0)
@@ -153,8 +153,8 @@ export function createLaptop(owner: LaptopOwner, { folder, address, containers, 
     },
     async connect(port) {
       if (port === cluster.port) return connect(port, host);
-      const opened = await sandbox?.catch(() => undefined);
-      return opened?.connect(port).catch(() => undefined);
+      const openedSandbox = await sandbox?.catch(() => undefined);
+      return openedSandbox?.connect(port).catch(() => undefined);
     },
     async close() {
       editors.close();

@@ -28,9 +28,9 @@ function createOutput() {
     next?.();
   };
   function flush(): void {
-    const ready = text;
+    const batch = text;
     text = "";
-    onText(ready);
+    onText(batch);
     if (!isPaused) releaseWriter();
   }
   const stream = new Writable({
@@ -62,7 +62,7 @@ export function openShell(container: RunningContainer, command: readonly string[
   const { stream: stdout, ...output } = createOutput();
   let shell: ContainerCommand | undefined;
   let notifyExit = (): void => {};
-  function begin(size: WindowSize): ContainerCommand {
+  function startShell(size: WindowSize): ContainerCommand {
     const started = container.exec(command, { stdin, stdout }, size);
     // Wait a turn, so that the last output is sent first.
     void started.exited.then(() => setImmediate(() => notifyExit()));
@@ -74,12 +74,12 @@ export function openShell(container: RunningContainer, command: readonly string[
       notifyExit = done;
     },
     write(keys) {
-      shell ??= begin(DEFAULT_SIZE);
+      shell ??= startShell(DEFAULT_SIZE);
       stdin.write(keys);
     },
     resize(columns, rows) {
       if (shell) shell.resize({ columns, rows });
-      else shell = begin({ columns, rows });
+      else shell = startShell({ columns, rows });
     },
     kill() {
       shell?.end();

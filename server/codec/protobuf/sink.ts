@@ -75,14 +75,14 @@ export class ProtobufSink {
       return this;
     }
     // The size of the length as a varint, at 7 bits per byte.
-    const bytes = length < 0x4000 ? 2 : length < 0x20_0000 ? 3 : length < 0x1000_0000 ? 4 : 5;
+    const lengthSize = length < 0x4000 ? 2 : length < 0x20_0000 ? 3 : length < 0x1000_0000 ? 4 : 5;
     // Grow the buffer before rewinding `#pos`, because growing keeps only the bytes before `#pos`.
-    this.#reserve(bytes - 1);
+    this.#reserve(lengthSize - 1);
     const end = this.#pos;
     this.#pos = start;
-    this.#data.copyWithin(start + bytes, start + 1, end);
+    this.#data.copyWithin(start + lengthSize, start + 1, end);
     this.#varint(length);
-    this.#pos = end + bytes - 1;
+    this.#pos = end + lengthSize - 1;
     return this;
   }
 

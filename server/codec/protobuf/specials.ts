@@ -55,7 +55,7 @@ function writeTimestamp(writer: ProtobufSink, text: string): void {
  * Creates the encoder for a special type. The encoder treats undefined as Go's zero value. `structEncoder` looks up the
  * encoder of a named struct.
  */
-export function writeSpecial(name: GoSpecial, struct: (name: string) => ValueEncoder): ValueEncoder {
+export function writeSpecial(name: GoSpecial, structEncoder: (name: string) => ValueEncoder): ValueEncoder {
   switch (name) {
     case "Time":
     case "MicroTime":
@@ -84,10 +84,10 @@ export function writeSpecial(name: GoSpecial, struct: (name: string) => ValueEnc
       return writeRawJson;
     default: {
       // The remaining types are the JSONSchemaPropsOr* unions, which hold a schema, a boolean or a list.
-      const schema = struct(SCHEMA);
+      const encodeSchema = structEncoder(SCHEMA);
       const writeSchema = (writer: ProtobufSink, fieldNumber: number, value: unknown): void => {
         writer.tag(fieldNumber, WireType.LengthDelimited).fork();
-        schema(writer, value);
+        encodeSchema(writer, value);
         writer.join();
       };
       if (name === "JSONSchemaPropsOrBool")
@@ -232,12 +232,12 @@ export function readSpecial(name: GoSpecial, reader: ProtobufCursor, decoder: Sp
       return value;
     }
     default:
-      return readSchemaOr(name, reader, decoder);
+      return readSchemaUnion(name, reader, decoder);
   }
 }
 
 /** Reads one of the JSONSchemaPropsOr* unions, which hold a schema, or else a boolean or a list. */
-function readSchemaOr(name: GoSpecial, reader: ProtobufCursor, decoder: SpecialReader): unknown {
+function readSchemaUnion(name: GoSpecial, reader: ProtobufCursor, decoder: SpecialReader): unknown {
   let allows = false;
   let schema: Record<string, unknown> | undefined;
   let list: unknown[] | undefined;

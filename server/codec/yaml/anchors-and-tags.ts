@@ -26,27 +26,27 @@ export function readAnchor(cursor: YamlCursor, type: "alias" | "anchor"): YamlTo
 export function readTag(cursor: YamlCursor): YamlToken {
   const { line, text } = cursor;
   let handle = "";
-  let rest: string;
+  let suffix: string;
   if (text[cursor.offset + 1] === "<") {
     cursor.offset += 2;
-    rest = readUri(cursor, "");
+    suffix = readUri(cursor, "");
     if (text[cursor.offset] !== ">") cursor.fail("did not find the expected '>'");
     cursor.offset++;
   } else {
     handle = consume(cursor, /![\w-]*!?/y);
-    if (handle.length > 1 && handle.endsWith("!")) rest = readUri(cursor, "");
+    if (handle.length > 1 && handle.endsWith("!")) suffix = readUri(cursor, "");
     else {
-      rest = readUri(cursor, handle);
+      suffix = readUri(cursor, handle);
       handle = "!";
-      if (rest === "") {
+      if (suffix === "") {
         // A lone `!` has no handle.
         handle = "";
-        rest = "!";
+        suffix = "!";
       }
     }
   }
   if (!isBlankOrEnd(text.charCodeAt(cursor.offset))) cursor.fail("did not find expected whitespace or line break");
-  return new YamlToken("tag", line, handle, rest);
+  return new YamlToken("tag", line, handle, suffix);
 }
 
 /** Reads a tag's URI. `head` is the prefix that was already consumed as a possible handle. */
@@ -90,7 +90,7 @@ export function readDirective(cursor: YamlCursor): YamlToken {
   if (name === "") cursor.fail("could not find expected directive name");
   if (!isBlankOrEnd(text.charCodeAt(cursor.offset))) cursor.fail("found unexpected non-alphabetical character");
   if (name !== "YAML" && name !== "TAG") cursor.fail("found unknown directive name");
-  const token = name === "YAML" ? new YamlToken("version", line, readVersion(cursor)) : readPrefix(cursor, line);
+  const token = name === "YAML" ? new YamlToken("version", line, readVersion(cursor)) : readTagDirective(cursor, line);
   cursor.skipRestOfLine();
   const code = text.charCodeAt(cursor.offset);
   if (isBreak(code)) cursor.skipLineBreak();
@@ -112,7 +112,7 @@ function readVersion(cursor: YamlCursor): string {
   return `${major}.${readNumber()}`;
 }
 
-function readPrefix(cursor: YamlCursor, line: number): YamlToken {
+function readTagDirective(cursor: YamlCursor, line: number): YamlToken {
   const { text } = cursor;
   consume(cursor, /[ \t]*/y);
   const handle = consume(cursor, /![\w-]*!?/y);

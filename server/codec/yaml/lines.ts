@@ -35,25 +35,25 @@ export function readGap(
   cursor: YamlCursor,
   escaped: boolean,
   indent?: number,
-): { readonly gap: string; readonly broken: boolean } {
+): { readonly gap: string; readonly hasLineBreak: boolean } {
   const { text, offset: start } = cursor;
   const firstBreak = new Breaks();
   const laterBreaks = new Breaks();
-  let broken = escaped;
+  let hasLineBreak = escaped;
   for (;;) {
     const code = text.charCodeAt(cursor.offset);
     if (code === SPACE) cursor.offset++;
     else if (code === TAB) {
-      if (indent !== undefined && broken && cursor.column < indent)
+      if (indent !== undefined && hasLineBreak && cursor.column < indent)
         cursor.fail("found a tab character that violates indentation");
       cursor.offset++;
     } else if (isBreak(code)) {
-      (broken ? laterBreaks : firstBreak).read(cursor);
-      broken = true;
+      (hasLineBreak ? laterBreaks : firstBreak).read(cursor);
+      hasLineBreak = true;
     } else break;
   }
-  if (!broken) return { gap: text.slice(start, cursor.offset), broken };
+  if (!hasLineBreak) return { gap: text.slice(start, cursor.offset), hasLineBreak };
   const head = firstBreak.flush();
   const rest = laterBreaks.flush();
-  return { gap: head === "\n" ? rest || " " : head + rest, broken };
+  return { gap: head === "\n" ? rest || " " : head + rest, hasLineBreak };
 }

@@ -32,7 +32,7 @@ export class YamlParser {
   /** Whether the document begins with directives. */
   private hasDirectives = false;
   private hasVersionDirective = false;
-  private readonly prefixes = new Map<string, string>();
+  private readonly tagPrefixes = new Map<string, string>();
   private readonly anchors = new Map<string, number>();
 
   constructor(private readonly scanner: YamlScanner) {}
@@ -48,12 +48,12 @@ export class YamlParser {
   }
 
   /** Consumes the current token, and peeks at the following one. */
-  private next(): YamlToken {
+  private skipAndPeek(): YamlToken {
     this.scanner.skip();
     return this.scanner.peek();
   }
 
-  private pop(): YamlParserState {
+  private popState(): YamlParserState {
     return this.states.pop() as YamlParserState;
   }
 
@@ -67,13 +67,13 @@ export class YamlParser {
       ["!", "!"],
       ["!!", CORE_TAG_PREFIX],
     ])
-      if (!this.prefixes.has(handle)) this.prefixes.set(handle, prefix);
+      if (!this.tagPrefixes.has(handle)) this.tagPrefixes.set(handle, prefix);
     this.states.push(this.documentEnd);
     if (token.type !== "document start") {
       if (this.hasDirectives) this.fail("did not find expected <document start>", token);
       return this.blockNode;
     }
-    const { type, line } = this.next();
+    const { type, line } = this.skipAndPeek();
     if (["version", "tag prefix", "document start", "document end", "end"].includes(type))
       return this.addEmptyNode(line);
     return this.blockNode;
@@ -86,8 +86,8 @@ export class YamlParser {
       if (token.text !== "1.1") this.fail("found incompatible YAML document", token);
       this.hasVersionDirective = true;
     } else {
-      if (this.prefixes.has(token.text)) this.fail("found duplicate %TAG directive", token);
-      this.prefixes.set(token.text, token.rest);
+      if (this.tagPrefixes.has(token.text)) this.fail("found duplicate %TAG directive", token);
+      this.tagPrefixes.set(token.text, token.rest);
     }
     this.scanner.skip();
     return this.documentStart;
@@ -104,7 +104,7 @@ export class YamlParser {
   /** Adds an empty node for an omitted value. */
   private addEmptyNode(line: number): YamlParserState {
     this.nodes.add("plain", line, "");
-    return this.pop();
+    return this.popState();
   }
 
   private blockNode(): YamlParserState {
@@ -120,7 +120,7 @@ export class YamlParser {
       if (target === undefined) throw new YamlSyntaxError(`unknown anchor '${token.text}' referenced`);
       nodes.add("alias", line, target, token.text);
       scanner.skip();
-      return this.pop();
+      return this.popState();
     }
     let anchor: string | undefined;
     let tagToken: YamlToken | undefined;
@@ -128,17 +128,18 @@ export class YamlParser {
     while ((token.type === "anchor" && anchor === undefined) || (token.type === "tag" && !tagToken)) {
       if (token.type === "anchor") anchor = token.text;
       else tagToken = token;
-      token = this.next();
+      token = this.skipAndPeek();
     }
     const tag = tagToken && this.resolveTag(tagToken);
     const registerAnchor = (node: number): void => {
       if (anchor !== undefined) this.anchors.set(anchor, node);
     };
-    const begin = (kind: "sequence" | "mapping", state: YamlParserState): YamlParserState => {
+    const beginCollection = (kind: "sequence" | "mapping", state: YamlParserState): YamlParserState => {
       registerAnchor(nodes.begin(kind, line));
       return state;
     };
-    if (context === "beside key" && token.type === "-") return begin("sequence", this.indentlessSequenceEntry);
+    if (context === "beside key" && token.type === "-")
+      return beginCollection("sequence", this.indentlessSequenceEntry);
     switch (token.type) {
       case "plain":
       case "text":
@@ -146,30 +147,30 @@ export class YamlParser {
           tag === undefined ? nodes.add(token.type, line, token.text) : nodes.add("tagged", line, token.text, tag),
         );
         scanner.skip();
-        return this.pop();
+        return this.popState();
       case "[":
         scanner.skip();
-        return begin("sequence", this.firstFlowEntry);
+        return beginCollection("sequence", this.firstFlowEntry);
       case "{":
         scanner.skip();
-        return begin("mapping", this.firstFlowKey);
+        return beginCollection("mapping", this.firstFlowKey);
       case "block sequence":
         if (context === "flow") break;
         scanner.skip();
-        return begin("sequence", this.blockEntry);
+        return beginCollection("sequence", this.blockEntry);
       case "block mapping":
         if (context === "flow") break;
         scanner.skip();
-        return begin("mapping", this.blockKey);
+        return beginCollection("mapping", this.blockKey);
     }
     if (anchor === undefined && tag === undefined) this.fail("did not find expected node content", token);
     registerAnchor(tag === undefined ? nodes.add("plain", line, "") : nodes.add("tagged", line, "", tag));
-    return this.pop();
+    return this.popState();
   }
 
   private resolveTag(token: YamlToken): string {
     if (token.text === "") return token.rest;
-    const prefix = this.prefixes.get(token.text);
+    const prefix = this.tagPrefixes.get(token.text);
     if (prefix === undefined) this.fail("found undefined tag handle", token);
     return prefix + token.rest;
   }
@@ -188,13 +189,13 @@ export class YamlParser {
 
   private endCollection(): YamlParserState {
     this.nodes.end();
-    return this.pop();
+    return this.popState();
   }
 
   private blockEntry(): YamlParserState {
     const token = this.scanner.peek();
     if (token.type === "-")
-      return this.parseNodeOrEmpty(["-", "block end"], this.next(), token.line, this.blockEntry, "block");
+      return this.parseNodeOrEmpty(["-", "block end"], this.skipAndPeek(), token.line, this.blockEntry, "block");
     if (token.type !== "block end") this.fail("did not find expected '-' indicator", token);
     this.scanner.skip();
     return this.endCollection();
@@ -206,7 +207,7 @@ export class YamlParser {
     if (token.type !== "-") return this.endCollection();
     return this.parseNodeOrEmpty(
       ["-", "?", ":", "block end"],
-      this.next(),
+      this.skipAndPeek(),
       token.line,
       this.indentlessSequenceEntry,
       "block",
@@ -216,7 +217,13 @@ export class YamlParser {
   private blockKey(): YamlParserState {
     const token = this.scanner.peek();
     if (token.type === "?")
-      return this.parseNodeOrEmpty(["?", ":", "block end"], this.next(), token.line, this.blockValue, "beside key");
+      return this.parseNodeOrEmpty(
+        ["?", ":", "block end"],
+        this.skipAndPeek(),
+        token.line,
+        this.blockValue,
+        "beside key",
+      );
     if (token.type !== "block end") this.fail("did not find expected key", token);
     this.scanner.skip();
     return this.endCollection();
@@ -225,7 +232,13 @@ export class YamlParser {
   private blockValue(): YamlParserState {
     const token = this.scanner.peek();
     if (token.type === ":")
-      return this.parseNodeOrEmpty(["?", ":", "block end"], this.next(), token.line, this.blockKey, "beside key");
+      return this.parseNodeOrEmpty(
+        ["?", ":", "block end"],
+        this.skipAndPeek(),
+        token.line,
+        this.blockKey,
+        "beside key",
+      );
     this.nodes.add("plain", token.line, "");
     return this.blockKey;
   }
@@ -235,7 +248,7 @@ export class YamlParser {
     let token = this.scanner.peek();
     if (!first && token.type !== end) {
       if (token.type !== ",") this.fail(`did not find expected ',' or '${end}'`, token);
-      token = this.next();
+      token = this.skipAndPeek();
     }
     if (token.type !== end) return token;
     this.scanner.skip();
@@ -273,7 +286,7 @@ export class YamlParser {
   private pairValue(): YamlParserState {
     let token = this.scanner.peek();
     if (token.type === ":") {
-      token = this.next();
+      token = this.skipAndPeek();
       return this.parseNodeOrEmpty([",", "]"], token, token.line, this.pairEnd, "flow");
     }
     this.nodes.add("plain", token.line, "");
@@ -300,7 +313,7 @@ export class YamlParser {
     if (!token) return this.endCollection();
     // {a} is {a: null}
     if (token.type !== "?") return this.parseNodeOrEmpty([], token, token.line, this.noFlowValue, "flow");
-    const key = this.next();
+    const key = this.skipAndPeek();
     return this.parseNodeOrEmpty([":", ",", "}"], key, key.line, this.flowValue, "flow");
   }
 
@@ -312,7 +325,7 @@ export class YamlParser {
   private flowValue(): YamlParserState {
     let token = this.scanner.peek();
     if (token.type !== ":") return this.noFlowValue();
-    token = this.next();
+    token = this.skipAndPeek();
     return this.parseNodeOrEmpty([",", "}"], token, token.line, this.nextFlowKey, "flow");
   }
 }

@@ -21,17 +21,17 @@ export class PlainScalar {
     const { cursor } = this;
     const { text } = cursor;
     for (;;) {
-      if (text.charCodeAt(cursor.offset) === HASH || cursor.atDocumentMark()) return this.done();
+      if (text.charCodeAt(cursor.offset) === HASH || cursor.atDocumentMark()) return this.finishToken();
       const end = this.endOfWords(cursor.offset);
       if (end > cursor.offset) this.add(text.slice(cursor.offset, end));
       cursor.offset = end;
       const code = text.charCodeAt(end);
-      if (code === NEWLINE && this.endsAtNextLine()) return this.done();
-      if (!isBlank(code) && !isBreak(code)) return this.done();
-      const { gap, broken } = readGap(cursor, false, this.indent);
+      if (code === NEWLINE && this.consumeFinalLineBreak()) return this.finishToken();
+      if (!isBlank(code) && !isBreak(code)) return this.finishToken();
+      const { gap, hasLineBreak: broken } = readGap(cursor, false, this.indent);
       this.gap = gap;
       this.sawLineBreak = broken;
-      if (cursor.flowDepth === 0 && cursor.column < this.indent) return this.done();
+      if (cursor.flowDepth === 0 && cursor.column < this.indent) return this.finishToken();
     }
   }
 
@@ -41,7 +41,7 @@ export class PlainScalar {
     this.sawLineBreak = false;
   }
 
-  private done(): YamlToken {
+  private finishToken(): YamlToken {
     // after a line break, a key is possible again
     if (this.sawLineBreak) this.cursor.keyAllowed = true;
     return new YamlToken("plain", this.line, this.text);
@@ -51,7 +51,7 @@ export class PlainScalar {
    * The fast path for single-line scalars. If the next line is indented too little to continue the scalar, consumes the
    * line break and returns true.
    */
-  private endsAtNextLine(): boolean {
+  private consumeFinalLineBreak(): boolean {
     const { cursor } = this;
     const { text, offset } = cursor;
     let next = offset + 1;

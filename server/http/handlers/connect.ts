@@ -17,7 +17,7 @@ import { stripQuery } from "../request-info.js";
 import { type ResourceCall, VERB_BY_METHOD } from "./call.js";
 
 const loadStreams = loadOnce(() => import("../../streams/index.js"));
-const proxy = loadOnce(() => import("../../proxy/index.js"));
+const loadProxy = loadOnce(() => import("../../proxy/index.js"));
 
 type KindConnection = NonNullable<Kind["connect"]>[number];
 
@@ -44,7 +44,7 @@ export async function connectObject(call: ResourceCall): Promise<void> {
     );
   }
   if (isProxied && server.pods)
-    return (await proxy()).serveProxy(createPodCall(call, server.pods), kind.resource, proxyPath);
+    return (await loadProxy()).serveProxy(createPodCall(call, server.pods), kind.resource, proxyPath);
   if (kind.resource === "pods" && server.pods && (await servePodSubresource(call, server.pods))) return;
   return createSubresource(call, connect, verb);
 }
@@ -68,8 +68,8 @@ function createPodCall({ user, path, query, request, reply, server }: ResourceCa
 async function createSubresource(call: ResourceCall, connect: KindConnection, verb: string): Promise<void> {
   const { kind, path, query, request, server, target } = call;
   const { services } = server;
-  const post = getResourceHook(services, kind)?.connect?.[path.subresource];
-  if (!post) {
+  const handlePost = getResourceHook(services, kind)?.connect?.[path.subresource];
+  if (!handlePost) {
     // Throw NotFound for a missing object before reporting the subresource as unimplemented.
     get(services, target);
     throw notImplemented(`${kind.resource}/${path.subresource}`);
@@ -77,13 +77,13 @@ async function createSubresource(call: ResourceCall, connect: KindConnection, ve
   if (verb !== "create") throw call.routing.methodError(call);
   const rendering = call.negotiate();
   const ctx = call.createRequestContext(parseWriteQuery(query, "CreateOptions"));
-  const posted = { ...kind, ...connect, printer: undefined } as Kind;
+  const bodyKind = { ...kind, ...connect, printer: undefined } as Kind;
   const { release } = services.kinds;
   const body = auditObject(
     request,
-    { ...posted, defaults: connect.defaults },
-    await decodeBody(request, undefined, posted, ctx, { accepts: connect.accepts, release }),
+    { ...bodyKind, defaults: connect.defaults },
+    await decodeBody(request, undefined, bodyKind, ctx, { accepts: connect.accepts, release }),
     release,
   );
-  return call.send(await post(body, target, ctx, services), rendering, posted);
+  return call.send(await handlePost(body, target, ctx, services), rendering, bodyKind);
 }

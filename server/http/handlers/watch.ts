@@ -29,11 +29,11 @@ export async function watchCollection(
     query.sendInitialEvents &&
     query.allowWatchBookmarks &&
     acceptsGzip(request.headers["accept-encoding"]);
-  const direct = connection
+  const rawOutput = connection
     ? await webSocketOutput(response, connection, protobuf !== undefined)
     : (isCompressed ? gzipBodyOutput : bodyOutput)(response);
-  if (!direct) return void reply.hijack();
-  const output = makePausable(direct, server.metrics?.watching(kind));
+  if (!rawOutput) return void reply.hijack();
+  const output = makePausable(rawOutput, server.metrics?.watching(kind));
   if (isSilentFromStart(server.hit, query)) output.hold();
   const stop = streamWatch(services, clock, () => services.random(), output, {
     kind,

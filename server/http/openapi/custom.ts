@@ -50,7 +50,7 @@ export function customRoutes(kind: Kind, text: ParamText): OpenApiOperation[] {
     description: text("ListOptions", "resourceVersion"),
   };
   const gvk = { group: kind.group, version: kind.version, kind: kind.kind };
-  const add = ({ params, response, codes, ...operation }: CustomOperation): void => {
+  const addOperation = ({ params, response, codes, ...operation }: CustomOperation): void => {
     result.push({
       ...operation,
       params: [prettyParam(text), ...params],
@@ -75,10 +75,20 @@ export function customRoutes(kind: Kind, text: ParamText): OpenApiOperation[] {
       codes: [200],
     } as const;
     if (kind.namespaced)
-      add({ ...listing, path: `${root}/${kind.resource}`, noun: `${kind.kind}ForAllNamespaces`, params: listParams });
-    add({ ...listing, path: collection, noun: scopePrefix + kind.kind, params: [...listParams, ...scopeParams] });
+      addOperation({
+        ...listing,
+        path: `${root}/${kind.resource}`,
+        noun: `${kind.kind}ForAllNamespaces`,
+        params: listParams,
+      });
+    addOperation({
+      ...listing,
+      path: collection,
+      noun: scopePrefix + kind.kind,
+      params: [...listParams, ...scopeParams],
+    });
   }
-  add({
+  addOperation({
     path: collection,
     method: "post",
     action: "post",
@@ -90,7 +100,7 @@ export function customRoutes(kind: Kind, text: ParamText): OpenApiOperation[] {
     codes: [200, 201, 202],
     body: objectBody,
   });
-  add({
+  addOperation({
     path: collection,
     method: "delete",
     action: "deletecollection",
@@ -109,7 +119,7 @@ export function customRoutes(kind: Kind, text: ParamText): OpenApiOperation[] {
     const commonFields = { path, noun, response };
     const updateParams = [...metaParams("UpdateOptions", text), ...itemParams];
     const patchParams = [...metaParams("PatchOptions", text), ...itemParams];
-    add({
+    addOperation({
       ...commonFields,
       method: "get",
       action: "get",
@@ -118,7 +128,7 @@ export function customRoutes(kind: Kind, text: ParamText): OpenApiOperation[] {
       params: [resourceVersion, ...itemParams],
       codes: [200],
     });
-    add({
+    addOperation({
       ...commonFields,
       method: "put",
       action: "put",
@@ -128,7 +138,7 @@ export function customRoutes(kind: Kind, text: ParamText): OpenApiOperation[] {
       codes: [200, 201],
       body,
     });
-    add({
+    addOperation({
       ...commonFields,
       method: "patch",
       action: "patch",
@@ -140,7 +150,7 @@ export function customRoutes(kind: Kind, text: ParamText): OpenApiOperation[] {
     });
   };
   addItemRoutes("", kindPayload, objectBody);
-  add({
+  addOperation({
     path: `${collection}/{name}`,
     method: "delete",
     action: "delete",

@@ -23,7 +23,7 @@ import { documentV3 } from "./v3.js";
 /** The OpenAPI documents of a fixed set of kinds. Each is made at its first request. */
 export interface OpenApiDocuments {
   /** Returns the named document if it has already been built from the same kinds. Never builds one. */
-  built(name: string, kinds: readonly Kind[]): RenderedDocument | undefined;
+  findCached(name: string, kinds: readonly Kind[]): RenderedDocument | undefined;
   v2(): RenderedDocument;
   /** Names of the v3 documents (`api/v1`, `apis/apps/v1`, `version` …), sorted. */
   readonly names: readonly string[];
@@ -58,10 +58,13 @@ interface DocumentSources {
 const groupVersionPath = ({ group, version }: Pick<Kind, "group" | "version">): string =>
   group ? `apis/${group}/${version}` : `api/${version}`;
 
-const routesOfVersion = (gv: GroupVersion, text: Descriptions): OpenApiOperation[] =>
-  gv.custom
-    ? gv.kinds.flatMap((kind) => customRoutes(kind, text.parameter))
-    : [versionRoute(`/${groupVersionPath(gv)}`), ...gv.kinds.flatMap((kind) => resourceRoutes(kind, text.parameter))];
+const routesOfVersion = (groupVersion: GroupVersion, text: Descriptions): OpenApiOperation[] =>
+  groupVersion.custom
+    ? groupVersion.kinds.flatMap((kind) => customRoutes(kind, text.parameter))
+    : [
+        versionRoute(`/${groupVersionPath(groupVersion)}`),
+        ...groupVersion.kinds.flatMap((kind) => resourceRoutes(kind, text.parameter)),
+      ];
 
 function buildDocument(
   { text, release }: DocumentSources,
@@ -80,15 +83,23 @@ function buildDocument(
  * Builds a group version's v3 document. A document can be reused after its `OpenApiDocuments` is replaced, so it must
  * not keep the other documents' data in memory.
  */
-function versionDocument(gv: GroupVersion, sources: DocumentSources): OpenApiDocument {
+function versionDocument(groupVersion: GroupVersion, sources: DocumentSources): OpenApiDocument {
   // The scope decides which group versions are listed for DeleteOptions: all of them in a custom resource's document,
   // and otherwise only the document's own.
-  const scope: OpenApiScope = gv.custom ? { version: 3 } : { version: 3, group: gv.group, groupVersion: gv.version };
-  return buildDocument(sources, routesOfVersion(gv, sources.text), scope, gv.kinds, gv.custom);
+  const scope: OpenApiScope = groupVersion.custom
+    ? { version: 3 }
+    : { version: 3, group: groupVersion.group, groupVersion: groupVersion.version };
+  return buildDocument(
+    sources,
+    routesOfVersion(groupVersion, sources.text),
+    scope,
+    groupVersion.kinds,
+    groupVersion.custom,
+  );
 }
 
-const customDocument = (gv: GroupVersion, sources: DocumentSources, now: Date): RenderedDocument =>
-  renderOnDemand(() => serializeDocument(versionDocument(gv, sources)), now, protobufV3);
+const customDocument = (groupVersion: GroupVersion, sources: DocumentSources, now: Date): RenderedDocument =>
+  renderOnDemand(() => serializeDocument(versionDocument(groupVersion, sources)), now, protobufV3);
 
 const protobufV3 = (document: OpenApiDocument): Buffer => encode(V3_MESSAGES, "Document", document);
 const serializeDocument = (document: OpenApiDocument): string => escaped(JSON.stringify(document));
@@ -123,7 +134,11 @@ export function createOpenApiDocuments(kinds: readonly Kind[], options: Document
       custom: !kind.schema.builtIn,
     });
   }
-  const groups = new Set([...groupVersions.values()].filter((gv) => !gv.custom).map((gv) => gv.group));
+  const groups = new Set(
+    [...groupVersions.values()]
+      .filter((groupVersion) => !groupVersion.custom)
+      .map((groupVersion) => groupVersion.group),
+  );
   groups.delete("");
 
   const builders = new Map<string, () => RenderedDocument>();
@@ -138,17 +153,18 @@ export function createOpenApiDocuments(kinds: readonly Kind[], options: Document
     registerBuilder(name, () => buildDocument(sources, [route], { version: 3 }));
   for (const group of groups)
     registerBuilder(`apis/${group}`, () => buildDocument(sources, [groupRoute(group)], { version: 3 }));
-  for (const [name, gv] of groupVersions) {
-    if (gv.custom) builders.set(name, () => customDocument(gv, sources, now()));
-    else registerBuilder(name, () => versionDocument(gv, sources), hasAllUpstreamKinds(gv, release));
+  for (const [name, groupVersion] of groupVersions) {
+    if (groupVersion.custom) builders.set(name, () => customDocument(groupVersion, sources, now()));
+    else
+      registerBuilder(name, () => versionDocument(groupVersion, sources), hasAllUpstreamKinds(groupVersion, release));
   }
 
   const kindsOf = (name: string): readonly Kind[] => (name === "v2" ? kinds : (groupVersions.get(name)?.kinds ?? []));
   const rendered = new Map<string, RenderedDocument>();
   // Reuse the previous documents whose kinds are unchanged.
   for (const name of builders.keys()) {
-    const kept = before?.built(name, kindsOf(name));
-    if (kept) rendered.set(name, kept);
+    const reusable = before?.findCached(name, kindsOf(name));
+    if (reusable) rendered.set(name, reusable);
   }
   const getOrBuild = (key: string, build: () => RenderedDocument): RenderedDocument => {
     const found = rendered.get(key) ?? build();
@@ -156,7 +172,7 @@ export function createOpenApiDocuments(kinds: readonly Kind[], options: Document
     return found;
   };
   return {
-    built: (name, expectedKinds) => (sameKinds(kindsOf(name), expectedKinds) ? rendered.get(name) : undefined),
+    findCached: (name, expectedKinds) => (sameKinds(kindsOf(name), expectedKinds) ? rendered.get(name) : undefined),
     names: [...builders.keys()].sort(),
     v3(name) {
       const build = builders.get(name);
@@ -167,7 +183,7 @@ export function createOpenApiDocuments(kinds: readonly Kind[], options: Document
         const routes = [
           ...Object.values(ROOT_DOCUMENTS),
           ...[...groups].map(groupRoute),
-          ...[...groupVersions.values()].flatMap((gv) => routesOfVersion(gv, text)),
+          ...[...groupVersions.values()].flatMap((groupVersion) => routesOfVersion(groupVersion, text)),
         ];
         return renderV2(buildDocument(sources, routes, { version: 2 }, kinds), now());
       }),

@@ -33,10 +33,10 @@ function filterByPrefix(
     definitions = {},
     parameters = {},
   } = spec as { paths?: OpenApiSection; definitions?: OpenApiSection; parameters?: OpenApiSection };
-  const kept = Object.fromEntries(Object.entries(paths).filter(([path]) => path.startsWith(prefix)));
+  const matchingPaths = Object.fromEntries(Object.entries(paths).filter(([path]) => path.startsWith(prefix)));
   const used = { [DEFINITIONS]: {} as OpenApiSection, [PARAMETERS]: {} as OpenApiSection };
-  const pending: unknown[] = [kept];
-  const visit = (ref: string): string => {
+  const pending: unknown[] = [matchingPaths];
+  const markUsed = (ref: string): string => {
     for (const [refPrefix, section] of [
       [DEFINITIONS, definitions],
       [PARAMETERS, parameters],
@@ -49,8 +49,8 @@ function filterByPrefix(
     return ref;
   };
   // `mapRefs` is used here only to visit the references. Its result is discarded.
-  while (pending.length > 0) mapRefs(pending.pop(), visit);
-  return { paths: kept, definitions: used[DEFINITIONS], parameters: used[PARAMETERS] };
+  while (pending.length > 0) mapRefs(pending.pop(), markUsed);
+  return { paths: matchingPaths, definitions: used[DEFINITIONS], parameters: used[PARAMETERS] };
 }
 
 const equalIgnoringKinds = (
@@ -104,17 +104,17 @@ export function mergeDocuments(local: OpenApiDocument, other: OpenApiDocument, p
     [DEFINITIONS]: chooseNames(definitions, incoming.definitions),
     [PARAMETERS]: chooseNames(parameters, incoming.parameters),
   };
-  const visit = (ref: string): string => {
+  const renameRef = (ref: string): string => {
     const refPrefix = ref.startsWith(PARAMETERS) ? PARAMETERS : DEFINITIONS;
     const name = names[refPrefix].get(ref.slice(refPrefix.length));
     return name === undefined ? ref : refPrefix + name;
   };
   return {
     ...local,
-    paths: { ...mapRefs(incoming.paths, visit), ...paths },
-    definitions: mergeSection(definitions, mapRefs(incoming.definitions, visit), names[DEFINITIONS]),
+    paths: { ...mapRefs(incoming.paths, renameRef), ...paths },
+    definitions: mergeSection(definitions, mapRefs(incoming.definitions, renameRef), names[DEFINITIONS]),
     ...(Object.keys(parameters).length + Object.keys(incoming.parameters).length > 0
-      ? { parameters: mergeSection(parameters, mapRefs(incoming.parameters, visit), names[PARAMETERS]) }
+      ? { parameters: mergeSection(parameters, mapRefs(incoming.parameters, renameRef), names[PARAMETERS]) }
       : {}),
   };
 }

@@ -55,8 +55,8 @@ const keyOf = (param: Param): string => `${param.in} ${param.name}`;
  */
 export function buildPaths(
   routes: readonly OpenApiOperation[],
-  operation: (route: OpenApiOperation, ownParams: readonly Param[]) => OpenApiDocument,
-  parameter: (param: Param) => OpenApiDocument,
+  renderOperation: (route: OpenApiOperation, ownParams: readonly Param[]) => OpenApiDocument,
+  renderParameter: (param: Param) => OpenApiDocument,
 ): OpenApiDocument {
   const paths = new Map<string, OpenApiOperation[]>();
   for (const route of routes) paths.set(route.path, [...(paths.get(route.path) ?? []), route]);
@@ -74,12 +74,12 @@ export function buildPaths(
       for (const method of METHODS) {
         const route = pathRoutes.find((operation) => operation.method === method);
         if (route)
-          item[method] = operation(
+          item[method] = renderOperation(
             route,
             route.params.filter((param) => !commonKeys.has(keyOf(param))).sort(byNameAndLocation),
           );
       }
-      if (common.length) item.parameters = common.sort(byNameAndLocation).map(parameter);
+      if (common.length) item.parameters = common.sort(byNameAndLocation).map(renderParameter);
       return [path, item];
     });
   return Object.fromEntries(items);

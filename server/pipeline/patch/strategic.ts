@@ -134,11 +134,11 @@ function applyElementOrder(result: PatchDocument, patch: PatchDocument, schema: 
     if (!Array.isArray(order)) throw wrongTypeError("[]interface {}", order);
     const name = listName(key, ELEMENT_ORDER, "setElementOrder list");
     const current = result[name];
-    const patched = patch[name];
+    const patchList = patch[name];
     if (Object.hasOwn(result, name) && !Array.isArray(current)) throw wrongTypeError("[]interface {}", current);
-    if (Object.hasOwn(patch, name) && !Array.isArray(patched)) throw wrongTypeError("[]interface {}", patched);
+    if (Object.hasOwn(patch, name) && !Array.isArray(patchList)) throw wrongTypeError("[]interface {}", patchList);
     const live = current as PatchItem[] | undefined;
-    const patchItems = patched as PatchItem[] | undefined;
+    const patchItems = patchList as PatchItem[] | undefined;
     const meta = lookupList(schema, name);
     validateOrder(patchItems ?? [], order, meta.mergeKey);
     if (!live && !patchItems) continue;
@@ -195,23 +195,23 @@ function mergeList(
   const [live, patchItems] = applyItemDirectives(original as PatchDocument[], patch as PatchDocument[], meta.mergeKey);
   const merged = live.slice();
   // Index the existing items by merge key. If a key occurs twice, the first item wins.
-  const positions = new Map<unknown, number>();
+  const indexByMergeKey = new Map<unknown, number>();
   live.forEach((item, i) => {
-    if (Object.hasOwn(item, meta.mergeKey) && !positions.has(item[meta.mergeKey]))
-      positions.set(item[meta.mergeKey], i);
+    if (Object.hasOwn(item, meta.mergeKey) && !indexByMergeKey.has(item[meta.mergeKey]))
+      indexByMergeKey.set(item[meta.mergeKey], i);
   });
   for (const item of patchItems) {
     if (!Object.hasOwn(item, meta.mergeKey)) throw missingMergeKeyError(item, meta.mergeKey);
     const key = item[meta.mergeKey];
-    const index = positions.get(key);
+    const index = indexByMergeKey.get(key);
     if (index === undefined) {
-      positions.set(key, merged.length);
+      indexByMergeKey.set(key, merged.length);
       merged.push(item);
     } else {
       merged[index] = mergeMap(merged[index], item, meta.type);
       // If the merge key's value is null, the merge has just removed that key from the item, so later patch items
       // cannot match the item.
-      if (key === null) positions.delete(key);
+      if (key === null) indexByMergeKey.delete(key);
     }
   }
   const [inPatch, serverOnly] = partition(merged, patchItems, meta.mergeKey);

@@ -74,7 +74,7 @@ const checkPolicy: PolicyPermissionCheck<PolicyObject> = (object, old, { user },
  * Creates the permission check for a binding's paramRef. It also runs for updates that leave paramRef unchanged,
  * because upstream compares paramRef's pointers instead of their values.
  */
-const checkBinding =
+const createBindingCheck =
   (
     policyResource: string,
     formatDenial: (user: string, verb: string) => string,
@@ -115,7 +115,7 @@ const POLICY_HOOK = createPermissionHook("spec.paramKind", checkPolicy);
 const createBindingHook = (
   policyResource: string,
   formatDenial: (user: string, verb: string) => string,
-): ResourceHook => createPermissionHook("spec.paramRef", checkBinding(policyResource, formatDenial));
+): ResourceHook => createPermissionHook("spec.paramRef", createBindingCheck(policyResource, formatDenial));
 const DENIAL_SUFFIX = "permission on the object referenced by paramRef";
 
 export const admissionPolicyHooks: readonly (readonly [string, ResourceHook])[] = [

@@ -95,9 +95,9 @@ function findInvalidPortion(
   const requirements = selector?.requirements ?? [];
   if (!requirements.length)
     return selector?.rawSelector && throws(() => parse(selector.rawSelector as string)) ? "all" : undefined;
-  const invalid = requirements.filter((requirement) => throws(() => check(requirement))).length;
-  if (invalid === 0) return undefined;
-  return invalid === requirements.length ? "all" : "some";
+  const invalidCount = requirements.filter((requirement) => throws(() => check(requirement))).length;
+  if (invalidCount === 0) return undefined;
+  return invalidCount === requirements.length ? "all" : "some";
 }
 
 const rulesReview: ResourceHook<v1.SelfSubjectRulesReview> = {

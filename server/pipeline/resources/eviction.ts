@@ -31,7 +31,7 @@ export async function evict(
   services: Services,
 ): Promise<VerbResponse> {
   const { options, ctx } = await decideWithoutWrite(services, (attempt) =>
-    readEviction(input, target, request, attempt),
+    admitEviction(input, target, request, attempt),
   );
   const hasVersionPrecondition = options.preconditions?.resourceVersion !== undefined;
   for (let attempt = 1; ; attempt++) {
@@ -64,7 +64,7 @@ export async function evict(
 }
 
 /** Admits and validates an Eviction, and returns its options. */
-function readEviction(
+function admitEviction(
   input: Eviction,
   target: RequestTarget<Pod>,
   request: RequestContext,

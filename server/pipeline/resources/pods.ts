@@ -30,9 +30,9 @@ export const pods: ResourceHook<Pod> = { connect: { binding: bind, eviction: evi
  */
 export const bindings: ResourceHook<Binding> = {
   async create(input, { kind, namespace }, ctx, services) {
-    const pod = services.kinds.require(PODS);
+    const podKind = services.kinds.require(PODS);
     const { name = "" } = input.metadata;
-    return bind(input, { kind: pod, namespace, name, subresource: "binding" }, ctx, services, {
+    return bind(input, { kind: podKind, namespace, name, subresource: "binding" }, ctx, services, {
       kind,
       namespace,
       name,

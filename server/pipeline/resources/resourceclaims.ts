@@ -71,7 +71,7 @@ function denialReason(attributes: ResourceAttributes, services: DecisionServices
 function authorizeBinding(
   status: ResourceClaimStatus,
   old: ResourceClaimStatus,
-  base: ResourceAttributes,
+  baseAttributes: ResourceAttributes,
   services: DecisionServices,
 ): FieldError[] {
   if (
@@ -79,9 +79,9 @@ function authorizeBinding(
     semanticEqual(status.reservedFor, old.reservedFor)
   )
     return [];
-  const denial = denialReason({ ...base, subresource: "binding", namespace: "", name: "" }, services);
+  const denial = denialReason({ ...baseAttributes, subresource: "binding", namespace: "", name: "" }, services);
   if (denial === undefined) return [];
-  const text = `changing status.allocation or status.reservedFor requires resource="resourceclaims/binding", verb="${base.verb}" permission: ${denial}`;
+  const text = `changing status.allocation or status.reservedFor requires resource="resourceclaims/binding", verb="${baseAttributes.verb}" permission: ${denial}`;
   return [forbidden("status.allocation", text)];
 }
 
@@ -129,22 +129,24 @@ function runsOn(user: UserInfo, node: string): boolean {
 function authorizeDeviceStatus(
   status: ResourceClaimStatus,
   old: ResourceClaimStatus,
-  base: ResourceAttributes,
+  baseAttributes: ResourceAttributes,
   services: DecisionServices,
 ): FieldError[] {
   if (!status.allocation) return [];
-  const anywhere = `arbitrary-node:${base.verb}`;
-  const verbs = runsOn(base.user, allocatedNode(status.allocation))
-    ? [`associated-node:${base.verb}`, anywhere]
-    : [anywhere];
+  const arbitraryNodeVerb = `arbitrary-node:${baseAttributes.verb}`;
+  const verbs = runsOn(baseAttributes.user, allocatedNode(status.allocation))
+    ? [`associated-node:${baseAttributes.verb}`, arbitraryNodeVerb]
+    : [arbitraryNodeVerb];
   return modifiedDrivers(status, old).flatMap((name) => {
-    const denial = verbs.map((verb) => denialReason({ ...base, verb, subresource: "driver", name }, services));
-    const isAnyVerbAllowed = denial.includes(undefined);
+    const denials = verbs.map((verb) =>
+      denialReason({ ...baseAttributes, verb, subresource: "driver", name }, services),
+    );
+    const isAnyVerbAllowed = denials.includes(undefined);
     if (isAnyVerbAllowed) return [];
     return [
       forbidden(
         "status.devices",
-        `changing status.devices requires resource="resourceclaims/driver", verb="[${verbs.join(" ")}]" permission: ${denial[0]}`,
+        `changing status.devices requires resource="resourceclaims/driver", verb="[${verbs.join(" ")}]" permission: ${denials[0]}`,
       ),
     ];
   });
@@ -162,7 +164,7 @@ function validateStatusUpdate(
   const errors = adminResultPath(before) ? [] : validateAdminAccess(adminResultPath(status), target, services);
   if (ctx.trusted) return errors;
   const { kind, namespace, name, subresource } = target;
-  const base = {
+  const baseAttributes = {
     user: ctx.user,
     verb: ctx.verb ?? "update",
     group: kind.group,
@@ -173,8 +175,8 @@ function validateStatusUpdate(
   };
   return [
     ...errors,
-    ...authorizeBinding(status, before, base, services),
-    ...authorizeDeviceStatus(status, before, base, services),
+    ...authorizeBinding(status, before, baseAttributes, services),
+    ...authorizeDeviceStatus(status, before, baseAttributes, services),
   ];
 }
 

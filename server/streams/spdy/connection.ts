@@ -145,7 +145,7 @@ export class SpdyConnection implements SpdyTransport {
    * Checks a new stream and records its ID as the latest. Returns the RST_STREAM status to reject it with, or undefined
    * to accept it.
    */
-  private resetStatusFor(id: number, headers: SpdyHeaders): number | undefined {
+  private admitStream(id: number, headers: SpdyHeaders): number | undefined {
     // A client's stream IDs must be odd and increasing.
     if (id % 2 === 0 || id <= this.lastStreamId) return RESET.protocolError;
     this.lastStreamId = id;
@@ -154,7 +154,7 @@ export class SpdyConnection implements SpdyTransport {
   }
 
   private acceptStream(id: number, headers: SpdyHeaders, isLast: boolean): void {
-    const resetStatus = this.resetStatusFor(id, headers);
+    const resetStatus = this.admitStream(id, headers);
     if (resetStatus !== undefined) {
       this.sendControl(resetFrame(id, resetStatus));
       return;

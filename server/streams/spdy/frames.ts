@@ -45,7 +45,7 @@ interface FrameHandler {
 export class FrameReader {
   private unparsed: Buffer = Buffer.alloc(0);
   /** The data frame that is not complete yet. */
-  private partialFrame: { id: number; left: number; isLast: boolean } | undefined;
+  private partialFrame: { id: number; remainingBytes: number; isLast: boolean } | undefined;
   private readonly headers = new HeaderReader();
 
   constructor(private readonly handler: FrameHandler) {}
@@ -54,14 +54,14 @@ export class FrameReader {
     let data = this.unparsed.length > 0 ? Buffer.concat([this.unparsed, bytes]) : bytes;
     this.unparsed = Buffer.alloc(0);
     // The second condition delivers an empty data frame, which may carry the FIN flag.
-    while (data.length > 0 || this.partialFrame?.left === 0) {
+    while (data.length > 0 || this.partialFrame?.remainingBytes === 0) {
       if (this.partialFrame) {
-        const part = data.subarray(0, this.partialFrame.left);
+        const part = data.subarray(0, this.partialFrame.remainingBytes);
         data = data.subarray(part.length);
-        this.partialFrame.left -= part.length;
-        const { id, left, isLast } = this.partialFrame;
-        if (left === 0) this.partialFrame = undefined;
-        this.handler.data(id, part, left === 0 && isLast);
+        this.partialFrame.remainingBytes -= part.length;
+        const { id, remainingBytes, isLast } = this.partialFrame;
+        if (remainingBytes === 0) this.partialFrame = undefined;
+        this.handler.data(id, part, remainingBytes === 0 && isLast);
         continue;
       }
       if (data.length < HEADER_BYTES) break;
@@ -70,7 +70,7 @@ export class FrameReader {
       const length = data.readUIntBE(5, 3);
       if (firstWord < CONTROL_BIT) {
         if (firstWord === 0) throw new SpdyError("data of no stream");
-        this.partialFrame = { id: firstWord, left: length, isLast: (flags & FLAG_FIN) !== 0 };
+        this.partialFrame = { id: firstWord, remainingBytes: length, isLast: (flags & FLAG_FIN) !== 0 };
         data = data.subarray(HEADER_BYTES);
         continue;
       }

@@ -86,8 +86,8 @@ export function matchRules(
   { attributes, name, subject }: WebhookRequest,
   services: DecisionServices,
 ): Kind | undefined {
-  const matches = (rule: Rule, of: AdmissionSubject): boolean =>
-    matchesRule(rule, of) && (!rule.resourceNames?.length || rule.resourceNames.includes(name));
+  const matches = (rule: Rule, candidate: AdmissionSubject): boolean =>
+    matchesRule(rule, candidate) && (!rule.resourceNames?.length || rule.resourceNames.includes(name));
   if (rules.some((rule) => matches(rule, subject))) return attributes.kind;
   if (matchPolicy !== "Equivalent" || rules.length === 0) return undefined;
   const equivalents = equivalentResources(attributes, services);

@@ -68,11 +68,11 @@ export class VersionedAccessor {
   ) {
     const { type = attributes.kind, object, old } = attributes;
     // Unchanged managedFields entries are shared with the old object, so any other entry comes from this write.
-    const before = old?.metadata?.managedFields ?? [];
+    const oldEntries = old?.metadata?.managedFields ?? [];
     this.hasExactTimes =
       !isSecondRound &&
       type.schema.builtIn &&
-      object?.metadata?.managedFields?.some((entry) => !before.includes(entry)) === true;
+      object?.metadata?.managedFields?.some((entry) => !oldEntries.includes(entry)) === true;
   }
 
   /** The object with all changes so far. */
