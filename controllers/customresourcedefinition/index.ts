@@ -91,12 +91,18 @@ export const customResourceDefinitionController: Controller = {
     const enqueueConflicting = ({ spec, metadata }: CustomResourceDefinition): void => {
       for (const [name, group] of conflictingCrds) if (group === spec.group && name !== metadata.name) queue.add(name);
     };
+    const trackConflict = (crd: CustomResourceDefinition): void => {
+      const { name = "" } = crd.metadata;
+      if (conditionOf(crd, "NamesAccepted")?.status === "False") conflictingCrds.set(name, crd.spec.group);
+      else conflictingCrds.delete(name);
+    };
     const stop = crds.handle({
-      add: enqueue,
+      add(crd) {
+        trackConflict(crd);
+        enqueue(crd);
+      },
       update(crd, old) {
-        const { name = "" } = crd.metadata;
-        if (conditionOf(crd, "NamesAccepted")?.status === "False") conflictingCrds.set(name, crd.spec.group);
-        else conflictingCrds.delete(name);
+        trackConflict(crd);
         // The cleanup of a terminating CRD writes its status. Those updates need not trigger another reconcile.
         if (!awaitsCleanup(old)) enqueue(crd);
         enqueueConflicting(crd);

@@ -38,7 +38,12 @@ describe("CRD controller", () => {
       log: silentLog,
       random: services.random,
     });
-    const running = customResourceDefinitionController.start(context);
+    let running = customResourceDefinitionController.start(context);
+    const restart = async (): Promise<void> => {
+      await running.stop();
+      running = customResourceDefinitionController.start(context);
+      await context.activity.idle();
+    };
     stops.push(
       () => running.stop(),
       () => informers.stop(),
@@ -58,7 +63,7 @@ describe("CRD controller", () => {
         .get(`customresourcedefinitions/${plural}.${GROUP}`)
         .status.conditions.map(({ type, status, reason }: Record<string, string>) => `${type}=${status} ${reason}`);
     const exists = (plural: string): boolean => made.has(`customresourcedefinitions/${plural}.${GROUP}`);
-    return { made, idle: () => context.activity.idle(), define, undefine, conditions, exists };
+    return { made, restart, idle: () => context.activity.idle(), define, undefine, conditions, exists };
   };
 
   it("accepts a conflicting CRD name after its owner is deleted", async () => {
@@ -71,6 +76,15 @@ describe("CRD controller", () => {
     await undefine("balls");
     expect(exists("balls")).toBe(false);
     expect(conditions("bullets")).toEqual(["NamesAccepted=True NoConflicts", "Established=True InitialNamesAccepted"]);
+  });
+
+  it("resolves a name conflict that began before a restart", async () => {
+    const { define, undefine, conditions, restart } = await begin();
+    await define("balls");
+    await define("bullets");
+    await restart();
+    await undefine("balls");
+    expect(conditions("bullets")[0]).toBe("NamesAccepted=True NoConflicts");
   });
 
   it("accepts only one of several conflicting CRDs created concurrently", async () => {
