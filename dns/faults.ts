@@ -13,7 +13,10 @@ export interface NameFaults {
   choose(name: string): NameFault | undefined;
 }
 
-/** Wraps an exchange with fault injection, so that faults also apply to cached responses. */
+/**
+ * Wraps a DNS message handler with fault injection. Faults are checked before the handler runs, so they also apply to
+ * queries whose responses are cached.
+ */
 export function withFaults(exchange: DnsExchange, faults: NameFaults): DnsExchange {
   return (bytes, transport, peer) => {
     if (faults.isEmpty) return exchange(bytes, transport, peer);

@@ -48,18 +48,21 @@ interface DnsOptions {
   readonly log: Logger;
   /** Receives the output of the `log` and `errors` plugins. Default: the logger. */
   readonly print?: Print;
-  /** Returns a random number in [0, 1), for the order of addresses. */
+  /** Returns a random number in [0, 1). It is used to shuffle the addresses in an answer. */
   readonly random: () => number;
   /**
-   * The path of a Corefile, which is read again if it has `reload`. Default: the text in the `coredns` ConfigMap, else
-   * the default Corefile.
+   * The path of a Corefile. If it uses the `reload` plugin, the file is polled for changes. Without a path, the
+   * Corefile in the `coredns` ConfigMap is used, or else the default Corefile.
    */
   readonly corefile?: string;
   /** Whether the Corefile of the ConfigMap may use files, ports and the network of this machine. Default true. */
   readonly outside?: boolean;
   /** Overrides the Corefile's `pods` mode. */
   readonly pods?: PodsMode;
-  /** The DNS servers for names outside the cluster, if the Corefile names none, in the format of `forward`. */
+  /**
+   * The DNS servers that resolve names outside the cluster, written like the arguments of `forward`. They are used only
+   * if the Corefile does not handle those names itself.
+   */
   readonly upstream?: string;
   /** Ports for additional responders, each with a different `pods` mode. */
   readonly extra?: Readonly<Partial<Record<PodsMode, number>>>;
@@ -74,7 +77,7 @@ interface DnsOptions {
   readonly grpc?: { readonly port: number; readonly tls?: GrpcTls };
 }
 
-/** The value of the metrics' label `server`, which does not depend on the port. */
+/** The value of the `server` label in metrics. It always shows port 53, whichever port is actually used. */
 const SERVER = "dns://:53";
 
 /**
@@ -141,7 +144,7 @@ export async function startDns(options: DnsOptions): Promise<DnsResponder> {
       return options.faults ? withFaults(exchange, options.faults) : exchange;
     };
     const open = async (instance: CorefileServer, port: number): Promise<Listening> => {
-      // loaded here, because a cluster without DNS does not need the sockets' library
+      // Imported lazily, so that the socket code is loaded only if the cluster opens a DNS port.
       const { listen } = await import("./responder.js");
       const sockets = await listen(host, port, createServerExchange(instance));
       cleanups.push(() => sockets.stop());
@@ -279,15 +282,17 @@ async function useCorefile(
   const forwardBlocks = upstream === undefined ? [] : await upstreamBlocks(upstream);
   const defaultText = defaultCorefile(DEFAULT_COREFILE);
   /**
-   * Adds the upstream server if the Corefile has no block for names outside the cluster. The default Corefile then
-   * forwards addresses outside the cluster, too.
+   * Parses a Corefile. If it has no block for the root zone, adds one that forwards to the `upstream` option. The
+   * default Corefile is first regenerated with `upstream`, so that it also forwards lookups of IP addresses outside the
+   * cluster.
    */
   const parseBlocks = (text: string, file?: string): readonly ServerBlock[] => {
     const blocks = parseCorefile(text === defaultText ? defaultCorefile({ ...DEFAULT_COREFILE, upstream }) : text, {
       file,
       env,
     });
-    return blocks.some(({ zones }) => zones.includes("")) ? blocks : [...blocks, ...forwardBlocks];
+    const hasRootZone = blocks.some(({ zones }) => zones.includes(""));
+    return hasRootZone ? blocks : [...blocks, ...forwardBlocks];
   };
   const report = print ?? printToLogger(log);
   if (corefile !== undefined) return useFile(corefile, (text) => parseBlocks(text, corefile), applyBlocks, report);
@@ -308,7 +313,7 @@ async function useCorefile(
   const configMapWatch = watchCorefile(informers, (text) => {
     pendingChange = pendingChange.then(() => tryApplyCorefile(text));
   });
-  if (configMapWatch.text === undefined || !(await tryApplyCorefile(configMapWatch.text)))
-    await applyBlocks(parseBlocks(defaultText));
+  const isConfigMapApplied = configMapWatch.text !== undefined && (await tryApplyCorefile(configMapWatch.text));
+  if (!isConfigMapApplied) await applyBlocks(parseBlocks(defaultText));
   return () => configMapWatch.stop();
 }

@@ -27,7 +27,7 @@ export interface SeriesLabels {
   readonly signed: boolean;
 }
 
-/** The counters for one set of labels. A caller that keeps this object avoids the search by labels. */
+/** The counters for one set of labels. Callers can keep this object to avoid looking up the labels for every query. */
 export interface ExchangeSeries {
   /** Records one query. The request and response sizes are in bytes. */
   observe(request: number, response: number, seconds: number): void;
@@ -133,6 +133,7 @@ export function createMetrics(): Metrics {
   );
   const responses = counterFamily("coredns_dns_responses_total", "Counter of response status codes.");
   const panics = counterFamily("coredns_panics_total", "A metrics that counts the number of panics.");
+  // Create the series now, so that it is reported as 0 before the first panic.
   panics.get({});
   const families = new Map<string, DnsMetric<Counter> | DnsMetric<Histogram>>(
     [requests, dnssecRequests, durations, requestSizes, responseSizes, responses, panics].map((family) => [
@@ -179,6 +180,7 @@ export function createMetrics(): Metrics {
 
   return {
     series(labels) {
+      // All types that are labelled "other" share one cache entry, under type 0.
       const type = TYPES.has(labels.type) ? labels.type : 0;
       const { server, zone, view, proto, family, rcode, plugin, signed } = labels;
       const key = `${server} ${zone} ${view} ${proto} ${family} ${type} ${rcode} ${signed} ${plugin}`;

@@ -35,7 +35,7 @@ export interface DnsPlugin {
   /** The plugin's directive name in the Corefile. */
   readonly name: string;
   serve(request: DnsRequest, next: DnsHandler): DnsAnswer | Promise<DnsAnswer>;
-  /** Opens ports or sockets. After an error the new configuration is not used. */
+  /** Opens the plugin's ports or sockets. If this fails, the new Corefile is not applied. */
   start?(): Promise<void>;
   stop?(): Promise<void>;
   /** Whether the plugin binds a port, so that a reload must stop the old instance before starting its replacement. */
@@ -46,16 +46,16 @@ export interface DnsPlugin {
 export type Print = (level: "debug" | "info" | "warning" | "error", line: string) => void;
 
 export interface SetupContext {
-  /** The server block with the directive. */
+  /** The server block that contains the plugin's directive. */
   readonly block: ServerBlock;
   /** The cluster's DNS records, which are kept up to date even without the `kubernetes` plugin. */
   readonly cluster: ClusterZone;
-  /** The cluster's clock, for serials and the age of answers. */
+  /** The cluster's clock. It determines SOA serial numbers and the age of cached answers. */
   readonly clock: Clock;
   /** Returns a random number in [0, 1). */
   readonly random: () => number;
   readonly log: Logger;
-  /** Receives the lines that the Corefile asks for (`log`), at any log level. */
+  /** Prints the output of plugins such as `log`, regardless of the cluster's log level. */
   readonly print: Print;
   readonly metrics: Metrics;
   /** The value of the metrics' label `server`. */
@@ -84,8 +84,8 @@ export type PluginSetup = (
 const CODES = new Set<number>([RCODE.FORMERR, RCODE.SERVFAIL, RCODE.NOTIMP, RCODE.REFUSED]);
 
 /**
- * Whether the answer is a locally generated error code. In CoreDNS the server writes such answers, not a plugin
- * (plugin.ClientWrite).
+ * Whether the answer is an error code that was generated locally, rather than received from an upstream server. In
+ * CoreDNS, the server itself sends such answers instead of a plugin (plugin.ClientWrite).
  */
 export const isBareError = ({ rcode, received }: DnsAnswer): boolean => CODES.has(rcode) && !received;
 

@@ -15,8 +15,8 @@ import { CONTAINER_MODES, type ContainerMode } from "./programs/types.js";
 import type { ContainerSpec } from "./runtime-manager/runtime.js";
 
 /**
- * Prefix of the annotations that control simulated pods, for all containers or, with the suffix `.<container>`, for
- * one. examples/failures/README.md has an example of each.
+ * The prefix of the annotations that control simulated pods. An annotation applies to all of a pod's containers, unless
+ * its key ends in `.<container>`. examples/failures/README.md has an example of each annotation.
  */
 const ANNOTATION_PREFIX = "simulate.mockube.dev/";
 
@@ -29,7 +29,8 @@ export const readContainerAnnotation = (
   { name }: ContainerSpec,
   key: string,
 ): string | undefined =>
-  // This runs at every step of every pod, and most pods have no annotations.
+  // Avoid building the keys if the pod has no annotations. Most pods have none, and this runs at every step of every
+  // pod.
   annotations && (annotations[`${ANNOTATION_PREFIX}${key}.${name}`] ?? annotations[`${ANNOTATION_PREFIX}${key}`]);
 
 export function readContainerMode(pod: Pod, container: ContainerSpec): ContainerMode | undefined {
@@ -93,6 +94,7 @@ export function createAnnotatedBehaviour(images: ImageChoice): Behaviour {
         : { ok: false, message: message ?? missingImageError(image) };
     },
     run(pod, container): ContainerEnding | undefined {
+      // Pod-wide `oom` and `exit` annotations apply only to main containers. Other containers must be named in the key.
       const readAnnotation = container.role === "main" ? readContainerAnnotation : readSpecificAnnotation;
       const oomAfterSeconds = parseSeconds(readAnnotation(pod, container.spec, "oom"));
       if (oomAfterSeconds !== undefined) return { exitCode: 137, seconds: oomAfterSeconds, reason: "OOMKilled" };
@@ -107,7 +109,8 @@ export function createAnnotatedBehaviour(images: ImageChoice): Behaviour {
       const until = parseSecondsOrNever(
         readContainerAnnotation(pod, container.spec, probe === "startup" ? "startup" : "ready"),
       );
-      // Return the failure window even if it is empty, so that the annotation, not the container's program, decides.
+      // Return a failure window even if its length is zero. Without one, the container's program would decide the
+      // probe's result instead of the annotation.
       return until === undefined ? base.failing(pod, container, probe) : { from: 0, until };
     },
     evictedAfter: ({ metadata: { annotations } }) =>

@@ -17,13 +17,13 @@ export type Pull =
   | { readonly ok: true }
   | { readonly ok: false; readonly message: string; readonly reason?: "InvalidImageName" | "ErrImageNeverPull" };
 
-/** When a probe fails, in seconds after the container's start. */
+/** The period during which a probe fails, in seconds since the container started. */
 export interface ProbeFailureWindow {
   readonly from: number;
   readonly until: number;
-  /** The connection is refused, as the container does not listen on the port. */
+  /** Set if the probe's connection is refused, because the container does not listen on the port. */
   readonly isRefused?: true;
-  /** The probe cannot be sent, so it neither passes nor fails. */
+  /** The reason why the probe cannot be sent. Such a probe neither passes nor fails. */
   readonly error?: string;
 }
 
@@ -52,13 +52,13 @@ export interface Behaviour {
    * method is absent, the container is ready immediately.
    */
   readyAfter?(pod: Pod, container: ContainerSpec): number;
-  /** When the probe fails. Undefined if it always passes. */
+  /** Returns the period during which the probe fails, or undefined if it always passes. */
   failing(pod: Pod, containerRuntime: ContainerRuntime, probe: ProbeType): ProbeFailureWindow | undefined;
   /** Seconds from the pod's start until the node evicts it for lack of memory. */
   evictedAfter?(pod: Pod): number | undefined;
   /**
-   * Exit code of a container that gets SIGTERM; undefined when it ignores the signal and is killed after its grace
-   * period.
+   * Returns the container's exit code after SIGTERM. Returns undefined if the container ignores the signal, and so is
+   * killed after its grace period.
    */
   stopCode(pod: Pod, containerRuntime: ContainerRuntime): number | undefined;
 }
@@ -78,8 +78,8 @@ export const describeMissingRepository = (image: string): string =>
   `rpc error: code = Unknown desc = failed to pull and unpack image "${image}": failed to resolve image: pull access denied, repository does not exist or may require authorization: server message: insufficient_scope: authorization failed`;
 
 /**
- * containerd's error where no registry listens. Source: core/remotes/docker/config/hosts.go, which asks localhost over
- * HTTPS only.
+ * Builds containerd's error message for a registry that refuses the connection. Source:
+ * core/remotes/docker/config/hosts.go, which asks localhost over HTTPS only.
  */
 function describeMissingRegistry(reference: ImageReference): string {
   const { domain, path, tag = "latest", digest = tag } = reference;
@@ -116,7 +116,7 @@ function createImageLookup(): (image: string) => ImageRecord {
   };
 }
 
-/** Behaviour that follows only from the images and commands of a pod, not from its annotations. */
+/** Creates a Behaviour that bases its predictions on a pod's images and commands, and ignores annotations. */
 export function createImageBehaviour(images: ImageChoice): Behaviour {
   const lookUpImage = createImageLookup();
   return {
@@ -130,7 +130,8 @@ export function createImageBehaviour(images: ImageChoice): Behaviour {
       if (images === "any" || (isPresent && !pullsAlways(image, imagePullPolicy))) return { ok: true };
       if (imagePullPolicy === "Never") return neverPulled(image);
       const missingPart = findMissingPart(reference);
-      // A user-supplied program can have any image name, so an image that is present needs no registry.
+      // A missing registry is not an error if the node already has the image. The image may be a user-supplied program,
+      // which can have any name.
       if (missingPart === undefined || (missingPart === "registry" && isPresent)) return { ok: true };
       if (missingPart === "registry") return { ok: false, message: describeMissingRegistry(reference) };
       return {
@@ -146,9 +147,8 @@ export function createImageBehaviour(images: ImageChoice): Behaviour {
         return predictContainer(container, role, isBatchPod(pod), lookUpImage(container.image ?? "").profile);
       const prediction = predictContainer(container, role, isBatchPod(pod), undefined);
       // With `any`, every image keeps running, even if its default command is a shell that exits immediately.
-      return prediction.run || container.command?.length || container.args?.length
-        ? prediction
-        : { ...prediction, outlivesProgram: true };
+      const overridesCommand = container.command?.length || container.args?.length;
+      return prediction.run || overridesCommand ? prediction : { ...prediction, outlivesProgram: true };
     },
     run: (_, { prediction }) => prediction?.run,
     failing(pod, { spec, prediction }, type) {
@@ -159,7 +159,8 @@ export function createImageBehaviour(images: ImageChoice): Behaviour {
         ? { from: 0, until: Number.POSITIVE_INFINITY, isRefused: true }
         : undefined;
     },
-    // A container that is stopped early must not count as succeeded.
+    // Default to the exit code of a killed process, so that a container that is stopped early does not count as
+    // succeeded.
     stopCode: (_, { prediction }) => prediction?.stopCode ?? KILLED,
   };
 }

@@ -19,7 +19,10 @@ basename dirname df du free ps stat md5sum sha256sum base64 find tar gzip gunzip
 );
 /** Servers that run until they are stopped. */
 const SERVERS = wordSet("httpd-foreground apache2-foreground redis-server mysqld mongod postgres memcached pause");
-/** Servers that go to the background, so that the container ends, unless an argument keeps them in the foreground. */
+/**
+ * For each server that daemonizes by default, matches the argument that keeps it in the foreground. Without that
+ * argument, the container exits.
+ */
 const FOREGROUND: Readonly<Record<string, RegExp>> = {
   nginx: /daemon off/,
   httpd: /FOREGROUND|^-f/,
@@ -87,11 +90,15 @@ function predict(argv: readonly string[]): ScriptOutcome {
   }
 }
 
-/** Predicts a shell with its arguments. The text of a script file is not known. */
+/**
+ * Predicts the outcome of a shell from its arguments. The outcome of a script file is unknown, because its content is
+ * not available.
+ */
 function predictShell(args: readonly string[], isBash: boolean): ScriptOutcome {
   const script = inlineScriptOf(args);
   if (!script) return args.some((word) => !word.startsWith("-")) ? UNKNOWN : DONE;
-  return scriptOutcome(script.text, isBash, predict, script.options.includes("e"));
+  const exitsOnError = script.options.includes("e");
+  return scriptOutcome(script.text, isBash, predict, exitsOnError);
 }
 
 /** Whether the command is a shell without a script, which only reads its standard input. */
@@ -106,11 +113,11 @@ export function readCommand(argv: readonly string[]): ScriptOutcome {
 
 /** Matches commands that only wait or exit, and the shells that may run them, with an optional absolute path. */
 const QUIET_COMMAND = /^(?:\/\S*\/)?(?:sleep|tail|true|false|sh|ash|bash|dash)$/;
-/** Matches the shell keywords, options and durations that may accompany those commands. */
+/** Matches the shell keywords, options and durations that may accompany a QUIET_COMMAND. */
 const QUIET_ARGUMENT =
   /^(?:exit|exec|while|until|do|done|wait|:|-c|-f|-F|\/dev\/null|infinity|inf|\d+(?:\.\d+)?[smhd]?)$/;
 
-/** Whether the command writes nothing and changes nothing, so that it need not run. */
+/** Whether the command has no output and no side effects. Such a command can be predicted instead of executed. */
 export function isQuiet(argv: readonly string[]): boolean {
   const tokens = argv.flatMap((word) => word.split(/[\s;&|]+/)).filter((word) => word !== "");
   return (

@@ -73,6 +73,7 @@ export function findVolumeFailures(pod: Pod, lookup: Lookup, certificates?: Cert
     kind: ConfigKind,
     source: (core.ConfigMapVolumeSource & core.SecretVolumeSource) | undefined,
   ): string | undefined => {
+    // The ConfigMap with the root CA is always treated as present.
     if (!source || (kind === "ConfigMap" && source.name === ROOT_CA)) return undefined;
     const object = lookup(kind, source.name ?? source.secretName ?? "");
     if (!object)

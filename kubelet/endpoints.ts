@@ -12,7 +12,7 @@ export const serviceInformer = (informers: Informers): Informer<StoredService> =
 export const sliceInformer = (informers: Informers): Informer<EndpointSlice> => informers.informer(ENDPOINT_SLICES);
 
 /**
- * kube-proxy ignores Services with the first label and EndpointSlices with the second. Source:
+ * kube-proxy ignores Services that have the PROXY_NAME label, and EndpointSlices that have the HEADLESS label. Source:
  * cmd/kube-proxy/app/server.go Run.
  */
 const [PROXY_NAME, HEADLESS] = ["service.kubernetes.io/service-proxy-name", "service.kubernetes.io/headless"];

@@ -1,7 +1,7 @@
 import { imageSize, pullsAlways } from "./identity.js";
 import type { ContainerRuntime } from "./runtime-manager/runtime.js";
 
-/** An Event about one container, or about the pod where `fieldPath` is absent. */
+/** An Event about the container that `fieldPath` names, or about the whole pod if `fieldPath` is absent. */
 export interface PodEvent {
   readonly type: "Normal" | "Warning";
   readonly reason: string;
@@ -42,12 +42,15 @@ export interface NeededImage {
   readonly isMounted?: true;
 }
 
-/** Events for an image volume refer to the pod, not the container. */
+/**
+ * Returns the `fieldPath` for an Event about an image. An image volume gets none, because its Events refer to the whole
+ * pod.
+ */
 const eventTarget = (container: ContainerRuntime, { isMounted }: NeededImage): Pick<PodEvent, "fieldPath"> =>
   isMounted ? {} : { fieldPath: fieldPath(container) };
 
 /**
- * Events of an image that was pulled or was already present. Source: pkg/kubelet/images/image_manager.go
+ * Builds the Events for an image that was pulled or was already present. Source: pkg/kubelet/images/image_manager.go
  * EnsureImageExists.
  */
 export function pulledEvents(container: ContainerRuntime, needed: NeededImage, present: boolean): PodEvent[] {
@@ -64,7 +67,8 @@ export function pulledEvents(container: ContainerRuntime, needed: NeededImage, p
     ];
   }
   const size = imageSize(image);
-  // A simulated download at 80 MB/s. With the layers present, only the manifest is fetched.
+  // Report the duration of a download at 80 MB/s. If the node already has the image, only the manifest is fetched,
+  // which takes 100 to 500 ms.
   const duration = goDuration(present ? 100 + (size % 400) : 200 + Math.round(size / 80_000));
   return [
     { type: "Normal", reason: "Pulling", message: `Pulling image "${image}"`, ...target },
@@ -77,7 +81,7 @@ export function pulledEvents(container: ContainerRuntime, needed: NeededImage, p
   ];
 }
 
-/** Events of an image that cannot be pulled. Source: image_manager.go pullImage, kuberuntime_manager.go SyncPod. */
+/** Builds the Events for a failed image pull. Source: image_manager.go pullImage, kuberuntime_manager.go SyncPod. */
 export const pullFailedEvents = (container: ContainerRuntime, needed: NeededImage, message: string): PodEvent[] => [
   { type: "Normal", reason: "Pulling", message: `Pulling image "${needed.image}"`, ...eventTarget(container, needed) },
   {
@@ -89,7 +93,10 @@ export const pullFailedEvents = (container: ContainerRuntime, needed: NeededImag
   warning(container, "Failed", "Error: ErrImagePull"),
 ];
 
-/** Events of an image that the kubelet does not try to pull. Source: image_manager.go EnsureImageExists. */
+/**
+ * Builds the Events for an image that the kubelet does not try to pull, such as one with an invalid name. Source:
+ * image_manager.go EnsureImageExists.
+ */
 export const unusableImageEvents = (
   container: ContainerRuntime,
   needed: NeededImage,
@@ -105,7 +112,7 @@ export const unusableImageEvents = (
   warning(container, "Failed", `Error: ${reason}`),
 ];
 
-/** Events of the back-off between two image pulls. */
+/** Builds the Events for the back-off period after a failed image pull. */
 export const pullBackOffEvents = (container: ContainerRuntime, needed: NeededImage): PodEvent[] => [
   {
     type: "Normal",
@@ -177,7 +184,10 @@ export const mountFailedEvent = (volume: string, message: string): PodEvent => (
   message: `MountVolume.SetUp failed for volume "${volume}" : ${message}`,
 });
 
-/** A missing pull secret is only a warning, as the image may be public. Source: kubelet_pods.go getPullSecretsForPod. */
+/**
+ * Builds the Event for missing image pull secrets. They cause only a warning, because the image may be public. Source:
+ * kubelet_pods.go getPullSecretsForPod.
+ */
 export function missingSecretEvents(secrets: readonly string[]): PodEvent[] {
   if (secrets.length === 0) return [];
   const message = `Unable to retrieve some image pull secrets (${secrets.join(", ")}); attempting to pull the image may not succeed.`;

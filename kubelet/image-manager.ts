@@ -1,4 +1,6 @@
-/** Pulls images to nodes, or tells why that fails. Source: pkg/kubelet/images/image_manager.go. */
+/**
+ * Simulates image pulls on nodes, including their failures and back-off. Source: pkg/kubelet/images/image_manager.go.
+ */
 
 import type { Features } from "../api/kinds/releases/types.js";
 import type { Pod } from "../client/api.js";
@@ -18,7 +20,7 @@ import type { ContainerRuntime } from "./runtime-manager/runtime.js";
 
 interface ImageManagerOptions {
   readonly features: Features;
-  /** All nodes have all images, so that a pull takes no time. */
+  /** Whether the Events of a successful pull treat every image as already present on the node. */
   readonly areAllPresent: boolean;
   /**
    * Whether the node has an image without pulling it, because it was preloaded or is a user-supplied program. `image`
@@ -48,7 +50,9 @@ interface ImagePullFailure {
 export interface ImageManager {
   /** Pulls an image if the pull policy requires it. Source: EnsureImageExists. */
   ensureImageExists(request: ImageRequest): { readonly events: PodEvent[]; readonly fault?: ImagePullFailure };
-  /** Records the image of a container that was already running before a restart. */
+  /**
+   * Marks an image as present on a node. Used for containers that were already running before the cluster restarted.
+   */
   adopt(node: string, image: string): void;
   /** Image pull secrets of the pod that do not exist. */
   missingSecrets(pod: Pod): readonly string[];
@@ -57,7 +61,10 @@ export interface ImageManager {
   forgetNode(node: string): void;
 }
 
-/** How often the kubelet checks an image that it cannot pull at all: pod_workers.go backOffPeriod. */
+/**
+ * The retry interval for an image that the kubelet does not try to pull, such as one with an invalid name. It is
+ * backOffPeriod in pod_workers.go.
+ */
 const SYNC_MS = 10_000;
 const MAX_BACKOFF_MS = 300_000;
 

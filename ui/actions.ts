@@ -1,6 +1,6 @@
 import type { LogRequest } from "./log.js";
 
-/** The actions on the page. */
+/** The operations that the web UI's components can trigger. */
 export interface Actions {
   /** Shows the details of an object; undefined closes them. */
   select(key: string | undefined): void;
@@ -22,12 +22,12 @@ export interface Actions {
   reset(): void;
   finish(): void;
   setLanguage(language: string): void;
-  /** Opens the terminal of a tab in an element, and returns a function that closes it. */
+  /** Renders the terminal of tab `id` inside `container`. Returns a function that closes the terminal. */
   openTerminal(id: number, container: HTMLElement): () => void;
   /** Adds a tab with a new shell, and puts the commands at its prompt without running them. */
   addTerminal(commands?: string): void;
   showTerminal(id: number): void;
   closeTerminal(id: number): void;
-  /** Pastes commands into the terminal that is shown, or into a new one if that is busy with a program. */
+  /** Pastes commands into the visible terminal. If that terminal is running a program, opens a new one instead. */
   paste(commands: string): void;
 }

@@ -1,4 +1,4 @@
-/** Sends requests to the server of the page. */
+/** The HTTP client for the web UI's server. */
 import { SOCKET_PROTOCOL } from "./terminal/protocol.js";
 
 export interface PageApi {
@@ -41,7 +41,8 @@ export function createPageApi(token: string, base: string): PageApi {
       const response = await fetchOrThrow(path, { signal });
       const reader = (response.body as ReadableStream<Uint8Array>).getReader();
       const decoder = new TextDecoder();
-      // Collect chunks in an array, because a large cluster's first line arrives in about a hundred pieces.
+      // The pieces of the current line, which are joined only when it is complete. A large cluster's first line arrives
+      // in about a hundred pieces.
       let chunks: string[] = [];
       try {
         for (;;) {

@@ -84,12 +84,12 @@ export function startApp(root: HTMLElement, server: PageApi, signal = new AbortC
     scheduleRender();
   }
 
-  const pollWaitReasons = createWaitPoller(server, (reasonLog) => {
+  const pollWaitReasons = createWaitPoller(server, (waitReasons) => {
     const { history } = state;
     setState({
       reasonLog: appendReasons(state.reasonLog, {
         at: history.changes.at(-1)?.at ?? history.startTime,
-        waitReasons: reasonLog,
+        waitReasons,
       }),
     });
   });
@@ -113,6 +113,7 @@ export function startApp(root: HTMLElement, server: PageApi, signal = new AbortC
   }, REFRESH_MS);
   signal.addEventListener("abort", () => clearInterval(timer));
 
+  /** The element that had the focus before the details panel opened. It gets the focus back when the panel closes. */
   let previousFocus: Element | null = null;
   const player = createPlayer(() => state, setState, signal);
   const lab = createLabActions(server, () => state, setState, signal);

@@ -4,7 +4,7 @@ import { type PageApi, PageRequestError } from "./api.js";
 import { ClusterHistory, type HistoryChange, type HistoryStart } from "./history/history.js";
 
 export interface HistoryListener {
-  /** Called with a new history after each connection. */
+  /** Called with a new history each time the stream connects or reconnects. */
   begin(history: ClusterHistory): void;
   changed(): void;
   lost(): void;
@@ -34,6 +34,7 @@ export function whileVisible(begin: (visible: AbortSignal) => void, signal: Abor
 export async function subscribe(server: PageApi, signal: AbortSignal, listener: HistoryListener): Promise<void> {
   while (!signal.aborted) {
     try {
+      // The stream's first line is the history so far. Each later line is a batch of changes.
       let history: ClusterHistory | undefined;
       for await (const line of server.lines("/film", signal)) {
         if (history) {

@@ -6,7 +6,10 @@ export interface SavedView {
   readonly selected?: string;
 }
 
-/** Loads the saved view for the cluster identified by `token`, since a tab can be reused for another cluster. */
+/**
+ * Loads the saved view if it belongs to the cluster with this `token`. The same browser tab may have shown another
+ * cluster before.
+ */
 export function loadView(token: string): SavedView {
   const saved = Object(loadChoice("sessionStorage", "selection"));
   return saved.token === token && typeof saved.namespace === "string" ? saved : { namespace: "" };

@@ -49,7 +49,7 @@ export interface PageState {
   readonly isLive: boolean;
   /** The moment that is shown; undefined means now. */
   readonly moment: number | undefined;
-  /** The selected namespace, or "" for all of the user's namespaces. */
+  /** The selected namespace, or "" for all namespaces except those that start with `kube-`. */
   readonly namespace: string;
   readonly details: Details | undefined;
   readonly isPlaying: boolean;
@@ -70,7 +70,8 @@ export const snapshotOf = ({ history, moment }: PageState): ClusterSnapshot =>
   moment === undefined ? history.now : history.at(moment);
 
 /**
- * Returns the namespace to show next to a name, if several namespaces are visible, or undefined for the default one.
+ * Returns the namespace to display next to an object's name. Returns undefined if a single namespace is selected, or if
+ * the object is cluster-scoped or in `default`.
  */
 export const namespaceShown = (state: Pick<PageState, "namespace">, namespace: string): string | undefined =>
   state.namespace === "" && namespace !== "default" ? namespace || undefined : undefined;

@@ -1,4 +1,6 @@
-/** Keeps the user's choices in the browser. Where storage is blocked, they last until the page is reloaded. */
+/**
+ * Saves the user's preferences in browser storage. If storage is blocked, they last only until the page is reloaded.
+ */
 type StorageArea = "localStorage" | "sessionStorage";
 
 /** Loads a saved preference. Callers must validate it, because another release may have written it. */

@@ -16,7 +16,7 @@ export function takeToken(): string {
     }
     return sessionStorage.getItem(STORAGE_KEY) ?? "";
   } catch {
-    // without storage, the token stays in the address
+    // If session storage is unavailable, leave the token in the URL.
     return fragment;
   }
 }

@@ -65,11 +65,15 @@ function callHost<T>(call: () => T): T {
     if (error instanceof SystemError || code === undefined) throw error;
     if (code === "EDQUOT") throw new SystemError("ENOSPC");
     if (code === "EILSEQ") throw new SystemError("EINVAL", "the host's file system does not allow this name");
-    throw new SystemError(isErrno(code) ? code : code === "ERR_INVALID_ARG_VALUE" ? "EINVAL" : "EIO");
+    if (isErrno(code)) throw new SystemError(code);
+    throw new SystemError(code === "ERR_INVALID_ARG_VALUE" ? "EINVAL" : "EIO");
   }
 }
 
-/** The mode used on the host: always readable and writable for mockube, never writable for others, and never setuid. */
+/**
+ * Converts a container's file mode to the mode set on the host. The host file is always readable and writable by
+ * mockube, but never writable by others and never setuid.
+ */
 const hostMode = (mode: number, isFolder: boolean): number => (mode & 0o755) | (isFolder ? 0o700 : 0o600);
 const lstatIfExists = (path: string): Stats | undefined => callHost(() => THIS_HOST.lstat(path));
 
@@ -86,7 +90,7 @@ interface DiskPath {
  */
 class DiskRoot {
   readonly owners: Owners;
-  /** Modes of folders that no program has changed yet. */
+  /** The modes to report for volume root folders until a program changes them, by path. */
   private readonly initialModes = new Map<string, number>();
   private readonly anchors = new Anchors<DiskSpace>();
   readonly mounts: VolumeDiskLocation["mounts"] = new Map();
@@ -123,7 +127,10 @@ class DiskRoot {
     return new DiskVolume(this, anchor, anchor.value, deviceInfo);
   }
 
-  /** Returns a folder's anchor, which follows the folder across renames and holds its space accounting. */
+  /**
+   * Returns the anchor for a folder, creating it if needed. An anchor is a reference that stays valid when the folder
+   * is renamed. Its value tracks the folder's disk usage.
+   */
   anchor(path: string): Anchor<DiskSpace> {
     const anchor = this.anchors.getOrCreate(path, () => new DiskSpace(() => this.measureSize(anchor.path)));
     return anchor;
@@ -159,7 +166,8 @@ class DiskRoot {
   }
 
   getOwnership(path: string, stats: Stats): Ownership {
-    // files without a recorded owner belong to mockube's user, who is root inside, as in rootless containers
+    // A file without a recorded owner belongs to the host user who runs mockube. Containers see that user as root, as
+    // rootless containers do.
     return this.owners.get(path) ?? { uid: 0, gid: 0, mode: this.initialModes.get(path) ?? this.defaultMode(stats) };
   }
 
@@ -183,14 +191,17 @@ class DiskRoot {
   unlink(hostPath: string): void {
     // Windows may delay deleting an open file until it is closed, and would then delete a new file with the same name.
     // Move the file to a scratch name first.
-    const pathToDelete = this.names.host.isWindows ? scratchPathIn(dirname(this.folder)) : hostPath;
-    if (pathToDelete !== hostPath) renameSync(hostPath, pathToDelete);
-    unlinkSync(pathToDelete);
+    if (this.names.host.isWindows) {
+      const scratchPath = scratchPathIn(dirname(this.folder));
+      renameSync(hostPath, scratchPath);
+      unlinkSync(scratchPath);
+    } else unlinkSync(hostPath);
   }
 
   markRemoved(path: string, stats: Stats | undefined): void {
     this.owners.forget(path);
-    // Only folder mounts are detached. A single-file mount stays attached to the name, so it shows a recreated file.
+    // Removing a folder invalidates its mounts. A single-file mount is tied to the file's name instead, so it shows the
+    // new file if the file is recreated.
     if (stats?.isDirectory()) this.anchors.markRemoved(path);
   }
 
@@ -264,7 +275,7 @@ class DiskSpace {
   }
 }
 
-/** A stand-in for lookups that never write, and so need no space accounting. */
+/** A dummy usage tracker for read-only lookups, which need no space accounting. */
 const UNTRACKED_SPACE = new DiskSpace(() => 0);
 
 /** Returns the total size of a path in bytes. Unreadable files count as empty. */
@@ -322,7 +333,7 @@ abstract class DiskNode {
   protected toContainerStat(stats: Stats): Stat {
     const { size, mtimeMs, ino, nlink } = stats;
     const { uid, gid, mode } = this.disk.getOwnership(this.path, stats);
-    // use an inode range that in-memory files never reach
+    // Add 2^40 to the host's inode number, so that it cannot collide with that of an in-memory file.
     return { kind: this.kind, mode, uid, gid, size, modified: mtimeMs, inode: 2 ** 40 + ino, links: nlink };
   }
 }
@@ -435,8 +446,8 @@ class DiskFolder extends DiskNode implements FolderNode {
     if (source.hostPath === target.hostPath || (source.stats.nlink > 1 && source.stats.ino === target.stats?.ino))
       return;
     const { names } = this.disk;
-    // If the new name is an alias of another file on the host (such as `A` for `a`), renaming would overwrite that
-    // file.
+    // The host may treat the new name as equal to that of another file, such as `A` and `a`. Refuse the rename then,
+    // because it would overwrite that file.
     if (!target.stats && callHost(() => names.host.lstat(target.hostPath))) throw new SystemError("EEXIST");
     callHost(() =>
       names.host.isWindows ? renameOnWindows(source.hostPath, target) : renameSync(source.hostPath, target.hostPath),
@@ -452,7 +463,7 @@ class DiskFolder extends DiskNode implements FolderNode {
   /** Locates a file that is about to be created. Throws ENAMETOOLONG if its path is too deep or its name too long. */
   private entryForCreate(name: string): DiskPath & HostEntry {
     const entry = this.childEntry(name);
-    // The first comparison only avoids splitting a path that is too short to be too deep.
+    // Check the string's length first, to avoid splitting paths that are too short to exceed the depth limit.
     if (entry.path.length > MAX_DEPTH && entry.path.split("/").length > MAX_DEPTH)
       throw new SystemError("ENAMETOOLONG");
     if (!fitsHost(entry)) throw new SystemError("ENAMETOOLONG", "once escaped for the host's file system");
@@ -475,7 +486,7 @@ class DiskFolder extends DiskNode implements FolderNode {
     const entry = this.entryForCreate(name);
     callHost(() => createOnHost(entry.hostPath));
     this.disk.names.markAdded(entry.hostPath);
-    // drops the stale record of a file that was removed on the host
+    // Drop any stale ownership record, left by an earlier file at this path that was deleted directly on the host.
     this.disk.owners.forget(entry.path);
     this.disk.recordOwner(entry, kind, owner, mode);
     this.disk.touch(entry);
@@ -526,7 +537,10 @@ export class Disks {
     private readonly isFolderLost?: () => boolean,
   ) {}
 
-  /** Throws EIO once the state folder is lost, because its paths may lead to the files of another cluster. */
+  /**
+   * Throws EIO if this cluster no longer owns its state folder, for example because it was deleted. The same paths may
+   * now hold another cluster's files.
+   */
   assertAvailable(): void {
     if (this.isFolderLost?.()) throw new SystemError("EIO");
   }
@@ -539,7 +553,8 @@ export class Disks {
     const [group, name, ...rest] = relative(this.root, folder).split(sep);
     if (!group || group === ".." || !name || folder.includes("\0")) throw new SystemError("EACCES");
     this.assertAvailable();
-    // pods cannot write to the top level of the state folder, so a symlink there was created by the user
+    // It is safe to follow a symlink here. Pods cannot write to the top level of the state folder, so only the user can
+    // have created it.
     if (!callHost(() => statSync(join(this.root, group), { throwIfNoEntry: false }))?.isDirectory())
       this.ensureFolder(group);
     if (!this.cleanedGroups.has(group)) this.removeStaleJournals(group);
@@ -591,8 +606,9 @@ export class Disks {
   private isSameFolder(before: DiskRoot["identity"], now: Stats): boolean {
     if (before.ino !== now.ino) return false;
     if (before.birthtimeMs === now.birthtimeMs) return true;
-    // Different birth times mean that a recreated folder has reused the inode, unless the file system reports the ctime
-    // as the birth time. Check the state folder for that case.
+    // A different birth time normally means that the folder was recreated with the same inode. However, some file
+    // systems report the ctime as the birth time, so it changes on its own. Detect those by comparing the two times of
+    // the state folder.
     const root = lstatIfExists(this.root);
     return root?.birthtimeMs === root?.ctimeMs;
   }

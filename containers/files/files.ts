@@ -53,7 +53,7 @@ export interface Handle {
   seek(position: number): void;
   /** Truncates the file to this size, or pads it with zeros. */
   truncate(size: number): void;
-  /** Keeps the file open after its process exits. The new owner must close it. */
+  /** Keeps the file open after its process exits. The caller becomes responsible for closing it. */
   keep(): void;
   close(): void;
 }

@@ -3,11 +3,12 @@ import type { FileTreeNode } from "./node.js";
 const SETGID = 0o2000;
 
 /**
- * The mode of a file in a volume that belongs to a pod's fsGroup. Source: pkg/volume/volume_linux.go,
+ * Returns `mode` with the permission bits added that a pod's fsGroup requires. Source: pkg/volume/volume_linux.go,
  * changeFilePermission.
  */
 export function fsGroupMode(mode: number, isFolder: boolean, isReadOnly: boolean): number {
-  // The owner and the group may read, write unless the volume is read-only, and enter folders (0o110).
+  // Give the owner and the group read access, plus write access if the volume is writable. Folders also get setgid and
+  // execute (0o110).
   const bits = isReadOnly ? 0o440 : 0o660;
   return mode | bits | (isFolder ? SETGID | 0o110 : 0);
 }

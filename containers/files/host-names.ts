@@ -22,7 +22,10 @@ export const fitsHost = ({ hostPath }: HostEntry): boolean => Buffer.byteLength(
 
 export class HostNames {
   private cachedRules: HostNameRules | undefined;
-  /** Cached directory listings. Only a listing distinguishes a file's real name from an alias. */
+  /**
+   * Cached directory listings, by folder. They are the only way to learn a file's exact name, because the host may also
+   * find the file under an alias, such as a name in another case.
+   */
   private readonly listings = new Map<string, Set<string>>();
   private listingsExpireAt = 0;
 
@@ -41,8 +44,8 @@ export class HostNames {
     if (stats && this.isListed(hostPath)) return { hostPath, stats };
     const escaped = this.escapedEntry(folder, name);
     if (escaped.stats) return escaped;
-    // The host found a file that the cached listing lacks. Either the cache is stale, or the match is an alias of
-    // another file, and this name must be escaped.
+    // The host found a file, but the cached listing does not have this exact name. List the folder again in case the
+    // cache is stale. If the name is still absent, it is an alias of another file and must be escaped.
     if (stats) return this.isInFreshListing(hostPath) ? { hostPath, stats } : escaped;
     // The file does not exist. It would be created under its original name, unless the host might change that name.
     return canUseOriginalName && (isPortableName(name) || !this.rules.changesNames) ? { hostPath } : escaped;
@@ -98,7 +101,7 @@ export class HostNames {
     try {
       return this.lookUp(folder, name);
     } catch {
-      // the error is reported when the file is used
+      // Ignore the error here. It occurs again, and is reported, when the file is accessed.
       return undefined;
     }
   }

@@ -6,12 +6,15 @@ import { join } from "node:path";
 export interface HostNameRules {
   /** Whether the host ignores differences in case or Unicode normalization when it looks up a name. */
   readonly hasAliases: boolean;
-  /** Names that are not portable may be refused or changed, as on FAT and HFS+. */
+  /** Whether the host may reject or alter names that fail `isPortableName`, as FAT and HFS+ do. */
   readonly changesNames: boolean;
 }
 
 export interface HostFileSystem {
-  /** Windows reserves names and characters, and has no file modes. Its symbolic links need a privilege. */
+  /**
+   * Whether the host is Windows, which forbids some names and characters, has no file modes, and requires a privilege
+   * to create symbolic links.
+   */
   readonly isWindows: boolean;
   /** Returns the file name rules under a folder, or undefined if they cannot be determined now. */
   nameRules(folder: string): HostNameRules | undefined;
@@ -19,12 +22,15 @@ export interface HostFileSystem {
   lstat(path: string): Stats | undefined;
 }
 
-/** A temporary path next to the disks. Leftovers are removed at the next start (kubelet/programs/folders.ts). */
+/**
+ * Returns a unique temporary path in `folder`. Files left at such paths are removed at the next start
+ * (kubelet/programs/folders.ts).
+ */
 export const scratchPathIn = (folder: string): string => join(folder, `.${randomUUID()}.gone`);
 
 /**
- * Probes the file system, because the platform is not enough: on Linux, a Docker Desktop bind mount follows macOS
- * rules, and /mnt/c in WSL follows Windows rules.
+ * Detects a file system's naming rules by creating test folders. The operating system alone does not determine them.
+ * For example, a Docker Desktop bind mount in Linux follows macOS rules, and /mnt/c in WSL follows Windows rules.
  */
 function probeNameRules(folder: string): HostNameRules | undefined {
   const probe = scratchPathIn(folder);
@@ -64,7 +70,7 @@ const isWindows = process.platform === "win32";
 
 export const THIS_HOST: HostFileSystem = {
   isWindows,
-  // Windows also finds a file under its short name, such as PROGRA~1
+  // Windows always has aliases, including short names such as PROGRA~1.
   nameRules: isWindows ? () => ({ hasAliases: true, changesNames: false }) : probeNameRules,
   lstat(path) {
     const stats = lstatSync(path, { throwIfNoEntry: false });

@@ -1,4 +1,7 @@
-/** The files of images, which all containers share. A container gets its own copy of a file when it first uses it. */
+/**
+ * Describes the files of an image. All containers share these entries, and each creates its own node for a file on
+ * first access.
+ */
 import type { Program } from "../program.js";
 
 export interface FileEntry {
@@ -27,7 +30,7 @@ export interface FolderEntry {
 export interface DeviceEntry {
   readonly kind: "device";
   read(length: number): Uint8Array;
-  /** Throws SystemError. */
+  /** Handles data written to the device. May throw SystemError. */
   write(bytes: Uint8Array): void;
 }
 

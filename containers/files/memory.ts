@@ -123,7 +123,7 @@ class MemoryFile extends MemoryNode implements FileNode, OpenNode {
     this.space.quota.reserve(size - (this.isCopiedUp ? this.size : 0));
     const shouldShrink = size < this.bytes.length / 4;
     if (!this.isCopiedUp || size > this.bytes.length || shouldShrink) {
-      // A growing file gets spare capacity: twice its size, up to a limit.
+      // A growing file gets a buffer of twice its current size, but at most MAX_GROWTH_BYTES extra.
       const grownCapacity = Math.max(size, Math.min(2 * this.size, this.size + MAX_GROWTH_BYTES));
       const resized = new Uint8Array(size > this.size ? grownCapacity : size);
       resized.set(this.bytes.subarray(0, Math.min(this.size, size)));
@@ -249,7 +249,8 @@ class MemoryFolder extends MemoryNode implements FolderNode {
 
   addHardLink(name: string, file: FileNode): void {
     const node = file as MemoryFile;
-    this.addEntry(name, node).links++;
+    this.addEntry(name, node);
+    node.links++;
   }
 
   removeChild(name: string): void {
@@ -272,6 +273,7 @@ class MemoryFolder extends MemoryNode implements FolderNode {
     return Object.hasOwn(this.lowerLayer, name);
   }
 
+  /** Removes a directory entry. Only entries that are not in the image count against the quota's limit on entries. */
   private removeEntry(name: string): void {
     if (this.isInLowerLayer(name)) this.upperLayer.set(name, undefined);
     else if (this.upperLayer.delete(name)) this.space.quota.reserve(0, -1);

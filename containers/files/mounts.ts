@@ -52,7 +52,7 @@ export function createMounts(
     };
   });
   const mountTable: TreeMount[] = [];
-  // outer mounts come first
+  // Mount shallower paths first, so that a nested mount point is created inside the volume that contains it.
   for (const mount of [...system, ...volumeMounts].sort((a, b) => depth(a.path) - depth(b.path))) {
     const path = withMountError(mount.path, () => {
       const { kind } = mount.volume.root;
@@ -62,7 +62,7 @@ export function createMounts(
       return mountPoint.path;
     });
     mountTable.push({ ...mount, path });
-    // without propagation, a container sees the node's mounts as of its start
+    // Without mount propagation, copy the node's current mounts below this path. The container does not see later ones.
     if (!mount.propagation) mountTable.push(...mountedBelow({ ...mount, path }));
   }
   return mountTable;
@@ -90,6 +90,7 @@ function createVolume(
   if (source.kind === "files") return projectedVolume(source, nestedMountPaths, now);
   if (source.kind === "image")
     return memoryVolume({ layer: layerOf(source.image), size: 0, device: "overlay", type: "overlay", now });
+  // The source is a single generated file. Put it in a temporary folder, then make the file itself the volume's root.
   const { root, ...volume } = memoryVolume({
     layer: folder({ file: file(source.content()) }),
     size: FILE_SIZE,
@@ -116,7 +117,7 @@ export function folderVolume(
   const { disk, path: pathOnDisk } = disks.locate(path);
   const deviceInfo = { device, type };
   if (initialFiles && disk.isNew) writeInitialFiles(disk.volume("", deviceInfo), initialFiles());
-  // a pod can create symlinks on its node's disk, so they are resolved within that disk
+  // Resolve the path with the disk as its root, because a pod may have created symlinks on its node's disk.
   const { path: resolvedPath } = ensurePath(
     new FileTree(disk.volume("", deviceInfo)),
     `/${pathOnDisk}`,
@@ -147,9 +148,10 @@ function writeInitialFiles(disk: ContainerVolume, files: readonly InitialFile[])
  * pkg/volume/util/subpath.
  */
 function resolveSubPath(volume: ContainerVolume, subPath: string): ContainerVolume {
-  // Mount the volume in an otherwise empty tree. A path that leaves the volume then ends in another mount.
-  const node = memoryVolume({ size: 0, now: () => 0 });
-  const tree = new FileTree(node, [{ path: "/volume", volume }]);
+  // Mount the volume in an otherwise empty tree. If the subPath escapes the volume, it resolves to a different mount,
+  // which is easy to detect.
+  const emptyRoot = memoryVolume({ size: 0, now: () => 0 });
+  const tree = new FileTree(emptyRoot, [{ path: "/volume", volume }]);
   const resolved = ensurePath(tree, `/volume/${subPath}`, volume.root.stat().mode, "directory");
   if (resolved.mount.volume !== volume) throw new SystemError("EACCES");
   return createSubVolume(volume, resolved.node);
@@ -165,8 +167,8 @@ function exists(tree: FileTree, path: string): boolean {
 }
 
 /**
- * Resolves a path, creating missing parents and a final file or directory. A binary search finds the first missing
- * component, because each check walks the whole path above it.
+ * Resolves a path, creating it and its parents if they are missing. The first missing component is found by binary
+ * search. Checking each in turn would be slow, because every check walks the path from the root.
  */
 function ensurePath(tree: FileTree, path: string, mode: number, kind: "file" | "directory"): MountedNode {
   const components = path.split("/").filter((word) => word !== "");

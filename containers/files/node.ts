@@ -39,7 +39,7 @@ export interface FolderNode extends BaseFileNode {
   makeFile(name: string, mode: number, owner: FileOwner): FileNode;
   makeFolder(name: string, mode: number, owner: FileOwner): FolderNode;
   makeLink(name: string, target: string, owner: FileOwner): void;
-  /** Absent when the file system has no named pipes. */
+  /** Creates a named pipe. Absent if the file system does not support them. */
   makePipe?(name: string, mode: number, owner: FileOwner): void;
   /** Makes a hard link to a file of the same file system. */
   addHardLink(name: string, file: FileNode): void;

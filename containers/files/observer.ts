@@ -17,13 +17,16 @@ export interface FileObserver {
   onFileRemoved(path: string): void;
   /** Called when a file cannot be created because the file system is read-only. */
   onReadOnlyWrite(): void;
-  /** Whether a real container may have a program that was not found. */
+  /** Whether a program that is missing from the simulated container might exist in the real one. */
   mayHaveProgram(name: string): boolean;
   /** Whether a command that mockube skipped, instead of simulating it, might have made this file executable. */
   isForeignProgram(name: string): boolean;
 }
 
-/** Runs mockube's own lookups without reporting them to the observer. */
+/**
+ * Runs `lookup` without reporting its file accesses to the observer. Used for accesses that mockube makes itself,
+ * rather than the program.
+ */
 export function unobserved<T>(files: ProcessFiles, lookup: () => T): T {
   const { observer } = files;
   files.observer = undefined;

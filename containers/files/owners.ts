@@ -1,7 +1,7 @@
 /**
- * A file's owner and mode as containers see them. They are not applied on the host, because mockube may not run as
- * root, and containers must not create setuid or world-writable host files. They are stored by path, so that a copy of
- * the state folder includes them.
+ * A file's owner and mode as containers see them. They are recorded separately instead of being set on the host file.
+ * mockube may lack the right to change owners, and containers must not create setuid or world-writable files on the
+ * host. Records are keyed by path, so they remain valid in a copy of the state folder.
  */
 export interface Ownership {
   readonly uid: number;
@@ -83,6 +83,9 @@ export class Owners {
     this.cachedRecords = new Map();
   }
 
+  /**
+   * Appends a line to the journal and applies the same change in memory. Compacts the journal if it has grown too long.
+   */
   private append(text: string, change: (records: OwnerRecords) => unknown): void {
     this.journal.append(text);
     change(this.loadRecords());

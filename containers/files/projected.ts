@@ -87,8 +87,8 @@ function buildLayer(
 }
 
 /**
- * Creates a volume that rereads its API objects on every path lookup. Open files keep their contents. The folders in
- * `nestedMountPaths` are created in advance, because the volume is read-only. Source:
+ * Creates a volume that rereads its API objects on every path lookup. Files that are already open keep their old
+ * contents. The volume is read-only, so the mount points in `nestedMountPaths` are built into it. Source:
  * pkg/volume/util/nested_volumes.go.
  */
 export function projectedVolume(

@@ -16,7 +16,10 @@ export class FileQuota {
     private parent?: FileQuota,
   ) {}
 
-  /** Reserves space, or releases it for negative numbers. Throws ENOSPC without changing anything. */
+  /**
+   * Reserves space, or releases it if the numbers are negative. If a limit would be exceeded, throws ENOSPC and
+   * reserves nothing.
+   */
   reserve(bytes: number, entries = 0): void {
     const { bytes: maxBytes = Number.POSITIVE_INFINITY, entries: maxEntries = Number.POSITIVE_INFINITY } = this.limits;
     if ((bytes > 0 && this.bytes + bytes > maxBytes) || (entries > 0 && this.entries + entries > maxEntries))

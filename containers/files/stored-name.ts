@@ -1,6 +1,6 @@
 /**
- * Escapes file names that the host cannot store. They are decoded on every host, because a volume may be copied to
- * another file system.
+ * Escapes file names that the host cannot store. Escaped names are recognized even on hosts that need no escaping,
+ * because a volume may have been copied from another file system.
  */
 import { createHash } from "node:crypto";
 

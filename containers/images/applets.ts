@@ -1,4 +1,4 @@
-/** Applets that busybox has and mockube lacks. */
+/** Stubs for the busybox commands (applets) that mockube does not simulate. */
 import { executable, type FolderEntry, folder } from "../files/layer.js";
 import { unsimulatedStub } from "../kernel/unsimulated.js";
 

@@ -48,7 +48,10 @@ const withCoredns: Image = {
 };
 
 const KUBE_PROXY = "/usr/local/bin/kube-proxy";
-/** Every node already has kube-proxy's default behaviour, so only flags would need simulating. */
+/**
+ * Whether the command runs kube-proxy without flags. Such a container can stay idle, because Service routing is built
+ * into every simulated node.
+ */
 const isDefaultProxy = (command: readonly string[]): boolean => command.length === 1 && command[0] === KUBE_PROXY;
 
 const kubeProxy: Program = async (process) => {

@@ -60,7 +60,7 @@ const byTag = (tag: string): Image => (LEGACY_TAG.test(tag) ? legacyBusybox() : 
 
 export const BUSYBOX: ImageCatalogue = {
   busybox: byTag,
-  // These registries have the legacy version under every tag, because they were last updated in 2014.
+  // These registries stopped updating their busybox image in 2014, so every tag there is a legacy version.
   ...Object.fromEntries(
     ["registry.k8s.io", "k8s.gcr.io", "google-containers", "google_containers"].map((registry) => [
       `${registry}/busybox`,

@@ -1,7 +1,8 @@
 /**
- * Recognizes idle containers, whose programs need not start until a client interacts with them. A command is classified
- * as `waits` (idle), `none` (skipped, because its program is not simulated) or `acts` (anything else). This is only an
- * optimization: `acts` commands start at once, under containers/supervision.
+ * Decides whether a container's program must start immediately. A command gets one of three classes. `waits` means that
+ * it is idle, and can start when a client first needs it. `none` means that its program is not simulated, so nothing
+ * runs. `acts` covers everything else, and starts at once under containers/supervision. The first two classes are only
+ * an optimization.
  */
 import { posix } from "node:path";
 import type { ProgramActivity } from "../container.js";
@@ -13,13 +14,13 @@ import { inlineScriptOf } from "../syntax.js";
 import type { Image } from "./image.js";
 import { readScript } from "./script.js";
 
-const set = (argv: string): ReadonlySet<string> => new Set(argv.split(" "));
+const set = (words: string): ReadonlySet<string> => new Set(words.split(" "));
 const SHELLS = set("sh ash bash dash");
 /** Commands without a visible effect. */
 const SILENT_COMMANDS = set("sleep tail true : wait trap set exec export shift break continue");
-/** Commands that only write to the log, which can happen later. */
+/** Commands whose only effect is log output. They can be deferred until someone reads the log. */
 const LOGGING_COMMANDS = set("echo printf date hostname id env printenv uname");
-/** Commands that may precede a server in a script, and that neither fail nor take time. */
+/** Commands that may precede a script's main command. They neither fail nor take time. */
 const PREAMBLE = set("echo export set trap");
 /** Signal handlers without a visible effect. */
 const SILENT_TRAP_HANDLER = /^(?:-|:|exit(?: \d+)?)?$/;
@@ -34,6 +35,7 @@ const SECONDS_PER_UNIT: Readonly<Record<string, number>> = { "": 1, s: 1, m: 60,
 interface ProgramNames {
   /** All known programs, including the commands of uninstalled packages. */
   readonly known: ReadonlySet<string>;
+  /** The programs and stubs that are available without installing a package. */
   readonly installed: ReadonlySet<string>;
   /** Stubs that only report that the program is not simulated. */
   readonly stubs: ReadonlySet<string>;
@@ -41,7 +43,7 @@ interface ProgramNames {
 
 const programNamesCache = new WeakMap<FolderEntry, ProgramNames>();
 
-/** The names of mockube's programs in an image. */
+/** Collects the names of the programs that mockube provides in an image's files. The result is cached. */
 export function listPrograms(layer: FolderEntry): ProgramNames {
   const cached = programNamesCache.get(layer);
   if (cached) return cached;
@@ -54,15 +56,21 @@ export function listPrograms(layer: FolderEntry): ProgramNames {
       if (entry.kind === "directory") walk(entry.entries, `${path}/${name}`);
       else if (entry.kind === "link") links.push([name, baseName(entry.target)]);
       else if (entry.kind === "file" && entry.program) {
-        (entry.program === unsimulatedStub ? stubs : known).add(name);
+        if (entry.program === unsimulatedStub) stubs.add(name);
+        else known.add(name);
         if (path !== PACKAGE_FOLDER) installed.add(name);
       }
     }
   };
   walk(layer.entries);
-  for (const [name, target] of links) if (known.has(target)) for (const names of [known, installed]) names.add(name);
+  // A symbolic link to a simulated program is another name for that program.
+  for (const [name, target] of links) {
+    if (!known.has(target)) continue;
+    known.add(name);
+    installed.add(name);
+  }
   for (const name of known) stubs.delete(name);
-  const names = { known: known, installed, stubs: stubs };
+  const names = { known, installed, stubs };
   programNamesCache.set(layer, names);
   return names;
 }
@@ -83,26 +91,30 @@ function isLongSleep([name = "", ...args]: readonly string[]): boolean {
 }
 
 /**
- * Whether the command is certain to be skipped. That is uncertain if a volume at one of `mountPaths` may provide the
- * program.
+ * Whether the command's program is certainly not simulated. Returns false if a volume at one of `mountPaths` might
+ * provide the program.
  */
 function isSkipped(image: Image, argv: readonly string[], mountPaths: readonly string[]): boolean {
   const [path = ""] = argv;
   const name = baseName(path);
-  // An absolute path must be under the mount. Otherwise, assume a match if the mount has the program's name or is a bin
-  // folder, or if the path has a slash and the mount is outside /var/run.
-  const mayProvideProgram = (mountPath: string): boolean =>
-    path.startsWith("/")
-      ? `${path}/`.startsWith(posix.join(mountPath, "/"))
-      : baseName(mountPath) === name ||
-        /\/s?bin\/?$/.test(mountPath) ||
-        (name !== path && !mountPath.startsWith("/var/run/"));
+  const mayProvideProgram = (mountPath: string): boolean => {
+    if (path.startsWith("/")) return `${path}/`.startsWith(posix.join(mountPath, "/"));
+    // PATH and the working directory are not known here, so guess whether they could lead into the mount.
+    const isNamedLikeProgram = baseName(mountPath) === name;
+    const isBinFolder = /\/s?bin\/?$/.test(mountPath);
+    const hasDirectoryPart = name !== path;
+    // Mounts under /var/run, such as the service account token, are assumed not to be the target of a relative path.
+    return isNamedLikeProgram || isBinFolder || (hasDirectoryPart && !mountPath.startsWith("/var/run/"));
+  };
+  // `readScript` uses "$" for a word that is known only at run time. `nvidia-smi` is in no image, but is added to
+  // containers that have GPUs.
   if (name === "$" || name === "nvidia-smi" || isBuiltin(name) || mountPaths.some(mayProvideProgram)) return false;
   if (image.unsimulatedPrograms?.has(name)) return !image.canRun?.(argv);
-  const { known, stubs: unsimulated } = listPrograms(image.layer);
-  // The pattern accepts a bare name, or a file in a bin folder under /usr.
+  const { known, stubs } = listPrograms(image.layer);
+  // If the real image's programs are known, only a stub is certain to be skipped. It must be called by its bare name,
+  // or by a path in a bin folder under /usr. In other images, every program that mockube lacks is skipped.
   return image.isComplete || image.hasUnsimulated
-    ? /^(?:\/usr\/.*bin\/)?[^/]+$/.test(path) && unsimulated.has(name)
+    ? /^(?:\/usr\/.*bin\/)?[^/]+$/.test(path) && stubs.has(name)
     : !known.has(name);
 }
 
@@ -126,7 +138,7 @@ export function classifyCommand(image: Image, argv: readonly string[], mountPath
   const name = baseName(argv[0] ?? "");
   const { known, installed } = listPrograms(image.layer);
   const isServer = (word = ""): boolean => image.servers?.has(baseName(word)) === true;
-  // the server can be the word after the entry point
+  // The server may also be the entry point's first argument, as in `docker-entrypoint.sh mongod`.
   if (isServer(name) || (isServer(argv[1]) && known.has(name) && !SHELLS.has(name)))
     return argv.some((word) => INFO_FLAGS.test(word)) || image.isBusy?.(argv) ? "acts" : "waits";
   if (isLongSleep(argv)) return "waits";

@@ -40,10 +40,10 @@ export const coredns: Program = async (process) => {
   const corefile = readTextFile(process, findCorefilePath(process.args));
   const { serveNames } = process.machine.network;
   if (corefile === "" || !serveNames) return simulated(process);
-  // the process may have exited by the time a query is logged
+  // Ignore write errors, because the process may have exited by the time a query is logged.
   const print = (line: string): void => void process.stdout.write(`${line}\n`).catch(() => {});
-  // Resolves to a server or an error message. It is not wrapped in `process.until`, so the process counts as busy and
-  // clients wait for its ports.
+  // This returns a server or an error message. It is deliberately not wrapped in `process.until`, which would mark the
+  // process as idle. While the process is busy, clients wait for it to open its ports.
   const serverOrError = await serveNames({
     corefile,
     hosts: readTextFile(process, "/etc/hosts"),
@@ -51,7 +51,7 @@ export const coredns: Program = async (process) => {
     print,
   });
   await process.turn();
-  // a plugin that mockube does not support is not a configuration error
+  // If the Corefile uses something that mockube does not support, treat CoreDNS as not simulated instead of failing.
   if (serverOrError === undefined || (typeof serverOrError === "string" && serverOrError.includes("is not supported")))
     return simulated(process);
   if (typeof serverOrError === "string") {

@@ -13,8 +13,9 @@ function changeOwnerRecursively(files: ProcessFiles, path: string, uid: number):
 }
 
 /**
- * Stands in for `chown` and `gosu` in an entry point that runs as root: the account gets the data directory, and all
- * files that the process creates from now on. Unlike after `gosu`, the process keeps root's permissions.
+ * Simulates the `chown` and `gosu` steps of an entry point that runs as root. The account becomes the owner of the data
+ * directory, and of all files that the process creates afterwards. Unlike with the real `gosu`, the process keeps
+ * root's permissions.
  */
 export function assignDataOwner(files: ProcessFiles, folder: string, accountName: string): void {
   const account = readUsers(files).find(({ name }) => name === accountName);

@@ -1,4 +1,4 @@
-/** Small servers from tutorials, which show where a request went. */
+/** Small HTTP servers from tutorials. Most respond with details that show which pod handled the request. */
 import { executable, folder } from "../files/layer.js";
 import type { Process, Program } from "../program.js";
 import { alpineSystem } from "./alpine.js";
@@ -13,7 +13,7 @@ import { resolveVersion } from "./versions.js";
 import { serveUntilStopped, type WebHandler, type WebRequest } from "./web/http.js";
 import { writeAndReturn } from "./write.js";
 
-/** A line of Go's log: `2026/01/02 03:04:05 text`. */
+/** Writes a line to stderr in the format of Go's log package: `2026/01/02 03:04:05 text`. */
 const logLine = (process: Process, text: string): Promise<void> =>
   process.stderr.write(`${logTime(process.now())} ${text}\n`);
 

@@ -89,7 +89,7 @@ function writePidFile(process: Process): readonly string[] | undefined {
     if (!(error instanceof SystemError)) throw error;
     const errno = error.code === "EROFS" ? 30 : 13; // 13 is EACCES
     const reason = `(${errno})${error.message}`;
-    // the temporary file has a random suffix
+    // The error message names a temporary file with a random suffix. Derive that suffix from the time.
     const temporary = `${PID_FILE}.${Math.floor(process.now()).toString(36).slice(-6)}`;
     return [
       `${reason}: AH00099: could not create ${temporary}`,

@@ -32,27 +32,35 @@ export interface Image {
    * because the configuration may be invalid.
    */
   readonly settings?: string;
-  /** Whether this command line makes the server active without clients, as when it connects to peers. */
+  /**
+   * Whether a server started with this command line does work even without clients, such as connecting to its peers.
+   */
   isBusy?(command: readonly string[]): boolean;
-  /** The user's program, which handles every command that the image does not have. */
+  /** A user-supplied program. It runs in place of any command that the image does not contain. */
   readonly main?: Program;
   /** Programs that exist in the image, but are not simulated. */
   readonly unsimulatedPrograms?: ReadonlySet<string>;
   /**
-   * Whether the real image has this program, although it is not simulated. Without this function, any program may
-   * exist.
+   * Whether the real image contains a program that mockube does not simulate. If this function is absent, any program
+   * is assumed to possibly exist.
    */
   hasUnsimulated?(program: string): boolean;
   /** Whether mockube can run this particular command line of an otherwise unsimulated program. */
   canRun?(command: readonly string[]): boolean;
-  /** If the arguments start with a system command, it runs instead of the entry point, as with `exec "$@"`. */
+  /**
+   * Set if container `args` that start with a system command, such as `sh`, replace the entry point. This imitates
+   * entry point scripts that end in `exec "$@"`.
+   */
   readonly runsArguments?: true;
   /**
-   * All programs of the image are known, so any other name is not found. In other images, an unknown program is assumed
-   * to exist.
+   * Set if the image's list of programs is complete, so any other command fails with "not found". Without this flag, an
+   * unknown program is assumed to exist.
    */
   readonly isComplete?: true;
-  /** mockube has no description of the image, so the real one may have any file, account or variable. */
+  /**
+   * Set if mockube has no description of the image. The real image may then contain any file, user account or
+   * environment variable.
+   */
   readonly isUnknown?: true;
 }
 

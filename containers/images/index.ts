@@ -60,11 +60,11 @@ const CLIENTS: Readonly<Record<string, string>> = {
 const baseSystem = memoize((kind): FolderEntry => {
   if (kind === "alpine") return alpineSystem("", {}, ["sh", "ash", "bash"], ALL_PACKAGES);
   const debian = debianSystem("", {}, ALL_PACKAGES);
-  // the real `sh` may be dash, ash or bash; ash is the most compatible with all three
+  // In an unknown image, `sh` could be dash, ash or bash. Use ash, which is the most compatible with all three.
   return kind === "debian" ? debian : layers(debian, installed({ sh: COMMANDS.ash }, "bin"));
 });
 
-/** The fallback for an unknown image. Its program is named after the image. */
+/** Builds the fallback for an image that mockube does not know. Its entry point is named after the image. */
 function unknownImage(name: string): Image {
   // Take the last path segment without its tag or digest: `app` in `example.com/team/app:1.0`.
   const [program = ""] = /[^/:@]+(?=(?::[^/]*)?$)/.exec(name.replace(/@.*/, "")) ?? [];

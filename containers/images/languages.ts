@@ -81,7 +81,7 @@ const LANGUAGES: Readonly<Record<string, LanguageImage>> = {
     versionText: (version, program) => `${program} ${version}`,
   },
 };
-/** Other names of the same image. */
+/** Maps an image name to the entry in LANGUAGES that simulates it. */
 const ALIASES: Readonly<Record<string, string>> = { amazoncorretto: "openjdk", "eclipse-temurin": "openjdk" };
 /** The images whose default command is bash, rather than the language's interpreter. */
 const BASH_BY_DEFAULT = new Set(["golang", "openjdk", "rust"]);

@@ -25,7 +25,7 @@ export function acceptConnections(
   };
 }
 
-/** Listens until `work` has ended. */
+/** Accepts connections on a port while `work` runs, and returns the result of `work`. */
 export async function listenWhile<T>(
   process: Process,
   port: number | "others",

@@ -47,6 +47,7 @@ function readMongodOptions(process: Process): MongodOptions {
 const ACCEPTED_FLAG =
   /^--(?:port|replSet|dbpath|config|bind_ip_all|noauth|quiet|smallfiles|noprealloc|oplogSize|wiredTiger\w+)$/;
 
+/** Lists the flags, config keys, variables and init scripts that the user supplied but that are not simulated. */
 const ignoredSettings = (process: Process): string[] => [
   ...process.args
     .map((word) => word.split("=")[0])
@@ -75,7 +76,10 @@ function createLogger(process: Process): MongoLog {
   };
 }
 
-/** How long a primary waits for its successor. Source: shutdownTimeoutMillisForSignaledShutdown. */
+/**
+ * How long a primary that is shutting down waits for another member to take over. Source:
+ * shutdownTimeoutMillisForSignaledShutdown.
+ */
 const STEP_DOWN_TIMEOUT_MS = 15_000;
 
 async function serve(process: Process, server: MongoServer, writeLog: MongoLog): Promise<number> {

@@ -148,7 +148,10 @@ const createHandler = (
   };
 };
 
-/** Listens on all ports of the configuration. The returned function stops it. Throws AddressesTaken. */
+/**
+ * Listens on all ports of the configuration, and returns a function that closes them. Throws AddressesTaken if a port
+ * is in use.
+ */
 function listen(process: Process, setup: NginxSetup, serverVersion: string): () => void {
   const closeFunctions: (() => void)[] = [];
   const close = (): void => {
@@ -178,8 +181,8 @@ interface NginxBuild {
 }
 
 /**
- * Runs the master process: it opens the ports, reloads on SIGHUP and exits on a stop signal. Workers exist only in the
- * log.
+ * Runs the master process, which opens the ports, reloads on SIGHUP and exits on a stop signal. It logs the start and
+ * exit of worker processes, but creates none.
  */
 async function serve(process: Process, path: string, { version, isAlpine }: NginxBuild): Promise<number> {
   const serverVersion = `nginx/${version}`;
@@ -267,6 +270,7 @@ const nginx =
     const signal = value("s");
     try {
       if (signal !== undefined) return await sendSignal(process, signal, path);
+      // Start the server, unless `-t` asks only to test the configuration.
       if (!has("t")) {
         if (runsInForeground(process, path, value("g"))) return await serve(process, path, build);
         // Daemonize: a child process keeps serving after this one exits.
@@ -318,6 +322,7 @@ const entrypoint =
       await printLine("Looking for shell scripts in /docker-entrypoint.d/");
       for (const script of SCRIPTS) {
         const isSourced = script.endsWith(".envsh");
+        // The `.envsh` script is only in versions 1.25 and later.
         if (isSourced && minorOf(version) < 25) continue;
         await printLine(`${isSourced ? "Sourcing" : "Launching"} /docker-entrypoint.d/${script}`);
         const notes = script === SCRIPTS[0] ? siteNotes(process) : [];
@@ -350,7 +355,7 @@ const UNPRIVILEGED_CONFIG = CONFIG.replace("user  nginx;\n", "")
   .replace("http {\n", (line) => line + TEMP_PATH_DIRECTIVES);
 
 interface Variant {
-  /** The server may run as any user. */
+  /** Set for the nginx-unprivileged image, whose server can run as any user. */
   readonly isUnprivileged?: true;
   /** The image starts nginx directly, without the entry point script. */
   readonly isPlain?: boolean;

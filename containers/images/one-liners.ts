@@ -1,4 +1,4 @@
-/** One-line programs that print a known value: `perl -e 'print "hello"'`. */
+/** Evaluates trivial one-line programs without an interpreter, such as `perl -e 'print "hello"'`. */
 
 /** Computes arctan(1/x) in fixed point, multiplied by `scale`. */
 function arcTangent(x: bigint, scale: bigint): bigint {
@@ -11,7 +11,7 @@ function arcTangent(x: bigint, scale: bigint): bigint {
   return sum;
 }
 
-/** Limits how long the calculation blocks the event loop. */
+/** The maximum number of digits of pi. It limits how long the calculation blocks the event loop. */
 const MAX_DIGITS = 10_000;
 
 /** Pi as perl's bignum prints it, with this many digits in total. Source: John Machin's formula. */

@@ -1,6 +1,6 @@
 /**
- * Packages whose commands mockube has. Images contain these commands in a hidden folder, and installing a package links
- * them.
+ * Simulates package installation. Images already contain every supported package's commands in a hidden folder, and
+ * installing a package links them into PATH.
  */
 import { SystemError } from "../errors.js";
 import { executable, type FolderEntry, folder } from "../files/layer.js";
@@ -52,7 +52,7 @@ export const ALL_PACKAGES = Object.keys(PACKAGES);
 export const BUILD_TOOLS = ["curl", "file", "procps", "wget"];
 /** Commands whose packaged implementation differs from busybox's. */
 const PACKAGED_VARIANTS: Readonly<Record<string, Program>> = { nc: openNetcat, nslookup: bindNslookup };
-/** Packages that add nothing that a simulated container needs. */
+/** Packages whose installation succeeds without doing anything, because simulated containers need nothing from them. */
 const NOT_NEEDED = /^(?:ca-certificates|tzdata|locales|coreutils|findutils|grep|sed|tar|gzip|apt-transport-https)$/;
 
 /**
@@ -76,7 +76,8 @@ function install({ files }: Process, name: string): boolean {
   const packageName = name.replace(/[=~<>/].*$/s, "");
   if (NOT_NEEDED.test(packageName)) return true;
   if (!Object.hasOwn(PACKAGES, packageName)) {
-    // The package could contain any program, so a missing command is no longer certain to be "not found".
+    // An unknown package could contain any program. Mark the container, so that a missing command is no longer assumed
+    // not to exist.
     files.write(INCOMPLETE_MARKER, "");
     return false;
   }
@@ -99,7 +100,7 @@ const permissionError = (isAlpine: boolean, { message, code }: SystemError): rea
         100,
       ];
 
-/** `apt-get`, `apt` and `apk`. They download nothing. */
+/** Implements `apt-get`, `apt` and `apk`, without downloading anything. */
 export const installer: Program = async (process) => {
   // Drop the flags, their values and the program's name.
   const [command = "", ...packageNames] = process.args
@@ -109,7 +110,11 @@ export const installer: Program = async (process) => {
     if (/^(?:add|install)$/.test(command)) {
       if (!process.files.may("/usr/bin", "write")) throw new SystemError("EACCES");
       process.trace?.installedPackages();
-      const unsupported = packageNames.filter((name) => !install(process, name));
+      const unsupported: string[] = [];
+      for (const name of packageNames) {
+        const isInstalled = install(process, name);
+        if (!isInstalled) unsupported.push(name);
+      }
       if (unsupported.length > 0) return await skipped(process, `installing ${unsupported.join(", ")}`);
     } else if (!/^(?:update|upgrade|clean|autoremove)$/.test(command)) return await skipped(process);
   } catch (error) {

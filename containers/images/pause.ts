@@ -21,5 +21,5 @@ const image: Image = {
   isComplete: true,
 };
 
-/** The image contains only its program. */
+/** The pause image, whose only file is the `pause` program. */
 export const PAUSE: ImageCatalogue = { pause: () => image };

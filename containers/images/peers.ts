@@ -9,8 +9,8 @@ const MIN_BACKOFF_MS = 1000;
 const MAX_BACKOFF_MS = 10_000;
 
 /**
- * Runs `work`, and rethrows any error from a timer of this process. The error then fails the receiving server, not the
- * sender.
+ * Runs `work`, and rethrows any error from one of `process`'s timers. This makes the error end the server that received
+ * a message, instead of propagating to the sender.
  */
 function guarded(process: Process, work: () => void): void {
   try {
@@ -46,7 +46,8 @@ function openJsonChannel(process: Process, connection: Duplex, onMessage: (value
     const lines = text.split("\n");
     text = lines.pop() ?? "";
     for (const line of lines) if (!connection.destroyed) read(line);
-    // input that does not start with a JSON object belongs to another protocol
+    // Disconnect if the line is too long. Also do so if it does not start with `{`, because the client then speaks
+    // another protocol.
     if (text.length > MAX_LINE_LENGTH || (text !== "" && !text.startsWith("{"))) connection.destroy();
   });
   return (value) => {
@@ -63,8 +64,8 @@ interface DialTarget {
 }
 
 /**
- * Connects to other servers. After a failure or disconnect, it waits for an increasing backoff and calls `onRetry`. It
- * reconnects only when `dial` is called again. The waiting process is blocked, so it does not count as busy.
+ * Maintains outgoing connections to other servers. After a failure or disconnect, it waits for an increasing backoff
+ * and then calls `onRetry`. It reconnects only when `dial` is called again. While waiting, the process counts as idle.
  */
 class PeerDialer {
   private readonly targets = new Map<string, DialTarget>();
@@ -119,15 +120,21 @@ class PeerDialer {
 
 /** The callbacks through which a server handles its peers. */
 export interface PeerHandler {
-  /** Handles a message and returns the sender's name. Undefined rejects the sender and closes its connection. */
+  /**
+   * Handles a peer's message and returns the peer's name. Returning undefined rejects the peer and closes its
+   * connection.
+   */
   onMessage(message: unknown): string | undefined;
   /** Builds the state message for a peer, whose name may not be known yet. */
   stateFor(peerName: string | undefined): unknown;
-  /** The last connection to this peer has ended. */
+  /** Called when the last connection to a peer has closed. */
   onDisconnect(name: string): void;
-  /** Called after a change, and when a peer can be dialed again. */
+  /** Called after a peer's message or disconnect, and when a backoff ends so that a peer can be dialed again. */
   onChange(): void;
-  /** Handles a client's message on the same port. Returns false if the message is from a peer. */
+  /**
+   * Handles a message from a client, since clients and peers share one port. Returns false if the message is from a
+   * peer.
+   */
   serve?(message: unknown, send: SendValue): boolean;
 }
 
@@ -182,7 +189,10 @@ export class PeerLinks {
   private findLink = (name: string): PeerLink | undefined =>
     [...this.links.values()].find((link) => link.name === name);
 
-  /** Connects to a server, unless an attempt is in progress. `name` is omitted if it is not known yet. */
+  /**
+   * Connects to a server, unless an attempt is in progress. Omit `name` if the peer's name is not known yet, which also
+   * skips any backoff.
+   */
   dial(host: string, port: number, name?: string): void {
     this.dialer.dial(host, port, (connection) => this.greet(this.accept(connection), name), name === undefined);
   }

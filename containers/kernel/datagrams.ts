@@ -9,8 +9,8 @@ type DatagramListener = (bytes: Uint8Array, from: NetworkAddress) => void;
 interface UdpSocket {
   readonly onMessage: DatagramListener;
   /**
-   * Maps each endpoint that this socket has sent to back to the original destination, such as a Service address.
-   * Replies from these endpoints bypass NetworkPolicies.
+   * The connection tracking table. For each endpoint that this socket has sent to, it holds the address that the
+   * program used, such as a Service's IP. Replies from these endpoints bypass NetworkPolicies.
    */
   readonly conntrack: Map<string, NetworkAddress>;
 }
@@ -41,14 +41,17 @@ export class UdpNetwork {
     return {
       port: local.port,
       send: (bytes, to, port) => this.send(Uint8Array.from(bytes), local, socket, { address: to, port }),
-      close: () => void (this.sockets.get(key) === socket && this.sockets.delete(key)),
+      close: () => {
+        if (this.sockets.get(key) === socket) this.sockets.delete(key);
+      },
     };
   }
 
   /** Whether datagrams to this address go to a pod, as opposed to a built-in server. */
   async reachesPod(from: string, to: NetworkAddress): Promise<boolean> {
     const route = this.options.route?.(to, from, "UDP");
-    const destination = route === "lost" ? undefined : route ? route.places[0] : to;
+    if (route === "lost") return false;
+    const destination = route ? route.places[0] : to;
     if (!destination || this.options.answers?.(destination)) return false;
     return this.sockets.has(socketKey(destination)) || (await this.options.wake?.(destination.address)) === true;
   }
@@ -74,11 +77,13 @@ export class UdpNetwork {
     to: NetworkAddress,
   ): Promise<boolean> {
     const endpoint = this.selectEndpoint(local, conntrack, to);
-    if (endpoint === "refused" || endpoint === "lost") return endpoint === "lost";
+    if (endpoint === "refused") return false;
+    if (endpoint === "lost") return true;
     const isLocal = isLoopback(endpoint.address);
     const destination = isLocal ? { address: local.address, port: to.port } : endpoint;
     const isReply = this.sockets.get(socketKey(destination))?.conntrack.has(socketKey(local));
-    if (!isLocal && !isReply && this.options.lets?.(local.address, destination, "UDP") === false) return true;
+    const isDroppedByPolicy = !isLocal && !isReply && this.options.lets?.(local.address, destination, "UDP") === false;
+    if (isDroppedByPolicy) return true;
     // Evict the oldest entry when the table is full.
     if (conntrack.size === MAX_TRACKED_ENDPOINTS) conntrack.delete(conntrack.keys().next().value as string);
     conntrack.set(socketKey(destination), to);
@@ -92,7 +97,7 @@ export class UdpNetwork {
     if (!this.sockets.has(socketKey(destination)) && (await this.options.wake?.(destination.address)) === false)
       return true;
     const socket = this.sockets.get(socketKey(destination));
-    // replies appear to come from the address that the program sent to, such as a Service's
+    // A reply appears to come from the address to which the request was sent, which may be a Service's IP.
     socket?.onMessage(
       bytes,
       socket.conntrack.get(socketKey(local)) ?? { address: isLocal ? LOOPBACK : local.address, port: local.port },
@@ -101,7 +106,8 @@ export class UdpNetwork {
   }
 
   /**
-   * Selects the endpoint for a destination. A socket keeps using the same endpoint of a Service until it is removed.
+   * Selects the endpoint for a destination. A socket keeps using the same endpoint of a Service for as long as that
+   * endpoint exists.
    */
   private selectEndpoint(
     local: NetworkAddress,

@@ -37,7 +37,7 @@ export interface Terminal {
   readonly rows: number;
   /** In raw mode, keys reach the program immediately, without line editing or echo. */
   raw: boolean;
-  /** Shows what the user types, unless the terminal is raw. */
+  /** Whether typed characters are displayed. This has no effect in raw mode. */
   echo: boolean;
   /** Called on resize, so that a line editor can redraw. */
   redraw: (() => void) | undefined;

@@ -16,7 +16,8 @@ class Fifo {
   }
 
   open({ write }: Opening): Descriptor {
-    // Do not reopen for a reader while data is buffered: it must get the previous writer's remaining bytes, then EOF.
+    // Reopening clears the pipe's EOF. Skip that for a reader if data is still buffered, because the reader must get
+    // the previous writer's remaining bytes and then EOF.
     if (write || this.isIdle) this.pipe.reopen();
     if (write) {
       this.writers++;

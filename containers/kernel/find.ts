@@ -22,7 +22,8 @@ function loadExecutable(files: ProcessFiles, path: string, args: readonly string
   const { program, mode, uid } = files.stat(path);
   if (program) return { program, args, ...((mode & SETUID) === 0 ? {} : { owner: uid }) };
   const head = Buffer.from(files.read(path, 256)).toString("latin1");
-  // An ELF file without a simulated program is a real binary or a copy of a built-in one. Neither can run.
+  // An ELF file with no simulated program attached cannot be run. It is either a real binary, or a copy of one of
+  // mockube's executables.
   if (head.startsWith("\x7fELF")) return { program: unsimulatedStub, args };
   // Parse `#!interpreter [argument]`.
   const [, interpreter, argument] = /^#![ \t]*(\S+)(?:[ \t]+(.*?))?[ \t]*\n/.exec(head) ?? [];
@@ -56,7 +57,8 @@ export const INCOMPLETE_MARKER = `${PACKAGE_FOLDER}/incomplete`;
 /** Whether the real image may have a program that the simulated container lacks. */
 export function mayExist(files: ProcessFiles, name: string): boolean {
   if (name === "" || files.kind(`${PACKAGE_FOLDER}/${name}`)) return false;
-  // matches paths such as /usr/lib/postgresql/17/bin/pg_dump
+  // The real image may also have a known program in a bin folder that is not simulated, such as
+  // /usr/lib/postgresql/17/bin/pg_dump.
   const [, folder, baseName] = /^(\/.+\/s?bin)\/([^/]+)$/.exec(name) ?? [];
   const isInPathInstead =
     folder && !files.kind(folder) && PATH.split(":").some((directory) => files.kind(`${directory}/${baseName}`));
@@ -76,7 +78,7 @@ export function findExecutableOrStub(
   env: ReadonlyMap<string, string>,
   args: readonly string[],
 ): Executable {
-  // The observer tracks the file accesses of a supervised command. It is suspended during the lookup.
+  // Save the observer that tracks this command's file accesses, because `unobserved` unsets it during the lookup.
   const { observer } = files;
   return unobserved(files, () => {
     try {
@@ -84,8 +86,8 @@ export function findExecutableOrStub(
     } catch (error) {
       if (!(error instanceof SystemError)) throw error;
       const [name = ""] = args;
-      // Decide whether the command might work in a real container. A "foreign" program is a file that a skipped program
-      // might have made executable.
+      // Decide whether the command might work in a real container. A missing program might exist there. A
+      // non-executable file might have been made executable by a command that mockube skipped.
       const mayRun =
         error.code === "ENOENT"
           ? (observer?.mayHaveProgram(name) ?? mayExist(files, name))

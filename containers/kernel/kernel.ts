@@ -31,7 +31,7 @@ export interface KernelOptions {
   readonly memory?: MemoryPool;
   /** Returns the container's memory limit in bytes. */
   memoryLimit?(): number | undefined;
-  /** The OOM killer ends only one process, as on an ordinary machine. */
+  /** Whether the OOM killer kills only one process, as on an ordinary machine, instead of the whole container. */
   readonly killsSingleProcess?: boolean;
   /** A shared PID namespace. By default, the container gets its own. */
   readonly pids?: PidAllocator | undefined;
@@ -42,7 +42,10 @@ export interface KernelOptions {
   readonly isTracing?: boolean | undefined;
   /** The callbacks of `Process.onCheckpoint`, shared by all containers. */
   readonly checkpointHandlers?: Set<() => void>;
-  /** Called when the container becomes busy, and when all its processes are blocked or have exited. */
+  /**
+   * Callbacks that track activity. `begin` is called when the container becomes busy, and `end` when all its processes
+   * are blocked or have exited.
+   */
   readonly work: { begin(): void; end(): void };
 }
 
@@ -51,7 +54,10 @@ export interface RootProcessState {
   readonly env: ReadonlyMap<string, string>;
   readonly files: ProcessFiles;
   readonly descriptors: ReadonlyMap<number, Descriptor>;
-  /** Reports a skipped command, and is inherited by child processes. If unset, skipped commands fail unreported. */
+  /**
+   * The callback that reports a command as skipped because it is not simulated. Child processes inherit it. Without it,
+   * such commands just fail.
+   */
   readonly skip?: Task["skip"] | undefined;
   readonly supervisor?: Supervisor | undefined;
 }
@@ -59,8 +65,8 @@ export interface RootProcessState {
 /** The process limit per container, which stops fork bombs. */
 const MAX_PROCESSES = 1000;
 /**
- * The estimated heap usage of a process. A container's first few processes are not charged, as they are part of a pod's
- * base cost.
+ * The estimated heap usage of one process. The first FREE_PROCESSES processes of a container are not counted, because
+ * they are part of a pod's base cost.
  */
 const PROCESS_BYTES = 32 * 1024;
 const FREE_PROCESSES = 16;
@@ -135,8 +141,8 @@ export class Kernel implements ContainerMachine {
   }
 
   /**
-   * Ends the container after an error in a network callback, unless the error only means that the callback's process
-   * has exited.
+   * Fails the container's main process after a network callback has thrown. ProcessEnded is ignored, because it only
+   * means that the callback's own process has exited.
    */
   private fail(error: unknown): void {
     if (!(error instanceof ProcessEnded)) void this.tasks.get(this.first)?.fail(error);
@@ -200,7 +206,8 @@ export class Kernel implements ContainerMachine {
     files.pid = pid;
     const descriptors = start.descriptors ?? from.descriptors;
     const inheritedSupervisor = from instanceof Task ? from.trace?.supervisor : from.supervisor;
-    const task = new Task(this, pid, parent?.pid ?? 0, start.leads || !parent ? pid : parent.group, {
+    const processGroup = start.leads || !parent ? pid : parent.group;
+    const task = new Task(this, pid, parent?.pid ?? 0, processGroup, {
       ...{ program, args, env, files, descriptors },
       ignored: parent?.ignored(),
       skip: from.skip ?? (() => false),
@@ -227,8 +234,8 @@ export class Kernel implements ContainerMachine {
   }
 
   /**
-   * Kills all processes, including those of `kubectl exec`, because the kubelet sets `memory.oom.group`. With
-   * `killsSingleProcess`, kills only `culprit`, which defaults to the largest process.
+   * Handles running out of memory. By default, kills all processes, including those of `kubectl exec`, because the
+   * kubelet sets `memory.oom.group`. With `killsSingleProcess`, kills only `culprit`, or else the largest process.
    */
   oomKill(culprit?: Task): void {
     if (this.options.killsSingleProcess) {
@@ -281,7 +288,9 @@ export class Kernel implements ContainerMachine {
     return this.tasks.get(pid)?.descriptors.get(number);
   }
 
-  /** Whether the signal has an effect on the container's main process: it has a handler, or is not process 1. */
+  /**
+   * Whether the container's main process can react to a signal. PID 1 ignores every signal for which it has no handler.
+   */
   handlesSignal(signal: Signal): boolean {
     return this.first !== 1 || this.tasks.get(1)?.handlesSignal(signal) === true;
   }
@@ -315,8 +324,8 @@ export class Kernel implements ContainerMachine {
   }
 
   /**
-   * Removes a process that has exited. Its children are reparented to the main process, or killed if it was the main
-   * process.
+   * Removes a process that has exited. If it was the main process, all others are killed. Otherwise, the main process
+   * adopts its children.
    */
   removeTask(task: Task): void {
     // `replaceMainProcess` may have given the PID to a new task.

@@ -22,7 +22,10 @@ class ConnectionEnd extends Duplex {
     super(CAPTURE_REJECTIONS);
   }
 
-  /** Ignores the second `end` of Node's HTTP server, which would create an expensive, unused error. */
+  /**
+   * Ignores a repeated call to `end`. Node's HTTP server calls it twice, and the second call would create an error
+   * object that is expensive and never used.
+   */
   override end(...args: unknown[]): this {
     return this.writableEnded && args.length === 0 ? this : (super.end as (...args: unknown[]) => this)(...args);
   }
@@ -69,14 +72,15 @@ const DNS_PORT = 53;
 const MAX_TCP_PORT = 65_535;
 
 /**
- * Returns the pseudo-port that represents a server's Unix socket. It is above TCP's range, and only the same pod can
- * reach it.
+ * Returns the port number that stands for a server's Unix socket. It is above the TCP port range, and can be reached
+ * only from the same pod.
  */
 export const unixSocketPort = (tcpPort: number): number => MAX_TCP_PORT + tcpPort;
 
 /**
- * A client connection. `isSimulated` is set if the server accepts any port. `isPlaceholder` is set if the server stands
- * in for an unsimulated program, so its response is meaningless.
+ * The client's end of a connection. `isSimulated` is set if a catch-all listener accepted it, rather than one on that
+ * specific port. `isPlaceholder` is set if the server only substitutes for an unsimulated program, so its response is
+ * meaningless.
  */
 export type Connected = Duplex & { readonly isSimulated?: boolean; readonly isPlaceholder?: boolean };
 
@@ -101,8 +105,8 @@ export interface ServiceRoute {
 
 export interface VirtualNetworkOptions {
   /**
-   * Starts a lazily started container at the address, so that the connection is not refused. Resolves to false if there
-   * is none.
+   * Starts any container at this IP address whose start was deferred, so that it can accept a connection. Resolves to
+   * false if no container has the address.
    */
   wake?(address: string): Promise<boolean>;
   /** Finds a built-in TCP server, such as the API server, for a client at the address `from`. */
@@ -140,8 +144,8 @@ export class VirtualNetwork {
   }
 
   /**
-   * Creates a container's network stack. `ask` sends a query to its DNS server. If several pods share the address,
-   * `catchAllPorts` restricts a catch-all listener to the container's ports.
+   * Creates a container's network stack. `ask` sends a query to the container's DNS server. Pass `catchAllPorts` if
+   * several pods share the IP address. A listener for all ports then binds only those ports.
    */
   at(address: string, ask: NetworkStack["ask"], catchAllPorts?: readonly number[]): NetworkStack {
     return {
@@ -238,14 +242,14 @@ export class VirtualNetwork {
     isAllowed = (_: NetworkAddress): boolean => true,
   ): Promise<Connected> {
     let hostExists = true;
-    // if a Service's pod has no listener, try the next endpoint: a simulated program may open fewer ports than the real
-    // one
+    // If an endpoint has no listener, try the next one instead of failing. A simulated program may open fewer ports
+    // than the real one.
     for (const destination of places) {
       if (!isAllowed(destination)) throw new SystemError("ETIMEDOUT");
       const findListener = (): Accept | undefined =>
         this.listenersByAddress.get(destination.address)?.get(destination.port) ??
         this.options.host?.(destination.address, destination.port, from);
-      // Without a listener, wake the container and then look again.
+      // If nothing listens yet, start any deferred container at that address, and then look again.
       hostExists = findListener() !== undefined || ((await this.options.wake?.(destination.address)) ?? true);
       const exactListener =
         findListener() ??

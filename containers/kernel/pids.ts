@@ -36,6 +36,7 @@ export class PidNamespaces {
 
   /** Gets or creates a PID namespace. With `isPod`, the whole pod shares it, and the pause process is PID 1. */
   getOrCreate({ name, isPod }: { readonly name: string; readonly isPod: boolean }): PidAllocator {
+    // Occasionally remove the namespaces that no container uses any more.
     if (this.byName.size >= this.pruneThreshold) {
       for (const [key, { kernels }] of this.byName) if (kernels.size === 0) this.byName.delete(key);
       this.pruneThreshold = Math.max(100, 2 * this.byName.size);

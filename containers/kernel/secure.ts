@@ -12,7 +12,7 @@ export interface TlsTrust {
   readonly ca?: string | Uint8Array | undefined;
   readonly cert?: string | Uint8Array | undefined;
   readonly key?: string | Uint8Array | undefined;
-  /** The client accepts any certificate. */
+  /** Whether the client skips verification and accepts any server certificate. */
   readonly isOpen?: boolean;
   /** Replaces OpenSSL's verification of the server's certificates. Returns an error message to reject them. */
   readonly verify?: (chain: readonly Buffer[]) => string | undefined;
@@ -29,7 +29,10 @@ export class TlsError extends Error {
   }
 }
 
-/** Node's codes for errors of certificates: OpenSSL's names without `X509_V_ERR_`. */
+/**
+ * Matches Node's error codes for certificate verification failures. They are OpenSSL's names without the `X509_V_ERR_`
+ * prefix.
+ */
 const VERIFY_ERRORS = /^(UNABLE_TO_|SELF_SIGNED_|DEPTH_ZERO_|CERT_|INVALID_CA|INVALID_PURPOSE|PATH_LENGTH_)/;
 
 function toTlsError(error: NodeJS.ErrnoException): TlsError {
@@ -166,7 +169,7 @@ export function createTlsAcceptor(
 export function peerCertificatesOf(connection: Duplex): Buffer[] {
   const chain = new Set<Buffer>();
   let certificate = connection instanceof TLSSocket ? connection.getPeerCertificate(true) : undefined;
-  // A self-signed certificate is its own issuer.
+  // Follow the issuers until one repeats, because a self-signed certificate is its own issuer.
   for (; certificate?.raw && !chain.has(certificate.raw); certificate = certificate.issuerCertificate)
     chain.add(certificate.raw);
   return [...chain];

@@ -29,7 +29,7 @@ interface TaskStart {
   readonly supervisor: Supervisor | undefined;
 }
 
-/** Describes a thrown value, which in a user's program may even lack `toString`. */
+/** Converts a thrown value to text. A user's program may throw a value that has no `toString`. */
 function describeValue(value: unknown): string {
   try {
     return String(value);
@@ -191,6 +191,7 @@ export class Task implements Process, Child {
   }
 
   signal(signal: Signal): void {
+    // KILL and STOP cannot be handled or ignored. PID 1 is not terminated by a signal that it does not handle.
     const action = signal === "KILL" || signal === "STOP" ? undefined : this.signalActions.get(signal);
     if (this.hasExited || action === "ignore") return;
     if (action) this.runCallback(action);
@@ -296,7 +297,8 @@ export class Task implements Process, Child {
         (value: V): void => {
           if (isSettled) return;
           isSettled = true;
-          // `stop` is registered only if the process blocked, so a synchronous result leaves the busy state alone.
+          // Mark the process as busy again only if it had blocked. After a synchronous result, `cancelOnExit` was never
+          // registered.
           if (this.exitCleanups.delete(stop)) this.setBusy(true);
           settle(value);
         };

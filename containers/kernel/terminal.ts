@@ -92,7 +92,10 @@ class LineDiscipline implements Terminal, ByteSource, ByteSink {
     return this.isRaw;
   }
 
-  /** Unread input is reprocessed in the new mode, without echo, because a program in raw mode echoes it itself. */
+  /**
+   * Switches between raw and line mode, and processes any unread input again in the new mode. That input is not echoed,
+   * because a program in raw mode echoes input itself.
+   */
   set raw(raw: boolean) {
     if (raw === this.isRaw) return;
     const unreadInput = this.inputQueue;
@@ -144,7 +147,10 @@ class LineDiscipline implements Terminal, ByteSource, ByteSink {
     for (const group of [this.foreground, ...this.groups]) if (group !== 0) this.options.signal(group, name);
   }
 
-  /** Reads the client's input even without a reader, so that keys such as ^C send their signals. */
+  /**
+   * Keeps reading the client's input even if no program is reading, so that keys such as ^C send their signals
+   * immediately.
+   */
   private pump(): void {
     if (this.isPumping) return;
     this.isPumping = true;

@@ -3,7 +3,10 @@ import type { Process, Program } from "../program.js";
 
 export const notSimulatedMessage = (what: string): string => `${what} is not simulated by mockube`;
 
-/** The message for a name that is either unsimulated or a typo, where mockube cannot tell which. */
+/**
+ * Builds the message for a name that mockube does not recognize. It could be a real feature that is not simulated, or a
+ * typo.
+ */
 export const unsimulatedOrUnknown = (what: string): string => `${notSimulatedMessage(what)}, or does not exist`;
 
 const NOT_SIMULATED_ERROR = /not simulated by mockube(?!, and (?:is |was )?(?:ignored|skipped))/;
@@ -16,14 +19,15 @@ export const isNotSimulatedError = (text: string): boolean =>
 export const UNSIMULATED_CODE = 127;
 
 /**
- * Skips a missing program that is part of a container's command, a probe or a hook, and counts it as successful.
- * Undefined if the process has no supervisor.
+ * Skips an unsimulated program with a warning, and resolves to exit code 0. This applies only within a container's
+ * command, a probe or a hook, which have a supervisor. Returns undefined for any other process.
  */
 export function skipSupervised(process: Process): Promise<number> | undefined {
   const supervisor = process.trace?.supervisor;
   if (!supervisor?.isActive) return undefined;
   const [name] = process.args;
-  // Assume that a script that is expected to exit waits for its background jobs, and so needs their results.
+  // A background job's result matters if the script is not a server. Such a script is assumed to wait for its jobs
+  // before it exits.
   const isAwaited = process.trace?.isBackground === true && !supervisor.options.isServer;
   // Record the skipped program, and whether anything depends on its result.
   supervisor.addGap({ kind: "program", name }, supervisor.isCaptured(process) || process.parent === 0 || isAwaited);
@@ -40,9 +44,9 @@ const createFailingStub =
     return UNSIMULATED_CODE;
   };
 
-/** A stub for a command that the real image has. */
+/** Replaces a command that the real image has but mockube does not simulate. */
 export const unsimulatedStub = createFailingStub(notSimulatedMessage);
-/** A stub for a command that the real image may have. */
+/** Replaces a command that mockube does not know, but that the real image may have. */
 export const unknownCommandStub = createFailingStub(unsimulatedOrUnknown);
 
 /**

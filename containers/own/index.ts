@@ -28,8 +28,8 @@ function buildUserImage(name: string, program: PodProgram | WebProgram): Image {
 }
 
 /**
- * Finds the image for a user's program: `docker.io/library/shop:1` matches `library/shop:1`, `shop:1`, `library/shop`
- * and `shop`.
+ * Creates a lookup for the images of user-supplied programs. The image `docker.io/library/shop:1` matches a program
+ * registered as `library/shop:1`, `shop:1`, `library/shop` or `shop`.
  */
 export function createUserImageLookup(programs: Programs): (fullName: string) => Image | undefined {
   const images = new Map(Object.entries(programs).map(([name, program]) => [name, buildUserImage(name, program)]));

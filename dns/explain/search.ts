@@ -14,13 +14,13 @@ export interface ResolverConfig {
   /** Whether the pod asks the cluster's DNS. */
   readonly cluster: boolean;
   readonly search: readonly string[];
-  /** Names with fewer dots are first tried with the search list. */
+  /** A name with fewer dots than this is tried with the search suffixes before it is tried as written. */
   readonly ndots: number;
 }
 
 /**
- * The defaults of resolv.conf(5), and of the kubelet for pods that ask the cluster's DNS
- * (pkg/kubelet/network/dns/dns.go).
+ * The default values of `ndots`. `machine` is the default of resolv.conf(5). `cluster` is what the kubelet sets for
+ * pods that use the cluster's DNS (pkg/kubelet/network/dns/dns.go).
  */
 const NDOTS = { machine: 1, cluster: 5 } as const;
 

@@ -8,8 +8,9 @@ type StatesBySource = Readonly<Record<string, CredentialState | undefined>>;
 const FILE = "certificates.json";
 
 /**
- * Keeps pods' keys and certificates in their folders. Projected files exist only in memory, so a running pod would
- * otherwise lose them in a restart, or in a fork to which no signer is connected.
+ * Saves each pod's private keys and certificates in the pod's folder. Projected files exist only in memory. Without
+ * this store, a running pod would lose its credentials when the cluster restarts, or in a fork that has no signer to
+ * issue new ones.
  */
 export class CredentialStore {
   private readonly pods = new Map<string, StatesBySource>();

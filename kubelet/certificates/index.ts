@@ -18,7 +18,10 @@ export interface CertificateProjections extends RunningController {
   resolve(pod: Pod, entry: ProjectionEntry): ProjectedPem | undefined;
 }
 
-/** Starts providing both kinds of source. Returns undefined if the feature gates of both are off. */
+/**
+ * Starts providing the content of clusterTrustBundle and podCertificate sources. Returns undefined if both feature
+ * gates are off.
+ */
 export function runCertificateProjections(
   ctx: ControllerContext,
   folders: Folders | undefined,

@@ -34,7 +34,10 @@ const KEY_TYPES: Readonly<Record<string, PodKeyType>> = {
   ED25519: { generate: () => generate("ed25519"), algorithm: [oid("1.3.101.112")] },
 };
 
-/** Generates a private key in PEM, and an empty PKCS#10 request in base64 that proves its possession. */
+/**
+ * Generates a private key in PEM format. Also returns an empty PKCS#10 request in base64, which is signed with the key
+ * to prove possession of it.
+ */
 export async function generateKeyAndProof(
   keyType: string,
 ): Promise<{ readonly privateKey: string; readonly stubPKCS10Request: string }> {

@@ -6,7 +6,7 @@ import { quote } from "../../api/machinery/field.js";
 import { keyOf } from "../../client/api.js";
 import type { PodEvent } from "../events.js";
 
-/** Times are in milliseconds on the cluster's clock. */
+/** A certificate that a signer has issued. Times are in milliseconds on the cluster's clock. */
 interface IssuedCredential {
   /** The private key, followed by the certificate chain. */
   readonly bundle: string;
@@ -17,9 +17,12 @@ interface IssuedCredential {
 
 export interface CredentialState {
   readonly issued?: IssuedCredential;
-  /** The request that waits for its signer. If it has disappeared by `abandonAt`, another one is created. */
+  /**
+   * The PodCertificateRequest that the signer has not answered yet. If the request is deleted, it is replaced at or
+   * after `abandonAt`.
+   */
   readonly pending?: { readonly name: string; readonly privateKey: string; readonly abandonAt: number };
-  /** Set once a request was denied or has failed, which is final. */
+  /** The error message, if a request was denied or has failed. No further request is made after that. */
   readonly error?: string;
 }
 
@@ -62,7 +65,10 @@ function toCredential(
   };
 }
 
-/** Applies the signer's response and the passage of time. `request` is the pending request, if it still exists. */
+/**
+ * Computes the next state and the Events to record, from the signer's response and the current time. `request` is the
+ * pending PodCertificateRequest, if it still exists.
+ */
 export function advanceCredential(
   state: CredentialState,
   request: PodCertificateRequest | undefined,
@@ -93,6 +99,9 @@ export function advanceCredential(
 export const needsRequest = ({ issued, pending, error }: CredentialState, now: number): boolean =>
   !pending && !error && (!issued || now >= issued.refreshAt);
 
-/** Returns the next time at which the state changes by itself, or Infinity. */
+/**
+ * Returns the earliest future time at which to abandon the request, refresh the certificate or record a warning.
+ * Returns Infinity if there is none.
+ */
 export const nextDeadline = ({ issued, pending }: CredentialState, now: number): number =>
   Math.min(...[pending?.abandonAt ?? 0, issued?.refreshAt ?? 0, issued?.warnings[0]?.at ?? 0].filter((at) => at > now));

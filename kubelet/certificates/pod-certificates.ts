@@ -21,6 +21,7 @@ export interface CertificateCallbacks {
   retryMounts(namespace: string): void;
 }
 
+/** Generates a private key, and creates a PodCertificateRequest for it with the node's identity. */
 async function createRequest(
   ctx: ControllerContext,
   pod: Pod,
@@ -79,11 +80,13 @@ export function runPodCertificates(
       recordEvents(pod, events);
       if (state !== previous) {
         store.set(uid, id, state);
+        // Until its first certificate is issued, the pod is waiting for this volume to mount.
         if (!previous.issued) retryMounts(namespace);
       }
       if (needsRequest(state, now)) {
         const pending = await createRequest(ctx, pod, node, podCertificate);
-        // Saving would recreate the folder of a pod or cluster that was deleted in the meantime.
+        // The pod may have been deleted, or the cluster stopped, during the request. Do not save then, because that
+        // could recreate a deleted folder.
         if (!isRunning || pods.get(namespace, name)?.metadata.uid !== uid) return undefined;
         store.set(uid, id, { ...state, pending });
       }
@@ -105,6 +108,7 @@ export function runPodCertificates(
         canWait: true,
         add: enqueue,
         update(pod, old) {
+          // Only a pod that has just been scheduled or recreated needs new certificates.
           if (!old.spec.nodeName || pod.metadata.uid !== old.metadata.uid) enqueue(pod);
         },
         delete: ({ metadata }) => store.forget(metadata.uid ?? ""),

@@ -1,4 +1,4 @@
-/** Source: pkg/kubelet/clustertrustbundle. */
+/** Resolves the clusterTrustBundle sources of projected volumes. Source: pkg/kubelet/clustertrustbundle. */
 import { normalizeCertificates } from "../../api/kinds/certificates/pem.js";
 import { matchesLabelSelector } from "../../api/kinds/labels.js";
 import type { ClusterTrustBundle } from "../../api/kinds/schema/api/certificates.v1.js";

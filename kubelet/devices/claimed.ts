@@ -24,8 +24,9 @@ function findClaimedDevices(
   return (container.resources?.claims ?? []).map(({ name, request }) => {
     const entry = pod.spec.resourceClaims?.find((podClaim) => podClaim.name === name);
     const reference = entry && resolvePodClaim(pod, entry);
-    const results =
-      (typeof reference === "object" && findClaim(reference.name)?.status?.allocation?.devices?.results) || [];
+    const claim = typeof reference === "object" ? findClaim(reference.name) : undefined;
+    const results = claim?.status?.allocation?.devices?.results ?? [];
+    // A subrequest is named `request/subrequest`. Only the part before the slash is compared.
     const [parentRequest] = (request ?? "").split("/");
     return [
       request ? `${name}/${request}` : name,
@@ -35,8 +36,8 @@ function findClaimedDevices(
 }
 
 /**
- * Adds the devices of claims to the status of the containers; no driver here reports their health. Source:
- * UpdateAllocatedResourcesStatus.
+ * Returns the pod status with each container's claimed devices added. Their health is always `Unknown`, because no
+ * simulated driver reports it. Source: UpdateAllocatedResourcesStatus.
  */
 export function withClaimedDevices(status: PodStatus, pod: Pod, findClaim: ClaimLookup): PodStatus {
   if (!pod.spec.resourceClaims?.length) return status;
@@ -56,8 +57,8 @@ export function withClaimedDevices(status: PodStatus, pod: Pod, findClaim: Claim
 }
 
 /**
- * The devices of the claim that the scheduler has made for the container's extended resources; undefined when there is
- * none.
+ * Returns the devices allocated for the container's extended resources, from the ResourceClaim that the scheduler
+ * created for them. Returns undefined if the pod has no such claim.
  */
 function extendedDevices(
   { status }: Pod,
@@ -93,7 +94,8 @@ export function containerGPUs(
   const extended = extendedDevices(pod, container, findClaim);
   const devices = [...findClaimedDevices(pod, container, findClaim).flatMap(([, found]) => found), ...(extended ?? [])];
   const claimedGpuNames = new Set(devices.filter(({ driver }) => driver === GPU_DRIVER).map(({ device }) => device));
-  // If a claim for extended resources serves the limit, its GPUs are already included above.
+  // Generate GPUs for the limit, unless the scheduler allocated them through a ResourceClaim. In that case they are
+  // already in `devices`.
   const fromLimit = Array.from({ length: extended ? 0 : Math.min(MAX_GPUS, quantityValue(limit ?? "0")) }, (_, i) =>
     makeGPU(`${pod.metadata.uid}/${container.name}/${i}`, gpusOnNode[0]?.model),
   );

@@ -54,7 +54,7 @@ export function runGPUDriver(ctx: ControllerContext): RunningController {
     stop: stoppable(
       nodes.handle({
         add: (node) => enqueue(node),
-        // Most updates of a node change only its status.
+        // A node's GPUs come from an annotation, so ignore the frequent updates that change only its status.
         update: (node, old) => {
           if (
             node.metadata.uid !== old.metadata.uid ||

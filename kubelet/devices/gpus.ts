@@ -14,7 +14,9 @@ const DEFAULT_MODEL = "NVIDIA A100-SXM4-80GB";
 /** The maximum number of devices in a ResourceSlice. */
 export const MAX_GPUS = 128;
 
-/** A GPU with an id that depends only on `seed`. */
+/**
+ * Creates a GPU whose UUID is derived from `seed`. The memory size is read from the model name, and defaults to 80 GiB.
+ */
 export function makeGPU(seed: string, model = DEFAULT_MODEL): ContainerGPU {
   const hex = createHash("sha256").update(seed).digest("hex");
   const uuid = `GPU-${hex.slice(0, 8)}-${hex.slice(8, 12)}-${hex.slice(12, 16)}-${hex.slice(16, 20)}-${hex.slice(20, 32)}`;

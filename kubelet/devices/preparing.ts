@@ -1,6 +1,6 @@
 /**
- * Pods whose claims are not reserved for them do not start. Source: pkg/kubelet/cm/dra/manager.go prepareResources,
- * kuberuntime_manager.go SyncPod.
+ * Keeps a pod from starting until all of its ResourceClaims are reserved for it. Source: pkg/kubelet/cm/dra/manager.go
+ * prepareResources, kuberuntime_manager.go SyncPod.
  */
 import type { Pod } from "../../client/api.js";
 import { isClaimForPod, resolvePodClaim } from "../../client/helpers/resource-claims.js";

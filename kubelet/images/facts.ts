@@ -1,23 +1,26 @@
 /** An entry in the table of well-known images. */
 export interface ImageProfile {
   /**
-   * The existing versions, separated by spaces: `1.7-40` means 1.7 to 1.40. Patch releases are not checked. The upper
-   * ends leave room for later releases. Without `versions` every tag exists.
+   * The versions that exist, separated by spaces. For example, `1.7-40` means 1.7 to 1.40. Ranges extend beyond the
+   * current release to allow for future ones, and patch numbers are not checked. If this field is absent, every tag
+   * exists.
    */
   readonly versions?: string;
   /** Suffixes that follow a version without a dash. `#` stands for a number: `rc#` matches `3.13.0rc1`. */
   readonly versionSuffixes?: string;
   /**
-   * Suffixes that follow a dash, without their trailing numbers: `alpine slim` matches `1.27-alpine3.20-slim`. `0`
-   * matches a bare number, such as a date. Default: the suffixes of the Kubernetes project's images.
+   * The suffixes that may follow a dash in a tag. Numbers at the end of a suffix are ignored, so `alpine slim` matches
+   * `1.27-alpine3.20-slim`. The entry `0` matches a bare number, such as a date. Defaults to the suffixes of the
+   * Kubernetes project's images.
    */
   readonly suffixes?: string;
-  /** The words with which tags without a version can begin, besides `latest`. */
+  /** The words that a tag may start with instead of a version, such as `stable`. `latest` need not be listed. */
   readonly namedTags?: string;
   /** Whether abbreviated versions are rejected. For example, ubuntu:22.04 exists but ubuntu:22 does not. */
   readonly needsFullVersion?: true;
   /**
-   * The code with which the default command exits immediately. "shell" exits unless stdin is open. Absent for servers.
+   * The exit code of the default command, if that command exits immediately. The value "shell" means that the command
+   * is a shell, which exits unless stdin is open. Absent for servers.
    */
   readonly exitCode?: number | "shell";
   /**
@@ -25,11 +28,14 @@ export interface ImageProfile {
    * starts with a dash.
    */
   readonly hasEntrypoint?: true;
-  /** The image ends with code 1 unless one of these variables is set. */
+  /**
+   * Names of environment variables, separated by spaces. The container exits with code 1 unless at least one of them is
+   * set.
+   */
   readonly requiredEnv?: string;
-  /** The user in the image's Dockerfile; root where absent. */
+  /** The user that the image's Dockerfile sets. Defaults to root. */
   readonly user?: number | string;
-  /** The exit code after SIGTERM; 0 where absent. */
+  /** The exit code after SIGTERM. Defaults to 0. */
   readonly stopCode?: number;
   /** The ports that the image listens on by default. */
   readonly ports?: readonly number[];

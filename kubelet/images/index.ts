@@ -17,7 +17,8 @@ const lookup = (table: Readonly<Record<string, ImageProfile>>, name: string): Im
 function resolveMirror({ domain, path }: ImageReference): { domain: string; path: string } {
   const name = `${domain}/${path}`;
   const mirror = MIRRORS.find(([from]) => name.startsWith(from));
-  const canonical = mirror ? mirror[1] + name.slice(mirror[0].length) : name;
+  const [mirrorPrefix, canonicalPrefix] = mirror ?? ["", ""];
+  const canonical = canonicalPrefix + name.slice(mirrorPrefix.length);
   const slash = canonical.indexOf("/");
   return { domain: canonical.slice(0, slash), path: canonical.slice(slash + 1) };
 }
@@ -43,11 +44,13 @@ export function findImageProfile(reference: ImageReference): ImageProfile | unde
 }
 
 /**
- * Returns which part of a reference does not exist, if any. Unlisted images are assumed to exist. Podman gives local
- * builds the domain `localhost`, where nodes have no registry; `localhost:PORT` may be a real one.
+ * Returns which part of an image reference does not exist, if any. Images that are not in the tables are assumed to
+ * exist.
  */
 export function findMissingPart(reference: ImageReference): "registry" | "repository" | "tag" | undefined {
   const { domain, path, tag = "latest", digest } = reference;
+  // Podman names local builds `localhost/…`, but nodes run no registry there. `localhost:PORT` is accepted, because it
+  // may be a real registry.
   if (domain === "localhost") return "registry";
   if (domain === "docker.io" && MISSPELT.has(OFFICIAL_PATH.exec(path)?.[1] ?? "")) return "repository";
   const profile = digest === undefined ? findImageProfile(reference) : undefined;

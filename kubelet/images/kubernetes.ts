@@ -1,7 +1,10 @@
 import type { ImageProfile } from "./facts.js";
 
 const SHELL = { exitCode: "shell" } as const;
-/** Tags are full versions, and the pod's arguments go to the image's program. */
+/**
+ * The settings shared by the images of Kubernetes components. Tags must be full versions, and a container's `args` are
+ * passed to the entrypoint.
+ */
 const COMPONENT = { needsFullVersion: true, hasEntrypoint: true } as const;
 const E2E = "registry.k8s.io/e2e-test-images";
 const SAMPLES = "gcr.io/google-samples";

@@ -29,7 +29,7 @@ const JAVA = { stopCode: 143 } as const;
  * and their Dockerfiles.
  */
 export const OFFICIAL: Readonly<Record<string, ImageProfile>> = {
-  // systems
+  // operating systems
   almalinux: { ...SHELL, versions: "8-15", namedTags: "minimal", suffixes: "kitten minimal beta 0" },
   alpine: {
     ...SHELL,

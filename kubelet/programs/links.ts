@@ -26,21 +26,18 @@ export function kindOf(path: string): FileKind | undefined {
 
 const MAX_SYMLINKS = 40;
 
-/**
- * Splits a path into a stack, with the first segment on top. `isOfLink` marks segments of a link's target, and
- * `isStored` marks names that are already in their escaped host form.
- */
+/** Splits a path into a stack of segments, with the first segment on top. */
 const toSegmentStack = (path: string, isFromLink = false) =>
   path
     .split("/")
     .filter((name) => name !== "" && name !== ".")
-    .map((name) => ({ name, isOfLink: isFromLink, isStored: false }))
+    .map((name) => ({ name, isFromLink, isEscaped: false }))
     .reverse();
 
 /**
  * Resolves a container's `path` relative to `from`, following symbolic links. `from` and the result are host path
- * segments below `root`. Returns undefined for a broken link, or a file in place of a folder. With `isNode`, `root` is
- * a node's whole disk, so absolute links resolve inside it.
+ * segments below `root`. Returns undefined for a broken link, or a file in place of a folder. Absolute links are
+ * followed only if `isNodeDisk` is true, which means that `root` is a node's whole disk.
  */
 function resolvePath(
   root: string,
@@ -52,7 +49,7 @@ function resolvePath(
   const resolved: string[] = [];
   const pending = [
     ...toSegmentStack(path),
-    ...from.map((name) => ({ name, isOfLink: false, isStored: true })).reverse(),
+    ...from.map((name) => ({ name, isFromLink: false, isEscaped: true })).reverse(),
   ];
   let parentKind = kindOf(root);
   let links = 0;
@@ -63,9 +60,11 @@ function resolvePath(
       continue;
     }
     if (parentKind === "file" || parentKind === "link") return undefined;
-    const entryPath = (segment.isStored ? join : hostPath)(join(root, ...resolved), segment.name);
+    const parentPath = join(root, ...resolved);
+    // `hostPath` escapes a name for the host. The names in `from` are already escaped.
+    const entryPath = segment.isEscaped ? join(parentPath, segment.name) : hostPath(parentPath, segment.name);
     const entryKind = parentKind && kindOf(entryPath);
-    if (entryKind === undefined && segment.isOfLink) return undefined;
+    if (entryKind === undefined && segment.isFromLink) return undefined;
     if (entryKind !== "link") {
       resolved.push(basename(entryPath));
       parentKind = entryKind;
@@ -80,11 +79,11 @@ function resolvePath(
 }
 
 /**
- * Whether a path stays inside the volume directory `folder` after resolving links. The root of the volume's disk is two
- * levels below `state`. Trailing path segments may be missing, but link targets must exist. Source:
- * pkg/volume/util/subpath SafeMakeDir, PrepareSafeSubpath.
+ * Whether `path` stays inside the volume directory `folder` after its links are resolved. The last segments of `path`
+ * need not exist, but link targets must. Source: pkg/volume/util/subpath SafeMakeDir, PrepareSafeSubpath.
  */
 export function isWithinFolder(stateFolder: string, folder: string, path: string, hostPath: HostPathOf): boolean {
+  // The root of the volume's disk is two levels below `stateFolder`, such as `nodes/<name>`.
   const [group = "", name = "", ...rest] = relative(stateFolder, folder).split(sep);
   const root = join(stateFolder, group, name);
   const volume = resolvePath(root, rest, "", group === "nodes", hostPath);

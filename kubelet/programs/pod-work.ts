@@ -3,6 +3,7 @@ import type { PodRuntime } from "../runtime-manager/runtime.js";
 /** The maximum wall-clock time that a status update waits for programs to become idle. Some programs never do. */
 const IDLE_TIMEOUT_MS = 200;
 
+/** Resolves when `work` settles, or after `ms` of real time. Never rejects. */
 export const waitAtMost = (work: Promise<unknown>, ms = IDLE_TIMEOUT_MS): Promise<void> =>
   new Promise((resolve) => {
     const timer = setTimeout(resolve, ms);
@@ -18,6 +19,7 @@ export class PodWork {
   private readonly pending = new Map<PodRuntime, Promise<unknown>[]>();
   private readonly watched = new Set<PodRuntime>();
 
+  /** Registers work that the next call to `whenIdle` waits for. */
   begin(runtime: PodRuntime, ...work: (Promise<unknown> | undefined)[]): void {
     const promises = this.pending.get(runtime) ?? [];
     this.pending.set(runtime, promises);
@@ -29,7 +31,10 @@ export class PodWork {
     return this.watched.has(runtime);
   }
 
-  /** Resolves when all work since the last call is idle or done. Undefined if there was none. */
+  /**
+   * Returns a promise that resolves when the work registered since the previous call has finished, or after
+   * IDLE_TIMEOUT_MS. Returns undefined if no work was registered.
+   */
   whenIdle(runtime: PodRuntime): Promise<void> | undefined {
     const work = this.pending.get(runtime);
     if (!work) return undefined;

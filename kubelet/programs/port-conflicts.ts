@@ -5,7 +5,7 @@ import type { ContainerRuntime, PodRuntime } from "../runtime-manager/runtime.js
 
 interface PortConflictSearch {
   readonly containers: Pick<Containers, "portsOf">;
-  /** The pod has its node's address. */
+  /** Whether the pod shares its node's network, and therefore its ports. */
   readonly usesHostNetwork: boolean;
   pods(): Iterable<PodRuntime>;
 }

@@ -21,7 +21,7 @@ const MAX_RECORDED_SKIPS = 100;
 export interface ProgramHost extends ProgramOptions, Pick<RuntimeHelper, "launchConfigOf"> {
   /** Called when the program exits without being stopped. */
   ended(runtime: PodRuntime, containerRuntime: ContainerRuntime, exitCode: number, reason: string | undefined): void;
-  /** Called when a placeholder replaces the program. */
+  /** Called when the command turns out not to be simulated, and an idle process replaces it. */
   abandoned(runtime: PodRuntime, containerRuntime: ContainerRuntime): void;
   record(runtime: PodRuntime, containerRuntime: ContainerRuntime, skip: Skip): void;
   hasUnknownSecret(runtime: PodRuntime, containerRuntime: ContainerRuntime, mountPath: string): boolean;
@@ -32,7 +32,9 @@ interface ProgramStart {
   readonly startedAt: number;
   /** Whether the container restarts or runs forever, so that no client waits for it to exit. */
   readonly isRoutine: boolean;
-  /** Set if the container starts as a placeholder. Says what was skipped. */
+  /**
+   * Set if the container runs an idle process from the start, instead of its command. Describes what was not simulated.
+   */
   readonly placeholder: Skip | undefined;
   /** See `ContainerConfig.mustEnd`. */
   readonly mustEnd: boolean;
@@ -51,15 +53,20 @@ export interface Stopping {
 }
 
 export class ContainerProgram {
-  /** Whether the container runs its real command rather than a placeholder. Probes and hooks run only if it does. */
+  /**
+   * Whether the container runs its actual command, rather than an idle process that replaces it. Probes and hooks are
+   * run only if this is true.
+   */
   runsCommand: boolean;
   readonly placeholder: Skip | undefined;
   stopping: Stopping | undefined;
   hasExited = false;
-  /** No client has needed the program yet. */
+  /** True until the first attempt to start the program. */
   private isUntouched = true;
   private hasClients = false;
+  /** Whether `release` has killed the container's idle process to save memory. */
   private isReleased = false;
+  /** Whether disk usage was measured after the program exited, so that it cannot grow any more. */
   private isUsageFinal = false;
   private container: RunningContainer | undefined;
   private log: LogWriter | undefined;
@@ -68,7 +75,7 @@ export class ContainerProgram {
   private readonly startedAt: number;
   private readonly isRoutine: boolean;
   private readonly mustEnd: boolean;
-  /** The skips already recorded, so that repeated probes add no duplicates. */
+  /** The keys of the skipped commands that have been recorded, so that repeated probes add no duplicates. */
   private recorded: Set<string> | undefined;
   readonly standIn: StandIn | undefined;
 
@@ -108,8 +115,8 @@ export class ContainerProgram {
   }
 
   /**
-   * Returns a callback that records the programs that a command, probe or hook skips. It does nothing for a
-   * placeholder.
+   * Returns a callback that records each unsimulated program that a command, probe or hook tries to run. Nothing is
+   * recorded if an idle process has replaced the container's command.
    */
   onSkipped(source: SkipSource): OnSkipped {
     return (missing) => {
@@ -146,7 +153,8 @@ export class ContainerProgram {
     try {
       return this.container ?? this.start();
     } catch (error) {
-      // the container was reported as running, and must not stay ready without its program
+      // The container has already been reported as running. Report a start error, so that it does not stay ready
+      // without a program.
       if (this.runsCommand) {
         this.hasExited = true;
         this.host.ended(this.runtime, this.containerRuntime, NOT_STARTED, START_ERROR);
@@ -162,7 +170,7 @@ export class ContainerProgram {
     const log = host.logs.writer(this.attempt, startedAt);
     try {
       const launchConfig = host.launchConfigOf(runtime, containerRuntime, this.spec, this.snapshot);
-      // with an open standard input, a shell waits for a client instead of ending
+      // If the container must keep running, leave stdin open. A shell then waits for input instead of exiting.
       const stdin = launchConfig.stdin || containerRuntime.prediction?.outlivesProgram;
       const initialPlaceholderMode = this.placeholder?.source === "opaque" ? "new" : undefined;
       this.container = host.containers.start({
@@ -194,6 +202,7 @@ export class ContainerProgram {
     void this.container.whenIdle().then(() => log.endStartup());
     const { container } = this;
     void container.exited.then((code) => {
+      // Do not report an exit that `end` or `release` caused.
       if (this.hasExited || this.container !== container) return;
       this.hasExited = true;
       host.ended(runtime, containerRuntime, code, this.container?.isOomKilled ? "OOMKilled" : undefined);
@@ -202,8 +211,8 @@ export class ContainerProgram {
   }
 
   /**
-   * Frees the process and files of a placeholder that has written no files and has had no clients. It restarts on
-   * demand.
+   * Saves memory by killing the idle process that replaced an unsimulated command. Does nothing if the container has
+   * written files or has had clients. The process is started again on demand.
    */
   private release(): void {
     const { container, log } = this;

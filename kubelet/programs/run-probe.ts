@@ -44,7 +44,7 @@ async function execProbe(
       return failed(`command timed out: ${JSON.stringify(argv.join(" "))} timed out after ${timeoutSeconds}s`);
     return { result: ended.exitCode === 0 ? "passed" : "failed", output: ended.output };
   } catch (error) {
-    // A constant ID lets repeated Events be aggregated.
+    // Derive the ID from time 0, so that repeated failures have the same message and their Events are aggregated.
     const id = execID(spec.name, argv, 0);
     const output = `rpc error: code = Unknown desc = ${execErrorMessage(id, argv[0] ?? "", (error as { code?: string }).code)}`;
     return { result: "errored", output };
@@ -58,7 +58,7 @@ function httpResult({ status, body }: ProbeResponse): ProbeResult {
   return failed(`HTTP probe failed with statuscode: ${status}`);
 }
 
-/** Sends the request until `signal` aborts it. Redirects within the pod are followed. */
+/** Runs an HTTP probe, following redirects to the same host. `signal` aborts the probe. */
 async function httpProbe(
   probed: ProbeTarget,
   { httpGet }: Probe,

@@ -47,18 +47,19 @@ interface RunnerOptions extends ProgramOptions {
 }
 
 export interface Runner extends ContainerAccess {
-  /** Starts the program of a container. Returns the error where that fails. */
+  /** Starts a container's program, or prepares it to start on demand. Returns an error message if it cannot start. */
   start(pod: Pod, runtime: PodRuntime, c: ContainerRuntime): string | undefined;
   /** Runs the container's postStart hook. */
   afterStart(runtime: PodRuntime, c: ContainerRuntime): void;
   /**
-   * Stops containers: preStop hooks first, then SIGTERM, sidecars last. The kubelet kills what still runs after the
-   * grace period. If the pod remains, deferred programs start first, so that they leave a log.
+   * Stops containers by running their preStop hooks and then sending SIGTERM. Sidecars are stopped last. The kubelet
+   * kills any container that outlasts the grace period. Unless the whole pod is being killed, deferred programs are
+   * started first, so that they leave a log.
    */
   stop(runtime: PodRuntime, containers: readonly ContainerRuntime[], graceMs: number): void;
   /** Starts a deferred program, so that it leaves a log. `whenIdle` waits for its first output. */
   startIdle(runtime: PodRuntime, c: ContainerRuntime): void;
-  /** Whether the container's program answers the probe. */
+  /** Whether the probe can be run against the container's simulated program. */
   canProbe(runtime: PodRuntime, c: ContainerRuntime, probe: Probe): boolean;
   probe(
     runtime: PodRuntime,
@@ -67,7 +68,10 @@ export interface Runner extends ContainerAccess {
     done: (answer: ProbeResult) => void,
     type: ProbeType,
   ): void;
-  /** Resolves when all work since the last call is idle or done. Undefined if there was none. */
+  /**
+   * Returns a promise that resolves when the programs, hooks and probes started since the previous call are idle or
+   * finished. Returns undefined if none were started.
+   */
   whenIdle(runtime: PodRuntime): Promise<void> | undefined;
   /** Ends the programs of a deleted pod, and removes its logs. */
   forget(runtime: PodRuntime): void;
@@ -76,8 +80,8 @@ export interface Runner extends ContainerAccess {
 }
 
 /**
- * How long (real time) a first probe waits until the program is idle. A probe that comes too early would fail, and run
- * again only after its period.
+ * The maximum real time that a container's first probe waits for the program to finish starting. A probe sent too early
+ * would fail, and would not be repeated until its next period.
  */
 const FIRST_PROBE_WAIT_MS = 5_000;
 
@@ -87,7 +91,10 @@ const isRoutine = (pod: Pod, c: ContainerRuntime): boolean =>
   ((c.spec.restartPolicy ?? pod.spec?.restartPolicy ?? "Always") === "Always" ||
     c.prediction?.run?.seconds === Number.POSITIVE_INFINITY);
 
-/** Shared by all placeholders, of which there can be thousands. */
+/**
+ * The records of why a container's command was not simulated. They are shared objects, because there can be thousands
+ * of such containers.
+ */
 const SKIPPED: Readonly<Record<"image" | "opaque" | "command", Skip>> = {
   image: { source: "image" },
   opaque: { source: "opaque" },
@@ -117,6 +124,7 @@ function createProgramHost(options: RunnerOptions, onChange: RunnerOptions["onCh
       );
     },
     abandoned(runtime, c) {
+      // An idle process has replaced the program, so the predicted ports and signal handling no longer apply.
       const { ignoresSigterm: _, ports: __, ...prediction } = c.prediction ?? {};
       c.prediction = { ...prediction, stopCode: 0 };
       onChange(runtime);
@@ -215,7 +223,8 @@ export function createRunner(options: RunnerOptions): Runner {
       hasStarted = true;
       if (pod.spec?.shareProcessNamespace) isShared.add(runtime);
       if (pod.spec?.hostNetwork) usesHostNetwork.add(runtime);
-      // an ephemeral container must find the processes of the container that it targets
+      // Start the target of an ephemeral container if it was deferred, so that the ephemeral container can see its
+      // processes.
       const target =
         c.role === "ephemeral" && runtime.containers.find(({ spec }) => spec.name === c.spec.targetContainerName);
       if (target) void wake(runtime, target).catch(() => {});
@@ -232,20 +241,20 @@ export function createRunner(options: RunnerOptions): Runner {
       if (c.state.kind !== "running") return undefined;
       if (c.restarts > 0) logs.skipped.clear(runtime.uid, c.spec.name);
       const placeholder = activity === "none" ? placeholderSkip(c, opaque) : undefined;
-      // Record the skip on disk only for containers that exit. Running placeholders, of which there can be thousands,
-      // keep it in memory.
+      // Write the record of an unsimulated command to disk only if the container will exit. Long-running containers
+      // keep the record in memory, because there can be thousands of them.
       if (placeholder && (c.role === "init" || runsToCompletion(c, policy))) host.record(runtime, c, placeholder);
       else if (placeholder) options.onSkip?.(pod, c.spec.name, placeholder);
       const reportedStart = Date.parse(c.state.startedAt);
-      // The status only has whole seconds, so an eagerly started program uses the current time, even after a restart of
-      // mockube.
+      // The start time in the status has only whole seconds, so prefer the exact current time. The reported time is
+      // used only for a program that need not run now, and whose container started at least a second ago.
       const startedAt = activity === "acts" || clock.now() - reportedStart < 1000 ? clock.now() : reportedStart;
       c.program = new ContainerProgram(host, runtime, c, {
         snapshot,
         startedAt,
         isRoutine: isRoutine(pod, c),
         placeholder,
-        // A placeholder need not exit by itself, because the kubelet terminates it.
+        // An idle process that replaces the command need not exit by itself, because the kubelet terminates it.
         mustEnd: !placeholder && (c.role === "init" || isBatchMain),
         standIn,
       });
@@ -258,7 +267,7 @@ export function createRunner(options: RunnerOptions): Runner {
               pods: options.pods,
             });
       const started = conflicts.map(([other, conflicting]) => wake(other, conflicting));
-      // The container that starts first gets the port.
+      // Let the conflicting containers finish starting before waking this one, so that they get the port.
       if (started.length > 0)
         work.begin(
           runtime,
@@ -271,13 +280,15 @@ export function createRunner(options: RunnerOptions): Runner {
       } catch (error) {
         delete c.program;
         const { code, place, message } = error as { code?: string; place?: string; message: string };
+        // `place` is the path of a mount point that could not be created.
         if (place !== undefined) return helper.mountPointErrorMessage(pod, c, place, message);
         const { command, args } = launchConfig();
         return startErrorMessage(command?.[0] ?? args?.[0] ?? "", code);
       }
+      // The running program now decides when the container exits, so replace the predicted exit.
       if (activity === "acts") c.prediction = { ...c.prediction, run: FOREVER, stopCode: KILLED };
-      // Clients attach as soon as they see a running container, so a program that exits immediately must be reported as
-      // exited.
+      // If stdin is open, delay the status update briefly in case the program exits at once. Otherwise, a client would
+      // see a running container and try to attach to it.
       work.begin(runtime, c.spec.stdin ? c.program.whenExited() : c.program.whenIdle());
       // On a busy machine the program may not be listening yet at the first sync, so sync again once it is idle.
       if (Object.values(PROBES).some((type) => c.spec[type])) void c.program.whenIdle().then(() => onChange(runtime));

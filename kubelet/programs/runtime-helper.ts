@@ -101,7 +101,7 @@ export function createRuntimeHelper(
     nodes.handle({ delete: ({ metadata }) => environment.folders.remove("node", metadata.name ?? "") }),
   ];
 
-  /** Adds the pod's addresses, which its status may not show yet. */
+  /** Returns the pod with its pod IP and host IP filled in, because its stored status may not have them yet. */
   const withAddresses = (pod: Pod): Pod => {
     if (pod.status?.podIP && pod.status.hostIP) return pod;
     const { nodeName = "", hostNetwork } = pod.spec;
@@ -138,6 +138,10 @@ export function createRuntimeHelper(
       return lookup(this.identity.namespace)(kind, name);
     }
 
+    /**
+     * Returns a ConfigMap or Secret as mounted volumes show it. If a history is kept, that is its state at the pod's
+     * last sync.
+     */
     mounted(kind: ConfigKind, name: string): ConfigObject | undefined {
       const present = this.object(kind, name);
       if (!history || !this.runtime) return present;

@@ -36,14 +36,17 @@ export function startDeferred({ program }: ContainerRuntime): Promise<void> | un
   try {
     return program?.isDeferred ? program.ensureStarted()?.whenIdle() : undefined;
   } catch {
-    // the container ends without a log
+    // Ignore a failure to start. The container is being stopped anyway, and just leaves no log.
     return undefined;
   }
 }
 
 const isSidecar = (container: ContainerRuntime): boolean => container.role === "sidecar";
 
-/** Creates a shared deadline: `wait` resolves when its work is done or the grace period ends. */
+/**
+ * Creates a deadline for the grace period, which starts at the first call to `wait`. Each `wait` resolves when its work
+ * finishes or the deadline passes. `end` cancels the timer.
+ */
 function withinGrace(clock: StopperOptions["clock"], graceMs: number) {
   let expire = (): void => {};
   const expired = new Promise<void>((resolve) => {
@@ -64,7 +67,7 @@ function withinGrace(clock: StopperOptions["clock"], graceMs: number) {
  * containers have exited, or when the grace period ends.
  */
 export function createStopper({ clock, work, hook, onChange, recordEvents }: StopperOptions) {
-  /** Runs a container's preStop hook. A hook that only waits needs no program. */
+  /** Runs a container's preStop hook, and records an Event if it fails. */
   const runPreStop = async (runtime: PodRuntime, container: ContainerRuntime): Promise<void> => {
     const handler = container.spec.lifecycle?.preStop;
     if (handler && !(await hook(runtime, container, handler, "preStop")))
@@ -74,14 +77,14 @@ export function createStopper({ clock, work, hook, onChange, recordEvents }: Sto
   const terminate = async (runtime: PodRuntime, container: ContainerRuntime): Promise<void> => {
     const { program } = container;
     if (!program?.stopping || container.state.kind !== "running") return;
-    const { isRunning: isAwake, ignoresSigterm, stopping } = program;
-    if (isAwake)
+    const { isRunning, ignoresSigterm, stopping } = program;
+    if (isRunning)
       container.prediction = {
         ...container.prediction,
         stopCode: KILLED,
         ...(ignoresSigterm ? { ignoresSigterm } : {}),
       };
-    program.stopping = { ...stopping, isBusy: isAwake && !ignoresSigterm, termMs: clock.now() - stopping.since };
+    program.stopping = { ...stopping, isBusy: isRunning && !ignoresSigterm, termMs: clock.now() - stopping.since };
     onChange(runtime);
     await program.terminate();
     program.stopping = { ...program.stopping, isBusy: false };

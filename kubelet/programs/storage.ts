@@ -46,7 +46,7 @@ export function findStorageExcess(
   for (const { name, limit, used } of volumes)
     if (exceeds(used, limit))
       return `Usage of EmptyDir volume ${quote(name)} exceeds the limit ${quote(canonicalQuantity(limit))}. `;
-  // containers that have ended do not count
+  // A container that has exited reports 0 bytes for its writable layer.
   const layers = allContainers(runtime).map(({ spec, program }) => ({ spec, used: program?.used ?? 0 }));
   const total = [...volumes, ...layers].reduce((sum, { used }) => sum + used, 0);
   const podLimit = podRequirements(pod, "limits")[STORAGE];

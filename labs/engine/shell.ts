@@ -4,8 +4,9 @@ import { quote } from "../../testing/process/shell-quote.js";
 import type { ShellInvocation } from "../../ui/server/terminal.js";
 
 /**
- * Prepares the learner's own shell for a lab. KUBECONFIG is set after the user's startup file has run, because that
- * file often points it at a real cluster. `bin` goes first in PATH, and `folder` holds the generated startup files.
+ * Prepares the learner's own shell for a lab, by writing startup files to `folder`. They put `bin` first in PATH and
+ * set KUBECONFIG. This happens after the user's own startup file has run, because that file often points KUBECONFIG at
+ * a real cluster.
  */
 export async function shellFor(
   shell: string,

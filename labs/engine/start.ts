@@ -27,7 +27,7 @@ export interface LabOptions {
   readonly again?: boolean;
   readonly state?: string;
   readonly pagePort?: number;
-  /** The script that `mockube` runs in the lab's shell. */
+  /** The path of the script that is run when the learner types `mockube` in the lab's shell. */
   readonly executable: string;
   onStateLost?(error: Error): void;
 }
@@ -56,11 +56,11 @@ async function createBin(folder: string, executable: string): Promise<string> {
 
 /** Deletes a lab's saved state. Throws if the lab is still running. */
 async function discardProgress(folder: string): Promise<void> {
-  const [{ clearLabState: forgetLab }, { StorageError }] = await Promise.all([
+  const [{ clearLabState }, { StorageError }] = await Promise.all([
     import("./forget.js"),
     import("../../storage/index.js"),
   ]);
-  await forgetLab(folder).catch((error: unknown) => {
+  await clearLabState(folder).catch((error: unknown) => {
     throw error instanceof StorageError
       ? new UserError("this lab is already running: exit its shell with Ctrl-D first")
       : error;
@@ -78,7 +78,7 @@ export async function openLab(
   if (pagePort !== undefined) await assertPortFree({ port: pagePort });
   if (again) await discardProgress(folder);
   await makeFolder(folder);
-  // The learner's working folder, which the session and the saved progress call the desk.
+  // The learner's working folder. It is stored as `desk` in the session and in the saved progress.
   const workDir = path.join(folder, "files");
   const isNew = !existsSync(workDir);
   const { startCluster } = await import("../../cluster/index.js");
@@ -111,15 +111,18 @@ export async function openLab(
     };
     // Progress may be missing if the first start was interrupted.
     const saved = isNew ? undefined : await loadProgress(api).catch(() => undefined);
-    const progress = saved
-      ? {
-          ...saved,
-          lab: initialSession.progress.lab,
-          desk: workDir,
-          language: isLanguageChosen ? language : saved.language,
-        }
-      : (await beginStep(initialSession, 0)).progress;
-    if (saved && !isDeepStrictEqual(saved, progress)) await saveProgress(api, progress);
+    let progress: Progress;
+    if (saved) {
+      progress = {
+        ...saved,
+        lab: initialSession.progress.lab,
+        desk: workDir,
+        language: isLanguageChosen ? language : saved.language,
+      };
+      if (!isDeepStrictEqual(saved, progress)) await saveProgress(api, progress);
+    } else {
+      progress = (await beginStep(initialSession, 0)).progress;
+    }
     const waitUntilProgressSaved = keepProgress(cluster, api);
     const shellEnv = { ...env, MOCKUBE_LANGUAGE: progress.language };
     const shell = await shellFor(process.env.SHELL || "sh", shellEnv, bin, path.join(folder, "shell"));
@@ -128,7 +131,8 @@ export async function openLab(
       port: pagePort,
       more: labRoutes({
         session: () => waitUntilProgressSaved().then(() => loadSession(api, env)),
-        // A resumed lab may have saved a language that was chosen in an earlier run.
+        // A saved language that differs from the default also counts as set, because it may have been chosen in an
+        // earlier run.
         isLanguageSet: isLanguageChosen || progress.language !== language,
         terminal: terminals !== undefined,
         after: () => labAfter(lab),

@@ -26,8 +26,8 @@ export const stepAt = ({ lab, progress }: LabSession): StepDefinition | undefine
 const atStep = (session: LabSession, step: number): LabCheckContext => ({ ...session, progress: { step } });
 
 /**
- * Runs a step's setup commands, then records its objects for checks that compare with the start of the step. An exam
- * task's namespace is first deleted and recreated.
+ * Runs a step's setup commands. Then records which objects exist, because some checks compare against the start of the
+ * step. For an exam task, the task's namespace is deleted and recreated first.
  */
 export async function prepareStep(session: LabSession, step: number): Promise<void> {
   const { desk, home, lab } = session;
@@ -62,8 +62,8 @@ export async function beginStep(session: LabSession, step: number): Promise<LabS
 }
 
 /**
- * Polls the current step's checks, and returns those that still fail. If the record of the step's initial objects is
- * missing, it is recreated, and the check that needs it is reported as failed.
+ * Polls the current step's checks, and returns those that still fail. Some checks need a record of the objects at the
+ * start of the step. If that record is missing, it is recreated, and the check that needs it is reported as failed.
  */
 export async function waitForStep(
   session: LabSession,
@@ -79,8 +79,8 @@ export async function waitForStep(
 
 /** Returns the indexes of an exam task's failed checks. */
 async function scoreTask(step: StepDefinition, context: LabCheckContext): Promise<readonly number[]> {
-  // If the record of the task's initial objects is missing, record the current ones, so that they count as unchanged.
-  // The learner cannot redo a task after the exam.
+  // If the record of the task's initial objects is missing, record the current objects instead, so that they count as
+  // unchanged. The check is not failed for this, because the learner cannot redo a task after the exam.
   await replaceMissingRecord(step, context);
   const failures = await pollChecks(step, context, 0);
   return failures.map(({ check }) => step.checks.indexOf(check));

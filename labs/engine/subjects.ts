@@ -3,7 +3,7 @@ import { keyOf } from "../../ui/history/summary.js";
 import type { StepDefinition } from "./format.js";
 import { parseGetArgs } from "./get.js";
 
-/** The kinds on the map, with the plural and the short name that kubectl accepts. */
+/** The kinds that the web UI's cluster map shows, each with the plural and short names that kubectl accepts. */
 const MAP_KINDS: Readonly<Record<string, readonly string[]>> = {
   CronJob: ["cronjobs", "cj"],
   DaemonSet: ["daemonsets", "ds"],
@@ -18,7 +18,10 @@ const MAP_KINDS: Readonly<Record<string, readonly string[]>> = {
   StatefulSet: ["statefulsets", "sts"],
 };
 
-/** Returns the map's key for the object that `kubectl get` arguments name, or undefined if the map cannot show it. */
+/**
+ * Converts `kubectl get` arguments to the key of that object in the web UI, such as `Pod/default/web`. Returns
+ * undefined unless they name an object that the cluster map can show.
+ */
 export function mapKeyOf(getArgs: string): string | undefined {
   const request = parseGetArgs(getArgs);
   if (!request?.name) return undefined;

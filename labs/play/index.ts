@@ -11,14 +11,17 @@ import { testHalfFinished, testOtherAnswers, testSolution } from "./step.js";
 
 /** The time that a step's checks get to pass. It is ample, because the cluster's clock skips idle time. */
 const CHECK_TIMEOUT_MS = 10_000;
-/** One lab can proceed while the other waits for its commands. */
+/** The number of labs tested at once. With two, one can make progress while the other waits for its commands. */
 const CONCURRENT_LABS = 2;
 
 interface PlayOptions {
   readonly timeoutMs?: number;
-  /** Plays only the solutions. */
+  /** Whether to test only each step's main solution, and skip wrong, alternative and partial answers. */
   readonly isQuick?: boolean;
-  /** The conditions of a class on this machine. Without them, the lab is only played alone. */
+  /**
+   * If set, the lab is also tested under the restrictions of `mockube class`. Otherwise it is tested only for a single
+   * learner.
+   */
   readonly inClass?: ClassConditions;
 }
 
@@ -33,7 +36,7 @@ function describeConditions(inClass: ClassConditions | undefined): string {
   return inClass.sandbox ? ", in a class" : ", in a class without terminals, where checks cannot read learners' files";
 }
 
-/** Plays all steps in a new cluster, either alone or in a class. */
+/** Tests all of a lab's steps in a new cluster, either for a single learner or under the restrictions of a class. */
 async function playOnce(lab: Lab, { timeoutMs = CHECK_TIMEOUT_MS, isQuick, inClass }: PlayOptions): Promise<LabReport> {
   const problems: string[] = [];
   const warnings: string[] = [];
@@ -49,7 +52,8 @@ async function playOnce(lab: Lab, { timeoutMs = CHECK_TIMEOUT_MS, isQuick, inCla
       const halfFinishedProblems = isQuick ? [] : await testHalfFinished(trial);
       const solutionProblems = await testSolution(trial);
       problems.push(...solutionProblems.map(withLocation));
-      // If the solution fails even from a clean start, its failures after partial work add nothing.
+      // Report failures after partial work only if the solution works from a clean start. Otherwise they would just
+      // repeat that problem.
       if (solutionProblems.length === 0) warnings.push(...halfFinishedProblems.map(withLocation));
     }
   }
@@ -59,17 +63,18 @@ async function playOnce(lab: Lab, { timeoutMs = CHECK_TIMEOUT_MS, isQuick, inCla
   return { problems, warnings };
 }
 
-/** Tests a lab. Problems in a class are reported only if the lab works alone. */
+/** Tests a lab. Problems under the restrictions of a class are reported only if the lab works for a single learner. */
 export async function playLab(lab: Lab, options: PlayOptions = {}): Promise<LabReport> {
   const { inClass, isQuick } = options;
   if (!inClass) return playOnce(lab, options);
   const classReport = await playOnce(lab, { ...options, isQuick: true });
-  // A class is the stricter setting, so it is enough for a quick test.
+  // A class is stricter than a single learner's setup, so a quick test can stop once the lab passes in a class.
   if (isQuick && classReport.problems.length === 0) return classReport;
   const { problems, warnings } = await playOnce(lab, { ...options, inClass: undefined });
   if (problems.length > 0) return { problems, warnings };
   if (inClass.sandbox) return { problems: classReport.problems, warnings };
-  // The lab may still work on a machine that has a sandbox.
+  // This machine has no sandbox, so report the problems in a class only as warnings. The lab may work on a machine that
+  // has one.
   return { problems, warnings: [...warnings, ...classReport.problems] };
 }
 

@@ -23,11 +23,17 @@ export interface LabStage {
   /** The session before its first step. */
   readonly session: LabSession;
   runAsLearner(commands: string): Promise<ScriptResult>;
-  /** Runs `attempt`, then returns the cluster and the files to the start of the step. Not for a class. */
+  /**
+   * Runs `attempt`, then restores the cluster and the files to the start of the step. Must not be used when testing
+   * under class conditions.
+   */
   tryAndUndo(attempt: () => Promise<void>): Promise<void>;
 }
 
-/** Calls `play` with a new stage, which is set up like `mockube lab start` or, with `inClass`, like `mockube class`. */
+/**
+ * Creates a temporary cluster and folders, calls `play` with them, and cleans up. They are set up as by `mockube class`
+ * if `inClass` is given, and as by `mockube lab start` otherwise.
+ */
 export async function withStage(
   lab: Lab,
   inClass: ClassConditions | undefined,
@@ -44,6 +50,7 @@ export async function withStage(
     requests: false,
     ...(inClass && LEARNER_LIMITS),
   });
+  // A "laptop" is a learner's sandboxed terminal and home folder in a class.
   const laptops = inClass?.sandbox && createLaptops(path.join(folder, "homes"), inClass.sandbox);
   try {
     // Use a temporary cache folder, because kubectl leaves a cache behind for every cluster.
@@ -57,6 +64,7 @@ export async function withStage(
       language: () => "en",
       resetStep: () => restoreStep(api),
     });
+    // In a class without a sandbox, the learner's files are on another machine. Simulate that with a separate folder.
     const learnerDir = inClass && !laptop ? path.join(folder, "own-machine") : workDir;
     for (const dir of new Set([workDir, learnerDir])) await copyLabFiles(lab, dir);
     await play({

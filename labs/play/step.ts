@@ -8,13 +8,13 @@ import { waitForStep } from "../engine/steps.js";
 import type { LabStage } from "./stage.js";
 
 /**
- * How long to check a wrong solution, unless the cluster settles sooner. It might wrongly pass only after its pods have
- * started.
+ * The maximum time for which checks are polled after a wrong answer. A single check is not enough, because the answer
+ * might be wrongly accepted only once its pods have started. Polling ends early if the cluster settles.
  */
 const WRONG_ANSWER_TIMEOUT_MS = 2000;
 const QUIET_MS = 300;
 
-/** A stage whose session is at the start of `step`. */
+/** A test environment whose session is at the start of `step`. */
 export interface StepTrial extends LabStage {
   readonly step: StepDefinition;
   /** How long checks may take to pass. */
@@ -57,7 +57,10 @@ export function prefixesOf(script: string): string[] {
   return [...lineCounts, lines.length].map((length) => lines.slice(0, length).join("\n"));
 }
 
-/** Plays a learner who gets partway, and then pastes the whole solution. */
+/**
+ * Tests that the solution still works if a learner has already done part of the step, and then pastes the whole
+ * solution.
+ */
 export async function testHalfFinished({
   step,
   session,
@@ -69,7 +72,7 @@ export async function testHalfFinished({
   for (const commands of [...prefixesOf(step.solution), ...(step.partial ?? [])])
     await tryAndUndo(async () => {
       await runAsLearner(commands);
-      // A terminal continues after an error, such as "already exists".
+      // Use `set +e` to continue after errors such as "already exists", as an interactive terminal does.
       await runAsLearner(`set +e\n${step.solution}`);
       const [failure] = await waitForStep(session, timeoutMs);
       if (failure)
@@ -88,7 +91,9 @@ async function describeFailure({ session }: StepTrial, failure: CheckFailure): P
   return [`the check "${name}" fails after the solution`, ...details].join("\n  ");
 }
 
-/** Plays the solution, and leaves the step solved. */
+/**
+ * Runs the step's solution and returns any problems. Its changes are not undone, so the next step can build on them.
+ */
 export async function testSolution(trial: StepTrial): Promise<string[]> {
   const { code, stderr } = await trial.runAsLearner(trial.step.solution);
   const problems = code === 0 ? [] : [`the solution fails: ${stderr.trim()}`];

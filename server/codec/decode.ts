@@ -18,9 +18,9 @@ const decoderFor = memoizePerSchema((schema: BuiltInSchema) => structDecoder(sch
 const isStruct = (value: unknown): boolean => typeof value === "object" && value !== null && !Array.isArray(value);
 
 /**
- * Decodes a parsed value (the result of a patch, an object of a controller) into a canonical object of the struct.
- * `value` is not modified, but raw parts (RawExtension, FieldsV1) are shared with it.
- * Throws DecodeError (`json: cannot unmarshal …`, `quantities must match …`).
+ * Decodes an already parsed value, such as the result of a patch, into a canonical object of the schema. `value` is not
+ * modified, but the result shares its raw parts (RawExtension, FieldsV1). Throws a DecodeError such as `json: cannot
+ * unmarshal …` or `quantities must match …`.
  */
 export function decodeValue(schema: KindSchema, value: unknown): Decoded {
   if (!schema.builtIn) return decodeCustom(schema, value as ExactJson);
@@ -38,7 +38,7 @@ export function decodeLoosely(schema: KindSchema, value: unknown): ApiObject {
     decodeWithErrors(decoder, value as ExactJson).object) as ApiObject;
 }
 
-/** JSON text, parsed once: with JSON.parse where this loses nothing. */
+/** A JSON text together with its parsed value. Uses JSON.parse unless that would lose information. */
 export class JsonText {
   /**
    * The result of JSON.parse, or a lossless representation (`JsonEntries`, `NumberText`) if JSON.parse would lose
@@ -56,7 +56,7 @@ export class JsonText {
       value = JSON.parse(text) as ExactJson;
       keys = countJsonKeys(text);
     } catch {
-      // `parseExactly` below throws Go's message
+      // Ignore this error. `parseExactly` below will throw one with Go's wording.
     }
     this.keys = keys;
     this.value = value === undefined || keys < 0 ? parseExactly(text) : value;
@@ -70,7 +70,8 @@ export class JsonText {
       const object = decodeFast(decoder, this.value, true);
       if (object !== undefined && fastDecodeState.unknown === 0 && fastDecodeState.keys === this.keys)
         return { object: object as ApiObject, strictErrors: [] };
-      // if the numbers of keys are equal, there are no duplicate keys
+      // If the parsed value has fewer keys than the text, JSON.parse dropped duplicates. Parse again losslessly, so
+      // that they are reported.
       return decodeWithErrors(decoder, countKeysDeep(this.value) === this.keys ? this.value : parseExactly(this.text));
     }
     return decodeWithErrors(decoder, this.value);
@@ -99,7 +100,7 @@ export function rawJson(text: string): unknown {
   try {
     value = JSON.parse(text);
   } catch {
-    // throws Go's message
+    // Parse again, so that the syntax error has Go's wording.
     value = toPlainJson(parseExactly(text));
   }
   return typeof value !== "object" || value === null || countJsonKeys(text) >= 0 ? value : new RawText(compact(text));

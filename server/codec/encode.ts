@@ -4,7 +4,10 @@ import { escaped, indentJson, goJson as stringify } from "../../api/machinery/go
 
 export { indentJson, stringify };
 
-/** A trailing space marks stored text that JSON.parse would not read exactly. Clients ignore it. */
+/**
+ * The marker byte (a space) that is appended to stored JSON if JSON.parse would lose information from it. Clients
+ * ignore trailing whitespace.
+ */
 const INEXACT = 0x20;
 
 /** Serializes a value for storage, adding the `INEXACT` marker if needed. */
@@ -13,7 +16,10 @@ export function storedText(value: unknown): string {
   return lossy ? `${escaped(text)} ` : escaped(text);
 }
 
-/** Whether JSON.parse would lose a part of the stored bytes: numbers beyond 2^53, or raw parts that are text. */
+/**
+ * Whether the stored JSON has the INEXACT marker. Such JSON contains integers beyond 2^53, or raw fields that must be
+ * kept as text.
+ */
 export const isInexact = (stored: Buffer | string): boolean =>
   (typeof stored === "string" ? stored.charCodeAt(stored.length - 1) : stored[stored.length - 1]) === INEXACT;
 
@@ -33,7 +39,7 @@ function typeMetaPrefix(apiVersion: string, kind: string): Buffer {
   let prefix = prefixes.get(id);
   if (!prefix) {
     prefix = Buffer.from(`{"kind":${stringify(kind)},"apiVersion":${stringify(apiVersion)}`);
-    // Custom kinds can be deleted, so the cache is cleared when it grows.
+    // Limit the cache's size, because the entries of deleted custom kinds would otherwise accumulate.
     if (prefixes.size > 500) prefixes.clear();
     prefixes.set(id, prefix);
   }
@@ -41,8 +47,8 @@ function typeMetaPrefix(apiVersion: string, kind: string): Buffer {
 }
 
 /**
- * Puts `{"kind":"Pod","apiVersion":"v1",` before the stored bytes of built-in kinds. It does not apply to custom
- * objects, whose keys are all sorted.
+ * Returns the stored JSON of a built-in object with `kind` and `apiVersion` added as its first fields. Not for custom
+ * objects, whose keys must all be sorted.
  */
 export function withTypeMeta(bytes: Buffer, apiVersion: string, kind: string): Buffer {
   const prefix = typeMetaPrefix(apiVersion, kind);
@@ -51,7 +57,7 @@ export function withTypeMeta(bytes: Buffer, apiVersion: string, kind: string): B
   prefix.copy(result);
   if (isEmptyObject) result[prefix.length] = CLOSING_BRACE_BYTE;
   else {
-    // The stored opening brace becomes the comma.
+    // Copy the stored bytes after the prefix, then overwrite their opening brace with a comma.
     bytes.copy(result, prefix.length);
     result[prefix.length] = COMMA_BYTE;
   }

@@ -5,9 +5,7 @@
  */
 import { setOwnProperty } from "../../api/machinery/exact.js";
 
-/**
- * A cached value from the previous JSON document, which is replaced by the value at the same position in the next one.
- */
+/** A node in the parse tree of the previous JSON text. Parsing the next text updates the node in place. */
 class ParsedValueNode {
   value: unknown;
   /** The length in bytes. */
@@ -18,9 +16,12 @@ class ParsedValueNode {
   readonly keys: string[] = [];
   /** The length of each key in bytes, including its quotes and the colon. */
   readonly keyLengths: number[] = [];
-  /** The nodes of an object's members or a list's items. In the text, only a comma separates them. */
+  /**
+   * The nodes of an object's members or a list's items. Their offsets are computed by assuming that only a comma
+   * separates them in the text.
+   */
   readonly parts: ParsedValueNode[] = [];
-  /** The value of each node in `parts`. */
+  /** The value of each node in `children`. */
   readonly values: unknown[] = [];
 }
 
@@ -65,7 +66,10 @@ export class IncrementalJsonParser {
     }
   }
 
-  /** Parses a changed value into `part`, whose old value starts at `previousOffset` in the previous text. */
+  /**
+   * Parses a value that differs from the previous text, and stores it in `node`. The node's old value starts at
+   * `previousOffset` in the previous text.
+   */
   #parseValue(part: ParsedValueNode, previousOffset: number): void {
     const start = this.#offset;
     const firstByte = this.#bytes[start];
@@ -99,6 +103,7 @@ export class IncrementalJsonParser {
     for (let previousOffset = start; this.#bytes[this.#offset] !== CLOSE_OBJECT; count++) {
       if (count > 0) this.#expect(COMMA);
       const keyLength = count < previousCount ? keyLengths[count] : 0;
+      // `#matchesPrevious` compares one extra byte, which here is the colon after the key.
       if (count < previousCount && this.#matchesPrevious(previousOffset, keyLength - 1)) this.#offset += keyLength;
       else this.#parseKey(object, count);
       previousOffset = this.#parseMember(object, count, previousOffset + keyLength);
@@ -118,7 +123,10 @@ export class IncrementalJsonParser {
     keyLengths[index] = this.#offset - start;
   }
 
-  /** Reads a member or an item. Returns where the next one begins in the previous text. */
+  /**
+   * Reads an object member's value or a list item, reusing the previous value if its bytes are unchanged. Returns the
+   * offset of the following member or item in the previous text.
+   */
   #parseMember({ parts, values }: ParsedValueNode, index: number, previousOffset: number): number {
     if (index === parts.length) parts.push(new ParsedValueNode());
     const part = parts[index];
@@ -132,8 +140,8 @@ export class IncrementalJsonParser {
   }
 
   /**
-   * Whether the next bytes equal those at `previousOffset` in the previous text. One more byte is compared, because a
-   * number may continue.
+   * Whether the next `length` bytes equal those at `previousOffset` in the previous text. The byte after them must
+   * match too, so that `12` is not mistaken for the start of `123`.
    */
   #matchesPrevious(previousOffset: number, length: number): boolean {
     const shift = previousOffset - this.#offset;
@@ -147,7 +155,8 @@ export class IncrementalJsonParser {
     const previousView = this.#previousView;
     const end = Math.min(this.#bytes.length, this.#previous.length - shift);
     let i = this.#offset;
-    // Equal doubles have equal bytes, except for +0 and -0, which cannot occur because JSON has no zero bytes.
+    // Compare eight bytes at a time by reading them as doubles. Only +0 and -0 are equal despite different bytes, and
+    // they cannot occur because JSON has no zero bytes.
     while (i + 8 <= end && view.getFloat64(i, true) === previousView.getFloat64(i + shift, true)) i += 8;
     while (i < end && view.getUint8(i) === previousView.getUint8(i + shift)) i++;
     this.#shift = shift;

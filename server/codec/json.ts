@@ -60,7 +60,7 @@ const CLOSE_OBJECT = 0x7d;
 
 const isDigit = (code: number): boolean => code >= ZERO && code <= NINE;
 
-/** Returns the index of the closing quote of a string that begins at `i`. The text is valid. */
+/** Returns the index of the closing quote of the string whose opening quote is at `i`. `text` must be valid JSON. */
 function endOfString(text: string, i: number): number {
   for (let index = i; ; ) {
     index = text.indexOf('"', index + 1);
@@ -84,7 +84,7 @@ export function countJsonKeys(text: string): number {
     if (code === QUOTE) {
       const start = i + 1;
       i = endOfString(text, i);
-      // JavaScript objects move keys that look like indexes to the front
+      // JSON.parse would lose the position of a numeric key, because JavaScript objects list such keys first.
       if (isDigit(text.charCodeAt(start)) && /^\d+"\s*:/.test(text.slice(start, start + 24))) return -1;
     } else if (code === COLON) keys++;
     else if (code === OPEN_OBJECT || code === OPEN_LIST) {
@@ -97,7 +97,7 @@ export function countJsonKeys(text: string): number {
       if (next === DOT || next === LOWER_E || next === UPPER_E || i - start >= MAX_SAFE_DIGITS) return -1;
     }
   }
-  // Go replaces lone surrogates with U+FFFD.
+  // A `\uD…` escape may be a lone surrogate. Go replaces those with U+FFFD, but JSON.parse does not.
   return /\\u[dD]/.test(text) ? -1 : keys;
 }
 
@@ -146,11 +146,11 @@ class JsonScanner {
 
   syntaxError(context: string): DecodeError {
     const { text, offset: index } = this;
-    // Go's scanner adds a space at the end of the text, and reports an unfinished token there (scanner.eof)
+    // At the end of the text, Go's scanner feeds itself a space (scanner.eof). Inside an unfinished token, it therefore
+    // reports that space as an invalid character.
+    const isInsideToken = /^in |decimal/.test(context);
     if (index >= text.length)
-      return new DecodeError(
-        /^in |decimal/.test(context) ? `invalid character ' ' ${context}` : "unexpected end of JSON input",
-      );
+      return new DecodeError(isInsideToken ? `invalid character ' ' ${context}` : "unexpected end of JSON input");
     // Go reads bytes, so its error shows the first byte of a character beyond ASCII.
     const byte = Buffer.from(String.fromCodePoint(text.codePointAt(index) as number))[0];
     return new DecodeError(`invalid character ${quoteByte(byte)} ${context}`);
@@ -169,7 +169,7 @@ class JsonScanner {
   readString(): string {
     const { text } = this;
     const start = this.offset++;
-    // most strings contain no characters that need a check
+    // Fast path: most strings have no escapes or control characters, and can be returned as they are.
     const end = text.indexOf('"', this.offset);
     const simple = text.slice(this.offset, Math.max(end, this.offset));
     if (end >= 0 && !ESCAPE_OR_CONTROL.test(simple)) {
@@ -285,6 +285,7 @@ export function parseExactly(text: string): ExactJson {
     scanner.skipWhitespace();
     const char = text[scanner.offset];
     if (char === "{" || char === "[") {
+      // Open a container. Unless it is empty, the next iteration reads its first value.
       if (stack.length >= MAX_DEPTH) throw scanner.syntaxError("exceeded max depth");
       const top: JsonContainer = {
         start: scanner.offset++,
@@ -321,8 +322,8 @@ export function parseExactly(text: string): ExactJson {
 }
 
 /**
- * Parses JSON where duplicate keys do not matter (patches, reviews): the last one counts. Throws DecodeError with Go's
- * message.
+ * Parses JSON without reporting duplicate keys, of which the last one wins. Used for patches and reviews. Throws a
+ * DecodeError with Go's wording.
  */
 export function parseJson(text: string): unknown {
   try {
@@ -330,7 +331,7 @@ export function parseJson(text: string): unknown {
     // JSON.parse suffices unless the text may have a large integer or a surrogate escape, or is too deep.
     if (!/\d{16}|\\u[dD]/.test(text) && !tooDeep(text)) return value;
   } catch {
-    // `parseExactly` below throws Go's message
+    // Ignore this error. `parseExactly` below will throw one with Go's wording.
   }
   return toPlainJson(parseExactly(text));
 }
@@ -346,7 +347,10 @@ export function parsePatch(text: string): unknown {
     : parseJson(text);
 }
 
-/** Finds the first number in a patch that is too large for a float; Go refuses it for a value of any type. */
+/**
+ * Returns the text of the first number in a patch that is too large for a float64. Go rejects such a number regardless
+ * of the field's type.
+ */
 export function findFloatOverflow(value: unknown): string | undefined {
   if (value instanceof NumberText) return Number.isFinite(value.value) ? undefined : value.text;
   if (typeof value !== "object" || value === null || value instanceof RawText) return undefined;
@@ -358,8 +362,8 @@ export function findFloatOverflow(value: unknown): string | undefined {
 }
 
 /**
- * Checks, without recursion, whether a value exceeds the nesting limit. Combining shallow values can produce a deep
- * one.
+ * Checks, without recursion, whether a value is nested deeper than twice MAX_PARSED_DEPTH. Parsing never produces such
+ * a value, but combining parsed values can.
  */
 export function nestsTooDeep(value: unknown): boolean {
   let level: unknown[] = [value];
@@ -376,7 +380,7 @@ export function nestsTooDeep(value: unknown): boolean {
 
 /** Whether valid JSON text is nested deeper than the limit. */
 function tooDeep(text: string): boolean {
-  // such a deep value needs at least this many brackets
+  // Each level of nesting takes two brackets, so a short text cannot exceed the limit.
   if (text.length <= 2 * MAX_PARSED_DEPTH) return false;
   let depth = 0;
   for (let i = 0; i < text.length; i++) {

@@ -1,7 +1,7 @@
 /**
- * Loads a module at its first use, and returns it synchronously from then on: `import()` goes through Node's loader
- * each time, which would slow down requests. Usage: `const yaml = loadOnce(() => import("./yaml.js")); … (await
- * yaml()).toYaml(value)`.
+ * Returns a function that loads a module on its first call, and returns it synchronously afterwards. Calling `import()`
+ * for each request would be slow, because it always goes through Node's loader. Usage: `const yaml = loadOnce(() =>
+ * import("./yaml.js")); … (await yaml()).toYaml(value)`.
  */
 export function loadOnce<T>(load: () => Promise<T>): () => T | Promise<T> {
   let module: T | undefined;

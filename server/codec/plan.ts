@@ -28,7 +28,10 @@ export const fastDecodeState: {
   storing: boolean;
   /** Objects that are already canonical, and are reused without decoding. */
   kept: ReadonlySet<unknown> | undefined;
-  /** The fields that the cluster's Kubernetes version lacks. They count as unknown in both modes. */
+  /**
+   * The fields that do not exist in the cluster's Kubernetes version. They are treated as unknown fields, both in fast
+   * mode and with a tracker.
+   */
   unknownFields: FieldNames | undefined;
 } = {
   counting: false,
@@ -39,7 +42,10 @@ export const fastDecodeState: {
   unknownFields: undefined,
 };
 
-/** Returns the canonical value; undefined for null, and for values that Go reads as the zero value. */
+/**
+ * Converts a JSON value to its canonical form. Returns undefined for null, and for any value that Go decodes as the
+ * zero value.
+ */
 export type Decoder = (value: ExactJson, tracker: DecodeTracker | undefined) => unknown;
 
 /** When a field is serialized: if defined ("present"), if non-zero ("truthy", for omitempty scalars), or always. */
@@ -54,7 +60,10 @@ interface FieldSlot {
   readonly isString: boolean;
   readonly presence: FieldPresence;
   readonly zero: () => unknown;
-  /** The Go names of the embedded structs around the field, and its JSON name. */
+  /**
+   * The field's path as Go's error messages show it: the Go names of the embedded structs that contain the field,
+   * followed by its JSON name.
+   */
   readonly context: readonly string[];
 }
 
@@ -99,7 +108,7 @@ function getStructPlan(name: string): StructPlan {
 function compileSlot(field: FieldFact, struct: string): FieldSlot {
   const { type } = field;
   const collection = type.k === "list" || type.k === "map";
-  const nothing = () => null;
+
   let presence: FieldPresence = "always";
   if (field.omitempty || field.omitzero) {
     if (field.pointer || collection) presence = "present";
@@ -107,14 +116,15 @@ function compileSlot(field: FieldFact, struct: string): FieldSlot {
     else if (field.omitzero) presence = "present";
   }
   const embedded = field.inlineGo ?? (field.inlineOf ? [bareName(field.inlineOf)] : []);
-  const decode = compileDecoder(type, isStoredAsJson(struct) && presence === "always");
+  const keepsEmpty = isStoredAsJson(struct) && presence === "always";
+  const decode = compileDecoder(type, keepsEmpty);
   return {
     name: field.name,
     field,
     decode: distinguishesZeroTime(struct, field) ? keepingZeroTime(decode) : decode,
     isString: type.k === "scalar" && type.name === "string",
     presence,
-    zero: field.pointer || collection ? nothing : zeroValueFactory(type),
+    zero: field.pointer || collection ? () => null : zeroValueFactory(type),
     context: [...embedded, field.name],
   };
 }
@@ -128,7 +138,10 @@ const distinguishesZeroTime = (struct: string, { type, pointer }: FieldFact): bo
   (type.name === "Time" || type.name === "MicroTime") &&
   (pointer === true || /\.Event(Series)?$/.test(struct));
 
-/** Keeps the zero time until the object is stored, where it becomes null. */
+/**
+ * Wraps a time decoder so that an explicit zero time is returned as ZERO_TIME instead of being dropped. When the object
+ * is decoded for storage, the zero time becomes null.
+ */
 const keepingZeroTime =
   (decode: Decoder): Decoder =>
   (value, tracker) => {
@@ -153,12 +166,15 @@ function zeroValueFactory(type: TypeRef): () => unknown {
     case "struct":
       return () => decodeStruct(getStructPlan(type.name), {}, undefined);
     default:
-      // A slice that is a protobuf message of its own is read from storage as empty, not as missing.
+      // A slice type that has its own protobuf message is read back from storage as an empty list, rather than as null.
       return type.k === "list" && type.message ? () => [] : () => null;
   }
 }
 
-/** The decoder of a struct by definition name. */
+/**
+ * Creates the decoder for the struct with this name in the generated schema. The struct's plan is compiled on first
+ * use.
+ */
 export function structDecoder(name: string): Decoder {
   let plan: StructPlan | undefined;
   return (value, tracker) => {
@@ -263,7 +279,7 @@ function bytesDecoder(goTypeName: string): Decoder {
 }
 
 function listDecoder(type: TypeRef & { k: "list" }, keepsEmpty: boolean): Decoder {
-  const item = compileDecoder(type.of, false);
+  const decodeItem = compileDecoder(type.of, false);
   const zero = zeroValueFactory(type.of);
   const goTypeName = goType(type);
   return (value, tracker) => {
@@ -274,7 +290,7 @@ function listDecoder(type: TypeRef & { k: "list" }, keepsEmpty: boolean): Decode
     const path = tracker?.path;
     for (let i = 0; i < length; i++) {
       if (tracker) tracker.path = `${path}[${i}]`;
-      const read = value[i] === undefined ? undefined : item(value[i], tracker);
+      const read = value[i] === undefined ? undefined : decodeItem(value[i], tracker);
       result[i] = read === undefined ? zero() : read;
     }
     if (tracker) tracker.path = path as string;
@@ -283,8 +299,8 @@ function listDecoder(type: TypeRef & { k: "list" }, keepsEmpty: boolean): Decode
 }
 
 function mapDecoder(type: TypeRef & { k: "map" }, keepsEmpty: boolean): Decoder {
-  const item = compileDecoder(type.of, false);
-  // a protobuf map entry without bytes is read as empty bytes, not as missing
+  const decodeItem = compileDecoder(type.of, false);
+  // In a map of bytes, a missing value becomes "" rather than null, because that is how protobuf decodes it.
   const zero = type.of.k === "scalar" && type.of.name === "bytes" ? () => "" : zeroValueFactory(type.of);
   const goTypeName = goType(type);
   return (value, tracker) => {
@@ -304,7 +320,7 @@ function mapDecoder(type: TypeRef & { k: "map" }, keepsEmpty: boolean): Decoder 
       for (const [key, member] of entries ?? Object.entries(value as Record<string, ExactJson>)) {
         if (read.has(key)) tracker.addStrictError("duplicate field", key);
         tracker.path = tracker.path ? `${path}.${key}` : key;
-        read.set(key, item(member, tracker));
+        read.set(key, decodeItem(member, tracker));
         tracker.path = path;
       }
       for (const key of keys.sort(byBytes)) setOwnProperty(result, key, read.get(key) ?? zero());
@@ -313,7 +329,7 @@ function mapDecoder(type: TypeRef & { k: "map" }, keepsEmpty: boolean): Decoder 
     if (!ascending(keys)) keys.sort(byBytes);
     for (const key of keys) {
       const member = (value as Record<string, ExactJson>)[key];
-      const read = member === undefined ? undefined : item(member, undefined);
+      const read = member === undefined ? undefined : decodeItem(member, undefined);
       setOwnProperty(result, key, read === undefined ? zero() : read);
     }
     return result;
@@ -343,11 +359,11 @@ function countKeys(value: unknown): void {
 
 function specialDecoder(name: GoSpecial): Decoder {
   if (name.startsWith("JSONSchemaProps")) return schemaOrDecoder(name);
-  const read = READERS[name as keyof typeof READERS];
+  const readSpecial = READERS[name as keyof typeof READERS];
   return (value, tracker) => {
     if (value === null) return undefined;
     if (fastDecodeState.counting && typeof value === "object") countKeys(value);
-    const result = read(value);
+    const result = readSpecial(value);
     if (!(result instanceof InvalidSpecialValue)) return result;
     if (!tracker) throw RETRY;
     return tracker.abort(result.reason);
@@ -443,6 +459,7 @@ function writeSlot(result: Record<string, unknown>, slot: FieldSlot, value: unkn
   else if (value !== undefined && (slot.presence === "present" || value)) result[slot.name] = value;
 }
 
+/** Decodes a struct's fields into `decoded`, which is indexed like the plan's slots. Reports errors to `tracker`. */
 function decodeFieldsTracked(plan: StructPlan, value: object, tracker: DecodeTracker, read: unknown[]): void {
   const { slots, index } = plan;
   const { path, struct, fields } = tracker;
@@ -468,7 +485,8 @@ function decodeFieldsTracked(plan: StructPlan, value: object, tracker: DecodeTra
     const merged =
       earlierValue === undefined ? item : mergeDuplicate(slot.field.type, slot.field.pointer, earlierValue, item);
     seenValues.set(i, merged);
-    // The errors are recorded already, so the combination of both values is decoded with a throwaway tracker.
+    // Go merges a duplicate field into its earlier value, so decode the merged value. Use a throwaway tracker, because
+    // the errors of both values are already recorded.
     if (earlierValue !== undefined && !tracker.error) read[i] = slot.decode(merged, new DecodeTracker());
   }
 }

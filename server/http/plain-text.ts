@@ -1,6 +1,9 @@
 import type { StreamReply } from "../streams/call.js";
 
-/** Answers with a line of plain text that browsers must not take for HTML. Source: Go's net/http Error. */
+/**
+ * Sends a line of plain text, with a header that stops browsers from interpreting it as HTML. Source: Go's net/http
+ * Error.
+ */
 export async function sendPlainText(reply: StreamReply, code: number, text: string): Promise<void> {
   reply
     .code(code)

@@ -10,22 +10,25 @@ import type { ParsedPath } from "./request-info.js";
 
 declare module "fastify" {
   interface FastifyRequest {
-    /** The request's state at its priority level; undefined when it is not limited. */
+    /** The request's API Priority and Fairness state. Undefined if the request is exempt from limits. */
     flowControl: PrioritizedRequest | undefined;
   }
 }
 
-/** Source: pkg/controlplane/apiserver/config.go, LongRunningFunc. */
+/**
+ * The subresources whose requests are long-running, and therefore bypass flow control. Source:
+ * pkg/controlplane/apiserver/config.go, LongRunningFunc.
+ */
 const LONG_RUNNING = new Set(["attach", "exec", "proxy", "log", "portforward"]);
 const isLongRunning = (parsed: ParsedPath, pathname: string): boolean =>
   parsed.type === "resource" ? LONG_RUNNING.has(parsed.path.subresource) : pathname.startsWith("/debug/pprof/");
 
-/** Source: --request-timeout. */
+/** The default and maximum timeout of a request. Source: --request-timeout. */
 const DEADLINE_MS = 60_000;
 
 /**
- * Returns the maximum queue wait, which is a quarter of the request's already validated timeout. Source:
- * getRequestWaitContext.
+ * Returns how long a request may wait in a queue, which is a quarter of its timeout. The `timeout` parameter must
+ * already have been validated. Source: getRequestWaitContext.
  */
 function maxQueueWaitMs(query: URLSearchParams): number {
   const input = query.get("timeout");
@@ -84,6 +87,7 @@ class PrioritizedRequest {
     this.seat = undefined;
   }
 
+  /** Describes the request as its user, verb, path, namespace, name, API version, resource and subresource. */
   private details(): string[] {
     const { pathname, parsed } = this.apiRequest;
     const attributes = this.getAttributes();
@@ -115,7 +119,10 @@ class PrioritizedRequest {
   }
 }
 
-/** Finds the priority level of a request. Returns a promise if all seats of the level are taken. */
+/**
+ * Assigns a request to its priority level, and sets the response headers that identify the level. If the level is at
+ * its concurrency limit, returns a promise that resolves when the request may proceed.
+ */
 export function applyFlowControl(
   flows: FlowControl,
   user: UserInfo,

@@ -44,7 +44,10 @@ export function integerParameter(query: URLSearchParams, name: string): number |
   return Number(text);
 }
 
-/** Converts an integer beyond 2^53 to a bigint, as body decoding does. */
+/**
+ * Returns `value` if it is a safe integer. Otherwise, parses `text` again as a bigint, which is how such integers are
+ * decoded in request bodies.
+ */
 const toExactInteger = (value: number | undefined, text: string | null): number | bigint | undefined =>
   value === undefined || text === null || Number.isSafeInteger(value) ? value : BigInt(text.replace("+", ""));
 
@@ -69,8 +72,9 @@ export function parseListQuery(query: URLSearchParams, forceWatch = false, relea
   let sendInitialEvents = booleanParameter(query, "sendInitialEvents");
   let match = query.get("resourceVersionMatch") ?? "";
   const continueToken = query.get("continue") ?? "";
-  // a watch from "0" or without a version begins with the current state and marks its end (SetListOptionsDefaults); the
-  // legacy paths do not set `watch`
+  // By default, a watch whose resourceVersion is "" or "0" sends the existing objects first, and marks where they end
+  // (SetListOptionsDefaults). The legacy `/watch/` paths do not get this default, because they do not set the `watch`
+  // parameter.
   if (
     watch &&
     hasWatchList &&
@@ -86,7 +90,8 @@ export function parseListQuery(query: URLSearchParams, forceWatch = false, relea
   const errors = watch
     ? validateWatchOptions(match, continueToken, sendInitialEvents, hasWatchList)
     : validateListOptions(match, continueToken, resourceVersion, sendInitialEvents);
-  // an invalid selector is reported first, because upstream fails to decode it
+  // Let an invalid selector throw before the other errors. Upstream rejects it while decoding the options, which
+  // precedes validation.
   if (errors.length > 0) parseSelectors(labelSelector, fieldSelector);
   throwIfInvalid("ListOptions", errors);
   return {
@@ -224,7 +229,7 @@ export function parseDeleteQuery(
     }),
   };
   const options = source as DeleteParameters & { dryRun?: string[] };
-  // a body replaces the URL's options, dryRun included
+  // If the request has a body, the URL's options are ignored. That includes `dryRun`.
   const dryRunValues = options.dryRun ?? [];
   throwIfInvalid("DeleteOptions", validateDeleteOptions(options));
   return { options, dryRun: dryRunValues.length > 0 };

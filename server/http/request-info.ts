@@ -23,7 +23,7 @@ const NAMESPACE_SUBRESOURCES = new Set(["status", "finalize"]);
 
 /** Parses the path of a URL, without its query. Throws URIError on a malformed escape. */
 export function parsePath(pathname: string): ParsedPath {
-  // a double slash at the start makes another path; slashes at the end are ignored
+  // A path that starts with two slashes is never a resource path. Trailing slashes, however, are ignored.
   if (pathname.startsWith("//")) return { type: "other", parts: [""] };
   const rawParts = (pathname.endsWith("/") ? pathname.slice(1).replace(/(?<!\/)\/+$/, "") : pathname.slice(1)).split(
     "/",

@@ -16,7 +16,7 @@ import type { NegotiatedMediaType } from "./negotiate.js";
 import { getProtobufEncoder, type ProtobufResponseEncoder } from "./protobuf.js";
 import { type IncludeObject, toPartialObjectMetadata, toTable } from "./table.js";
 
-/** The data that a response needs besides its object. */
+/** The options that determine how a response is encoded. */
 export interface ResponseOptions {
   readonly accepted: NegotiatedMediaType;
   readonly now: number;
@@ -46,7 +46,10 @@ interface ResponseBody {
   protobuf(encoder: ProtobufResponseEncoder): Buffer | undefined;
 }
 
-/** Whether JSON is indented: on request, and for command line tools and browsers. Source: negotiation.isPrettyPrint. */
+/**
+ * Whether to indent a JSON response. The `pretty` parameter decides if it is set. Otherwise, JSON is indented for curl,
+ * Wget and browsers. Source: negotiation.isPrettyPrint.
+ */
 function isPrettyPrint({ url, headers }: FastifyRequest): boolean {
   const index = url.indexOf("pretty");
   const value = index < 0 ? "" : (new URLSearchParams(url.slice(url.indexOf("?") + 1)).get("pretty") ?? "");
@@ -93,7 +96,10 @@ async function sendBytes(reply: FastifyReply, bytes: Buffer): Promise<void> {
   reply.header("content-encoding", "gzip").header("vary", "Accept-Encoding").send(compressed);
 }
 
-/** Sends a list, streaming or gzipping it if it is large. Gzip reuses cached runs of compressed items. */
+/**
+ * Sends a list. A large list is gzipped if the client accepts that, and streamed otherwise. Compression reuses cached
+ * groups of items.
+ */
 async function sendList(reply: FastifyReply, list: ListParts): Promise<void> {
   if (!exceedsSize(list, GZIP_THRESHOLD)) reply.send(joinList(list));
   else if (!acceptsGzip(reply.request.headers["accept-encoding"])) reply.send(streamList(list));
@@ -119,8 +125,10 @@ export function sendResponse(
   rendering: ResponseOptions,
 ): Promise<void> {
   const { accepted } = rendering;
+  // `as` names the representation that the Accept header requested instead of the object itself, such as a Table.
   const { as } = accepted;
-  // checked even for a Status, which has no Table
+  // Validate `includeObject` now, so that an invalid value is rejected even if the response is a Status and no Table is
+  // built.
   if (as === "Table") rendering.includeObject();
   if (!as || response.kind === "Status" || !kind) {
     const { entry, apiVersion } = response;
@@ -173,7 +181,7 @@ function notAcceptableText(message: string): ApiError {
   return new ApiError({ ...error.status, message });
 }
 
-/** Sends a page of a list: the joined stored bytes, a Table, or partial metadata. */
+/** Sends one page of a list, as full objects, a Table or a PartialObjectMetadataList. */
 export async function sendPage(reply: FastifyReply, page: ListPage, rendering: ResponseOptions): Promise<void> {
   const { accepted } = rendering;
   const { kind } = page;
@@ -197,10 +205,10 @@ export async function sendPage(reply: FastifyReply, page: ListPage, rendering: R
         item,
       };
     };
-    if (
+    const needsReformatting =
       accepted.mediaType === "application/yaml" ||
-      (accepted.mediaType === "application/json" && (accepted.pretty || isPrettyPrint(reply.request)))
-    )
+      (accepted.mediaType === "application/json" && (accepted.pretty || isPrettyPrint(reply.request)));
+    if (needsReformatting)
       return send(reply, 200, accepted, {
         json: () => joinList(encodeJsonList()).subarray(0, -NEWLINE.length),
         protobuf: () => undefined,
@@ -242,7 +250,7 @@ export async function sendPage(reply: FastifyReply, page: ListPage, rendering: R
   return send(reply, 200, accepted, valueBody(body));
 }
 
-/** Sends an error in a form that the client accepts; as JSON when it accepts no supported type. */
+/** Sends a Status in the negotiated media type. Falls back to JSON if the client accepts no supported type. */
 export async function sendStatus(
   reply: FastifyReply,
   status: Status,
@@ -257,7 +265,7 @@ export async function sendStatus(
     : sendRawJson(reply, status, status.code);
 }
 
-/** Sends an object without a served kind, such as a discovery document. */
+/** Sends an object that is not an API resource, such as a discovery document. */
 export const sendValue = (
   reply: FastifyReply,
   value: object,

@@ -3,7 +3,7 @@ import type { ApiObject, ObjectMeta } from "../../api/kinds/object.js";
 import { DEFAULT_PRINTER } from "../../api/kinds/printing.js";
 import { withSortedKeys } from "../codec/custom.js";
 
-/** The part of the object in each row. */
+/** How much of its object each Table row includes. */
 export type IncludeObject = "None" | "Metadata" | "Object";
 
 export interface TableOptions {
@@ -56,7 +56,7 @@ function rowObject(kind: Kind, object: ApiObject, options: TableOptions): object
   return kind.schema.builtIn ? object : withSortedKeys(object);
 }
 
-/** metav1.PartialObjectMetadata of an object. */
+/** Converts an object to a metav1.PartialObjectMetadata, leaving out the kind's hidden annotations. */
 export const toPartialObjectMetadata = (kind: Kind, { metadata }: ApiObject, version: string): object => ({
   kind: "PartialObjectMetadata",
   apiVersion: `meta.k8s.io/${version}`,

@@ -55,7 +55,10 @@ export function mutateNewObject(
   return isMutated;
 }
 
-/** Allocates resources for a new object, then prepares and validates it. `name` is used if the object has none. */
+/**
+ * Allocates resources for a new object, then prepares and validates it in place. `name` is the generated name, which is
+ * used if the object has no name of its own.
+ */
 export function prepareNewObject(
   services: DecisionServices,
   ctx: RequestContext,
@@ -91,7 +94,7 @@ export function prepareNewObject(
     object,
   );
   if (errors.length) throw invalid(invalidKind(kind), meta.name ?? "", errors);
-  // the cluster's own components read no warnings
+  // Skip computing warnings for the cluster's own components, which never read them.
   if (!ctx.trusted)
     for (const warning of adjustWarnings(release, kind.warnings?.(object, undefined, release) ?? [])) ctx.warn(warning);
 }
@@ -106,7 +109,8 @@ export function validateNewObject(
   const { kind, object } = attributes;
   const stored = canonicalize(kind, object);
   const name = stored.metadata.name ?? "";
-  // `decoded` comes first: adding a property after a leading spread makes Node 20 create a hidden class per call
+  // Keep `decoded` before the spread, for speed. If a literal starts with a spread and then adds a property, Node 20
+  // creates a new hidden class on every call.
   services.admission.validate({ decoded: object, ...attributes, name, object: stored }, ctx, services);
   const next = kind.readBack ? readBackObject(kind, object) : stored;
   return { action: "put", object: isMutated ? pruneUnknownFields(kind, next) : next };

@@ -44,13 +44,13 @@ function parseEntry(entry: KeyValue, kind: Kind): ApiObject {
     ? decodeExact(content.toString(), kind.schema)
     : (parseContent(entry, content, kind) as object);
   const object = { kind: kind.kind, apiVersion: apiVersionOf(kind), ...stored } as ApiObject;
-  // custom objects are stored with sorted keys, but returned with metadata in the struct's order
+  // Custom objects are stored with all keys sorted. Restore Go's field order in their metadata.
   return kind.schema.builtIn ? object : (canonical(kind.schema, object) as ApiObject);
 }
 
 /**
- * An incremental parser for each kind. It pays off because informers read a large store in key order, and consecutive
- * objects are similar.
+ * An incremental parser for each kind. Such a parser is fast if consecutive objects are similar, which is the case when
+ * an informer reads a large store in key order.
  */
 const parsers = new WeakMap<Kind, IncrementalJsonParser>();
 
@@ -61,7 +61,10 @@ function parseContent({ isOnDisk }: KeyValue, content: Buffer | string, kind: Ki
   return parser.parse(content);
 }
 
-/** A stored entry in another served version: converted once, encoded when its bytes are needed. */
+/**
+ * A store entry whose object has been converted for serving, for example to another API version. Its bytes are encoded
+ * on first use.
+ */
 class ServedEntry implements KeyValue {
   readonly key: string;
   readonly revision: number;
@@ -95,12 +98,15 @@ interface ConvertedEntry {
 /** Caches the conversions of each stored entry, at most one for each API version. */
 const convertedEntries = new WeakMap<KeyValue, readonly ConvertedEntry[]>();
 /**
- * The schema that each custom object was written with. It is keyed by the stored bytes, because parsed objects may be
- * dropped.
+ * The schema with which each custom object was written. The key is the stored buffer rather than the parsed object,
+ * because the store may discard parsed objects.
  */
 const writeSchemas = new WeakMap<Buffer, KindSchema>();
 
-/** Caches a converted entry, replacing any for an earlier definition of the same version. */
+/**
+ * Caches a converted entry and returns it. Replaces any conversion to the same API version that was cached before the
+ * CRD changed.
+ */
 function cacheConverted(stored: KeyValue, converted: ConvertedEntry): KeyValue {
   convertedEntries.set(stored, [
     ...(convertedEntries.get(stored) ?? []).filter(({ kind }) => kind.schema.name !== converted.kind.schema.name),
@@ -125,6 +131,7 @@ export function toServedEntry(entry: KeyValue, kind: Kind): KeyValue {
   if (wasWrittenWithSchema(entry, kind)) return entry;
   const converted = findConverted(entry, kind);
   if (converted) return converted;
+  // Built-in kinds are converted in process. The rest of this function handles custom objects.
   if (kind.schema.builtIn)
     return cacheConverted(entry, {
       kind,
@@ -144,7 +151,10 @@ export function toServedEntry(entry: KeyValue, kind: Kind): KeyValue {
 export const readWrittenObject = (entry: KeyValue, kind: Kind): ApiObject =>
   (entry.memo ?? parseEntry(entry, storedKind(kind))) as ApiObject;
 
-/** Whether an entry contains this object, with the same version and schema. `object` is in its stored form. */
+/**
+ * Whether the entry already holds `object` as it would be stored now. `object` is the entry's own object, in the
+ * storage version. The result can be false only for a custom object that was written with another version or schema.
+ */
 export const isStored = (entry: KeyValue, kind: Kind, object: ApiObject): boolean =>
   kind.schema.builtIn || wasWrittenWithSchema(entry, kind) || sameContent(readWrittenObject(entry, kind), object);
 
@@ -161,7 +171,10 @@ function writtenVersion(object: ApiObject, kind: Kind): Kind {
   return version;
 }
 
-/** Returns false for a custom object whose written version has been removed from its CRD. */
+/**
+ * Whether the entry can be decoded. A custom object cannot if the API version in which it was written has since been
+ * removed from its CRD.
+ */
 export const isReadable = (entry: KeyValue, kind: Kind): boolean =>
   kind.schema.builtIn || findVersion(readWrittenObject(entry, kind), kind) !== undefined;
 
@@ -176,8 +189,8 @@ function readWithSchema(entry: KeyValue, kind: Kind, stored: ApiObject): KeyValu
 }
 
 /**
- * Wraps a converted object as an entry, pruning unknown fields. It is not defaulted again, because the storage version
- * already was.
+ * Wraps a converted object as an entry, pruning unknown fields. Defaults are not applied, because that was done before
+ * the conversion.
  */
 const wrapConverted = (entry: KeyValue, kind: Kind, object: ApiObject): KeyValue =>
   new ServedEntry(entry, coerceConverted(kind, object), kind.schema);
@@ -194,7 +207,7 @@ function coerceConverted(kind: Kind, converted: ApiObject): ApiObject {
   }
 }
 
-/** Conversions in progress, so that the watchers of one event share one call. */
+/** The webhook conversions in progress. All watchers that receive the same event share one webhook call. */
 const pendingConversions = new WeakMap<KeyValue, Map<Kind, Promise<void>>>();
 
 /** Converts an entry with the kind's webhook, and caches the result. */
@@ -206,7 +219,10 @@ function convertEntry(entry: KeyValue, kind: Kind): Promise<void> {
   return done;
 }
 
-/** Like `convertEntry`, but always calls the webhook. */
+/**
+ * Converts an entry with the kind's webhook and caches the result. Unlike `convertEntry`, it does not share a call that
+ * is already in progress.
+ */
 export async function convertUncached(entry: KeyValue, kind: Kind): Promise<void> {
   const version = writtenVersion(readWrittenObject(entry, kind), kind);
   if (version !== kind)
@@ -237,7 +253,7 @@ export function toStorageVersion(
   const { kind: to, toStored } = kind.storedAs;
   if (!usesConversionWebhook(kind)) return canonicalize(to, toStored(object));
   const stored = coerceConverted(to, convertInDecision(services, object, to));
-  // upstream applies defaults when it reads the object from storage
+  // Apply the storage version's defaults now. Upstream applies them when it reads the object back from storage.
   defaultCustomObject(to, stored);
   return stored;
 }
@@ -302,11 +318,15 @@ export function encodeAt(object: ApiObject, revision: number, schema?: KindSchem
   return { bytes, memo };
 }
 
-/** Encodes the tombstone of an unchanged object by replacing the resourceVersion in its stored JSON. */
+/**
+ * Encodes the final state of an object that is deleted without other changes. If possible, reuses the stored JSON and
+ * replaces only its resourceVersion.
+ */
 export function encodeDeleted(entry: KeyValue, object: ApiObject, revision: number, schema: KindSchema): EncodedValue {
   const text = isShrinkableEntry(entry) ? entry.content : undefined;
   if (typeof text !== "string" || !text.startsWith('{"metadata":{')) return encodeAt(object, revision, schema);
-  // the first match is the right one: only names and the UID precede it, and quotes in them are escaped
+  // The first match is always metadata.resourceVersion. Only names and the UID precede it, and they cannot match
+  // because their quotes would be escaped.
   const bytes = text.replace(
     `"resourceVersion":"${object.metadata.resourceVersion}"`,
     `"resourceVersion":"${revision}"`,
@@ -336,7 +356,7 @@ export function canonicalize(
   stored?: ApiObject,
 ): ApiObject {
   const result = canonical(kind.schema, object, stored && sharedMembers(object, stored)) as ApiObject;
-  // the decoder of a built-in kind already puts these two fields first
+  // `kind` and `apiVersion` must be the first fields. The decoder of a built-in kind already puts them there.
   if (kind.schema.builtIn && result.kind === kind.kind && result.apiVersion === apiVersionOf(kind)) return result;
   const { kind: _, apiVersion: __, ...rest } = result;
   return { kind: kind.kind, apiVersion: apiVersionOf(kind), ...rest };
@@ -410,7 +430,10 @@ export function timestamp(ms: number): string {
   return cachedTimestamp;
 }
 
-/** A response from the store. Its object is parsed only if code reads it: stored bytes can be sent without parsing. */
+/**
+ * A response whose object comes from the store. The object is parsed only on access, because the stored bytes can
+ * usually be sent as they are.
+ */
 class StoredResponse<T extends ApiObject> implements VerbResponse<T> {
   readonly apiVersion: string;
   readonly kind: string;
@@ -437,7 +460,7 @@ export const entryResponse = <T extends ApiObject>(
   entry: KeyValue,
 ): VerbResponse<T> => new StoredResponse(code, kind, entry);
 
-/** Builds a response that is not stored (dry run, Scale, …). */
+/** Builds a response for an object that has no store entry, such as a Scale or the result of a dry run. */
 export const objectResponse = <T extends ApiObject>(code: VerbResponse["code"], object: T): VerbResponse<T> => ({
   code,
   apiVersion: object.apiVersion ?? "",

@@ -47,7 +47,7 @@ export interface PatchBody {
   readonly strictErrors?: readonly string[];
   /** Apply only: take ownership of conflicting fields. */
   readonly force?: boolean;
-  /** Apply only: the manager the client must name. */
+  /** Apply only: the field manager, which clients are required to specify. */
   readonly manager?: string;
 }
 
@@ -87,7 +87,8 @@ export function patch(
       const next = applyPatch(ctx, { schema: kind.schema, release: kinds.release }, current, request, (input) =>
         decodeInVersion(kind, kinds.findVersion(kind, input.apiVersion ?? "") ?? kind, input, kinds.release),
       );
-      // a strategic patch is converted, not decoded, and upstream answers a failed conversion with code 500
+      // The result of a strategic patch bypasses `decodeInVersion`, so check here that it can be converted. Upstream
+      // reports a failure as a 500.
       const error = kind.conversionFault?.(next);
       if (error !== undefined) throw bareError(error);
       ensureNamespace(next, kind, target.namespace);
@@ -131,7 +132,7 @@ function applyPatch(
   else value = applyStrategicMergePatch(schema as BuiltInSchema, current, body);
   if (type !== "application/json-patch+json" && body instanceof Uint8Array && ctx.fieldValidation !== "Ignore")
     patchStrictErrors.push(...findDuplicateFields(body));
-  // upstream quotes the patched document, or for a strategic patch the patch itself
+  // Upstream's error message quotes the patched document. For a strategic patch, it quotes the patch instead.
   const patchForMessage = (): string => {
     if (type === "application/strategic-merge-patch+json") return goPlain(parsePatch(body));
     return schema.builtIn ? patchedText(value, touchedPaths(type, parsePatch(body))) : stringify(withSortedKeys(value));
@@ -141,13 +142,13 @@ function applyPatch(
   const isStrategic = type === "application/strategic-merge-patch+json";
   let decoded: Decoded;
   try {
-    // a strategic patch keeps the object's type, whatever its apiVersion and kind say
+    // A strategic patch cannot change the object's type, even if it sets apiVersion or kind.
     if (isStrategic) decoded = decodeForRelease(release, () => fromUnstructured(schema, value));
     else if (checkPatched(value, { ...parseGvk(current), schema }) === "versioned")
       decoded = decodeForRelease(release, () => decodeInOrder(decode, value, patchForMessage));
     else {
-      // The patch changed the object's type. Upstream decodes into a type that has none of these fields, so even the
-      // name is lost.
+      // The patch changed the object's type. Upstream then decodes into a Go type that has none of the object's fields.
+      // They are all reported as unknown, and even the name is lost.
       const unknownKeys = Object.keys(value as object).filter((key) => key !== "kind" && key !== "apiVersion");
       decoded = {
         object: { metadata: {} },
@@ -166,7 +167,10 @@ function applyPatch(
   return decoded.object;
 }
 
-/** Decodes a patched object. On failure, decodes it again in upstream's key order, which determines the first error. */
+/**
+ * Decodes a patched object. If that fails, decodes `text()` instead, which has the keys in upstream's order. This
+ * ensures that the same error is found first as upstream.
+ */
 function decodeInOrder(decode: (input: ApiObject) => Decoded, value: unknown, text: () => string): Decoded {
   try {
     return decode(value as ApiObject);
@@ -235,8 +239,8 @@ function applyServerSide(
     );
   ensureNamespace(decoded, kind, target.namespace);
   checkName(decoded, target);
-  // Apply defaults only if the apply changed or created the object, even though an unchanged object converted from
-  // another version may lack them.
+  // Skip defaulting if the apply left an existing object unchanged. This holds even if the object was converted from
+  // another API version, and so lacks this version's defaults.
   if (merged || !current) kind.defaults?.(decoded, services.kinds.release, services.now());
   return decoded;
 }
@@ -292,7 +296,7 @@ function checkAppliedType(kind: Pick<Kind, "group" | "version" | "kind">, object
   const text = (value: unknown): string => (typeof value === "string" ? value : "");
   const apiVersion = text(object.apiVersion);
   const parts = apiVersion.split("/");
-  // an apiVersion that cannot be parsed leaves the kind empty, too
+  // If the apiVersion is malformed, the message omits the kind as well.
   if (parts.length > 2) throw badRequest("invalid object type: /, Kind=");
   const [group, version] = parts.length === 2 ? parts : ["", apiVersion];
   // `/v1` is another spelling of `v1`
@@ -303,7 +307,10 @@ function checkAppliedType(kind: Pick<Kind, "group" | "version" | "kind">, object
 /** A tree of the keys that a patch descends through. */
 type TouchedPaths = { [key: string]: TouchedPaths } | undefined;
 
-/** Returns the nested objects that a patch descends into. Upstream's library decodes only those into maps. */
+/**
+ * Returns the tree of nested objects that a patch descends into. Upstream's patch library decodes only these objects
+ * into Go maps, so only their keys end up sorted.
+ */
 function touchedPaths(type: PatchType, patch: unknown): TouchedPaths {
   if (type === "application/merge-patch+json") return patch as TouchedPaths;
   const empty = (): NonNullable<TouchedPaths> => Object.create(null);
@@ -313,7 +320,11 @@ function touchedPaths(type: PatchType, patch: unknown): TouchedPaths {
       let node = root;
       // Take the JSON Pointer's segments except the last. In a segment, ~1 stands for "/" and ~0 for "~".
       const parentKeys = typeof pointer === "string" ? pointer.split("/").slice(1, -1) : [];
-      for (const key of parentKeys) node = node[key.replaceAll("~1", "/").replaceAll("~0", "~")] ??= empty();
+      for (const escapedKey of parentKeys) {
+        const key = escapedKey.replaceAll("~1", "/").replaceAll("~0", "~");
+        node[key] ??= empty();
+        node = node[key];
+      }
     }
   return root;
 }
@@ -323,7 +334,8 @@ function touchedPaths(type: PatchType, patch: unknown): TouchedPaths {
  * elsewhere.
  */
 function patchedText(value: unknown, touched: TouchedPaths): string {
-  // upstream's library fully decodes a list that comes from a merge patch
+  // Upstream's patch library fully decodes a list that comes from a merge patch, so all keys inside the list are
+  // sorted.
   if (Array.isArray(touched) && Array.isArray(value)) return stringify(sortedDeep(value));
   if (!isObject(touched) || !isObject(value)) return stringify(value);
   const fields = Object.entries(value)

@@ -1,7 +1,4 @@
-/**
- * Finds the address of the target. Sources: ResourceLocation in pkg/registry/core/pod/strategy.go,
- * pkg/registry/core/service/storage/storage.go and pkg/registry/core/node/strategy.go.
- */
+/** Resolves the pod, Service or node in a proxy request to an IP address and port. */
 import { endpoints as ENDPOINTS } from "../../api/kinds/core/endpoints/index.js";
 import { node as NODE } from "../../api/kinds/core/node/index.js";
 import { pod as POD } from "../../api/kinds/core/pod/index.js";
@@ -49,7 +46,10 @@ const locatePod: Locate = (services, namespace, { scheme, name, port }) => {
   return { isSecure: scheme === "https", address, port: port || String(first ?? "") };
 };
 
-/** Whether an endpoint is a pod that still has this address: only such endpoints get requests. */
+/**
+ * Whether an endpoint refers to an existing pod that still has the endpoint's IP address. Requests are proxied only to
+ * such endpoints.
+ */
 function isValidPodEndpoint(services: Services, namespace: string, { ip, targetRef }: EndpointAddress): boolean {
   if (targetRef?.namespace !== namespace || !targetRef.name) return false;
   const entry = services.store.get(`/registry/pods/${namespace}/${targetRef.name}`);
@@ -108,10 +108,10 @@ const locateNode: Locate = (server, _, { scheme, name, port }) => {
   const { status } = read<Node>(server, NODE, "", name);
   const addresses = status?.addresses ?? [];
   if (addresses.length === 0) throw bareError("no preferred addresses found; known addresses: []");
-  // upstream prefers the node's host name, which leads to the same address
+  // Use the node's IP address directly. Upstream prefers its host name, which resolves to the same address.
   const { address } = addresses.find(({ type }) => type === "InternalIP") ?? addresses[0];
   const kubeletPort = String(status?.daemonEndpoints?.kubeletEndpoint?.Port || KUBELET_PORT);
-  // a real kubelet uses TLS here, but this one is in the same process
+  // Connect to the kubelet without TLS. A real kubelet uses TLS on this port, but the simulated one is in this process.
   if (port === "" || port === kubeletPort) return { isSecure: false, address, port: kubeletPort };
   return { isSecure: scheme === "https", address, port };
 };

@@ -5,7 +5,7 @@ export interface SchemeNamePort {
   /** "", "http" or "https". */
   readonly scheme: string;
   readonly name: string;
-  /** A number or a name; "" for none. */
+  /** The port's number or name, or "" if none was given. */
   readonly port: string;
 }
 

@@ -1,6 +1,6 @@
 /**
- * Streams HTML pages with links that lead through the proxy. Source: apimachinery pkg/util/proxy,
- * Transport.rewriteResponse.
+ * Rewrites the links in proxied HTML pages, so that they also go through the proxy. Source: apimachinery
+ * pkg/util/proxy, Transport.rewriteResponse.
  */
 import type { Readable } from "node:stream";
 import { promisify } from "node:util";
@@ -52,6 +52,7 @@ export async function* rewriteBody(body: Readable, encoding: string, origin: Pro
   let size = 0;
   for await (const chunk of body as AsyncIterable<Buffer>) {
     size += chunk.length;
+    // Once the page exceeds the limit, flush what was buffered and pass the rest through unchanged.
     if (size <= MAX_BYTES) chunks.push(chunk);
     else yield* [...chunks.splice(0), chunk];
   }

@@ -15,11 +15,14 @@ interface ProxiedResponse {
   readonly status: number;
   readonly headers: ProxyHeaders;
   readonly body: Readable;
-  /** Available after the end of the body. */
+  /** Returns the HTTP trailers, which are available only after the body has ended. */
   trailers(): NodeJS.Dict<string>;
 }
 
-/** Converts a backend response for the client. With `addsGzip`, the body is decompressed. Throws ApiError. */
+/**
+ * Converts a backend's response for the client, rewriting redirects and HTML links. If `addsGzip` is true, the proxy
+ * requested gzip itself, and so decompresses the body. Throws ApiError.
+ */
 export function toProxyResponse(response: IncomingMessage, addsGzip: boolean, origin: ProxyOrigin): ProxiedResponse {
   const headers = toClientHeaders(response.rawHeaders);
   const base = { status: response.statusCode ?? 0, headers, trailers: () => response.trailers };
@@ -47,7 +50,8 @@ export function sendProxyResponse(
   { status, headers, body, trailers }: ProxiedResponse,
 ): void {
   const response = reply.raw;
-  // the client gets the cache headers of both servers
+  // Append the backend's headers to the API server's own. If both set a header such as Cache-Control, the client gets
+  // both values.
   for (const [name, value] of Object.entries(reply.getHeaders()))
     if (value !== undefined) response.setHeader(name, value as string);
   for (const [name, values] of headers) response.appendHeader(name, values);

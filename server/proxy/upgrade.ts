@@ -1,6 +1,6 @@
 /**
- * Requests for another protocol, such as WebSocket: if the server accepts, the client talks to it directly. Source:
- * UpgradeAwareHandler.tryUpgrade.
+ * Proxies requests that upgrade to another protocol, such as WebSocket. If the backend accepts the upgrade, bytes are
+ * piped between it and the client. Source: UpgradeAwareHandler.tryUpgrade.
  */
 import type { IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
@@ -46,6 +46,7 @@ export async function upgrade(
     open.delete(stop);
     connection.destroy();
   });
+  // If the backend switched protocols, pipe both directions. Otherwise, relay its error response.
   if ("response" in result) {
     socket.write(Buffer.concat([serializeResponseHead(response, response.rawHeaders), result.head]));
     pipeConnections(socket, head, result.connection);
@@ -60,7 +61,10 @@ const serializeResponseHead = ({ statusCode, statusMessage }: IncomingMessage, r
   return Buffer.from(`HTTP/1.1 ${statusCode} ${statusMessage}\r\n${lines.join("")}\r\n`, "latin1");
 };
 
-/** Removes the framing headers, because the body ends when the connection closes. */
+/**
+ * Removes hop-by-hop headers such as Transfer-Encoding, and sets `Connection: close`. Closing the connection then marks
+ * the end of the body.
+ */
 function withoutFraming(raw: readonly string[]): string[] {
   const headers = parseRawHeaders(raw);
   removeHopByHop(headers);

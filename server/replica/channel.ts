@@ -34,9 +34,12 @@ export class ReplicaChannel {
     this.#signal = signal;
   }
 
-  /** Calls the main server and blocks until it responds, because writes are evaluated synchronously. */
+  /**
+   * Calls the main server, and blocks this thread until the result arrives. The code that decides a write is
+   * synchronous, so it cannot await a promise.
+   */
   callSync<N extends OriginMethod>(name: N, ...args: OriginArguments<N>): OriginResult<N> {
-    // Clear the shared flag, then sleep until the main thread has posted the result and set it.
+    // Clear the shared flag, then sleep until it is set again. The main thread sets it after posting the result.
     Atomics.store(this.#signal, 0, 0);
     this.#port.postMessage({ id: 0, name, args, isNow: true } satisfies ReplicaCall);
     Atomics.wait(this.#signal, 0, 0);
@@ -58,7 +61,10 @@ export class ReplicaChannel {
     this.#port.postMessage({ id: 0, name, args } satisfies ReplicaCall);
   }
 
-  /** Begins to receive the store's events, and requests. */
+  /**
+   * Starts handling messages from the main server: watch events, requests to serve, and the results of asynchronous
+   * calls.
+   */
   listen(
     onWatchMessage: (message: WatchMessage) => void,
     serve: (request: ReplicaRequest) => Promise<ReplicaResponse>,
@@ -77,7 +83,8 @@ export class ReplicaChannel {
     try {
       const value = await response;
       const { buffer, byteLength } = value.body;
-      // the buffer of a long response is transferred, not copied
+      // Transfer the body instead of copying it, if it has its ArrayBuffer to itself. That is the case for large
+      // responses.
       this.#port.postMessage(
         { id: 0, value } satisfies ReplicaResult,
         buffer.byteLength === byteLength ? [buffer as ArrayBuffer] : [],

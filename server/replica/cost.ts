@@ -5,7 +5,10 @@ import type { KeyValue } from "../../storage/store.js";
 /** Bodies with fewer values are cheap enough to handle on the main thread. */
 const MAX_INLINE_VALUES = 4000;
 const MAX_INLINE_BYTES = 512 * 1024;
-/** Stored objects below this size, which is most of them, are assumed to be cheap without counting their values. */
+/**
+ * A stored object smaller than this many bytes is assumed to be cheap to write, so its values are not counted. Most
+ * objects are that small.
+ */
 const COUNT_THRESHOLD = 16 * 1024;
 const COMMA = 0x2c;
 const SPACE = 0x20;
@@ -21,7 +24,7 @@ export function isExpensiveWrite({ method, body }: FastifyRequest, getStored: ()
   return (Buffer.isBuffer(body) && isLargeText(body)) || isLarge(getStored());
 }
 
-/** Whether a change of this object would delay other requests noticeably. */
+/** Whether a stored object is so large that changing it on the main thread would noticeably delay other requests. */
 export function isLarge(entry: KeyValue | undefined): boolean {
   if (!entry || entrySize(entry) < COUNT_THRESHOLD) return false;
   let large = cache.get(entry);
@@ -36,8 +39,8 @@ const isLargeText = (text: Buffer): boolean =>
   text.length > MAX_INLINE_BYTES || (text.length > MAX_INLINE_VALUES && countValues(text) > MAX_INLINE_VALUES);
 
 /**
- * Estimates the number of values by counting separators: commas and newlines in JSON and YAML, and low bytes in
- * protobuf.
+ * Estimates the number of values in a body by counting commas and bytes below 0x20. The latter are newlines in JSON and
+ * YAML, and tags or lengths in protobuf.
  */
 function countValues(text: Buffer): number {
   // Protobuf bodies start with "k8s" and a NUL byte.

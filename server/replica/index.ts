@@ -12,6 +12,7 @@ import { hasManyValues, isLarge } from "./cost.js";
 import type { ReplicaRequest, ReplicaResponse } from "./messages.js";
 import { ReplicaThread, type ReplicaThreadOptions } from "./thread.js";
 
+/** An Accept header that asks for only the metadata of the written object. */
 const METADATA = "application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1, application/json";
 
 const MAX_THREADS = 4;
@@ -34,6 +35,7 @@ export class ReplicaPool implements PipelineReplicas {
   readonly #free: ReplicaThread[] = [];
   /** Requests that wait for a thread. */
   readonly #waiting: ((thread: ReplicaThread) => void)[] = [];
+  /** For each free thread, the timer that ends it after IDLE_MS. */
   readonly #idle = new Map<ReplicaThread, NodeJS.Timeout>();
 
   constructor(private readonly options: ReplicaThreadOptions) {}
@@ -69,6 +71,7 @@ export class ReplicaPool implements PipelineReplicas {
     return hasManyValues(object);
   }
 
+  /** Runs a write of one of the cluster's own components in a replica. Throws an ApiError if it fails. */
   async write({ method, url, type, body, isWhole, user, userAgent, annotate }: OffloadedWrite): Promise<ApiObject> {
     const headers = { accept: isWhole ? "application/json" : METADATA, "content-type": type, "user-agent": userAgent };
     const request: ReplicaRequest = {

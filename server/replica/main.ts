@@ -6,5 +6,5 @@ import { createReplicaServer } from "./server.js";
 
 const setup = workerData as ReplicaSetup;
 const channel = new ReplicaChannel(setup);
-const { store, handle: answer } = createReplicaServer(channel, setup.settings);
-channel.listen((message) => store.dispatch(message), answer);
+const { store, handle } = createReplicaServer(channel, setup.settings);
+channel.listen((message) => store.dispatch(message), handle);

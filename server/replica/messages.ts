@@ -26,7 +26,7 @@ export interface ReplicaSettings {
   readonly ranges?: ServiceRanges;
   readonly admission?: AdmissionSettings;
   readonly controllers?: boolean;
-  /** If absent, the cluster makes no tokens. */
+  /** The settings for service account tokens. Absent if the cluster issues none. */
   readonly tokens?: Pick<TokenIssuer, "audiences">;
 }
 
@@ -58,7 +58,7 @@ export interface ReplicaChange {
   readonly type: "put" | "delete";
   readonly key: string;
   readonly text: string;
-  /** The offset and length of the placeholder resourceVersion. */
+  /** The offset and length of the temporary resourceVersion in `text`, which is replaced at commit. */
   readonly placeholder: readonly [at: number, length: number];
   readonly seldomRead?: boolean;
 }
@@ -87,7 +87,10 @@ export interface ReplicaOrigin {
   count(prefix: string): number;
   /** Commits a write and returns its revision. Returns undefined on a conflict, so that the replica retries. */
   commit(proposal: ReplicaWrite): Promise<number | undefined>;
-  /** Returns past events. Later ones are sent with this ID. */
+  /**
+   * Starts a watch, and returns the events that have already occurred since revision `after`. Later events arrive as
+   * WatchMessages that carry `id`.
+   */
   watch(id: number, prefix: string, after: number): readonly SerializedEvent[];
   unwatch(id: number): void;
   now(): number;
@@ -130,7 +133,7 @@ export interface ReplicaRequest {
   readonly headers: IncomingHttpHeaders;
   readonly body?: Uint8Array;
   readonly user: UserInfo;
-  /** Whether a component of the process makes the request. */
+  /** Set if the request comes from one of the cluster's own components, such as a controller. */
   readonly trusted?: true;
   /** The request's audit level, or undefined if it is not audited. */
   readonly audit?: AuditLevel;

@@ -64,7 +64,8 @@ export function createOrigin(
     commit: (proposal) => commit(services, proposal),
     watch(id, prefix, after) {
       const missedEvents: SerializedEvent[] = [];
-      // `store.watch` replays past events before it returns. Those are returned, and later ones are posted.
+      // `store.watch` replays past events synchronously. Collect those as this call's result, and send later events as
+      // messages.
       let isReplaying = true;
       const onEvents = (events: readonly StoreEvent[]): void => {
         const sent = events.map(serializeEvent);
@@ -97,7 +98,10 @@ export function createOrigin(
   };
 }
 
-/** Commits a replica's write, unless the data that it read has changed, even within the same batch. */
+/**
+ * Commits a replica's write and returns its revision. Returns undefined if any data that the replica read has changed,
+ * including through an earlier write in the same batch.
+ */
 async function commit({ store, kinds, checkCapacity }: Services, proposal: ReplicaWrite): Promise<number | undefined> {
   const { changes } = proposal;
   const toWriteDecision = (change: ReplicaChange): WriteDecision => {

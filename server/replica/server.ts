@@ -47,6 +47,7 @@ export function createReplicaServer(
     async handle({ method, url, headers, body, user, trusted, audit }) {
       await routes.ready();
       const auditMessages: AuditMessage[] = [];
+      // The main server has already authenticated and authorized the request, so both steps are bypassed here.
       const preauthenticated = { ...authenticator, request: () => user };
       const options = {
         ...context.options,
@@ -56,8 +57,8 @@ export function createReplicaServer(
       const response = await inject(
         (rawRequest, rawResponse) => {
           // Set Content-Length to the size of the buffered body.
-          const args = body ? { ...headers, "content-length": String(body.length) } : headers;
-          const request = Object.assign(rawRequest, { url, headers: args });
+          const requestHeaders = body ? { ...headers, "content-length": String(body.length) } : headers;
+          const request = Object.assign(rawRequest, { url, headers: requestHeaders });
           contexts.set(request, {
             options,
             server: { ...context.server, trusted },
@@ -84,7 +85,7 @@ const nonResource = async (): Promise<never> => {
   throw new Error("only writes of objects come here");
 };
 
-/** Collects the calls of a request to the audit log. */
+/** Creates an audit recorder that appends each call to `auditMessages`, for the main server to replay. */
 function createAuditRecorder(auditMessages: AuditMessage[], auditLevel: AuditLevel): RequestAudit {
   const includes = (level: AuditLevel): boolean => LEVELS.indexOf(auditLevel) >= LEVELS.indexOf(level);
   const ignore = (): void => {};

@@ -52,6 +52,7 @@ export class RemoteStore implements Store {
   }
 
   list(prefix: string, options?: StoreListOptions): ListResult {
+    // Only complete lists are cached.
     if (options && Object.values(options).some((value) => value !== undefined)) {
       const page = this.channel.callSync("page", prefix, options);
       return { ...page, entries: page.entries.map(deserializeEntry) };
@@ -82,7 +83,8 @@ export class RemoteStore implements Store {
   async write(key: string, decide: DecideWrite): Promise<WriteOutcome> {
     for (;;) {
       const view = new RecordingView(this);
-      // the placeholder revision is random, so that user data cannot imitate it
+      // The real revision is not known until the commit, so encode with a temporary one. It is later located by
+      // searching the JSON, and is random so that user data cannot match it.
       const placeholderRevision = 1e14 + Math.floor(Math.random() * 8e14);
       const { events, outcomes } = decideBatch([{ key, decide, resolve() {}, reject() {} }], view, placeholderRevision);
       const [result] = outcomes;
@@ -94,6 +96,7 @@ export class RemoteStore implements Store {
         ...view.proposal,
         changes: changes as unknown as ReplicaWrite["changes"],
       });
+      // Data that this attempt read has changed in the meantime, so decide the write again.
       if (revision === undefined) continue;
       const primaryChange = changes[changes.length - 1];
       const created = outcome.previous?.created ?? revision;
@@ -179,6 +182,6 @@ function toReplicaChange({ type, key, revision, entry }: StoreEvent): ReplicaCha
   };
 }
 
-/** Returns a change's JSON with the real revision in place of the placeholder. */
+/** Returns a change's JSON with its temporary resourceVersion replaced by the committed revision. */
 export const textAt = ({ text, placeholder: [offset, length] }: ReplicaChange, revision: number): string =>
   text.slice(0, offset) + revision + text.slice(offset + length);

@@ -23,7 +23,7 @@ interface PendingReplicaRequest {
   reject(error: unknown): void;
 }
 
-/** A thread with an API server, which handles one request after the other. */
+/** A worker thread that runs an API server replica. It handles one request at a time. */
 export class ReplicaThread {
   readonly #worker: Worker;
   readonly #port: MessagePort;
@@ -46,7 +46,7 @@ export class ReplicaThread {
         settings: options.settings,
       } satisfies ReplicaSetup,
       transferList: [main.port2, syncChannel.port2],
-      // modules that the process preloads are not for this thread
+      // Do not inherit Node's options, so that modules preloaded into the process are not loaded into this thread too.
       execArgv: [],
       env: { ...process.env, NODE_OPTIONS: "" },
     });
@@ -56,7 +56,7 @@ export class ReplicaThread {
     );
     this.#worker.once("error", (error) => this.#fail(error));
     this.#worker.once("exit", () => this.#fail(new Error("the thread that served this request has ended")));
-    // waiting clients have open connections, which keep the process running
+    // Do not let the thread keep the process alive. While a request is pending, the client's open connection does that.
     for (const handle of [this.#worker, this.#port, this.#syncPort]) handle.unref();
   }
 
@@ -92,6 +92,8 @@ export class ReplicaThread {
       (value): ReplicaResult => ({ id, value }),
       (error): ReplicaResult => ({ id, error: serializeError(error) }),
     );
+    // For a blocking call, post the result and then wake the thread. An `id` of 0 otherwise means that no result is
+    // expected.
     if (isNow) {
       this.#syncPort.postMessage(result);
       Atomics.store(this.#signal, 0, 1);

@@ -41,7 +41,10 @@ function selectObjects<T extends ApiObject>(
   return selection.everything ? objects : objects.filter((object) => selection.matches(object));
 }
 
-/** Throws when a named object has no metrics. */
+/**
+ * Returns the metrics sorted by namespace and name. Throws a 404 if a single object was requested and it has no
+ * metrics.
+ */
 function requireFound(
   resource: string,
   { namespace, name }: ComputedQuery,

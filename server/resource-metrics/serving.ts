@@ -7,8 +7,8 @@ import type { Aggregator } from "../aggregation/index.js";
 import { decodeEntry } from "../pipeline/objects.js";
 
 /**
- * As on other clusters, metrics are served while their APIService exists and its service, if it has one, is available.
- * A service outside of the cluster provides its own metrics.
+ * Whether this server should serve metrics.k8s.io. The APIService must exist, and must be available if it refers to a
+ * Service. If that Service leads outside the cluster, the external server provides the metrics instead.
  */
 function isRegistered(entry: KeyValue | undefined, servers: Pick<Aggregator, "isOutside">): boolean {
   if (!entry) return false;
@@ -23,8 +23,8 @@ function isRegistered(entry: KeyValue | undefined, servers: Pick<Aggregator, "is
 }
 
 /**
- * Keeps the kinds of metrics.k8s.io in the catalogue while their APIService exists: without it, the cluster has no
- * metrics-server.
+ * Adds and removes the kinds of metrics.k8s.io as their APIService comes and goes. Deleting the APIService therefore
+ * simulates a cluster without metrics-server.
  */
 export function serveMetrics(store: Store, catalogue: KindCatalogue, servers: Pick<Aggregator, "isOutside">): Watcher {
   const key = storageKey(apiService, "", METRICS_API);

@@ -17,7 +17,7 @@ export interface MetricsUsage {
   readonly memory: number;
 }
 
-/** The usage, as the kubelets would report it. */
+/** Supplies the CPU and memory usage that the kubelets would report. */
 export interface UsageSource {
   /**
    * The scrape interval in milliseconds, like metrics-server's --metric-resolution. With 0, metrics are always current.
@@ -43,7 +43,7 @@ const resourceList = ({ cpu, memory }: MetricsUsage): ResourceList => ({
   memory: amount(memory, 0, "BinarySI"),
 });
 
-/** The minimum period that CPU usage is measured over, also with an interval of 0. */
+/** The minimum measurement window that metrics report, even if the scrape interval is 0. */
 const MIN_WINDOW_MS = 1000;
 
 const lastScrapeTime = (every: number, now: number): number => (every > 0 ? now - (now % every) : now);

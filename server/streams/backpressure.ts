@@ -1,6 +1,6 @@
 import type { WireClock } from "./call.js";
 
-/** The source of a client's data. */
+/** A client connection whose incoming data can be paused. */
 interface PausableSource {
   pause(): void;
   resume(): void;
@@ -11,8 +11,8 @@ interface PausableSource {
 const PING_MS = 5000;
 
 /**
- * Pauses a connection while any of its streams has a full buffer. A paused connection does not report a disconnect, so
- * it is pinged meanwhile.
+ * Pauses a connection while any of its streams has a full buffer. A paused connection would not notice that the client
+ * has disconnected, so the client is pinged during the pause.
  */
 export class Backpressure {
   private readonly full = new Set<object>();

@@ -3,7 +3,10 @@ import type { FastifyReply, FastifyRequest } from "fastify";
 import type { Services, UserInfo } from "../pipeline/types.js";
 import type { StreamingRuntime } from "./pods.js";
 
-/** The machine's timers, because clients wait in real time, even when the cluster's clock is moved. */
+/**
+ * Real-time timers for network connections. The cluster's clock is not used, because it can be fast-forwarded while
+ * clients wait in real time.
+ */
 export interface WireClock {
   setTimeout(run: () => void, ms: number): unknown;
   clearTimeout(timer: unknown): void;

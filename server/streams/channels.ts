@@ -9,7 +9,7 @@ import { COPY_BUFFER_BYTES, splitChunks } from "./chunks.js";
 import type { MessageWriter } from "./message-writer.js";
 import type { NegotiatedWebSocket } from "./websocket.js";
 
-/** With v5, the client sends this byte and a channel's number to close the channel. */
+/** In protocol v5, the client closes a channel by sending this byte followed by the channel's number. */
 const CLOSE = 255;
 /** In the base64 protocols, the channel number is an ASCII digit. */
 const ASCII_ZERO = 48;
@@ -38,7 +38,8 @@ export class Channels {
     socket.on("message", (message: Buffer) => this.handleMessage(message));
     socket.on("close", () => {
       this.backpressure.stop();
-      // received data can still be read: some clients close the connection after their last byte
+      // End the streams rather than destroying them, so that buffered data can still be read. Some clients disconnect
+      // right after sending their last byte.
       for (const stream of this.streams) stream.push(null);
     });
   }
@@ -89,7 +90,7 @@ export class Channels {
         ?.onData(this.isBase64 ? decodeBase64(message) : message.subarray(1));
   }
 
-  /** Closes a channel; closes the connection when the message is invalid. */
+  /** Handles a client's message that closes a channel. An invalid message closes the whole connection. */
   private close(message: Buffer): void {
     // A malformed message gets an out-of-range channel, and so closes the connection.
     const channel = message.length === 2 ? message[1] : this.count;

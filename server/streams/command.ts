@@ -68,7 +68,7 @@ export function attachTo(
   const notRunningError = isRunning(pod, container)
     ? undefined
     : `container ${container} not found in pod ${target.pod}_${target.namespace}`;
-  // the container's spec decides whether there is a terminal
+  // Whether an attached session has a terminal depends on the container's spec, not on the request's `tty` option.
   const { spec } = pod;
   const allContainers = [
     ...(spec?.initContainers ?? []),
@@ -82,7 +82,7 @@ export function attachTo(
       : undefined;
   const start = async (streams: CommandStreams): Promise<ContainerSession> => {
     const session = await call.pods.attach(target, streams);
-    // the exit code belongs to the container, so it is in the container's status
+    // An attached session always ends with code 0. The container's own exit code is reported in its status.
     return { resize: (size) => session.resize(size), end: () => session.end(), exited: session.exited.then(() => 0) };
   };
   return serveSession(call, { ...streamOptions, tty }, notRunningError ?? ttyError, {
@@ -119,7 +119,7 @@ async function serveSession(
   { command, failure, start }: SessionStart,
 ): Promise<void> {
   const request = call.request.raw;
-  // a terminal has only one output
+  // A terminal merges stderr into stdout, so there is no separate stderr stream.
   const streamOptions = options.tty ? { ...options, stderr: false } : options;
   if (!streamOptions.stdin && !streamOptions.stdout && !streamOptions.stderr)
     return sendKubeletError(call, 400, "you must specify at least 1 of stdin, stdout, stderr");

@@ -13,8 +13,8 @@ export const isRunning = (pod: Pod, container: string): boolean =>
   findContainerStatus(pod.status ?? {}, container)?.state?.running !== undefined;
 
 /**
- * Whether the pod has a sandbox, and so an address: from before its first container starts until after its last one has
- * ended.
+ * Whether the pod has a sandbox, and therefore an IP address. The sandbox is created before the first container starts,
+ * and lasts until the last one has ended.
  */
 export const hasSandbox = ({ status }: Pod): boolean =>
   status?.podIP !== undefined && status.phase !== "Succeeded" && status.phase !== "Failed";

@@ -4,7 +4,10 @@ import { publicMessage } from "../../api/machinery/engine-errors.js";
 import { ApiError, badRequest, customError, internalError } from "../errors.js";
 import type { StreamCall } from "./call.js";
 
-/** Builds the error for a refused log. Source: generic/rest GenericHttpResponseChecker. */
+/**
+ * Converts a kubelet's error for a log request to the API server's error. Source: generic/rest
+ * GenericHttpResponseChecker.
+ */
 export function toLogError(error: unknown, pod: string): ApiError {
   if (error instanceof ApiError) return error;
   const { status = 500 } = error as { status?: number };

@@ -1,10 +1,10 @@
 import type { Writable } from "node:stream";
 import { finished } from "node:stream/promises";
 
-/** Resolves when all written data is sent. */
+/** Ends a stream, and resolves when all data written to it has been sent. */
 export async function flush(stream: Writable | undefined): Promise<void> {
   if (!stream) return;
   if (!stream.writableEnded) stream.end();
-  // the client may have disconnected
+  // Ignore errors, because the client may have disconnected.
   await finished(stream, { readable: false }).catch(() => {});
 }

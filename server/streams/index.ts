@@ -19,8 +19,8 @@ function authorizeCreate({ services, user, namespace, name, request }: PodCall, 
 const HANDLERS: Readonly<Record<string, (call: PodCall) => Promise<void>>> = { exec, attach, portforward: portForward };
 
 /**
- * Answers a request for a subresource of a pod. Returns false for other subresources. Throws ApiErrors before the first
- * byte.
+ * Serves a pod's log, exec, attach or portforward subresource. Returns false for any other subresource. May throw an
+ * ApiError, but only before the response has started.
  */
 export async function serveRunningPod(subresource: string, call: PodCall): Promise<boolean> {
   if (subresource === "log") {

@@ -14,7 +14,7 @@ import type { ContainerReference } from "./pods.js";
 import { forwardTo, isChannelRequest } from "./portforward.js";
 
 interface NodeCall extends StreamCall {
-  /** One of the node's pods. */
+  /** Looks up a pod on this node. */
   pod(namespace: string, name: string): Pod | undefined;
 }
 
@@ -36,7 +36,7 @@ export function createStreamReply(raw: ServerResponse): StreamReply {
   return reply;
 }
 
-/** The parsed path. */
+/** The pod, container and query parameters that a request's URL specifies. */
 interface StreamRequest {
   readonly pod: Pod;
   readonly target: ContainerReference;
@@ -148,7 +148,7 @@ const ROUTES: Readonly<Record<string, StreamRoute>> = {
   run: { serve: run, methods: ["POST"], hasContainer: true },
 };
 
-/** Whether the first segment of a path is one of these endpoints. */
+/** Whether `root`, the first segment of a URL path, names one of the kubelet's streaming endpoints. */
 export const isStreamEndpoint = (root: string): boolean => Object.hasOwn(ROUTES, root);
 
 /** Serves a kubelet streaming request. `path` has the endpoint, namespace, pod, optional UID and container. */

@@ -36,8 +36,8 @@ export function resolveContainer(pod: Pod, requested: string): string {
 }
 
 /**
- * The API server sends the request to the pod's node, so the node must exist and have an address. Source:
- * NodeConnectionInfoGetter.
+ * Throws unless the node exists and has an address. The API server needs that address to forward a request to the
+ * node's kubelet. Source: NodeConnectionInfoGetter.
  */
 export function checkNode(services: Services, name: string): void {
   const kind = services.kinds.find("", "v1", "nodes");

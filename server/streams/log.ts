@@ -1,7 +1,4 @@
-/**
- * The log of a container, as the body of a response or in messages of a WebSocket. Sources: pkg/registry/core/pod/rest
- * LogREST, responsewriters.StreamObject.
- */
+/** Serves a container's log, either as an HTTP response body or as WebSocket messages. */
 import { badRequest } from "../errors.js";
 import { getWebSocketConnection } from "../http/upgrade.js";
 import type { PodCall } from "./call.js";
@@ -47,13 +44,13 @@ export async function sendLog(call: PodCall): Promise<void> {
     : (bytes: Uint8Array) => bytes;
   const send = (bytes: Uint8Array): Promise<void> =>
     new Promise((resolve) => messages.send(encode(bytes), () => resolve()));
-  // an empty message first, which tells the client that the log exists, even if it is empty
+  // Send an empty message first. It tells the client that the log is open, even if there is no output.
   await send(Buffer.alloc(0));
   try {
     for await (const bytes of log)
       for (const chunk of splitChunks(Buffer.from(bytes), MESSAGE_BYTES)) await send(chunk);
   } catch {
-    // the log ends where the error occurred
+    // The response has already started, so a read error just ends the log early.
   }
   messages.close();
 }
@@ -78,7 +75,7 @@ async function sendBody({ reply, open }: PodCall, log: LogStream): Promise<void>
       if (response.destroyed) return;
     }
   } catch {
-    // the log ends where the error occurred
+    // The response has already started, so a read error just ends the log early.
   }
   response.end();
 }

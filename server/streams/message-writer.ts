@@ -4,8 +4,9 @@ import type { WebSocket } from "ws";
 const NORMAL_CLOSURE = 1000;
 
 /**
- * Writes to a WebSocket as Go does: one frame at a time. Node would merge pending frames into one TLS record, and a
- * client that polls the TCP socket before each frame, like the official Python client, would see only the first.
+ * Writes to a WebSocket one frame at a time, as Go does. Node would otherwise merge pending frames into one TLS record.
+ * That breaks clients that poll the TCP socket before reading each frame, such as the official Python client, because
+ * they see only the first frame.
  */
 export class MessageWriter {
   private lastWrite: Promise<unknown> = Promise.resolve();
@@ -23,8 +24,8 @@ export class MessageWriter {
   }
 
   /**
-   * Sends a close frame after the queued messages, and hangs up without waiting for the client's. Source:
-   * x/net/websocket Conn.Close.
+   * Sends a close frame after the queued messages. Then ends the connection, without waiting for the client's close
+   * frame. Source: x/net/websocket Conn.Close.
    */
   close(): void {
     this.lastWrite = this.lastWrite.then(() => {

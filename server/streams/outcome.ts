@@ -1,7 +1,4 @@
-/**
- * The message on the error channel at the end of a command. Sources: remotecommand ServeExec and ServeAttach,
- * StreamTranslatorHandler.
- */
+/** Formats the message that reports the result of an exec or attach session on its error channel. */
 
 /** The result: an exit code, or why the command could not run. */
 export type CommandOutcome = { readonly code: number } | { readonly error: string };

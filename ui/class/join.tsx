@@ -7,7 +7,7 @@ import { type BoardTexts, textsFor } from "./texts.js";
 
 interface JoinFormProps {
   readonly texts: BoardTexts;
-  /** The error for the last code. */
+  /** The error message from the previous attempt to join. */
   readonly problem: string | undefined;
   readonly joinWithCode: (code: string) => void;
 }
@@ -34,7 +34,7 @@ const JoinForm = ({ texts, problem, joinWithCode }: JoinFormProps) => (
   </main>
 );
 
-/** Whether learners can enter here without a link. */
+/** Whether this server lets learners join by entering a code, rather than only through a personal link. */
 export const hasJoinPage = (server: PageApi): Promise<boolean> =>
   server.request("/door").then(
     () => true,

@@ -8,7 +8,7 @@ export const KUBECONFIG = "kubeconfig";
 
 interface KitProps {
   readonly of: Kit;
-  /** Whether the steps are collapsed, because the learner knows them already. */
+  /** Whether the learner already knows the setup instructions, which then start collapsed. */
   readonly isKnown: boolean;
   /** Saves a file with the given name and content. */
   readonly save: (name: string, text: string) => void;

@@ -24,7 +24,7 @@ export interface LearnerRow {
   readonly solutions: number;
   /** The result of an exam that has ended. */
   readonly exam?: { readonly points: number; readonly all: number; readonly passed: boolean };
-  /** The learner's cluster is not ready for the lab yet. */
+  /** Whether the learner's cluster is still being prepared for the lab. */
   readonly isStarting?: boolean;
   /** The error that prevented the lab from starting for this learner. */
   readonly error?: string;

@@ -9,6 +9,9 @@ export const visitToken = (board: string, id: string): string => `${board}/${enc
 export const opensBoard = (token: string): boolean => token.startsWith(BOARD) && !token.includes("/");
 /** Whether a token belongs to a learner. */
 export const opensLearner = (token: string): boolean => token.startsWith(LEARNER);
-/** Whether to show how learners use kubectl on their own machines. */
+/**
+ * Whether the token opens a learner's page in a class, for the learner or the teacher. Such a page offers the files for
+ * using kubectl on one's own machine.
+ */
 export const hasKit = (token: string): boolean =>
   opensLearner(token) || (token.startsWith(BOARD) && token.includes("/"));

@@ -107,7 +107,9 @@ function ClassControls({ board, texts, actions }: Omit<LearnerProps, "learner">)
       <button
         type="button"
         aria-disabled={isStarting || undefined}
-        onClick={() => isStarting || actions.start(selectedLab)}
+        onClick={() => {
+          if (!isStarting) actions.start(selectedLab);
+        }}
       >
         {isStarting ? texts.starting : texts.start}
       </button>

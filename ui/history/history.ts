@@ -52,7 +52,7 @@ export class ClusterHistory {
   readonly #first: Map<string, ObjectSummary>;
   readonly #current: Map<string, ObjectSummary>;
   #changes: HistoryChange[];
-  /** Caches the last two snapshots, because all components request the same times. */
+  /** Caches the two most recently computed snapshots, because all UI components request the same points in time. */
   #cache: readonly (readonly [moment: number, snapshot: ClusterSnapshot])[] = [];
 
   constructor({ at, scene, changes }: HistoryStart) {
@@ -100,7 +100,7 @@ export class ClusterHistory {
     return snapshot;
   }
 
-  /** Serializes the history, for the constructor of a copy. */
+  /** Serializes the history. Passing the result to the constructor creates a copy, without the oldest Events. */
   serialize(): HistoryStart {
     return { at: this.#startTime, scene: withoutOldEvents(this.#first), changes: this.#changes };
   }

@@ -41,12 +41,13 @@ export function findFailures(
 }
 
 /**
- * Creates a mark for each change. If there are too many, adjacent changes share a mark that shows their first failure.
+ * Creates a slider mark for each change. If there are more than MAX_MARKS changes, adjacent ones share a mark, which
+ * shows the first failure among them.
  */
-export function buildMarks(changes: number, failures: ReadonlyMap<number, string>): readonly SliderMark[] {
+export function buildMarks(changeCount: number, failures: ReadonlyMap<number, string>): readonly SliderMark[] {
   const marks = new Map<number, SliderMark>();
-  for (let position = 1; position <= changes; position++) {
-    const slot = Math.ceil((position * MAX_MARKS) / changes);
+  for (let position = 1; position <= changeCount; position++) {
+    const slot = Math.ceil((position * MAX_MARKS) / changeCount);
     if (!marks.get(slot)?.failed) marks.set(slot, { position, failed: failures.get(position) });
   }
   return [...marks.values()];

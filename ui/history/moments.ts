@@ -1,4 +1,4 @@
-/** The moments that the timeline can go back to. Pure. */
+/** Computes the points in time that the timeline can show. Pure. */
 import type { ClusterHistory, HistoryChange } from "./history.js";
 
 /** Changes within this time are shown as one. */
@@ -9,8 +9,8 @@ const PAUSE_MS = 10_000;
 const MIN_SERIES_LENGTH = 5;
 
 /**
- * Returns the times of the changes in the shown namespaces. A rapid run of changes counts as one, at the time of its
- * last.
+ * Returns the times at which the shown namespaces changed. Changes in quick succession are merged, and get the time of
+ * the last one.
  */
 export function findChangeTimes(changes: readonly HistoryChange[], isShown: (namespace: string) => boolean): number[] {
   const moments: number[] = [];
@@ -28,14 +28,18 @@ export function findChangeTimes(changes: readonly HistoryChange[], isShown: (nam
 }
 
 /**
- * Returns the timeline's positions: the start, and the time after each change except the last, which is the live view.
+ * Returns the past times that the slider can select: the start of the history, and the time of each change. The latest
+ * change is omitted, because the live view shows it.
  */
 export const timelineStops = (
   { startTime, changes }: ClusterHistory,
   isShown: (namespace: string) => boolean,
 ): readonly number[] => [startTime, ...findChangeTimes(changes, isShown).slice(0, -1)];
 
-/** Returns the stop before the last long series of changes, which is where a replay begins. */
+/**
+ * Returns the time at which a replay begins. It is the slider position just before the most recent long series of
+ * changes, such as a rollout.
+ */
 export function lastSeries(stops: readonly number[]): number | undefined {
   let seriesEnd = stops.length;
   for (let i = stops.length - 1; i > 0; i--) {

@@ -24,7 +24,7 @@ function findNextMoment(
 }
 
 interface Player {
-  /** Plays from the moment that is shown or, in the live view, from the last series of changes. */
+  /** Starts playback from the time being shown. In the live view, starts from the most recent series of changes. */
   play(): void;
   pause(): void;
   setSpeed(speed: number): void;

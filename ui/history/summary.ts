@@ -52,7 +52,9 @@ export interface WorkloadSummary extends SummaryBase {
 export interface NodeObjectSummary extends SummaryBase {
   readonly kind: "Node";
   readonly ready: boolean;
-  /** The node's kubelet is stopped, which the control plane notices only later. */
+  /**
+   * Set if the node's kubelet is stopped. The node may still be `ready`, because the control plane notices only later.
+   */
   readonly stopped?: true;
   /** The node accepts no new pods. */
   readonly cordoned?: true;

@@ -4,7 +4,7 @@ import { keyOf } from "../history/summary.js";
 import type { Texts } from "../texts/index.js";
 import { displayStateOf } from "./pods.js";
 
-/** The fields of a reason that the page uses. */
+/** The fields that the web UI uses from a `mockube why` reason, which explains why an object is waiting. */
 export interface ReasonSummary {
   readonly about?: { readonly kind: string; readonly namespace?: string; readonly name: string };
   /** The cause alone, without the object's name. */
@@ -46,7 +46,8 @@ export function summarizeReasons(
 ): string {
   const lines = reasons.flatMap((reason) => [
     ...rootCauses(reason).flatMap(({ sentence, unblocks }) => [sentence, ...(unblocks ? [continues(unblocks)] : [])]),
-    // without a rule, the line would only repeat what the map shows
+    // Add the waiting object's own sentence only if it cites a Kubernetes rule. Otherwise it would just repeat what the
+    // cluster map shows.
     ...(reason.below.length > 0 && reason.rule ? [ownSentence(reason)] : []),
   ]);
   // If the clock is stopped, include the line that explains how to advance it.
@@ -55,7 +56,10 @@ export function summarizeReasons(
   return [...new Set(lines)].join("\n");
 }
 
-/** Findings that the reasons or the skipped commands already show. */
+/**
+ * The codes of findings that are hidden, because the wait reasons or the list of skipped commands already report the
+ * same problem.
+ */
 const REDUNDANT_FINDINGS: ReadonlySet<string> = new Set(["NotReady", "Failed", "UnboundClaim", "NotRun"]);
 
 /** Formats the `mockube check` findings that are not shown elsewhere, each with its fix on a second line. */

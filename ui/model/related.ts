@@ -9,7 +9,7 @@ import { buildWorkloadModels } from "./workloads.js";
 
 const anyNamespace = (): boolean => true;
 
-/** Maps each Service's key to a list of that key and the keys of its Ingresses. */
+/** For each Service that an Ingress routes to, returns the Service's key followed by the keys of its Ingresses. */
 function ingressesByService(snapshot: ClusterSnapshot): ReadonlyMap<string, readonly string[]> {
   const routingKeysByService = new Map<string, string[]>();
   for (const { key, routes } of buildIngressModels(snapshot, anyNamespace))
@@ -17,10 +17,13 @@ function ingressesByService(snapshot: ClusterSnapshot): ReadonlyMap<string, read
   return routingKeysByService;
 }
 
-/** Yields groups of related keys, one per pod, plus groups for objects without pods. */
+/**
+ * Yields groups of keys whose objects are all related to each other. There is one group per pod, and further groups
+ * cover objects that have no pods.
+ */
 function* relatedGroups(snapshot: ClusterSnapshot): Iterable<readonly string[]> {
   const routingKeysByService = ingressesByService(snapshot);
-  // For each pod, the keys of the policies, Services and Ingresses in front of it.
+  // For each pod, the keys of the NetworkPolicies, Services and Ingresses that control traffic to it.
   const routingKeysByPod = new Map<string, string[]>();
   for (const { key, pods, allowed } of buildPolicyModels(snapshot, anyNamespace)) {
     yield [key, ...allowed];
@@ -65,8 +68,8 @@ function* relatedGroups(snapshot: ClusterSnapshot): Iterable<readonly string[]> 
 }
 
 /**
- * Returns the keys of an object and its related objects, except others of its own kind. Empty if the page does not draw
- * it.
+ * Returns the keys of an object and its related objects, excluding other objects of the same kind. The set is empty if
+ * the web UI does not display the object.
  */
 export const relatedTo = (snapshot: ClusterSnapshot, key: string): ReadonlySet<string> => relatedFinder(snapshot)(key);
 
@@ -77,9 +80,10 @@ export function relatedFinder(snapshot: ClusterSnapshot): (key: string) => Reado
     lists ??= [...relatedGroups(snapshot)];
     const kindPrefix = key.slice(0, key.indexOf("/") + 1);
     const relatedKeys = new Set<string>();
-    for (const group of lists)
-      if (group.includes(key))
-        for (const other of group) if (other === key || !other.startsWith(kindPrefix)) relatedKeys.add(other);
+    for (const group of lists) {
+      if (!group.includes(key)) continue;
+      for (const other of group) if (other === key || !other.startsWith(kindPrefix)) relatedKeys.add(other);
+    }
     return relatedKeys;
   };
 }

@@ -40,7 +40,10 @@ const OWNERS = [
 const ROUTING_KINDS = ["Ingress", "Service", "NetworkPolicy"];
 const STORAGE = ["PersistentVolumeClaim", "PersistentVolume"];
 
-/** Returns the relation to read as "`kind` … `other`", as in "Pod runsOn Node". */
+/**
+ * Returns how an object of `kind` relates to an object of the kind `other`. For example, a Pod and a Node give
+ * "runsOn".
+ */
 function relationByKind(kind: string, other: string): Relation {
   if (ROUTING_KINDS.includes(kind))
     return ROUTING_KINDS.includes(other) && ROUTING_KINDS.indexOf(other) < ROUTING_KINDS.indexOf(kind)
@@ -58,7 +61,8 @@ function relationByKind(kind: string, other: string): Relation {
 function isAllowedPeer(snapshot: ClusterSnapshot, policy: string, key: string): boolean {
   const networkPolicy = snapshot.get(policy);
   const object = snapshot.get(key);
-  // Apart from pods, only workloads have both `ready` and `labels`.
+  // Recognize a workload by its fields: it is the only kind of object, apart from a pod, that has both `ready` and
+  // `labels`.
   return (
     networkPolicy?.kind === "NetworkPolicy" &&
     object?.kind !== "Pod" &&

@@ -31,8 +31,9 @@ type SliceEndpointSummary = EndpointsSummary["answers"][number];
 export const isHeadless = ({ ip, type }: ServiceSummary): boolean => !ip && type !== "ExternalName";
 
 /**
- * Returns a ready endpoint's DNS name, based on its hostname or else its dashed IP. The EndpointSlice already reflects
- * the pod's subdomain and `publishNotReadyAddresses`. Source: CoreDNS plugin/kubernetes endpointHostname.
+ * Returns a ready endpoint's DNS name, which starts with its hostname or else its IP address written with dashes. The
+ * pod's subdomain and `publishNotReadyAddresses` need no check here, because the EndpointSlice already reflects them.
+ * Source: CoreDNS plugin/kubernetes endpointHostname.
  */
 function dnsNameOf(service: ServiceSummary, { address, hostname, ready }: SliceEndpointSummary): string | undefined {
   if (!ready || !service.dnsName || service.type === "ExternalName") return undefined;
@@ -50,7 +51,7 @@ function conditionOf(
   if (type === "ExternalName" || endpoints.some(({ ready }) => ready)) return "serving";
   if (endpoints.length > 0) return "notReady";
   if (!selector) return "noEndpoints";
-  // a pod without an address matches, but is not an endpoint yet
+  // A pod can match the selector without being an endpoint, if it has no IP address yet.
   return pods.some(({ labels }) => matchesValidSelector({ matchLabels: selector }, labels)) ? "notReady" : "noMatch";
 }
 
@@ -128,8 +129,9 @@ export const selectorOf = ({ selector = {} }: ServiceSummary): readonly string[]
   Object.entries(selector).map(([name, value]) => `${name}=${value}`);
 
 /**
- * Compares a pod's labels with a Service's selector, to explain a missing endpoint. Returns an empty list unless the
- * pod matches at least one label or, if the Service selects no pods, has at least one of the selector's keys.
+ * Compares a pod's labels with a Service's selector, to explain why the pod is not an endpoint. Returns an empty list
+ * unless the pod nearly matches, which means that at least one label matches. If the Service selects no pods at all, a
+ * matching label key is enough.
  */
 export function compareLabels({ service, condition }: ServiceModel, pod: PodSummary): readonly LabelMatch[] {
   if (pod.namespace !== service.namespace) return [];
@@ -145,7 +147,7 @@ export function compareLabels({ service, condition }: ServiceModel, pod: PodSumm
   }));
 }
 
-/** Finds the key of the unfinished pod with an IP address. */
+/** Returns the key of the pod that has the given IP address, ignoring pods that have finished. */
 export function podAt(snapshot: ClusterSnapshot, address: string): string | undefined {
   for (const [key, object] of snapshot) if (object.kind === "Pod" && object.ip === address && !object.ended) return key;
   return undefined;

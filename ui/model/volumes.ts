@@ -32,7 +32,7 @@ export interface VolumesModel {
 /** Sorts names naturally, so that `data-web-10` follows `data-web-2`. Intl.Collator is about three times slower. */
 function sortNaturally<T>(items: readonly T[], nameOf: (item: T) => string): T[] {
   const sortable = items.map((item) => ({
-    item: item,
+    item,
     order: nameOf(item).replace(/\d+/g, (digits) => digits.padStart(10, "0")),
   }));
   return sortable.sort((a, b) => (a.order < b.order ? -1 : 1)).map(({ item }) => item);

@@ -13,7 +13,10 @@ import { addTo } from "./lists.js";
 import { nodeProblem } from "./nodes.js";
 import { displayStateOf, ordinalOf, type PodDisplayState } from "./pods.js";
 
-/** A pod or a placeholder for one. A StatefulSet has a slot for each ordinal, even before the pod exists. */
+/**
+ * A pod's position in a workload, which may be empty. A StatefulSet has a slot for each ordinal, even before the pod
+ * exists.
+ */
 export interface PodSlot {
   readonly key: string;
   readonly name: string;
@@ -36,7 +39,7 @@ export interface WorkloadModel {
   readonly retainedClaims: readonly ClaimSummary[];
 }
 
-/** Limits the placeholders, because a user may ask for a million replicas. */
+/** The maximum number of ordinals that get an empty slot. A user may ask for a million replicas. */
 const MAX_SLOTS = 1000;
 
 const isWorkload = (object: ObjectSummary | undefined): object is WorkloadSummary =>
@@ -120,6 +123,7 @@ export function buildWorkloadModels(
       // The pods without an owner share one group per namespace, whose name is empty.
       const rootKey = rootOwner(snapshot, object) ?? keyOf("Pod", object.namespace, "");
       addTo(pods, rootKey, object);
+      // Create the pod's group even if its owner is not in the snapshot.
       if (!workloads.has(rootKey)) workloads.set(rootKey, undefined);
     } else if (object.kind === "PersistentVolumeClaim") addTo(claims, object.namespace, object);
     else if (isWorkload(object) && !snapshot.has(object.owner ?? "")) workloads.set(key, object);
@@ -135,9 +139,9 @@ export function buildWorkloadModels(
     const ready = workload ? workload.ready : workloadPods.filter((pod) => pod.ready).length;
     return { key, kind, namespace, name, wanted: workload?.wanted, ready, slots, retainedClaims };
   });
-  // Kinds that are not in `KIND_ORDER` get the rank 9, and so come last.
-  const sortKey = (group: WorkloadModel): string =>
-    `${KIND_ORDER.indexOf(group.kind) + 1 || 9} ${group.namespace} ${group.name}`;
+  // Kinds that are not in `KIND_ORDER` come last.
+  const kindRank = (kind: string): number => (KIND_ORDER.includes(kind) ? KIND_ORDER.indexOf(kind) : KIND_ORDER.length);
+  const sortKey = (group: WorkloadModel): string => `${kindRank(group.kind)} ${group.namespace} ${group.name}`;
   return groups.sort((a, b) => (sortKey(a) < sortKey(b) ? -1 : 1));
 }
 

@@ -11,7 +11,8 @@ const TYPES: Readonly<Record<string, string>> = { ".html": "text/html", ".js": "
 
 /** Adds a route for each file. Browsers that accept gzip get it compressed, which helps on slow networks. */
 export function addFileRoutes(app: FastifyInstance): void {
-  // The files are missing in unbuilt source and in users' bundles. The other routes must still work there.
+  // The files do not exist if mockube runs from unbuilt source, or was bundled into a user's application. The server's
+  // other routes must still work in that case.
   if (!existsSync(FOLDER)) {
     app.get("/", () => Promise.reject(new Error("the web UI's files are missing from this installation")));
     return;
@@ -24,7 +25,7 @@ export function addFileRoutes(app: FastifyInstance): void {
       if (!/\bgzip\b/.test(String(headers["accept-encoding"]))) return reply.send(content);
       return reply.header("content-encoding", "gzip").send(await gzipped());
     };
-    // responds in `onRequest`, so that an anonymous client's body is never buffered
+    // Respond from the `onRequest` hook, so that the request body of an unauthenticated client is never buffered.
     app.all(name === "index.html" ? "/" : `/${name}`, { onRequest: send }, send);
   }
 }

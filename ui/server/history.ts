@@ -5,7 +5,7 @@ import { ClusterHistory, type HistoryChange } from "../history/history.js";
 import { summaryKey } from "../history/summary.js";
 import { WATCHED_RESOURCES } from "./summary.js";
 
-/** A browser that falls this far behind is disconnected, and then reconnects. */
+/** A browser is disconnected if this many bytes are waiting to be sent to it. It then reconnects. */
 const MAX_UNREAD_BYTES = 64 * 1024 * 1024;
 
 export interface HistoryStream {
@@ -57,7 +57,7 @@ export function recordHistory({ informers }: Pick<Cluster, "informers">): Histor
     });
   });
 
-  // The informers have just delivered the existing objects to `pending`. They form the initial snapshot.
+  // Registering the handlers above added all existing objects to `pending`. Use those objects as the initial snapshot.
   const initial = new ClusterHistory({
     at: Date.now(),
     scene: pending.flatMap(({ key, now }) => (now ? [[key, now] as const] : [])),
@@ -75,7 +75,7 @@ export function recordHistory({ informers }: Pick<Cluster, "informers">): Histor
           done(error);
         },
       });
-      // Changes from the current event loop turn are sent in the next line.
+      // The history does not include changes that are still pending. The next flush sends those to this reader too.
       lines.push(`${JSON.stringify(initial.serialize())}\n`);
       readers.add(lines);
       return lines;

@@ -1,4 +1,7 @@
-/** The web UI's routes: static files, read access to the cluster's API, and the routes of each token's site. */
+/**
+ * The web UI's routes: static files, read-only access to the cluster's API, and the additional routes that a request's
+ * token gives access to.
+ */
 import { type IncomingMessage, METHODS, type RequestListener } from "node:http";
 import { Readable } from "node:stream";
 import Fastify, { errorCodes, type FastifyReply, type FastifyRequest } from "fastify";
@@ -27,7 +30,10 @@ const noSchemas = (): never => {
 
 const parseUrl = (url = "/"): URL => new URL(url, "http://page");
 
-/** Sends a Buffer, because Fastify would add a charset to the content type of an object or string. */
+/**
+ * Sends a JSON response. It is passed as a Buffer, because Fastify would add a charset to the content type of an object
+ * or string.
+ */
 const sendJson = (reply: FastifyReply, statusCode: number, body: object): FastifyReply =>
   reply
     .code(statusCode)
@@ -42,7 +48,10 @@ function sendError(error: unknown, _request: FastifyRequest, reply: FastifyReply
   return sendJson(reply, error instanceof UserError ? 409 : 500, { message: describeError(error) });
 }
 
-/** Returns the site that the request's token opens. Throws 401 or 403. */
+/**
+ * Returns the routes and cluster that the request's token gives access to. Throws a 401 for an unknown token, and a 403
+ * for a disallowed Host or Origin.
+ */
 function authenticate(request: IncomingMessage, host: string, siteOf: SiteFinder): PageSite {
   const token = (request.headers.authorization ?? "").replace(/^Bearer */, "");
   const site = siteOf(token, request.socket.remoteAddress ?? "");
@@ -58,7 +67,7 @@ export async function createRequestListener(host: string, siteOf: SiteFinder): P
     bodyLimit: MAX_BODY_BYTES,
     exposeHeadRoutes: false,
     schemaController: { compilersFactory: { buildValidator: noSchemas, buildSerializer: noSchemas } },
-    // routes match the path with dot segments resolved, but without percent-decoding
+    // Resolve `.` and `..` segments before routing. Escape `%`, so that routes are matched against the undecoded path.
     rewriteUrl: ({ url }) => parseUrl(url).pathname.replaceAll("%", "%25"),
   });
   app.setErrorHandler(sendError);
@@ -66,7 +75,7 @@ export async function createRequestListener(host: string, siteOf: SiteFinder): P
   app.addContentTypeParser("*", { parseAs: "buffer" }, (_request, body, done) => done(null, body));
   app.decorateRequest("cluster", null);
   app.decorateRequest("siteRoute", null);
-  // uncommon methods get the same checks and errors as the others
+  // Register every HTTP method with Fastify, so that uncommon ones get the same checks and errors as the rest.
   for (const method of METHODS) if (!app.supportedMethods.includes(method)) app.addHttpMethod(method);
   addFileRoutes(app);
 
@@ -87,7 +96,8 @@ export async function createRequestListener(host: string, siteOf: SiteFinder): P
       },
     });
 
-  // Site routes use one wildcard route, because they differ per token and change with a class's lab.
+  // One wildcard route dispatches all remaining requests. The available routes cannot be registered in advance, because
+  // they depend on the token and on a class's current lab.
   app.all<{ Body: Buffer | undefined }>("/*", {
     async onRequest(request) {
       const { routes } = authenticate(request.raw, host, siteOf);

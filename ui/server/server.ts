@@ -42,7 +42,7 @@ export function createSiteLookup(
 
 /** Starts the server. Throws if the port cannot be opened. */
 export async function openPages(host: string, port: number, siteOf: SiteFinder): Promise<PageServer> {
-  // most clusters never get a visit, so the routes and static files are loaded at the first request
+  // Load the routes and static files at the first request, because the web UI of most clusters is never opened.
   const loadApp = loadOnce(async () => (await import("./routes.js")).createRequestListener(host, siteOf));
   const server = createServer(async (request, response) => {
     for (const [name, value] of Object.entries(HEADERS)) response.setHeader(name, value);

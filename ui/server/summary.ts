@@ -179,7 +179,7 @@ function summarizeEvent(event: Event): ObjectSummary {
 
 const portText = ({ port, protocol }: { port: number; protocol?: string }): string => `${port}/${protocol ?? "TCP"}`;
 
-/** The resources that the page shows, and how each object is reduced. */
+/** The resources that the web UI watches, each with a function that reduces an object to the displayed fields. */
 export const WATCHED_RESOURCES: readonly {
   readonly resource: ResourceRef;
   summarize(object: ApiObject): ObjectSummary;

@@ -5,7 +5,8 @@ import type { TerminalMessage } from "../terminal/protocol.js";
 export type Terminals = (socket: WebSocket) => void;
 
 /**
- * The shell pauses when this many characters are unacknowledged, so that Ctrl-C takes effect quickly on a slow page.
+ * The shell's output is paused when the browser has not yet acknowledged this many characters. Limiting the backlog
+ * lets Ctrl-C take effect quickly in a slow browser.
  */
 const MAX_UNACKNOWLEDGED = 128 * 1024;
 
@@ -22,7 +23,7 @@ export interface TerminalShell {
   kill(): void;
 }
 
-/** Connects a page with a shell until one of them ends. */
+/** Relays input and output between a browser's WebSocket and a shell, until either of them closes. */
 export function attachShell(socket: WebSocket, shell: TerminalShell): void {
   let unacknowledged = 0;
   shell.onData((text) => {

@@ -5,7 +5,7 @@ import type { Texts } from "../texts/index.js";
 import type { TerminalMessage } from "./protocol.js";
 
 export interface TerminalScreen {
-  /** Puts text at the prompt. It replaces the previous text if the user has not typed since. */
+  /** Inserts text at the prompt. It replaces previously pasted text, unless the user has typed since then. */
   paste(text: string): void;
   /** Whether a program such as an editor has taken over the screen. */
   isFullScreen(): boolean;
@@ -67,7 +67,8 @@ export function openScreen(element: HTMLElement, { connect, texts, onInput }: Sc
   // Tab goes to the shell, so let Shift+Tab move the focus out of the terminal.
   terminal.attachCustomKeyEventHandler(({ key, shiftKey }) => !(key === "Tab" && shiftKey));
   acceptInsertedText(terminal);
-  // Use DOM events, because onData also fires for the terminal's automatic replies to the shell.
+  // Detect user input through DOM events. xterm's `onData` is unsuitable, because it also fires for the terminal's
+  // automatic replies to the shell.
   for (const type of ["keydown", "input", "paste"]) element.addEventListener(type, onInput, { capture: true });
   const refit = (): void => {
     if (!element.hidden) fit.fit();
@@ -90,7 +91,10 @@ export function openScreen(element: HTMLElement, { connect, texts, onInput }: Sc
   }
   const sendSize = (): void => send({ columns: terminal.cols, rows: terminal.rows });
 
-  /** Starts a shell and resolves at its first prompt. Text pasted earlier would run immediately. */
+  /**
+   * Starts a shell, and resolves when its first output is displayed, which is taken to be the prompt. Wait for that
+   * before pasting, or the pasted text would run immediately.
+   */
   function startShell(): Promise<void> {
     if (terminal.buffer.active.type === "alternate") terminal.write(LEAVE_FULL_SCREEN);
     const socket = connect();
@@ -127,7 +131,8 @@ export function openScreen(element: HTMLElement, { connect, texts, onInput }: Sc
     hasPasted = true;
   }
   const isFullScreen = (): boolean => shell !== undefined && terminal.buffer.active.type === "alternate";
-  // Guard against losing unsaved edits: Ctrl-W searches in nano, but closes the tab in browsers.
+  // Ask for confirmation before closing the page while an editor is open. Ctrl-W means search in nano, but closes the
+  // browser tab.
   const protectEditor = (event: Event): void => {
     if (isFullScreen()) event.preventDefault();
   };
@@ -140,7 +145,7 @@ export function openScreen(element: HTMLElement, { connect, texts, onInput }: Sc
       if (!shell) firstPrompt = startShell();
       if (text) void firstPrompt.then(() => insert(text));
       terminal.focus();
-      // on a phone, the terminal may be far from the button
+      // On a phone, the terminal may be off screen when the user taps a button that pastes into it.
       element.scrollIntoView({ block: "nearest" });
     },
     isFullScreen,

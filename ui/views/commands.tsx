@@ -3,7 +3,10 @@ import { parseSummaryKey } from "../history/summary.js";
 import type { Texts } from "../texts/index.js";
 
 interface CommandsProps {
-  /** The key of an existing object. The API server has validated its name, which goes into commands unquoted. */
+  /**
+   * The key of an existing object. Its name is safe to put in shell commands unquoted, because the API server has
+   * validated it.
+   */
   readonly objectKey: string;
   readonly texts: Texts;
   readonly pasteCommand: Actions["addTerminal"];

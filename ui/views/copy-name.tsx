@@ -6,8 +6,8 @@ import { Icon } from "./icon.js";
 export function CopyName({ name, texts }: { readonly name: string; readonly texts: Texts }) {
   const text = useRef<HTMLSpanElement>(null);
   const [isCopied, setCopied] = useState(false);
-  // Use execCommand, because navigator.clipboard needs TLS, which class pages lack. If copying fails, the name stays
-  // selected.
+  // Use execCommand, because navigator.clipboard requires HTTPS and classroom pages are served over HTTP. If copying
+  // fails, the name stays selected, so the user can copy it manually.
   const copy = (): void => {
     if (text.current) document.getSelection()?.selectAllChildren(text.current);
     setCopied(document.execCommand("copy"));

@@ -24,24 +24,27 @@ interface DetailsProps {
   readonly actions: Actions;
 }
 
-/** The limit for each relation. A large node has hundreds of related pods. */
+/** The maximum number of objects listed for each relation. A large node has hundreds of related pods. */
 const MAX_RELATED = 20;
 const MAX_EVENTS = 30;
 
 const SHORT_KINDS: Readonly<Record<string, string>> = { PersistentVolumeClaim: "PVC", PersistentVolume: "PV" };
 
-/** Lists the related objects, for users who cannot see them highlighted: with a screen reader, or on a phone. */
-function RelatedObjects({ of, state }: { readonly of: string; readonly state: PageState }) {
+/**
+ * Lists the objects related to the selected one. The cluster view also highlights them, but users of screen readers or
+ * phones cannot see that.
+ */
+function RelatedObjects({ objectKey, state }: { readonly objectKey: string; readonly state: PageState }) {
   const { texts } = state;
   const related = useContext(RelatedKeys);
   const snapshot = snapshotOf(state);
-  const others = [...related].filter((key) => key !== of && snapshot.has(key));
+  const others = [...related].filter((key) => key !== objectKey && snapshot.has(key));
   if (others.length === 0) return null;
   return (
     <>
       <h3>{texts.related}</h3>
       <dl class="relations">
-        {groupByRelation(snapshot, of, others).map(([relation, keys]) => (
+        {groupByRelation(snapshot, objectKey, others).map(([relation, keys]) => (
           <Fragment key={relation}>
             <dt>{texts.relations[relation]}</dt>
             <dd>
@@ -65,11 +68,10 @@ function RelatedObjects({ of, state }: { readonly of: string; readonly state: Pa
 }
 
 /** Renders the ready count of a workload that is not waiting for anything. */
-function ReadyCount({ of, texts }: { readonly of: ObjectSummary; readonly texts: Texts }) {
-  if (of.kind === "Pod" || of.kind === "CronJob" || !("wanted" in of)) return null;
-  return (
-    <p class="answer">● {of.kind === "Job" ? texts.doneOf(of.ready, of.wanted) : texts.readyOf(of.ready, of.wanted)}</p>
-  );
+function ReadyCount({ of: object, texts }: { readonly of: ObjectSummary; readonly texts: Texts }) {
+  if (object.kind === "Pod" || object.kind === "CronJob" || !("wanted" in object)) return null;
+  const { kind, ready, wanted } = object;
+  return <p class="answer">● {kind === "Job" ? texts.doneOf(ready, wanted) : texts.readyOf(ready, wanted)}</p>;
 }
 
 /** Renders the details of the selected object. */
@@ -123,7 +125,7 @@ export function Details({
       ))}
       {lab?.course.terminal && object && <Commands objectKey={key} texts={texts} pasteCommand={actions.addTerminal} />}
       {object?.kind === "Pod" && <Log key={key} podKey={key} pod={object} texts={texts} follow={actions.followLog} />}
-      <RelatedObjects of={key} state={state} />
+      <RelatedObjects objectKey={key} state={state} />
       {objectEvents.length > 0 && (
         <>
           <h3>{texts.events}</h3>

@@ -13,7 +13,10 @@ interface AnswerProps {
   readonly state: PageState;
 }
 
-/** Shows each name that was tried, and the pod of each address. */
+/**
+ * Renders the result of a DNS lookup: each name that was tried, and each record with a link to the pod that has its IP
+ * address.
+ */
 function Answer({ of: { tried, answers, rule }, state }: AnswerProps) {
   const snapshot = snapshotOf(state);
   return (
@@ -46,7 +49,7 @@ interface DnsQueryFormProps {
 }
 
 export function DnsQueryForm({ state, actions }: DnsQueryFormProps) {
-  const { texts, namespace, dnsLookup: asked } = state;
+  const { texts, namespace, dnsLookup } = state;
   const submit = (event: TargetedSubmitEvent<HTMLFormElement>): void => {
     event.preventDefault();
     const { elements } = event.currentTarget;
@@ -80,7 +83,7 @@ export function DnsQueryForm({ state, actions }: DnsQueryFormProps) {
         ))}
       </select>{" "}
       <button type="submit">{texts.askNow}</button>
-      <div role="status">{asked && <Answer of={asked} state={state} />}</div>
+      <div role="status">{dnsLookup && <Answer of={dnsLookup} state={state} />}</div>
     </form>
   );
 }

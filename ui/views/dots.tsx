@@ -33,7 +33,7 @@ interface DotsProps {
   readonly texts: Texts;
 }
 
-/** Pods as small symbols. */
+/** Renders each pod as a small symbol. */
 export const Dots = ({ pods, texts }: DotsProps) => (
   <List class="dots">
     {pods.map(({ key, name, look }) => (

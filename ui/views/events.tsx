@@ -23,7 +23,7 @@ export function latestEvents(state: PageState, about?: string): EventSummary[] {
       (about === undefined ? isShown(event.namespace) && isNoteworthy(event) : event.about === about)
     )
       events.push(event);
-  // reversed first, so that within one second the latest Event comes first
+  // Reverse before the stable sort, so that Events with the same timestamp are also listed newest first.
   return events.reverse().sort((a, b) => b.last - a.last);
 }
 

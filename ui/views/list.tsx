@@ -9,8 +9,8 @@ interface ListProps {
 }
 
 /**
- * A list without bullets, rendered only if it has items. It sets its role, because Safari otherwise does not announce
- * such a list.
+ * Renders a list without bullets, or nothing if it is empty. The explicit `role` is needed because Safari does not
+ * announce a list without bullets to screen readers.
  */
 export const List = ({ as: Tag = "ul", label, children, ...more }: ListProps) =>
   toChildArray(children).length > 0 && (

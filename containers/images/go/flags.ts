@@ -1,4 +1,4 @@
-/** Flags as github.com/spf13/pflag reads them. */
+/** Parses command-line flags like github.com/spf13/pflag. */
 import { unsimulatedOrUnknown } from "../../kernel/unsimulated.js";
 
 export class FlagError extends Error {}
@@ -9,8 +9,10 @@ type GoFlags<T extends Defaults> = {
 };
 
 /** Parses a boolean like Go's strconv.ParseBool. Returns undefined if it is invalid. */
-const readBoolean = (text: string): boolean | undefined =>
-  /^(?:1|t|T|true|True|TRUE)$/.test(text) || (/^(?:0|f|F|false|False|FALSE)$/.test(text) ? false : undefined);
+function readBoolean(text: string): boolean | undefined {
+  if (/^(?:1|t|T|true|True|TRUE)$/.test(text)) return true;
+  return /^(?:0|f|F|false|False|FALSE)$/.test(text) ? false : undefined;
+}
 
 /** Parses flags. `shorthands` maps shorthand letters to long names. Throws FlagError. */
 export function readFlags<T extends Defaults>(

@@ -82,7 +82,7 @@ export function readListeners(files: ProcessFiles): readonly Listener[] {
       createTlsContext(identity);
     } catch (error) {
       if (!(error instanceof TlsError)) throw error;
-      // the real httpd writes the reason only to its error log
+      // Omit the cause, because the real httpd writes it only to its error log.
       throw new HttpdConfigError("AH00016: Configuration Failed\n");
     }
     return { port, root, identity };

@@ -12,7 +12,7 @@ export interface MongoRequest {
   readonly command: MongoDocument;
 }
 
-/** The server does not answer. */
+/** Thrown if the server closes the connection without replying. */
 export class MongoNetworkError extends Error {}
 
 export class MongoClient {

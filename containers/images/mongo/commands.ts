@@ -136,7 +136,8 @@ export const WRITES: Readonly<Record<string, MongoHandler>> = {
   create(call) {
     if (call.server.store.collections.has(collectionNamespace(call)))
       throw new MongoError("BadValue", `Collection ${collectionNamespace(call)} already exists.`);
-    // Create the collection by logging the deletion of a nonexistent document.
+    // Create an empty collection by writing the deletion of a nonexistent document. Any change with a key creates its
+    // collection.
     call.server.write([{ collection: collectionNamespace(call), key: "" }]);
     return { ok: 1 };
   },

@@ -1,4 +1,7 @@
-/** The compiler that built nginx, by the first 1.x minor version that used it. Source: logs of nginx:1.21 to 1.29. */
+/**
+ * The compilers that built nginx, as pairs of the first 1.x minor version that used a compiler and its version text.
+ * Source: logs of nginx:1.21 to 1.29.
+ */
 const DEBIAN = [
   [29, "gcc 14.2.0 (Debian 14.2.0-19) "],
   [25, "gcc 12.2.0 (Debian 12.2.0-14) "],

@@ -4,7 +4,10 @@ import { DIRECTIVES } from "./directives.js";
 
 interface DirectiveRule {
   readonly blocks: ReadonlySet<string>;
-  /** The allowed arguments: `12` is one or two, `1+` at least one, `flag` is `on` or `off`, and `{` adds a block. */
+  /**
+   * The allowed arguments. Each digit is an allowed count, so `12` means one or two. `1+` means at least one, `flag`
+   * means `on` or `off`, and a final `{` means that a block follows.
+   */
   readonly syntax: string;
 }
 
@@ -17,7 +20,10 @@ for (const [blocks, forms] of Object.entries(DIRECTIVES))
 /** Blocks whose contents are not validated. */
 const UNCHECKED_BLOCKS = new Set(["types", "map", "geo", "split_clients", "charset_map", "mail", "stream"]);
 
-/** Source: ngx_conf_file.c ngx_conf_handler, ngx_conf_set_flag_slot. */
+/**
+ * Returns nginx's error message if a directive is unknown, not allowed in `context`, or has invalid arguments. Source:
+ * ngx_conf_file.c ngx_conf_handler, ngx_conf_set_flag_slot.
+ */
 function validateDirective({ name, args, block }: NginxDirective, context: string): string | undefined {
   const candidates = rules.get(name);
   if (!candidates) return `unknown directive "${name}"`;

@@ -1,4 +1,4 @@
-/** Finds the directives that change what a real nginx does, and have no effect here. */
+/** Finds the directives that would affect a real nginx but are not simulated. */
 import type { NginxDirective } from "./config.js";
 
 const IMPLEMENTED = new Set(

@@ -81,7 +81,8 @@ export function expand(
     const { site, request } = context;
     const scopes = [selectLocation(site, request.path)?.directives ?? [], site.outerDirectives.at(-1) ?? []];
     const set = scopes.flat().find((directive) => directive.name === "set" && directive.args[0] === `$${name}`);
-    // Expand the variable as empty within its own value, to stop infinite recursion.
+    // While expanding a variable's value, treat references to that same variable as empty. This prevents infinite
+    // recursion.
     return set ? expand(set.args[1] ?? "", context, { ...extraVariables, [name]: "" }) : "";
   });
 }
@@ -196,12 +197,13 @@ export function handleLocation(context: NginxRequest): LocationResult {
   if (context.isSecure && !request.isSecure) return { status: HTTP_TO_HTTPS };
   const location = selectLocation(site, request.path);
   const defaultType = effectiveDirectives(site, location, "default_type")[0]?.args[0] ?? "text/plain";
+  // A `return` in the `server` block takes precedence over one in the location.
   const returnDirective =
     site.outerDirectives.at(-1)?.find(({ name }) => name === "return") ??
     location?.directives.find(({ name }) => name === "return");
   if (returnDirective) return { ...handleReturn(context, returnDirective, defaultType), location };
   const pass = location?.directives.find(({ name }) => name === "proxy_pass");
-  // The status is a placeholder, because the caller proxies the request.
+  // This status is never sent. The caller sees `pass`, and proxies the request instead.
   if (pass) return { status: 502, location, pass };
   if (request.method !== "GET" && request.method !== "HEAD") return { status: 405, location };
   const [tryFilesDirective] = effectiveDirectives(site, location, "try_files");
@@ -214,8 +216,8 @@ export function handleLocation(context: NginxRequest): LocationResult {
 }
 
 /**
- * The response of `error_page 404 /missing.html`, or `error_page 497 https://$host$request_uri`. Source:
- * ngx_http_send_error_page.
+ * Builds the response for a matching `error_page` directive, which names either a local page or a redirect URL. Returns
+ * undefined if none matches, or if the page cannot be served. Source: ngx_http_send_error_page.
  */
 function errorPage(
   context: NginxRequest,

@@ -5,7 +5,10 @@ export interface NginxLocation {
   readonly kind: "prefix" | "exact" | "regex";
   readonly path: string;
   readonly regex?: RegExp;
-  /** `^~`: regular expressions are not tried after this match. */
+  /**
+   * Whether the location has the `^~` modifier. If it is the longest matching prefix, regular expressions are not
+   * tried.
+   */
   readonly isFinal?: boolean;
   readonly directives: readonly NginxDirective[];
 }
@@ -123,8 +126,8 @@ export function effectiveDirectives(
 }
 
 /**
- * Finds an exact location, else the longest prefix, unless a regular expression matches. Source:
- * ngx_http_core_find_location.
+ * Selects the location for a path. An exact match wins, then the first matching regular expression, then the longest
+ * prefix. A longest prefix marked `^~` wins over regular expressions. Source: ngx_http_core_find_location.
  */
 export function selectLocation({ locations }: NginxSite, path: string): NginxLocation | undefined {
   const exact = locations.find((location) => location.kind === "exact" && location.path === path);

@@ -7,7 +7,10 @@ import { logTime } from "./messages.js";
 export const notice = (process: Process, text: string, level = "notice"): Promise<void> =>
   process.stderr.write(`${logTime(process.now())} [${level}] ${process.pid}#${process.pid}: ${text}\n`);
 
-/** During startup, nginx writes errors to stderr as well as to its log. Source: ngx_log.c ngx_log_error_core. */
+/**
+ * Logs a startup error twice, because during startup nginx writes errors both to its log and to stderr. Source:
+ * ngx_log.c ngx_log_error_core.
+ */
 export async function logStartupError(process: Process, text: string, level = "emerg"): Promise<void> {
   await notice(process, text, level);
   await process.stderr.write(`nginx: [${level}] ${text}\n`);
@@ -23,7 +26,7 @@ const TEMP_FOLDERS_BY_DIRECTIVE = {
 const CACHE = "/var/cache/nginx";
 const ERRNO: Readonly<Record<string, number>> = { ENOENT: 2, EIO: 5, EACCES: 13, ENOTDIR: 20, EROFS: 30 };
 
-/** Converts a failed system call to NginxConfigError. */
+/** Runs `work`, and converts a SystemError to a NginxConfigError that names the system call and the path. */
 function withSyscallError(call: string, path: string, work: () => void): void {
   try {
     work();
@@ -50,7 +53,7 @@ export function writePid({ files, pid }: Process, config: readonly NginxDirectiv
   withSyscallError("open", pidFile(config), () => files.write(pidFile(config), `${pid}\n`));
 }
 
-/** Another program listens at these addresses. */
+/** Thrown if another program is already listening on these addresses. */
 export class AddressesTaken extends Error {
   constructor(readonly addresses: readonly string[]) {
     super("in use");

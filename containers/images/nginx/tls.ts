@@ -14,7 +14,9 @@ const OPEN_ERRORS: Readonly<Record<string, readonly [number: string, fault: stri
   EACCES: ["8000000D", "error:10080002:BIO routines::system lib"],
 };
 
-/** The text that OpenSSL appends to a message, by the reason after the message's last `::`. */
+/**
+ * Extra text that OpenSSL appends to some error messages. The key is the message's reason, which follows its last `::`.
+ */
 const MESSAGE_SUFFIXES: Readonly<Record<string, string>> = {
   "no start line": ":Expecting: TRUSTED CERTIFICATE",
   unsupported: ":No supported data to decode. Input type: PEM",
@@ -40,7 +42,7 @@ function load(files: ProcessFiles, part: "cert" | "key", path: string): Uint8Arr
   const operation = `cannot load ${PART_LABELS[part]} "${path}": `;
   let text: Uint8Array;
   try {
-    // a folder can be opened, but has no text
+    // Treat a directory as an empty file, because opening it succeeds but yields no data.
     text = files.kind(path) === "directory" ? new Uint8Array() : files.read(path);
   } catch (error) {
     if (!(error instanceof SystemError)) throw error;
@@ -71,7 +73,7 @@ function loadSiteIdentity(files: ProcessFiles, site: NginxSite): TlsIdentity | u
   return identities[0];
 }
 
-/** The certificate of each TLS port. Throws NginxConfigError. */
+/** Loads the certificates for each TLS port. Throws NginxConfigError. */
 export function loadPortIdentities(files: ProcessFiles, sites: readonly NginxSite[]): ReadonlyMap<number, TlsIdentity> {
   const identityBySite = new Map(sites.map((site) => [site, loadSiteIdentity(files, site)] as const));
   const ports = new Set(sites.flatMap((site) => site.securePorts));

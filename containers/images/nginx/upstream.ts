@@ -89,8 +89,8 @@ export async function resolveUpstreams(process: Process, config: readonly NginxD
 }
 
 /**
- * Resolves a `proxy_pass` host that contains variables, on each request and without the search list. Returns an error
- * message on failure.
+ * Resolves the host of a `proxy_pass` URL that contains variables. This happens on every request, and does not use the
+ * DNS search list. Returns an error message on failure.
  */
 async function resolveUpstream(
   { site, process }: NginxRequest,
@@ -195,7 +195,8 @@ export async function proxyRequest(
   const afterPrefix = request.target.startsWith(locationPrefix)
     ? request.target.slice(locationPrefix.length)
     : request.target;
-  // A path in `proxy_pass` replaces the location's prefix or, if the URL has variables, the whole request URI.
+  // If the `proxy_pass` URL has a path, that path replaces the location's prefix. If the URL also has variables, the
+  // path replaces the whole request URI.
   let uri = request.target;
   if (target.uri !== "") uri = isStaticUrl ? target.uri + afterPrefix : target.uri;
   const headers = headersFor(context, location, target.host);
@@ -232,7 +233,8 @@ function toProxiedResponse(
   body: Buffer,
 ): LocationResult {
   const headers: Record<string, string | string[]> = {};
-  // rewrites upstream redirects to this location, as `proxy_redirect default` does
+  // A redirect that points at the upstream server is rewritten to point at this location, as with `proxy_redirect
+  // default`.
   const upstreamPrefix = `${target.scheme}://${target.host}${target.uri || (location?.path ?? "/")}`;
   const isRewritten =
     location !== undefined && effectiveDirectives(site, location, "proxy_redirect")[0]?.args[0] !== "off";

@@ -1,4 +1,7 @@
-/** The settings of a Redis server: defaults, then a file, then arguments. Source: config.c. */
+/**
+ * The settings of a Redis server. A config file overrides the defaults, and command-line arguments override the file.
+ * Source: config.c.
+ */
 
 import type { ProcessFiles } from "../../files/files.js";
 import { wildcard } from "../../shell/wildcard.js";
@@ -44,8 +47,8 @@ const DEFAULTS: Readonly<Record<string, string>> = {
   timeout: "0",
 };
 /**
- * Settings that are stored but have no effect. Each pattern matches the values that agree with how the simulated server
- * behaves anyway.
+ * Settings that are stored but have no effect. A value that matches the pattern is not reported as ignored, because the
+ * simulated server already behaves that way.
  */
 const ONLY_STORED: Readonly<Record<string, RegExp>> = {
   bind: /\*|0\.0\.0\.0/,
@@ -95,14 +98,17 @@ export class RedisConfig {
     return this.values.has(normalizeName(word));
   }
 
-  /** The settings that were given, and have no effect. */
+  /** Returns the names of the settings that the user set but that are not simulated. */
   ignored(): string[] {
     const isIgnored = (name: string): boolean =>
       !Object.hasOwn(DEFAULTS, name) || (Object.hasOwn(ONLY_STORED, name) && !ONLY_STORED[name].test(this.get(name)));
     return [...this.explicitNames].filter(isIgnored);
   }
 
-  /** Lists the names and values that match a pattern. Renamed settings appear under both names. */
+  /**
+   * Returns the settings whose names match a glob pattern, as alternating names and values. A name that contains
+   * "replica" is also matched under its old spelling with "slave".
+   */
   matching(pattern: string): string[] {
     const isSelected = wildcard(pattern.toLowerCase());
     return [...this.values].flatMap(([name, value]) => {
@@ -111,7 +117,7 @@ export class RedisConfig {
     });
   }
 
-  /** Applies a line of a file, or an option. */
+  /** Applies one setting from a config file or the command line. */
   private put(word: string, words: readonly string[]): void {
     const name = normalizeName(word);
     const text = words.map(unquote).join(" ");

@@ -30,7 +30,10 @@ export function formatReply(reply: RedisReply, indent = ""): string {
     .join("");
 }
 
-/** The raw format for scripts: a binary string without a trailing newline. */
+/**
+ * Formats a reply in the raw form that scripts get. The result has one character per byte, and only errors end in a
+ * newline.
+ */
 export function formatRawReply(reply: RedisReply): string {
   if (reply instanceof StatusReply) return reply.text;
   if (reply instanceof RedisError) return `${reply.message}\n`;

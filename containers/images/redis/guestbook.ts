@@ -1,6 +1,6 @@
 /**
- * The page of Kubernetes' guestbook tutorial, which writes to a leader and reads from followers. The real one is
- * written in PHP.
+ * The web frontend of Kubernetes' guestbook tutorial. It writes to the Redis leader and reads from the followers. The
+ * real frontend is written in PHP.
  */
 import type { Process, Program } from "../../program.js";
 import { accessLine } from "../nginx/messages.js";

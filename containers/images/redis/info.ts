@@ -12,7 +12,10 @@ function formatBytes(bytes: number): string {
   return powerOf1024 === 0 ? `${bytes}B` : `${(bytes / 1024 ** powerOf1024).toFixed(2)}${" KMG"[powerOf1024]}`;
 }
 
-/** How often a master pings its replicas. Only used in the report. Source: repl-ping-replica-period. */
+/**
+ * The interval at which a real master pings its replicas. It is used only to compute `master_last_io_seconds_ago`.
+ * Source: repl-ping-replica-period.
+ */
 const PING_SECONDS = 10;
 
 function replication({ link, stream, replicas, process, config }: RedisServer): InfoSection {
@@ -74,15 +77,15 @@ const SECTIONS: Readonly<Record<string, (server: RedisServer) => InfoSection>> =
     executable: "/data/redis-server",
     config_file: process.args[1]?.startsWith("-") ? "" : (process.args[1] ?? ""),
   }),
-  Clients: ({ sessions, replicas, config, blockedClients: waiting }) => ({
+  Clients: ({ sessions, replicas, config, blockedClients }) => ({
     connected_clients: sessions.size - replicas.list().length,
     maxclients: config.get("maxclients"),
-    blocked_clients: waiting.size,
+    blocked_clients: blockedClients.size,
   }),
-  Memory: ({ dataSize: memory, totalMemory: used, config }) => ({
-    used_memory: used,
-    used_memory_human: formatBytes(used),
-    used_memory_dataset: memory,
+  Memory: ({ dataSize, totalMemory, config }) => ({
+    used_memory: totalMemory,
+    used_memory_human: formatBytes(totalMemory),
+    used_memory_dataset: dataSize,
     maxmemory: config.get("maxmemory"),
     maxmemory_human: formatBytes(Number(config.get("maxmemory"))),
     maxmemory_policy: config.get("maxmemory-policy"),

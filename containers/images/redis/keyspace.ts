@@ -56,7 +56,7 @@ export class RedisKeyspace {
     return undefined;
   }
 
-  /** The items that have not expired. */
+  /** Removes the expired entries, and returns the rest. */
   entries(): Map<string, RedisEntry> {
     if (this.expiringKeyCount > 0) for (const key of this.items.keys()) this.find(key);
     return this.items;
@@ -85,7 +85,7 @@ export class RedisKeyspace {
   hash = (key: string): Hash | undefined => this.getTyped(key, Hash);
   scores = (key: string): Scores | undefined => this.getTyped(key, Scores);
 
-  /** Replaces any existing value. */
+  /** Stores a value, replacing any existing value and expiry time. */
   put(key: string, data: RedisData, until?: number): void {
     this.drop(key);
     this.items.set(key, { data, until });

@@ -5,8 +5,8 @@ export type RedisLogLevel = "*" | "#";
 export type RedisLog = (level: RedisLogLevel, text: string) => void;
 
 /**
- * Writes `1:M 02 Jan 2026 03:04:05.678 * text`. The role is C for a child, M for a master and S for a replica. Writes
- * are not awaited, but stay in order.
+ * Creates a logger for lines such as `1:M 02 Jan 2026 03:04:05.678 * text`. The role is C for a child, M for a master
+ * and S for a replica. Writes are not awaited, but stay in order.
  */
 export function createLogger(process: Process, role: () => "C" | "M" | "S"): RedisLog {
   const sink = process.descriptors.get(1)?.sink;

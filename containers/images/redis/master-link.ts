@@ -15,7 +15,7 @@ type LinkState = "connect" | "connecting" | "sync" | "connected";
 
 const RECONNECT_MS = 1000;
 
-/** The connection has ended, or the master refuses it. */
+/** Thrown if the connection to the master ends, or the master rejects the handshake. */
 class LinkLostError extends Error {}
 
 export class ReplicationLink {
@@ -51,8 +51,10 @@ export class ReplicationLink {
       }
       log("*", `Connecting to MASTER ${master.host}:${master.port}`);
       const wasConnected = await this.connectOnce(master);
-      if (wasConnected && this.master === master) log("*", `Reconnecting to MASTER ${master.host}:${master.port}`);
-      else if (this.master === master) await process.sleep(RECONNECT_MS);
+      // If the master was changed in the meantime, switch to the new one immediately.
+      if (this.master !== master) continue;
+      if (wasConnected) log("*", `Reconnecting to MASTER ${master.host}:${master.port}`);
+      else await process.sleep(RECONNECT_MS);
     }
   }
 
@@ -61,7 +63,7 @@ export class ReplicationLink {
     const { process, log } = this.server;
     this.state = "connecting";
     try {
-      // the name is resolved each time, as a new pod has another address
+      // Resolve the host name on every attempt, because the master's IP address changes if its pod is replaced.
       this.connection = await connect(process, master.host, master.port);
       log("*", "MASTER <-> REPLICA sync started");
       log("*", "Non blocking connect for SYNC fired the event.");
@@ -132,12 +134,12 @@ export class ReplicationLink {
     }
     this.state = "connected";
     this.downSince = undefined;
-    const master = new RedisSession(this.server, 0);
-    master.isMaster = true;
+    const masterSession = new RedisSession(this.server, 0);
+    masterSession.isMaster = true;
     for (;;) {
-      // the master waits for the first acknowledgement
+      // Acknowledge before reading, because the master waits for a first acknowledgement.
       await output.write(encode(["REPLCONF", "ACK", String(stream.offset)]));
-      do this.apply(master, await nextReply());
+      do this.apply(masterSession, await nextReply());
       while (reader.pendingReplies.length > 0);
       await process.turn();
     }

@@ -18,7 +18,7 @@ export type ResponseKind = "success" | "delegation" | "nxdomain" | "nodata" | "f
 
 const RRSIG = 46;
 const ANY = 255;
-/** The offset of a signature's times in its record (RFC 4034, section 3.1). */
+/** The byte offsets of the expiration and inception times in an RRSIG record (RFC 4034, section 3.1). */
 const EXPIRATION_OFFSET = 8;
 const INCEPTION_OFFSET = 12;
 /** The TTL in seconds for answers without one. Source: CoreDNS plugin/pkg/dnsutil MinimalDefaultTTL. */
@@ -76,7 +76,10 @@ function answersQuestion(
   return end !== undefined && hasRecord(end, (actual) => actual === type);
 }
 
-/** Classifies a response for caching. If `signed` is set, checks signature validity against `now`, in seconds. */
+/**
+ * Classifies a response for caching. If `dnssecOk` is set, checks the validity period of signatures against `now`,
+ * which is in seconds.
+ */
 export function classifyResponse(
   answer: DnsAnswer,
   name: string,
@@ -106,7 +109,8 @@ export function classifyResponse(
 /** Whether an answer may be cached. Source: CoreDNS plugin/cache key. */
 export function isCacheable(answer: DnsAnswer, kind: ResponseKind, name: string, question: DnsQuestion): boolean {
   if (answer.tc || kind === "other") return false;
-  // without a SOA there is no TTL for the missing name, nor for the target of an alias (RFC 2308, section 5)
+  // A negative answer takes its TTL from the SOA record (RFC 2308, section 5). Without one, neither a missing name nor
+  // a CNAME with a missing target can be cached.
   if (kind === "nxdomain") return hasType(answer.authorities, TYPE.SOA);
   return kind !== "success" || answer.answers.length === 0 || answersQuestion(answer, name, question);
 }

@@ -20,7 +20,7 @@ export interface CacheLimits {
   readonly except: readonly string[];
 }
 
-/** The settings of `cache`. Zones in lower case, without the trailing dot. */
+/** The settings of the `cache` plugin. Zone names are in lower case, without the trailing dot. */
 export interface CacheOptions {
   readonly zones: readonly string[];
   readonly success: CacheLimits;
@@ -41,8 +41,8 @@ export interface CacheOptions {
 }
 
 /**
- * CoreDNS splits a cache into this many equal shards of at least four answers, and rounds its capacity to match
- * (plugin/pkg/cache).
+ * CoreDNS splits a cache into this many equal shards, each of which holds at least four answers (plugin/pkg/cache). The
+ * capacity is therefore rounded to a multiple of this number.
  */
 const SHARDS = 256;
 const roundCapacity = (requested: number): number => SHARDS * Math.max(4, Math.floor(requested / SHARDS));
@@ -136,7 +136,10 @@ const PROPERTIES: PropertyReaders<typeof DEFAULTS> = {
   },
 };
 
-/** Reads a `cache` directive of a block for `zones`. Throws CorefileError. Source: CoreDNS plugin/cache/setup.go. */
+/**
+ * Parses a `cache` directive. `zones` are the zones of the server block, which apply if the directive names none.
+ * Throws CorefileError. Source: CoreDNS plugin/cache/setup.go.
+ */
 export function cacheOptions(directive: CorefileDirective, zones: readonly string[]): CacheOptions {
   const [first, ...rest] = directive.args;
   let options = DEFAULTS;

@@ -38,8 +38,8 @@ const withTtl = (records: readonly ResourceRecord[], ttl: number): ResourceRecor
   records.map((record) => ({ ...record, ttl }));
 
 /**
- * The answer with this TTL on all records. EDNS options from another server are removed, because they are not meant for
- * the client.
+ * Returns a copy of the answer with `ttl` set on all records. The copy omits the upstream server's EDNS options,
+ * because they are not meant for the client.
  */
 const withAnswerTtl = (answer: DnsAnswer, ttl: number): DnsAnswer => ({
   // TTLs count down, so the response cache (dns/exchange.ts) must not reuse the answer unchanged.
@@ -71,11 +71,13 @@ export function cache(options: CacheOptions, now: () => number, counters: CacheC
   const lookup = (key: string, time: number): DnsCacheItem | undefined => {
     const positiveItem = positive.get(key);
     const negativeItem = negative.get(key);
-    // a good answer is preferred to a cached failure, because failures are temporary
+    // The negative entry takes precedence, unless it is a SERVFAIL and a positive entry is also usable. Such failures
+    // are temporary.
     if (isUsable(negativeItem, time) && !(negativeItem.answer.rcode === RCODE.SERVFAIL && isUsable(positiveItem, time)))
       return negativeItem;
     return isUsable(positiveItem, time) ? positiveItem : undefined;
   };
+  /** Counts a lookup as a hit or a miss in the metrics, and returns `found` unchanged. */
   const recordLookup = (key: string, found: DnsCacheItem | undefined): DnsCacheItem | undefined => {
     counters.requests();
     if (found) counters.hits(found === negative.get(key) ? "denial" : "success");
@@ -109,6 +111,7 @@ export function cache(options: CacheOptions, now: () => number, counters: CacheC
     const targetCache = type === "denial" ? negative : positive;
     const hasEvicted = targetCache.put(key, item);
     if (hasEvicted) counters.evictions(type);
+    // Remove any negative entry, because `lookup` would prefer it to the refreshed answer.
     if (type === "success" && isRefresh) negative.delete(key);
     counters.entries(positive.size, negative.size);
     return item;
@@ -137,7 +140,7 @@ export function cache(options: CacheOptions, now: () => number, counters: CacheC
     isRefresh: boolean,
   ): DnsAnswer => {
     if (isBareError(answer)) {
-      // if a plugin failed, the failure is cached, but not its message
+      // If a plugin failed, cache a plain SERVFAIL without the error message.
       if (answer.error !== undefined && answer.rcode === RCODE.SERVFAIL && options.failureTtl > 0) {
         store(
           key,
@@ -167,8 +170,10 @@ export function cache(options: CacheOptions, now: () => number, counters: CacheC
     const onRefreshed = (answer: DnsAnswer): void => {
       item.refreshing = false;
       const isExpired = remainingTtl(item, now()) <= 0;
+      // If the refresh failed, keep the stale answer instead of caching the failure.
       if (isExpired && answer.rcode !== RCODE.NOERROR && answer.rcode !== RCODE.NXDOMAIN) return;
       cacheResponse(key, request, answer, dnssecOk, true);
+      // Carry the hit count over to the new item, so that it still qualifies for prefetching.
       const renewed = negative.get(key) ?? positive.get(key);
       if (renewed && renewed !== item) {
         renewed.hits = item.hits;

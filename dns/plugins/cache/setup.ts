@@ -4,7 +4,7 @@ import type { PluginSetup, SetupContext } from "../../plugin.js";
 import { cacheOptions } from "./options.js";
 import { type CacheCounters, cache } from "./serve.js";
 
-/** Counters with CoreDNS's names. Source: plugin/cache/metrics.go. */
+/** Creates the cache's metric counters, with the same names as in CoreDNS. Source: plugin/cache/metrics.go. */
 function createCounters({ metrics, server }: SetupContext, zones: readonly string[]): CacheCounters {
   const labels = { server, zones: zones.map((zone) => `${zone}.`).join(","), view: "" };
   const labelsWithType = (type: string): Readonly<Record<string, string>> => ({
@@ -13,7 +13,9 @@ function createCounters({ metrics, server }: SetupContext, zones: readonly strin
     zones: labels.zones,
     view: "",
   });
-  /** Looks a series up on first use only, because the lookup takes longer than answering a query. */
+  /**
+   * Looks up a metric series on first use and then reuses it, because the lookup takes longer than answering a query.
+   */
   const lazily = (create: () => Counter): (() => Counter) => {
     let series: Counter | undefined;
     return () => (series ??= create());

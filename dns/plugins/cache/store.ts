@@ -6,10 +6,10 @@ export interface DnsCacheItem {
   readonly storedAt: number;
   /** The answer's TTL when it was cached, in seconds. */
   readonly ttl: number;
-  /** The number of queries, and the time of the last one in milliseconds. */
+  /** The number of recent queries for this answer. `lastHitAt` is the time of the latest one, in milliseconds. */
   hits: number;
   lastHitAt: number;
-  /** A new answer has been requested. */
+  /** Whether a background refresh of this answer is in progress. */
   refreshing: boolean;
 }
 
@@ -18,15 +18,15 @@ export const remainingTtl = ({ ttl, storedAt }: DnsCacheItem, now: number): numb
   ttl - Math.floor((now - storedAt) / 1000);
 
 /**
- * Counts a query, and starts again at one if the last was more than `windowMs` ms ago. Source: CoreDNS
- * plugin/cache/freq.
+ * Counts a query for the item. The count restarts at 1 if the previous query was more than `windowMs` ago. Source:
+ * CoreDNS plugin/cache/freq.
  */
 export function recordHit(item: DnsCacheItem, windowMs: number, now: number): void {
   item.hits = item.lastHitAt < now - windowMs ? 1 : item.hits + 1;
   item.lastHitAt = now;
 }
 
-/** The items by key. When it is full, the oldest item is removed. */
+/** A cache of DNS answers with a fixed capacity. When the cache is full, the oldest item is evicted. */
 export class DnsCache {
   readonly #items = new Map<string, DnsCacheItem>();
 

@@ -7,7 +7,7 @@ export interface Consolidation {
   readonly patternText: string;
   readonly period: { readonly ms: number; readonly text: string };
   readonly level: DnsLogLevel;
-  /** The first error is reported at once. */
+  /** Whether the first error of each period is logged immediately. */
   readonly showFirst: boolean;
 }
 

@@ -43,7 +43,8 @@ const scheduleFlush: ScheduleFlush = (run, ms) => {
 };
 
 /**
- * `errors [stdout] { stacktrace; consolidate … }`; `stacktrace` has no effect. Source: CoreDNS plugin/errors/setup.go.
+ * Sets up the `errors [stdout] { stacktrace; consolidate … }` directive. `stacktrace` is accepted but has no effect.
+ * Source: CoreDNS plugin/errors/setup.go.
  */
 export const setup: PluginSetup = (directive, { print }, directives) => {
   requireOnce(directives);

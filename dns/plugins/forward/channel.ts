@@ -5,7 +5,7 @@ import { addLengthPrefix, readFrames } from "../../wire/frames.js";
 /** A connection to an upstream server, for one query at a time. Timeouts use real time, not the cluster's clock. */
 export interface Channel {
   send(message: Buffer): void;
-  /** Called with each message; the code that waits for an answer sets it. */
+  /** Called with each message received. The sender of a query sets this handler to get the reply. */
   onMessage: (message: Buffer) => void;
   /** Called when the channel becomes unusable. There is no error if the peer closed it. */
   onEnd: (error?: Error) => void;
@@ -41,7 +41,7 @@ export function openUdp(endpoint: UpstreamAddress): Promise<Channel> {
     socket.once("error", reject);
     socket.connect(endpoint.port, endpoint.host, (error?: Error) => {
       socket.removeListener("error", reject);
-      // from here on, an error means that no server listens there
+      // Once the socket is connected, an error means that no server is listening at the endpoint.
       socket.on("error", (reason) => channel.onEnd(networkError("read udp", endpoint, reason)));
       if (error) {
         socket.close();

@@ -17,7 +17,10 @@ import { normalizeZone, parseZones, splitHostPort, splitTransport } from "../../
 import { rcodeNumber } from "../../wire/rcodes.js";
 import { formatHostPort, type UpstreamAddress } from "./channel.js";
 
-/** The settings of one `forward`. Durations in milliseconds; zones in lower case, without the trailing dot. */
+/**
+ * The settings of one `forward` directive. Durations are in milliseconds. Zone names are in lower case, without the
+ * trailing dot.
+ */
 export interface ForwardOptions {
   /** The zone whose names are forwarded. */
   readonly from: string;
@@ -38,10 +41,10 @@ export interface ForwardOptions {
   readonly readTimeout: number;
   /** The maximum number of concurrent queries, or 0 for no limit. */
   readonly maxConcurrent: number;
-  /** Response codes after which the next `forward` is asked. */
+  /** The response codes that cause the query to be passed to the next `forward` directive. */
   readonly next: readonly number[];
   readonly nextOnNodata: boolean;
-  /** Response codes after which the next server is asked. */
+  /** The response codes that cause the query to be retried on the next upstream server. */
   readonly failover: readonly number[];
   /** Fails at once if all servers are down. */
   readonly failfast: boolean;
@@ -165,7 +168,10 @@ const propertyError = (property: CorefileDirective): CorefileError =>
     ? new CorefileError(property.line, `${property.name} is not supported; other servers are asked over UDP and TCP`)
     : unknownProperty(property);
 
-/** The servers in a file like /etc/resolv.conf. Throws CoreDNS's error messages. */
+/**
+ * Reads the name servers from a file in resolv.conf format. If the file cannot be read, throws an error with CoreDNS's
+ * wording.
+ */
 function readNameservers(file: string): UpstreamAddress[] {
   let text: string;
   try {

@@ -17,7 +17,9 @@ export interface ForwardContext {
   }[];
   /** Returns a random number in [0, 1). */
   readonly random: () => number;
-  /** The real time in milliseconds, because it measures the real network. */
+  /**
+   * Returns the real time in milliseconds. The cluster's clock is not used, because queries go over the real network.
+   */
   readonly now: () => number;
   /** Counts a query that arrived while all servers were down. */
   countAllDown(): void;
@@ -42,7 +44,10 @@ function shuffle(servers: readonly ForwardServer[], random: () => number): Forwa
   return shuffled;
 }
 
-/** The order in which servers are asked. Source: CoreDNS plugin/forward/policy.go. */
+/**
+ * Creates a function that is called for each query, and returns the servers in the order in which to try them. Source:
+ * CoreDNS plugin/forward/policy.go.
+ */
 export function createServerOrder(
   policy: ForwardOptions["policy"],
   servers: readonly ForwardServer[],
@@ -128,11 +133,13 @@ function createForwarder(
     const queryOver = async (transport: UpstreamProtocol): Promise<DnsReply> => {
       const startedAt = now();
       const reply = await server.upstream.query(encodeUpstreamQuery(request, random), transport);
+      // A UDP reply that was merely cut short is not an error. It is treated as truncated.
       if (reply.malformed && (transport === "tcp" || !reply.short)) throw new Error("dns: bad answer");
       server.observe(rcodeOf(reply), (now() - startedAt) / 1000);
       return reply;
     };
     const reply = await queryOver(protocol);
+    // With `prefer_udp`, repeat a truncated query over TCP. Otherwise, the client gets the truncated reply.
     return isTruncated(reply) && options.preferUdp && protocol === "udp" ? queryOver("tcp") : reply;
   };
 

@@ -8,7 +8,10 @@ import { createUpstream, type UpstreamCounters } from "./upstream.js";
 
 const CONNECTION_CACHE_HELP = "Counter of connection cache";
 
-/** Counters with CoreDNS's names. Source: plugin/pkg/proxy/metrics.go, plugin/forward/metrics.go. */
+/**
+ * Creates the metric counters for the upstream server `to`, with the same names as in CoreDNS. Source:
+ * plugin/pkg/proxy/metrics.go, plugin/forward/metrics.go.
+ */
 function createCounters(
   { metrics }: SetupContext,
   to: string,

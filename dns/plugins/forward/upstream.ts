@@ -34,8 +34,8 @@ interface IdleConnection {
 }
 
 /**
- * The time limit for opening a connection, which equals that of a whole query. Source: CoreDNS plugin/pkg/proxy
- * maxDialTimeout.
+ * The timeout for opening a connection. It is the same as the deadline for a whole query. Source: CoreDNS
+ * plugin/pkg/proxy maxDialTimeout.
  */
 const DIAL_MS = 5000;
 
@@ -84,6 +84,7 @@ export function createUpstream(
   const idle: Record<UpstreamProtocol, IdleConnection[]> = { udp: [], tcp: [] };
   let stopped = false;
 
+  /** Returns a connection to the idle pool. Closes it instead if the pool is full or the client has stopped. */
   const release = (protocol: UpstreamProtocol, channel: Channel, openedAt: number): void => {
     const pooled = idle[protocol];
     if (stopped || (options.maxIdle > 0 && pooled.length >= options.maxIdle)) {
@@ -102,6 +103,7 @@ export function createUpstream(
     channel.onEnd = evict;
     pooled.push(connection);
   };
+  /** Takes a connection from the idle pool, closing those that it finds to be older than `maxAge`. */
   const acquire = (protocol: UpstreamProtocol): IdleConnection | undefined => {
     for (;;) {
       const connection = idle[protocol].shift();
@@ -127,7 +129,8 @@ export function createUpstream(
           release(protocol, channel, pooled?.openedAt ?? performance.now());
           return reply;
         } catch (error) {
-          // the other side may close unused channels at any time, so this is not a failure of the server
+          // The server may close an idle connection at any time. If that happened to a pooled connection, retry with
+          // another one instead of failing.
           if (!(pooled && error instanceof ConnectionClosedError)) throw error;
         }
       }

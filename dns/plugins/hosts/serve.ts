@@ -27,7 +27,10 @@ export interface HostsOptions {
 export interface HostsFile {
   /** The text of the file; undefined if it has not changed or cannot be read. */
   read(): Promise<string | undefined>;
-  /** Repeats a function in real time, because the file is not part of the cluster. Returns a function that stops it. */
+  /**
+   * Calls `run` every `ms` milliseconds, and returns a function that cancels the timer. It uses real time, because the
+   * hosts file is outside the cluster.
+   */
   every(ms: number, run: () => void): () => void;
   /** Reports that answers may have changed. */
   changed(): void;
@@ -73,7 +76,8 @@ export function hosts(options: HostsOptions, file: HostsFile): DnsPlugin {
       const { name } = request;
       const { type } = request.question;
       if (type === TYPE.PTR) {
-        // PTR questions are answered in all zones, and unknown addresses go to the next plugin
+        // PTR queries are answered even outside the configured zones. Queries for unknown addresses go to the next
+        // plugin.
         const found = ptrRecords(name);
         return found.length > 0 ? buildAnswer(request, RCODE.NOERROR, found) : next(request);
       }
@@ -83,6 +87,7 @@ export function hosts(options: HostsOptions, file: HostsFile): DnsPlugin {
       const isAddress = type === TYPE.A || type === TYPE.AAAA;
       if (!isAddress && options.fallthroughUnsupported && fallsThrough(name)) return next(request);
       const requestedAddresses = type === TYPE.A ? ipv4 : ipv6;
+      // A known name gets NOERROR, even if it has no record of the requested type.
       if (ipv4.length + ipv6.length > 0)
         return buildAnswer(request, RCODE.NOERROR, isAddress ? requestedAddresses : []);
       // Answer SERVFAIL, because NXDOMAIN needs a SOA record and a hosts file has none.

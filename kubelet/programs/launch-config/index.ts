@@ -1,5 +1,5 @@
 /**
- * All settings with which a container starts. Source: kubelet_pods.go GenerateRunContainerOptions,
+ * Builds the settings with which a container's program starts. Source: kubelet_pods.go GenerateRunContainerOptions,
  * kuberuntime_container.go generateContainerConfig.
  */
 
@@ -82,8 +82,8 @@ function resolvePidNamespace(
 }
 
 /**
- * Builds a container's config when its program starts, which can be long after the container did. `container` and
- * `snapshot` date from the container's start.
+ * Builds a container's launch config. Programs start lazily, so this may be called long after the container was
+ * reported as started. `container` and `snapshot` hold the spec and the inputs from that earlier time.
  */
 export function buildLaunchConfig(
   containerRuntime: ContainerRuntime,

@@ -1,7 +1,4 @@
-/**
- * The resource limits of a container for its runtime. Sources: kuberuntime_container_linux.go
- * generateLinuxContainerResources, pkg/kubelet/qos/policy.go.
- */
+/** Computes a container's cgroup limits and OOM score. */
 
 import { isSidecar } from "../../../api/kinds/core/pod/visit.js";
 import { amountOf } from "../../../api/kinds/resource-list.js";
@@ -15,7 +12,10 @@ type ResourceRequester = { readonly resources?: ResourceRequirements };
 const memoryRequest = ({ resources }: ResourceRequester): number =>
   quantityValue(amountOf(resources?.requests, "memory") ?? "0");
 
-/** Microseconds of cpu time in each 100 ms, at least 1000. Source: pkg/kubelet/cm/helpers_linux.go MilliCPUToQuota. */
+/**
+ * Converts millicores to a CPU quota, in microseconds per 100 ms period. The minimum quota is 1000. Source:
+ * pkg/kubelet/cm/helpers_linux.go MilliCPUToQuota.
+ */
 const milliCpuToQuota = (millis: number): number => Math.max(1000, millis * 100);
 /**
  * Converts millicores to cgroup CPU shares: 1024 per core, clamped to the range 2 to 262144. Source: MilliCPUToShares.
@@ -27,7 +27,8 @@ function oomScoreAdjust({ spec, status }: Pod, container: Container, nodeMemoryB
   if (spec.priorityClassName === "system-node-critical" || status?.qosClass === "Guaranteed") return -997;
   if (status?.qosClass === "BestEffort" || nodeMemoryBytes === 0) return 1000;
   const longRunning = [...spec.containers, ...(spec.initContainers ?? []).filter(isSidecar)];
-  // pod-level requests beyond those of the containers are shared equally
+  // If the pod requests more memory than its containers do in total, each container gets an equal share of the
+  // difference.
   const podLevelShare =
     Math.max(0, memoryRequest(spec) - longRunning.reduce((sum, container) => sum + memoryRequest(container), 0)) /
     longRunning.length;

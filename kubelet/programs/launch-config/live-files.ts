@@ -1,7 +1,10 @@
 import { isDeepStrictEqual } from "node:util";
 import type { VolumeFile } from "../../../containers/container.js";
 
-/** Calls `get`, and records it as a dependency. */
+/**
+ * Calls `get` and returns its result. The result is also recorded, so that the volume's files are rebuilt when it
+ * changes.
+ */
 export type DependencyReader = <T>(get: () => T) => T;
 
 /**

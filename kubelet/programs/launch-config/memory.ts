@@ -1,4 +1,4 @@
-/** The size of an emptyDir in memory. Source: pkg/volume/emptydir calculateEmptyDirMemorySize. */
+/** Computes the size limit of a memory-backed emptyDir. Source: pkg/volume/emptydir calculateEmptyDirMemorySize. */
 
 import { aggregateContainers } from "../../../api/kinds/core/pod/requirements.js";
 import type { Container, EmptyDirVolumeSource } from "../../../api/kinds/schema/api/core.v1.js";
@@ -8,7 +8,10 @@ import type { Node, Pod } from "../../../client/api.js";
 const limitOf = ({ resources }: Pick<Container, "resources">): number =>
   quantityValue(resources?.limits?.memory ?? "0");
 
-/** The memory limit of a pod; undefined if a container has none. Source: pkg/kubelet/cm ResourceConfigForPod. */
+/**
+ * Returns the pod-level memory limit in bytes, or else the combined limit of the pod's containers. In the second case,
+ * returns undefined if any container is unlimited. Source: pkg/kubelet/cm ResourceConfigForPod.
+ */
 function podMemoryLimit({ spec }: Pod): number | undefined {
   const podLimit = limitOf(spec);
   if (podLimit > 0) return podLimit;

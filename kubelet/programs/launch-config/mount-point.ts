@@ -1,6 +1,4 @@
-/**
- * Finds mounts that fail because the image has a file where a folder is to be mounted, or a folder in place of a file.
- */
+/** Detects mounts that would fail because they put a directory over a file of the image, or a file over a directory. */
 
 import type { Container, Volume, VolumeMount } from "../../../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../../../client/api.js";
@@ -41,7 +39,7 @@ function mountSourceKind(
   // Only the paths of the files matter here.
   const sources = { podEnv, pem: () => "", find: podEnv.object.bind(podEnv), metadata: () => podEnv.pod().metadata };
   const files = buildVolumeFiles(volume, sources, (get) => get());
-  // the kubelet creates a folder where the path is missing
+  // If the subPath does not exist in the volume, the kubelet creates it as a directory.
   return files && (files.some(({ path }) => path === subPath) ? "file" : "directory");
 }
 
@@ -80,7 +78,10 @@ export function mountPointErrorMessage(
   );
 }
 
-/** Source: runc, libcontainer/rootfs_linux.go and mount_linux.go. */
+/**
+ * Returns runc's error message if a mount would put a file over a directory of the image, or the reverse. Source: runc,
+ * libcontainer/rootfs_linux.go and mount_linux.go.
+ */
 export function validateMountpoints(
   pod: Pod,
   container: Container,
@@ -88,7 +89,7 @@ export function validateMountpoints(
   { kindAt }: Pick<Containers, "kindAt">,
 ): string | undefined {
   for (const [index, mount] of (container.volumeMounts ?? []).entries()) {
-    // nearly every pod has this mount, and no image has files there
+    // Skip the service account token's mount to save time. Nearly every pod has it, and no image has files at its path.
     if (mount.mountPath === TOKEN_MOUNT) continue;
     const path = normalizePath(mount.mountPath ?? "");
     const kindInImage = kindAt(canonicalImage(container.image ?? ""), path);

@@ -42,12 +42,13 @@ export function validateSubPath(
 ): string | undefined {
   const path = resolveSubPath(mount, env);
   const volume = path === "" ? undefined : start.podEnv.pod().spec.volumes?.find(({ name }) => name === mount.name);
-  const source = volume && resolveVolumeSource(start, volume, true);
+  const isFixed = true;
+  const source = volume && resolveVolumeSource(start, volume, isFixed);
   if (source?.kind !== "folder" || start.podEnv.folders.contains(source.folder, path)) return undefined;
   return `failed to prepare subPath for volumeMount ${quote(mount.name)} of container ${quote(start.container.name)}`;
 }
 
-/** Files that the kubelet and the runtime write for every container, unless a volume is mounted there. */
+/** Builds the mounts for the files in /etc that the kubelet and the container runtime generate for every container. */
 function managedFiles(start: ContainerStart, names: PodHostname): Mount[] {
   const { podEnv } = start;
   const file = (path: string, content: (pod: Pod) => string): Mount => ({
@@ -62,8 +63,8 @@ function managedFiles(start: ContainerStart, names: PodHostname): Mount[] {
 }
 
 /**
- * The program folders of a simulated node, each with its source image and path. Busybox supplies programs that Debian's
- * image lacks, such as `ps`.
+ * The directories that hold a simulated node's executables, as [directory on the node, source image, path in that
+ * image]. Busybox supplies programs that Debian's image lacks, such as `ps`.
  */
 const PROGRAMS = [
   ["bin", "debian", "usr/bin"],
@@ -96,7 +97,9 @@ export function buildMounts(
     if (!volume) return [];
     const subPath = resolveSubPath(mount, env);
     const readOnly = mount.readOnly || isReadOnly(volume);
-    const source = resolveVolumeSource(start, volume, subPath !== "");
+    // A subPath mount does not receive updates of its ConfigMap or Secret.
+    const isFixed = subPath !== "";
+    const source = resolveVolumeSource(start, volume, isFixed);
     const path = normalizePath(mount.mountPath);
     const isNodeRoot = volume.hostPath !== undefined && subPath === "" && normalizePath(volume.hostPath.path) === "/";
     const { mountPropagation: propagation = "None" } = mount;

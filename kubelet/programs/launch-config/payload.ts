@@ -17,7 +17,10 @@ import type { PodEnvironment } from "../types.js";
 import { metadataField, resourceField } from "./fields.js";
 import type { DependencyReader } from "./live-files.js";
 
-/** The objects from which the files are made, at present or as of the container's start. */
+/**
+ * The inputs from which a volume's files are built. They show either the current state, or the state when the container
+ * started.
+ */
 export interface Sources {
   readonly podEnv: PodEnvironment;
   readonly find: Lookup;
@@ -25,7 +28,7 @@ export interface Sources {
   pem(entry: ProjectionEntry): string | undefined;
 }
 
-/** The API server's default. */
+/** The file mode that the API server sets if a volume has no `defaultMode`. */
 const DEFAULT_MODE = 0o644;
 const TOKEN_SECONDS = 3600;
 
@@ -83,7 +86,10 @@ function tokenOwner({ spec }: Pod): number | undefined {
   return users.size === 1 ? [...users][0] : undefined;
 }
 
-/** Tokens, keys and trust anchors are private if the pod has a single user or an fsGroup. */
+/**
+ * Builds the file for a token, key or trust bundle. The file gets mode 0600 if all containers have the same
+ * `runAsUser`, or if the pod has an fsGroup.
+ */
 function credentialFile(pod: Pod, path: string, content: string, defaultMode: number): VolumeFile {
   const uid = tokenOwner(pod);
   const isPrivate = uid !== undefined || pod.spec.securityContext?.fsGroup !== undefined;
@@ -141,6 +147,7 @@ export function buildVolumeFiles(
     return source.downwardAPI?.items?.map((item) => downwardApiFile(sources, read, item, mode)) ?? [];
   };
 
+  // Treat a volume that is not projected as a projection with a single source.
   const single: VolumeProjection = { configMap, downwardAPI, secret: secret && { ...secret, name: secret.secretName } };
   const parts = projected ? (projected.sources ?? []).map(projectSource) : [projectSource(single)];
   if (parts.includes(undefined)) return undefined;

@@ -4,7 +4,7 @@
  */
 import type { StoredService } from "../../endpoints.js";
 
-/** The service that has variables in every pod, in any namespace. */
+/** The API server's Service. Pods in all namespaces get its environment variables. */
 const MASTER = { namespace: "default", name: "kubernetes" } as const;
 
 const hasAddress = ({ spec }: StoredService): boolean => !!spec?.clusterIP && spec.clusterIP !== "None";
@@ -18,7 +18,7 @@ function* variablesOf({ metadata, spec }: StoredService): Generator<[string, str
   yield [`${name}_SERVICE_HOST`, address];
   yield [`${name}_SERVICE_PORT`, `${ports[0].port}`];
   for (const port of ports) if (port.name) yield [`${name}_SERVICE_PORT_${variableName(port.name)}`, `${port.port}`];
-  // The variables of Docker's former container links.
+  // These variables follow the format of Docker's legacy container links.
   for (const [i, { port, protocol = "TCP" }] of ports.entries()) {
     const prefix = `${name}_PORT_${port}_${protocol.toUpperCase()}`;
     const scheme = protocol.toLowerCase();
@@ -31,8 +31,9 @@ function* variablesOf({ metadata, spec }: StoredService): Generator<[string, str
 }
 
 /**
- * Builds the Service environment variables. With `links` (`enableServiceLinks`), a `kubernetes` Service in the pod's
- * namespace overrides the default one.
+ * Builds a pod's Service environment variables. Those of the API server's Service are always included. If
+ * `enableServiceLinks` is true, the Services in the pod's namespace are added, and one named `kubernetes` replaces the
+ * API server's.
  */
 export function serviceVariables(
   services: readonly StoredService[],

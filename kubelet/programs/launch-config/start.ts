@@ -19,9 +19,9 @@ export interface StartSnapshot {
   readonly services: readonly StoredService[];
   /** The ConfigMaps and Secrets used by the container's environment and volumes, if any. */
   readonly objects: ReadonlyMap<string, ConfigObject> | undefined;
-  /** Values from files in the pod's volumes. */
+  /** The values of `fileKeyRef` variables, read from files in the pod's volumes. */
   readonly fileValues: ReadonlyMap<FileKeySelector, EnvFileValue> | undefined;
-  /** The pod's metadata, where the container uses labels or annotations. */
+  /** The pod's metadata. It is captured only if the container may depend on labels or annotations. */
   readonly metadata: ObjectMeta | undefined;
   /** The content of clusterTrustBundle and podCertificate sources, by their IDs. */
   readonly pems?: ReadonlyMap<string, string | undefined> | undefined;
@@ -59,8 +59,8 @@ function* listConfigSources(container: Container, spec: PodSpec): Generator<Conf
 }
 
 /**
- * Whether the container may depend on the pod's annotations or labels (`metadata.a…`, `metadata.l…`) as of its start:
- * through a variable, or a subPath mount.
+ * Whether the container may need the labels or annotations that the pod had when the container started. That applies to
+ * subPath mounts, and to variables that refer to `metadata.annotations` or `metadata.labels`.
  */
 const usesMetadata = ({ env = [], volumeMounts = [] }: Container): boolean =>
   env.some(({ valueFrom }) => /^metadata\.[al]/.test(valueFrom?.fieldRef?.fieldPath ?? "")) ||

@@ -20,7 +20,7 @@ export function validateContainerStart(pod: Pod, container: Container, podEnv: P
   const start = { ...takeStartSnapshot(pod, container, podEnv), container, podEnv };
   for (const ref of refs) {
     const value = start.fileValues?.get(ref);
-    // The file can be missing because mockube lacks the program that writes it.
+    // A missing file is not an error, because the program that should have written it may not be simulated.
     if (!value) continue;
     if (value.fault !== undefined) return "couldn't parse env file";
     if (value.text || ref.optional) continue;

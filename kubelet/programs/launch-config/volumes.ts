@@ -48,12 +48,12 @@ function claimSource(
   const { podEnv } = start;
   const volume = podEnv.volumeOf(claim);
   if (!volume) return undefined;
-  const path = volume.spec.hostPath ?? volume.spec.local;
+  const sourceOnNode = volume.spec.hostPath ?? volume.spec.local;
   const { folder } = podEnv.folders.ofVolume(volume, podEnv.pod().spec.nodeName ?? "") ?? {};
-  if (folder === undefined) return path && hostPathSource(start, path);
+  if (folder === undefined) return sourceOnNode && hostPathSource(start, sourceOnNode);
   const type = fileSystemOf(volume);
-  // The kubelet changes no owner in volumes that several nodes or pods may share. Sources: Managed in
-  // pkg/volume/{hostpath,nfs}, csi_mounter.go supportsFSGroup.
+  // Do not apply fsGroup to a volume without a file system type, because several nodes or pods may share it. Local
+  // volumes are the exception.
   if (!type) return { kind: "folder", folder, ...(volume.spec.local ? group : {}) };
   // Read each time, as the volume can grow while it is mounted.
   const size = (): number => quantityValue((podEnv.volumeOf(claim) ?? volume).spec.capacity?.storage ?? "0");
@@ -79,6 +79,7 @@ export function resolveVolumeSource(start: ContainerStart, volume: Volume, isFix
       pem: (entry) => podEnv.certificates?.resolve(pod, entry)?.pem,
       metadata: () => podEnv.pod().metadata,
     };
+    // `liveFiles` falls back to these files if its builder returns undefined, which it always does for a fixed volume.
     const initial = () => buildVolumeFiles(volume, sourcesAtStart, (get) => get());
     // Only ConfigMap volumes are on disk, and the other types use tmpfs. Source: wrappedVolumeSpec in each volume
     // plugin.
@@ -96,7 +97,8 @@ export function resolveVolumeSource(start: ContainerStart, volume: Volume, isFix
   const claimed = claim === undefined ? undefined : claimSource(start, claim, group);
   if (claimed) return claimed;
   const folder = emptyDirFolder(podEnv, pod, volume.name);
-  // An inline CSI volume has no handle, and lives as long as its pod.
+  // Leave out the `csi` source, so that an inline CSI volume is treated like an emptyDir. It has no volume handle, and
+  // is deleted with its pod.
   const { csi: _, ...source } = volume;
   const shared = podEnv.folders.ofInlineVolume(source, folder);
   if (shared) return { kind: "folder", folder: shared.folder, ...(volume.nfs ? {} : group) };

@@ -10,15 +10,15 @@ const CONFIG_MAP_NAME = "mockube-lab-uids";
 const CONFIG_MAP_PATH = `/api/v1/namespaces/kube-system/configmaps/${CONFIG_MAP_NAME}`;
 
 /**
- * Builds a record's key from the `get` arguments rather than the check's position, because a lab may be edited while in
- * progress.
+ * Builds the ConfigMap key for a check's UIDs. It uses a hash of the check's `get` arguments rather than the check's
+ * index, because the lab may be edited while a learner is working on it.
  */
 const keyOf = (step: number, getArgs: string): string =>
   `${step}-${createHash("sha256").update(getArgs).digest("hex").slice(0, 12)}`;
 
 /**
- * Saves the UIDs of the objects in `results`, which maps a check's `kubectl get` arguments to the object or list that
- * they returned, or to undefined if nothing was found.
+ * Saves the UIDs of a step's objects. `results` maps each check's `kubectl get` arguments to the returned object or
+ * list, or to undefined if nothing was found.
  */
 export async function saveUids(api: ClusterApi, step: number, results: ReadonlyMap<string, unknown>): Promise<void> {
   const data: Record<string, string> = {};

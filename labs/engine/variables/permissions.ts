@@ -1,4 +1,4 @@
-/** The permissions that RBAC grants beyond those of a new cluster. Pure. */
+/** Finds the RBAC permissions that a cluster grants in addition to its defaults. Pure. */
 
 import type { RbacObject } from "../../../api/kinds/rbac/common.js";
 import { bootstrapPolicy } from "../../../api/kinds/rbac/policy/parse.js";
@@ -21,8 +21,8 @@ export interface GrantedPermissions {
 }
 
 /**
- * Limits the work on the teacher's machine: a rule expands to every combination of its verbs, groups, resources and
- * names. A role or policy over these limits counts as allowing everything.
+ * These limits protect the teacher's machine, because each rule is expanded to every combination of its verbs, groups,
+ * resources and names. A role with more actions, or a cluster with more grants, is treated as allowing everything.
  */
 const MAX_ACTIONS = 2000;
 const MAX_GRANTS = 500;

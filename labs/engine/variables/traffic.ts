@@ -8,7 +8,9 @@ import type { Pod } from "../../../client/api.js";
 import { findBlockingPolicy, type NetworkPolicy, type PolicyPeer } from "../../../kubelet/policies/plan.js";
 import { namedPort } from "./workloads.js";
 
-/** The other end of an allowed connection. Outside the cluster, it has the namespace "" and no labels. */
+/**
+ * An allowed connection, described by its remote end. A peer outside the cluster has the namespace "" and no labels.
+ */
 export interface AllowedTraffic {
   readonly namespace: string;
   readonly labels: Readonly<Record<string, string>>;
@@ -30,7 +32,10 @@ const PLACEHOLDER = "other";
 const [OUTSIDE_ADDRESS, NEW_POD_ADDRESS] = ["203.0.113.1", "203.0.113.2"];
 /** The ports to try: DNS, HTTP, and a high port that stands for any port not named in a rule. */
 const PORTS = [53, 80, 64_999];
-/** Limits each dimension of the sample, because all combinations are tried, possibly on the teacher's machine. */
+/**
+ * The maximum number of pods, namespaces, label sets, addresses or ports to sample. It is small because every
+ * combination is tried, possibly on the teacher's machine.
+ */
 const MAX_SAMPLES = 20;
 const MAX_TARGET_PODS = 5;
 
@@ -98,7 +103,8 @@ export function allowedTraffic(
   const targetPeers = targetPods.filter(hasAddress).slice(0, MAX_TARGET_PODS).map(peerOf);
   const isIngress = direction === "ingress";
   const type = isIngress ? "Ingress" : "Egress";
-  // Keep only this direction's rules. That ignores the peer's own policies, which a new peer might not have.
+  // Evaluate only the rules for this direction. The rules for the opposite direction would restrict the peer, and a
+  // future peer might not be subject to them.
   const relevantPolicies = policies
     .filter(({ spec }) => spec?.policyTypes?.includes(type))
     .map((policy) => ({ ...policy, spec: { ...policy.spec, policyTypes: [type] } }) as NetworkPolicy);

@@ -11,7 +11,8 @@ const controllerOf = ({ metadata }: Pod | ApiObject): string | undefined =>
   metadata.ownerReferences?.find(({ controller }) => controller)?.uid;
 
 /**
- * Whether a pod is ready. A status written with kubectl does not count, because it says nothing about the containers.
+ * Whether a pod is ready. Returns false if its status was edited with kubectl, because such a status does not reflect
+ * the containers.
  */
 const isReady = ({ metadata, status }: Pod): boolean =>
   status?.conditions?.some(({ type, status }) => type === "Ready" && status === "True") === true &&
@@ -48,7 +49,7 @@ export function isRolledOut(workload: CheckedWorkload, pods: readonly Pod[]): bo
   const { metadata, spec, status } = workload;
   if (!spec?.replicas || !status || metadata.deletionTimestamp || ("paused" in spec && spec.paused)) return false;
   const revision = "updateRevision" in status ? status.updateRevision : undefined;
-  // `kubectl set image pod/NAME` changes a pod without changing its revision
+  // Compare the images too, because `kubectl set image pod/NAME` changes a pod without changing its revision.
   const isCurrent = (pod: Pod): boolean =>
     (revision === undefined || pod.metadata.labels?.["controller-revision-hash"] === revision) &&
     (spec.template.spec?.containers ?? []).every(({ name, image }) =>
@@ -62,8 +63,9 @@ export function isRolledOut(workload: CheckedWorkload, pods: readonly Pod[]): bo
 }
 
 /**
- * Returns the workload behind a Service, as `Deployment/web`, or "". The selector must match its template, so that
- * replacement pods are selected too, and the selected pods must be exactly its replicas, all of them ready.
+ * Returns the workload behind a Service, such as `Deployment/web`, or "" if there is none. The Service must select
+ * exactly the workload's replicas, and all of them must be ready. Its selector must also match the pod template, so
+ * that replacement pods will be selected too.
  */
 export function findBackend(
   service: Service,

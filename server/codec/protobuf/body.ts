@@ -1,4 +1,4 @@
-/** Protobuf bodies: the type in their envelope, and the object. */
+/** Decodes protobuf request bodies. An envelope names the object's type and contains its encoded message. */
 
 import type { ApiObject } from "../../../api/kinds/object.js";
 import type { GroupVersionKind } from "../../../api/kinds/schema/api/meta.v1.js";
@@ -17,7 +17,7 @@ interface ProtobufBody {
   decode(schema: KindSchema, gvk: GroupVersionKind): ApiObject;
 }
 
-/** Both parts are empty if the apiVersion has more than one slash. */
+/** Splits an apiVersion into its group and version. Returns two empty strings if it has more than one slash. */
 function splitApiVersion(apiVersion: string): [group: string, version: string] {
   const parts = apiVersion.split("/");
   if (parts.length === 1) return ["", parts[0]];
@@ -31,7 +31,7 @@ export function protobufBody(body: Buffer): ProtobufBody {
   return {
     gvk: { group, version, kind },
     decode: (schema, gvk) => {
-      // custom resources have no Go type, so they have no message
+      // Custom resources cannot be sent as protobuf, because they have no Go type to generate a message from.
       if (!hasProtobuf(schema))
         throw new DecodeError(
           `object ${UNSTRUCTURED_GO_TYPE} does not implement the protobuf marshalling interface and cannot be encoded to a protobuf message`,

@@ -3,12 +3,13 @@ import { DecodeError } from "../errors.js";
 
 export const eof = (): DecodeError => new DecodeError("unexpected EOF");
 
-/** Above this length, a native call is faster than a loop over the bytes. */
+/** Strings up to this many bytes are decoded in a JavaScript loop. For longer ones, `Buffer.toString` is faster. */
 const MAX_SHORT_STRING = 16;
 
 /**
- * The library's reader with a movable end. Nested messages use the same reader, because a new one for each of an
- * object's many small messages would cost more than reading it. Errors about lengths have Go's message.
+ * Extends the protobuf library's reader to track where the current message ends. This lets nested messages share one
+ * reader, which matters because creating a reader costs more than reading a small message. Length errors have Go's
+ * wording.
  */
 export class ProtobufCursor extends BinaryReader {
   /** The end of the current message. */
@@ -20,7 +21,7 @@ export class ProtobufCursor extends BinaryReader {
   }
 
   /**
-   * Reads a varint of more than 32 bits as Go does; the library would drop the upper bits. `start` is where it began.
+   * Rereads the varint at offset `start` as a 64-bit value, as Go does. The library's `uint32` drops the upper bits.
    */
   readWideVarint(start: number): bigint {
     this.pos = start;
@@ -71,7 +72,7 @@ export class ProtobufCursor extends BinaryReader {
     return text;
   }
 
-  /** Runs `read` on a nested message; it reads until `end`. */
+  /** Reads a nested message by calling `read`, with `end` temporarily set to the end of that message. */
   readNested<T>(read: () => T): T {
     const outer = this.end;
     const length = this.length();

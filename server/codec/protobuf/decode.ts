@@ -10,12 +10,12 @@ import { readSpecial, type SpecialReader } from "./specials.js";
 
 type DecodedFields = Record<string, unknown>;
 
-/** A tag: its number, its wire type and its position. The number is not checked yet. */
+/** A field's tag, and the offset at which it starts. Its field number has not been validated yet. */
 interface ProtobufTag {
   readonly start: number;
   readonly fieldNumber: number;
   readonly wire: number;
-  /** The whole varint, for errors. */
+  /** The tag's whole value in decimal, for error messages. */
   readonly text: string;
 }
 
@@ -68,10 +68,10 @@ function forEachField(reader: ProtobufCursor, message: string, read: Parameters<
   while (reader.pos < reader.end) {
     const tag = readTag(reader);
     checkTag(tag, message);
-    const wire = (expected: WireType, field: string): void => {
+    const expectWireType = (expected: WireType, field: string): void => {
       if (tag.wire !== expected) throw wrongWireTypeError(tag.wire, field);
     };
-    if (!read(tag.fieldNumber, wire)) skipField(reader, tag.start);
+    if (!read(tag.fieldNumber, expectWireType)) skipField(reader, tag.start);
   }
 }
 
@@ -119,7 +119,10 @@ const SPECIALS: SpecialReader = {
 
 const getWireType = (type: TypeRef): WireType => (type.k === "scalar" ? WIRE[type.name] : WireType.LengthDelimited);
 
-/** Reads one value; if a message occurs twice, the second is merged into the first. */
+/**
+ * Reads one value. If the field has already occurred, `earlierValue` is its value so far, and a message is merged into
+ * it.
+ */
 function readValue(reader: ProtobufCursor, type: TypeRef, before: unknown): unknown {
   switch (type.k) {
     case "scalar":
@@ -132,11 +135,12 @@ function readValue(reader: ProtobufCursor, type: TypeRef, before: unknown): unkn
     case "special":
       return reader.readNested(() => readSpecial(type.name, reader, SPECIALS));
     case "list": {
+      // A named slice type is a nested message with its items in field 1.
       const items = (before ?? []) as unknown[];
       reader.readNested(() =>
-        forEachField(reader, "Items", (fieldNumber, wire) => {
+        forEachField(reader, "Items", (fieldNumber, expectWireType) => {
           if (fieldNumber !== 1) return false;
-          wire(getWireType(type.of), "Items");
+          expectWireType(getWireType(type.of), "Items");
           items.push(readValue(reader, type.of, undefined));
           return true;
         }),
@@ -162,7 +166,7 @@ function readEntry(reader: ProtobufCursor, valueType: TypeRef, target: DecodedFi
   setOwnProperty(target, key, value === undefined ? zeroValue(valueType) : value);
 }
 
-/** The value of a map entry that has none. */
+/** Returns the default value for a map entry that has only a key. */
 function zeroValue(type: TypeRef): unknown {
   if (type.k === "struct") return {};
   if (type.k !== "scalar") return null;
@@ -177,7 +181,7 @@ function readMessage(reader: ProtobufCursor, message: ProtobufMessage, decoded: 
     const byte = reader.data[start];
     let fieldNumber = byte >>> 3;
     let wire = byte & 7;
-    // numbers below 16 have tags of one byte, and nearly all fields have such a number
+    // Fast path for one-byte tags. They cover field numbers below 16, which nearly all fields have.
     if (byte < 0x80 && fieldNumber > 0 && wire !== WireType.EndGroup) reader.pos++;
     else {
       const tag = readTag(reader);

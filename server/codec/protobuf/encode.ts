@@ -25,7 +25,8 @@ function structWriter(struct: string): Write {
   if (!write) {
     const message = getMessageDescriptor(struct);
     if (!message) throw new Error(`no protobuf message of ${struct}`);
-    // the schemas of custom resources are recursive, so the entry must exist before the fields are compiled
+    // Compile the fields on first use. A struct such as a CRD's schema contains itself, so its writer must be in
+    // `writers` before its fields are compiled.
     let compiled: Write | undefined;
     write = (writer, value) => {
       compiled ??= messageWriter(message);
@@ -51,7 +52,7 @@ const MIN_SPARSE_FIELDS = 8;
 /** The width of JavaScript's bitwise operations. */
 const MAX_MASK_BITS = 32;
 
-/** Whether nothing is written for an absent field. */
+/** Whether the field is omitted from the message if it has no value. Other fields are written with their zero value. */
 const isOptional = (field: MessageField): boolean =>
   !("message" in field) &&
   (field.pointer ||
@@ -112,7 +113,7 @@ function writeNested(writer: ProtobufSink, fieldNumber: number, write: Write, va
   writer.join();
 }
 
-/** Writes one value with its tag; an absent value is written as zero. */
+/** Creates a writer for one value and its tag. An absent value is written as the type's zero value. */
 function itemWriter(fieldNumber: number, type: TypeRef): Write {
   switch (type.k) {
     case "scalar":
@@ -126,7 +127,7 @@ function itemWriter(fieldNumber: number, type: TypeRef): Write {
       return (writer, value) => writeNested(writer, fieldNumber, inner, isAbsent(value) ? undefined : value);
     }
     case "list": {
-      // a named slice is a message of its own (metav1.Verbs, ExtraValue)
+      // A named slice type, such as metav1.Verbs or ExtraValue, is a nested message with its items in field 1.
       const item = itemWriter(1, type.of);
       const inner: Write = (writer, value) => {
         for (const each of (value ?? []) as readonly unknown[]) item(writer, each);
@@ -165,7 +166,7 @@ function mapWriter(
   valueType: TypeRef,
 ): (writer: ProtobufSink, map: EncodedFields | null | undefined) => void {
   const put = itemWriter(2, valueType);
-  // a nil slice is omitted from its entry; every other value is written
+  // An entry's value is omitted only if it is a nil byte slice.
   const optional = valueType.k === "scalar" && valueType.name === "bytes";
   return (writer, map) => {
     if (!map) return;

@@ -21,7 +21,10 @@ export interface RuntimeUnknown {
   readonly raw: Buffer;
 }
 
-/** Puts a message into an envelope. The content type and the encoding are empty for protobuf, but are written. */
+/**
+ * Wraps an encoded message in an envelope. The envelope's content type and content encoding are written as empty
+ * fields.
+ */
 export function wrap(apiVersion: string, kind: string, message: Uint8Array): Buffer {
   const head = envelopeHeader(apiVersion, kind);
   const result = Buffer.allocUnsafe(head.length + fieldLength(message.length) + TRAILER_BYTES);
@@ -54,8 +57,8 @@ function envelopeHeader(apiVersion: string, kind: string): Uint8Array {
 
 /** Returns the length of an envelope with a message of this length. */
 export const wrappedLength = (apiVersion: string, kind: string, message: number): number =>
-  // an empty message also has a tag and a length
-  wrap(apiVersion, kind, EMPTY_BUFFER).length - 2 + fieldLength(message);
+  // Measure an envelope with an empty message, then substitute the size of the actual message's field.
+  wrap(apiVersion, kind, EMPTY_BUFFER).length - EMPTY_FIELD_BYTES + fieldLength(message);
 
 /** Opens an envelope. Throws DecodeError. */
 export function unwrap(body: Buffer): RuntimeUnknown {
@@ -133,8 +136,8 @@ export function listEnvelope(
   let length = fieldLength(metadata.length);
   for (const item of items) length += fieldLength(item.length);
   const empty = wrap(apiVersion, kind, EMPTY_BUFFER);
-  // an empty message is a tag and a zero, followed by the two empty fields of the envelope
-  const header = empty.subarray(0, empty.length - TRAILER_BYTES - 2);
+  // Take the part of the empty envelope that precedes its message field.
+  const header = empty.subarray(0, empty.length - TRAILER_BYTES - EMPTY_FIELD_BYTES);
   const inner = Buffer.allocUnsafe(1 + varintLength(length) + fieldLength(metadata.length));
   const listStart = writeTag(inner, 0, FIELD.raw, length);
   inner.set(metadata, writeTag(inner, listStart, 1, metadata.length));
@@ -146,8 +149,10 @@ export function listEnvelope(
 }
 
 const EMPTY_BUFFER: Buffer = Buffer.alloc(0);
-/** The envelope's empty content encoding and type: a tag and a zero each. */
-const TRAILER_BYTES = 4;
+/** An empty field takes one byte for its tag, and one for its length of zero. */
+const EMPTY_FIELD_BYTES = 2;
+/** The size of the envelope's last two fields, the content encoding and content type, which are always empty. */
+const TRAILER_BYTES = 2 * EMPTY_FIELD_BYTES;
 
 /**
  * Encodes a WatchEvent with a 4-byte big-endian length prefix. Only the embedded object has an envelope. Source:

@@ -19,7 +19,7 @@ interface WrittenMember {
   readonly end: number;
 }
 
-// shared, because encoding is synchronous
+// All calls can share one output buffer, because encoding is synchronous.
 const sink = new ProtobufSink();
 const writers = new Map<string, readonly MemberWriter[]>();
 const written = new WeakMap<object, WrittenMember>();

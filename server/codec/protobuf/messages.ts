@@ -6,7 +6,7 @@ import type { FieldFact, TypeRef } from "../../../api/kinds/schema/types.js";
 interface ValueField {
   readonly number: number;
   readonly jsonName: string;
-  /** The Go name in decoding errors. */
+  /** The field's name in Go, as decoding errors show it. */
   readonly goName: string;
   readonly type: TypeRef;
   readonly pointer: boolean;
@@ -22,7 +22,7 @@ interface EmbeddedField {
 export type MessageField = ValueField | EmbeddedField;
 
 export interface ProtobufMessage {
-  /** The Go name in decoding errors. */
+  /** The struct's name in Go, as decoding errors show it. */
   readonly name: string;
   /** Sorted by number, the order in which Go writes them. */
   readonly fields: readonly MessageField[];
@@ -65,8 +65,8 @@ function buildDescriptor(name: string, facts: readonly FieldFact[], depth: numbe
     else embedded.set(embeddingNumber, [...(embedded.get(embeddingNumber) ?? []), fact]);
   }
   for (const [number, embeddedFields] of embedded) {
-    // Find the embedded struct's Go name. Singly embedded fields lack `inlineGo`, so `inlineOf` is used, but only from
-    // fields at exactly this depth.
+    // Get the embedded struct's Go name from one of its fields. A field that is embedded only one level deep has no
+    // `inlineGo`. The fallback is `inlineOf`, which is used only if the field is declared directly in this struct.
     const goName =
       embeddedFields
         .map(

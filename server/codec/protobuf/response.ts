@@ -1,4 +1,4 @@
-/** Responses in protobuf: objects, lists and watch events. The message of each object is made once. */
+/** Encodes objects, lists and watch events as protobuf responses. Each stored object is encoded only once. */
 import { apiVersionOf, type Kind } from "../../../api/kinds/kind.js";
 import { gvkType, hasProtobuf, structFact } from "../../../api/kinds/schema/index.js";
 import type { KindSchema } from "../../../api/kinds/schema/schema.js";
@@ -32,7 +32,8 @@ function entryMessage(entry: KeyValue, kind: Kind, decodeEntry: EntryDecoder): B
 function findStructName(apiVersion: string, kind: string): string | undefined {
   const [group, version] = apiVersion.includes("/") ? (apiVersion.split("/") as [string, string]) : ["", apiVersion];
   if (group === "meta.k8s.io" && kind === "PartialObjectMetadata") return `${META}.v1.PartialObjectMetadata`;
-  // discovery documents of the legacy API have no version. Source: discovery stripVersionEncoder
+  // Default to v1, because the discovery documents of the legacy API have no apiVersion. Source: discovery
+  // stripVersionEncoder
   const name = group === "meta.k8s.io" ? `${META}.${version}.${kind}` : gvkType(group, version || "v1", kind);
   return name && structFact(name)?.proto ? name : undefined;
 }
@@ -51,7 +52,8 @@ export function encodeProtobuf(
 }
 
 /**
- * Computes the length of `encodeProtobuf`, without the bytes. Members of the object must not be modified afterwards.
+ * Computes the length of what `encodeProtobuf` would return. The sizes of the object's fields are cached, so the fields
+ * must not be modified afterwards.
  */
 export function measureProtobuf(
   object: { readonly kind?: string; readonly apiVersion?: string },
@@ -66,7 +68,7 @@ export function measureProtobuf(
 export const encodeEntry = (entry: KeyValue, kind: Kind, decodeEntry: EntryDecoder): Buffer =>
   wrap(apiVersionOf(kind), kind.kind, entryMessage(entry, kind, decodeEntry));
 
-/** Creates the message of an entry in advance, so that a list can be built quickly. */
+/** Encodes a stored object and caches the result, so that a later list response can be built quickly. */
 export const prepareEntry = (entry: KeyValue, kind: Kind, decodeEntry: EntryDecoder): void =>
   void entryMessage(entry, kind, decodeEntry);
 

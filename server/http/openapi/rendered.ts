@@ -19,10 +19,13 @@ export interface RenderedDocument {
 
 const hashOf = (json: Buffer): string => createHash("sha512").update(json).digest("hex").toUpperCase();
 const compress = (encoded: Buffer): Promise<Buffer> => promisify(gzip)(encoded, { level: 1 });
-// Reparse on demand, because a parsed document takes many times the memory of its JSON.
+// Documents are kept only as JSON and parsed when needed, because a parsed document takes many times as much memory.
 const parseDocument = (json: Buffer): OpenApiDocument => JSON.parse(json.toString("utf8")) as OpenApiDocument;
 
-/** Renders and caches a document. If its hash is precomputed, rendering waits for the first read. */
+/**
+ * Serializes a document and caches each encoding of it. If `precomputedHash` is given, serialization is deferred until
+ * the document is first read.
+ */
 export function render(
   serialize: () => string,
   lastModified: Date,
@@ -49,8 +52,8 @@ export function render(
 }
 
 /**
- * Like `render`, but holds the JSON only through a weak reference, and renders it again after garbage collection. The
- * index needs only each document's hash, and there may be hundreds of CRDs.
+ * Like `render`, but lets the JSON be garbage collected, and serializes it again when needed. This saves memory with
+ * hundreds of CRDs, because the `/openapi/v3` index needs only each document's hash.
  */
 export function renderOnDemand(
   serialize: () => string,

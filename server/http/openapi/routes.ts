@@ -59,8 +59,9 @@ const definitionsOf = (kind: Kind): Definitions => ({
 });
 
 /**
- * Whether the documented response of a DELETE is the object rather than a Status. Deleting a namespace does return the
- * object, but upstream's storage does not declare that (rest.MayReturnFullObjectDeleter).
+ * Whether OpenAPI documents the response of a DELETE as the object, rather than a Status. Namespaces are a special
+ * case. Deleting one returns the object, but is documented as a Status, because upstream's storage does not declare
+ * otherwise (rest.MayReturnFullObjectDeleter).
  */
 const deleteReturnsObject = (kind: Kind): boolean =>
   kind.returnDeletedObject === true && !(kind.group === "" && kind.resource === "namespaces");
@@ -68,6 +69,7 @@ const deleteReturnsObject = (kind: Kind): boolean =>
 interface RouteContext {
   readonly kind: Kind;
   readonly definitions: Definitions;
+  /** Looks up the description of a parameter. */
   readonly text: ParamText;
   /** The group version's path, such as `/apis/apps/v1`. */
   readonly root: string;
@@ -79,7 +81,7 @@ interface RouteContext {
 interface RoutePath {
   readonly path: string;
   readonly params: readonly Param[];
-  /** The kind of the route's own object; a subresource may have another kind than its parent. */
+  /** The kind of object that the path serves. For a subresource such as `scale`, it differs from the parent's kind. */
   readonly gvk: { readonly group: string; readonly version: string; readonly kind: string };
   /** The name of the subresource. */
   readonly sub?: string;
@@ -90,7 +92,7 @@ interface RoutePath {
 }
 
 /**
- * All operations on a built-in kind and its subresources. Source: apiserver pkg/endpoints/installer.go
+ * Builds the OpenAPI operations for a built-in kind and its subresources. Source: apiserver pkg/endpoints/installer.go
  * registerResourceHandlers.
  */
 export function resourceRoutes(kind: Kind, text: ParamText): OpenApiOperation[] {
@@ -278,17 +280,17 @@ function addSubresourceRoutes(ctx: RouteContext, scopeParams: readonly Param[], 
   }
   for (const sub of kind.connect ?? []) {
     const gvk = { group: sub.group ?? kind.group, version: sub.version ?? kind.version, kind: sub.kind };
-    const path = target(sub.name, gvk);
-    if (sub.name === "log") addLogRoute(ctx, path);
-    else if (CONNECT_METHODS[sub.name] && sub.kind.endsWith("Options")) addConnectRoutes(ctx, path);
+    const routePath = target(sub.name, gvk);
+    if (sub.name === "log") addLogRoute(ctx, routePath);
+    else if (CONNECT_METHODS[sub.name] && sub.kind.endsWith("Options")) addConnectRoutes(ctx, routePath);
     else {
       const schema = gvkType(gvk.group, gvk.version, gvk.kind);
-      if (schema) addCreateRoute(ctx, path, { ref: schema });
+      if (schema) addCreateRoute(ctx, routePath, { ref: schema });
     }
   }
 }
 
-/** A pod's log is read like an object, but the response is text. */
+/** Adds the operation that reads a pod's log. It is an ordinary GET, except that the response is text. */
 function addLogRoute(ctx: RouteContext, target: RoutePath): void {
   const options = objectParams("io.k8s.api.core.v1.PodLogOptions", ctx.text);
   addOperation(ctx, target, "get", {

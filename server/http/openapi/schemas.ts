@@ -18,8 +18,8 @@ interface VersionedDefinition {
 const sameInBothVersions = (doc: OpenApiDocument): VersionedDefinition => ({ v2: doc, v3: doc });
 
 /**
- * Definitions of types whose JSON differs from their Go struct. v2 has no oneOf: a value of two possible types is a
- * string there.
+ * The definitions of types that have their own JSON format instead of that of their Go struct. OpenAPI v2 has no
+ * `oneOf`, so it describes a value that may be a string or a number as a string.
  */
 const SPECIAL_DEFINITIONS: Readonly<Record<string, VersionedDefinition>> = {
   [`${META}.Time`]: sameInBothVersions({ type: "string", format: "date-time" }),
@@ -58,7 +58,10 @@ const SCALARS: Readonly<Record<string, OpenApiDocument>> = {
   bytes: { type: "string", format: "byte" },
 };
 
-/** Groups that are absent from client-go's scheme, which upstream uses for the documents of custom resources. */
+/**
+ * The API groups that client-go's scheme lacks. Upstream builds the documents of custom resources from that scheme, so
+ * they do not list these groups.
+ */
 const SERVER_ONLY_GROUPS = new Set([
   "admission.k8s.io",
   "apiextensions.k8s.io",
@@ -70,8 +73,8 @@ const SERVER_ONLY_GROUPS = new Set([
 const COMMON_KINDS = new Set([`${META}.DeleteOptions`, `${META}.WatchEvent`]);
 
 /**
- * The scope of a document. v2 covers all groups. A v3 document covers one group version, which is undefined for
- * group-level and root documents.
+ * What an OpenAPI document covers. The v2 document covers all groups. A v3 document covers one group version.
+ * `groupVersion` is undefined for the v3 documents of a whole group or a root path.
  */
 export type OpenApiScope =
   | { readonly version: 2 }
@@ -96,7 +99,7 @@ export class Schemas {
     return { $ref: this.prefix + name };
   }
 
-  /** The schema of a body. */
+  /** Returns the schema of a request or response body, adding its definition if needed. */
   schemaFor(payload: Payload): OpenApiDocument {
     return payload === "string" ? { type: "string" } : this.ref(payload.ref);
   }
@@ -107,7 +110,7 @@ export class Schemas {
     return { $ref: this.prefix + name };
   }
 
-  /** All definitions so far, by name. */
+  /** Returns the definitions that have been added, keyed and sorted by name. */
   toDocument(): OpenApiDocument {
     return Object.fromEntries([...this.definitions].sort(([a], [b]) => (a < b ? -1 : 1)));
   }

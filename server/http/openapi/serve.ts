@@ -63,7 +63,7 @@ export async function serveV2(
   sendContent(reply, format.contentType, document.lastModified, body, document.hash);
 }
 
-/** Rendering yields to other requests after this long, because there may be hundreds of documents. */
+/** While building the index, yield to other requests at this interval. It may have to render hundreds of documents. */
 const TIME_SLICE_MS = 20;
 
 /**
@@ -147,9 +147,10 @@ function sendContent(reply: FastifyReply, type: string, modified: Date, body: Bu
   }
   reply.code(200).header("content-type", type);
   const range = request.method === "GET" ? /^bytes=(\d+)-(\d*)$/.exec(request.headers.range ?? "") : null;
-  const from = range ? Number(range[1]) : 0;
+  const [, firstByte = "0", lastByte] = range ?? [];
+  const from = Number(firstByte);
   if (range && from < body.length) {
-    const to = Math.min(range[2] ? Number(range[2]) : body.length - 1, body.length - 1);
+    const to = Math.min(lastByte ? Number(lastByte) : body.length - 1, body.length - 1);
     reply.code(206).header("content-range", `bytes ${from}-${to}/${body.length}`);
     reply.header("content-length", String(to - from + 1)).send(body.subarray(from, to + 1));
     return;

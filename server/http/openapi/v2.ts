@@ -25,7 +25,9 @@ function bodyParameter(body: NonNullable<OpenApiOperation["body"]>, schemas: Sch
   };
 }
 
-/** The first six bytes of FNV-1 (64 bits) in base64. Source: parameters.go base64Hash. */
+/**
+ * Hashes text with 64-bit FNV-1, and returns the first six bytes in URL-safe base64. Source: parameters.go base64Hash.
+ */
 function shortHash(text: string): string {
   let hash = 0xcbf29ce484222325n;
   for (const byte of Buffer.from(text, "utf8")) hash = BigInt.asUintN(64, hash * 0x100000001b3n) ^ BigInt(byte);
@@ -69,8 +71,9 @@ class SharedParameters {
 }
 
 /**
- * Orders the keys of a group, version and kind as upstream does. They are alphabetical, because its aggregator decodes
- * documents into maps. Only the aggregator's own group keeps the order of the Go struct.
+ * Orders the keys `group`, `version` and `kind` as upstream does. They are normally alphabetical, because upstream's
+ * aggregator decodes each document into Go maps. The aggregator's own API group is the exception, and keeps the order
+ * of the Go struct.
  */
 const orderGvkKeys = ({ group, version, kind }: NonNullable<OpenApiOperation["gvk"]>): OpenApiDocument =>
   group === "apiregistration.k8s.io" ? { group, version, kind } : { group, kind, version };
@@ -106,7 +109,7 @@ function buildOperation(
   };
 }
 
-/** The Swagger 2.0 document of all routes. Source: kube-openapi pkg/builder. */
+/** Builds the OpenAPI v2 (Swagger 2.0) document for the given routes. Source: kube-openapi pkg/builder. */
 export function documentV2(routes: readonly OpenApiOperation[], schemas: Schemas): OpenApiDocument {
   const shared = new SharedParameters();
   const paths = buildPaths(

@@ -1,6 +1,7 @@
 /**
- * `/debug/pprof/`: CPU profiles of this process for `go tool pprof`. Go's other profiles (goroutines, heap, locks) do
- * not exist here, and are answered like unknown ones. Source: apiserver pkg/server/routes/profiling.go, net/http/pprof.
+ * Serves CPU profiles of this process at `/debug/pprof/`, for `go tool pprof`. Requests for Go's other profiles
+ * (goroutines, heap, locks) get the "Unknown profile" error. Source: apiserver pkg/server/routes/profiling.go,
+ * net/http/pprof.
  */
 import { promisify } from "node:util";
 import { gzip } from "node:zlib";
@@ -60,7 +61,7 @@ export function pprofHandler(recorder: ProfileRecorder = record): (call: NonReso
     const seconds = (/^\d{1,6}$/.test(input) && Number(input)) || DEFAULT_SECONDS;
     let timer: NodeJS.Timeout | undefined;
     const ended = new Promise<void>((resolve) => {
-      // CPU time is real time, whatever the cluster's clock shows
+      // Use a real timer rather than the cluster's clock, because the profile measures real CPU time.
       timer = setTimeout(resolve, seconds * 1000);
       reply.raw.once("close", resolve);
     });

@@ -1,6 +1,9 @@
 import { OpenApiWriter } from "../openapi/protobuf/wire.js";
 
-/** A CPU profile from V8: a tree of calls, and the node of each sample. Times are in microseconds. */
+/**
+ * A CPU profile from V8. `nodes` is the call tree, and `samples` has the ID of the node that was running at each
+ * sample. Times are in microseconds.
+ */
 export interface CpuProfile {
   readonly nodes: readonly {
     readonly id: number;
@@ -63,7 +66,7 @@ export function toPprof({ nodes, samples = [], timeDeltas = [], startTime, endTi
     totalsByNode.set(id, { count: sum.count + 1, time: sum.time + Math.max(0, timeDeltas[i] ?? 0) });
   }
   for (const [id, { count, time }] of totalsByNode) {
-    // an idle program uses no CPU time
+    // Skip samples taken outside any function, such as while the process was idle.
     if (PSEUDO_FRAMES.has(names.get(id) ?? "")) continue;
     const sample = new OpenApiWriter();
     for (
@@ -90,6 +93,7 @@ export function toPprof({ nodes, samples = [], timeDeltas = [], startTime, endTi
     fn.int(FUNCTION.filename, internString(callFrame.url));
     result.message(PROFILE.function, fn);
   }
+  // Build this before writing the string table, which must contain every interned string.
   const period = valueType("cpu", "nanoseconds");
   for (const text of strings.keys()) result.string(PROFILE.stringTable, text);
   result.int(PROFILE.durationNanos, (endTime - startTime) * 1000);

@@ -57,7 +57,7 @@ async function reply(process: Process, handler: AgnhostHandler, body: Buffer): P
   const { kind, apiVersion, request } = review;
   const verdict = request && (await handler(request, process));
   if (verdict === "forever") return process.until(new Promise<never>(() => {}));
-  // upstream's handler panics, which closes the connection
+  // For an unexpected request, upstream's handler panics, which closes the connection without a response.
   if (!verdict) return CLOSE_CONNECTION;
   return createTextResponse(goJson({ kind, apiVersion, response: { uid: request.uid, ...verdict } }), 200, {
     "Content-Type": "application/json",

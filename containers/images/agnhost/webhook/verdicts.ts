@@ -36,7 +36,9 @@ export interface AgnhostVerdict {
   readonly patchType?: "JSONPatch";
 }
 
-/** Returns undefined for an unexpected request, to which upstream sends no response. */
+/**
+ * Decides an admission request. Returns undefined for an unexpected request, which upstream leaves without a response.
+ */
 type AgnhostRule = (request: AdmissionRequest) => AgnhostVerdict | undefined;
 
 const verdictWithMessage = (allowed: boolean, message: string): AgnhostVerdict => ({
@@ -83,8 +85,8 @@ export const addLabel: AgnhostRule = ({ object }) => {
 };
 
 /**
- * Admits or denies an object by the marker that tests put in its data. `noun` and `unwanted` go into the denial
- * message.
+ * Creates a rule that admits or denies an object based on the `webhook-e2e-test` key in its data. `noun` and `unwanted`
+ * are inserted into the denial message.
  */
 const validateByData =
   (noun: string, unwanted: string): AgnhostRule =>

@@ -12,7 +12,9 @@ import { OK, RedisError, type RedisReply } from "../protocol.js";
 
 type ListEnd = "LEFT" | "RIGHT";
 
-/** Stays below JavaScript's limit on function arguments. */
+/**
+ * The maximum number of values to spread into one call. It is safely below JavaScript's limit on function arguments.
+ */
 const MAX_SPREAD_ARGUMENTS = 10_000;
 
 function parseListEnd(word: string): ListEnd {
@@ -59,14 +61,15 @@ const popCommand =
   };
 
 function move({ db }: RedisCall, from: string, to: string, fromEnd: ListEnd, toEnd: ListEnd): string | null {
-  // Throws WRONGTYPE before the source is changed, if the destination is not a list.
+  // This lookup throws WRONGTYPE if the destination is not a list. Do it first, so that the source stays unchanged in
+  // that case.
   db.list(to);
   const value = pop(db, from, fromEnd);
   if (value !== null) push(db, to, toEnd, [value]);
   return value;
 }
 
-/** A blocking pop. Its timeout is in seconds, and 0 waits forever. */
+/** Creates the handler for BLPOP or BRPOP. The last argument is a timeout in seconds, where 0 waits forever. */
 const blockingPop =
   (end: ListEnd): RedisHandler =>
   ({ db, server, session }, ...args) => {
@@ -80,13 +83,20 @@ const blockingPop =
     });
   };
 
-/** `LREM`: removes up to `count` matches from the head, from the tail if `count` is negative, or all if it is 0. */
+/**
+ * Implements LREM. A positive `count` removes that many matches starting at the head, and a negative one starts at the
+ * tail. A count of 0 removes all matches.
+ */
 function remove({ db }: RedisCall, key: string, count: string, value: string): number {
   const list = db.list(key) ?? [];
   const signedCount = parseInteger(count);
   let removalsLeft = Math.abs(signedCount) || list.length;
   if (signedCount < 0) list.reverse();
-  const kept = list.filter((element) => element !== value || removalsLeft-- <= 0);
+  const kept: string[] = [];
+  for (const element of list) {
+    if (element === value && removalsLeft > 0) removalsLeft--;
+    else kept.push(element);
+  }
   const removed = list.length - kept.length;
   list.length = 0;
   for (const element of kept) list.push(element);
@@ -100,7 +110,8 @@ function insert({ db }: RedisCall, key: string, side: string, pivot: string, val
   if (offset < 0) throw syntaxError();
   const list = db.list(key);
   const position = list?.indexOf(pivot) ?? -1;
-  if (!list || position < 0) return list ? -1 : 0;
+  if (!list) return 0;
+  if (position < 0) return -1;
   list.splice(position + offset, 0, value);
   db.recordChange(key, estimateBytes([value]));
   return list.length;

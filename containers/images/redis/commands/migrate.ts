@@ -16,7 +16,10 @@ interface MigrationTarget {
   readonly isReplacing: boolean;
 }
 
-/** Sends the keys; returns the first error of the other server. Throws RedisConnectionError. */
+/**
+ * Copies the keys to the target server with RESTORE. Stops at the first error reply and returns it. Throws
+ * RedisConnectionError.
+ */
 async function send(
   process: Process,
   { db, server }: RedisCall,
@@ -46,7 +49,10 @@ async function send(
   }
 }
 
-/** Sends the keys from a child process, because the server's own process counts as idle. */
+/**
+ * Sends the keys from a child process, so that the transfer counts as work in progress. The server's own process is
+ * considered idle.
+ */
 async function sendInChild(
   call: RedisCall,
   keys: readonly string[],

@@ -2,7 +2,10 @@ import { wildcard } from "../../../shell/wildcard.js";
 import type { CommandGroup, RedisCall, RedisHandler } from "../command.js";
 import { encode, type RedisReply } from "../protocol.js";
 
-/** Subscribes or unsubscribes. Each channel gets its own reply, and the last one is the command's result. */
+/**
+ * Creates the handler for a subscribe or unsubscribe command. Each channel gets its own reply. The handler returns the
+ * last reply, and sends the earlier ones directly.
+ */
 const subscriptionCommand =
   (replyType: string, list: "channels" | "patterns", isSubscribing: boolean): RedisHandler =>
   ({ session }, ...names) => {
@@ -35,7 +38,7 @@ export const PUBSUB: CommandGroup = {
   reads: {
     "PSUBSCRIBE pattern ...": subscriptionCommand("psubscribe", "patterns", true),
     "PUBLISH channel message": (call, channel, message) => {
-      // subscribers of replicas get the message too
+      // A master forwards the message to its replicas, so that their subscribers receive it too.
       if (!call.server.link.master)
         call.server.replicas.propagate(
           call.server.stream.encodeCommand(call.session.db, ["PUBLISH", channel, message]),

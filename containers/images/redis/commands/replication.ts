@@ -37,7 +37,10 @@ function replicaOf(call: RedisCall, host: string, port: string): RedisReply {
   return OK;
 }
 
-/** `REPLCONF`: a replica reports its port and position. Acknowledgements get no reply. */
+/**
+ * Implements REPLCONF, with which a replica reports its listening port or acknowledges a replication offset.
+ * Acknowledgements get no reply.
+ */
 function replconf({ server, session }: RedisCall, ...args: string[]): RedisReply | undefined {
   for (let i = 0; i + 1 < args.length; i += 2) {
     const name = args[i].toLowerCase();

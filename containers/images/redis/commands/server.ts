@@ -29,7 +29,7 @@ function config({ server }: RedisCall, word: string, ...args: string[]): RedisRe
       disk.scheduleSave();
       return OK;
     case "REWRITE":
-      // A config file is given as the first argument, which then does not start with a dash.
+      // The server has a config file only if its first argument exists and is not an option.
       if (!/^[^-]/.test(server.process.args[1] ?? ""))
         throw new RedisError("ERR The server is running without a config file");
       throw unsimulatedError("CONFIG REWRITE");

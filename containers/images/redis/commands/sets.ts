@@ -81,7 +81,7 @@ export const SETS: CommandGroup = {
       const set = db.set(key) ?? new Set<string>();
       if (args.length === 0) return randomMembers(set, 1)[0] ?? null;
       const count = parseInteger(args[0]);
-      // with a negative number, members can repeat
+      // A negative count allows the same member to be returned more than once.
       return count >= 0
         ? randomMembers(set, count)
         : Array.from({ length: set.size > 0 ? Math.min(-count, 1_000_000) : 0 }, () => randomMembers(set, 1)[0]);
@@ -97,7 +97,8 @@ export const SETS: CommandGroup = {
     "SDIFFSTORE destination key ...": combineAndStoreCommand(diff),
     "SINTERSTORE destination key ...": combineAndStoreCommand(inter),
     "SMOVE source destination member": ({ db }, from, to, member) => {
-      // Throws WRONGTYPE before the source is changed, if the destination is not a set.
+      // This lookup throws WRONGTYPE if the destination is not a set. Do it first, so that the source stays unchanged
+      // in that case.
       db.set(to);
       if (remove(db, from, [member]) === 0) return 0;
       add(db, to, [member]);

@@ -16,7 +16,7 @@ type ScoredMember = readonly [member: string, score: number];
 
 /** Returns a sorted set's members, ordered by score and then by name. */
 const sorted = (db: RedisKeyspace, key: string): ScoredMember[] =>
-  [...(db.scores(key) ?? [])].sort(([a, x], [b, y]) => x - y || (a < b ? -1 : 1));
+  [...(db.scores(key) ?? [])].sort(([nameA, scoreA], [nameB, scoreB]) => scoreA - scoreB || (nameA < nameB ? -1 : 1));
 
 const formatMembers = (entries: readonly ScoredMember[], withScores: boolean): string[] =>
   withScores ? entries.flatMap(([member, score]) => [member, formatFloat(score)]) : entries.map(([member]) => member);
@@ -53,7 +53,8 @@ function add({ db }: RedisCall, key: string, ...args: string[]): RedisReply {
           (options.has("LT") && score >= old) ||
           score === old;
     if (!isSkipped) {
-      if (put(db, key, member, score)) addedCount++;
+      const isNew = put(db, key, member, score);
+      if (isNew) addedCount++;
       else updatedCount++;
     }
     if (options.has("INCR")) return isSkipped && score !== old ? null : formatFloat(score);
@@ -62,12 +63,12 @@ function add({ db }: RedisCall, key: string, ...args: string[]): RedisReply {
 }
 
 /**
- * Parses a score bound such as `5`, or the exclusive `(5`. The returned function gives `score - bound`, or NaN for a
- * score equal to an exclusive bound, so that both `>= 0` and `<= 0` are false.
+ * Parses a score bound such as `5`, or the exclusive `(5`. Returns a comparator that gives `score - bound`. For a score
+ * equal to an exclusive bound it gives NaN, which fails both `>= 0` and `<= 0`.
  */
 function parseBound(word: string): (score: number) => number {
   const isExclusive = word.startsWith("(");
-  const bound = parseDouble(word.slice(Number(isExclusive)), "ERR min or max is not a float");
+  const bound = parseDouble(isExclusive ? word.slice(1) : word, "ERR min or max is not a float");
   return (score) => (score === bound && isExclusive ? Number.NaN : score - bound);
 }
 
@@ -103,6 +104,7 @@ const byRank = (
 const rank =
   (isReversed: boolean): RedisHandler =>
   ({ db }, key, member, ...args) => {
+    // No options are supported, so this rejects any extra argument.
     parseCommandOptions(args, {});
     const entries = sorted(db, key);
     const at = entries.findIndex(([name]) => name === member);

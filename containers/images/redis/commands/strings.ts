@@ -33,6 +33,7 @@ function expiryOf(
   return at;
 }
 
+/** Stores a string. If it expires, the command is propagated with an absolute expiry time. */
 function put(call: RedisCall, key: string, value: string, expiresAt?: number): void {
   call.db.put(key, value, expiresAt);
   if (expiresAt !== undefined) call.propagateAs = ["SET", key, value, "PXAT", String(expiresAt)];
@@ -45,7 +46,8 @@ function set(call: RedisCall, key: string, value: string, ...args: string[]): Re
   const expiresAt = expiryOf(db, options, "set");
   const old = options.has("GET") ? (db.text(key) ?? null) : undefined;
   const exists = db.find(key) !== undefined;
-  if (options.has("NX") ? exists : options.has("XX") && !exists) return old ?? null;
+  const isConditionUnmet = (options.has("NX") && exists) || (options.has("XX") && !exists);
+  if (isConditionUnmet) return old ?? null;
   put(call, key, value, options.has("KEEPTTL") ? db.find(key)?.until : expiresAt);
   return old === undefined ? OK : old;
 }

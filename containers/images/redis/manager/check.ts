@@ -1,5 +1,5 @@
 /**
- * `redis-cli --cluster check`, and `info`, which prints only the summary. Source: clusterManagerCheckCluster and
+ * Implements `redis-cli --cluster check` and `redis-cli --cluster info`. Source: clusterManagerCheckCluster and
  * clusterManagerShowClusterInfo.
  */
 import { SLOTS } from "../cluster/slots.js";

@@ -27,7 +27,10 @@ function interleaved(nodes: readonly ManagedNode[]): ManagedNode[] {
   ).flat();
 }
 
-/** Gives slots to the masters, and a master to each other node. */
+/**
+ * Plans the cluster by dividing the slots among the masters, and assigning each remaining node to a master as its
+ * replica.
+ */
 async function allocate(
   manager: ClusterManager,
   masters: readonly ManagedNode[],
@@ -108,11 +111,8 @@ export async function addNode(manager: ClusterManager, [endpoint, ...existing]: 
   if (!(await check(manager))) return false;
   const isReplica = manager.option("slave") !== undefined;
   const masterId = manager.option("master-id");
-  const master = isReplica
-    ? masterId === undefined
-      ? manager.masterWithFewestReplicas
-      : manager.find(masterId)
-    : undefined;
+  let master: ManagedNode | undefined;
+  if (isReplica) master = masterId === undefined ? manager.masterWithFewestReplicas : manager.find(masterId);
   if (isReplica && !master) {
     await manager.log("error", `[ERR] No such master ID ${masterId}`);
     return false;

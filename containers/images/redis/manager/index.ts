@@ -15,7 +15,7 @@ interface ManagerCommand {
   /** The minimum number of arguments. `max` is the maximum, if there is one. */
   readonly min: number;
   readonly max?: number;
-  /** Returning false sets exit code 1. */
+  /** Runs the subcommand. If it resolves to false, redis-cli exits with code 1. */
   run(manager: ClusterManager, args: readonly string[]): Promise<boolean>;
 }
 

@@ -1,5 +1,5 @@
 /**
- * The connections of `redis-cli --cluster` to the nodes, and its view of their state. Source:
+ * Manages the connections from `redis-cli --cluster` to a Redis Cluster's nodes, and tracks the nodes' state. Source:
  * clusterManagerNodeLoadInfo and its neighbours in redis-cli.c.
  */
 import type { Process } from "../../../program.js";
@@ -106,7 +106,7 @@ export class ClusterManager {
     return { node, peers: all.filter((peer) => peer !== me) };
   }
 
-  /** Loads the whole cluster of a node. */
+  /** Connects to the given node and to all its reachable peers, and stores them in `nodes`. */
   async load(host: string, port: number): Promise<void> {
     const { node, peers } = await this.connect(host, port);
     this.nodes = [node];
@@ -124,7 +124,7 @@ export class ClusterManager {
         await this.log("warning", `*** WARNING: ${hostPortOf(peer)} claims to be slave of unknown node ID ${main}.`);
   }
 
-  /** Loads a node that must have no data and no peers. */
+  /** Connects to a node that is about to join a cluster. Throws ManagerError if it already has data or peers. */
   async loadEmpty(host: string, port: number): Promise<ManagedNode> {
     const { node, peers } = await this.connect(host, port);
     if (peers.length === 0 && (await this.request(node, "DBSIZE")) === 0) return node;
@@ -160,7 +160,7 @@ export class ClusterManager {
     return `${indent}${main ? "S" : "M"}: ${id} ${hostPortOf(node)}\n${indent}   slots:${rangesText} (${slots.size} slots) ${flags.join(",")}\n${lastLine}`;
   }
 
-  /** Whether all nodes know the same masters for the same slots. */
+  /** Whether all nodes agree on which master owns each slot. */
   async isConsistent(): Promise<boolean> {
     const views = new Set<string>();
     for (const node of this.nodes) {

@@ -62,7 +62,8 @@ async function move(
     if (!isQuiet) await manager.print(".".repeat(keys.length));
   }
   if (!isQuiet) await manager.print("\n");
-  // a source that loses its last slot becomes a replica, and gets further updates from its master
+  // Do not notify the source if this was its last slot. It then becomes a replica, and gets further updates from its
+  // master.
   const isLast = source.slots.size === 1;
   for (const node of [target, source, ...manager.masters.filter((peer) => peer !== source && peer !== target)])
     if (node !== source || !isLast) await setSlot(node, "node", target.id);
@@ -143,16 +144,16 @@ export async function rebalance(manager: ClusterManager, args: readonly string[]
     );
     return true;
   }
-  const balances = involved.map((node) => ({ node, more: node.slots.size - expected }));
-  let leftoverSlots = balances.reduce((sum, { more: surplus }) => sum + surplus, 0);
+  const balances = involved.map((node) => ({ node, surplus: node.slots.size - expected }));
+  let leftoverSlots = balances.reduce((sum, { surplus }) => sum + surplus, 0);
   // Rounding `expected` down leaves some slots over. Hand them out, one at a time, to the nodes without a surplus.
   while (leftoverSlots > 0)
     for (const balance of balances) {
-      if (balance.more > 0 || leftoverSlots === 0) continue;
-      balance.more--;
+      if (balance.surplus > 0 || leftoverSlots === 0) continue;
+      balance.surplus--;
       leftoverSlots--;
     }
-  balances.sort((a, b) => a.more - b.more);
+  balances.sort((a, b) => a.surplus - b.surplus);
   await manager.log(
     "info",
     `>>> Rebalancing across ${involved.length} nodes. Total weight = ${involved.length.toFixed(2)}`,
@@ -161,7 +162,7 @@ export async function rebalance(manager: ClusterManager, args: readonly string[]
   for (let [to, from] = [0, balances.length - 1]; to < from; ) {
     const target = balances[to];
     const source = balances[from];
-    const count = Math.min(Math.abs(target.more), Math.abs(source.more));
+    const count = Math.min(Math.abs(target.surplus), Math.abs(source.surplus));
     if (count > 0) {
       await manager.print(`Moving ${count} slots from ${hostPortOf(source.node)} to ${hostPortOf(target.node)}\n`);
       for (const slotMove of planMoves([source.node], count)) {
@@ -170,10 +171,10 @@ export async function rebalance(manager: ClusterManager, args: readonly string[]
       }
       await manager.print("\n");
     }
-    target.more += count;
-    source.more -= count;
-    if (target.more === 0) to++;
-    if (source.more === 0) from--;
+    target.surplus += count;
+    source.surplus -= count;
+    if (target.surplus === 0) to++;
+    if (source.surplus === 0) from--;
   }
   return true;
 }

@@ -26,8 +26,9 @@ export type FieldType =
   | { readonly pick: (value: unknown) => { readonly field: number; readonly type: FieldType } };
 
 /**
- * Maps JSON keys to the field numbers and types of a gnostic message. `extensions` takes the "x-" keys. In messages
- * that represent a map, `rest` takes all other keys, as entries with name=1 and value=2.
+ * Maps JSON keys to the field numbers and types of a gnostic message. Keys that start with "x-" are written to the
+ * field `extensions`. If the message represents a map, every other unlisted key is written to the field `rest`, as a
+ * map entry.
  */
 export interface MessageType {
   readonly fields: Readonly<Record<string, readonly [number, FieldType]>>;
@@ -52,12 +53,16 @@ function writeMessage(messages: Messages, writer: OpenApiWriter, name: string, v
     if (entry === undefined) continue;
     const known = Object.hasOwn(type.fields, key) ? type.fields[key] : undefined;
     const { extensions, rest } = type;
-    if (known) fields.push([known[0], () => write(messages, writer, known[0], known[1], entry)]);
-    else if (extensions !== undefined && key.startsWith("x-"))
+    if (known) {
+      const [fieldNumber, fieldType] = known;
+      fields.push([fieldNumber, () => write(messages, writer, fieldNumber, fieldType, entry)]);
+    } else if (extensions !== undefined && key.startsWith("x-"))
       fields.push([extensions, () => writer.nested(extensions, () => writeNamed(messages, writer, key, "any", entry))]);
-    else if (rest)
-      fields.push([rest[0], () => writer.nested(rest[0], () => writeNamed(messages, writer, key, rest[1], entry))]);
-    else throw new Error(`${name} has no field ${key}`);
+    else if (rest) {
+      const [fieldNumber, valueType] = rest;
+      const writeEntry = (): void => writeNamed(messages, writer, key, valueType, entry);
+      fields.push([fieldNumber, () => writer.nested(fieldNumber, writeEntry)]);
+    } else throw new Error(`${name} has no field ${key}`);
   }
   // Write the fields in order of field number, as Go does.
   for (const [, put] of fields.sort(([a], [b]) => a - b)) put();
@@ -87,7 +92,7 @@ function write(messages: Messages, writer: OpenApiWriter, field: number, type: F
 /** Strings that YAML reads as a boolean or null unless they are quoted. */
 const AMBIGUOUS = /^(y|n|yes|no|on|off|true|false|null|~)$/i;
 
-/** A value as block-style YAML with a trailing newline, which is how gnostic stores untyped values. */
+/** Formats a value as block-style YAML with a trailing newline. This is how gnostic stores untyped values. */
 export function yaml(value: unknown, indent: string): string {
   if (Array.isArray(value)) {
     if (value.length === 0) return `${indent}[]\n`;

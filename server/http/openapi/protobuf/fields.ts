@@ -9,7 +9,10 @@ export const messageType = (name: string): FieldType => ({ message: name });
 
 const has = (value: unknown, key: string): boolean => typeof value === "object" && value !== null && key in value;
 
-/** A message with either the value or a reference to it. */
+/**
+ * Defines a oneof that holds either a value of `type` in field 1, or a `$ref` in field 2. `reference` names the message
+ * type of the `$ref`.
+ */
 export const orReference = (type: FieldType, reference: string): FieldType => ({
   pick: (value) => (has(value, "$ref") ? { field: 2, type: messageType(reference) } : { field: 1, type }),
 });
@@ -22,14 +25,14 @@ export const orBool = (type: FieldType): FieldType => ({
 const numbered = (firstNumber: number, fields: readonly (readonly [key: string, type: FieldType])[]): Fields =>
   Object.fromEntries(fields.map(([key, type], i) => [key, [firstNumber + i, type]]));
 
-/** The operations of a path item. */
+/** Defines a path item's fields for its operations, one per HTTP method. */
 export const operations = (firstNumber: number): Fields =>
   numbered(
     firstNumber,
     METHODS.map((method) => [method, messageType("Operation")]),
   );
 
-/** The fields of a schema that restrict values. */
+/** Defines a schema's fields for its validation keywords, such as `maximum` and `pattern`. */
 export const restrictions = (firstNumber: number): Fields =>
   numbered(firstNumber, [
     ["multipleOf", "double"],

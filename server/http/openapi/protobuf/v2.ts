@@ -6,8 +6,8 @@ import { messageType, operations, orBool, orReference, repeated, restrictions } 
 const schema = messageType("Schema");
 
 /**
- * The message of a query or path parameter. They differ only in the field numbers after `name`, which are offset by
- * `shift`.
+ * Defines the message for a query parameter or a path parameter. The two messages have the same fields, but the field
+ * numbers after `name` differ by `shift`.
  */
 const nonBody = (shift: number): MessageType => ({
   fields: {

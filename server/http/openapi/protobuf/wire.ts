@@ -50,7 +50,10 @@ export class OpenApiWriter {
     this.length += bytes.copy(this.buffer, this.length);
   }
 
-  /** Writes a nested message using `write`, then shifts it to insert the length prefix. */
+  /**
+   * Writes a nested message by calling `write`. Its length is known only afterwards, so the written bytes are then
+   * moved to make room for the length prefix.
+   */
   nested(field: number, write: () => void): void {
     this.varint(tag(field, WIRE_TYPE.lengthDelimited));
     const start = this.length;

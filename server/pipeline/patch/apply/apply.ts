@@ -46,7 +46,7 @@ export interface ApplyContext extends WriteContext {
   /** The applied configuration as decoded, without defaults. */
   readonly patchObject: ApiObject;
   readonly force?: boolean;
-  /** The Kubernetes version, which may lack some fields. Default: the newest. */
+  /** The cluster's Kubernetes version, which determines which fields exist. Defaults to the newest. */
   readonly release?: Release;
 }
 
@@ -77,9 +77,9 @@ const describeObject = (object: ApiObject): string =>
 const stringOrEmpty = (value: unknown): string => (typeof value === "string" ? value : "");
 
 /**
- * Applies a configuration to the live object, or creates the object. Throws a 400 for a configuration of another kind
- * or with managedFields, a 409 for conflicts with other managers unless `force`, and 500s without a reason for
- * configurations that do not fit the schema. Arguments are not modified.
+ * Applies a configuration to the live object, or creates the object. Does not modify its arguments. Throws a 400 if the
+ * configuration has the wrong kind or sets managedFields. Throws a 409 if it conflicts with other managers and `force`
+ * is not set. Throws a 500 if it does not match the schema.
  */
 export function apply(context: ApplyContext): ServerSideApplyResult {
   const { patchObject } = context;
@@ -95,15 +95,16 @@ export function apply(context: ApplyContext): ServerSideApplyResult {
   } catch (error) {
     if (!(error instanceof FieldConflictsError)) throw error;
     if (context.manager !== "kubectl") throw conflictError(error.list);
-    // kubectl takes over the fields of client-side apply: unchanged values from the last-applied annotation cause no
-    // conflicts
+    // kubectl may take over the fields that it set with client-side apply. Ignore conflicts on fields whose live values
+    // still match the last-applied annotation.
     const clientSideFields = ownedByLastApplied(type, state.live, context.apiVersion);
     if (!clientSideFields) throw conflictError(error.list);
     const remainingConflicts = error.list.filter((conflict) => !has(clientSideFields, conflict.path));
     if (remainingConflicts.length) throw conflictError(remainingConflicts);
-    result = tryApply(context, type, state, true);
+    const force = true;
+    result = tryApply(context, type, state, force);
   }
-  return buildApplyResult(context, type, state, result);
+  return buildApplyResult(context, state, result);
 }
 
 interface ApplyState {
@@ -141,15 +142,18 @@ function initialApplyState(context: ApplyContext, type: MergeType, kind: string)
 }
 
 /**
- * Whether managedFields is a list of objects. Type checking reports other values later. Source:
- * Unstructured.GetManagedFields.
+ * Whether the object has a well-formed managedFields, which is a list of objects. A malformed value is reported later,
+ * by type checking. Source: Unstructured.GetManagedFields.
  */
 function hasManagedFields({ metadata }: ApiObject): boolean {
   const entries: unknown = metadata?.managedFields;
   return Array.isArray(entries) && entries.every(isObject);
 }
 
-/** Returns a predicate for the fields of the configuration that an older version of Kubernetes does not have. */
+/**
+ * Returns a predicate that matches the configuration's fields that do not exist in the cluster's Kubernetes version.
+ * Returns undefined if there are none.
+ */
 function unknownFieldPredicate({
   release = DEFAULT_RELEASE,
   schema,
@@ -166,8 +170,8 @@ function unknownFieldPredicate({
 }
 
 /**
- * Merges the configuration and updates ownership once. Returns undefined when the object does not change. If it fails,
- * `state.managed` is unchanged.
+ * Makes one attempt to merge the configuration into the live object. Returns the merged object, or undefined if it is
+ * unchanged. `state.managed` is updated only on success.
  */
 function tryApply(context: ApplyContext, type: MergeType, state: ApplyState, force: boolean): ApiObject | undefined {
   const { patchObject, apiVersion } = context;
@@ -191,8 +195,8 @@ function tryApply(context: ApplyContext, type: MergeType, state: ApplyState, for
   }
   const manager = context.manager || "unknown";
   const subresource = context.subresource ?? "";
-  // Only custom kinds are converted for pruning. The versions of a built-in kind (`type.go`) have nearly the same
-  // fields.
+  // If some managers use another API version, a custom object must be converted to prune its fields. Built-in kinds
+  // (which have `type.go`) skip the conversion, because their versions have nearly the same fields.
   const needsConversion = !type.go && [...managed.values()].some((item) => item.apiVersion !== apiVersion);
   const converter = needsConversion ? createManagerConverter(context) : undefined;
   let next: ApiObject | undefined;
@@ -238,7 +242,6 @@ function tryApply(context: ApplyContext, type: MergeType, state: ApplyState, for
 
 function buildApplyResult(
   context: ApplyContext,
-  _type: MergeType,
   state: ApplyState,
   result: ApiObject | undefined,
 ): ServerSideApplyResult {

@@ -83,7 +83,8 @@ class FieldComparison {
       this.compareAs(type, formOrDefault(type, lhs), lhs, rhs, isLeaf);
       isLeaf = this.compareAs(type, formOrDefault(type, rhs), lhs, rhs, isLeaf);
     }
-    // A leaf has already been recorded. For a collection, only its contents have, so record the collection itself.
+    // An added or removed leaf has been recorded above. For a collection, only its contents were recorded, so record
+    // its own path too.
     if (isLeaf) return;
     if (lhs === undefined) this.insertAdded();
     else if (rhs === undefined) this.insertRemoved();
@@ -96,9 +97,11 @@ class FieldComparison {
       const left = isObject(lhs) ? lhs : undefined;
       const right = isObject(rhs) ? rhs : undefined;
       // Fast path for a new map of scalars, such as labels.
-      if (lhs === undefined && right && !inLeaf && isScalarMap(map))
-        return this.addScalarMap(right) ? inLeaf : this.compareLeaf(type, lhs, rhs, inLeaf);
-      // two empty maps are a leaf, which distinguishes null from {}
+      if (lhs === undefined && right && !inLeaf && isScalarMap(map)) {
+        const hasKeys = this.addScalarMap(right);
+        return hasKeys ? inLeaf : this.compareLeaf(type, lhs, rhs, inLeaf);
+      }
+      // Compare two empty maps as a leaf, so that a change between null and {} is detected.
       if (map.atomic || (isEmptyMap(map, left) && isEmptyMap(map, right)))
         return this.compareLeaf(type, lhs, rhs, inLeaf);
       this.compareMap(map, left, right, inLeaf);
@@ -144,7 +147,7 @@ class FieldComparison {
     if (rhs)
       for (const name in rhs) if (getOwnValue(lhs, name) === undefined) this.compareField(map, name, lhs, rhs, inLeaf);
     if (!map.always) return;
-    // a struct that is added or removed as a whole includes the fields that Go always writes
+    // If a whole struct is added or removed, also record the unset fields that Go always serializes.
     if (lhs === undefined || rhs === undefined) {
       for (const field of map.always)
         if (lhs?.[field.name] === undefined && rhs?.[field.name] === undefined)
@@ -223,7 +226,7 @@ function sameItems(itemType: MergeType, a: readonly unknown[], b: readonly unkno
   return true;
 }
 
-/** Whether a map is empty, including the fields that Go always writes. */
+/** Whether a map would be empty when serialized by Go. A struct with always-serialized fields is never empty. */
 function isEmptyMap(map: MapType, document: PatchDocument | undefined): boolean {
   if (!document) return true;
   if (map.always?.length) return false;

@@ -1,8 +1,8 @@
 /**
- * Sets of field paths, and operations on them. Path elements have the form of FieldsV1: `f:name` (a field),
- * `k:{"name":"a"}` (a list item by key), `v:"x"` (an item of a set), `i:0`. A finished set is immutable; operations
- * share unchanged parts, and return the same set when nothing changes, so that identity means "unchanged". Source:
- * structured-merge-diff fieldpath/set.go.
+ * Sets of field paths, and operations on them. Path elements are written as in FieldsV1: `f:name` for a field,
+ * `k:{"name":"a"}` for a list item by key, `v:"x"` for an item of a set, and `i:0` for an index. Sets are immutable
+ * once built, and share their unchanged parts. An operation that changes nothing returns the same set, so callers can
+ * detect that with `===`. Source: structured-merge-diff fieldpath/set.go.
  */
 import { parseJson } from "../../../codec/json.js";
 import type { MergeType } from "./types.js";
@@ -47,7 +47,7 @@ export class FieldSetBuilder implements MutableFieldSet {
   members: ReadonlySet<string> = EMPTY.members;
   children: ReadonlyMap<string, MutableFieldSet> = NO_CHILDREN;
 
-  /** Adds a path without its parents. The empty path is the whole object, which has no owner. */
+  /** Adds a path, but not its parent paths. The empty path is ignored, because the object as a whole has no owner. */
   insert(path: FieldSetPath): void {
     const last = path.length - 1;
     if (last < 0) return;
@@ -157,7 +157,7 @@ export function intersection(a: FieldSet, b: FieldSet): FieldSet {
   return members.size || children.size ? { members, children } : EMPTY;
 }
 
-/** Returns the paths in `a` that are not in `b`: removing a path keeps the paths below it. */
+/** Returns the paths in `a` that are not in `b`. Removing a path does not remove the paths below it. */
 export function difference(a: FieldSet, b: FieldSet): FieldSet {
   return subtract(a, b, false);
 }

@@ -13,8 +13,9 @@ const MAX_CACHE_SIZE = 64;
 const MAX_KEY_LENGTH = 8192;
 
 /**
- * Builds a cache key from a value's keys, scalar types and zero values. Lists are included in full, because any field
- * may be a list key. Returns undefined for large values.
+ * Builds a cache key that describes a value's shape: its keys, the types of its scalars, and which scalars are zero.
+ * Lists are included with their full values, because any field of an item may be a list key. Returns undefined for
+ * large values.
  */
 function shapeKey(value: unknown): string | undefined {
   switch (typeof value) {
@@ -29,7 +30,7 @@ function shapeKey(value: unknown): string | undefined {
       return "";
   }
   if (value === null) return "n";
-  // an item and its comma have at least two characters
+  // Each item takes at least two characters including its comma, so a longer list cannot fit in a cache key.
   if (Array.isArray(value) && value.length > MAX_KEY_LENGTH / 2) return undefined;
   if (Array.isArray(value) || value instanceof RawText || value instanceof NumberText) return jsonText(value).text;
   let text = "{";
@@ -38,7 +39,7 @@ function shapeKey(value: unknown): string | undefined {
     if (item === undefined) continue;
     const shape = shapeKey(item);
     if (shape === undefined || text.length > MAX_KEY_LENGTH) return undefined;
-    // the length marks the end of the key, which may contain any character
+    // Prefix the key with its length. A delimiter would be ambiguous, because keys may contain any character.
     text += `${key.length}:${key}${shape},`;
   }
   return `${text}}`;
@@ -58,7 +59,7 @@ export function cachedFieldSet(
   if (shape === undefined) return compute();
   const text = `${schema.name} ${subresource} ${shape}`;
   const cached = cache.get(text);
-  // a custom kind may have another schema by now
+  // Compare the schema too, because a CRD may have changed since the set was cached.
   if (cached?.schema === schema) return cached.fields;
   const fields = compute();
   if (text.length > MAX_KEY_LENGTH) return fields;
@@ -67,12 +68,15 @@ export function cachedFieldSet(
   return fields;
 }
 
-/** Caches the last union of each field set. The result is held weakly, or a set would keep all its successors alive. */
+/**
+ * Caches the most recent union computed for each field set. The result is held weakly. Otherwise, an old set would keep
+ * alive the whole chain of sets derived from it.
+ */
 const unionCache = new WeakMap<FieldSet, { readonly acquired: FieldSet; readonly combined: WeakRef<FieldSet> }>();
 
 /**
- * Computes the union of a manager's fields and newly acquired ones. Similar objects mostly get the same change, and so
- * share the result.
+ * Computes the union of a manager's existing fields and its newly acquired ones. The result is cached, because similar
+ * objects usually receive the same change.
  */
 export function cachedUnion(owned: FieldSet, acquired: FieldSet): FieldSet {
   const cached = unionCache.get(owned);

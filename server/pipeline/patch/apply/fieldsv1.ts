@@ -35,14 +35,14 @@ export const keyElement = (fields: readonly (readonly [string, unknown])[]): str
     ? `k:{${goJson(fields[0][0])}:${goJson(fields[0][1])}}`
     : `k:{${fields.map(([name, value]) => `${goJson(name)}:${goJson(value)}`).join(",")}}`;
 
-// Decoded sets, cached by the identity of the (frozen) fieldsV1 object. The sets are held weakly: fieldsV1 lives as
-// long as its object, but a set is many times larger.
+// Caches the decoded set of each frozen fieldsV1 object. Sets are held weakly, because they are many times larger than
+// fieldsV1, which stays in memory as long as its API object does.
 const decodeCache = new WeakMap<object, WeakRef<FieldSet>>();
 const encodeCache = new WeakMap<FieldSet, FieldsV1>();
 
 /**
- * Decodes FieldsV1; absent is the empty set. Throws an Error when it is invalid. Path elements of unknown types are
- * dropped.
+ * Decodes FieldsV1 into a set, which is empty if `fields` is absent. Drops path elements with an unknown prefix. Throws
+ * an Error for invalid input.
  */
 export function decodeFields(fields: FieldsV1 | null | undefined): FieldSet {
   if (fields === undefined || fields === null) return EMPTY;
@@ -56,8 +56,8 @@ export function decodeFields(fields: FieldsV1 | null | undefined): FieldSet {
 }
 
 /**
- * Decodes one FieldsV1 node. Returns undefined for a leaf, which is empty or has only the "." key. Clears `canonical`
- * if encoding would change the node.
+ * Decodes one FieldsV1 node. Returns undefined for a leaf, which is empty or has only the "." key. Sets
+ * `state.canonical` to false if encoding the result would not reproduce the node.
  */
 function decodeNode(node: unknown, state: { canonical: boolean }): FieldSet | undefined {
   if (node === null) {
@@ -128,7 +128,10 @@ function canonicalElement(key: string): string | undefined {
   }
 }
 
-/** Encodes a set; keys have upstream's order, the dot first. The result is shared: do not modify it. */
+/**
+ * Encodes a set as FieldsV1. Keys are in upstream's order, with "." first. The result is cached and must not be
+ * modified.
+ */
 export function encodeFields(set: FieldSet): FieldsV1 {
   const cached = encodeCache.get(set);
   if (cached) return cached;

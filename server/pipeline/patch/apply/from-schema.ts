@@ -16,7 +16,7 @@ import {
   withoutViews,
 } from "./types.js";
 
-/** Returns the type of a kind's objects, compiled once. */
+/** Returns the merge type of a kind's objects. It is compiled on first use and cached. */
 export const getMergeType = (schema: KindSchema, release?: Release): MergeType =>
   schema.builtIn ? typeOfStruct(schema.name, release) : typeOfCustom(schema);
 

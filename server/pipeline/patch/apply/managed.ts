@@ -16,16 +16,21 @@ export interface Manager {
   readonly subresource: string;
   readonly set: FieldSet;
   readonly time?: string;
-  /** The entry from which this was decoded; it is reused when nothing changed. */
+  /**
+   * The managedFields entry that this manager was decoded from. Encoding reuses the entry if the manager is unchanged.
+   */
   readonly source?: ManagedFieldsEntry;
 }
 
-/** Managers by identifier. An applier has one entry across all API versions, while an updater has one per version. */
+/**
+ * An object's managers, by identifier. A manager has one Apply entry across all API versions, but a separate Update
+ * entry for each version.
+ */
 export type ManagedFields = Map<string, Manager>;
 
 /**
- * Builds a manager's identifier from its entry, omitting the time, the fields and an applier's version. Identifiers
- * break ties when sorting.
+ * Builds the identifier of a managedFields entry. The API version is part of it only for Update entries. Identifiers
+ * also break ties when entries are sorted.
  */
 export function managerIdentifier(
   manager: string,
@@ -136,13 +141,16 @@ export function capUpdateManagers(managed: ManagedFields): void {
   if (count <= MAX_UPDATE_MANAGERS) return;
   const updaters = [...managed.entries()]
     .filter(([, manager]) => manager.operation === "Update")
-    .sort(([a, manager], [b, right]) => epochSeconds(manager.time) - epochSeconds(right.time) || (a < b ? -1 : 1));
+    .sort(
+      ([leftId, left], [rightId, right]) =>
+        epochSeconds(left.time) - epochSeconds(right.time) || (leftId < rightId ? -1 : 1),
+    );
   const oldestByVersion = new Map<string, string>();
   const setsToMerge = new Map<string, FieldSet[]>();
   for (const [id, manager] of updaters) {
     if (count <= MAX_UPDATE_MANAGERS) break;
     const oldestId = oldestByVersion.get(manager.apiVersion);
-    // A version's oldest entry is merged only once a second one is found.
+    // Merging needs two entries of the same API version, so just remember the first one.
     if (oldestId === undefined) {
       oldestByVersion.set(manager.apiVersion, id);
       continue;
