@@ -78,7 +78,7 @@ interface DnsOptions {
 }
 
 /** The value of the `server` label in metrics. It always shows port 53, whichever port is actually used. */
-const SERVER = "dns://:53";
+const SERVER_LABEL = "dns://:53";
 
 /**
  * Starts the cluster's DNS server on UDP and TCP, and resolves when it is ready. Throws, leaving nothing running, if
@@ -89,7 +89,7 @@ export async function startDns(options: DnsOptions): Promise<DnsResponder> {
   const { informers, clock, host, log, random } = options;
   const cleanups: (() => unknown)[] = [];
   const runCleanups = async (): Promise<void> => {
-    for (const step of cleanups.reverse().splice(0)) await step();
+    for (const cleanup of cleanups.reverse().splice(0)) await cleanup();
   };
   try {
     const zone = new ClusterZone(() => clock.now());
@@ -112,18 +112,18 @@ export async function startDns(options: DnsOptions): Promise<DnsResponder> {
       log,
       print,
       metrics,
-      server: SERVER,
+      server: SERVER_LABEL,
       folder,
       followPods: () => clusterWatch.pods(),
     };
-    const registry = isSandboxed(options) ? (await import("./sandboxed.js")).SANDBOXED_PLUGINS : undefined;
-    const server = new CorefileServer({ ...serverContext, pods: options.pods }, false, registry);
+    const sandboxedPlugins = isSandboxed(options) ? (await import("./sandboxed.js")).SANDBOXED_PLUGINS : undefined;
+    const server = new CorefileServer({ ...serverContext, pods: options.pods }, false, sandboxedPlugins);
     cleanups.push(() => server.stop());
     // Each additional responder runs the same Corefile with another `pods` mode of the `kubernetes` plugin.
     const extraServers = new Map(
       (Object.keys(options.extra ?? {}) as PodsMode[]).map((pods) => [
         pods,
-        new CorefileServer({ ...serverContext, pods }, true, registry),
+        new CorefileServer({ ...serverContext, pods }, true, sandboxedPlugins),
       ]),
     );
     for (const instance of extraServers.values()) cleanups.push(() => instance.stop());
@@ -131,19 +131,19 @@ export async function startDns(options: DnsOptions): Promise<DnsResponder> {
     const applyBlocks = async (blocks: readonly ServerBlock[], file?: string): Promise<void> => {
       for (const instance of servers) await instance.applyBlocks(blocks, file);
     };
-    cleanups.push(await useCorefile(options, applyBlocks));
+    cleanups.push(await applyAndWatchCorefile(options, applyBlocks));
 
     const createServerExchange = (instance: CorefileServer): DnsExchange => {
       const exchange = createExchange({
         blocks: () => instance.blocks,
         generation: () => syncedZone().generation,
         metrics,
-        server: SERVER,
+        server: SERVER_LABEL,
         random,
       });
       return options.faults ? withFaults(exchange, options.faults) : exchange;
     };
-    const open = async (instance: CorefileServer, port: number): Promise<Listening> => {
+    const openSockets = async (instance: CorefileServer, port: number): Promise<Listening> => {
       // Imported lazily, so that the socket code is loaded only if the cluster opens a DNS port.
       const { listen } = await import("./responder.js");
       const sockets = await listen(host, port, createServerExchange(instance));
@@ -162,9 +162,10 @@ export async function startDns(options: DnsOptions): Promise<DnsResponder> {
       cleanups.push(() => sockets.stop());
       return sockets.port;
     };
-    const port = options.port === false ? 0 : (await open(server, options.port)).port;
+    const port = options.port === false ? 0 : (await openSockets(server, options.port)).port;
     const extra: Partial<Record<PodsMode, number>> = {};
-    for (const [pods, instance] of extraServers) extra[pods] = (await open(instance, options.extra?.[pods] ?? 0)).port;
+    for (const [pods, instance] of extraServers)
+      extra[pods] = (await openSockets(instance, options.extra?.[pods] ?? 0)).port;
     const grpcPort = options.grpc && (await openGrpc(options.grpc));
     const ask: DnsHandler = (request) => {
       clusterWatch.begin();
@@ -229,7 +230,7 @@ async function readCorefile(file: string): Promise<string> {
  * Applies the Corefile at `file`. If it has the `reload` plugin, polls the file for changes on real timers. Returns a
  * function that stops polling.
  */
-async function useFile(
+async function applyAndPollFile(
   file: string,
   parseBlocks: (text: string) => readonly ServerBlock[],
   applyBlocks: (blocks: readonly ServerBlock[], file: string) => Promise<void>,
@@ -273,7 +274,7 @@ async function useFile(
  * Loads the Corefile from a file or the ConfigMap, and applies later changes. An invalid change leaves the last valid
  * Corefile in use. Returns a function that stops watching.
  */
-async function useCorefile(
+async function applyAndWatchCorefile(
   options: DnsOptions,
   applyBlocks: (blocks: readonly ServerBlock[], file?: string) => Promise<void>,
 ): Promise<() => void> {
@@ -295,7 +296,8 @@ async function useCorefile(
     return hasRootZone ? blocks : [...blocks, ...forwardBlocks];
   };
   const report = print ?? printToLogger(log);
-  if (corefile !== undefined) return useFile(corefile, (text) => parseBlocks(text, corefile), applyBlocks, report);
+  if (corefile !== undefined)
+    return applyAndPollFile(corefile, (text) => parseBlocks(text, corefile), applyBlocks, report);
   const tryApplyCorefile = async (text: string): Promise<boolean> => {
     try {
       await applyBlocks(parseBlocks(text));

@@ -66,36 +66,36 @@ const DURATION_BUCKETS = [
  * The record types that get a distinct label value. The rest are counted as "other", so that clients cannot create
  * unlimited series. Source: plugin/metrics/vars/monitor.go.
  */
-const TYPES = new Map(
+const TYPE_LABELS = new Map(
   "A NS CNAME SOA PTR MX TXT AAAA SRV DS RRSIG NSEC DNSKEY NSEC3 SVCB HTTPS IXFR AXFR ANY"
     .split(" ")
     .map((name) => [typeNumber(name), name]),
 );
-const RCODES = ["NOERROR", "FORMERR", "SERVFAIL", "NXDOMAIN", "NOTIMP", "REFUSED"];
+const RCODE_LABELS = ["NOERROR", "FORMERR", "SERVFAIL", "NXDOMAIN", "NOTIMP", "REFUSED"];
 
 /** One metric with its series. */
 class DnsMetric<T extends Counter | Histogram> implements MetricFamily {
-  readonly #series = new Map<string, { readonly labels: MetricLabels; readonly counted: T }>();
+  readonly #series = new Map<string, { readonly labels: MetricLabels; readonly collector: T }>();
 
   constructor(
     readonly name: string,
     readonly help: string,
     readonly type: MetricFamily["type"],
-    private readonly make: () => T,
+    private readonly createCollector: () => T,
   ) {}
 
   get(labels: MetricLabels): T {
     const key = labelText(labels);
-    const series = this.#series.get(key) ?? { labels, counted: this.make() };
+    const series = this.#series.get(key) ?? { labels, collector: this.createCollector() };
     this.#series.set(key, series);
-    return series.counted;
+    return series.collector;
   }
 
   get samples(): readonly MetricSample[] {
     const sorted = [...this.#series].sort(([a], [b]) => (a < b ? -1 : 1));
-    return sorted.map(([, { labels, counted }]) => ({
+    return sorted.map(([, { labels, collector }]) => ({
       labels,
-      value: counted instanceof Histogram ? counted : counted.value,
+      value: collector instanceof Histogram ? collector : collector.value,
     }));
   }
 }
@@ -160,8 +160,8 @@ export function createMetrics(): Metrics {
     signed,
   }: SeriesLabels): ExchangeSeries => {
     const common = { server, zone, view };
-    const request = requests.get({ ...common, proto, family, type: TYPES.get(type) ?? "other" });
-    const response = responses.get({ ...common, rcode: RCODES[rcode] ?? `RCODE${rcode}`, plugin });
+    const request = requests.get({ ...common, proto, family, type: TYPE_LABELS.get(type) ?? "other" });
+    const response = responses.get({ ...common, rcode: RCODE_LABELS[rcode] ?? `RCODE${rcode}`, plugin });
     const duration = durations.get(common);
     const dnssecCounter = signed ? dnssecRequests.get(common) : undefined;
     const requestSize = requestSizes.get({ ...common, proto });
@@ -181,7 +181,7 @@ export function createMetrics(): Metrics {
   return {
     series(labels) {
       // All types that are labelled "other" share one cache entry, under type 0.
-      const type = TYPES.has(labels.type) ? labels.type : 0;
+      const type = TYPE_LABELS.has(labels.type) ? labels.type : 0;
       const { server, zone, view, proto, family, rcode, plugin, signed } = labels;
       const key = `${server} ${zone} ${view} ${proto} ${family} ${type} ${rcode} ${signed} ${plugin}`;
       let series = seriesCache.get(key);

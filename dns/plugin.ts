@@ -81,13 +81,13 @@ export type PluginSetup = (
   occurrences: readonly CorefileDirective[],
 ) => DnsPlugin | undefined;
 
-const CODES = new Set<number>([RCODE.FORMERR, RCODE.SERVFAIL, RCODE.NOTIMP, RCODE.REFUSED]);
+const ERROR_RCODES = new Set<number>([RCODE.FORMERR, RCODE.SERVFAIL, RCODE.NOTIMP, RCODE.REFUSED]);
 
 /**
  * Whether the answer is an error code that was generated locally, rather than received from an upstream server. In
  * CoreDNS, the server itself sends such answers instead of a plugin (plugin.ClientWrite).
  */
-export const isBareError = ({ rcode, received }: DnsAnswer): boolean => CODES.has(rcode) && !received;
+export const isBareError = ({ rcode, received }: DnsAnswer): boolean => ERROR_RCODES.has(rcode) && !received;
 
 /** Returns a copy of the answer that the response cache will not reuse. */
 export const preventCaching = (answer: DnsAnswer): DnsAnswer => ({ ...answer, fixed: false, aging: undefined });

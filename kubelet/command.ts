@@ -23,7 +23,7 @@ const SERVERS = wordSet("httpd-foreground apache2-foreground redis-server mysqld
  * For each server that daemonizes by default, matches the argument that keeps it in the foreground. Without that
  * argument, the container exits.
  */
-const FOREGROUND: Readonly<Record<string, RegExp>> = {
+const FOREGROUND_ARGUMENTS: Readonly<Record<string, RegExp>> = {
   nginx: /daemon off/,
   httpd: /FOREGROUND|^-f/,
   apache2: /FOREGROUND/,
@@ -54,7 +54,7 @@ function predictExit([code = "0"]: readonly string[]): ScriptOutcome {
 
 function predictServer(name: string, args: readonly string[]): ScriptOutcome {
   if (args.some((word) => INFO_OPTIONS.test(word))) return DONE;
-  return SERVERS.has(name) || args.some((word) => FOREGROUND[name].test(word))
+  return SERVERS.has(name) || args.some((word) => FOREGROUND_ARGUMENTS[name].test(word))
     ? { ...FOREVER, isServer: true }
     : UNKNOWN;
 }
@@ -64,27 +64,27 @@ function predict(argv: readonly string[]): ScriptOutcome {
   // Skip leading variable assignments, such as `FOO=bar`.
   const start = argv.findIndex((word) => !/^[A-Za-z_]\w*=/.test(word));
   if (start < 0) return DONE;
-  const [program = "", ...rest] = argv.slice(start);
+  const [program = "", ...args] = argv.slice(start);
   const name = basename(program);
-  if (SHELLS.has(name)) return predictShell(rest, name === "bash");
+  if (SHELLS.has(name)) return predictShell(args, name === "bash");
   if (INSTANT_COMMANDS.has(name)) return DONE;
-  if (SERVERS.has(name) || Object.hasOwn(FOREGROUND, name)) return predictServer(name, rest);
+  if (SERVERS.has(name) || Object.hasOwn(FOREGROUND_ARGUMENTS, name)) return predictServer(name, args);
   switch (name) {
     case "env":
-      if (rest.some(isWrapper)) return UNKNOWN;
-      return rest.length > 0 ? predict(rest) : DONE;
+      if (args.some(isWrapper)) return UNKNOWN;
+      return args.length > 0 ? predict(args) : DONE;
     case "false":
       return FAILED;
     case "exit":
-      return predictExit(rest);
+      return predictExit(args);
     case "exec":
-      if (rest.some(isWrapper)) return UNKNOWN;
-      return rest.length > 0 ? { ...predict(rest), exits: true } : DONE;
+      if (args.some(isWrapper)) return UNKNOWN;
+      return args.length > 0 ? { ...predict(args), exits: true } : DONE;
     case "sleep":
-      return predictSleep(rest);
+      return predictSleep(args);
     case "tail":
       // With -f, -F or --follow, tail never exits.
-      return rest.some((word) => /^-[a-zA-Z0-9]*[fF]|^--follow/.test(word)) ? FOREVER : DONE;
+      return args.some((word) => /^-[a-zA-Z0-9]*[fF]|^--follow/.test(word)) ? FOREVER : DONE;
     default:
       return UNKNOWN;
   }

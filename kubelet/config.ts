@@ -22,8 +22,8 @@ const hasKey = (object: ConfigObject, key: string): boolean =>
  * pkg/api/v1/resource/helpers.go findContainerInPod.
  */
 const validateContainerName = ({ spec }: Pod, name: string | undefined): string | undefined => {
-  const known = [...(spec?.containers ?? []), ...(spec?.initContainers ?? [])];
-  return !name || known.some((container) => container.name === name) ? undefined : `container ${name} not found`;
+  const containers = [...(spec?.containers ?? []), ...(spec?.initContainers ?? [])];
+  return !name || containers.some((container) => container.name === name) ? undefined : `container ${name} not found`;
 };
 
 /**
@@ -78,11 +78,11 @@ export function findVolumeFailures(pod: Pod, lookup: Lookup, certificates?: Cert
     const object = lookup(kind, source.name ?? source.secretName ?? "");
     if (!object)
       return source.optional ? undefined : `${RESOURCE_NAME[kind]} "${source.name ?? source.secretName}" not found`;
-    const missing = (source.items ?? []).find(({ key }) => !hasKey(object, key));
-    if (!missing || source.optional) return undefined;
+    const missingItem = (source.items ?? []).find(({ key }) => !hasKey(object, key));
+    if (!missingItem || source.optional) return undefined;
     return kind === "ConfigMap"
-      ? `configmap references non-existent config key: ${missing.key}`
-      : `references non-existent secret key: ${missing.key}`;
+      ? `configmap references non-existent config key: ${missingItem.key}`
+      : `references non-existent secret key: ${missingItem.key}`;
   };
   const validateProjection = ({ configMap, secret, downwardAPI }: core.VolumeProjection | core.Volume): string[] =>
     [

@@ -11,8 +11,8 @@ export interface PodEvent {
 
 /** The path of the container in an Event's involvedObject. Source: pkg/kubelet/container/ref.go. */
 const fieldPath = (container: Pick<ContainerRuntime, "role" | "spec">): string =>
-  `spec.${FIELD[container.role]}{${container.spec.name}}`;
-const FIELD = {
+  `spec.${SPEC_FIELD_BY_ROLE[container.role]}{${container.spec.name}}`;
+const SPEC_FIELD_BY_ROLE = {
   main: "containers",
   init: "initContainers",
   sidecar: "initContainers",
@@ -53,10 +53,10 @@ const eventTarget = (container: ContainerRuntime, { isMounted }: NeededImage): P
  * Builds the Events for an image that was pulled or was already present. Source: pkg/kubelet/images/image_manager.go
  * EnsureImageExists.
  */
-export function pulledEvents(container: ContainerRuntime, needed: NeededImage, present: boolean): PodEvent[] {
+export function pulledEvents(container: ContainerRuntime, needed: NeededImage, isPresent: boolean): PodEvent[] {
   const { image, imagePullPolicy } = needed;
   const target = eventTarget(container, needed);
-  if (present && !pullsAlways(image, imagePullPolicy)) {
+  if (isPresent && !pullsAlways(image, imagePullPolicy)) {
     return [
       {
         type: "Normal",
@@ -69,7 +69,7 @@ export function pulledEvents(container: ContainerRuntime, needed: NeededImage, p
   const size = imageSize(image);
   // Report the duration of a download at 80 MB/s. If the node already has the image, only the manifest is fetched,
   // which takes 100 to 500 ms.
-  const duration = goDuration(present ? 100 + (size % 400) : 200 + Math.round(size / 80_000));
+  const duration = goDuration(isPresent ? 100 + (size % 400) : 200 + Math.round(size / 80_000));
   return [
     { type: "Normal", reason: "Pulling", message: `Pulling image "${image}"`, ...target },
     {
@@ -149,8 +149,8 @@ export const killingEvent = (
 ): PodEvent => normal(container, "Killing", message);
 
 /** Builds the Event for a failed probe. Source: prober.go probe. */
-export const unhealthyEvent = (container: ContainerRuntime, what: string, output: string): PodEvent =>
-  warning(container, "Unhealthy", `${what}: ${output}`);
+export const unhealthyEvent = (container: ContainerRuntime, summary: string, output: string): PodEvent =>
+  warning(container, "Unhealthy", `${summary}: ${output}`);
 
 /** Builds the Event for a probe that passed with a warning. Source: prober.go probe. */
 export const createProbeWarningEvent = (container: ContainerRuntime, probe: string, output: string): PodEvent =>

@@ -65,7 +65,7 @@ export interface ImageManager {
  * The retry interval for an image that the kubelet does not try to pull, such as one with an invalid name. It is
  * backOffPeriod in pod_workers.go.
  */
-const SYNC_MS = 10_000;
+const UNUSABLE_IMAGE_RETRY_MS = 10_000;
 const MAX_BACKOFF_MS = 300_000;
 
 /** Returns the image pull backoff, which starts at 10 s and doubles with each failure. */
@@ -93,7 +93,7 @@ export function createImageManager({ features, areAllPresent, isLoaded, lookup }
       if (reason)
         return {
           events: unusableImageEvents(container, needed, reason, message),
-          fault: { reason, pull: { failures: 1, retryAt: now + SYNC_MS, message, needed } },
+          fault: { reason, pull: { failures: 1, retryAt: now + UNUSABLE_IMAGE_RETRY_MS, message, needed } },
         };
       const failures = (container.pull?.failures ?? 0) + 1;
       const warnings = features.PullSecretWarningOnlyOnFailure ? missingSecretEvents(missingSecrets(pod)) : [];

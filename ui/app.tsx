@@ -116,15 +116,15 @@ export function startApp(root: HTMLElement, server: PageApi, signal = new AbortC
   /** The element that had the focus before the details panel opened. It gets the focus back when the panel closes. */
   let previousFocus: Element | null = null;
   const player = createPlayer(() => state, setState, signal);
-  const lab = createLabActions(server, () => state, setState, signal);
+  const labActions = createLabActions(server, () => state, setState, signal);
   const actions: Actions = {
-    ...lab,
+    ...labActions,
     ...player,
     ...terminalTabs(server, () => state, setState),
     setLanguage(language) {
       saveLanguage({ language, overrides: presetLanguage });
       setState(applyLanguage(language));
-      lab.translate();
+      labActions.translate();
       refresh();
     },
     select(key) {
@@ -189,7 +189,7 @@ export function startApp(root: HTMLElement, server: PageApi, signal = new AbortC
     },
   };
   whileVisible((visible) => void subscribe(server, visible, listener), signal);
-  lab
+  labActions
     .begin((course) => {
       presetLanguage = presetOf(course);
       setState(applyLanguage(initialLanguage(course)));

@@ -1,9 +1,9 @@
 /** The paths of objects in the API. Pure. */
 import { parseSummaryKey } from "./history/summary.js";
 
-const CORE = ["Pod", "Node", "Service", "PersistentVolumeClaim", "PersistentVolume", "ReplicationController"];
+const CORE_KINDS = ["Pod", "Node", "Service", "PersistentVolumeClaim", "PersistentVolume", "ReplicationController"];
 const API_PREFIXES: ReadonlyMap<string, string> = new Map([
-  ...CORE.map((kind) => [kind, "/api/v1"] as const),
+  ...CORE_KINDS.map((kind) => [kind, "/api/v1"] as const),
   ...["StatefulSet", "Deployment", "ReplicaSet", "DaemonSet"].map((kind) => [kind, "/apis/apps/v1"] as const),
   ...["Job", "CronJob"].map((kind) => [kind, "/apis/batch/v1"] as const),
   ...["Ingress", "NetworkPolicy"].map((kind) => [kind, "/apis/networking.k8s.io/v1"] as const),
@@ -15,10 +15,10 @@ const pluralOf = (kind: string): string =>
 /** Returns an object's API path, or undefined for a kind that the page does not load. */
 export function pathOf(key: string): string | undefined {
   const { kind, namespace, name } = parseSummaryKey(key);
-  const group = API_PREFIXES.get(kind);
-  if (!group) return undefined;
+  const apiPrefix = API_PREFIXES.get(kind);
+  if (!apiPrefix) return undefined;
   const scope = namespace ? `/namespaces/${encodeURIComponent(namespace)}` : "";
-  return `${group}${scope}/${pluralOf(kind)}/${encodeURIComponent(name)}`;
+  return `${apiPrefix}${scope}/${pluralOf(kind)}/${encodeURIComponent(name)}`;
 }
 
 /** Returns the path of an object's explanation in the given language. */

@@ -100,24 +100,24 @@ class DiskRoot {
     /** Distinguishes this folder from a recreated one with the same name. */
     readonly identity: Pick<Stats, "ino" | "birthtimeMs">,
     /** The file beside the folder that records owners and modes. */
-    private readonly journal: string,
+    private readonly journalPath: string,
     private readonly disks: Pick<Disks, "now" | "assertAvailable">,
     readonly names: HostNames,
   ) {
     this.owners = new Owners({
-      read: () => (lstatIfExists(journal)?.isFile() ? callHost(() => readFileSync(journal, "utf8")) : ""),
-      append: (text) => callHost(() => appendFileSync(journal, text, { mode: 0o600 })),
+      read: () => (lstatIfExists(journalPath)?.isFile() ? callHost(() => readFileSync(journalPath, "utf8")) : ""),
+      append: (text) => callHost(() => appendFileSync(journalPath, text, { mode: 0o600 })),
       replace: (text) =>
         callHost(() => {
-          writeFileSync(`${journal}.new`, text, { mode: 0o600 });
-          renameSync(`${journal}.new`, journal);
+          writeFileSync(`${journalPath}.new`, text, { mode: 0o600 });
+          renameSync(`${journalPath}.new`, journalPath);
         }),
     });
   }
 
   /** Whether the disk has no ownership journal yet. */
   get isNew(): boolean {
-    return lstatIfExists(this.journal) === undefined;
+    return lstatIfExists(this.journalPath) === undefined;
   }
 
   /** Exposes a folder or file as a volume. Pass `size` to override the default capacity. */
@@ -141,7 +141,7 @@ class DiskRoot {
     this.disks.assertAvailable();
     if (path === undefined) throw new SystemError("ENOENT");
     let entry: HostEntry = { hostPath: this.folder, stats: lstatIfExists(this.folder) };
-    for (const name of path.split("/").filter((word) => word !== "")) {
+    for (const name of path.split("/").filter((segment) => segment !== "")) {
       if (!entry.stats?.isDirectory()) throw new SystemError("ENOENT");
       entry = callHost(() => this.names.lookUp(entry.hostPath, name));
     }
@@ -342,19 +342,19 @@ class DiskFile extends DiskNode implements FileNode {
   readonly kind = "file";
 
   open(toWrite: boolean): OpenNode {
-    const file = callHost(() => openSync(this.hostPath, (toWrite ? O_RDWR : O_RDONLY) | O_NOFOLLOW | O_NONBLOCK));
+    const fd = callHost(() => openSync(this.hostPath, (toWrite ? O_RDWR : O_RDONLY) | O_NOFOLLOW | O_NONBLOCK));
     const { disk, diskSpace } = this;
-    const size = (): number => callHost(() => fstatSync(file)).size;
+    const size = (): number => callHost(() => fstatSync(fd)).size;
     let isChanged = false;
     return {
       stat: () =>
-        this.toContainerStat(callHost(() => withExactInode(fstatSync(file), () => fstatSync(file, { bigint: true })))),
+        this.toContainerStat(callHost(() => withExactInode(fstatSync(fd), () => fstatSync(fd, { bigint: true })))),
       read(position, length) {
         const bytes = new Uint8Array(Math.max(0, Math.min(length, size() - position)));
         let read = 0;
         // Repeat partial reads until the buffer is full or a read returns 0 bytes.
         for (let chunkLength = 1; chunkLength > 0 && read < bytes.length; read += chunkLength)
-          chunkLength = callHost(() => readSync(file, bytes, read, bytes.length - read, position + read));
+          chunkLength = callHost(() => readSync(fd, bytes, read, bytes.length - read, position + read));
         return read < bytes.length ? bytes.subarray(0, read) : bytes;
       },
       write(position, bytes) {
@@ -363,18 +363,18 @@ class DiskFile extends DiskNode implements FileNode {
         diskSpace.reserve(Math.max(0, from + bytes.length - fileSize));
         isChanged = true;
         for (let written = 0; written < bytes.length; )
-          written += callHost(() => writeSync(file, bytes, written, bytes.length - written, from + written));
+          written += callHost(() => writeSync(fd, bytes, written, bytes.length - written, from + written));
         return from + bytes.length;
       },
       truncate(length) {
         diskSpace.reserve(length - size());
         isChanged = true;
-        callHost(() => ftruncateSync(file, length));
+        callHost(() => ftruncateSync(fd, length));
       },
       close() {
         const now = isChanged ? disk.clusterTime() : undefined;
-        if (now !== undefined) callHost(() => futimesSync(file, now / 1000, now / 1000));
-        callHost(() => closeSync(file));
+        if (now !== undefined) callHost(() => futimesSync(fd, now / 1000, now / 1000));
+        callHost(() => closeSync(fd));
       },
     };
   }
@@ -515,7 +515,7 @@ function renameOnWindows(source: string, { hostPath, stats }: HostEntry): void {
 
 /** The name of the ownership journal next to a disk's folder. It cannot collide with a volume, node or pod name. */
 const journalFileName = (disk: string): string => `.${disk}.owners`;
-const JOURNAL = /^\.(.+)\.owners$/;
+const JOURNAL_FILE_NAME = /^\.(.+)\.owners$/;
 
 /**
  * The disks of a cluster. Each folder two levels below the state folder is a disk, such as `volumes/pvc-1` or
@@ -583,7 +583,7 @@ export class Disks {
     this.cleanedGroups.add(group);
     const names = new Set(callHost(() => readdirSync(join(this.root, group))));
     for (const name of names) {
-      const [, disk] = JOURNAL.exec(name) ?? [];
+      const [, disk] = JOURNAL_FILE_NAME.exec(name) ?? [];
       if (disk !== undefined && !names.has(disk)) callHost(() => unlinkSync(join(this.root, group, name)));
     }
   }

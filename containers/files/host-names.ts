@@ -39,10 +39,10 @@ export class HostNames {
   lookUp(folder: string, name: string): HostEntry {
     const hostPath = join(folder, name);
     // A name that looks like an escaped name must itself be escaped.
-    const canUseOriginalName = this.isAllowed(name) && unescapeName(name) === name;
+    const canUseOriginalName = this.isAllowedOnHost(name) && unescapeName(name) === name;
     const stats = canUseOriginalName ? this.host.lstat(hostPath) : undefined;
     if (stats && this.isListed(hostPath)) return { hostPath, stats };
-    const escaped = this.escapedEntry(folder, name);
+    const escaped = this.lookUpEscaped(folder, name);
     if (escaped.stats) return escaped;
     // The host found a file, but the cached listing does not have this exact name. List the folder again in case the
     // cache is stale. If the name is still absent, it is an alias of another file and must be escaped.
@@ -55,11 +55,11 @@ export class HostNames {
   path(folder: string, podPath: string): string {
     let hostPath = folder;
     let isFolder = true;
-    for (const name of podPath.split("/").filter((word) => word !== "")) {
-      const child: HostEntry | undefined = isFolder ? this.tryEntry(hostPath, name) : undefined;
+    for (const name of podPath.split("/").filter((segment) => segment !== "")) {
+      const child: HostEntry | undefined = isFolder ? this.tryLookUp(hostPath, name) : undefined;
       hostPath =
         child?.hostPath ??
-        join(hostPath, this.isAllowed(name) && unescapeName(name) === name ? name : escapeName(name));
+        join(hostPath, this.isAllowedOnHost(name) && unescapeName(name) === name ? name : escapeName(name));
       isFolder = child?.stats?.isDirectory() === true;
     }
     return hostPath;
@@ -69,7 +69,8 @@ export class HostNames {
   list(folder: string): readonly string[] {
     const names = readdirSync(folder, { withFileTypes: true })
       .filter(
-        (entry) => (entry.isFile() || entry.isDirectory() || entry.isSymbolicLink()) && this.isAllowed(entry.name),
+        (entry) =>
+          (entry.isFile() || entry.isDirectory() || entry.isSymbolicLink()) && this.isAllowedOnHost(entry.name),
       )
       .map((entry) => unescapeName(entry.name));
     return [...new Set(names)];
@@ -93,11 +94,11 @@ export class HostNames {
     return this.cachedRules ?? STRICTEST_RULES;
   }
 
-  private isAllowed(name: string): boolean {
+  private isAllowedOnHost(name: string): boolean {
     return !this.host.isWindows || isWindowsName(name);
   }
 
-  private tryEntry(folder: string, name: string): HostEntry | undefined {
+  private tryLookUp(folder: string, name: string): HostEntry | undefined {
     try {
       return this.lookUp(folder, name);
     } catch {
@@ -106,7 +107,7 @@ export class HostNames {
     }
   }
 
-  private escapedEntry(folder: string, name: string): HostEntry {
+  private lookUpEscaped(folder: string, name: string): HostEntry {
     const hostPath = join(folder, escapeName(name));
     try {
       const stats = fitsHost({ hostPath }) ? this.host.lstat(hostPath) : undefined;

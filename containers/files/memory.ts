@@ -194,7 +194,7 @@ class MemoryLink extends MemoryNode implements LinkNode {
 }
 
 type MemoryEntry = MemoryFile | MemoryDevice | MemoryPipe | MemoryLink | MemoryFolder;
-const ROOT = { uid: 0, gid: 0 };
+const ROOT_OWNER = { uid: 0, gid: 0 };
 
 class MemoryFolder extends MemoryNode implements FolderNode {
   readonly kind = "directory";
@@ -289,7 +289,7 @@ class MemoryFolder extends MemoryNode implements FolderNode {
 }
 
 function nodeFromLayer(entry: LayerEntry, space: MemoryFsState): MemoryEntry {
-  if (entry.kind === "link") return new MemoryLink(space, entry.target, ROOT);
+  if (entry.kind === "link") return new MemoryLink(space, entry.target, ROOT_OWNER);
   if (entry.kind === "device") return new MemoryDevice(space, entry);
   if (entry.kind === "file") return new MemoryFile(space, entry.mode, entry, entry);
   return new MemoryFolder(space, entry.mode, entry, entry.entries);

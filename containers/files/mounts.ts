@@ -11,10 +11,10 @@ import { type ContainerVolume, createSubVolume, DISK } from "./node.js";
 import { projectedVolume } from "./projected.js";
 import { FileTree, type MountedNode, mountedBelow, type TreeMount } from "./tree.js";
 
-const ROOT: ProcessUser = { uid: 0, gid: 0, groups: [] };
+const ROOT_USER: ProcessUser = { uid: 0, gid: 0, groups: [] };
 const SETGID = 0o2000;
 /** The maximum size of a file that the kubelet writes, such as `/etc/hosts`. */
-const FILE_SIZE = 1024 * 1024;
+const MAX_GENERATED_FILE_BYTES = 1024 * 1024;
 
 interface MountOptions {
   /** The container's writable layer, where missing mount points are created. */
@@ -42,10 +42,12 @@ export function createMounts(
     const nestedMountPaths = paths.flatMap((otherPath) =>
       otherPath.startsWith(`${paths[i]}/`) ? otherPath.slice(paths[i].length + 1) : [],
     );
-    const volume = (): ContainerVolume => createVolume(source, disks, now, layerOf, nestedMountPaths);
+    const createWholeVolume = (): ContainerVolume => createVolume(source, disks, now, layerOf, nestedMountPaths);
     return {
       path: paths[i],
-      volume: withMountError(paths[i], () => (subPath ? resolveSubPath(volume(), subPath) : volume())),
+      volume: withMountError(paths[i], () =>
+        subPath ? resolveSubPath(createWholeVolume(), subPath) : createWholeVolume(),
+      ),
       readOnly: readOnly || source.kind === "files" || source.kind === "image",
       propagation,
       config: mounts[i],
@@ -93,7 +95,7 @@ function createVolume(
   // The source is a single generated file. Put it in a temporary folder, then make the file itself the volume's root.
   const { root, ...volume } = memoryVolume({
     layer: folder({ file: file(source.content()) }),
-    size: FILE_SIZE,
+    size: MAX_GENERATED_FILE_BYTES,
     ...DISK,
     now,
   });
@@ -134,7 +136,7 @@ export function folderVolume(
 function writeInitialFiles(disk: ContainerVolume, files: readonly InitialFile[]): void {
   const tree = new FileTree(disk);
   for (const { path, mode, content } of files) {
-    if (tree.walk(ROOT, "/", `/${path}`, false).place) continue;
+    if (tree.walk(ROOT_USER, "/", `/${path}`, false).place) continue;
     const { node } = ensurePath(tree, `/${path}`, mode, content === undefined ? "directory" : "file");
     if (content === undefined || node.kind !== "file") continue;
     const file = node.open(true);
@@ -159,7 +161,7 @@ function resolveSubPath(volume: ContainerVolume, subPath: string): ContainerVolu
 
 function exists(tree: FileTree, path: string): boolean {
   try {
-    return tree.walk(ROOT, "/", path, true).place !== undefined;
+    return tree.walk(ROOT_USER, "/", path, true).place !== undefined;
   } catch (error) {
     if (error instanceof SystemError && error.code === "ENOENT") return false;
     throw error;
@@ -171,7 +173,7 @@ function exists(tree: FileTree, path: string): boolean {
  * search. Checking each in turn would be slow, because every check walks the path from the root.
  */
 function ensurePath(tree: FileTree, path: string, mode: number, kind: "file" | "directory"): MountedNode {
-  const components = path.split("/").filter((word) => word !== "");
+  const components = path.split("/").filter((segment) => segment !== "");
   const pathAtDepth = (count: number): string => `/${components.slice(0, count).join("/")}`;
   // Invariant: the first `existingDepth` components exist, and the first `missingDepth` do not.
   const pathExists = exists(tree, path);
@@ -182,8 +184,8 @@ function ensurePath(tree: FileTree, path: string, mode: number, kind: "file" | "
     if (exists(tree, pathAtDepth(middle))) existingDepth = middle;
     else missingDepth = middle;
   }
-  if (existingDepth === components.length) return tree.find(ROOT, "/", path);
-  const { folder: parent, name } = tree.walk(ROOT, "/", pathAtDepth(missingDepth), true);
+  if (existingDepth === components.length) return tree.find(ROOT_USER, "/", path);
+  const { folder: parent, name } = tree.walk(ROOT_USER, "/", pathAtDepth(missingDepth), true);
   if (parent?.mount.readOnly) throw new SystemError("EROFS");
   let folder = parent?.node;
   for (let i = existingDepth; folder && i < components.length; i++) {
@@ -194,5 +196,5 @@ function ensurePath(tree: FileTree, path: string, mode: number, kind: "file" | "
     if (i < components.length - 1 || kind === "directory") folder = folder.makeFolder(childName, mode, owner);
     else folder.makeFile(childName, mode & 0o666, owner);
   }
-  return tree.find(ROOT, "/", path);
+  return tree.find(ROOT_USER, "/", path);
 }

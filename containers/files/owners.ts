@@ -101,7 +101,7 @@ export class Owners {
     if (this.cachedRecords) return this.cachedRecords;
     const text = this.journal.read();
     this.journalLength = text.length;
-    this.cachedRecords = replay(text);
+    this.cachedRecords = replayJournal(text);
     return this.cachedRecords;
   }
 }
@@ -140,7 +140,7 @@ function renameRecords(records: OwnerRecords, from: string, to: string): void {
   }
 }
 
-function replay(text: string): OwnerRecords {
+function replayJournal(text: string): OwnerRecords {
   const records: OwnerRecords = new Map();
   for (const entry of text.split("\n")) {
     const [path, ...fields] = parseLine(entry);

@@ -19,7 +19,7 @@ const hasSameContent = (a: VolumeFile, b: VolumeFile): boolean =>
   a.content === b.content || Buffer.compare(toBytes(a.content), toBytes(b.content)) === 0;
 
 /** Whether the volume must be rewritten. As upstream, a change of mode alone does not count. */
-function isChanged(old: readonly VolumeFile[], current: readonly VolumeFile[]): boolean {
+function needsRewrite(old: readonly VolumeFile[], current: readonly VolumeFile[]): boolean {
   if (old === current) return false;
   const oldByPath = new Map(old.map((volumeFile) => [volumeFile.path, volumeFile]));
   return (
@@ -49,7 +49,7 @@ function buildFolderTree(files: readonly VolumeFile[], ownership: VolumeOwnershi
   const entries = new Map<string, LayerEntry>();
   const filesBySubfolder = new Map<string, VolumeFile[]>();
   for (const volumeFile of files) {
-    const [name, ...rest] = volumeFile.path.split("/").filter((word) => word !== "" && word !== ".");
+    const [name, ...rest] = volumeFile.path.split("/").filter((segment) => segment !== "" && segment !== ".");
     if (rest.length > 0)
       filesBySubfolder.set(name, [...(filesBySubfolder.get(name) ?? []), { ...volumeFile, path: rest.join("/") }]);
     else
@@ -74,7 +74,10 @@ function buildLayer(
 ): FolderEntry {
   const ownership = { gid: group ?? 0, hasFsGroup: group !== undefined };
   const data = buildFolderTree(files, ownership);
-  const links = Object.keys(data.entries).map((top): [string, LayerEntry] => [top, link(`..data/${top}`)]);
+  const links = Object.keys(data.entries).map((topLevelName): [string, LayerEntry] => [
+    topLevelName,
+    link(`..data/${topLevelName}`),
+  ]);
   const entries = Object.fromEntries([...links, [name, data], ["..data", link(name)]]);
   const mountPoints = nestedMountPaths.reduce((all, path) => mergeFolders(all, nested(path)), folder({}));
   return mergeFolders(
@@ -101,7 +104,7 @@ export function projectedVolume(
   let volume: ContainerVolume;
   const refresh = (): ContainerVolume => {
     const next = source.files();
-    if (!files || isChanged(files, next))
+    if (!files || needsRewrite(files, next))
       volume = memoryVolume({
         layer: buildLayer(next, folderName(now(), ++version), source, nestedMountPaths),
         size: CAPACITY_BYTES,

@@ -8,7 +8,7 @@ import type { Image, ImageCatalogue } from "./image.js";
 import { trapStopSignals } from "./signals.js";
 import { simulated } from "./simulated.js";
 
-const files = {
+const ACCOUNT_FILES = {
   etc: folder({
     group: file("root:x:0:\nnonroot:x:65532:\n"),
     passwd: file("root:x:0:0:root:/root:/sbin/nologin\nnonroot:x:65532:65532:nonroot:/home/nonroot:/sbin/nologin\n"),
@@ -20,10 +20,10 @@ const ETCD_TOOLS = nested(
   folder({ etcdctl: executable(unsimulatedStub), etcdutl: executable(unsimulatedStub) }),
 ).entries;
 
-const bare = (name: string): Image => ({
+const createBareImage = (name: string): Image => ({
   entrypoint: [`/${name}`],
   layer: folder({
-    ...files,
+    ...ACCOUNT_FILES,
     ...(name === "etcd" && ETCD_TOOLS),
     tmp: folder({}, { mode: 0o1777 }),
     [name]: executable(simulated),
@@ -40,9 +40,9 @@ const COMPONENTS = [
   "metrics-server/metrics-server",
 ];
 
-const withCoredns: Image = {
+const COREDNS_IMAGE: Image = {
   entrypoint: ["/coredns"],
-  layer: folder({ ...files, coredns: executable(coredns) }),
+  layer: folder({ ...ACCOUNT_FILES, coredns: executable(coredns) }),
   servers: new Set(["coredns"]),
   settings: "/etc/coredns",
 };
@@ -56,23 +56,23 @@ const isDefaultProxy = (command: readonly string[]): boolean => command.length =
 
 const kubeProxy: Program = async (process) => {
   if (!isDefaultProxy(process.args)) return simulated(process);
-  const stopped = trapStopSignals(process);
+  const waitForStopSignal = trapStopSignals(process);
   await process.stdout.write("Service routing is built into mockube's nodes, so this container is idle\n");
-  await stopped();
+  await waitForStopSignal();
   return 0;
 };
 
 function kubeProxyImage(): Image {
-  const image = bare("kube-proxy");
+  const image = createBareImage("kube-proxy");
   const bin = nested("usr/local/bin", folder({ "kube-proxy": executable(kubeProxy) }));
   return { ...image, layer: folder({ ...image.layer.entries, ...bin.entries }), canRun: isDefaultProxy };
 }
 
 export const BARE: ImageCatalogue = {
-  ...Object.fromEntries(COMPONENTS.map((path) => [path, () => bare(path.slice(path.lastIndexOf("/") + 1))])),
+  ...Object.fromEntries(COMPONENTS.map((path) => [path, () => createBareImage(path.slice(path.lastIndexOf("/") + 1))])),
   "kube-proxy": kubeProxyImage,
-  "coredns/coredns": () => withCoredns,
+  "coredns/coredns": () => COREDNS_IMAGE,
 };
 
 /** `gcr.io/distroless/static-debian12` and similar images. */
-export const DISTROLESS = bare("app");
+export const DISTROLESS = createBareImage("app");

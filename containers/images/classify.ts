@@ -14,14 +14,14 @@ import { inlineScriptOf } from "../syntax.js";
 import type { Image } from "./image.js";
 import { readScript } from "./script.js";
 
-const set = (words: string): ReadonlySet<string> => new Set(words.split(" "));
-const SHELLS = set("sh ash bash dash");
+const wordSet = (words: string): ReadonlySet<string> => new Set(words.split(" "));
+const SHELLS = wordSet("sh ash bash dash");
 /** Commands without a visible effect. */
-const SILENT_COMMANDS = set("sleep tail true : wait trap set exec export shift break continue");
+const SILENT_COMMANDS = wordSet("sleep tail true : wait trap set exec export shift break continue");
 /** Commands whose only effect is log output. They can be deferred until someone reads the log. */
-const LOGGING_COMMANDS = set("echo printf date hostname id env printenv uname");
+const LOGGING_COMMANDS = wordSet("echo printf date hostname id env printenv uname");
 /** Commands that may precede a script's main command. They neither fail nor take time. */
-const PREAMBLE = set("echo export set trap");
+const PREAMBLE_COMMANDS = wordSet("echo export set trap");
 /** Signal handlers without a visible effect. */
 const SILENT_TRAP_HANDLER = /^(?:-|:|exit(?: \d+)?)?$/;
 /** Flags that make a server print information and exit. */
@@ -94,7 +94,7 @@ function isLongSleep([name = "", ...args]: readonly string[]): boolean {
  * Whether the command's program is certainly not simulated. Returns false if a volume at one of `mountPaths` might
  * provide the program.
  */
-function isSkipped(image: Image, argv: readonly string[], mountPaths: readonly string[]): boolean {
+function isCertainlyUnsimulated(image: Image, argv: readonly string[], mountPaths: readonly string[]): boolean {
   const [path = ""] = argv;
   const name = baseName(path);
   const mayProvideProgram = (mountPath: string): boolean => {
@@ -126,11 +126,12 @@ function classifyScript(image: Image, text: string, isBash: boolean, mountPaths:
   if (commands.some(([name, handler = ""]) => name === "trap" && !SILENT_TRAP_HANDLER.test(handler))) return "acts";
   const names = commands.map(([name]) => baseName(name));
   if (hasLoops) return names.every((name) => SILENT_COMMANDS.has(name)) && names.includes("sleep") ? "waits" : "acts";
-  const last = commands.at(-1) ?? [];
-  if (isLongSleep(last))
+  const lastCommand = commands.at(-1) ?? [];
+  if (isLongSleep(lastCommand))
     return names.every((name) => SILENT_COMMANDS.has(name) || LOGGING_COMMANDS.has(name)) ? "waits" : "acts";
-  const alwaysReachesLast = names.length > 0 && !hasBranches && names.slice(0, -1).every((name) => PREAMBLE.has(name));
-  return alwaysReachesLast && isSkipped(image, last, mountPaths) ? "none" : "acts";
+  const alwaysReachesLast =
+    names.length > 0 && !hasBranches && names.slice(0, -1).every((name) => PREAMBLE_COMMANDS.has(name));
+  return alwaysReachesLast && isCertainlyUnsimulated(image, lastCommand, mountPaths) ? "none" : "acts";
 }
 
 /** Decides from a container's full command line when its program must start. */
@@ -144,5 +145,5 @@ export function classifyCommand(image: Image, argv: readonly string[], mountPath
   if (isLongSleep(argv)) return "waits";
   const script = SHELLS.has(name) && installed.has(name) && inlineScriptOf(argv.slice(1));
   if (script) return classifyScript(image, script.text, name === "bash", mountPaths);
-  return isSkipped(image, argv, mountPaths) ? "none" : "acts";
+  return isCertainlyUnsimulated(image, argv, mountPaths) ? "none" : "acts";
 }

@@ -59,10 +59,10 @@ export const coredns: Program = async (process) => {
     return 1;
   }
   const close = listen(process, serverOrError);
-  const stopped = trapStopSignals(process);
+  const waitForStopSignal = trapStopSignals(process);
   await process.stdout.write(".:53\nCoreDNS-1.15.0\n");
   try {
-    await stopped();
+    await waitForStopSignal();
     return 0;
   } finally {
     close();

@@ -20,7 +20,7 @@ const RELEASES = ["2.4.66", "2.2.34"];
 const ROOT = "/usr/local/apache2";
 const PID_FILE = `${ROOT}/logs/httpd.pid`;
 const WELCOME = "<html><body><h1>It works!</h1></body></html>\n";
-const PAGES: Readonly<Record<number, readonly [title: string, text: string]>> = {
+const ERROR_PAGES: Readonly<Record<number, readonly [title: string, text: string]>> = {
   400: [
     "Bad Request",
     "Your browser sent a request that this server could not understand.<br />\nReason: You're speaking plain HTTP to an SSL-enabled server port.<br />\n Instead use the HTTPS scheme to access this URL, please.<br />\n",
@@ -31,7 +31,7 @@ const PAGES: Readonly<Record<number, readonly [title: string, text: string]>> = 
 };
 
 function errorPage(status: number, location = ""): WebResponse {
-  const [title, text] = PAGES[status];
+  const [title, text] = ERROR_PAGES[status];
   const body = `<!DOCTYPE HTML PUBLIC "-//IETF//DTD HTML 2.0//EN">
 <html><head>
 <title>${status} ${title}</title>
@@ -90,9 +90,9 @@ function writePidFile(process: Process): readonly string[] | undefined {
     const errno = error.code === "EROFS" ? 30 : 13; // 13 is EACCES
     const reason = `(${errno})${error.message}`;
     // The error message names a temporary file with a random suffix. Derive that suffix from the time.
-    const temporary = `${PID_FILE}.${Math.floor(process.now()).toString(36).slice(-6)}`;
+    const temporaryPath = `${PID_FILE}.${Math.floor(process.now()).toString(36).slice(-6)}`;
     return [
-      `${reason}: AH00099: could not create ${temporary}`,
+      `${reason}: AH00099: could not create ${temporaryPath}`,
       `${reason}: AH00100: httpd: could not log pid to file ${PID_FILE}`,
     ];
   }
@@ -113,8 +113,8 @@ const httpd =
     const action = value("k") ?? value("D")?.match(/^DUMP_.*/)?.[0] ?? "start";
     if (action !== "start") throw new CommandError(notSimulatedMessage(action));
     // The flags -C, -c, -d and -f change the configuration, and are ignored with a warning.
-    const flags = [..."Ccdf"].filter(has).map((letter) => `-${letter}`);
-    await warnOfIgnored(process, [...flags, ...ignoredDirectives(process.files)]);
+    const ignoredFlags = [..."Ccdf"].filter(has).map((letter) => `-${letter}`);
+    await warnOfIgnored(process, [...ignoredFlags, ...ignoredDirectives(process.files)]);
     let listeners: readonly Listener[];
     try {
       listeners = readListeners(process.files);

@@ -135,9 +135,9 @@ const mongod =
     const { port } = options;
     await warnOfIgnored(process, ignoredSettings(process));
     const writeLog = createLogger(process);
-    const lock = `${options.folder}/mongod.lock`;
-    if (process.files.may(options.folder, "write") && !lockFile(process, lock)) {
-      const error = `DBPathInUse: Unable to lock the lock file: ${lock} (Resource temporarily unavailable). Another mongod instance is already running on the ${options.folder} directory`;
+    const lockPath = `${options.folder}/mongod.lock`;
+    if (process.files.may(options.folder, "write") && !lockFile(process, lockPath)) {
+      const error = `DBPathInUse: Unable to lock the lock file: ${lockPath} (Resource temporarily unavailable). Another mongod instance is already running on the ${options.folder} directory`;
       writeLog("STORAGE", 20557, "initandlisten", "DBException in initAndListen, terminating", { error });
       return 100;
     }

@@ -291,7 +291,7 @@ const nginx =
     }
   };
 
-const SCRIPTS = [
+const ENTRYPOINT_SCRIPTS = [
   "10-listen-on-ipv6-by-default.sh",
   "15-local-resolvers.envsh",
   "20-envsubst-on-templates.sh",
@@ -320,12 +320,12 @@ const entrypoint =
       const printLine = (text: string): Promise<void> => process.stdout.write(`/docker-entrypoint.sh: ${text}\n`);
       await printLine("/docker-entrypoint.d/ is not empty, will attempt to perform configuration");
       await printLine("Looking for shell scripts in /docker-entrypoint.d/");
-      for (const script of SCRIPTS) {
+      for (const script of ENTRYPOINT_SCRIPTS) {
         const isSourced = script.endsWith(".envsh");
         // The `.envsh` script is only in versions 1.25 and later.
         if (isSourced && minorOf(version) < 25) continue;
         await printLine(`${isSourced ? "Sourcing" : "Launching"} /docker-entrypoint.d/${script}`);
-        const notes = script === SCRIPTS[0] ? siteNotes(process) : [];
+        const notes = script === ENTRYPOINT_SCRIPTS[0] ? siteNotes(process) : [];
         for (const note of notes) await process.stdout.write(`${script}: info: ${note}\n`);
       }
       await warnOfIgnored(
@@ -338,8 +338,8 @@ const entrypoint =
   };
 
 /** Whether a tag names a version before 1.`minor`. False for tags without a version, such as `latest`. */
-const isOlder = (tag: string, minor: number): boolean => Number(/^1\.(\d+)/.exec(tag)?.[1] ?? minor) < minor;
-const USER = { users: ["nginx:x:101:101:nginx user:/nonexistent:/bin/false"], groups: ["nginx:x:101:"] };
+const isTagOlderThan = (tag: string, minor: number): boolean => Number(/^1\.(\d+)/.exec(tag)?.[1] ?? minor) < minor;
+const NGINX_ACCOUNTS = { users: ["nginx:x:101:101:nginx user:/nonexistent:/bin/false"], groups: ["nginx:x:101:"] };
 
 /** The nginx user and the root group, which own the files of the unprivileged image. */
 const OWNER = { uid: 101, gid: 0 };
@@ -363,7 +363,7 @@ interface Variant {
   readonly ownSite?: string;
 }
 
-function image(tag: string, { isUnprivileged, ownSite, isPlain = isOlder(tag, 19) }: Variant = {}): Image {
+function buildImage(tag: string, { isUnprivileged, ownSite, isPlain = isTagOlderThan(tag, 19) }: Variant = {}): Image {
   const version = resolveVersion(tag, RELEASES);
   const site = ownSite ?? (isUnprivileged ? SITE.replaceAll("80;", "8080;") : SITE);
   const permissions = isUnprivileged ? GROUP_WRITABLE : { file: undefined, folder: undefined };
@@ -401,8 +401,8 @@ function image(tag: string, { isUnprivileged, ownSite, isPlain = isOlder(tag, 19
     settings: "/etc/nginx",
     layer: mergeFolders(
       tag.includes("alpine")
-        ? alpineSystem("", USER, undefined, tag.includes("slim") ? [] : ["curl"])
-        : debianSystem(tag, USER, ["curl"]),
+        ? alpineSystem("", NGINX_ACCOUNTS, undefined, tag.includes("slim") ? [] : ["curl"])
+        : debianSystem(tag, NGINX_ACCOUNTS, ["curl"]),
       layer,
     ),
     ...(isUnprivileged ? { uid: OWNER.uid } : {}),
@@ -410,14 +410,14 @@ function image(tag: string, { isUnprivileged, ownSite, isPlain = isOlder(tag, 19
 }
 
 /** The reverse proxy for the `hello` Service in "Connect a Frontend to a Backend Using Services" on kubernetes.io. */
-const FRONTEND =
+const FRONTEND_SITE =
   "upstream Backend {\n    server hello;\n}\n\nserver {\n    listen 80;\n\n    location / {\n        proxy_pass http://Backend;\n    }\n}\n";
 
 export const NGINX: ImageCatalogue = {
-  "e2e-test-images/nginx": (tag) => image(`${tag}-alpine`),
+  "e2e-test-images/nginx": (tag) => buildImage(`${tag}-alpine`),
   // Start this image immediately, because nginx must fail if the `hello` Service does not exist.
-  "google-samples/hello-frontend": () => ({ ...image("1.14", { ownSite: FRONTEND }), isBusy: () => true }),
-  "library/nginx": (tag) => image(tag),
-  "nginx-slim": (tag) => image(tag.replace(/^0\./, "1."), { isPlain: true }),
-  "nginxinc/nginx-unprivileged": (tag) => image(tag, { isUnprivileged: true }),
+  "google-samples/hello-frontend": () => ({ ...buildImage("1.14", { ownSite: FRONTEND_SITE }), isBusy: () => true }),
+  "library/nginx": (tag) => buildImage(tag),
+  "nginx-slim": (tag) => buildImage(tag.replace(/^0\./, "1."), { isPlain: true }),
+  "nginxinc/nginx-unprivileged": (tag) => buildImage(tag, { isUnprivileged: true }),
 };

@@ -12,7 +12,7 @@ const MAX_BACKOFF_MS = 10_000;
  * Runs `work`, and rethrows any error from one of `process`'s timers. This makes the error end the server that received
  * a message, instead of propagating to the sender.
  */
-function guarded(process: Process, work: () => void): void {
+function runInProcessGuard(process: Process, work: () => void): void {
   try {
     work();
   } catch (error) {
@@ -28,8 +28,8 @@ export type SendValue = (value: unknown) => void;
  * Reads values from a connection, and returns a function that writes one. A line that is not JSON ends the connection.
  */
 function openJsonChannel(process: Process, connection: Duplex, onMessage: (value: unknown) => void): SendValue {
-  let text = "";
-  const read = (line: string): void => {
+  let partialLine = "";
+  const handleLine = (line: string): void => {
     let value: unknown;
     try {
       value = JSON.parse(line);
@@ -37,18 +37,19 @@ function openJsonChannel(process: Process, connection: Duplex, onMessage: (value
       connection.destroy();
       return;
     }
-    guarded(process, () => onMessage(value));
+    runInProcessGuard(process, () => onMessage(value));
   };
   connection.setEncoding("utf8");
   connection.on("error", () => connection.destroy());
   connection.on("data", (chunk: string) => {
-    text += chunk;
-    const lines = text.split("\n");
-    text = lines.pop() ?? "";
-    for (const line of lines) if (!connection.destroyed) read(line);
+    partialLine += chunk;
+    const lines = partialLine.split("\n");
+    partialLine = lines.pop() ?? "";
+    for (const line of lines) if (!connection.destroyed) handleLine(line);
     // Disconnect if the line is too long. Also do so if it does not start with `{`, because the client then speaks
     // another protocol.
-    if (text.length > MAX_LINE_LENGTH || (text !== "" && !text.startsWith("{"))) connection.destroy();
+    if (partialLine.length > MAX_LINE_LENGTH || (partialLine !== "" && !partialLine.startsWith("{")))
+      connection.destroy();
   });
   return (value) => {
     if (!connection.destroyed && !connection.writableEnded) connection.write(`${JSON.stringify(value)}\n`);
@@ -86,14 +87,14 @@ class PeerDialer {
     }
     const target: DialTarget = { onConnect, isBackoffOver: false };
     this.targets.set(name, target);
-    this.run(host, port, target).catch((error: unknown) =>
-      guarded(this.process, () => {
+    this.runDialLoop(host, port, target).catch((error: unknown) =>
+      runInProcessGuard(this.process, () => {
         throw error;
       }),
     );
   }
 
-  private async run(host: string, port: number, target: DialTarget): Promise<never> {
+  private async runDialLoop(host: string, port: number, target: DialTarget): Promise<never> {
     const { process } = this;
     for (let backoffMs = MIN_BACKOFF_MS; ; backoffMs = Math.min(2 * backoffMs, MAX_BACKOFF_MS)) {
       try {

@@ -83,7 +83,7 @@ export class Kernel implements ContainerMachine {
   isOomKilled = false;
   /** The total bytes that the processes have reported with `allocate`. */
   private allocated = 0;
-  private firstPid: number | undefined;
+  private mainPid: number | undefined;
   private busyCount = 0;
   private idleWaiters: (() => void)[] = [];
   readonly network: NetworkStack;
@@ -133,7 +133,7 @@ export class Kernel implements ContainerMachine {
 
   /** The PID of the container's main process. */
   get first(): number {
-    return this.firstPid ?? 1;
+    return this.mainPid ?? 1;
   }
 
   get isTracing(): boolean {
@@ -176,10 +176,10 @@ export class Kernel implements ContainerMachine {
   }
 
   /** Starts another program in place of the container's first process, without ending the container. */
-  replaceMainProcess(start: ProcessStart, boot: RootProcessState): Task {
-    const old = this.tasks.get(this.first);
-    const task = this.spawn(start, boot, this.first);
-    old?.end(0);
+  replaceMainProcess(start: ProcessStart, initialState: RootProcessState): Task {
+    const oldMainTask = this.tasks.get(this.first);
+    const task = this.spawn(start, initialState, this.first);
+    oldMainTask?.end(0);
     return task;
   }
 
@@ -201,7 +201,7 @@ export class Kernel implements ContainerMachine {
         ? inheritedFiles
         : inheritedFiles.fork({ ...inheritedFiles.user, uid: owner });
     const pid = reusedPid ?? this.pids.next();
-    this.firstPid ??= pid;
+    this.mainPid ??= pid;
     this.pids.kernels.add(this);
     files.pid = pid;
     const descriptors = start.descriptors ?? from.descriptors;
@@ -284,8 +284,8 @@ export class Kernel implements ContainerMachine {
     return this.tasks.has(pid) ? undefined : [...this.pids.kernels].find(({ tasks }) => tasks.has(pid))?.root;
   }
 
-  descriptor(pid: number, number: number): Descriptor | undefined {
-    return this.tasks.get(pid)?.descriptors.get(number);
+  descriptor(pid: number, fd: number): Descriptor | undefined {
+    return this.tasks.get(pid)?.descriptors.get(fd);
   }
 
   /**

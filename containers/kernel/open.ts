@@ -10,7 +10,7 @@ const CHUNK_BYTES = 65_536;
 const noop = (): void => {};
 
 /** Wraps an open file in a descriptor. */
-function fileStream(handle: Handle): Descriptor {
+function createFileDescriptor(handle: Handle): Descriptor {
   let pushedBack: Uint8Array | undefined;
   const source: ByteSource = {
     read(done) {
@@ -74,8 +74,8 @@ const MAX_LINKS = 40;
 function descriptorAt(process: Process, path: string): Descriptor | undefined {
   if (Object.hasOwn(DEVICES, path)) return DEVICES[path]();
   // Matches /dev/fd/N, /proc/self/fd/N and /proc/PID/fd/N.
-  const [, pid, number] = /^\/(?:dev|proc\/(self|\d+))\/fd\/(\d+)$/.exec(path) ?? [];
-  const fd = number === undefined ? STANDARD_STREAM_PATHS.indexOf(path) : Number(number);
+  const [, pid, fdText] = /^\/(?:dev|proc\/(self|\d+))\/fd\/(\d+)$/.exec(path) ?? [];
+  const fd = fdText === undefined ? STANDARD_STREAM_PATHS.indexOf(path) : Number(fdText);
   if (path === "/dev/tty") {
     const terminal = [...process.descriptors.values()].find((descriptor) => descriptor.terminal);
     if (!terminal) throw new SystemError("ENOENT");
@@ -89,7 +89,7 @@ function descriptorAt(process: Process, path: string): Descriptor | undefined {
 }
 
 /** Follows symlinks until a path names a device or an open descriptor. Returns undefined for other files. */
-function resolveStream(process: Process, path: string): Descriptor | undefined {
+function resolveSpecialDescriptor(process: Process, path: string): Descriptor | undefined {
   const { files } = process;
   let currentPath = path.startsWith("/") ? path : `${files.folder}/${path}`;
   for (let links = 0; links < MAX_LINKS; links++) {
@@ -108,7 +108,7 @@ function resolveStream(process: Process, path: string): Descriptor | undefined {
 
 /** Opens a path for a process. Throws SystemError. */
 export function open(process: Process, path: string, flags: Opening): Descriptor {
-  const stream = resolveStream(process, path);
+  const stream = resolveSpecialDescriptor(process, path);
   if (stream) return stream;
   const kind = process.files.kind(path);
   if (flags.read && !flags.write && kind === "directory") throw new SystemError("EISDIR");
@@ -118,5 +118,5 @@ export function open(process: Process, path: string, flags: Opening): Descriptor
     if (!flags.write && isFifoIdle(pipe)) process.trace?.openedIdlePipe(path);
     return openFifo(pipe, flags);
   }
-  return fileStream(process.files.open(path, flags));
+  return createFileDescriptor(process.files.open(path, flags));
 }

@@ -40,8 +40,8 @@ function toTlsError(error: NodeJS.ErrnoException): TlsError {
   if (code === "ERR_TLS_CERT_ALTNAME_INVALID") return new TlsError(message, "name");
   if (VERIFY_ERRORS.test(code)) return new TlsError(message, "chain");
   // Extract the code and reason from OpenSSL's `error:<code>:SSL routines:<function>:<reason>`.
-  const [, number, reason] = /error:([0-9A-F]{8}):SSL routines:[^:]*:([^:\n]+)/.exec(message) ?? [];
-  return new TlsError(number === undefined ? message : `error:${number}:SSL routines::${reason}`);
+  const [, opensslCode, reason] = /error:([0-9A-F]{8}):SSL routines:[^:]*:([^:\n]+)/.exec(message) ?? [];
+  return new TlsError(opensslCode === undefined ? message : `error:${opensslCode}:SSL routines::${reason}`);
 }
 
 /** Starts TLS on a connection to `host`. Throws TlsError. */
@@ -107,14 +107,14 @@ export function createTlsContext({ cert, key }: Partial<TlsIdentity>): SecureCon
 const PLAINTEXT_ERROR_RESPONSE = "HTTP/1.0 400 Bad Request\r\n\r\nClient sent an HTTP request to an HTTPS server.\n";
 
 /** The first byte of a TLS handshake. Source: RFC 8446, 5.1. */
-const HANDSHAKE = 22;
+const TLS_HANDSHAKE_BYTE = 22;
 
 /** Reads the first byte of a connection, and puts it back. */
-function peek(connection: Duplex, then: (byte: number) => void): void {
+function peek(connection: Duplex, onByte: (byte: number) => void): void {
   connection.once("data", (bytes: Uint8Array) => {
     connection.pause();
     connection.unshift(bytes);
-    then(bytes[0] as number);
+    onByte(bytes[0] as number);
   });
 }
 
@@ -159,7 +159,7 @@ export function createTlsAcceptor(
   if (!onPlaintext) return startHandshake;
   return (connection) =>
     peek(connection, (byte) => {
-      if (byte === HANDSHAKE) return startHandshake(connection);
+      if (byte === TLS_HANDSHAKE_BYTE) return startHandshake(connection);
       onPlaintext(connection);
       connection.resume();
     });

@@ -109,9 +109,9 @@ export class Task implements Process, Child {
     if (this.hasExited) return () => {};
     const cancel = (): void => {
       this.exitCleanups.delete(cancel);
-      stop();
+      cancelTimer();
     };
-    const stop = this.kernel.schedule(() => {
+    const cancelTimer = this.kernel.schedule(() => {
       this.exitCleanups.delete(cancel);
       this.runCallback(run);
     }, ms);
@@ -204,7 +204,7 @@ export class Task implements Process, Child {
   end(code: number): void {
     if (this.hasExited) return;
     this.hasExited = true;
-    for (const stop of this.exitCleanups) stop();
+    for (const cleanup of this.exitCleanups) cleanup();
     this.exitCleanups.clear();
     this.files.close();
     for (const descriptor of this.descriptors.values()) descriptor.release();
@@ -286,7 +286,7 @@ export class Task implements Process, Child {
     if (this.hasExited) return markHandled(Promise.reject(new ProcessEnded()));
     const waiting = new Promise<T>((resolve, reject) => {
       let isSettled = false;
-      const stop = (): void => {
+      const cancelOnExit = (): void => {
         isSettled = true;
         cancel?.();
         void markHandled(waiting);
@@ -299,12 +299,12 @@ export class Task implements Process, Child {
           isSettled = true;
           // Mark the process as busy again only if it had blocked. After a synchronous result, `cancelOnExit` was never
           // registered.
-          if (this.exitCleanups.delete(stop)) this.setBusy(true);
+          if (this.exitCleanups.delete(cancelOnExit)) this.setBusy(true);
           settle(value);
         };
       const cancel = startWait(once(resolve), once(reject));
       if (isSettled) return;
-      this.exitCleanups.add(stop);
+      this.exitCleanups.add(cancelOnExit);
       this.setBusy(false);
     });
     return waiting;

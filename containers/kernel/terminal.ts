@@ -27,7 +27,7 @@ export interface OpenTerminal {
 const INPUT_CAPACITY = 65_536;
 const noop = (): void => {};
 /** The signals of Ctrl-C, Ctrl-\ and Ctrl-Z, by byte. */
-const SIGNALS: Readonly<Record<number, Signal>> = { 3: "INT", 28: "QUIT", 26: "TSTP" };
+const SIGNALS_BY_KEY: Readonly<Record<number, Signal>> = { 3: "INT", 28: "QUIT", 26: "TSTP" };
 const CTRL_D = 4;
 const BACKSPACE = 8;
 const TAB = 9;
@@ -189,13 +189,13 @@ class LineDiscipline implements Terminal, ByteSource, ByteSink {
   }
 
   private handleTypedByte(byte: number): void {
-    if (byte in SIGNALS) {
+    if (byte in SIGNALS_BY_KEY) {
       this.line = [];
       this.inputQueue = [];
       this.size = 0;
       this.echoText(caretNotation(byte));
-      if (SIGNALS[byte] === "TSTP" && this.stop) this.stop();
-      else this.signal(SIGNALS[byte]);
+      if (SIGNALS_BY_KEY[byte] === "TSTP" && this.stop) this.stop();
+      else this.signal(SIGNALS_BY_KEY[byte]);
     } else if (byte === NEWLINE || byte === RETURN) {
       this.echoText("\n");
       this.submitLine("\n");
@@ -235,13 +235,13 @@ class LineDiscipline implements Terminal, ByteSource, ByteSink {
 }
 
 export function createTerminal(options: TerminalOptions): OpenTerminal {
-  const line = new LineDiscipline(options);
+  const discipline = new LineDiscipline(options);
   return {
-    descriptor: { source: line, sink: line, terminal: line, ...refCounted(line.close) },
-    resize: (size) => line.resize(size),
+    descriptor: { source: discipline, sink: discipline, terminal: discipline, ...refCounted(discipline.close) },
+    resize: (size) => discipline.resize(size),
     hangUp() {
-      line.close();
-      line.signal("HUP");
+      discipline.close();
+      discipline.signal("HUP");
     },
   };
 }

@@ -32,10 +32,10 @@ export function runCertificateProjections(
   const store = new CredentialStore(folders);
   const bundles = ctx.informers.informer(CLUSTER_TRUST_BUNDLES);
   // Cached, because a source is resolved whenever a program reads from its volume.
-  let anchors = new WeakMap<ClusterTrustBundleProjection, ProjectedPem>();
+  let anchorCache = new WeakMap<ClusterTrustBundleProjection, ProjectedPem>();
   const waitingNamespaces = new Set<string>();
-  const onChange = (): void => {
-    anchors = new WeakMap();
+  const onBundleChange = (): void => {
+    anchorCache = new WeakMap();
     for (const namespace of waitingNamespaces) callbacks.retryMounts(namespace);
     waitingNamespaces.clear();
   };
@@ -46,13 +46,13 @@ export function runCertificateProjections(
         return issued ? { pem: issued.bundle } : { error };
       }
       if (!clusterTrustBundle) return undefined;
-      const resolved = anchors.get(clusterTrustBundle) ?? resolveTrustAnchors(clusterTrustBundle, bundles);
-      anchors.set(clusterTrustBundle, resolved);
+      const resolved = anchorCache.get(clusterTrustBundle) ?? resolveTrustAnchors(clusterTrustBundle, bundles);
+      anchorCache.set(clusterTrustBundle, resolved);
       if (resolved.error) waitingNamespaces.add(namespace);
       return resolved;
     },
     ...stoppable(
-      bundles.handle({ add: onChange, update: onChange, delete: onChange }, CHANGES_ONLY),
+      bundles.handle({ add: onBundleChange, update: onBundleChange, delete: onBundleChange }, CHANGES_ONLY),
       runPodCertificates(ctx, store, callbacks).stop,
     ),
   };

@@ -43,7 +43,7 @@ export function withClaimedDevices(status: PodStatus, pod: Pod, findClaim: Claim
   if (!pod.spec.resourceClaims?.length) return status;
   const addDevices = (containerStatus: ContainerStatus): ContainerStatus => {
     const container = pod.spec.containers.find(({ name }) => name === containerStatus.name);
-    const found = (container ? findClaimedDevices(pod, container, findClaim) : []).flatMap(
+    const resourceStatuses = (container ? findClaimedDevices(pod, container, findClaim) : []).flatMap(
       ([name, devices]): ResourceStatus[] => {
         const ids = new Set(devices.map(({ driver, pool, device }) => `${driver}/${pool}/${device}`));
         return ids.size > 0
@@ -51,7 +51,9 @@ export function withClaimedDevices(status: PodStatus, pod: Pod, findClaim: Claim
           : [];
       },
     );
-    return found.length > 0 ? { ...containerStatus, allocatedResourcesStatus: found } : containerStatus;
+    return resourceStatuses.length > 0
+      ? { ...containerStatus, allocatedResourcesStatus: resourceStatuses }
+      : containerStatus;
   };
   return { ...status, containerStatuses: status.containerStatuses?.map(addDevices) };
 }
@@ -60,7 +62,7 @@ export function withClaimedDevices(status: PodStatus, pod: Pod, findClaim: Claim
  * Returns the devices allocated for the container's extended resources, from the ResourceClaim that the scheduler
  * created for them. Returns undefined if the pod has no such claim.
  */
-function extendedDevices(
+function findExtendedResourceDevices(
   { status }: Pod,
   container: Container,
   findClaim: ClaimLookup,
@@ -91,13 +93,17 @@ export function containerGPUs(
   const limit = amountOf(limits, "nvidia.com/gpu");
   if (!node || (!claims?.length && limit === undefined)) return [];
   const gpusOnNode = nodeGPUs(node);
-  const extended = extendedDevices(pod, container, findClaim);
-  const devices = [...findClaimedDevices(pod, container, findClaim).flatMap(([, found]) => found), ...(extended ?? [])];
+  const extendedResourceDevices = findExtendedResourceDevices(pod, container, findClaim);
+  const devices = [
+    ...findClaimedDevices(pod, container, findClaim).flatMap(([, found]) => found),
+    ...(extendedResourceDevices ?? []),
+  ];
   const claimedGpuNames = new Set(devices.filter(({ driver }) => driver === GPU_DRIVER).map(({ device }) => device));
   // Generate GPUs for the limit, unless the scheduler allocated them through a ResourceClaim. In that case they are
   // already in `devices`.
-  const fromLimit = Array.from({ length: extended ? 0 : Math.min(MAX_GPUS, quantityValue(limit ?? "0")) }, (_, i) =>
-    makeGPU(`${pod.metadata.uid}/${container.name}/${i}`, gpusOnNode[0]?.model),
+  const fromLimit = Array.from(
+    { length: extendedResourceDevices ? 0 : Math.min(MAX_GPUS, quantityValue(limit ?? "0")) },
+    (_, i) => makeGPU(`${pod.metadata.uid}/${container.name}/${i}`, gpusOnNode[0]?.model),
   );
   return [...gpusOnNode.filter((_, i) => claimedGpuNames.has(`gpu-${i}`)), ...fromLimit];
 }

@@ -34,13 +34,13 @@ export function runGPUDriver(ctx: ControllerContext): RunningController {
       const node = nodes.get("", name);
       if (node && isStopped(node)) return;
       const wanted = node && !node.metadata.deletionTimestamp ? gpuSlice(node) : undefined;
-      const present = slices.get("", sliceName(name));
+      const existingSlice = slices.get("", sliceName(name));
       if (!wanted) {
-        if (present) await sliceClient.delete("", sliceName(name)).catch(ignoreErrors(isNotFound));
+        if (existingSlice) await sliceClient.delete("", sliceName(name)).catch(ignoreErrors(isNotFound));
         return;
       }
       await client.resource<DeviceClass>(DEVICE_CLASSES).create("", GPU_CLASS).catch(ignoreErrors(isAlreadyExists));
-      if (!present) await sliceClient.create("", wanted).catch(ignoreErrors(isAlreadyExists));
+      if (!existingSlice) await sliceClient.create("", wanted).catch(ignoreErrors(isAlreadyExists));
       else
         await sliceClient
           .modify("", sliceName(name), (current) => updatedSlice(current, wanted))

@@ -43,7 +43,7 @@ function resolvePath(
   root: string,
   from: readonly string[],
   path: string,
-  isNode: boolean,
+  isNodeDisk: boolean,
   hostPath: HostPathOf,
 ): readonly string[] | undefined {
   const resolved: string[] = [];
@@ -52,7 +52,7 @@ function resolvePath(
     ...from.map((name) => ({ name, isFromLink: false, isEscaped: true })).reverse(),
   ];
   let parentKind = kindOf(root);
-  let links = 0;
+  let linksFollowed = 0;
   for (let segment = pending.pop(); segment; segment = pending.pop()) {
     if (segment.name === "..") {
       resolved.pop();
@@ -71,7 +71,7 @@ function resolvePath(
       continue;
     }
     const target = readlinkSync(entryPath);
-    if (++links > MAX_SYMLINKS || (target.startsWith("/") && !isNode)) return undefined;
+    if (++linksFollowed > MAX_SYMLINKS || (target.startsWith("/") && !isNodeDisk)) return undefined;
     if (target.startsWith("/")) resolved.length = 0;
     pending.push(...toSegmentStack(target, true));
   }
@@ -84,9 +84,9 @@ function resolvePath(
  */
 export function isWithinFolder(stateFolder: string, folder: string, path: string, hostPath: HostPathOf): boolean {
   // The root of the volume's disk is two levels below `stateFolder`, such as `nodes/<name>`.
-  const [group = "", name = "", ...rest] = relative(stateFolder, folder).split(sep);
-  const root = join(stateFolder, group, name);
-  const volume = resolvePath(root, rest, "", group === "nodes", hostPath);
+  const [diskType = "", name = "", ...pathOnDisk] = relative(stateFolder, folder).split(sep);
+  const root = join(stateFolder, diskType, name);
+  const volume = resolvePath(root, pathOnDisk, "", diskType === "nodes", hostPath);
   // A broken path to the volume itself is reported separately.
   if (!volume) return true;
   const target = resolvePath(root, volume, path, false, hostPath);

@@ -13,8 +13,8 @@ import type { ContainerAttempt, LogWriter, ProgramOptions } from "./types.js";
 
 /** Source: pkg/kubelet/container/runtime.go MaxContainerTerminationMessageLength, …LogLines, …LogLength. */
 const MAX_TERMINATION_MESSAGE_BYTES = 4096;
-const LOG_LINES = 80;
-const LOG_BYTES = 2048;
+const FALLBACK_LOG_LINES = 80;
+const FALLBACK_LOG_BYTES = 2048;
 const MAX_RECORDED_SKIPS = 100;
 
 /** The runner's services and callbacks for a program. */
@@ -62,7 +62,7 @@ export class ContainerProgram {
   stopping: Stopping | undefined;
   hasExited = false;
   /** True until the first attempt to start the program. */
-  private isUntouched = true;
+  private wasNeverStarted = true;
   private hasClients = false;
   /** Whether `release` has killed the container's idle process to save memory. */
   private isReleased = false;
@@ -76,7 +76,7 @@ export class ContainerProgram {
   private readonly isRoutine: boolean;
   private readonly mustEnd: boolean;
   /** The keys of the skipped commands that have been recorded, so that repeated probes add no duplicates. */
-  private recorded: Set<string> | undefined;
+  private recordedSkips: Set<string> | undefined;
   readonly standIn: StandIn | undefined;
 
   constructor(
@@ -106,7 +106,7 @@ export class ContainerProgram {
 
   /** Whether the program has not started yet, because no client has needed it. */
   get isDeferred(): boolean {
-    return this.isUntouched && !this.hasExited;
+    return this.wasNeverStarted && !this.hasExited;
   }
 
   /** Whether the real container might run a server that the simulation skipped. */
@@ -121,10 +121,10 @@ export class ContainerProgram {
   onSkipped(source: SkipSource): OnSkipped {
     return (missing) => {
       const key = `${source} ${missing}`;
-      this.recorded ??= new Set();
-      if (!this.runsCommand || this.hasExited || this.recorded.has(key)) return;
-      if (missing !== undefined && this.recorded.size >= MAX_RECORDED_SKIPS) return;
-      this.recorded.add(key);
+      this.recordedSkips ??= new Set();
+      if (!this.runsCommand || this.hasExited || this.recordedSkips.has(key)) return;
+      if (missing !== undefined && this.recordedSkips.size >= MAX_RECORDED_SKIPS) return;
+      this.recordedSkips.add(key);
       this.host.record(this.runtime, this.containerRuntime, { source, ...(missing === undefined ? {} : { missing }) });
     };
   }
@@ -166,7 +166,7 @@ export class ContainerProgram {
   /** Starts the program. Throws SystemError on failure. */
   start(): RunningContainer {
     const { host, runtime, containerRuntime, startedAt, isRoutine, standIn, mustEnd } = this;
-    this.isUntouched = false;
+    this.wasNeverStarted = false;
     const log = host.logs.writer(this.attempt, startedAt);
     try {
       const launchConfig = host.launchConfigOf(runtime, containerRuntime, this.spec, this.snapshot);
@@ -259,6 +259,8 @@ export class ContainerProgram {
     ).toString();
     this.log?.end();
     const usesLogTail = message === "" && exitCode !== 0 && terminationMessagePolicy === "FallbackToLogsOnError";
-    return (usesLogTail ? this.host.logs.tail(this.attempt, LOG_LINES, LOG_BYTES) : message) || undefined;
+    return (
+      (usesLogTail ? this.host.logs.tail(this.attempt, FALLBACK_LOG_LINES, FALLBACK_LOG_BYTES) : message) || undefined
+    );
   }
 }

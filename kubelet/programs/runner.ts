@@ -173,10 +173,10 @@ export function createRunner(options: RunnerOptions): Runner {
     if (!work.isWatched(runtime)) options.onChange(runtime);
   };
   /** Pods with `shareProcessNamespace`. */
-  const isShared = new WeakSet<PodRuntime>();
+  const sharedPidPods = new WeakSet<PodRuntime>();
   /** Pods with `hostNetwork`. */
   const usesHostNetwork = new WeakSet<PodRuntime>();
-  let hasStarted = false;
+  let hasStartedAnyContainer = false;
 
   const host = createProgramHost(options, onChange);
 
@@ -213,22 +213,22 @@ export function createRunner(options: RunnerOptions): Runner {
   const wake = createLazyStarter(onChange);
 
   return {
-    ...createContainerAccess({ pods: options.pods, find, wake, isShared: (runtime) => isShared.has(runtime) }),
+    ...createContainerAccess({ pods: options.pods, find, wake, isShared: (runtime) => sharedPidPods.has(runtime) }),
     skipped(uid, name) {
       const runtime = find(uid);
       const c = runtime && allContainers(runtime).find(({ spec }) => spec.name === name);
       return c?.program?.placeholder ? [c.program.placeholder] : logs.skipped.list(uid, name);
     },
     start(pod, runtime, c) {
-      hasStarted = true;
-      if (pod.spec?.shareProcessNamespace) isShared.add(runtime);
+      hasStartedAnyContainer = true;
+      if (pod.spec?.shareProcessNamespace) sharedPidPods.add(runtime);
       if (pod.spec?.hostNetwork) usesHostNetwork.add(runtime);
       // Start the target of an ephemeral container if it was deferred, so that the ephemeral container can see its
       // processes.
       const target =
         c.role === "ephemeral" && runtime.containers.find(({ spec }) => spec.name === c.spec.targetContainerName);
       if (target) void wake(runtime, target).catch(() => {});
-      const policy = pod.spec?.restartPolicy ?? "Always";
+      const restartPolicy = pod.spec?.restartPolicy ?? "Always";
       const snapshot = helper.takeSnapshot(pod, c);
       const launchConfig = (): LaunchConfig => helper.launchConfigOf(runtime, c, c.spec, snapshot);
       const standIn = options.standInFor?.(pod, c.spec);
@@ -243,7 +243,8 @@ export function createRunner(options: RunnerOptions): Runner {
       const placeholder = activity === "none" ? placeholderSkip(c, opaque) : undefined;
       // Write the record of an unsimulated command to disk only if the container will exit. Long-running containers
       // keep the record in memory, because there can be thousands of them.
-      if (placeholder && (c.role === "init" || runsToCompletion(c, policy))) host.record(runtime, c, placeholder);
+      if (placeholder && (c.role === "init" || runsToCompletion(c, restartPolicy)))
+        host.record(runtime, c, placeholder);
       else if (placeholder) options.onSkip?.(pod, c.spec.name, placeholder);
       const reportedStart = Date.parse(c.state.startedAt);
       // The start time in the status has only whole seconds, so prefer the exact current time. The reported time is
@@ -266,14 +267,14 @@ export function createRunner(options: RunnerOptions): Runner {
               usesHostNetwork: usesHostNetwork.has(runtime),
               pods: options.pods,
             });
-      const started = conflicts.map(([other, conflicting]) => wake(other, conflicting));
+      const wakeUps = conflicts.map(([other, conflicting]) => wake(other, conflicting));
       // Let the conflicting containers finish starting before waking this one, so that they get the port.
-      if (started.length > 0)
+      if (wakeUps.length > 0)
         work.begin(
           runtime,
-          Promise.allSettled(started).then(() => (activity === "waits" ? wake(runtime, c).catch(() => {}) : undefined)),
+          Promise.allSettled(wakeUps).then(() => (activity === "waits" ? wake(runtime, c).catch(() => {}) : undefined)),
         );
-      const canDefer = activity === "waits" || (activity === "none" && !runsToCompletion(c, policy));
+      const canDefer = activity === "waits" || (activity === "none" && !runsToCompletion(c, restartPolicy));
       if (canDefer && !hasMountBelowReadOnly(pod.spec, c.spec)) return undefined;
       try {
         c.program.start();
@@ -317,9 +318,9 @@ export function createRunner(options: RunnerOptions): Runner {
       const container = program?.ensureStarted();
       if (!program || !container) return;
       const skipped = program.onSkipped(PROBES[type]);
-      const isFirst =
+      const isFirstProbe =
         !c.probes || Object.values(c.probes).every(({ successes, failures }) => successes + failures === 0);
-      const ready = isFirst ? waitAtMost(container.whenIdle(), FIRST_PROBE_WAIT_MS) : Promise.resolve();
+      const ready = isFirstProbe ? waitAtMost(container.whenIdle(), FIRST_PROBE_WAIT_MS) : Promise.resolve();
       const answered = ready
         .then(() =>
           runProbe({ container, containers, spec, ip: runtime.ip ?? "", clock, skipped, kubernetesVersion }, probe),
@@ -338,9 +339,9 @@ export function createRunner(options: RunnerOptions): Runner {
     },
     stopAll() {
       // Avoid accessing `containers` if nothing has started, because the first access loads all programs.
-      if (hasStarted) containers.checkpoint();
+      if (hasStartedAnyContainer) containers.checkpoint();
       for (const runtime of options.pods()) for (const c of allContainers(runtime)) c.program?.end(0);
-      if (hasStarted) containers.forgetProcesses();
+      if (hasStartedAnyContainer) containers.forgetProcesses();
     },
   };
 }

@@ -115,7 +115,7 @@ export function createRuntimeHelper(
 
   class InformerPodEnvironment implements PodEnvironment {
     /** The pod as it was last read. */
-    private last: Pod | undefined;
+    private lastSeenPod: Pod | undefined;
 
     readonly dns = environment.dns;
     readonly folders = environment.folders;
@@ -129,9 +129,9 @@ export function createRuntimeHelper(
     pod(): Pod {
       const { namespace, name, uid, node: nodeName } = this.identity;
       const pod = pods.get(namespace, name);
-      if (pod?.metadata.uid === uid) this.last = withAddresses(pod);
+      if (pod?.metadata.uid === uid) this.lastSeenPod = withAddresses(pod);
       // Fall back to a stub if the pod was force-deleted while its containers are still stopping.
-      return this.last ?? { metadata: { namespace, name, uid }, spec: { nodeName, containers: [] } };
+      return this.lastSeenPod ?? { metadata: { namespace, name, uid }, spec: { nodeName, containers: [] } };
     }
 
     object(kind: ConfigKind, name: string): ConfigObject | undefined {
@@ -143,14 +143,14 @@ export function createRuntimeHelper(
      * last sync.
      */
     mounted(kind: ConfigKind, name: string): ConfigObject | undefined {
-      const present = this.object(kind, name);
-      if (!history || !this.runtime) return present;
+      const currentObject = this.object(kind, name);
+      if (!history || !this.runtime) return currentObject;
       return history.asOf(
         kind,
         this.identity.namespace,
         name,
         lastSync(this.pod(), this.runtime, ctx.clock.now()),
-        present,
+        currentObject,
       );
     }
 
@@ -174,15 +174,18 @@ export function createRuntimeHelper(
     }
   }
 
-  const podEnv = ({ metadata: { namespace = "", name = "", uid = "" }, spec }: Pod): InformerPodEnvironment =>
-    new InformerPodEnvironment({ namespace, name, uid, node: spec.nodeName ?? "" });
+  const createPodEnvironment = ({
+    metadata: { namespace = "", name = "", uid = "" },
+    spec,
+  }: Pod): InformerPodEnvironment => new InformerPodEnvironment({ namespace, name, uid, node: spec.nodeName ?? "" });
   return {
-    validateStart: (pod, container) => validateContainerStart(pod, container.spec, podEnv(pod)),
-    validateMounts: (pod, container, containers) => validateMountpoints(pod, container.spec, podEnv(pod), containers),
+    validateStart: (pod, container) => validateContainerStart(pod, container.spec, createPodEnvironment(pod)),
+    validateMounts: (pod, container, containers) =>
+      validateMountpoints(pod, container.spec, createPodEnvironment(pod), containers),
     mountPointErrorMessage: (pod, container, mountPath, cause) =>
-      mountPointErrorMessage(pod, container.spec, podEnv(pod), mountPath, cause),
+      mountPointErrorMessage(pod, container.spec, createPodEnvironment(pod), mountPath, cause),
     takeSnapshot(pod, container) {
-      const snapshot = takeStartSnapshot(pod, container.spec, podEnv(pod));
+      const snapshot = takeStartSnapshot(pod, container.spec, createPodEnvironment(pod));
       if (snapshot.objects || snapshot.fileValues || snapshot.metadata || snapshot.pems) return snapshot;
       sharedSnapshot ??= snapshot;
       return sharedSnapshot;

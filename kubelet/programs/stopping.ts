@@ -47,7 +47,7 @@ const isSidecar = (container: ContainerRuntime): boolean => container.role === "
  * Creates a deadline for the grace period, which starts at the first call to `wait`. Each `wait` resolves when its work
  * finishes or the deadline passes. `end` cancels the timer.
  */
-function withinGrace(clock: StopperOptions["clock"], graceMs: number) {
+function createGraceDeadline(clock: StopperOptions["clock"], graceMs: number) {
   let expire = (): void => {};
   const expired = new Promise<void>((resolve) => {
     expire = resolve;
@@ -92,8 +92,8 @@ export function createStopper({ clock, work, hook, onChange, recordEvents }: Sto
 
   return (runtime: PodRuntime, containers: readonly ContainerRuntime[], graceMs: number): void => {
     // Start deferred programs before a restart, so that `kubectl logs --previous` has output.
-    const starts = runtime.killed ? [] : containers.flatMap((container) => startDeferred(container) ?? []);
-    if (starts.length > 0) work.begin(runtime, ...starts);
+    const startups = runtime.killed ? [] : containers.flatMap((container) => startDeferred(container) ?? []);
+    if (startups.length > 0) work.begin(runtime, ...startups);
     const toStop = containers.filter(
       (container) =>
         container.program?.runsCommand &&
@@ -102,7 +102,7 @@ export function createStopper({ clock, work, hook, onChange, recordEvents }: Sto
     );
     if (toStop.length === 0) return;
     const since = clock.now();
-    const grace = withinGrace(clock, graceMs);
+    const grace = createGraceDeadline(clock, graceMs);
     const hooks = new Map<ContainerRuntime, Promise<void>>();
     for (const container of toStop) {
       if (container.program) container.program.stopping = { since, graceMs, isBusy: true };
@@ -113,13 +113,13 @@ export function createStopper({ clock, work, hook, onChange, recordEvents }: Sto
       await terminate(runtime, container);
     };
     const stopInOrder = async (): Promise<void> => {
-      if (starts.length > 0) await grace.wait(Promise.all(starts));
+      if (startups.length > 0) await grace.wait(Promise.all(startups));
       const regularContainers = toStop.filter((container) => !isSidecar(container));
       const sidecars = toStop.filter(isSidecar);
-      const ended = Promise.all(regularContainers.map(terminateAfterHook));
-      if (sidecars.length > 0) await grace.wait(ended);
+      const regularContainersStopped = Promise.all(regularContainers.map(terminateAfterHook));
+      if (sidecars.length > 0) await grace.wait(regularContainersStopped);
       for (const container of sidecars) await grace.wait(terminateAfterHook(container));
-      await ended;
+      await regularContainersStopped;
       grace.end();
     };
     void stopInOrder();

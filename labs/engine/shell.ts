@@ -15,7 +15,7 @@ export async function shellFor(
   folder: string,
 ): Promise<ShellInvocation> {
   const exportCommand = `export KUBECONFIG=${quote(env.KUBECONFIG ?? "")} PATH=${quote(bin)}:"$PATH"\n`;
-  const write = async (file: string, text: string): Promise<string> => {
+  const writeAndReturnPath = async (file: string, text: string): Promise<string> => {
     await mkdir(path.dirname(file), { recursive: true });
     await writeFile(file, text);
     return file;
@@ -26,15 +26,18 @@ export async function shellFor(
         words: [
           shell,
           "--rcfile",
-          await write(path.join(folder, "bashrc"), `[ -f ~/.bashrc ] && . ~/.bashrc\n${exportCommand}`),
+          await writeAndReturnPath(path.join(folder, "bashrc"), `[ -f ~/.bashrc ] && . ~/.bashrc\n${exportCommand}`),
         ],
         env,
       };
     case "zsh": {
-      const files = path.join(folder, "zsh");
-      await write(path.join(files, ".zshenv"), "[ -f ~/.zshenv ] && . ~/.zshenv\n");
-      await write(path.join(files, ".zshrc"), `ZDOTDIR=$HOME\n[ -f ~/.zshrc ] && . ~/.zshrc\n${exportCommand}`);
-      return { words: [shell], env: { ...env, ZDOTDIR: files } };
+      const zshFolder = path.join(folder, "zsh");
+      await writeAndReturnPath(path.join(zshFolder, ".zshenv"), "[ -f ~/.zshenv ] && . ~/.zshenv\n");
+      await writeAndReturnPath(
+        path.join(zshFolder, ".zshrc"),
+        `ZDOTDIR=$HOME\n[ -f ~/.zshrc ] && . ~/.zshrc\n${exportCommand}`,
+      );
+      return { words: [shell], env: { ...env, ZDOTDIR: zshFolder } };
     }
     case "fish":
       return {
@@ -47,6 +50,9 @@ export async function shellFor(
       };
     default:
       // POSIX shells read the file that ENV names.
-      return { words: [shell], env: { ...env, ENV: await write(path.join(folder, "shrc"), exportCommand) } };
+      return {
+        words: [shell],
+        env: { ...env, ENV: await writeAndReturnPath(path.join(folder, "shrc"), exportCommand) },
+      };
   }
 }

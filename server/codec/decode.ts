@@ -15,7 +15,7 @@ export type { Decoded } from "./run.js";
 
 const decoderFor = memoizePerSchema((schema: BuiltInSchema) => structDecoder(schema.name));
 
-const isStruct = (value: unknown): boolean => typeof value === "object" && value !== null && !Array.isArray(value);
+const isJsonObject = (value: unknown): boolean => typeof value === "object" && value !== null && !Array.isArray(value);
 
 /**
  * Decodes an already parsed value, such as the result of a patch, into a canonical object of the schema. `value` is not
@@ -79,7 +79,7 @@ export class JsonText {
 
   /** The entries of the top-level object in order, duplicates included; undefined when it is not an object. */
   entries(): readonly (readonly [string, ExactJson])[] | undefined {
-    if (!isStruct(this.value)) return undefined;
+    if (!isJsonObject(this.value)) return undefined;
     return this.value instanceof JsonEntries
       ? this.value.list
       : Object.entries(this.value as Record<string, ExactJson>);

@@ -20,7 +20,7 @@ class ParsedValueNode {
    * The nodes of an object's members or a list's items. Their offsets are computed by assuming that only a comma
    * separates them in the text.
    */
-  readonly parts: ParsedValueNode[] = [];
+  readonly children: ParsedValueNode[] = [];
   /** The value of each node in `children`. */
   readonly values: unknown[] = [];
 }
@@ -70,17 +70,17 @@ export class IncrementalJsonParser {
    * Parses a value that differs from the previous text, and stores it in `node`. The node's old value starts at
    * `previousOffset` in the previous text.
    */
-  #parseValue(part: ParsedValueNode, previousOffset: number): void {
+  #parseValue(node: ParsedValueNode, previousOffset: number): void {
     const start = this.#offset;
     const firstByte = this.#bytes[start];
-    if (firstByte !== part.firstByte) {
-      part.firstByte = firstByte;
-      truncateMembers(part, 0);
+    if (firstByte !== node.firstByte) {
+      node.firstByte = firstByte;
+      truncateMembers(node, 0);
     }
-    if (firstByte === OPEN_OBJECT) part.value = this.#parseObject(part, previousOffset + 1);
-    else if (firstByte === OPEN_LIST) part.value = this.#parseList(part, previousOffset + 1);
-    else part.value = this.#parseScalar();
-    part.length = this.#offset - start;
+    if (firstByte === OPEN_OBJECT) node.value = this.#parseObject(node, previousOffset + 1);
+    else if (firstByte === OPEN_LIST) node.value = this.#parseList(node, previousOffset + 1);
+    else node.value = this.#parseScalar();
+    node.length = this.#offset - start;
   }
 
   #parseList(list: ParsedValueNode, start: number): unknown[] {
@@ -91,13 +91,13 @@ export class IncrementalJsonParser {
       previousOffset = this.#parseMember(list, count, previousOffset);
     }
     this.#offset++;
-    if (count < list.parts.length) truncateMembers(list, count);
+    if (count < list.children.length) truncateMembers(list, count);
     return list.values.slice();
   }
 
   #parseObject(object: ParsedValueNode, start: number): object {
-    const { keys, keyLengths, parts, values } = object;
-    const previousCount = parts.length;
+    const { keys, keyLengths, children, values } = object;
+    const previousCount = children.length;
     let count = 0;
     this.#offset++;
     for (let previousOffset = start; this.#bytes[this.#offset] !== CLOSE_OBJECT; count++) {
@@ -127,14 +127,14 @@ export class IncrementalJsonParser {
    * Reads an object member's value or a list item, reusing the previous value if its bytes are unchanged. Returns the
    * offset of the following member or item in the previous text.
    */
-  #parseMember({ parts, values }: ParsedValueNode, index: number, previousOffset: number): number {
-    if (index === parts.length) parts.push(new ParsedValueNode());
-    const part = parts[index];
-    const { length } = part;
+  #parseMember({ children, values }: ParsedValueNode, index: number, previousOffset: number): number {
+    if (index === children.length) children.push(new ParsedValueNode());
+    const node = children[index];
+    const { length } = node;
     if (length > 0 && this.#matchesPrevious(previousOffset, length)) this.#offset += length;
     else {
-      this.#parseValue(part, previousOffset);
-      values[index] = part.value;
+      this.#parseValue(node, previousOffset);
+      values[index] = node.value;
     }
     return previousOffset + length + 1;
   }
@@ -210,6 +210,6 @@ export class IncrementalJsonParser {
   }
 }
 
-function truncateMembers({ keys, keyLengths, parts, values }: ParsedValueNode, count: number): void {
-  for (const list of [keys, keyLengths, parts, values]) if (list.length > count) list.length = count;
+function truncateMembers({ keys, keyLengths, children, values }: ParsedValueNode, count: number): void {
+  for (const list of [keys, keyLengths, children, values]) if (list.length > count) list.length = count;
 }

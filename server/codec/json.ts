@@ -64,10 +64,10 @@ const isDigit = (code: number): boolean => code >= ZERO && code <= NINE;
 function endOfString(text: string, i: number): number {
   for (let index = i; ; ) {
     index = text.indexOf('"', index + 1);
-    let back = index - 1;
-    while (text.charCodeAt(back) === BACKSLASH) back--;
+    let beforeBackslashes = index - 1;
+    while (text.charCodeAt(beforeBackslashes) === BACKSLASH) beforeBackslashes--;
     // The quote is unescaped if an even number of backslashes precedes it.
-    if ((index - back) % 2 === 1) return index;
+    if ((index - beforeBackslashes) % 2 === 1) return index;
   }
 }
 
@@ -171,18 +171,18 @@ class JsonScanner {
     const start = this.offset++;
     // Fast path: most strings have no escapes or control characters, and can be returned as they are.
     const end = text.indexOf('"', this.offset);
-    const simple = text.slice(this.offset, Math.max(end, this.offset));
-    if (end >= 0 && !ESCAPE_OR_CONTROL.test(simple)) {
+    const untilNextQuote = text.slice(this.offset, Math.max(end, this.offset));
+    if (end >= 0 && !ESCAPE_OR_CONTROL.test(untilNextQuote)) {
       this.offset = end + 1;
-      return simple;
+      return untilNextQuote;
     }
-    let escaped = false;
+    let hasEscapes = false;
     for (; text[this.offset] !== '"'; this.offset++) {
       if (this.offset >= text.length) throw this.syntaxError("");
       const char = text[this.offset];
       if (char < " ") throw this.syntaxError("in string literal");
       if (char !== "\\") continue;
-      escaped = true;
+      hasEscapes = true;
       this.offset++;
       if (this.offset >= text.length || !'bfnrt\\/"u'.includes(text[this.offset]))
         throw this.syntaxError("in string escape code");
@@ -194,7 +194,7 @@ class JsonScanner {
       }
     }
     this.offset++;
-    return escaped
+    return hasEscapes
       ? (JSON.parse(text.slice(start, this.offset)) as string).replace(/[\ud800-\udfff]/gu, "\ufffd")
       : text.slice(start + 1, this.offset - 1);
   }
@@ -219,8 +219,8 @@ class JsonScanner {
       if (text[this.offset] === "+" || text[this.offset] === "-") this.offset++;
       this.skipDigits("in exponent of numeric literal");
     }
-    const spelled = text.slice(start, this.offset);
-    return /^-?\d{1,15}$/.test(spelled) ? Number(spelled) : new NumberText(spelled);
+    const literal = text.slice(start, this.offset);
+    return /^-?\d{1,15}$/.test(literal) ? Number(literal) : new NumberText(literal);
   }
 
   /** A string, number, boolean or null. */
@@ -329,7 +329,7 @@ export function parseJson(text: string): unknown {
   try {
     const value: unknown = JSON.parse(text);
     // JSON.parse suffices unless the text may have a large integer or a surrogate escape, or is too deep.
-    if (!/\d{16}|\\u[dD]/.test(text) && !tooDeep(text)) return value;
+    if (!/\d{16}|\\u[dD]/.test(text) && !isTextTooDeep(text)) return value;
   } catch {
     // Ignore this error. `parseExactly` below will throw one with Go's wording.
   }
@@ -379,7 +379,7 @@ export function nestsTooDeep(value: unknown): boolean {
 }
 
 /** Whether valid JSON text is nested deeper than the limit. */
-function tooDeep(text: string): boolean {
+function isTextTooDeep(text: string): boolean {
   // Each level of nesting takes two brackets, so a short text cannot exceed the limit.
   if (text.length <= 2 * MAX_PARSED_DEPTH) return false;
   let depth = 0;
@@ -393,11 +393,13 @@ function tooDeep(text: string): boolean {
   return false;
 }
 
-const INT64 = 2n ** 63n;
+const INT64_LIMIT = 2n ** 63n;
 
 /** Converts a number as Go does for `interface{}`: to an exact int64 if possible, otherwise to a float. */
 function toGoNumber({ value, integer: whole }: NumberText): number | bigint {
-  return whole === undefined || Number.isSafeInteger(value) || whole < -INT64 || whole >= INT64 ? value : whole;
+  return whole === undefined || Number.isSafeInteger(value) || whole < -INT64_LIMIT || whole >= INT64_LIMIT
+    ? value
+    : whole;
 }
 
 /**

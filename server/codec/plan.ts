@@ -107,11 +107,11 @@ function getStructPlan(name: string): StructPlan {
 
 function compileSlot(field: FieldFact, struct: string): FieldSlot {
   const { type } = field;
-  const collection = type.k === "list" || type.k === "map";
+  const isCollection = type.k === "list" || type.k === "map";
 
   let presence: FieldPresence = "always";
   if (field.omitempty || field.omitzero) {
-    if (field.pointer || collection) presence = "present";
+    if (field.pointer || isCollection) presence = "present";
     else if (type.k === "scalar") presence = "truthy";
     else if (field.omitzero) presence = "present";
   }
@@ -124,7 +124,7 @@ function compileSlot(field: FieldFact, struct: string): FieldSlot {
     decode: distinguishesZeroTime(struct, field) ? keepingZeroTime(decode) : decode,
     isString: type.k === "scalar" && type.name === "string",
     presence,
-    zero: field.pointer || collection ? () => null : zeroValueFactory(type),
+    zero: field.pointer || isCollection ? () => null : zeroValueFactory(type),
     context: [...embedded, field.name],
   };
 }
@@ -214,7 +214,7 @@ function typeMismatch(
   return undefined;
 }
 
-const RANGES: Readonly<Record<string, readonly [bigint, bigint]>> = {
+const INTEGER_RANGES: Readonly<Record<string, readonly [bigint, bigint]>> = {
   int32: [-(2n ** 31n), 2n ** 31n - 1n],
   int64: [-(2n ** 63n), 2n ** 63n - 1n],
   uint8: [0n, 255n],
@@ -243,7 +243,7 @@ function scalarDecoder(type: TypeRef & { k: "scalar" }): Decoder {
     case "bytes":
       return bytesDecoder(goTypeName);
     default: {
-      const [low, high] = RANGES[type.name];
+      const [low, high] = INTEGER_RANGES[type.name];
       const min = Number(low);
       const max = Number(high);
       return (value, tracker) => {
@@ -261,7 +261,7 @@ function scalarDecoder(type: TypeRef & { k: "scalar" }): Decoder {
 }
 
 function bytesDecoder(goTypeName: string): Decoder {
-  const byte = scalarDecoder({ k: "scalar", name: "uint8" });
+  const decodeByte = scalarDecoder({ k: "scalar", name: "uint8" });
   return (value, tracker) => {
     if (typeof value === "string") {
       const text = canonicalBase64(value);
@@ -273,7 +273,9 @@ function bytesDecoder(goTypeName: string): Decoder {
     if (value === null) return undefined;
     // Go reads a list of numbers as bytes
     if (Array.isArray(value))
-      return Buffer.from(value.map((item) => (byte(item, tracker) as number | undefined) ?? 0)).toString("base64");
+      return Buffer.from(value.map((item) => (decodeByte(item, tracker) as number | undefined) ?? 0)).toString(
+        "base64",
+      );
     return typeMismatch(value, goTypeName, tracker);
   };
 }
@@ -290,8 +292,8 @@ function listDecoder(type: TypeRef & { k: "list" }, keepsEmpty: boolean): Decode
     const path = tracker?.path;
     for (let i = 0; i < length; i++) {
       if (tracker) tracker.path = `${path}[${i}]`;
-      const read = value[i] === undefined ? undefined : decodeItem(value[i], tracker);
-      result[i] = read === undefined ? zero() : read;
+      const decoded = value[i] === undefined ? undefined : decodeItem(value[i], tracker);
+      result[i] = decoded === undefined ? zero() : decoded;
     }
     if (tracker) tracker.path = path as string;
     return result;
@@ -316,27 +318,27 @@ function mapDecoder(type: TypeRef & { k: "map" }, keepsEmpty: boolean): Decoder 
     if (tracker) {
       // Errors are reported in input order, while the entries are sorted by key.
       const path = tracker.path;
-      const read = new Map<string, unknown>();
+      const decoded = new Map<string, unknown>();
       for (const [key, member] of entries ?? Object.entries(value as Record<string, ExactJson>)) {
-        if (read.has(key)) tracker.addStrictError("duplicate field", key);
+        if (decoded.has(key)) tracker.addStrictError("duplicate field", key);
         tracker.path = tracker.path ? `${path}.${key}` : key;
-        read.set(key, decodeItem(member, tracker));
+        decoded.set(key, decodeItem(member, tracker));
         tracker.path = path;
       }
-      for (const key of keys.sort(byBytes)) setOwnProperty(result, key, read.get(key) ?? zero());
+      for (const key of keys.sort(byBytes)) setOwnProperty(result, key, decoded.get(key) ?? zero());
       return result;
     }
-    if (!ascending(keys)) keys.sort(byBytes);
+    if (!isSorted(keys)) keys.sort(byBytes);
     for (const key of keys) {
       const member = (value as Record<string, ExactJson>)[key];
-      const read = member === undefined ? undefined : decodeItem(member, undefined);
-      setOwnProperty(result, key, read === undefined ? zero() : read);
+      const decoded = member === undefined ? undefined : decodeItem(member, undefined);
+      setOwnProperty(result, key, decoded === undefined ? zero() : decoded);
     }
     return result;
   };
 }
 
-function ascending(keys: readonly string[]): boolean {
+function isSorted(keys: readonly string[]): boolean {
   for (let i = 1; i < keys.length; i++) if (keys[i - 1] > keys[i]) return false;
   return true;
 }
@@ -347,22 +349,22 @@ function ascending(keys: readonly string[]): boolean {
  */
 export const byBytes = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
 
-function countKeys(value: unknown): void {
+function addToKeyCount(value: unknown): void {
   if (value === null || typeof value !== "object") return;
-  if (Array.isArray(value)) for (const item of value) countKeys(item);
+  if (Array.isArray(value)) for (const item of value) addToKeyCount(item);
   else
     for (const key in value) {
       fastDecodeState.keys++;
-      countKeys((value as Record<string, unknown>)[key]);
+      addToKeyCount((value as Record<string, unknown>)[key]);
     }
 }
 
 function specialDecoder(name: GoSpecial): Decoder {
-  if (name.startsWith("JSONSchemaProps")) return schemaOrDecoder(name);
+  if (name.startsWith("JSONSchemaProps")) return schemaUnionDecoder(name);
   const readSpecial = READERS[name as keyof typeof READERS];
   return (value, tracker) => {
     if (value === null) return undefined;
-    if (fastDecodeState.counting && typeof value === "object") countKeys(value);
+    if (fastDecodeState.counting && typeof value === "object") addToKeyCount(value);
     const result = readSpecial(value);
     if (!(result instanceof InvalidSpecialValue)) return result;
     if (!tracker) throw RETRY;
@@ -374,16 +376,16 @@ function specialDecoder(name: GoSpecial): Decoder {
  * Decodes the three JSONSchemaPropsOr* union types. Their Go unmarshallers start a nested decode, which ignores unknown
  * fields and restarts the error path. Source: apiextensions/v1 marshal.go.
  */
-function schemaOrDecoder(name: GoSpecial): Decoder {
-  const schema = structDecoder("io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.JSONSchemaProps");
-  const schemas = listDecoder(
+function schemaUnionDecoder(name: GoSpecial): Decoder {
+  const decodeSchema = structDecoder("io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.JSONSchemaProps");
+  const decodeSchemaList = listDecoder(
     {
       k: "list",
       of: { k: "struct", name: "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.JSONSchemaProps" },
     },
     false,
   );
-  const strings = listDecoder({ k: "list", of: { k: "scalar", name: "string" } }, false);
+  const decodeStringList = listDecoder({ k: "list", of: { k: "scalar", name: "string" } }, false);
   const decodeNested = (decode: Decoder, value: ExactJson, tracker: DecodeTracker | undefined): unknown => {
     if (!tracker) {
       const { unknown } = fastDecodeState;
@@ -405,14 +407,14 @@ function schemaOrDecoder(name: GoSpecial): Decoder {
   return (value, tracker) => {
     if (name === "JSONSchemaPropsOrBool") {
       if (typeof value === "boolean") return value;
-      if (jsonTypeName(value) === "object" && value !== null) return decodeNested(schema, value, tracker);
+      if (jsonTypeName(value) === "object" && value !== null) return decodeNested(decodeSchema, value, tracker);
       if (!tracker) throw RETRY;
       return tracker.abort("boolean or JSON schema expected");
     }
     if (value === null || typeof value !== "object" || value instanceof NumberText || value instanceof RawText)
       return undefined;
-    if (!Array.isArray(value)) return decodeNested(schema, value, tracker);
-    return decodeNested(name === "JSONSchemaPropsOrArray" ? schemas : strings, value, tracker);
+    if (!Array.isArray(value)) return decodeNested(decodeSchema, value, tracker);
+    return decodeNested(name === "JSONSchemaPropsOrArray" ? decodeSchemaList : decodeStringList, value, tracker);
   };
 }
 
@@ -421,11 +423,11 @@ function decodeStruct(plan: StructPlan, value: ExactJson, tracker: DecodeTracker
   if (isNonObject(value)) return typeMismatch(value, plan.type, tracker);
   if (value instanceof JsonEntries && !tracker) throw RETRY;
   const { slots, index, alwaysWrittenMask } = plan;
-  const read: unknown[] = new Array(slots.length);
+  const decoded: unknown[] = new Array(slots.length);
   // Bit i is set if slot i must be written. The mask is not used for structs with more than 32 fields.
   let pendingBits = alwaysWrittenMask ?? 0;
   const unknownNames = fastDecodeState.unknownFields?.[plan.name];
-  if (tracker) decodeFieldsTracked(plan, value, tracker, read);
+  if (tracker) decodeFieldsTracked(plan, value, tracker, decoded);
   else
     for (const key in value) {
       const item = (value as Record<string, ExactJson>)[key];
@@ -438,18 +440,18 @@ function decodeStruct(plan: StructPlan, value: ExactJson, tracker: DecodeTracker
       }
       const slot = slots[i];
       const isCanonical = typeof item === "string" ? slot.isString : fastDecodeState.kept?.has(item);
-      read[i] = isCanonical ? item : slot.decode(item, undefined);
+      decoded[i] = isCanonical ? item : slot.decode(item, undefined);
       pendingBits |= 1 << i;
     }
   const result: Record<string, unknown> = {};
   if (tracker || alwaysWrittenMask === undefined)
-    for (let i = 0; i < slots.length; i++) writeSlot(result, slots[i], read[i]);
+    for (let i = 0; i < slots.length; i++) writeSlot(result, slots[i], decoded[i]);
   // visit only the fields that are present: a volume, for example, sets one of thirty
   else
     for (; pendingBits !== 0; pendingBits &= pendingBits - 1) {
       // The index of the lowest set bit, which the loop then clears.
       const i = 31 - Math.clz32(pendingBits & -pendingBits);
-      writeSlot(result, slots[i], read[i]);
+      writeSlot(result, slots[i], decoded[i]);
     }
   return result;
 }
@@ -460,7 +462,7 @@ function writeSlot(result: Record<string, unknown>, slot: FieldSlot, value: unkn
 }
 
 /** Decodes a struct's fields into `decoded`, which is indexed like the plan's slots. Reports errors to `tracker`. */
-function decodeFieldsTracked(plan: StructPlan, value: object, tracker: DecodeTracker, read: unknown[]): void {
+function decodeFieldsTracked(plan: StructPlan, value: object, tracker: DecodeTracker, decoded: unknown[]): void {
   const { slots, index } = plan;
   const { path, struct, fields } = tracker;
   const seenValues = new Map<number, ExactJson>();
@@ -478,7 +480,7 @@ function decodeFieldsTracked(plan: StructPlan, value: object, tracker: DecodeTra
     tracker.path = path ? `${path}.${key}` : key;
     tracker.struct = plan.go;
     tracker.fields = [...fields, ...slot.context];
-    read[i] = slot.decode(item, tracker);
+    decoded[i] = slot.decode(item, tracker);
     tracker.path = path;
     tracker.struct = struct;
     tracker.fields = fields;
@@ -487,7 +489,7 @@ function decodeFieldsTracked(plan: StructPlan, value: object, tracker: DecodeTra
     seenValues.set(i, merged);
     // Go merges a duplicate field into its earlier value, so decode the merged value. Use a throwaway tracker, because
     // the errors of both values are already recorded.
-    if (earlierValue !== undefined && !tracker.error) read[i] = slot.decode(merged, new DecodeTracker());
+    if (earlierValue !== undefined && !tracker.error) decoded[i] = slot.decode(merged, new DecodeTracker());
   }
 }
 

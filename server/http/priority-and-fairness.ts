@@ -19,12 +19,14 @@ declare module "fastify" {
  * The subresources whose requests are long-running, and therefore bypass flow control. Source:
  * pkg/controlplane/apiserver/config.go, LongRunningFunc.
  */
-const LONG_RUNNING = new Set(["attach", "exec", "proxy", "log", "portforward"]);
+const LONG_RUNNING_SUBRESOURCES = new Set(["attach", "exec", "proxy", "log", "portforward"]);
 const isLongRunning = (parsed: ParsedPath, pathname: string): boolean =>
-  parsed.type === "resource" ? LONG_RUNNING.has(parsed.path.subresource) : pathname.startsWith("/debug/pprof/");
+  parsed.type === "resource"
+    ? LONG_RUNNING_SUBRESOURCES.has(parsed.path.subresource)
+    : pathname.startsWith("/debug/pprof/");
 
 /** The default and maximum timeout of a request. Source: --request-timeout. */
-const DEADLINE_MS = 60_000;
+const REQUEST_TIMEOUT_MS = 60_000;
 
 /**
  * Returns how long a request may wait in a queue, which is a quarter of its timeout. The `timeout` parameter must
@@ -32,7 +34,7 @@ const DEADLINE_MS = 60_000;
  */
 function maxQueueWaitMs(query: URLSearchParams): number {
   const input = query.get("timeout");
-  return Math.min((input && parseDuration(input)) || DEADLINE_MS, DEADLINE_MS) / 4;
+  return Math.min((input && parseDuration(input)) || REQUEST_TIMEOUT_MS, REQUEST_TIMEOUT_MS) / 4;
 }
 
 /** The parsed request. */

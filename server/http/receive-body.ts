@@ -6,13 +6,14 @@ import { closeGracefully } from "./connection.js";
 
 /** kube-apiserver's MaxRequestBodyBytes. */
 const BODY_LIMIT = 3 * 1024 * 1024;
-const WITH_BODY: ReadonlySet<string> = new Set(["POST", "PUT", "PATCH", "DELETE", "OPTIONS"]);
+const METHODS_WITH_BODY: ReadonlySet<string> = new Set(["POST", "PUT", "PATCH", "DELETE", "OPTIONS"]);
 
 /** Whether the headers indicate a request body. Source: RFC 9112, section 6.3. */
 export const hasBodyHeaders = ({ headers }: Pick<IncomingMessage, "headers">): boolean =>
   headers["transfer-encoding"] !== undefined || Number(headers["content-length"] ?? 0) > 0;
 
-export const hasBody = (request: FastifyRequest): boolean => WITH_BODY.has(request.method) && hasBodyHeaders(request);
+export const hasBody = (request: FastifyRequest): boolean =>
+  METHODS_WITH_BODY.has(request.method) && hasBodyHeaders(request);
 
 /**
  * Buffers the request body. If it is too large, rejects with a 413 and closes the connection, because the client may
@@ -21,7 +22,7 @@ export const hasBody = (request: FastifyRequest): boolean => WITH_BODY.has(reque
 export function receiveBody(request: IncomingMessage, reply: FastifyReply): Promise<Buffer> {
   return new Promise((resolve, reject) => {
     const fail = (error: ApiError): void => {
-      request.off("data", onData).off("end", end);
+      request.off("data", onData).off("end", onEnd);
       reply.header("connection", "close");
       closeGracefully(request.socket);
       reject(error);
@@ -33,11 +34,11 @@ export function receiveBody(request: IncomingMessage, reply: FastifyReply): Prom
       if (length > BODY_LIMIT) fail(tooLarge());
       else chunks.push(chunk);
     };
-    const end = (): void => resolve(chunks.length === 1 ? chunks[0] : Buffer.concat(chunks, length));
+    const onEnd = (): void => resolve(chunks.length === 1 ? chunks[0] : Buffer.concat(chunks, length));
     if (Number(request.headers["content-length"]) > BODY_LIMIT) return fail(tooLarge());
     request
       .on("data", onData)
-      .on("end", end)
+      .on("end", onEnd)
       .on("error", (error) => reject(badRequest(error.message)));
   });
 }

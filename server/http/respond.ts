@@ -66,11 +66,11 @@ async function send(
 ): Promise<void> {
   reply.request.audit?.logResponseObject(body.status, () => body.json().toString("utf8"));
   const protobufEncoder = getProtobufEncoder(accepted.mediaType);
-  const encoded =
+  const protobufBytes =
     protobufEncoder && body.protobuf(protobufEncoder instanceof Promise ? await protobufEncoder : protobufEncoder);
   const replyWithType = (type: string): FastifyReply =>
     reply.code(code).header("content-type", type + (accepted.parameters ?? ""));
-  if (encoded) return sendBytes(replyWithType("application/vnd.kubernetes.protobuf"), encoded);
+  if (protobufBytes) return sendBytes(replyWithType("application/vnd.kubernetes.protobuf"), protobufBytes);
   if (accepted.mediaType === "application/yaml") {
     const { jsonToYaml } = await yamlCodec();
     return sendBytes(replyWithType("application/yaml"), Buffer.from(jsonToYaml(body.json().toString("utf8"))));

@@ -17,7 +17,7 @@ export interface TableOptions {
   readonly isList?: boolean;
 }
 
-const definition = (column: TableColumn): object => ({
+const toColumnDefinition = (column: TableColumn): object => ({
   name: column.name,
   type: column.type,
   format: column.format ?? "",
@@ -45,7 +45,7 @@ export function toTable(kind: Kind, objects: readonly ApiObject[], listMeta: obj
     kind: "Table",
     apiVersion: `meta.k8s.io/${options.version}`,
     metadata: listMeta,
-    columnDefinitions: options.withoutColumns ? null : printer.columns.map(definition),
+    columnDefinitions: options.withoutColumns ? null : printer.columns.map(toColumnDefinition),
     rows,
   };
 }

@@ -214,9 +214,9 @@ const pendingConversions = new WeakMap<KeyValue, Map<Kind, Promise<void>>>();
 function convertEntry(entry: KeyValue, kind: Kind): Promise<void> {
   const pending = pendingConversions.get(entry) ?? new Map<Kind, Promise<void>>();
   pendingConversions.set(entry, pending);
-  const done = pending.get(kind) ?? convertUncached(entry, kind).finally(() => pending.delete(kind));
-  pending.set(kind, done);
-  return done;
+  const conversion = pending.get(kind) ?? convertUncached(entry, kind).finally(() => pending.delete(kind));
+  pending.set(kind, conversion);
+  return conversion;
 }
 
 /**

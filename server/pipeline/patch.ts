@@ -126,7 +126,7 @@ function applyPatch(
   let value: unknown;
   if (type === "application/json-patch+json") {
     value = applyJsonPatch(current, body, { fieldValidation: ctx.fieldValidation });
-    patchStrictErrors.push(...jsonPatchStrictErrors(parsePatch(body)));
+    patchStrictErrors.push(...jsonPatchStrictErrors(tryParsePatch(body)));
   } else if (type === "application/merge-patch+json")
     value = applyMergePatch(current, body, { fieldValidation: ctx.fieldValidation });
   else value = applyStrategicMergePatch(schema as BuiltInSchema, current, body);
@@ -134,8 +134,10 @@ function applyPatch(
     patchStrictErrors.push(...findDuplicateFields(body));
   // Upstream's error message quotes the patched document. For a strategic patch, it quotes the patch instead.
   const patchForMessage = (): string => {
-    if (type === "application/strategic-merge-patch+json") return goPlain(parsePatch(body));
-    return schema.builtIn ? patchedText(value, touchedPaths(type, parsePatch(body))) : stringify(withSortedKeys(value));
+    if (type === "application/strategic-merge-patch+json") return goPlain(tryParsePatch(body));
+    return schema.builtIn
+      ? patchedText(value, touchedPaths(type, tryParsePatch(body)))
+      : stringify(withSortedKeys(value));
   };
   const invalidPatch = (reason: string): ApiError =>
     invalid({ group: "", kind: "" }, "", [invalidValue("patch", patchForMessage(), reason)]);
@@ -145,7 +147,7 @@ function applyPatch(
     // A strategic patch cannot change the object's type, even if it sets apiVersion or kind.
     if (isStrategic) decoded = decodeForRelease(release, () => fromUnstructured(schema, value));
     else if (checkPatched(value, { ...parseGvk(current), schema }) === "versioned")
-      decoded = decodeForRelease(release, () => decodeInOrder(decode, value, patchForMessage));
+      decoded = decodeForRelease(release, () => decodeWithUpstreamErrorOrder(decode, value, patchForMessage));
     else {
       // The patch changed the object's type. Upstream then decodes into a Go type that has none of the object's fields.
       // They are all reported as unknown, and even the name is lost.
@@ -171,7 +173,11 @@ function applyPatch(
  * Decodes a patched object. If that fails, decodes `text()` instead, which has the keys in upstream's order. This
  * ensures that the same error is found first as upstream.
  */
-function decodeInOrder(decode: (input: ApiObject) => Decoded, value: unknown, text: () => string): Decoded {
+function decodeWithUpstreamErrorOrder(
+  decode: (input: ApiObject) => Decoded,
+  value: unknown,
+  text: () => string,
+): Decoded {
   try {
     return decode(value as ApiObject);
   } catch (error) {
@@ -185,7 +191,7 @@ function parseGvk({ apiVersion = "", kind = "" }: ApiObject): { group: string; v
   return { group: apiVersion.slice(0, Math.max(slash, 0)), version: apiVersion.slice(slash + 1), kind };
 }
 
-const parsePatch = (body: unknown): unknown => {
+const tryParsePatch = (body: unknown): unknown => {
   if (!(body instanceof Uint8Array)) return body;
   try {
     return parsePatchBody(body);
@@ -293,15 +299,15 @@ function checkAppliedType(kind: Pick<Kind, "group" | "version" | "kind">, object
   const expected = apiVersionOf(kind);
   if ((object.apiVersion ?? expected) === expected && (object.kind ?? kind.kind) === kind.kind) return;
   // a value that is not a string counts as empty
-  const text = (value: unknown): string => (typeof value === "string" ? value : "");
-  const apiVersion = text(object.apiVersion);
+  const stringOrEmpty = (value: unknown): string => (typeof value === "string" ? value : "");
+  const apiVersion = stringOrEmpty(object.apiVersion);
   const parts = apiVersion.split("/");
   // If the apiVersion is malformed, the message omits the kind as well.
   if (parts.length > 2) throw badRequest("invalid object type: /, Kind=");
   const [group, version] = parts.length === 2 ? parts : ["", apiVersion];
   // `/v1` is another spelling of `v1`
   if (group === kind.group && version === kind.version && object.kind === kind.kind) return;
-  throw badRequest(`invalid object type: ${group}/${version}, Kind=${text(object.kind)}`);
+  throw badRequest(`invalid object type: ${group}/${version}, Kind=${stringOrEmpty(object.kind)}`);
 }
 
 /** A tree of the keys that a patch descends through. */

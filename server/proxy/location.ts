@@ -35,15 +35,15 @@ type Locate = (services: Services, namespace: string, target: SchemeNamePort, id
 
 export const serviceUnavailable = (message: string): ApiError => customError(503, "ServiceUnavailable", message);
 
-const read = <T>(services: Services, kind: Kind, namespace: string, name: string): T =>
+const getObject = <T>(services: Services, kind: Kind, namespace: string, name: string): T =>
   get(services, { kind, namespace, name, subresource: "" }).object as unknown as T;
 
 const locatePod: Locate = (services, namespace, { scheme, name, port }) => {
-  const { spec, status } = read<Pod>(services, POD, namespace, name);
-  const first = spec?.containers?.find(({ ports }) => ports?.length)?.ports?.[0]?.containerPort;
+  const { spec, status } = getObject<Pod>(services, POD, namespace, name);
+  const firstContainerPort = spec?.containers?.find(({ ports }) => ports?.length)?.ports?.[0]?.containerPort;
   const address = status?.podIPs?.[0]?.ip ?? "";
   if (!isGlobalUnicast(address)) throw badRequest("address not allowed");
-  return { isSecure: scheme === "https", address, port: port || String(first ?? "") };
+  return { isSecure: scheme === "https", address, port: port || String(firstContainerPort ?? "") };
 };
 
 /**
@@ -55,14 +55,14 @@ function isValidPodEndpoint(services: Services, namespace: string, { ip, targetR
   const entry = services.store.get(`/registry/pods/${namespace}/${targetRef.name}`);
   return (
     entry !== undefined &&
-    (read<Pod>(services, POD, namespace, targetRef.name).status?.podIPs ?? []).some((podIP) => podIP.ip === ip)
+    (getObject<Pod>(services, POD, namespace, targetRef.name).status?.podIPs ?? []).some((podIP) => podIP.ip === ip)
   );
 }
 
 /** Rotates a list by a random offset. */
 function rotateRandomly<T>(items: readonly T[], random: () => number): readonly T[] {
-  const first = items.length > 1 ? Math.floor(random() * items.length) : 0;
-  return [...items.slice(first), ...items.slice(0, first)];
+  const offset = items.length > 1 ? Math.floor(random() * items.length) : 0;
+  return [...items.slice(offset), ...items.slice(0, offset)];
 }
 
 /** Lists the ready endpoints in a Service's EndpointSlices, in the format of Endpoints. */
@@ -78,34 +78,34 @@ const listSliceSubsets = ({ store }: Services, namespace: string, service: strin
       ports: ports?.flatMap(({ name, port }) => (port === undefined ? [] : [{ name, port }])),
     }));
 
-const locateService: Locate = (server, namespace, { scheme, name, port }, id) => {
+const locateService: Locate = (services, namespace, { scheme, name, port }, id) => {
   let portName = port;
   if (/^[+-]?\d+$/.test(port)) {
-    const found = read<Service>(server, SERVICE, namespace, name).spec?.ports?.find(
+    const matchedPort = getObject<Service>(services, SERVICE, namespace, name).spec?.ports?.find(
       (servicePort) => servicePort.port === Number(port),
     );
-    if (!found) throw serviceUnavailable(`no service port ${Number(port)} found for service ${quote(name)}`);
-    portName = found.name ?? "";
+    if (!matchedPort) throw serviceUnavailable(`no service port ${Number(port)} found for service ${quote(name)}`);
+    portName = matchedPort.name ?? "";
   }
-  const usesSlices = server.kinds.release.features.ServiceProxyUsesEndpointSlices;
+  const usesSlices = services.kinds.release.features.ServiceProxyUsesEndpointSlices;
   const subsets = usesSlices
-    ? listSliceSubsets(server, namespace, name)
-    : read<Endpoints>(server, ENDPOINTS, namespace, name).subsets;
+    ? listSliceSubsets(services, namespace, name)
+    : getObject<Endpoints>(services, ENDPOINTS, namespace, name).subsets;
   if (!subsets?.length) throw serviceUnavailable(`no endpoints available for service ${quote(name)}`);
-  const random = (): number => server.random();
+  const random = (): number => services.random();
   for (const { addresses = [], ports = [] } of rotateRandomly(subsets, random)) {
     const target = ports.find((endpointPort) => (endpointPort.name ?? "") === portName);
-    const found =
-      target && rotateRandomly(addresses, random).find((address) => isValidPodEndpoint(server, namespace, address));
-    if (found) return { isSecure: scheme === "https", address: found.ip, port: String(target.port) };
+    const endpoint =
+      target && rotateRandomly(addresses, random).find((address) => isValidPodEndpoint(services, namespace, address));
+    if (endpoint) return { isSecure: scheme === "https", address: endpoint.ip, port: String(target.port) };
   }
   throw serviceUnavailable(`no endpoints available for service ${quote(usesSlices ? name : id)}`);
 };
 
 const KUBELET_PORT = 10250;
 
-const locateNode: Locate = (server, _, { scheme, name, port }) => {
-  const { status } = read<Node>(server, NODE, "", name);
+const locateNode: Locate = (services, _, { scheme, name, port }) => {
+  const { status } = getObject<Node>(services, NODE, "", name);
   const addresses = status?.addresses ?? [];
   if (addresses.length === 0) throw bareError("no preferred addresses found; known addresses: []");
   // Use the node's IP address directly. Upstream prefers its host name, which resolves to the same address.
@@ -119,8 +119,13 @@ const locateNode: Locate = (server, _, { scheme, name, port }) => {
 const LOCATORS: Readonly<Record<string, Locate>> = { pods: locatePod, services: locateService, nodes: locateNode };
 
 /** Resolves a proxy target. `id` is the `[scheme:]name[:port]` path segment. */
-export function resolveProxyLocation(server: Services, resource: string, namespace: string, id: string): ProxyLocation {
+export function resolveProxyLocation(
+  services: Services,
+  resource: string,
+  namespace: string,
+  id: string,
+): ProxyLocation {
   const target = splitSchemeNamePort(id);
   if (!target) throw badRequest(`invalid ${resource.slice(0, -1)} request ${quote(id)}`);
-  return LOCATORS[resource](server, namespace, target, id);
+  return LOCATORS[resource](services, namespace, target, id);
 }

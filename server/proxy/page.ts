@@ -10,14 +10,14 @@ import { type ProxyOrigin, rewriteUrl } from "./links.js";
 
 /** Larger HTML pages are not rewritten, because rewriting buffers the entire page. */
 const MAX_BYTES = 8 * 1024 * 1024;
-const LIMIT = { maxOutputLength: MAX_BYTES };
+const DECOMPRESSION_LIMIT = { maxOutputLength: MAX_BYTES };
 
 type Codec = (bytes: Buffer) => Promise<Buffer>;
 const identity: Codec = async (bytes) => bytes;
 const CODECS: Readonly<Record<string, readonly [decode: Codec, encode: Codec]>> = {
   "": [identity, identity],
-  gzip: [(bytes) => promisify(gunzip)(bytes, LIMIT), promisify<Buffer, Buffer>(gzip)],
-  deflate: [(bytes) => promisify(inflateRaw)(bytes, LIMIT), promisify<Buffer, Buffer>(deflateRaw)],
+  gzip: [(bytes) => promisify(gunzip)(bytes, DECOMPRESSION_LIMIT), promisify<Buffer, Buffer>(gzip)],
+  deflate: [(bytes) => promisify(inflateRaw)(bytes, DECOMPRESSION_LIMIT), promisify<Buffer, Buffer>(deflateRaw)],
 };
 
 /** Whether a string that holds one byte per character is valid UTF-8. */
@@ -38,7 +38,7 @@ function createLinkRewriter(origin: ProxyOrigin): (url: string) => string {
 export const canRewrite = (type: string, encoding: string): boolean =>
   type.split(";")[0]?.trim() === "text/html" && Object.hasOwn(CODECS, encoding);
 
-async function rewritten(page: Buffer, encoding: string, origin: ProxyOrigin): Promise<Buffer> {
+async function rewriteEncodedPage(page: Buffer, encoding: string, origin: ProxyOrigin): Promise<Buffer> {
   const [decode, encode] = CODECS[encoding];
   const decoded = await decode(page).catch(() => undefined);
   return decoded
@@ -56,5 +56,5 @@ export async function* rewriteBody(body: Readable, encoding: string, origin: Pro
     if (size <= MAX_BYTES) chunks.push(chunk);
     else yield* [...chunks.splice(0), chunk];
   }
-  if (size <= MAX_BYTES) yield rewritten(Buffer.concat(chunks), encoding, origin);
+  if (size <= MAX_BYTES) yield rewriteEncodedPage(Buffer.concat(chunks), encoding, origin);
 }

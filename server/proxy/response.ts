@@ -67,8 +67,8 @@ export function sendProxyResponse(
   // abort the connection, so that the client notices the truncated response
   body.on("error", stop);
   body.on("end", () => {
-    const last = trailers();
-    if (Object.keys(last).length > 0) response.addTrailers(last);
+    const trailerFields = trailers();
+    if (Object.keys(trailerFields).length > 0) response.addTrailers(trailerFields);
     response.end();
   });
   body.pipe(response, { end: false });

@@ -11,7 +11,7 @@ import { ProxyDialError, type ProxyTransport, sendProxyRequest } from "./exchang
 import { parseRawHeaders, readRequestHeaders, removeHopByHop } from "./headers.js";
 import type { ProxyCall } from "./response.js";
 
-const fail = (error: Error): never => {
+const throwBackendError = (error: Error): never => {
   throw bareError(error instanceof ProxyDialError ? `error dialing backend: ${error.message}` : responseError(error));
 };
 
@@ -25,10 +25,10 @@ export async function upgrade(
   const headers = readRequestHeaders(request.raw);
   if (!headers.has("User-Agent")) headers.set("User-Agent", ["Go-http-client/1.1"]);
   transport.addHeaders?.(headers);
-  const connection = await transport.connect().catch(fail);
+  const connection = await transport.connect().catch(throwBackendError);
   const exchange = sendProxyRequest(connection, { method: request.method, target, headers });
   exchange.request.end();
-  const result = await exchange.answer.catch(fail);
+  const result = await exchange.answer.catch(throwBackendError);
   const response = "response" in result ? result.response : result;
   const { statusCode = 0 } = response;
   if (statusCode !== 101 && statusCode < 400) {

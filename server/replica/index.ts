@@ -13,7 +13,7 @@ import type { ReplicaRequest, ReplicaResponse } from "./messages.js";
 import { ReplicaThread, type ReplicaThreadOptions } from "./thread.js";
 
 /** An Accept header that asks for only the metadata of the written object. */
-const METADATA = "application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1, application/json";
+const ACCEPT_METADATA_ONLY = "application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1, application/json";
 
 const MAX_THREADS = 4;
 const IDLE_MS = 30_000;
@@ -73,7 +73,11 @@ export class ReplicaPool implements PipelineReplicas {
 
   /** Runs a write of one of the cluster's own components in a replica. Throws an ApiError if it fails. */
   async write({ method, url, type, body, isWhole, user, userAgent, annotate }: OffloadedWrite): Promise<ApiObject> {
-    const headers = { accept: isWhole ? "application/json" : METADATA, "content-type": type, "user-agent": userAgent };
+    const headers = {
+      accept: isWhole ? "application/json" : ACCEPT_METADATA_ONLY,
+      "content-type": type,
+      "user-agent": userAgent,
+    };
     const request: ReplicaRequest = {
       method,
       url,
@@ -136,8 +140,8 @@ export class ReplicaPool implements PipelineReplicas {
 
   #release(thread: ReplicaThread): void {
     if (thread.hasEnded) this.#threads.delete(thread);
-    const next = this.#waiting.shift();
-    if (next) next(thread.hasEnded ? this.#spawn() : thread);
+    const nextWaiter = this.#waiting.shift();
+    if (nextWaiter) nextWaiter(thread.hasEnded ? this.#spawn() : thread);
     else if (!thread.hasEnded) {
       this.#free.push(thread);
       this.#idle.set(thread, setTimeout(() => void this.#end(thread), IDLE_MS).unref());

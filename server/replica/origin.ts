@@ -68,9 +68,9 @@ export function createOrigin(
       // messages.
       let isReplaying = true;
       const onEvents = (events: readonly StoreEvent[]): void => {
-        const sent = events.map(serializeEvent);
-        if (isReplaying) missedEvents.push(...sent);
-        else onWatchMessage({ watch: id, events: sent });
+        const serialized = events.map(serializeEvent);
+        if (isReplaying) missedEvents.push(...serialized);
+        else onWatchMessage({ watch: id, events: serialized });
       };
       watchers.set(id, store.watch({ prefix, after, onEvents }));
       isReplaying = false;

@@ -87,7 +87,7 @@ const nonResource = async (): Promise<never> => {
 
 /** Creates an audit recorder that appends each call to `auditMessages`, for the main server to replay. */
 function createAuditRecorder(auditMessages: AuditMessage[], auditLevel: AuditLevel): RequestAudit {
-  const includes = (level: AuditLevel): boolean => LEVELS.indexOf(auditLevel) >= LEVELS.indexOf(level);
+  const isAuditedAt = (level: AuditLevel): boolean => LEVELS.indexOf(auditLevel) >= LEVELS.indexOf(level);
   const ignore = (): void => {};
   return {
     level: auditLevel,
@@ -103,14 +103,14 @@ function createAuditRecorder(auditMessages: AuditMessage[], auditLevel: AuditLev
       auditMessages.push({
         type: "logRequestObject",
         metadata: metadata && { namespace, name, uid, resourceVersion },
-        text: includes("Request") ? text() : undefined,
+        text: isAuditedAt("Request") ? text() : undefined,
       });
     },
     logResponseObject: (status, text) =>
       void auditMessages.push({
         type: "logResponseObject",
         status,
-        text: includes("RequestResponse") ? text() : undefined,
+        text: isAuditedAt("RequestResponse") ? text() : undefined,
       }),
   };
 }

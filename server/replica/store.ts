@@ -67,8 +67,8 @@ export class RemoteStore implements Store {
   }
 
   /** Caches a list, reusing unchanged entries so that they need not be parsed again. */
-  #cacheList(prefix: string, response: readonly SerializedEntry[], before: readonly KeyValue[] = []) {
-    const previousByKey = new Map(before.map((entry) => [entry.key, entry]));
+  #cacheList(prefix: string, response: readonly SerializedEntry[], previousEntries: readonly KeyValue[] = []) {
+    const previousByKey = new Map(previousEntries.map((entry) => [entry.key, entry]));
     const entries = response.map((serialized) => {
       const entry = previousByKey.get(serialized.key);
       return entry?.revision === serialized.revision ? entry : deserializeEntry(serialized);
@@ -170,14 +170,14 @@ class RecordingView implements StoreView {
 
 function toReplicaChange({ type, key, revision, entry }: StoreEvent): ReplicaChange {
   const text = (entry.content ?? entry.bytes).toString();
-  const before = '"resourceVersion":"';
-  const offset = text.indexOf(`${before}${revision}"`);
+  const fieldPrefix = '"resourceVersion":"';
+  const offset = text.indexOf(`${fieldPrefix}${revision}"`);
   if (offset < 0) throw new Error(`${key} has no resourceVersion`);
   return {
     type,
     key,
     text,
-    placeholder: [offset + before.length, String(revision).length],
+    placeholder: [offset + fieldPrefix.length, String(revision).length],
     seldomRead: (entry as StoredEntry).seldomRead,
   };
 }

@@ -20,8 +20,9 @@ import {
 } from "./usage.js";
 
 const GROUP = "metrics.k8s.io";
-const byName = (a: ObjectMeta, b: ObjectMeta): number => order(a.namespace, b.namespace) || order(a.name, b.name);
-const order = (a = "", b = ""): number => (a < b ? -1 : a > b ? 1 : 0);
+const byName = (a: ObjectMeta, b: ObjectMeta): number =>
+  compareStrings(a.namespace, b.namespace) || compareStrings(a.name, b.name);
+const compareStrings = (a = "", b = ""): number => (a < b ? -1 : a > b ? 1 : 0);
 
 /** Returns the objects that a request selects. Throws when a named one does not exist. */
 function selectObjects<T extends ApiObject>(
@@ -45,7 +46,7 @@ function selectObjects<T extends ApiObject>(
  * Returns the metrics sorted by namespace and name. Throws a 404 if a single object was requested and it has no
  * metrics.
  */
-function requireFound(
+function sortOrThrowNotFound(
   resource: string,
   { namespace, name }: ComputedQuery,
   found: readonly ApiObject[],
@@ -58,20 +59,20 @@ function requireFound(
 const podMetrics = (source: UsageSource): ResourceHook => ({
   computed(query) {
     const { store, now } = query.services;
-    const reachable = new Map<string, boolean>();
+    const reachabilityByNode = new Map<string, boolean>();
     const isReachable = (name: string): boolean => {
-      let reached = reachable.get(name);
+      let reached = reachabilityByNode.get(name);
       if (reached === undefined) {
         const entry = store.get(storageKey(node, "", name));
         reached = entry !== undefined && isKubeletReachable(decodeEntry(entry, node));
-        reachable.set(name, reached);
+        reachabilityByNode.set(name, reached);
       }
       return reached;
     };
     const metrics = selectObjects(pod, query).flatMap((storedPod) =>
       isReachable(storedPod.spec?.nodeName ?? "") ? (computePodMetrics(storedPod, source, now()) ?? []) : [],
     );
-    return requireFound("podmetrics", query, metrics);
+    return sortOrThrowNotFound("podmetrics", query, metrics);
   },
 });
 
@@ -79,25 +80,30 @@ const nodeMetrics = (source: UsageSource): ResourceHook => ({
   computed(query) {
     const { store, now } = query.services;
     const nodes = selectObjects(node, query);
-    const used = new Map<string, MetricsUsage>(
+    const usageByNode = new Map<string, MetricsUsage>(
       nodes.map(({ metadata }) => [metadata.name ?? "", { cpu: 0, memory: 0 }]),
     );
     for (const entry of store.list(storagePrefix(pod)).entries) {
       const storedPod = decodeEntry(entry, pod);
-      const before = used.get(storedPod.spec?.nodeName ?? "");
-      if (!before) continue;
-      let { cpu, memory } = before;
+      const usageSoFar = usageByNode.get(storedPod.spec?.nodeName ?? "");
+      if (!usageSoFar) continue;
+      let { cpu, memory } = usageSoFar;
       for (const usage of source.containers(storedPod).values()) {
         cpu += usage.cpu;
         memory += usage.memory;
       }
-      used.set(storedPod.spec.nodeName ?? "", { cpu, memory });
+      usageByNode.set(storedPod.spec.nodeName ?? "", { cpu, memory });
     }
     const metrics = nodes.flatMap(
       (storedNode) =>
-        computeNodeMetrics(storedNode, used.get(storedNode.metadata.name ?? "") as MetricsUsage, source, now()) ?? [],
+        computeNodeMetrics(
+          storedNode,
+          usageByNode.get(storedNode.metadata.name ?? "") as MetricsUsage,
+          source,
+          now(),
+        ) ?? [],
     );
-    return requireFound("nodemetrics", query, metrics);
+    return sortOrThrowNotFound("nodemetrics", query, metrics);
   },
 });
 

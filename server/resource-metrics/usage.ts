@@ -35,12 +35,12 @@ export interface UsageSource {
  */
 const MIN_AGE_FRACTION = 10 / 15;
 
-const amount = (units: number, scale: number, format: QuantityFormat): string =>
+const formatAmount = (units: number, scale: number, format: QuantityFormat): string =>
   formatQuantity({ unscaled: BigInt(Math.max(Math.round(units), 0)), scale, format });
 
 const resourceList = ({ cpu, memory }: MetricsUsage): ResourceList => ({
-  cpu: amount(cpu, -9, "DecimalSI"),
-  memory: amount(memory, 0, "BinarySI"),
+  cpu: formatAmount(cpu, -9, "DecimalSI"),
+  memory: formatAmount(memory, 0, "BinarySI"),
 });
 
 /** The minimum measurement window that metrics report, even if the scrape interval is 0. */
@@ -52,7 +52,7 @@ const buildCommonFields = (
   { name, namespace, labels }: ObjectMeta,
   now: number,
   scrapeTime: number,
-  since: number,
+  windowStart: number,
 ): Omit<NodeMetrics, "usage"> => ({
   metadata: {
     name,
@@ -61,7 +61,7 @@ const buildCommonFields = (
     ...(labels ? { labels } : {}),
   },
   timestamp: formatTime(scrapeTime),
-  window: formatDuration(Math.max(scrapeTime - since, MIN_WINDOW_MS)),
+  window: formatDuration(Math.max(scrapeTime - windowStart, MIN_WINDOW_MS)),
 });
 
 /** Returns the start times of running containers, by name. */

@@ -76,7 +76,7 @@ function validatePorts(ports: readonly string[]): string | undefined {
   return undefined;
 }
 
-const FORM = /^application\/x-www-form-urlencoded\b/i;
+const FORM_CONTENT_TYPE = /^application\/x-www-form-urlencoded\b/i;
 /** Form bodies above this size are ignored. Source: net/http parsePostForm. */
 const MAX_FORM_BYTES = 10 * 1024 * 1024;
 
@@ -84,7 +84,7 @@ const MAX_FORM_BYTES = 10 * 1024 * 1024;
 async function formValue(request: IncomingMessage, query: URLSearchParams, name: string): Promise<string> {
   const chunks: Buffer[] = [];
   let size = 0;
-  if (FORM.test(request.headers["content-type"] ?? ""))
+  if (FORM_CONTENT_TYPE.test(request.headers["content-type"] ?? ""))
     for await (const chunk of request as AsyncIterable<Buffer>) {
       size += chunk.length;
       if (size <= MAX_FORM_BYTES) chunks.push(chunk);
@@ -158,10 +158,10 @@ export async function serveStreamEndpoint(
   query: URLSearchParams,
 ): Promise<void> {
   const { serve, check, methods, hasContainer } = ROUTES[path[0] ?? ""];
-  const [namespace = "", name = "", ...more] = path.slice(1);
-  const container = hasContainer ? (more.pop() ?? "") : "";
-  const [uid, ...others] = more;
-  if (!namespace || !name || (hasContainer && !container) || others.length > 0)
+  const [namespace = "", name = "", ...optionalSegments] = path.slice(1);
+  const container = hasContainer ? (optionalSegments.pop() ?? "") : "";
+  const [uid, ...extraSegments] = optionalSegments;
+  if (!namespace || !name || (hasContainer && !container) || extraSegments.length > 0)
     return sendKubeletError(call, 404, "404: Page Not Found");
   if (!methods.includes(call.request.raw.method ?? "")) return sendKubeletError(call, 405, "405: Method Not Allowed");
   const error = check?.(call, query);

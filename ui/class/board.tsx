@@ -15,7 +15,7 @@ export function startBoard(root: HTMLElement, server: PageApi, signal = new Abor
   let state: BoardState = { texts: textsFor(navigator.language), board: undefined, problem: undefined };
   /** The last action's error message, shown until the next action. */
   let actionError: string | undefined;
-  const set = (change: Partial<BoardState>): void => {
+  const setState = (change: Partial<BoardState>): void => {
     state = { ...state, ...change };
     document.documentElement.lang = state.texts.language;
     render(<BoardPage {...state} actions={actions} />, root);
@@ -25,13 +25,13 @@ export function startBoard(root: HTMLElement, server: PageApi, signal = new Abor
   async function refresh(): Promise<boolean> {
     try {
       const board = await server.request<Board>("/board");
-      set({ board, texts: textsFor(board.language), problem: actionError });
+      setState({ board, texts: textsFor(board.language), problem: actionError });
     } catch (error) {
       if (error instanceof PageRequestError && error.code === 401) {
         render(<Notice text={state.texts.refused} />, root);
         return false;
       }
-      set({ problem: state.texts.lost });
+      setState({ problem: state.texts.lost });
     }
     return true;
   }
@@ -51,7 +51,7 @@ export function startBoard(root: HTMLElement, server: PageApi, signal = new Abor
       const board = state.board as Board;
       const unfinishedCount = board.learners.filter((learner) => learner.hasCome && !isFinished(learner, board)).length;
       if (!confirm(state.texts.sureToStart(title, unfinishedCount, board.isExam))) return;
-      set({ board: { ...board, isStarting: true } });
+      setState({ board: { ...board, isStarting: true } });
       void runAction(
         server.request(`/board/start?${new URLSearchParams({ lab: id, round: String(board.round) })}`, {}),
       );

@@ -143,15 +143,15 @@ export interface BoardState {
 
 export function BoardPage({ texts, board, problem, actions }: BoardState & Pick<LearnerProps, "actions">) {
   const learners = board?.learners ?? [];
-  const done = learners.filter((learner) => board && isFinished(learner, board)).length;
-  const stuck = learners.filter((learner) => board && isStuck(learner, board)).length;
+  const finishedCount = learners.filter((learner) => board && isFinished(learner, board)).length;
+  const stuckCount = learners.filter((learner) => board && isStuck(learner, board)).length;
   return (
     <>
       <header>
         <h1>mockube</h1>
         <span>{board?.title ?? texts.board}</span>
         <strong class="summary" role="status">
-          {board && texts.summary(learners.length, done, stuck)}
+          {board && texts.summary(learners.length, finishedCount, stuckCount)}
         </strong>
         <ThemeButton label={texts.theme} />
         <p role="alert" class="trouble">

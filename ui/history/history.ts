@@ -37,11 +37,11 @@ const MAX_INITIAL_EVENTS = 1000;
 function withoutOldEvents(snapshot: ClusterSnapshot): HistoryStart["scene"] {
   const entries = [...snapshot];
   const times = entries.flatMap(([, object]) => (object.kind === "Event" ? object.last : [])).sort((a, b) => b - a);
-  const oldest = times[MAX_INITIAL_EVENTS - 1] ?? 0;
-  return entries.filter(([, object]) => object.kind !== "Event" || object.last >= oldest);
+  const oldestKeptTime = times[MAX_INITIAL_EVENTS - 1] ?? 0;
+  return entries.filter(([, object]) => object.kind !== "Event" || object.last >= oldestKeptTime);
 }
 
-function apply(snapshot: Map<string, ObjectSummary>, changes: readonly HistoryChange[]): void {
+function applyChanges(snapshot: Map<string, ObjectSummary>, changes: readonly HistoryChange[]): void {
   for (const { key, now } of changes)
     if (now) snapshot.set(key, now);
     else snapshot.delete(key);
@@ -60,7 +60,7 @@ export class ClusterHistory {
     this.#first = new Map(scene);
     this.#current = new Map(scene);
     this.#changes = [...changes];
-    apply(this.#current, changes);
+    applyChanges(this.#current, changes);
   }
 
   /** The oldest moment that can be shown. */
@@ -81,12 +81,12 @@ export class ClusterHistory {
   add(changes: readonly HistoryChange[]): void {
     for (const change of changes) this.#changes.push(change);
     this.#cache = [];
-    apply(this.#current, changes);
+    applyChanges(this.#current, changes);
     if (this.#changes.length <= MAX_CHANGES) return;
-    const old = this.#changes.slice(0, -KEPT_CHANGES);
+    const droppedChanges = this.#changes.slice(0, -KEPT_CHANGES);
     this.#changes = this.#changes.slice(-KEPT_CHANGES);
-    apply(this.#first, old);
-    this.#startTime = old.at(-1)?.at ?? this.#startTime;
+    applyChanges(this.#first, droppedChanges);
+    this.#startTime = droppedChanges.at(-1)?.at ?? this.#startTime;
   }
 
   /** Returns the snapshot at a given time, including changes made at exactly that time. */
@@ -95,7 +95,7 @@ export class ClusterHistory {
     if (cached) return cached[1];
     const snapshot = new Map(this.#first);
     const firstLaterIndex = this.#changes.findIndex(({ at }) => at > moment);
-    apply(snapshot, firstLaterIndex < 0 ? this.#changes : this.#changes.slice(0, firstLaterIndex));
+    applyChanges(snapshot, firstLaterIndex < 0 ? this.#changes : this.#changes.slice(0, firstLaterIndex));
     this.#cache = [...this.#cache.slice(-1), [moment, snapshot]];
     return snapshot;
   }

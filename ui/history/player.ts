@@ -31,38 +31,38 @@ interface Player {
 }
 
 export function createPlayer(
-  get: () => PageState,
-  set: (change: Partial<PageState>) => void,
+  getState: () => PageState,
+  setState: (change: Partial<PageState>) => void,
   signal: AbortSignal,
 ): Player {
   let timer: ReturnType<typeof setTimeout> | undefined;
   const pause = (): void => {
     clearTimeout(timer);
-    if (get().isPlaying) set({ isPlaying: false });
+    if (getState().isPlaying) setState({ isPlaying: false });
   };
   signal.addEventListener("abort", () => clearTimeout(timer));
 
   function scheduleNext(): void {
     clearTimeout(timer);
     timer = setTimeout(() => {
-      const { history, moment = Number.POSITIVE_INFINITY } = get();
-      const next = findNextMoment(history, moment, namespaceFilter(get()));
-      set({ moment: next });
+      const { history, moment = Number.POSITIVE_INFINITY } = getState();
+      const next = findNextMoment(history, moment, namespaceFilter(getState()));
+      setState({ moment: next });
       if (next === undefined) pause();
       else scheduleNext();
-    }, 1000 / get().speed);
+    }, 1000 / getState().speed);
   }
 
   return {
     play() {
-      const { history, moment } = get();
-      set({ isPlaying: true, moment: moment ?? lastSeries(timelineStops(history, namespaceFilter(get()))) });
+      const { history, moment } = getState();
+      setState({ isPlaying: true, moment: moment ?? lastSeries(timelineStops(history, namespaceFilter(getState()))) });
       scheduleNext();
     },
     pause,
     setSpeed(speed) {
-      set({ speed });
-      if (get().isPlaying) scheduleNext();
+      setState({ speed });
+      if (getState().isPlaying) scheduleNext();
     },
   };
 }

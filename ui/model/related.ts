@@ -75,12 +75,12 @@ export const relatedTo = (snapshot: ClusterSnapshot, key: string): ReadonlySet<s
 
 /** Like `relatedTo`, for repeated lookups in one snapshot, which is scanned only once. */
 export function relatedFinder(snapshot: ClusterSnapshot): (key: string) => ReadonlySet<string> {
-  let lists: readonly (readonly string[])[] | undefined;
+  let groups: readonly (readonly string[])[] | undefined;
   return (key) => {
-    lists ??= [...relatedGroups(snapshot)];
+    groups ??= [...relatedGroups(snapshot)];
     const kindPrefix = key.slice(0, key.indexOf("/") + 1);
     const relatedKeys = new Set<string>();
-    for (const group of lists) {
+    for (const group of groups) {
       if (!group.includes(key)) continue;
       for (const other of group) if (other === key || !other.startsWith(kindPrefix)) relatedKeys.add(other);
     }

@@ -26,7 +26,7 @@ const RELATIONS: readonly Relation[] = [
 ];
 
 /** Owner kinds, ordered so that an owner precedes the kinds that it manages. */
-const OWNERS = [
+const OWNER_KINDS = [
   "CronJob",
   "Deployment",
   "StatefulSet",
@@ -38,7 +38,7 @@ const OWNERS = [
 ];
 /** Networking kinds, in the order that a request passes through them. */
 const ROUTING_KINDS = ["Ingress", "Service", "NetworkPolicy"];
-const STORAGE = ["PersistentVolumeClaim", "PersistentVolume"];
+const STORAGE_KINDS = ["PersistentVolumeClaim", "PersistentVolume"];
 
 /**
  * Returns how an object of `kind` relates to an object of the kind `other`. For example, a Pod and a Node give
@@ -49,17 +49,18 @@ function relationByKind(kind: string, other: string): Relation {
     return ROUTING_KINDS.includes(other) && ROUTING_KINDS.indexOf(other) < ROUTING_KINDS.indexOf(kind)
       ? "reachedThrough"
       : "leadsTo";
-  if (STORAGE.includes(kind)) return STORAGE.indexOf(other) > STORAGE.indexOf(kind) ? "storesIn" : "usedBy";
+  if (STORAGE_KINDS.includes(kind))
+    return STORAGE_KINDS.indexOf(other) > STORAGE_KINDS.indexOf(kind) ? "storesIn" : "usedBy";
   if (ROUTING_KINDS.includes(other)) return "reachedThrough";
-  if (STORAGE.includes(other)) return "storesIn";
+  if (STORAGE_KINDS.includes(other)) return "storesIn";
   if (other === "Node") return "runsOn";
   if (kind === "Node") return "runs";
-  return OWNERS.indexOf(other) < OWNERS.indexOf(kind) ? "managedBy" : "manages";
+  return OWNER_KINDS.indexOf(other) < OWNER_KINDS.indexOf(kind) ? "managedBy" : "manages";
 }
 
 /** Whether a workload is related to a policy as an allowed peer, rather than as its target. */
-function isAllowedPeer(snapshot: ClusterSnapshot, policy: string, key: string): boolean {
-  const networkPolicy = snapshot.get(policy);
+function isAllowedPeer(snapshot: ClusterSnapshot, policyKey: string, key: string): boolean {
+  const networkPolicy = snapshot.get(policyKey);
   const object = snapshot.get(key);
   // Recognize a workload by its fields: it is the only kind of object, apart from a pod, that has both `ready` and
   // `labels`.
@@ -80,9 +81,9 @@ function classifyRelation(snapshot: ClusterSnapshot, key: string, other: string)
 }
 
 /** The sort order of related objects. Pods precede their workloads, because long lists are truncated. */
-const ORDER = [...ROUTING_KINDS, "Pod", ...OWNERS, "Node", ...STORAGE];
+const KIND_SORT_ORDER = [...ROUTING_KINDS, "Pod", ...OWNER_KINDS, "Node", ...STORAGE_KINDS];
 /** Sorts by kind, then by key. Adding 10 gives every index two digits, so that they compare correctly as text. */
-const sortKey = (key: string): string => `${ORDER.indexOf(parseSummaryKey(key).kind) + 10} ${key}`;
+const sortKey = (key: string): string => `${KIND_SORT_ORDER.indexOf(parseSummaryKey(key).kind) + 10} ${key}`;
 
 /** Groups the keys of related objects by relation. */
 export function groupByRelation(

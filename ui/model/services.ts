@@ -136,12 +136,12 @@ export const selectorOf = ({ selector = {} }: ServiceSummary): readonly string[]
 export function compareLabels({ service, condition }: ServiceModel, pod: PodSummary): readonly LabelMatch[] {
   if (pod.namespace !== service.namespace) return [];
   const { labels = {} } = pod;
-  const pairs = Object.entries(service.selector ?? {});
-  const isClose = pairs.some(
+  const selectorLabels = Object.entries(service.selector ?? {});
+  const nearlyMatches = selectorLabels.some(
     ([name, value]) => labels[name] === value || (condition === "noMatch" && Object.hasOwn(labels, name)),
   );
-  if (!isClose) return [];
-  return pairs.map(([name, value]) => ({
+  if (!nearlyMatches) return [];
+  return selectorLabels.map(([name, value]) => ({
     text: `${name}=${Object.hasOwn(labels, name) ? labels[name] : "<none>"}`,
     isMatch: labels[name] === value,
   }));

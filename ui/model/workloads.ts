@@ -50,9 +50,9 @@ export function rootOwner(snapshot: ClusterSnapshot, { owner }: ObjectSummary): 
   let rootKey = owner;
   // Limit the depth, because invalid owner references can form a cycle.
   for (let i = 0; i < 5; i++) {
-    const next = snapshot.get(rootKey ?? "")?.owner;
-    if (next === undefined || !snapshot.has(next)) break;
-    rootKey = next;
+    const nextOwner = snapshot.get(rootKey ?? "")?.owner;
+    if (nextOwner === undefined || !snapshot.has(nextOwner)) break;
+    rootKey = nextOwner;
   }
   return rootKey;
 }
@@ -104,9 +104,9 @@ function findRetainedClaims(
   { claims: templates = [], name }: WorkloadSummary,
   slots: readonly PodSlot[],
 ): ClaimSummary[] {
-  const used = new Set(slots.flatMap((slot) => slot.claims.map((claim) => claim.name)));
+  const claimsInUse = new Set(slots.flatMap((slot) => slot.claims.map((claim) => claim.name)));
   const claimPrefixes = new Set(templates.map((template) => `${template}-${name}`));
-  return claims.filter((claim) => !used.has(claim.name) && claimPrefixes.has(claim.name.replace(/-\d+$/, "")));
+  return claims.filter((claim) => !claimsInUse.has(claim.name) && claimPrefixes.has(claim.name.replace(/-\d+$/, "")));
 }
 
 /** Returns all workloads in the visible namespaces, sorted by kind, namespace and name. */
@@ -114,7 +114,7 @@ export function buildWorkloadModels(
   snapshot: ClusterSnapshot,
   isShown: (namespace: string) => boolean,
 ): readonly WorkloadModel[] {
-  const pods = new Map<string, PodSummary[]>();
+  const podsByRootOwner = new Map<string, PodSummary[]>();
   const claims = new Map<string, ClaimSummary[]>();
   const workloads = new Map<string, WorkloadSummary | undefined>();
   for (const [key, object] of snapshot) {
@@ -122,7 +122,7 @@ export function buildWorkloadModels(
     if (object.kind === "Pod") {
       // The pods without an owner share one group per namespace, whose name is empty.
       const rootKey = rootOwner(snapshot, object) ?? keyOf("Pod", object.namespace, "");
-      addTo(pods, rootKey, object);
+      addTo(podsByRootOwner, rootKey, object);
       // Create the pod's group even if its owner is not in the snapshot.
       if (!workloads.has(rootKey)) workloads.set(rootKey, undefined);
     } else if (object.kind === "PersistentVolumeClaim") addTo(claims, object.namespace, object);
@@ -130,7 +130,7 @@ export function buildWorkloadModels(
   }
   const groups = [...workloads].map(([key, workload]): WorkloadModel => {
     const { kind, namespace, name } = parseSummaryKey(key);
-    const workloadPods = pods.get(key) ?? [];
+    const workloadPods = podsByRootOwner.get(key) ?? [];
     const isStatefulSet = workload?.kind === "StatefulSet";
     const slots = isStatefulSet
       ? ordinalSlots(snapshot, workload, workloadPods)

@@ -58,13 +58,13 @@ export function recordHistory({ informers }: Pick<Cluster, "informers">): Histor
   });
 
   // Registering the handlers above added all existing objects to `pending`. Use those objects as the initial snapshot.
-  const initial = new ClusterHistory({
+  const liveHistory = new ClusterHistory({
     at: Date.now(),
     scene: pending.flatMap(({ key, now }) => (now ? [[key, now] as const] : [])),
     changes: [],
   });
   pending = [];
-  history = initial;
+  history = liveHistory;
 
   return {
     lines() {
@@ -76,7 +76,7 @@ export function recordHistory({ informers }: Pick<Cluster, "informers">): Histor
         },
       });
       // The history does not include changes that are still pending. The next flush sends those to this reader too.
-      lines.push(`${JSON.stringify(initial.serialize())}\n`);
+      lines.push(`${JSON.stringify(liveHistory.serialize())}\n`);
       readers.add(lines);
       return lines;
     },

@@ -66,7 +66,7 @@ const claimsOf = (pod: Pod): string[] =>
 function summarizePod(pod: Pod): ObjectSummary {
   const { status } = podSummary(pod, { now: 0 });
   const { hostname, subdomain, nodeName, containers = [], initContainers = [] } = pod.spec ?? {};
-  const names = [...containers, ...initContainers].map(({ name }) => name);
+  const containerNames = [...containers, ...initContainers].map(({ name }) => name);
   const { phase, podIP, containerStatuses = [] } = pod.status ?? {};
   return {
     ...summarizeMetadata(pod),
@@ -80,7 +80,7 @@ function summarizePod(pod: Pod): ObjectSummary {
     subdomain: (hostname && subdomain) || undefined,
     claims: claimsOf(pod),
     labels: pod.metadata.labels,
-    ...(names.length > 1 ? { containers: names } : {}),
+    ...(containerNames.length > 1 ? { containers: containerNames } : {}),
   };
 }
 
@@ -96,7 +96,7 @@ const workloadSummarizer =
     return { ...summarizeMetadata(object), kind, ...counts(object), ...(labels ? { labels } : {}) };
   };
 
-const replicas = ({ spec, status }: ConventionalObject) => ({
+const replicaCounts = ({ spec, status }: ConventionalObject) => ({
   wanted: spec?.replicas ?? 1,
   ready: status?.readyReplicas ?? 0,
 });
@@ -198,20 +198,20 @@ export const WATCHED_RESOURCES: readonly {
   {
     resource: STATEFUL_SETS,
     summarize: workloadSummarizer("StatefulSet", (set: StatefulSet) => ({
-      ...replicas(set),
+      ...replicaCounts(set),
       first: set.spec?.ordinals?.start ?? 0,
       claims: (set.spec?.volumeClaimTemplates ?? []).map((template) => template.metadata.name ?? ""),
     })),
   },
-  { resource: DEPLOYMENTS, summarize: workloadSummarizer("Deployment", replicas) },
+  { resource: DEPLOYMENTS, summarize: workloadSummarizer("Deployment", replicaCounts) },
   {
     resource: REPLICA_SETS,
     summarize: workloadSummarizer("ReplicaSet", (set) => ({
-      ...replicas(set),
+      ...replicaCounts(set),
       revision: Number(set.metadata.annotations?.[REVISION]) || undefined,
     })),
   },
-  { resource: REPLICATION_CONTROLLERS, summarize: workloadSummarizer("ReplicationController", replicas) },
+  { resource: REPLICATION_CONTROLLERS, summarize: workloadSummarizer("ReplicationController", replicaCounts) },
   {
     resource: DAEMON_SETS,
     summarize: workloadSummarizer("DaemonSet", ({ status }: DaemonSet) => ({

@@ -31,14 +31,14 @@ interface ScreenOptions {
  */
 function acceptInsertedText(terminal: Terminal): void {
   let isKeyDown = false;
-  const field = terminal.textarea as HTMLTextAreaElement;
-  field.addEventListener("keydown", () => {
+  const textarea = terminal.textarea as HTMLTextAreaElement;
+  textarea.addEventListener("keydown", () => {
     isKeyDown = true;
   });
-  field.addEventListener("keyup", () => {
+  textarea.addEventListener("keyup", () => {
     isKeyDown = false;
   });
-  field.addEventListener("input", (event) => {
+  textarea.addEventListener("input", (event) => {
     const { inputType, data } = event as InputEvent;
     if (inputType === "insertText" && data && !isKeyDown) terminal.input(data);
   });
@@ -75,7 +75,7 @@ export function openScreen(element: HTMLElement, { connect, texts, onInput }: Sc
   };
   refit();
 
-  let shell: WebSocket | undefined;
+  let shellSocket: WebSocket | undefined;
   /**
    * Whether the shell marks its prompt by enabling bracketed paste. Most shells do, and disable it while a command
    * runs.
@@ -86,7 +86,7 @@ export function openScreen(element: HTMLElement, { connect, texts, onInput }: Sc
   /** Input that is buffered until the shell connects. */
   let queued: TerminalMessage[] = [];
   function send(message: TerminalMessage): void {
-    if (shell?.readyState === WebSocket.OPEN) shell.send(JSON.stringify(message));
+    if (shellSocket?.readyState === WebSocket.OPEN) shellSocket.send(JSON.stringify(message));
     else queued.push(message);
   }
   const sendSize = (): void => send({ columns: terminal.cols, rows: terminal.rows });
@@ -98,14 +98,14 @@ export function openScreen(element: HTMLElement, { connect, texts, onInput }: Sc
   function startShell(): Promise<void> {
     if (terminal.buffer.active.type === "alternate") terminal.write(LEAVE_FULL_SCREEN);
     const socket = connect();
-    shell = socket;
+    shellSocket = socket;
     queued = [];
     socket.onopen = () => {
       sendSize();
       for (const message of queued) send(message);
     };
     socket.onclose = () => {
-      shell = undefined;
+      shellSocket = undefined;
       terminal.write(`\r\n${texts().shellEnded}\r\n`);
     };
     return new Promise((resolve) => {
@@ -120,7 +120,7 @@ export function openScreen(element: HTMLElement, { connect, texts, onInput }: Sc
   let firstPrompt = startShell();
   terminal.onData((keys) => {
     hasPasted = false;
-    if (shell) return send({ keys });
+    if (shellSocket) return send({ keys });
     firstPrompt = startShell();
     // Forward only printable input, because a control key such as Ctrl-D would exit the new shell.
     if (keys >= " ") send({ keys });
@@ -130,7 +130,7 @@ export function openScreen(element: HTMLElement, { connect, texts, onInput }: Sc
     terminal.paste(text);
     hasPasted = true;
   }
-  const isFullScreen = (): boolean => shell !== undefined && terminal.buffer.active.type === "alternate";
+  const isFullScreen = (): boolean => shellSocket !== undefined && terminal.buffer.active.type === "alternate";
   // Ask for confirmation before closing the page while an editor is open. Ctrl-W means search in nano, but closes the
   // browser tab.
   const protectEditor = (event: Event): void => {
@@ -142,22 +142,22 @@ export function openScreen(element: HTMLElement, { connect, texts, onInput }: Sc
   resizeObserver.observe(element);
   return {
     paste(text) {
-      if (!shell) firstPrompt = startShell();
+      if (!shellSocket) firstPrompt = startShell();
       if (text) void firstPrompt.then(() => insert(text));
       terminal.focus();
       // On a phone, the terminal may be off screen when the user taps a button that pastes into it.
       element.scrollIntoView({ block: "nearest" });
     },
     isFullScreen,
-    isBusy: () => shell !== undefined && marksPrompt && !terminal.modes.bracketedPasteMode,
+    isBusy: () => shellSocket !== undefined && marksPrompt && !terminal.modes.bracketedPasteMode,
     focus: () => terminal.focus(),
     close() {
       resizeObserver.disconnect();
       removeEventListener("beforeunload", protectEditor);
-      if (shell) {
-        shell.onclose = null;
-        shell.onmessage = null;
-        shell.close();
+      if (shellSocket) {
+        shellSocket.onclose = null;
+        shellSocket.onmessage = null;
+        shellSocket.close();
       }
       terminal.dispose();
     },

@@ -132,14 +132,14 @@ export function Cluster({ state, actions }: ClusterProps) {
   const [filter, setFilter] = useState(NO_FILTER);
   const content = useContent(view, state, filter);
   const panel = useRef<HTMLDivElement>(null);
-  const roving = useRovingFocus(panel);
+  const rovingFocusProps = useRovingFocus(panel);
   // Scroll to the top when the view or filter changes.
   useLayoutEffect(() => {
     panel.current?.parentElement?.scrollTo(0, 0);
   }, [view, filter]);
   useRevealSubject(panel, state.lab?.course);
   const related = useContext(RelatedKeys);
-  const clear = (): void => {
+  const clearFilter = (): void => {
     setFilter(NO_FILTER);
     // Move the focus to the tab, because the focused button is about to disappear.
     document.getElementById(`tab-${view}`)?.focus();
@@ -147,10 +147,18 @@ export function Cluster({ state, actions }: ClusterProps) {
   return (
     <main class={related.size > 0 ? "cluster calm" : "cluster"}>
       <Toolbar view={view} filter={filter} texts={state.texts} onView={setView} onFilter={setFilter} />
-      <div key={view} ref={panel} id="view" class="view" role="tabpanel" aria-labelledby={`tab-${view}`} {...roving}>
+      <div
+        key={view}
+        ref={panel}
+        id="view"
+        class="view"
+        role="tabpanel"
+        aria-labelledby={`tab-${view}`}
+        {...rovingFocusProps}
+      >
         <Roving.Provider value={true}>
           {view === "services" && <DnsQueryForm state={state} actions={actions} />}
-          {content || <Empty view={view} state={state} filter={filter} onClear={clear} />}
+          {content || <Empty view={view} state={state} filter={filter} onClear={clearFilter} />}
         </Roving.Provider>
       </div>
     </main>

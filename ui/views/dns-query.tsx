@@ -29,12 +29,12 @@ function Answer({ of: { tried, answers, rule }, state }: AnswerProps) {
         ))}
       </ul>
       {answers.map((record) => {
-        const pod = podAt(snapshot, record.split(/\s+/).at(-1) ?? "");
+        const podKey = podAt(snapshot, record.split(/\s+/).at(-1) ?? "");
         return (
           <p key={record}>
             <code>{record}</code>
-            {pod && " → "}
-            {pod && <ObjectButton objectKey={pod}>{pod.split("/")[2]}</ObjectButton>}
+            {podKey && " → "}
+            {podKey && <ObjectButton objectKey={podKey}>{podKey.split("/")[2]}</ObjectButton>}
           </p>
         );
       })}

@@ -55,23 +55,23 @@ function readMember(value: unknown): MongoMember {
 }
 
 /** Validates a client's configuration and applies defaults. Throws MongoError. */
-export function readConfig(value: unknown, set: string, now: number): MongoSetConfig {
+export function readConfig(value: unknown, replicaSetName: string, now: number): MongoSetConfig {
   if (!isDocument(value) || typeof value._id !== "string") throw missingFieldError("ReplSetConfig._id");
-  if (value._id !== set)
+  if (value._id !== replicaSetName)
     throw new MongoError(
       "InvalidReplicaSetConfig",
-      `Attempting to initiate a replica set with name ${value._id}, but command line reports ${set}; rejecting`,
+      `Attempting to initiate a replica set with name ${value._id}, but command line reports ${replicaSetName}; rejecting`,
     );
   if (!Array.isArray(value.members)) throw missingFieldError("ReplSetConfig.members");
   const members = value.members.map(readMember);
   for (const [i, { _id, host }] of members.entries())
-    for (const [name, field] of [
+    for (const [name, fieldValue] of [
       ["_id", _id],
       ["host", host],
     ] as const) {
-      const first = members.findIndex((member) => member[name] === field);
-      if (first === i) continue;
-      const reason = `Found two member configurations with same ${name} field, members.${first}.${name} == members.${i}.${name} == ${field}`;
+      const firstIndex = members.findIndex((member) => member[name] === fieldValue);
+      if (firstIndex === i) continue;
+      const reason = `Found two member configurations with same ${name} field, members.${firstIndex}.${name} == members.${i}.${name} == ${fieldValue}`;
       throw new MongoError("InvalidReplicaSetConfig", reason);
     }
   const { version = 1, settings } = value;
@@ -84,7 +84,7 @@ export function readConfig(value: unknown, set: string, now: number): MongoSetCo
   };
   const userSettings = isDocument(settings) ? settings : {};
   return {
-    _id: set,
+    _id: replicaSetName,
     version: Number(version),
     term: Number(value.term ?? 0),
     members,

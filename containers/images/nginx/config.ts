@@ -31,8 +31,8 @@ const TOKEN = new RegExp(
 
 function* tokenize(text: string): Generator<NginxToken> {
   let line = 1;
-  for (const [matched, double, single, punctuation, word] of text.matchAll(TOKEN)) {
-    const quoted = double ?? single;
+  for (const [matched, doubleQuoted, singleQuoted, punctuation, word] of text.matchAll(TOKEN)) {
+    const quoted = doubleQuoted ?? singleQuoted;
     if (quoted !== undefined) yield { text: quoted.replace(/\\(["'\\])/g, "$1"), isQuoted: true, line };
     else if (punctuation ?? word) yield { text: punctuation ?? word, isQuoted: false, line };
     line += matched.split("\n").length - 1;
@@ -63,7 +63,7 @@ function expandGlob(files: ProcessFiles, pattern: string): readonly string[] {
 }
 
 /** Parses a file and its includes. Throws NginxConfigError. */
-export function readConfig(files: ProcessFiles, path: string, depth = 0): readonly NginxDirective[] {
+export function readConfig(files: ProcessFiles, path: string, includeDepth = 0): readonly NginxDirective[] {
   let text: string;
   try {
     text = Buffer.from(files.read(path)).toString();
@@ -75,13 +75,13 @@ export function readConfig(files: ProcessFiles, path: string, depth = 0): readon
   const tokens = [...tokenize(text)];
   const lastLine = text.split("\n").length;
   let tokenIndex = 0;
-  const parseBlock = (level: number): readonly NginxDirective[] => {
+  const parseBlock = (blockDepth: number): readonly NginxDirective[] => {
     const directives: NginxDirective[] = [];
     let words: NginxToken[] = [];
     for (;;) {
       const token = tokens[tokenIndex++];
       if (!token) {
-        if (words.length > 0 || level > 0)
+        if (words.length > 0 || blockDepth > 0)
           throw new NginxConfigError(
             `unexpected end of file, expecting ${words.length > 0 ? '";" or "}"' : '"}"'} in ${path}:${lastLine}`,
           );
@@ -93,7 +93,7 @@ export function readConfig(files: ProcessFiles, path: string, depth = 0): readon
         continue;
       }
       if (punctuation === "}") {
-        if (words.length > 0 || level === 0) throw new NginxConfigError(`unexpected "}" in ${path}:${token.line}`);
+        if (words.length > 0 || blockDepth === 0) throw new NginxConfigError(`unexpected "}" in ${path}:${token.line}`);
         return directives;
       }
       if (words.length === 0) throw new NginxConfigError(`unexpected "${punctuation}" in ${path}:${token.line}`);
@@ -101,12 +101,12 @@ export function readConfig(files: ProcessFiles, path: string, depth = 0): readon
       words = [];
       const directive = { name, args: args.map((arg) => arg.text), at: `${path}:${line}` };
       if (punctuation === "{") {
-        if (level > MAX_DEPTH) throw new NginxConfigError(`too many nested blocks in ${path}:${line}`);
-        directives.push({ ...directive, block: parseBlock(level + 1) });
+        if (blockDepth > MAX_DEPTH) throw new NginxConfigError(`too many nested blocks in ${path}:${line}`);
+        directives.push({ ...directive, block: parseBlock(blockDepth + 1) });
       } else if (name === "include" && directive.args.length === 1) {
-        if (depth > MAX_DEPTH) throw new NginxConfigError(`too many nested includes in ${directive.at}`);
+        if (includeDepth > MAX_DEPTH) throw new NginxConfigError(`too many nested includes in ${directive.at}`);
         const pattern = directive.args[0].startsWith("/") ? directive.args[0] : `/etc/nginx/${directive.args[0]}`;
-        for (const file of expandGlob(files, pattern)) directives.push(...readConfig(files, file, depth + 1));
+        for (const file of expandGlob(files, pattern)) directives.push(...readConfig(files, file, includeDepth + 1));
       } else directives.push(directive);
     }
   };

@@ -80,10 +80,12 @@ export function expand(
       return String(context.request.headers[name.slice("http_".length).replaceAll("_", "-")] ?? "");
     const { site, request } = context;
     const scopes = [selectLocation(site, request.path)?.directives ?? [], site.outerDirectives.at(-1) ?? []];
-    const set = scopes.flat().find((directive) => directive.name === "set" && directive.args[0] === `$${name}`);
+    const setDirective = scopes
+      .flat()
+      .find((directive) => directive.name === "set" && directive.args[0] === `$${name}`);
     // While expanding a variable's value, treat references to that same variable as empty. This prevents infinite
     // recursion.
-    return set ? expand(set.args[1] ?? "", context, { ...extraVariables, [name]: "" }) : "";
+    return setDirective ? expand(setDirective.args[1] ?? "", context, { ...extraVariables, [name]: "" }) : "";
   });
 }
 
@@ -99,9 +101,9 @@ function redirectUrl(context: NginxRequest, location: NginxLocation | undefined,
 
 /** Handles the `return` directive: `return 200 "text"`, `return 301 URL` or `return URL`. */
 function handleReturn(context: NginxRequest, { args }: NginxDirective, defaultType: string): NginxResponse {
-  const isCode = /^\d{3}$/.test(args[0] ?? "");
-  const status = isCode ? Number(args[0]) : 302;
-  const text = expand((isCode ? args[1] : args[0]) ?? "", context);
+  const hasStatusCode = /^\d{3}$/.test(args[0] ?? "");
+  const status = hasStatusCode ? Number(args[0]) : 302;
+  const text = expand((hasStatusCode ? args[1] : args[0]) ?? "", context);
   if ([301, 302, 303, 307, 308].includes(status)) return { status, headers: { Location: text } };
   return { status, headers: { "Content-Type": defaultType }, ...(args.length > 1 ? { body: text } : {}) };
 }
@@ -224,13 +226,16 @@ function errorPage(
   location: NginxLocation | undefined,
   status: number,
 ): NginxResponse | undefined {
-  const page = effectiveDirectives(context.site, location, "error_page").find(({ args }) =>
+  const errorPageDirective = effectiveDirectives(context.site, location, "error_page").find(({ args }) =>
     args.slice(0, -1).includes(String(status)),
   );
-  const to = page?.args.at(-1) ?? "";
+  const to = errorPageDirective?.args.at(-1) ?? "";
   if (/^https?:/.test(to))
-    return { status: page?.args.some((arg) => arg === "=301") ? 301 : 302, headers: { Location: expand(to, context) } };
-  const customPage = page && serveStatic(context, selectLocation(context.site, to), to, "text/html");
+    return {
+      status: errorPageDirective?.args.some((arg) => arg === "=301") ? 301 : 302,
+      headers: { Location: expand(to, context) },
+    };
+  const customPage = errorPageDirective && serveStatic(context, selectLocation(context.site, to), to, "text/html");
   return customPage?.status === 200 && customPage.body !== undefined ? { status, body: customPage.body } : undefined;
 }
 
@@ -239,13 +244,13 @@ export function finalResponse(context: NginxRequest, { location, isProxied, ...f
   const { site, server } = context;
   const response = { ...found, ...(isProxied ? {} : errorPage(context, location, found.status)) };
   const { status } = response;
-  const added = effectiveDirectives(site, location, "add_header").map(
+  const addedHeaders = effectiveDirectives(site, location, "add_header").map(
     ({ args: [name = "", value = ""] }) => [name, expand(value, context)] as const,
   );
   const headers: Record<string, string | string[]> = {
     "Content-Type": "text/html",
     ...response.headers,
-    ...(status < 400 ? Object.fromEntries(added) : {}),
+    ...(status < 400 ? Object.fromEntries(addedHeaders) : {}),
   };
   if (typeof headers.Location === "string") headers.Location = redirectUrl(context, location, headers.Location);
   return {

@@ -26,7 +26,7 @@ const PEM_READ_FUNCTIONS = { cert: "PEM_read_bio_X509_AUX", key: "PEM_read_bio_P
 const PART_LABELS = { cert: "certificate", key: "certificate key" } as const;
 
 /** Checks that OpenSSL accepts a certificate or key. `operation` names the failed step in nginx's error message. */
-function check(identity: Partial<TlsIdentity>, operation: string): void {
+function assertAcceptedByOpenSsl(identity: Partial<TlsIdentity>, operation: string): void {
   try {
     createTlsContext(identity);
   } catch (error) {
@@ -38,7 +38,7 @@ function check(identity: Partial<TlsIdentity>, operation: string): void {
   }
 }
 
-function load(files: ProcessFiles, part: "cert" | "key", path: string): Uint8Array {
+function loadPemFile(files: ProcessFiles, part: "cert" | "key", path: string): Uint8Array {
   const operation = `cannot load ${PART_LABELS[part]} "${path}": `;
   let text: Uint8Array;
   try {
@@ -51,7 +51,7 @@ function load(files: ProcessFiles, part: "cert" | "key", path: string): Uint8Arr
       `${operation}BIO_new_file() failed (SSL: error:${number}:system library::${error.message}:calling fopen(${path}, r) ${fault})`,
     );
   }
-  check({ [part]: text }, `${operation}${PEM_READ_FUNCTIONS[part]}()`);
+  assertAcceptedByOpenSsl({ [part]: text }, `${operation}${PEM_READ_FUNCTIONS[part]}()`);
   return text;
 }
 
@@ -66,8 +66,8 @@ function loadSiteIdentity(files: ProcessFiles, site: NginxSite): TlsIdentity | u
   if (keys.length < certs.length)
     throw new NginxConfigError(`no "ssl_certificate_key" is defined for certificate "${certs.at(-1)}"`);
   const identities = certs.map((path, i): TlsIdentity => {
-    const identity = { cert: load(files, "cert", path), key: load(files, "key", keys[i]) };
-    check(identity, `SSL_CTX_use_PrivateKey("${keys[i]}")`);
+    const identity = { cert: loadPemFile(files, "cert", path), key: loadPemFile(files, "key", keys[i]) };
+    assertAcceptedByOpenSsl(identity, `SSL_CTX_use_PrivateKey("${keys[i]}")`);
     return identity;
   });
   return identities[0];

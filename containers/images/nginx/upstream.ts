@@ -62,8 +62,8 @@ export async function resolveUpstreams(process: Process, config: readonly NginxD
   const directives = flattenDirectives(config);
   for (const { args, block = [] } of directives.filter(({ name }) => name === "upstream")) {
     const servers = block.filter(
-      ({ name, args: [host = "", ...more] }) =>
-        name === "server" && !host.startsWith("unix:") && !more.includes("down"),
+      ({ name, args: [host = "", ...parameters] }) =>
+        name === "server" && !host.startsWith("unix:") && !parameters.includes("down"),
     );
     const found: NetworkAddress[] = [];
     for (const {
@@ -92,7 +92,7 @@ export async function resolveUpstreams(process: Process, config: readonly NginxD
  * Resolves the host of a `proxy_pass` URL that contains variables. This happens on every request, and does not use the
  * DNS search list. Returns an error message on failure.
  */
-async function resolveUpstream(
+async function resolveDynamicUpstream(
   { site, process }: NginxRequest,
   location: NginxLocation | undefined,
   { host, scheme }: ProxyPass,
@@ -129,7 +129,7 @@ const HIDDEN_HEADERS = new Set([
   "upgrade",
 ]);
 
-function headersFor(
+function buildUpstreamHeaders(
   context: NginxRequest,
   location: NginxLocation | undefined,
   host: string,
@@ -142,13 +142,13 @@ function headersFor(
   const configured = effectiveDirectives(site, location, "proxy_set_header").map(
     ({ args: [name = "", value = ""] }) => [name, expand(value, context, extraVariables)] as const,
   );
-  const names = new Set(configured.map(([name]) => name.toLowerCase()));
+  const configuredNames = new Set(configured.map(([name]) => name.toLowerCase()));
   const defaultHeaders = Object.entries({ Host: host, Connection: "close" }).filter(
-    ([name]) => !names.has(name.toLowerCase()),
+    ([name]) => !configuredNames.has(name.toLowerCase()),
   );
   const contentLength = request.body.length > 0 ? [["Content-Length", String(request.body.length)] as const] : [];
   const clientHeaders = request.fields.filter(
-    ([name]) => !REPLACED_HEADERS.has(name.toLowerCase()) && !names.has(name.toLowerCase()),
+    ([name]) => !REPLACED_HEADERS.has(name.toLowerCase()) && !configuredNames.has(name.toLowerCase()),
   );
   // Drop the Upgrade header, so that the upstream connection stays plain HTTP.
   return [
@@ -189,7 +189,7 @@ export async function proxyRequest(
   const expanded = expand(rawUrl, context);
   const target = parseProxyUrl(expanded);
   if (!target) return { status: 500, location, fault: `invalid URL prefix in "${expanded}"` };
-  const group = upstreams.get(target.host) ?? (await resolveUpstream(context, location, target));
+  const group = upstreams.get(target.host) ?? (await resolveDynamicUpstream(context, location, target));
   if (typeof group === "string") return { status: 502, location, fault: group };
   const locationPrefix = location?.kind === "regex" ? "" : (location?.path ?? "");
   const afterPrefix = request.target.startsWith(locationPrefix)
@@ -199,7 +199,7 @@ export async function proxyRequest(
   // path replaces the whole request URI.
   let uri = request.target;
   if (target.uri !== "") uri = isStaticUrl ? target.uri + afterPrefix : target.uri;
-  const headers = headersFor(context, location, target.host);
+  const headers = buildUpstreamHeaders(context, location, target.host);
   const version = effectiveDirectives(site, location, "proxy_http_version")[0]?.args[0] ?? "1.0";
   let failure: LocationResult | undefined;
   // Try each server at most once, in round-robin order.
@@ -236,14 +236,14 @@ function toProxiedResponse(
   // A redirect that points at the upstream server is rewritten to point at this location, as with `proxy_redirect
   // default`.
   const upstreamPrefix = `${target.scheme}://${target.host}${target.uri || (location?.path ?? "/")}`;
-  const isRewritten =
+  const rewritesRedirects =
     location !== undefined && effectiveDirectives(site, location, "proxy_redirect")[0]?.args[0] !== "off";
   for (const [name, value] of reply.headers) {
     const lowerName = name.toLowerCase();
     if (HIDDEN_HEADERS.has(lowerName) || lowerName.startsWith("x-accel-")) continue;
     const headerName = lowerName === "content-type" ? "Content-Type" : lowerName === "location" ? "Location" : name;
     const rewritten =
-      headerName === "Location" && isRewritten && value.startsWith(upstreamPrefix)
+      headerName === "Location" && rewritesRedirects && value.startsWith(upstreamPrefix)
         ? location.path + value.slice(upstreamPrefix.length)
         : value;
     const existing = headers[headerName];

@@ -118,13 +118,13 @@ export class RedisConfig {
   }
 
   /** Applies one setting from a config file or the command line. */
-  private put(word: string, words: readonly string[]): void {
+  private applySetting(word: string, words: readonly string[]): void {
     const name = normalizeName(word);
     const text = words.map(unquote).join(" ");
-    const before =
+    const earlierValues =
       CUMULATIVE_SETTINGS.has(name) && this.explicitNames.has(name) && text !== "" ? `${this.get(name)} ` : "";
     this.explicitNames.add(name);
-    this.set(name, before + text);
+    this.set(name, earlierValues + text);
   }
 
   /** Applies a configuration file and its includes. Throws SystemError if a file cannot be read. */
@@ -133,18 +133,18 @@ export class RedisConfig {
       const [name = "", ...words] = line.trim().match(/"[^"]*"|'[^']*'|\S+/g) ?? [];
       if (name === "" || name.startsWith("#")) continue;
       if (name.toLowerCase() === "include" && depth < 16) this.readFile(files, unquote(words[0] ?? ""), depth + 1);
-      else this.put(name, words);
+      else this.applySetting(name, words);
     }
   }
 
   /** Applies command-line options such as `--maxmemory 2mb --save 60 1`. */
   readOptions(files: ProcessFiles, args: readonly string[]): void {
-    const starts = args.flatMap((word, i) => (word.startsWith("--") ? [i] : []));
-    for (const [i, start] of starts.entries()) {
+    const optionIndexes = args.flatMap((word, i) => (word.startsWith("--") ? [i] : []));
+    for (const [i, start] of optionIndexes.entries()) {
       const name = args[start].slice(2);
-      const words = args.slice(start + 1, starts[i + 1]);
+      const words = args.slice(start + 1, optionIndexes[i + 1]);
       if (name === "include") for (const path of words) this.readFile(files, path);
-      else this.put(name, words);
+      else this.applySetting(name, words);
     }
   }
 }

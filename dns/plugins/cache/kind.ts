@@ -22,13 +22,13 @@ const ANY = 255;
 const EXPIRATION_OFFSET = 8;
 const INCEPTION_OFFSET = 12;
 /** The TTL in seconds for answers without one. Source: CoreDNS plugin/pkg/dnsutil MinimalDefaultTTL. */
-const MIN_TTL = 5;
+const DEFAULT_TTL = 5;
 
 /**
  * Whether the record is a signature outside its validity period. `now` is in seconds. Times are compared as serial
  * numbers (RFC 1982).
  */
-function isExpired({ data }: ResourceRecord, now: number): boolean {
+function isSignatureOutOfDate({ data }: ResourceRecord, now: number): boolean {
   if (data.type !== OPAQUE || data.actualType !== RRSIG || data.bytes.length < INCEPTION_OFFSET + 4) return false;
   const view = Buffer.from(data.bytes);
   // Truncating the difference to a signed 32-bit integer handles wraparound.
@@ -67,13 +67,13 @@ function answersQuestion(
 ): boolean {
   if (rcode !== RCODE.NOERROR) return false;
   const answers = allAnswers.filter((record) => queryClass === CLASS_ANY || (record.class ?? CLASS_IN) === queryClass);
-  const hasRecord = (owner: string, wanted: (type: number) => boolean): boolean =>
-    answers.some((record) => record.name.toLowerCase() === owner && wanted(typeOf(record.data)));
+  const hasRecord = (owner: string, matchesType: (type: number) => boolean): boolean =>
+    answers.some((record) => record.name.toLowerCase() === owner && matchesType(typeOf(record.data)));
   if (type === ANY) return hasRecord(name, () => true);
   if (type === TYPE.CNAME)
     return hasRecord(name, (actual) => actual === TYPE.CNAME) && followCnames(answers, name) !== undefined;
-  const end = followCnames(answers, name);
-  return end !== undefined && hasRecord(end, (actual) => actual === type);
+  const canonicalName = followCnames(answers, name);
+  return canonicalName !== undefined && hasRecord(canonicalName, (actual) => actual === type);
 }
 
 /**
@@ -85,11 +85,12 @@ export function classifyResponse(
   name: string,
   question: DnsQuestion,
   now: number,
-  signed: boolean,
+  dnssecOk: boolean,
 ): ResponseKind {
   const { rcode, answers, authorities, additionals } = answer;
   if (question.type === TYPE.AXFR || question.type === TYPE.IXFR) return "other";
-  if (signed && [...answers, ...authorities, ...additionals].some((record) => isExpired(record, now))) return "other";
+  if (dnssecOk && [...answers, ...authorities, ...additionals].some((record) => isSignatureOutOfDate(record, now)))
+    return "other";
   const hasSoa = hasType(authorities, TYPE.SOA);
   switch (rcode) {
     case RCODE.NOERROR:
@@ -120,7 +121,7 @@ export function isCacheable(answer: DnsAnswer, kind: ResponseKind, name: string,
  * MinimalTTLWithMaximum.
  */
 export function minimalTtl({ answers, authorities, additionals }: DnsAnswer, kind: ResponseKind, max: number): number {
-  if (kind !== "success" && kind !== "nxdomain" && kind !== "nodata") return MIN_TTL;
+  if (kind !== "success" && kind !== "nxdomain" && kind !== "nodata") return DEFAULT_TTL;
   const records = [...answers, ...authorities, ...additionals];
-  return records.length === 0 ? MIN_TTL : records.reduce((min, { ttl }) => Math.min(min, ttl), max);
+  return records.length === 0 ? DEFAULT_TTL : records.reduce((min, { ttl }) => Math.min(min, ttl), max);
 }

@@ -153,13 +153,13 @@ export function cache(options: CacheOptions, now: () => number, counters: CacheC
     }
     const kind = classifyResponse(answer, request.name, request.question, now() / 1000, dnssecOk);
     const ttl = computeTtl(answer, kind);
-    const capped = withAnswerTtl(answer, Math.floor(ttl));
+    const withCacheTtl = withAnswerTtl(answer, Math.floor(ttl));
     const shouldStore = ttl > 0 && isCacheable(answer, kind, request.name, request.question);
-    const item = shouldStore ? store(key, request.name, { kind, answer: capped, ttl }, isRefresh) : undefined;
-    return item ? { ...capped, aging: createAging(item, key) } : capped;
+    const item = shouldStore ? store(key, request.name, { kind, answer: withCacheTtl, ttl }, isRefresh) : undefined;
+    return item ? { ...withCacheTtl, aging: createAging(item, key) } : withCacheTtl;
   };
   /** Clears the AD (authenticated data) bit, unless the client asked for it or for DNSSEC. */
-  const forClient = (answer: DnsAnswer, request: DnsRequest, dnssecOk: boolean): DnsAnswer =>
+  const clearUnrequestedAd = (answer: DnsAnswer, request: DnsRequest, dnssecOk: boolean): DnsAnswer =>
     answer.ad && !dnssecOk && !(request.flags & FLAG.ad) ? { ...answer, ad: false } : answer;
 
   /** Requests a new answer for an item in the background. */
@@ -190,7 +190,7 @@ export function cache(options: CacheOptions, now: () => number, counters: CacheC
 
   const answerFromCache = (item: DnsCacheItem, request: DnsRequest, dnssecOk: boolean, time: number): DnsAnswer => {
     const secondsLeft = options.keepTtl ? item.ttl : Math.max(remainingTtl(item, time), 0);
-    return forClient({ ...withAnswerTtl(item.answer, secondsLeft), by: "cache" }, request, dnssecOk);
+    return clearUnrequestedAd({ ...withAnswerTtl(item.answer, secondsLeft), by: "cache" }, request, dnssecOk);
   };
   return {
     name: "cache",
@@ -207,7 +207,7 @@ export function cache(options: CacheOptions, now: () => number, counters: CacheC
       const upstreamRequest: DnsRequest = { ...request, flags: flags | FLAG.ad };
       if (!item)
         return mapAnswer(next(upstreamRequest), (answer) =>
-          forClient(cacheResponse(key, request, answer, dnssecOk, false), request, dnssecOk),
+          clearUnrequestedAd(cacheResponse(key, request, answer, dnssecOk, false), request, dnssecOk),
         );
       const secondsLeft = remainingTtl(item, time);
       if (secondsLeft <= 0) {
@@ -215,7 +215,7 @@ export function cache(options: CacheOptions, now: () => number, counters: CacheC
           return mapAnswer(next(upstreamRequest), (answer) => {
             const isUsableAnswer = !answer.tc && (answer.rcode === RCODE.NOERROR || answer.rcode === RCODE.NXDOMAIN);
             if (isUsableAnswer)
-              return forClient(cacheResponse(key, request, answer, dnssecOk, false), request, dnssecOk);
+              return clearUnrequestedAd(cacheResponse(key, request, answer, dnssecOk, false), request, dnssecOk);
             counters.stale();
             return answerFromCache(item, request, dnssecOk, time);
           });

@@ -67,7 +67,7 @@ const encodeUpstreamQuery = ({ flags, question, edns }: DnsRequest, random: () =
   encode({ id: Math.floor(random() * 0x10000), flags, question, edns });
 
 /** Whether a message is the answer to this question. Source: CoreDNS request.Match. */
-function matches({ header, question }: DnsReply, request: DnsRequest): boolean {
+function isReplyTo({ header, question }: DnsReply, request: DnsRequest): boolean {
   // The message must be a response with exactly one question.
   if (!(header.flags & FLAG.qr) || header.counts[0] !== 1 || !question) return false;
   const asked = request.question;
@@ -125,7 +125,7 @@ function createForwarder(
     isInZone(name, options.from) && (name === options.from || !options.except.some((zone) => isInZone(name, zone)));
   let concurrent = 0;
 
-  const exchange = async (server: ForwardServer, request: DnsRequest): Promise<DnsReply> => {
+  const queryServer = async (server: ForwardServer, request: DnsRequest): Promise<DnsReply> => {
     const clientProtocol: UpstreamProtocol =
       request.transport === "udp4" || request.transport === "udp6" ? "udp" : "tcp";
     const preferredProtocol = options.preferUdp ? "udp" : clientProtocol;
@@ -169,14 +169,14 @@ function createForwarder(
       }
       let reply: DnsReply;
       try {
-        reply = await exchange(server, request);
+        reply = await queryServer(server, request);
       } catch (reason) {
         error = (reason as Error).message;
         if (options.maxFails > 0) server.health.check();
         attempts++;
         continue;
       }
-      if (!matches(reply, request)) return failure(RCODE.FORMERR);
+      if (!isReplyTo(reply, request)) return failure(RCODE.FORMERR);
       const answer = toAnswer(reply);
       if (options.failover.includes(answer.rcode)) {
         failovers++;
@@ -205,18 +205,18 @@ function createForwarder(
 
 /** Chains all `forward` directives of a block into one plugin. */
 export function forward(
-  parts: readonly { readonly options: ForwardOptions; readonly servers: ForwardContext }[],
+  directives: readonly { readonly options: ForwardOptions; readonly servers: ForwardContext }[],
 ): DnsPlugin {
-  const pass: DnsPlugin["serve"] = (request, next) => next(request);
-  const first = parts.reduceRight<DnsPlugin["serve"] | undefined>(
+  const passToNextPlugin: DnsPlugin["serve"] = (request, next) => next(request);
+  const firstForwarder = directives.reduceRight<DnsPlugin["serve"] | undefined>(
     (nextForwarder, { options, servers }) => createForwarder(options, servers, nextForwarder),
     undefined,
   );
   return {
     name: "forward",
-    serve: first ?? pass,
+    serve: firstForwarder ?? passToNextPlugin,
     async stop() {
-      for (const { servers } of parts) {
+      for (const { servers } of directives) {
         for (const { upstream, health } of servers.upstreams) {
           health.stop();
           upstream.stop();

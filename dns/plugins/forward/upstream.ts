@@ -37,7 +37,7 @@ interface IdleConnection {
  * The timeout for opening a connection. It is the same as the deadline for a whole query. Source: CoreDNS
  * plugin/pkg/proxy maxDialTimeout.
  */
-const DIAL_MS = 5000;
+const DIAL_TIMEOUT_MS = 5000;
 
 /** The server closed the connection before it answered. */
 class ConnectionClosedError extends Error {}
@@ -52,13 +52,13 @@ function sendAndReceive(
   const id = message.readUInt16BE(0);
   return new Promise((resolve, reject) => {
     const timer = setTimeout(() => fail(new Error(`${errorPrefix}: i/o timeout`)), readTimeout);
-    const done = (): void => {
+    const stopWaiting = (): void => {
       clearTimeout(timer);
       channel.onMessage = () => {};
       channel.onEnd = () => {};
     };
     const fail = (error?: Error): void => {
-      done();
+      stopWaiting();
       channel.close();
       reject(error ?? new ConnectionClosedError(`${errorPrefix}: EOF`));
     };
@@ -67,7 +67,7 @@ function sendAndReceive(
       const reply = readMessage(bytes);
       // Ignore late replies to earlier queries, and unrelated messages.
       if (reply?.header.id !== id) return;
-      done();
+      stopWaiting();
       resolve(reply);
     };
     channel.send(message);
@@ -123,7 +123,7 @@ export function createUpstream(
         if (pooled) counters.hit(protocol);
         else counters.miss(protocol);
         const channel =
-          pooled?.channel ?? (await (protocol === "udp" ? openUdp(endpoint) : openTcp(endpoint, DIAL_MS)));
+          pooled?.channel ?? (await (protocol === "udp" ? openUdp(endpoint) : openTcp(endpoint, DIAL_TIMEOUT_MS)));
         try {
           const reply = await sendAndReceive(channel, message, `read ${protocol} ${address}`, options);
           release(protocol, channel, pooled?.openedAt ?? performance.now());

@@ -84,12 +84,12 @@ export function hosts(options: HostsOptions, file: HostsFile): DnsPlugin {
       if (!zones.some((zone) => isInZone(name, zone))) return next(request);
       const ipv4 = addressRecords(name, 4);
       const ipv6 = addressRecords(name, 6);
-      const isAddress = type === TYPE.A || type === TYPE.AAAA;
-      if (!isAddress && options.fallthroughUnsupported && fallsThrough(name)) return next(request);
+      const isAddressQuery = type === TYPE.A || type === TYPE.AAAA;
+      if (!isAddressQuery && options.fallthroughUnsupported && fallsThrough(name)) return next(request);
       const requestedAddresses = type === TYPE.A ? ipv4 : ipv6;
       // A known name gets NOERROR, even if it has no record of the requested type.
       if (ipv4.length + ipv6.length > 0)
-        return buildAnswer(request, RCODE.NOERROR, isAddress ? requestedAddresses : []);
+        return buildAnswer(request, RCODE.NOERROR, isAddressQuery ? requestedAddresses : []);
       // Answer SERVFAIL, because NXDOMAIN needs a SOA record and a hosts file has none.
       return fallsThrough(name) ? next(request) : buildAnswer(request, RCODE.SERVFAIL);
     },

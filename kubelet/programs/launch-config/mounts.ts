@@ -49,15 +49,15 @@ export function validateSubPath(
 }
 
 /** Builds the mounts for the files in /etc that the kubelet and the container runtime generate for every container. */
-function managedFiles(start: ContainerStart, names: PodHostname): Mount[] {
+function managedFiles(start: ContainerStart, hostname: PodHostname): Mount[] {
   const { podEnv } = start;
   const file = (path: string, content: (pod: Pod) => string): Mount => ({
     path,
     source: { kind: "file", content: () => content(podEnv.pod()) },
   });
   return [
-    file("/etc/hosts", (pod) => buildHostsFile(pod, names)),
-    file("/etc/hostname", (pod) => `${kernelHostname(pod, names)}\n`),
+    file("/etc/hosts", (pod) => buildHostsFile(pod, hostname)),
+    file("/etc/hostname", (pod) => `${kernelHostname(pod, hostname)}\n`),
     file("/etc/resolv.conf", (pod) => buildResolvConf(pod, podEnv.dns)),
   ];
 }
@@ -66,7 +66,7 @@ function managedFiles(start: ContainerStart, names: PodHostname): Mount[] {
  * The directories that hold a simulated node's executables, as [directory on the node, source image, path in that
  * image]. Busybox supplies programs that Debian's image lacks, such as `ps`.
  */
-const PROGRAMS = [
+const NODE_EXECUTABLE_FOLDERS = [
   ["bin", "debian", "usr/bin"],
   ["usr/bin", "debian", "usr/bin"],
   ["sbin", "busybox", "bin"],
@@ -76,8 +76,8 @@ const PROGRAMS = [
  * Returns mounts for the node's executables, which are not on its simulated disk. A container that mounts the node's
  * root needs them, for example for `chroot /host`.
  */
-const nodePrograms = (mountPath: string): Mount[] =>
-  PROGRAMS.map(([folder, image, subPath]) => ({
+const nodeExecutableMounts = (mountPath: string): Mount[] =>
+  NODE_EXECUTABLE_FOLDERS.map(([folder, image, subPath]) => ({
     path: normalizePath(`${mountPath}/${folder}`),
     source: { kind: "image", image: `docker.io/library/${image}:latest` },
     subPath,
@@ -87,7 +87,7 @@ const nodePrograms = (mountPath: string): Mount[] =>
 export function buildMounts(
   start: ContainerStart,
   env: ReadonlyMap<string, string>,
-  names: PodHostname,
+  hostname: PodHostname,
 ): readonly Mount[] {
   const volumes = new Map<string, Volume>(
     (start.podEnv.pod().spec.volumes ?? []).map((volume) => [volume.name, volume]),
@@ -108,8 +108,8 @@ export function buildMounts(
       ...(subPath === "" ? {} : { subPath }),
       ...(propagation === "None" ? {} : { propagation }),
     };
-    return [{ path, source, ...settings } as Mount, ...(isNodeRoot ? nodePrograms(path) : [])];
+    return [{ path, source, ...settings } as Mount, ...(isNodeRoot ? nodeExecutableMounts(path) : [])];
   });
   const usedPaths = new Set(mounts.map(({ path }) => path));
-  return [...mounts, ...managedFiles(start, names).filter(({ path }) => !usedPaths.has(path))];
+  return [...mounts, ...managedFiles(start, hostname).filter(({ path }) => !usedPaths.has(path))];
 }

@@ -30,7 +30,7 @@ export interface Sources {
 
 /** The file mode that the API server sets if a volume has no `defaultMode`. */
 const DEFAULT_MODE = 0o644;
-const TOKEN_SECONDS = 3600;
+const DEFAULT_TOKEN_LIFETIME_SECONDS = 3600;
 
 const decodeContents = (
   kind: ConfigKind,
@@ -131,7 +131,7 @@ export function buildVolumeFiles(
   const tokenFiles = ({
     path,
     audience,
-    expirationSeconds = TOKEN_SECONDS,
+    expirationSeconds = DEFAULT_TOKEN_LIFETIME_SECONDS,
   }: NonNullable<VolumeProjection["serviceAccountToken"]>): VolumeFile[] => {
     const content = read(() => podEnv.token?.(audience || undefined, expirationSeconds));
     return content === undefined ? [] : [credentialFile(podEnv.pod(), path, content, mode)];
@@ -148,9 +148,13 @@ export function buildVolumeFiles(
   };
 
   // Treat a volume that is not projected as a projection with a single source.
-  const single: VolumeProjection = { configMap, downwardAPI, secret: secret && { ...secret, name: secret.secretName } };
-  const parts = projected ? (projected.sources ?? []).map(projectSource) : [projectSource(single)];
-  if (parts.includes(undefined)) return undefined;
+  const onlySource: VolumeProjection = {
+    configMap,
+    downwardAPI,
+    secret: secret && { ...secret, name: secret.secretName },
+  };
+  const filesBySource = projected ? (projected.sources ?? []).map(projectSource) : [projectSource(onlySource)];
+  if (filesBySource.includes(undefined)) return undefined;
   // Of two files with the same path, the later source wins.
-  return [...new Map(parts.flatMap((files) => files ?? []).map((file) => [file.path, file])).values()];
+  return [...new Map(filesBySource.flatMap((files) => files ?? []).map((file) => [file.path, file])).values()];
 }

@@ -5,9 +5,9 @@
 import type { StoredService } from "../../endpoints.js";
 
 /** The API server's Service. Pods in all namespaces get its environment variables. */
-const MASTER = { namespace: "default", name: "kubernetes" } as const;
+const API_SERVICE = { namespace: "default", name: "kubernetes" } as const;
 
-const hasAddress = ({ spec }: StoredService): boolean => !!spec?.clusterIP && spec.clusterIP !== "None";
+const hasClusterIP = ({ spec }: StoredService): boolean => !!spec?.clusterIP && spec.clusterIP !== "None";
 const variableName = (text: string): string => text.replaceAll("-", "_").toUpperCase();
 
 function* variablesOf({ metadata, spec }: StoredService): Generator<[string, string]> {
@@ -38,15 +38,16 @@ function* variablesOf({ metadata, spec }: StoredService): Generator<[string, str
 export function serviceVariables(
   services: readonly StoredService[],
   namespace: string | undefined,
-  links: boolean,
+  enableServiceLinks: boolean,
 ): Map<string, string> {
-  const isMaster = ({ metadata }: StoredService): boolean =>
-    metadata.namespace === MASTER.namespace && metadata.name === MASTER.name;
+  const isApiService = ({ metadata }: StoredService): boolean =>
+    metadata.namespace === API_SERVICE.namespace && metadata.name === API_SERVICE.name;
   const visible = new Map<string | undefined, StoredService>();
   for (const service of services)
-    if (isMaster(service) && hasAddress(service)) visible.set(service.metadata.name, service);
-  if (links)
+    if (isApiService(service) && hasClusterIP(service)) visible.set(service.metadata.name, service);
+  if (enableServiceLinks)
     for (const service of services)
-      if (service.metadata.namespace === namespace && hasAddress(service)) visible.set(service.metadata.name, service);
+      if (service.metadata.namespace === namespace && hasClusterIP(service))
+        visible.set(service.metadata.name, service);
   return new Map([...visible.values()].flatMap((service) => [...variablesOf(service)]));
 }

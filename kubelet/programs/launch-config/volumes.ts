@@ -80,13 +80,16 @@ export function resolveVolumeSource(start: ContainerStart, volume: Volume, isFix
       metadata: () => podEnv.pod().metadata,
     };
     // `liveFiles` falls back to these files if its builder returns undefined, which it always does for a fixed volume.
-    const initial = () => buildVolumeFiles(volume, sourcesAtStart, (get) => get());
+    const buildFilesAtStart = () => buildVolumeFiles(volume, sourcesAtStart, (get) => get());
     // Only ConfigMap volumes are on disk, and the other types use tmpfs. Source: wrappedVolumeSpec in each volume
     // plugin.
     const medium = volume.configMap ? {} : { isInMemory: true };
     return {
       kind: "files",
-      files: liveFiles((read) => (isFixed ? undefined : buildVolumeFiles(volume, currentSources, read)), initial),
+      files: liveFiles(
+        (read) => (isFixed ? undefined : buildVolumeFiles(volume, currentSources, read)),
+        buildFilesAtStart,
+      ),
       ...medium,
       ...group,
     };
@@ -100,8 +103,8 @@ export function resolveVolumeSource(start: ContainerStart, volume: Volume, isFix
   // Leave out the `csi` source, so that an inline CSI volume is treated like an emptyDir. It has no volume handle, and
   // is deleted with its pod.
   const { csi: _, ...source } = volume;
-  const shared = podEnv.folders.ofInlineVolume(source, folder);
-  if (shared) return { kind: "folder", folder: shared.folder, ...(volume.nfs ? {} : group) };
+  const inlineDisk = podEnv.folders.ofInlineVolume(source, folder);
+  if (inlineDisk) return { kind: "folder", folder: inlineDisk.folder, ...(volume.nfs ? {} : group) };
   if (volume.emptyDir?.medium !== "Memory") return { kind: "folder", folder, ...group };
   const { emptyDir } = volume;
   return {

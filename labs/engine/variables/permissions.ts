@@ -79,14 +79,17 @@ function collectGrants(objects: readonly RbacObject[]): GrantedPermissions[] {
 export function addedPermissions(objects: readonly RbacObject[]): GrantedPermissions[] {
   const grantCount = objects.reduce((sum, { subjects }) => sum + ((subjects as Subject[] | undefined)?.length ?? 0), 0);
   if (grantCount > MAX_GRANTS) return [{ subject: "*", namespace: "*", role: "*", actions: EVERYTHING }];
-  const key = ({ subject, namespace, role }: GrantedPermissions): string => `${namespace} ${role} ${subject}`;
-  const defaults = new Map(
-    collectGrants(bootstrapPolicy(getRelease(NEWEST_VERSION))).map((grant) => [key(grant), new Set(grant.actions)]),
+  const grantKey = ({ subject, namespace, role }: GrantedPermissions): string => `${namespace} ${role} ${subject}`;
+  const defaultActionsByGrant = new Map(
+    collectGrants(bootstrapPolicy(getRelease(NEWEST_VERSION))).map((grant) => [
+      grantKey(grant),
+      new Set(grant.actions),
+    ]),
   );
   return collectGrants(objects).flatMap((grant) => {
     // Ignore control plane components, whose default roles vary between Kubernetes versions.
     if (grant.role.includes("/system:") && CONTROL_PLANE_SUBJECT.test(grant.subject)) return [];
-    const defaultActions = defaults.get(key(grant));
+    const defaultActions = defaultActionsByGrant.get(grantKey(grant));
     const actions = defaultActions ? grant.actions.filter((action) => !defaultActions.has(action)) : grant.actions;
     return actions.length > 0 ? [{ ...grant, actions }] : [];
   });

@@ -27,11 +27,11 @@ interface TrafficCluster {
 }
 
 /** A made-up namespace name and label value for hypothetical pods. */
-const PLACEHOLDER = "other";
+const HYPOTHETICAL_NAME = "other";
 /** Sample addresses from a range reserved for documentation, so that no real pod has them. */
 const [OUTSIDE_ADDRESS, NEW_POD_ADDRESS] = ["203.0.113.1", "203.0.113.2"];
 /** The ports to try: DNS, HTTP, and a high port that stands for any port not named in a rule. */
-const PORTS = [53, 80, 64_999];
+const BASE_PORTS = [53, 80, 64_999];
 /**
  * The maximum number of pods, namespaces, label sets, addresses or ports to sample. It is small because every
  * combination is tried, possibly on the teacher's machine.
@@ -46,7 +46,7 @@ const sample = <T>(values: readonly T[]): T[] =>
 /** Returns the smallest sets of labels that a peer's pod selector matches. */
 function labelsFor({ podSelector }: NetworkPolicyPeer): Record<string, string>[] {
   let sets = [{ ...podSelector?.matchLabels }];
-  for (const { key, operator, values = [PLACEHOLDER] } of podSelector?.matchExpressions ?? [])
+  for (const { key, operator, values = [HYPOTHETICAL_NAME] } of podSelector?.matchExpressions ?? [])
     if (operator === "In" || operator === "Exists")
       sets = sample(sets.flatMap((labels) => values.map((value) => ({ [key]: value, ...labels }))));
   return sets;
@@ -62,7 +62,7 @@ export function allowedTraffic(
   { pods, namespaces, policies }: TrafficCluster,
 ): AllowedTraffic[] {
   const labelsByNamespace = new Map(namespaces.map(({ metadata }) => [metadata.name ?? "", metadata.labels ?? {}]));
-  const peerIn = (namespace: string, labels: Readonly<Record<string, string>>, pod?: Pod): PolicyPeer => ({
+  const createPeer = (namespace: string, labels: Readonly<Record<string, string>>, pod?: Pod): PolicyPeer => ({
     address: pod?.status?.podIP ?? NEW_POD_ADDRESS,
     pod: {
       namespace,
@@ -73,8 +73,8 @@ export function allowedTraffic(
       port: (name, protocol) => pod && namedPort(pod, name, protocol),
     },
   });
-  const peerOf = (pod: Pod): PolicyPeer => peerIn(pod.metadata.namespace ?? "", pod.metadata.labels ?? {}, pod);
-  const hasAddress = ({ metadata, status }: Pod): boolean => !metadata.deletionTimestamp && Boolean(status?.podIP);
+  const podToPeer = (pod: Pod): PolicyPeer => createPeer(pod.metadata.namespace ?? "", pod.metadata.labels ?? {}, pod);
+  const isLiveWithIp = ({ metadata, status }: Pod): boolean => !metadata.deletionTimestamp && Boolean(status?.podIP);
 
   const rules = policies.flatMap(({ spec }) =>
     direction === "ingress"
@@ -86,9 +86,9 @@ export function allowedTraffic(
   const addresses = sample([OUTSIDE_ADDRESS, ...rulePeers.flatMap(({ ipBlock }) => ipBlock?.cidr.split("/")[0] ?? [])]);
   // The candidates are existing pods, a hypothetical pod for each namespace and label set, and plain IP addresses.
   const candidatePeers: PolicyPeer[] = [
-    ...pods.filter(hasAddress).slice(0, MAX_SAMPLES).map(peerOf),
-    ...sample([PLACEHOLDER, ...labelsByNamespace.keys()]).flatMap((name) =>
-      labelSets.map((labels) => peerIn(name, labels)),
+    ...pods.filter(isLiveWithIp).slice(0, MAX_SAMPLES).map(podToPeer),
+    ...sample([HYPOTHETICAL_NAME, ...labelsByNamespace.keys()]).flatMap((name) =>
+      labelSets.map((labels) => createPeer(name, labels)),
     ),
     ...addresses.map((address) => ({ address })),
   ];
@@ -98,16 +98,16 @@ export function allowedTraffic(
       spec.containers.flatMap(({ ports = [] }) => ports.map((port) => port.containerPort)),
     ),
   ];
-  const ports = sample([...PORTS, ...mentionedPorts.filter((port) => typeof port === "number")]);
+  const ports = sample([...BASE_PORTS, ...mentionedPorts.filter((port) => typeof port === "number")]);
 
-  const targetPeers = targetPods.filter(hasAddress).slice(0, MAX_TARGET_PODS).map(peerOf);
+  const targetPeers = targetPods.filter(isLiveWithIp).slice(0, MAX_TARGET_PODS).map(podToPeer);
   const isIngress = direction === "ingress";
-  const type = isIngress ? "Ingress" : "Egress";
+  const policyType = isIngress ? "Ingress" : "Egress";
   // Evaluate only the rules for this direction. The rules for the opposite direction would restrict the peer, and a
   // future peer might not be subject to them.
   const relevantPolicies = policies
-    .filter(({ spec }) => spec?.policyTypes?.includes(type))
-    .map((policy) => ({ ...policy, spec: { ...policy.spec, policyTypes: [type] } }) as NetworkPolicy);
+    .filter(({ spec }) => spec?.policyTypes?.includes(policyType))
+    .map((policy) => ({ ...policy, spec: { ...policy.spec, policyTypes: [policyType] } }) as NetworkPolicy);
   const policiesIn = (name: string): NetworkPolicy[] =>
     relevantPolicies.filter(({ metadata }) => metadata.namespace === name);
   return candidatePeers.flatMap((peer) =>

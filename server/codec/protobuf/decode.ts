@@ -14,7 +14,7 @@ type DecodedFields = Record<string, unknown>;
 interface ProtobufTag {
   readonly start: number;
   readonly fieldNumber: number;
-  readonly wire: number;
+  readonly wireType: number;
   /** The tag's whole value in decimal, for error messages. */
   readonly text: string;
 }
@@ -24,19 +24,19 @@ function readTag(reader: ProtobufCursor): ProtobufTag {
   const start = reader.pos;
   const tag = reader.uint32();
   // A varint of up to four bytes fits in 32 bits. Longer ones are read again at full width.
-  if (reader.pos - start < 5) return { start, fieldNumber: tag >>> 3, wire: tag & 7, text: String(tag) };
+  if (reader.pos - start < 5) return { start, fieldNumber: tag >>> 3, wireType: tag & 7, text: String(tag) };
   const wideValue = reader.readWideVarint(start);
   return {
     start,
     fieldNumber: Number(BigInt.asIntN(32, wideValue >> 3n)),
-    wire: Number(wideValue & 7n),
+    wireType: Number(wideValue & 7n),
     text: String(wideValue),
   };
 }
 
 /** Validates a tag's wire type and field number. */
-function checkTag({ fieldNumber, wire, text }: ProtobufTag, message: string): void {
-  if (wire === WireType.EndGroup) throw new DecodeError(`proto: ${message}: wiretype end group for non-group`);
+function checkTag({ fieldNumber, wireType, text }: ProtobufTag, message: string): void {
+  if (wireType === WireType.EndGroup) throw new DecodeError(`proto: ${message}: wiretype end group for non-group`);
   if (fieldNumber <= 0) throw new DecodeError(`proto: ${message}: illegal tag ${fieldNumber} (wire type ${text})`);
 }
 
@@ -46,16 +46,16 @@ function skipField(reader: ProtobufCursor, start: number): void {
   let depth = 0;
   do {
     if (reader.pos >= reader.end) throw eof();
-    const { wire } = readTag(reader);
-    if (wire === WireType.Varint) reader.uint64();
-    else if (wire === WireType.Bit64) reader.pos += 8;
-    else if (wire === WireType.LengthDelimited) reader.readLengthDelimited();
-    else if (wire === WireType.StartGroup) depth++;
-    else if (wire === WireType.EndGroup) {
+    const { wireType } = readTag(reader);
+    if (wireType === WireType.Varint) reader.uint64();
+    else if (wireType === WireType.Bit64) reader.pos += 8;
+    else if (wireType === WireType.LengthDelimited) reader.readLengthDelimited();
+    else if (wireType === WireType.StartGroup) depth++;
+    else if (wireType === WireType.EndGroup) {
       if (depth === 0) throw new DecodeError("proto: unexpected end of group");
       depth--;
-    } else if (wire === WireType.Bit32) reader.pos += 4;
-    else throw new DecodeError(`proto: illegal wireType ${wire}`);
+    } else if (wireType === WireType.Bit32) reader.pos += 4;
+    else throw new DecodeError(`proto: illegal wireType ${wireType}`);
     if (reader.pos > reader.end) throw eof();
   } while (depth > 0);
 }
@@ -69,13 +69,13 @@ function forEachField(reader: ProtobufCursor, message: string, read: Parameters<
     const tag = readTag(reader);
     checkTag(tag, message);
     const expectWireType = (expected: WireType, field: string): void => {
-      if (tag.wire !== expected) throw wrongWireTypeError(tag.wire, field);
+      if (tag.wireType !== expected) throw wrongWireTypeError(tag.wireType, field);
     };
     if (!read(tag.fieldNumber, expectWireType)) skipField(reader, tag.start);
   }
 }
 
-const WIRE: Readonly<Record<GoScalar, WireType>> = {
+const SCALAR_WIRE_TYPES: Readonly<Record<GoScalar, WireType>> = {
   string: WireType.LengthDelimited,
   bytes: WireType.LengthDelimited,
   bool: WireType.Varint,
@@ -117,18 +117,19 @@ const SPECIALS: SpecialReader = {
   message: (reader, struct, into) => reader.readNested(() => readStruct(reader, struct, into)),
 };
 
-const getWireType = (type: TypeRef): WireType => (type.k === "scalar" ? WIRE[type.name] : WireType.LengthDelimited);
+const getWireType = (type: TypeRef): WireType =>
+  type.k === "scalar" ? SCALAR_WIRE_TYPES[type.name] : WireType.LengthDelimited;
 
 /**
  * Reads one value. If the field has already occurred, `earlierValue` is its value so far, and a message is merged into
  * it.
  */
-function readValue(reader: ProtobufCursor, type: TypeRef, before: unknown): unknown {
+function readValue(reader: ProtobufCursor, type: TypeRef, earlierValue: unknown): unknown {
   switch (type.k) {
     case "scalar":
       return readScalar(reader, type.name);
     case "struct": {
-      const target = (before ?? {}) as DecodedFields;
+      const target = (earlierValue ?? {}) as DecodedFields;
       reader.readNested(() => readStruct(reader, type.name, target));
       return target;
     }
@@ -136,7 +137,7 @@ function readValue(reader: ProtobufCursor, type: TypeRef, before: unknown): unkn
       return reader.readNested(() => readSpecial(type.name, reader, SPECIALS));
     case "list": {
       // A named slice type is a nested message with its items in field 1.
-      const items = (before ?? []) as unknown[];
+      const items = (earlierValue ?? []) as unknown[];
       reader.readNested(() =>
         forEachField(reader, "Items", (fieldNumber, expectWireType) => {
           if (fieldNumber !== 1) return false;
@@ -153,7 +154,7 @@ function readValue(reader: ProtobufCursor, type: TypeRef, before: unknown): unkn
 }
 
 /** Reads a map entry into `target`. Field 1 is the key, and field 2 the value. */
-function readEntry(reader: ProtobufCursor, valueType: TypeRef, target: DecodedFields): void {
+function readMapEntry(reader: ProtobufCursor, valueType: TypeRef, target: DecodedFields): void {
   let key = "";
   let value: unknown;
   // wire types in map entries are not checked
@@ -180,50 +181,50 @@ function readMessage(reader: ProtobufCursor, message: ProtobufMessage, decoded: 
     const start = reader.pos;
     const byte = reader.data[start];
     let fieldNumber = byte >>> 3;
-    let wire = byte & 7;
+    let wireType = byte & 7;
     // Fast path for one-byte tags. They cover field numbers below 16, which nearly all fields have.
-    if (byte < 0x80 && fieldNumber > 0 && wire !== WireType.EndGroup) reader.pos++;
+    if (byte < 0x80 && fieldNumber > 0 && wireType !== WireType.EndGroup) reader.pos++;
     else {
       const tag = readTag(reader);
       checkTag(tag, message.name);
-      ({ fieldNumber, wire } = tag);
+      ({ fieldNumber, wireType } = tag);
     }
     const field = byNumber[fieldNumber];
-    if (field) readField(reader, field, wire, decoded);
+    if (field) readField(reader, field, wireType, decoded);
     else skipField(reader, start);
   }
 }
 
-const wrongWireTypeError = (wire: number, field: string): DecodeError =>
-  new DecodeError(`proto: wrong wireType = ${wire} for field ${field}`);
+const wrongWireTypeError = (wireType: number, field: string): DecodeError =>
+  new DecodeError(`proto: wrong wireType = ${wireType} for field ${field}`);
 
-function readField(reader: ProtobufCursor, field: MessageField, wire: number, decoded: DecodedFields): void {
+function readField(reader: ProtobufCursor, field: MessageField, wireType: number, decoded: DecodedFields): void {
   if ("message" in field) {
-    if (wire !== WireType.LengthDelimited) throw wrongWireTypeError(wire, field.goName);
+    if (wireType !== WireType.LengthDelimited) throw wrongWireTypeError(wireType, field.goName);
     reader.readNested(() => readMessage(reader, field.message, decoded));
     return;
   }
   const { type, jsonName } = field;
   if (type.k === "map") {
-    if (wire !== WireType.LengthDelimited) throw wrongWireTypeError(wire, field.goName);
+    if (wireType !== WireType.LengthDelimited) throw wrongWireTypeError(wireType, field.goName);
     decoded[jsonName] ??= {};
-    reader.readNested(() => readEntry(reader, type.of, decoded[jsonName] as DecodedFields));
+    reader.readNested(() => readMapEntry(reader, type.of, decoded[jsonName] as DecodedFields));
     return;
   }
   if (type.k === "list" && !type.message) {
     decoded[jsonName] ??= [];
     const items = decoded[jsonName] as unknown[];
     const expected = getWireType(type.of);
-    if (wire === expected) items.push(readValue(reader, type.of, undefined));
-    else if (wire === WireType.LengthDelimited && type.of.k === "scalar") {
+    if (wireType === expected) items.push(readValue(reader, type.of, undefined));
+    else if (wireType === WireType.LengthDelimited && type.of.k === "scalar") {
       // A packed list: several scalars in one length-delimited field.
       reader.readNested(() => {
         while (reader.pos < reader.end) items.push(readValue(reader, type.of, undefined));
       });
-    } else throw wrongWireTypeError(wire, field.goName);
+    } else throw wrongWireTypeError(wireType, field.goName);
     return;
   }
-  if (wire !== getWireType(type)) throw wrongWireTypeError(wire, field.goName);
+  if (wireType !== getWireType(type)) throw wrongWireTypeError(wireType, field.goName);
   decoded[jsonName] = readValue(reader, type, decoded[jsonName]);
 }
 

@@ -83,27 +83,27 @@ function sparseWriter(message: ProtobufMessage, fields: readonly FieldWrite[]): 
 export function fieldWriter(field: MessageField): FieldWrite {
   const { number: fieldNumber } = field;
   if ("message" in field) {
-    const inner = messageWriter(field.message);
-    return (writer, values) => writeNested(writer, fieldNumber, inner, values);
+    const writeContent = messageWriter(field.message);
+    return (writer, values) => writeNested(writer, fieldNumber, writeContent, values);
   }
   const { jsonName, type, pointer } = field;
   if (type.k === "list" && !type.message) {
-    const put = itemWriter(fieldNumber, type.of);
+    const writeValue = itemWriter(fieldNumber, type.of);
     return (writer, values) => {
       const items = values[jsonName] as readonly unknown[] | null | undefined;
-      if (items) for (const item of items) put(writer, item);
+      if (items) for (const item of items) writeValue(writer, item);
     };
   }
   if (type.k === "map") {
-    const put = mapWriter(fieldNumber, type.of);
-    return (writer, values) => put(writer, values[jsonName] as EncodedFields | null | undefined);
+    const writeValue = mapWriter(fieldNumber, type.of);
+    return (writer, values) => writeValue(writer, values[jsonName] as EncodedFields | null | undefined);
   }
-  const put = itemWriter(fieldNumber, type);
-  const optional = pointer || type.k === "list" || (type.k === "scalar" && type.name === "bytes");
-  if (!optional) return (writer, values) => put(writer, values[jsonName]);
+  const writeValue = itemWriter(fieldNumber, type);
+  const omitsAbsent = pointer || type.k === "list" || (type.k === "scalar" && type.name === "bytes");
+  if (!omitsAbsent) return (writer, values) => writeValue(writer, values[jsonName]);
   return (writer, values) => {
     const value = values[jsonName];
-    if (value !== undefined && value !== null) put(writer, value);
+    if (value !== undefined && value !== null) writeValue(writer, value);
   };
 }
 
@@ -119,20 +119,20 @@ function itemWriter(fieldNumber: number, type: TypeRef): Write {
     case "scalar":
       return scalarWriter(fieldNumber, type.name);
     case "struct": {
-      const inner = structWriter(type.name);
-      return (writer, value) => writeNested(writer, fieldNumber, inner, value);
+      const writeContent = structWriter(type.name);
+      return (writer, value) => writeNested(writer, fieldNumber, writeContent, value);
     }
     case "special": {
-      const inner = writeSpecial(type.name, structWriter);
-      return (writer, value) => writeNested(writer, fieldNumber, inner, isAbsent(value) ? undefined : value);
+      const writeContent = writeSpecial(type.name, structWriter);
+      return (writer, value) => writeNested(writer, fieldNumber, writeContent, isAbsent(value) ? undefined : value);
     }
     case "list": {
       // A named slice type, such as metav1.Verbs or ExtraValue, is a nested message with its items in field 1.
       const item = itemWriter(1, type.of);
-      const inner: Write = (writer, value) => {
+      const writeContent: Write = (writer, value) => {
         for (const each of (value ?? []) as readonly unknown[]) item(writer, each);
       };
-      return (writer, value) => writeNested(writer, fieldNumber, inner, value);
+      return (writer, value) => writeNested(writer, fieldNumber, writeContent, value);
     }
     case "map":
       throw new Error("maps stand in fields only");
@@ -165,16 +165,16 @@ function mapWriter(
   fieldNumber: number,
   valueType: TypeRef,
 ): (writer: ProtobufSink, map: EncodedFields | null | undefined) => void {
-  const put = itemWriter(2, valueType);
+  const writeValue = itemWriter(2, valueType);
   // An entry's value is omitted only if it is a nil byte slice.
-  const optional = valueType.k === "scalar" && valueType.name === "bytes";
+  const omitsAbsent = valueType.k === "scalar" && valueType.name === "bytes";
   return (writer, map) => {
     if (!map) return;
     for (const key of Object.keys(map).sort(byBytes)) {
       const value = map[key];
       writer.tag(fieldNumber, WireType.LengthDelimited).fork();
       writer.tag(1, WireType.LengthDelimited).string(key);
-      if (!optional || !isAbsent(value)) put(writer, value);
+      if (!omitsAbsent || !isAbsent(value)) writeValue(writer, value);
       writer.join();
     }
   };

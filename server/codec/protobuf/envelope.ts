@@ -29,18 +29,18 @@ export function wrap(apiVersion: string, kind: string, message: Uint8Array): Buf
   const head = envelopeHeader(apiVersion, kind);
   const result = Buffer.allocUnsafe(head.length + fieldLength(message.length) + TRAILER_BYTES);
   result.set(head);
-  const start = writeTag(result, head.length, FIELD.raw, message.length);
+  const start = writeTagAndLength(result, head.length, FIELD.raw, message.length);
   result.set(message, start);
-  const contentTypeOffset = writeTag(result, start + message.length, FIELD.contentEncoding, 0);
-  writeTag(result, contentTypeOffset, FIELD.contentType, 0);
+  const contentTypeOffset = writeTagAndLength(result, start + message.length, FIELD.contentEncoding, 0);
+  writeTagAndLength(result, contentTypeOffset, FIELD.contentType, 0);
   return result;
 }
 
 /** Caches the most recent envelope prefix for each built-in kind. */
-const heads = new Map<string, { readonly apiVersion: string; readonly bytes: Uint8Array }>();
+const headerCache = new Map<string, { readonly apiVersion: string; readonly bytes: Uint8Array }>();
 
 function envelopeHeader(apiVersion: string, kind: string): Uint8Array {
-  const cached = heads.get(kind);
+  const cached = headerCache.get(kind);
   if (cached?.apiVersion === apiVersion) return cached.bytes;
   const writer = new BinaryWriter().raw(MAGIC);
   writer.tag(FIELD.typeMeta, WireType.LengthDelimited).fork();
@@ -51,7 +51,7 @@ function envelopeHeader(apiVersion: string, kind: string): Uint8Array {
     .string(kind)
     .join()
     .finish();
-  heads.set(kind, { apiVersion, bytes });
+  headerCache.set(kind, { apiVersion, bytes });
   return bytes;
 }
 
@@ -73,10 +73,10 @@ export function unwrap(body: Buffer): RuntimeUnknown {
       if (fieldNumber === FIELD.typeMeta) {
         expectWireType(WireType.LengthDelimited, "TypeMeta");
         reader.readNested(() =>
-          readFields(reader, "TypeMeta", (inner, check) => {
-            if (inner !== 1 && inner !== 2) return false;
-            check(WireType.LengthDelimited, inner === 1 ? "APIVersion" : "Kind");
-            envelope[inner === 1 ? "apiVersion" : "kind"] = reader.text();
+          readFields(reader, "TypeMeta", (typeMetaField, expectTypeMetaWireType) => {
+            if (typeMetaField !== 1 && typeMetaField !== 2) return false;
+            expectTypeMetaWireType(WireType.LengthDelimited, typeMetaField === 1 ? "APIVersion" : "Kind");
+            envelope[typeMetaField === 1 ? "apiVersion" : "kind"] = reader.text();
             return true;
           }),
         );
@@ -106,7 +106,7 @@ function varintLength(value: number): number {
 /** Encodes a list item, which is field 2 in every list message. */
 export function listItem(message: Uint8Array): Buffer {
   const result = Buffer.allocUnsafe(1 + varintLength(message.length) + message.length);
-  result.set(message, writeTag(result, 0, 2, message.length));
+  result.set(message, writeTagAndLength(result, 0, 2, message.length));
   return result;
 }
 
@@ -114,7 +114,7 @@ export function listItem(message: Uint8Array): Buffer {
 const fieldLength = (length: number): number => 1 + varintLength(length) + length;
 
 /** Writes the tag and the length of a field; returns the offset of its content. */
-function writeTag(result: Buffer, start: number, fieldNumber: number, length: number): number {
+function writeTagAndLength(result: Buffer, start: number, fieldNumber: number, length: number): number {
   let offset = start;
   result[offset++] = (fieldNumber << 3) | WireType.LengthDelimited;
   let rest = length;
@@ -139,8 +139,8 @@ export function listEnvelope(
   // Take the part of the empty envelope that precedes its message field.
   const header = empty.subarray(0, empty.length - TRAILER_BYTES - EMPTY_FIELD_BYTES);
   const inner = Buffer.allocUnsafe(1 + varintLength(length) + fieldLength(metadata.length));
-  const listStart = writeTag(inner, 0, FIELD.raw, length);
-  inner.set(metadata, writeTag(inner, listStart, 1, metadata.length));
+  const listStart = writeTagAndLength(inner, 0, FIELD.raw, length);
+  inner.set(metadata, writeTagAndLength(inner, listStart, 1, metadata.length));
   return {
     head: Buffer.concat([header, inner]),
     separator: Buffer.alloc(0),

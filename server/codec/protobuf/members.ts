@@ -22,8 +22,8 @@ interface WrittenMember {
 // All calls can share one output buffer, because encoding is synchronous.
 const sink = new ProtobufSink();
 const writers = new Map<string, readonly MemberWriter[]>();
-const written = new WeakMap<object, WrittenMember>();
-const sizes = new WeakMap<object, { readonly field: MessageField; readonly bytes: number }>();
+const encodedMemberCache = new WeakMap<object, WrittenMember>();
+const memberSizeCache = new WeakMap<object, { readonly field: MessageField; readonly bytes: number }>();
 
 function getMemberWriters(struct: string): readonly MemberWriter[] {
   let members = writers.get(struct);
@@ -37,7 +37,7 @@ function getMemberWriters(struct: string): readonly MemberWriter[] {
 }
 
 /** Returns a field's value if it is worth caching. Metadata is not, because every write replaces it. */
-function sharedMember(object: object, field: MessageField): object | undefined {
+function cacheableMember(object: object, field: MessageField): object | undefined {
   const member =
     "jsonName" in field && field.jsonName !== "metadata" ? (object as EncodedFields)[field.jsonName] : undefined;
   return typeof member === "object" && member !== null ? member : undefined;
@@ -52,14 +52,14 @@ export function encodeMessage(struct: string, object: object, isStored = false):
   sink.reset();
   for (const { field, write } of getMemberWriters(struct)) {
     const start = sink.length;
-    const member = sharedMember(object, field);
-    const cached = member && written.get(member);
+    const member = cacheableMember(object, field);
+    const cached = member && encodedMemberCache.get(member);
     if (cached?.field === field) sink.raw(cached.message.subarray(cached.start, cached.end));
     else write(sink, object as EncodedFields);
     if (member && isStored) spans.push([member, field, start, sink.length]);
   }
   const message = sink.finish();
-  for (const [member, field, start, end] of spans) written.set(member, { field, message, start, end });
+  for (const [member, field, start, end] of spans) encodedMemberCache.set(member, { field, message, start, end });
   return message;
 }
 
@@ -67,12 +67,12 @@ export function encodeMessage(struct: string, object: object, isStored = false):
 export function measureMessage(struct: string, object: object): number {
   let total = 0;
   for (const { field, write } of getMemberWriters(struct)) {
-    const member = sharedMember(object, field);
-    let size = member && sizes.get(member);
+    const member = cacheableMember(object, field);
+    let size = member && memberSizeCache.get(member);
     if (size?.field !== field) {
       write(sink.reset(), object as EncodedFields);
       size = { field, bytes: sink.length };
-      if (member) sizes.set(member, size);
+      if (member) memberSizeCache.set(member, size);
     }
     total += size.bytes;
   }

@@ -42,7 +42,7 @@ const capitalize = (text: string): string => text.charAt(0).toUpperCase() + text
  * Returns the indefinite article for a noun, padded with spaces. Plurals get only a space. Source:
  * installer.GetArticleForNoun.
  */
-const article = (noun: string): string => {
+const paddedArticle = (noun: string): string => {
   if (noun.endsWith("s") && !noun.endsWith("ss")) return " ";
   return /^[aeiou]/i.test(noun) ? " an " : " a ";
 };
@@ -74,7 +74,7 @@ interface RouteContext {
   /** The group version's path, such as `/apis/apps/v1`. */
   readonly root: string;
   /** Collects the generated operations. */
-  readonly out: OpenApiOperation[];
+  readonly operations: OpenApiOperation[];
 }
 
 /** The properties shared by all operations on one path. */
@@ -98,7 +98,7 @@ interface RoutePath {
 export function resourceRoutes(kind: Kind, text: ParamText): OpenApiOperation[] {
   const definitions = definitionsOf(kind);
   const root = kind.group ? `/apis/${kind.group}/${kind.version}` : `/api/${kind.version}`;
-  const ctx: RouteContext = { kind, definitions, text, root, out: [] };
+  const ctx: RouteContext = { kind, definitions, text, root, operations: [] };
   const scope = kind.namespaced ? "Namespaced" : "";
   const gvk = { group: kind.group, version: kind.version, kind: kind.kind };
   const scopeParams = kind.namespaced ? [pathParam("namespace", text("request", "namespace"))] : [];
@@ -116,7 +116,7 @@ export function resourceRoutes(kind: Kind, text: ParamText): OpenApiOperation[] 
       verbs.filter(isListOrWatch),
     );
   addSubresourceRoutes(ctx, scopeParams, itemTarget.path);
-  return ctx.out;
+  return ctx.operations;
 }
 
 const isListOrWatch = (verb: Verb): boolean => verb === "list" || verb === "watch";
@@ -130,7 +130,7 @@ function addOperation(
     noun?: string;
   },
 ): void {
-  ctx.out.push({
+  ctx.operations.push({
     consumes: ["*/*"],
     noun: target.scope + ctx.kind.kind + (target.sub ? capitalize(target.sub) : "") + (target.suffix ?? ""),
     ...route,
@@ -192,8 +192,8 @@ function addCreateRoute(ctx: RouteContext, target: RoutePath, payload: Payload):
     method: "post",
     verb: "create",
     description: target.sub
-      ? `create ${target.sub} of${article(kind.kind)}${kind.kind}`
-      : `create${article(kind.kind)}${kind.kind}`,
+      ? `create ${target.sub} of${paddedArticle(kind.kind)}${kind.kind}`
+      : `create${paddedArticle(kind.kind)}${kind.kind}`,
     params: [prettyParam(text), ...metaParams("CreateOptions", text)],
     body: { payload, required: true },
     produces: MEDIA_TYPES,
@@ -239,7 +239,7 @@ function addItemRoutes(ctx: RouteContext, target: RoutePath, verbs: readonly str
     addOperation(ctx, target, "delete", {
       method: "delete",
       verb: "delete",
-      description: `delete${article(kind.kind)}${kind.kind}`,
+      description: `delete${paddedArticle(kind.kind)}${kind.kind}`,
       params: [pretty, ...metaParams("DeleteOptions", text)],
       body: { payload: { ref: `${META}.DeleteOptions` }, required: false },
       produces: MEDIA_TYPES,

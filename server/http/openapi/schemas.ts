@@ -83,20 +83,20 @@ export type OpenApiScope =
 /** Builds OpenAPI definitions and their dependencies from the generated schema. */
 export class Schemas {
   private readonly definitions = new Map<string, OpenApiDocument>();
-  private readonly prefix: string;
+  private readonly refPrefix: string;
 
   constructor(
     private readonly scope: OpenApiScope,
     private readonly text: SchemaText,
     readonly release: Release = DEFAULT_RELEASE,
   ) {
-    this.prefix = scope.version === 2 ? "#/definitions/" : "#/components/schemas/";
+    this.refPrefix = scope.version === 2 ? "#/definitions/" : "#/components/schemas/";
   }
 
   /** Returns a `$ref` to a definition, and adds the definition and its dependencies to the output of `toDocument`. */
   ref(name: string): OpenApiDocument {
-    this.add(name);
-    return { $ref: this.prefix + name };
+    this.addDefinition(name);
+    return { $ref: this.refPrefix + name };
   }
 
   /** Returns the schema of a request or response body, adding its definition if needed. */
@@ -107,7 +107,7 @@ export class Schemas {
   /** Adds a custom resource's definition. */
   put(name: string, definition: OpenApiDocument): OpenApiDocument {
     this.definitions.set(name, definition);
-    return { $ref: this.prefix + name };
+    return { $ref: this.refPrefix + name };
   }
 
   /** Returns the definitions that have been added, keyed and sorted by name. */
@@ -115,7 +115,7 @@ export class Schemas {
     return Object.fromEntries([...this.definitions].sort(([a], [b]) => (a < b ? -1 : 1)));
   }
 
-  private add(name: string): void {
+  private addDefinition(name: string): void {
     if (this.definitions.has(name)) return;
     const special = SPECIAL_DEFINITIONS[name];
     const description = this.text.definition(name);
@@ -138,7 +138,7 @@ export class Schemas {
     if (required.length) doc.required = required;
     if (fields.length)
       doc.properties = Object.fromEntries(
-        fields.sort((a, b) => (a.name < b.name ? -1 : 1)).map((field) => [field.name, this.property(name, field)]),
+        fields.sort((a, b) => (a.name < b.name ? -1 : 1)).map((field) => [field.name, this.buildProperty(name, field)]),
       );
     const gvk = this.groupVersionKinds(name, struct);
     if (gvk) doc["x-kubernetes-group-version-kind"] = gvk;
@@ -163,7 +163,7 @@ export class Schemas {
       .map(([group, version]) => ({ group, kind, version }));
   }
 
-  private property(struct: string, field: FieldFact): OpenApiDocument {
+  private buildProperty(struct: string, field: FieldFact): OpenApiDocument {
     const description = this.text.field(struct, field.name);
     const { $ref, type, format, items, additionalProperties, ...rest } = this.type(field.type);
     const withItemEnum = (item: unknown) =>
@@ -204,9 +204,9 @@ export class Schemas {
       case "struct":
         return this.ref(ref.name);
       case "list":
-        return { type: "array", items: this.element(ref.of) };
+        return { type: "array", items: this.buildElementSchema(ref.of) };
       case "map":
-        return { type: "object", additionalProperties: this.element(ref.of) };
+        return { type: "object", additionalProperties: this.buildElementSchema(ref.of) };
     }
   }
 
@@ -215,7 +215,7 @@ export class Schemas {
    * `$ref` with a default is wrapped in `allOf`, because it may not have sibling keys (kube-openapi builder3/util
    * WrapRefs).
    */
-  private element(ref: TypeRef): OpenApiDocument {
+  private buildElementSchema(ref: TypeRef): OpenApiDocument {
     const doc = this.type(ref);
     if (this.scope.version === 2 || ref.ptr || this.release.features.OpenAPIItemsWithoutDefaults) return doc;
     const zero = goZeroValue(ref);

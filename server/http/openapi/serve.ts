@@ -43,20 +43,20 @@ function negotiateFormat(accept: string | undefined, formats: readonly OpenApiFo
 
 /** Serves `/openapi/v2`, the only OpenAPI document that upstream compresses (kube-openapi pkg/handler, gziphandler). */
 export async function serveV2(
-  documentOf: () => Promise<RenderedDocument>,
+  loadDocument: () => Promise<RenderedDocument>,
   { request, reply }: NonResourceRequest,
 ): Promise<void> {
-  const compress = request.method !== "HEAD" && /\bgzip\b/.test(request.headers["accept-encoding"] ?? "");
+  const shouldCompress = request.method !== "HEAD" && /\bgzip\b/.test(request.headers["accept-encoding"] ?? "");
   reply.header("vary", "Accept-Encoding, Accept");
   const format = negotiateFormat(request.headers.accept, V2_FORMATS);
   if (!format) {
     sendEmpty(reply, 406);
     return;
   }
-  const document = await documentOf();
+  const document = await loadDocument();
   reply.header("etag", `"${document.hash}"`);
   let body = format.bytes(document);
-  if (compress) {
+  if (shouldCompress) {
     reply.header("content-encoding", "gzip");
     body = await document.gzip(body);
   }

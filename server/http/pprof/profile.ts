@@ -60,12 +60,12 @@ export function toPprof({ nodes, samples = [], timeDeltas = [], startTime, endTi
 
   const parents = new Map(nodes.flatMap(({ id, children = [] }) => children.map((child) => [child, id] as const)));
   const names = new Map(nodes.map(({ id, callFrame }) => [id, callFrame.functionName]));
-  const totalsByNode = new Map<number, { count: number; time: number }>();
+  const totalsByNode = new Map<number, { count: number; micros: number }>();
   for (const [i, id] of samples.entries()) {
-    const sum = totalsByNode.get(id) ?? { count: 0, time: 0 };
-    totalsByNode.set(id, { count: sum.count + 1, time: sum.time + Math.max(0, timeDeltas[i] ?? 0) });
+    const sum = totalsByNode.get(id) ?? { count: 0, micros: 0 };
+    totalsByNode.set(id, { count: sum.count + 1, micros: sum.micros + Math.max(0, timeDeltas[i] ?? 0) });
   }
-  for (const [id, { count, time }] of totalsByNode) {
+  for (const [id, { count, micros }] of totalsByNode) {
     // Skip samples taken outside any function, such as while the process was idle.
     if (PSEUDO_FRAMES.has(names.get(id) ?? "")) continue;
     const sample = new OpenApiWriter();
@@ -76,7 +76,7 @@ export function toPprof({ nodes, samples = [], timeDeltas = [], startTime, endTi
     )
       sample.int(SAMPLE.locationId, node);
     sample.int(SAMPLE.value, count);
-    sample.int(SAMPLE.value, time * 1000);
+    sample.int(SAMPLE.value, micros * 1000);
     result.message(PROFILE.sample, sample);
   }
   for (const { id, callFrame } of nodes) {

@@ -46,7 +46,7 @@ const verdictWithMessage = (allowed: boolean, message: string): AgnhostVerdict =
   status: { metadata: {}, message },
 });
 /** Denies a request because the webhook could not process it. */
-const failed = (message: string): AgnhostVerdict => verdictWithMessage(false, message);
+const denyWithError = (message: string): AgnhostVerdict => verdictWithMessage(false, message);
 const allowWithPatch = (text: string | undefined): AgnhostVerdict =>
   text === undefined
     ? { allowed: true }
@@ -74,7 +74,7 @@ export const alwaysAllow: AgnhostRule = () => verdictWithMessage(true, "this web
 export const alwaysDeny: AgnhostRule = () => verdictWithMessage(false, "this webhook denies all requests");
 
 export const addLabel: AgnhostRule = ({ object }) => {
-  if (!object) return failed(EMPTY_OBJECT_ERROR);
+  if (!object) return denyWithError(EMPTY_OBJECT_ERROR);
   const labels = object.metadata?.labels ?? {};
   const label = labels["added-label"];
   if (Object.keys(labels).length === 0) return allowWithPatch(FIRST_LABEL_PATCH);
@@ -93,11 +93,11 @@ const validateByData =
   ({ operation, object, oldObject }) => {
     const data = (operation === "DELETE" ? oldObject : object)?.data ?? {};
     const marker = data["webhook-e2e-test"];
-    const refused = (reason: string): AgnhostVerdict => ({ allowed: false, status: { metadata: {}, reason } });
+    const denyWithReason = (reason: string): AgnhostVerdict => ({ allowed: false, status: { metadata: {}, reason } });
     if (marker === "webhook-disallow" && (operation === "CREATE" || operation === "UPDATE"))
-      return refused(`the ${noun} contains unwanted ${unwanted}`);
+      return denyWithReason(`the ${noun} contains unwanted ${unwanted}`);
     if (marker === "webhook-nondeletable" && operation === "DELETE")
-      return refused(`the ${noun} cannot be deleted because it contains unwanted key and value`);
+      return denyWithReason(`the ${noun} cannot be deleted because it contains unwanted key and value`);
     return { allowed: true };
   };
 
@@ -119,14 +119,14 @@ export const configMaps = forConfigMapsOnly(validateByData("configmap", "key and
 export const mutateConfigMaps = forConfigMapsOnly(mutateInStages);
 export const customResources = validateByData("custom resource", "data");
 export const mutateCustomResources: AgnhostRule = (request) =>
-  request.object ? mutateInStages(request) : failed(EMPTY_OBJECT_ERROR);
+  request.object ? mutateInStages(request) : denyWithError(EMPTY_OBJECT_ERROR);
 
 const CRD_RESOURCES = ["v1beta1", "v1"].map((version) => `{apiextensions.k8s.io ${version} customresourcedefinitions}`);
 
 export const admitDefinition: AgnhostRule = ({ resource, object }) => {
   const actual = formatResource(resource);
   if (!CRD_RESOURCES.includes(actual))
-    return failed(`expect resource to be one of [${CRD_RESOURCES.join(", ")}] but got ${actual}`);
+    return denyWithError(`expect resource to be one of [${CRD_RESOURCES.join(", ")}] but got ${actual}`);
   return object?.metadata?.labels?.["webhook-e2e-test"] === "webhook-disallow"
     ? verdictWithMessage(false, "the crd contains unwanted label")
     : { allowed: true };
@@ -141,7 +141,7 @@ const hasContainer = (object: ReviewedObject | null | undefined, list: Container
 
 /** Admits or denies a pod. Returns `forever` if the webhook should hang. */
 export const pods = (request: AdmissionRequest): AgnhostVerdict | "forever" => {
-  if (!isCoreResource(request, "pods")) return failed(`expect resource to be ${PODS}`);
+  if (!isCoreResource(request, "pods")) return denyWithError(`expect resource to be ${PODS}`);
   const label = request.object?.metadata?.labels?.["webhook-e2e-test"];
   if (label === "wait-forever") return "forever";
   const violations = [
@@ -156,10 +156,10 @@ export const pods = (request: AdmissionRequest): AgnhostVerdict | "forever" => {
 export const mutatePods: AgnhostRule = (request) => {
   if (!isCoreResource(request, "pods")) return undefined;
   const { object } = request;
-  const isWanted =
+  const needsInitContainer =
     object?.metadata?.name === "webhook-to-be-mutated" &&
     !hasContainer(object, "initContainers", "webhook-added-init-container");
-  return allowWithPatch(isWanted ? INIT_CONTAINER_PATCH : undefined);
+  return allowWithPatch(needsInitContainer ? INIT_CONTAINER_PATCH : undefined);
 };
 
 export const addSidecar =
@@ -184,8 +184,9 @@ export const addSidecar =
 export const admitAttach: AgnhostRule = (request) => {
   const { name, resource, subResource = "", object } = request;
   if (name !== "to-be-attached-pod") return { allowed: true };
-  if (!isCoreResource(request, "pods")) return failed(`expect resource to be ${PODS}, got ${formatResource(resource)}`);
-  if (subResource !== "attach") return failed(`expect subresource to be attach, got ${subResource}`);
+  if (!isCoreResource(request, "pods"))
+    return denyWithError(`expect resource to be ${PODS}, got ${formatResource(resource)}`);
+  if (subResource !== "attach") return denyWithError(`expect subresource to be attach, got ${subResource}`);
   const { stdin, container } = (object ?? {}) as { stdin?: boolean; container?: string };
   return stdin && container === "container1"
     ? verdictWithMessage(false, "attaching to pod 'to-be-attached-pod' is not allowed")

@@ -26,8 +26,8 @@ function parseListEnd(word: string): ListEnd {
 function push(db: RedisKeyspace, key: string, end: ListEnd, values: readonly string[]): number {
   const list = db.list(key) ?? db.createCollection<string[]>(key, []);
   // If there are too many values to spread into `unshift`, a left push appends to the reversed list instead.
-  const isMany = values.length > MAX_SPREAD_ARGUMENTS;
-  if (end === "LEFT" && !isMany) list.unshift(...values.toReversed());
+  const isTooManyToSpread = values.length > MAX_SPREAD_ARGUMENTS;
+  if (end === "LEFT" && !isTooManyToSpread) list.unshift(...values.toReversed());
   else {
     if (end === "LEFT") list.reverse();
     for (const value of values) list.push(value);

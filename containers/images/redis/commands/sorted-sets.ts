@@ -15,14 +15,14 @@ import { RedisError, type RedisReply } from "../protocol.js";
 type ScoredMember = readonly [member: string, score: number];
 
 /** Returns a sorted set's members, ordered by score and then by name. */
-const sorted = (db: RedisKeyspace, key: string): ScoredMember[] =>
+const sortedMembers = (db: RedisKeyspace, key: string): ScoredMember[] =>
   [...(db.scores(key) ?? [])].sort(([nameA, scoreA], [nameB, scoreB]) => scoreA - scoreB || (nameA < nameB ? -1 : 1));
 
 const formatMembers = (entries: readonly ScoredMember[], withScores: boolean): string[] =>
   withScores ? entries.flatMap(([member, score]) => [member, formatFloat(score)]) : entries.map(([member]) => member);
 
 /** Sets a member's score, and returns whether the member is new. */
-function put(db: RedisKeyspace, key: string, member: string, score: number): boolean {
+function setScore(db: RedisKeyspace, key: string, member: string, score: number): boolean {
   const scores = db.scores(key) ?? db.createCollection(key, new Scores());
   const isNew = !scores.has(member);
   scores.set(member, score);
@@ -53,7 +53,7 @@ function add({ db }: RedisCall, key: string, ...args: string[]): RedisReply {
           (options.has("LT") && score >= old) ||
           score === old;
     if (!isSkipped) {
-      const isNew = put(db, key, member, score);
+      const isNew = setScore(db, key, member, score);
       if (isNew) addedCount++;
       else updatedCount++;
     }
@@ -73,12 +73,12 @@ function parseBound(word: string): (score: number) => number {
 }
 
 function membersInScoreRange(db: RedisKeyspace, key: string, min: string, max: string): ScoredMember[] {
-  const from = parseBound(min);
-  const to = parseBound(max);
-  return sorted(db, key).filter(([, score]) => from(score) >= 0 && to(score) <= 0);
+  const compareToMin = parseBound(min);
+  const compareToMax = parseBound(max);
+  return sortedMembers(db, key).filter(([, score]) => compareToMin(score) >= 0 && compareToMax(score) <= 0);
 }
 
-const byScore =
+const rangeByScoreCommand =
   (isReversed: boolean): RedisHandler =>
   ({ db }, key, first, last, ...args) => {
     const options = parseCommandOptions(args, { WITHSCORES: 0, LIMIT: 2 });
@@ -89,35 +89,35 @@ const byScore =
     return formatMembers(entries.slice(offset, count < 0 ? undefined : offset + count), options.has("WITHSCORES"));
   };
 
-const byRank = (
+const rangeByRank = (
   { db }: RedisCall,
   key: string,
   first: string,
   last: string,
   how: { readonly isReversed: boolean; readonly withScores: boolean },
 ): string[] => {
-  const entries = sorted(db, key);
+  const entries = sortedMembers(db, key);
   if (how.isReversed) entries.reverse();
   return formatMembers(entries.slice(...toSliceRange(entries.length, first, last)), how.withScores);
 };
 
-const rank =
+const rankCommand =
   (isReversed: boolean): RedisHandler =>
   ({ db }, key, member, ...args) => {
     // No options are supported, so this rejects any extra argument.
     parseCommandOptions(args, {});
-    const entries = sorted(db, key);
-    const at = entries.findIndex(([name]) => name === member);
-    if (at < 0) return null;
-    return isReversed ? entries.length - 1 - at : at;
+    const entries = sortedMembers(db, key);
+    const index = entries.findIndex(([name]) => name === member);
+    if (index < 0) return null;
+    return isReversed ? entries.length - 1 - index : index;
   };
 
-const pop =
+const popCommand =
   (fromHighest: boolean): RedisHandler =>
   ({ db }, key, ...args) => {
     const count = parseInteger(args[0] ?? "1");
     if (count < 0) throw new RedisError("ERR value is out of range, must be positive");
-    const entries = sorted(db, key);
+    const entries = sortedMembers(db, key);
     const chosen = (fromHighest ? entries.reverse() : entries).slice(0, count);
     remove(db, key, formatMembers(chosen, false));
     return formatMembers(chosen, true);
@@ -137,11 +137,11 @@ export const SORTED_SETS: CommandGroup = {
     "ZRANGE key start stop ...": (call, key, first, last, ...args) => {
       const options = parseCommandOptions(args, { REV: 0, WITHSCORES: 0, BYSCORE: 0, LIMIT: 2 });
       if (!options.has("BYSCORE"))
-        return byRank(call, key, first, last, {
+        return rangeByRank(call, key, first, last, {
           isReversed: options.has("REV"),
           withScores: options.has("WITHSCORES"),
         });
-      return byScore(options.has("REV"))(
+      return rangeByScoreCommand(options.has("REV"))(
         call,
         key,
         first,
@@ -149,15 +149,15 @@ export const SORTED_SETS: CommandGroup = {
         ...args.filter((word) => !/^(?:rev|byscore)$/i.test(word)),
       );
     },
-    "ZRANGEBYSCORE key min max ...": byScore(false),
-    "ZRANK key member ...": rank(false),
+    "ZRANGEBYSCORE key min max ...": rangeByScoreCommand(false),
+    "ZRANK key member ...": rankCommand(false),
     "ZREVRANGE key start stop ...": (call, key, first, last, ...args) =>
-      byRank(call, key, first, last, {
+      rangeByRank(call, key, first, last, {
         isReversed: true,
         withScores: parseCommandOptions(args, { WITHSCORES: 0 }).has("WITHSCORES"),
       }),
-    "ZREVRANGEBYSCORE key max min ...": byScore(true),
-    "ZREVRANK key member ...": rank(true),
+    "ZREVRANGEBYSCORE key max min ...": rangeByScoreCommand(true),
+    "ZREVRANK key member ...": rankCommand(true),
     "ZSCORE key member": ({ db }, key, member) => {
       const score = db.scores(key)?.get(member);
       return score === undefined ? null : formatFloat(score);
@@ -167,11 +167,11 @@ export const SORTED_SETS: CommandGroup = {
     "ZADD key score member ...": add,
     "ZINCRBY key increment member": ({ db }, key, by, member) => {
       const score = parseDouble(by) + (db.scores(key)?.get(member) ?? 0);
-      put(db, key, member, score);
+      setScore(db, key, member, score);
       return formatFloat(score);
     },
-    "ZPOPMAX key ...": pop(true),
-    "ZPOPMIN key ...": pop(false),
+    "ZPOPMAX key ...": popCommand(true),
+    "ZPOPMIN key ...": popCommand(false),
     "ZREM key member ...": ({ db }, key, ...members) => remove(db, key, members),
     "ZREMRANGEBYSCORE key min max": ({ db }, key, min, max) =>
       remove(db, key, formatMembers(membersInScoreRange(db, key, min, max), false)),

@@ -28,9 +28,10 @@ function expiryOf(
   if (given.length > 1 || options.has("KEEPTTL") || options.has("PERSIST")) throw syntaxError();
   const [unit] = given;
   const count = parseInteger(options.get(unit)?.[0] ?? "");
-  const at = count * MS_PER_UNIT[unit] + (unit.endsWith("AT") ? 0 : db.now());
-  if (count <= 0 || !Number.isSafeInteger(at)) throw new RedisError(`ERR invalid expire time in '${command}' command`);
-  return at;
+  const expiresAt = count * MS_PER_UNIT[unit] + (unit.endsWith("AT") ? 0 : db.now());
+  if (count <= 0 || !Number.isSafeInteger(expiresAt))
+    throw new RedisError(`ERR invalid expire time in '${command}' command`);
+  return expiresAt;
 }
 
 /** Stores a string. If it expires, the command is propagated with an absolute expiry time. */
@@ -52,7 +53,7 @@ function set(call: RedisCall, key: string, value: string, ...args: string[]): Re
   return old === undefined ? OK : old;
 }
 
-function add(db: RedisKeyspace, key: string, by: number): RedisReply {
+function incrementBy(db: RedisKeyspace, key: string, by: number): RedisReply {
   const sum = parseInteger(db.text(key) ?? "0") + by;
   if (!Number.isSafeInteger(sum)) throw new RedisError("ERR increment or decrement would overflow");
   db.put(key, String(sum), db.find(key)?.until);
@@ -86,8 +87,8 @@ export const STRINGS: CommandGroup = {
       db.put(key, text, db.find(key)?.until);
       return text.length;
     },
-    "DECR key": ({ db }, key) => add(db, key, -1),
-    "DECRBY key decrement": ({ db }, key, by) => add(db, key, -parseInteger(by)),
+    "DECR key": ({ db }, key) => incrementBy(db, key, -1),
+    "DECRBY key decrement": ({ db }, key, by) => incrementBy(db, key, -parseInteger(by)),
     "GETDEL key": ({ db }, key) => {
       const old = db.text(key) ?? null;
       db.drop(key);
@@ -107,8 +108,8 @@ export const STRINGS: CommandGroup = {
       db.put(key, value);
       return old;
     },
-    "INCR key": ({ db }, key) => add(db, key, 1),
-    "INCRBY key increment": ({ db }, key, by) => add(db, key, parseInteger(by)),
+    "INCR key": ({ db }, key) => incrementBy(db, key, 1),
+    "INCRBY key increment": ({ db }, key, by) => incrementBy(db, key, parseInteger(by)),
     "INCRBYFLOAT key increment": ({ db }, key, by) => {
       const sum = formatFloat(parseDouble(db.text(key) ?? "0") + parseDouble(by));
       db.put(key, sum, db.find(key)?.until);
@@ -133,14 +134,14 @@ export const STRINGS: CommandGroup = {
       return 1;
     },
     "SETRANGE key offset value": ({ db }, key, offset, value) => {
-      const at = parseInteger(offset);
-      if (at < 0) throw new RedisError("ERR offset is out of range");
-      if (at + value.length > MAX_VALUE_LENGTH)
+      const start = parseInteger(offset);
+      if (start < 0) throw new RedisError("ERR offset is out of range");
+      if (start + value.length > MAX_VALUE_LENGTH)
         throw new RedisError("ERR string exceeds maximum allowed size (proto-max-bulk-len)");
       const text = db.text(key) ?? "";
       if (value === "") return text.length;
-      const padded = text.padEnd(at, "\0");
-      const changed = padded.slice(0, at) + value + padded.slice(at + value.length);
+      const padded = text.padEnd(start, "\0");
+      const changed = padded.slice(0, start) + value + padded.slice(start + value.length);
       db.put(key, changed, db.find(key)?.until);
       return changed.length;
     },

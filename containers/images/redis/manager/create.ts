@@ -18,7 +18,7 @@ export function shareSlots(masters: number): readonly (readonly [from: number, t
 }
 
 /** Orders the nodes so that their hosts alternate. */
-function interleaved(nodes: readonly ManagedNode[]): ManagedNode[] {
+function interleaveByHost(nodes: readonly ManagedNode[]): ManagedNode[] {
   const byHost = new Map<string, ManagedNode[]>();
   for (const node of nodes) byHost.set(node.host, [...(byHost.get(node.host) ?? []), node]);
   const rows = Math.max(...[...byHost.values()].map(({ length }) => length));
@@ -59,7 +59,7 @@ async function allocate(
   while (unassigned.length > 0) for (const master of masters) await assignReplica(master);
 }
 
-const addressOf = async ({ process }: ClusterManager, host: string): Promise<string> => {
+const resolveHost = async ({ process }: ClusterManager, host: string): Promise<string> => {
   const [address] = await resolveAddresses(process, host);
   if (address === undefined) throw new ManagerError(`Invalid IP address or hostname specified: ${host}\n`);
   return address;
@@ -80,7 +80,7 @@ export async function create(manager: ClusterManager, endpoints: readonly string
     return false;
   }
   await manager.log("info", `>>> Performing hash slots allocation on ${nodes.length} nodes...`);
-  const order = interleaved(nodes);
+  const order = interleaveByHost(nodes);
   await allocate(manager, order.slice(0, masterCount), order.slice(masterCount), replicasPerMaster);
   await manager.print(nodes.map((node) => manager.describe(node, "", true)).join(""));
   if (
@@ -94,7 +94,7 @@ export async function create(manager: ClusterManager, endpoints: readonly string
   for (const [i, node] of nodes.entries()) await manager.request(node, "CLUSTER", "SET-CONFIG-EPOCH", i + 1);
   await manager.log("info", ">>> Sending CLUSTER MEET messages to join the cluster");
   const [first, ...rest] = nodes;
-  const address = await addressOf(manager, first.host);
+  const address = await resolveHost(manager, first.host);
   for (const node of rest) await manager.request(node, "CLUSTER", "MEET", address, first.port);
   await manager.waitForJoin();
   for (const node of nodes) if (node.main) await manager.request(node, "CLUSTER", "REPLICATE", node.main);
@@ -122,7 +122,7 @@ export async function addNode(manager: ClusterManager, [endpoint, ...existing]: 
   const node = await manager.loadEmpty(host, port);
   manager.nodes.push(node);
   await manager.log("info", `>>> Send CLUSTER MEET to node ${hostPortOf(node)} to make it join the cluster.`);
-  await manager.request(node, "CLUSTER", "MEET", await addressOf(manager, first.host), first.port);
+  await manager.request(node, "CLUSTER", "MEET", await resolveHost(manager, first.host), first.port);
   if (master) {
     await manager.waitForJoin();
     await manager.log("info", `>>> Configure node as replica of ${hostPortOf(master)}.`);

@@ -10,7 +10,7 @@ import { type ClusterManager, hostPortOf, type ManagedNode, ManagerError } from 
 /** How many keys move at a time. */
 const KEYS_PER_BATCH = 10;
 /** The default imbalance that triggers a rebalance, in percent. */
-const THRESHOLD = 2;
+const DEFAULT_THRESHOLD_PERCENT = 2;
 
 interface SlotMove {
   readonly source: ManagedNode;
@@ -30,7 +30,7 @@ function planMoves(sources: readonly ManagedNode[], count: number): SlotMove[] {
   return moves.slice(0, count);
 }
 
-async function move(
+async function moveSlot(
   manager: ClusterManager,
   { source, slot }: SlotMove,
   target: ManagedNode,
@@ -64,21 +64,21 @@ async function move(
   if (!isQuiet) await manager.print("\n");
   // Do not notify the source if this was its last slot. It then becomes a replica, and gets further updates from its
   // master.
-  const isLast = source.slots.size === 1;
+  const isLastSlot = source.slots.size === 1;
   for (const node of [target, source, ...manager.masters.filter((peer) => peer !== source && peer !== target)])
-    if (node !== source || !isLast) await setSlot(node, "node", target.id);
+    if (node !== source || !isLastSlot) await setSlot(node, "node", target.id);
   source.slots.delete(slot);
   target.slots.add(slot);
 }
 
-async function masterOf(manager: ClusterManager, id: string): Promise<ManagedNode> {
+async function requireMaster(manager: ClusterManager, id: string): Promise<ManagedNode> {
   const node = manager.masters.find((master) => master.id === id);
   if (node) return node;
   await manager.log("error", `*** The specified node (${id}) is not known or not a master, please retry.`);
   throw new ManagerError("");
 }
 
-async function sourcesOf(manager: ClusterManager, target: ManagedNode): Promise<readonly ManagedNode[]> {
+async function readSourceNodes(manager: ClusterManager, target: ManagedNode): Promise<readonly ManagedNode[]> {
   const given = manager.option("from")?.split(",");
   const found: ManagedNode[] = [];
   if (!given)
@@ -89,7 +89,7 @@ async function sourcesOf(manager: ClusterManager, target: ManagedNode): Promise<
     const id = given ? (given.shift() ?? "done") : await manager.prompt(`Source node #${found.length + 1}: `);
     if (id === "done") return found;
     if (id === "all") return manager.masters.filter((node) => node !== target);
-    const node = await masterOf(manager, id);
+    const node = await requireMaster(manager, id);
     if (node === target) await manager.log("error", "*** It is not possible to use the target node as source node.");
     else found.push(node);
   }
@@ -101,11 +101,11 @@ export async function reshard(manager: ClusterManager, args: readonly string[]):
   let count = Number(manager.option("slots") ?? 0);
   while (!(count > 0 && count <= SLOTS))
     count = Number.parseInt(await manager.prompt(`How many slots do you want to move (from 1 to ${SLOTS})? `), 10);
-  const target = await masterOf(
+  const target = await requireMaster(
     manager,
     manager.option("to") ?? (await manager.prompt("What is the receiving node ID? ")),
   );
-  const sources = await sourcesOf(manager, target);
+  const sources = await readSourceNodes(manager, target);
   if (sources.length === 0) throw new ManagerError("*** No source nodes given, operation aborted.\n");
   const describeNode = (node: ManagedNode): string => manager.describe(node, "    ");
   await manager.print(
@@ -120,7 +120,7 @@ export async function reshard(manager: ClusterManager, args: readonly string[]):
     (await manager.prompt("Do you want to proceed with the proposed reshard plan (yes/no)? ")) !== "yes"
   )
     return false;
-  for (const slotMove of moves) await move(manager, slotMove, target, false);
+  for (const slotMove of moves) await moveSlot(manager, slotMove, target, false);
   return true;
 }
 
@@ -134,7 +134,7 @@ export async function rebalance(manager: ClusterManager, args: readonly string[]
     return false;
   }
   const expected = Math.floor(SLOTS / involved.length);
-  const threshold = Number(manager.option("threshold") ?? THRESHOLD);
+  const threshold = Number(manager.option("threshold") ?? DEFAULT_THRESHOLD_PERCENT);
   const exceedsThreshold = ({ slots }: ManagedNode): boolean =>
     slots.size > 0 ? Math.abs(100 - (100 * expected) / slots.size) > threshold : expected > 1;
   if (!involved.some(exceedsThreshold)) {
@@ -166,7 +166,7 @@ export async function rebalance(manager: ClusterManager, args: readonly string[]
     if (count > 0) {
       await manager.print(`Moving ${count} slots from ${hostPortOf(source.node)} to ${hostPortOf(target.node)}\n`);
       for (const slotMove of planMoves([source.node], count)) {
-        if (manager.option("simulate") === undefined) await move(manager, slotMove, target.node, true);
+        if (manager.option("simulate") === undefined) await moveSlot(manager, slotMove, target.node, true);
         await manager.print("#");
       }
       await manager.print("\n");

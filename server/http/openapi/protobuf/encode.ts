@@ -55,12 +55,15 @@ function writeMessage(messages: Messages, writer: OpenApiWriter, name: string, v
     const { extensions, rest } = type;
     if (known) {
       const [fieldNumber, fieldType] = known;
-      fields.push([fieldNumber, () => write(messages, writer, fieldNumber, fieldType, entry)]);
+      fields.push([fieldNumber, () => writeField(messages, writer, fieldNumber, fieldType, entry)]);
     } else if (extensions !== undefined && key.startsWith("x-"))
-      fields.push([extensions, () => writer.nested(extensions, () => writeNamed(messages, writer, key, "any", entry))]);
+      fields.push([
+        extensions,
+        () => writer.nested(extensions, () => writeMapEntry(messages, writer, key, "any", entry)),
+      ]);
     else if (rest) {
       const [fieldNumber, valueType] = rest;
-      const writeEntry = (): void => writeNamed(messages, writer, key, valueType, entry);
+      const writeEntry = (): void => writeMapEntry(messages, writer, key, valueType, entry);
       fields.push([fieldNumber, () => writer.nested(fieldNumber, writeEntry)]);
     } else throw new Error(`${name} has no field ${key}`);
   }
@@ -69,12 +72,12 @@ function writeMessage(messages: Messages, writer: OpenApiWriter, name: string, v
 }
 
 /** Writes a map entry, with the key in field 1 and the value in field 2. */
-function writeNamed(messages: Messages, writer: OpenApiWriter, key: string, type: FieldType, value: unknown): void {
+function writeMapEntry(messages: Messages, writer: OpenApiWriter, key: string, type: FieldType, value: unknown): void {
   writer.string(1, key);
-  write(messages, writer, 2, type, value);
+  writeField(messages, writer, 2, type, value);
 }
 
-function write(messages: Messages, writer: OpenApiWriter, field: number, type: FieldType, value: unknown): void {
+function writeField(messages: Messages, writer: OpenApiWriter, field: number, type: FieldType, value: unknown): void {
   if (type === "nothing") return;
   if (type === "string") writer.string(field, String(value));
   else if (type === "bool") writer.bool(field, value === true);
@@ -82,10 +85,10 @@ function write(messages: Messages, writer: OpenApiWriter, field: number, type: F
   else if (type === "double") writer.double(field, Number(value));
   else if (type === "any") writer.nested(field, () => writer.string(2, yaml(value, "")));
   else if ("message" in type) writer.nested(field, () => writeMessage(messages, writer, type.message, value));
-  else if ("list" in type) for (const item of value as unknown[]) write(messages, writer, field, type.list, item);
+  else if ("list" in type) for (const item of value as unknown[]) writeField(messages, writer, field, type.list, item);
   else {
     const picked = type.pick(value);
-    writer.nested(field, () => write(messages, writer, picked.field, picked.type, value));
+    writer.nested(field, () => writeField(messages, writer, picked.field, picked.type, value));
   }
 }
 
@@ -104,9 +107,9 @@ export function yaml(value: unknown, indent: string): string {
     if (entries.length === 0) return `${indent}{}\n`;
     return entries
       .map(([key, value]) => {
-        const nested = typeof value === "object" && value !== null && Object.keys(value).length > 0;
+        const isNonEmptyCollection = typeof value === "object" && value !== null && Object.keys(value).length > 0;
         const label = `${indent}${formatYamlScalar(key)}:`;
-        return label + (nested ? `\n${yaml(value, `${indent}  `)}` : ` ${yaml(value, "")}`);
+        return label + (isNonEmptyCollection ? `\n${yaml(value, `${indent}  `)}` : ` ${yaml(value, "")}`);
       })
       .join("");
   }

@@ -258,9 +258,9 @@ function buildApplyResult(
 
 function equalIgnoringTimestamps(a: readonly object[] | undefined, b: readonly object[] | undefined): boolean {
   if (a === b) return true;
-  const key = (list: readonly object[] | undefined) =>
+  const textWithoutTimes = (list: readonly object[] | undefined) =>
     stringify(sortedDeep((list ?? []).map((entry) => ({ ...entry, time: undefined }))));
-  return key(a) === key(b);
+  return textWithoutTimes(a) === textWithoutTimes(b);
 }
 
 /**
@@ -270,18 +270,18 @@ function equalIgnoringTimestamps(a: readonly object[] | undefined, b: readonly o
 function ownedByLastApplied(type: MergeType, live: ApiObject, apiVersion: string): FieldSet | undefined {
   const text = live.metadata?.annotations?.[LAST_APPLIED];
   if (!text) return undefined;
-  let last: ApiObject;
+  let lastApplied: ApiObject;
   try {
-    last = parseJson(text) as ApiObject;
+    lastApplied = parseJson(text) as ApiObject;
   } catch {
     return undefined;
   }
-  if (!last || typeof last.kind !== "string" || last.apiVersion !== apiVersion) return undefined;
+  if (!lastApplied || typeof lastApplied.kind !== "string" || lastApplied.apiVersion !== apiVersion) return undefined;
   const baseType = withoutViews(type);
-  if (validate(baseType, live, false).length || validate(baseType, last, false).length) return undefined;
-  const comparison = compare(baseType, last, live);
+  if (validate(baseType, live, false).length || validate(baseType, lastApplied, false).length) return undefined;
+  const comparison = compare(baseType, lastApplied, live);
   return difference(
-    difference(difference(toFieldSet(baseType, last), comparison.modified), comparison.added),
+    difference(difference(toFieldSet(baseType, lastApplied), comparison.modified), comparison.added),
     comparison.removed,
   );
 }
@@ -320,16 +320,16 @@ function conflictError(list: readonly Conflict[]): ApiError {
     message: `conflict with ${printManager(conflict)}`,
     field: printPath(conflict.path),
   }));
-  const [only] = list;
+  const [firstConflict] = list;
   let message: string;
-  if (list.length === 1 && only) {
-    message = `Apply failed with 1 conflict: conflict with ${printManager(only)}: ${printPath(only.path)}`;
+  if (list.length === 1 && firstConflict) {
+    message = `Apply failed with 1 conflict: conflict with ${printManager(firstConflict)}: ${printPath(firstConflict.path)}`;
   } else {
     const lines: string[] = [];
-    let previous: string | undefined;
+    let previousManagerId: string | undefined;
     for (const conflict of list) {
-      if (conflict.id !== previous) lines.push(`conflicts with ${printManager(conflict)}:`);
-      previous = conflict.id;
+      if (conflict.id !== previousManagerId) lines.push(`conflicts with ${printManager(conflict)}:`);
+      previousManagerId = conflict.id;
       lines.push(`- ${printPath(conflict.path)}`);
     }
     message = `Apply failed with ${list.length} conflicts: ${lines.join("\n")}`;

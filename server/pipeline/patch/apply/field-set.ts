@@ -32,7 +32,7 @@ function addMember(node: MutableFieldSet, element: string): void {
   else (node.members as Set<string>).add(element);
 }
 
-function descend(node: MutableFieldSet, element: string): MutableFieldSet {
+function getOrCreateChild(node: MutableFieldSet, element: string): MutableFieldSet {
   let child = node.children.get(element);
   if (!child) {
     child = { members: EMPTY.members, children: NO_CHILDREN };
@@ -52,14 +52,14 @@ export class FieldSetBuilder implements MutableFieldSet {
     const last = path.length - 1;
     if (last < 0) return;
     let node: MutableFieldSet = this;
-    for (let i = 0; i < last; i++) node = descend(node, path[i]);
+    for (let i = 0; i < last; i++) node = getOrCreateChild(node, path[i]);
     addMember(node, path[last]);
   }
 
   /** Adds all of these elements directly below a path. */
   insertBelow(path: FieldSetPath, members: ReadonlySet<string>): void {
     let node: MutableFieldSet = this;
-    for (const element of path) node = descend(node, element);
+    for (const element of path) node = getOrCreateChild(node, element);
     if (node.members === EMPTY.members) node.members = members;
     else for (const element of members) addMember(node, element);
   }
@@ -130,16 +130,19 @@ export function union(a: FieldSet, b: FieldSet): FieldSet {
 export function unionOf(sets: readonly FieldSet[]): FieldSet {
   if (sets.length <= 2) return union(sets[0] ?? EMPTY, sets[1] ?? EMPTY);
   const members = new Set<string>();
-  const parts = new Map<string, FieldSet[]>();
+  const childrenByElement = new Map<string, FieldSet[]>();
   for (const set of sets) {
     for (const element of set.members) members.add(element);
     for (const [element, child] of set.children) {
-      const siblings = parts.get(element);
+      const siblings = childrenByElement.get(element);
       if (siblings) siblings.push(child);
-      else parts.set(element, [child]);
+      else childrenByElement.set(element, [child]);
     }
   }
-  return { members, children: new Map(Array.from(parts, ([element, children]) => [element, unionOf(children)])) };
+  return {
+    members,
+    children: new Map(Array.from(childrenByElement, ([element, children]) => [element, unionOf(children)])),
+  };
 }
 
 export function intersection(a: FieldSet, b: FieldSet): FieldSet {

@@ -57,14 +57,14 @@ export function cachedFieldSet(
 ): FieldSet {
   const shape = shapeKey(object);
   if (shape === undefined) return compute();
-  const text = `${schema.name} ${subresource} ${shape}`;
-  const cached = cache.get(text);
+  const cacheKey = `${schema.name} ${subresource} ${shape}`;
+  const cached = cache.get(cacheKey);
   // Compare the schema too, because a CRD may have changed since the set was cached.
   if (cached?.schema === schema) return cached.fields;
   const fields = compute();
-  if (text.length > MAX_KEY_LENGTH) return fields;
+  if (cacheKey.length > MAX_KEY_LENGTH) return fields;
   if (cache.size >= MAX_CACHE_SIZE) cache.clear();
-  cache.set(text, { schema, fields });
+  cache.set(cacheKey, { schema, fields });
   return fields;
 }
 

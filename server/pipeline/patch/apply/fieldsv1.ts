@@ -79,9 +79,9 @@ function decodeNode(node: unknown, state: { canonical: boolean }): FieldSet | un
     if (element !== key || (previous !== undefined && compareElements(previous, element) >= 0)) state.canonical = false;
     if (element === undefined) continue;
     previous = element;
-    const inner = (node as FieldsV1)[key];
-    const child = decodeNode(inner, state);
-    if (!child || (inner as FieldsV1)["."] !== undefined) {
+    const childNode = (node as FieldsV1)[key];
+    const child = decodeNode(childNode, state);
+    if (!child || (childNode as FieldsV1)["."] !== undefined) {
       members ??= new Set();
       members.add(element);
     }
@@ -99,7 +99,7 @@ function decodeNode(node: unknown, state: { canonical: boolean }): FieldSet | un
 
 /** Maps item keys to their canonical form. */
 const canonicalKeys = new Map<string, string>();
-const MAX_KEYS = 4096;
+const MAX_CACHED_KEYS = 4096;
 
 /**
  * Re-encodes a path element in canonical form. Returns undefined for an unknown prefix, and throws if it is malformed.
@@ -116,7 +116,7 @@ function canonicalElement(key: string): string | undefined {
       const cached = canonicalKeys.get(key);
       if (cached) return cached;
       const element = keyElement(keyFields(key));
-      if (canonicalKeys.size >= MAX_KEYS) canonicalKeys.clear();
+      if (canonicalKeys.size >= MAX_CACHED_KEYS) canonicalKeys.clear();
       canonicalKeys.set(key, element);
       return element;
     }
@@ -136,7 +136,7 @@ export function encodeFields(set: FieldSet): FieldsV1 {
   const cached = encodeCache.get(set);
   if (cached) return cached;
   const node = encodeNode(set, false);
-  const result = isLarge(set) ? node : reuseRecent(node);
+  const result = isLarge(set) ? node : internFields(node);
   plainFields.add(result);
   encodeCache.set(set, result);
   decodeCache.set(result, new WeakRef(set));
@@ -148,24 +148,24 @@ const isLarge = (set: FieldSet): boolean => {
   let paths = 0;
   const exceedsLimit = ({ members, children }: FieldSet): boolean => {
     paths += members.size + children.size;
-    if (paths > MAX_PATHS) return true;
+    if (paths > MAX_INTERNED_PATHS) return true;
     for (const child of children.values()) if (exceedsLimit(child)) return true;
     return false;
   };
   return exceedsLimit(set);
 };
-const MAX_PATHS = 1000;
+const MAX_INTERNED_PATHS = 1000;
 
 /** Interns recently encoded sets by their JSON, so that similar objects share them. */
-const recent = new Map<string, FieldsV1>();
-const MAX_RECENT = 128;
+const internedFields = new Map<string, FieldsV1>();
+const MAX_INTERNED_SETS = 128;
 
-function reuseRecent(fields: FieldsV1): FieldsV1 {
+function internFields(fields: FieldsV1): FieldsV1 {
   const text = JSON.stringify(fields);
-  const cached = recent.get(text);
+  const cached = internedFields.get(text);
   if (cached) return cached;
-  if (recent.size >= MAX_RECENT) recent.clear();
-  recent.set(text, fields);
+  if (internedFields.size >= MAX_INTERNED_SETS) internedFields.clear();
+  internedFields.set(text, fields);
   return fields;
 }
 

@@ -44,16 +44,16 @@ const withTypeMeta = (map: MapType): MapType => ({
 });
 
 /** Converts a schema node to a merge type. `x-kubernetes-preserve-unknown-fields` is inherited by descendants. */
-function typeOfNode(node: Structural, inherited: boolean): MergeType {
+function typeOfNode(node: Structural, parentPreservesUnknown: boolean): MergeType {
   const { props } = node;
-  const preserve = inherited || props["x-kubernetes-preserve-unknown-fields"] === true;
+  const preservesUnknown = parentPreservesUnknown || props["x-kubernetes-preserve-unknown-fields"] === true;
   switch (props.type) {
     case "object": {
-      const map = toMapType(node, preserve);
+      const map = toMapType(node, preservesUnknown);
       return { map: props["x-kubernetes-embedded-resource"] ? withTypeMeta(map) : map };
     }
     case "array":
-      return { list: toListType(node, preserve) };
+      return { list: toListType(node, preservesUnknown) };
     case "integer":
     case "number":
       return NUMERIC;
@@ -62,27 +62,27 @@ function typeOfNode(node: Structural, inherited: boolean): MergeType {
     case "string":
       return props.format && props.format !== "byte" ? UNTYPED : STRING;
     default:
-      return { scalar: "untyped", list: toListType(node, preserve), map: toMapType(node, preserve) };
+      return { scalar: "untyped", list: toListType(node, preservesUnknown), map: toMapType(node, preservesUnknown) };
   }
 }
 
-function toMapType({ props, properties, additional }: Structural, preserve: boolean): MapType {
+function toMapType({ props, properties, additional }: Structural, preservesUnknown: boolean): MapType {
   const fields = new Map<string, StructField>();
   for (const [name, member] of properties)
-    fields.set(name, { name, type: typeOfNode(member, preserve), default: member.props.default });
+    fields.set(name, { name, type: typeOfNode(member, preservesUnknown), default: member.props.default });
   let itemType: MergeType | undefined;
-  if (typeof additional === "object") itemType = typeOfNode(additional, preserve);
+  if (typeof additional === "object") itemType = typeOfNode(additional, preservesUnknown);
   // without `additionalProperties`, any key is allowed if unknown fields are preserved or none are declared
-  else if (additional || (props.additionalProperties === undefined && (preserve || fields.size === 0)))
+  else if (additional || (props.additionalProperties === undefined && (preservesUnknown || fields.size === 0)))
     itemType = DEDUCED;
   return { atomic: props["x-kubernetes-map-type"] === "atomic", fields, of: itemType };
 }
 
-function toListType({ props, items }: Structural, preserve: boolean): ListType {
+function toListType({ props, items }: Structural, preservesUnknown: boolean): ListType {
   const kind = props["x-kubernetes-list-type"];
   return {
     atomic: kind !== "set" && kind !== "map",
     keys: kind === "map" ? (props["x-kubernetes-list-map-keys"] ?? []) : [],
-    of: items ? typeOfNode(items, preserve) : UNTYPED_ATOMIC,
+    of: items ? typeOfNode(items, preservesUnknown) : UNTYPED_ATOMIC,
   };
 }

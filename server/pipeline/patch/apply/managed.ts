@@ -129,16 +129,16 @@ export function encodeManaged(managed: ManagedFields): ManagedFieldsEntry[] | un
 }
 
 const MAX_UPDATE_MANAGERS = 10;
-const ANCIENT = "ancient-changes";
+const ANCIENT_CHANGES_MANAGER = "ancient-changes";
 
 /**
  * Limits managedFields to ten Update entries, by merging the oldest entries of each API version into one named
  * "ancient-changes". Source: capmanagers.go.
  */
 export function capUpdateManagers(managed: ManagedFields): void {
-  let count = 0;
-  for (const manager of managed.values()) if (manager.operation === "Update") count++;
-  if (count <= MAX_UPDATE_MANAGERS) return;
+  let updaterCount = 0;
+  for (const manager of managed.values()) if (manager.operation === "Update") updaterCount++;
+  if (updaterCount <= MAX_UPDATE_MANAGERS) return;
   const updaters = [...managed.entries()]
     .filter(([, manager]) => manager.operation === "Update")
     .sort(
@@ -148,14 +148,14 @@ export function capUpdateManagers(managed: ManagedFields): void {
   const oldestByVersion = new Map<string, string>();
   const setsToMerge = new Map<string, FieldSet[]>();
   for (const [id, manager] of updaters) {
-    if (count <= MAX_UPDATE_MANAGERS) break;
+    if (updaterCount <= MAX_UPDATE_MANAGERS) break;
     const oldestId = oldestByVersion.get(manager.apiVersion);
     // Merging needs two entries of the same API version, so just remember the first one.
     if (oldestId === undefined) {
       oldestByVersion.set(manager.apiVersion, id);
       continue;
     }
-    const mergedId = managerIdentifier(ANCIENT, "Update", manager.apiVersion, "");
+    const mergedId = managerIdentifier(ANCIENT_CHANGES_MANAGER, "Update", manager.apiVersion, "");
     let mergedManager = managed.get(mergedId);
     if (!mergedManager) {
       mergedManager = managed.get(oldestId) as Manager;
@@ -166,7 +166,7 @@ export function capUpdateManagers(managed: ManagedFields): void {
     setsToMerge.set(mergedId, sets);
     // The merged manager takes the timestamp of its newest entry.
     managed.set(mergedId, {
-      manager: ANCIENT,
+      manager: ANCIENT_CHANGES_MANAGER,
       operation: "Update",
       apiVersion: manager.apiVersion,
       subresource: "",
@@ -174,7 +174,7 @@ export function capUpdateManagers(managed: ManagedFields): void {
       time: manager.time,
     });
     managed.delete(id);
-    count--;
+    updaterCount--;
   }
   for (const [mergedId, sets] of setsToMerge) {
     const manager = managed.get(mergedId);
