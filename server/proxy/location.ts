@@ -1,4 +1,8 @@
-/** Resolves the pod, Service or node in a proxy request to an IP address and port. */
+/**
+ * Resolves the pod, Service or node in a proxy request to an IP address and port. Sources: ResourceLocation in
+ * pkg/registry/core/pod/strategy.go, pkg/registry/core/service/storage/storage.go and
+ * pkg/registry/core/node/strategy.go.
+ */
 import { endpoints as ENDPOINTS } from "../../api/kinds/core/endpoints/index.js";
 import { node as NODE } from "../../api/kinds/core/node/index.js";
 import { pod as POD } from "../../api/kinds/core/pod/index.js";

@@ -1,4 +1,7 @@
-/** Serves a container's log, either as an HTTP response body or as WebSocket messages. */
+/**
+ * Serves a container's log, either as an HTTP response body or as WebSocket messages. Sources:
+ * pkg/registry/core/pod/rest LogREST, responsewriters.StreamObject.
+ */
 import { badRequest } from "../errors.js";
 import { getWebSocketConnection } from "../http/upgrade.js";
 import type { PodCall } from "./call.js";

@@ -1,4 +1,7 @@
-/** Formats the message that reports the result of an exec or attach session on its error channel. */
+/**
+ * Formats the message that reports the result of an exec or attach session on its error channel. Sources: remotecommand
+ * ServeExec and ServeAttach, StreamTranslatorHandler.
+ */
 
 /** The result: an exit code, or why the command could not run. */
 export type CommandOutcome = { readonly code: number } | { readonly error: string };

@@ -1,4 +1,7 @@
-/** Computes a container's cgroup limits and OOM score. */
+/**
+ * Computes a container's cgroup limits and OOM score. Sources: kuberuntime_container_linux.go
+ * generateLinuxContainerResources, pkg/kubelet/qos/policy.go.
+ */
 
 import { isSidecar } from "../../../api/kinds/core/pod/visit.js";
 import { amountOf } from "../../../api/kinds/resource-list.js";

@@ -53,7 +53,7 @@ function claimSource(
   if (folder === undefined) return sourceOnNode && hostPathSource(start, sourceOnNode);
   const type = fileSystemOf(volume);
   // Do not apply fsGroup to a volume without a file system type, because several nodes or pods may share it. Local
-  // volumes are the exception.
+  // volumes are the exception. Sources: Managed in pkg/volume/{hostpath,nfs}, csi_mounter.go supportsFSGroup.
   if (!type) return { kind: "folder", folder, ...(volume.spec.local ? group : {}) };
   // Read each time, as the volume can grow while it is mounted.
   const size = (): number => quantityValue((podEnv.volumeOf(claim) ?? volume).spec.capacity?.storage ?? "0");
