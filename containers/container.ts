@@ -40,7 +40,7 @@ export interface InitialFile {
 export interface FolderSource {
   readonly kind: "folder";
   readonly folder: string;
-  /** The source is a single file, created empty on first use. */
+  /** Whether the source is a single file instead of a folder. The file is created empty on first use. */
   readonly isFile?: boolean;
   readonly device?: string;
   readonly type?: string;
@@ -50,15 +50,15 @@ export interface FolderSource {
   readonly mode?: number;
   readonly group?: number;
   /**
-   * Returns the disk's initial files, if the folder is part of a larger disk. Such a folder keeps the mode that it was
-   * created with.
+   * Set if the folder is part of a larger disk. Returns the files that the disk starts with. A folder on such a disk
+   * keeps the mode that it was created with.
    */
   first?(): readonly InitialFile[];
 }
 
 /**
- * Files projected from API objects. When `files` returns a new list, they are replaced in the layout of upstream's
- * atomic writer, with `..data` and symlinks into it.
+ * Files projected from API objects. The volume is updated whenever `files` returns a new list. It has the layout of
+ * upstream's atomic writer: `..data`, and symlinks into it.
  */
 export interface FilesSource {
   readonly kind: "files";
@@ -77,8 +77,8 @@ export type VolumeSource =
   | { readonly kind: "file"; content(): string };
 
 /**
- * `HostToContainer`: the container sees mounts that the node adds later. `Bidirectional`: the node also sees the
- * container's.
+ * Which later mounts are shared. With `HostToContainer`, the container sees mounts that the node adds. With
+ * `Bidirectional`, the node also sees mounts that the container adds.
  */
 export type MountPropagation = "HostToContainer" | "Bidirectional";
 
@@ -113,8 +113,8 @@ export interface ContainerGPU {
 export type StandIn = (config: ContainerConfig) => Program;
 
 /**
- * Called when a command is skipped. `missing` names what mockube lacks, and is undefined if the whole command was
- * skipped.
+ * Called when a command is skipped because it cannot be simulated. `missing` names the unsupported program or feature,
+ * and is undefined if the whole command was skipped.
  */
 export type OnSkipped = (missing: string | undefined) => void;
 
@@ -142,14 +142,26 @@ export interface ContainerConfig {
   readonly hostname: string;
   /** The pod's address, or its node's. */
   readonly address: string;
-  /** Set if several pods share the address. A server that accepts any port then listens only on these ports. */
+  /**
+   * Set if several pods share one IP address. A simulated server that would otherwise accept connections on every port
+   * listens only on these.
+   */
   readonly ports?: readonly number[];
   readonly mounts: readonly Mount[];
-  /** Whether a skipped program of another container could have written to the volume at this mount path. */
+  /**
+   * Whether the volume at this mount path may lack files, because another container's program that could write them was
+   * not simulated.
+   */
   isForeign?(mountPath: string): boolean;
-  /** Whether the volume at this mount path has a Secret whose real contents would come from a skipped program. */
+  /**
+   * Whether the volume at this mount path has a Secret with unknown contents, because the program that would fill it
+   * was not simulated.
+   */
   hasUnknownSecret?(mountPath: string): boolean;
-  /** Runs a placeholder instead of the command. A `resumed` placeholder has already written its log. */
+  /**
+   * If set, an idle process runs instead of the container's command. With `resumed`, that process has already written
+   * its log in an earlier run.
+   */
   readonly placeholder?: "new" | "resumed" | undefined;
   /**
    * Set for init containers and Jobs, which are expected to exit. If mockube cannot simulate the command, such a
@@ -169,7 +181,7 @@ export interface ContainerConfig {
   limits?(): Limits;
   /** Kernel settings by name: `net.ipv4.tcp_syncookies`. */
   readonly sysctls?: ReadonlyMap<string, string>;
-  /** A container with GPUs also gets `nvidia-smi`. */
+  /** The container's GPUs. If it has any, the `nvidia-smi` command is available. */
   readonly gpus?: readonly ContainerGPU[];
   readonly stdin?: boolean;
   readonly stdinOnce?: boolean;
@@ -181,7 +193,10 @@ export interface ContainerConfig {
   /** Whether the command is background work, whose timers do not count as pending when the clock is advanced. */
   readonly isRoutine?: boolean;
   readonly skipped?: OnSkipped;
-  /** Called when a placeholder takes over, because the result of the container's command is unknown. */
+  /**
+   * Called when the command's result cannot be simulated, and an idle process replaces it to keep the container
+   * running.
+   */
   abandoned?(): void;
   /** Receives the container's output. */
   readonly stdout: ByteSink;
@@ -232,13 +247,13 @@ export interface RunningContainer {
   signal(signal: Signal): void;
   kill(): void;
   /**
-   * Runs a command in the container. Passing `skipped` marks it as a probe or hook, which succeeds if its result is
-   * unknown, even when it is killed. Throws SystemError if the command cannot be started.
+   * Runs a command in the container, or throws SystemError if it cannot be started. Probes and hooks pass `skipped`.
+   * Their command counts as successful if its result cannot be simulated, even if it is killed.
    */
   exec(command: readonly string[], streams: ProcessStreams, tty?: WindowSize, skipped?: OnSkipped): ContainerCommand;
   /**
-   * Connects a client to the container's program until the program ends, stdin ends, or `end` is called. `exited` is
-   * its exit code, or 0.
+   * Connects a client to the container's program until the program ends, stdin ends, or `end` is called. `exited`
+   * resolves to the program's exit code, or to 0 if the client detaches first.
    */
   attach(streams: ProcessStreams): Execution;
   /** Marks the log as read, so that it is not replayed to the first client that attaches. */
@@ -268,7 +283,7 @@ export interface WriteRestriction {
 
 /** The container settings that affect how its command is classified. */
 export interface CommandContext {
-  /** The mount paths of the volumes, where they are known. */
+  /** The mount paths of the container's volumes, if they are known. */
   readonly places?: readonly { readonly mountPath: string }[] | undefined;
   /** Set if the container has limited write access, which can make its server fail. */
   readonly restriction?: WriteRestriction | undefined;
@@ -302,7 +317,10 @@ export interface Containers {
   hostPath(folder: string, path: string): string;
   /** Lets programs save the data that they hold in memory. Call it before stopping or copying the cluster. */
   checkpoint(): void;
-  /** Clears cached information about volume folders. Call it after replacing them while no container runs. */
+  /**
+   * Clears cached information about volume folders. Call this after the folders have been replaced on the host, while
+   * no container is running.
+   */
   forgetDisks(): void;
   /**
    * Discards the shared PID namespaces, so that restarted containers get new ones. Call it only after all processes

@@ -38,7 +38,10 @@ export const isErrno = (code: unknown): code is Errno => typeof code === "string
  * no stack trace, because these errors are frequent and traces are slow.
  */
 export class SystemError extends Error {
-  /** `reason` explains a host limitation, if the call would work on a real node. */
+  /**
+   * Pass `reason` if the call fails only because of a limitation of the host, and would work on a real node. It is
+   * appended to the message.
+   */
   constructor(
     readonly code: Errno,
     reason?: string,

@@ -76,8 +76,8 @@ export interface Process {
    */
   allocate(bytes: number): void;
   /**
-   * Waits for a promise that does not come from this object. The process counts as blocked meanwhile, and the call
-   * rejects with `ProcessEnded` if the process ends first.
+   * Waits for an external promise, meaning one that no method of this `Process` returned. The process counts as blocked
+   * meanwhile. Rejects with `ProcessEnded` if the process ends first.
    */
   until<T>(promise: Promise<T>): Promise<T>;
   /** Monitors a promise that the program does not await. A rejection ends the process like an uncaught error. */
@@ -93,7 +93,7 @@ export interface Process {
   run(start: ProcessStart): Child;
   /**
    * Replaces the process with another program, like a shell's `exec`. The caller must return the resulting exit code.
-   * It fails as `run` does, leaving the process unchanged.
+   * If the program cannot start, this fails with the same errors as `run`, and leaves the process unchanged.
    */
   become(args: readonly string[], env?: ReadonlyMap<string, string>): Promise<number>;
   /**
@@ -223,8 +223,8 @@ export interface NetworkStack {
   listen(port: number | "others", accept: (connection: Duplex) => void): () => void;
   /**
    * Relays connections to a program outside this process, until the returned function is called. `find` is called for
-   * each connection to a port without a listener, and returns a connection handler, or `undefined` if the program does
-   * not listen there. `isLocal` is true if the client is in the same pod.
+   * each connection to a port without a listener. It returns a connection handler, or `undefined` if the program does
+   * not listen on that port. `isLocal` is true if the client is in the same pod.
    */
   relay(find: (port: number, isLocal: boolean) => Promise<((connection: Duplex) => void) | undefined>): () => void;
   /**

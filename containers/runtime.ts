@@ -36,7 +36,7 @@ export interface ContainersOptions extends VirtualNetworkOptions {
   readonly memory?: number;
   /** The user's own programs. */
   readonly programs?: Programs;
-  /** A command that mockube does not have fails instead of being skipped. */
+  /** If true, a command that mockube cannot simulate fails instead of being skipped. */
   readonly strict?: boolean | undefined;
   /** Makes every container a learner's workstation, with these extra commands. */
   readonly laptop?: Readonly<Record<string, Program>>;
@@ -91,18 +91,16 @@ export function createContainers({
         resolveCommand(image, command, args),
         places.map(({ mountPath }) => mountPath),
       );
-      const { settings, main } = image;
-      // Start an idle server now if it may fail, because of a mounted configuration or missing write access.
-      if (
-        activity === "waits" &&
-        settings &&
-        places.some(({ mountPath }) => `${mountPath}/`.startsWith(`${settings}/`))
-      )
-        return "acts";
+      const { settings, main: userProgram } = image;
+      // An idle server normally starts on first access. Start it now if it may fail, because its configuration is
+      // mounted or it lacks write access.
+      const isSettingsMount = ({ mountPath }: { readonly mountPath: string }): boolean =>
+        `${mountPath}/`.startsWith(`${settings}/`);
+      if (activity === "waits" && settings && places.some(isSettingsMount)) return "acts";
       if (activity === "waits" && image.writes && restriction && !mayWrite(image, restriction)) return "acts";
       // Start an unsimulated command immediately if strict mode must report its failure, or if a user's program
       // replaces it.
-      return activity === "none" && (strict || main) ? "acts" : activity;
+      return activity === "none" && (strict || userProgram) ? "acts" : activity;
     },
     isOwn: (name) => findUserImage?.(name) !== undefined,
     portsOf: (name) => resolveImage(name).ports ?? [],

@@ -47,7 +47,8 @@ interface ApiServerOptions {
   /** The clock by which Events expire; default: the cluster's. */
   readonly eventClock?: ExpiryClock;
   /**
-   * Resolves when the controllers of a large cluster have seen all objects. Existing Events do not expire before that.
+   * In a large cluster, existing Events start to expire only after this promise resolves, which happens when the
+   * controllers have seen all objects.
    */
   readonly expireEventsAfter?: Promise<void> | undefined;
   /** A seeded random number in [0,1). */
@@ -79,7 +80,10 @@ interface ApiServerOptions {
   readonly admissionMetrics?: Pick<AdmissionMetrics, "beginStep" | "endStep" | "webhook">;
   /** The worker script for offloading expensive requests (server/replica). If absent, nothing is offloaded. */
   readonly replica?: string;
-  /** The client certificate with which this server may act for its users at aggregated servers. */
+  /**
+   * Returns the front-proxy client certificate, which lets this server send requests to aggregated servers on behalf of
+   * users.
+   */
   frontProxy?(): Identity | undefined;
   /** Called for errors in background work. */
   onError?(error: unknown, message: string): void;
@@ -100,7 +104,7 @@ export interface ApiServer {
   readonly aggregator: Aggregator;
   /** Creates the HTTP server, which can listen on a port or be called directly. */
   http(options: HttpOptions): ReturnType<typeof createApp>;
-  /** Creates an HTTP server without a listener of its own, as forks use. */
+  /** Creates an HTTP server that does not listen on a port itself. Forked clusters use this. */
   attachedHttp(options: HttpOptions): ReturnType<typeof createAttachedServer>;
   /**
    * Creates the default objects and starts the background work: the expiry of Events and the registration of custom
@@ -145,6 +149,7 @@ export function createApiServer(options: ApiServerOptions): ApiServer {
     now: () => clock.now(),
     uid: options.uid,
     random: options.random,
+    // A getter, because the pool needs `services` and is created below.
     get replicas() {
       return replicas;
     },

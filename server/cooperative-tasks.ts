@@ -8,7 +8,7 @@ const TIME_SLICE_MS = 4;
 const pendingTasks: (() => void)[] = [];
 let isScheduled = false;
 
-/** Runs a function soon, after all waiting events. */
+/** Queues a function to run after the event loop has handled pending I/O. */
 export function scheduleTask(run: () => void): void {
   pendingTasks.push(run);
   scheduleDrain();

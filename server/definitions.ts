@@ -26,7 +26,7 @@ const definesSameKinds = (a: CustomResourceDefinition, b: CustomResourceDefiniti
 
 /**
  * Keeps the kind catalogue in sync with the stored CRDs. Updates are synchronous with the commit, so an established CRD
- * is immediately usable. `convertBy` calls conversion webhooks.
+ * is immediately usable.
  */
 export function serveDefinitions(
   store: Store,
@@ -44,7 +44,7 @@ export function serveDefinitions(
     const shouldServe = definition !== undefined && isServed(definition);
     if (previous && shouldServe && definesSameKinds(previous.definition, definition)) return;
     const removed = previous?.kinds ?? [];
-    // a definition cannot replace a built-in kind
+    // A CRD may replace its own earlier kinds, but no other existing kind, such as a built-in one.
     const canRegister = (kind: Kind): boolean => {
       const existing =
         catalogue.find(kind.group, kind.version, kind.resource) ??

@@ -33,7 +33,10 @@ export interface Status {
   code?: number;
 }
 
-/** The group and resource (plural) in an error; `details.kind` has the plural resource unless stated otherwise. */
+/**
+ * The API group and plural resource name that an error refers to. Most errors report the resource name in
+ * `details.kind`.
+ */
 export interface GroupResource {
   readonly group: string;
   readonly resource: string;
@@ -140,10 +143,10 @@ export const expired = (message: string, freshContinue?: string): ApiError => {
   if (freshContinue !== undefined) error.status.metadata.continue = freshContinue;
   return error;
 };
-/** `Internal error occurred: …` with its cause, as in NewInternalError. */
+/** Creates a 500 with the message `Internal error occurred: …`, as Go's NewInternalError does. */
 export const internalError = (reason: string): ApiError =>
   statusError(500, "InternalError", `Internal error occurred: ${reason}`, { causes: [{ message: reason }] });
-/** An error without a reason: code 500, and the message unchanged. */
+/** Creates a 500 that has no `reason` field and adds no prefix to the message. */
 export const bareError = (message: string): ApiError => statusError(500, "", message);
 export const timeout = (message: string, retryAfterSeconds = 0): ApiError =>
   statusError(504, "Timeout", `Timeout: ${message}`, retryAfterSeconds ? { retryAfterSeconds } : {});
@@ -154,14 +157,16 @@ export const tooLargeResourceVersion = (requested: number | bigint, current: num
     retryAfterSeconds: 1,
   });
 
-/** The kind (not the resource) and group in a 422. */
+/**
+ * Identifies the type of the object in a 422 error. Unlike other errors, a 422 names the kind instead of the resource.
+ */
 interface InvalidSubject {
   readonly group: string;
   readonly kind: string;
 }
 /**
- * A 422 from a list of errors; its message has one error unchanged, or several as `[a, b]`. Source: errors.NewInvalid,
- * utilerrors.Aggregate (which drops duplicates).
+ * Creates a 422 from a list of field errors. If there are several, the message lists them as `[a, b]`. Source:
+ * errors.NewInvalid, utilerrors.Aggregate (which drops duplicates).
  */
 export function invalid(subject: InvalidSubject, name: string, errors: readonly FieldError[]): ApiError {
   const texts = [...new Set(errors.map((error) => `${error.field}: ${error.message}`))];

@@ -16,7 +16,10 @@ export const offeredLanguages = (lab?: LabLanguages): readonly string[] => [
   ...new Set([...PAGE_LANGUAGES, ...(lab?.languages ?? [])]),
 ];
 
-/** Returns the language set by `--language`, if any. `lab` must have been requested without a language. */
+/**
+ * Returns the language set by `--language`, if any. `lab` must come from a request without a language parameter, so
+ * that it shows the server's default.
+ */
 export const presetOf = (lab?: LabLanguages): string | undefined => (lab?.isLanguageSet ? lab.language : undefined);
 
 /**

@@ -61,7 +61,10 @@ export interface LookupCredentials extends ProcessUser {
 
 const PERMISSION_BITS = { read: 4, write: 2, execute: 1 } as const;
 
-/** Whether the mode of a node allows an access. Source: Linux, acl_permission_check and generic_permission. */
+/**
+ * Whether a file's mode and owner allow the user to read, write or execute it. Source: Linux, acl_permission_check and
+ * generic_permission.
+ */
 export function hasPermission(
   user: ProcessUser,
   { node }: Pick<MountedNode, "node">,
@@ -89,7 +92,10 @@ function locateOnDisk({ path, volume }: TreeMount, absolutePath: string): Volume
   );
 }
 
-/** Lists the node's propagated mounts that lie inside a mount. */
+/**
+ * Lists the mounts that the Kubernetes node has inside this mount's folder, with their paths as the container sees
+ * them.
+ */
 export function mountedBelow(mount: TreeMount): readonly TreeMount[] {
   const location = locateOnDisk(mount, mount.path);
   if (!location || location.mounts.size === 0) return [];
@@ -145,8 +151,8 @@ export class FileTree {
   }
 
   /**
-   * Resolves a path to its parent folder and last component, which need not exist. Throws like `find`, or with the code
-   * `noParentError` if the path ends in `.` or `..` or is the root.
+   * Resolves a path to its parent folder and last component, which need not exist. Throws the same errors as `find`. If
+   * the path is the root or ends in `.` or `..`, throws the code `noParentError`.
    */
   resolveEntry(
     user: LookupCredentials,
@@ -190,6 +196,7 @@ export class FileTree {
     );
   }
 
+  /** Whether `path` is a mount point, or has one below it. */
   containsMount(path: string): boolean {
     return (
       path === "/" ||
@@ -197,7 +204,10 @@ export class FileTree {
     );
   }
 
-  /** Mounts a volume on a folder. Under a Bidirectional mount, it propagates to the node. */
+  /**
+   * Mounts a volume on a folder. If the folder is inside a Bidirectional mount, the new mount is also visible on the
+   * node.
+   */
   mount({ path, mount }: MountedFolder, volume: ContainerVolume): void {
     const location = mount.propagation === "Bidirectional" ? locateOnDisk(mount, path) : undefined;
     if (location) location.mounts.set(location.path, volume);
@@ -256,10 +266,9 @@ export class FileTree {
       result = { folder: current, name, place: location };
       if (!location) {
         user.onMiss?.(current, name, remaining);
-        // the path of a new folder may end with a slash
-        if (remaining.length === 0 || (remaining.length === 1 && remaining[0] === "." && path.endsWith("/")))
-          return result;
-        return "ENOENT";
+        // Only the last component may be missing. A trailing slash, as in `mkdir new/`, does not count as a component.
+        const hasOnlyTrailingSlash = remaining.length === 1 && remaining[0] === "." && path.endsWith("/");
+        return remaining.length === 0 || hasOnlyTrailingSlash ? result : "ENOENT";
       }
       if (location.node.kind !== "link") ancestors.push(location);
       else if (remaining.length > 0 || followLinks) {

@@ -41,7 +41,7 @@ export class FileTreeView implements ProcessFiles {
   newFileOwner: FileOwner | undefined;
   /** Is notified of the files that the process opens, removes or fails to find. */
   observer: FileObserver | undefined;
-  /** Cached, because every path lookup needs it. */
+  /** The cached result of `credentials`, which every path lookup needs. */
   private cachedCredentials: LookupCredentials | undefined;
   private readonly openFiles = new Set<OpenFile>();
 
@@ -152,6 +152,7 @@ export class FileTreeView implements ProcessFiles {
     folder.node.makePipe(name, mode & ~this.umask, this.ownerForNewEntry(folder));
   }
 
+  /** Creates a hard link, like `hardLink`. */
   join(path: string, existing: string): void {
     this.hardLink(path, existing);
   }
@@ -188,6 +189,7 @@ export class FileTreeView implements ProcessFiles {
     this.checkFolderWritable(target.folder, target.place);
     const isFolder = old.place.node.kind === "directory";
     if (!isFolder && hasDirectorySuffix(to)) throw new SystemError("ENOTDIR");
+    // A folder cannot be moved into itself.
     if (isFolder && `${target.folder.path}/`.startsWith(`${old.place.path}/`)) throw new SystemError("EINVAL");
     if (target.place?.path === old.place.path) return;
     if (target.place) this.checkReplaceable(isFolder, target.place);
@@ -206,6 +208,7 @@ export class FileTreeView implements ProcessFiles {
   setOwner(path: string, uid: number, gid: number): void {
     const node = this.resolveOwned(path);
     const old = node.stat();
+    // Only root may change the owner. Other users may change the group, but only to one of their own.
     if (this.user.uid !== 0 && (uid !== old.uid || (gid !== old.gid && !this.isInGroup(gid))))
       throw new SystemError("EPERM");
     node.setOwner(uid, gid);
@@ -228,8 +231,9 @@ export class FileTreeView implements ProcessFiles {
 
   mount(path: string, what: ContainerVolume | { readonly from: string }): void {
     const place = this.resolveFolder(path);
-    const from = "from" in what ? this.resolveFolder(what.from) : undefined;
-    this.tree.mount(place, from ? createSubVolume(from.mount.volume, from.node) : (what as ContainerVolume));
+    const bindSource = "from" in what ? this.resolveFolder(what.from) : undefined;
+    const volume = bindSource ? createSubVolume(bindSource.mount.volume, bindSource.node) : (what as ContainerVolume);
+    this.tree.mount(place, volume);
   }
 
   unmount(path: string): void {
@@ -244,6 +248,10 @@ export class FileTreeView implements ProcessFiles {
     return child;
   }
 
+  /**
+   * Returns a view that is rooted at the node's root folder, which is mounted at `path`. The view shares the node's
+   * mounts.
+   */
   onNode(path: string): ProcessFiles {
     return this.below(path, true);
   }
@@ -306,8 +314,8 @@ export class FileTreeView implements ProcessFiles {
     if (place && flags.exclusive) throw new SystemError("EEXIST");
     if (place) return { ...place, isNew: false };
     if (hasDirectorySuffix(path)) throw new SystemError("EISDIR");
-    // Report only absolute paths. In the real image, a relative path might resolve to a writable volume through
-    // WORKDIR.
+    // Report the failed write only for an absolute path. With the real image's WORKDIR, a relative path might lead to a
+    // writable volume.
     if (folder.mount.readOnly && path.startsWith("/")) this.observer?.onReadOnlyWrite();
     this.checkFolderWritable(folder);
     const node = folder.node.makeFile(name, (flags.mode ?? 0o666) & ~this.umask, this.ownerForNewEntry(folder));
@@ -322,7 +330,7 @@ export class FileTreeView implements ProcessFiles {
     return entry;
   }
 
-  /** Resolves a path that the user must be allowed to remove. */
+  /** Resolves a path to remove. Throws if it does not exist, or the user may not remove it. */
   private resolveForRemove(
     path: string,
     noParentError: "EBUSY" | "EINVAL" | "EISDIR",
@@ -348,14 +356,9 @@ export class FileTreeView implements ProcessFiles {
     if (!hasPermission(this.user, folder, "write")) throw new SystemError("EACCES");
     const { mode, uid } = folder.node.stat();
     const { uid: userId } = this.user;
-    if (
-      removedEntry &&
-      (mode & STICKY) !== 0 &&
-      userId !== 0 &&
-      userId !== uid &&
-      userId !== removedEntry.node.stat().uid
-    )
-      throw new SystemError("EPERM");
+    if (!removedEntry || (mode & STICKY) === 0) return;
+    const isRootOrFolderOwner = userId === 0 || userId === uid;
+    if (!isRootOrFolderOwner && userId !== removedEntry.node.stat().uid) throw new SystemError("EPERM");
   }
 
   private checkReplaceable(isFolder: boolean, { node, path }: MountedNode): void {

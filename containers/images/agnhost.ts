@@ -71,7 +71,10 @@ const COMMANDS: Readonly<Record<string, AgnhostCommand>> = {
   "test-webserver": testWebserver,
   webhook,
 };
-/** Commands that need the API server, or something that mockube's containers do not have. */
+/**
+ * The agnhost commands that are not simulated, because they need the API server or a feature that mockube's containers
+ * lack.
+ */
 const UNSIMULATED_COMMANDS = new Set(
   "audit-proxy external-metrics-server fake-registry-server mtls-client mtls-server net no-snat-test no-snat-test-proxy podcertificatesigner resource-consumer-controller stress".split(
     " ",

@@ -109,8 +109,8 @@ export const markIncomplete = (image: Image): Image =>
 const UNSIMULATED_STUB = executable(unsimulatedStub);
 
 /**
- * Adds the real image's remaining programs to the catalogue image `name`, mostly as stubs. An image-specific program
- * gets mockube's implementation if one exists.
+ * Adds the programs that the real image `name` has but the simulated one lacks. Programs from `IMAGE_PROGRAMS` use
+ * mockube's implementation if there is one. All others become stubs that report "not simulated".
  */
 export function withUnsimulatedPrograms(image: Image, name: string): Image {
   if (!Object.hasOwn(IMAGE_PROGRAMS, name)) return markIncomplete(image);

@@ -44,7 +44,10 @@ const waitForShutdown = (process: Process, server: RedisServer): Promise<Signal 
     server.shutDown = () => resolve(undefined);
   });
 
-/** Source: server.c, prepareForShutdown and finishShutdown. */
+/**
+ * Logs the shutdown and saves a final snapshot if `save` is configured. Returns the exit code. Source: server.c,
+ * prepareForShutdown and finishShutdown.
+ */
 async function shutDown(server: RedisServer, signal: Signal | undefined, level: RedisLogLevel): Promise<number> {
   const { process, log, replicas, stream, disk, config } = server;
   if (signal)
@@ -80,7 +83,9 @@ async function serve(server: RedisServer, level: RedisLogLevel): Promise<number>
     log("*", `Ready to accept connections${isSince(7, 2) ? " tcp" : ""}`);
     const closeClusterBus = server.cluster?.open();
     try {
-      return await shutDown(server, await Promise.race([process.until(stopped), server.link.run()]), level);
+      // Run the replication link until a shutdown is requested.
+      const signal = await Promise.race([process.until(stopped), server.link.run()]);
+      return await shutDown(server, signal, level);
     } finally {
       closeClusterBus?.();
     }
@@ -119,13 +124,14 @@ const redisServer =
     }
     await warnOfIgnored(process, config.ignored());
     const server = new RedisServer(process, config, version);
-    // versions up to 7.0 log this as a warning
+    // Versions up to 7.0 log the startup and shutdown messages as warnings (`#`), and later ones as notices (`*`).
     const level = server.isSince(7, 2) ? "*" : "#";
     log(level, "oO0OoO0OoO0Oo Redis is starting oO0OoO0OoO0Oo");
     log(level, `Redis version=${version}, bits=64, commit=00000000, modified=0, pid=${process.pid}, just started`);
     const noConfigWarning =
       "Warning: no config file specified, using the default config. In order to specify a config file use redis-server /path/to/redis.conf";
-    log(args.length > 0 ? level : "#", args.length > 0 ? "Configuration loaded" : noConfigWarning);
+    if (args.length > 0) log(level, "Configuration loaded");
+    else log("#", noConfigWarning);
     return serve(server, level);
   };
 
@@ -136,8 +142,8 @@ const entrypoint = createEntrypoint(
 );
 
 /**
- * Whether the arguments or a configuration file may make the server contact others, so that it is active without
- * clients.
+ * Whether the arguments may turn on replication or clustering, directly or through a configuration file. Such a server
+ * is active even without clients.
  */
 const mayContactPeers = (args: readonly string[]): boolean =>
   args.some((word) => /^--(?:(?:replica|slave)of|include|cluster-enabled)$|\.conf$/.test(word));
@@ -166,7 +172,10 @@ function image(tag: string): Image {
   };
 }
 
-/** The follower of Kubernetes' guestbook tutorial; `leader` is the name of the leader's service. */
+/**
+ * Returns the image factory for the Redis follower in Kubernetes' guestbook tutorial. `leader` is the name of the
+ * leader's Service.
+ */
 const follower = (leader: string) => (): Image => {
   const follow: Program = (process) => process.become(["redis-server", "--slaveof", hostOf(process, leader), "6379"]);
   const base = image("6.0.5");

@@ -12,7 +12,7 @@ export interface Script {
   /** Whether the script runs some commands only after a failure. */
   readonly hasBranches: boolean;
   readonly hasLoops: boolean;
-  /** The script writes files, or has effects that cannot be known here. */
+  /** Whether the script writes files, or has effects that cannot be determined without running it. */
   readonly hasSideEffects: boolean;
 }
 
@@ -27,17 +27,18 @@ class Outline implements Script {
   hasLoops = false;
   hasSideEffects = false;
 
-  list(list: CommandList): void {
+  visitList(list: CommandList): void {
     // Only the `||` operator counts as a branch.
     this.hasBranches ||= list.some(({ rest }) => rest.some(({ isAnd }) => !isAnd));
-    for (const { first, rest } of list)
-      for (const { commands } of [first, ...rest.map(({ pipeline }) => pipeline)])
-        for (const command of commands) this.command(command);
+    for (const { first, rest } of list) {
+      const pipelines = [first, ...rest.map(({ pipeline }) => pipeline)];
+      for (const command of pipelines.flatMap(({ commands }) => commands)) this.visitCommand(command);
+    }
   }
 
   private word(word: ShellWord | undefined): void {
-    // Command and process substitutions ("output", "stream") count as side effects, as does `${x?}`, which can end the
-    // script.
+    // Command substitutions ("output") and process substitutions ("stream") count as side effects. So does `${x?}`,
+    // which can end the script.
     const visit = (parts: ShellWord["parts"]): void => {
       for (const part of parts) {
         if (part.kind === "quotes") visit(part.parts);
@@ -69,17 +70,17 @@ class Outline implements Script {
     for (const word of words) this.word(word);
   }
 
-  private command(command: ShellCommand): void {
+  private visitCommand(command: ShellCommand): void {
     for (const redirection of command.redirections) this.redirection(redirection);
     if (command.kind === "simple") {
       for (const { value, items = [] } of command.assignments) for (const word of [value, ...items]) this.word(word);
       this.simple(command.words);
-    } else if (command.kind === "group" || command.kind === "subshell") this.list(command.body);
+    } else if (command.kind === "group" || command.kind === "subshell") this.visitList(command.body);
     else if (command.kind === "while" || command.kind === "for" || command.kind === "count") {
       this.hasLoops = true;
       if (command.kind === "for") for (const word of command.words ?? []) this.word(word);
-      if (command.kind === "while") this.list(command.test);
-      this.list(command.body);
+      if (command.kind === "while") this.visitList(command.test);
+      this.visitList(command.body);
     } else this.hasSideEffects = true;
   }
 }
@@ -89,6 +90,6 @@ export function readScript(text: string, isBash: boolean): Script | undefined {
   const list = parseScript(text, isBash);
   if (!list) return undefined;
   const outline = new Outline();
-  outline.list(list);
+  outline.visitList(list);
   return outline;
 }

@@ -22,13 +22,16 @@ export const formatCommandLine = ({ args }: Pick<Process, "args">): string =>
 const greetingOf = (args: readonly string[]): string =>
   `mockube simulates this container: ${formatCommandLine({ args })}\n`;
 
-/** Replaces an unsimulated command. It succeeds at once, unless `Process.skip` forbids that. */
+/**
+ * Runs instead of a command that mockube cannot simulate, and prints a message saying so. Exits with 0 if
+ * `Process.skip` allows skipping the command, and fails otherwise.
+ */
 export const skipped = (process: Process, description = formatCommandLine(process)): Promise<number> =>
   process.skip(process.args[0])
     ? writeAndReturn(process.stderr, `${notSimulatedMessage(description)}, and was skipped\n`)
     : writeAndReturn(process.stderr, `${notSimulatedMessage(description)}\n`, UNSIMULATED_CODE);
 
-/** Answers an HTTP request, and closes other connections. */
+/** Responds to an HTTP request with `text`. A connection that sends anything other than HTTP is closed. */
 function respondAsPlaceholder(connection: Duplex, text: string): void {
   markPlaceholder(connection);
   connection.on("error", () => connection.destroy());
@@ -58,14 +61,14 @@ async function waitForDetach(process: Process): Promise<number> {
 }
 
 /**
- * Accepts connections in place of a skipped server, as other pods may wait for it. Returns a function that stops
- * listening.
+ * Answers HTTP on every port that no other program uses, because other pods may wait for the server that could not be
+ * simulated. Returns a function that stops listening.
  */
 export function answerOtherPorts(network: NetworkStack, args: readonly string[]): () => void {
   try {
     return network.listen("others", (connection) => respondAsPlaceholder(connection, greetingOf(args)));
   } catch (error) {
-    // Another placeholder in the pod already listens on these ports.
+    // Another unsimulated container in the pod already listens on the unused ports.
     if (error instanceof SystemError) return () => {};
     throw error;
   }
@@ -81,7 +84,7 @@ interface PlaceholderOptions {
   readonly isSilent?: boolean;
 }
 
-/** Creates the placeholder program for a container whose command mockube cannot run. */
+/** Creates the idle program that runs instead of a container's command, if mockube cannot simulate that command. */
 export const createPlaceholder =
   ({ isStrict, ends, hasNote, isSilent }: PlaceholderOptions = {}): Program =>
   async (process) => {
@@ -99,7 +102,9 @@ export const createPlaceholder =
     return process.descriptors.get(0) === DEV_NULL ? stopped : Promise.race([stopped, waitForDetach(process)]);
   };
 
-/** Replaces an image's unsimulated program. */
+/**
+ * The program that runs instead of an image's program that mockube cannot simulate. It reports the program as skipped.
+ */
 export const simulated = (process: Process): Promise<number> => skipSupervised(process) ?? skipped(process);
 
 /** Replaces the program of an unknown image. With a terminal, it starts a shell so that the user can type. */

@@ -51,7 +51,7 @@ export const osReleaseFile = (values: Readonly<Record<string, string>>): LayerEn
 export const layers = (first: FolderEntry, ...above: readonly FolderEntry[]): FolderEntry =>
   above.reduce(mergeFolders, first);
 
-/** Puts programs into a folder below `/usr`. */
+/** Builds an image layer that contains the programs in `/usr/local/bin` or `/usr/bin`. */
 export const installed = (
   programs: Readonly<Record<string, Program>>,
   where: "bin" | "local/bin" = "local/bin",
@@ -61,7 +61,10 @@ export const installed = (
     folder(Object.fromEntries(Object.entries(programs).map(([name, program]) => [name, executable(program)]))),
   );
 
-/** The usual entry point script: if the first argument is a flag, it prepends the server's name. */
+/**
+ * Creates a typical `docker-entrypoint.sh`, which runs its arguments as a command. If the first argument is a flag, the
+ * server's name is prepended.
+ */
 export const createEntrypoint =
   (
     server: string,

@@ -2,8 +2,8 @@
 export const UNKNOWN_TAG = "unknown";
 
 /**
- * Expands a tag to a full version. A partial tag gets the newest listed release of its series, or else `.0`. `latest`
- * and other words get the first listed release.
+ * Expands an image tag to a full version. A partial tag such as `7.2` becomes the newest listed 7.2 release, or `7.2.0`
+ * if none is listed. `latest` and other words become the first listed release.
  */
 export function resolveVersion(tag: string, releases: readonly string[]): string {
   const [requested] = /^v?\d+(?:\.\d+)*/.exec(tag) ?? [];

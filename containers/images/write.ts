@@ -44,7 +44,7 @@ export function replaceFile(
     files.write(temporary, content, { mode: 0o644 });
     files.rename(temporary, path);
   } catch (error) {
-    // A partial file would keep a full disk full.
+    // Remove the partial temporary file, which would otherwise keep using space on a full disk.
     if (files.kind(temporary)) files.remove(temporary);
     throw error;
   }

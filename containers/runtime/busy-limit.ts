@@ -2,9 +2,15 @@ import type { KernelOptions } from "../kernel/kernel.js";
 
 type KernelWork = KernelOptions["work"];
 
-/** The longest that a container counts as busy without a break, in real time. Some programs never block. */
+/**
+ * After a container has been continuously busy for this long in real time, it is reported as idle. The limit is needed
+ * because some programs never block.
+ */
 const MAX_BUSY_MS = 2000;
-/** A shorter pause does not count as idle, because a loop that writes keeps blocking briefly on its reader. */
+/**
+ * A pause shorter than this does not restart the busy time limit. An endless loop that writes output pauses briefly
+ * whenever it waits for its reader.
+ */
 const MIN_IDLE_MS = 20;
 
 /**
@@ -15,7 +21,10 @@ export function limitBusyTime(work: KernelWork): KernelWork {
   let busySince = 0;
   let idleSince = Number.NEGATIVE_INFINITY;
   let isReportedBusy = false;
-  /** One timer serves many busy periods, because programs block and resume very often. */
+  /**
+   * The timer for the time limit. It is left running between busy periods instead of being recreated, because programs
+   * block and resume very often.
+   */
   let timer: NodeJS.Timeout | undefined;
   const endBusyPeriod = (): void => {
     if (!isReportedBusy) return;

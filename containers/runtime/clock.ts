@@ -21,7 +21,10 @@ export class ContainerClock implements Time {
     return this.frozenAt ?? this.time.now();
   }
 
-  /** Timers that were due in the past run at once. */
+  /**
+   * Schedules a timer. While the clock is frozen, the delay counts from the container's start time, so the timer may be
+   * due at once.
+   */
   setTimeout(run: () => void, ms: number): unknown {
     const wait = this.frozenAt === undefined ? ms : Math.max(0, this.frozenAt + ms - this.time.now());
     return this.time.setTimeout(run, wait, this.isRoutine ? "periodic" : undefined);

@@ -1,7 +1,7 @@
 /**
- * Starts a container's main command under a supervisor, which records gaps: programs, file contents or results that
- * mockube cannot simulate. If a gap makes the command's result unknown, the command is abandoned, and replaced by a
- * placeholder that stands in for the real program.
+ * Starts a container's main command under a supervisor, which records "gaps": programs, file contents or results that
+ * mockube cannot simulate. If a gap makes the command's result unknown, the command is abandoned. A "placeholder" then
+ * replaces it: a process that only idles, or exits at once if the container is expected to end.
  */
 import type { ContainerConfig } from "../container.js";
 import { SystemError } from "../errors.js";
@@ -45,12 +45,13 @@ export class MainProcess {
       knowledge: new ContainerKnowledge(image, config),
       streams: initialState.descriptors,
       isServer: !config.mustEnd,
-      // the user's program replaces any program that the image lacks
+      // Stop at the first unsimulated program: strict mode then fails, or the program that the user registered
+      // (`image.main`) takes over.
       stopsAtProgram: isStrict || image.main !== undefined,
       isStrict,
       onGap: (gap) => this.reportGap(gap),
       onAbandon: () => this.replaceAbandonedCommand(),
-      isUnknown: (code) => this.isUnknown(code),
+      isUnknown: (code) => this.isExitCodeUncertain(code),
     });
     const program =
       config.standIn?.(config) ??
@@ -58,7 +59,8 @@ export class MainProcess {
     if (config.standIn) this.supervisor.handOver();
     else if (config.placeholder || program === noInterpreter) this.supervisor.release();
     this.task = kernel.start({ args: this.args, program }, { ...initialState, supervisor: this.supervisor });
-    // If the command is abandoned, `this.task` is its replacement by the time that the first task has exited.
+    // Wait twice, because an abandoned command is replaced. When the first task exits, `this.task` already refers to
+    // the replacement.
     this.exited = this.task.exited.then(() => this.task.exited);
   }
 
@@ -66,13 +68,16 @@ export class MainProcess {
     return this.task.pid;
   }
 
-  /** Signals the main process. Supervision ends first, so that a stopping container cannot turn into a placeholder. */
+  /**
+   * Signals the main process. Supervision ends first. Otherwise, an idle process could replace the exiting command and
+   * keep the container running.
+   */
   signal(signal: Signal): void {
     this.supervisor.release();
     this.task.signal(this.mapStopSignal(signal));
   }
 
-  /** Maps TERM to the image's STOPSIGNAL for the image's own program. */
+  /** Translates TERM to the image's STOPSIGNAL, unless an idle process has replaced the container's command. */
   mapStopSignal(signal: Signal): Signal {
     return signal === "TERM" && !this.isPlaceholder ? (this.image.stopSignal ?? signal) : signal;
   }
@@ -99,6 +104,10 @@ export class MainProcess {
     }
   }
 
+  /**
+   * Reports something that could not be simulated. A skipped program may be a server, so a long-running container then
+   * answers on its unused ports.
+   */
   private reportGap({ kind, name }: Gap): void {
     if (this.image.main && kind !== "result") return;
     // If the missing program is the container's command itself, `replaceAbandonedCommand` reports it.
@@ -107,8 +116,11 @@ export class MainProcess {
       this.closePorts ??= answerOtherPorts(this.kernel.network, this.args);
   }
 
-  /** Whether the real container might not have exited with this code. */
-  private isUnknown(code: number): boolean {
+  /**
+   * Whether the exit code may result from something that was not simulated, so that a real container could have behaved
+   * differently.
+   */
+  private isExitCodeUncertain(code: number): boolean {
     const { supervisor, config } = this;
     // The skipped program may be a server, in which case the real container would not have exited.
     if (supervisor.hasGap("program") && !config.mustEnd) return code === 0 || !supervisor.hasCertainError;
@@ -117,19 +129,28 @@ export class MainProcess {
     return supervisor.isFailureUncertain && (!config.stdin || config.mustEnd === true || config.isRoutine === true);
   }
 
+  /**
+   * Replaces a command whose result cannot be simulated. The replacement is the program that the user registered for
+   * the image, or else a process that idles or exits at once.
+   */
   private replaceAbandonedCommand(): void {
     const { kernel, supervisor, config, image, args, isStrict } = this;
     this.closePorts?.();
     this.isPlaceholder = true;
-    const isClient = !config.isRoutine && !supervisor.hasGap("program") && !supervisor.hasGap("content");
+    const lacksProgramOrContent = supervisor.hasGap("program") || supervisor.hasGap("content");
+    const isClient = !config.isRoutine && !lacksProgramOrContent;
     const isEntrypoint = args[0] === image.entrypoint?.[0] && image.isUnknown === true;
-    const userProgram = supervisor.hasGap("program") || supervisor.hasGap("content") ? image.main : undefined;
+    const userProgram = lacksProgramOrContent ? image.main : undefined;
     const program =
       userProgram ?? createPlaceholder({ isStrict, ends: config.mustEnd || isClient, hasNote: !isEntrypoint });
     this.task = kernel.replaceMainProcess({ args, program }, this.initialState);
     kernel.endSupervised(supervisor);
-    if (userProgram) supervisor.handOver();
-    else config.skipped?.(undefined);
-    if (!userProgram && !isStrict) config.abandoned?.();
+    if (userProgram) {
+      supervisor.handOver();
+      return;
+    }
+    // Passing no name reports the whole command as skipped.
+    config.skipped?.(undefined);
+    if (!isStrict) config.abandoned?.();
   }
 }

@@ -43,7 +43,7 @@ export class ContainerOutput implements ByteSink {
   }
 
   write(bytes: Uint8Array, done: (isRead: boolean) => void): () => void {
-    // Give up on replaying once the output exceeds the limit. A client does not need the start of a long output.
+    // Discard the replay buffer once it would exceed the limit. A client that attaches later then gets only new output.
     if (this.replay)
       this.replay =
         this.replay.length + bytes.length > MAX_REPLAY_BYTES ? undefined : Buffer.concat([this.replay, bytes]);

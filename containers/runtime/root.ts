@@ -24,7 +24,7 @@ const ROOT = { uid: 0, gid: 0, groups: [] };
 export const kindAt = (layer: FolderEntry, path: string): ReturnType<ProcessFiles["kind"]> =>
   new FileTreeView(new FileTree(memoryVolume({ layer, size: 0, now: () => 0 })), ROOT).kind(path);
 
-/** The file for the container's termination message, on a volume of its own. */
+/** Creates a volume that holds only the file for the container's termination message. */
 function terminationLogVolume(now: () => number): ContainerVolume {
   const { root, ...volume } = memoryVolume({
     layer: folder({ file: file("", { mode: 0o666 }) }),

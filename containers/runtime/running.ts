@@ -111,8 +111,8 @@ export class KernelContainer implements RunningContainer {
     const detached = new Promise<number>((resolve) => {
       detach = () => resolve(0);
     });
-    // a client that closes its stdin is detached once the programs are idle, except with `stdinOnce`, where it keeps
-    // receiving output
+    // When a client closes its stdin, detach it as soon as the programs are idle. With `stdinOnce`, it stays attached
+    // and keeps receiving output.
     const onStdinEnd = (): void => {
       if (!isOnce) void kernel.whenIdle().then(detach);
     };
@@ -146,6 +146,7 @@ export class KernelContainer implements RunningContainer {
   }
 
   used(): number {
-    return this.parts.root.mounts()[0].used;
+    const [writableLayer] = this.parts.root.mounts();
+    return writableLayer.used;
   }
 }

@@ -19,7 +19,7 @@ import { createStdio, setForeground, terminalStdio } from "./stdio.js";
 /** The size of a terminal until the client sends its own. */
 const DEFAULT_TERMINAL_SIZE = { columns: 80, rows: 24 };
 
-/** The environment variables, in containerd's order. */
+/** Builds the container's environment variables, in the order that containerd sets them. */
 const buildEnvironment = ({ env, hostname, tty }: ContainerConfig, image: Image, home: string): Map<string, string> =>
   new Map([
     ["PATH", PATH],

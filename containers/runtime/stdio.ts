@@ -36,7 +36,7 @@ export function terminalStdio(
   return { ...createStdio(terminal.descriptor, terminal.descriptor, terminal.descriptor), terminal };
 }
 
-/** The streams of a command that a client runs in a container. */
+/** Creates the standard streams for an exec command. If `size` is given, they are on a new terminal of that size. */
 export function commandStdio(
   kernel: Kernel,
   { stdin, stdout, stderr }: ProcessStreams,

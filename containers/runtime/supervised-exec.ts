@@ -7,7 +7,10 @@ import { unknownCommandStub } from "../kernel/unsimulated.js";
 import { Supervisor } from "../supervision/supervisor.js";
 import type { MainProcess } from "./main-process.js";
 
-/** Starts a probe or hook command, which succeeds if its result is unknown. Throws like `Kernel.start`. */
+/**
+ * Starts the command of a probe or hook. Except in strict mode, the command counts as successful if its result cannot
+ * be simulated. Throws like `Kernel.start`.
+ */
 export function startSupervised(
   kernel: Kernel,
   main: MainProcess,
@@ -27,6 +30,7 @@ export function startSupervised(
     main: main.supervisor,
     onGap: ({ name }) => skipped(name),
     onAbandon() {
+      // If no specific program or feature was reported, report the whole command as skipped.
       if (supervisor.counts.gaps === 0) skipped(undefined);
       kernel.endSupervised(supervisor);
     },
@@ -38,6 +42,7 @@ export function startSupervised(
     const isMissing = error instanceof SystemError && error.code === "ENOENT";
     if (!isMissing || !knowledge.mayHaveProgram(boot.files, boot.env, args[0] ?? "", supervisor.hasGap("program")))
       throw error;
+    // The real image may have the missing program, so run a stub instead of failing.
     return kernel.start({ args, program: unknownCommandStub }, supervised);
   }
   return kernel.start({ args }, supervised);

@@ -53,13 +53,12 @@ export const withErrorExitCode =
     try {
       return await program(process);
     } catch (error) {
-      if (
-        error instanceof HelpRequested ||
-        !(error instanceof CommandError || (error instanceof SystemError && error.code !== "EPIPE"))
-      )
-        throw error;
+      const isReportable = error instanceof CommandError || (error instanceof SystemError && error.code !== "EPIPE");
+      if (error instanceof HelpRequested || !isReportable) throw error;
       await printError(process, error.message);
-      return typeof code === "number" ? code : code[isGnu(process.files) ? 1 : 0];
+      if (typeof code === "number") return code;
+      const [busyboxCode, gnuCode] = code;
+      return isGnu(process.files) ? gnuCode : busyboxCode;
     }
   };
 

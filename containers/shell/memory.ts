@@ -7,8 +7,8 @@ export const STRING_OVERHEAD = 40;
 export const ENTRY_OVERHEAD = 120;
 
 /**
- * Returns a string's size in bytes. As a side effect, V8 flattens the string, which frees the nodes that it keeps for
- * each concatenation.
+ * Returns a string's size in bytes. Measuring also makes V8 flatten the string, which frees the extra memory that a
+ * concatenated string holds.
  */
 export const textSize = (text: string): number => Buffer.byteLength(text);
 
@@ -40,8 +40,8 @@ export class Allocation {
 const MIN_BYTES_BETWEEN_MEASUREMENTS = 64 * 1024;
 
 /**
- * The memory of an interpreter's variables. It is measured again whenever it may have grown by a quarter, so deletions
- * need not be reported.
+ * Tracks the memory of an interpreter's variables. Callers report only writes. The total is measured again whenever the
+ * writes may have increased it by a quarter, which also accounts for deletions.
  */
 export class VariableMemory {
   private readonly allocation: Allocation;

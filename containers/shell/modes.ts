@@ -2,7 +2,10 @@
 import type { Stat } from "../files/files.js";
 
 const KINDS = { file: "-", directory: "d", link: "l" } as const;
-/** The setuid, setgid and sticky bits, with their letters if the execute bit is set or not set. */
+/**
+ * The setuid, setgid and sticky bits. Each has two letters: the first is shown if the execute bit is also set, and the
+ * second if not.
+ */
 const SPECIAL = [
   [0o4000, "s", "S"],
   [0o2000, "s", "S"],

@@ -15,7 +15,7 @@ export class HelpRequested extends UsageError {
   }
 }
 
-/** Parsed options, looked up by the first name in their specification. */
+/** Parsed options. An option with aliases is looked up by its first name, such as `n` for `n,lines:`. */
 export interface CommandOptions {
   has(name: string): boolean;
   /** The last value given. */
@@ -73,6 +73,7 @@ export function readOptions(args: readonly string[], spec: string): CommandOptio
     { name: canonicalName, takes }: CommandOptionRule,
     value: string | undefined,
   ): void => {
+    // A flag has an empty value. A required value that is not attached to the option is the next argument.
     let text: string | undefined = "";
     if (takes === "::") text = value ?? "";
     else if (takes !== "") text = value ?? remaining.shift();

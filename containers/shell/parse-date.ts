@@ -79,7 +79,10 @@ export function parseDate(text: string, now: number, zone: DateZone): number | u
     return applyRelative(ms - (explicitZone === undefined ? zoneOffsetMs : parseZoneOffset(explicitZone)), rest);
   }
   const clock = /^(\d{1,2}):(\d\d)(?::(\d\d))?$/.exec(trimmed);
-  if (clock) return midnight + (Number(clock[1]) * 3600 + Number(clock[2]) * 60 + Number(clock[3] ?? 0)) * 1000;
+  if (clock) {
+    const [, hour, minute, second = "0"] = clock;
+    return midnight + (Number(hour) * 3600 + Number(minute) * 60 + Number(second)) * 1000;
+  }
   return parseTextualDate(trimmed, zoneOffsetMs) ?? applyRelative(now, trimmed);
 }
 

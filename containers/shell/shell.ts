@@ -38,7 +38,7 @@ export const createShellProgram =
           shell.isNamed = true;
         }
         shell.positional = positional;
-        // an interactive shell handles ^C, so the signal reaches it even as process 1
+        // An interactive shell handles SIGINT. Without a handler, a shell that runs as PID 1 would ignore ^C.
         if (flags.includes("i")) shell.traps.set("INT", "exit 130");
         // ash counts the lines of `-c` from 0, unless a name for `$0` follows.
         const firstLine = shell.dialect !== "ash" || shell.isNamed ? 1 : 0;
@@ -85,13 +85,11 @@ function extractStartupOptions(words: readonly string[]): {
   };
   consumeFlag("--posix");
   const index = args.findIndex((arg, i) => i > 0 && /^--(?:rc|init-)file$/.test(arg));
-  const rcFile =
-    index > 0 && args.slice(1, index).every((arg) => arg.startsWith("-")) ? args.splice(index, 2)[1] : undefined;
+  let rcFile: string | undefined;
+  if (index > 0 && args.slice(1, index).every((arg) => arg.startsWith("-"))) [, rcFile] = args.splice(index, 2);
   const [isLogin, hasNoProfile, hasNoRc] = ["--login", "--noprofile", "--norc"].map(consumeFlag);
-  return {
-    args,
-    startup: { isLogin, hasNoProfile, ...(hasNoRc ? { rcFile: "" } : rcFile === undefined ? {} : { rcFile }) },
-  };
+  if (hasNoRc) rcFile = "";
+  return { args, startup: { isLogin, hasNoProfile, ...(rcFile === undefined ? {} : { rcFile }) } };
 }
 
 function initializeVariables(shell: Shell): void {
@@ -112,6 +110,7 @@ async function readScriptFile(shell: Shell, path: string): Promise<string> {
   } catch (error) {
     if (!(error instanceof SystemError)) throw error;
     const name = shell.process.args[0];
+    // The messages and exit codes are those of dash, ash and bash, in that order.
     const messages = [
       `${name}: 0: cannot open ${path}: No such file\n`,
       `${name}: can't open '${path}': ${error.message}\n`,

@@ -10,15 +10,18 @@ import { isGnu } from "./users.js";
 
 const NEWLINE = 10;
 
-/** Closes a stream that no other process holds. Otherwise it stays open until its process ends. */
+/**
+ * Closes a stream, unless a process holds a reference to it. In that case, the stream stays open until that process
+ * ends.
+ */
 function closeIfUnused(stream: Descriptor): void {
   stream.retain();
   stream.release();
 }
 
 /**
- * Waits for the next bytes. If the process ends meanwhile, they stay available for the next reader, such as the shell
- * after ^C.
+ * Waits for the next chunk. If the process ends first, cancels the read, so that the bytes go to the next reader, such
+ * as the shell after ^C.
  */
 export async function takeNext(process: Process, source: ByteSource): Promise<Uint8Array | undefined> {
   let cancel = (): void => {};
@@ -36,7 +39,7 @@ export async function takeNext(process: Process, source: ByteSource): Promise<Ui
 /** Adapts a byte source to a program's input. */
 export const toProgramInput = (process: Process, source: ByteSource): ProgramInput => ({
   read: () => takeNext(process, source),
-  // an empty chunk would mean EOF
+  // Never push back an empty chunk, which the next read would take for EOF.
   unread: (bytes) => void (bytes.length > 0 && source.unread(bytes)),
 });
 
@@ -101,13 +104,17 @@ export async function* takeBytes(
   }
 }
 
-/** Reads a line with its newline, if it has one, truncated if it exceeds `maxLength`. Returns undefined at EOF. */
+/**
+ * Reads a line, including its newline if it has one. Stops early once more than `maxLength` bytes have been read.
+ * Returns undefined at EOF.
+ */
 export async function takeLine(input: ProgramInput, maxLength: number): Promise<Buffer | undefined> {
   const chunks: Uint8Array[] = [];
   let size = 0;
   for (let bytes = await input.read(); bytes; bytes = await input.read()) {
     // Take up to and including the newline, or the whole chunk if it has none.
-    const end = bytes.indexOf(NEWLINE) + 1 || bytes.length;
+    const newlineIndex = bytes.indexOf(NEWLINE);
+    const end = newlineIndex < 0 ? bytes.length : newlineIndex + 1;
     input.unread(bytes.subarray(end));
     chunks.push(bytes.subarray(0, end));
     size += end;

@@ -1,6 +1,6 @@
 /**
- * Finds volumes that a node cannot set up, because of node affinity, hostPath type or CSI driver. Sources:
- * pkg/volume/util/operationexecutor, pkg/volume/{hostpath,csi}.
+ * Sets up a pod's volumes on its node, and finds those that cannot be set up, for example because of node affinity,
+ * hostPath type or CSI driver. Sources: pkg/volume/util/operationexecutor, pkg/volume/{hostpath,csi}.
  */
 
 import type { CSIVolumeSource, SecretReference, Volume } from "../../api/kinds/schema/api/core.v1.js";
@@ -32,14 +32,14 @@ interface SetUpContext extends VolumeLookup {
 }
 
 /** The PersistentVolume behind a volume of the pod, if there is one. */
-const findPersistentVolume = (
-  pod: Pod,
-  podVolume: Volume,
-  { claim, volume }: VolumeLookup,
-): PersistentVolume | undefined => volume(claim(claimOf(pod, podVolume) ?? "")?.spec?.volumeName ?? "");
+function findPersistentVolume(pod: Pod, podVolume: Volume, lookup: VolumeLookup): PersistentVolume | undefined {
+  const claim = lookup.claim(claimOf(pod, podVolume) ?? "");
+  return lookup.volume(claim?.spec?.volumeName ?? "");
+}
 
 /**
- * A registered CSIDriver counts as installed on every node. Source: csi_mounter.go SetUpAt,
+ * Returns an error message if the driver of an inline CSI volume is not registered, or does not support ephemeral
+ * volumes. A driver with a CSIDriver object counts as installed on every node. Source: csi_mounter.go SetUpAt,
  * supportsVolumeLifecycleMode.
  */
 function validateInlineVolume(
@@ -59,8 +59,8 @@ const hostPathOf = (volume: Volume, persistent: PersistentVolume | undefined): V
   volume.hostPath ?? persistent?.spec.hostPath;
 
 /**
- * Whether the kubelet enforces ReadWriteOncePod for the volume. It cannot for hostPath and NFS, whose mounts are
- * tracked per pod. Source: GenerateMountVolumeFunc.
+ * Whether the kubelet limits the volume to one pod, because its access mode is ReadWriteOncePod. The limit cannot be
+ * enforced for hostPath and NFS volumes, whose mounts are tracked per pod. Source: GenerateMountVolumeFunc.
  */
 export const isForOnePod = ({ spec }: PersistentVolume): boolean =>
   spec.accessModes?.join() === "ReadWriteOncePod" && !spec.hostPath && !spec.nfs;
@@ -72,14 +72,20 @@ export const isForOnePod = ({ spec }: PersistentVolume): boolean =>
 const userFolderOf = (volume: PersistentVolume): string | undefined =>
   hasUserPath(volume) && volume.spec.volumeMode !== "Block" ? volume.spec.local?.path : undefined;
 
-/** Source: pkg/volume/csi getCredentialsFromSecret. */
+/**
+ * Returns an error message if a CSI volume refers to a Secret that does not exist. Source: pkg/volume/csi
+ * getCredentialsFromSecret.
+ */
 function validateSecret(field: string, ref: SecretReference | undefined, context: SetUpContext): string | undefined {
   const { namespace = "", name = "" } = ref ?? {};
   if (!ref || !context.isSecretMissing(namespace, name)) return undefined;
   return `fetching ${field} ${namespace}/${name} failed: kubernetes.io/csi: failed to find the secret ${name} in the namespace ${namespace} with error: secrets "${name}" not found`;
 }
 
-/** The first step of the mount that fails, with its error. Source: GenerateMountVolumeFunc, GenerateMapVolumeFunc. */
+/**
+ * Returns the name and error of the first mount step that fails, or undefined if all steps succeed. Source:
+ * GenerateMountVolumeFunc, GenerateMapVolumeFunc.
+ */
 function findFailedStep(
   volume: PersistentVolume,
   claim: string,
@@ -127,16 +133,16 @@ export function findSetUpFailures(pod: Pod, context: SetUpContext): SetUpFailure
 const KUBELET_DIRECTORY = "/var/lib/kubelet";
 
 /**
- * Creates missing hostPath directories, and returns the events of block devices. Source: operation_generator.go
- * GenerateMapVolumeFunc.
+ * Creates the missing directories of the pod's hostPath and local volumes. Returns the SuccessfulMountVolume Events to
+ * record for its block volumes. Source: operation_generator.go GenerateMapVolumeFunc.
  */
 export function setUp(pod: Pod, context: VolumeLookup & Pick<SetUpContext, "disk">): PodEvent[] {
   return findFallibleVolumes(pod).flatMap((volume) => {
     const persistent = findPersistentVolume(pod, volume, context);
     const path = hostPathOf(volume, persistent);
     if (path) context.disk.ensureExists(path);
-    // Earlier releases mounted local volumes whose directory did not exist. Create it, so that replacement pods can
-    // mount the volume too.
+    // Earlier releases mounted a local volume even if its directory did not exist. Create the directory, so that
+    // replacement pods can mount the volume too.
     const folder = persistent && userFolderOf(persistent);
     if (folder) context.disk.ensureExists({ path: folder });
     if (persistent?.spec.volumeMode !== "Block" || !translateToCsi(persistent)) return [];

@@ -32,6 +32,7 @@ const NONE: readonly core.Volume[] = [];
 
 /** The ConfigMap that every namespace gets just after its creation. Pods do not wait for it. */
 export const ROOT_CA = "kube-root-ca.crt";
+/** Whether a volume or projection reads a Secret, a ConfigMap other than the root CA, or a container's resources. */
 const hasReferences = ({ configMap, secret, downwardAPI }: core.VolumeProjection | core.Volume): boolean =>
   (configMap !== undefined && configMap.name !== ROOT_CA) ||
   secret !== undefined ||

@@ -29,7 +29,7 @@ import { createLaptops } from "./terminal/laptops.js";
 interface ClassSettings {
   readonly folder: string;
   readonly address: ClassAddress;
-  /** `names`, `lab` and `port` default to those of the previous run. */
+  /** The learners' names. If `names`, `lab` or `port` is omitted, its value from the previous run is used. */
   readonly names?: readonly string[];
   readonly lab?: string;
   readonly port?: number;
@@ -63,18 +63,22 @@ export interface LabClass {
   stop(): Promise<void>;
 }
 
-/** Starting all clusters at once would block the event loop, and with it Ctrl-C. */
+/**
+ * How many clusters start at once. Starting all of them together would block the event loop, so Ctrl-C would not work.
+ */
 const MAX_CONCURRENT_STARTS = 16;
 /**
- * How many learners' setup commands run at once. This exceeds the limit for checks, because setups mostly wait for pods
- * and no learner is working yet.
+ * How many learners' setup commands run at once. More setups than checks may run together, because setups mostly wait
+ * for pods, and no learner is working yet.
  */
 const MAX_CONCURRENT_SETUPS = 8;
 
 /** Returns the requested lab, or else the one that the class already works on. Changing the lab needs `again`. */
 async function chooseLab(wanted: string | undefined, roster: Roster | undefined, again: boolean): Promise<Lab> {
   if (roster && wanted === undefined) return findByReference(roster.lab);
-  const lab = await findLab(wanted ?? (await builtInLabs()).find(({ level }) => level === "beginner")?.name ?? "");
+  // A new class starts with the first beginner lab by default.
+  const labName = wanted ?? (await builtInLabs()).find(({ level }) => level === "beginner")?.name;
+  const lab = await findLab(labName ?? "");
   if (!roster || again) return lab;
   const current = await findByReference(roster.lab).catch(() => undefined);
   if (current?.folder === lab.folder) return lab;
@@ -132,15 +136,16 @@ export async function openClass({
       return enrollment;
     }),
   );
+  // `enrolled` has everyone. `started` and `learners` have only those whose cluster is running.
   const started = enrolled.flatMap((learner) => (learner.access ? { learner, ...learner.access } : []));
   const learners = started.map(({ learner }) => learner);
   const failed = enrolled.flatMap(({ name, error }) => (error ? { name, error } : []));
-  const token = roster?.token ?? boardToken(randomBytes(24).toString("base64url"));
+  const teacherToken = roster?.token ?? boardToken(randomBytes(24).toString("base64url"));
   // Learners who are not running this time keep their ports in the roster.
   const absentLearnerPorts = roster?.ports.filter(({ id }) => !learners.some((learner) => learner.id === id)) ?? [];
   const saveRoster = (lab: Lab, round: number): Promise<void> =>
     writeRoster(folder, {
-      token,
+      token: teacherToken,
       port: pageServer?.port ?? ports.pages,
       lab: labReference(lab),
       round,
@@ -156,18 +161,18 @@ export async function openClass({
     if (learners.length === 0) throw failed[0]?.error;
     // Listen only once the clusters are ready, because pages from the previous run reconnect immediately.
     const codes = deriveJoinCodes(started.map((entry) => entry.token));
-    const routes = boardRoutes({ token, classroom, learners, enrolled, codes, url });
+    const routes = boardRoutes({ token: teacherToken, classroom, learners, enrolled, codes, url });
     const tokensByCode = new Map(codes.map((code, i) => [code, started[i].token]));
     pageServer = await openPages(
       address.listen,
       ports.pages,
-      createSiteFinder({ token, board: { routes }, learners: started, codes: tokensByCode }),
+      createSiteFinder({ token: teacherToken, board: { routes }, learners: started, codes: tokensByCode }),
     );
     await saveRoster(lab, firstRound.number);
     return {
       lab,
       url: url(),
-      link: link(token) ?? "",
+      link: link(teacherToken) ?? "",
       learners: started.map(({ learner: { id, name }, token, port, kubeconfig }, i) => ({
         id,
         name,

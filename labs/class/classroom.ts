@@ -9,8 +9,8 @@ export interface Classroom {
   /** Whether `startLab` or `retry` is in progress. */
   readonly isStarting: boolean;
   /**
-   * Starts a new lab for everyone, but only if `expectedRound` is still the current round. A double click or a stale board
-   * therefore discards no work. Learners whose lab fails to start get an `error`.
+   * Starts a new lab for everyone. Fails if `expectedRound` is no longer the current round, so that a double click or
+   * an outdated board page cannot discard work. Learners whose lab fails to start get an `error`.
    */
   startLab(lab: Lab, expectedRound: number): Promise<void>;
   /** Starts the lab again for the learners who have an `error`. */
@@ -22,7 +22,7 @@ interface ClassroomParts {
   readonly learners: readonly Enrollment[];
   readonly first: ClassRound;
   roundFor(lab: Lab, number: number): ClassRound;
-  /** Writes the round to the disk. */
+  /** Saves the new lab and round number to disk, so that a restart continues with them. */
   commit(lab: Lab, number: number): Promise<void>;
 }
 
@@ -32,6 +32,7 @@ export function createClassroom({ learners, first, roundFor, commit }: Classroom
   const inOrder = createLimiter();
   const forEachLearner = (work: (learner: Enrollment) => Promise<void> | undefined) => Promise.all(learners.map(work));
 
+  /** Runs `work` with `isStarting` set. Throws if a lab is already starting. */
   function whileStarting(work: () => Promise<unknown>): Promise<void> {
     if (isStarting) throw new UserError("a lab is already starting");
     isStarting = true;
@@ -51,7 +52,7 @@ export function createClassroom({ learners, first, roundFor, commit }: Classroom
       whileStarting(async () => {
         if (expectedRound !== round.number) throw new UserError("another lab was started in the meantime");
         await forEachLearner((learner) => learner.saveResults());
-        // The commit point: nothing is deleted before it, and a restart after it continues with the new lab.
+        // Save the new round before deleting any work. From here on, a restart continues with the new lab.
         await commit(lab, expectedRound + 1);
         const { laptops } = round;
         round = roundFor(lab, expectedRound + 1);

@@ -29,9 +29,14 @@ export interface Enrollment extends LearnerName {
   join(round: ClassRound, again?: boolean): Promise<void>;
   /** Ends a running exam, and saves the results. Throws if they cannot be written. */
   saveResults(): Promise<void>;
-  /** Waits for the learner's pending requests, then stops the cluster. Pages wait for the next `join`. */
+  /**
+   * Waits for the learner's pending requests, then stops the cluster. Requests that load the learner's page are held
+   * until the next `join`.
+   */
   leave(): Promise<void>;
-  /** Returns the learner's page. A teacher's access counts neither as a visit nor as help used. */
+  /**
+   * Returns the learner's page. When the teacher opens it, the visit and any hints are not recorded for the learner.
+   */
   site(isTeacher: boolean): PageSite;
   /** Returns the learner's row on the teacher's board. */
   row(): Omit<LearnerRow, "page" | "code">;
@@ -61,24 +66,27 @@ export async function enroll(seat: EnrollmentSeat, currentRound: number): Promis
   let access: LearnerAccess | undefined;
   let error: Error | undefined;
   let routeNames: readonly string[] = [];
-  /** Pending from `leave` until the next `join` finishes. */
+  /** Exists while the learner is between labs. `leave` creates it, and the next `join` resolves it. */
   let transition: Promise<void> | undefined;
   let endTransition = (): void => {};
 
-  async function start({ number, lesson, laptops }: ClassRound, again: boolean): Promise<Learner> {
-    const { round, lab, hasCome, isPreparing } = notebook.current;
+  /**
+   * Starts the learner's cluster. First deletes its state and the home folder, if they cannot be reused for this round.
+   */
+  async function start({ number: roundNumber, lesson, laptops }: ClassRound, again: boolean): Promise<Learner> {
+    const { round: savedRound, lab, hasCome, isPreparing } = notebook.current;
     // After an interrupted start, the cluster may be half prepared, or prepared for another lab. `hasCome` means that
     // the learner has opened the page.
-    const isForOtherLab = round === number && !hasCome && lab !== undefined && lab.name !== lesson.lab.name;
-    if (again || round < number || isPreparing || isForOtherLab) {
+    const isForOtherLab = savedRound === roundNumber && !hasCome && lab !== undefined && lab.name !== lesson.lab.name;
+    if (again || savedRound < roundNumber || isPreparing || isForOtherLab) {
       await clearClusterState(folder, (name) => name !== NOTES_FILE);
       await rm(home, { recursive: true, force: true });
       // Record the round last, so that after a crash the next start repeats the deletion.
       await notebook.save((notes, now) =>
-        recordRound(isForOtherLab ? { ...notes, lab: undefined } : notes, number, now),
+        recordRound(isForOtherLab ? { ...notes, lab: undefined } : notes, roundNumber, now),
       );
     }
-    return startLearner({ ...seat, port: access?.port ?? seat.port, round: number, lesson, laptops, notebook });
+    return startLearner({ ...seat, port: access?.port ?? seat.port, round: roundNumber, lesson, laptops, notebook });
   }
 
   /** Runs a request against the running cluster, and tracks it so that `leave` can wait for it. */
@@ -118,7 +126,7 @@ export async function enroll(seat: EnrollmentSeat, currentRound: number): Promis
       endTransition();
     },
     async saveResults() {
-      // a cluster that the learner has broken must not hold up the class
+      // Ignore errors from grading, so that one learner's broken cluster does not block the whole class.
       if (notebook.current.hasCome) await running?.finishExam().catch(() => {});
       if (running) await notebook.save();
     },

@@ -1,6 +1,6 @@
 /**
- * Rate-limits wrong join codes with token buckets. Correct codes are free, so a class behind one address can still
- * join.
+ * Rate-limits wrong join codes with token buckets. Correct codes do not count toward the limit, so a whole class can
+ * join from one IP address.
  */
 interface Budget {
   /** The number of wrong codes that are allowed without a delay. */

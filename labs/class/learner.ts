@@ -48,7 +48,7 @@ export interface LearnerSeat {
   readonly port: number;
   readonly pace: ClusterOptions["pace"];
   readonly lesson: Lesson;
-  /** The number of the class's round. */
+  /** The class's round number, which increases each time the class changes or restarts its lab. */
   readonly round: number;
   /** Stores the learner's progress for the teacher's board, outside the cluster. */
   readonly notebook: Notebook;
@@ -60,6 +60,7 @@ export interface LearnerSeat {
 
 export async function startLearner(seat: LearnerSeat): Promise<Learner> {
   const { folder, address, port, pace, link } = seat;
+  // The token is derived from the running cluster, so `page` reads it lazily.
   let token = "";
   const cluster = await startCluster({
     state: folder,

@@ -39,8 +39,9 @@ interface LessonHooks extends Pick<LabSession, "home"> {
 }
 
 /**
- * Starts the lab if needed, and returns a function that loads the session. Only numbers are read from the stored
- * progress. Otherwise a learner could store another lab there, whose commands would run on this machine.
+ * Starts the lab if needed, and returns a function that loads the session. The loader takes only numbers from the
+ * progress stored in the cluster, never the lab itself. Learners can edit that progress, and a lab of their choice
+ * would run its commands on this machine.
  */
 export async function openLesson(
   cluster: Cluster,

@@ -21,7 +21,8 @@ const HEAP_PER_LEARNER = 1.66 * MIB;
 /** The share of the heap that empty clusters may fill. The rest is for the learners' work and for garbage. */
 const USABLE_HEAP_SHARE = 0.8;
 /**
- * Up to this size, which `--learners` also allows, a class may fill the whole heap instead of only `USABLE_HEAP_SHARE`.
+ * A class of up to this many learners may fill the whole heap, instead of only `USABLE_HEAP_SHARE`. `--learners` allows
+ * the same number.
  */
 const ORDINARY_CLASS_SIZE = 200;
 
@@ -38,9 +39,12 @@ export function assertClassFits(learnerCount: number, heapSize = HEAP_SIZE): voi
   );
 }
 
-/** Keeps the server responsive when a whole class presses Check. */
+/** How many checks run at once. The limit keeps the server responsive when a whole class presses Check. */
 const MAX_CONCURRENT_CHECKS = 2;
-/** A check that takes longer gives up its slot. It may hang on a learner's file, and must not hold up the class. */
+/**
+ * After this time, a running check no longer counts toward the concurrency limit. A check can hang on a learner's file,
+ * and must not block other learners' checks.
+ */
 const MAX_SLOT_MS = 5000;
 
 export function createCheckLimiter(): Limiter {

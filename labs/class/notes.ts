@@ -16,7 +16,7 @@ interface HelpUsed {
 /** A learner's results in one lab. `hasCome` is whether the learner has opened the page. */
 export interface LabRecord extends Pick<LearnerRow, "step" | "passedSteps" | "hasCome" | "exam"> {
   readonly lab: { readonly name: string; readonly steps: number; readonly isExam: boolean };
-  /** Each hint and solution that the learner has opened, once. */
+  /** The hints and solutions that the learner has opened, without duplicates. */
   readonly help: readonly HelpUsed[];
 }
 
@@ -33,7 +33,10 @@ export interface LearnerNotes extends Omit<LabRecord, "lab">, Pick<LearnerRow, "
   readonly since: number;
   /** The round of the class that the learner's cluster and files belong to; see `Roster`. */
   readonly round: number;
-  /** Set while the first step's setup runs. If it is still set at a start, the setup was interrupted or failed. */
+  /**
+   * Set while the first step's setup runs. If it is still set when the learner's cluster next starts, the setup was
+   * interrupted or failed.
+   */
   readonly isPreparing?: boolean;
   /** The results of previous labs. */
   readonly earlier: readonly LabRecord[];
@@ -50,7 +53,7 @@ export const emptyNotes = (round: number, now: number): LearnerNotes => ({
   earlier: [],
 });
 
-/** Returns the earlier labs, and then the current one. */
+/** Returns the learner's results for all earlier labs, followed by those for the current lab. */
 export const recordsOf = ({
   earlier,
   lab,
@@ -77,7 +80,10 @@ export const recordRound = (notes: LearnerNotes, round: number, now: number): Le
 export const recordVisit = (notes: LearnerNotes, now: number): LearnerNotes =>
   notes.hasCome ? notes : { ...notes, hasCome: true, since: now };
 
-/** Records passed steps. Lower counts are ignored, because a reset briefly restores the count in its snapshot. */
+/**
+ * Records the number of passed steps, but never lowers it. Resetting a step restores a snapshot, which briefly brings
+ * back an older count.
+ */
 export const recordPassedSteps = (notes: LearnerNotes, passedSteps: number): LearnerNotes =>
   passedSteps > (notes.passedSteps ?? 0) ? { ...notes, passedSteps } : notes;
 
@@ -120,15 +126,16 @@ export interface Notebook {
 }
 
 /**
- * Loads a learner's notes, and resets the idle time so that downtime does not count. If the file is unreadable, assumes
- * the current `round`, so that no work is deleted.
+ * Loads a learner's notes. The idle time restarts, so that the time while the class was stopped does not count. If the
+ * file is unreadable, the notes are assigned to the current `round`, because an older round would cause the learner's
+ * work to be deleted.
  */
 export async function openNotebook(file: string, round: number): Promise<Notebook> {
   const schedule = createLimiter();
   const saved = await readFile(file, "utf8")
     .then((text) => JSON.parse(text) as Partial<LearnerNotes>)
     .catch(() => undefined);
-  // the files of earlier releases have no round
+  // Files from earlier releases have no `round`, and count as round 0.
   let notes: LearnerNotes = { ...emptyNotes(saved ? 0 : round, 0), ...saved, since: Date.now() };
   // Earlier releases noted a passed check only as an empty list of failures.
   if (notes.missing?.length === 0 && notes.lab?.isExam === false && notes.passedSteps === undefined)

@@ -5,6 +5,7 @@ import type { Roster } from "./roster.js";
 
 /** The default port for the web pages. The clusters use the ports after it. */
 const DEFAULT_PORT = 6500;
+const MAX_PORT = 65535;
 
 interface ClassPorts {
   /** The port of the pages. */
@@ -42,8 +43,10 @@ export async function assignPorts(
     // For a new learner, skip the ports that are reserved or in use.
     while (pages !== 0 && !savedPortsById.has(id) && (reservedPorts.has(nextPort) || !(await isFree(host, nextPort))))
       nextPort++;
-    if (nextPort > 65535) throw new UserError(`there are not enough free ports above ${pages}: choose a lower --port`);
-    clusters.push(savedPortsById.get(id) ?? (pages === 0 ? 0 : nextPort++));
+    if (nextPort > MAX_PORT)
+      throw new UserError(`there are not enough free ports above ${pages}: choose a lower --port`);
+    const newPort = (): number => (pages === 0 ? 0 : nextPort++);
+    clusters.push(savedPortsById.get(id) ?? newPort());
   }
   return { pages, clusters };
 }

@@ -1,4 +1,7 @@
-/** Routes of a learner's page that also record what the learner does, before they respond. */
+/**
+ * Wraps the routes of a learner's page, so that exam results, language and help used are recorded before the response
+ * is sent.
+ */
 import type { ControlRoutes } from "../../server/http/control.js";
 import type { ExamSummary } from "../../ui/lab/state.js";
 import { requestedLanguage } from "../engine/routes.js";
@@ -14,7 +17,10 @@ export const recordingExam = (routes: ControlRoutes, notebook: Notebook): Contro
   },
 });
 
-/** Records the learner's language from lab requests, which a page repeats whenever its language changes. */
+/**
+ * Wraps the routes so that `record` receives the language of each `GET lab` request. The page sends that request again
+ * whenever its language changes.
+ */
 export const recordingLanguage = (routes: ControlRoutes, record: (language: string) => void): ControlRoutes => ({
   ...routes,
   "GET lab"(query, body) {

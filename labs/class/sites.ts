@@ -16,7 +16,7 @@ interface ClassSites {
   readonly token: string;
   readonly board: PageSite;
   readonly learners: readonly { readonly learner: Enrollment; readonly token: string }[];
-  /** The tokens by their codes. */
+  /** Maps each join code to the learner's page token. */
   readonly codes: ReadonlyMap<string, string>;
 }
 

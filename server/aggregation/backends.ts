@@ -49,7 +49,7 @@ export function createBackendResolver(
       async connect() {
         try {
           const socket = await dial({ ...find(namespace, name, port), name: `${name}.${namespace}.svc`, trust });
-          // handle errors even after the request has stopped waiting
+          // The socket needs an error listener even after the request has stopped waiting for it.
           return socket.on("error", () => socket.destroy());
         } catch (error) {
           throw new ProxyDialError(publicMessage(error));

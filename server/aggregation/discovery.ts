@@ -1,6 +1,6 @@
 /**
- * The resources of a server behind an aggregated API, in the form of aggregated discovery. Source: kube-aggregator
- * pkg/apiserver/handler_discovery.go fetchFreshDiscoveryForService.
+ * Fetches the list of resources that an aggregated API server offers, in the aggregated discovery format. Source:
+ * kube-aggregator pkg/apiserver/handler_discovery.go fetchFreshDiscoveryForService.
  */
 
 import type { APIResource } from "../../api/kinds/schema/api/meta.v1.js";
@@ -20,7 +20,7 @@ interface AggregatedResource extends Subresource {
   readonly subresources?: readonly Subresource[];
 }
 
-/** A version in discovery. */
+/** One version of an API group and its resources, as listed in aggregated discovery. */
 export interface DiscoveredVersion {
   readonly version: string;
   readonly resources?: readonly object[];
@@ -39,7 +39,10 @@ const withKind = <T extends Subresource>(resource: T): T => ({
   responseKind: resource.responseKind ?? EMPTY_GVK,
 });
 
-/** Source: apiserver pkg/endpoints ConvertGroupVersionIntoToDiscovery. */
+/**
+ * Converts a legacy discovery list to the aggregated format, which nests subresources under their resource. Source:
+ * apiserver pkg/endpoints ConvertGroupVersionIntoToDiscovery.
+ */
 function toAggregatedDiscovery(listed: readonly APIResource[]): readonly object[] {
   const subresourcesOf = (name: string): object[] =>
     listed
@@ -81,7 +84,7 @@ export async function discover(
     const { items = [] } = JSON.parse(rootResponse.body.toString()) as { readonly items?: readonly AggregatedGroup[] };
     const discoveredVersion = items
       .find(({ metadata }) => metadata?.name === group)
-      ?.versions?.find((resource) => resource.version === version);
+      ?.versions?.find((candidate) => candidate.version === version);
     const resources = discoveredVersion?.resources?.map((resource) => ({
       ...withKind(resource),
       ...(resource.subresources ? { subresources: resource.subresources.map(withKind) } : {}),

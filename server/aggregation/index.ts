@@ -30,7 +30,7 @@ import { type AggregatedResponse, get } from "./request.js";
 export type { DiscoveredVersion } from "./discovery.js";
 export type { AggregatedOpenApi } from "./openapi.js";
 
-/** The user name of the API server's own requests. */
+/** The user as whom the API server sends its own requests to aggregated servers. */
 const AGGREGATOR_USER: UserInfo = { name: "system:kube-aggregator", groups: ["system:masters"] };
 const controllerUser = (name: string): UserInfo => ({
   name: `system:serviceaccount:kube-system:${name}`,
@@ -38,22 +38,24 @@ const controllerUser = (name: string): UserInfo => ({
 });
 const NAMESPACE_CONTROLLER = controllerUser("namespace-controller");
 const AUTOSCALER = controllerUser("horizontal-pod-autoscaler");
-/** How many times to check availability, as upstream. Retries help when one of several pods is down. */
+/**
+ * The maximum number of attempts in one availability check, as upstream. Retries help when one of several pods is down.
+ */
 const ATTEMPTS = 5;
-/** No further attempt starts after this time. */
+/** An availability check starts no further attempt once it has run for this long. */
 const RETRY_WINDOW_MS = 5000;
 
 interface AggregatorOptions {
   readonly store: StoreView;
   readonly routing?: ServiceRouting;
   readonly identity?: (() => Identity | undefined) | undefined;
-  /** The APIService of an API that this server serves itself, such as metrics.k8s.io. */
+  /** The name of an APIService, such as the one for metrics.k8s.io, whose API this server implements itself. */
   readonly own?: string;
 }
 
 const emptyResponse = (status: number): AggregatedResponse => ({ status, type: "text/plain", body: Buffer.alloc(0) });
 
-/** Source: apiserver pkg/util/proxy aggregatedDiscoveryTimeout. */
+/** The timeout for proxied discovery requests. Source: apiserver pkg/util/proxy aggregatedDiscoveryTimeout. */
 const DISCOVERY_MS = 5000;
 
 interface AggregatedRequest {
@@ -83,12 +85,14 @@ export class Aggregator {
   /** Discovery results, keyed by APIService name. */
   private readonly discoveryCache = new Map<string, Promise<DiscoveredVersion | undefined>>();
 
+  /** OpenAPI documents, keyed by APIService name. */
   private readonly documents = new Map<string, Promise<AggregatedOpenApi>>();
 
   constructor(private readonly options: AggregatorOptions) {
     this.backends = createBackendResolver(options.store, options.routing, options.identity);
   }
 
+  /** Looks up the APIService of a group version. Returns undefined if it is missing or names no Service. */
   private findApiService(
     group: string,
     version: string,
@@ -104,7 +108,7 @@ export class Aggregator {
     return this.findApiService(group, version) !== undefined;
   }
 
-  /** Passes a request to the service. */
+  /** Proxies a client's request to the aggregated server that is registered for the group version. */
   async serve(group: string, version: string, { user, ...call }: AggregatedRequest): Promise<void> {
     const { request, reply } = call;
     const registered = this.findApiService(group, version);
@@ -154,11 +158,8 @@ export class Aggregator {
     // "v1." is the APIService of the core group.
     const path = name === "v1." ? `/api/${version}` : `/apis/${group}/${version}`;
     let failure: string | undefined;
-    for (
-      let attempt = 0, startTime = performance.now();
-      attempt < ATTEMPTS && performance.now() - startTime < RETRY_WINDOW_MS;
-      attempt++
-    ) {
+    const startTime = performance.now();
+    for (let attempt = 0; attempt < ATTEMPTS && performance.now() - startTime < RETRY_WINDOW_MS; attempt++) {
       try {
         const transport = this.backends({ ...rest, group, version }, AGGREGATOR_USER);
         const url = `https://${transport.host}${path}`;
@@ -177,7 +178,9 @@ export class Aggregator {
     // discard the caches, because the server's resources may have changed
     this.discoveryCache.delete(name);
     this.documents.delete(name);
-    if (failure === undefined) await this.discovered(group, version, true);
+    // The APIService's status does not show the result of this check yet.
+    const assumeAvailable = true;
+    if (failure === undefined) await this.discovered(group, version, assumeAvailable);
     return failure;
   }
 
@@ -224,8 +227,8 @@ export class Aggregator {
   }
 
   /**
-   * Reads JSON for the HorizontalPodAutoscaler controller. `about` names the resource in errors, which have client-go's
-   * text.
+   * Sends a GET request to an aggregated API as the HorizontalPodAutoscaler controller, and returns the JSON text.
+   * Errors use client-go's wording, with `about` as the name of the resource.
    */
   async read({ group, version, path, query, about }: AggregatedApiRequest): Promise<string> {
     const registered = this.findApiService(group, version);

@@ -1,5 +1,5 @@
 /**
- * Deletes the objects that servers behind aggregated APIs have in a deleted namespace. Source:
+ * When a namespace is deleted, deletes its objects from aggregated API servers. Source:
  * pkg/controller/namespace/deletion/namespaced_resources_deleter.go deleteAllContentForGroupVersionResource.
  */
 

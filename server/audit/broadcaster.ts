@@ -19,11 +19,11 @@ export type RequestAudit = Pick<
 export class AuditBroadcaster {
   private readonly sinks = new Set<AuditSink>();
 
-  /** All events are also forwarded to `parent`. */
+  /** The sinks of `parent` also receive this broadcaster's events. */
   constructor(private readonly parent?: AuditBroadcaster) {}
 
   get isEmpty(): boolean {
-    return this.sinks.size === 0 && this.parent?.isEmpty !== false;
+    return this.sinks.size === 0 && (this.parent?.isEmpty ?? true);
   }
 
   /** Adds a sink, and returns a function that removes it. */
@@ -39,6 +39,7 @@ export class AuditBroadcaster {
   }
 }
 
+/** Creates a recorder that forwards each call to all of `recorders`. Its level is the most detailed of theirs. */
 function combineRecorders(recorders: readonly RequestAudit[]): RequestAudit {
   const forAll = (notify: (recorder: RequestAudit) => void): void => {
     for (const recorder of recorders) notify(recorder);

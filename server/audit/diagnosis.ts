@@ -20,11 +20,15 @@ function annotatePaths(ctx: RequestContext, key: string, paths: readonly string[
   ctx.annotate?.(key, paths.slice(0, MAX_PATHS).join(", ").slice(0, MAX_LENGTH) + omittedSuffix);
 }
 
-/** Notes the unknown fields among the errors of strict decoding. */
+/**
+ * Adds an audit annotation that lists the unknown fields dropped from a custom object. Their paths are read from the
+ * strict decoding errors.
+ */
 export function notePrunedFields(ctx: RequestContext, schema: Kind["schema"], strictErrors: readonly string[]): void {
   if (schema.builtIn || !ctx.annotate) return;
   const paths = strictErrors.flatMap((error) => /^unknown field "(.*)"$/s.exec(error)?.[1] ?? []);
-  // Go clients send a null creationTimestamp in every embedded template, and no schema declares metadata's fields
+  // Metadata fields are not reported, because no schema declares them. That includes the null creationTimestamp that Go
+  // clients send in every embedded template.
   annotatePaths(
     ctx,
     PRUNED_FIELDS,
@@ -43,7 +47,10 @@ const hasNewValue = (sent: unknown, stored: unknown): boolean =>
     ? Object.entries(sent).some(([name, value]) => hasNewValue(value, fieldOf(stored, name)))
     : sent !== stored && (Boolean(sent) || stored !== undefined);
 
-/** Notes the status fields that a write to the main resource tries to change, if the kind has a status subresource. */
+/**
+ * Adds an audit annotation that lists the ignored status changes of a write. If a kind has a status subresource, writes
+ * to the main resource cannot change the status.
+ */
 export function noteIgnoredStatus(
   ctx: RequestContext,
   { kind, subresource }: RequestTarget,

@@ -3,7 +3,7 @@ import path from "node:path";
 import { escapeJsonControls } from "../../api/kinds/text.js";
 
 export interface LogFileOptions {
-  /** `-` is standard output. */
+  /** The path of the log file, or `-` for standard output. */
   readonly path: string;
   /**
    * In "batch" mode, requests do not wait for the disk. In "blocking" mode, each line is written before the response.
@@ -29,6 +29,7 @@ interface LogFile {
 const MAX_WAITING_BYTES = 64 * 1024 * 1024;
 const MEGABYTE = 1024 * 1024;
 const DAY_MS = 86_400_000;
+const STDOUT_FD = 1;
 
 /**
  * Opens a file to which lines are appended. Old files are named and kept like kube-apiserver's:
@@ -47,12 +48,12 @@ export async function openLogFile(options: LogFileOptions): Promise<LogFile> {
   // pino's writer, sonic-boom, keeps one write in flight and batches the lines that arrive meanwhile
   const { destination } = (await import("pino")).default;
   const stream = destination({
-    dest: isFile ? file : 1,
+    dest: isFile ? file : STDOUT_FD,
     sync: mode === "blocking",
     maxLength: MAX_WAITING_BYTES,
     mode: 0o600,
   });
-  // wait until the file is open, or a long first line would rotate it before being written to it
+  // Wait until the file is open. Otherwise, a long first line would trigger a rotation before the line is written.
   const opened = new Promise<void>((resolve) => stream.once("ready", resolve).once("error", () => resolve()));
   // Only the first error is reported, until the stream drains again.
   let hasReportedError = false;
@@ -109,14 +110,19 @@ function backupName(file: string, time: Date): string {
 async function removeOldBackups({ path: file, maxBackup, maxAge }: LogFileOptions, now: number): Promise<void> {
   const { dir, name, ext } = path.parse(file);
   const backups = (await readdir(dir || "."))
-    .filter((other) => other.startsWith(`${name}-`) && other.endsWith(ext))
-    .map((other) => ({ other, at: parseBackupTime(other.slice(name.length + 1, other.length - ext.length)) }))
-    .filter(({ at }) => !Number.isNaN(at))
-    .sort((a, b) => b.at - a.at);
-  const expired = backups.filter(
-    ({ at }, i) => (maxBackup > 0 && i >= maxBackup) || (maxAge > 0 && now - at > maxAge * DAY_MS),
-  );
-  for (const { other } of expired) await rm(path.join(dir, other), { force: true });
+    .filter((fileName) => fileName.startsWith(`${name}-`) && fileName.endsWith(ext))
+    .map((fileName) => {
+      const timestamp = fileName.slice(name.length + 1, fileName.length - ext.length);
+      return { fileName, rotatedAt: parseBackupTime(timestamp) };
+    })
+    .filter(({ rotatedAt }) => !Number.isNaN(rotatedAt))
+    .sort((a, b) => b.rotatedAt - a.rotatedAt);
+  const expired = backups.filter(({ rotatedAt }, index) => {
+    const isSurplus = maxBackup > 0 && index >= maxBackup;
+    const isTooOld = maxAge > 0 && now - rotatedAt > maxAge * DAY_MS;
+    return isSurplus || isTooOld;
+  });
+  for (const { fileName } of expired) await rm(path.join(dir, fileName), { force: true });
 }
 
 /** Reads the time in a file name: `2026-07-01T08-00-00.000`. */

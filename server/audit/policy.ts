@@ -18,7 +18,10 @@ export interface RequestAuditConfig {
   readonly omitManagedFields: boolean;
 }
 
-/** The attributes of a request; without a user when the request was refused before authentication. */
+/**
+ * The request attributes that audit rules match against. `user` is undefined if the request was refused before
+ * authentication.
+ */
 export type AuditAttributes =
   | AuthorizationAttributes
   | (Omit<AuthorizationAttributes, "user"> & { readonly user: undefined });

@@ -19,13 +19,16 @@ export interface AuditSink {
   now(): number;
 }
 
-/** The data of a request before authentication. */
+/** The details of a request that are known before it is authenticated. */
 export interface AuditRequest {
   readonly auditID: string;
   readonly requestURI: string;
   readonly sourceIPs: readonly string[];
   readonly userAgent: string;
-  /** The attributes and the API version of the request; without a user when it was refused before authentication. */
+  /**
+   * Returns the request's attributes and API version. `user` is undefined if the request was refused before
+   * authentication.
+   */
   getAttributes(user: UserInfo | undefined): { readonly attributes: AuditAttributes; readonly version: string };
 }
 
@@ -48,6 +51,9 @@ export class AuditRecorder implements AuditRecord {
   requestObject: string | undefined;
   responseObject: string | undefined;
   private readonly annotations: Record<string, string> = {};
+  /**
+   * The progress of the response: "open" until its headers are sent, and "ended" once no more events will be emitted.
+   */
   private state: "open" | "started" | "ended" = "open";
   stage: AuditStage = "RequestReceived";
   private stageTime = 0;
@@ -116,11 +122,12 @@ export class AuditRecorder implements AuditRecord {
     this.status = { ...(this.status ?? { metadata: {} }), code };
     const isAuthenticated = this.user !== undefined;
     this.state = isAuthenticated ? "started" : "ended";
+    // Only a long-running request stays open. An ordinary authenticated request is complete once its headers are sent.
     if (!isAuthenticated || this.isLongRunning) this.emit("ResponseStarted");
     else this.ended();
   }
 
-  /** The response has ended, or the client has disconnected. */
+  /** Called when the response has ended, or the client has disconnected. */
   ended(): void {
     if (this.state === "open") {
       this.status = { metadata: {}, status: "Success", message: "Connection closed early" };
@@ -131,6 +138,10 @@ export class AuditRecorder implements AuditRecord {
     this.emit("ResponseComplete");
   }
 
+  /**
+   * Stores the request's verb and object reference, then asks the sink's policy how to audit the request, and stores
+   * the result.
+   */
   private evaluatePolicy(user: UserInfo | undefined): RequestAuditConfig {
     const { attributes, version } = this.auditRequest.getAttributes(user);
     this.verb = attributes.verb;
@@ -185,7 +196,7 @@ export class AuditRecorder implements AuditRecord {
     return {
       kind: "Event",
       apiVersion: "audit.k8s.io/v1",
-      level: (this.config ?? this.evaluatePolicy(undefined)).level,
+      level: this.level,
       auditID: auditRequest.auditID,
       stage: this.stage,
       requestURI: auditRequest.requestURI,

@@ -15,8 +15,9 @@ const VERBS: Readonly<Record<string, string>> = {
 };
 
 /**
- * Computes the attributes of a request for authorizers. They come from the same path that the dispatcher uses, so both
- * always agree. Source: apiserver pkg/endpoints/request NewRequestInfo, pkg/endpoints/filters GetAuthorizerAttributes.
+ * Computes the attributes that authorizers check. It uses the same parsed path as the dispatcher, so the action that is
+ * authorized is the one that runs. Source: apiserver pkg/endpoints/request NewRequestInfo, pkg/endpoints/filters
+ * GetAuthorizerAttributes.
  */
 export function getAuthorizerAttributes(
   user: UserInfo,

@@ -36,8 +36,8 @@ export interface Authenticator {
   request(request: AuthenticationRequest): MaybePromise<UserInfo | undefined>;
   /**
    * Authenticates a bearer token for one of the audiences, which default to the API server's. Throws
-   * InvalidCredentialsError with upstream's message. A token that is empty up to its first space is anonymous, as in a
-   * header.
+   * InvalidCredentialsError with upstream's message. As in an Authorization header, a token that is empty or starts
+   * with a space counts as anonymous.
    */
   token(token: string, audiences: readonly string[]): MaybePromise<TokenAuthResult>;
 }
@@ -58,7 +58,10 @@ export type TokenAuthenticator = (
   audiences: readonly string[],
   annotate?: AuthenticationRequest["note"],
 ) => MaybePromise<TokenAuthResult | undefined>;
-/** Authenticates a whole request, for example by its client certificate. Fails like a TokenAuthenticator. */
+/**
+ * Authenticates a whole request, for example by its client certificate. Returns undefined if it recognizes no
+ * credentials, and throws InvalidCredentialsError for invalid ones.
+ */
 export type RequestAuthenticator = (request: AuthenticationRequest) => MaybePromise<UserInfo | undefined>;
 
 /** The API server's own audience, which is its issuer URL. */
@@ -131,7 +134,7 @@ export function createAuthenticator({
       if (bearerToken === undefined) return anonymous ? { user: ANONYMOUS, audiences } : rejectToken();
       return then(
         firstSuccess([rejectLoopbackToken, ...tokens], (authenticate) => authenticate(bearerToken, audiences)),
-        (result = rejectToken()) => ({ ...result, user: addAuthenticatedGroup(result.user) }),
+        (result) => (result ? { ...result, user: addAuthenticatedGroup(result.user) } : rejectToken()),
       );
     },
   };
@@ -146,7 +149,10 @@ const rejectLoopbackToken: TokenAuthenticator = rejectToken;
 
 const AUTHENTICATED = "system:authenticated";
 
-/** Source: authentication/group AuthenticatedGroupAdder. */
+/**
+ * Returns the user with the group `system:authenticated` added, unless the user is anonymous or unauthenticated.
+ * Source: authentication/group AuthenticatedGroupAdder.
+ */
 function addAuthenticatedGroup(user: UserInfo): UserInfo {
   const { name, groups } = user;
   if (name === ANONYMOUS.name || groups.includes(AUTHENTICATED) || groups.includes("system:unauthenticated"))
@@ -175,6 +181,7 @@ function catchInvalidCredentials<T>(
   }
 }
 
+/** Returns the message of an InvalidCredentialsError, and rethrows any other error. */
 function failureReason(error: unknown): string {
   if (error instanceof InvalidCredentialsError) return error.message;
   throw error;

@@ -26,11 +26,11 @@ export const isNonResourceRequest = (attributes: AuthorizationAttributes): attri
 
 export interface AuthorizationDecision {
   readonly allowed: boolean;
-  /** The reason, often "". The 403 contains the reason of a refusal. */
+  /** The reason for the decision, often "". If the request is denied, the reason is included in the 403 response. */
   readonly reason: string;
 }
 
-/** The rules that apply to a user, and errors while they were looked up. */
+/** The rules that apply to a user, and any errors that occurred while looking them up. */
 export interface UserRules {
   readonly rules: readonly PolicyRule[];
   readonly errors: readonly string[];
@@ -41,7 +41,7 @@ export interface Authorizer {
   authorize(attributes: AuthorizationAttributes): AuthorizationDecision;
   /** Returns the rules for a user in a namespace, cluster-wide ones included. */
   rulesFor(user: UserInfo, namespace: string): UserRules;
-  /** Returns an authorizer that reads roles from `view`. Absent if roles do not matter. */
+  /** Returns an authorizer that reads roles from `view`. Authorizers that use no roles omit this method. */
   on?(view: StoreView): Authorizer;
 }
 
@@ -64,7 +64,8 @@ export const ALWAYS_ALLOW: Authorizer = {
 };
 
 /**
- * Allows the privileged group everything before the inner authorizer is asked. Source: pkg/kubeapiserver/authorizer.
+ * Wraps an authorizer so that members of `system:masters` are always allowed, without asking `inner`. Source:
+ * pkg/kubeapiserver/authorizer.
  */
 export const withPrivileged = (inner: Authorizer): Authorizer => ({
   authorize: (attributes) => (isPrivileged(attributes.user) ? ALLOWED : inner.authorize(attributes)),

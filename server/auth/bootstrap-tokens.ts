@@ -9,7 +9,10 @@ import {
 import type { TokenAuthenticator } from "./authenticator.js";
 import type { ObjectFinder } from "./serviceaccounts/claims.js";
 
-/** Bootstrap tokens are valid only for the API server's audiences. */
+/**
+ * Creates an authenticator that checks a bootstrap token against its Secret. Such tokens are valid only for the API
+ * server's audiences.
+ */
 export const bootstrapTokenAuthenticator =
   (find: ObjectFinder, apiAudiences: readonly string[], now: () => number): TokenAuthenticator =>
   (text, requestedAudiences) => {

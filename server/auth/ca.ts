@@ -97,7 +97,7 @@ function generateKey(): { readonly key: string; readonly privateKey: KeyObject; 
   return { key: privateKey.export({ type: "pkcs8", format: "pem" }) as string, privateKey, publicKey };
 }
 
-/** Writes an authority's certificate, as PEM. It is valid from one hour ago, because clocks differ. */
+/** Creates a self-signed CA certificate, as PEM. It is backdated by one hour to allow for clock skew. */
 function createAuthorityCertificate(
   key: KeyObject,
   { name, keyId }: Pick<Issuer, "name" | "keyId">,

@@ -26,7 +26,7 @@ interface CertificateFields {
 export interface Issuer {
   /** The subject in the authority's own certificate. */
   readonly name: Buffer;
-  /** Empty if the authority has none. */
+  /** The CA's subject key identifier, or an empty buffer if its certificate has none. */
   readonly keyId: Buffer;
   readonly notAfter: Date;
 }

@@ -50,8 +50,8 @@ function percentDecode(text: string): string {
 }
 
 /**
- * Connects to `target` through `proxy`, as if directly. For forwarded requests it connects only to the proxy. `open`
- * connects to the proxy. Throws errors with Go's message.
+ * Opens a tunnel to `target` through `proxy`. If the proxy forwards the request instead (see `isForwarded`), returns
+ * the plain connection to the proxy. Errors use Go's wording.
  */
 export async function connectThrough(
   proxy: URL,

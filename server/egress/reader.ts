@@ -6,7 +6,10 @@ export class ProxyResponseReader {
   #error: Error | undefined;
   readonly #timer: NodeJS.Timeout;
   readonly #onReadable = (): void => this.#wake();
-  /** The `close` event passes a boolean instead of an error. */
+  /**
+   * Records why the connection ended, and wakes the pending read. The `close` event passes a boolean instead of an
+   * error.
+   */
   readonly #end = (error?: Error | boolean): void => {
     this.#error ??= error instanceof Error ? error : new Error("EOF");
     this.#wake();

@@ -13,7 +13,10 @@ export interface EgressTarget {
   readonly port: number;
 }
 
-/** Returns the proxy for a request, or undefined for a direct connection. Throws if the environment is untrusted. */
+/**
+ * Returns the proxy for a request, or undefined for a direct connection. Throws if HTTP_PROXY would be used in a CGI
+ * environment, where clients can set it.
+ */
 export type FindProxy = (target: EgressTarget) => URL | undefined;
 
 type NoProxyMatcher = (host: string, port: string, ip: ParsedIP | undefined) => boolean;
@@ -29,7 +32,7 @@ export function proxyFromEnvironment(env: NodeJS.ProcessEnv): FindProxy {
   return ({ protocol, host, port }) => {
     const proxy = proxies[protocol];
     if (!proxy) return undefined;
-    // in a CGI program, HTTP_PROXY contains the client's header `Proxy`
+    // A CGI server copies the client's `Proxy` header into HTTP_PROXY, so the variable cannot be trusted there.
     if (protocol === "http:" && env.REQUEST_METHOD)
       throw new Error("refusing to use HTTP_PROXY value in CGI environment; see golang.org/s/cgihttpproxy");
     const ip = parseHostAddress(host);
@@ -49,14 +52,15 @@ function parseProxyUrl(text: string): URL | undefined {
 
 function parseNoProxy(list: string): readonly NoProxyMatcher[] {
   const entries = list.split(",").map((entry) => entry.trim().toLowerCase());
-  // a star makes all other entries meaningless, even invalid ones
+  // The entry `*` disables the proxy for all hosts, so the other entries are not parsed.
   return entries.includes("*") ? [() => true] : entries.flatMap((entry) => parseNoProxyEntry(entry) ?? []);
 }
 
 function parseNoProxyEntry(entry: string): NoProxyMatcher | undefined {
   const network = parseCIDRSloppy(entry);
   if (network && !network.ip.leadingZeros) {
-    // an IPv6 network contains no IPv4 addresses, and the other way round
+    // An IPv4-mapped IPv6 network, such as ::ffff:10.0.0.0/104, counts as IPv4. A network matches only addresses of its
+    // own family.
     const is4 = network.bits === 32 || (network.ip.is4 && network.prefix >= 96);
     return (_host, _port, ip) => ip?.is4 === is4 && cidrContains(network, ip);
   }

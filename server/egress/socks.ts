@@ -31,7 +31,7 @@ const REPLY_ERRORS = [
   "address type not supported",
 ];
 
-/** Resolves when the proxy has connected to `host`. The proxy resolves the name. */
+/** Asks a SOCKS5 proxy to connect to `host`, and waits until it has. The host name is looked up by the proxy. */
 export async function socksHandshake(
   socket: Duplex,
   reader: ProxyResponseReader,

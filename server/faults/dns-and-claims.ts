@@ -44,6 +44,7 @@ export interface ClaimFaultOptions extends HowOften, OnlyFault<"claim"> {
   readonly message?: string;
 }
 
+/** Compiles patterns into a function that matches any of them. If `wanted` is undefined, everything matches. */
 const anyOf = (
   wanted: OneOrMore<string> | undefined,
   compile: (text: string) => (text: string) => boolean,
@@ -53,6 +54,9 @@ const anyOf = (
   return (text) => patterns.some((matches) => matches(text));
 };
 
+/**
+ * Compiles a DNS name pattern, which may start or end with `*`. The pattern is lowercased, and loses its trailing dot.
+ */
 function namePattern(text: string): (name: string) => boolean {
   const wanted = text.toLowerCase().replace(/\.$/, "");
   if (!wanted.startsWith("*") || wanted === "*") return compilePattern(wanted);
@@ -87,11 +91,11 @@ export function claimRule(fault: ClaimFaultOptions): FaultRule<ClaimReference, s
   if (!operations.includes(operation)) throw invalidFault(`operation must be ${oneOf(operations)}`);
   if ("message" in input && typeof input.message !== "string") throw invalidFault("message must be a string");
   checkFrequency(fault);
-  const name = anyOf(fault.claim, compilePattern);
-  const namespace = anyOf(fault.namespace, compilePattern);
+  const matchesName = anyOf(fault.claim, compilePattern);
+  const matchesNamespace = anyOf(fault.namespace, compilePattern);
   return {
     ...fault,
     effect: fault.message ?? CLAIM_ERRORS[operation],
-    matches: (claim) => claim.operation === operation && name(claim.name) && namespace(claim.namespace),
+    matches: (claim) => claim.operation === operation && matchesName(claim.name) && matchesNamespace(claim.namespace),
   };
 }

@@ -14,7 +14,10 @@ import {
 import type { ErrorFault } from "./options.js";
 import type { Selectable } from "./selection.js";
 
-/** An error that is not a Status, as some filters before the API return it. */
+/**
+ * An error response whose body is plain text instead of a Status. Some of kube-apiserver's request filters respond this
+ * way.
+ */
 interface PlainTextError {
   readonly code: number;
   readonly text: string;
@@ -40,7 +43,7 @@ const REASONS: Readonly<Record<number, string>> = {
   504: "Timeout",
 };
 
-/** Builds the error for the client. */
+/** Builds the error response that an injected fault sends to the client. */
 export function createFaultError(
   { error: code, reason, message, retryAfter }: ErrorFault,
   request: Selectable,

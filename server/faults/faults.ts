@@ -10,7 +10,7 @@ export interface FaultRule<Target, Effect> {
   readonly chance?: number;
 }
 
-/** A fault that was chosen. */
+/** The result of a fault being triggered, for example by a request. */
 export interface FaultHit<Effect> {
   readonly id: string;
   readonly effect: Effect;
@@ -18,7 +18,7 @@ export interface FaultHit<Effect> {
   undo(): void;
 }
 
-/** How often a fault has hit. It remains after the fault has ended. */
+/** Counts how often a fault has been triggered. The count can still be read after the fault has ended. */
 export interface HitCount {
   readonly hits: number;
 }
@@ -66,7 +66,10 @@ export class Faults<Target, Effect> {
     return this.entries.delete(id);
   }
 
-  /** Returns the first fault that hits the target. With `onlyId`, considers just the fault with that ID. */
+  /**
+   * Finds the first fault that the target triggers, and counts the hit. With `onlyId`, considers just the fault with
+   * that ID.
+   */
   choose(target: Target, onlyId?: string): FaultHit<Effect> | undefined {
     for (const entry of this.entries.values()) {
       if ((onlyId === undefined || onlyId === entry.id) && this.shouldTrigger(entry, target)) {
@@ -80,11 +83,12 @@ export class Faults<Target, Effect> {
   private adjustHits(entry: FaultEntry<Target, Effect>, delta: 1 | -1): void {
     const wasExhausted = isExhausted(entry);
     entry.hits += delta;
-    // a fault that was removed in the meantime no longer counts
+    // If the fault has been removed since the hit, `activeCount` already excludes it and must not change.
     if (wasExhausted !== isExhausted(entry) && this.entries.get(entry.id) === entry)
       this.active += wasExhausted ? 1 : -1;
   }
 
+  /** Decides whether the target triggers the fault. A match first uses up one of the fault's remaining skips. */
   private shouldTrigger(entry: FaultEntry<Target, Effect>, target: Target): boolean {
     const { skip = 0, chance = 1 } = entry.rule;
     if (isExhausted(entry) || !entry.rule.matches(target)) return false;

@@ -25,7 +25,7 @@ interface FaultType {
     readonly values?: readonly string[];
     /** The verbs that this fault type can affect. Default: all. */
     readonly verbs?: readonly RequestVerb[];
-    /** Whether it can be combined with `delay` and `committed`. */
+    /** Whether this fault type can be combined with the options `delay` and `committed`. */
     readonly deferrable?: boolean;
   };
 }
@@ -216,7 +216,7 @@ export function parseDelay(delay: number | string): number {
   try {
     ms = typeof delay === "string" ? parseDuration(delay) : delay;
   } catch {
-    // the error is thrown below
+    // `ms` stays NaN, so the range check below throws.
   }
   if (!(ms >= 0 && ms <= MAX_DELAY_MS))
     throw invalidFault("delay must be milliseconds, or a duration such as 500ms, 2s or 1m30s; a day at most");
@@ -227,6 +227,7 @@ export function parseDelay(delay: number | string): number {
 export const typesOf = (fault: RequestFault): FaultTypeName[] =>
   REQUEST_FAULT_TYPES.filter((name) => fault[name] !== undefined);
 
+/** Returns the verbs that a fault of this type is able to affect. */
 function possibleVerbs(fault: RequestFault): readonly RequestVerb[] {
   const limited = typesOf(fault).flatMap((name) => FAULT_TYPES[name].request?.verbs ?? []);
   if (limited.length > 0) return limited;

@@ -5,7 +5,7 @@ import { compileRequestSelection, type Selectable } from "./selection.js";
 
 /** A request that a fault may hit. */
 export interface FaultTarget extends Selectable {
-  /** Whether the request accepts cached data: it has a resourceVersion. */
+  /** Whether the request may be served from cached data, because it has a resourceVersion. */
   readonly cached?: boolean;
   /** Whether the request comes from an in-process component. Only faults that name a user apply to such requests. */
   readonly own?: boolean;
@@ -66,7 +66,10 @@ export class RequestFaults {
     return this.faults.choose(target);
   }
 
-  /** Registers a new watch, which `triggered` may have hit. Returns a function to call when the watch has ended. */
+  /**
+   * Registers a new watch, and applies the fault that its request triggered, if any. Returns a function to call when
+   * the watch has ended.
+   */
   registerWatch(watch: OpenWatch, triggered?: TriggeredRequestFault): () => void {
     this.watches.add(watch);
     if (triggered) watch.applyFault(triggered);
@@ -83,19 +86,21 @@ function compileFaultRule(
 ): FaultRule<FaultTarget, AddedFault> {
   const { times, skip, chance, user, stale } = fault;
   const matches = compileRequestSelection({ ...fault, verb: defaultVerbs(fault) }, kinds);
+  const affectsInProcessRequests = user !== undefined && stale === undefined;
   return {
     times,
     skip,
     chance,
     effect: { fault, revision },
-    matches: (target) =>
-      (!target.own || (user !== undefined && stale === undefined)) &&
-      (stale !== "cached" || target.cached === true) &&
-      matches(target),
+    matches: (target) => {
+      if (target.own && !affectsInProcessRequests) return false;
+      if (stale === "cached" && !target.cached) return false;
+      return matches(target);
+    },
   };
 }
 
-/** The annotation in audit events. */
+/** The audit annotation that names the fault that a request triggered. */
 export const FAULT_ANNOTATION = "mockube.dev/fault";
 
 /** Describes a triggered fault, as in `fault-1: error 504, committed`. */

@@ -15,7 +15,7 @@ export interface ServedKinds {
 
 export interface RequestedResource {
   readonly group: string;
-  /** Absent if it is unknown. */
+  /** The API version of the request, if known. */
   readonly version?: string;
   readonly resource: string;
   readonly subresource: string;
@@ -38,9 +38,9 @@ const splitGroup = (resourceName: string): readonly [string, string | undefined]
 /** Matches a resource by its plural name, which may end with a wildcard. */
 function matchPlural(resourceName: string): ResourceMatcher {
   const [name, qualifier] = splitGroup(resourceName);
-  const resource = compilePattern(name);
-  const group = qualifier === undefined ? () => true : compilePattern(qualifier);
-  return (request) => resource(request.resource) && group(request.group);
+  const matchesResource = compilePattern(name);
+  const matchesGroup = qualifier === undefined ? () => true : compilePattern(qualifier);
+  return (request) => matchesResource(request.resource) && matchesGroup(request.group);
 }
 
 /** Matches a resource name as kubectl resolves it. A name without a group matches in every group. */
@@ -49,15 +49,15 @@ function matchKubectlName(resourceName: string, servedKinds: ServedKinds): Resou
   let resolvedAgainst: readonly Kind[] | undefined;
   let kind: Kind | undefined;
   return ({ group, version, resource }) => {
+    // Resolve the name again whenever the served kinds change, which replaces the array.
     if (resolvedAgainst !== servedKinds.all) {
       resolvedAgainst = servedKinds.all;
       kind = kindNamed(resolvedAgainst, resourceName);
     }
     if (kind?.resource !== resource) return false;
-    return (
-      qualifier === undefined ||
-      (group === kind.group && (qualifier === kind.group || version === undefined || version === kind.version))
-    );
+    if (qualifier === undefined) return true;
+    const isQualifiedByGroupOnly = qualifier === kind.group;
+    return group === kind.group && (isQualifiedByGroupOnly || version === undefined || version === kind.version);
   };
 }
 
@@ -66,8 +66,8 @@ export function compileResourceMatcher(text: string, servedKinds: ServedKinds): 
   const [resourceName, subresourceName] = splitSubresource(text);
   const byPlural = matchPlural(resourceName);
   const matchesAlias = resourceName.endsWith("*") ? () => false : matchKubectlName(resourceName, servedKinds);
-  const subresource = subresourceName === undefined ? () => true : compilePattern(subresourceName);
-  return (request) => subresource(request.subresource) && (byPlural(request) || matchesAlias(request));
+  const matchesSubresource = subresourceName === undefined ? () => true : compilePattern(subresourceName);
+  return (request) => matchesSubresource(request.subresource) && (byPlural(request) || matchesAlias(request));
 }
 
 const subresourcesOf = ({ status, scale, views = [], connect = [] }: Kind): string[] => [
@@ -90,9 +90,11 @@ function suggestBuiltIn(kinds: readonly Kind[], resourceName: string): string | 
   const group = qualifier.replace(/^v\d\w*\.?/, "");
   const withGroup = (found: string, groupName: string): string => (groupName ? `${found}.${groupName}` : found);
   const inGroup = builtInKinds.filter((kind) => kind.group === group);
-  // the group of a CustomResourceDefinition must have a dot, so a group without one is built in
+  // A CRD's group always contains a dot. Without a dot, the user must mean a built-in kind, so suggest the nearest
+  // name. With one, only correct typos.
   const found = group.includes(".") ? correctTypo(name, namesOf(inGroup)) : nearest(name, namesOf(inGroup));
   if (found !== undefined) return withGroup(found, group);
+  // The name may be right and the group wrong, so look for the name in other groups.
   const sameName = builtInKinds.filter(({ resource, singular }) => [resource, singular].includes(name));
   const similar =
     sameName.find((kind) => correctTypo(group, [kind.group]) !== undefined) ??
@@ -114,8 +116,8 @@ function checkResourceName(resourceName: string, kinds: readonly Kind[]): void {
 }
 
 /**
- * Throws a 400 for a misspelled built-in kind, and for a subresource that it does not have: no request would ever
- * match.
+ * Throws a 400 if `text` is a misspelled built-in resource, or names a subresource that the resource lacks. Such a
+ * pattern would never match a request.
  */
 export function checkResource(text: string, { all }: ServedKinds): void {
   const [resourceName, subresourceName] = splitSubresource(text);
@@ -135,7 +137,10 @@ export function checkResource(text: string, { all }: ServedKinds): void {
   );
 }
 
-/** Throws a 400 for a misspelled subresource. Aggregated APIs may have any other subresource. */
+/**
+ * Throws a 400 if `text` looks like a typo of a known subresource. Other unknown names are allowed, because aggregated
+ * APIs can define their own.
+ */
 export function checkSubresource(text: string, { all }: ServedKinds): void {
   const names = new Set(all.flatMap(subresourcesOf));
   const suggestion = text === "" || text.endsWith("*") || names.has(text) ? undefined : correctTypo(text, names);

@@ -57,7 +57,7 @@ export type Selectable = Pick<ResourceAttributes, "verb" | "namespace" | "name">
 
 type RequestMatcher = (request: Selectable) => boolean;
 
-/** Compiles a selection. */
+/** Compiles a selection into a function that tests whether a request matches all of its fields. */
 export function compileRequestSelection(
   { verb, resource, subresource, namespace, name, user }: RequestSelection,
   kinds: ServedKinds,

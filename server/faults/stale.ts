@@ -13,8 +13,8 @@ interface StaleStore extends Store {
 }
 
 /**
- * Creates a store whose reads and watches stay at a revision, or at the oldest one that is available. Writes go to the
- * current state.
+ * Creates a view of the store whose reads and watches are frozen at `revision`. If that revision is compacted, the
+ * oldest available one is used. Writes go to the current state.
  */
 export function createStaleStore(store: Store, revision: number): StaleStore {
   const pausedWatches = new Set<() => void>();

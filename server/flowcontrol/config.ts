@@ -58,7 +58,10 @@ function decodeWithMandatory<S>(
 
 const NO_DEMAND: SeatDemand = { peak: 0, smoothed: 0 };
 
-/** Computes the seats of each level from the demands, by level name. A missing level has no demand. */
+/**
+ * Divides the server's seats among the priority levels according to their demand. Both maps and the result are keyed by
+ * level name. A level that is absent from `demands` counts as idle.
+ */
 export function computeSeats(
   levels: FlowConfig["levels"],
   demands: ReadonlyMap<string, SeatDemand>,

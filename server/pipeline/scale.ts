@@ -62,15 +62,16 @@ interface ScaleChange {
    * list the owners of the replicas field.
    */
   next(scale: ApiObject, services: DecisionServices): ApiObject;
-  /** Whether the change is an apply, which updates the managers itself. */
+  /** Whether the change is a server-side apply, in which case the new Scale already has updated managedFields. */
   readonly applied: boolean;
-  /** The preconditions of a PUT. */
+  /** For a PUT, the UID that the object must have. */
   readonly uid?: string;
 }
 
 /**
- * Writes through /scale. The rules for the object's resourceVersion and UID apply to the Scale's metadata; the
- * ownership of the replicas is copied into the Scale and back. Source: scaleUpdatedObjectInfo.UpdatedObject.
+ * Updates an object's replicas through its /scale subresource. The Scale's resourceVersion and UID act as preconditions
+ * on the object. The managedFields entries for the replicas are copied to the Scale before the change, and back
+ * afterwards. Source: scaleUpdatedObjectInfo.UpdatedObject.
  */
 export async function writeScale(
   services: Services,
@@ -112,7 +113,8 @@ export async function writeScale(
       attempt.admission.admit(attributes, ctx, attempt);
       dedupOwnerReferences(scale, ctx, true);
       const replicas = scale.spec?.replicas ?? 0;
-      // the Scale of a custom kind is not validated: the object is, with the path of its own field
+      // Only the Scale of a built-in kind is validated here. A custom object is validated later as a whole, so errors
+      // name its own replicas field.
       if (kind.schema.builtIn) {
         const errors = collectErrors(() => validateScale(scale, services.kinds.release));
         if (errors.length > 0) throw invalid(SCALE_KIND, target.name, errors);
@@ -125,12 +127,13 @@ export async function writeScale(
           `Precondition failed: UID in precondition: ${uid}, UID in object meta: ${live.metadata.uid}`,
         );
       const object = cloneJson(live);
-      // updates of custom kinds usually need a resourceVersion, but not here: upstream uses the current one
+      // An update of a custom object requires a resourceVersion. If the Scale has none, use the current one, as
+      // upstream does.
       object.metadata.resourceVersion =
         scale.metadata.resourceVersion || (kind.schema.builtIn ? undefined : live.metadata.resourceVersion);
       kind.scale?.setReplicas(object, replicas);
-      // setting the replicas may create their parent field, which upstream defaults when it reads the object from
-      // storage
+      // Setting the replicas may have created their parent field. Apply that field's defaults, as upstream does when it
+      // reads the object from storage.
       if (!kind.schema.builtIn) kind.readBack?.(object);
       object.metadata.managedFields = fromScaleManagedFields(
         live.metadata.managedFields,
@@ -149,7 +152,7 @@ const withoutManagers = (scale: Scale): Scale => ({
   metadata: { ...scale.metadata, managedFields: undefined },
 });
 
-/** PUT of a Scale, whose body is validated before the object is read. */
+/** Handles PUT on /scale. The name and namespace in the body are checked before the object is read. */
 export function putScale(
   services: Services,
   ctx: RequestContext,
@@ -164,9 +167,9 @@ export function putScale(
 }
 
 /**
- * Upstream fails to convert the Scale of a custom kind. A write to unowned replicas therefore leaves them unowned, and
- * an apply fails if they are unowned or change. Source: managedfields skipNonAppliedManager,
- * structuredMergeManager.Apply; observed with 1.36.3.
+ * Formats the error that upstream reports because it cannot convert the Scale of a custom kind. An apply fails with
+ * this error if the replicas have no owner, or if it changes them. Other writes succeed, but leave unowned replicas
+ * unowned. Source: managedfields skipNonAppliedManager, structuredMergeManager.Apply; observed with 1.36.3.
  */
 export const conversionErrorText = (which: "live" | "new", object = "/"): string =>
   `failed to convert ${which} object (${object}; autoscaling/v1, Kind=Scale) to proper version: request to convert CR to an invalid group/version: autoscaling/v1`;

@@ -18,8 +18,8 @@ const MAX_MESSAGE = 2 * 1024 * 1024;
 const MEASURE_THRESHOLD = 1024 * 1024;
 
 /**
- * Above this size, an object is first measured without its managedFields. That usually fails already, which saves a
- * slow second measurement.
+ * An object above this size is first measured without its managedFields. It is usually too large even then, which saves
+ * the slow measurement of the full object.
  */
 const FAR_TOO_LARGE = 2 * MAX_REQUEST;
 
@@ -40,20 +40,21 @@ const varintBytes = (value: number): number => (value < 0x80 ? 1 : 1 + varintByt
 const fieldBytes = (content: number): number => 1 + varintBytes(content) + content;
 
 /**
- * Computes the size of the TxnRequest that stores a value if the key still has this revision (0: no such key). Source:
- * etcd client/v3/kubernetes OptimisticPut.
+ * Computes the size of the etcd TxnRequest that writes a value. The request succeeds only if the key is still at
+ * `revision`, which is 0 for a new key. Source: etcd client/v3/kubernetes OptimisticPut.
  */
 function transactionBytes(key: string, valueBytes: number, revision: number): number {
   const keyField = fieldBytes(Buffer.byteLength(key));
   // The Compare message: its target (2 bytes), the key, and the revision with its tag.
   const compare = fieldBytes(2 + keyField + 1 + varintBytes(revision));
   const put = fieldBytes(fieldBytes(keyField + fieldBytes(valueBytes)));
-  // a failed update reads the current value, a failed create does not
-  return compare + put + (revision > 0 ? fieldBytes(fieldBytes(keyField)) : 0);
+  // The transaction for an update also has a failure branch, which reads the key. The one for a create has none.
+  const readOnFailure = revision > 0 ? fieldBytes(fieldBytes(keyField)) : 0;
+  return compare + put + readOnFailure;
 }
 
 /**
- * The size of the header with the request's ID, and of the message around the transaction. Source:
+ * The bytes that etcd adds to a transaction: a header with the request's ID, and the enclosing Raft message. Source:
  * etcdserver.processInternalRaftRequestOnce.
  */
 const RAFT_BYTES = 18;
@@ -81,8 +82,8 @@ function checkObjectSize(
 }
 
 /**
- * Encodes an object for storage, or throws if it exceeds etcd's limit even without managedFields
- * (handlers.isTooLargeError). `previous` is the replaced revision, or 0.
+ * Encodes an object for storage. If it exceeds etcd's limit, drops its managedFields, and throws if it is still too
+ * large (handlers.isTooLargeError). `previousRevision` is 0 for a new object.
  */
 export function encodeWithinLimit(
   kind: Kind,
@@ -92,7 +93,8 @@ export function encodeWithinLimit(
   previous: number,
 ): EncodedValue {
   const full = encodeAt(object, revision, kind.schema);
-  // a character has at most three bytes
+  // Each character takes at most three bytes in UTF-8, so a text this short is below the threshold without counting its
+  // bytes.
   if (full.bytes.length * 3 < MEASURE_THRESHOLD) return full;
   const size = Buffer.byteLength(full.bytes);
   const withoutManagers = { ...object, metadata: { ...object.metadata, managedFields: undefined } };
@@ -100,7 +102,8 @@ export function encodeWithinLimit(
     const sizeError = checkObjectSize(kind, key, withoutManagers, size, previous);
     if (sizeError) throw sizeError;
   }
-  if (!checkObjectSize(kind, key, object, size, previous)) return full;
+  const fits = checkObjectSize(kind, key, object, size, previous) === undefined;
+  if (fits) return full;
   const encoded = encodeAt(withoutManagers, revision, kind.schema);
   const error = checkObjectSize(kind, key, withoutManagers, Buffer.byteLength(encoded.bytes), previous);
   if (error) throw error;

@@ -28,11 +28,11 @@ export function getSubresourceView(kind: Kind, subresource: string): ViewSubreso
 }
 
 /** Whether the kind has this subresource; "" is the object itself. */
-export const hasSubresource = (kind: Kind, name: string): boolean =>
-  name === "" ||
-  (name === "scale"
-    ? kind.scale !== undefined
-    : getSubresourceView(kind, name) !== undefined || kind.connect?.some((item) => item.name === name) === true);
+export function hasSubresource(kind: Kind, name: string): boolean {
+  if (name === "") return true;
+  if (name === "scale") return kind.scale !== undefined;
+  return getSubresourceView(kind, name) !== undefined || (kind.connect ?? []).some((item) => item.name === name);
+}
 
 const plainStatus: ViewSubresource<Unstructured> = {
   name: "status",
@@ -48,11 +48,14 @@ const OUTSIDE_SPEC = new Set(["apiVersion", "kind", "metadata", "status"]);
 const STATUS = [["status"]];
 const SPEC = [["spec"]];
 
-/** Returns the fields that a strategy resets in a write, so that its manager does not own them. */
+/**
+ * Returns the fields that a write to this subresource cannot change. The writer's field manager gets no ownership of
+ * them.
+ */
 export function getFieldRules(kind: Kind, subresource: string): FieldRules {
   if (subresource === "") return { resetFields: kind.resetFields ?? (kind.status ? STATUS : undefined) };
   const view = getSubresourceView(kind, subresource);
-  // the status of custom objects cannot change metadata
+  // For a custom object, a write to /status cannot change the metadata either.
   const resetByStatus = kind.schema.builtIn ? SPEC : SPEC_AND_METADATA;
   const reset = subresource === "status" ? resetByStatus : undefined;
   return { resetFields: view?.resetFields ?? reset };
@@ -64,6 +67,7 @@ export function prepareForCreate(kind: Kind, object: SpecAndStatus, ctx: Prepare
   else if (kind.status) object.status = undefined;
 }
 
+/** Resets the fields that this update may not change, and increments the generation if the kind's rule requires it. */
 export function prepareForUpdate(
   kind: Kind,
   subresource: string,
@@ -96,7 +100,8 @@ function shareUnchanged(object: Unstructured, old: Unstructured): void {
 function sameOutsideMetadataAndStatus(kind: Kind, object: Unstructured, old: Unstructured): boolean {
   const names = [...new Set([...Object.keys(object), ...Object.keys(old)])].filter((name) => !OUTSIDE_SPEC.has(name));
   if (names.every((name) => sameJson(object[name], old[name]))) return true;
-  // empty lists and maps are dropped in storage, but empty structs are kept. Only the schema tells them apart
+  // If the objects differ only in empty values, the schema must decide, because storage drops empty lists and maps but
+  // keeps empty structs.
   if (!names.every((name) => equalIgnoringEmpty(object[name], old[name]))) return false;
   const stored: Unstructured = canonicalize(kind, object);
   return names.every((name) => sameJson(stored[name], old[name]));
@@ -125,9 +130,9 @@ function collectCreateErrors(
     return errors.length ? errors : validateObjectMeta(object.metadata, kind.namespaced, nameIsPathSegment, "metadata");
   }
   const { validateName } = kind;
-  const name: NameRule = validateName ? (text, prefix) => validateName(text, prefix, object) : nameIsDNSSubdomain;
+  const nameRule: NameRule = validateName ? (text, prefix) => validateName(text, prefix, object) : nameIsDNSSubdomain;
   const validate = kind.metadataRules === "plain" ? validateObjectMeta : validateKubeObjectMeta;
-  const found = [...hookErrors, ...validate(object.metadata, kind.namespaced, name, "metadata")];
+  const found = [...hookErrors, ...validate(object.metadata, kind.namespaced, nameRule, "metadata")];
   const errors = [...found, ...(kind.validate?.(object, release, found) ?? [])];
   return errors.length ? errors : validateNamesAgain(object.metadata);
 }

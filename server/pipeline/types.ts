@@ -22,7 +22,7 @@ export interface ReadServices {
   readonly admission: Admission;
   readonly resources: ResourceHooks;
   readonly authorizer: Authorizer;
-  /** The user and audiences of a token. May need a webhook: call it within `callExternal`. */
+  /** Authenticates a bearer token. This may call a webhook, so use it only within `callExternal`. */
   readonly authenticateToken: Authenticator["token"];
   /** Milliseconds since the epoch, from the cluster's clock. */
   now(): number;
@@ -47,7 +47,10 @@ export interface Services extends ReadServices {
   readonly checkCapacity?: (key: string) => void;
   /** Worker threads for expensive writes. If absent, all writes run on the main thread. */
   readonly replicas?: PipelineReplicas;
-  /** Waits for a webhook or another server while holding a flow control seat. If absent, waits are not limited. */
+  /**
+   * Wraps a request's wait for a webhook or another server, so that flow control can limit how many requests wait at
+   * once. If absent, there is no limit.
+   */
   readonly waitExternal?: <T>(wait: () => Promise<T>) => Promise<T>;
 }
 
@@ -71,7 +74,10 @@ export interface PipelineReplicas {
   isLarge(entry: KeyValue): boolean;
   /** Whether writing this object would noticeably delay other requests. */
   isLargeObject(object: unknown): boolean;
-  /** Resolves with the object's type and metadata, or with the whole object. Rejects with an ApiError. */
+  /**
+   * Runs a write in a replica. Resolves to the whole object if `isWhole` is set, and otherwise to at least its type and
+   * metadata. Rejects with an ApiError.
+   */
   write(write: OffloadedWrite): Promise<ApiObject>;
 }
 
@@ -94,7 +100,9 @@ export interface ExternalCall<T = unknown> {
    * The cache key. It covers everything that the result depends on, because the state may change while a write waits.
    */
   readonly text: string;
-  /** Applies its own timeout. Its error is thrown by `callExternal`. */
+  /**
+   * Makes the call. The implementation must enforce its own timeout. If it rejects, `callExternal` throws the error.
+   */
   run(): Promise<T>;
 }
 

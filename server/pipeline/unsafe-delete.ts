@@ -34,7 +34,7 @@ export function rejectUnsafeDelete(
   ctx.annotate?.("apiserver.k8s.io/unsafe-delete-ignore-read-error", "");
   const { kind, namespace, name } = target;
   const resource = resourceName(kind);
-  // upstream wraps the storage of these resources, which hides the deleter
+  // Upstream wraps the storage of RBAC resources and Namespaces, and the wrappers do not support unsafe deletion.
   if (kind.group === "rbac.authorization.k8s.io" || (kind.group === "" && kind.resource === "namespaces"))
     throw internalError(`no unsafe deleter provided, can not honor ${UNSAFE_DELETE}`);
   const { allowed, reason = "" } = services.authorizer.authorize({

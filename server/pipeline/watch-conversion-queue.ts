@@ -47,7 +47,10 @@ export class WatchConversionQueue {
     this.#steps.length = 0;
   }
 
-  /** Runs synchronously as long as no step has to wait. */
+  /**
+   * Runs the queued steps in order, and retries a step until its conversion succeeds. Stays synchronous until a step
+   * has to wait.
+   */
   async #work(): Promise<void> {
     this.#busy = true;
     let backoffMs = INITIAL_BACKOFF_MS;

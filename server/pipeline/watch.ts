@@ -27,8 +27,8 @@ export interface WatchParameters {
  */
 export interface WatchSink {
   /**
-   * The initial state is a lazy iterable; later events are arrays. Unselected objects yield `undefined`, so that the
-   * consumer can pause between them.
+   * Receives a batch of events. The initial state comes as a lazy iterable, and later events as arrays. The iterable
+   * yields `undefined` for each unselected object, so that the consumer can also pause while objects are being skipped.
    */
   items(items: Iterable<WatchItem | undefined>): void;
   /** Signals that the initial state at `revision` has been sent. Called only if the client requested it. */
@@ -133,7 +133,10 @@ function deliver(kind: Kind, selection: Selection, events: readonly StoreEvent[]
   if (items.length) sink.items(items);
 }
 
-/** Returns the entries that need to be converted. */
+/**
+ * Returns the entries that must be converted before the events are delivered. A watch with a selector also needs each
+ * object's previous state.
+ */
 const entriesToConvert = (events: readonly StoreEvent[], selection: Selection): KeyValue[] =>
   events.flatMap(({ entry, previous }) => (selection.everything || !previous ? [entry] : [entry, previous]));
 
@@ -143,12 +146,14 @@ const toWatchItem = (kind: Kind, event: StoreEvent): WatchItem => ({
   encoded: event.encoded,
 });
 
+/** Converts a store event for a watch with a selector. Returns undefined if the watch should not see the event. */
 function selectEvent(kind: Kind, selection: Selection, event: StoreEvent): WatchItem | undefined {
   const matchedBefore = event.previous !== undefined && selection.matches(decodeEntry(event.previous, kind));
   if (event.type === "delete") return matchedBefore ? toWatchItem(kind, event) : undefined;
   const matchesNow = selection.matches(decodeEntry(event.entry, kind));
   // The shared encoding contains the event type, so it is unusable if the selector turns MODIFIED into ADDED.
-  const sharedEncoding = matchedBefore === (event.previous !== undefined) ? event.encoded : undefined;
+  const changesType = event.previous !== undefined && !matchedBefore;
+  const sharedEncoding = changesType ? undefined : event.encoded;
   if (matchesNow)
     return {
       type: matchedBefore ? "MODIFIED" : "ADDED",
@@ -158,7 +163,8 @@ function selectEvent(kind: Kind, selection: Selection, event: StoreEvent): Watch
   if (!matchedBefore) return undefined;
   // The object stopped matching: report its previous state as DELETED, at the new revision.
   const last = event.previous;
-  // custom objects may be stored in any version
+  // Built-in objects are re-encoded in their storage version. A stored custom object may have any version, so the
+  // watched version is used.
   const version = kind.schema.builtIn ? storedKind(kind) : kind;
   const { bytes, memo } = encodeAt(decodeEntry(last, version), event.revision, version.schema);
   const entry: KeyValue = {

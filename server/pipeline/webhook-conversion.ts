@@ -7,7 +7,7 @@ import type { DecisionServices } from "./types.js";
 /** The number of objects that one request converts at the same time. */
 const MAX_CONCURRENCY = 16;
 
-/** Calls a function for many items at the same time, until one fails. */
+/** Calls `run` for each item, with up to MAX_CONCURRENCY calls in flight. After a failure, no more calls start. */
 export async function forEachConcurrently<T>(items: readonly T[], run: (item: T) => Promise<void>): Promise<void> {
   let next = 0;
   const work = async (): Promise<void> => {
@@ -32,7 +32,7 @@ const isEmpty = (object: Unstructured): boolean =>
 export async function convertByWebhook(object: ApiObject, to: Kind): Promise<ApiObject> {
   const { convert } = to.versions as Versions & { readonly convert: Conversion };
   const apiVersion = apiVersionOf(to);
-  // field managers also convert parts of objects
+  // The metadata can be missing, because field management also converts partial objects.
   if (object.metadata === undefined) return isEmpty(object) ? { ...object, apiVersion } : convert(object, apiVersion);
   const { resourceVersion, ...metadata } = object.metadata;
   const converted = await convert({ ...object, metadata }, apiVersion);

@@ -27,7 +27,7 @@ export function dialError(location: ProxyLocation, { code = "", message }: Proxy
   return `dial tcp ${formatHost({ ...location, port: String(port) })}: ${DIAL_ERRORS[code] ?? message}`;
 }
 
-/** Source: net/http ReadResponse. */
+/** Returns Go's error message for a malformed HTTP status line. Source: net/http ReadResponse. */
 function describeMalformed(line: string): string {
   const [protocol = "", rest] = line.split(/ +(.*)/s);
   if (rest === undefined) return `malformed HTTP response ${quote(line)}`;

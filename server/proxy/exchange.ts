@@ -10,7 +10,7 @@ import type { ProxyLocation } from "./location.js";
 const MAX_HEAD_BYTES = 1024 * 1024;
 const MAX_PORT = 65535;
 
-/** An error with Go's message. */
+/** A failure to connect to a proxied server. The message uses Go's wording. */
 export class ProxyDialError extends Error {}
 
 /** Connects to a server in a pod, or to the kubelet. Throws ProxyDialError. */
@@ -19,9 +19,10 @@ async function dial(pods: StreamingRuntime, location: ProxyLocation): Promise<Du
   const failed = (error: Error): never => {
     throw new ProxyDialError(dialError(location, error));
   };
+  // `dialError` has its own message for an invalid port, so this error needs none.
   if (port > MAX_PORT) return failed(new Error());
   const socket = await pods.connect(location.address, port).catch(failed);
-  // a pod's certificate contains names, but the request uses its address, so it cannot be verified
+  // The pod's certificate is not verified, because it lists host names while the proxy connects by IP address.
   return location.isSecure ? connectTls({ socket, rejectUnauthorized: false, ALPNProtocols: ["http/1.1"] }) : socket;
 }
 
@@ -29,7 +30,7 @@ async function dial(pods: StreamingRuntime, location: ProxyLocation): Promise<Du
 export interface ProxyTransport {
   /** The address and port. */
   readonly host: string;
-  /** Throws ProxyDialError. */
+  /** Opens a connection to the server, or throws ProxyDialError. */
   connect(): Promise<Duplex>;
   /** Changes the headers of the request. */
   addHeaders?(headers: ProxyHeaders): void;
@@ -76,7 +77,7 @@ export function sendProxyRequest(
     setHost: false,
     maxHeaderSize: MAX_HEAD_BYTES,
   });
-  // Go sends no header for keep-alive connections
+  // Node adds `Connection: keep-alive`, but Go sends no such header.
   outgoing.removeHeader("connection");
   for (const [name, values] of sortHeaders(headers)) outgoing.setHeader(name, values.length === 1 ? values[0] : values);
   // Go adds this header last

@@ -76,7 +76,8 @@ export async function forward(
 }
 
 function send({ request }: ProxyExchange, body: Readable | undefined, bufferedBody: unknown): void {
-  // with an unusually encoded path, the body has already been read
+  // If the request's path was unusually encoded, the server has already read the body into a buffer, so it cannot be
+  // streamed.
   if (!body || Buffer.isBuffer(bufferedBody)) return void request.end(bufferedBody);
   body.on("error", () => request.destroy());
   body.pipe(request);

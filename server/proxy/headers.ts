@@ -77,7 +77,7 @@ export function readRequestHeaders({
   return headers;
 }
 
-/** Builds the forwarded headers of a request that is not an upgrade. */
+/** Prepares the headers of a non-upgrade request for forwarding, modifying them in place. */
 export function toForwardedHeaders(headers: ProxyHeaders, uri: string): ProxyHeaders {
   const hasTrailers = splitTokens(headers.get("Te")).some((token) => token.toLowerCase() === "trailers");
   removeHopByHop(headers);
@@ -97,7 +97,7 @@ export const sortHeaders = (headers: ProxyHeaders): [string, string[]][] => {
 /** CORS headers, which are removed from the backend's response. Source: removeCORSHeaders. */
 const CORS = ["Credentials", "Headers", "Methods", "Origin"].map((what) => `Access-Control-Allow-${what}`);
 
-/** The headers of a response that are passed back to the client. */
+/** Returns the response headers to pass back to the client, without hop-by-hop and CORS headers. */
 export function toClientHeaders(raw: readonly string[]): ProxyHeaders {
   const headers = parseRawHeaders(raw);
   removeHopByHop(headers);

@@ -71,6 +71,7 @@ function matchAt(pattern: RegExp, text: string, offset: number): RegExpExecArray
 const skip = (pattern: RegExp, text: string, offset: number): number =>
   offset + (matchAt(pattern, text, offset)?.[0].length ?? 0);
 
+/** The position of an attribute's value, without its quotes. `to` is exclusive. */
 interface Span {
   readonly from: number;
   readonly to: number;
@@ -154,8 +155,11 @@ function attributeText(value: string, rewrite: ((url: string) => string) | undef
   });
   const escaped = (text: string): string => text.replace(/[&'<>"\r]/g, (token) => ESCAPES[token] ?? token);
   // With an unknown entity, the URL is not rewritten, and the entity itself is not escaped.
-  if (!areEntitiesKnown)
-    return parts.map((part, i) => (i % 3 === 2 && part.length > 1 ? part : escaped(part))).join("");
+  if (!areEntitiesKnown) {
+    // Known entities have been decoded to a single character.
+    const isUnknownEntity = (part: string, i: number): boolean => i % 3 === 2 && part.length > 1;
+    return parts.map((part, i) => (isUnknownEntity(part, i) ? part : escaped(part))).join("");
+  }
   const text = parts.join("");
   return escaped(rewrite ? rewrite(text) : text);
 }
@@ -172,6 +176,7 @@ const SCRIPT_TOKEN = new RegExp(`<!--|-->|<(/?)script[${SPACE}/>]|<(?![/A-Za-z])
 
 /** Finds a script's end tag, skipping nested script tags inside HTML comments. Source: Tokenizer.readScript. */
 function scriptEnd(text: string, start: number): number {
+  // "comment" is after `<!--`, and "nested" is after a `<script>` inside such a comment.
   let state: "plain" | "comment" | "nested" = "plain";
   SCRIPT_TOKEN.lastIndex = start;
   for (let token = SCRIPT_TOKEN.exec(text); token; token = SCRIPT_TOKEN.exec(text)) {
@@ -190,6 +195,9 @@ function scriptEnd(text: string, start: number): number {
   return text.length;
 }
 
+/**
+ * Returns the offset of the end tag of a raw text element, such as `<style>`, or the text's length if there is none.
+ */
 function rawEnd(text: string, name: string, start: number): number {
   if (name === "script") return scriptEnd(text, start);
   const end = new RegExp(`</${name}[${SPACE}/>]`, "gi");

@@ -13,8 +13,8 @@ import { normalizeProxyPath } from "./names.js";
 import { upgrade } from "./upgrade.js";
 
 /**
- * The error for a port that is neither a number nor a known name: upstream panics, because net/url refuses it. Source:
- * normalizeLocation, WithPanicRecovery.
+ * The response for a port that is neither a number nor a known name. Upstream panics on such a port, because net/url
+ * refuses it. Source: normalizeLocation, WithPanicRecovery.
  */
 const PANIC = "This request caused apiserver to panic. Look in the logs for details.\n";
 
@@ -29,7 +29,7 @@ export async function serveProxy(call: PodCall, resource: string, subpath: strin
   const path = normalizeProxyPath(subpath);
   const transport = createTransport(call.pods, location);
   const connection = getUpgradeConnection(request.raw);
-  // the query is dropped, because upstream's location has none
+  // As upstream, an upgrade request is forwarded without its query string.
   if (connection) return upgrade(call, transport, connection, escapePath(path) || "/");
   const queryStart = request.url.indexOf("?");
   const query = queryStart < 0 ? "" : request.url.slice(queryStart);

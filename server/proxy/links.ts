@@ -18,7 +18,10 @@ export interface ProxyOrigin {
 /** Characters that must be percent-encoded in a fragment. */
 const FRAGMENT = /[^A-Za-z0-9\-._~$&+,/:;=?@!()*'%[\]]+/gu;
 
-/** Source: net/url String. */
+/**
+ * Serializes a URL as Go does. The fragment and a trailing `?` are taken from `input`, the URL's original text. Source:
+ * net/url String.
+ */
 function formatUrl(url: GoURL, input: string): string {
   const [head = "", ...fragment] = input.split("#");
   let authority: string;
@@ -45,6 +48,7 @@ export function rewriteUrl(
   // URLs such as `mailto:` have no path
   if (url.scheme && !url.host && !url.path) return text;
   if (isOtherHost || !url.path.startsWith("/")) return formatUrl(url, text);
+  // Only a URL that names the API server's host stays absolute.
   const kept = url.host !== "" && url.host === requestHost ? url : { ...url, scheme: "", host: "" };
   if (url.path.startsWith(prefix)) return formatUrl(kept, text);
   const joined = path.posix.join(prefix, url.path);

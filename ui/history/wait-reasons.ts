@@ -34,8 +34,8 @@ export interface ShownReason {
 }
 
 /**
- * Returns the wait reasons at a moment, or now if it is undefined. Past moments omit outdated reasons, because no
- * update will follow.
+ * Returns the wait reasons at `moment`, or the current ones if `moment` is undefined. A current reason that is outdated
+ * stays visible until the server updates it. A past moment gets no update, so its outdated reasons are omitted.
  */
 export function reasonsAt(
   records: readonly RecordedReasons[],

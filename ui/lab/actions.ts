@@ -15,8 +15,8 @@ const POLL_MS = 3000;
 
 interface LabActions extends Pick<Actions, "check" | "hint" | "solution" | "next" | "goToTask" | "reset" | "finish"> {
   /**
-   * Loads the lab, if there is one. `onFound` receives it in the server's default language, and may then set the page's
-   * language.
+   * Loads the lab, if one is running. `onFound` receives the lab in the server's default language, and may then choose
+   * the page's language.
    */
   begin(onFound: (course: LabCourse) => void): Promise<void>;
   /** Loads the texts again after the language has changed. */
@@ -43,6 +43,7 @@ export function createLabActions(
     set({ lab: { course, isBusy: false, ...(result ? { result } : {}) } });
   };
 
+  /** Fetches the lab and updates the panel, unless a newer request has started in the meantime. */
   async function load(): Promise<LabCourse> {
     const requestNumber = ++latestRequest;
     const course = await requestLab<LabCourse>("/lab");
@@ -60,8 +61,8 @@ export function createLabActions(
     updateLab({ result });
   }
   /**
-   * Reloads the lab, and then the result if the exam has finished. Requesting a result ends a running exam, so the
-   * reload comes first, in case the class has moved to another exam.
+   * Reloads the lab, and then the result if the exam has finished. The order matters: the class may have moved on to a
+   * new exam, which a request for the result would end.
    */
   async function refresh(isResultStale = false): Promise<void> {
     const { exam } = await load();
@@ -100,7 +101,8 @@ export function createLabActions(
     translate() {
       if (!get().lab) return;
       updateLab({ problem: undefined });
-      refresh(true).catch(() => {});
+      const isResultStale = true;
+      refresh(isResultStale).catch(() => {});
     },
     check: exclusive(async () => {
       const checked = await requestLab<CheckResult>("/lab/check", {});

@@ -11,7 +11,10 @@ interface LabCompletion {
   readonly isFinished: boolean;
 }
 
-/** A step is done as soon as its check has passed. This does not apply to exams, which are scored when they end. */
+/**
+ * Counts the completed steps. A step is complete as soon as its check has passed. The count is not meaningful for
+ * exams, which are scored when they end.
+ */
 export function completionOf({ step, passedSteps = 0 }: LabPosition, stepCount: number): LabCompletion {
   const stepsDone = Math.min(Math.max(step, passedSteps), stepCount);
   return { stepsDone, isFinished: stepsDone === stepCount };

@@ -2,7 +2,7 @@
 import markdownIt, { type Env, type Token } from "markdown-it";
 
 export interface MarkdownNode {
-  /** For an element with content, this is its opening token. */
+  /** The markdown-it token. For an element with children, this is the opening token. */
   readonly token: Token;
   readonly children: MarkdownNode[];
 }

@@ -37,7 +37,7 @@ function renderNode({ token, children }: MarkdownNode, onCode?: MarkdownProps["o
     // Every heading becomes an h3, because the step's title is an h2.
     case "heading_open":
       return <h3>{content}</h3>;
-    // The paragraphs of a tight list are marked as hidden.
+    // In a list without blank lines between its items, markdown-it marks the paragraphs as hidden. They get no <p>.
     case "paragraph_open":
       return token.hidden ? content : <p>{content}</p>;
     case "table_open":
@@ -55,7 +55,10 @@ function renderNode({ token, children }: MarkdownNode, onCode?: MarkdownProps["o
 export const renderInline = (text: string): ComponentChildren =>
   parseInlineMarkdown(text).map((node) => renderNode(node));
 
-/** Puts a marker at the start of the first paragraph, or above any other block, whose syntax it would break. */
+/**
+ * Prefixes Markdown text with a marker symbol. If the text starts with a block other than a paragraph, the marker gets
+ * its own line so that it does not break the block's syntax.
+ */
 function withMarker(text: string, marker: string): string {
   const startsWithParagraph = parseMarkdown(text)[0]?.token.type === "paragraph_open";
   return marker + (startsWithParagraph ? " " : "\n\n") + text;

@@ -4,7 +4,7 @@ import type { ExamSummary } from "./state.js";
 
 interface ResultProps {
   readonly of: ExamSummary;
-  /** The command that restarts the exam, unless this is a class, where only the teacher starts labs. */
+  /** The command that restarts the exam. Undefined in a class, where only the teacher starts labs. */
   readonly restartCommand: string | undefined;
   readonly texts: Texts;
 }
@@ -21,9 +21,9 @@ export const Result = ({ of: { steps, points, all: maxPoints, passed, pass }, re
       {texts.resultStays} {restartCommand && renderInline(texts.examAgain(restartCommand))}
     </p>
     <ol>
-      {steps.map(({ title, points: reached, of, missing, isNotBegun, lesson }) => (
+      {steps.map(({ title, points: reached, of: taskMaxPoints, missing, isNotBegun, lesson }) => (
         <li key={title}>
-          {renderInline(title)}: {reached}/{of}
+          {renderInline(title)}: {reached}/{taskMaxPoints}
           {isNotBegun && ` · ${texts.notBegun}`}
           {missing.length > 0 && (
             <ul>

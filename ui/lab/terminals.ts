@@ -24,7 +24,10 @@ export function terminalTabs(
   const screens = new Map<number, Promise<TerminalScreen>>();
   /** The commands to paste into each new terminal once it has opened, by terminal ID. */
   const pendingCommands = new Map<number, string>();
-  /** The ID of the terminal last opened for a command, until the user types in it. */
+  /**
+   * The ID of the last terminal that was opened to receive a pasted command. Cleared when the user types in that
+   * terminal.
+   */
   let untouchedId: number | undefined;
   let lastId = FIRST_TAB.shown;
 
@@ -71,8 +74,10 @@ export function terminalTabs(
     },
     async paste(commands) {
       const { shown } = get().terminals;
-      // an unused terminal already has a command at its prompt, so it is replaced
+      // If the visible terminal still has an earlier pasted command at its prompt, replace the terminal instead of
+      // pasting into it.
       const screen = shown === untouchedId ? undefined : await screens.get(shown);
+      // Open a new terminal if a running program would receive commands that are not meant for it.
       if (!screen || screen.isFullScreen() || (screen.isBusy() && FOR_LAB_SHELL.test(commands))) addTerminal(commands);
       else screen.paste(commands.trim());
     },

@@ -13,15 +13,15 @@ interface ButtonProps {
   readonly label: string;
   readonly onClick: () => void;
   readonly isBusy: boolean;
-  readonly look?: "main";
+  readonly variant?: "main";
 }
 
 /**
  * A button that uses `aria-disabled` while busy, because `disabled` would drop the focus. Clicks are ignored while an
  * action runs.
  */
-const Button = ({ label, onClick, isBusy, look }: ButtonProps) => (
-  <button type="button" class={look} aria-disabled={isBusy || undefined} onClick={onClick}>
+const Button = ({ label, onClick, isBusy, variant }: ButtonProps) => (
+  <button type="button" class={variant} aria-disabled={isBusy || undefined} onClick={onClick}>
     {label}
   </button>
 );
@@ -40,7 +40,7 @@ function Buttons({ of: { course, isBusy }, texts, actions }: LabProps) {
       <div class="buttons">
         {step + 1 < steps && <Button label={texts.nextTask} onClick={actions.next} isBusy={isBusy} />}
         <Button label={texts.reset} onClick={actions.reset} isBusy={isBusy} />
-        <Button label={texts.finish} onClick={actions.finish} isBusy={isBusy} look="main" />
+        <Button label={texts.finish} onClick={actions.finish} isBusy={isBusy} variant="main" />
       </div>
     );
   const isPassed = checked?.missing.length === 0;
@@ -51,10 +51,10 @@ function Buttons({ of: { course, isBusy }, texts, actions }: LabProps) {
         label={isBusy ? texts.checking : texts.check}
         onClick={actions.check}
         isBusy={isBusy}
-        look={isPassed ? undefined : "main"}
+        variant={isPassed ? undefined : "main"}
       />
       {canGoOn && (
-        <Button label={exam ? texts.nextTask : texts.next} onClick={actions.next} isBusy={isBusy} look="main" />
+        <Button label={exam ? texts.nextTask : texts.next} onClick={actions.next} isBusy={isBusy} variant="main" />
       )}
       {!hasNoMoreHints && !isPassed && <Button label={texts.hint} onClick={actions.hint} isBusy={isBusy} />}
       <Button label={texts.solution} onClick={actions.solution} isBusy={isBusy} />

@@ -71,27 +71,39 @@ function keepOnly(model: ViewModel, keys: ReadonlySet<string>, withRelated: bool
   };
 }
 
-/** Filters the model to matching objects, their pods, and those pods' Services, Ingresses and storage. */
+/**
+ * Filters the model to the objects that match a search query. Also keeps the pods of those objects, and the Services,
+ * Ingresses and storage of those pods.
+ */
 export function search(model: ViewModel, query: string): ViewModel {
   if (query.trim() === "") return model;
   const matches = createMatcher(query);
   const keys = new Set<string>();
   for (const [key, object] of model.snapshot)
     if (object.kind !== "Event" && matches(searchTextOf(object))) keys.add(key);
-  // Search DNS names only if the query has a dot, because all of them contain "svc", "cluster" and "local".
+  // Search DNS names only if the query has a dot. Otherwise, words such as "svc", "cluster" and "local" would match
+  // every name.
   if (query.includes(".")) {
     for (const [key, names] of model.dnsNames) if (names.some(matches)) keys.add(key);
     for (const { key, service } of model.services) if (service.dnsName && matches(service.dnsName)) keys.add(key);
   }
 
   // Extend the matches: from Ingresses to their Services, and from Services, storage and workloads to their pods.
-  for (const { key, routes } of model.ingresses) if (keys.has(key)) for (const { to } of routes) if (to) keys.add(to);
-  for (const { key, endpoints } of model.services)
-    if (keys.has(key)) for (const pod of endpoints) if (pod.key) keys.add(pod.key);
-  for (const { key, claim, pods } of model.volumes.claims)
-    if (keys.has(key) || keys.has(volumeKey(claim.volume))) for (const related of [key, ...pods]) keys.add(related);
+  for (const { key, routes } of model.ingresses) {
+    if (!keys.has(key)) continue;
+    for (const { to } of routes) if (to) keys.add(to);
+  }
+  for (const { key, endpoints } of model.services) {
+    if (!keys.has(key)) continue;
+    for (const pod of endpoints) if (pod.key) keys.add(pod.key);
+  }
+  for (const { key, claim, pods } of model.volumes.claims) {
+    if (!keys.has(key) && !keys.has(volumeKey(claim.volume))) continue;
+    for (const related of [key, ...pods]) keys.add(related);
+  }
   for (const { key, slots, retainedClaims } of model.groups) {
     const isFound = keys.has(key);
+    // An expected pod that does not exist yet is not in the snapshot, so its name is matched here.
     for (const slot of slots) if (isFound || (!slot.pod && matches(slot.name))) keys.add(slot.key);
     if (isFound) for (const claim of retainedClaims) keys.add(summaryKey(claim));
   }

@@ -9,7 +9,7 @@ export interface RouteModel {
   readonly to: string | undefined;
   /** The backend's display name, such as `cart:80`. */
   readonly name: string;
-  /** The Ingress names a Service that does not exist. */
+  /** Whether the route names a Service that does not exist. */
   readonly isMissing: boolean;
 }
 

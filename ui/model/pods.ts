@@ -26,9 +26,12 @@ export const SYMBOLS: Readonly<Record<PodDisplayState, string>> = {
 /** Returns the number at the end of a StatefulSet's pod name; -1 if there is none. */
 export const ordinalOf = (name: string): number => Number(/-(\d+)$/.exec(name)?.[1] ?? -1);
 
-/** The maximum number of pods with their own symbol, per workload or node and per view. */
+/**
+ * The limits on drawing a symbol for each pod: `together` is for one workload or node, and `inView` is for the whole
+ * view.
+ */
 export const MAX_SYMBOLS = { together: 100, inView: 400 };
 
-/** Whether pods are only counted, because drawing a symbol for each would make the page slow. */
+/** Whether to show pod counts instead of one symbol per pod, because so many symbols would make the page slow. */
 export const areCounted = (pods: number, podsInView: number): boolean =>
   pods > MAX_SYMBOLS.together || podsInView > MAX_SYMBOLS.inView;

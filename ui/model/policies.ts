@@ -17,7 +17,7 @@ export interface PolicyModel {
   readonly sources: readonly string[] | undefined;
   /** The keys of the workloads and pods that are allowed to connect. */
   readonly allowed: ReadonlySet<string>;
-  /** A rule allows all connections. */
+  /** Whether one of the policy's rules allows connections from any source. */
   readonly isOpen: boolean;
 }
 
@@ -45,7 +45,10 @@ function groupPodsByNamespace(snapshot: ClusterSnapshot): PodsByNamespace {
   return pods;
 }
 
-/** Returns a test for the namespaces that a peer selects. `policyNamespace` is the policy's namespace. */
+/**
+ * Returns a function that tests whether a NetworkPolicy peer selects a namespace. A peer without a namespace selector
+ * selects only the policy's own namespace.
+ */
 export const peerNamespaces =
   (snapshot: ClusterSnapshot, policyNamespace: string, selector: LabelSelector | undefined) =>
   (namespace: string): boolean => {

@@ -11,7 +11,10 @@ interface ObjectButtonProps extends ButtonHTMLAttributes<HTMLButtonElement> {
   readonly objectKey: string;
 }
 
-/** Renders a button with the name of an object. One listener for the whole page handles all clicks. */
+/**
+ * Renders a button that selects an object. It has no click handler: one listener for the whole page reads its
+ * `data-choose` attribute.
+ */
 export function ObjectButton({ objectKey, class: className, ...attributes }: ObjectButtonProps) {
   const isHighlighted = useContext(RelatedKeys).has(objectKey);
   const isSelected = useContext(SelectedKey) === objectKey;

@@ -1,6 +1,9 @@
 interface ReasonProps {
   readonly text: string;
-  /** Whether the reason is outdated. It keeps its space until replaced, so that the layout does not shift. */
+  /**
+   * Whether the reason is outdated. An outdated reason still takes up space until it is replaced, so that the layout
+   * does not shift.
+   */
   readonly isOld?: boolean;
   /** Whether the wait is caused by a failure. */
   readonly isFault?: boolean;

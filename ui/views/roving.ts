@@ -12,7 +12,10 @@ const DIRECTIONS: Readonly<Record<string, readonly [x: number, y: number]>> = {
   ArrowDown: [0, 1],
   ArrowUp: [0, -1],
 };
-/** Weights sideways distance, so that an aligned button wins over a closer one. */
+/**
+ * The factor by which sideways distance is multiplied, so that an arrow key prefers a button straight ahead to a closer
+ * one off to the side.
+ */
 const OFF_AXIS_PENALTY = 8;
 /** Buttons within this distance count as being in the same row or column. */
 const ALIGNMENT_PX = 12;
@@ -36,6 +39,7 @@ function nearest(from: Element, items: readonly HTMLElement[], [dx, dy]: readonl
   return best?.to;
 }
 
+/** Returns the button that a key press moves the focus to, if any. */
 function targetOf(key: string, from: HTMLElement, items: readonly HTMLElement[]): HTMLElement | undefined {
   if (key === "Home" || key === "End") return items.at(key === "Home" ? 0 : -1);
   const direction = DIRECTIONS[key];
@@ -47,7 +51,10 @@ function targetOf(key: string, from: HTMLElement, items: readonly HTMLElement[])
   return dx !== 0 && !from.closest(".sheet") ? adjacentItem : (nearest(from, items, direction) ?? adjacentItem);
 }
 
-/** Returns the listeners for the element that contains the buttons. */
+/**
+ * Makes the buttons in `container` a single tab stop with arrow key navigation. Returns the event listeners to attach
+ * to the container.
+ */
 export function useRovingFocus(container: RefObject<HTMLElement | null>) {
   const tabStop = useRef<HTMLElement | null>(null);
   const setTabStop = (item: HTMLElement | null): void => {

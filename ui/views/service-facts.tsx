@@ -24,19 +24,19 @@ interface ComparedPod {
 
 function Pods({
   title,
-  of,
+  of: pods,
   texts,
 }: {
   readonly title: string;
   readonly of: readonly ComparedPod[];
   readonly texts: Texts;
 }) {
-  if (of.length === 0) return null;
+  if (pods.length === 0) return null;
   return (
     <>
       <h3>{title}</h3>
       <List class="list compared">
-        {of.slice(0, MAX_LISTED).map(({ key, labels, dnsName }) => (
+        {pods.slice(0, MAX_LISTED).map(({ key, labels, dnsName }) => (
           <li key={key}>
             <ObjectButton objectKey={key} class="pod-name">
               {parseSummaryKey(key).name}
@@ -44,7 +44,7 @@ function Pods({
             <Labels of={labels} texts={texts} /> {dnsName && <DnsName of={dnsName} />}
           </li>
         ))}
-        {of.length > MAX_LISTED && <li class="empty">{texts.more(of.length - MAX_LISTED)}</li>}
+        {pods.length > MAX_LISTED && <li class="empty">{texts.more(pods.length - MAX_LISTED)}</li>}
       </List>
     </>
   );
@@ -66,12 +66,13 @@ export function ServiceFacts({ of: { name, namespace }, snapshot, texts }: Servi
   const nearMisses: ComparedPod[] = [];
   for (const [key, pod] of snapshot) {
     const labels = pod.kind === "Pod" ? compareLabels(serviceModel, pod) : [];
-    if (labels.length > 0)
-      (labels.every(({ isMatch }) => isMatch) ? matching : nearMisses).push({
-        key,
-        labels,
-        dnsName: dnsNames.get(key)?.[0],
-      });
+    if (labels.length === 0) continue;
+    const list = labels.every(({ isMatch }) => isMatch) ? matching : nearMisses;
+    list.push({
+      key,
+      labels,
+      dnsName: dnsNames.get(key)?.[0],
+    });
   }
   for (const pods of [matching, nearMisses]) pods.sort((a, b) => (a.key < b.key ? -1 : 1));
   const selector = selectorOf(service);

@@ -98,11 +98,13 @@ export function TimeLine({ state, actions }: TimeProps) {
   );
 }
 
-function formatChange({ key, look, status, answers }: ChangeDescription, texts: Texts): string {
-  if (answers !== undefined) return texts.answering(answers);
+function formatChange(change: ChangeDescription, texts: Texts): string {
+  const { key, status, look: podState, answers: readyEndpointCount } = change;
+  if (readyEndpointCount !== undefined) return texts.answering(readyEndpointCount);
   if (!key.startsWith("Pod/")) return status ?? "";
-  if (!look) return texts.goneNow;
-  return (look === "starting" || look === "failing" ? status : undefined) ?? texts.looks[look];
+  if (!podState) return texts.goneNow;
+  const prefersKubectlStatus = podState === "starting" || podState === "failing";
+  return prefersKubectlStatus && status !== undefined ? status : texts.looks[podState];
 }
 
 /** Scrolls the changed object into view during playback. */

@@ -1,6 +1,6 @@
 /**
- * `/localhost.crt` and `/localhost.key`. They are made when a container reads one of them, so the repository needs no
- * private key.
+ * Provides agnhost's `/localhost.crt` and `/localhost.key`. They are generated on first read, so that no private key is
+ * checked into this repository.
  */
 import { type FileEntry, file } from "../../files/layer.js";
 import type { TlsIdentity } from "../../kernel/secure.js";

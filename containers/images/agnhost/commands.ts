@@ -58,10 +58,10 @@ export const logsGenerator: AgnhostCommand = async (process, args) => {
   const startTime = process.now();
   for (let id = 0; id < total; id++) {
     const name = Array.from({ length: 3 + randomBelow(2) }, () => LETTERS[randomBelow(LETTERS.length)]).join("");
-    const path = `/api/v1/namespaces/${NAMESPACES[randomBelow(3)]}/pods/${name}`;
+    const path = `/api/v1/namespaces/${NAMESPACES[randomBelow(NAMESPACES.length)]}/pods/${name}`;
     await log(
       process,
-      `${id} ${METHODS[randomBelow(3)]} ${path} ${200 + randomBelow(400)}`,
+      `${id} ${METHODS[randomBelow(METHODS.length)]} ${path} ${200 + randomBelow(400)}`,
       "I",
       "logs_generator.go:76",
     );
@@ -73,7 +73,7 @@ export const logsGenerator: AgnhostCommand = async (process, args) => {
 
 const readTextFile = ({ files }: Process, path: string): string => Buffer.from(files.read(path)).toString();
 
-/** Prints the values of a resolv.conf directive. */
+/** Creates a command that prints the values of one resolv.conf directive, separated by commas. */
 const resolverLine =
   (key: string): AgnhostCommand =>
   async (process) => {
@@ -90,6 +90,7 @@ export const dnsServerList = resolverLine("nameserver");
 export const etcHosts: AgnhostCommand = (process) =>
   writeAndReturn(process.stdout, `${readTextFile(process, "/etc/hosts")}\n`);
 
+/** Tests whether `host:port` accepts a connection. On failure, prints a category such as DNS, REFUSED or TIMEOUT. */
 export const connect: AgnhostCommand = async (process, args) => {
   const { flags, rest } = readFlags(args, {
     timeout: "0s",
@@ -106,13 +107,15 @@ export const connect: AgnhostCommand = async (process, args) => {
   const [address] = await resolveAddresses(process, host);
   if (address === undefined) return fail(`DNS: lookup ${host}: no such host`);
   const timeoutMs = readDuration(flags.timeout) || undefined;
+  // Other protocols, such as SCTP, are not simulated and always time out.
   if (!["tcp", "udp", ""].includes(flags.protocol)) return fail("TIMEOUT");
   try {
-    if (flags.protocol === "udp")
-      return (await exchangeByUdp(process, address, Number(port), `${flags["udp-data"]}\n`, timeoutMs))
-        ? 0
-        : await fail("REFUSED");
-    (await withTimeout(process, timeoutMs, dial(process, address, Number(port)))).destroy();
+    if (flags.protocol === "udp") {
+      const reply = await exchangeByUdp(process, address, Number(port), `${flags["udp-data"]}\n`, timeoutMs);
+      return reply ? 0 : await fail("REFUSED");
+    }
+    const connection = await withTimeout(process, timeoutMs, dial(process, address, Number(port)));
+    connection.destroy();
     return 0;
   } catch (error) {
     if (error instanceof OperationTimeoutError) return fail("TIMEOUT");

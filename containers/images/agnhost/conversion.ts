@@ -58,7 +58,7 @@ function reviewResponse({ kind, apiVersion, request }: ConversionReview): WebRes
     const converted = (request.objects ?? []).map((object) => convertObject(object, request.desiredAPIVersion));
     if (converted.length > 0) objects = `[${converted.map(marshalJson).join(",")}]`;
   } catch (error) {
-    // upstream's handler panics for input that it does not expect
+    // Upstream's handler panics on unexpected input, which closes the connection without a response.
     if (!(error instanceof AgnhostConversionError)) return CLOSE_CONNECTION;
     result = { metadata: {}, status: "Failure", message: error.message };
   }

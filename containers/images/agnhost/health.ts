@@ -71,7 +71,7 @@ export const grpcHealthChecking: AgnhostCommand = async (process, args) => {
   });
   const close = acceptConnections(process, flags.port, (connection) => void server.emit("connection", connection));
 
-  const setHealth = (isFailing: boolean) => async (child: Process) => {
+  const setHealth = async (child: Process, { isFailing }: { readonly isFailing: boolean }) => {
     await log(child, isFailing ? "Mark as unhealthy" : "Mark as healthy");
     isMarkedUnhealthy = isFailing;
     return createTextResponse(formatDuration(child.now() - startedAt));
@@ -83,8 +83,8 @@ export const grpcHealthChecking: AgnhostCommand = async (process, args) => {
       [
         flags["http-port"],
         ({ path }, child) => {
-          if (path === "/make-not-serving") return setHealth(true)(child);
-          return path === "/make-serving" ? setHealth(false)(child) : notFound();
+          if (path === "/make-not-serving") return setHealth(child, { isFailing: true });
+          return path === "/make-serving" ? setHealth(child, { isFailing: false }) : notFound();
         },
       ],
     ]);

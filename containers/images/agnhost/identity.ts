@@ -13,7 +13,8 @@ export const LOG_FLAGS = { v: 0, vmodule: "", "log-flush-frequency": "5s", "logg
 export const FATAL = 255;
 
 /**
- * Loads the certificate and key. On failure, logs a fatal error with the source location `from`, and returns undefined.
+ * Loads the certificate and key. On failure, logs a fatal error and returns undefined. `sourceLocation` is the Go file
+ * and line to show in that log entry.
  */
 export async function loadTlsIdentity(
   process: Process,

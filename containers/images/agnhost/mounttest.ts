@@ -34,10 +34,11 @@ const MAGIC: Readonly<Record<string, string>> = {
   ext4: "61267",
 };
 
-/** An error of Go's os package: `open /x: no such file or directory`. */
+/** Formats an error as Go's os package does: `open /x: no such file or directory`. */
 const formatPathError = (call: string, path: string, error: SystemError): string =>
   `${call} ${path}: ${error.message.toLowerCase()}`;
 
+/** Returns the file system type of the innermost mount that contains `path`, as mounttest prints it. */
 function fsType({ files }: Process, path: string): string {
   const real = `${files.real(path)}/`;
   const enclosingMounts = files

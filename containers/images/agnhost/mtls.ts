@@ -14,7 +14,10 @@ import type { WebHandler, WebResponse } from "../web/http.js";
 import type { AgnhostCommand } from "./servers.js";
 import { serve } from "./serving.js";
 
-/** The OID of the serverAuth extended key usage. It is Go's default, so the server requires it of clients too. */
+/**
+ * The OID of the serverAuth extended key usage. Go's verifier requires this usage by default, so client certificates
+ * need it too.
+ */
 const SERVER_AUTH = "1.3.6.1.5.5.7.3.1";
 const POLL_INTERVAL_MS = 10_000;
 
@@ -25,7 +28,10 @@ const textResponse = (status: number, body: string): WebResponse => ({
 });
 const UNAUTHENTICATED = textResponse(401, "SPIFFE client certificate authentication required\n");
 
-/** Runs a step, and prefixes the message of its error. The dispatcher prints a FlagError as cobra does. */
+/**
+ * Runs a step, and rethrows its error with a prefix. The new error is a FlagError, because agnhost's main function
+ * prints those as `Error: …`, like cobra.
+ */
 async function wrapError<T>(prefix: string, step: () => T | Promise<T>): Promise<T> {
   try {
     return await step();
@@ -38,8 +44,8 @@ const readAuthorities = ({ files }: Process, path: string): Certificate[] =>
   parsePem(Buffer.from(files.read(path)).toString()).flatMap(({ bytes }) => tryParseCertificate(bytes) ?? []);
 
 /**
- * Verifies a peer's chain as Go does. OpenSSL is not used, because it cannot chain the certificates with empty subjects
- * that signers issue.
+ * Verifies a peer's certificate chain as Go does, and returns an error message if it is invalid. Pod certificates have
+ * empty subjects, and OpenSSL cannot build chains for those.
  */
 function findChainError(chain: readonly Buffer[], authorities: readonly Certificate[]): string | undefined {
   const certificates = chain.flatMap((der) => tryParseCertificate(der) ?? []);

@@ -100,6 +100,7 @@ async function dial(process: Process, request: WebRequest): Promise<WebResponse>
           : String(error);
       errors.push(`Get "http://${host}:${port}/${path}": ${text}`);
     }
+  // The responses are omitted if the last one is empty.
   return createTextResponse(
     marshalJson({ ...(responses.at(-1) ? { responses } : {}), ...(errors.length > 0 ? { errors } : {}) }),
   );
@@ -123,9 +124,12 @@ export async function netexec(process: Process, args: readonly string[]): Promis
   const { flags } = readFlags(args, FLAGS);
   const startedAt = process.now();
   const port = flags["http-port"];
+  // `/healthz` and `/readyz` succeed only if a UDP or SCTP port is configured. The port -1 disables a protocol.
   const isReady = flags["udp-port"] !== -1 || flags["sctp-port"] !== -1;
   let isStopping = false;
-  /** Stops the server with an exit code, or with undefined after a signal. */
+  /**
+   * Stops the server. `code` is the exit code that a request asked for, or undefined if a signal stopped the server.
+   */
   let exit: (code: number | undefined) => void = () => {};
   const exitRequested = new Promise<number | undefined>((resolve) => (exit = resolve));
 
@@ -227,6 +231,7 @@ export async function netexec(process: Process, args: readonly string[]): Promis
     await log(child, "GET /");
     return createTextResponse(`NOW: ${nowText(child, startedAt)}`);
   };
+  // With `--http-override`, every request is handled as a GET of that one URL.
   const override = flags["http-override"];
   const handleRequest: WebHandler = (request, child) => {
     if (override === "") return route(child, request);

@@ -1,5 +1,6 @@
 /**
- * A server that writes to its peers, and counts which of them have written to it. Source: test/images/agnhost/nettest.
+ * A server that sends requests to the other pods of its Service, and counts the requests that it receives from each.
+ * Source: test/images/agnhost/nettest.
  */
 import { ProcessEnded } from "../../errors.js";
 import type { Process } from "../../program.js";

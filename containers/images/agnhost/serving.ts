@@ -13,7 +13,11 @@ const UNHANDLED_SIGNAL_CODE = 2;
 export async function serve(
   process: Process,
   ports: Iterable<readonly [port: number, answer: WebHandler, identity?: TlsIdentity]>,
-  waitForExit = async (): Promise<number> => (await trapStopSignals(process)()) && UNHANDLED_SIGNAL_CODE,
+  waitForExit = async (): Promise<number> => {
+    const nextStopSignal = trapStopSignals(process);
+    await nextStopSignal();
+    return UNHANDLED_SIGNAL_CODE;
+  },
 ): Promise<number> {
   const closeFunctions: (() => void)[] = [];
   try {

@@ -19,13 +19,13 @@ function handleUdpCommand(
   return [undefined, text ? `Unknown UDP command received from ${from}: ${text}` : ""];
 }
 
-/** Serves until the returned function is called. */
+/** Starts netexec's UDP server, and returns a function that stops it. */
 export async function serveUdp(process: Process, port: number): Promise<() => void> {
   const { hostname, network } = process.machine;
   const socket = network.bind(port, (message, from) => {
     const text = Buffer.from(message).toString().trim().toLowerCase();
     const [answer, note] = handleUdpCommand(text, `${from.address}:${from.port}`, hostname, port);
-    // the process may have ended by now
+    // Logging fails if the process has already ended, which can be ignored.
     if (note) log(process, note).catch(() => {});
     if (answer !== undefined) void socket.send(Buffer.from(answer), from.address, from.port);
   });

@@ -1,4 +1,4 @@
-/** Filters and updates of documents: the operators that tutorials use. */
+/** Filters, updates and sorts MongoDB documents. Only the operators that tutorials use are supported. */
 import { notSimulatedMessage } from "../../kernel/unsimulated.js";
 import { MongoError } from "./errors.js";
 import { compare, isDocument, isSame, type MongoDocument, type MongoValue, specialType } from "./values.js";
@@ -13,7 +13,10 @@ function valuesAt(value: MongoValue, [name, ...rest]: readonly string[]): readon
   return isDocument(value) && Object.hasOwn(value, name) ? valuesAt(value[name], rest) : [];
 }
 
-/** Creates an operator such as `$gt`, which matches if `accepts` is true for the comparison result of any value. */
+/**
+ * Creates a query operator such as `$gt`. It compares each of a field's values with the expected value, and matches if
+ * `accepts` returns true for any comparison.
+ */
 const comparisonOperator =
   (accepts: (order: number) => boolean) =>
   (found: readonly MongoValue[], expected: MongoValue): boolean =>
@@ -21,6 +24,7 @@ const comparisonOperator =
       const order = compare(item, expected);
       return order !== undefined && accepts(order);
     });
+/** Whether any of a field's values equals `expected`. A missing field equals null. */
 const equal = (found: readonly MongoValue[], expected: MongoValue): boolean =>
   (expected === null && found.length === 0) || found.some((item) => isSame(item, expected));
 const isIn = (found: readonly MongoValue[], expected: MongoValue): boolean =>
@@ -35,7 +39,7 @@ const QUERY_OPERATORS: Readonly<Record<string, (found: readonly MongoValue[], ex
   $lte: comparisonOperator((order) => order <= 0),
   $in: isIn,
   $nin: (found, expected) => !isIn(found, expected),
-  $exists: (found, expected) => found.length > 0 === Boolean(expected),
+  $exists: (found, expected) => (expected ? found.length > 0 : found.length === 0),
 };
 
 /** Whether a document matches a filter. Throws MongoError for an unsupported operator. */
@@ -59,7 +63,10 @@ export function matches(document: MongoDocument, filter: MongoDocument): boolean
   });
 }
 
-/** Returns a copy of the document with the value at a path changed. `undefined` removes it. */
+/**
+ * Returns a copy of the document in which `change` has replaced the value at a path. If `change` returns undefined, the
+ * field is removed.
+ */
 function withValue(
   document: MongoDocument,
   [name, ...rest]: readonly string[],
@@ -106,8 +113,8 @@ export function sortDocuments(documents: readonly MongoDocument[], order: MongoD
   }));
   return [...documents].sort((a, b) => {
     for (const { path, direction } of keys) {
-      const found = compare(valuesAt(a, path)[0], valuesAt(b, path)[0]);
-      if (found) return found * direction;
+      const comparison = compare(valuesAt(a, path)[0], valuesAt(b, path)[0]);
+      if (comparison) return comparison * direction;
     }
     return 0;
   });

@@ -34,18 +34,19 @@ async function probeMember(process: Process, host: string, set: string): Promise
 }
 
 /**
- * Checks that a majority of members respond, or all of them for the initial configuration. Returns the host name of the
- * server with the given ID. Throws MongoError.
+ * Checks that enough members of a new configuration respond: all for the initial configuration, and otherwise a
+ * majority. Throws MongoError if too few do. Returns the host name under which the configuration lists this server,
+ * which is recognized by `serverId`.
  */
 export async function checkQuorum(
   parent: Process,
   config: MongoSetConfig,
-  id: string,
+  serverId: string,
   isInitial: boolean,
 ): Promise<string> {
   let answers: readonly QuorumAnswer[] = [];
-  // Probe from a child process, so that the container counts as busy. The server's process is blocked, and counts as
-  // idle.
+  // The server's own process is blocked, and so counts as idle. Probe from a child process, so that the container
+  // counts as busy until the check is done.
   const child = parent.run({
     args: ["mongod"],
     async program(process) {
@@ -55,7 +56,7 @@ export async function checkQuorum(
   });
   await child.exited;
   const command = isInitial ? "replSetInitiate" : "replSetReconfig";
-  const me = answers.find((answer) => answer.id === id);
+  const me = answers.find((answer) => answer.id === serverId);
   if (!me) {
     const configLabel = `{version: ${config.version}, term: ${config.term}} for replica set ${config._id}`;
     throw new MongoError(

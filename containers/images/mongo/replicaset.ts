@@ -26,7 +26,7 @@ interface KnownMember {
   readonly since: number;
 }
 
-/** Staggers elections between members. Real members use random delays. */
+/** The delay between the members' election attempts, in priority order. Real MongoDB uses random delays instead. */
 const ELECTION_STAGGER_MS = 200;
 const CANDIDACY_TIMEOUT_MS = 1000;
 
@@ -44,6 +44,7 @@ export class ReplicaSetView {
   electedAt = 0;
   /** The members that are connected. */
   readonly connected = new Map<string, KnownMember>();
+  /** The term and start time of the election in which this member is a candidate. */
   private candidacy: { readonly term: number; readonly at: number } | undefined;
   /** When the primary was lost, and how long this member waits before it calls an election. */
   private withoutPrimary: { readonly since: number; readonly wait: number } | undefined;
@@ -116,7 +117,10 @@ export class ReplicaSetView {
     if (isPrimary) this.withoutPrimary = { since: now, wait: this.timeout };
   }
 
-  /** `rs.stepDown()`: another member takes over. */
+  /**
+   * Implements `rs.stepDown()`. This member becomes a secondary and calls no election for `seconds`, so that another
+   * member can take over.
+   */
   stepDown(now: number, seconds: number): void {
     this.setRole("SECONDARY");
     this.frozenUntil = now + seconds * 1000;
@@ -145,18 +149,19 @@ export class ReplicaSetView {
   private castVote({ votes, host }: MongoMember, position: number): void {
     for (const { heartbeat } of this.connected.values()) {
       const { candidacy = 0 } = heartbeat;
-      if (
-        votes === 0 ||
-        candidacy < this.term ||
-        candidacy <= (this.vote?.term ?? 0) ||
-        heartbeat.position < position ||
-        heartbeat.host === host
-      )
-        continue;
+      if (votes === 0 || heartbeat.host === host) continue;
+      const isOldTerm = candidacy < this.term;
+      const hasVotedInTerm = candidacy <= (this.vote?.term ?? 0);
+      const isCandidateBehind = heartbeat.position < position;
+      if (isOldTerm || hasVotedInTerm || isCandidateBehind) continue;
       this.vote = { term: candidacy, host: heartbeat.host };
     }
   }
 
+  /**
+   * Starts an election if one is due, then counts the votes. This member becomes the primary with a majority, or gives
+   * up after a timeout.
+   */
   private runForElection(me: MongoMember, now: number, hasMajority: boolean): void {
     const at = this.electionTime(me, now);
     if (at === undefined) this.candidacy = undefined;
@@ -194,7 +199,7 @@ export class ReplicaSetView {
       return Math.max(this.withoutPrimary.since + this.withoutPrimary.wait, this.frozenUntil) + staggerMs;
     }
     this.withoutPrimary = undefined;
-    // a member with a higher priority takes over
+    // If this member has a higher priority than the primary, it calls an election to take over.
     const since = this.connected.get(primary.host)?.since ?? now;
     return me.priority > primary.priority ? Math.max(since + this.timeout, this.frozenUntil) + staggerMs : undefined;
   }

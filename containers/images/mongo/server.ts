@@ -51,7 +51,7 @@ const isMessage = (value: unknown): value is MemberMessage =>
   isDocument(value) && typeof value.host === "string" && typeof value.to === "string";
 
 export class MongoServer implements PeerHandler {
-  /** Identifies a server that is reachable under several names. */
+  /** A random ID by which the server recognizes itself, whichever host name it is reached under. */
   readonly id = randomBytes(12).toString("hex");
   readonly startedAt: number;
   writtenAt: number;
@@ -150,6 +150,7 @@ export class MongoServer implements PeerHandler {
     return WRITES[name](call);
   }
 
+  /** Builds the message that reports this member's heartbeat and last oplog entry to the member `to`. */
   stateFor(to = ""): MemberMessage {
     const { view, store } = this;
     const heartbeat = view.heartbeat(store.length);
@@ -166,13 +167,15 @@ export class MongoServer implements PeerHandler {
     const { host, to, news: heartbeat, last = "", from, changes } = message;
     if (changes) {
       if (host !== view.primary) return host;
-      if (store.applyEntries(from ?? 0, changes)) this.writtenAt = this.process.now();
+      const wereApplied = store.applyEntries(from ?? 0, changes);
+      // If earlier entries are missing, report this member's position so that the primary sends them.
+      if (wereApplied) this.writtenAt = this.process.now();
       else links.send(host, this.stateFor(host));
       return host;
     }
     // Reject a heartbeat from another replica set, or one that is addressed to another member.
-    if (!heartbeat || heartbeat.config._id !== this.set || (view.config && view.host !== to && view.me))
-      return undefined;
+    const isForOtherMember = view.me !== undefined && view.host !== to;
+    if (!heartbeat || heartbeat.config._id !== this.set || isForOtherMember) return undefined;
     view.onHeartbeat(heartbeat, to, this.process.now());
     if (heartbeat.position === store.length && last === store.lastId) return host;
     if (view.role === "PRIMARY" && heartbeat.role !== "ARBITER")
@@ -200,7 +203,7 @@ export class MongoServer implements PeerHandler {
     view.evaluate(process.now(), store.length);
     for (const { host } of view.members)
       if (view.me && host !== view.host && !view.connected.has(host)) links.dial(...splitHost(host), host);
-    // Use position 0, so that a write alone causes no broadcast.
+    // Compare heartbeats with the oplog position fixed at 0, so that a write alone does not trigger a broadcast.
     const heartbeat = JSON.stringify({ ...view.heartbeat(0) });
     if (heartbeat !== this.lastBroadcast) {
       this.lastBroadcast = heartbeat;
@@ -219,7 +222,7 @@ export class MongoServer implements PeerHandler {
     this.lastSaved = text;
   }
 
-  /** On shutdown, a primary waits up to `ms` for another member to take over. */
+  /** Closes the server. A primary first steps down, and waits up to `ms` for another member to take over. */
   async handOver(ms: number): Promise<void> {
     const { view, process } = this;
     if (view.role === "PRIMARY" && view.connected.size > 0) {

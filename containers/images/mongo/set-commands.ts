@@ -11,6 +11,7 @@ const STATES = { PRIMARY: 1, SECONDARY: 2, ARBITER: 7, DOWN: 8, REMOVED: 10 } as
 
 const timestamp = (ms: number): MongoDocument => ({ $timestamp: { t: Math.floor(ms / 1000), i: 1 } });
 
+/** Creates the handler of `hello` or `isMaster`, which differ only in the name of one field. */
 function hello(primaryField: "isWritablePrimary" | "ismaster"): MongoHandler {
   return ({ server }) => {
     const { view, set, process } = server;

@@ -20,7 +20,10 @@ const MAX_DATA_BYTES = 64 * 1024 * 1024;
 
 export const keyOf = ({ _id }: MongoDocument): string => JSON.stringify(_id);
 
-/** Parses a line of the oplog. After a full disk, earlier releases left partial records in front of a complete one. */
+/**
+ * Parses a line of the oplog. If the disk filled up, earlier releases could leave partial records at the start of a
+ * line, so fall back to the line's last record.
+ */
 function parseChange(line: string): MongoChange {
   try {
     return JSON.parse(line);
@@ -106,7 +109,10 @@ export class MongoStore {
     return { from, changes: this.log.slice(from) };
   }
 
-  /** Applies another member's log entries. Returns false if there is a gap. */
+  /**
+   * Applies another member's oplog entries, which start at position `from`. Returns false if this log is too short to
+   * reach that position.
+   */
   applyEntries(from: number, changes: readonly MongoChange[]): boolean {
     if (from > this.length) return false;
     if (from === 0 && this.length > 0) this.clear();

@@ -1,6 +1,6 @@
 /**
- * The append-only file, with every change. Since Redis 7 it is a folder with a base file and a file of later changes.
- * Source: aof.c.
+ * Redis's append-only file (AOF), which logs every change. Since Redis 7, it is a folder that holds a base snapshot and
+ * a file of later changes. Source: aof.c.
  */
 import { posix } from "node:path";
 import type { Handle } from "../../files/files.js";
@@ -19,7 +19,7 @@ interface AppendOnlyPath {
 
 export class AppendOnlyFile {
   private handle: Handle | undefined;
-  /** Numbers the current base and incremental files. It is 0 until the first ones exist. */
+  /** The sequence number in the names of the current base and incremental files, or 0 before any exist. */
   private sequence = 0;
   /** Changes that a failed write left behind. They are written ahead of the next change. */
   private unwritten = "";
@@ -72,8 +72,9 @@ export class AppendOnlyFile {
   }
 
   /**
-   * Rewrites the AOF with this snapshot as its base: a separate file since Redis 7, a preamble before. Returns the
-   * names of new files. If a write fails, the old files stay in use.
+   * Replaces the AOF with one that starts from the snapshot `data`, and returns the names of the new files. The
+   * snapshot is a separate file since Redis 7, and the start of the single file before. If a write fails, the old files
+   * stay in use.
    */
   rewrite(data: string): readonly string[] {
     const { process, location } = this;

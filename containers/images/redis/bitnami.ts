@@ -1,4 +1,7 @@
-/** Bitnami's image. Variables configure it, and its chart starts `redis-server` itself. */
+/**
+ * Bitnami's Redis image, which is configured through environment variables. Bitnami's Helm chart runs `redis-server`
+ * directly instead.
+ */
 import { folder } from "../../files/layer.js";
 import type { Process, Program } from "../../program.js";
 

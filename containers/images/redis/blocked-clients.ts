@@ -1,4 +1,6 @@
-/** Clients that wait for a change, such as a value in a list, or for replicas. */
+/**
+ * Tracks Redis clients that are blocked in a command, for example until a list has an item or until replicas catch up.
+ */
 import type { Process } from "../../program.js";
 import type { RedisReply } from "./protocol.js";
 import type { RedisSession } from "./session.js";
@@ -51,8 +53,8 @@ export class BlockedClients {
   }
 
   /**
-   * Retries all blocked clients, oldest first. A retry can itself change data and call this again, which causes another
-   * pass.
+   * Retries all blocked clients, oldest first. A retried command can change data, and so call `retryAll` again. Such a
+   * nested call only requests another pass.
    */
   retryAll(): void {
     this.needsAnotherPass = true;

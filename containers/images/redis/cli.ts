@@ -41,6 +41,7 @@ class RedisConsole {
     await this.process.stdout.write(Buffer.from(text, "latin1"));
   }
 
+  /** Sends a command and returns the reply. In cluster mode, follows redirections to other nodes first. */
   private async sendCommand(args: readonly string[]): Promise<RedisReply> {
     const { client, options, process } = this;
     for (;;) {
@@ -65,7 +66,9 @@ class RedisConsole {
       await this.show(args, reply);
       if ((reply instanceof RedisError && options.isStrict) || isUnsimulated(reply)) code = 1;
       // After SUBSCRIBE or PSUBSCRIBE, print published messages until the connection ends.
-      if (/^p?subscribe$/i.test(args[0])) for (;;) await this.show(args, await client.next());
+      if (/^p?subscribe$/i.test(args[0])) {
+        for (;;) await this.show(args, await client.next());
+      }
     }
     return code;
   }

@@ -4,7 +4,7 @@ import { isGnu } from "../../shell/users.js";
 import type { RedisOptions } from "./options.js";
 import { encode, RedisError, RedisReader, type RedisReply } from "./protocol.js";
 
-/** The server does not answer. */
+/** Thrown when the client cannot connect to the server, or loses its connection. */
 export class RedisConnectionError extends Error {}
 
 export class RedisClient {

@@ -11,7 +11,10 @@ export interface RedisCall {
   readonly db: RedisKeyspace;
   readonly server: RedisServer;
   readonly session: RedisSession;
-  /** A deterministic form of the command for replicas and the AOF, with relative times and random choices resolved. */
+  /**
+   * A handler sets this to replace the command that is sent to replicas and the AOF. The replacement must be
+   * deterministic, without relative times or random choices.
+   */
   propagateAs?: readonly string[];
 }
 
@@ -118,7 +121,8 @@ export function parseCommandOptions(
 }
 
 /**
- * Returns the name filter of a `SCAN`-style command. The first reply contains all matches, which the protocol allows.
+ * Returns the MATCH filter of a `SCAN`-style command. The cursor is only validated, because mockube returns all matches
+ * in the first reply, as the protocol allows.
  */
 export function scanFilter(cursor: string, words: readonly string[]): (name: string) => boolean {
   parseInteger(cursor, "ERR invalid cursor");

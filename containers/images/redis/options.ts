@@ -12,11 +12,11 @@ export interface RedisOptions {
   readonly repeat: number;
   /** Seconds between repetitions. */
   readonly interval: number;
-  /** The last argument comes from standard input. */
+  /** `-x`: reads the command's last argument from standard input. */
   readonly isLastRead?: true;
-  /** Errors of commands change the exit code. */
+  /** `-e`: exits with a non-zero code if the server replies with an error. */
   readonly isStrict?: true;
-  /** Prints no warning about passwords. */
+  /** Suppresses the warning about passing a password on the command line. */
   readonly isSilent?: boolean;
   /** Lists all keys, or those that match a pattern. */
   readonly isScan?: true;
@@ -100,11 +100,13 @@ export function readOptions(args: readonly string[], env: ReadonlyMap<string, st
     else if (arg === CLUSTER || !arg.startsWith("-")) {
       // Consume all operands up to the next option.
       const nextOptionIndex = args.findIndex((candidate, at) => at > i && candidate.startsWith("-"));
-      const operands = args.slice(arg === CLUSTER ? i + 1 : i, nextOptionIndex < 0 ? args.length : nextOptionIndex);
-      // The addresses may follow other options, so accept more operands until the subcommand has at least one.
-      if ((options.cluster?.length ?? 0) < 2)
-        options = { ...options, cluster: [...(options.cluster ?? []), ...operands] };
-      i += operands.length - (arg === CLUSTER ? 0 : 1);
+      const operandsEnd = nextOptionIndex < 0 ? args.length : nextOptionIndex;
+      const operands = args.slice(arg === CLUSTER ? i + 1 : i, operandsEnd);
+      // Node addresses may come after other options, as in `--cluster create --cluster-yes a:1 b:1`. Keep the operands,
+      // unless the subcommand already has some.
+      const subcommandHasOperands = (options.cluster?.length ?? 0) >= 2;
+      if (!subcommandHasOperands) options = { ...options, cluster: [...(options.cluster ?? []), ...operands] };
+      i = operandsEnd - 1;
     } else if (CLUSTER_FLAGS.has(arg)) clusterOptions.set(arg.slice(CLUSTER.length + 1), "");
     else if (CLUSTER_VALUES.has(arg) && i + 1 < args.length)
       clusterOptions.set(arg.slice(CLUSTER.length + 1), args[++i]);

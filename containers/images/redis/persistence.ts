@@ -134,14 +134,11 @@ export class RedisDisk {
     log("*", "DB loaded from append only file: 0.000 seconds");
   }
 
-  /** `appendonly yes`: writes every change from now on. */
+  /** Writes a new AOF from the current data, and appends every later change to it. */
   startAof(logSuffix = ""): void {
     const { log, isSince, databases } = this.server;
-    let data: string;
-    if (isSince(7)) data = this.snapshot(true);
-    else if (databases.some((db) => db.entries().size > 0)) data = this.snapshot(true);
-    else data = "";
-    const names = this.aof.rewrite(data);
+    const needsBase = isSince(7) || databases.some((db) => db.entries().size > 0);
+    const names = this.aof.rewrite(needsBase ? this.snapshot(true) : "");
     if (isSince(7))
       for (const [i, name] of names.entries()) log("*", `Creating AOF ${["base", "incr"][i]} file ${name}${logSuffix}`);
     this.server.stream.reselect();
@@ -163,11 +160,12 @@ export class RedisDisk {
   }
 
   /**
-   * Throws MISCONF while changes cannot be persisted. Failed writes are retried here instead of periodically, so that
-   * an idle server has no timer. Source: server.c, writeCommandsDeniedByDiskError.
+   * Throws a MISCONF error if the last write to disk failed and a retry does not succeed. Retrying here, instead of
+   * periodically, means that an idle server needs no timer. Source: server.c, writeCommandsDeniedByDiskError.
    */
   assertWritable(): void {
     const { config, process } = this.server;
+    // Appending nothing retries the changes that could not be written.
     if (this.aofError) this.appendToAof("");
     if (this.aofError) throw new RedisError(`MISCONF Errors writing to the AOF file: ${this.aofError}`);
     if (this.lastSaveSucceeded || config.get("save") === "" || config.get("stop-writes-on-bgsave-error") === "no")
@@ -207,7 +205,7 @@ export class RedisDisk {
     );
   }
 
-  /** Sets a timer for the next rule. */
+  /** Sets a timer for the next time that a `save` rule triggers a snapshot. */
   scheduleSave(): void {
     const { process, log } = this.server;
     const { nextSave } = this;
@@ -240,7 +238,10 @@ export class RedisDisk {
     this.saves++;
   }
 
-  /** Replaces the old file once the new one is complete. */
+  /**
+   * Writes a snapshot to a temporary file, which then replaces the RDB file. On failure, logs the error and returns
+   * false.
+   */
   private writeSnapshot(process: Process, text: string): boolean {
     const { files, pid } = process;
     const temporary = `temp-${pid}.rdb`;
@@ -271,12 +272,11 @@ export class RedisDisk {
       },
       () => {
         this.isSaving = false;
-        if (this.lastSaveSucceeded) this.markSaved(changes);
-        log(
-          this.lastSaveSucceeded ? "*" : "#",
-          this.lastSaveSucceeded ? "Background saving terminated with success" : "Background saving error",
-        );
-        if (this.lastSaveSucceeded) this.scheduleSave();
+        if (this.lastSaveSucceeded) {
+          this.markSaved(changes);
+          log("*", "Background saving terminated with success");
+          this.scheduleSave();
+        } else log("#", "Background saving error");
       },
     );
     log("*", `Background saving started by pid ${pid}`);

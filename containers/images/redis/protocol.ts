@@ -36,7 +36,7 @@ const MAX_VALUES = 1024 * 1024;
 
 interface ReplyItem {
   readonly value: RedisReply;
-  /** The item is an array with this many values. */
+  /** Set if the item is the header of a non-empty array: the number of elements that follow. */
   readonly count?: number;
   /** The offset after the item. */
   readonly end: number;
@@ -110,7 +110,7 @@ export class RedisReader {
     const found: RedisReply[] = [];
     let offset = 0;
     this.neededLength = 0;
-    for (let item = this.item(text, offset); item; item = this.item(text, offset)) {
+    for (let item = this.parseItem(text, offset); item; item = this.parseItem(text, offset)) {
       this.parsedLength += item.end - offset;
       if (this.parsedLength > MAX_MESSAGE_LENGTH)
         throw new RedisError("ERR Protocol error: too big mbulk count string");
@@ -143,7 +143,7 @@ export class RedisReader {
   }
 
   /** Parses the item at offset `from`. Returns undefined if more input is needed. */
-  private item(text: string, from: number): ReplyItem | undefined {
+  private parseItem(text: string, from: number): ReplyItem | undefined {
     const newlineIndex = text.indexOf("\n", from);
     if (newlineIndex < 0) {
       if (text.length - from > MAX_LINE_LENGTH) throw new RedisError("ERR Protocol error: too big inline request");

@@ -3,7 +3,7 @@ import { Hash, type RedisData, type RedisEntry, Scores } from "./keyspace.js";
 
 /** Every Redis since version 5 reads this format. */
 const MAGIC = "REDIS0009";
-// The opcodes that can stand in place of a record's value type.
+// Each record starts with a byte that is either a value type or one of these opcodes.
 const AUX = 0xfa;
 const RESIZE = 0xfb;
 const EXPIRES = 0xfc;
@@ -76,7 +76,7 @@ export function write(databases: readonly ReadonlyMap<string, RedisEntry>[], aux
   return `${parts.join("")}${encodeByte(END)}${"\0".repeat(8)}`;
 }
 
-/** The file has another format, or is cut off. */
+/** Thrown if an RDB file is truncated or has an unsupported format. */
 export class RdbError extends Error {}
 
 export interface RdbRecord {

@@ -103,7 +103,7 @@ export class RedisReplicas {
     for (const session of this.bySession.keys()) session.send(text);
   }
 
-  /** Ends the connections, so that the replicas start again. */
+  /** Disconnects all replicas, which makes them reconnect and resynchronize. */
   disconnectAll(): void {
     for (const session of this.bySession.keys()) session.close();
   }

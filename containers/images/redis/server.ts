@@ -48,7 +48,7 @@ const COMMANDS = buildCommandTable([
 const MAX_DATA_BYTES = 64 * 1024 * 1024;
 /** The memory of a server without data. */
 const BASE_MEMORY_BYTES = 1_000_000;
-/** These commands run at once in a transaction; others are queued. */
+/** The commands that run immediately even after `MULTI`. All others are queued until `EXEC`. */
 const UNQUEUED_COMMANDS = new Set(["EXEC", "DISCARD", "MULTI", "QUIT"]);
 /** These commands need no more memory, so they also run when the server is full. */
 const ALLOWED_WHEN_FULL =
@@ -129,7 +129,7 @@ export class RedisServer {
     try {
       return this.run(session, argv);
     } catch (error) {
-      // the server cannot write to its folder
+      // A SystemError means that the server could not write to its data folder.
       if (error instanceof SystemError) return new RedisError(`ERR ${error.message}`);
       if (!(error instanceof RedisError)) throw error;
       if (session.queue) session.hasQueueError = true;
@@ -187,6 +187,7 @@ export class RedisServer {
     if (error !== undefined) throw new RedisError(error);
   }
 
+  /** Runs a write command. If it changes data, propagates it and retries the blocked clients. */
   private write({ name, run }: RedisCommand, call: RedisCall, argv: readonly string[]): RedisResult {
     const { session } = call;
     if (this.link.master && !session.isMaster && this.config.get("replica-read-only") !== "no")
@@ -195,7 +196,7 @@ export class RedisServer {
     const changesBefore = this.changes;
     const reply = run(call, ...argv.slice(1));
     if (this.changes === changesBefore) return reply;
-    // The replication link propagates the master's commands itself, unchanged.
+    // Commands from this server's master are not propagated here, because the replication link forwards them unchanged.
     if (!session.isMaster) this.propagate(this.stream.encodeCommand(session.db, call.propagateAs ?? argv));
     this.blockedClients.retryAll();
     // Do not acknowledge a change that has not reached the AOF.
@@ -203,18 +204,22 @@ export class RedisServer {
     return reply;
   }
 
-  /** Passes a change on to replicas and files. */
+  /** Sends an encoded write command to the replicas, and appends it to the AOF. */
   propagate(text: string): void {
     this.replicas.propagate(text);
     this.disk.appendToAof(text);
   }
 
-  /** Removes keys for `maxmemory-policy`. Throws RedisError when there is still no room. */
+  /**
+   * If the data exceeds the memory limit, evicts keys as `maxmemory-policy` allows. Throws an OOM error if that does
+   * not free enough.
+   */
   private evict(): void {
     const max = Math.min(Number(this.config.get("maxmemory")) || MAX_DATA_BYTES, MAX_DATA_BYTES);
     if (this.dataSize <= max) return;
     const policy = this.config.get("maxmemory-policy");
-    for (const [dbIndex, db] of policy === "noeviction" ? [] : this.databases.entries())
+    const evictableDatabases = policy === "noeviction" ? [] : this.databases;
+    for (const [dbIndex, db] of evictableDatabases.entries())
       for (const [key, { until }] of db.entries()) {
         if (this.dataSize <= max) return;
         if (policy.startsWith("volatile") && until === undefined) continue;

@@ -8,7 +8,7 @@ export class RedisSession {
   db = 0;
   /** The client is authenticated, or no password is required. */
   isAuthenticated = false;
-  /** The connection to this server's master, whose commands are always accepted. */
+  /** Whether the commands come from this server's master or its AOF. Such commands are always accepted. */
   isMaster = false;
   name = "";
   /** The port that the replica has reported before `PSYNC`. */
@@ -53,7 +53,10 @@ export class RedisSession {
     );
   }
 
-  /** Runs `work` so that an unexpected error ends this server, and not the client's program. */
+  /**
+   * Runs `work`. A protocol error is sent to the client and closes the connection. Any other error is rethrown in the
+   * server's process, so that it does not end the client's program.
+   */
   private runGuarded(work: () => void): void {
     try {
       work();

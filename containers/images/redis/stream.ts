@@ -3,7 +3,7 @@ import { randomBytes } from "node:crypto";
 import { encode } from "./protocol.js";
 
 const NO_ID = "0".repeat(40);
-/** Source: repl-backlog-size. */
+/** The amount of the stream, in bytes, that is kept for replicas that reconnect. Source: repl-backlog-size. */
 export const BACKLOG_SIZE = 1024 * 1024;
 
 export const newId = (): string => randomBytes(20).toString("hex");

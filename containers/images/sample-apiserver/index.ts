@@ -1,6 +1,6 @@
 /**
- * Kubernetes' sample of an extension API server: flunders and fischers. It has no watches, and keeps its objects in
- * memory. Source: k8s.io/sample-apiserver.
+ * Simulates Kubernetes' sample extension API server, which serves the made-up kinds Flunder and Fischer. It supports no
+ * watches, and keeps its objects in memory. Source: k8s.io/sample-apiserver.
  */
 
 import { SelectorError } from "../../../api/kinds/labels.js";
@@ -106,8 +106,10 @@ function handleResourceRequest(
     return json(isTable ? toTable({ resourceVersion: found.metadata.resourceVersion }, [found]) : found);
   }
   if (method === "PUT") return json(objects.replace(apiPath, parseBody()));
-  if (method === "DELETE")
-    return json(success({ name, group: GROUP, kind: resource.name, uid: objects.delete(apiPath).metadata.uid }));
+  if (method === "DELETE") {
+    const { uid } = objects.delete(apiPath).metadata;
+    return json(success({ name, group: GROUP, kind: resource.name, uid }));
+  }
   if (headers["content-type"] !== "application/merge-patch+json")
     throw new SampleApiError(
       415,

@@ -1,6 +1,6 @@
 /**
- * The objects of the sample API server, in memory, and the requests for them. Source: the REST handlers of apiserver,
- * as far as tests and tutorials need them.
+ * Stores the sample API server's objects in memory, and implements its REST verbs. Source: the REST handlers of
+ * apiserver, as far as tests and tutorials need them.
  */
 import { randomUUID } from "node:crypto";
 import { isObject } from "../../../api/kinds/go-fmt.js";
@@ -67,7 +67,7 @@ export class SampleObjectStore {
     return this.toVersion(apiPath, kept);
   }
 
-  /** The object in the requested version. */
+  /** Returns a copy of the object with the request's apiVersion and kind. No fields are converted. */
   private toVersion = ({ apiVersion, resource }: SampleApiPath, object: ApiObject): ApiObject => ({
     ...object,
     kind: resource.kind,

@@ -34,7 +34,7 @@ export interface WebResponse {
   readonly body?: string | Uint8Array;
 }
 
-/** Closes the connection without a response. */
+/** A handler returns this exact object to close the connection without responding. */
 export const CLOSE_CONNECTION: WebResponse = {};
 
 /** Handles an HTTP request. Each call runs in a separate process, so that a slow response does not delay others. */
@@ -100,7 +100,7 @@ function toWebRequest(message: IncomingMessage, body: Buffer): WebRequest {
 function send(response: ServerResponse, { status = 200, headers = {}, body = "" }: WebResponse, now: number): void {
   const bytes = typeof body === "string" ? Buffer.from(body) : body;
   const defaultHeaders = { Date: new Date(now).toUTCString(), "Content-Length": bytes.length };
-  // headers from a program keep their order
+  // The handler's headers come first, in their own order. If the handler sets Date, no default headers are added.
   response.writeHead(status, { ...headers, ...(headers.Date === undefined ? defaultHeaders : {}) });
   response.end(bytes);
 }

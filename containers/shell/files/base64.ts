@@ -8,7 +8,7 @@ const DEFAULT_WIDTH = 76;
 export const base64: Program = async (process) => {
   const options = readOptions(process.args, "d,decode i,ignore-garbage w,wrap:");
   const width = Number(options.value("w") ?? DEFAULT_WIDTH);
-  // Matches a full line only if more text follows, so that the last line is left for the end.
+  // Matches a full output line only if more text follows it. The last line is written separately, when the input ends.
   const fullLinePattern = new RegExp(`.{${Math.max(width, 1)}}(?=.)`, "g");
   let code = 0;
   const inputExitCode = await eachInput(process, options.rest.slice(0, 1), async (input) => {

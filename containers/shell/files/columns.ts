@@ -30,7 +30,8 @@ export function formatColumns(
   const equalWidthColumns = Math.max(1, Math.floor(width / widest));
   let rows = Math.ceil(texts.length / equalWidthColumns);
   let lines = arrange(rows, equalWidthColumns);
-  // Starting from the equal-width layout, GNU takes the fewest rows that fit. The last column needs no gap.
+  // GNU uses the fewest rows that fit the terminal, so try layouts with fewer rows than the equal-width one. The sum
+  // starts at -GAP, because the last column needs no gap.
   for (let rowCount = 1; isGnu && rowCount < rows; rowCount++) {
     const candidate = arrange(rowCount, Math.ceil(texts.length / rowCount));
     if (widthsOf(candidate).reduce((sum, columnWidth) => sum + columnWidth, -GAP) >= width) continue;

@@ -99,7 +99,7 @@ async function copyFile(
   return 0;
 }
 
-/** Whether a path is, or would be, below a folder. */
+/** Whether `path` is inside `folder`, or is the folder itself. The path need not exist yet. */
 function isBelow(files: ProcessFiles, path: string, folder: string): boolean {
   // Check the path itself if it exists, and otherwise its parent.
   const pathToCheck = files.kind(path) ? path : path.replace(/\/+$/, "").replace(/[^/]+$/, "") || ".";
@@ -177,7 +177,9 @@ export async function copy(process: Process, from: string, to: string, options: 
     process,
     `can't create ${options.link === "hard" ? "link" : "symlink"} '${to}'`,
     () => {
-      createLink(files, from, to, existing !== undefined && (!options.link || options.force === true), options);
+      // A copied symlink replaces an existing target. A new link does so only with `force`.
+      const replacesTarget = existing !== undefined && (!options.link || options.force === true);
+      createLink(files, from, to, replacesTarget, options);
       return true;
     },
   );
@@ -201,7 +203,8 @@ async function removeFolder(process: Process, path: string, options: RemoveOptio
   if (options.ask && !(await options.ask(`descend into directory '${path}'? `))) return 0;
   for (const name of files.names(path)) code = Math.max(code, await remove(process, join(path, name), options));
   if (options.ask && !(await options.ask(`remove directory '${path}'? `))) return code;
-  // the errors for the remaining entries were already printed
+  // If some entries could not be removed, their errors were already printed. Do not also report that the folder is not
+  // empty.
   if (code !== 0 && files.names(path).length > 0) return code;
   files.removeFolder(path);
   await options.onRemoved?.(path, true);

@@ -8,7 +8,7 @@ import { openInput, openOutputFile } from "../streams.js";
 import { parseCount } from "../text/numbers.js";
 
 const OPERAND_NAMES = ["if", "of", "bs", "ibs", "obs", "count", "skip", "seek", "conv", "iflag", "oflag", "status"];
-/** The largest block, as it is held in memory. */
+/** The maximum block size. It is limited because a whole block is held in memory. */
 const MAX_BLOCK_SIZE = 64 * 1024 * 1024;
 
 function parseOperands(args: readonly string[]): ReadonlyMap<string, string> {

@@ -36,7 +36,7 @@ function formatBusyboxTable(mounts: readonly MountInfo[], options: CommandOption
   return head + rows.join("");
 }
 
-/** The table with GNU's column widths. */
+/** Formats the table as GNU's `df` does, with columns sized to their contents. */
 function formatGnuTable(mounts: readonly MountInfo[], options: CommandOptions): string {
   const size = (bytes: number): string =>
     options.has("h") ? formatGnuSize(bytes) : String(Math.ceil(bytes / blockSize(options)));
@@ -80,7 +80,7 @@ async function selectMounts(process: Process, options: CommandOptions): Promise<
   const { files } = process;
   const mounts = files.mounts();
   const type = options.value("t");
-  // file systems without a size, such as /proc, appear only on request
+  // File systems without a size, such as /proc, are listed only with `-a` or a matching `-t`.
   if (options.rest.length === 0)
     return mounts.filter((mount) => (type === undefined ? mount.size > 0 || options.has("a") : mount.type === type));
   const found: (MountInfo | undefined)[] = [];

@@ -112,8 +112,10 @@ export function* evaluateTest(shell: Shell, test: TestExpression): Steps<boolean
         return NUMBER_COMPARISONS[operator](yield* expandToNumber(shell, left), yield* expandToNumber(shell, right));
       const text = yield* expandToString(shell, left);
       if (operator === "=~") return yield* matchesRegex(shell, text, right);
-      if (operator === "=" || operator === "==" || operator === "!=")
-        return matchesPattern(shell, yield* expandToPattern(shell, right), text, true) === (operator !== "!=");
+      if (operator === "=" || operator === "==" || operator === "!=") {
+        const isMatch = matchesPattern(shell, yield* expandToPattern(shell, right), text, true);
+        return operator === "!=" ? !isMatch : isMatch;
+      }
       return lookUpOperator(COMPARISONS, operator)(shell.process, text, yield* expandToString(shell, right), true);
     }
   }
@@ -123,7 +125,7 @@ const [compileRegex, compileCaselessRegex] = [false, true].map((ignoreCase) =>
   memoize((source) => new Regex(fromBytes(encode(source)), { extended: true, ignoreCase })),
 );
 
-/** Matches a regular expression; quoted parts are plain text. The groups go to BASH_REMATCH. */
+/** Implements `=~`. Quoted parts of the pattern match literally. The captured groups are stored in BASH_REMATCH. */
 function* matchesRegex(shell: Shell, text: string, word: ShellWord): Steps<boolean> {
   let source = "";
   for (const part of word.parts) {

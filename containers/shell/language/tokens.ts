@@ -8,7 +8,7 @@ import type { Redirection, ShellWord, WordPart } from "./tree.js";
 
 export type ShellToken =
   | { readonly kind: "word"; readonly word: ShellWord; readonly from: number }
-  /** An operator, `newline` or `end`. */
+  /** A "sign" is a control operator such as `&&`, a line break (`newline`), or the end of the input (`end`). */
   | { readonly kind: "sign"; readonly sign: string; readonly from: number }
   | {
       readonly kind: "redirection";
@@ -56,7 +56,7 @@ interface ShellLanguage {
 }
 
 export abstract class ShellLexer extends ShellScanner {
-  /** The token that `peek` has read ahead. Clearing it consumes the token. */
+  /** The token that `peek` has read ahead, until it is consumed. */
   protected token: ShellToken | undefined;
   /** Here-documents whose text begins on the next line. */
   protected pendingHereDocs: { readonly redirection: Redirection; readonly isIndented: boolean }[] = [];
@@ -136,14 +136,14 @@ export abstract class ShellLexer extends ShellScanner {
     const isProcessSubstitution = !isDash && match?.[0].length === 1 && this.text[from + 1] === "(";
     if (match && !isProcessSubstitution) {
       this.position += match[0].length;
-      const [, number] = match;
+      const [, fileDescriptor] = match;
       const [variable, operator] = isBash ? [match[2], match[3] ?? match[4]] : [undefined, match[2]];
       return {
         kind: "redirection",
         operator,
         variable,
         from,
-        ...(number === undefined ? {} : { number: Number(number) }),
+        ...(fileDescriptor === undefined ? {} : { number: Number(fileDescriptor) }),
       };
     }
     const sign = isProcessSubstitution ? undefined : this.match(isBash ? BASH_SIGNS : SIGNS);
@@ -174,7 +174,7 @@ export abstract class ShellLexer extends ShellScanner {
 
   protected accept(word: string): boolean {
     if (this.peekReservedWord() !== word) return false;
-    this.token = undefined;
+    this.advanceToken();
     return true;
   }
 
@@ -182,6 +182,7 @@ export abstract class ShellLexer extends ShellScanner {
     if (!this.accept(word)) throw this.unexpected(word);
   }
 
+  /** Builds the syntax error for the current token, with one message each for dash, ash and bash. */
   protected unexpected(expected?: string): ShellSyntaxError {
     const token = this.peek();
     const isEnd = token.kind === "sign" && token.sign === "end";
@@ -210,7 +211,7 @@ export abstract class ShellLexer extends ShellScanner {
   }
 
   protected skipNewlines(): void {
-    while (this.isSign("newline")) this.token = undefined;
+    while (this.isSign("newline")) this.advanceToken();
   }
 
   /** Reads the bodies of here-documents, which begin after the current line. */
@@ -226,7 +227,7 @@ export abstract class ShellLexer extends ShellScanner {
       let text = "";
       for (;;) {
         if (this.position >= this.text.length) {
-          // as in other shells, the end of a script ends a here-document too
+          // If no more text can follow, the end of the script also ends the here-document, as in real shells.
           if (this.mayGrow) throw this.syntaxError("end of file unexpected", true);
           break;
         }

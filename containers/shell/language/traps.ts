@@ -8,7 +8,10 @@ export type TrapEvent = Signal | "EXIT" | "ERR" | "DEBUG" | "RETURN";
 export class Traps {
   private readonly actions = new Map<TrapEvent, string>();
   private readonly pending: string[] = [];
-  /** The status of a command that the last signal interrupted. */
+  /**
+   * The exit status to report for a command that a trapped signal interrupts: 128 plus the number of the last such
+   * signal.
+   */
   status = 0;
   private wake: (() => void) | undefined;
 
@@ -16,7 +19,7 @@ export class Traps {
     public process: Process,
     from?: Traps,
   ) {
-    // a subshell begins without traps, but still ignores the ignored signals
+    // A subshell inherits only the traps that ignore a signal, which have an empty action.
     for (const [event, action] of from?.actions ?? []) if (action === "") this.actions.set(event, "");
   }
 
@@ -80,6 +83,7 @@ export class Traps {
     return action || undefined;
   }
 
+  /** Removes and returns the action of the oldest signal that has not been handled yet. */
   next(): string | undefined {
     return this.pending.shift();
   }

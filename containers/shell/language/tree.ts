@@ -30,7 +30,7 @@ export interface ShellWord {
   readonly parts: readonly WordPart[];
   /** The word's text, when it needs no expansion. */
   readonly plain?: string;
-  /** The argument as an assignment, after a command such as `export`. */
+  /** Set if the word is a `name=value` argument of a command such as `export`. */
   readonly assignment?: Assignment;
 }
 
@@ -48,7 +48,7 @@ export interface Redirection {
   readonly operator: string;
   /** The file descriptor to redirect. The default depends on the operator. */
   readonly number?: number;
-  /** `{name}>file`: the shell chooses a number and stores it in this variable. */
+  /** For `{name}>file`, the variable that receives the file descriptor that the shell chooses. */
   readonly variable?: string;
   /** A file, a descriptor, or the text of a here-document. */
   target: ShellWord;

@@ -9,15 +9,15 @@ export interface Variable {
   hasKeys?: boolean;
   isExported?: boolean;
   isReadOnly?: boolean;
-  /** Assigned values are evaluated as expressions. */
+  /** Whether assigned values are evaluated as arithmetic expressions (`declare -i`). */
   isNumber?: boolean;
-  /** Changes assigned values: `declare -l` and `declare -u`. */
+  /** The case to which assigned values are converted (`declare -l` or `declare -u`). */
   recase?: "lower" | "upper";
   /** The variable that this one refers to (`declare -n`). */
   refersTo?: string;
 }
 
-/** The longest chain of references. */
+/** How many `declare -n` references are followed when a name is resolved. */
 const MAX_REFERENCES = 8;
 
 function sizeOf({ value = "", items }: Variable): number {
@@ -37,7 +37,7 @@ export class ShellVariables {
   private readonly byName = new Map<string, Variable>();
   /** Variables shadowed by the locals of running functions, innermost last. */
   private readonly scopes: Map<string, Variable | undefined>[] = [];
-  /** Charges the shell's process for the variables. */
+  /** Reports a change in the variables' memory use to the shell's process. */
   allocate = (_bytes: number): void => {};
   private readonly memory = new VariableMemory({ allocate: (bytes) => this.allocate(bytes) }, () => this.measure());
   private cachedEnvironment: ReadonlyMap<string, string> | undefined;

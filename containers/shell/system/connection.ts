@@ -15,7 +15,7 @@ export interface ClientConnection {
   end(): void;
 }
 
-/** The host has no address. */
+/** Thrown if a host name does not resolve to any IP address. */
 export class NameError extends Error {}
 /** No address of the host accepts the connection. */
 export class Unreachable extends Error {

@@ -21,8 +21,8 @@ import { resolveAddresses } from "./dns/resolver.js";
 import { parseDuration } from "./sleep.js";
 
 /**
- * Relays stdin and stdout until the peer closes, or is idle for `timeoutText`. `onStdinEnd` is called at the end of
- * stdin.
+ * Copies stdin to the connection and the connection to stdout, until the peer closes it or sends nothing for
+ * `timeoutMs`. `onStdinEnd` is called at the end of stdin.
  */
 export async function exchange(
   process: Process,
@@ -34,15 +34,11 @@ export async function exchange(
     for await (const bytes of readChunks(process.stdin)) await output.write(bytes);
     onStdinEnd();
   })();
-  // the other side may close the connection before standard input ends
+  // Ignore write errors, because the peer may close the connection before stdin ends.
   sending.catch(() => {});
   try {
-    for (
-      let bytes = await withTimeout(process, timeoutMs, input.read());
-      bytes;
-      bytes = await withTimeout(process, timeoutMs, input.read())
-    )
-      await process.stdout.write(bytes);
+    const receive = () => withTimeout(process, timeoutMs, input.read());
+    for (let bytes = await receive(); bytes; bytes = await receive()) await process.stdout.write(bytes);
   } catch (error) {
     if (!(error instanceof OperationTimeoutError)) throw error;
   }
@@ -93,8 +89,8 @@ async function serve(process: Process, connection: ClientConnection, args: reado
 }
 
 /**
- * Accepts one client, or one after another with `-k` or `-ll`. Connects it to `command` if given, or else to the
- * standard streams.
+ * Accepts one client, or one after another with `-k` or `-ll`. Each client is connected to `command`, or to the
+ * standard streams if there is no command.
  */
 export async function listen(
   process: Process,
@@ -181,11 +177,13 @@ export const nc: Program = async (process) => {
   const [host, ...ports] = options.rest;
   if (options.has("l")) return listen(process, options, parsePort(options.value("p") ?? ports[0] ?? host), command);
   if (host === undefined || ports.length === 0) throw new UsageError("usage: nc [-lvz] [-w SEC] HOST PORT");
+  const tryPort = options.has("u") ? relayUdp : connectTo;
+  // The command succeeds if at least one port does.
   let code = 1;
   for (const text of ports) {
     const [first, last = first] = text.split("-");
     for (let port = parsePort(first); port <= parsePort(last); port++)
-      code = Math.min(code, await (options.has("u") ? relayUdp : connectTo)(process, options, host, port, command));
+      code = Math.min(code, await tryPort(process, options, host, port, command));
   }
   return code;
 };

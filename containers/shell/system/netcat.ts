@@ -11,7 +11,7 @@ import { resolveAddresses } from "./dns/resolver.js";
 import { exchange, listen, parsePort } from "./nc.js";
 import { parseDuration } from "./sleep.js";
 
-/** The names in /etc/services. */
+/** Service names by port number, as in /etc/services. */
 const SERVICES: Readonly<Record<number, string>> = {
   21: "ftp",
   22: "ssh",
@@ -47,7 +47,10 @@ async function relay(
   }
 }
 
-/** Source: udptest of OpenBSD's netcat.c. */
+/**
+ * Sends a test datagram, and resolves to false if the destination reports that the port is closed. Source: udptest of
+ * OpenBSD's netcat.c.
+ */
 const isUdpPortOpen = (process: Process, stream: Duplex): Promise<boolean> =>
   process.until(new Promise((resolve) => stream.write("X", (error) => resolve(!error))));
 
@@ -61,7 +64,7 @@ async function connectTo(process: Process, options: CommandOptions, host: string
     const hostLabel = address === host ? host : `${host} (${address})`;
     if (options.has("u")) {
       const stream = connectUdp(process, address, port);
-      // checks whether the other side reports a closed port
+      // UDP has no handshake, so `-v` probes the port before it reports success.
       if (options.has("v") && !(await isUdpPortOpen(process, stream))) return false;
       await logVerbose(`Connection to ${hostLabel} ${port} port [udp/${SERVICES[port] ?? "*"}] succeeded!`);
       if (options.has("z")) stream.destroy();

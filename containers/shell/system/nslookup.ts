@@ -1,4 +1,4 @@
-/** busybox's nslookup since 1.29, and the older version in older images. */
+/** Implements both versions of busybox's `nslookup`: the current one (1.29 and later), and the one in older images. */
 import type { Process, Program } from "../../program.js";
 import { printError } from "../complain.js";
 import { DnsError, type LookupAnswer, type RecordType, rcodeName, reverseName } from "./dns/message.js";
@@ -48,7 +48,7 @@ export const nslookup: Program = async (process) => {
   await process.stdout.write(
     `Server:\t\t${request.server ?? address}\nAddress:\t${address.includes(":") ? `[${address}]` : address}:53\n\n${text}`,
   );
-  // one missing name is enough for an error, even if others were found
+  // Exit with 1 if any query failed, even if other queries found records.
   return replies.some(([, { rcode }]) => rcode !== 0) ? 1 : 0;
 };
 

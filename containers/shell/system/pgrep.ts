@@ -25,7 +25,7 @@ function findProcesses(process: Process, options: CommandOptions): readonly Proc
     (!options.has("P") || info.parent === Number(options.value("P")));
   const matching = process.machine
     .processes()
-    .filter((info) => info.pid !== process.pid && matches(info) !== options.has("v"));
+    .filter((info) => info.pid !== process.pid && (options.has("v") ? !matches(info) : matches(info)));
   if (options.has("n")) return matching.slice(-1);
   return options.has("o") ? matching.slice(0, 1) : matching;
 }

@@ -4,7 +4,10 @@ import { CommandError, readOptions, UsageError } from "../options.js";
 import { resolveAddresses } from "./dns/resolver.js";
 import { parseDuration } from "./sleep.js";
 
-/** No program listens at this port, so a refused connection shows that the host exists. */
+/**
+ * Ping is simulated by a TCP connection to this port, on which no program listens. A refusal shows that the host
+ * exists.
+ */
 const NO_PORT = 0;
 const ICMP_HEADER_BYTES = 8;
 /** The reported round-trip time, in milliseconds. */

@@ -6,7 +6,7 @@ import { CommandError, readOptions } from "../options.js";
 import { isGnu, lookUpName, readUsers } from "../users.js";
 
 const twoDigits = (n: number): string => String(n).padStart(2, "0");
-/** mockube's programs use almost no processor time. */
+/** The CPU time shown for every process, because simulated programs use almost none. */
 const NO_TIME = "0:00";
 
 /** Formats a duration as busybox does: `3:04`, `5h07` or `2d03`. */
@@ -60,7 +60,7 @@ function defineColumns(process: Process): Readonly<Record<string, PsColumn>> {
 const pad = (text: string | number, width: number): string =>
   width < 0 ? String(text).padStart(-width) : String(text).padEnd(width);
 
-/** The table of `ps aux` and `ps -ef`, for systems without busybox. */
+/** Formats the output of `ps aux` (`isBsd`) or `ps -ef` as procps does, on systems without busybox. */
 function formatProcpsTable(process: Process, isBsd: boolean): string {
   const users = readUsers(process.files);
   const rows = process.machine.processes().map((info) => {

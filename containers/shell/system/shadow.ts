@@ -18,6 +18,7 @@ import {
 const USERS_GID = 100;
 const ETC = { passwd: "/etc/passwd", group: "/etc/group" } as const;
 
+/** Returns `name`. Throws if it is missing, or if the user is not root and so cannot change the file at `path`. */
 function checkNameAndPrivilege(process: Process, name: string | undefined, path: string): string {
   if (name === undefined) throw new UsageError("missing operand");
   if (process.files.user.uid !== 0)

@@ -21,7 +21,7 @@ import { parseDuration } from "./sleep.js";
 
 const MAX_REDIRECTS = 10;
 
-/** Host and port as the user has written them, for busybox's messages. */
+/** Extracts the host and port from a URL exactly as the user typed them, for use in messages. */
 const authorityOf = (text: string): string => /^(?:\w+:\/\/)?(?:[^/?#]*@)?([^/?#]*)/.exec(text)?.[1] ?? "";
 
 function buildRequest(process: Process, options: CommandOptions, url: URL, authority: string): HttpRequest {
@@ -63,6 +63,7 @@ function loadTlsTrust({ files, env }: Process, options: CommandOptions): TlsTrus
 const tlsErrorMessage = ({ verifyFailure, message }: TlsError): string =>
   `${verifyFailure ? "40B7E6C5F87F0000:error:0A000086:SSL routines:tls_post_process_server_certificate:certificate verify failed:ssl/statem/statem_clnt.c:2123:" : `40B7E6C5F87F0000:${message}:`}\nssl_client: SSL_connect\n`;
 
+/** Requests a URL and follows redirects. Returns the final URL and its response. */
 async function fetchResponse(
   process: Process,
   options: CommandOptions,

@@ -30,6 +30,9 @@ const requireCommand = (process: Process, optionSpec: string): readonly string[]
   return words;
 };
 
+const TIMED_OUT_EXIT_CODE = 124;
+const SIGKILL_EXIT_CODE = 137;
+
 export const timeout: Program = async (process) => {
   const options = readOptions(process.args, "+ s,signal: k,kill-after: v,verbose p,preserve-status f,foreground");
   const [duration = "", ...args] = options.rest;
@@ -45,17 +48,21 @@ export const timeout: Program = async (process) => {
     await timerProcess.sleep(ms);
     hasTimedOut = true;
     child.signal(signal);
-    if (killAfter !== undefined) await timerProcess.sleep(parseDuration(killAfter));
-    if (killAfter !== undefined) child.signal("KILL");
+    if (killAfter !== undefined) {
+      await timerProcess.sleep(parseDuration(killAfter));
+      child.signal("KILL");
+    }
     return 0;
   };
   const timer = ms > 0 ? process.run({ args: ["timeout"], program: watcher }) : undefined;
   for (const name of ["TERM", "INT", "HUP"] as const) process.on(name, () => child.signal(name));
   const code = await process.until(child.exited);
   timer?.signal("KILL");
-  // After a timeout, GNU exits with 124 unless the command got SIGKILL (137). busybox passes on the command's exit
+  // After a timeout, GNU exits with 124 unless the command got SIGKILL. Busybox always passes on the command's exit
   // code.
-  return hasTimedOut && isGnu(process.files) && !options.has("p") && code !== 137 ? 124 : code;
+  return hasTimedOut && isGnu(process.files) && !options.has("p") && code !== SIGKILL_EXIT_CODE
+    ? TIMED_OUT_EXIT_CODE
+    : code;
 };
 
 export const time: Program = async (process) => {

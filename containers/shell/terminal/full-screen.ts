@@ -27,7 +27,7 @@ const ALTERNATE_SCREEN = { on: "\x1b[?1049h", off: "\x1b[?1049l" };
 const ERASE_ROW = "\x1b[2K";
 const moveCursor = (row: number, column: number): string => `\x1b[${row + 1};${column + 1}H`;
 
-/** The escape sequences and text that update the screen from one frame to the next. */
+/** Builds the escape sequences and text that update the screen from one frame to the next. */
 function diffFrames(old: ScreenFrame | undefined, next: ScreenFrame, height: number): string {
   let text = "";
   for (let row = 0; row < height; row++) {
@@ -68,7 +68,7 @@ export async function runFullScreen(
   let lastFrame: ScreenFrame | undefined;
   const renderChanges = (): string => {
     const { columns, rows } = terminal;
-    // kubectl attach sends a size of 1 by 1 for a terminal without a size
+    // If the client's terminal size is unknown, `kubectl attach` sends 1 by 1. Assume 80 by 24 then.
     const size = columns > 1 && rows > 1 ? { columns, rows } : { columns: 80, rows: 24 };
     const next = screen.render(size);
     const text = diffFrames(lastFrame, next, size.rows);

@@ -5,7 +5,7 @@ import { charWidth, renderChar } from "./width.js";
 // biome-ignore lint/suspicious/noControlCharactersInRegex: terminal escape sequences
 const stripEscapes = (text: string): string => text.replace(/\x1b\[[0-9;?]*[A-Za-z]|\x1b\][^\x07]*\x07/g, "");
 
-/** Rows count from the first row of the prompt's last line. */
+/** A position on the terminal. Row 0 is the row on which the prompt's last line starts. */
 interface CursorPosition {
   readonly row: number;
   readonly column: number;
@@ -24,7 +24,10 @@ export class LineEditor {
   private cursor = 0;
   /** Where the text ends on the terminal. */
   private end: CursorPosition | undefined;
-  /** The row of the terminal's cursor. It cannot be computed after the terminal's width has changed. */
+  /**
+   * The row that the terminal's cursor was left on. It is stored because it could not be recomputed after the
+   * terminal's width changes.
+   */
   private row = 0;
   private readonly promptChars: readonly string[];
 
@@ -141,7 +144,7 @@ export class LineEditor {
 
   private get width(): number {
     const columns = this.columns();
-    // kubectl attach sends a size of 1 by 1 for a terminal without a size
+    // If the client's terminal size is unknown, `kubectl attach` sends 1 by 1. Assume 80 columns then.
     return columns > 1 ? columns : 80;
   }
 
@@ -151,7 +154,7 @@ export class LineEditor {
       : [this.cursor, Math.min(this.chars.length, this.cursor + count)];
   }
 
-  /** Where the terminal's cursor is after these characters. */
+  /** Returns where the terminal's cursor will be after printing `chars`, starting at `from`. */
   private positionAfter(chars: Iterable<string>, from: CursorPosition): CursorPosition {
     const { width } = this;
     let { row, column } = from;
@@ -174,7 +177,8 @@ export class LineEditor {
 
   private positionAt(index: number): CursorPosition {
     const { row, column } = this.positionAfter(this.chars.slice(0, index), this.positionAfter(this.promptChars, START));
-    // a terminal keeps its cursor in the last column until the next character
+    // Like a terminal, `positionAfter` does not wrap after a full row until another character follows. The next
+    // character belongs on the next row.
     return column >= this.width ? { row: row + 1, column: 0 } : { row, column };
   }
 
@@ -188,7 +192,7 @@ export class LineEditor {
         position = this.positionAfter([char], position);
         const isFull = column >= this.width;
         if (char === "\n") return isFull ? char : ERASE_TO_ROW_END + char;
-        // a wide character leaves the last column empty
+        // A wide character that does not fit moves to the next row. Fill the column that it leaves empty.
         const gap = position.row > row && !isFull && char !== "\t" ? " " : "";
         return gap + renderChar(char, column % this.width);
       })
@@ -196,7 +200,8 @@ export class LineEditor {
   }
 
   /**
-   * Returns the text to print after the prompt, and in `after` the sequences that move the cursor back to its position.
+   * Renders the line and records the cursor's row. Returns the text to print after the prompt, and the escape sequences
+   * that then move the cursor back to the editing position.
    */
   private renderLine(): { readonly text: string; readonly after: string } {
     const start = this.positionAfter(this.promptChars, START);

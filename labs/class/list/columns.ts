@@ -7,7 +7,10 @@ import type { ListRow } from "./rows.js";
 export interface NameColumns {
   /** The index of the header row; -1 if there is none. */
   readonly header: number;
-  /** Each choice lists the columns that form a name. More than one choice means that the list is ambiguous. */
+  /**
+   * The possible ways to read the names. Each is a list of column indexes whose cells are joined into one name. If
+   * there are several, the user must choose.
+   */
   readonly choices: readonly (readonly number[])[];
 }
 
@@ -25,7 +28,9 @@ const FAMILY_NAME_HEADING = new RegExp(`^(?:${ROLE}|legal)?(?:(?:last|family|sur
 /** A fallback pattern for headings such as "Display name" or "영문 이름". */
 const ANY_NAME = /(?:^|[^a-z]|user|nick)name$|(?:이름|성명|닉네임)$/i;
 const ENDS_IN_NAME = /(?:^|[^a-z])name$/i;
-/** Headings of other columns, which identify a header row. */
+/**
+ * Matches the headings of columns that hold no names, such as "ID" or "Email". They help to recognize the header row.
+ */
 const NON_NAME_HEADING = new RegExp(
   `^(?:#|(?:${ROLE})?(?:no|nr|number|id)|e?mail(?:address)?|phone|timestamp|번호|순번|연번|학번|사번|이메일|연락처|타임스탬프)$`,
 );
@@ -48,8 +53,8 @@ const asSeparateChoices = (columns: readonly number[]): number[][] => columns.ma
 export const hasLetters = (cell = ""): boolean => /\p{L}/u.test(cell);
 
 /**
- * Whether a row has a non-name heading, such as "No" or "Email". "No" can also be an answer in a data row, so the row
- * itself must have no number or email address, and one must appear in the two rows below.
+ * Whether a row has a non-name heading, such as "No" or "Email". "No" could also be an answer in a data row. So the row
+ * itself must contain no number or email address, while the column must have one in the next two rows.
  */
 function hasOtherHeading(rows: readonly ListRow[], index: number): boolean {
   const row = rows[index];
@@ -93,7 +98,8 @@ function personColumns(header: ListRow, rows: readonly ListRow[]): number[][] {
 }
 
 /**
- * Finds columns with weaker headings, such as "Student". These could also be data, so the row must look like a header.
+ * Finds name columns with less certain headings, such as "Student". Such a word could also be a data cell, so it counts
+ * only in the first row or in a row with other known headings.
  */
 function likelyColumns(rows: readonly ListRow[], index: number): number[][] {
   const row = rows[index];
@@ -107,6 +113,10 @@ function likelyColumns(rows: readonly ListRow[], index: number): number[][] {
   return isHeader || isFirst ? asSeparateChoices(indexesOf(row, (cell) => ANY_NAME.test(withoutRemark(cell)))) : [];
 }
 
+/**
+ * Finds the name columns by their headings. Uses the first row with a clear name heading, or else the last row with a
+ * less certain one.
+ */
 export function findByHeading(rows: readonly ListRow[]): NameColumns | undefined {
   const top = rows.slice(0, MAX_HEADER_ROW);
   for (const [header, row] of top.entries()) {
@@ -142,12 +152,14 @@ export function findByContent(rows: readonly ListRow[]): NameColumns {
       mostCellsMatch(column, (cell) => hasLetters(cell) && !/[\d@]/.test(cell)) && !hasNonNameHeading(column),
   );
   const distinct = columns.filter((column) => areDistinct(body, [column]));
-  // Keep the first column even if it has duplicates. A repeated name should be reported, rather than make us read a
-  // notes column.
+  // Prefer columns without duplicates, unless the first column looks like names. Otherwise, a repeated name there would
+  // go unreported, and a column of notes could be read instead.
   const candidates = distinct.length === 0 || columns[0] === 0 ? columns : distinct;
   if (candidates.length > 0) return { header, choices: asSeparateChoices(candidates) };
-  // The list has only numbers and addresses. These can serve as names, unless they are row numbers.
-  return { header, choices: asSeparateChoices(body[0]?.[0] === "1" ? indexesOf(widestRow, Boolean) : [0]) };
+  // The list has only numbers and email addresses. Use the first column as names, unless it holds row numbers. In that
+  // case, offer all columns.
+  const hasRowNumbers = body[0]?.[0] === "1";
+  return { header, choices: asSeparateChoices(hasRowNumbers ? indexesOf(widestRow, Boolean) : [0]) };
 }
 
 /** Finds the columns that the user chose by heading or one-based number. Returns undefined if they do not exist. */
@@ -160,7 +172,7 @@ export function findChosen(rows: readonly ListRow[], wanted: readonly string[]):
         : row.findIndex((cell) => normalizeHeading(cell) === normalizeHeading(selector)),
     );
   if (wanted.every(isNumber)) {
-    const columns = columnsIn([]);
+    const columns = wanted.map((selector) => Number(selector) - 1);
     if (!columns.every((column) => rows.some((row) => row[column]))) return undefined;
     return { header: findByHeading(rows)?.header ?? findOtherHeader(rows), choices: [columns] };
   }

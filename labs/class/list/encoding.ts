@@ -17,8 +17,9 @@ const XLS_SIGNATURE = "d0cf11e0";
 const countMatches = (text: string, pattern: RegExp): number => text.match(pattern)?.length ?? 0;
 
 /**
- * Decodes CP949 if the result is mostly Hangul, which rules out Chinese and Japanese code pages. Gives up on control or
- * replacement characters, which Node returns for the rare syllables that CP949 adds to EUC-KR.
+ * Tries to decode the bytes as Korean CP949. The result must be mostly Hangul, which rules out Chinese and Japanese
+ * code pages. It must also have no control or replacement characters. Node produces those for the rare syllables that
+ * CP949 adds to EUC-KR.
  */
 function tryDecodeKorean(bytes: Uint8Array): ListText | undefined {
   const text = new TextDecoder("euc-kr").decode(bytes);

@@ -5,7 +5,9 @@ import { createLimiter } from "../../../client/limiter.js";
 import { SandboxBusy, type SandboxedProcess } from "./types.js";
 
 const MAX_COMMANDS_PER_LEARNER = 8;
-/** The average memory of a watching kubectl. All commands together may use half of the machine's memory. */
+/**
+ * The average memory use of a `kubectl --watch`. It determines how many commands fit in half of the machine's memory.
+ */
 const BYTES_PER_COMMAND = 64 * 1024 ** 2;
 
 /** A command that runs longer than this is assumed to be idle, like a watch or a shell in a pod. */
@@ -78,6 +80,7 @@ export function createCommandSlots(
             const started = start(niceFor(competing));
             started.then(resolve, reject);
             void endOrTimeout(started, COMPETING_MS).then(() => competing--);
+            // Let the next command start once this one has exited, or is assumed to be idle.
             await endOrTimeout(started, BUSY_MS);
           });
         }),

@@ -8,8 +8,8 @@ export interface MarkedOutput {
 }
 
 /**
- * Returns a function that scans each chunk of output, holding back only a possible start of the mark. The mark's first
- * character must not recur in it.
+ * Returns a function that searches each chunk of output for the end mark. Bytes that may be the start of the mark are
+ * held back until the next chunk. The mark's first character must occur only once in the mark.
  */
 export function createEndFinder(mark: string): (chunk: Uint8Array) => MarkedOutput {
   let pending = Buffer.alloc(0);

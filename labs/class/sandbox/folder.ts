@@ -1,6 +1,7 @@
 /**
- * Opens sandbox folders from the host without letting a learner's symlinks escape the sandbox. containers/files/disk.ts
- * does this for the shell, and relies on kubectl creating no links (kubectl pkg/cmd/cp/cp.go untarAll).
+ * Opens sandbox folders from the host without letting a learner's symlinks escape the sandbox. The simulated shell has
+ * its own protection in containers/files/disk.ts, which relies on kubectl creating no links (kubectl pkg/cmd/cp/cp.go
+ * untarAll).
  */
 import { closeSync, constants, openSync, readlinkSync } from "node:fs";
 import path from "node:path";
@@ -50,7 +51,7 @@ export function openFolder(root: string, folder: string): number {
     for (let links = 0; typeof descriptorOrPath === "string" && links <= MAX_SYMLINKS; links++)
       descriptorOrPath = walk(root, descriptorOrPath);
   } catch {
-    // the folder is missing, or is a file
+    // The folder is missing, or is a file. Fall back to the root below.
   }
   return typeof descriptorOrPath === "number" ? descriptorOrPath : openSync(root, O_DIRECTORY);
 }

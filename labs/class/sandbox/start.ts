@@ -48,9 +48,9 @@ export function lowerPriority(pid: number, nice: number): void {
 }
 
 /**
- * Provides `signal` and `exited`. Signals go to `group`, the process group of kubectl and its wrapper programs. SIGKILL
- * goes only to kubectl, so that the wrappers survive to reap it: a namespace cannot end until all of its processes are
- * reaped.
+ * Creates the `signal` and `exited` members of a sandboxed process. Signals go to `group`, the process group of kubectl
+ * and its wrapper programs. SIGKILL goes only to kubectl, so that the wrappers survive to reap it. A namespace cannot
+ * end until all of its processes are reaped.
  */
 export function createProcessControls(
   group: number,
@@ -64,7 +64,8 @@ export function createProcessControls(
       const kubectlPids = isKilled ? findKubectlPids() : [];
       signalAll(kubectlPids.length > 0 ? kubectlPids : [-group], name);
     },
-    // `unshare` re-raises the signal that ended kubectl, except SIGKILL.
+    // `unshare` reports the signal that ended kubectl by re-raising it. It does not re-raise SIGKILL, so set that exit
+    // code here.
     exited: ended.then((code) => (isKilled ? 128 + constants.signals.SIGKILL : code)),
   };
 }

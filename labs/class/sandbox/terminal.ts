@@ -36,7 +36,7 @@ export async function startOnTerminal(
   // kubectl is the shell's grandchild: the shell runs `unshare`, which forks it.
   const findKubectlPids = (): readonly number[] => childrenOf(pty.pid).flatMap(childrenOf);
   let isPaused = false;
-  /** Stops kubectl while the reader is slow. */
+  /** Suspends or resumes kubectl. It is suspended while too much of its output is unread. */
   function setPaused(shouldPause: boolean): void {
     if (isPaused === shouldPause) return;
     isPaused = shouldPause;
@@ -56,7 +56,7 @@ export async function startOnTerminal(
       end(code);
       signalAll([pty.pid], "SIGKILL");
     });
-    // the shell itself was killed
+    // If the wrapper shell itself is killed, no end mark arrives, so use the shell's exit status.
     pty.onExit(({ exitCode, signal }) => end(signal ? 128 + signal : exitCode));
   });
   const { signal, exited } = createProcessControls(pty.pid, findKubectlPids, ended);
@@ -66,7 +66,7 @@ export async function startOnTerminal(
       // node-pty accepts bytes, although its types allow only strings.
       if (bytes) pty.write(bytes as unknown as string);
       else signal("SIGKILL");
-      // Resume, because the input may be Ctrl-C.
+      // Resume kubectl, because the input may be Ctrl-C, which a suspended process cannot handle.
       setPaused(false);
       return true;
     },

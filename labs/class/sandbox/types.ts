@@ -21,8 +21,8 @@ export interface SandboxedProcess {
   readonly stdout: Readable;
   readonly stderr?: Readable;
   /**
-   * Writes to stdin. Undefined closes it, which kills a kubectl on a terminal. Returns false if the caller should wait
-   * for `ready`.
+   * Writes to stdin, or closes stdin if `bytes` is undefined. On a terminal, closing stdin kills kubectl. Returns false
+   * if the caller should wait for `ready`.
    */
   write(bytes: Uint8Array | undefined): boolean;
   ready(): Promise<void>;

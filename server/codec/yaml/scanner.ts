@@ -52,10 +52,14 @@ export class YamlScanner extends YamlCursor {
   private error: Error | undefined;
 
   private tokens: YamlToken[] = [];
-  /** The number of tokens that were already removed. */
+  /** The number of consumed tokens that have been removed from the front of `tokens`. */
   private discarded = 0;
+  /** The index in `tokens` of the token that `peek` returns. */
   private next = 0;
-  /** Tokens before this index can no longer start a simple key. */
+  /**
+   * The number of leading entries in `tokens` that are "settled": they can no longer start a simple key, so the parser
+   * may read them.
+   */
   private settled = 0;
 
   peek(): YamlToken {
@@ -86,7 +90,8 @@ export class YamlScanner extends YamlCursor {
   }
 
   /**
-   * Scans ahead until it is known whether the next token starts a simple key. Source: yaml_parser_fetch_more_tokens.
+   * Marks scanned tokens as ready for the parser, up to the first one that may still start a simple key. Source:
+   * yaml_parser_fetch_more_tokens.
    */
   private fetchMoreTokens(): void {
     while (this.settled < this.tokens.length) {
@@ -97,8 +102,8 @@ export class YamlScanner extends YamlCursor {
   }
 
   /**
-   * Returns whether a key is still possible. Rules it out if the scanner has left its line or gone too far, which is an
-   * error for a required key.
+   * Returns whether `key` can still be a simple key. Once the scanner has left the key's line or exceeded
+   * MAX_KEY_LENGTH, this method marks the key as impossible, or throws if the key was required.
    */
   private recheckKey(key: SimpleKey): boolean {
     if (!key.possible) return false;
@@ -118,7 +123,10 @@ export class YamlScanner extends YamlCursor {
     this.tokens.push(token);
   }
 
-  /** Inserts a token at a position in the stream. If that position is already settled, appends the token instead. */
+  /**
+   * Inserts a token at a position in the stream. If the parser may already have read that position, appends the token
+   * instead.
+   */
   private insert(tokenIndex: number, token: YamlToken): void {
     const { tokens } = this;
     const index = tokenIndex - this.discarded;
@@ -168,7 +176,10 @@ export class YamlScanner extends YamlCursor {
   /** Closes the block collections that are indented further than `column`. */
   private unrollIndent(column: number): void {
     if (this.flowDepth > 0) return;
-    for (; this.indent > column; this.indent = this.indents.pop() as number) this.push("block end");
+    while (this.indent > column) {
+      this.push("block end");
+      this.indent = this.indents.pop() as number;
+    }
   }
 
   /** Skips blanks, comments and empty lines. */
@@ -186,7 +197,9 @@ export class YamlScanner extends YamlCursor {
     }
   }
 
-  /** Source: yaml_parser_fetch_next_token. */
+  /**
+   * Scans the next token, after closing any block collections that end before it. Source: yaml_parser_fetch_next_token.
+   */
   private fetch(): void {
     this.skipToNextToken();
     this.unrollIndent(this.column);
@@ -229,7 +242,9 @@ export class YamlScanner extends YamlCursor {
   private fetchScalar(first: number): void {
     this.saveKey();
     this.keyAllowed = false;
-    this.add((first === QUOTE || first === APOSTROPHE ? new QuotedScalar(this, first) : new PlainScalar(this)).read());
+    const isQuoted = first === QUOTE || first === APOSTROPHE;
+    const scalar = isQuoted ? new QuotedScalar(this, first) : new PlainScalar(this);
+    this.add(scalar.read());
   }
 
   private fetchBlockScalar(literal: boolean): void {
@@ -253,6 +268,7 @@ export class YamlScanner extends YamlCursor {
 
   /** Scans a directive or a document marker. */
   private fetchDocumentToken(read: () => void): void {
+    // Close all open block collections.
     this.unrollIndent(-1);
     this.removeKey();
     this.keyAllowed = false;
@@ -281,8 +297,8 @@ export class YamlScanner extends YamlCursor {
     this.removeKey();
     if (this.flowDepth > 0) {
       this.flowDepth--;
-      // upstream also forgets a key that begins with empty brackets: `[]: a` is a list, and the text after it is
-      // ignored
+      // As upstream, empty brackets cannot start a key. So `[]: a` is read as an empty list, and the text after the
+      // brackets is ignored.
       const { tokenIndex } = this.keys.pop() as SimpleKey;
       const first = this.tokens[tokenIndex - this.discarded];
       if (first) first.key = undefined;

@@ -4,7 +4,7 @@ import { isUtf8 } from "node:buffer";
 import { isUtf8Continuation, utf8SequenceLength } from "./chars.js";
 
 export interface YamlSource {
-  /** Ends with NULs, so that the scanner can look ahead. */
+  /** The decoded text, padded with NUL characters so that the scanner can look past its end. */
   readonly text: string;
   /** The encoding error, if the text was truncated at an invalid character. */
   readonly error?: string;
@@ -12,6 +12,9 @@ export interface YamlSource {
 
 const NUL_PADDING = "\0\0\0\0";
 
+const UTF8_BOM_BYTES = 3;
+const UTF16_BOM_BYTES = 2;
+const UTF16_UNIT_BYTES = 2;
 const CONTROL_ERROR = "control characters are not allowed";
 /** Control characters except blanks and line ends. */
 const CONTROL = /[^\P{Cc}\t\n\r\u0085]|[\ufffe\uffff]/u;
@@ -31,9 +34,10 @@ export function decodeSource(input: string | Uint8Array): YamlSource {
 function sourceFromText(input: string, error?: string): YamlSource {
   const hasBom = input.startsWith("\ufeff");
   const text = hasBom ? input.slice(1) : input;
+  const bomBytes = hasBom ? UTF8_BOM_BYTES : 0;
   const offset = text.search(CONTROL);
-  if (offset >= 0) return cutOff(text, offset, hasBom ? 3 : 0, utf8Size, CONTROL_ERROR);
-  return error ? cutOff(text, text.length, hasBom ? 3 : 0, utf8Size, error) : { text: text + NUL_PADDING };
+  if (offset >= 0) return cutOff(text, offset, bomBytes, utf8Size, CONTROL_ERROR);
+  return error ? cutOff(text, text.length, bomBytes, utf8Size, error) : { text: text + NUL_PADDING };
 }
 
 function sourceFromUtf16(bytes: Buffer, isBigEndian: boolean): YamlSource {
@@ -41,7 +45,8 @@ function sourceFromUtf16(bytes: Buffer, isBigEndian: boolean): YamlSource {
   const text = (isBigEndian ? Buffer.from(completeUnits).swap16() : completeUnits).toString("utf16le");
   const loneSurrogate = text.isWellFormed() ? -1 : text.search(LONE_SURROGATE);
   const control = text.search(CONTROL);
-  const cut = (offset: number, error: string): YamlSource => cutOff(text, offset, 2, () => 2, error);
+  const cut = (offset: number, error: string): YamlSource =>
+    cutOff(text, offset, UTF16_BOM_BYTES, () => UTF16_UNIT_BYTES, error);
   if (control >= 0 && (loneSurrogate < 0 || control < loneSurrogate)) return cut(control, CONTROL_ERROR);
   if (loneSurrogate >= 0)
     return cut(
@@ -53,7 +58,10 @@ function sourceFromUtf16(bytes: Buffer, isBigEndian: boolean): YamlSource {
     : { text: text + NUL_PADDING };
 }
 
-/** Returns the length of a character in UTF-8; all bytes of a surrogate pair count for its first half. */
+/**
+ * Returns the number of UTF-8 bytes for a UTF-16 code unit. For a surrogate pair, the first half counts as 4 and the
+ * second as 0.
+ */
 const utf8Size = (code: number): number => {
   if (code < 0x80) return 1;
   if (code < 0x800) return 2;
@@ -65,17 +73,18 @@ const utf8Size = (code: number): number => {
 const CHUNK_BYTES = 512;
 
 /**
- * Truncates the input before the chunk that contains the encoding error at `offset`. `chunkBytes` starts as the size of
- * the byte order mark.
+ * Truncates the input before the chunk that contains the encoding error at `offset`. `bomBytes` is the size of the byte
+ * order mark, which counts toward the first chunk.
  */
 function cutOff(
   text: string,
   offset: number,
-  chunkBytes: number,
+  bomBytes: number,
   byteSize: (code: number) => number,
   error: string,
 ): YamlSource {
   let chunkStart = 0;
+  let chunkBytes = bomBytes;
   for (let i = 0; i <= offset; i++) {
     const bytes = i < text.length ? byteSize(text.charCodeAt(i)) : 1;
     chunkBytes += bytes;

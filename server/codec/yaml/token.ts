@@ -37,13 +37,11 @@ export class YamlToken {
   /** The possible key that begins with this token. */
   key: SimpleKey | undefined = undefined;
   constructor(
-    /** `plain` is a scalar without quotes, `text` any other. */
+    /** The kind of token. An unquoted scalar is `plain`, and a quoted or block scalar is `text`. */
     readonly type: YamlTokenKind,
     /** The zero-based line number. */
     readonly line: number,
-    /**
-     * For a scalar its content; for an anchor or an alias its name; for a tag its handle; for a directive the version.
-     */
+    /** The content of a scalar, the name of an anchor or alias, the handle of a tag, or the version in a directive. */
     readonly text: string,
     /** Only for tags: the text after the handle. */
     readonly rest = "",

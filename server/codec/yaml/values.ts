@@ -11,7 +11,7 @@ import { goSyntax, resolvePlain, resolveTagged, type YamlScalar } from "./resolv
 
 /** A collection that is being read. */
 interface YamlCollection {
-  /** The next node. */
+  /** The index of the next child node to read. */
   nextNode: number;
   /** The mapping being filled, or undefined for a sequence. For a merge key, this is the merge target. */
   readonly mapping: Mapping | undefined;
@@ -27,8 +27,8 @@ interface YamlCollection {
 }
 
 /**
- * The part of a document that may come from aliases: 99 % of a small one, 10 % of a large one. Source:
- * allowedAliasRatio.
+ * Returns the fraction of a document's nodes that may come from expanding aliases. It falls from 99% for small
+ * documents to 10% for large ones. Source: allowedAliasRatio.
  */
 function allowedAliasRatio(nodeCount: number): number {
   const low = 400_000;
@@ -81,6 +81,7 @@ export class YamlValues {
     this.readNode(node, NO_ALIAS);
   }
 
+  /** Counts a node, and throws if too many of the document's nodes come from aliases. */
   private countNode(): void {
     this.nodeCount++;
     if (this.openAliases.size > 0) this.aliasedNodeCount++;
@@ -96,6 +97,10 @@ export class YamlValues {
     throw new DecodeError("yaml: document contains excessive aliasing");
   }
 
+  /**
+   * Reads a scalar, follows an alias, or pushes a collection onto the stack for later steps. `alias` is the alias node
+   * that led here.
+   */
   private readNode(node: number, alias: number, into?: Mapping): void {
     const { nodes } = this;
     this.countNode();
@@ -105,6 +110,7 @@ export class YamlValues {
       this.openAliases.add(node);
       const target = nodes.target(node);
       this.readNode(target, node, into);
+      // An alias of a collection stays open until that collection is closed.
       if (nodes.kinds[target] !== "sequence" && nodes.kinds[target] !== "mapping") this.openAliases.delete(node);
     } else if (kind === "sequence" || kind === "mapping") {
       const mapping = kind === "mapping" ? (into ?? new Mapping(this.duplicates)) : undefined;
@@ -141,6 +147,7 @@ export class YamlValues {
     }
   }
 
+  /** Adds a finished value to the innermost open collection. If none is open, the value is the whole document. */
   private addValue(value: unknown): void {
     const top = this.stack[this.stack.length - 1];
     if (!top) {
@@ -161,7 +168,7 @@ export class YamlValues {
   private close(value: unknown): void {
     const { alias } = this.stack.pop() as YamlCollection;
     if (alias !== NO_ALIAS) this.openAliases.delete(alias);
-    // values that are nested too deep stay text
+    // A collection that is nested deeper than the limit is kept as JSON text, instead of as an object or array.
     if (value !== undefined) this.addValue(this.stack.length < MAX_PARSED_DEPTH ? value : new RawText(flatText(value)));
   }
 
@@ -174,7 +181,10 @@ export class YamlValues {
     );
   }
 
-  /** Merges one mapping, or several, into the current one. In a list the first has precedence, so it is read last. */
+  /**
+   * Merges the value of a `<<` key into `target`. The value is a mapping or a list of mappings. In a list, the first
+   * mapping has precedence, so its entries are written last.
+   */
   private merge(target: Mapping, node: number): void {
     const { nodes } = this;
     const mergeError = new DecodeError("yaml: map merge requires map or sequence of maps as the value");
@@ -185,7 +195,7 @@ export class YamlValues {
       return;
     }
     if (nodes.kinds[node] !== "sequence") throw mergeError;
-    // the collection that is opened last is read first
+    // Each mapping is pushed onto the stack, so the mappings are read in reverse order.
     for (let item = node + 1; nodes.kinds[item] !== "end"; item = nodes.after(item)) {
       if (!isMapping(item)) throw mergeError;
       this.readNode(item, NO_ALIAS, target);

@@ -15,8 +15,9 @@ function findOwnerKind(kinds: KindCatalogue, { apiVersion, kind }: OwnerReferenc
 }
 
 /**
- * Requires permission to delete an object before changing its owner references, and to update an owner's finalizers
- * before blocking its deletion. Off by default. Source: plugin/pkg/admission/gc.
+ * Checks permissions for changes to owner references. Changing them requires permission to delete the object. Setting
+ * `blockOwnerDeletion` requires permission to update the owner's finalizers. The plugin is off by default. Source:
+ * plugin/pkg/admission/gc.
  */
 export const ownerReferencesPermissionEnforcement: AdmissionPlugin = {
   name: "OwnerReferencesPermissionEnforcement",
@@ -49,7 +50,8 @@ export const ownerReferencesPermissionEnforcement: AdmissionPlugin = {
     );
     if (newlyBlocking.length === 0) return;
     const finalize = { user, verb: "update", subresource: "finalizers" };
-    // a user who may finalize every resource may also refer to kinds that are not served yet
+    // A user who may update the finalizers of every resource needs no check per owner, and so can also refer to kinds
+    // that are not served yet.
     if (authorizer.authorize({ ...finalize, group: "*", resource: "*", namespace: "", name: "*" }).allowed) return;
     for (const reference of newlyBlocking) {
       const owner = findOwnerKind(kinds, reference);

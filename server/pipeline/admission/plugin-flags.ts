@@ -66,7 +66,7 @@ const DEFAULT_OFF = [
   "PodTolerationRestriction",
 ];
 
-/** All plugins that can be named. */
+/** All plugin names that the enable and disable flags accept. */
 export const PLUGINS: readonly string[] = [...DEFAULT_ON, ...DEFAULT_OFF];
 const isKnown = (name: string): boolean => PLUGINS.includes(name);
 const WORKLOAD_PLUGINS = ["PodGroupWorkloadExists", "JobValidation"];
@@ -102,13 +102,16 @@ export function validatePluginFlags(
 export const isPluginEnabled = (name: string, { enable = [], disable = [] }: AdmissionPluginFlags): boolean =>
   enable.includes(name) || (DEFAULT_ON.includes(name) && !disable.includes(name));
 
-/** Returns the enabled plugins. Checks that upstream builds into the server cannot be disabled. */
+/**
+ * Returns the enabled plugins. A plugin whose name is not in `PLUGINS` is a check that upstream builds into the server,
+ * so it is always enabled.
+ */
 export const selectPlugins = (
   plugins: readonly AdmissionPlugin[],
   flags: AdmissionPluginFlags = {},
 ): readonly AdmissionPlugin[] => plugins.filter(({ name }) => !isKnown(name) || isPluginEnabled(name, flags));
 
-/** Plugins that do nothing without a feature gate. */
+/** Maps a plugin's name to the feature gate that must be enabled for the plugin to run. */
 const GATES: Readonly<Record<string, Feature>> = {
   ClusterTrustBundleAttest: "ClusterTrustBundle",
   PodTopologyLabels: "PodTopologyLabelsAdmission",
@@ -116,6 +119,6 @@ const GATES: Readonly<Record<string, Feature>> = {
   MutatingAdmissionPolicy: "MutatingAdmissionPolicy",
 };
 
-/** Returns the plugins that work in a version of Kubernetes. */
+/** Filters out the plugins whose feature gate is disabled in `release`. */
 export const pluginsForRelease = (release: Release, plugins: readonly AdmissionPlugin[]): readonly AdmissionPlugin[] =>
   plugins.filter(({ name }) => !(name in GATES) || release.features[GATES[name]]);

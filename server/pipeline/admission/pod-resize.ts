@@ -65,6 +65,9 @@ export const nodeDeclaredFeatures: AdmissionPlugin = {
   },
 };
 
+/**
+ * The resources that a resize is checked for, each with the function that converts its quantity for the error message.
+ */
 const AMOUNTS = [
   ["cpu", quantityMilliValue],
   ["memory", quantityValue],

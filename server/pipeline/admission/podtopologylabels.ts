@@ -8,7 +8,7 @@ import type { AdmissionAttributes, AdmissionPlugin } from "./types.js";
 
 const TOPOLOGY_LABELS = [ZONE, REGION];
 
-/** Returns the labels of a node that its pods carry. */
+/** Returns the node's zone and region labels, which are copied to its pods. */
 function topologyLabels(services: DecisionServices, node: string): Record<string, string> {
   const labels = lookupObject(services, NODES, node)?.metadata.labels ?? {};
   return Object.fromEntries(
@@ -17,8 +17,8 @@ function topologyLabels(services: DecisionServices, node: string): Record<string
 }
 
 /**
- * A pod created with a nodeName gets the node's zone and region; one that is bound later gets them with its binding.
- * Source: plugin/pkg/admission/podtopologylabels.
+ * Copies a node's zone and region labels to its pods. A pod that is created with a nodeName gets them at once. Other
+ * pods get them through their Binding. Source: plugin/pkg/admission/podtopologylabels.
  */
 export const podTopologyLabels: AdmissionPlugin = {
   name: "PodTopologyLabels",

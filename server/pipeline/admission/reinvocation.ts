@@ -31,7 +31,7 @@ export class ReinvocationState {
     return this.#toReinvoke.has(id);
   }
 
-  /** Called at the end of the first round. */
+  /** Saves the object at the end of the first round, so that the second round can detect changes by other plugins. */
   saveOutput(attributes: AdmissionAttributes): void {
     if (this.#invoked.size > 0) this.#lastOutput = snapshot(attributes);
   }

@@ -13,7 +13,9 @@ import { admissionForbidden } from "./errors.js";
 import { lookupObject, lookupObjects } from "./lookup.js";
 import type { AdmissionPlugin } from "./types.js";
 
-/** The API server itself updates the usage of quotas. */
+/**
+ * The request context for updating a quota's usage. That update is made as the API server, not as the requesting user.
+ */
 const SERVER_CONTEXT: RequestContext = {
   user: { name: "system:apiserver", groups: ["system:authenticated", "system:masters"] },
   userAgent: "kube-apiserver",
@@ -37,7 +39,7 @@ export const resourceQuota: AdmissionPlugin = {
     const quotas = lookupObjects(services, RESOURCE_QUOTAS, attributes.namespace);
     const evaluator = quotas.length > 0 ? evaluatorOf(kind.group, kind.resource) : undefined;
     if (!evaluator) return;
-    // custom objects are only counted
+    // Quotas only count custom objects, without reading their fields, so those objects need no conversion.
     const stored = (value: ApiObject): ApiObject =>
       kind.schema.builtIn ? toStorageVersion(kind, value, services) : value;
     const request = {

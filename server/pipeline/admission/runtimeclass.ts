@@ -48,7 +48,7 @@ export const runtimeClass: AdmissionPlugin = {
         ? getRuntimeClass(attributes, services, spec.runtimeClassName).overhead
         : undefined;
     if (overhead && !equalLists(spec.overhead, overhead.podFixed)) throw admissionForbidden(attributes, MISMATCH);
-    // an empty map is an overhead, too
+    // Even `overhead: {}` is rejected. Check the object as it was decoded, which still has its empty maps.
     if (!overhead && (attributes.decoded?.spec ?? spec).overhead)
       throw admissionForbidden(
         attributes,
@@ -84,6 +84,7 @@ export function mergeTolerations(first: readonly Toleration[], second: readonly 
   return merged;
 }
 
+/** Whether `superset` tolerates every taint that `toleration` does, for at least as long. */
 function isSuperset(superset: Toleration, toleration: Toleration): boolean {
   if (semanticEqual(toleration, superset)) return true;
   const normalize = (x: Toleration) => ({

@@ -120,7 +120,7 @@ class RequestScope {
   }
 }
 
-/** The variables of match conditions, which cannot use the namespace. */
+/** Creates the CEL variables for evaluating match conditions. In these, `namespaceObject` is always null. */
 export const createMatchConditionScope = (
   requestValues: RequestValues,
   kind: Kind,

@@ -35,11 +35,9 @@ export const serviceAccount: AdmissionPlugin = {
   },
   validate(attributes, _ctx, services) {
     const isEphemeralUpdate = attributes.subresource === "ephemeralcontainers";
-    if (
-      !isWriteOf(attributes, PODS, isEphemeralUpdate ? attributes.subresource : "") ||
-      (!isEphemeralUpdate && attributes.operation !== "CREATE")
-    )
-      return;
+    if (!isWriteOf(attributes, PODS, isEphemeralUpdate ? attributes.subresource : "")) return;
+    // Only new pods and updates of ephemeral containers are checked.
+    if (!isEphemeralUpdate && attributes.operation !== "CREATE") return;
     const { object } = attributes;
     const spec = object.spec;
     if (!isEphemeralUpdate && object.metadata.annotations?.[MIRROR_POD_ANNOTATION] !== undefined)
@@ -137,6 +135,7 @@ const mountableSecrets = (account: ServiceAccount): ReadonlySet<string | undefin
 const notMountable = (account: ServiceAccount): string =>
   `is not allowed because service account ${account.metadata.name} does not reference that secret`;
 
+/** Throws if a container's environment uses a Secret that the ServiceAccount does not list. */
 function limitContainerSecrets(
   attributes: AdmissionAttributes,
   label: string,
@@ -163,6 +162,9 @@ function limitContainerSecrets(
   }
 }
 
+/**
+ * Throws if the pod's volumes, environment or image pull secrets use a Secret that the ServiceAccount does not list.
+ */
 function limitSecrets(attributes: AdmissionAttributes, spec: PodSpec, account: ServiceAccount): void {
   const mountable = mountableSecrets(account);
   for (const { secret } of spec.volumes ?? [])

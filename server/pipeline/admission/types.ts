@@ -4,7 +4,10 @@ import type { DecisionServices, RequestContext } from "../types.js";
 
 export type AdmissionOperation = "CREATE" | "UPDATE" | "DELETE" | "CONNECT";
 
-/** The type of an object that differs from its resource's: the Scale of a Deployment, the Binding of a Pod. */
+/**
+ * The type of a request's object. For a subresource, it can differ from the resource's own kind: a Deployment is scaled
+ * with a Scale, and a Pod is bound with a Binding.
+ */
 export type ObjectType = Pick<Kind, "group" | "version" | "kind" | "schema" | "defaults">;
 
 /** The request that plugins check. `object` is the new object (mutating plugins edit it in place), absent on DELETE. */
@@ -52,13 +55,16 @@ export interface ReinvocationContext {
   setShouldReinvoke(): void;
   /** Called when a webhook or policy has changed the object. */
   markMutated(): void;
-  /** The data that a plugin keeps from the first round for the second. */
+  /** Returns the state that a plugin keeps between the two rounds, calling `create` on first use. */
   pluginState<T>(plugin: string, create: () => T): T;
 }
 
 /** The admission chain, with its mutating and validating phases. */
 export interface Admission {
-  /** Whether any webhooks or policies are configured. If not, callers can skip computing fields that only those would read. */
+  /**
+   * Whether any webhooks or policies are configured. If there are none, callers can skip computing fields that only
+   * webhooks and policies read.
+   */
   hasWebhooks(): boolean;
   /**
    * Runs mutating admission. Returns true if a webhook or policy changed the object, which may then contain unknown

@@ -85,8 +85,8 @@ export function servicesHook(ranges: ServiceRanges = DEFAULT_RANGES): ResourceHo
         if (!before.includes(address)) writeAddress(kind, address, service as Service, services);
       for (const address of before) if (!after.includes(address)) releaseIpAddress(kind, address, services);
     },
-    // older versions delete the Endpoints now, because the Service may be recreated before the controller notices
-    // (storage.afterDelete)
+    // Older Kubernetes versions delete the Endpoints together with the Service (storage.afterDelete). Otherwise, the
+    // Service could be recreated before the endpoints controller notices the deletion.
     async afterDelete({ metadata: { namespace = "", name = "" } }, ctx, services) {
       const kind = services.kinds.find("", "v1", "endpoints");
       if (!kind || services.kinds.release.features.ServiceDeletionKeepsEndpoints) return;
@@ -105,9 +105,9 @@ function hideTrafficPolicy({ spec }: Service): void {
 }
 
 /**
- * Restores the hidden internalTrafficPolicy of an ExternalName Service before an update. Upstream stores the field
- * although reads omit it, so the next PUT removes it along with its ownership. Source:
- * storage.defaultOnReadInternalTrafficPolicy.
+ * Restores the hidden internalTrafficPolicy of an ExternalName Service before an update. Upstream stores the field but
+ * omits it from reads. A client's next PUT therefore lacks the field, which removes both the field and its entry in
+ * managedFields. Source: storage.defaultOnReadInternalTrafficPolicy.
  */
 function withTrafficPolicy(current: Service): Service {
   const { spec, metadata } = current;
@@ -126,7 +126,7 @@ function getClusterIPs(service: Service | undefined): readonly string[] {
   return (spec.clusterIPs ?? []).filter((address) => address !== "");
 }
 
-/** The API server's own client, which writes the IPAddress. */
+/** The identity under which the API server itself writes IPAddress objects. */
 const LOOPBACK = {
   user: { name: "system:apiserver", groups: ["system:masters"] },
   userAgent: "kube-apiserver",
@@ -167,7 +167,7 @@ function createIpAddressWriter(): IpAddressWriter {
   };
 }
 
-/** Deletes an IPAddress, or only marks it if it has finalizers. */
+/** Deletes an IPAddress. If it has finalizers, sets its deletionTimestamp instead. */
 function releaseIpAddress(kind: Kind, address: string, services: DecisionServices): void {
   commitInTransaction(services, kind, storageKey(kind, "", addressName(address)), (current) => {
     if (!current) return { action: "none", object: { metadata: {} } };
@@ -193,21 +193,18 @@ class ServiceAllocation {
   constructor(
     private readonly ranges: ServiceRanges,
     private readonly services: DecisionServices,
-    object: Service,
+    private readonly object: Service,
     private readonly ctx: RequestContext,
   ) {
-    this.object = object;
     object.spec ??= {};
     this.spec = object.spec;
     this.name = object.metadata.name ?? "";
   }
-  private readonly object: Service;
-
   private invalidError(field: string, value: unknown, reason: string): Error {
     return invalid(SUBJECT, this.name, [invalidField(field, value, reason)]);
   }
 
-  /** Returns a test for whether a canonical address has an IPAddress object. */
+  /** Returns a function that tests whether an IP address, in canonical form, is already allocated. */
   private allocatedPredicate(): (address: string) => boolean {
     const kind = this.services.kinds.find("networking.k8s.io", "v1", "ipaddresses");
     if (!kind) return () => false;
@@ -225,6 +222,7 @@ class ServiceAllocation {
     if (spec.type === "ExternalName" || spec.clusterIPs?.[0] === "None" || spec.clusterIP === "None") return;
     const isDefault = (object: ServiceCIDR): boolean => object.metadata.name === DEFAULT_SERVICE_CIDR;
     const cidrs = lookupObjects(this.services, SERVICE_CIDRS);
+    // The default ServiceCIDR comes first.
     const ranges = addressRanges([...cidrs.filter(isDefault), ...cidrs.filter((object) => !isDefault(object))]);
     const requested = spec.clusterIPs?.[0] ?? "";
     if (requested) {
@@ -249,8 +247,8 @@ class ServiceAllocation {
   }
 
   /**
-   * Validates the IPAddress object for an address. It can be invalid because it contains the Service's still
-   * unvalidated name.
+   * Returns an error message if the IPAddress object for `address` would be invalid. That can happen because the object
+   * contains the Service's name, which has not been validated yet.
    */
   private validateAddressObject(address: string): string | undefined {
     const object = addressObject(address, this.object);
@@ -262,16 +260,19 @@ class ServiceAllocation {
     return invalid({ group: "networking.k8s.io", kind: "IPAddress" }, object.metadata.name ?? "", errors).message;
   }
 
+  /** Returns the reason why a requested cluster IP cannot be allocated, or undefined if it can. */
   private allocationError(requested: string, ranges: readonly AddressRange[]): string | undefined {
     const number = addressNumber(requested);
     if (number === undefined || !ranges.some((range) => range.ready && rangeContains(range, number))) return MISMATCHED;
-    return (
-      this.validateAddressObject(requested) ??
-      (this.allocatedPredicate()(addressName(requested)) ? ALLOCATED : undefined)
-    );
+    const objectError = this.validateAddressObject(requested);
+    if (objectError !== undefined) return objectError;
+    const isAllocated = this.allocatedPredicate();
+    return isAllocated(addressName(requested)) ? ALLOCATED : undefined;
   }
 
-  /** A dry run allocates nothing, and returns the network address. */
+  /**
+   * Returns the cluster IP to report for a dry run, which allocates nothing: the network address of the first range.
+   */
   private dryRunAddress(ranges: readonly AddressRange[]): string {
     const range = ranges[0];
     if (!range?.ready)
@@ -326,7 +327,10 @@ class ServiceAllocation {
     if (needsHealthCheckNodePort(spec)) this.allocateHealthCheckPort();
   }
 
-  /** Source: updateNodePorts, updateHealthCheckNodePort. Released ports stay allocated until the commit. */
+  /**
+   * Allocates the node ports that an update adds. Ports that the update releases stay allocated until the commit.
+   * Source: updateNodePorts, updateHealthCheckNodePort. Released ports stay allocated until the commit.
+   */
   updateNodePorts(old: PartialServiceSpec): void {
     const { spec } = this;
     if (hasNodePorts(spec)) {
@@ -369,6 +373,6 @@ function validateDryRunAddress(requested: string, ranges: readonly AddressRange[
   return number !== undefined && rangeContains(range, number) ? undefined : notInRange(addressName(requested), range);
 }
 
-/** The first requested node port for each Service port. */
+/** Maps each Service port number to the first node port that the spec requests for it. */
 const requestedPorts = (ports: readonly ServicePort[]): ReadonlyMap<number, number> =>
   new Map(ports.flatMap(({ port, nodePort }): [number, number][] => (nodePort ? [[port, nodePort]] : [])).reverse());

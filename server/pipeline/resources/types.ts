@@ -37,13 +37,20 @@ export interface ResourceHook<T extends ApiObject = ApiObject> {
    * modified.
    */
   review?(object: T, target: RequestTarget, ctx: RequestContext, services: DecisionServices): T;
-  /** The current objects of a computed kind: all, or only the selected ones. */
+  /**
+   * Lists the objects of a kind that is computed instead of stored. The hook may apply the query's selection, but need
+   * not.
+   */
   computed?(query: ComputedQuery): readonly T[];
   /**
-   * For a POST on a kind that is not stored: acts and returns the response. `object` is decoded and has its namespace.
+   * Handles a POST for a kind that is not stored, and returns the response. `object` is already decoded, and its
+   * namespace is set.
    */
   create?(object: T, target: RequestTarget, ctx: RequestContext, services: Services): Promise<VerbResponse>;
-  /** Runs before a deletion by name (not for collections), and may refuse it, whether or not the object exists. */
+  /**
+   * Runs before a single object is deleted by name, even if the object does not exist. Throws to refuse the deletion.
+   * Deleting a collection skips this hook.
+   */
   beforeDelete?(target: RequestTarget): void;
   /**
    * Adds fields that upstream stores but hides from reads, before an update. Returns a new object, or `current` itself.
@@ -82,8 +89,8 @@ export interface ResourceHook<T extends ApiObject = ApiObject> {
    */
   afterDelete?(object: T, ctx: RequestContext, services: Services): Promise<void>;
   /**
-   * Whether an object that is being deleted, without finalizers, may be removed (for namespaces spec.finalizers must be
-   * empty too).
+   * Whether a terminating object may be removed once its metadata has no finalizers left. A Namespace, for example,
+   * also needs an empty spec.finalizers.
    */
   canDelete?(object: T): boolean;
   /** POST handlers for action subresources, keyed by name. */
@@ -98,7 +105,7 @@ export interface ResourceHook<T extends ApiObject = ApiObject> {
   >;
 }
 
-/** The hooks' keys for each kind, cached because each write needs them several times. */
+/** Caches the `group/resource` string of each kind, because every write looks up its hook several times. */
 const hookKeys = new WeakMap<object, string>();
 
 /** Returns the hook of a kind's resource, if it has one. */

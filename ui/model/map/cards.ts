@@ -5,7 +5,7 @@ import type { ViewModel } from "../view-model.js";
 
 export type MapColumn = "ingresses" | "services" | "pods" | "claims" | "volumes";
 
-/** An object beside the pods, or several that are folded into one card. */
+/** A card for a Service, Ingress, claim or volume on the map. Several objects can be folded into one card. */
 export interface MapCard {
   readonly key: string;
   readonly top: number;

@@ -20,7 +20,10 @@ import { GAP as CARD_GAP, LINE_HEIGHT } from "./cards.js";
 export const ROW = 1.95;
 const TITLE_HEIGHT = 2.1;
 const LABEL_HEIGHT = 1.35;
-/** Layout limits for a failure cause: characters per line on a phone, and the maximum line count. */
+/**
+ * The layout of the text that explains why a workload is not ready: the characters that fit in a line on a phone, the
+ * maximum number of lines, and the padding.
+ */
 const CAUSE = { characters: 26, lines: 5, padding: 0.3 };
 const SYMBOL_ROW_HEIGHT = 1.6;
 const BOTTOM_PADDING = 0.4;
@@ -41,7 +44,7 @@ export interface MapSlot {
   readonly top: number;
   /** The height of the pod's card. */
   readonly height: number;
-  /** Whether the slot is a placeholder for a removed StatefulSet pod whose claims remain. */
+  /** Whether the slot stands for a removed StatefulSet pod, which is still drawn because its claims remain. */
   readonly isKept: boolean;
   /** The lines below the pod's name. Undefined if the pod is collapsed. */
   readonly notes: PodNotes | undefined;
@@ -56,7 +59,7 @@ export interface MapSection {
   readonly height: number;
   readonly form: PodsForm;
   readonly slots: readonly MapSlot[];
-  /** The comparison of collapsed pods' labels with the selected Service's selector. */
+  /** For folded pods, how the labels of one of them compare with the selected Service's selector. */
   readonly labels: readonly LabelMatch[];
 }
 
@@ -81,14 +84,16 @@ export interface MapGroup {
 
 export interface GroupLayoutInput {
   readonly model: ViewModel;
-  /** The totals of all maps, which decide when workloads are folded. */
+  /** The number of pods and workloads across all namespaces' maps. With higher totals, smaller workloads are folded. */
   readonly size: { readonly pods: number; readonly groups: number };
   readonly waits: ReadonlyMap<string, ShownReason>;
   /** The keys of workloads that the user has folded or unfolded. */
   readonly toggled: ReadonlySet<string>;
 }
 
-/** Creates placeholder slots for removed StatefulSet pods whose claims remain. */
+/**
+ * Creates slots for the removed pods of a StatefulSet whose claims remain, so that the claims can be drawn beside them.
+ */
 function keptSlots({ namespace, name, retainedClaims }: WorkloadModel): PodSlot[] {
   const slots = new Map<string, PodSlot>();
   for (const claim of retainedClaims) {
@@ -117,7 +122,10 @@ function revisionOf(snapshot: ClusterSnapshot, key: string): number {
 const countCardLines = ({ look }: PodSlot, { dnsNames, lacksDnsName, labels }: PodNotes): number =>
   Number(look !== "ready") + dnsNames.length + Number(lacksDnsName) + labels.length;
 
-/** Returns the label comparison for the collapsed pod that best matches the selector. */
+/**
+ * Compares folded pods' labels with the selected Service's selector. Returns the comparison for the first pod that
+ * matches fully, or else for the first pod.
+ */
 function closestLabels({ selected }: ViewModel, slots: readonly PodSlot[]): readonly LabelMatch[] {
   if (!selected) return [];
   const all = slots.map(({ pod }) => (pod ? compareLabels(selected, pod) : [])).filter(({ length }) => length > 0);
@@ -148,7 +156,7 @@ function layOutSections(model: ViewModel, group: WorkloadModel, sectionsTop: num
       return placedSlot;
     });
     const labels = form === "names" ? [] : closestLabels(model, slots);
-    // Counts are shown two states to a row.
+    // In the "counts" form, each row shows the pod counts of two states.
     const rows = form === "signs" ? Math.ceil(slots.length / SYMBOLS_PER_ROW) : Math.ceil(countStates(slots) / 2);
     const height = form === "names" ? nextSlotTop - top : SYMBOL_ROW_HEIGHT * rows + labels.length * LINE_HEIGHT;
     nextTop = top + height + (form === "names" ? 0 : BOTTOM_PADDING);
@@ -181,6 +189,7 @@ export function longestText(groups: readonly MapGroup[]): number {
   return longest;
 }
 
+/** Estimates the lines needed to say why a workload is not ready. A known category of failure takes one line. */
 function countCauseLines(fault: FaultModel | undefined, reason: ShownReason | undefined): number {
   if (fault?.name) return 1;
   const text = fault ? kubeletMessage(fault, reason?.short) : (reason?.short ?? "");
@@ -206,7 +215,7 @@ export function placeGroups({ model, size, waits, toggled }: GroupLayoutInput): 
     const isHuge = group.slots.length > MAX_SYMBOLS.together;
     const foldsByDefault = group.slots.length > foldThreshold;
     // The user's toggle inverts the default, but a huge workload is always folded.
-    const isFolded = isHuge || foldsByDefault !== toggled.has(group.key);
+    const isFolded = isHuge || (toggled.has(group.key) ? !foldsByDefault : foldsByDefault);
     const foldedForm = areCounted(group.slots.length, size.pods) ? "counts" : "signs";
     const sectionsTop =
       top +

@@ -1,4 +1,4 @@
-/** The lines of a map, from column to column. Pure. */
+/** Computes the lines that connect related objects on a map. Pure. */
 import { keyOf } from "../../history/summary.js";
 import type { ViewModel } from "../view-model.js";
 import { GAP, type MapCard } from "./cards.js";
@@ -118,8 +118,8 @@ export interface MapStroke {
 const rounded = (value: number): number => Math.round(value * 100) / 100;
 
 /**
- * Builds the SVG paths for the track (gap) after each column. A track is 100 units wide and is stretched to fit, so
- * that lines meet their cards.
+ * Builds the lines' SVG paths, grouped by the gap between columns that they cross. Each gap is 100 SVG units wide, and
+ * is stretched on screen so that the lines meet their cards.
  */
 export function buildStrokes(lines: readonly MapLine[], columns: number): readonly (readonly MapStroke[])[] {
   const tracks: MapStroke[][] = Array.from({ length: columns }, () => []);

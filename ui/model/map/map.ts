@@ -136,7 +136,7 @@ function layOutMap(namespace: string, input: MapLayoutInput, max: number, isDens
   const orderedModel = { ...namespaceModel, groups };
   const size = { pods: countPods(input.model.groups), groups: input.model.groups.length };
   const bands = new Map<string, MapSheet[]>();
-  // The budget goes negative by the number of items that did not fit.
+  // The number of workloads that may still be drawn. Once negative, it counts the items that were left out.
   let remaining = max;
   for (const part of isDense ? splitIntoComponents(orderedModel, backends) : [orderedModel]) {
     if (remaining > 0) {
@@ -180,7 +180,7 @@ export function layOutMaps(input: MapLayoutInput): AllMaps {
   const namespaces = namespacesOf(input.model);
   const shown = [...namespaces].sort().slice(0, MAX_MAPS);
   const isDense = groups.length > FEW_GROUPS || (groups.length > 1 && isLarge(groups));
-  // A small namespace passes its unused share of the page to the other namespaces.
+  // The page's workload limit is divided only among the namespaces that exceed an equal share of it.
   const sizes = new Map<string, number>();
   for (const { namespace } of groups) sizes.set(namespace, (sizes.get(namespace) ?? 0) + 1);
   const largeNamespaceCount = shown.filter(

@@ -105,11 +105,17 @@ export function orderWorkloads(model: ViewModel): MapOrder {
   const backends = findBackends(model, workloads);
   const reaches = findPolicyReaches(snapshot, policies, workloads);
   const serviceBackends = new Set([...backends.values()].flat());
-  // The workloads that a policy opens to at least one other workload.
+  // The workloads to which a policy allows connections from at least one other workload.
   const policyTargets = new Set(
-    reaches.flatMap(({ from, to }) => to.filter((workload) => from.size > (from.has(workload) ? 1 : 0))),
+    reaches.flatMap(({ from, to }) =>
+      to.filter((workload) => {
+        const otherSourceCount = from.has(workload) ? from.size - 1 : from.size;
+        return otherSourceCount > 0;
+      }),
+    ),
   );
-  // Lower ranks come first. In order of importance: behind a Service, not a policy's target, not a StatefulSet.
+  // Lower ranks come first. Workloads behind a Service precede the others. Ties go first to those that no policy
+  // targets, and then to those that are not StatefulSets.
   const rank = (workload: WorkloadModel): number =>
     (serviceBackends.has(workload) ? 0 : 4) +
     (policyTargets.has(workload) ? 2 : 0) +

@@ -49,7 +49,8 @@ function* findLinks(model: ViewModel, backends: MapOrder["backends"]): Iterable<
 export function splitIntoComponents(model: ViewModel, backends: MapOrder["backends"]): readonly ViewModel[] {
   const rootOf = rootFinder(findLinks(model, backends));
   const roots = new Set<string>();
-  // Groups items by component, and returns a lookup by root. It also adds the roots to `roots`, which sets their order.
+  // Groups items by component, and returns a function that looks up a component's items. Each new component is also
+  // appended to `roots`, so the order of these calls sets the order of the result.
   const groupByComponent = <T extends { readonly key: string }>(
     all: readonly T[],
   ): ((root: string) => readonly T[]) => {

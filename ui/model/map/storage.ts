@@ -4,7 +4,7 @@ import type { ViewModel } from "../view-model.js";
 import { GAP, type MapCard } from "./cards.js";
 import { type MapGroup, ROW } from "./groups.js";
 
-/** All cards for storage are one row high. */
+/** A storage card without its height, which is always one row. */
 type RowCard = Omit<MapCard, "height">;
 const withHeight = (card: RowCard): MapCard => ({ ...card, height: ROW });
 

@@ -26,7 +26,10 @@ interface ProblemItem {
   readonly text: string;
 }
 
-/** Splits standalone pods into separate entries. */
+/**
+ * Pods without a workload share one unnamed group. Splits that group into one entry per unready pod, and leaves other
+ * groups unchanged.
+ */
 const splitStandalonePods = (group: WorkloadModel): readonly WorkloadModel[] =>
   group.name === ""
     ? group.slots.filter(({ look }) => look !== "ready").map((slot) => ({ ...group, key: slot.key, slots: [slot] }))

@@ -16,19 +16,19 @@ import { faultText } from "./faults.js";
 import { lengthOf } from "./units.js";
 
 /** Shows the sources allowed to reach the pods, if NetworkPolicies restrict them. Policies are additive. */
-function AllowedSources({ of, texts }: { readonly of: readonly PolicyModel[]; readonly texts: Texts }) {
-  const [first] = of;
+function AllowedSources({ of: policies, texts }: { readonly of: readonly PolicyModel[]; readonly texts: Texts }) {
+  const [first] = policies;
   if (!first) return null;
-  const sources = [...new Set(of.flatMap((policy) => policy.sources ?? []))].join(", ");
+  const sources = [...new Set(policies.flatMap((policy) => policy.sources ?? []))].join(", ");
   let text: string;
-  if (of.some(({ isOpen }) => isOpen)) text = texts.reachedFromEverywhere;
+  if (policies.some(({ isOpen }) => isOpen)) text = texts.reachedFromEverywhere;
   else if (sources) text = texts.reachedFrom(sources);
   else text = texts.reachedFromNowhere;
   return (
     <ObjectButton
       objectKey={first.key}
       class="reach"
-      title={`NetworkPolicy ${of.map(({ policy }) => policy.name).join(", ")}: ${text}`}
+      title={`NetworkPolicy ${policies.map(({ policy }) => policy.name).join(", ")}: ${text}`}
     >
       {text}
     </ObjectButton>
@@ -72,20 +72,21 @@ interface GroupProps {
   readonly onToggle: (key: string) => void;
 }
 
+/** Renders the pods that have one owner, such as a ReplicaSet, inside their workload's box. */
 function Section({
-  of,
-  group,
+  of: section,
+  group: box,
   model,
   texts,
 }: { readonly of: MapSection; readonly group: MapGroup } & Pick<GroupProps, "model" | "texts">) {
-  const { key, labelTop, top, form, slots, labels } = of;
+  const { key, labelTop, top, form, slots, labels } = section;
   const { kind, name } = parseSummaryKey(key);
   const owner = model.snapshot.get(key);
   const revision = owner && "revision" in owner ? owner.revision : undefined;
   // A ReplicaSet is labelled without its Deployment's name.
-  const workloadPrefix = `${group.group.name}-`;
+  const workloadPrefix = `${box.group.name}-`;
   const shortName = name.startsWith(workloadPrefix) ? name.slice(workloadPrefix.length) : name;
-  const positionAt = (absoluteTop: number) => ({ top: lengthOf(absoluteTop - group.top) });
+  const positionAt = (absoluteTop: number) => ({ top: lengthOf(absoluteTop - box.top) });
   return (
     <>
       {labelTop !== undefined && (
@@ -118,8 +119,8 @@ function Section({
   );
 }
 
-export function Group({ of, model, texts, onToggle }: GroupProps) {
-  const { group, policies, reason, fault, causeLines, top, height, sections, canFold } = of;
+export function Group({ of: box, model, texts, onToggle }: GroupProps) {
+  const { group, policies, reason, fault, causeLines, top, height, sections, canFold } = box;
   const { key, kind, name, ready, wanted } = group;
   const isStandalonePods = name === "";
   const isFolded = sections.some(({ form }) => form !== "names");
@@ -165,7 +166,7 @@ export function Group({ of, model, texts, onToggle }: GroupProps) {
         </p>
       )}
       {sections.map((section) => (
-        <Section key={section.key} of={section} group={of} model={model} texts={texts} />
+        <Section key={section.key} of={section} group={box} model={model} texts={texts} />
       ))}
     </li>
   );

@@ -69,7 +69,8 @@ const longestAddress = (sheets: readonly MapSheet[]): number =>
  * its maximum as `--<name>-most`.
  */
 function widthsOf({ columns, characters, sheets }: MapBand) {
-  // `between` is a track. The pods column has one even if it is the last column, for NetworkPolicy arrows.
+  // `between` is the gap in which lines are drawn. The pods column is followed by a gap even if it is the last column,
+  // to hold the NetworkPolicy arrows.
   const gridColumns = columns.flatMap((column, i) =>
     i < columns.length - 1 || column === "pods" ? [column, "between"] : column,
   );
@@ -83,7 +84,7 @@ function widthsOf({ columns, characters, sheets }: MapBand) {
   };
 }
 
-/** Renders the headings in the odd grid columns, because the even ones are tracks. */
+/** Renders the headings in the odd grid columns. The even ones are the gaps in which lines are drawn. */
 const ColumnHeadings = ({ columns, texts }: { readonly columns: readonly MapColumn[]; readonly texts: Texts }) => (
   <div class="heads" aria-hidden="true">
     {columns.map((column, i) => (
@@ -96,7 +97,7 @@ const ColumnHeadings = ({ columns, texts }: { readonly columns: readonly MapColu
 );
 
 function Band({
-  of,
+  of: band,
   hasHeads,
   texts,
   onToggle,
@@ -104,15 +105,15 @@ function Band({
   const element = useRef<HTMLDivElement>(null);
   // a map that is wider than the screen starts with its pods in view
   useLayoutEffect(() => {
-    const band = element.current;
-    const pods = band?.querySelector(".of-pods");
-    if (!band || !pods) return;
-    band.scrollLeft += Math.max(0, pods.getBoundingClientRect().right - band.getBoundingClientRect().right);
-  }, [of.characters, of.columns.length, hasHeads]);
+    const scroller = element.current;
+    const pods = scroller?.querySelector(".of-pods");
+    if (!scroller || !pods) return;
+    scroller.scrollLeft += Math.max(0, pods.getBoundingClientRect().right - scroller.getBoundingClientRect().right);
+  }, [band.characters, band.columns.length, hasHeads]);
   return (
-    <div ref={element} class="band" style={widthsOf(of)}>
-      {hasHeads && <ColumnHeadings columns={of.columns} texts={texts} />}
-      {of.sheets.map((sheet) => (
+    <div ref={element} class="band" style={widthsOf(band)}>
+      {hasHeads && <ColumnHeadings columns={band.columns} texts={texts} />}
+      {band.sheets.map((sheet) => (
         <Sheet key={hasHeads ? "" : sheet.key} of={sheet} texts={texts} onToggle={onToggle} />
       ))}
     </div>
@@ -123,6 +124,7 @@ interface NamespaceSectionProps extends Pick<SheetProps, "texts" | "onToggle"> {
   readonly of: NamespaceMap;
   readonly onMore: () => void;
   readonly hasTitle: boolean;
+  /** Whether to show column headings. Only a small map has them, because it consists of a single sheet. */
   readonly hasHeads: boolean;
 }
 
@@ -134,7 +136,7 @@ function NamespaceSection({
   onToggle,
   onMore,
 }: NamespaceSectionProps) {
-  // The width of the widest band in columns, with half a column added for each sheet.
+  // The width, in columns, of the widest row of side-by-side sheets. Each sheet counts half a column extra.
   const mostColumns = Math.max(...bands.map(({ columns, sheets }) => (columns.length + 0.5) * sheets.length));
   return (
     <div class="land" style={{ "--most-columns": mostColumns }}>
@@ -172,12 +174,12 @@ function useHovered() {
   const [hoveredKey, setHoveredKey] = useState<string>();
   const onHover = ({ target }: Event): void =>
     setHoveredKey((target as Element).closest("[data-choose]")?.getAttribute("data-choose") ?? undefined);
-  return { pointed: hoveredKey, onPointerOver: onHover, onPointerLeave: () => setHoveredKey(undefined) };
+  return { hoveredKey, onPointerOver: onHover, onPointerLeave: () => setHoveredKey(undefined) };
 }
 
 export function NamespaceMaps({ model, waitReasons, texts, showsNamespaces }: MapProps) {
   const selectionKeys = useContext(RelatedKeys);
-  const { pointed: hoveredKey, ...pointerListeners } = useHovered();
+  const { hoveredKey, ...pointerListeners } = useHovered();
   // Highlight the objects related to the selection or, without a selection, to the hovered object.
   const highlightedKeys =
     selectionKeys.size === 0 && hoveredKey && model.snapshot.size < MAX_OBJECTS_FOR_HOVER

@@ -15,7 +15,7 @@ function reveal(button: Element): void {
 export function useRevealSubject(panel: RefObject<HTMLElement | null>, course: LabCourse | undefined): void {
   // The keys of the objects that the current step is about, most important first.
   const subjects = course?.now?.subjects ?? [];
-  /** The object keys that can still trigger a scroll: those before the last revealed one in `subjects`. */
+  /** The keys that can still trigger a scroll. After scrolling to an object, only the more important keys remain. */
   const pendingKeys = useRef(subjects);
   const shownMap = useRef<Element | null | undefined>(undefined);
   useEffect(() => {
@@ -23,7 +23,8 @@ export function useRevealSubject(panel: RefObject<HTMLElement | null>, course: L
   }, [course?.begun]);
   useEffect(() => {
     const map = panel.current?.querySelector(".map .lands");
-    // The learner has returned from another view, which resets the scroll position.
+    // A new map element means that the learner has returned from another view. The scroll position is lost, so start
+    // over.
     if (map !== shownMap.current) pendingKeys.current = subjects;
     shownMap.current = map;
     for (const [i, key] of pendingKeys.current.entries()) {

@@ -1,4 +1,4 @@
-/** `db` with its collections and cursors. */
+/** Implements mongosh's `db` object, with its collections and cursors. */
 import { isDocument, type MongoDocument, type MongoValue, objectId } from "../values.js";
 import { asDocument, ShellObject, type ShellServer } from "./object.js";
 import { type MongoshFunction, ScriptError, type ScriptValue } from "./values.js";
@@ -61,7 +61,8 @@ class Collection extends ShellObject {
   override text = this.value;
 
   protected override fallbackProperty(name: string): ScriptValue {
-    // collection names can contain dots, so only names that look like methods are reported as unsupported
+    // `db.a.b` can mean the collection "a.b". An unknown name is reported as unsupported only if it looks like a
+    // method.
     return /^[a-z]+[A-Z]|^(?:aggregate|distinct|explain|remove|save|update|validate|watch)$/.test(name)
       ? super.fallbackProperty(name)
       : new Collection(this.server, this.db, `${this.name}.${name}`);
@@ -87,16 +88,17 @@ class Collection extends ShellObject {
       updates: [{ q: asDocument(filter), u: asDocument(change), multi, upsert }],
     });
     const [upsertedEntry] = Array.isArray(upserted) ? upserted : [];
-    const count = isDocument(upsertedEntry) ? 1 : 0;
+    const upsertedCount = isDocument(upsertedEntry) ? 1 : 0;
     return {
       acknowledged: true,
       insertedId: isDocument(upsertedEntry) ? upsertedEntry._id : null,
-      matchedCount: Number(n) - count,
+      matchedCount: Number(n) - upsertedCount,
       modifiedCount: nModified,
-      upsertedCount: count,
+      upsertedCount,
     };
   }
 
+  /** Deletes up to `limit` matching documents, or all of them if `limit` is 0. */
   private async remove(filter: ScriptValue, limit: number): Promise<MongoDocument> {
     const { n } = await this.server.runCommand(this.db, {
       delete: this.name,
@@ -171,7 +173,7 @@ export class MongoshDatabase extends ShellObject {
     dropDatabase: () => this.run("dropDatabase"),
     getCollection: (name) => new Collection(this.server, this.currentName, String(name)),
     getCollectionNames: async () => batchOf(await this.run("listCollections")).map(({ name }) => name),
-    // a no-op, because every member serves reads
+    // `setReadPref` does nothing, because every member serves reads.
     getMongo: () => ({ setReadPref: () => undefined }),
     getName: () => this.currentName,
     getSiblingDB: (name) => new MongoshDatabase(this.server, String(name)),

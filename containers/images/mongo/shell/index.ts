@@ -68,7 +68,7 @@ class Mongosh implements ShellServer {
   ) {
     this.db = options.db;
     const print = async (...values: readonly ScriptValue[]): Promise<undefined> => {
-      const texts = await Promise.all(values.map((value) => this.text(value)));
+      const texts = await Promise.all(values.map((value) => this.formatValue(value)));
       await process.stdout.write(`${texts.join(" ")}\n`);
       return undefined;
     };
@@ -110,11 +110,11 @@ class Mongosh implements ShellServer {
     throw new ScriptError(`MongoServerError[${String(reply.codeName)}]`, String(reply.errmsg), reply);
   }
 
-  private text = async (value: ScriptValue): Promise<string> =>
+  private readonly formatValue = async (value: ScriptValue): Promise<string> =>
     inspectValue(value instanceof ScriptObject ? await value.value() : value);
 
   /** Runs a shell command that is not JavaScript, such as `use` or `show`. */
-  private async command(line: string): Promise<string | undefined> {
+  private async tryShellCommand(line: string): Promise<string | undefined> {
     const [, word, name = ""] = /^\s*(use|show)\s+([\w-]+)\s*;?\s*$/.exec(line) ?? [];
     if (word === "use") {
       this.db = name;
@@ -133,8 +133,8 @@ class Mongosh implements ShellServer {
 
   /** Runs a script, and shows its last value. Throws ScriptError, ScriptSyntaxError or Quit. */
   async run(text: string): Promise<void> {
-    const value = (await this.command(text)) ?? (await this.runner.run(parseScript(text)));
-    if (value !== undefined) await this.process.stdout.write(`${await this.text(value)}\n`);
+    const value = (await this.tryShellCommand(text)) ?? (await this.runner.run(parseScript(text)));
+    if (value !== undefined) await this.process.stdout.write(`${await this.formatValue(value)}\n`);
   }
 
   private async printError(error: unknown): Promise<void> {
@@ -144,7 +144,7 @@ class Mongosh implements ShellServer {
   }
 
   /** Runs a script and returns the exit code. */
-  async script(text: string): Promise<number> {
+  async runReportingErrors(text: string): Promise<number> {
     try {
       await this.run(text);
       return 0;
@@ -168,7 +168,7 @@ class Mongosh implements ShellServer {
       }
       text = "";
     }
-    if (text.trim() !== "") await this.script(text);
+    if (text.trim() !== "") await this.runReportingErrors(text);
   }
 
   async runInteractive(terminal: Descriptor & { readonly terminal: Terminal }): Promise<void> {
@@ -192,7 +192,7 @@ async function runShell(process: Process, options: MongoshOptions, client: Mongo
     ...options.files.map((path) => Buffer.from(process.files.read(path)).toString()),
   ];
   for (const script of scripts) {
-    const code = await shell.script(script);
+    const code = await shell.runReportingErrors(script);
     if (code !== 0) return code;
   }
   const input = process.descriptors.get(0);

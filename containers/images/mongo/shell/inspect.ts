@@ -19,7 +19,10 @@ const SPECIAL_TYPE_FORMATTERS: Readonly<Record<string, (inner: ScriptValue) => s
 
 interface FormattedValue {
   readonly text: string;
-  /** The nesting depth, measured along the last property, as Node does. */
+  /**
+   * How many levels of objects or arrays the value contains. As in Node, only the last nested property at each level is
+   * counted.
+   */
   readonly levels: number;
 }
 

@@ -14,7 +14,10 @@ export const asDocument = (value: ScriptValue): MongoDocument => (isDocument(val
 const notSimulated = (name: string): ScriptError =>
   new ScriptError("MongoshUnimplementedError", notSimulatedMessage(name));
 
-/** An object whose properties are functions. */
+/**
+ * The base class of mongosh objects such as `db` and `rs`. Calling a method that is not in `methods` reports it as not
+ * simulated.
+ */
 export abstract class ShellObject extends ScriptObject {
   protected abstract readonly title: string;
   protected abstract readonly methods: Readonly<Record<string, MongoshFunction>>;

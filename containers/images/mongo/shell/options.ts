@@ -10,11 +10,14 @@ export interface MongoshOptions {
   /** The code given with `--eval`. */
   readonly scripts: readonly string[];
   readonly files: readonly string[];
-  /** `hosts` has one name, whose SRV records name the servers. */
+  /**
+   * Whether the URL starts with `mongodb+srv://`. If so, `hosts` holds one DNS name, whose SRV records list the
+   * servers.
+   */
   readonly isSrv: boolean;
   /** The options that have no effect. */
   readonly ignored: readonly string[];
-  /** Set if the shell should only print this information. */
+  /** Set by `--version` or `--help`, which print their text without connecting. */
   readonly asks?: "version" | "help";
 }
 

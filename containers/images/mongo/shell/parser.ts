@@ -57,7 +57,7 @@ class MongoshParser {
   private expect(text: string): void {
     if (!this.accept(text)) this.fail();
   }
-  private name(): string {
+  private expectName(): string {
     if (this.token.kind !== "name") this.fail();
     return this.tokens[this.position++].text;
   }
@@ -89,7 +89,7 @@ class MongoshParser {
       const body = this.block();
       if (this.accept("finally")) return { kind: "block", body: [{ kind: "try", body }, this.block()] };
       this.expect("catch");
-      const name = this.accept("(") ? this.name() : undefined;
+      const name = this.accept("(") ? this.expectName() : undefined;
       if (name !== undefined) this.expect(")");
       return { kind: "try", body, ...(name === undefined ? {} : { name }), otherwise: this.block() };
     }
@@ -120,7 +120,7 @@ class MongoshParser {
 
   private simpleStatement(): ScriptStatement {
     if (this.accept("var") || this.accept("let") || this.accept("const")) {
-      const name = this.name();
+      const name = this.expectName();
       return {
         kind: "declare",
         name,
@@ -129,7 +129,7 @@ class MongoshParser {
     }
     if (this.isAt("function") && this.tokens[this.position + 1]?.kind === "name") {
       this.position++;
-      return { kind: "declare", name: this.name(), value: this.plainFunction() };
+      return { kind: "declare", name: this.expectName(), value: this.plainFunction() };
     }
     if (this.accept("throw")) return { kind: "throw", value: this.expression() };
     if (!this.accept("return")) return { kind: "expression", value: this.expression() };
@@ -166,30 +166,33 @@ class MongoshParser {
     return left;
   }
 
-  /** Parses an arrow function. Returns undefined, consuming nothing, unless `=>` follows the name or the next `)`. */
+  /**
+   * Parses an arrow function, if one starts here. It is recognized by a `=>` after the current name or after the next
+   * `)`. Otherwise consumes nothing and returns undefined.
+   */
   private arrow(): ScriptNode | undefined {
     const end = this.isAt("(")
       ? this.tokens.findIndex(({ kind, text }, i) => i >= this.position && kind === "sign" && text === ")")
       : this.position;
     const next = this.tokens[end + 1];
     if (end < 0 || next?.kind !== "sign" || next.text !== "=>") return undefined;
-    const names = this.isAt("(") ? this.names() : [this.name()];
+    const names = this.isAt("(") ? this.parseParameters() : [this.expectName()];
     this.expect("=>");
     return this.lambda(names, this.isAt("{") ? this.block() : { kind: "return", value: this.expression() });
   }
 
-  private names(): readonly string[] {
+  private parseParameters(): readonly string[] {
     this.expect("(");
     const names: string[] = [];
     while (!this.accept(")")) {
-      names.push(this.name());
+      names.push(this.expectName());
       if (!this.isAt(")")) this.expect(",");
     }
     return names;
   }
 
   private lambda = (names: readonly string[], body: ScriptStatement): ScriptNode => ({ kind: "function", names, body });
-  private plainFunction = (): ScriptNode => this.lambda(this.names(), this.block());
+  private plainFunction = (): ScriptNode => this.lambda(this.parseParameters(), this.block());
 
   private conditional(): ScriptNode {
     const test = this.binary(0);
@@ -223,18 +226,18 @@ class MongoshParser {
         node = {
           kind: "member",
           of: node,
-          name: { kind: "value", value: this.name() },
+          name: { kind: "value", value: this.expectName() },
           ...(isOptional ? { isOptional } : {}),
         };
       else if (this.accept("[")) {
         node = { kind: "member", of: node, name: this.expression() };
         this.expect("]");
-      } else if (this.accept("(")) node = { kind: "call", callee: node, args: this.items(")") };
+      } else if (this.accept("(")) node = { kind: "call", callee: node, args: this.parseExpressionList(")") };
       else return node;
     }
   }
 
-  private items(end: string): readonly ScriptNode[] {
+  private parseExpressionList(end: string): readonly ScriptNode[] {
     const items: ScriptNode[] = [];
     while (!this.accept(end)) {
       items.push(this.expression());
@@ -254,13 +257,13 @@ class MongoshParser {
     if (kind === "name" && text === "function") return this.plainFunction();
     if (kind === "name")
       return Object.hasOwn(LITERALS, text) ? { kind: "value", value: LITERALS[text] } : { kind: "name", name: text };
-    if (text === "[") return { kind: "list", items: this.items("]") };
-    if (text === "{") return { kind: "object", entries: this.entries() };
+    if (text === "[") return { kind: "list", items: this.parseExpressionList("]") };
+    if (text === "{") return { kind: "object", entries: this.parseObjectEntries() };
     this.position--;
     return this.fail();
   }
 
-  private entries(): readonly (readonly [string, ScriptNode])[] {
+  private parseObjectEntries(): readonly (readonly [string, ScriptNode])[] {
     const entries: [string, ScriptNode][] = [];
     while (!this.accept("}")) {
       const { kind, text } = this.token;

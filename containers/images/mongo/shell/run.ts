@@ -110,6 +110,7 @@ export class ScriptRunner {
           return await this.statement(statement.body, scope, onValue);
         } catch (error) {
           if (!(error instanceof ScriptError) || !statement.otherwise) throw error;
+          // Calls that the error unwound have not decremented the depth, so reset it.
           this.depth = 0;
           if (statement.name !== undefined)
             scope.set(statement.name, { value: { message: error.message, ...error.properties } });
@@ -153,9 +154,9 @@ export class ScriptRunner {
       }
       case "call": {
         const callee = await this.evaluate(node.callee, scope);
-        return checkLength(
-          await requireFunction(callee, describeCallee(node.callee))(...(await this.evaluateAll(node.args, scope))),
-        );
+        const call = requireFunction(callee, describeCallee(node.callee));
+        const args = await this.evaluateAll(node.args, scope);
+        return checkLength(await call(...args));
       }
       case "not":
         return !isTruthy(await this.evaluate(node.of, scope));
@@ -198,7 +199,7 @@ export class ScriptRunner {
       const object = await this.evaluate(target.of, scope);
       if (typeof object !== "object" || object === null || object instanceof ScriptObject)
         throw new ScriptError("TypeError", "Cannot set properties of this value");
-      // a plain assignment could change the prototype
+      // Use defineProperty, because assigning to `__proto__` would change the object's prototype.
       Object.defineProperty(object, valueToString(await this.evaluate(target.name, scope)), {
         value,
         writable: true,

@@ -1,4 +1,4 @@
-/** The part of JavaScript that scripts for mongosh use. */
+/** The syntax tree for the subset of JavaScript that mongosh scripts can use. */
 export type ScriptNode =
   | { readonly kind: "value"; readonly value: string | number | boolean | null | undefined }
   | { readonly kind: "name"; readonly name: string }
@@ -16,7 +16,7 @@ export type ScriptStatement =
   | { readonly kind: "expression"; readonly value: ScriptNode }
   | { readonly kind: "declare"; readonly name: string; readonly value: ScriptNode }
   | { readonly kind: "if"; readonly test: ScriptNode; readonly yes: ScriptStatement; readonly no?: ScriptStatement }
-  /** `step` runs after each iteration. */
+  /** A `while` loop or a C-style `for` loop, whose `step` expression runs after each iteration. */
   | { readonly kind: "while"; readonly test: ScriptNode; readonly body: ScriptStatement; readonly step?: ScriptNode }
   | { readonly kind: "each"; readonly name: string; readonly list: ScriptNode; readonly body: ScriptStatement }
   | { readonly kind: "block"; readonly body: readonly ScriptStatement[] }

@@ -138,7 +138,10 @@ export class ClusterBus implements PeerHandler {
     this.view.onDisconnect(id, this.server.process.now());
   }
 
-  /** Reacts to a possible change in the cluster view. */
+  /**
+   * Re-evaluates failures and elections after the cluster state may have changed. Then connects to missing peers, and
+   * broadcasts and saves any new state.
+   */
   onChange(): void {
     const { view, links } = this;
     const { process, stream } = this.server;

@@ -47,6 +47,6 @@ export interface ClusterMessage extends Pick<RedisNode, "candidacy" | "vote" | "
   /** The recipient's ID. Absent for MEET, which makes any recipient join the sender's cluster. */
   readonly to?: string | undefined;
   readonly epoch: number;
-  /** The first entry describes the sender. */
+  /** The nodes that the sender knows, starting with the sender itself. */
   readonly nodes: readonly RedisNodeReport[];
 }

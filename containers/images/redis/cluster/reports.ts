@@ -32,7 +32,7 @@ export function clusterInfo(view: ClusterView, { sent, received }: MessageCounts
     .join("")}total_cluster_links_buffer_limit_exceeded:0\r\n`;
 }
 
-/** The masters with their replicas. */
+/** Groups the nodes into shards. Each shard lists its master first, followed by the master's replicas. */
 const shardsOf = (view: ClusterView): readonly (readonly RedisNode[])[] => {
   const nodes = [...view.nodes.values()];
   return nodes.filter(({ main }) => !main).map((main) => [main, ...nodes.filter((node) => node.main === main.id)]);

@@ -29,7 +29,7 @@ interface RoutedRequest {
   readonly isWrite: boolean;
   /** Whether the client's previous command was `ASKING`. */
   readonly isAsking: boolean;
-  /** The client has sent `READONLY`: a replica may answer. */
+  /** Whether the client has sent `READONLY`, which lets a replica serve its reads. */
   readonly isReading: boolean;
   has(key: string): boolean;
 }

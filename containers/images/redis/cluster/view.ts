@@ -111,8 +111,8 @@ export class ClusterView {
   }
 
   /**
-   * Whether to process a message. It must come from another node. If it names a recipient, that must be this node, and
-   * the sender must not be currently forgotten.
+   * Whether to process a message. Messages from this node itself are ignored. Apart from MEET, a message must be
+   * addressed to this node, and its sender must not have been removed recently with `CLUSTER FORGET`.
    */
   accepts({ to, nodes: [{ id }] }: ClusterMessage, now: number): boolean {
     if (to === undefined) return id !== this.myId;
@@ -177,7 +177,8 @@ export class ClusterView {
         hasLostSlot ||= owner?.id === shardMasterId;
         this.slots.assign(slot, id);
       }
-    // Follow the node that took this shard's last slot, or the master's own master if it has become a replica.
+    // If this node's shard has lost its last slot, replicate the slot's new owner. Otherwise, if this node's master has
+    // itself become a replica, replicate its new master.
     const mastersMaster = this.master?.main;
     if (hasLostSlot && this.slots.rangesFor(shardMasterId).length === 0) this.becomeReplicaOf(id);
     else if (mastersMaster && mastersMaster !== this.myId) this.becomeReplicaOf(mastersMaster);
@@ -208,6 +209,8 @@ export class ClusterView {
     const { timeout, log } = this.rules;
     const { voters } = this;
     const quorum = Math.floor(voters.length / 2) + 1;
+    // A peer that stays disconnected for the timeout is suspected ("fail?"). It has failed once a quorum of masters
+    // agree.
     for (const { id, isLinked, since, health } of this.peers) {
       if (isLinked || health === "fail" || (health === "" && now < since + timeout)) continue;
       this.updateNode(id, { health: "fail?" });
@@ -218,7 +221,7 @@ export class ClusterView {
       log(`Marking node ${id} () as failing (quorum reached).`);
       this.updateNode(id, { health: "fail" });
     }
-    this.vote();
+    this.castVotes();
     this.runElection(now, quorum);
     const servedRanges = this.voters
       .filter(({ health }) => health !== "fail")
@@ -231,18 +234,15 @@ export class ClusterView {
   }
 
   /** Votes for a replica whose master fails. Source: clusterSendFailoverAuthIfNeeded. */
-  private vote(): void {
+  private castVotes(): void {
     for (const { id, main, candidacy } of this.peers) {
       const { me } = this;
       if (!candidacy || me.main || this.slots.rangesFor(me.id).length === 0) continue;
       const needsFailover = candidacy.isForced || this.nodes.get(main ?? "")?.health === "fail";
-      if (
-        !needsFailover ||
-        this.slots.rangesFor(main ?? "").length === 0 ||
-        candidacy.epoch < this.epoch ||
-        candidacy.epoch <= (me.vote?.epoch ?? 0)
-      )
-        continue;
+      if (!needsFailover || this.slots.rangesFor(main ?? "").length === 0) continue;
+      const isOldEpoch = candidacy.epoch < this.epoch;
+      const hasVotedInEpoch = candidacy.epoch <= (me.vote?.epoch ?? 0);
+      if (isOldEpoch || hasVotedInEpoch) continue;
       this.rules.log(`Failover auth granted to ${id} () for epoch ${candidacy.epoch}`);
       this.updateNode(me.id, { vote: { epoch: candidacy.epoch, id } });
     }
@@ -263,8 +263,8 @@ export class ClusterView {
       master &&
       this.slots.rangesFor(master.id).length > 0 &&
       (isForced || (master.health === "fail" && rules.mayFailOver));
-    if (!needsFailover || (this.election?.epoch !== undefined && now >= this.election.at + this.retryMs))
-      this.election = undefined;
+    const hasTimedOut = this.election?.epoch !== undefined && now >= this.election.at + this.retryMs;
+    if (!needsFailover || hasTimedOut) this.election = undefined;
     if (!needsFailover) return;
     if (!this.election) {
       // Wait one more second for each replica that has more data, so that the most up-to-date one goes first.
@@ -281,7 +281,8 @@ export class ClusterView {
       rules.log(`Starting a failover election for epoch ${this.epoch}.`);
     }
     const { epoch = 0 } = this.election;
-    if (this.voters.filter(({ vote }) => vote?.id === me.id && vote.epoch === epoch).length < quorum) return;
+    const supporters = this.voters.filter(({ vote }) => vote?.id === me.id && vote.epoch === epoch);
+    if (supporters.length < quorum) return;
     rules.log("Failover election won: I'm the new master.");
     this.promote(epoch);
   }

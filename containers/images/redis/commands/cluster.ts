@@ -40,10 +40,11 @@ const keysInSlot = ({ db }: RedisCall, slot: number): string[] =>
  * slots.
  */
 const slotAssignmentCommand =
-  (isAdded: boolean, isRange = false): ClusterHandler =>
+  (action: "add" | "del", { isRange = false } = {}): ClusterHandler =>
   ({ view }, ...words) => {
+    const isAdded = action === "add";
     const numbers = words.map(parseSlot);
-    const name = `${isAdded ? "add" : "del"}slots${isRange ? "range" : ""}`;
+    const name = `${action}slots${isRange ? "range" : ""}`;
     if (words.length === 0 || (isRange && words.length % 2 === 1))
       throw new RedisError(`ERR wrong number of arguments for 'cluster|${name}' command`);
     const selected = isRange
@@ -57,7 +58,8 @@ const slotAssignmentCommand =
     const seen = new Set<number>();
     for (const slotNumber of selected) {
       // Only an unowned slot can be added, and only an owned one deleted.
-      if (isAdded === (view.ownerOf(slotNumber) !== undefined))
+      const hasOwner = view.ownerOf(slotNumber) !== undefined;
+      if (isAdded ? hasOwner : !hasOwner)
         throw new RedisError(`ERR Slot ${slotNumber} is already ${isAdded ? "busy" : "unassigned"}`);
       if (seen.has(slotNumber)) throw new RedisError(`ERR Slot ${slotNumber} specified multiple times`);
       seen.add(slotNumber);
@@ -73,8 +75,11 @@ const setSlot: ClusterHandler = (call, text, action = "", id = "") => {
   const slot = parseSlot(text);
   const isOurs = view.ownerOf(slot) === me;
   const lowerAction = action.toLowerCase();
-  if (lowerAction === "stable") for (const map of [view.migrating, view.importing]) map.delete(slot);
-  if (lowerAction === "stable") return OK;
+  if (lowerAction === "stable") {
+    view.migrating.delete(slot);
+    view.importing.delete(slot);
+    return OK;
+  }
   if (!["migrating", "importing", "node"].includes(lowerAction) || id === "")
     throw new RedisError("ERR Invalid CLUSTER SETSLOT action or number of arguments. Try CLUSTER HELP");
   if (lowerAction === "migrating" && !isOurs) throw new RedisError(`ERR I'm not the owner of hash slot ${slot}`);
@@ -173,12 +178,12 @@ const replicas: ClusterHandler = ({ view, now }, id) => {
 
 /** Subcommands by their usage string. A word with a question mark is optional. */
 const SUBCOMMANDS: Readonly<Record<string, ClusterHandler>> = {
-  "ADDSLOTS ...": slotAssignmentCommand(true),
-  "ADDSLOTSRANGE ...": slotAssignmentCommand(true, true),
+  "ADDSLOTS ...": slotAssignmentCommand("add"),
+  "ADDSLOTSRANGE ...": slotAssignmentCommand("add", { isRange: true }),
   BUMPEPOCH: ({ view }) => new StatusReply(`${view.bumpEpoch() ? "BUMPED" : "STILL"} ${view.me.epoch}`),
   "COUNTKEYSINSLOT slot": (call, text) => keysInSlot(call, parseSlot(text)).length,
-  "DELSLOTS ...": slotAssignmentCommand(false),
-  "DELSLOTSRANGE ...": slotAssignmentCommand(false, true),
+  "DELSLOTS ...": slotAssignmentCommand("del"),
+  "DELSLOTSRANGE ...": slotAssignmentCommand("del", { isRange: true }),
   "FAILOVER option?": failover,
   FLUSHSLOTS: ({ view, db }) => {
     if (db.entries().size > 0) throw new RedisError("ERR DB must be empty to perform CLUSTER FLUSHSLOTS.");

@@ -18,7 +18,7 @@ function auth({ server, session }: RedisCall, ...args: string[]): RedisReply {
   return OK;
 }
 
-/** A line of `CLIENT LIST`, which the log uses too. */
+/** Formats a client as a line of `CLIENT LIST`. The server's log uses the same format. */
 export const describeClient = (
   { id, address, name, since, db, lastCommand, channels, patterns, queue }: RedisSession,
   { server }: Pick<RedisCall, "server">,
@@ -55,7 +55,7 @@ function client(call: RedisCall, subcommand: string, ...args: string[]): RedisRe
 export const CONNECTION: CommandGroup = {
   open: {
     "AUTH password ...": auth,
-    // clients that ask for RESP3 fall back to RESP2
+    // Only RESP2 is supported. A request for RESP3 gets a NOPROTO error, after which clients fall back to RESP2.
     "HELLO ...": (call, version = "2", ...args) => {
       if (version !== "2")
         throw new RedisError(

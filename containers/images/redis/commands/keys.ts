@@ -11,8 +11,8 @@ import { typeOf } from "../keyspace.js";
 import { OK, RedisError, type RedisReply, StatusReply } from "../protocol.js";
 
 /**
- * `EXPIRE` and its variants. `unit` is the argument's unit in milliseconds. With `isAbsolute`, it is a timestamp
- * instead of a duration.
+ * Creates the handler for `EXPIRE` or a variant. `unitMs` is 1000 if the time argument is in seconds, and 1 for
+ * milliseconds. With `isAbsolute`, the argument is a timestamp instead of a duration.
  */
 const expire =
   (name: string, unit: number, isAbsolute = false): RedisHandler =>
@@ -35,7 +35,10 @@ const expire =
     return 1;
   };
 
-/** `TTL` and similar commands. They return -2 if the key does not exist, and -1 if it does not expire. */
+/**
+ * Creates the handler for `TTL` or a variant. The handler returns -2 if the key does not exist, and -1 if it does not
+ * expire.
+ */
 const timeToLive =
   (unit: number, isAbsolute = false): RedisHandler =>
   ({ db }, key) => {
@@ -77,7 +80,7 @@ export const KEYS: CommandGroup = {
       return [
         "0",
         [...db.entries()]
-          .filter(([key, { data }]) => isSelected(key) && (type ?? typeOf(data)) === typeOf(data))
+          .filter(([key, { data }]) => isSelected(key) && (type === undefined || type === typeOf(data)))
           .map(([key]) => key),
       ];
     },

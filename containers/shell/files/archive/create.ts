@@ -13,7 +13,7 @@ export interface ArchiveOptions {
 }
 
 const CHUNK_BYTES = 65_536;
-/** The size of a tape record: the length of an archive is a multiple of it. */
+/** The length of an archive is padded to a multiple of this size, tar's record size. */
 const RECORD_BYTES = 20 * BLOCK;
 
 /** Strips the leading components that would escape the extraction folder. */
@@ -66,9 +66,11 @@ export async function* createArchive(
     try {
       // Write exactly as many bytes as the header says, even if the file's size has changed since.
       for (let remaining = member.size; handle && remaining > 0; ) {
-        const bytes = handle.read(Math.min(remaining, CHUNK_BYTES));
-        yield bytes.length > 0 ? bytes : new Uint8Array(Math.min(remaining, CHUNK_BYTES));
-        remaining -= bytes.length || Math.min(remaining, CHUNK_BYTES);
+        const chunkSize = Math.min(remaining, CHUNK_BYTES);
+        const bytes = handle.read(chunkSize);
+        const chunk = bytes.length > 0 ? bytes : new Uint8Array(chunkSize);
+        yield chunk;
+        remaining -= chunk.length;
       }
     } finally {
       handle?.close();

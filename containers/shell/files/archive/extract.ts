@@ -35,7 +35,7 @@ async function createMember(files: ProcessFiles, path: string, member: Member, b
   if (existing?.kind === "directory") throw new SystemError("EISDIR");
   // unlink first, so that the write does not follow a symlink or change other hard links
   if (existing) files.remove(path);
-  // A "link" is a symbolic link, and a "join" a hard link.
+  // The kind "link" is a symbolic link.
   if (member.kind === "link") return files.makeLink(path, member.target);
   const handle = files.open(path, { write: true, create: true, exclusive: true, mode: member.mode & 0o777 });
   try {
@@ -67,6 +67,7 @@ export function createExtractor(
   return async (member, bytes) => {
     const path = stripComponents(member.name, options.strip);
     if (path === "" || (options.keepOld && lstatIfExists(files, path))) return true;
+    // The kind "join" is a hard link.
     const noun = member.kind === "join" ? "link" : member.kind;
     const done = await tryOrReport(process, `can't create ${noun} '${path}'`, async () => {
       if (path.split("/").includes("..")) throw new SystemError("EINVAL");

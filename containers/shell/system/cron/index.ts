@@ -37,6 +37,7 @@ class Crond {
     const jobs: UserJob[] = [];
     for (const user of files.names(this.folder).filter((name) => users.has(name))) {
       const path = `${this.folder}/${user}`;
+      // Crontabs that root does not own are ignored.
       if (files.kind(path) !== "file" || files.stat(path).uid !== 0) continue;
       const { jobs: userJobs, invalidFields }: Crontab = readCrontab(Buffer.from(files.read(path)).toString());
       for (const field of invalidFields) await this.log(`user ${user}: parse error at ${field}`);
@@ -107,7 +108,7 @@ export const crond: Program = async (process) => {
     await log(`crond (busybox 1.37.0) started, log level ${level}`);
     return new Crond(daemon, folder, log).run();
   };
-  // an unsimulated command in a job must not end the daemon
+  // The daemon runs without supervision, because an unsimulated command in a job would otherwise end it.
   if (options.has("f")) {
     process.trace?.supervisor.release();
     return serve(process);

@@ -22,7 +22,7 @@ export interface Crontab {
   readonly invalidFields: readonly string[];
 }
 
-/** The day of the month is parsed as 0 to 31. */
+/** The number of values in the day-of-month field, which is parsed as 0 to 31. */
 const DAY_VALUE_COUNT = 32;
 const WEEKDAYS = "sun mon tue wed thu fri sat".split(" ");
 const MONTHS = "jan feb mar apr may jun jul aug sep oct nov dec".split(" ");
@@ -61,7 +61,10 @@ function parseField(
   return values;
 }
 
-/** If both day of month and day of week are restricted, either may match. Otherwise only the restricted one applies. */
+/**
+ * Prepares the two day fields for `isDue`, which accepts a day that is in either set. If only one field is restricted,
+ * the other is emptied so that it does not match every day.
+ */
 function combineDayFields(
   days: ReadonlySet<number>,
   weekdays: ReadonlySet<number>,

@@ -1,4 +1,4 @@
-/** The `curl` command. The first argument of a CurlError is curl's exit code. */
+/** The `curl` command. */
 import { SystemError } from "../../../errors.js";
 import { TlsError } from "../../../kernel/secure.js";
 import type { Process, Program, ProgramOutput } from "../../../program.js";
@@ -12,8 +12,23 @@ import { buildRequest, CurlError, readCurl } from "./options.js";
 import { type Transfer, writeOut } from "./write-out.js";
 
 const MAX_REDIRECTS = 50;
+const EXIT_CODE = {
+  unsupportedProtocol: 1,
+  unresolvedHost: 6,
+  connectFailed: 7,
+  httpError: 22,
+  timedOut: 28,
+  tlsFailed: 35,
+  tooManyRedirects: 47,
+  emptyReply: 52,
+  untrustedPeer: 60,
+} as const;
 /** The exit codes that `--retry` retries: DNS failure, connection failure and timeout. */
-const RETRYABLE_CODES: ReadonlySet<number> = new Set([6, 7, 28]);
+const RETRYABLE_CODES: ReadonlySet<number> = new Set([
+  EXIT_CODE.unresolvedHost,
+  EXIT_CODE.connectFailed,
+  EXIT_CODE.timedOut,
+]);
 
 const UNTRUSTED_CERTIFICATE_HELP = `
 More details here: https://curl.se/docs/sslcerts.html
@@ -22,14 +37,14 @@ curl failed to verify the legitimacy of the server and therefore could not
 establish a secure connection to it. To learn more about this situation and
 how to fix it, please visit the webpage mentioned above.`;
 
-/** Source: curl's lib/vtls/openssl.c. */
+/** Converts a TLS failure to curl's exit code and message. Source: curl's lib/vtls/openssl.c. */
 function toCurlTlsError({ verifyFailure, message }: TlsError, host: string): CurlError {
-  if (verifyFailure === undefined) return new CurlError(35, `TLS connect error: ${message}`);
+  if (verifyFailure === undefined) return new CurlError(EXIT_CODE.tlsFailed, `TLS connect error: ${message}`);
   if (verifyFailure === "chain")
-    return new CurlError(60, `SSL certificate problem: ${message}${UNTRUSTED_CERTIFICATE_HELP}`);
+    return new CurlError(EXIT_CODE.untrustedPeer, `SSL certificate problem: ${message}${UNTRUSTED_CERTIFICATE_HELP}`);
   const hostKind = /^[\d.]+$/.test(host) ? "ipv4 address" : host.startsWith("[") ? "ipv6 address" : "host name";
   return new CurlError(
-    60,
+    EXIT_CODE.untrustedPeer,
     `SSL: no alternative certificate subject name matches target ${hostKind} '${host}'${UNTRUSTED_CERTIFICATE_HELP}`,
   );
 }
@@ -39,27 +54,32 @@ type CurlStage = "Resolving" | "Connection" | "Operation";
 
 function toCurlError(error: unknown, { url }: HttpRequest, stage: CurlStage, ms: number): CurlError | undefined {
   if (error instanceof CurlError) return error;
-  if (error instanceof NameError) return new CurlError(6, `Could not resolve host: ${error.message}`);
+  if (error instanceof NameError)
+    return new CurlError(EXIT_CODE.unresolvedHost, `Could not resolve host: ${error.message}`);
   if (error instanceof Unreachable) {
     const isTimeout = error.cause instanceof SystemError && error.cause.code === "ETIMEDOUT";
     return new CurlError(
-      isTimeout ? 28 : 7,
+      isTimeout ? EXIT_CODE.timedOut : EXIT_CODE.connectFailed,
       `Failed to connect to ${url.hostname} port ${portOf(url)} after ${ms} ms: Couldn't connect to server`,
     );
   }
   if (error instanceof OperationTimeoutError)
     return new CurlError(
-      28,
+      EXIT_CODE.timedOut,
       `${stage} timed out after ${ms} milliseconds${stage === "Operation" ? " with 0 bytes received" : ""}`,
     );
   if (error instanceof TlsError) return toCurlTlsError(error, url.hostname);
-  if (error instanceof HttpProtocolError) return new CurlError(1, "Received HTTP/0.9 when not allowed");
+  if (error instanceof HttpProtocolError)
+    return new CurlError(EXIT_CODE.unsupportedProtocol, "Received HTTP/0.9 when not allowed");
   return error instanceof SystemError && error.code === "ECONNRESET"
-    ? new CurlError(52, "Empty reply from server")
+    ? new CurlError(EXIT_CODE.emptyReply, "Empty reply from server")
     : undefined;
 }
 
-/** The request for the target of a redirect: most redirects turn a POST into a GET. */
+/**
+ * Builds the request that follows a redirect. Status codes up to 303 turn a POST into a GET, unless `-X` set the
+ * method.
+ */
 function buildRedirectRequest(
   request: HttpRequest,
   { status }: HttpResponse,
@@ -109,7 +129,7 @@ class Curl {
   private async send(): Promise<HttpResponse> {
     const { url, method, headers } = this.request;
     if (!/^https?:$/.test(url.protocol))
-      throw new CurlError(1, `Protocol "${url.protocol.slice(0, -1)}" not supported`);
+      throw new CurlError(EXIT_CODE.unsupportedProtocol, `Protocol "${url.protocol.slice(0, -1)}" not supported`);
     const onAttempt = (address: string): Promise<void> => {
       this.stage = "Connection";
       return this.verbose("*", [`  Trying ${address}:${portOf(url)}...`]);
@@ -149,7 +169,8 @@ class Curl {
               .join(""),
           );
         if (location === undefined || !options.has("L")) break;
-        if (++this.redirects > MAX_REDIRECTS) throw new CurlError(47, `Maximum (${MAX_REDIRECTS}) redirects followed`);
+        if (++this.redirects > MAX_REDIRECTS)
+          throw new CurlError(EXIT_CODE.tooManyRedirects, `Maximum (${MAX_REDIRECTS}) redirects followed`);
         this.request = buildRedirectRequest(this.request, reply, location, options.has("X"));
       }
       const { status, body } = this.reply;
@@ -160,7 +181,7 @@ class Curl {
           await output.write(bytes);
           this.size += bytes.length;
         }
-      if (isError) throw new CurlError(22, `The requested URL returned error: ${status}`);
+      if (isError) throw new CurlError(EXIT_CODE.httpError, `The requested URL returned error: ${status}`);
     } finally {
       if (this.path !== undefined) output.close();
       await process.turn();

@@ -13,7 +13,9 @@ import { type AwkValue, InputText, requireArray, requireScalar } from "./values.
 type AwkCall = Extract<AwkExpression, { kind: "call" }>;
 /** `$0`, the default operand. */
 const RECORD: AwkTarget = { kind: "field", operand: { kind: "constant", value: 0 } };
-/** Parses a replacement: `&` is the match, `\&` an ampersand. */
+/**
+ * Parses the replacement string of `sub` or `gsub`. `&` stands for the matched text, and `\&` for a literal ampersand.
+ */
 function parseReplacement(text: string): ReplacementPart[] {
   const parts: ReplacementPart[] = [];
   for (const piece of text.match(/\\[\\&]|&|[^\\&]+|\\/g) ?? [])
@@ -113,7 +115,8 @@ function compileSubstitute(
     const regex = machine.regex(machine.stack.pop());
     const before = machine.text(storage ? storage.load(machine) : machine.pop());
     const result = replace(before, regex, { parts, isGlobal, nth: 1 });
-    // Storing pops the target's key or field number. If nothing was replaced, it must be popped here.
+    // The target's array key or field number is still on the stack. `store` pops it, so pop it here if nothing is
+    // stored.
     if (result && storage) storage.store(machine, result.text);
     else if (storage && target.kind !== "name") machine.pop();
     machine.push(result?.count ?? 0);

@@ -21,7 +21,10 @@ export interface Label {
   at: number;
 }
 
-/** A variable, element or field. Its key or number is on the stack already. */
+/**
+ * Reads and writes an assignment target: a variable, array element or field. The array key or field number must already
+ * be on the stack.
+ */
 interface AwkStorage {
   /** Reads the value, leaving the key or field number on the stack. */
   load(machine: AwkMachine): AwkValue;
@@ -33,8 +36,8 @@ interface AwkStorage {
 export class ExpressionCompiler {
   readonly instructions: AwkInstruction[] = [];
   /**
-   * The entry address of each user-defined function, and its number of locals. Both are Labels, because a call may be
-   * compiled before they are known.
+   * For each user-defined function, the address of its first instruction and its number of local variables. Both are
+   * held in Labels that are filled in later, because a call may be compiled before the function.
    */
   readonly functionEntries = new Map<string, Label & { readonly frameSize: Label }>();
   /** The local variable names of the function being compiled. */
@@ -71,10 +74,10 @@ export class ExpressionCompiler {
     const index = this.locals.indexOf(name);
     if (index >= 0) return (machine) => machine.locals[index];
     if (this.functions.has(name)) throw new CommandError(`function name '${name}' used as a variable`);
-    let cell: AwkVariable | undefined;
+    let cached: AwkVariable | undefined;
     return (machine) => {
-      cell ??= machine.globalVariable(name);
-      return cell;
+      cached ??= machine.globalVariable(name);
+      return cached;
     };
   }
 
@@ -100,6 +103,7 @@ export class ExpressionCompiler {
         const storage = this.compileTarget(node);
         this.emit((machine) => {
           const value = storage.load(machine);
+          // Replace the array key or field number on top of the stack with its value.
           machine.stack[machine.stack.length - 1] = value;
         });
         return;
@@ -178,7 +182,10 @@ export class ExpressionCompiler {
     }
   }
 
-  /** Compiles a regular expression as a value, without matching the record. */
+  /**
+   * Compiles an expression that is used as a pattern. A regex literal then yields the regex itself, instead of being
+   * matched against `$0`.
+   */
   compilePattern(node: AwkExpression): void {
     if (node.kind === "regex") this.emit((machine) => machine.push(node.regex));
     else this.compileExpression(node);

@@ -37,14 +37,17 @@ export function evaluatePodsInNamespace(
   const { entries } = services.store.list(`${storagePrefix(pods)}${namespace}/`);
   let total = entries.length;
   const controllers = new Set<string | undefined>();
-  // a controller's pods are usually alike, so all but its first pod are checked last
+  // The pods of one controller are usually alike. Check one pod per controller first, and postpone the others in case a
+  // limit is reached.
   const postponed: Pod[] = [];
   for (const [i, entry] of entries.entries()) {
     // If pods have been postponed, reserve half of the time for them.
     if (i > 0 && !hasBudget(postponed.length > 0 ? 0.5 : 1)) break;
     const pod = decodeEntry(entry, pods);
     const controller = pod.metadata.ownerReferences?.find((owner) => owner.controller)?.uid;
-    if (pod.spec.runtimeClassName !== undefined && rules.runtimeClasses.has(pod.spec.runtimeClassName)) total--;
+    const { runtimeClassName } = pod.spec;
+    const isExempt = runtimeClassName !== undefined && rules.runtimeClasses.has(runtimeClassName);
+    if (isExempt) total--;
     else if (controller && controllers.has(controller)) postponed.push(pod);
     else {
       controllers.add(controller);

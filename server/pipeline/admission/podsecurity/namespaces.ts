@@ -28,7 +28,7 @@ export function validateNamespace(
   const { name = "", labels = {} } = metadata;
   const { policy, errors } = parsePolicy(labels, rules.defaults);
   const before = attributes.old && parsePolicy(attributes.old.metadata.labels, rules.defaults);
-  // an update may keep invalid labels
+  // Invalid labels are rejected, unless this is an update and the namespace already had the same errors.
   if (errors.length > 0 && !(before && hasSameErrors(errors, before.errors)))
     throw invalid(invalidKind(attributes.kind), name, errors);
   if (before && !isEnforcementStricter(policy, before.policy)) return;
@@ -50,7 +50,10 @@ function isEnforcementStricter({ enforce: updated }: ModeStandards, { enforce: o
   return updated.version !== old.version || isStricter(updated.level, old.level);
 }
 
-/** Describes the ineffective policy in an exempt namespace's labels, or returns undefined if there is none. */
+/**
+ * Formats the policy that an exempt namespace's labels request, for the warning that it will be ignored. Returns
+ * undefined if the policy restricts nothing or equals the defaults.
+ */
 function ignoredPolicy(
   policy: ModeStandards,
   defaults: ModeStandards,

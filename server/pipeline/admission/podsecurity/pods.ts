@@ -27,7 +27,7 @@ import type { PodSecurityRules } from "./rules.js";
 type PodTemplateExtractor = KindHook<[object: ApiObject], PodTemplateSpec | undefined>;
 const inSpec: PodTemplateExtractor = ({ spec }: TemplateOwner) => spec?.template;
 
-/** The resources that have a pod template. */
+/** For each `group/resource` that has a pod template, the function that extracts the template. */
 const TEMPLATES: Readonly<Record<string, PodTemplateExtractor>> = {
   "/replicationcontrollers": inSpec,
   "/podtemplates": ({ template }: PodTemplate) => template,
@@ -71,7 +71,10 @@ export function validatePod(
     evaluatePod({ rules, release: services.kinds.release }, attributes, pod, namespacePolicy, ctx);
 }
 
-/** Warns of a template whose pods will be refused. */
+/**
+ * Checks a workload's pod template against its namespace's policy. Violations cause warnings and audit annotations, but
+ * never a rejection.
+ */
 export function validatePodController(
   rules: PodSecurityRules,
   attributes: AdmissionAttributes,
@@ -79,7 +82,7 @@ export function validatePodController(
   ctx: RequestContext,
   services: DecisionServices,
 ): void {
-  // no client would see the warning
+  // Trusted requests get no warnings, so checking them is useful only if they are audited.
   if ((ctx.trusted && !ctx.annotate) || isExempt(rules, attributes, ctx)) return;
   const namespace = lookupObject(services, NAMESPACES, attributes.namespace);
   if (!namespace)
@@ -95,6 +98,7 @@ export function validatePodController(
     evaluatePod({ rules, release: services.kinds.release }, attributes, template, namespacePolicy, ctx);
 }
 
+/** Returns whether the request's namespace or user is exempt, and records an exemption in an audit annotation. */
 function isExempt(
   { namespaces, users }: PodSecurityRules,
   { namespace }: AdmissionAttributes,

@@ -13,7 +13,7 @@ import type { AdmissionAttributes } from "../types.js";
 import { matchesSelectors, matchRules, toWebhookRequest, type WebhookRequest } from "../webhooks/matching.js";
 import type { MatchConstraints } from "./policies.js";
 
-/** Policies never apply to themselves, or to virtual resources. */
+/** The resources of admission policies and their bindings. No policy applies to requests for these. */
 const EXEMPT = new Set(
   ["validating", "mutating"].flatMap((kind) =>
     ["policies", "policybindings"].map((what) => `admissionregistration.k8s.io/${kind}admission${what}`),

@@ -88,19 +88,23 @@ class PolicyDispatch {
     const { paramKind } = definition.spec;
     const match = this.#catchConfigError(policy, undefined, () => {
       const matchedKind = matchConstraints(definition.constraints, this.request, this.services);
-      return matchedKind && { matchedKind, params: paramKind && resolveParamKind(paramKind, this.services) };
+      return matchedKind && { matchedKind, paramKind: paramKind && resolveParamKind(paramKind, this.services) };
     });
     if (!match) return [];
     return bindings.flatMap((binding) => {
       const params = this.#catchConfigError(policy, binding, () =>
         !binding.constraints || matchConstraints(binding.constraints, this.request, this.services)
-          ? collectParams(match.params, binding.paramRef, this.request.subject.namespace, this.services)
+          ? collectParams(match.paramKind, binding.paramRef, this.request.subject.namespace, this.services)
           : [],
       );
       return (params ?? []).map((param) => ({ policy, binding, matchedKind: match.matchedKind, param }));
     });
   }
 
+  /**
+   * Returns the result of `find`. If the policy or binding is misconfigured, reports that to `#addError` and returns
+   * undefined.
+   */
   #catchConfigError<T>(policy: MutatingPolicy, binding: PolicyBinding | undefined, find: () => T): T | undefined {
     try {
       return find();
@@ -116,6 +120,7 @@ class PolicyDispatch {
     }
   }
 
+  /** Records an error that will deny the request, unless the policy's failurePolicy is Ignore. */
   #addError(
     { definition: { name, spec } }: MutatingPolicy,
     binding: PolicyBinding | undefined,
@@ -140,13 +145,17 @@ class PolicyDispatch {
       );
       if (typeof matchesOrError === "string") this.#addError(policy, binding, matchesOrError, "Invalid");
       const id = `${name}/${binding.name}/${param?.metadata.namespace ?? ""}/${param?.metadata.name ?? ""}`;
-      // the second round only repeats calls of the first one
+      // Skip the policy if its conditions do not match. In the second round, also skip it unless it is marked for
+      // reinvocation.
       if (matchesOrError !== true || (this.reinvocation.isReinvoke && !state.shouldReinvoke(id))) continue;
-      for (let i = 0; i < evaluator.count; i++) if (this.#patch(invocation, i)) isMutated = true;
+      for (let index = 0; index < evaluator.count; index++) {
+        const wasApplied = this.#patch(invocation, index);
+        if (wasApplied) isMutated = true;
+      }
       if (spec.reinvocationPolicy === "IfNeeded") state.markInvoked(id);
     }
     if (isMutated) {
-      // a patch counts as a change, even if it changes nothing
+      // Any applied patch triggers the second round, even if it left the object unchanged.
       state.requireReinvocation();
       this.reinvocation.setShouldReinvoke();
       this.reinvocation.markMutated();
@@ -155,7 +164,7 @@ class PolicyDispatch {
     if (!this.reinvocation.isReinvoke) state.saveOutput(attributes);
   }
 
-  /** Returns the request with the changes of earlier policies. */
+  /** Builds the request's CEL values from the current object, which includes the changes of earlier policies. */
   #requestValues({ matchedKind }: Invocation): RequestValues {
     return new RequestValues(
       this.request,
@@ -179,7 +188,7 @@ class PolicyDispatch {
       );
       const next = applyPolicyPatch(patch, type, object, this.services);
       const { type: requestType = attributes.kind } = attributes;
-      // upstream cannot convert its own types back from other versions
+      // Upstream cannot convert a patched built-in object back to the request's API version, so report the same error.
       if (type.schema.builtIn && !isSameType(requestType, type))
         throw new MutationError(
           `converting (${type.version}.${type.kind}) to (${requestType.version}.${requestType.kind}): unknown conversion`,

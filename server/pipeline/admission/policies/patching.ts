@@ -68,6 +68,7 @@ function applyPatchOperations(operations: Operations, type: ObjectType, object: 
   try {
     next = applyOperations(object, operations);
   } catch (error) {
+    // A failed `test` operation is not an error. It skips the whole patch.
     if (error instanceof JsonPatchTestError) return object;
     throw error instanceof JsonPatchError ? new MutationError(`JSON Patch: ${error.message}`) : error;
   }

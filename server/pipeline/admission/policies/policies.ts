@@ -49,7 +49,7 @@ class PolicyDefinition<S extends PolicySpec, E> {
     this.constraints = new MatchConstraints(spec.matchConstraints ?? {});
   }
 
-  /** Compiled when the first request needs it. */
+  /** The policy's compiled expressions. They are compiled when the first request needs them. */
   get evaluator(): E {
     this.#evaluator ??= this.compile(this.spec);
     return this.#evaluator;
@@ -61,7 +61,10 @@ export interface AdmissionPolicy<S extends PolicySpec, E> {
   readonly bindings: readonly PolicyBinding[];
 }
 
-/** Compiled policies by their stored entries, which forks share. */
+/**
+ * Caches compiled policies by store entry. Forked clusters share store entries, so they share the compiled policies
+ * too.
+ */
 const definitions = new WeakMap<KeyValue, unknown>();
 
 function compilePolicy<S extends PolicySpec, E>(
@@ -77,10 +80,7 @@ function compilePolicy<S extends PolicySpec, E>(
   return definition;
 }
 
-/**
- * Returns a cached getter for the policies that have bindings. They are sorted by name, although upstream defines no
- * order.
- */
+/** Returns a cached getter for the policies that have bindings, sorted by name. Upstream does not define an order. */
 export function createPolicySource<S extends PolicySpec, E>(
   store: Store,
   kind: Kind<ApiObject & { spec: S }>,

@@ -84,6 +84,10 @@ class ValidatingPolicyDispatch {
     private readonly services: DecisionServices,
   ) {}
 
+  /**
+   * Evaluates a policy once for each matching binding and parameter. Audit annotations with the same key are joined
+   * into one.
+   */
   evaluatePolicy(policy: ValidatingPolicy): void {
     const { definition, bindings } = policy;
     const { spec, name } = definition;
@@ -95,16 +99,15 @@ class ValidatingPolicyDispatch {
       for (const binding of bindings)
         this.#catchConfigError(policy, binding, () => {
           if (binding.constraints && !matchConstraints(binding.constraints, this.request, this.services)) return;
-          for (const param of collectParams(
-            paramKind,
-            binding.paramRef,
-            this.request.subject.namespace,
-            this.services,
-          )) {
+          const params = collectParams(paramKind, binding.paramRef, this.request.subject.namespace, this.services);
+          for (const param of params) {
             const result = this.#evaluate(definition.evaluator, matchedKind, param);
             this.#applyActions(name, binding, result);
-            for (const [key, value] of result.annotations)
-              annotations.set(key, (annotations.get(key) ?? new Set()).add(shortenValue(value)));
+            for (const [key, value] of result.annotations) {
+              const values = annotations.get(key) ?? new Set<string>();
+              values.add(shortenValue(value));
+              annotations.set(key, values);
+            }
           }
         });
       for (const [key, values] of annotations) addAuditAnnotation(this.ctx, `${name}/${key}`, [...values].join(", "));
@@ -174,6 +177,7 @@ class ValidatingPolicyDispatch {
     for (const message of annotationErrors) this.#deny(policy, binding, { message, reason: "" });
   }
 
+  /** Records a denial, which is thrown after all policies have run. Only the first denial is kept. */
   #deny(
     policy: string,
     binding: PolicyBinding | undefined,

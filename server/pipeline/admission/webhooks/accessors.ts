@@ -33,7 +33,7 @@ export class WebhookAccessor extends WebhookSelectors {
     return this.webhook.failurePolicy === "Ignore";
   }
 
-  /** Compiled when the first request needs them. */
+  /** The webhook's matchConditions, if any. They are compiled when the first request needs them. */
   get conditions(): MatchConditions | undefined {
     const { matchConditions } = this.webhook;
     if (matchConditions?.length) this.#conditions ??= new MatchConditions(matchConditions);

@@ -5,7 +5,10 @@
 import { isQualifiedName } from "../../../../api/machinery/names.js";
 import type { RequestContext } from "../../types.js";
 
-/** The position of a webhook: its round, and its index in the round. */
+/**
+ * Builds the suffix of an annotation key, which identifies a webhook call by its admission round and its index in that
+ * round.
+ */
 export const annotationKeySuffix = (round: number, index: number): string => `round_${round}_index_${index}`;
 
 /** The annotations of each request. The first value of a key stays, later ones are dropped. */
@@ -16,7 +19,8 @@ export function addAuditAnnotation(ctx: RequestContext, key: string, value: stri
   if (!ctx.annotate || key.split("/").length !== 2 || isQualifiedName(key).length > 0) return;
   const notes = annotationsByRequest.get(ctx) ?? new Map<string, string>();
   annotationsByRequest.set(ctx, notes);
-  if ((notes.get(key) ?? value) !== value) return;
+  const earlierValue = notes.get(key);
+  if (earlierValue !== undefined && earlierValue !== value) return;
   notes.set(key, value);
   ctx.annotate(key, value, level);
 }

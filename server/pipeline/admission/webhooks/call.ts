@@ -47,6 +47,7 @@ export type WebhookOutcome =
   | { readonly verdict: AdmissionWebhookResult }
   | { readonly failure: string; readonly warning?: string };
 
+const DEFAULT_TIMEOUT_SECONDS = 10;
 const REVIEW = builtIn("io.k8s.api.admission.v1.AdmissionReview");
 
 /** The objects of a request, converted to `type`. */
@@ -59,14 +60,15 @@ export interface VersionedAttributes {
 const serializeObject = ({ schema }: ObjectType, object: ApiObject | undefined): string | undefined =>
   object && storedText(schema.builtIn ? object : withSortedKeys(object));
 
-/** Serializes a request's options. As upstream, a patch has UpdateOptions or CreateOptions. */
+/** Serializes a request's options. As upstream, the options of a patch are sent as UpdateOptions or CreateOptions. */
 function serializeOptions({ attributes }: WebhookRequest, { dryRun, options }: RequestContext): string | undefined {
   const { operation } = attributes;
   if (operation === "CONNECT") return undefined;
   const kind = { CREATE: "CreateOptions", UPDATE: "UpdateOptions", DELETE: "DeleteOptions" }[operation];
   const input = operation === "DELETE" ? attributes.options : options;
   const type = { kind, apiVersion: "meta.k8s.io/v1" };
-  // `type` is spread twice: to put its keys first, and to override an API group that the client's DeleteOptions name.
+  // The first spread of `type` puts its keys first in the JSON. The second overrides any apiVersion in the client's
+  // DeleteOptions.
   return storedText({ ...type, ...input, ...type, ...(dryRun ? { dryRun: ["All"] } : {}) });
 }
 
@@ -102,8 +104,8 @@ export function checkDryRun({ name, webhook }: WebhookAccessor, { dryRun }: Requ
 }
 
 /**
- * Prepares a webhook call. `round` is set for mutating webhooks. It keeps a reinvocation from using the first call's
- * cached result.
+ * Prepares a webhook call, without sending it yet. `round` is set only for mutating webhooks. The round is part of the
+ * call's cache key, so a reinvocation does not reuse the first call's result.
  */
 export function callWebhook(
   hook: WebhookAccessor,
@@ -125,12 +127,10 @@ export function callWebhook(
       };
     const id = uid();
     try {
-      const review = await decodeReview(
-        await withDeadline(ctx, timeoutSeconds ?? 10, (seconds) =>
-          client.post(clientConfig, reviewText(version, id, requestText), seconds),
-        ),
-        version,
+      const responseText = await withDeadline(ctx, timeoutSeconds ?? DEFAULT_TIMEOUT_SECONDS, (seconds) =>
+        client.post(clientConfig, reviewText(version, id, requestText), seconds),
       );
+      const review = await decodeReview(responseText, version);
       const verdict = readAdmissionResponse(review, version, id, mutating);
       return "fault" in verdict ? { failure: `received invalid webhook response: ${verdict.fault}` } : { verdict };
     } catch (error) {
