@@ -180,14 +180,14 @@ export function createApiServer(options: ApiServerOptions): ApiServer {
     identity: options.frontProxy,
     own: options.usage && METRICS_API,
   });
-  const definitions = serveDefinitions(store, services.kinds, (webhook) =>
+  const crdServing = serveDefinitions(store, services.kinds, (webhook) =>
     createWebhookConverter(webhooks, webhook, options.uid),
   );
   const metrics = options.usage && serveMetrics(store, services.kinds, aggregator);
   const instrumentedAuthenticator = serverMetrics.instrumentAuthenticator(authenticator);
-  let expiry: { stop(): void } | undefined;
+  let eventExpiry: { stop(): void } | undefined;
   let registration: ReturnType<typeof registerCustomKinds> | undefined;
-  const appOptions = ({
+  const createAppOptions = ({
     clock: streamClock,
     pods,
     audit,
@@ -219,10 +219,10 @@ export function createApiServer(options: ApiServerOptions): ApiServer {
     services,
     authenticator,
     aggregator,
-    http: (http) => createApp(appOptions(http)),
-    attachedHttp: (http) => createAttachedServer(appOptions(http)),
+    http: (http) => createApp(createAppOptions(http)),
+    attachedHttp: (http) => createAttachedServer(createAppOptions(http)),
     async start({ bootstrap = true } = {}) {
-      expiry = startEventExpiry(services, {
+      eventExpiry = startEventExpiry(services, {
         clock: options.eventClock ?? clock,
         sortsAfter: options.expireEventsAfter,
         onError: (error) => onError(error, "an event did not expire"),
@@ -238,11 +238,11 @@ export function createApiServer(options: ApiServerOptions): ApiServer {
       await registration.settled();
     },
     async stop() {
-      definitions.stop();
+      crdServing.stop();
       metrics?.stop();
       await replicas?.close();
       webhooks.close();
-      expiry?.stop();
+      eventExpiry?.stop();
       registration?.stop();
       await registration?.settled();
     },

@@ -31,12 +31,12 @@ const definesSameKinds = (a: CustomResourceDefinition, b: CustomResourceDefiniti
 export function serveDefinitions(
   store: Store,
   catalogue: KindCatalogue,
-  convertBy: (webhook: WebhookConversion) => Conversion,
+  createWebhookConversion: (webhook: WebhookConversion) => Conversion,
 ): Watcher {
   const served = new Map<string, ServedDefinition>();
   const conversionOf = ({ spec }: CustomResourceDefinition): Conversion | undefined => {
     const { strategy, webhook } = spec?.conversion ?? {};
-    return strategy === "Webhook" && webhook ? convertBy(webhook) : undefined;
+    return strategy === "Webhook" && webhook ? createWebhookConversion(webhook) : undefined;
   };
   const sync = (key: string, entry: KeyValue | undefined): void => {
     const previous = served.get(key);

@@ -16,24 +16,24 @@ const device = (read: DeviceEntry["read"], write: DeviceEntry["write"] = () => {
 const readNothing = (): Uint8Array => new Uint8Array();
 const readZeros = (length: number): Uint8Array => new Uint8Array(Math.min(length, MAX_READ_BYTES));
 /** The random device. Reads are capped at 64 KiB, the limit of `getRandomValues`. */
-const random = device((length) => crypto.getRandomValues(new Uint8Array(Math.min(length, 65_536))));
-const full = device(readZeros, () => {
+const randomDevice = device((length) => crypto.getRandomValues(new Uint8Array(Math.min(length, 65_536))));
+const fullDevice = device(readZeros, () => {
   throw new SystemError("ENOSPC");
 });
 
 const DEVICES = folder({
   fd: link("/proc/self/fd"),
-  full,
+  full: fullDevice,
   null: device(readNothing),
   ptmx: link("pts/ptmx"),
   pts: folder({}),
-  random,
+  random: randomDevice,
   shm: folder({}, { mode: 0o1777 }),
   stderr: link("/proc/self/fd/2"),
   stdin: link("/proc/self/fd/0"),
   stdout: link("/proc/self/fd/1"),
   tty: device(readNothing),
-  urandom: random,
+  urandom: randomDevice,
   zero: device(readZeros),
 });
 

@@ -115,7 +115,7 @@ const isFolder = (location: MountedNode): location is MountedFolder => location.
 
 /** Splits a path into components, in reverse order. A trailing slash becomes `.`, so that only a folder matches. */
 function splitPath(path: string): string[] {
-  const components = path.split("/").filter((word) => word !== "");
+  const components = path.split("/").filter((component) => component !== "");
   if (path.endsWith("/")) components.push(".");
   return components.reverse();
 }
@@ -125,7 +125,7 @@ function splitPath(path: string): string[] {
  * cannot escape.
  */
 export class FileTree {
-  private readonly mounted: Map<string, TreeMount>;
+  private readonly mountsByPath: Map<string, TreeMount>;
   private readonly rootMount: TreeMount;
   /** A cache of the mounts propagated from the node. */
   private readonly propagated = new Map<string, TreeMount>();
@@ -137,7 +137,7 @@ export class FileTree {
     propagation?: MountPropagation,
   ) {
     this.rootMount = { path: "/", volume: root, readOnly: isRootReadOnly, propagation };
-    this.mounted = new Map(mounts.map((mount) => [mount.path, mount]));
+    this.mountsByPath = new Map(mounts.map((mount) => [mount.path, mount]));
   }
 
   /**
@@ -177,22 +177,22 @@ export class FileTree {
   }
 
   /**
-   * Returns the tree after a chroot to a folder. Set `isNode` if the folder is the node's root, so that the new tree
+   * Returns the tree after a chroot to a folder. Set `isNodeRoot` if the folder is the node's root, so that the new tree
    * shares the node's mounts.
    */
-  chroot({ path, node, mount: { volume, readOnly } }: MountedFolder, isNode = false): FileTree {
+  chroot({ path, node, mount: { volume, readOnly } }: MountedFolder, isNodeRoot = false): FileTree {
     if (path === "/") return this;
-    const mounts = [...this.mounted.values()].flatMap((mount) =>
+    const mounts = [...this.mountsByPath.values()].flatMap((mount) =>
       // Drop the node mounts that were copied at container start, because the new tree sees the node's live mounts.
-      mount.path.startsWith(`${path}/`) && !(isNode && mount.isNodes)
+      mount.path.startsWith(`${path}/`) && !(isNodeRoot && mount.isNodes)
         ? [{ ...mount, path: mount.path.slice(path.length) }]
         : [],
     );
     return new FileTree(
       createSubVolume(volume, node),
       mounts,
-      readOnly && !isNode,
-      isNode ? "Bidirectional" : undefined,
+      readOnly && !isNodeRoot,
+      isNodeRoot ? "Bidirectional" : undefined,
     );
   }
 
@@ -211,23 +211,23 @@ export class FileTree {
   mount({ path, mount }: MountedFolder, volume: ContainerVolume): void {
     const location = mount.propagation === "Bidirectional" ? locateOnDisk(mount, path) : undefined;
     if (location) location.mounts.set(location.path, volume);
-    else this.mounted.set(path, { path, volume });
+    else this.mountsByPath.set(path, { path, volume });
   }
 
   /** Unmounts a path. Throws EINVAL if nothing is mounted there, or the mount belongs to the node. */
   unmount(path: string): void {
-    if (this.mounted.delete(path)) return;
+    if (this.mountsByPath.delete(path)) return;
     const parent = this.ancestorsOf(posix.dirname(path))?.at(-1)?.mount;
     const location = parent?.propagation === "Bidirectional" ? locateOnDisk(parent, path) : undefined;
     if (!location?.mounts.delete(location.path)) throw new SystemError("EINVAL");
   }
 
   private allMounts(): readonly TreeMount[] {
-    const containerMounts = [this.rootMount, ...this.mounted.values()];
+    const containerMounts = [this.rootMount, ...this.mountsByPath.values()];
     return [
       ...containerMounts,
       ...containerMounts.flatMap((mount) =>
-        mount.propagation ? mountedBelow(mount).filter(({ path }) => !this.mounted.has(path)) : [],
+        mount.propagation ? mountedBelow(mount).filter(({ path }) => !this.mountsByPath.has(path)) : [],
       ),
     ];
   }
@@ -288,7 +288,7 @@ export class FileTree {
    */
   private ancestorsOf(folder: string): MountedNode[] | undefined {
     const ancestors = [mountRootOf(this.rootMount)];
-    for (const name of folder.split("/").filter((word) => word !== "")) {
+    for (const name of folder.split("/").filter((component) => component !== "")) {
       const current = ancestors[ancestors.length - 1];
       const next = isFolder(current) ? this.lookUpChild(current, name) : undefined;
       if (!next) return undefined;
@@ -299,15 +299,15 @@ export class FileTree {
 
   private lookUpChild({ path, node, mount }: MountedFolder, name: string): MountedNode | undefined {
     const absolutePath = joinPath(path, name);
-    const mounted = this.mounted.get(absolutePath);
+    const mounted = this.mountsByPath.get(absolutePath);
     if (mounted) return mountRootOf(mounted);
-    const propagatedMount = mount.propagation && this.propagatedAt(mount, absolutePath);
+    const propagatedMount = mount.propagation && this.findPropagatedMount(mount, absolutePath);
     if (propagatedMount) return mountRootOf(propagatedMount);
     const child = node.child(name);
     return child && { path: absolutePath, node: child, mount };
   }
 
-  private propagatedAt(mount: TreeMount, absolutePath: string): TreeMount | undefined {
+  private findPropagatedMount(mount: TreeMount, absolutePath: string): TreeMount | undefined {
     const location = locateOnDisk(mount, absolutePath);
     const volume = location?.mounts.get(location.path);
     const cached = this.propagated.get(absolutePath);

@@ -61,9 +61,11 @@ export class FileTreeView implements ProcessFiles {
     return this.tryFind(path)?.node.kind as "file" | "directory" | undefined;
   }
 
-  may(path: string, what: "read" | "write" | "execute"): boolean {
+  may(path: string, access: "read" | "write" | "execute"): boolean {
     const place = this.tryFind(path);
-    return place !== undefined && hasPermission(this.user, place, what) && !(what === "write" && place.mount.readOnly);
+    return (
+      place !== undefined && hasPermission(this.user, place, access) && !(access === "write" && place.mount.readOnly)
+    );
   }
 
   stat(path: string): Stat {
@@ -183,33 +185,33 @@ export class FileTreeView implements ProcessFiles {
   }
 
   rename(from: string, to: string): void {
-    const old = this.resolveForRemove(from, "EBUSY");
+    const source = this.resolveForRemove(from, "EBUSY");
     const target = this.tree.resolveEntry(this.credentials, this.folder, stripTrailingSlash(to), false, "EBUSY");
-    if (old.folder.mount !== target.folder.mount) throw new SystemError("EXDEV");
+    if (source.folder.mount !== target.folder.mount) throw new SystemError("EXDEV");
     this.checkFolderWritable(target.folder, target.place);
-    const isFolder = old.place.node.kind === "directory";
+    const isFolder = source.place.node.kind === "directory";
     if (!isFolder && hasDirectorySuffix(to)) throw new SystemError("ENOTDIR");
     // A folder cannot be moved into itself.
-    if (isFolder && `${target.folder.path}/`.startsWith(`${old.place.path}/`)) throw new SystemError("EINVAL");
-    if (target.place?.path === old.place.path) return;
+    if (isFolder && `${target.folder.path}/`.startsWith(`${source.place.path}/`)) throw new SystemError("EINVAL");
+    if (target.place?.path === source.place.path) return;
     if (target.place) this.checkReplaceable(isFolder, target.place);
-    if (this.tree.containsMount(old.place.path)) throw new SystemError("EBUSY");
-    old.folder.node.move(old.name, target.folder.node, target.name);
-    this.observer?.onFileRemoved(old.place.path);
+    if (this.tree.containsMount(source.place.path)) throw new SystemError("EBUSY");
+    source.folder.node.move(source.name, target.folder.node, target.name);
+    this.observer?.onFileRemoved(source.place.path);
   }
 
   setMode(path: string, mode: number): void {
     const node = this.resolveOwned(path);
     const { gid } = node.stat();
     // a user may not set setgid for a group that they are not in
-    node.setMode(mode & (this.isInGroup(gid) ? ALL_MODE_BITS : ALL_MODE_BITS & ~SETGID));
+    node.setMode(mode & (this.isRootOrInGroup(gid) ? ALL_MODE_BITS : ALL_MODE_BITS & ~SETGID));
   }
 
   setOwner(path: string, uid: number, gid: number): void {
     const node = this.resolveOwned(path);
     const old = node.stat();
     // Only root may change the owner. Other users may change the group, but only to one of their own.
-    if (this.user.uid !== 0 && (uid !== old.uid || (gid !== old.gid && !this.isInGroup(gid))))
+    if (this.user.uid !== 0 && (uid !== old.uid || (gid !== old.gid && !this.isRootOrInGroup(gid))))
       throw new SystemError("EPERM");
     node.setOwner(uid, gid);
     // Changing a file's owner clears its setuid and setgid bits.
@@ -229,10 +231,10 @@ export class FileTreeView implements ProcessFiles {
     return this.tree.listMounts();
   }
 
-  mount(path: string, what: ContainerVolume | { readonly from: string }): void {
+  mount(path: string, source: ContainerVolume | { readonly from: string }): void {
     const place = this.resolveFolder(path);
-    const bindSource = "from" in what ? this.resolveFolder(what.from) : undefined;
-    const volume = bindSource ? createSubVolume(bindSource.mount.volume, bindSource.node) : (what as ContainerVolume);
+    const bindSource = "from" in source ? this.resolveFolder(source.from) : undefined;
+    const volume = bindSource ? createSubVolume(bindSource.mount.volume, bindSource.node) : (source as ContainerVolume);
     this.tree.mount(place, volume);
   }
 
@@ -374,7 +376,7 @@ export class FileTreeView implements ProcessFiles {
     return { uid: owner.uid, gid: (mode & SETGID) !== 0 ? gid : owner.gid };
   }
 
-  private isInGroup(gid: number): boolean {
+  private isRootOrInGroup(gid: number): boolean {
     return this.user.uid === 0 || this.user.gid === gid || this.user.groups.includes(gid);
   }
 

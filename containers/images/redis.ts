@@ -48,13 +48,13 @@ const waitForShutdown = (process: Process, server: RedisServer): Promise<Signal 
  * Logs the shutdown and saves a final snapshot if `save` is configured. Returns the exit code. Source: server.c,
  * prepareForShutdown and finishShutdown.
  */
-async function shutDown(server: RedisServer, signal: Signal | undefined, level: RedisLogLevel): Promise<number> {
+async function shutDown(server: RedisServer, signal: Signal | undefined, logLevel: RedisLogLevel): Promise<number> {
   const { process, log, replicas, stream, disk, config } = server;
   if (signal)
     await process.stdout.write(
       `${process.pid}:signal-handler (${Math.floor(process.now() / 1000)}) Received SIG${signal} scheduling shutdown...\n`,
     );
-  log(level, "User requested shutdown...");
+  log(logLevel, "User requested shutdown...");
   const connectedReplicas = replicas.list();
   const inSync = connectedReplicas.filter(({ acknowledged }) => acknowledged === stream.offset);
   if (connectedReplicas.length > 0 && server.isSince(7))
@@ -68,30 +68,30 @@ async function shutDown(server: RedisServer, signal: Signal | undefined, level: 
   return 0;
 }
 
-async function serve(server: RedisServer, level: RedisLogLevel): Promise<number> {
+async function serve(server: RedisServer, logLevel: RedisLogLevel): Promise<number> {
   const { process, log, config, isSince } = server;
   const port = Number(config.get("port"));
-  const stopped = waitForShutdown(process, server);
+  const shutdownRequested = waitForShutdown(process, server);
   if (isSince(6, 2)) log("*", "monotonic clock: POSIX clock_gettime");
   const isCluster = config.get("cluster-enabled") === "yes";
   log("*", `Running mode=${isCluster ? "cluster" : "standalone"}, port=${port}.`);
   if (isCluster) server.cluster = new ClusterBus(server);
-  log(level, "Server initialized");
+  log(logLevel, "Server initialized");
   if (!server.disk.load()) return 1;
   process.onCheckpoint(() => server.disk.checkpoint());
-  const work = async (): Promise<number> => {
+  const runUntilShutdown = async (): Promise<number> => {
     log("*", `Ready to accept connections${isSince(7, 2) ? " tcp" : ""}`);
     const closeClusterBus = server.cluster?.open();
     try {
       // Run the replication link until a shutdown is requested.
-      const signal = await Promise.race([process.until(stopped), server.link.run()]);
-      return await shutDown(server, signal, level);
+      const signal = await Promise.race([process.until(shutdownRequested), server.link.run()]);
+      return await shutDown(server, signal, logLevel);
     } finally {
       closeClusterBus?.();
     }
   };
   try {
-    return await listenWhile(process, port, (connection) => server.serve(connection), work);
+    return await listenWhile(process, port, (connection) => server.serve(connection), runUntilShutdown);
   } catch (error) {
     if (!(error instanceof SystemError) || error.code !== "EADDRINUSE") throw error;
     log("#", `Warning: Could not create server TCP listening socket *:${port}: bind: Address already in use`);
@@ -125,14 +125,14 @@ const redisServer =
     await warnOfIgnored(process, config.ignored());
     const server = new RedisServer(process, config, version);
     // Versions up to 7.0 log the startup and shutdown messages as warnings (`#`), and later ones as notices (`*`).
-    const level = server.isSince(7, 2) ? "*" : "#";
-    log(level, "oO0OoO0OoO0Oo Redis is starting oO0OoO0OoO0Oo");
-    log(level, `Redis version=${version}, bits=64, commit=00000000, modified=0, pid=${process.pid}, just started`);
+    const logLevel = server.isSince(7, 2) ? "*" : "#";
+    log(logLevel, "oO0OoO0OoO0Oo Redis is starting oO0OoO0OoO0Oo");
+    log(logLevel, `Redis version=${version}, bits=64, commit=00000000, modified=0, pid=${process.pid}, just started`);
     const noConfigWarning =
       "Warning: no config file specified, using the default config. In order to specify a config file use redis-server /path/to/redis.conf";
-    if (args.length > 0) log(level, "Configuration loaded");
+    if (args.length > 0) log(logLevel, "Configuration loaded");
     else log("#", noConfigWarning);
-    return serve(server, level);
+    return serve(server, logLevel);
   };
 
 const entrypoint = createEntrypoint(
@@ -148,7 +148,7 @@ const entrypoint = createEntrypoint(
 const mayContactPeers = (args: readonly string[]): boolean =>
   args.some((word) => /^--(?:(?:replica|slave)of|include|cluster-enabled)$|\.conf$/.test(word));
 
-function image(tag: string): Image {
+function redisImage(tag: string): Image {
   const version = resolveVersion(tag, RELEASES);
   const programs = {
     "docker-entrypoint.sh": entrypoint,
@@ -176,9 +176,9 @@ function image(tag: string): Image {
  * Returns the image factory for the Redis follower in Kubernetes' guestbook tutorial. `leader` is the name of the
  * leader's Service.
  */
-const follower = (leader: string) => (): Image => {
+const followerImage = (leader: string) => (): Image => {
   const follow: Program = (process) => process.become(["redis-server", "--slaveof", hostOf(process, leader), "6379"]);
-  const base = image("6.0.5");
+  const base = redisImage("6.0.5");
   return { ...base, command: ["run.sh"], layer: layers(base.layer, installed({ "run.sh": follow })) };
 };
 
@@ -188,8 +188,8 @@ const guestbookFrontend = (): Image => ({
   layer: layers(debianSystem(""), installed({ "apache2-foreground": frontend })),
 });
 
-const bitnami = (tag: string): Image => {
-  const base = image(tag.replace("alpine", ""));
+const bitnamiImage = (tag: string): Image => {
+  const base = redisImage(tag.replace("alpine", ""));
   return {
     ...base,
     entrypoint: [],
@@ -201,10 +201,10 @@ const bitnami = (tag: string): Image => {
 };
 
 export const REDIS: ImageCatalogue = {
-  "library/redis": image,
-  "bitnami/redis": bitnami,
-  "bitnamilegacy/redis": bitnami,
-  "gb-redis-follower": follower("redis-leader"),
-  "gb-redisslave": follower("redis-master"),
+  "library/redis": redisImage,
+  "bitnami/redis": bitnamiImage,
+  "bitnamilegacy/redis": bitnamiImage,
+  "gb-redis-follower": followerImage("redis-leader"),
+  "gb-redisslave": followerImage("redis-master"),
   "gb-frontend": guestbookFrontend,
 };

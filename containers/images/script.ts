@@ -36,30 +36,30 @@ class Outline implements Script {
     }
   }
 
-  private word(word: ShellWord | undefined): void {
+  private visitWord(word: ShellWord | undefined): void {
     // Command substitutions ("output") and process substitutions ("stream") count as side effects. So does `${x?}`,
     // which can end the script.
-    const visit = (parts: ShellWord["parts"]): void => {
+    const visitParts = (parts: ShellWord["parts"]): void => {
       for (const part of parts) {
-        if (part.kind === "quotes") visit(part.parts);
-        else if (part.kind === "number") visit(part.expression.parts);
+        if (part.kind === "quotes") visitParts(part.parts);
+        else if (part.kind === "number") visitParts(part.expression.parts);
         else if (part.kind === "output" || part.kind === "stream") this.hasSideEffects = true;
         else if (part.kind === "parameter") {
           this.hasSideEffects ||= part.operator?.endsWith("?") === true;
-          for (const inner of [part.index, part.word, part.second]) if (inner) visit(inner.parts);
+          for (const inner of [part.index, part.word, part.second]) if (inner) visitParts(inner.parts);
         }
       }
     };
-    if (word && word.plain === undefined) visit(word.parts);
+    if (word && word.plain === undefined) visitParts(word.parts);
   }
 
-  private redirection({ operator, target }: Redirection): void {
+  private visitRedirection({ operator, target }: Redirection): void {
     // Duplicating a descriptor, as in `2>&1`, touches no file.
     if (!(operator.endsWith("&") || STANDARD_DEVICE.test(target.plain ?? ""))) this.hasSideEffects = true;
-    this.word(target);
+    this.visitWord(target);
   }
 
-  private simple(words: readonly ShellWord[]): void {
+  private visitSimpleCommand(words: readonly ShellWord[]): void {
     const literalWords = words.map((word) => word.plain ?? "$");
     while (WRAPPER_COMMANDS.has(literalWords[0]) && literalWords.length > 1) {
       literalWords.shift();
@@ -67,18 +67,19 @@ class Outline implements Script {
       while (/^-|^\w+=/.test(literalWords[0] ?? "")) literalWords.shift();
     }
     if (literalWords.length > 0) this.commands.push(literalWords);
-    for (const word of words) this.word(word);
+    for (const word of words) this.visitWord(word);
   }
 
   private visitCommand(command: ShellCommand): void {
-    for (const redirection of command.redirections) this.redirection(redirection);
+    for (const redirection of command.redirections) this.visitRedirection(redirection);
     if (command.kind === "simple") {
-      for (const { value, items = [] } of command.assignments) for (const word of [value, ...items]) this.word(word);
-      this.simple(command.words);
+      for (const { value, items = [] } of command.assignments)
+        for (const word of [value, ...items]) this.visitWord(word);
+      this.visitSimpleCommand(command.words);
     } else if (command.kind === "group" || command.kind === "subshell") this.visitList(command.body);
     else if (command.kind === "while" || command.kind === "for" || command.kind === "count") {
       this.hasLoops = true;
-      if (command.kind === "for") for (const word of command.words ?? []) this.word(word);
+      if (command.kind === "for") for (const word of command.words ?? []) this.visitWord(word);
       if (command.kind === "while") this.visitList(command.test);
       this.visitList(command.body);
     } else this.hasSideEffects = true;

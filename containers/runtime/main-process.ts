@@ -96,8 +96,9 @@ export class MainProcess {
       if (error.code !== "ENOENT") throw error;
       // If the image's programs are not known, assume that any bare command name exists. `nvidia-smi` exists only with
       // GPUs.
-      const isUnlisted = !image.isComplete && !image.hasUnsimulated && !name.includes("/") && name !== "nvidia-smi";
-      if (isUnlisted || this.supervisor.options.knowledge.mayHaveProgram(files, env, name))
+      const isAssumedToExist =
+        !image.isComplete && !image.hasUnsimulated && !name.includes("/") && name !== "nvidia-smi";
+      if (isAssumedToExist || this.supervisor.options.knowledge.mayHaveProgram(files, env, name))
         return image.main ?? simulated;
       if (name.includes("/") && files.kind(name) === "file") return noInterpreter;
       throw error;
@@ -139,10 +140,11 @@ export class MainProcess {
     this.isPlaceholder = true;
     const lacksProgramOrContent = supervisor.hasGap("program") || supervisor.hasGap("content");
     const isClient = !config.isRoutine && !lacksProgramOrContent;
-    const isEntrypoint = args[0] === image.entrypoint?.[0] && image.isUnknown === true;
+    const isUnknownImageEntrypoint = args[0] === image.entrypoint?.[0] && image.isUnknown === true;
     const userProgram = lacksProgramOrContent ? image.main : undefined;
     const program =
-      userProgram ?? createPlaceholder({ isStrict, ends: config.mustEnd || isClient, hasNote: !isEntrypoint });
+      userProgram ??
+      createPlaceholder({ isStrict, ends: config.mustEnd || isClient, hasNote: !isUnknownImageEntrypoint });
     this.task = kernel.replaceMainProcess({ args, program }, this.initialState);
     kernel.endSupervised(supervisor);
     if (userProgram) {

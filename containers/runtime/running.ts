@@ -77,20 +77,20 @@ export class KernelContainer implements RunningContainer {
     this.parts.kernel.kill();
   }
 
-  exec(args: readonly string[], streams: ProcessStreams, size?: WindowSize, skipped?: OnSkipped): ContainerCommand {
+  exec(args: readonly string[], streams: ProcessStreams, size?: WindowSize, onSkipped?: OnSkipped): ContainerCommand {
     const { kernel, boot, main } = this.parts;
     if (this.hasExited) throw new SystemError("ESRCH");
     const stdio = commandStdio(kernel, streams, size);
     const env = size ? new Map([["TERM", "xterm"], ...boot.env]) : boot.env;
     const initialState = { env, files: boot.files, descriptors: stdio.descriptors };
     // Only probes and hooks pass `skipped`.
-    const task = skipped
-      ? startSupervised(kernel, main, args, initialState, skipped)
+    const task = onSkipped
+      ? startSupervised(kernel, main, args, initialState, onSkipped)
       : kernel.start({ args }, initialState);
     setForeground(stdio, task.pid);
     return {
       exited: task.exited,
-      resize: (next) => stdio.terminal?.resize(next),
+      resize: (newSize) => stdio.terminal?.resize(newSize),
       end() {
         // without a terminal, the command's input ends and its output is dropped: it gets no signal. Source:
         // containerd, execInContainer

@@ -15,35 +15,38 @@ export function startSupervised(
   kernel: Kernel,
   main: MainProcess,
   args: readonly string[],
-  boot: RootProcessState,
-  skipped: OnSkipped,
+  initialState: RootProcessState,
+  onSkipped: OnSkipped,
 ): Task {
   const skip = (name?: string): boolean => {
-    skipped(name);
+    onSkipped(name);
     return !main.isStrict;
   };
-  if (main.isStrict) return kernel.start({ args }, { ...boot, skip });
+  if (main.isStrict) return kernel.start({ args }, { ...initialState, skip });
   const { knowledge } = main.supervisor.options;
   const supervisor: Supervisor = new Supervisor({
     knowledge,
-    streams: boot.descriptors,
+    streams: initialState.descriptors,
     main: main.supervisor,
-    onGap: ({ name }) => skipped(name),
+    onGap: ({ name }) => onSkipped(name),
     onAbandon() {
       // If no specific program or feature was reported, report the whole command as skipped.
-      if (supervisor.counts.gaps === 0) skipped(undefined);
+      if (supervisor.counts.gaps === 0) onSkipped(undefined);
       kernel.endSupervised(supervisor);
     },
   });
-  const supervised = { ...boot, skip, supervisor };
+  const supervisedState = { ...initialState, skip, supervisor };
   try {
-    findExecutable(boot.files, boot.env, args);
+    findExecutable(initialState.files, initialState.env, args);
   } catch (error) {
     const isMissing = error instanceof SystemError && error.code === "ENOENT";
-    if (!isMissing || !knowledge.mayHaveProgram(boot.files, boot.env, args[0] ?? "", supervisor.hasGap("program")))
+    if (
+      !isMissing ||
+      !knowledge.mayHaveProgram(initialState.files, initialState.env, args[0] ?? "", supervisor.hasGap("program"))
+    )
       throw error;
     // The real image may have the missing program, so run a stub instead of failing.
-    return kernel.start({ args, program: unknownCommandStub }, supervised);
+    return kernel.start({ args, program: unknownCommandStub }, supervisedState);
   }
-  return kernel.start({ args }, supervised);
+  return kernel.start({ args }, supervisedState);
 }

@@ -54,7 +54,7 @@ function formatOptionHelp(rules: ReadonlyMap<string, CommandOptionRule>): readon
     names.set(rule.name, [...(names.get(rule.name) ?? []), name.length > 1 ? `--${name}` : `-${name}`]);
   const values: Readonly<Record<string, string>> = { ":": " VALUE", "::": " [VALUE]" };
   return [...names]
-    .map(([canonicalName, all]) => all.join(", ") + (values[rules.get(canonicalName)?.takes ?? ""] ?? ""))
+    .map(([canonicalName, spellings]) => spellings.join(", ") + (values[rules.get(canonicalName)?.takes ?? ""] ?? ""))
     .sort((a, b) => a.localeCompare(b));
 }
 

@@ -78,9 +78,9 @@ export function parseDate(text: string, now: number, zone: DateZone): number | u
     if (date.getUTCMonth() !== Number(month) - 1 || date.getUTCDate() !== Number(day)) return undefined;
     return applyRelative(ms - (explicitZone === undefined ? zoneOffsetMs : parseZoneOffset(explicitZone)), rest);
   }
-  const clock = /^(\d{1,2}):(\d\d)(?::(\d\d))?$/.exec(trimmed);
-  if (clock) {
-    const [, hour, minute, second = "0"] = clock;
+  const timeOfDay = /^(\d{1,2}):(\d\d)(?::(\d\d))?$/.exec(trimmed);
+  if (timeOfDay) {
+    const [, hour, minute, second = "0"] = timeOfDay;
     return midnight + (Number(hour) * 3600 + Number(minute) * 60 + Number(second)) * 1000;
   }
   return parseTextualDate(trimmed, zoneOffsetMs) ?? applyRelative(now, trimmed);

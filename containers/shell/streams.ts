@@ -95,12 +95,12 @@ export async function* takeBytes(
   length: number,
   onEarlyEof = (): void => {},
 ): AsyncGenerator<Uint8Array, void> {
-  for (let left = length; left > 0; ) {
+  for (let remaining = length; remaining > 0; ) {
     const bytes = await input.read();
     if (!bytes) return onEarlyEof();
-    input.unread(bytes.subarray(left));
-    yield bytes.subarray(0, left);
-    left -= bytes.length;
+    input.unread(bytes.subarray(remaining));
+    yield bytes.subarray(0, remaining);
+    remaining -= bytes.length;
   }
 }
 

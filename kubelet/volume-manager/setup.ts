@@ -55,8 +55,8 @@ function validateInlineVolume(
   return `kubernetes.io/csi: mounter.SetupAt failed to check volume lifecycle mode: volume mode "Ephemeral" not supported by driver ${name} (only supports [${supportedModes}])`;
 }
 
-const hostPathOf = (volume: Volume, persistent: PersistentVolume | undefined): Volume["hostPath"] =>
-  volume.hostPath ?? persistent?.spec.hostPath;
+const hostPathOf = (volume: Volume, persistentVolume: PersistentVolume | undefined): Volume["hostPath"] =>
+  volume.hostPath ?? persistentVolume?.spec.hostPath;
 
 /**
  * Whether the kubelet limits the volume to one pod, because its access mode is ReadWriteOncePod. The limit cannot be
@@ -116,17 +116,19 @@ function findFailedStep(
 /** Finds the volumes that cannot be set up, in the order of the pod's spec. */
 export function findSetUpFailures(pod: Pod, context: SetUpContext): SetUpFailure[] {
   return findFallibleVolumes(pod).flatMap((volume): SetUpFailure[] => {
-    const persistent = findPersistentVolume(pod, volume, context);
-    const name = persistent?.metadata.name ?? volume.name;
-    const failed = persistent && findFailedStep(persistent, claimOf(pod, volume) ?? "", context);
-    if (failed) {
-      const [step, error] = failed;
+    const persistentVolume = findPersistentVolume(pod, volume, context);
+    const name = persistentVolume?.metadata.name ?? volume.name;
+    const failedStep = persistentVolume && findFailedStep(persistentVolume, claimOf(pod, volume) ?? "", context);
+    if (failedStep) {
+      const [step, error] = failedStep;
       const message = `${step} failed for volume "${name}" : ${error}`;
       return [{ volume: volume.name, event: { type: "Warning", reason: "FailedMount", message } }];
     }
-    const path = hostPathOf(volume, persistent);
-    const fault = path ? context.disk.setUp(path) : volume.csi && validateInlineVolume(volume.csi, context.driver);
-    return fault === undefined ? [] : [{ volume: volume.name, event: mountFailedEvent(name, fault) }];
+    const hostPath = hostPathOf(volume, persistentVolume);
+    const setUpError = hostPath
+      ? context.disk.setUp(hostPath)
+      : volume.csi && validateInlineVolume(volume.csi, context.driver);
+    return setUpError === undefined ? [] : [{ volume: volume.name, event: mountFailedEvent(name, setUpError) }];
   });
 }
 
@@ -138,15 +140,15 @@ const KUBELET_DIRECTORY = "/var/lib/kubelet";
  */
 export function setUp(pod: Pod, context: VolumeLookup & Pick<SetUpContext, "disk">): PodEvent[] {
   return findFallibleVolumes(pod).flatMap((volume) => {
-    const persistent = findPersistentVolume(pod, volume, context);
-    const path = hostPathOf(volume, persistent);
-    if (path) context.disk.ensureExists(path);
+    const persistentVolume = findPersistentVolume(pod, volume, context);
+    const hostPath = hostPathOf(volume, persistentVolume);
+    if (hostPath) context.disk.ensureExists(hostPath);
     // Earlier releases mounted a local volume even if its directory did not exist. Create the directory, so that
     // replacement pods can mount the volume too.
-    const folder = persistent && userFolderOf(persistent);
+    const folder = persistentVolume && userFolderOf(persistentVolume);
     if (folder) context.disk.ensureExists({ path: folder });
-    if (persistent?.spec.volumeMode !== "Block" || !translateToCsi(persistent)) return [];
-    const name = persistent.metadata.name;
+    if (persistentVolume?.spec.volumeMode !== "Block" || !translateToCsi(persistentVolume)) return [];
+    const name = persistentVolume.metadata.name;
     const paths = [
       `globalMapPath "${KUBELET_DIRECTORY}/plugins/kubernetes.io/csi/volumeDevices/${name}/dev"`,
       `volumeMapPath "${KUBELET_DIRECTORY}/pods/${pod.metadata.uid}/volumeDevices/kubernetes.io~csi"`,

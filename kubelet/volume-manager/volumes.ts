@@ -28,7 +28,7 @@ function collectVolumeUses({ spec }: Pod): VolumeUses {
  * Caches `findFallibleVolumes`, which is called repeatedly for each pod. Specs are immutable, so they are safe keys.
  */
 const fallibleBySpec = new WeakMap<object, readonly core.Volume[]>();
-const NONE: readonly core.Volume[] = [];
+const NO_VOLUMES: readonly core.Volume[] = [];
 
 /** The ConfigMap that every namespace gets just after its creation. Pods do not wait for it. */
 export const ROOT_CA = "kube-root-ca.crt";
@@ -57,7 +57,7 @@ export function usedVolumes(pod: Pod): core.Volume[] {
 /** The volumes in use whose mount can fail. Most pods have none. */
 export function findFallibleVolumes(pod: Pod): readonly core.Volume[] {
   const { spec } = pod;
-  if (!spec?.volumes?.some(isFallible)) return NONE;
+  if (!spec?.volumes?.some(isFallible)) return NO_VOLUMES;
   let fallible = fallibleBySpec.get(spec);
   if (!fallible) {
     fallible = usedVolumes(pod).filter(isFallible);
@@ -90,13 +90,13 @@ export interface VolumeFailure {
   readonly message: string;
 }
 
-const PROTECTION = "kubernetes.io/pvc-protection";
+const PVC_PROTECTION_FINALIZER = "kubernetes.io/pvc-protection";
 
 /** Returns an error message if a claim is missing, being deleted or unbound. Source: getPVCExtractPV. */
 function validateClaim(name: string, claim: PersistentVolumeClaim | undefined): string | undefined {
   if (!claim) return `failed to fetch PVC from API server: persistentvolumeclaims "${name}" not found`;
   const { deletionTimestamp, finalizers = [] } = claim.metadata;
-  if (deletionTimestamp && !finalizers.includes(PROTECTION)) return "PVC is being deleted";
+  if (deletionTimestamp && !finalizers.includes(PVC_PROTECTION_FINALIZER)) return "PVC is being deleted";
   if (claim.status?.phase !== "Bound") return "PVC is not bound";
   return claim.spec?.volumeName ? undefined : "PVC has empty pvc.Spec.VolumeName";
 }
@@ -160,12 +160,12 @@ const formatNames = (names: Iterable<string>): string => `[${[...new Set(names)]
  * `unattached` volumes. Sources: volume_manager.go WaitForAttachAndMount, kubelet.go SyncPod.
  */
 export function createFailedMountEvent(
-  faults: readonly VolumeFailure[],
+  failures: readonly VolumeFailure[],
   unmounted: readonly string[],
   unattached: readonly string[],
 ): PodEvent {
-  const failed = faults.map((failure) => failure.volume);
-  const message = [...new Set(faults.map((failure) => failure.message))].sort().join("; ");
+  const failed = failures.map((failure) => failure.volume);
+  const message = [...new Set(failures.map((failure) => failure.message))].sort().join("; ");
   const lists = `unmounted volumes=${formatNames([...failed, ...unmounted, ...unattached])}, unattached volumes=${formatNames(unattached)}, failed to process volumes=${formatNames(failed)}`;
   return { type: "Warning", reason: "FailedMount", message: `Unable to attach or mount volumes: ${lists}: ${message}` };
 }

@@ -27,14 +27,17 @@ export function boardRoutes({ token, classroom, learners, enrolled, codes, url }
   const { lab: initialLab, language } = classroom.round.lesson;
   let offeredLabs: Promise<readonly Lab[]> | undefined;
   /** Lists the built-in labs in course order, preceded by the teacher's custom lab if the class started with one. */
-  function labs(): Promise<readonly Lab[]> {
+  function listOfferedLabs(): Promise<readonly Lab[]> {
     offeredLabs ??= builtInLabs().then((builtIn) =>
       builtIn.some(({ folder }) => folder === initialLab.folder) ? builtIn : [initialLab, ...builtIn],
     );
     return offeredLabs;
   }
-  async function board(): Promise<Board> {
-    const choices = (await labs()).map((lab) => ({ id: labReference(lab), title: inLanguage(lab, language).title }));
+  async function buildBoard(): Promise<Board> {
+    const choices = (await listOfferedLabs()).map((lab) => ({
+      id: labReference(lab),
+      title: inLanguage(lab, language).title,
+    }));
     const { lab } = classroom.round.lesson;
     return {
       title: inLanguage(lab, language).title,
@@ -55,7 +58,7 @@ export function boardRoutes({ token, classroom, learners, enrolled, codes, url }
     };
   }
   return {
-    "GET board": board,
+    "GET board": buildBoard,
     "GET board/results": (): ResultsFile => ({
       csv: resultsCsv(
         enrolled.map(({ name, records }) => ({ name, records: records() })),
@@ -69,16 +72,17 @@ export function boardRoutes({ token, classroom, learners, enrolled, codes, url }
       return {};
     },
     async "POST board/start"(query) {
-      const wanted = requiredParameter(query, "lab");
+      const requestedLab = requiredParameter(query, "lab");
       const round = requiredParameter(query, "round");
       // Accept only the offered labs, because a lab runs commands on this machine.
-      if (!(await labs()).some((lab) => labReference(lab) === wanted)) throw new UserError("there is no such lab");
-      await classroom.startLab(await findByReference(wanted), Number(round));
-      return board();
+      if (!(await listOfferedLabs()).some((lab) => labReference(lab) === requestedLab))
+        throw new UserError("there is no such lab");
+      await classroom.startLab(await findByReference(requestedLab), Number(round));
+      return buildBoard();
     },
     async "POST board/retry"() {
       await classroom.retry();
-      return board();
+      return buildBoard();
     },
   };
 }

@@ -41,7 +41,7 @@ interface ClassSettings {
   /** Creates the sandboxes for kubectl. Without it, the pages have no terminals. */
   readonly sandbox?: OpenSandbox;
   /** Called with the number of learners' clusters that are ready. */
-  readonly onProgress?: (ready: number, all: number) => void;
+  readonly onProgress?: (readyCount: number, total: number) => void;
 }
 
 export interface LearnerLinks extends LearnerName, Pick<LearnerAccess, "port" | "kubeconfig"> {
@@ -113,16 +113,16 @@ export async function openClass({
   const homesFolder = path.join(folder, "homes");
   const checkLimiter = createCheckLimiter();
   const setupLimiter = createLimiter(MAX_CONCURRENT_SETUPS);
-  const roundFor = (lab: Lab, number: number): ClassRound => ({
+  const createRound = (lab: Lab, number: number): ClassRound => ({
     number,
     lesson: { lab, language, isLanguageSet, schedule: checkLimiter, preparing: setupLimiter },
     laptops: sandbox && createLaptops(homesFolder, sandbox),
   });
-  const firstRound = roundFor(lab, (roster?.round ?? 0) + (again ? 1 : 0));
+  const firstRound = createRound(lab, (roster?.round ?? 0) + (again ? 1 : 0));
   // Save the new round before any work is deleted, so that an interrupted start resumes with the new lab.
   if (roster && again) await writeRoster(folder, { ...roster, lab: labReference(lab), round: firstRound.number });
   const startLimiter = createLimiter(MAX_CONCURRENT_STARTS);
-  let ready = 0;
+  let readyCount = 0;
   let pageServer: PageServer | undefined;
   const url = (): string => `http://${urlHost(address.host)}:${pageServer?.port}/`;
   const link = (token: string): string | undefined => pageServer && `${url()}#${token}`;
@@ -132,7 +132,7 @@ export async function openClass({
       const seat = { learner, ...folders, address, port: ports.clusters[i] ?? 0, pace, link };
       const enrollment = await enroll(seat, firstRound.number);
       await startLimiter(() => enrollment.join(firstRound, again));
-      if (!enrollment.error) onProgress?.(++ready, learnerNames.length);
+      if (!enrollment.error) onProgress?.(++readyCount, learnerNames.length);
       return enrollment;
     }),
   );
@@ -152,7 +152,7 @@ export async function openClass({
       names,
       ports: [...absentLearnerPorts, ...started.map(({ learner: { id }, port }) => ({ id, port }))],
     });
-  const classroom = createClassroom({ learners, first: firstRound, roundFor, commit: saveRoster });
+  const classroom = createClassroom({ learners, first: firstRound, createRound, commit: saveRoster });
   const stop = (): Promise<void> => {
     pageServer?.close();
     return classroom.stop();

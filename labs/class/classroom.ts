@@ -21,22 +21,22 @@ export interface Classroom {
 interface ClassroomParts {
   readonly learners: readonly Enrollment[];
   readonly first: ClassRound;
-  roundFor(lab: Lab, number: number): ClassRound;
+  createRound(lab: Lab, number: number): ClassRound;
   /** Saves the new lab and round number to disk, so that a restart continues with them. */
   commit(lab: Lab, number: number): Promise<void>;
 }
 
-export function createClassroom({ learners, first, roundFor, commit }: ClassroomParts): Classroom {
+export function createClassroom({ learners, first, createRound, commit }: ClassroomParts): Classroom {
   let round = first;
   let isStarting = false;
-  const inOrder = createLimiter();
+  const runSerially = createLimiter();
   const forEachLearner = (work: (learner: Enrollment) => Promise<void> | undefined) => Promise.all(learners.map(work));
 
   /** Runs `work` with `isStarting` set. Throws if a lab is already starting. */
   function whileStarting(work: () => Promise<unknown>): Promise<void> {
     if (isStarting) throw new UserError("a lab is already starting");
     isStarting = true;
-    return inOrder(async () => void (await work())).finally(() => {
+    return runSerially(async () => void (await work())).finally(() => {
       isStarting = false;
     });
   }
@@ -55,14 +55,14 @@ export function createClassroom({ learners, first, roundFor, commit }: Classroom
         // Save the new round before deleting any work. From here on, a restart continues with the new lab.
         await commit(lab, expectedRound + 1);
         const { laptops } = round;
-        round = roundFor(lab, expectedRound + 1);
+        round = createRound(lab, expectedRound + 1);
         await forEachLearner((learner) => learner.leave());
         await laptops?.close();
         await forEachLearner((learner) => learner.join(round));
       }),
     retry: () => whileStarting(() => forEachLearner((learner) => learner.error && learner.join(round))),
     stop: () =>
-      inOrder(async () => {
+      runSerially(async () => {
         await round.laptops?.close();
         await forEachLearner((learner) => learner.stop());
       }),

@@ -62,7 +62,7 @@ export async function enroll(seat: EnrollmentSeat, currentRound: number): Promis
   const { learner, folder, home } = seat;
   const notebook = await openNotebook(path.join(folder, NOTES_FILE), currentRound);
   const pendingRequests = new Set<Promise<unknown>>();
-  let running: Learner | undefined;
+  let runningLearner: Learner | undefined;
   let access: LearnerAccess | undefined;
   let error: Error | undefined;
   let routeNames: readonly string[] = [];
@@ -92,8 +92,8 @@ export async function enroll(seat: EnrollmentSeat, currentRound: number): Promis
   /** Runs a request against the running cluster, and tracks it so that `leave` can wait for it. */
   async function withLearner<T>(work: (learner: Learner) => T | Promise<T>): Promise<T> {
     if (error) throw new UserError(`the lab did not start, so ask your teacher to retry: ${describeError(error)}`);
-    if (!running) throw new UserError("the next lab is starting");
-    const request = Promise.resolve(running).then(work);
+    if (!runningLearner) throw new UserError("the next lab is starting");
+    const request = Promise.resolve(runningLearner).then(work);
     pendingRequests.add(request);
     return request.finally(() => pendingRequests.delete(request));
   }
@@ -116,9 +116,9 @@ export async function enroll(seat: EnrollmentSeat, currentRound: number): Promis
     async join(round, again = false) {
       error = undefined;
       try {
-        running = await start(round, again);
-        access = { token: running.token, port: running.port, kubeconfig: running.kubeconfig };
-        routeNames = Object.keys(running.site(false).routes);
+        runningLearner = await start(round, again);
+        access = { token: runningLearner.token, port: runningLearner.port, kubeconfig: runningLearner.kubeconfig };
+        routeNames = Object.keys(runningLearner.site(false).routes);
       } catch (failure) {
         error = failure as Error;
       }
@@ -127,12 +127,12 @@ export async function enroll(seat: EnrollmentSeat, currentRound: number): Promis
     },
     async saveResults() {
       // Ignore errors from grading, so that one learner's broken cluster does not block the whole class.
-      if (notebook.current.hasCome) await running?.finishExam().catch(() => {});
-      if (running) await notebook.save();
+      if (notebook.current.hasCome) await runningLearner?.finishExam().catch(() => {});
+      if (runningLearner) await notebook.save();
     },
     async leave() {
-      const previous = running;
-      running = undefined;
+      const previous = runningLearner;
+      runningLearner = undefined;
       transition = new Promise((resolve) => {
         endTransition = resolve;
       });
@@ -141,12 +141,12 @@ export async function enroll(seat: EnrollmentSeat, currentRound: number): Promis
       await previous?.stop().catch(() => {});
     },
     site(isTeacher) {
-      if (running && !isTeacher) void notebook.change(recordVisit);
+      if (runningLearner && !isTeacher) void notebook.change(recordVisit);
       const routes = Object.fromEntries(routeNames.map((name) => [name, routeFor(name, isTeacher)]));
-      return { ...running?.site(isTeacher), routes };
+      return { ...runningLearner?.site(isTeacher), routes };
     },
     row() {
-      if (!running) {
+      if (!runningLearner) {
         // `vain` counts the checks without progress, and `quietMs` is the time since the last progress.
         const noProgress = { step: 0, vain: 0, quietMs: 0, hasCome: false, hints: 0, solutions: 0 };
         return { ...learner, ...noProgress, ...(error ? { error: describeError(error) } : { isStarting: true }) };
@@ -167,7 +167,7 @@ export async function enroll(seat: EnrollmentSeat, currentRound: number): Promis
     records: () => recordsOf(notebook.current),
     reset: () => withLearner(({ reset }) => reset()),
     async stop() {
-      await running?.stop();
+      await runningLearner?.stop();
       await notebook.flush();
     },
   };

@@ -18,7 +18,7 @@ import { clampCount, type Lesson, openLesson, readLabFiles } from "./lesson.js";
 import { LEARNER_LIMITS } from "./limits.js";
 import type { LearnerName } from "./names.js";
 import { type Notebook, recordCheck, recordExam, recordPassedSteps, recordStep } from "./notes.js";
-import { recordingExam, recordingHelp, recordingLanguage } from "./recording.js";
+import { withExamRecording, withHelpRecording, withLanguageRecording } from "./recording.js";
 import { withTeacherHints } from "./teacher-hints.js";
 import type { Laptops } from "./terminal/laptops.js";
 
@@ -112,7 +112,7 @@ async function attachLab(
   if (exam && resumed.progress.score) await finishAndRecordExam();
   // Migration: earlier releases stored a passed check only in the notebook, so copy it to the cluster.
   if ((notebook.current.passedSteps ?? 0) > resumed.progress.step) await recordPass(resumed);
-  const noteStep = ({ step, passedSteps, begun }: StepProgress): void =>
+  const saveStepToNotebook = ({ step, passedSteps, begun }: StepProgress): void =>
     void notebook.change((notes, now) => {
       const atStep = recordStep(notes, { step: clampCount(step, steps.length), begun: clampCount(begun) }, now);
       return recordPassedSteps(atStep, clampCount(passedSteps, steps.length));
@@ -120,7 +120,7 @@ async function attachLab(
   // The lab's progress is stored in a ConfigMap.
   const onConfigMap = (object: Parameters<typeof parseStep>[0]): void => {
     const progress = parseStep(object);
-    if (progress) noteStep(progress);
+    if (progress) saveStepToNotebook(progress);
   };
   const unsubscribe = cluster.informers.informer(CONFIG_MAPS).handle({ add: onConfigMap, update: onConfigMap });
   const kubeconfig = renderKubeconfig({
@@ -128,18 +128,18 @@ async function attachLab(
     ca: cluster.ca,
     token: cluster.token,
   });
-  const reset = async (current: LabSession): Promise<LabSession> => {
+  const restartSessionStep = async (current: LabSession): Promise<LabSession> => {
     const restarted = await restartStep(current);
     await laptop?.restoreKubeconfig();
     return restarted;
   };
   async function resetStep(): Promise<void> {
-    noteStep((await reset(await loadSession())).progress);
+    saveStepToNotebook((await restartSessionStep(await loadSession())).progress);
   }
-  const pages = createClusterSite(cluster, {
+  const clusterSite = createClusterSite(cluster, {
     ...labRoutes({
       session: loadSession,
-      reset,
+      reset: restartSessionStep,
       isLanguageSet: lesson.isLanguageSet,
       terminal: laptop !== undefined,
       onChecked: (missing) => notebook.change((notes, now) => recordCheck(notes, missing, now)),
@@ -152,8 +152,12 @@ async function attachLab(
       terminal: laptop !== undefined,
     }),
   });
-  const site = { ...pages, routes: recordingExam(pages.routes, notebook), terminals: laptop?.terminals };
-  const learnerRoutes = recordingLanguage(recordingHelp(site.routes, notebook, loadSession), (chosen) => {
+  const site = {
+    ...clusterSite,
+    routes: withExamRecording(clusterSite.routes, notebook),
+    terminals: laptop?.terminals,
+  };
+  const learnerRoutes = withLanguageRecording(withHelpRecording(site.routes, notebook, loadSession), (chosen) => {
     language = chosen;
   });
   const learnerSite = { ...site, routes: learnerRoutes };

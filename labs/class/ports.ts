@@ -30,23 +30,27 @@ export async function assignPorts(
   roster: Roster | undefined,
   host: string,
 ): Promise<ClassPorts> {
-  const pages = requestedPort ?? roster?.port ?? DEFAULT_PORT;
-  if (pages !== 0 && !(await isFree(host, pages)))
+  const pagePort = requestedPort ?? roster?.port ?? DEFAULT_PORT;
+  if (pagePort !== 0 && !(await isFree(host, pagePort)))
     throw new UserError(
-      `port ${pages} is in use: this class may already be running. Otherwise choose another with --port (0 picks a free port)`,
+      `port ${pagePort} is in use: this class may already be running. Otherwise choose another with --port (0 picks a free port)`,
     );
   const savedPortsById = new Map(roster?.ports.map(({ id, port }) => [id, port]));
   const reservedPorts = new Set(savedPortsById.values());
   const clusters: number[] = [];
-  let nextPort = pages + 1;
+  let nextPort = pagePort + 1;
   for (const { id } of learners) {
     // For a new learner, skip the ports that are reserved or in use.
-    while (pages !== 0 && !savedPortsById.has(id) && (reservedPorts.has(nextPort) || !(await isFree(host, nextPort))))
+    while (
+      pagePort !== 0 &&
+      !savedPortsById.has(id) &&
+      (reservedPorts.has(nextPort) || !(await isFree(host, nextPort)))
+    )
       nextPort++;
     if (nextPort > MAX_PORT)
-      throw new UserError(`there are not enough free ports above ${pages}: choose a lower --port`);
-    const newPort = (): number => (pages === 0 ? 0 : nextPort++);
-    clusters.push(savedPortsById.get(id) ?? newPort());
+      throw new UserError(`there are not enough free ports above ${pagePort}: choose a lower --port`);
+    const takeNextPort = (): number => (pagePort === 0 ? 0 : nextPort++);
+    clusters.push(savedPortsById.get(id) ?? takeNextPort());
   }
-  return { pages, clusters };
+  return { pages: pagePort, clusters };
 }

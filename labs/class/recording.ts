@@ -8,7 +8,7 @@ import { requestedLanguage } from "../engine/routes.js";
 import type { LabSession } from "../engine/steps.js";
 import { type Notebook, recordExam, recordHelp } from "./notes.js";
 
-export const recordingExam = (routes: ControlRoutes, notebook: Notebook): ControlRoutes => ({
+export const withExamRecording = (routes: ControlRoutes, notebook: Notebook): ControlRoutes => ({
   ...routes,
   async "POST lab/finish"(query, body) {
     const result = (await routes["POST lab/finish"](query, body)) as ExamSummary;
@@ -21,7 +21,7 @@ export const recordingExam = (routes: ControlRoutes, notebook: Notebook): Contro
  * Wraps the routes so that `record` receives the language of each `GET lab` request. The page sends that request again
  * whenever its language changes.
  */
-export const recordingLanguage = (routes: ControlRoutes, record: (language: string) => void): ControlRoutes => ({
+export const withLanguageRecording = (routes: ControlRoutes, record: (language: string) => void): ControlRoutes => ({
   ...routes,
   "GET lab"(query, body) {
     const language = requestedLanguage(query);
@@ -30,20 +30,20 @@ export const recordingLanguage = (routes: ControlRoutes, record: (language: stri
   },
 });
 
-export const recordingHelp = (
+export const withHelpRecording = (
   routes: ControlRoutes,
   notebook: Notebook,
-  session: () => Promise<LabSession>,
+  loadSession: () => Promise<LabSession>,
 ): ControlRoutes => ({
   ...routes,
   async "POST lab/hint"(query, body) {
     const hint = await routes["POST lab/hint"](query, body);
-    const { step, hints } = (await session()).progress;
+    const { step, hints } = (await loadSession()).progress;
     await notebook.change((notes) => recordHelp(notes, { step, hint: hints }));
     return hint;
   },
   async "GET lab/solution"(query, body) {
-    const { step } = (await session()).progress;
+    const { step } = (await loadSession()).progress;
     const solution = await routes["GET lab/solution"](query, body);
     await notebook.change((notes) => recordHelp(notes, { step }));
     return solution;

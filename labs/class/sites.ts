@@ -22,7 +22,7 @@ interface ClassSites {
 
 export function createSiteFinder({ token, board, learners, codes }: ClassSites): SiteFinder {
   const guard = createCodeGuard();
-  const find = createSiteLookup([
+  const findSiteByToken = createSiteLookup([
     [token, () => board],
     ...learners.flatMap(({ learner, token: learnerToken }) => [
       [learnerToken, () => learner.site(false)] as const,
@@ -36,11 +36,11 @@ export function createSiteFinder({ token, board, learners, codes }: ClassSites):
       "POST door": (query): JoinResponse => {
         const waitMs = guard.waitFor(address);
         if (waitMs > 0) return { waitMs };
-        const found = codes.get(normalizeCode(requiredParameter(query, "code")));
-        if (found === undefined) guard.recordFailure(address);
-        return found === undefined ? {} : { token: found };
+        const learnerToken = codes.get(normalizeCode(requiredParameter(query, "code")));
+        if (learnerToken === undefined) guard.recordFailure(address);
+        return learnerToken === undefined ? {} : { token: learnerToken };
       },
     },
   });
-  return (presentedToken, address) => (presentedToken === "" ? joinSiteFor(address) : find(presentedToken));
+  return (presentedToken, address) => (presentedToken === "" ? joinSiteFor(address) : findSiteByToken(presentedToken));
 }

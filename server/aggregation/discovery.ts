@@ -34,7 +34,7 @@ interface AggregatedGroup {
 const EMPTY_GVK = { group: "", version: "", kind: "" };
 const toGroupVersionKind = ({ group = "", version = "", kind }: APIResource): object => ({ group, version, kind });
 /** Adds an empty responseKind, because some clients fail without the field. */
-const withKind = <T extends Subresource>(resource: T): T => ({
+const withResponseKind = <T extends Subresource>(resource: T): T => ({
   ...resource,
   responseKind: resource.responseKind ?? EMPTY_GVK,
 });
@@ -43,16 +43,16 @@ const withKind = <T extends Subresource>(resource: T): T => ({
  * Converts a legacy discovery list to the aggregated format, which nests subresources under their resource. Source:
  * apiserver pkg/endpoints ConvertGroupVersionIntoToDiscovery.
  */
-function toAggregatedDiscovery(listed: readonly APIResource[]): readonly object[] {
+function toAggregatedDiscovery(legacyResources: readonly APIResource[]): readonly object[] {
   const subresourcesOf = (name: string): object[] =>
-    listed
+    legacyResources
       .filter((resource) => resource.name.startsWith(`${name}/`))
       .map((resource) => ({
         subresource: resource.name.slice(name.length + 1),
         responseKind: toGroupVersionKind(resource),
         verbs: resource.verbs ?? [],
       }));
-  return listed
+  return legacyResources
     .filter((resource) => !resource.name.includes("/"))
     .map((resource) => {
       const subresources = subresourcesOf(resource.name);
@@ -86,8 +86,8 @@ export async function discover(
       .find(({ metadata }) => metadata?.name === group)
       ?.versions?.find((candidate) => candidate.version === version);
     const resources = discoveredVersion?.resources?.map((resource) => ({
-      ...withKind(resource),
-      ...(resource.subresources ? { subresources: resource.subresources.map(withKind) } : {}),
+      ...withResponseKind(resource),
+      ...(resource.subresources ? { subresources: resource.subresources.map(withResponseKind) } : {}),
     }));
     return { version, ...(resources ? { resources } : {}) };
   }

@@ -41,7 +41,7 @@ const AUTOSCALER = controllerUser("horizontal-pod-autoscaler");
 /**
  * The maximum number of attempts in one availability check, as upstream. Retries help when one of several pods is down.
  */
-const ATTEMPTS = 5;
+const MAX_CHECK_ATTEMPTS = 5;
 /** An availability check starts no further attempt once it has run for this long. */
 const RETRY_WINDOW_MS = 5000;
 
@@ -56,7 +56,7 @@ interface AggregatorOptions {
 const emptyResponse = (status: number): AggregatedResponse => ({ status, type: "text/plain", body: Buffer.alloc(0) });
 
 /** The timeout for proxied discovery requests. Source: apiserver pkg/util/proxy aggregatedDiscoveryTimeout. */
-const DISCOVERY_MS = 5000;
+const DISCOVERY_TIMEOUT_MS = 5000;
 
 interface AggregatedRequest {
   readonly request: FastifyRequest;
@@ -81,15 +81,15 @@ function encodedQuery(url: string): string {
 }
 
 export class Aggregator {
-  private readonly backends: BackendResolver;
+  private readonly resolveBackend: BackendResolver;
   /** Discovery results, keyed by APIService name. */
   private readonly discoveryCache = new Map<string, Promise<DiscoveredVersion | undefined>>();
 
   /** OpenAPI documents, keyed by APIService name. */
-  private readonly documents = new Map<string, Promise<AggregatedOpenApi>>();
+  private readonly openApiCache = new Map<string, Promise<AggregatedOpenApi>>();
 
   constructor(private readonly options: AggregatorOptions) {
-    this.backends = createBackendResolver(options.store, options.routing, options.identity);
+    this.resolveBackend = createBackendResolver(options.store, options.routing, options.identity);
   }
 
   /** Looks up the APIService of a group version. Returns undefined if it is missing or names no Service. */
@@ -115,7 +115,7 @@ export class Aggregator {
     if (!registered?.available) return sendPlainText(reply, 503, "service unavailable");
     let transport: ProxyTransport;
     try {
-      transport = this.backends(registered.spec, user);
+      transport = this.resolveBackend(registered.spec, user);
     } catch (error) {
       return error instanceof WebhookConfigError
         ? sendPlainText(reply, 500, error.message)
@@ -127,7 +127,7 @@ export class Aggregator {
     const connection = getUpgradeConnection(request.raw);
     // A path of three segments, /apis/<group>/<version>, is a discovery request. Time it out quickly, because every
     // client sends these first.
-    if (pathname.split("/").filter(Boolean).length === 3) transport = { ...transport, timeoutMs: DISCOVERY_MS };
+    if (pathname.split("/").filter(Boolean).length === 3) transport = { ...transport, timeoutMs: DISCOVERY_TIMEOUT_MS };
     try {
       await (connection
         ? upgrade(call, transport, connection, path + query)
@@ -159,9 +159,9 @@ export class Aggregator {
     const path = name === "v1." ? `/api/${version}` : `/apis/${group}/${version}`;
     let failure: string | undefined;
     const startTime = performance.now();
-    for (let attempt = 0; attempt < ATTEMPTS && performance.now() - startTime < RETRY_WINDOW_MS; attempt++) {
+    for (let attempt = 0; attempt < MAX_CHECK_ATTEMPTS && performance.now() - startTime < RETRY_WINDOW_MS; attempt++) {
       try {
-        const transport = this.backends({ ...rest, group, version }, AGGREGATOR_USER);
+        const transport = this.resolveBackend({ ...rest, group, version }, AGGREGATOR_USER);
         const url = `https://${transport.host}${path}`;
         failure = await get(transport, path).then(
           ({ status }) =>
@@ -177,7 +177,7 @@ export class Aggregator {
     }
     // discard the caches, because the server's resources may have changed
     this.discoveryCache.delete(name);
-    this.documents.delete(name);
+    this.openApiCache.delete(name);
     // The APIService's status does not show the result of this check yet.
     const assumeAvailable = true;
     if (failure === undefined) await this.discovered(group, version, assumeAvailable);
@@ -203,9 +203,9 @@ export class Aggregator {
     return this.availableServices().map((spec) => {
       const name = `${spec.version}.${spec.group}`;
       const cached =
-        this.documents.get(name) ??
-        downloadOpenApi(() => this.backends(spec, AGGREGATOR_USER), spec.group, spec.version);
-      this.documents.set(name, cached);
+        this.openApiCache.get(name) ??
+        downloadOpenApi(() => this.resolveBackend(spec, AGGREGATOR_USER), spec.group, spec.version);
+      this.openApiCache.set(name, cached);
       return cached;
     });
   }
@@ -216,7 +216,7 @@ export class Aggregator {
       this.availableServices().map(async (spec): Promise<RemainingContent> => {
         const cached = await this.discovered(spec.group, spec.version);
         return cached
-          ? deleteNamespaceContent(this.backends(spec, NAMESPACE_CONTROLLER), spec.group, cached, namespace)
+          ? deleteNamespaceContent(this.resolveBackend(spec, NAMESPACE_CONTROLLER), spec.group, cached, namespace)
           : { remaining: new Map(), errors: [] };
       }),
     );
@@ -237,7 +237,7 @@ export class Aggregator {
       if (!registered) return emptyResponse(404);
       try {
         return registered.available
-          ? await get(this.backends(registered.spec, AUTOSCALER), target, "application/json")
+          ? await get(this.resolveBackend(registered.spec, AUTOSCALER), target, "application/json")
           : emptyResponse(503);
       } catch {
         // report 503, as a proxied request would
@@ -257,7 +257,9 @@ export class Aggregator {
     if (!registered?.available && !assumeAvailable) return Promise.resolve(undefined);
     let cached = this.discoveryCache.get(name);
     if (!cached && registered) {
-      cached = discover(() => this.backends(registered.spec, AGGREGATOR_USER), group, version).catch(() => undefined);
+      cached = discover(() => this.resolveBackend(registered.spec, AGGREGATOR_USER), group, version).catch(
+        () => undefined,
+      );
       this.discoveryCache.set(name, cached);
     }
     return cached ?? Promise.resolve(undefined);

@@ -57,16 +57,16 @@ export async function openLogFile(options: LogFileOptions): Promise<LogFile> {
   const opened = new Promise<void>((resolve) => stream.once("ready", resolve).once("error", () => resolve()));
   // Only the first error is reported, until the stream drains again.
   let hasReportedError = false;
-  const fail = (error: Error): void => {
+  const reportError = (error: Error): void => {
     if (!hasReportedError) onError(error);
     hasReportedError = true;
   };
   stream.on("error", (error) => {
     // let stdout's existing listeners handle errors such as a closed pipe
     if (!isFile && process.stdout.listenerCount("error") > 0) process.stdout.emit("error", error);
-    else fail(error);
+    else reportError(error);
   });
-  stream.on("drop", () => fail(new Error("the disk is too slow for the audit log: events were lost")));
+  stream.on("drop", () => reportError(new Error("the disk is too slow for the audit log: events were lost")));
   stream.on("drain", () => {
     hasReportedError = false;
   });
@@ -87,7 +87,7 @@ export async function openLogFile(options: LogFileOptions): Promise<LogFile> {
       size += sanitized.length;
       if (isFile && maxSize > 0 && size >= maxSize * MEGABYTE)
         rotation ??= rotate()
-          .catch(fail)
+          .catch(reportError)
           .finally(() => {
             rotation = undefined;
           });

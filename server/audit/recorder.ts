@@ -67,7 +67,7 @@ export class AuditRecorder implements AuditRecord {
 
   /** Records the authenticated user. */
   authenticated(user: UserInfo): void {
-    this.evaluatePolicy(user);
+    this.initializeConfig(user);
     this.user = user;
     this.emit("RequestReceived", this.receivedAt);
   }
@@ -103,7 +103,7 @@ export class AuditRecorder implements AuditRecord {
       const filled = { namespace: ref.namespace || namespace, name: ref.name || name, uid, resourceVersion };
       this.objectRef = { ...ref, ...filled };
     }
-    if (this.isLevelEnabled("Request")) this.requestObject = this.omitFields(text());
+    if (this.isLevelEnabled("Request")) this.requestObject = this.stripManagedFieldsIfConfigured(text());
   }
 
   /** Records the response object. A Status is summarized at every audit level. */
@@ -113,7 +113,7 @@ export class AuditRecorder implements AuditRecord {
       const { status: result, message, reason, details, code } = status;
       this.status = { metadata: {}, status: result, message, reason, details, code } as ResponseStatus;
     }
-    if (this.isLevelEnabled("RequestResponse")) this.responseObject = this.omitFields(text());
+    if (this.isLevelEnabled("RequestResponse")) this.responseObject = this.stripManagedFieldsIfConfigured(text());
   }
 
   /** Called when the response headers are sent. A request rejected before authentication gets only one event. */
@@ -142,7 +142,7 @@ export class AuditRecorder implements AuditRecord {
    * Stores the request's verb and object reference, then asks the sink's policy how to audit the request, and stores
    * the result.
    */
-  private evaluatePolicy(user: UserInfo | undefined): RequestAuditConfig {
+  private initializeConfig(user: UserInfo | undefined): RequestAuditConfig {
     const { attributes, version } = this.auditRequest.getAttributes(user);
     this.verb = attributes.verb;
     if (!("path" in attributes)) {
@@ -165,19 +165,19 @@ export class AuditRecorder implements AuditRecord {
 
   /** The level at which the request is recorded. */
   get level(): AuditLevel {
-    return (this.config ?? this.evaluatePolicy(undefined)).level;
+    return (this.config ?? this.initializeConfig(undefined)).level;
   }
 
   private isLevelEnabled(level: AuditLevel): boolean {
     return LEVELS.indexOf(this.level) >= LEVELS.indexOf(level);
   }
 
-  private omitFields(text: string | undefined): string | undefined {
+  private stripManagedFieldsIfConfigured(text: string | undefined): string | undefined {
     return text !== undefined && this.config?.omitManagedFields ? withoutManagedFields(text) : text;
   }
 
   private emit(stage: AuditStage, time = this.sink.now()): void {
-    const config = this.config ?? this.evaluatePolicy(undefined);
+    const config = this.config ?? this.initializeConfig(undefined);
     if (config.level === "None" || config.omitStages.includes(stage)) return;
     this.stage = stage;
     this.stageTime = time;

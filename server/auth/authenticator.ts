@@ -98,13 +98,13 @@ export function createAuthenticator({
     );
   // cache the last parsed header, because a connection's requests all repeat it
   let lastParsed: { readonly header: string; readonly token: string | undefined } | undefined;
-  const byHeader: RequestAuthenticator = ({ headers: { authorization: header }, note: annotate }) => {
+  const authenticateByHeader: RequestAuthenticator = ({ headers: { authorization: header }, note: annotate }) => {
     if (!header) return undefined;
     if (lastParsed?.header !== header) lastParsed = { header, token: parseBearerToken(header) };
     return lastParsed.token === undefined ? undefined : authenticateToken(lastParsed.token, annotate);
   };
   /** Browsers cannot set headers for a WebSocket, so the token is in the list of protocols. */
-  const byProtocol: RequestAuthenticator = ({ headers, note: annotate }) => {
+  const authenticateBySubprotocol: RequestAuthenticator = ({ headers, note: annotate }) => {
     const parsed = isWebSocketRequest(headers) ? protocolToken(headers["sec-websocket-protocol"]) : undefined;
     if (!parsed) return undefined;
     if (parsed === "malformed") return reject("invalid base64.bearer.authorization token");
@@ -114,7 +114,7 @@ export function createAuthenticator({
       return user;
     });
   };
-  const authenticators = [...requests, byHeader, byProtocol];
+  const authenticators = [...requests, authenticateByHeader, authenticateBySubprotocol];
   return {
     request: (request) =>
       catchInvalidCredentials(
@@ -194,13 +194,13 @@ function failureReason(error: unknown): string {
 function firstSuccess<W, T>(
   authenticators: readonly W[],
   attempt: (authenticator: W) => MaybePromise<T | undefined>,
-  from = 0,
+  startIndex = 0,
   reasons: string[] = [],
 ): MaybePromise<T | undefined> {
   const recordFailure = (error: unknown): undefined => {
     reasons.push(failureReason(error));
   };
-  for (let index = from; index < authenticators.length; index++) {
+  for (let index = startIndex; index < authenticators.length; index++) {
     try {
       const result = attempt(authenticators[index]);
       if (result instanceof Promise)

@@ -14,7 +14,12 @@ export interface ProxyEndpoint {
   readonly isSecure: boolean;
 }
 
-const PORTS: Readonly<Record<string, number>> = { "http:": 80, "https:": 443, "socks5:": 1080, "socks5h:": 1080 };
+const DEFAULT_PORTS: Readonly<Record<string, number>> = {
+  "http:": 80,
+  "https:": 443,
+  "socks5:": 1080,
+  "socks5h:": 1080,
+};
 const RESPONSE_TIMEOUT_MS = 60_000;
 const MAX_HEAD_BYTES = 64 * 1024;
 
@@ -56,17 +61,17 @@ function percentDecode(text: string): string {
 export async function connectThrough(
   proxy: URL,
   target: EgressTarget,
-  open: (hop: ProxyEndpoint) => Promise<Duplex>,
+  connectToProxy: (proxyEndpoint: ProxyEndpoint) => Promise<Duplex>,
 ): Promise<Duplex> {
   const { protocol, hostname, port, username, password } = proxy;
-  if (!Object.hasOwn(PORTS, protocol))
+  if (!Object.hasOwn(DEFAULT_PORTS, protocol))
     throw new Error(`the proxy ${proxyText(proxy)} is not supported: it must have http, https or socks5`);
-  const hop = {
+  const proxyEndpoint = {
     host: stripBrackets(hostname),
-    port: Number(port) || PORTS[protocol],
+    port: Number(port) || DEFAULT_PORTS[protocol],
     isSecure: protocol === "https:",
   };
-  const socket = await open(hop).catch((error: Error) => {
+  const socket = await connectToProxy(proxyEndpoint).catch((error: Error) => {
     throw new Error(`proxyconnect tcp: ${error.message}`);
   });
   if (isForwarded(proxy, target)) return socket;
@@ -80,7 +85,7 @@ export async function connectThrough(
         target,
         username ? { name: percentDecode(username), password: percentDecode(password) } : undefined,
       ).catch((error: Error) => {
-        throw new Error(`socks connect tcp ${hostPort(hop)}->${hostPort(target)}: ${error.message}`);
+        throw new Error(`socks connect tcp ${hostPort(proxyEndpoint)}->${hostPort(target)}: ${error.message}`);
       });
     reader.release();
     return socket;

@@ -28,7 +28,7 @@ export function proxyFromEnvironment(env: NodeJS.ProcessEnv): FindProxy {
     "http:": parseProxyUrl(getVariable("HTTP_PROXY")),
     "https:": parseProxyUrl(getVariable("HTTPS_PROXY")),
   };
-  const exceptions = parseNoProxy(getVariable("NO_PROXY"));
+  const noProxyMatchers = parseNoProxy(getVariable("NO_PROXY"));
   return ({ protocol, host, port }) => {
     const proxy = proxies[protocol];
     if (!proxy) return undefined;
@@ -38,7 +38,7 @@ export function proxyFromEnvironment(env: NodeJS.ProcessEnv): FindProxy {
     const ip = parseHostAddress(host);
     if (host === "localhost" || (ip && isLoopback(ip))) return undefined;
     const name = toAscii(host).toLowerCase().trim();
-    return exceptions.some((matches) => matches(name, String(port), ip)) ? undefined : proxy;
+    return noProxyMatchers.some((matches) => matches(name, String(port), ip)) ? undefined : proxy;
   };
 }
 
@@ -65,8 +65,8 @@ function parseNoProxyEntry(entry: string): NoProxyMatcher | undefined {
     return (_host, _port, ip) => ip?.is4 === is4 && cidrContains(network, ip);
   }
   // Splits `[ipv6]:port` or `name:port`. Any other entry is a host without a port.
-  const [, address, name = entry, entryPort = ""] = /^(?:\[([^\]]*)\]|([^:]*)):([^:]*)$/.exec(entry) ?? [];
-  const host = address ?? name;
+  const [, ipv6Address, name = entry, entryPort = ""] = /^(?:\[([^\]]*)\]|([^:]*)):([^:]*)$/.exec(entry) ?? [];
+  const host = ipv6Address ?? name;
   if (host === "") return undefined;
   const matchesPort = (port: string): boolean => entryPort === "" || entryPort === port;
   const entryIp = parseHostAddress(host);
@@ -76,8 +76,8 @@ function parseNoProxyEntry(entry: string): NoProxyMatcher | undefined {
   // `example.com` matches itself and its subdomains. `.example.com` and `*.example.com` match only subdomains.
   const domain = host.replace(/^\*\./, ".");
   const suffix = toAscii(domain.startsWith(".") ? domain : `.${domain}`);
-  const isItself = (name: string): boolean => !domain.startsWith(".") && name === suffix.slice(1);
-  return (name, port, ip) => ip === undefined && (name.endsWith(suffix) || isItself(name)) && matchesPort(port);
+  const isDomainItself = (name: string): boolean => !domain.startsWith(".") && name === suffix.slice(1);
+  return (name, port, ip) => ip === undefined && (name.endsWith(suffix) || isDomainItself(name)) && matchesPort(port);
 }
 
 const parseHostAddress = (host: string): ParsedIP | undefined => {

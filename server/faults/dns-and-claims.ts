@@ -45,7 +45,7 @@ export interface ClaimFaultOptions extends HowOften, OnlyFault<"claim"> {
 }
 
 /** Compiles patterns into a function that matches any of them. If `wanted` is undefined, everything matches. */
-const anyOf = (
+const compileAlternatives = (
   wanted: OneOrMore<string> | undefined,
   compile: (text: string) => (text: string) => boolean,
 ): ((text: string) => boolean) => {
@@ -57,7 +57,7 @@ const anyOf = (
 /**
  * Compiles a DNS name pattern, which may start or end with `*`. The pattern is lowercased, and loses its trailing dot.
  */
-function namePattern(text: string): (name: string) => boolean {
+function compileDnsPattern(text: string): (name: string) => boolean {
   const wanted = text.toLowerCase().replace(/\.$/, "");
   if (!wanted.startsWith("*") || wanted === "*") return compilePattern(wanted);
   const suffix = wanted.slice(1);
@@ -73,7 +73,7 @@ export function nameRule<How extends string>(
   if (!possible.includes(fault.dns)) throw invalidFault(`dns must be ${oneOf(possible)}`);
   checkStrings(input, ["name"]);
   checkFrequency(fault);
-  return { ...fault, effect: fault.dns, matches: anyOf(fault.name, namePattern) };
+  return { ...fault, effect: fault.dns, matches: compileAlternatives(fault.name, compileDnsPattern) };
 }
 
 export interface ClaimReference {
@@ -91,8 +91,8 @@ export function claimRule(fault: ClaimFaultOptions): FaultRule<ClaimReference, s
   if (!operations.includes(operation)) throw invalidFault(`operation must be ${oneOf(operations)}`);
   if ("message" in input && typeof input.message !== "string") throw invalidFault("message must be a string");
   checkFrequency(fault);
-  const matchesName = anyOf(fault.claim, compilePattern);
-  const matchesNamespace = anyOf(fault.namespace, compilePattern);
+  const matchesName = compileAlternatives(fault.claim, compilePattern);
+  const matchesNamespace = compileAlternatives(fault.namespace, compilePattern);
   return {
     ...fault,
     effect: fault.message ?? CLAIM_ERRORS[operation],

@@ -37,13 +37,13 @@ const isExhausted = ({ hits, rule: { times } }: FaultEntry<never, unknown>): boo
 export class Faults<Target, Effect> {
   private readonly entries = new Map<string, FaultEntry<Target, Effect>>();
   /** The number of faults that can still hit. */
-  private active = 0;
+  private activeCount = 0;
 
   /** `random` returns a number in [0, 1), and is used only for `chance`. */
   constructor(private readonly random: () => number) {}
 
   get isEmpty(): boolean {
-    return this.active === 0;
+    return this.activeCount === 0;
   }
 
   /** Whether the fault exists and was not removed. */
@@ -55,14 +55,14 @@ export class Faults<Target, Effect> {
   add(id: string, rule: FaultRule<Target, Effect>): HitCount {
     const entry = { id, rule, skipped: 0, hits: 0 };
     this.entries.set(id, entry);
-    this.active++;
+    this.activeCount++;
     return entry;
   }
 
   /** Removes a fault, and returns whether it existed. */
   remove(id: string): boolean {
     const entry = this.entries.get(id);
-    if (entry && !isExhausted(entry)) this.active--;
+    if (entry && !isExhausted(entry)) this.activeCount--;
     return this.entries.delete(id);
   }
 
@@ -85,7 +85,7 @@ export class Faults<Target, Effect> {
     entry.hits += delta;
     // If the fault has been removed since the hit, `activeCount` already excludes it and must not change.
     if (wasExhausted !== isExhausted(entry) && this.entries.get(entry.id) === entry)
-      this.active += wasExhausted ? 1 : -1;
+      this.activeCount += wasExhausted ? 1 : -1;
   }
 
   /** Decides whether the target triggers the fault. A match first uses up one of the fault's remaining skips. */

@@ -181,19 +181,19 @@ export function withoutUnits<F extends object>(fault: F): F {
 /** Validates a request fault. Throws a 400 that lists the allowed values. */
 export function checkFault(fault: RequestFault, resources: ServedKinds): void {
   const options = checkOptionNames(fault, ALL_OPTIONS);
-  const effects = typesOf(fault);
-  if (effects.length === 0)
+  const faultTypes = typesOf(fault);
+  if (faultTypes.length === 0)
     throw invalidFault(`a fault needs one of ${oneOf([...REQUEST_FAULT_TYPES, ...OTHER_FAULT_TYPES])}`);
-  const isDeferrable = effects.every((name) => DEFERRABLE.includes(name));
+  const isDeferrable = faultTypes.every((name) => DEFERRABLE.includes(name));
   // A fault may have only one effect, not counting a delay that can be combined with it.
-  const [first, other] = effects.filter((name) => name !== "delay" || !isDeferrable);
+  const [first, other] = faultTypes.filter((name) => name !== "delay" || !isDeferrable);
   if (other) throw invalidFault(`${first} and ${other} cannot be used together`);
   checkSelection(fault, resources);
   checkFrequency(fault);
   checkInteger("error", fault.error, 400, 599);
   checkInteger("retryAfter", fault.retryAfter, 0, 86_400);
   if (fault.delay !== undefined) parseDelay(fault.delay);
-  for (const name of effects) {
+  for (const name of faultTypes) {
     const { type, request: { values } = {} } = FAULT_TYPES[name];
     if (type === "boolean" && options[name] !== true) throw invalidFault(`${name} must be true`);
     if (values && !values.includes(options[name] as string)) throw invalidFault(`${name} must be ${oneOf(values)}`);
@@ -205,9 +205,9 @@ export function checkFault(fault: RequestFault, resources: ServedKinds): void {
   for (const name of ["reason", "message"])
     if (name in options && typeof options[name] !== "string") throw invalidFault(`${name} must be a string`);
   if ("committed" in options && !isDeferrable) throw invalidFault(`committed applies only to ${oneOf(DEFERRABLE)}`);
-  const possible = possibleVerbs(fault);
+  const allowedVerbs = possibleVerbs(fault);
   for (const verb of [fault.verb ?? []].flat())
-    if (!possible.includes(verb)) throw invalidFault(`this fault can hit ${oneOf(possible)}, and not ${verb}`);
+    if (!allowedVerbs.includes(verb)) throw invalidFault(`this fault can hit ${oneOf(allowedVerbs)}, and not ${verb}`);
 }
 
 /** Parses a delay into milliseconds. Throws a 400 if it is invalid. */
@@ -229,8 +229,8 @@ export const typesOf = (fault: RequestFault): FaultTypeName[] =>
 
 /** Returns the verbs that a fault of this type is able to affect. */
 function possibleVerbs(fault: RequestFault): readonly RequestVerb[] {
-  const limited = typesOf(fault).flatMap((name) => FAULT_TYPES[name].request?.verbs ?? []);
-  if (limited.length > 0) return limited;
+  const verbsOfType = typesOf(fault).flatMap((name) => FAULT_TYPES[name].request?.verbs ?? []);
+  if (verbsOfType.length > 0) return verbsOfType;
   return fault.committed ? WRITES : VERBS;
 }
 

@@ -64,10 +64,10 @@ function matchKubectlName(resourceName: string, servedKinds: ServedKinds): Resou
 /** Compiles a resource pattern such as `pods`, `po`, `Pod`, `deployment.apps`, `deploy/scale` or `pod*`. */
 export function compileResourceMatcher(text: string, servedKinds: ServedKinds): ResourceMatcher {
   const [resourceName, subresourceName] = splitSubresource(text);
-  const byPlural = matchPlural(resourceName);
+  const matchesPlural = matchPlural(resourceName);
   const matchesAlias = resourceName.endsWith("*") ? () => false : matchKubectlName(resourceName, servedKinds);
   const matchesSubresource = subresourceName === undefined ? () => true : compilePattern(subresourceName);
-  return (request) => matchesSubresource(request.subresource) && (byPlural(request) || matchesAlias(request));
+  return (request) => matchesSubresource(request.subresource) && (matchesPlural(request) || matchesAlias(request));
 }
 
 const subresourcesOf = ({ status, scale, views = [], connect = [] }: Kind): string[] => [
@@ -82,8 +82,8 @@ const subresourcesOf = ({ status, scale, views = [], connect = [] }: Kind): stri
  */
 function suggestBuiltIn(kinds: readonly Kind[], resourceName: string): string | undefined {
   const builtInKinds = kinds.filter(({ schema }) => schema.builtIn);
-  const [first, qualifier] = splitGroup(resourceName.toLowerCase());
-  const name = first.replace(/[-_ ]/g, "");
+  const [rawName, qualifier] = splitGroup(resourceName.toLowerCase());
+  const name = rawName.replace(/[-_ ]/g, "");
   const namesOf = (kinds: readonly Kind[]): string[] => kinds.flatMap(({ resource, singular }) => [resource, singular]);
   if (qualifier === undefined) return correctTypo(name, namesOf(builtInKinds));
   // Remove a version, such as the `v1.` of `v1.apps`.

@@ -48,12 +48,12 @@ function decodeWithMandatory<S>(
   kind: Kind<ApiObject & { spec: S }>,
   mandatory: Readonly<Record<string, S>>,
 ): FlowObject<S>[] {
-  const found = entries.map((entry): FlowObject<S> => {
+  const storedObjects = entries.map((entry): FlowObject<S> => {
     const { metadata, spec } = decodeEntry(entry, kind);
     return { name: metadata.name ?? "", uid: metadata.uid ?? "", spec };
   });
-  const missing = Object.entries(mandatory).filter(([name]) => !found.some((object) => object.name === name));
-  return [...found, ...missing.map(([name, spec]) => ({ name, uid: "", spec }))];
+  const missing = Object.entries(mandatory).filter(([name]) => !storedObjects.some((object) => object.name === name));
+  return [...storedObjects, ...missing.map(([name, spec]) => ({ name, uid: "", spec }))];
 }
 
 const NO_DEMAND: SeatDemand = { peak: 0, smoothed: 0 };
@@ -66,17 +66,21 @@ export function computeSeats(
   levels: FlowConfig["levels"],
   demands: ReadonlyMap<string, SeatDemand>,
 ): Map<string, number> {
-  const all = [...levels.values()];
-  const limited = all.filter(({ spec }) => spec.type !== "Exempt");
-  const exempt = all.find(({ spec }) => spec.type === "Exempt")?.bounds ?? { nominal: 0, least: 0, most: 0 };
+  const allLevels = [...levels.values()];
+  const limitedLevels = allLevels.filter(({ spec }) => spec.type !== "Exempt");
+  const exemptBounds = allLevels.find(({ spec }) => spec.type === "Exempt")?.bounds ?? {
+    nominal: 0,
+    least: 0,
+    most: 0,
+  };
   const seats = allocate(
-    limited.map(({ name, bounds }) => {
+    limitedLevels.map(({ name, bounds }) => {
       const { peak, smoothed } = demands.get(name) ?? NO_DEMAND;
       return { ...bounds, peak, smoothed };
     }),
-    { ...exempt, peak: 0 },
+    { ...exemptBounds, peak: 0 },
   );
-  return new Map(limited.map(({ name }, i) => [name, seats[i]]));
+  return new Map(limitedLevels.map(({ name }, i) => [name, seats[i]]));
 }
 
 function compileFlowConfig(schemas: readonly KeyValue[], levelEntries: readonly KeyValue[]): FlowConfig {

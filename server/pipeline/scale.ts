@@ -42,12 +42,12 @@ export function getScale(services: Services, target: RequestTarget): VerbRespons
   const { object } = get(services, target);
   const scale = toScale(target.kind, object);
   if (target.kind.scale?.getReplicas(object) === undefined)
-    throw internalError(`the spec replicas field ${quote(pathText(target.kind))} does not exist`);
+    throw internalError(`the spec replicas field ${quote(formatReplicasPath(target.kind))} does not exist`);
   return objectResponse(200, scale);
 }
 
 const replicasPath = ({ scale }: Kind): readonly string[] => scale?.replicasPath ?? ["spec", "replicas"];
-const pathText = (kind: Kind): string => `.${replicasPath(kind).join(".")}`;
+const formatReplicasPath = (kind: Kind): string => `.${replicasPath(kind).join(".")}`;
 
 /**
  * A sentinel for replicas that are missing from the current Scale. An update must replace it. Source:
@@ -97,8 +97,8 @@ export async function writeScale(
       checkNameOnly(updated, target);
       let scale: Scale;
       if (change.applied) scale = updated;
-      else if (isTracked(kind, oldScale)) scale = trackScale(attempt, ctx, oldScale, updated);
-      else scale = withoutManagers(updated);
+      else if (tracksOwnership(kind, oldScale)) scale = updateScaleManagers(attempt, ctx, oldScale, updated);
+      else scale = withoutManagedFields(updated);
       const { namespace, subresource } = target;
       const attributes: AdmissionAttributes = {
         operation: "UPDATE",
@@ -119,7 +119,7 @@ export async function writeScale(
         const errors = collectErrors(() => validateScale(scale, services.kinds.release));
         if (errors.length > 0) throw invalid(SCALE_KIND, target.name, errors);
       } else if (replicas === NO_REPLICAS)
-        throw badRequest(`the spec replicas field ${quote(pathText(kind))} cannot be empty`);
+        throw badRequest(`the spec replicas field ${quote(formatReplicasPath(kind))} cannot be empty`);
       if (uid && uid !== live.metadata.uid)
         throw conflict(
           { group: kind.group, resource: `${kind.resource}/scale` },
@@ -147,7 +147,7 @@ export async function writeScale(
   return objectResponse(200, toScale(kind, response.object));
 }
 
-const withoutManagers = (scale: Scale): Scale => ({
+const withoutManagedFields = (scale: Scale): Scale => ({
   ...scale,
   metadata: { ...scale.metadata, managedFields: undefined },
 });
@@ -178,10 +178,10 @@ export const conversionErrorText = (which: "live" | "new", object = "/"): string
  * Whether a write to the Scale updates field ownership. For a custom kind, it does so only if the replicas already have
  * an owner.
  */
-const isTracked = (kind: Kind, live: ApiObject): boolean =>
+const tracksOwnership = (kind: Kind, live: ApiObject): boolean =>
   kind.schema.builtIn || (live.metadata.managedFields ?? []).length > 0;
 
-const trackScale = (services: ReadServices, ctx: RequestContext, live: Scale, next: Scale): Scale =>
+const updateScaleManagers = (services: ReadServices, ctx: RequestContext, live: Scale, next: Scale): Scale =>
   updateManagedFields({
     schema: SCALE_SCHEMA,
     live,

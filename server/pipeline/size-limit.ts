@@ -12,8 +12,8 @@ import { loadOnce } from "../codec/lazy.js";
 import { type ApiError, bareError } from "../errors.js";
 import { encodeAt } from "./objects.js";
 
-const MAX_REQUEST = 1.5 * 1024 * 1024;
-const MAX_MESSAGE = 2 * 1024 * 1024;
+const MAX_ETCD_REQUEST_BYTES = 1.5 * 1024 * 1024;
+const MAX_GRPC_MESSAGE_BYTES = 2 * 1024 * 1024;
 /** JSON below this size is always within the limit in protobuf, so it need not be measured. */
 const MEASURE_THRESHOLD = 1024 * 1024;
 
@@ -21,9 +21,9 @@ const MEASURE_THRESHOLD = 1024 * 1024;
  * An object above this size is first measured without its managedFields. It is usually too large even then, which saves
  * the slow measurement of the full object.
  */
-const FAR_TOO_LARGE = 2 * MAX_REQUEST;
+const FAR_TOO_LARGE = 2 * MAX_ETCD_REQUEST_BYTES;
 
-const encoder = loadOnce(() => import("../codec/protobuf/response.js"));
+const loadEncoder = loadOnce(() => import("../codec/protobuf/response.js"));
 let measure: typeof import("../codec/protobuf/response.js").measureProtobuf | undefined;
 
 /**
@@ -32,7 +32,7 @@ let measure: typeof import("../codec/protobuf/response.js").measureProtobuf | un
 export const needsMeasuring = (bodyBytes: number): boolean => bodyBytes > MEASURE_THRESHOLD / 4;
 
 export async function loadSizeMeasurer(): Promise<void> {
-  measure ??= (await encoder()).measureProtobuf;
+  measure ??= (await loadEncoder()).measureProtobuf;
 }
 
 const varintBytes = (value: number): number => (value < 0x80 ? 1 : 1 + varintBytes(Math.floor(value / 128)));
@@ -60,12 +60,12 @@ function transactionBytes(key: string, valueBytes: number, revision: number): nu
 const RAFT_BYTES = 18;
 
 /** Returns etcd's error if an object is too large. `jsonBytes` is the size of its stored JSON. */
-function checkObjectSize(
+function findSizeError(
   kind: Kind,
   key: string,
   object: ApiObject,
   jsonBytes: number,
-  previous: number,
+  previousRevision: number,
 ): ApiError | undefined {
   if (jsonBytes < MEASURE_THRESHOLD) return undefined;
   const stored = { ...object, metadata: { ...object.metadata, resourceVersion: undefined } };
@@ -73,12 +73,12 @@ function checkObjectSize(
   const bytes = kind.storedJson
     ? Buffer.byteLength(goJson(kind.storedJson(stored))) + 1
     : (measure?.(stored, kind.schema) ?? jsonBytes);
-  const messageBytes = transactionBytes(key, bytes, previous);
-  if (messageBytes > MAX_MESSAGE)
+  const messageBytes = transactionBytes(key, bytes, previousRevision);
+  if (messageBytes > MAX_GRPC_MESSAGE_BYTES)
     return bareError(
-      `rpc error: code = ResourceExhausted desc = trying to send message larger than max (${messageBytes} vs. ${MAX_MESSAGE})`,
+      `rpc error: code = ResourceExhausted desc = trying to send message larger than max (${messageBytes} vs. ${MAX_GRPC_MESSAGE_BYTES})`,
     );
-  return messageBytes + RAFT_BYTES > MAX_REQUEST ? bareError("etcdserver: request is too large") : undefined;
+  return messageBytes + RAFT_BYTES > MAX_ETCD_REQUEST_BYTES ? bareError("etcdserver: request is too large") : undefined;
 }
 
 /**
@@ -90,22 +90,22 @@ export function encodeWithinLimit(
   key: string,
   object: ApiObject,
   revision: number,
-  previous: number,
+  previousRevision: number,
 ): EncodedValue {
   const full = encodeAt(object, revision, kind.schema);
   // Each character takes at most three bytes in UTF-8, so a text this short is below the threshold without counting its
   // bytes.
   if (full.bytes.length * 3 < MEASURE_THRESHOLD) return full;
   const size = Buffer.byteLength(full.bytes);
-  const withoutManagers = { ...object, metadata: { ...object.metadata, managedFields: undefined } };
+  const withoutManagedFields = { ...object, metadata: { ...object.metadata, managedFields: undefined } };
   if (size > FAR_TOO_LARGE) {
-    const sizeError = checkObjectSize(kind, key, withoutManagers, size, previous);
+    const sizeError = findSizeError(kind, key, withoutManagedFields, size, previousRevision);
     if (sizeError) throw sizeError;
   }
-  const fits = checkObjectSize(kind, key, object, size, previous) === undefined;
+  const fits = findSizeError(kind, key, object, size, previousRevision) === undefined;
   if (fits) return full;
-  const encoded = encodeAt(withoutManagers, revision, kind.schema);
-  const error = checkObjectSize(kind, key, withoutManagers, Buffer.byteLength(encoded.bytes), previous);
+  const encoded = encodeAt(withoutManagedFields, revision, kind.schema);
+  const error = findSizeError(kind, key, withoutManagedFields, Buffer.byteLength(encoded.bytes), previousRevision);
   if (error) throw error;
   return encoded;
 }

@@ -23,8 +23,8 @@ import type { RequestTarget } from "./types.js";
  * metadata.
  */
 export function getSubresourceView(kind: Kind, subresource: string): ViewSubresource | undefined {
-  if (subresource === "status" && kind.status) return kind.status === true ? plainStatus : kind.status;
-  return kind.views?.find((v) => v.name === subresource);
+  if (subresource === "status" && kind.status) return kind.status === true ? defaultStatusStrategy : kind.status;
+  return kind.views?.find((view) => view.name === subresource);
 }
 
 /** Whether the kind has this subresource; "" is the object itself. */
@@ -34,16 +34,16 @@ export function hasSubresource(kind: Kind, name: string): boolean {
   return getSubresourceView(kind, name) !== undefined || (kind.connect ?? []).some((item) => item.name === name);
 }
 
-const plainStatus: ViewSubresource<Unstructured> = {
+const defaultStatusStrategy: ViewSubresource<Unstructured> = {
   name: "status",
   verbs: VIEW_VERBS,
   prepareForUpdate(object, old) {
     for (const key of new Set([...Object.keys(object), ...Object.keys(old)]))
-      if (!OUTSIDE_SPEC.has(key)) object[key] = old[key];
+      if (!NON_SPEC_FIELDS.has(key)) object[key] = old[key];
   },
   validateUpdate: () => [],
 };
-const OUTSIDE_SPEC = new Set(["apiVersion", "kind", "metadata", "status"]);
+const NON_SPEC_FIELDS = new Set(["apiVersion", "kind", "metadata", "status"]);
 
 const STATUS = [["status"]];
 const SPEC = [["spec"]];
@@ -98,7 +98,9 @@ function shareUnchanged(object: Unstructured, old: Unstructured): void {
 }
 
 function sameOutsideMetadataAndStatus(kind: Kind, object: Unstructured, old: Unstructured): boolean {
-  const names = [...new Set([...Object.keys(object), ...Object.keys(old)])].filter((name) => !OUTSIDE_SPEC.has(name));
+  const names = [...new Set([...Object.keys(object), ...Object.keys(old)])].filter(
+    (name) => !NON_SPEC_FIELDS.has(name),
+  );
   if (names.every((name) => sameJson(object[name], old[name]))) return true;
   // If the objects differ only in empty values, the schema must decide, because storage drops empty lists and maps but
   // keeps empty structs.
@@ -131,9 +133,9 @@ function collectCreateErrors(
   }
   const { validateName } = kind;
   const nameRule: NameRule = validateName ? (text, prefix) => validateName(text, prefix, object) : nameIsDNSSubdomain;
-  const validate = kind.metadataRules === "plain" ? validateObjectMeta : validateKubeObjectMeta;
-  const found = [...hookErrors, ...validate(object.metadata, kind.namespaced, nameRule, "metadata")];
-  const errors = [...found, ...(kind.validate?.(object, release, found) ?? [])];
+  const validateMetadata = kind.metadataRules === "plain" ? validateObjectMeta : validateKubeObjectMeta;
+  const earlierErrors = [...hookErrors, ...validateMetadata(object.metadata, kind.namespaced, nameRule, "metadata")];
+  const errors = [...earlierErrors, ...(kind.validate?.(object, release, earlierErrors) ?? [])];
   return errors.length ? errors : validateNamesAgain(object.metadata);
 }
 

@@ -58,22 +58,22 @@ export function watch(
 ): ActiveWatch {
   const prefix = storagePrefix(kind) + (kind.namespaced && namespace ? `${namespace}/` : "");
   const { resourceVersion } = parameters;
-  const version = parseResourceVersion(resourceVersion, bareError);
-  const sendsInitialState = parameters.sendInitialEvents ?? version === 0;
-  if (parameters.sendInitialEvents && version > services.store.revision)
+  const requestedRevision = parseResourceVersion(resourceVersion, bareError);
+  const sendsInitialState = parameters.sendInitialEvents ?? requestedRevision === 0;
+  if (parameters.sendInitialEvents && requestedRevision > services.store.revision)
     throw tooLargeResourceVersion(BigInt(resourceVersion), services.store.revision);
   const queue = sink.reader && usesConversionWebhook(kind) ? new WatchConversionQueue(sink.reader) : undefined;
-  const inOrder = (run: () => void, bytes = 0): void => (queue ? queue.add({ run, bytes }) : run());
-  let after = version;
-  if (sendsInitialState || version === 0) {
+  const runInOrder = (run: () => void, bytes = 0): void => (queue ? queue.add({ run, bytes }) : run());
+  let after = requestedRevision;
+  if (sendsInitialState || requestedRevision === 0) {
     const snapshot = services.store.list(prefix);
     after = snapshot.revision;
-    if (sendsInitialState) inOrder(() => sendInitialState(kind, selection, snapshot.entries, sink));
-    if (parameters.sendInitialEvents) inOrder(() => sink.initialEventsEnd(snapshot.revision));
+    if (sendsInitialState) runInOrder(() => sendInitialState(kind, selection, snapshot.entries, sink));
+    if (parameters.sendInitialEvents) runInOrder(() => sink.initialEventsEnd(snapshot.revision));
   }
   try {
     const onEvents = (events: readonly StoreEvent[]): void =>
-      inOrder(() => deliver(kind, selection, events, sink), queue && eventsSize(events));
+      runInOrder(() => deliver(kind, selection, events, sink), queue && eventsSize(events));
     const watcher = services.store.watch({ prefix, after, onEvents });
     const unwatchLazy = services.lazyObjects?.watch(kind, namespace);
     return {
@@ -82,11 +82,11 @@ export function watch(
         watcher.stop();
         queue?.stop();
       },
-      afterDelivery: inOrder,
+      afterDelivery: runInOrder,
     };
   } catch (error) {
     queue?.stop();
-    if (error instanceof CompactedError) throw tooOld(kind, error);
+    if (error instanceof CompactedError) throw tooOldError(kind, error);
     throw error;
   }
 }
@@ -114,7 +114,7 @@ function* initialEvents(
 }
 
 /** Source: watchCache: "too old resource version: %d (%d)"; etcd3 interpretWatchError. */
-const tooOld = (kind: Kind, { requested, compacted }: CompactedError): ApiError =>
+const tooOldError = (kind: Kind, { requested, compacted }: CompactedError): ApiError =>
   kind.uncached
     ? expired("The resourceVersion for the provided watch is too old.")
     : tooOldToWatch(requested, compacted);
@@ -165,8 +165,8 @@ function selectEvent(kind: Kind, selection: Selection, event: StoreEvent): Watch
   const last = event.previous;
   // Built-in objects are re-encoded in their storage version. A stored custom object may have any version, so the
   // watched version is used.
-  const version = kind.schema.builtIn ? storedKind(kind) : kind;
-  const { bytes, memo } = encodeAt(decodeEntry(last, version), event.revision, version.schema);
+  const encodingKind = kind.schema.builtIn ? storedKind(kind) : kind;
+  const { bytes, memo } = encodeAt(decodeEntry(last, encodingKind), event.revision, encodingKind.schema);
   const entry: KeyValue = {
     ...last,
     revision: event.revision,

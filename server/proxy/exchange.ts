@@ -16,12 +16,12 @@ export class ProxyDialError extends Error {}
 /** Connects to a server in a pod, or to the kubelet. Throws ProxyDialError. */
 async function dial(pods: StreamingRuntime, location: ProxyLocation): Promise<Duplex> {
   const port = portOf(location);
-  const failed = (error: Error): never => {
+  const throwDialError = (error: Error): never => {
     throw new ProxyDialError(dialError(location, error));
   };
   // `dialError` has its own message for an invalid port, so this error needs none.
-  if (port > MAX_PORT) return failed(new Error());
-  const socket = await pods.connect(location.address, port).catch(failed);
+  if (port > MAX_PORT) return throwDialError(new Error());
+  const socket = await pods.connect(location.address, port).catch(throwDialError);
   // The pod's certificate is not verified, because it lists host names while the proxy connects by IP address.
   return location.isSecure ? connectTls({ socket, rejectUnauthorized: false, ALPNProtocols: ["http/1.1"] }) : socket;
 }

@@ -18,7 +18,7 @@ interface ForwardTarget {
   readonly prefix: string;
 }
 
-const BODILESS = ["GET", "HEAD", "DELETE", "OPTIONS"];
+const BODILESS_METHODS = ["GET", "HEAD", "DELETE", "OPTIONS"];
 
 /**
  * Builds the headers as Go's transport sends them. `addsGzip` means that the proxy requested gzip itself, and must
@@ -32,7 +32,7 @@ function outgoingHeaders(
   const hasBody = hasBodyHeaders(raw);
   const headers = toForwardedHeaders(readRequestHeaders(raw), uri);
   if (isChunked) headers.set("Transfer-Encoding", ["chunked"]);
-  else if (!hasBody && BODILESS.includes(raw.method ?? "")) headers.delete("Content-Length");
+  else if (!hasBody && BODILESS_METHODS.includes(raw.method ?? "")) headers.delete("Content-Length");
   else if (!hasBody) headers.set("Content-Length", ["0"]);
   const addsGzip = !headers.has("Accept-Encoding") && !headers.has("Range") && raw.method !== "HEAD";
   return { headers, addsGzip, hasBody };
@@ -59,7 +59,7 @@ export async function forward(
   const connection = await transport.connect().catch(throwUnreachable);
   const exchange = sendProxyRequest(connection, { method: request.method, target: target + query, headers, addsGzip });
   reply.raw.once("close", () => exchange.request.destroy());
-  send(exchange, hasBody ? raw : undefined, request.body);
+  sendBody(exchange, hasBody ? raw : undefined, request.body);
   const timer =
     transport.timeoutMs &&
     setTimeout(() => exchange.request.destroy(new Error("context deadline exceeded")), transport.timeoutMs);
@@ -75,7 +75,7 @@ export async function forward(
   sendProxyResponse(call, toProxyResponse(response, addsGzip, origin));
 }
 
-function send({ request }: ProxyExchange, body: Readable | undefined, bufferedBody: unknown): void {
+function sendBody({ request }: ProxyExchange, body: Readable | undefined, bufferedBody: unknown): void {
   // If the request's path was unusually encoded, the server has already read the body into a buffer, so it cannot be
   // streamed.
   if (!body || Buffer.isBuffer(bufferedBody)) return void request.end(bufferedBody);

@@ -4,7 +4,7 @@
  */
 
 /** The attributes that contain URLs. Source: atomsToAttrs. */
-const LINKS: Readonly<Record<string, readonly string[]>> = {
+const URL_ATTRIBUTES: Readonly<Record<string, readonly string[]>> = {
   a: ["href"],
   applet: ["codebase"],
   area: ["href"],
@@ -60,7 +60,7 @@ interface HtmlTag {
   readonly end: number;
 }
 
-const lower = (text: string): string => text.replace(/[A-Z]+/g, (letters) => letters.toLowerCase());
+const lowercaseAscii = (text: string): string => text.replace(/[A-Z]+/g, (letters) => letters.toLowerCase());
 
 function matchAt(pattern: RegExp, text: string, offset: number): RegExpExecArray | null {
   pattern.lastIndex = offset;
@@ -72,7 +72,7 @@ const skip = (pattern: RegExp, text: string, offset: number): number =>
   offset + (matchAt(pattern, text, offset)?.[0].length ?? 0);
 
 /** The position of an attribute's value, without its quotes. `to` is exclusive. */
-interface Span {
+interface ValueSpan {
   readonly from: number;
   readonly to: number;
   /** The offset of the next attribute. */
@@ -80,11 +80,11 @@ interface Span {
 }
 
 /** Finds the value of the attribute whose name ends at `start`. Returns undefined for an unclosed quote. */
-function findAttributeValue(text: string, start: number): Span | undefined {
+function findAttributeValue(text: string, start: number): ValueSpan | undefined {
   const offset = skip(SPACES, text, start);
-  const none = { from: start, to: start };
-  if (text[offset] === "/") return { ...none, end: offset + 1 };
-  if (text[offset] !== "=") return { ...none, end: offset };
+  const emptyValue = { from: start, to: start };
+  if (text[offset] === "/") return { ...emptyValue, end: offset + 1 };
+  if (text[offset] !== "=") return { ...emptyValue, end: offset };
   const from = skip(SPACES, text, offset + 1);
   const token = text[from];
   if (token === '"' || token === "'") {
@@ -92,7 +92,7 @@ function findAttributeValue(text: string, start: number): Span | undefined {
     return to < 0 ? undefined : { from: from + 1, to, end: to + 1 };
   }
   const to = skip(UNQUOTED_VALUE, text, from);
-  return to === from ? { ...none, end: to } : { from, to, end: to };
+  return to === from ? { ...emptyValue, end: to } : { from, to, end: to };
 }
 
 /** Parses the tag whose name begins at `start`. Returns undefined if the tag is unterminated. */
@@ -106,14 +106,14 @@ function parseTag(text: string, start: number): HtmlTag | undefined {
     const value = findAttributeValue(text, keyEnd);
     if (!value || value.end >= text.length) return undefined;
     if (keyEnd > offset) {
-      attributes.push([lower(text.slice(offset, keyEnd)), text.slice(value.from, value.to)]);
+      attributes.push([lowercaseAscii(text.slice(offset, keyEnd)), text.slice(value.from, value.to)]);
       lastValueEnd = value.to;
     }
     offset = skip(SPACES, text, value.end);
   }
   // A final slash does not close the tag if it belongs to an unquoted value, as in `<a href=x/>`.
   return {
-    name: lower(text.slice(start, nameEnd)),
+    name: lowercaseAscii(text.slice(start, nameEnd)),
     attributes,
     isSelfClosing: text[offset - 1] === "/" && lastValueEnd !== offset,
     end: offset + 1,
@@ -142,7 +142,7 @@ const decodeCharacterReference = (digits: string): string => {
  * Rewrites and escapes an attribute value as upstream does. Unlike upstream, it leaves named entities such as `&copy;`
  * undecoded.
  */
-function attributeText(value: string, rewrite: ((url: string) => string) | undefined): string {
+function formatAttributeValue(value: string, rewrite: ((url: string) => string) | undefined): string {
   const input = value.replace(/\r\n?/g, "\n");
   let areEntitiesKnown = true;
   // The split yields triples: literal text, a numeric reference, and an entity name.
@@ -153,21 +153,21 @@ function attributeText(value: string, rewrite: ((url: string) => string) | undef
     areEntitiesKnown &&= entity !== undefined;
     return entity ?? `&${part};`;
   });
-  const escaped = (text: string): string => text.replace(/[&'<>"\r]/g, (token) => ESCAPES[token] ?? token);
+  const escapeHtml = (text: string): string => text.replace(/[&'<>"\r]/g, (token) => ESCAPES[token] ?? token);
   // With an unknown entity, the URL is not rewritten, and the entity itself is not escaped.
   if (!areEntitiesKnown) {
     // Known entities have been decoded to a single character.
     const isUnknownEntity = (part: string, i: number): boolean => i % 3 === 2 && part.length > 1;
-    return parts.map((part, i) => (isUnknownEntity(part, i) ? part : escaped(part))).join("");
+    return parts.map((part, i) => (isUnknownEntity(part, i) ? part : escapeHtml(part))).join("");
   }
   const text = parts.join("");
-  return escaped(rewrite ? rewrite(text) : text);
+  return escapeHtml(rewrite ? rewrite(text) : text);
 }
 
 function formatTag({ name, attributes, isSelfClosing }: HtmlTag, rewrite: (url: string) => string): string {
-  const links = Object.hasOwn(LINKS, name) ? LINKS[name] : undefined;
+  const links = Object.hasOwn(URL_ATTRIBUTES, name) ? URL_ATTRIBUTES[name] : undefined;
   const serializedAttributes = attributes.map(
-    ([key, value]) => ` ${key}="${attributeText(value, links?.includes(key) ? rewrite : undefined)}"`,
+    ([key, value]) => ` ${key}="${formatAttributeValue(value, links?.includes(key) ? rewrite : undefined)}"`,
   );
   return `<${name}${serializedAttributes.join("")}${isSelfClosing ? "/" : ""}>`;
 }
@@ -175,7 +175,7 @@ function formatTag({ name, attributes, isSelfClosing }: HtmlTag, rewrite: (url: 
 const SCRIPT_TOKEN = new RegExp(`<!--|-->|<(/?)script[${SPACE}/>]|<(?![/A-Za-z])`, "gi");
 
 /** Finds a script's end tag, skipping nested script tags inside HTML comments. Source: Tokenizer.readScript. */
-function scriptEnd(text: string, start: number): number {
+function findScriptEnd(text: string, start: number): number {
   // "comment" is after `<!--`, and "nested" is after a `<script>` inside such a comment.
   let state: "plain" | "comment" | "nested" = "plain";
   SCRIPT_TOKEN.lastIndex = start;
@@ -198,8 +198,8 @@ function scriptEnd(text: string, start: number): number {
 /**
  * Returns the offset of the end tag of a raw text element, such as `<style>`, or the text's length if there is none.
  */
-function rawEnd(text: string, name: string, start: number): number {
-  if (name === "script") return scriptEnd(text, start);
+function findRawTextEnd(text: string, name: string, start: number): number {
+  if (name === "script") return findScriptEnd(text, start);
   const end = new RegExp(`</${name}[${SPACE}/>]`, "gi");
   return matchAt(end, text, start)?.index ?? text.length;
 }
@@ -208,7 +208,7 @@ const MARKUP = /<[A-Za-z/!?]/g;
 const COMMENT_END = /--!?>/g;
 
 /** Finds the end of text that begins with `<!`, `<?` or `</` and is not a tag. */
-function commentEnd(text: string, start: number): number {
+function findCommentEnd(text: string, start: number): number {
   if (text.startsWith("<!--", start)) {
     const emptyComment = /^<!---?>/.exec(text.slice(start, start + 6));
     if (emptyComment) return start + emptyComment[0].length;
@@ -229,7 +229,7 @@ export function rewritePage(text: string, rewrite: (url: string) => string): str
     const isStartTag = /[A-Za-z]/.test(text[start + 1] ?? "");
     result.push(text.slice(position, start));
     if (!isStartTag && !isEndTag) {
-      position = commentEnd(text, start);
+      position = findCommentEnd(text, start);
       result.push(text.slice(start, position));
       continue;
     }
@@ -240,7 +240,7 @@ export function rewritePage(text: string, rewrite: (url: string) => string): str
     if (isEndTag) continue;
     let end = position;
     if (tag.name === "plaintext") end = text.length;
-    else if (RAW_TEXT_ELEMENTS.has(tag.name)) end = rawEnd(text, tag.name, position);
+    else if (RAW_TEXT_ELEMENTS.has(tag.name)) end = findRawTextEnd(text, tag.name, position);
     result.push(text.slice(position, end));
     position = end;
   }

@@ -49,8 +49,8 @@ export function rewriteUrl(
   if (url.scheme && !url.host && !url.path) return text;
   if (isOtherHost || !url.path.startsWith("/")) return formatUrl(url, text);
   // Only a URL that names the API server's host stays absolute.
-  const kept = url.host !== "" && url.host === requestHost ? url : { ...url, scheme: "", host: "" };
-  if (url.path.startsWith(prefix)) return formatUrl(kept, text);
+  const baseUrl = url.host !== "" && url.host === requestHost ? url : { ...url, scheme: "", host: "" };
+  if (url.path.startsWith(prefix)) return formatUrl(baseUrl, text);
   const joined = path.posix.join(prefix, url.path);
-  return formatUrl({ ...kept, path: joined, rawPath: escapePath(joined) }, text);
+  return formatUrl({ ...baseUrl, path: joined, rawPath: escapePath(joined) }, text);
 }

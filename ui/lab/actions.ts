@@ -25,30 +25,30 @@ interface LabActions extends Pick<Actions, "check" | "hint" | "solution" | "next
 
 export function createLabActions(
   server: PageApi,
-  get: () => LabView,
-  set: (change: Pick<LabView, "lab">) => void,
+  getState: () => LabView,
+  setState: (change: Pick<LabView, "lab">) => void,
   signal: AbortSignal,
 ): LabActions {
   /** A request counter, which prevents a stale response from overwriting a newer one. */
   let latestRequest = 0;
   const requestLab = <T>(path: string, body?: object, query: Record<string, string> = {}): Promise<T> =>
-    server.request<T>(`${path}?${new URLSearchParams({ ...query, language: get().language })}`, body);
+    server.request<T>(`${path}?${new URLSearchParams({ ...query, language: getState().language })}`, body);
   const updateLab = (part: Partial<LabState>): void => {
-    const { lab } = get();
-    if (lab) set({ lab: { ...lab, ...part } });
+    const { lab } = getState();
+    if (lab) setState({ lab: { ...lab, ...part } });
   };
   /** Shows a step. A finished exam's result stays visible while the learner reviews its tasks. */
   const showStep = (course: LabCourse): void => {
-    const result = course.exam?.finished ? get().lab?.result : undefined;
-    set({ lab: { course, isBusy: false, ...(result ? { result } : {}) } });
+    const result = course.exam?.finished ? getState().lab?.result : undefined;
+    setState({ lab: { course, isBusy: false, ...(result ? { result } : {}) } });
   };
 
   /** Fetches the lab and updates the panel, unless a newer request has started in the meantime. */
-  async function load(): Promise<LabCourse> {
+  async function reloadLab(): Promise<LabCourse> {
     const requestNumber = ++latestRequest;
     const course = await requestLab<LabCourse>("/lab");
     if (requestNumber !== latestRequest) return course;
-    const { lab } = get();
+    const { lab } = getState();
     // A new `begun` time means that a step was started or reset.
     if (!lab || lab.course.begun !== course.begun) showStep(course);
     else if (JSON.stringify(course) !== JSON.stringify(lab.course)) updateLab({ course });
@@ -57,7 +57,7 @@ export function createLabActions(
   /** Ends an exam, or shows the result of a finished one again. */
   async function showResult(): Promise<void> {
     const result = await requestLab<ExamSummary>("/lab/finish", {});
-    await load();
+    await reloadLab();
     updateLab({ result });
   }
   /**
@@ -65,17 +65,17 @@ export function createLabActions(
    * new exam, which a request for the result would end.
    */
   async function refresh(isResultStale = false): Promise<void> {
-    const { exam } = await load();
-    if (exam?.finished && (isResultStale || !get().lab?.result)) await showResult();
+    const { exam } = await reloadLab();
+    if (exam?.finished && (isResultStale || !getState().lab?.result)) await showResult();
   }
   /** Wraps an action so that it is ignored while another one runs, and so that its error is shown in the panel. */
-  const exclusive = (work: () => Promise<void>) => (): void => {
-    if (get().lab?.isBusy) return;
+  const exclusiveAction = (work: () => Promise<void>) => (): void => {
+    if (getState().lab?.isBusy) return;
     latestRequest++;
     updateLab({ isBusy: true, problem: undefined });
     void work()
       .catch((error: Error) =>
-        updateLab({ problem: error instanceof PageRequestError ? error.message : get().texts.noResponse }),
+        updateLab({ problem: error instanceof PageRequestError ? error.message : getState().texts.noResponse }),
       )
       .finally(() => updateLab({ isBusy: false }));
   };
@@ -91,40 +91,41 @@ export function createLabActions(
       if (course.title === undefined) return;
       onFound(course);
       const timer = setInterval(() => {
-        if (!document.hidden && !get().lab?.isBusy) refresh().catch(() => {});
+        if (!document.hidden && !getState().lab?.isBusy) refresh().catch(() => {});
       }, POLL_MS);
       signal.addEventListener("abort", () => clearInterval(timer));
-      if (course.language === get().language) showStep(course);
-      else await load();
-      if (course.exam?.finished) exclusive(showResult)();
+      if (course.language === getState().language) showStep(course);
+      else await reloadLab();
+      if (course.exam?.finished) exclusiveAction(showResult)();
     },
     translate() {
-      if (!get().lab) return;
+      if (!getState().lab) return;
       updateLab({ problem: undefined });
       const isResultStale = true;
       refresh(isResultStale).catch(() => {});
     },
-    check: exclusive(async () => {
+    check: exclusiveAction(async () => {
       const checked = await requestLab<CheckResult>("/lab/check", {});
-      const { lab } = get();
+      const { lab } = getState();
       if (lab) updateLab({ course: { ...lab.course, checked }, checks: (lab.checks ?? 0) + 1 });
       // A pass changes the progress, and may finish the lab.
-      if (checked.missing.length === 0) await load();
+      if (checked.missing.length === 0) await reloadLab();
     }),
-    hint: exclusive(async () => {
+    hint: exclusiveAction(async () => {
       await requestLab("/lab/hint", {});
-      await load();
+      await reloadLab();
     }),
-    solution: exclusive(async () =>
+    solution: exclusiveAction(async () =>
       updateLab({ solution: (await requestLab<{ commands: string }>("/lab/solution")).commands }),
     ),
-    next: exclusive(() => moveToStep("/lab/next")),
-    goToTask: (number) => exclusive(() => moveToStep("/lab/step", { number: String(number) }))(),
+    next: exclusiveAction(() => moveToStep("/lab/next")),
+    goToTask: (number) => exclusiveAction(() => moveToStep("/lab/step", { number: String(number) }))(),
     reset() {
-      if (!get().lab?.isBusy && confirm(get().texts.sureToReset)) exclusive(() => moveToStep("/lab/reset"))();
+      if (!getState().lab?.isBusy && confirm(getState().texts.sureToReset))
+        exclusiveAction(() => moveToStep("/lab/reset"))();
     },
     finish() {
-      if (confirm(get().texts.sureToFinish)) exclusive(showResult)();
+      if (confirm(getState().texts.sureToFinish)) exclusiveAction(showResult)();
     },
   };
 }

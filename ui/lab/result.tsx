@@ -3,14 +3,18 @@ import { renderInline } from "./markdown.js";
 import type { ExamSummary } from "./state.js";
 
 interface ResultProps {
-  readonly of: ExamSummary;
+  readonly summary: ExamSummary;
   /** The command that restarts the exam. Undefined in a class, where only the teacher starts labs. */
   readonly restartCommand: string | undefined;
   readonly texts: Texts;
 }
 
 /** Renders the result of an exam that has ended: the points of each task, and what was missing. */
-export const Result = ({ of: { steps, points, all: maxPoints, passed, pass }, restartCommand, texts }: ResultProps) => (
+export const Result = ({
+  summary: { steps, points, all: maxPoints, passed, pass },
+  restartCommand,
+  texts,
+}: ResultProps) => (
   <div class={passed ? "result passed" : "result"}>
     <p>
       <strong>

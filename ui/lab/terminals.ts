@@ -18,8 +18,8 @@ type TerminalActions = Pick<Actions, "openTerminal" | "addTerminal" | "showTermi
 
 export function terminalTabs(
   server: PageApi,
-  get: () => Pick<PageState, "terminals" | "texts">,
-  set: (change: Pick<PageState, "terminals">) => void,
+  getState: () => Pick<PageState, "terminals" | "texts">,
+  setState: (change: Pick<PageState, "terminals">) => void,
 ): TerminalActions {
   const screens = new Map<number, Promise<TerminalScreen>>();
   /** The commands to paste into each new terminal once it has opened, by terminal ID. */
@@ -33,14 +33,14 @@ export function terminalTabs(
 
   function addTerminal(commands = ""): void {
     // A terminal opened for commands replaces the previous such terminal, unless the user has typed in that one.
-    const ids = get().terminals.ids.filter((id) => !commands || id !== untouchedId);
+    const ids = getState().terminals.ids.filter((id) => !commands || id !== untouchedId);
     const id = ++lastId;
     if (commands) untouchedId = id;
     pendingCommands.set(id, commands.trim());
-    set({ terminals: { ids: [...ids, id], shown: id } });
+    setState({ terminals: { ids: [...ids, id], shown: id } });
   }
-  function showTerminal(id: number, ids = get().terminals.ids): void {
-    set({ terminals: { ids, shown: id } });
+  function showTerminal(id: number, ids = getState().terminals.ids): void {
+    setState({ terminals: { ids, shown: id } });
     // Wait until the terminal has rendered.
     requestAnimationFrame(() => void screens.get(id)?.then((screen) => screen.focus()));
   }
@@ -48,16 +48,16 @@ export function terminalTabs(
     addTerminal,
     showTerminal,
     closeTerminal(id) {
-      const { ids, shown } = get().terminals;
-      const rest = ids.filter((other) => other !== id);
-      const last = rest.at(-1);
-      if (last !== undefined) showTerminal(id === shown ? last : shown, rest);
+      const { ids, shown } = getState().terminals;
+      const remainingIds = ids.filter((other) => other !== id);
+      const last = remainingIds.at(-1);
+      if (last !== undefined) showTerminal(id === shown ? last : shown, remainingIds);
     },
     openTerminal(id, container) {
       const opened = import("../terminal/index.js").then(({ openScreen }) =>
         openScreen(container, {
           connect: () => server.socket("/terminal"),
-          texts: () => get().texts,
+          texts: () => getState().texts,
           onInput() {
             if (untouchedId === id) untouchedId = undefined;
           },
@@ -73,7 +73,7 @@ export function terminalTabs(
       };
     },
     async paste(commands) {
-      const { shown } = get().terminals;
+      const { shown } = getState().terminals;
       // If the visible terminal still has an earlier pasted command at its prompt, replace the terminal instead of
       // pasting into it.
       const screen = shown === untouchedId ? undefined : await screens.get(shown);

@@ -27,13 +27,13 @@ const Button = ({ label, onClick, isBusy, variant }: ButtonProps) => (
 );
 
 interface LabProps {
-  readonly of: LabState;
+  readonly state: LabState;
   readonly texts: Texts;
   readonly actions: Actions;
 }
 
 /** Renders the buttons of a step; an exam offers no help until it is over. */
-function Buttons({ of: { course, isBusy }, texts, actions }: LabProps) {
+function Buttons({ state: { course, isBusy }, texts, actions }: LabProps) {
   const { exam, step, steps, checked, hasNoMoreHints } = course;
   if (exam && !exam.finished)
     return (
@@ -64,7 +64,7 @@ function Buttons({ of: { course, isBusy }, texts, actions }: LabProps) {
 }
 
 /** Renders the tasks of an exam, which can be taken in any order. */
-const Tasks = ({ of: { course, isBusy }, texts, actions }: LabProps) => (
+const Tasks = ({ state: { course, isBusy }, texts, actions }: LabProps) => (
   <nav class="buttons" aria-label={texts.tasks}>
     {course.exam?.tasks.map((title, i) => (
       <button
@@ -83,10 +83,10 @@ const Tasks = ({ of: { course, isBusy }, texts, actions }: LabProps) => (
   </nav>
 );
 
-type OnCode = (code: string) => ComponentChild;
+type CodeButtonRenderer = (code: string) => ComponentChild;
 
-interface ChecksProps extends Omit<LabProps, "actions"> {
-  readonly onCode: OnCode;
+interface StepFeedbackProps extends Omit<LabProps, "actions"> {
+  readonly onCode: CodeButtonRenderer;
 }
 
 /** Scrolls its content into view when it appears, and whenever `version` changes. */
@@ -97,7 +97,7 @@ function ScrollIntoView({ version, children }: { readonly version?: unknown; rea
 }
 
 /** Renders the hints, the solution and the result of the check. Screen readers read only what is new. */
-function Checks({ of: { course, checks, solution, problem }, texts, onCode }: ChecksProps) {
+function StepFeedback({ state: { course, checks, solution, problem }, texts, onCode }: StepFeedbackProps) {
   const { checked, hints = [] } = course;
   return (
     <div role="status" aria-atomic={false} class="checks">
@@ -139,10 +139,10 @@ function Checks({ of: { course, checks, solution, problem }, texts, onCode }: Ch
 }
 
 /** Renders the lab panel. Only its text scrolls, so the heading and buttons stay visible. */
-export function Lab({ of, texts, actions }: LabProps) {
-  const { course, result } = of;
+export function Lab({ state, texts, actions }: LabProps) {
+  const { course, result } = state;
   const { title, intro, step, steps, now: currentStep, exam, terminal } = course;
-  const onCode: OnCode = (code) =>
+  const onCode: CodeButtonRenderer = (code) =>
     terminal && (
       <button type="button" class="use" onClick={() => actions.paste(code)}>
         {texts.copyToTerminal}
@@ -171,7 +171,7 @@ export function Lab({ of, texts, actions }: LabProps) {
           </div>
         )}
         {currentStep && <Markdown text={currentStep.text} onCode={onCode} />}
-        <Checks of={of} texts={texts} onCode={onCode} />
+        <StepFeedback state={state} texts={texts} onCode={onCode} />
         {isFinished && !exam && (
           <ScrollIntoView>
             <Recap course={course} texts={texts} />
@@ -179,14 +179,14 @@ export function Lab({ of, texts, actions }: LabProps) {
         )}
         {result && (
           <ScrollIntoView>
-            <Result of={result} restartCommand={course.again} texts={texts} />
+            <Result summary={result} restartCommand={course.again} texts={texts} />
           </ScrollIntoView>
         )}
       </div>
       {(currentStep || exam) && (
         <div class="lab-actions">
-          {exam && <Tasks of={of} texts={texts} actions={actions} />}
-          <Buttons of={of} texts={texts} actions={actions} />
+          {exam && <Tasks state={state} texts={texts} actions={actions} />}
+          <Buttons state={state} texts={texts} actions={actions} />
         </div>
       )}
     </section>

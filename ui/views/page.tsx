@@ -44,7 +44,7 @@ export function Page({ state, actions }: PageProps) {
         <div class="workspace">
           {lab && (
             <Pane name="lesson" label={texts.resize.lesson}>
-              <Lab of={lab} texts={texts} actions={actions} />
+              <Lab state={lab} texts={texts} actions={actions} />
             </Pane>
           )}
           <div class="stage">

@@ -5,7 +5,7 @@ import { useLayoutEffect, useRef } from "preact/hooks";
 /** Whether descendant buttons take part in a roving tabindex. */
 export const Roving = createContext(false);
 
-const ITEMS = "button[tabindex]";
+const ITEM_SELECTOR = "button[tabindex]";
 const DIRECTIONS: Readonly<Record<string, readonly [x: number, y: number]>> = {
   ArrowRight: [1, 0],
   ArrowLeft: [-1, 0],
@@ -26,13 +26,13 @@ function positionOf(element: Element): readonly [x: number, y: number] {
 }
 
 /** Returns the closest item in the direction of the unit vector `[dx, dy]`. */
-function nearest(from: Element, items: readonly HTMLElement[], [dx, dy]: readonly [number, number]) {
+function nearestInDirection(from: Element, items: readonly HTMLElement[], [dx, dy]: readonly [number, number]) {
   const [x, y] = positionOf(from);
   let best: { readonly to: HTMLElement; readonly distance: number } | undefined;
   for (const to of items) {
-    const [tx, ty] = positionOf(to);
-    const ahead = (tx - x) * dx + (ty - y) * dy;
-    const sideways = Math.abs((tx - x) * dy + (ty - y) * dx);
+    const [itemX, itemY] = positionOf(to);
+    const ahead = (itemX - x) * dx + (itemY - y) * dy;
+    const sideways = Math.abs((itemX - x) * dy + (itemY - y) * dx);
     const distance = ahead + OFF_AXIS_PENALTY * sideways;
     if (ahead > ALIGNMENT_PX && distance < (best?.distance ?? Number.POSITIVE_INFINITY)) best = { to, distance };
   }
@@ -40,7 +40,7 @@ function nearest(from: Element, items: readonly HTMLElement[], [dx, dy]: readonl
 }
 
 /** Returns the button that a key press moves the focus to, if any. */
-function targetOf(key: string, from: HTMLElement, items: readonly HTMLElement[]): HTMLElement | undefined {
+function findFocusTarget(key: string, from: HTMLElement, items: readonly HTMLElement[]): HTMLElement | undefined {
   if (key === "Home" || key === "End") return items.at(key === "Home" ? 0 : -1);
   const direction = DIRECTIONS[key];
   if (!direction) return undefined;
@@ -48,7 +48,9 @@ function targetOf(key: string, from: HTMLElement, items: readonly HTMLElement[])
   // `dx + dy` is 1 for Right and Down, and -1 for Left and Up.
   const adjacentItem = items[items.indexOf(from) + dx + dy];
   // In a map, Left and Right move to the nearest button in that direction. Elsewhere they follow the reading order.
-  return dx !== 0 && !from.closest(".sheet") ? adjacentItem : (nearest(from, items, direction) ?? adjacentItem);
+  return dx !== 0 && !from.closest(".sheet")
+    ? adjacentItem
+    : (nearestInDirection(from, items, direction) ?? adjacentItem);
 }
 
 /**
@@ -63,16 +65,18 @@ export function useRovingFocus(container: RefObject<HTMLElement | null>) {
     tabStop.current = item;
   };
   useLayoutEffect(() => {
-    if (!tabStop.current?.isConnected) setTabStop(container.current?.querySelector(ITEMS) ?? null);
+    if (!tabStop.current?.isConnected) setTabStop(container.current?.querySelector(ITEM_SELECTOR) ?? null);
   });
   return {
     onFocusIn({ target }: FocusEvent): void {
-      if ((target as Element).matches(ITEMS)) setTabStop(target as HTMLElement);
+      if ((target as Element).matches(ITEM_SELECTOR)) setTabStop(target as HTMLElement);
     },
     onKeyDown(event: KeyboardEvent): void {
       const from = event.target as HTMLElement;
-      if (!from.matches(ITEMS) || event.altKey || event.ctrlKey || event.metaKey) return;
-      const to = targetOf(event.key, from, [...(container.current?.querySelectorAll<HTMLElement>(ITEMS) ?? [])]);
+      if (!from.matches(ITEM_SELECTOR) || event.altKey || event.ctrlKey || event.metaKey) return;
+      const to = findFocusTarget(event.key, from, [
+        ...(container.current?.querySelectorAll<HTMLElement>(ITEM_SELECTOR) ?? []),
+      ]);
       if (!to) return;
       event.preventDefault();
       to.focus();

@@ -19,7 +19,7 @@ interface EndpointProps {
 
 /** Renders an endpoint of a service. An address without a pod has no link. */
 function Endpoint({ of: { key, name, ready, dnsName }, texts }: EndpointProps) {
-  const look = ready ? "answer" : "answer silent";
+  const className = ready ? "answer" : "answer silent";
   const text = (
     <>
       <span aria-hidden="true">{ready ? "● " : "◐ "}</span>
@@ -29,9 +29,9 @@ function Endpoint({ of: { key, name, ready, dnsName }, texts }: EndpointProps) {
     </>
   );
   return key === "" ? (
-    <span class={look}>{text}</span>
+    <span class={className}>{text}</span>
   ) : (
-    <ObjectButton objectKey={key} class={look}>
+    <ObjectButton objectKey={key} class={className}>
       {text}
     </ObjectButton>
   );

@@ -46,14 +46,14 @@ export function TimeLine({ state, actions }: TimeProps) {
     event.currentTarget.closest(".time")?.querySelector("input")?.focus();
     actions.goTo(undefined);
   };
-  const label = isPlaying ? texts.pause : texts.play;
+  const playButtonLabel = isPlaying ? texts.pause : texts.play;
   return (
     <>
       <button
         type="button"
         class="play"
-        aria-label={label}
-        title={label}
+        aria-label={playButtonLabel}
+        title={playButtonLabel}
         onClick={isPlaying ? actions.pause : actions.play}
       >
         <svg viewBox="0 0 10 10" aria-hidden="true">

@@ -19,17 +19,19 @@ interface ToolbarProps {
 
 /** Source: WAI-ARIA Authoring Practices, "Tabs with automatic activation". */
 function Tabs({ view, texts, onView }: Pick<ToolbarProps, "view" | "texts" | "onView">) {
-  const move = (event: KeyboardEvent): void => {
-    const at = VIEWS.indexOf(view);
-    const index = { ArrowLeft: at - 1, ArrowRight: (at + 1) % VIEWS.length, Home: 0, End: -1 }[event.key];
-    const next = index === undefined || event.altKey ? undefined : VIEWS.at(index);
+  const onKeyDown = (event: KeyboardEvent): void => {
+    const currentIndex = VIEWS.indexOf(view);
+    const nextIndex = { ArrowLeft: currentIndex - 1, ArrowRight: (currentIndex + 1) % VIEWS.length, Home: 0, End: -1 }[
+      event.key
+    ];
+    const next = nextIndex === undefined || event.altKey ? undefined : VIEWS.at(nextIndex);
     if (!next) return;
     event.preventDefault();
     onView(next);
     document.getElementById(`tab-${next}`)?.focus();
   };
   return (
-    <div role="tablist" aria-label={texts.views} onKeyDown={move}>
+    <div role="tablist" aria-label={texts.views} onKeyDown={onKeyDown}>
       {VIEWS.map((name) => (
         <button
           key={name}

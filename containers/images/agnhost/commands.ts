@@ -32,7 +32,7 @@ export const entrypointTester: AgnhostCommand = (process) =>
 const METHODS = ["GET", "POST", "PUT"];
 const NAMESPACES = ["kube-system", "default", "ns"];
 const LETTERS = "bcdfghjklmnpqrstvwxz2456789";
-const randomBelow = (number: number): number => Math.floor(Math.random() * number);
+const randomBelow = (limit: number): number => Math.floor(Math.random() * limit);
 
 export const logsGenerator: AgnhostCommand = async (process, args) => {
   const { flags } = readFlags(
@@ -74,7 +74,7 @@ export const logsGenerator: AgnhostCommand = async (process, args) => {
 const readTextFile = ({ files }: Process, path: string): string => Buffer.from(files.read(path)).toString();
 
 /** Creates a command that prints the values of one resolv.conf directive, separated by commas. */
-const resolverLine =
+const createResolvConfCommand =
   (key: string): AgnhostCommand =>
   async (process) => {
     const line = readTextFile(process, "/etc/resolv.conf")
@@ -84,8 +84,8 @@ const resolverLine =
     return writeAndReturn(process.stdout, `${line.split(" ").slice(1).join(",")}\n`);
   };
 
-export const dnsSuffix = resolverLine("search");
-export const dnsServerList = resolverLine("nameserver");
+export const dnsSuffix = createResolvConfCommand("search");
+export const dnsServerList = createResolvConfCommand("nameserver");
 
 export const etcHosts: AgnhostCommand = (process) =>
   writeAndReturn(process.stdout, `${readTextFile(process, "/etc/hosts")}\n`);

@@ -90,9 +90,9 @@ export const guestbook: AgnhostCommand = async (process, args) => {
     }
   };
   if (flags.replicaof !== "") {
-    const registered = process.run({ args: process.args, program: register }).exited;
+    const registrationExitCode = process.run({ args: process.args, program: register }).exited;
     // A replica that fails to register stops its server.
-    process.background(registered.then((code) => code !== 0 && process.machine.signal(process.pid, "TERM")));
+    process.background(registrationExitCode.then((code) => code !== 0 && process.machine.signal(process.pid, "TERM")));
   }
   return serve(process, [[Number(flags["http-port"]), handleRequest]]);
 };

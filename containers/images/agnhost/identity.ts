@@ -19,7 +19,7 @@ export const FATAL = 255;
 export async function loadTlsIdentity(
   process: Process,
   flags: Readonly<typeof TLS_FLAGS>,
-  from: string,
+  sourceLocation: string,
 ): Promise<TlsIdentity | undefined> {
   const read = (path: string): Uint8Array => {
     try {
@@ -44,7 +44,7 @@ export async function loadTlsIdentity(
       process,
       message.includes("key values mismatch") ? "tls: private key does not match public key" : message,
       "F",
-      from,
+      sourceLocation,
     );
     return undefined;
   }

@@ -40,10 +40,10 @@ const formatPathError = (call: string, path: string, error: SystemError): string
 
 /** Returns the file system type of the innermost mount that contains `path`, as mounttest prints it. */
 function fsType({ files }: Process, path: string): string {
-  const real = `${files.real(path)}/`;
+  const realPath = `${files.real(path)}/`;
   const enclosingMounts = files
     .mounts()
-    .filter((mount) => real.startsWith(mount.path === "/" ? "/" : `${mount.path}/`));
+    .filter((mount) => realPath.startsWith(mount.path === "/" ? "/" : `${mount.path}/`));
   const { type = "" } = enclosingMounts.reduce((best, mount) => (mount.path.length >= best.path.length ? mount : best));
   return MAGIC[type] ?? MAGIC.ext4;
 }
@@ -56,7 +56,7 @@ export async function mounttest(process: Process, args: readonly string[]): Prom
    * Prints the result of `inspect`. If it throws, prints the error and sets the exit code. Does nothing for an empty
    * path.
    */
-  const step = async (
+  const printInspection = async (
     path: string,
     inspect: () => string,
     formatError: (error: SystemError) => string,
@@ -74,19 +74,19 @@ export async function mounttest(process: Process, args: readonly string[]): Prom
   };
   const read = (path: string): string => Buffer.from(files.read(path)).toString();
   const printContent = (path: string): Promise<void> =>
-    step(
+    printInspection(
       path,
       () => `content of file ${quote(path)}: ${read(path)}`,
       (error) => `error reading file content for ${quote(path)}: ${formatPathError("open", path, error)}`,
     );
-  const statError =
+  const statErrorFormatter =
     (path: string) =>
     (error: SystemError): string =>
       `error from Stat(${quote(path)}): ${formatPathError("stat", path, error)}`;
   files.umask = 0;
 
   const { fs_type: typePath, file_mode: modePath, file_perm: permPath, file_owner: ownerPath } = flags;
-  await step(
+  await printInspection(
     typePath,
     () => `mount type of ${quote(typePath)}: ${fsType(process, typePath)}`,
     (error) => `error from statfs(${quote(typePath)}): ${error.message.toLowerCase()}`,
@@ -104,17 +104,17 @@ export async function mounttest(process: Process, args: readonly string[]): Prom
     }
     await printContent(path);
   }
-  await step(
+  await printInspection(
     modePath,
     () => `mode of file ${quote(modePath)}: ${formatGoMode(files.stat(modePath))}`,
-    statError(modePath),
+    statErrorFormatter(modePath),
   );
-  await step(
+  await printInspection(
     permPath,
     () => `perms of file ${quote(permPath)}: ${formatGoPerm(files.stat(permPath))}`,
-    statError(permPath),
+    statErrorFormatter(permPath),
   );
-  await step(
+  await printInspection(
     ownerPath,
     () => {
       const { uid, gid } = files.stat(ownerPath);

@@ -40,7 +40,7 @@ const formValue = ({ query, body, headers }: WebRequest, name: string): string =
 const readInt = (text: string): number | undefined => (/^[-+]?\d+$/.test(text) ? Number(text) : undefined);
 
 /** Formats the time as Go does: `2026-01-02 03:04:05.678 +0000 UTC m=+1.234`. */
-function nowText(process: Process, startedAt: number): string {
+function formatNow(process: Process, startedAt: number): string {
   const timestamp = new Date(process.now()).toISOString();
   // The milliseconds, such as `.678`, without trailing zeros.
   const fraction = timestamp.slice(19, 23).replace(/\.?0+$/, "");
@@ -51,7 +51,7 @@ function nowText(process: Process, startedAt: number): string {
 }
 
 /** Runs a shell command. Returns its combined output, and Go's error message if it fails. */
-async function shell(process: Process, command: string): Promise<{ output?: string; error?: string }> {
+async function runShellCommand(process: Process, command: string): Promise<{ output?: string; error?: string }> {
   const { reader, writer } = pipe();
   reader.retain();
   const read = (): Promise<Uint8Array | undefined> =>
@@ -68,7 +68,7 @@ async function shell(process: Process, command: string): Promise<{ output?: stri
 }
 
 /** Handles `/dial`: sends a request to another server `tries` times, and reports the responses and errors. */
-async function dial(process: Process, request: WebRequest): Promise<WebResponse> {
+async function handleDial(process: Process, request: WebRequest): Promise<WebResponse> {
   const [host, port, path, protocol, tries] = ["host", "port", "request", "protocol", "tries"].map(
     (name) => request.query.get(name) ?? "",
   );
@@ -130,8 +130,8 @@ export async function netexec(process: Process, args: readonly string[]): Promis
   /**
    * Stops the server. `code` is the exit code that a request asked for, or undefined if a signal stopped the server.
    */
-  let exit: (code: number | undefined) => void = () => {};
-  const exitRequested = new Promise<number | undefined>((resolve) => (exit = resolve));
+  let requestExit: (code: number | undefined) => void = () => {};
+  const exitRequested = new Promise<number | undefined>((resolve) => (requestExit = resolve));
 
   type Handler = (child: Process, request: WebRequest) => WebResponse | Promise<WebResponse>;
   const hostname: Handler = ({ machine }) => createTextResponse(machine.hostname);
@@ -151,7 +151,7 @@ export async function netexec(process: Process, args: readonly string[]): Promis
       if (isStopping) return createTextResponse("shutting down", 503);
       return isReady ? createTextResponse("ok") : createTextResponse("", 412);
     }),
-    "/dial": dial,
+    "/dial": handleDial,
     async "/echo"(child, request) {
       const msg = formValue(request, "msg");
       const code = formValue(request, "code");
@@ -192,12 +192,12 @@ export async function netexec(process: Process, args: readonly string[]): Promis
         `Will begin shutdown in ${formatDuration(waitMs)}, allowing ${formatDuration(timeoutMs)} for connections to close, then will exit with ${exitCode}`,
       );
       if (waitMs > 0) await child.sleep(waitMs);
-      exit(exitCode);
+      requestExit(exitCode);
       return createTextResponse("");
     },
     async "/shutdown"(child) {
       await log(child, "GET /shutdown");
-      exit(0);
+      requestExit(0);
       return createTextResponse("");
     },
     async "/redirect"(child, request) {
@@ -212,7 +212,7 @@ export async function netexec(process: Process, args: readonly string[]): Promis
     async "/shell"(child, request) {
       const command = formValue(request, "shellCommand") || formValue(request, "cmd");
       await log(child, `GET /shell?cmd=${command}`);
-      const result = await shell(child, command);
+      const result = await runShellCommand(child, command);
       await log(child, `Output: ${goPlain(result)}`);
       return createTextResponse(marshalJson(result));
     },
@@ -226,18 +226,18 @@ export async function netexec(process: Process, args: readonly string[]): Promis
       return createTextResponse(marshalJson({ output: path }), 201);
     },
   };
-  const route: Handler = async (child, request) => {
+  const dispatch: Handler = async (child, request) => {
     if (Object.hasOwn(routes, request.path)) return routes[request.path](child, request);
     await log(child, "GET /");
-    return createTextResponse(`NOW: ${nowText(child, startedAt)}`);
+    return createTextResponse(`NOW: ${formatNow(child, startedAt)}`);
   };
   // With `--http-override`, every request is handled as a GET of that one URL.
   const override = flags["http-override"];
   const handleRequest: WebHandler = (request, child) => {
-    if (override === "") return route(child, request);
+    if (override === "") return dispatch(child, request);
     const [path = "", query = ""] = override.split(/\?(.*)/s, 2);
     return path.startsWith("/")
-      ? route(child, { ...request, method: "GET", target: override, path, query: new URLSearchParams(query) })
+      ? dispatch(child, { ...request, method: "GET", target: override, path, query: new URLSearchParams(query) })
       : notFound();
   };
 
@@ -248,7 +248,7 @@ export async function netexec(process: Process, args: readonly string[]): Promis
   const waitForExit = async (): Promise<number> => {
     process.on("TERM", () => {
       isStopping = true;
-      exit(undefined);
+      requestExit(undefined);
     });
     const code = await process.until(exitRequested);
     const delay = flags["delay-shutdown"];

@@ -19,28 +19,29 @@ function valuesAt(value: MongoValue, [name, ...rest]: readonly string[]): readon
  */
 const comparisonOperator =
   (accepts: (order: number) => boolean) =>
-  (found: readonly MongoValue[], expected: MongoValue): boolean =>
-    found.some((item) => {
+  (fieldValues: readonly MongoValue[], expected: MongoValue): boolean =>
+    fieldValues.some((item) => {
       const order = compare(item, expected);
       return order !== undefined && accepts(order);
     });
 /** Whether any of a field's values equals `expected`. A missing field equals null. */
-const equal = (found: readonly MongoValue[], expected: MongoValue): boolean =>
-  (expected === null && found.length === 0) || found.some((item) => isSame(item, expected));
-const isIn = (found: readonly MongoValue[], expected: MongoValue): boolean =>
-  Array.isArray(expected) && expected.some((item: MongoValue) => equal(found, item));
+const anyEquals = (fieldValues: readonly MongoValue[], expected: MongoValue): boolean =>
+  (expected === null && fieldValues.length === 0) || fieldValues.some((item) => isSame(item, expected));
+const isIn = (fieldValues: readonly MongoValue[], expected: MongoValue): boolean =>
+  Array.isArray(expected) && expected.some((item: MongoValue) => anyEquals(fieldValues, item));
 
-const QUERY_OPERATORS: Readonly<Record<string, (found: readonly MongoValue[], expected: MongoValue) => boolean>> = {
-  $eq: equal,
-  $ne: (found, expected) => !equal(found, expected),
-  $gt: comparisonOperator((order) => order > 0),
-  $gte: comparisonOperator((order) => order >= 0),
-  $lt: comparisonOperator((order) => order < 0),
-  $lte: comparisonOperator((order) => order <= 0),
-  $in: isIn,
-  $nin: (found, expected) => !isIn(found, expected),
-  $exists: (found, expected) => (expected ? found.length > 0 : found.length === 0),
-};
+const QUERY_OPERATORS: Readonly<Record<string, (fieldValues: readonly MongoValue[], expected: MongoValue) => boolean>> =
+  {
+    $eq: anyEquals,
+    $ne: (fieldValues, expected) => !anyEquals(fieldValues, expected),
+    $gt: comparisonOperator((order) => order > 0),
+    $gte: comparisonOperator((order) => order >= 0),
+    $lt: comparisonOperator((order) => order < 0),
+    $lte: comparisonOperator((order) => order <= 0),
+    $in: isIn,
+    $nin: (fieldValues, expected) => !isIn(fieldValues, expected),
+    $exists: (fieldValues, expected) => (expected ? fieldValues.length > 0 : fieldValues.length === 0),
+  };
 
 /** Whether a document matches a filter. Throws MongoError for an unsupported operator. */
 export function matches(document: MongoDocument, filter: MongoDocument): boolean {
@@ -52,13 +53,13 @@ export function matches(document: MongoDocument, filter: MongoDocument): boolean
         : parts.some((part) => matches(document, part));
     }
     if (name.startsWith("$")) throw new MongoError("BadValue", notSimulatedMessage(`the operator ${name}`));
-    const found = valuesAt(document, name.split("."));
+    const fieldValues = valuesAt(document, name.split("."));
     if (!isDocument(expected) || specialType(expected) || !Object.keys(expected).some((key) => key.startsWith("$")))
-      return equal(found, expected);
+      return anyEquals(fieldValues, expected);
     return Object.entries(expected).every(([operator, value]) => {
       if (!Object.hasOwn(QUERY_OPERATORS, operator))
         throw new MongoError("BadValue", notSimulatedMessage(`the operator ${operator}`));
-      return QUERY_OPERATORS[operator](found, value);
+      return QUERY_OPERATORS[operator](fieldValues, value);
     });
   });
 }

@@ -5,14 +5,14 @@ import { MongoClient, reasonOf } from "./client.js";
 import { type MongoSetConfig, splitHost } from "./config.js";
 import { MongoError } from "./errors.js";
 
-interface QuorumAnswer {
+interface ProbeResult {
   readonly host: string;
   /** The ID of the server that responded. */
   readonly id?: string;
   readonly problem?: string;
 }
 
-async function probeMember(process: Process, host: string, set: string): Promise<QuorumAnswer> {
+async function probeMember(process: Process, host: string, set: string): Promise<ProbeResult> {
   try {
     const client = await MongoClient.connect(process, ...splitHost(host));
     try {
@@ -44,40 +44,40 @@ export async function checkQuorum(
   serverId: string,
   isInitial: boolean,
 ): Promise<string> {
-  let answers: readonly QuorumAnswer[] = [];
+  let probeResults: readonly ProbeResult[] = [];
   // The server's own process is blocked, and so counts as idle. Probe from a child process, so that the container
   // counts as busy until the check is done.
   const child = parent.run({
     args: ["mongod"],
     async program(process) {
-      answers = await Promise.all(config.members.map(({ host }) => probeMember(process, host, config._id)));
+      probeResults = await Promise.all(config.members.map(({ host }) => probeMember(process, host, config._id)));
       return 0;
     },
   });
   await child.exited;
   const command = isInitial ? "replSetInitiate" : "replSetReconfig";
-  const me = answers.find((answer) => answer.id === serverId);
-  if (!me) {
+  const ownResult = probeResults.find((answer) => answer.id === serverId);
+  if (!ownResult) {
     const configLabel = `{version: ${config.version}, term: ${config.term}} for replica set ${config._id}`;
     throw new MongoError(
       "InvalidReplicaSetConfig",
       `No host described in new configuration with ${configLabel} maps to this node`,
     );
   }
-  const failed = answers.filter(({ problem }) => problem);
+  const failed = probeResults.filter(({ problem }) => problem);
   const failureList = failed.map(({ host, problem }) => `${host} failed with ${problem}`).join(", ");
   if (isInitial && failed.length > 0)
     throw new MongoError(
       "NodeNotFound",
       `${command} quorum check failed because not all proposed set members responded affirmatively: ${failureList}`,
     );
-  if (2 * failed.length >= answers.length)
+  if (2 * failed.length >= probeResults.length)
     throw new MongoError(
       "NodeNotFound",
-      `${command} quorum check failed because not enough voting nodes responded; required ${Math.floor(answers.length / 2) + 1} but only the following ${answers.length - failed.length} voting nodes responded: ${answers
+      `${command} quorum check failed because not enough voting nodes responded; required ${Math.floor(probeResults.length / 2) + 1} but only the following ${probeResults.length - failed.length} voting nodes responded: ${probeResults
         .filter(({ problem }) => !problem)
         .map(({ host }) => host)
         .join(", ")}; the following nodes did not respond affirmatively: ${failureList}`,
     );
-  return me.host;
+  return ownResult.host;
 }

@@ -61,7 +61,7 @@ export class ReplicaSetView {
   get me(): MongoMember | undefined {
     return this.members.find(({ host }) => host === this.host);
   }
-  get timeout(): number {
+  get electionTimeoutMs(): number {
     return this.config?.settings.electionTimeoutMillis ?? 10_000;
   }
   get majority(): number {
@@ -114,7 +114,7 @@ export class ReplicaSetView {
   onDisconnect(host: string, now: number): void {
     const isPrimary = host === this.primary;
     this.connected.delete(host);
-    if (isPrimary) this.withoutPrimary = { since: now, wait: this.timeout };
+    if (isPrimary) this.withoutPrimary = { since: now, wait: this.electionTimeoutMs };
   }
 
   /**
@@ -141,7 +141,7 @@ export class ReplicaSetView {
   /** Steps down once this primary has been without a majority for the election timeout. */
   private checkMajority(now: number, hasMajority: boolean): void {
     this.isolatedSince = hasMajority ? undefined : (this.isolatedSince ?? now);
-    if (this.isolatedSince === undefined || now < this.isolatedSince + this.timeout) return;
+    if (this.isolatedSince === undefined || now < this.isolatedSince + this.electionTimeoutMs) return;
     this.setRole("SECONDARY");
   }
 
@@ -201,13 +201,15 @@ export class ReplicaSetView {
     this.withoutPrimary = undefined;
     // If this member has a higher priority than the primary, it calls an election to take over.
     const since = this.connected.get(primary.host)?.since ?? now;
-    return me.priority > primary.priority ? Math.max(since + this.timeout, this.frozenUntil) + staggerMs : undefined;
+    return me.priority > primary.priority
+      ? Math.max(since + this.electionTimeoutMs, this.frozenUntil) + staggerMs
+      : undefined;
   }
 
   /** The next time at which a timeout can change this member's role. */
   nextDeadline(now: number): number {
     const { me, isolatedSince } = this;
-    if (me && this.role === "PRIMARY" && isolatedSince !== undefined) return isolatedSince + this.timeout;
+    if (me && this.role === "PRIMARY" && isolatedSince !== undefined) return isolatedSince + this.electionTimeoutMs;
     const at = me && this.role === "SECONDARY" ? this.electionTime(me, now) : undefined;
     if (at === undefined) return Number.POSITIVE_INFINITY;
     if (now < at) return at;

@@ -74,8 +74,10 @@ export class MongoServer implements PeerHandler {
     this.view = new ReplicaSetView((text) => settings.log(text));
     this.links = new PeerLinks(process, this);
     this.decisionTimer = new NextDecision(process, () => this.onChange());
-    if (this.set === undefined || process.files.kind(this.file) !== "file") return;
-    const { config, host, term, vote } = JSON.parse(Buffer.from(process.files.read(this.file)).toString()) as StoredSet;
+    if (this.set === undefined || process.files.kind(this.replicaSetFile) !== "file") return;
+    const { config, host, term, vote } = JSON.parse(
+      Buffer.from(process.files.read(this.replicaSetFile)).toString(),
+    ) as StoredSet;
     this.view.installConfig(config, host);
     this.view.term = term;
     this.view.vote = vote;
@@ -93,7 +95,7 @@ export class MongoServer implements PeerHandler {
   get folder(): string {
     return this.settings.folder;
   }
-  private get file(): string {
+  private get replicaSetFile(): string {
     return `${this.settings.folder}/replset.json`;
   }
 
@@ -107,11 +109,11 @@ export class MongoServer implements PeerHandler {
   write(changes: readonly Omit<MongoChange, "id">[]): void {
     if (changes.length === 0) return;
     const from = this.store.length;
-    const all = changes.map((change) => ({ id: randomBytes(6).toString("hex"), ...change }));
-    this.store.add(all);
+    const entries = changes.map((change) => ({ id: randomBytes(6).toString("hex"), ...change }));
+    this.store.add(entries);
     this.writtenAt = this.process.now();
     for (const to of this.view.connected.keys())
-      this.links.send(to, { host: this.view.host, to, from, changes: all } satisfies MemberMessage);
+      this.links.send(to, { host: this.view.host, to, from, changes: entries } satisfies MemberMessage);
   }
 
   /** Handles a client's command. Returns false if the message is not a command. */
@@ -124,7 +126,7 @@ export class MongoServer implements PeerHandler {
       return { ok: 0, errmsg: error.message, code: error.code, codeName: error.codeName };
     };
     try {
-      const reply = this.run(db, command);
+      const reply = this.runCommand(db, command);
       if (reply instanceof Promise) this.process.background(reply.catch(toErrorReply).then(send));
       else send(reply);
     } catch (error) {
@@ -133,7 +135,7 @@ export class MongoServer implements PeerHandler {
     return true;
   }
 
-  private run(db: string, command: MongoDocument): MongoDocument | Promise<MongoDocument> {
+  private runCommand(db: string, command: MongoDocument): MongoDocument | Promise<MongoDocument> {
     // A command's first key is its name.
     const [[name, target] = [""]] = Object.entries(command);
     const call: MongoCall = { server: this, db, target, command };
@@ -218,7 +220,7 @@ export class MongoServer implements PeerHandler {
     const { config, host, term, vote } = this.view;
     const text = JSON.stringify({ config, host, term, vote });
     if (text === this.lastSaved) return;
-    replaceFile(this.process, this.file, text);
+    replaceFile(this.process, this.replicaSetFile, text);
     this.lastSaved = text;
   }
 

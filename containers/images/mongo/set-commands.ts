@@ -12,7 +12,7 @@ const STATES = { PRIMARY: 1, SECONDARY: 2, ARBITER: 7, DOWN: 8, REMOVED: 10 } as
 const timestamp = (ms: number): MongoDocument => ({ $timestamp: { t: Math.floor(ms / 1000), i: 1 } });
 
 /** Creates the handler of `hello` or `isMaster`, which differ only in the name of one field. */
-function hello(primaryField: "isWritablePrimary" | "ismaster"): MongoHandler {
+function createHelloHandler(primaryField: "isWritablePrimary" | "ismaster"): MongoHandler {
   return ({ server }) => {
     const { view, set, process } = server;
     const { config, role, host } = view;
@@ -56,7 +56,7 @@ function requireConfig({ view, set }: MongoServer): MongoSetConfig {
   return view.config;
 }
 
-function status({ server }: MongoCall): MongoDocument {
+function replicaSetStatus({ server }: MongoCall): MongoDocument {
   const { view, process, store, startedAt } = server;
   const config = requireConfig(server);
   const now = process.now();
@@ -150,11 +150,11 @@ function stepDown({ server, target }: MongoCall): MongoDocument {
 
 export const SET_COMMANDS: Readonly<Record<string, MongoHandler>> = {
   buildInfo: ({ server }) => ({ version: server.version, gitVersion: "0".repeat(40), bits: 64, ok: 1 }),
-  hello: hello("isWritablePrimary"),
-  isMaster: hello("ismaster"),
+  hello: createHelloHandler("isWritablePrimary"),
+  isMaster: createHelloHandler("ismaster"),
   ping: () => ({ ok: 1 }),
   replSetGetConfig: ({ server }) => ({ config: requireConfig(server), ok: 1 }),
-  replSetGetStatus: status,
+  replSetGetStatus: replicaSetStatus,
   replSetInitiate: initiate,
   replSetReconfig: reconfigure,
   replSetStepDown: stepDown,

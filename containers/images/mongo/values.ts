@@ -28,7 +28,7 @@ export const objectId = (now: number): MongoDocument => ({
 });
 
 /** Unwraps an Extended JSON value to its string or number, for comparison. */
-const keyOf = (value: MongoValue): MongoValue =>
+const unwrapSpecialType = (value: MongoValue): MongoValue =>
   specialType(value) ? Object.values(value as MongoDocument)[0] : value;
 
 export const isSame = (a: MongoValue, b: MongoValue): boolean =>
@@ -36,8 +36,8 @@ export const isSame = (a: MongoValue, b: MongoValue): boolean =>
 
 /** Compares two values, returning a negative number if `a` comes first. Returns undefined if their types differ. */
 export function compare(a: MongoValue, b: MongoValue): number | undefined {
-  const left = keyOf(a);
-  const right = keyOf(b);
+  const left = unwrapSpecialType(a);
+  const right = unwrapSpecialType(b);
   if (typeof left === "number" && typeof right === "number") return left - right;
   if (typeof left !== "string" || typeof right !== "string" || specialType(a) !== specialType(b)) return undefined;
   return left < right ? -1 : Number(left > right);

@@ -23,7 +23,7 @@ const isReport = ([name = "", subcommand = ""]: readonly string[]): boolean =>
 class RedisConsole {
   private isInteractive = false;
   /** The highest exit code of the lines so far. */
-  code = 0;
+  exitCode = 0;
 
   constructor(
     private readonly process: Process,
@@ -32,7 +32,7 @@ class RedisConsole {
     private readonly isRaw: boolean,
   ) {}
 
-  private async show(args: readonly string[], reply: RedisReply): Promise<void> {
+  private async printReply(args: readonly string[], reply: RedisReply): Promise<void> {
     let text: string;
     if (isReport(args) && typeof reply === "string") text = reply;
     else if (this.isRaw) text = `${formatRawReply(reply)}\n`;
@@ -58,19 +58,19 @@ class RedisConsole {
   /** Runs a command as often as `-r` says, and returns the exit code. Throws RedisConnectionError. */
   async run(args: readonly string[]): Promise<number> {
     const { client, options, process } = this;
-    let code = 0;
+    let exitCode = 0;
     for (let i = 0; i < options.repeat; i++) {
       if (i > 0 && options.interval > 0) await process.sleep(options.interval * 1000);
       await client.ensureConnected();
       const reply = await this.sendCommand(args);
-      await this.show(args, reply);
-      if ((reply instanceof RedisError && options.isStrict) || isUnsimulated(reply)) code = 1;
+      await this.printReply(args, reply);
+      if ((reply instanceof RedisError && options.isStrict) || isUnsimulated(reply)) exitCode = 1;
       // After SUBSCRIBE or PSUBSCRIBE, print published messages until the connection ends.
       if (/^p?subscribe$/i.test(args[0])) {
-        for (;;) await this.show(args, await client.next());
+        for (;;) await this.printReply(args, await client.next());
       }
     }
-    return code;
+    return exitCode;
   }
 
   /** Runs an input line. Returns false if it ends the session. */
@@ -81,7 +81,7 @@ class RedisConsole {
     else if (/^clear$/i.test(args[0] ?? "")) await this.process.stdout.write("\x1b[H\x1b[2J");
     else if (args.length > 0)
       try {
-        this.code = Math.max(this.code, await this.run(args));
+        this.exitCode = Math.max(this.exitCode, await this.run(args));
       } catch (error) {
         if (!(error instanceof RedisConnectionError)) throw error;
         await this.process.stderr.write(error.message);
@@ -156,7 +156,7 @@ export const redisCli =
       await client.ensureConnected();
       for await (const { line } of readTextLines(process, openInput(process, "-")))
         if (!(await redisConsole.runLine(line))) break;
-      return redisConsole.code;
+      return redisConsole.exitCode;
     } catch (error) {
       if (!(error instanceof RedisConnectionError)) throw error;
       return writeAndReturn(process.stderr, error.message, 1);

@@ -72,9 +72,9 @@ const FLAGS: Readonly<Record<string, Partial<RedisOptions>>> = {
 const CLUSTER = "--cluster";
 const clusterNames = (names: string): ReadonlySet<string> =>
   new Set(names.split(" ").map((name) => `${CLUSTER}-${name}`));
-const CLUSTER_VALUES = clusterNames("replicas master-id from to slots timeout pipeline threshold");
+const CLUSTER_OPTIONS_WITH_VALUE = clusterNames("replicas master-id from to slots timeout pipeline threshold");
 const CLUSTER_FLAGS = clusterNames("yes simulate replace slave use-empty-masters only-masters only-replicas");
-const QUIET = "--no-auth-warning";
+const NO_AUTH_WARNING = "--no-auth-warning";
 
 /** Parses redis-cli's arguments. Throws with redis-cli's message for an unknown option. */
 export function readOptions(args: readonly string[], env: ReadonlyMap<string, string>): RedisOptions {
@@ -108,14 +108,18 @@ export function readOptions(args: readonly string[], env: ReadonlyMap<string, st
       if (!subcommandHasOperands) options = { ...options, cluster: [...(options.cluster ?? []), ...operands] };
       i = operandsEnd - 1;
     } else if (CLUSTER_FLAGS.has(arg)) clusterOptions.set(arg.slice(CLUSTER.length + 1), "");
-    else if (CLUSTER_VALUES.has(arg) && i + 1 < args.length)
+    else if (CLUSTER_OPTIONS_WITH_VALUE.has(arg) && i + 1 < args.length)
       clusterOptions.set(arg.slice(CLUSTER.length + 1), args[++i]);
-    else if (arg !== QUIET)
+    else if (arg !== NO_AUTH_WARNING)
       throw new Error(
         Object.hasOwn(OPTIONS_WITH_VALUE, arg)
           ? `Unrecognized option or bad number of args for: '${arg}'`
           : unsimulatedOrUnknown(`option ${arg}`),
       );
   }
-  return { ...options, command: args.slice(i), ...(args.slice(1, i).includes(QUIET) ? { isSilent: true } : {}) };
+  return {
+    ...options,
+    command: args.slice(i),
+    ...(args.slice(1, i).includes(NO_AUTH_WARNING) ? { isSilent: true } : {}),
+  };
 }

@@ -73,20 +73,20 @@ export class RedisDisk {
     for (const db of databases) db.clear();
     let loaded = 0;
     let expired = 0;
-    const found = parseRdb(snapshot, ({ db, key, data, until }) => {
+    const parsed = parseRdb(snapshot, ({ db, key, data, until }) => {
       if (until !== undefined && until <= process.now()) expired++;
       else {
         databases[db]?.put(key, data, until);
         loaded++;
       }
     });
-    const { auxFields } = found;
+    const { auxFields } = parsed;
     log("*", `Loading RDB produced by version ${auxFields.get("redis-ver")}`);
     log("*", `RDB age ${Math.max(0, Math.floor(process.now() / 1000) - Number(auxFields.get("ctime")))} seconds`);
     log("*", `RDB memory usage when created ${(Number(auxFields.get("used-mem")) / 1024 ** 2).toFixed(2)} Mb`);
     if (auxFields.get("aof-base") === "1") log("*", "RDB is base AOF");
     log("*", `Done loading RDB, keys loaded: ${loaded}, keys expired: ${expired}.`);
-    return found;
+    return parsed;
   }
 
   /** Loads persisted data at startup. Returns false if it is unreadable. */
@@ -119,15 +119,15 @@ export class RedisDisk {
 
   private loadAof(): void {
     const { log, loader } = this.server;
-    const found = this.aof.read();
-    if (found === undefined) {
+    const contents = this.aof.read();
+    if (contents === undefined) {
       this.startAof(" on server start");
       return;
     }
     // The AOF may start with an RDB snapshot, which the commands follow.
-    const commandsOffset = found.startsWith("REDIS") ? this.loadSnapshot(found).end : 0;
+    const commandsOffset = contents.startsWith("REDIS") ? this.loadSnapshot(contents).end : 0;
     const reader = new RedisReader();
-    for (const words of reader.push(Buffer.from(found.slice(commandsOffset), "latin1")))
+    for (const words of reader.push(Buffer.from(contents.slice(commandsOffset), "latin1")))
       if (Array.isArray(words)) this.server.discard(this.server.run(loader, words.map(String)));
     this.aof.open(reader.incompleteLength);
     if (reader.incompleteLength > 0) log("#", "AOF loaded anyway because aof-load-truncated is enabled");
@@ -264,7 +264,7 @@ export class RedisDisk {
     const { log, changes } = this.server;
     const text = this.snapshot();
     this.isSaving = true;
-    const pid = this.background(
+    const pid = this.runInChildProcess(
       "redis-rdb-bgsave",
       (child) => {
         this.lastSaveSucceeded = this.writeSnapshot(child, text);
@@ -283,7 +283,7 @@ export class RedisDisk {
   }
 
   /** Runs `work` in a child process, as a fork would. Returns its pid. */
-  background(name: string, work: (child: Process) => void, done: () => void): number {
+  runInChildProcess(name: string, work: (child: Process) => void, done: () => void): number {
     const { process, config } = this.server;
     const child = process.run({
       args: [name, `*:${config.get("port")}`],

@@ -62,9 +62,9 @@ export function splitCommandLine(line: string): string[] | undefined {
   const wordPattern = /(?:"((?:[^"\\]|\\.)*)"|'((?:[^'\\]|\\.)*)'|([^\s"']\S*))(?:\s+|$)/sy;
   const words: string[] = [];
   while (wordPattern.lastIndex < text.length) {
-    const found = wordPattern.exec(text);
-    if (!found) return undefined;
-    const [, doubleQuoted, singleQuoted, plain = ""] = found;
+    const match = wordPattern.exec(text);
+    if (!match) return undefined;
+    const [, doubleQuoted, singleQuoted, plain = ""] = match;
     words.push(doubleQuoted === undefined ? (singleQuoted?.replaceAll("\\'", "'") ?? plain) : unescaped(doubleQuoted));
   }
   return words;
@@ -107,7 +107,7 @@ export class RedisReader {
     this.bufferedLength += bytes.length;
     if (this.bufferedLength < this.neededLength) return [];
     const text = this.chunks.join("");
-    const found: RedisReply[] = [];
+    const completedValues: RedisReply[] = [];
     let offset = 0;
     this.neededLength = 0;
     for (let item = this.parseItem(text, offset); item; item = this.parseItem(text, offset)) {
@@ -115,19 +115,19 @@ export class RedisReader {
       if (this.parsedLength > MAX_MESSAGE_LENGTH)
         throw new RedisError("ERR Protocol error: too big mbulk count string");
       offset = item.end;
-      const completed = this.put(item);
+      const completed = this.addItem(item);
       if (completed === undefined) continue;
-      found.push(completed);
+      completedValues.push(completed);
       this.parsedLength = 0;
     }
     this.chunks = [text.slice(offset)];
     this.bufferedLength = text.length - offset;
     this.neededLength = Math.max(0, this.neededLength - offset);
-    return found;
+    return completedValues;
   }
 
   /** Adds an item to the innermost open array. Returns the top-level value once it is complete. */
-  private put({ value, count }: ReplyItem): RedisReply | undefined {
+  private addItem({ value, count }: ReplyItem): RedisReply | undefined {
     if (count) {
       this.openArrays.push({ values: [], remaining: count });
       return undefined;

@@ -91,40 +91,40 @@ class RdbReader {
 
   constructor(private readonly contents: string) {}
 
-  take(count: number): string {
+  readRaw(count: number): string {
     if (this.offset + count > this.contents.length)
       throw new RdbError("Short read or OOM loading DB. Unrecoverable error, aborting now.");
     this.offset += count;
     return this.contents.slice(this.offset - count, this.offset);
   }
 
-  byte = (): number => this.take(1).charCodeAt(0);
-  private bytes = (count: number): Buffer => Buffer.from(this.take(count), "latin1");
-  timestamp = (): number => Number(this.bytes(8).readBigInt64LE());
-  double = (): number => this.bytes(8).readDoubleLE();
+  readByte = (): number => this.readRaw(1).charCodeAt(0);
+  private readBytes = (count: number): Buffer => Buffer.from(this.readRaw(count), "latin1");
+  readTimestamp = (): number => Number(this.readBytes(8).readBigInt64LE());
+  readDouble = (): number => this.readBytes(8).readDoubleLE();
 
-  length(): number {
-    const first = this.byte();
+  readLength(): number {
+    const first = this.readByte();
     if (first < 0x40) return first;
-    if (first < 0x80) return ((first & 0x3f) << 8) | this.byte();
-    if (first === 0x80) return this.bytes(4).readUInt32BE();
+    if (first < 0x80) return ((first & 0x3f) << 8) | this.readByte();
+    if (first === 0x80) return this.readBytes(4).readUInt32BE();
     throw new RdbError(`Unknown RDB string encoding type ${first & 0x3f}`);
   }
 
-  text = (): string => this.take(this.length());
+  readString = (): string => this.readRaw(this.readLength());
 
   private forEachItem(put: () => void): void {
-    for (let left = this.length(); left > 0; left--) put();
+    for (let left = this.readLength(); left > 0; left--) put();
   }
 
   data(type: number): RedisData {
-    if (type === TYPES.string) return this.text();
+    if (type === TYPES.string) return this.readString();
     const list: string[] = [];
     const hash = new Hash();
     const scores = new Scores();
-    if (type === TYPES.list || type === TYPES.set) this.forEachItem(() => list.push(this.text()));
-    else if (type === TYPES.hash) this.forEachItem(() => hash.set(this.text(), this.text()));
-    else if (type === TYPES.scores) this.forEachItem(() => scores.set(this.text(), this.double()));
+    if (type === TYPES.list || type === TYPES.set) this.forEachItem(() => list.push(this.readString()));
+    else if (type === TYPES.hash) this.forEachItem(() => hash.set(this.readString(), this.readString()));
+    else if (type === TYPES.scores) this.forEachItem(() => scores.set(this.readString(), this.readDouble()));
     else throw new RdbError(`Unknown RDB encoding type ${type}`);
     if (type === TYPES.list) return list;
     if (type === TYPES.set) return new Set(list);
@@ -145,21 +145,21 @@ export function parseRdb(
   const auxFields = new Map<string, string>();
   let db = 0;
   let until: number | undefined;
-  for (let type = reader.byte(); type !== END; type = reader.byte()) {
-    if (type === AUX) auxFields.set(reader.text(), reader.text());
-    else if (type === SELECT) db = reader.length();
+  for (let type = reader.readByte(); type !== END; type = reader.readByte()) {
+    if (type === AUX) auxFields.set(reader.readString(), reader.readString());
+    else if (type === SELECT) db = reader.readLength();
     else if (type === RESIZE) {
       // Skip the counts of keys and of expiring keys.
-      reader.length();
-      reader.length();
-    } else if (type === EXPIRES) until = reader.timestamp();
+      reader.readLength();
+      reader.readLength();
+    } else if (type === EXPIRES) until = reader.readTimestamp();
     else {
-      const key = reader.text();
+      const key = reader.readString();
       put({ db, key, data: reader.data(type), ...(until === undefined ? {} : { until }) });
       until = undefined;
     }
   }
   // Skip the checksum.
-  reader.take(8);
+  reader.readRaw(8);
   return { auxFields, end: reader.offset };
 }

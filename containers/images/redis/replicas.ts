@@ -73,7 +73,7 @@ export class RedisReplicas {
     replica.acknowledged = stream.offset;
     replica.session.send(`+FULLRESYNC ${stream.id} ${stream.offset}\r\n${encode(disk.snapshot())}`);
     log("*", "Starting BGSAVE for SYNC with target: replicas sockets");
-    const pid = disk.background(
+    const pid = disk.runInChildProcess(
       "redis-rdb-to-slaves",
       () => {},
       () => {

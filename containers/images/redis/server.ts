@@ -162,18 +162,23 @@ export class RedisServer {
       this.config.get("requirepass") !== ""
     )
       throw new RedisError("NOAUTH Authentication required.");
-    if (this.cluster && !session.isMaster) this.route(this.cluster, command, session, args);
+    if (this.cluster && !session.isMaster) this.assertKeysAreLocal(this.cluster, command, session, args);
     if (!session.isMaster && (command.kind === "writes" || command.name === "PING")) this.disk.assertWritable();
     if (session.queue && !UNQUEUED_COMMANDS.has(command.name)) {
       session.queue.push(argv);
       return new StatusReply("QUEUED");
     }
     const call: RedisCall = { db: this.databases[session.db], server: this, session };
-    return command.kind === "writes" ? this.write(command, call, argv) : command.run(call, ...args);
+    return command.kind === "writes" ? this.runWriteCommand(command, call, argv) : command.run(call, ...args);
   }
 
   /** Throws a redirection error if another cluster node owns the command's keys. */
-  private route({ view }: ClusterBus, command: RedisCommand, session: RedisSession, args: readonly string[]): void {
+  private assertKeysAreLocal(
+    { view }: ClusterBus,
+    command: RedisCommand,
+    session: RedisSession,
+    args: readonly string[],
+  ): void {
     const { isAsking, isReading } = session;
     session.isAsking = false;
     const has = (key: string): boolean => this.databases[0].find(key) !== undefined;
@@ -182,13 +187,13 @@ export class RedisServer {
       isWrite: command.kind === "writes",
       isAsking,
       isReading,
-      has,
+      hasKey: has,
     });
     if (error !== undefined) throw new RedisError(error);
   }
 
   /** Runs a write command. If it changes data, propagates it and retries the blocked clients. */
-  private write({ name, run }: RedisCommand, call: RedisCall, argv: readonly string[]): RedisResult {
+  private runWriteCommand({ name, run }: RedisCommand, call: RedisCall, argv: readonly string[]): RedisResult {
     const { session } = call;
     if (this.link.master && !session.isMaster && this.config.get("replica-read-only") !== "no")
       throw new RedisError("READONLY You can't write against a read only replica.");

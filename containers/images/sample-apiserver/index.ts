@@ -27,9 +27,9 @@ const VERSIONS: Readonly<Record<string, readonly SampleApiResource[]>> = {
 };
 const VERBS = ["create", "delete", "deletecollection", "get", "list", "patch", "update"];
 
-const json = (value: object, status = 200): WebResponse =>
+const jsonResponse = (value: object, status = 200): WebResponse =>
   createTextResponse(`${goJson(value)}\n`, status, { "Content-Type": "application/json" });
-const success = (details: object): object => ({
+const successStatus = (details: object): object => ({
   kind: "Status",
   apiVersion: "v1",
   metadata: {},
@@ -40,13 +40,13 @@ const success = (details: object): object => ({
 const groupVersions = Object.keys(VERSIONS).map((version) => ({ groupVersion: `${GROUP}/${version}`, version }));
 const group = { name: GROUP, versions: groupVersions, preferredVersion: groupVersions[0] };
 
-function discovery(path: string): WebResponse | undefined {
-  if (path === "/apis") return json({ kind: "APIGroupList", apiVersion: "v1", groups: [group] });
-  if (path === `/apis/${GROUP}`) return json({ kind: "APIGroup", apiVersion: "v1", ...group });
+function discoveryResponse(path: string): WebResponse | undefined {
+  if (path === "/apis") return jsonResponse({ kind: "APIGroupList", apiVersion: "v1", groups: [group] });
+  if (path === `/apis/${GROUP}`) return jsonResponse({ kind: "APIGroup", apiVersion: "v1", ...group });
   const [, version = ""] = /^\/apis\/wardle\.example\.com\/(\w+)$/.exec(path) ?? [];
   if (!Object.hasOwn(VERSIONS, version)) return undefined;
   const resources = VERSIONS[version]?.map((resource) => ({ ...resource, verbs: VERBS }));
-  return json({ kind: "APIResourceList", apiVersion: "v1", groupVersion: `${GROUP}/${version}`, resources });
+  return jsonResponse({ kind: "APIResourceList", apiVersion: "v1", groupVersion: `${GROUP}/${version}`, resources });
 }
 
 function parsePath(path: string): SampleApiPath | undefined {
@@ -85,7 +85,7 @@ function handleResourceRequest(
   const parseBody = (): ApiObject => JSON.parse(body.toString()) as ApiObject;
   if (name === "") {
     const { items, resourceVersion } = objects.list(apiPath, query.get("labelSelector") ?? "");
-    if (method === "POST") return json(objects.create(apiPath, parseBody()), 201);
+    if (method === "POST") return jsonResponse(objects.create(apiPath, parseBody()), 201);
     if (method === "DELETE")
       for (const { metadata } of items)
         objects.delete({ ...apiPath, namespace: metadata.namespace ?? "", name: metadata.name ?? "" });
@@ -95,7 +95,7 @@ function handleResourceRequest(
         "MethodNotAllowed",
         "the server does not allow this method on the requested resource",
       );
-    return json(
+    return jsonResponse(
       isTable
         ? toTable({ resourceVersion }, items)
         : { kind: `${resource.kind}List`, apiVersion, metadata: { resourceVersion }, items },
@@ -103,12 +103,12 @@ function handleResourceRequest(
   }
   if (method === "GET") {
     const found = objects.get(apiPath);
-    return json(isTable ? toTable({ resourceVersion: found.metadata.resourceVersion }, [found]) : found);
+    return jsonResponse(isTable ? toTable({ resourceVersion: found.metadata.resourceVersion }, [found]) : found);
   }
-  if (method === "PUT") return json(objects.replace(apiPath, parseBody()));
+  if (method === "PUT") return jsonResponse(objects.replace(apiPath, parseBody()));
   if (method === "DELETE") {
     const { uid } = objects.delete(apiPath).metadata;
-    return json(success({ name, group: GROUP, kind: resource.name, uid }));
+    return jsonResponse(successStatus({ name, group: GROUP, kind: resource.name, uid }));
   }
   if (headers["content-type"] !== "application/merge-patch+json")
     throw new SampleApiError(
@@ -116,14 +116,14 @@ function handleResourceRequest(
       "UnsupportedMediaType",
       "the body of the request was in an unknown format - accepted media types include: application/merge-patch+json",
     );
-  return json(objects.patch(apiPath, parseBody()));
+  return jsonResponse(objects.patch(apiPath, parseBody()));
 }
 
 function handleRequest(objects: SampleObjectStore, request: WebRequest): WebResponse {
   const { path } = request;
   if (["/readyz", "/livez", "/healthz"].includes(path)) return createTextResponse("ok");
   const apiPath = parsePath(path);
-  if (!apiPath) return discovery(path) ?? notFound();
+  if (!apiPath) return discoveryResponse(path) ?? notFound();
   try {
     return handleResourceRequest(objects, apiPath, request);
   } catch (error) {
@@ -133,7 +133,7 @@ function handleRequest(objects: SampleObjectStore, request: WebRequest): WebResp
         : error;
     if (!(apiError instanceof SampleApiError)) throw error;
     const { message, reason, details, code } = apiError;
-    return json(
+    return jsonResponse(
       { kind: "Status", apiVersion: "v1", metadata: {}, status: "Failure", message, reason, details, code },
       code,
     );

@@ -173,7 +173,7 @@ export async function copy(process: Process, from: string, to: string, options: 
   if (existing && (options.noClobber || (options.newer && existing.modified >= stat.modified))) return 0;
   await options.onCopied?.(from, to);
   if (stat.kind === "file" && !options.link) return copyFile(process, from, to, stat, options);
-  const done = await tryOrReport(
+  const isCreated = await tryOrReport(
     process,
     `can't create ${options.link === "hard" ? "link" : "symlink"} '${to}'`,
     () => {
@@ -183,7 +183,7 @@ export async function copy(process: Process, from: string, to: string, options: 
       return true;
     },
   );
-  return done ? 0 : 1;
+  return isCreated ? 0 : 1;
 }
 
 export interface RemoveOptions {

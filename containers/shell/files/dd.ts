@@ -60,40 +60,40 @@ function openOutput(
 }
 
 export const dd: Program = async (process) => {
-  const settings = parseOperands(process.args);
+  const operands = parseOperands(process.args);
   const numberOperand = (key: string, defaultValue: number): number =>
-    settings.has(key) ? parseCount(settings.get(key) ?? "") : defaultValue;
-  const size = numberOperand("bs", numberOperand("ibs", 512));
-  if (size < 1 || size > MAX_BLOCK_SIZE)
-    throw new UsageError(`invalid number '${settings.get("bs") ?? settings.get("ibs")}'`);
+    operands.has(key) ? parseCount(operands.get(key) ?? "") : defaultValue;
+  const blockSize = numberOperand("bs", numberOperand("ibs", 512));
+  if (blockSize < 1 || blockSize > MAX_BLOCK_SIZE)
+    throw new UsageError(`invalid number '${operands.get("bs") ?? operands.get("ibs")}'`);
   const maxBlocks = numberOperand("count", Number.POSITIVE_INFINITY);
   const skip = numberOperand("skip", 0);
   const seek = numberOperand("seek", 0);
-  const started = process.now();
-  const source = settings.get("if") ?? "-";
-  const path = settings.get("of");
+  const startTime = process.now();
+  const source = operands.get("if") ?? "-";
+  const path = operands.get("of");
   if (source !== "-" && !source.startsWith("/dev/") && !process.files.kind(source))
     throw new UsageError(`can't open '${source}': ${new SystemError("ENOENT").message}`);
-  const output = openOutput(process, path, seek * size, /notrunc/.test(settings.get("conv") ?? ""));
+  const output = openOutput(process, path, seek * blockSize, /notrunc/.test(operands.get("conv") ?? ""));
   let fullBlocks = 0;
   let partialBlocks = 0;
   let bytes = 0;
   let blocksRead = 0;
   if (maxBlocks > 0)
-    for await (const block of readBlocks(process, source, size)) {
+    for await (const block of readBlocks(process, source, blockSize)) {
       if (blocksRead++ < skip) continue;
       await output.write(block);
       bytes += block.length;
-      if (block.length === size) fullBlocks++;
+      if (block.length === blockSize) fullBlocks++;
       else partialBlocks++;
       if (fullBlocks + partialBlocks >= maxBlocks) break;
     }
   output.close();
-  const status = settings.get("status");
+  const status = operands.get("status");
   if (status === "none") return 0;
   await process.stderr.write(`${fullBlocks}+${partialBlocks} records in\n${fullBlocks}+${partialBlocks} records out\n`);
   if (status === "noxfer") return 0;
-  const seconds = Math.max((process.now() - started) / 1000, 0.000001);
+  const seconds = Math.max((process.now() - startTime) / 1000, 0.000001);
   await process.stderr.write(
     `${bytes} bytes (${formatHumanSize(bytes)}B) copied, ${seconds.toFixed(6)} seconds, ${formatHumanSize(bytes / seconds)}B/s\n`,
   );
@@ -123,8 +123,8 @@ export const truncate: Program = async (process) => {
   return forEachOperand(process, options.rest, (path) => {
     if (options.has("c") && !process.files.kind(path)) return;
     const handle = process.files.open(path, { write: true, create: true });
-    const old = handle.stat().size;
-    handle.truncate(sign === "+" ? old + size : sign === "-" ? Math.max(0, old - size) : size);
+    const oldSize = handle.stat().size;
+    handle.truncate(sign === "+" ? oldSize + size : sign === "-" ? Math.max(0, oldSize - size) : size);
     handle.close();
   });
 };

@@ -24,7 +24,7 @@ function formatBusyboxTable(mounts: readonly MountInfo[], options: CommandOption
   const sizeHeading = options.has("h") ? "     Size" : options.has("m") ? "1M-blocks" : "1K-blocks";
   const typeHeading = options.has("T") ? "Type       " : "";
   const percentHeading = options.has("P") ? "Capacity" : "Use%";
-  const head = `Filesystem           ${typeHeading}${sizeHeading}      Used Available ${percentHeading} Mounted on\n`;
+  const headings = `Filesystem           ${typeHeading}${sizeHeading}      Used Available ${percentHeading} Mounted on\n`;
   const rows = mounts.map((mount) => {
     // Without -P, a device name that is too long for its column gets its own line.
     const device =
@@ -33,7 +33,7 @@ function formatBusyboxTable(mounts: readonly MountInfo[], options: CommandOption
     const numbers = [mount.size, mount.used, free].map(size).join(" ");
     return `${device} ${options.has("T") ? mount.type.padEnd(11) : ""}${numbers} ${String(usedPercent(mount, Math.round)).padStart(3)}% ${mount.path}\n`;
   });
-  return head + rows.join("");
+  return headings + rows.join("");
 }
 
 /** Formats the table as GNU's `df` does, with columns sized to their contents. */
@@ -43,7 +43,7 @@ function formatGnuTable(mounts: readonly MountInfo[], options: CommandOptions): 
   const sizeHeading = options.has("h")
     ? "Size"
     : `${options.has("P") ? "1024" : options.has("m") ? "1M" : "1K"}-blocks`;
-  const head = [
+  const headings = [
     "Filesystem",
     "Type",
     sizeHeading,
@@ -65,7 +65,7 @@ function formatGnuTable(mounts: readonly MountInfo[], options: CommandOptions): 
     ];
   });
   const minWidths = [14, 4, 5, 5, 5, 4, 0];
-  const table = [head, ...rows];
+  const table = [headings, ...rows];
   const widths = minWidths.map((width, i) => Math.max(width, ...table.map((row) => row[i].length)));
   const padCell = (text: string, i: number): string => {
     if (i === MOUNT_POINT_COLUMN) return text;

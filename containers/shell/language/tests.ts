@@ -50,9 +50,9 @@ export const TESTS: Readonly<Record<string, (process: Process, text: string) => 
 };
 
 /** Implements `-nt`. Only bash treats a missing file as older than an existing one. */
-const isNewer = (process: Process, path: string, old: string, isBash: boolean): boolean =>
-  (statOf(process, path)?.modified ?? -1) > (statOf(process, old)?.modified ?? -1) &&
-  (isBash || process.files.kind(old) !== undefined);
+const isNewer = (process: Process, path: string, otherPath: string, isBash: boolean): boolean =>
+  (statOf(process, path)?.modified ?? -1) > (statOf(process, otherPath)?.modified ?? -1) &&
+  (isBash || process.files.kind(otherPath) !== undefined);
 
 /** Comparisons of two strings or files. */
 export const COMPARISONS: Readonly<

@@ -39,10 +39,10 @@ const RESERVED: ReadonlySet<string> = new Set([
 /** Reserved words that dash does not have. */
 const NON_DASH_RESERVED: ReadonlySet<string> = new Set(["[[", "function", "time"]);
 /** Words of bash's grammar that mockube lacks. */
-const UNSIMULATED: ReadonlySet<string> = new Set(["coproc", "select"]);
+const UNSIMULATED_KEYWORDS: ReadonlySet<string> = new Set(["coproc", "select"]);
 const SIGNS = /&&|\|\||;;|[;&|()]/y;
 /** dash's redirections: an optional file descriptor, then the operator. */
-const REDIRECTION = /(\d+)?(<<-|<<|<&|<>|<|>>|>&|>\||>)/y;
+const DASH_REDIRECTION = /(\d+)?(<<-|<<|<&|<>|<|>>|>&|>\||>)/y;
 const BASH_SIGNS = /&&|\|\||\|&|;;&|;;|;&|[;&|()]/y;
 /** Captures a file descriptor or a `{variable}`, then the operator. `&>` and `&>>` are in a fourth group. */
 const BASH_REDIRECTION = /(?:(\d+)|\{([A-Za-z_]\w*)\})?(<<<|<<-|<<|<&|<>|<|>>|>&|>\||>)|(&>>?)/y;
@@ -129,7 +129,7 @@ export abstract class ShellLexer extends ShellScanner {
       return { kind: "sign", sign: "newline", from };
     }
     const { isBash, isDash } = this;
-    const redirection = isBash ? BASH_REDIRECTION : isDash ? REDIRECTION : ASH_REDIRECTION;
+    const redirection = isBash ? BASH_REDIRECTION : isDash ? DASH_REDIRECTION : ASH_REDIRECTION;
     redirection.lastIndex = from;
     const match = redirection.exec(this.text);
     // `<(` and `>(` start a process substitution, which is a word.
@@ -168,7 +168,7 @@ export abstract class ShellLexer extends ShellScanner {
   /** Refuses a command that bash has and mockube does not. */
   protected rejectUnsimulated(): void {
     const literal = this.isBash ? this.literalText() : undefined;
-    if (literal !== undefined && UNSIMULATED.has(literal))
+    if (literal !== undefined && UNSIMULATED_KEYWORDS.has(literal))
       throw this.syntaxError(notSimulatedMessage(literal), false, notSimulatedMessage(literal));
   }
 

@@ -7,7 +7,7 @@ export type TrapEvent = Signal | "EXIT" | "ERR" | "DEBUG" | "RETURN";
 
 export class Traps {
   private readonly actions = new Map<TrapEvent, string>();
-  private readonly pending: string[] = [];
+  private readonly pendingActions: string[] = [];
   /**
    * The exit status to report for a command that a trapped signal interrupts: 128 plus the number of the last such
    * signal.
@@ -17,10 +17,10 @@ export class Traps {
 
   constructor(
     public process: Process,
-    from?: Traps,
+    parent?: Traps,
   ) {
     // A subshell inherits only the traps that ignore a signal, which have an empty action.
-    for (const [event, action] of from?.actions ?? []) if (action === "") this.actions.set(event, "");
+    for (const [event, action] of parent?.actions ?? []) if (action === "") this.actions.set(event, "");
   }
 
   private isInterrupted = false;
@@ -47,7 +47,7 @@ export class Traps {
   }
 
   get isPending(): boolean {
-    return this.pending.length > 0;
+    return this.pendingActions.length > 0;
   }
 
   entries(): readonly (readonly [TrapEvent, string])[] {
@@ -66,7 +66,7 @@ export class Traps {
       this.process.on(event, () => {
         const text = this.actions.get(event);
         if (text === undefined) return;
-        this.pending.push(text);
+        this.pendingActions.push(text);
         this.status = 128 + SIGNALS[event];
         this.wake?.();
       });
@@ -85,7 +85,7 @@ export class Traps {
 
   /** Removes and returns the action of the oldest signal that has not been handled yet. */
   next(): string | undefined {
-    return this.pending.shift();
+    return this.pendingActions.shift();
   }
 
   /** Waits for the promise. Resolves to undefined if a trap interrupts the wait. */

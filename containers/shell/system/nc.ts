@@ -44,7 +44,7 @@ export async function exchange(
   }
 }
 
-async function relay(process: Process, connection: ClientConnection, timeoutMs?: number): Promise<void> {
+async function relayStdio(process: Process, connection: ClientConnection, timeoutMs?: number): Promise<void> {
   await exchange(process, connection, timeoutMs, connection.end);
   connection.end();
 }
@@ -69,8 +69,8 @@ async function relayUdp(
     if (options.has("v")) await process.stderr.write(`${host} (${address}:${port}) open\n`);
     if (!options.has("z"))
       await (command.length > 0
-        ? serve(process, connection, command)
-        : relay(process, connection, timeoutText === undefined ? undefined : parseDuration(timeoutText)));
+        ? runOnConnection(process, connection, command)
+        : relayStdio(process, connection, timeoutText === undefined ? undefined : parseDuration(timeoutText)));
     return 0;
   } finally {
     stream.destroy();
@@ -78,7 +78,7 @@ async function relayUdp(
 }
 
 /** Runs a program with the connection as its standard streams. */
-async function serve(process: Process, connection: ClientConnection, args: readonly string[]): Promise<void> {
+async function runOnConnection(process: Process, connection: ClientConnection, args: readonly string[]): Promise<void> {
   const descriptors = new Map([
     ...process.descriptors,
     [0, readableDescriptor(toByteSource(connection.stream))],
@@ -97,43 +97,43 @@ export async function listen(
   options: CommandOptions,
   port: number,
   command: readonly string[] = [],
-  text = `listening on [::]:${port} ...`,
+  listeningMessage = `listening on [::]:${port} ...`,
 ): Promise<number> {
   if (options.has("u")) {
     const stream = await acceptUdp(process, port);
     try {
       const connection = wrapConnection(process, stream, "");
-      await (command.length > 0 ? serve(process, connection, command) : relay(process, connection));
+      await (command.length > 0 ? runOnConnection(process, connection, command) : relayStdio(process, connection));
       return 0;
     } finally {
       stream.destroy();
     }
   }
-  const waiting: Duplex[] = [];
+  const pendingConnections: Duplex[] = [];
   let notify = (): void => {};
-  const stop = process.machine.network.listen(port, (stream) => {
-    waiting.push(stream);
+  const stopListening = process.machine.network.listen(port, (stream) => {
+    pendingConnections.push(stream);
     notify();
   });
-  if (options.has("v")) await process.stderr.write(`${text}\n`);
+  if (options.has("v")) await process.stderr.write(`${listeningMessage}\n`);
   try {
     do {
-      if (waiting.length === 0)
+      if (pendingConnections.length === 0)
         await process.until(
           new Promise<void>((resolve) => {
             notify = resolve;
           }),
         );
-      const connection = wrapConnection(process, waiting.shift() as Duplex, "");
-      await (command.length > 0 ? serve(process, connection, command) : relay(process, connection));
+      const connection = wrapConnection(process, pendingConnections.shift() as Duplex, "");
+      await (command.length > 0 ? runOnConnection(process, connection, command) : relayStdio(process, connection));
     } while (options.has("k") || options.values("l").length > 1);
     return 0;
   } finally {
-    stop();
+    stopListening();
   }
 }
 
-async function connectTo(
+async function relayTcp(
   process: Process,
   options: CommandOptions,
   host: string,
@@ -149,7 +149,7 @@ async function connectTo(
     );
     if (options.has("v")) await process.stderr.write(`${host} (${connection.address}:${port}) open\n`);
     if (options.has("z")) connection.end();
-    else await (command.length > 0 ? serve(process, connection, command) : relay(process, connection));
+    else await (command.length > 0 ? runOnConnection(process, connection, command) : relayStdio(process, connection));
     return 0;
   } catch (error) {
     let text: string | undefined;
@@ -177,7 +177,7 @@ export const nc: Program = async (process) => {
   const [host, ...ports] = options.rest;
   if (options.has("l")) return listen(process, options, parsePort(options.value("p") ?? ports[0] ?? host), command);
   if (host === undefined || ports.length === 0) throw new UsageError("usage: nc [-lvz] [-w SEC] HOST PORT");
-  const tryPort = options.has("u") ? relayUdp : connectTo;
+  const tryPort = options.has("u") ? relayUdp : relayTcp;
   // The command succeeds if at least one port does.
   let code = 1;
   for (const text of ports) {
@@ -194,7 +194,7 @@ export const telnet: Program = async (process) => {
   try {
     const connection = await connect(process, host, parsePort(port));
     await process.stdout.write(`Connected to ${host}\n\n`);
-    await relay(process, connection);
+    await relayStdio(process, connection);
     await process.stdout.write("Connection closed by foreign host\n");
     return 1;
   } catch (error) {

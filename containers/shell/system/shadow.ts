@@ -45,18 +45,18 @@ N,no-user-group U,user-group o,non-unique l,no-log-init",
   const createsUserGroup = !options.has("g") && !options.has("N");
   if (createsUserGroup && groups.some((account) => account.name === name))
     throw new CommandError(`group ${name} exists - if you want to add this user to that group, use -g.`);
-  const requested = options.value("u");
-  if (requested !== undefined && users.some(({ id }) => String(id) === requested) && !options.has("o"))
-    throw new CommandError(`UID ${requested} is not unique`);
+  const requestedUid = options.value("u");
+  if (requestedUid !== undefined && users.some(({ id }) => String(id) === requestedUid) && !options.has("o"))
+    throw new CommandError(`UID ${requestedUid} is not unique`);
   const uid =
-    requested === undefined
+    requestedUid === undefined
       ? allocateId(createsUserGroup ? [users, groups] : [users], {
           kind: "uid",
-          wanted: requested,
+          wanted: requestedUid,
           isSystem: options.has("r"),
           isLast: true,
         })
-      : Number(requested);
+      : Number(requestedUid);
   const extraGroups = (options.value("G") ?? "").split(",").filter(Boolean);
   for (const group of extraGroups) requireGroupId(process, group);
   const defaultGid = options.has("N") ? USERS_GID : uid;
@@ -78,15 +78,15 @@ export const groupadd: Program = (process) => {
     if (options.has("f")) return 0;
     throw new CommandError(`group '${name}' already exists`);
   }
-  const requested = options.value("g");
-  if (requested !== undefined && groups.some(({ id }) => String(id) === requested) && !options.has("o"))
-    throw new CommandError(`GID '${requested}' already exists`);
+  const requestedGid = options.value("g");
+  if (requestedGid !== undefined && groups.some(({ id }) => String(id) === requestedGid) && !options.has("o"))
+    throw new CommandError(`GID '${requestedGid}' already exists`);
   addGroup(
     process,
     name,
-    requested === undefined
-      ? allocateId([groups], { kind: "gid", wanted: requested, isSystem: options.has("r"), isLast: true })
-      : Number(requested),
+    requestedGid === undefined
+      ? allocateId([groups], { kind: "gid", wanted: requestedGid, isSystem: options.has("r"), isLast: true })
+      : Number(requestedGid),
   );
   return 0;
 };
@@ -96,8 +96,8 @@ export const usermod: Program = (process) => {
   const name = checkNameAndPrivilege(process, options.rest[0], ETC.passwd);
   const user = readUsers(process.files).find((account) => account.name === name);
   if (!user) throw new CommandError(`user '${name}' does not exist`);
-  const requested = (options.value("G") ?? "").split(",").filter(Boolean);
-  for (const group of requested) requireGroupId(process, group);
+  const requestedGroups = (options.value("G") ?? "").split(",").filter(Boolean);
+  for (const group of requestedGroups) requireGroupId(process, group);
   const fields = [...user.fields];
   // These options set consecutive fields of /etc/passwd: UID, GID, comment, home and shell.
   for (const [i, letter] of ["u", "g", "c", "d", "s"].entries()) {
@@ -107,7 +107,7 @@ export const usermod: Program = (process) => {
   }
   changeLines(process, ETC.passwd, (line) => (line.startsWith(`${name}:`) ? fields.join(":") : line));
   if (options.has("G") && !options.has("a")) removeFromGroups(process, name);
-  for (const group of requested) addToGroup(process, name, group);
+  for (const group of requestedGroups) addToGroup(process, name, group);
   return 0;
 };
 

@@ -95,19 +95,19 @@ async function captureOutput(process: Process, line: string, onStart: (child: Ch
 export const watch: Program = async (process) => {
   const options = readOptions(process.args, "+ n,interval: t,no-title d,differences:: c,color b,beep x,exec");
   if (options.rest.length === 0) throw new UsageError("missing operand");
-  const ms = parseDuration(options.value("n") ?? "2");
+  const intervalMs = parseDuration(options.value("n") ?? "2");
   const line = options.rest.join(" ");
-  const title = options.has("t") ? undefined : `Every ${(ms / 1000).toFixed(1)}s: ${line}`;
+  const title = options.has("t") ? undefined : `Every ${(intervalMs / 1000).toFixed(1)}s: ${line}`;
   const terminal = process.descriptors.get(1)?.terminal && findTerminal(process);
   if (!terminal) {
     for (;;) {
       await process.stdout.write(`\x1b[H\x1b[J${title === undefined ? "" : `${title}\n\n`}`);
       await process.until(process.run({ args: ["sh", "-c", line] }).exited);
-      await process.sleep(ms);
+      await process.sleep(intervalMs);
     }
   }
   const screen = new WatchScreen(title, options.has("d"));
-  const format = isGnu(process.files) ? `${process.machine.hostname}: %a %b %e %H:%M:%S %Y` : "%Y-%m-%d %H:%M:%S";
+  const dateFormat = isGnu(process.files) ? `${process.machine.hostname}: %a %b %e %H:%M:%S %Y` : "%Y-%m-%d %H:%M:%S";
   let child: Child | undefined;
   const repeat = async (): Promise<never> => {
     for (;;) {
@@ -115,8 +115,8 @@ export const watch: Program = async (process) => {
         child = started;
       });
       child = undefined;
-      screen.show(text, strftime(format, process.now(), parseTimeZone(process.env.get("TZ"))));
-      await process.sleep(ms);
+      screen.show(text, strftime(dateFormat, process.now(), parseTimeZone(process.env.get("TZ"))));
+      await process.sleep(intervalMs);
     }
   };
   try {

@@ -47,7 +47,7 @@ function buildRequest(process: Process, options: CommandOptions, url: URL, autho
   };
 }
 
-const BUNDLE = "/etc/ssl/certs/ca-certificates.crt";
+const CA_BUNDLE_PATH = "/etc/ssl/certs/ca-certificates.crt";
 
 /**
  * Chooses which certificates to trust. Plain busybox accepts any certificate, whereas Alpine and GNU wget verify it.
@@ -55,7 +55,7 @@ const BUNDLE = "/etc/ssl/certs/ca-certificates.crt";
 function loadTlsTrust({ files, env }: Process, options: CommandOptions): TlsTrust {
   if (options.has("no-check-certificate") || !(files.kind("/etc/alpine-release") || isGnu(files)))
     return { isOpen: true };
-  const path = options.value("ca-certificate") ?? env.get("SSL_CERT_FILE") ?? BUNDLE;
+  const path = options.value("ca-certificate") ?? env.get("SSL_CERT_FILE") ?? CA_BUNDLE_PATH;
   return files.kind(path) === "file" && files.may(path, "read") ? { ca: files.read(path) } : {};
 }
 
@@ -75,14 +75,14 @@ async function fetchResponse(
   if (!initialUrl) throw new CommandError(`bad address '${text}'`);
   let url = initialUrl;
   let authority = authorityOf(text);
-  for (let i = 0; i <= MAX_REDIRECTS; i++) {
+  for (let redirectCount = 0; redirectCount <= MAX_REDIRECTS; redirectCount++) {
     if (url.protocol === "ftp:") throw new CommandError(notSimulatedMessage("the protocol ftp://"));
     if (!/^https?:$/.test(url.protocol)) throw new CommandError(`not an http or ftp url: ${url.href}`);
     const trust = url.protocol === "https:" ? loadTlsTrust(process, options) : undefined;
     const onAttempt = async (address: string): Promise<void> => {
       await logProgress(`Connecting to ${authority} (${address}:${portOf(url)})\n`);
       // Busybox prints this note once, even with `-q`.
-      if (trust?.isOpen && !options.has("no-check-certificate") && i === 0)
+      if (trust?.isOpen && !options.has("no-check-certificate") && redirectCount === 0)
         await printError(process, "note: TLS certificate validation not implemented");
     };
     const reply = await withTimeout(

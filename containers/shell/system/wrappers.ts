@@ -44,7 +44,7 @@ export const timeout: Program = async (process) => {
   if (typeof child === "number") return child;
   let hasTimedOut = false;
   const killAfter = options.value("k");
-  const watcher: Program = async (timerProcess) => {
+  const signalAfterTimeout: Program = async (timerProcess) => {
     await timerProcess.sleep(ms);
     hasTimedOut = true;
     child.signal(signal);
@@ -54,7 +54,7 @@ export const timeout: Program = async (process) => {
     }
     return 0;
   };
-  const timer = ms > 0 ? process.run({ args: ["timeout"], program: watcher }) : undefined;
+  const timer = ms > 0 ? process.run({ args: ["timeout"], program: signalAfterTimeout }) : undefined;
   for (const name of ["TERM", "INT", "HUP"] as const) process.on(name, () => child.signal(name));
   const code = await process.until(child.exited);
   timer?.signal("KILL");

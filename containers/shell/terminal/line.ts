@@ -97,13 +97,13 @@ export class LineEditor {
 
   /** Returns `count` characters after the cursor, or before it if `count` is negative. */
   textNearCursor(count: number): string {
-    return this.chars.slice(...this.range(count)).join("");
+    return this.chars.slice(...this.rangeNearCursor(count)).join("");
   }
 
   /** Replaces `count` characters after the cursor with `text`, or before the cursor if `count` is negative. */
   replace(count: number, text = ""): string {
     return this.updateAndRedraw(() => {
-      const [from, to] = this.range(count);
+      const [from, to] = this.rangeNearCursor(count);
       const added = [...text];
       this.chars.splice(from, to - from, ...added);
       this.cursor = from + added.length;
@@ -133,8 +133,8 @@ export class LineEditor {
 
   /** Draws the whole line on a new row. */
   draw(): string {
-    const { text, after } = this.renderLine();
-    return this.prompt + text + after;
+    const { text, cursorMoves } = this.renderLine();
+    return this.prompt + text + cursorMoves;
   }
 
   /** Draws the line again in its place. */
@@ -148,7 +148,7 @@ export class LineEditor {
     return columns > 1 ? columns : 80;
   }
 
-  private range(count: number): readonly [from: number, to: number] {
+  private rangeNearCursor(count: number): readonly [from: number, to: number] {
     return count < 0
       ? [Math.max(0, this.cursor + count), this.cursor]
       : [this.cursor, Math.min(this.chars.length, this.cursor + count)];
@@ -203,7 +203,7 @@ export class LineEditor {
    * Renders the line and records the cursor's row. Returns the text to print after the prompt, and the escape sequences
    * that then move the cursor back to the editing position.
    */
-  private renderLine(): { readonly text: string; readonly after: string } {
+  private renderLine(): { readonly text: string; readonly cursorMoves: string } {
     const start = this.positionAfter(this.promptChars, START);
     const last = this.positionAfter(this.chars, start);
     const end = this.positionAt(this.chars.length);
@@ -211,16 +211,16 @@ export class LineEditor {
     this.end = end;
     this.row = position.row;
     const text = this.renderChars(this.chars, start) + (last.column >= this.width ? "\n" : "");
-    if (this.isAtEnd) return { text, after: "" };
-    const up = end.row - position.row;
-    return { text, after: `${cursorUp(up)}\r${cursorRight(position.column)}` };
+    if (this.isAtEnd) return { text, cursorMoves: "" };
+    const rowsUp = end.row - position.row;
+    return { text, cursorMoves: `${cursorUp(rowsUp)}\r${cursorRight(position.column)}` };
   }
 
-  private updateAndRedraw(run: () => void): string {
+  private updateAndRedraw(applyChange: () => void): string {
     const { row } = this;
-    run();
-    const { text, after } = this.renderLine();
+    applyChange();
+    const { text, cursorMoves } = this.renderLine();
     const lastPromptLine = this.prompt.slice(this.prompt.lastIndexOf("\n") + 1);
-    return `${cursorUp(row)}\r${lastPromptLine}${text}${ERASE_BELOW}${after}`;
+    return `${cursorUp(row)}\r${lastPromptLine}${text}${ERASE_BELOW}${cursorMoves}`;
   }
 }

@@ -6,7 +6,7 @@ import type { ListRow } from "./rows.js";
 
 export interface NameColumns {
   /** The index of the header row; -1 if there is none. */
-  readonly header: number;
+  readonly headerIndex: number;
   /**
    * The possible ways to read the names. Each is a list of column indexes whose cells are joined into one name. If
    * there are several, the user must choose.
@@ -56,7 +56,7 @@ export const hasLetters = (cell = ""): boolean => /\p{L}/u.test(cell);
  * Whether a row has a non-name heading, such as "No" or "Email". "No" could also be an answer in a data row. So the row
  * itself must contain no number or email address, while the column must have one in the next two rows.
  */
-function hasOtherHeading(rows: readonly ListRow[], index: number): boolean {
+function rowHasNonNameHeading(rows: readonly ListRow[], index: number): boolean {
   const row = rows[index];
   const below = rows.slice(index + 1, index + 3);
   return (
@@ -74,19 +74,22 @@ function areDistinct(rows: readonly ListRow[], columns: readonly number[]): bool
 }
 
 /** Finds the columns whose headings unambiguously denote a person's name or a part of it. */
-function personColumns(header: ListRow, rows: readonly ListRow[]): number[][] {
+function findClearNameColumns(header: ListRow, rows: readonly ListRow[]): number[][] {
   // Each of these arrays holds the first matching column, or is empty.
   const [given, middle, family] = [GIVEN_NAME_HEADING, MIDDLE_NAME_HEADING, FAMILY_NAME_HEADING].map((part) =>
     indexesOf(header, (cell) => part.test(headingKey(cell))).slice(0, 1),
   );
-  const exact = indexesOf(header, (cell) => FULL_NAME_HEADING.test(normalizeHeading(cell)));
-  const full = exact.length > 0 ? exact : indexesOf(header, (cell) => FULL_NAME_HEADING.test(headingKey(cell)));
+  const exactMatches = indexesOf(header, (cell) => FULL_NAME_HEADING.test(normalizeHeading(cell)));
+  const fullNameColumns =
+    exactMatches.length > 0 ? exactMatches : indexesOf(header, (cell) => FULL_NAME_HEADING.test(headingKey(cell)));
   const givenAndFamilyCount = given.length + family.length;
   // In "Name, Surname" or "성, 이름", the plain "Name" column holds only the other part of the name.
   const isNameColumnPartial =
-    givenAndFamilyCount === 1 && full.length === 1 && /^(?:name|이름)$/.test(headingKey(header[full[0]]));
-  if (full.length > 0 && !isNameColumnPartial) return asSeparateChoices(full);
-  const parts = [...given, ...middle, ...family, ...full].sort((a, b) => a - b);
+    givenAndFamilyCount === 1 &&
+    fullNameColumns.length === 1 &&
+    /^(?:name|이름)$/.test(headingKey(header[fullNameColumns[0]]));
+  if (fullNameColumns.length > 0 && !isNameColumnPartial) return asSeparateChoices(fullNameColumns);
+  const parts = [...given, ...middle, ...family, ...fullNameColumns].sort((a, b) => a - b);
   // A lone "First" or "Last", without the word "name", is not enough.
   if (givenAndFamilyCount === 0 || (parts.length === 1 && !/name/i.test(header[parts[0]]))) return [];
   // With Korean headings (성 means family name), the family name comes first.
@@ -101,15 +104,15 @@ function personColumns(header: ListRow, rows: readonly ListRow[]): number[][] {
  * Finds name columns with less certain headings, such as "Student". Such a word could also be a data cell, so it counts
  * only in the first row or in a row with other known headings.
  */
-function likelyColumns(rows: readonly ListRow[], index: number): number[][] {
+function findLikelyNameColumns(rows: readonly ListRow[], index: number): number[][] {
   const row = rows[index];
   const isFirst = index === 0;
-  const isHeader = hasOtherHeading(rows, index);
-  const people = indexesOf(
+  const isHeader = rowHasNonNameHeading(rows, index);
+  const roleColumns = indexesOf(
     row,
     (cell, column) => ROLE_HEADING.test(headingKey(cell)) && (isHeader || (isFirst && column === 0)),
   );
-  if (people.length > 0) return asSeparateChoices(people);
+  if (roleColumns.length > 0) return asSeparateChoices(roleColumns);
   return isHeader || isFirst ? asSeparateChoices(indexesOf(row, (cell) => ANY_NAME.test(withoutRemark(cell)))) : [];
 }
 
@@ -118,33 +121,33 @@ function likelyColumns(rows: readonly ListRow[], index: number): number[][] {
  * less certain one.
  */
 export function findByHeading(rows: readonly ListRow[]): NameColumns | undefined {
-  const top = rows.slice(0, MAX_HEADER_ROW);
-  for (const [header, row] of top.entries()) {
-    const choices = personColumns(row, rows.slice(header + 1));
-    if (choices.length > 0) return { header, choices };
+  const topRows = rows.slice(0, MAX_HEADER_ROW);
+  for (const [header, row] of topRows.entries()) {
+    const choices = findClearNameColumns(row, rows.slice(header + 1));
+    if (choices.length > 0) return { headerIndex: header, choices };
   }
-  return top
-    .map((_, header) => ({ header, choices: likelyColumns(rows, header) }))
+  return topRows
+    .map((_, headerIndex) => ({ headerIndex, choices: findLikelyNameColumns(rows, headerIndex) }))
     .findLast(({ choices }) => choices.length > 0);
 }
 
 /** Finds the header row of a list that has no known name heading. Returns its index, or -1. */
-const findOtherHeader = (rows: readonly ListRow[]): number =>
-  rows.slice(0, MAX_HEADER_ROW).findIndex((_, index) => hasOtherHeading(rows, index));
+const findNonNameHeaderRow = (rows: readonly ListRow[]): number =>
+  rows.slice(0, MAX_HEADER_ROW).findIndex((_, index) => rowHasNonNameHeading(rows, index));
 
 /**
  * Guesses the name columns from the cells. The first column wins if its cells are distinct and mostly contain letters.
  * Otherwise, every column that looks like names is a candidate.
  */
 export function findByContent(rows: readonly ListRow[]): NameColumns {
-  const header = findOtherHeader(rows);
+  const header = findNonNameHeaderRow(rows);
   const body = rows.slice(header + 1);
   const mostCellsMatch = (column: number, test: (cell: string) => boolean): boolean =>
     body.filter((row) => test(row[column] ?? "")).length > body.length / 2;
   const hasNonNameHeading = (column: number): boolean =>
     NON_NAME_HEADING.test(headingKey(rows[header]?.[column] ?? ""));
   if (!hasNonNameHeading(0) && mostCellsMatch(0, hasLetters) && areDistinct(body, [0]))
-    return { header, choices: [[0]] };
+    return { headerIndex: header, choices: [[0]] };
   const widestRow = body.reduce((a, b) => (b.length > a.length ? b : a), []);
   const columns = indexesOf(
     widestRow,
@@ -155,11 +158,11 @@ export function findByContent(rows: readonly ListRow[]): NameColumns {
   // Prefer columns without duplicates, unless the first column looks like names. Otherwise, a repeated name there would
   // go unreported, and a column of notes could be read instead.
   const candidates = distinct.length === 0 || columns[0] === 0 ? columns : distinct;
-  if (candidates.length > 0) return { header, choices: asSeparateChoices(candidates) };
+  if (candidates.length > 0) return { headerIndex: header, choices: asSeparateChoices(candidates) };
   // The list has only numbers and email addresses. Use the first column as names, unless it holds row numbers. In that
   // case, offer all columns.
   const hasRowNumbers = body[0]?.[0] === "1";
-  return { header, choices: asSeparateChoices(hasRowNumbers ? indexesOf(widestRow, Boolean) : [0]) };
+  return { headerIndex: header, choices: asSeparateChoices(hasRowNumbers ? indexesOf(widestRow, Boolean) : [0]) };
 }
 
 /** Finds the columns that the user chose by heading or one-based number. Returns undefined if they do not exist. */
@@ -174,8 +177,8 @@ export function findChosen(rows: readonly ListRow[], wanted: readonly string[]):
   if (wanted.every(isNumber)) {
     const columns = wanted.map((selector) => Number(selector) - 1);
     if (!columns.every((column) => rows.some((row) => row[column]))) return undefined;
-    return { header: findByHeading(rows)?.header ?? findOtherHeader(rows), choices: [columns] };
+    return { headerIndex: findByHeading(rows)?.headerIndex ?? findNonNameHeaderRow(rows), choices: [columns] };
   }
   const header = rows.findIndex((row) => !columnsIn(row).includes(-1));
-  return header === -1 ? undefined : { header, choices: [columnsIn(rows[header])] };
+  return header === -1 ? undefined : { headerIndex: header, choices: [columnsIn(rows[header])] };
 }

@@ -38,7 +38,10 @@ function withoutTitle(rows: readonly ListRow[]): readonly ListRow[] {
   return isTitle ? rows.slice(1) : rows;
 }
 
-function extractNames(rows: readonly ListRow[], { header, choices: [columns] }: NameColumns): readonly string[] {
+function extractNames(
+  rows: readonly ListRow[],
+  { headerIndex: header, choices: [columns] }: NameColumns,
+): readonly string[] {
   const headings = rows[header] ?? [];
   const repeatedHeader = joinNameColumns(headings, columns, headings);
   const names = rows.slice(header + 1).flatMap((row) => {
@@ -54,10 +57,10 @@ function extractNames(rows: readonly ListRow[], { header, choices: [columns] }: 
 
 function hasMultiColumnHeader(rows: readonly ListRow[]): boolean {
   const nameColumns = findByHeading(rows);
-  return nameColumns !== undefined && rows[nameColumns.header].length > 1;
+  return nameColumns !== undefined && rows[nameColumns.headerIndex].length > 1;
 }
 
-function describeChoices(rows: readonly ListRow[], { header, choices }: NameColumns): readonly string[] {
+function describeChoices(rows: readonly ListRow[], { headerIndex: header, choices }: NameColumns): readonly string[] {
   return choices.map(([column]) => {
     const cells = rows.slice(Math.max(header, 0)).flatMap((row) => row[column] || []);
     return `  --names-column ${column + 1}  (${cells.slice(0, 3).join(", ")})`;
@@ -83,7 +86,7 @@ export function readClassList(text: string, file: string, wanted?: readonly stri
   const rows = withoutTitle(splitRows(text, file, wanted !== undefined));
   const nameColumns = wanted ? findChosen(rows, wanted) : (findByHeading(rows) ?? findByContent(rows));
   if (!nameColumns) {
-    const row = rows[findByHeading(rows)?.header ?? 0] ?? [];
+    const row = rows[findByHeading(rows)?.headerIndex ?? 0] ?? [];
     const columns = row.map((cell, i) => `${i + 1} (${cell})`).join(", ");
     throw new UserError(`${file} has no column "${wanted?.join(",")}"; its columns: ${columns || "none"}`);
   }
@@ -94,7 +97,9 @@ export function readClassList(text: string, file: string, wanted?: readonly stri
     ]);
   const names = extractNames(rows, nameColumns);
   if (names.length === 0) throw new UserError(`${file} contains no names`);
-  const isPlain = nameColumns.header === -1 && rows.every((row) => row.length === 1);
-  const headings = nameColumns.choices[0].map((column) => rows[nameColumns.header]?.[column] || String(column + 1));
+  const isPlain = nameColumns.headerIndex === -1 && rows.every((row) => row.length === 1);
+  const headings = nameColumns.choices[0].map(
+    (column) => rows[nameColumns.headerIndex]?.[column] || String(column + 1),
+  );
   return { names, headings: isPlain ? [] : headings };
 }

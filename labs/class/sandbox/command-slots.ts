@@ -30,7 +30,7 @@ const MAX_NICE = 10;
 const niceFor = (commands: number): number =>
   Math.min(Math.round(Math.log(commands) / Math.log(NICE_FACTOR)), MAX_NICE);
 
-const endOrTimeout = (started: Promise<SandboxedProcess>, ms: number): Promise<unknown> =>
+const waitForExitOrTimeout = (started: Promise<SandboxedProcess>, ms: number): Promise<unknown> =>
   started.then(
     ({ exited }) => Promise.race([exited, pause(ms, undefined, { ref: false })]),
     () => {},
@@ -53,7 +53,7 @@ export function createCommandSlots(
   const schedule = createLimiter(2 * availableParallelism());
   let totalCount = 0;
   /** The number of queued or recently started commands. Long-running watches do not count. */
-  let competing = 0;
+  let competingCount = 0;
   return () => {
     let learnerCount = 0;
     return {
@@ -75,13 +75,13 @@ export function createCommandSlots(
       },
       schedule: (start) =>
         new Promise((resolve, reject) => {
-          competing++;
+          competingCount++;
           void schedule(async () => {
-            const started = start(niceFor(competing));
+            const started = start(niceFor(competingCount));
             started.then(resolve, reject);
-            void endOrTimeout(started, COMPETING_MS).then(() => competing--);
+            void waitForExitOrTimeout(started, COMPETING_MS).then(() => competingCount--);
             // Let the next command start once this one has exited, or is assumed to be idle.
-            await endOrTimeout(started, BUSY_MS);
+            await waitForExitOrTimeout(started, BUSY_MS);
           });
         }),
     };

@@ -53,37 +53,37 @@ export class YamlScanner extends YamlCursor {
 
   private tokens: YamlToken[] = [];
   /** The number of consumed tokens that have been removed from the front of `tokens`. */
-  private discarded = 0;
+  private discardedCount = 0;
   /** The index in `tokens` of the token that `peek` returns. */
-  private next = 0;
+  private nextIndex = 0;
   /**
    * The number of leading entries in `tokens` that are "settled": they can no longer start a simple key, so the parser
    * may read them.
    */
-  private settled = 0;
+  private settledCount = 0;
 
   peek(): YamlToken {
-    while (this.next >= this.settled) {
+    while (this.nextIndex >= this.settledCount) {
       if (this.error) throw this.error;
       this.advance();
     }
-    return this.tokens[this.next];
+    return this.tokens[this.nextIndex];
   }
 
   skip(): void {
-    this.next++;
-    if (this.next < DISCARD_BATCH) return;
-    this.tokens = this.tokens.slice(this.next);
-    this.discarded += this.next;
-    this.settled -= this.next;
-    this.next = 0;
+    this.nextIndex++;
+    if (this.nextIndex < DISCARD_BATCH) return;
+    this.tokens = this.tokens.slice(this.nextIndex);
+    this.discardedCount += this.nextIndex;
+    this.settledCount -= this.nextIndex;
+    this.nextIndex = 0;
   }
 
   /** Reads one more token. If that fails, `peek` throws the error only when the parser needs the token. */
   private advance(): void {
     try {
-      this.fetch();
-      this.fetchMoreTokens();
+      this.fetchNextToken();
+      this.settleTokens();
     } catch (error) {
       this.error = error as Error;
     }
@@ -93,11 +93,12 @@ export class YamlScanner extends YamlCursor {
    * Marks scanned tokens as ready for the parser, up to the first one that may still start a simple key. Source:
    * yaml_parser_fetch_more_tokens.
    */
-  private fetchMoreTokens(): void {
-    while (this.settled < this.tokens.length) {
-      const { key } = this.tokens[this.settled];
-      if (key !== undefined && key.tokenIndex === this.discarded + this.settled && this.recheckKey(key)) return;
-      this.settled++;
+  private settleTokens(): void {
+    while (this.settledCount < this.tokens.length) {
+      const { key } = this.tokens[this.settledCount];
+      if (key !== undefined && key.tokenIndex === this.discardedCount + this.settledCount && this.recheckKey(key))
+        return;
+      this.settledCount++;
     }
   }
 
@@ -113,11 +114,11 @@ export class YamlScanner extends YamlCursor {
     return false;
   }
 
-  private push(type: YamlTokenKind, line = this.line, text = ""): void {
-    this.add(new YamlToken(type, line, text));
+  private addNewToken(type: YamlTokenKind, line = this.line, text = ""): void {
+    this.addToken(new YamlToken(type, line, text));
   }
 
-  private add(token: YamlToken): void {
+  private addToken(token: YamlToken): void {
     token.key = this.pendingKey;
     this.pendingKey = undefined;
     this.tokens.push(token);
@@ -129,16 +130,16 @@ export class YamlScanner extends YamlCursor {
    */
   private insert(tokenIndex: number, token: YamlToken): void {
     const { tokens } = this;
-    const index = tokenIndex - this.discarded;
+    const index = tokenIndex - this.discardedCount;
     tokens.push(token);
-    if (index < this.settled) return;
+    if (index < this.settledCount) return;
     for (let i = tokens.length - 1; i > index; i--) tokens[i] = tokens[i - 1];
     tokens[index] = token;
   }
 
   /** Scans a single-character indicator token. */
   private fetchIndicator(type: YamlTokenKind): void {
-    this.push(type);
+    this.addNewToken(type);
     this.offset++;
   }
 
@@ -149,7 +150,7 @@ export class YamlScanner extends YamlCursor {
     const key = this.keys[this.keys.length - 1];
     key.possible = true;
     key.required = this.flowDepth === 0 && this.indent === this.column;
-    key.tokenIndex = this.discarded + this.tokens.length;
+    key.tokenIndex = this.discardedCount + this.tokens.length;
     key.offset = this.offset;
     key.line = this.line;
     key.column = this.column;
@@ -163,7 +164,7 @@ export class YamlScanner extends YamlCursor {
   }
 
   /** Opens a block collection if `column` is indented further than the enclosing collection. */
-  private rollIndent(column: number, type: YamlTokenKind, line: number, tokenIndex?: number): void {
+  private openBlockIfIndented(column: number, type: YamlTokenKind, line: number, tokenIndex?: number): void {
     if (this.flowDepth > 0 || this.indent >= column) return;
     this.indents.push(this.indent);
     this.indent = column;
@@ -174,10 +175,10 @@ export class YamlScanner extends YamlCursor {
   }
 
   /** Closes the block collections that are indented further than `column`. */
-  private unrollIndent(column: number): void {
+  private closeBlocksDeeperThan(column: number): void {
     if (this.flowDepth > 0) return;
     while (this.indent > column) {
-      this.push("block end");
+      this.addNewToken("block end");
       this.indent = this.indents.pop() as number;
     }
   }
@@ -200,17 +201,17 @@ export class YamlScanner extends YamlCursor {
   /**
    * Scans the next token, after closing any block collections that end before it. Source: yaml_parser_fetch_next_token.
    */
-  private fetch(): void {
+  private fetchNextToken(): void {
     this.skipToNextToken();
-    this.unrollIndent(this.column);
+    this.closeBlocksDeeperThan(this.column);
     const { text, offset } = this;
     const code = text.charCodeAt(offset);
     if (code === END) this.fetchStreamEnd();
     else if (offset === this.lineStart && code === PERCENT)
-      this.fetchDocumentToken(() => this.add(readDirective(this)));
+      this.fetchDocumentToken(() => this.addToken(readDirective(this)));
     else if (this.atDocumentMark())
       this.fetchDocumentToken(() => {
-        this.push(code === DASH ? "document start" : "document end");
+        this.addNewToken(code === DASH ? "document start" : "document end");
         this.offset += 3;
       });
     else this.fetchContent(code);
@@ -229,11 +230,11 @@ export class YamlScanner extends YamlCursor {
     else if (code === CLOSE_BRACE) this.fetchFlowEnd("}");
     else if (code === COMMA) this.fetchComma();
     else if (code === DASH && blankFollows) this.fetchBlockEntry();
-    else if (code === QUESTION && (blankFollows || inFlow)) this.explicitKey();
+    else if (code === QUESTION && (blankFollows || inFlow)) this.fetchExplicitKey();
     else if (code === COLON && (blankFollows || inFlow)) this.fetchColon();
-    else if (code === ASTERISK) this.nodeProperty(() => readAnchor(this, "alias"));
-    else if (code === AMPERSAND) this.nodeProperty(() => readAnchor(this, "anchor"));
-    else if (code === EXCLAMATION) this.nodeProperty(() => readTag(this));
+    else if (code === ASTERISK) this.fetchNodeProperty(() => readAnchor(this, "alias"));
+    else if (code === AMPERSAND) this.fetchNodeProperty(() => readAnchor(this, "anchor"));
+    else if (code === EXCLAMATION) this.fetchNodeProperty(() => readTag(this));
     else if (startsBlockScalar) this.fetchBlockScalar(code === PIPE);
     else this.fetchScalar(code);
   }
@@ -244,13 +245,13 @@ export class YamlScanner extends YamlCursor {
     this.keyAllowed = false;
     const isQuoted = first === QUOTE || first === APOSTROPHE;
     const scalar = isQuoted ? new QuotedScalar(this, first) : new PlainScalar(this);
-    this.add(scalar.read());
+    this.addToken(scalar.read());
   }
 
   private fetchBlockScalar(literal: boolean): void {
     this.removeKey();
     this.keyAllowed = true;
-    this.add(new BlockScalar(this, literal).read());
+    this.addToken(new BlockScalar(this, literal).read());
   }
 
   private fetchComma(): void {
@@ -260,16 +261,16 @@ export class YamlScanner extends YamlCursor {
   }
 
   /** Scans an anchor, a tag or an alias. */
-  private nodeProperty(read: () => YamlToken): void {
+  private fetchNodeProperty(read: () => YamlToken): void {
     this.saveKey();
     this.keyAllowed = false;
-    this.add(read());
+    this.addToken(read());
   }
 
   /** Scans a directive or a document marker. */
   private fetchDocumentToken(read: () => void): void {
     // Close all open block collections.
-    this.unrollIndent(-1);
+    this.closeBlocksDeeperThan(-1);
     this.removeKey();
     this.keyAllowed = false;
     read();
@@ -281,12 +282,12 @@ export class YamlScanner extends YamlCursor {
       this.line++;
       this.lineStart = this.offset;
     }
-    this.fetchDocumentToken(() => this.push("end"));
+    this.fetchDocumentToken(() => this.addNewToken("end"));
   }
 
   private fetchFlowStart(type: "[" | "{"): void {
     this.saveKey();
-    this.keys.push(noKey(this.discarded + this.tokens.length));
+    this.keys.push(noKey(this.discardedCount + this.tokens.length));
     this.flowDepth++;
     if (this.flowDepth > MAX_DEPTH) this.fail(`exceeded max depth of ${MAX_DEPTH}`);
     this.keyAllowed = true;
@@ -300,7 +301,7 @@ export class YamlScanner extends YamlCursor {
       // As upstream, empty brackets cannot start a key. So `[]: a` is read as an empty list, and the text after the
       // brackets is ignored.
       const { tokenIndex } = this.keys.pop() as SimpleKey;
-      const first = this.tokens[tokenIndex - this.discarded];
+      const first = this.tokens[tokenIndex - this.discardedCount];
       if (first) first.key = undefined;
     }
     this.keyAllowed = false;
@@ -310,17 +311,17 @@ export class YamlScanner extends YamlCursor {
   private fetchBlockEntry(): void {
     if (this.flowDepth === 0) {
       if (!this.keyAllowed) this.fail("block sequence entries are not allowed in this context");
-      this.rollIndent(this.column, "block sequence", this.line);
+      this.openBlockIfIndented(this.column, "block sequence", this.line);
     }
     this.removeKey();
     this.keyAllowed = true;
     this.fetchIndicator("-");
   }
 
-  private explicitKey(): void {
+  private fetchExplicitKey(): void {
     if (this.flowDepth === 0) {
       if (!this.keyAllowed) this.fail("mapping keys are not allowed in this context");
-      this.rollIndent(this.column, "block mapping", this.line);
+      this.openBlockIfIndented(this.column, "block mapping", this.line);
     }
     this.removeKey();
     this.keyAllowed = this.flowDepth === 0;
@@ -331,13 +332,13 @@ export class YamlScanner extends YamlCursor {
     const key = this.keys[this.keys.length - 1];
     if (this.recheckKey(key)) {
       this.insert(key.tokenIndex, new YamlToken("?", key.line, ""));
-      this.rollIndent(key.column, "block mapping", key.line, key.tokenIndex);
+      this.openBlockIfIndented(key.column, "block mapping", key.line, key.tokenIndex);
       key.possible = false;
       this.keyAllowed = false;
     } else {
       if (this.flowDepth === 0) {
         if (!this.keyAllowed) this.fail("mapping values are not allowed in this context");
-        this.rollIndent(this.column, "block mapping", this.line);
+        this.openBlockIfIndented(this.column, "block mapping", this.line);
       }
       this.keyAllowed = this.flowDepth === 0;
     }

@@ -36,25 +36,26 @@ function sourceFromText(input: string, error?: string): YamlSource {
   const text = hasBom ? input.slice(1) : input;
   const bomBytes = hasBom ? UTF8_BOM_BYTES : 0;
   const offset = text.search(CONTROL);
-  if (offset >= 0) return cutOff(text, offset, bomBytes, utf8Size, CONTROL_ERROR);
-  return error ? cutOff(text, text.length, bomBytes, utf8Size, error) : { text: text + NUL_PADDING };
+  if (offset >= 0) return truncateAtError(text, offset, bomBytes, utf8Size, CONTROL_ERROR);
+  return error ? truncateAtError(text, text.length, bomBytes, utf8Size, error) : { text: text + NUL_PADDING };
 }
 
 function sourceFromUtf16(bytes: Buffer, isBigEndian: boolean): YamlSource {
   const completeUnits = bytes.subarray(0, bytes.length - (bytes.length % 2));
   const text = (isBigEndian ? Buffer.from(completeUnits).swap16() : completeUnits).toString("utf16le");
-  const loneSurrogate = text.isWellFormed() ? -1 : text.search(LONE_SURROGATE);
-  const control = text.search(CONTROL);
-  const cut = (offset: number, error: string): YamlSource =>
-    cutOff(text, offset, UTF16_BOM_BYTES, () => UTF16_UNIT_BYTES, error);
-  if (control >= 0 && (loneSurrogate < 0 || control < loneSurrogate)) return cut(control, CONTROL_ERROR);
-  if (loneSurrogate >= 0)
-    return cut(
-      loneSurrogate,
-      text.charCodeAt(loneSurrogate) >= 0xdc00 ? "unexpected low surrogate area" : "expected low surrogate area",
+  const loneSurrogateIndex = text.isWellFormed() ? -1 : text.search(LONE_SURROGATE);
+  const controlIndex = text.search(CONTROL);
+  const truncateAt = (offset: number, error: string): YamlSource =>
+    truncateAtError(text, offset, UTF16_BOM_BYTES, () => UTF16_UNIT_BYTES, error);
+  if (controlIndex >= 0 && (loneSurrogateIndex < 0 || controlIndex < loneSurrogateIndex))
+    return truncateAt(controlIndex, CONTROL_ERROR);
+  if (loneSurrogateIndex >= 0)
+    return truncateAt(
+      loneSurrogateIndex,
+      text.charCodeAt(loneSurrogateIndex) >= 0xdc00 ? "unexpected low surrogate area" : "expected low surrogate area",
     );
   return bytes.length > completeUnits.length
-    ? cut(text.length, "incomplete UTF-16 character")
+    ? truncateAt(text.length, "incomplete UTF-16 character")
     : { text: text + NUL_PADDING };
 }
 
@@ -76,7 +77,7 @@ const CHUNK_BYTES = 512;
  * Truncates the input before the chunk that contains the encoding error at `offset`. `bomBytes` is the size of the byte
  * order mark, which counts toward the first chunk.
  */
-function cutOff(
+function truncateAtError(
   text: string,
   offset: number,
   bomBytes: number,

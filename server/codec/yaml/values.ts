@@ -38,7 +38,7 @@ function allowedAliasRatio(nodeCount: number): number {
 }
 
 /** The limit on the total text that aliases may expand to. Upstream limits only the number of nodes. */
-const MAX_ALIASED = 16 * 1024 * 1024;
+const MAX_ALIASED_TEXT_LENGTH = 16 * 1024 * 1024;
 
 const NO_ALIAS = -1;
 
@@ -72,7 +72,7 @@ export class YamlValues {
     const { nodes } = this;
     const node = top.nextNode;
     top.nextNode = nodes.after(node);
-    if (top.mapping && !top.key && this.isMerge(node)) {
+    if (top.mapping && !top.key && this.isMergeKey(node)) {
       this.merge(top.mapping, top.nextNode);
       top.nextNode = nodes.after(top.nextNode);
       return;
@@ -101,7 +101,7 @@ export class YamlValues {
    * Reads a scalar, follows an alias, or pushes a collection onto the stack for later steps. `alias` is the alias node
    * that led here.
    */
-  private readNode(node: number, alias: number, into?: Mapping): void {
+  private readNode(node: number, alias: number, mergeTarget?: Mapping): void {
     const { nodes } = this;
     this.countNode();
     const kind = nodes.kinds[node];
@@ -109,16 +109,16 @@ export class YamlValues {
       if (this.openAliases.has(node)) throw new DecodeError(`yaml: anchor '${nodes.name(node)}' value contains itself`);
       this.openAliases.add(node);
       const target = nodes.target(node);
-      this.readNode(target, node, into);
+      this.readNode(target, node, mergeTarget);
       // An alias of a collection stays open until that collection is closed.
       if (nodes.kinds[target] !== "sequence" && nodes.kinds[target] !== "mapping") this.openAliases.delete(node);
     } else if (kind === "sequence" || kind === "mapping") {
-      const mapping = kind === "mapping" ? (into ?? new Mapping(this.duplicates)) : undefined;
+      const mapping = kind === "mapping" ? (mergeTarget ?? new Mapping(this.duplicates)) : undefined;
       this.stack.push({
         nextNode: node + 1,
         mapping,
         items: [],
-        merged: into !== undefined,
+        merged: mergeTarget !== undefined,
         alias,
         key: undefined,
         line: 0,
@@ -131,7 +131,7 @@ export class YamlValues {
     const text = nodes.text(node);
     if (this.openAliases.size > 0) {
       this.aliasedTextLength += text.length;
-      if (this.aliasedTextLength > MAX_ALIASED) this.refuseAliases();
+      if (this.aliasedTextLength > MAX_ALIASED_TEXT_LENGTH) this.refuseAliases();
     }
     const kind = nodes.kinds[node];
     let value: YamlScalar;
@@ -169,10 +169,11 @@ export class YamlValues {
     const { alias } = this.stack.pop() as YamlCollection;
     if (alias !== NO_ALIAS) this.openAliases.delete(alias);
     // A collection that is nested deeper than the limit is kept as JSON text, instead of as an object or array.
-    if (value !== undefined) this.addValue(this.stack.length < MAX_PARSED_DEPTH ? value : new RawText(flatText(value)));
+    if (value !== undefined)
+      this.addValue(this.stack.length < MAX_PARSED_DEPTH ? value : new RawText(serializeCollection(value)));
   }
 
-  private isMerge(node: number): boolean {
+  private isMergeKey(node: number): boolean {
     const { nodes } = this;
     const kind = nodes.kinds[node];
     if (kind === "plain") return nodes.text(node) === "<<";
@@ -207,7 +208,7 @@ export class YamlValues {
  * Serializes a collection whose children are already serialized. V8 concatenates strings without copying, so depth adds
  * no cost.
  */
-function flatText(value: unknown): string {
+function serializeCollection(value: unknown): string {
   const isList = Array.isArray(value);
   let text = isList ? "[" : "{";
   const entries = isList ? value.map((item) => ["", item] as const) : Object.entries(value as object);

@@ -29,7 +29,7 @@ export const ownerReferencesPermissionEnforcement: AdmissionPlugin = {
     const references = object?.metadata?.ownerReferences ?? [];
     const oldReferences = old?.metadata.ownerReferences ?? [];
     if (reflectEqual(references, oldReferences)) return;
-    const refuse = (reason: string): Error => admissionForbidden(attributes, `cannot set ${reason}`);
+    const cannotSetError = (reason: string): Error => admissionForbidden(attributes, `cannot set ${reason}`);
 
     if (operation === "UPDATE") {
       const { allowed, reason } = authorizer.authorize({
@@ -41,7 +41,7 @@ export const ownerReferencesPermissionEnforcement: AdmissionPlugin = {
         namespace,
         name,
       });
-      if (!allowed) throw refuse(`an ownerRef on a resource you can't delete: ${reason}, <nil>`);
+      if (!allowed) throw cannotSetError(`an ownerRef on a resource you can't delete: ${reason}, <nil>`);
     }
 
     const wasBlocking = new Map(oldReferences.map(({ uid, blockOwnerDeletion }) => [uid, blockOwnerDeletion]));
@@ -49,25 +49,26 @@ export const ownerReferencesPermissionEnforcement: AdmissionPlugin = {
       ({ uid, blockOwnerDeletion }) => blockOwnerDeletion && !wasBlocking.get(uid),
     );
     if (newlyBlocking.length === 0) return;
-    const finalize = { user, verb: "update", subresource: "finalizers" };
+    const updateFinalizers = { user, verb: "update", subresource: "finalizers" };
     // A user who may update the finalizers of every resource needs no check per owner, and so can also refer to kinds
     // that are not served yet.
-    if (authorizer.authorize({ ...finalize, group: "*", resource: "*", namespace: "", name: "*" }).allowed) return;
+    if (authorizer.authorize({ ...updateFinalizers, group: "*", resource: "*", namespace: "", name: "*" }).allowed)
+      return;
     for (const reference of newlyBlocking) {
-      const owner = findOwnerKind(kinds, reference);
-      if (typeof owner === "string")
-        throw refuse(
-          `blockOwnerDeletion in this case because cannot find RESTMapping for APIVersion ${reference.apiVersion} Kind ${reference.kind}: ${owner}`,
+      const ownerKind = findOwnerKind(kinds, reference);
+      if (typeof ownerKind === "string")
+        throw cannotSetError(
+          `blockOwnerDeletion in this case because cannot find RESTMapping for APIVersion ${reference.apiVersion} Kind ${reference.kind}: ${ownerKind}`,
         );
       const { allowed, reason } = authorizer.authorize({
-        ...finalize,
-        group: owner.group,
-        resource: owner.resource,
-        namespace: owner.namespaced ? namespace : "",
+        ...updateFinalizers,
+        group: ownerKind.group,
+        resource: ownerKind.resource,
+        namespace: ownerKind.namespaced ? namespace : "",
         name: reference.name,
       });
       if (!allowed)
-        throw refuse(
+        throw cannotSetError(
           `blockOwnerDeletion if an ownerReference refers to a resource you can't set finalizers on: ${reason}, <nil>`,
         );
     }

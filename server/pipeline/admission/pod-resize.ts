@@ -68,7 +68,7 @@ export const nodeDeclaredFeatures: AdmissionPlugin = {
 /**
  * The resources that a resize is checked for, each with the function that converts its quantity for the error message.
  */
-const AMOUNTS = [
+const RESIZABLE_RESOURCES = [
   ["cpu", quantityMilliValue],
   ["memory", quantityValue],
 ] as const;
@@ -82,15 +82,15 @@ export const podResize: AdmissionPlugin = {
     const name = getNodeOfChangedPod(attributes.object, attributes.old);
     if (name === undefined) return;
     const node = getNode(attributes, services, name);
-    const system = node.metadata.labels?.["kubernetes.io/os"] ?? "linux";
-    if (system !== "linux")
+    const operatingSystem = node.metadata.labels?.["kubernetes.io/os"] ?? "linux";
+    if (operatingSystem !== "linux")
       throw admissionForbidden(
         attributes,
-        `pod resize is only supported on linux nodes, node "${name}" is "${system}"`,
+        `pod resize is only supported on linux nodes, node "${name}" is "${operatingSystem}"`,
         [{ reason: "UnsupportedPlatform" }],
       );
     const requests = podRequirements(attributes.object, "requests");
-    const exceeded = AMOUNTS.flatMap(([resource, amountOf]) => {
+    const exceeded = RESIZABLE_RESOURCES.flatMap(([resource, amountOf]) => {
       const requested = requests[resource] ?? "0";
       const allocatable = node.status?.allocatable?.[resource] ?? "0";
       return compareQuantity(requested, allocatable) > 0

@@ -7,7 +7,7 @@ import { isWriteOf } from "./request.js";
 import type { AdmissionPlugin } from "./types.js";
 
 /** Returns the global default class. If there are several, the lowest priority wins. */
-const defaultClass = (services: DecisionServices): PriorityClass | undefined =>
+const findDefaultClass = (services: DecisionServices): PriorityClass | undefined =>
   lookupObjects(services, PRIORITY_CLASSES)
     .filter((priorityClass) => priorityClass.globalDefault)
     .sort((a, b) => (a.value ?? 0) - (b.value ?? 0))[0];
@@ -21,11 +21,11 @@ export const priority: AdmissionPlugin = {
   validate(attributes, _ctx, services) {
     if (!isWriteOf(attributes, PRIORITY_CLASSES) || !attributes.object.globalDefault) return;
     const { operation, object } = attributes;
-    const other = defaultClass(services)?.metadata.name;
-    if (other !== undefined && (operation === "CREATE" || other !== object.metadata.name))
+    const currentDefaultName = findDefaultClass(services)?.metadata.name;
+    if (currentDefaultName !== undefined && (operation === "CREATE" || currentDefaultName !== object.metadata.name))
       throw admissionForbidden(
         attributes,
-        `PriorityClass ${other} is already marked as default. Only one default can exist`,
+        `PriorityClass ${currentDefaultName} is already marked as default. Only one default can exist`,
       );
   },
   admit(attributes, _ctx, services) {
@@ -47,11 +47,11 @@ export const priority: AdmissionPlugin = {
       value = priorityClass.value ?? 0;
       policy = priorityClass.preemptionPolicy ?? policy;
     } else {
-      const lowest = defaultClass(services);
-      if (lowest) {
-        spec.priorityClassName = lowest.metadata.name;
-        value = lowest.value ?? 0;
-        policy = lowest.preemptionPolicy ?? policy;
+      const globalDefault = findDefaultClass(services);
+      if (globalDefault) {
+        spec.priorityClassName = globalDefault.metadata.name;
+        value = globalDefault.value ?? 0;
+        policy = globalDefault.preemptionPolicy ?? policy;
       }
     }
     if (spec.priority !== undefined && spec.priority !== null && spec.priority !== value)

@@ -40,13 +40,13 @@ export const resourceQuota: AdmissionPlugin = {
     const evaluator = quotas.length > 0 ? evaluatorOf(kind.group, kind.resource) : undefined;
     if (!evaluator) return;
     // Quotas only count custom objects, without reading their fields, so those objects need no conversion.
-    const stored = (value: ApiObject): ApiObject =>
+    const toStoredForm = (value: ApiObject): ApiObject =>
       kind.schema.builtIn ? toStorageVersion(kind, value, services) : value;
     const request = {
       operation: operation as "CREATE" | "UPDATE",
       subresource,
-      object: stored(object),
-      old: old && stored(old),
+      object: toStoredForm(object),
+      old: old && toStoredForm(old),
     };
     const charges = chargeQuotas(evaluator, quotas, request, createEvaluationContext(services));
     if ("refused" in charges) throw admissionForbidden(attributes, charges.refused);

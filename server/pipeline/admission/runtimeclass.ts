@@ -24,7 +24,7 @@ export const runtimeClass: AdmissionPlugin = {
     const { overhead, scheduling } = getRuntimeClass(attributes, services, spec.runtimeClassName);
     if (overhead) {
       if (Object.keys(spec.overhead ?? {}).length && !equalLists(spec.overhead, overhead.podFixed))
-        throw admissionForbidden(attributes, MISMATCH);
+        throw admissionForbidden(attributes, OVERHEAD_MISMATCH);
       spec.overhead = overhead.podFixed && { ...overhead.podFixed };
     }
     if (!scheduling) return;
@@ -47,7 +47,8 @@ export const runtimeClass: AdmissionPlugin = {
       typeof spec.runtimeClassName === "string"
         ? getRuntimeClass(attributes, services, spec.runtimeClassName).overhead
         : undefined;
-    if (overhead && !equalLists(spec.overhead, overhead.podFixed)) throw admissionForbidden(attributes, MISMATCH);
+    if (overhead && !equalLists(spec.overhead, overhead.podFixed))
+      throw admissionForbidden(attributes, OVERHEAD_MISMATCH);
     // Even `overhead: {}` is rejected. Check the object as it was decoded, which still has its empty maps.
     if (!overhead && (attributes.decoded?.spec ?? spec).overhead)
       throw admissionForbidden(
@@ -57,7 +58,7 @@ export const runtimeClass: AdmissionPlugin = {
   },
 };
 
-const MISMATCH = "pod rejected: Pod's Overhead doesn't match RuntimeClass's defined Overhead";
+const OVERHEAD_MISMATCH = "pod rejected: Pod's Overhead doesn't match RuntimeClass's defined Overhead";
 
 function getRuntimeClass(attributes: AdmissionAttributes, services: DecisionServices, name: string): RuntimeClass {
   const found = lookupObject(services, RUNTIME_CLASSES, name);
@@ -76,7 +77,7 @@ export function mergeTolerations(first: readonly Toleration[], second: readonly 
   const combined = [...first, ...second];
   const merged: Toleration[] = [];
   for (const [i, toleration] of combined.entries()) {
-    if (merged.some((m) => isSuperset(m, toleration))) continue;
+    if (merged.some((kept) => isSuperset(kept, toleration))) continue;
     if (combined.slice(i + 1).some((later) => !semanticEqual(toleration, later) && isSuperset(later, toleration)))
       continue;
     merged.push(toleration);
@@ -87,12 +88,12 @@ export function mergeTolerations(first: readonly Toleration[], second: readonly 
 /** Whether `superset` tolerates every taint that `toleration` does, for at least as long. */
 function isSuperset(superset: Toleration, toleration: Toleration): boolean {
   if (semanticEqual(toleration, superset)) return true;
-  const normalize = (x: Toleration) => ({
-    key: x.key ?? "",
-    operator: x.operator ?? "",
-    value: x.value ?? "",
-    effect: x.effect ?? "",
-    seconds: x.tolerationSeconds,
+  const normalize = (original: Toleration) => ({
+    key: original.key ?? "",
+    operator: original.operator ?? "",
+    value: original.value ?? "",
+    effect: original.effect ?? "",
+    seconds: original.tolerationSeconds,
   });
   const wide = normalize(superset);
   const narrow = normalize(toleration);

@@ -25,7 +25,7 @@ export const serviceAccount: AdmissionPlugin = {
     if (attributes.operation !== "CREATE" || !isWriteOf(attributes, PODS)) return;
     const { object } = attributes;
     const spec = object.spec;
-    if (object.metadata.annotations?.[MIRROR_POD_ANNOTATION] !== undefined) return validateMirror(attributes, spec);
+    if (object.metadata.annotations?.[MIRROR_POD_ANNOTATION] !== undefined) return validateMirrorPod(attributes, spec);
     spec.serviceAccountName ||= "default";
     spec.serviceAccount = spec.serviceAccountName;
     const account = getServiceAccount(attributes, services, spec.serviceAccountName);
@@ -41,7 +41,7 @@ export const serviceAccount: AdmissionPlugin = {
     const { object } = attributes;
     const spec = object.spec;
     if (!isEphemeralUpdate && object.metadata.annotations?.[MIRROR_POD_ANNOTATION] !== undefined)
-      return validateMirror(attributes, spec);
+      return validateMirrorPod(attributes, spec);
     if (!spec.serviceAccountName)
       throw admissionForbidden(
         attributes,
@@ -49,8 +49,9 @@ export const serviceAccount: AdmissionPlugin = {
       );
     const account = getServiceAccount(attributes, services, spec.serviceAccountName);
     if (account.metadata.annotations?.["kubernetes.io/enforce-mountable-secrets"] !== "true") return;
-    if (isEphemeralUpdate) limitContainerSecrets(attributes, "ephemeral container", spec.ephemeralContainers, account);
-    else limitSecrets(attributes, spec, account);
+    if (isEphemeralUpdate)
+      validateContainerSecrets(attributes, "ephemeral container", spec.ephemeralContainers, account);
+    else validatePodSecrets(attributes, spec, account);
   },
 };
 
@@ -79,7 +80,7 @@ const referencesSecrets = (spec: PodSpec): boolean =>
     ...(spec.volumes ?? []).flatMap(volumeSecrets),
   ].some(Boolean);
 
-function validateMirror(attributes: AdmissionAttributes, spec: PodSpec): void {
+function validateMirrorPod(attributes: AdmissionAttributes, spec: PodSpec): void {
   if (spec.serviceAccountName) throw admissionForbidden(attributes, "a mirror pod may not reference service accounts");
   if (referencesSecrets(spec)) throw admissionForbidden(attributes, "a mirror pod may not reference secrets");
   if (spec.volumes?.some((volume) => volume.projected?.sources?.some((projection) => projection.serviceAccountToken)))
@@ -97,19 +98,19 @@ function getServiceAccount(attributes: AdmissionAttributes, services: DecisionSe
 function mountToken(spec: PodSpec, services: DecisionServices): void {
   spec.volumes ??= [];
   const { volumes } = spec;
-  const names = new Set(volumes.map((volume) => volume.name));
+  const usedNames = new Set(volumes.map((volume) => volume.name));
   const existing = volumes.find((volume) => volume.name?.startsWith(VOLUME_PREFIX));
   let name = existing?.name;
   if (!name)
     do name = generateName(VOLUME_PREFIX, () => services.random());
-    while (names.has(name));
-  let needed = false;
+    while (usedNames.has(name));
+  let isVolumeNeeded = false;
   for (const container of [...(spec.initContainers ?? []), ...(spec.containers ?? [])] as Container[]) {
     if (container.volumeMounts?.some((mount) => mount.mountPath === TOKEN_PATH)) continue;
     container.volumeMounts = [...(container.volumeMounts ?? []), { name, readOnly: true, mountPath: TOKEN_PATH }];
-    needed = true;
+    isVolumeNeeded = true;
   }
-  if (needed && !existing) volumes.push(tokenVolume(name));
+  if (isVolumeNeeded && !existing) volumes.push(tokenVolume(name));
   if (volumes.length === 0) spec.volumes = undefined;
 }
 
@@ -132,18 +133,18 @@ const tokenVolume = (name: string): Volume => ({
 const mountableSecrets = (account: ServiceAccount): ReadonlySet<string | undefined> =>
   new Set((account.secrets ?? []).map((reference) => reference.name));
 
-const notMountable = (account: ServiceAccount): string =>
+const notMountableMessage = (account: ServiceAccount): string =>
   `is not allowed because service account ${account.metadata.name} does not reference that secret`;
 
 /** Throws if a container's environment uses a Secret that the ServiceAccount does not list. */
-function limitContainerSecrets(
+function validateContainerSecrets(
   attributes: AdmissionAttributes,
   label: string,
   containers: readonly Pick<Container, "name" | "env" | "envFrom">[] | undefined,
   account: ServiceAccount,
 ): void {
   const mountable = mountableSecrets(account);
-  const messageSuffix = notMountable(account);
+  const messageSuffix = notMountableMessage(account);
   for (const container of containers ?? []) {
     for (const env of container.env ?? []) {
       const secret = env.valueFrom?.secretKeyRef?.name;
@@ -165,16 +166,16 @@ function limitContainerSecrets(
 /**
  * Throws if the pod's volumes, environment or image pull secrets use a Secret that the ServiceAccount does not list.
  */
-function limitSecrets(attributes: AdmissionAttributes, spec: PodSpec, account: ServiceAccount): void {
+function validatePodSecrets(attributes: AdmissionAttributes, spec: PodSpec, account: ServiceAccount): void {
   const mountable = mountableSecrets(account);
   for (const { secret } of spec.volumes ?? [])
     if (secret && !mountable.has(secret.secretName))
       throw admissionForbidden(
         attributes,
-        `volume with secret.secretName="${secret.secretName}" ${notMountable(account)}`,
+        `volume with secret.secretName="${secret.secretName}" ${notMountableMessage(account)}`,
       );
-  limitContainerSecrets(attributes, "init container", spec.initContainers, account);
-  limitContainerSecrets(attributes, "container", spec.containers, account);
+  validateContainerSecrets(attributes, "init container", spec.initContainers, account);
+  validateContainerSecrets(attributes, "container", spec.containers, account);
   const pullable = new Set((account.imagePullSecrets ?? []).map((reference) => reference.name));
   for (const [i, ref] of (spec.imagePullSecrets ?? []).entries())
     if (!pullable.has(ref.name))

@@ -48,7 +48,7 @@ export const DEFAULT_RANGES: ServiceRanges = { clusterIPs: "10.96.0.0/16", nodeP
 /** The ServiceCIDR that a cluster begins with. */
 const DEFAULT_SERVICE_CIDR = "kubernetes";
 
-const SUBJECT = { group: "", kind: "Service" };
+const SERVICE_KIND = { group: "", kind: "Service" };
 
 /**
  * Allocates cluster IPs, node ports and IP families (single-stack IPv4). An address is in use if it has an IPAddress
@@ -79,11 +79,12 @@ export function servicesHook(ranges: ServiceRanges = DEFAULT_RANGES): ResourceHo
     writeRelated(old, service, services) {
       const kind = services.kinds.find("networking.k8s.io", "v1", "ipaddresses");
       if (!kind) return;
-      const before = getClusterIPs(old);
-      const after = getClusterIPs(service);
-      for (const address of after)
-        if (!before.includes(address)) writeAddress(kind, address, service as Service, services);
-      for (const address of before) if (!after.includes(address)) releaseIpAddress(kind, address, services);
+      const oldAddresses = getClusterIPs(old);
+      const newAddresses = getClusterIPs(service);
+      for (const address of newAddresses)
+        if (!oldAddresses.includes(address)) writeAddress(kind, address, service as Service, services);
+      for (const address of oldAddresses)
+        if (!newAddresses.includes(address)) releaseIpAddress(kind, address, services);
     },
     // Older Kubernetes versions delete the Endpoints together with the Service (storage.afterDelete). Otherwise, the
     // Service could be recreated before the endpoints controller notices the deletion.
@@ -201,11 +202,11 @@ class ServiceAllocation {
     this.name = object.metadata.name ?? "";
   }
   private invalidError(field: string, value: unknown, reason: string): Error {
-    return invalid(SUBJECT, this.name, [invalidField(field, value, reason)]);
+    return invalid(SERVICE_KIND, this.name, [invalidField(field, value, reason)]);
   }
 
   /** Returns a function that tests whether an IP address, in canonical form, is already allocated. */
-  private allocatedPredicate(): (address: string) => boolean {
+  private createAllocatedCheck(): (address: string) => boolean {
     const kind = this.services.kinds.find("networking.k8s.io", "v1", "ipaddresses");
     if (!kind) return () => false;
     const prefix = storagePrefix(kind);
@@ -214,7 +215,7 @@ class ServiceAllocation {
 
   initFamilies(old: Service | undefined): void {
     const errors = initIPFamilies(this.object, old, ["IPv4"]);
-    if (errors.length) throw invalid(SUBJECT, this.name, errors);
+    if (errors.length) throw invalid(SERVICE_KIND, this.name, errors);
   }
 
   allocateClusterIP(): void {
@@ -236,7 +237,7 @@ class ServiceAllocation {
     }
     const address = this.ctx.dryRun
       ? this.dryRunAddress(ranges)
-      : pickFreeAddress(ranges, this.allocatedPredicate(), () => this.services.random());
+      : pickFreeAddress(ranges, this.createAllocatedCheck(), () => this.services.random());
     if (address === undefined)
       throw internalError(`failed to allocate a serviceIP for Service ${quote(this.name)}: range is full`);
     const reason = this.ctx.dryRun ? undefined : this.validateAddressObject(address);
@@ -262,11 +263,12 @@ class ServiceAllocation {
 
   /** Returns the reason why a requested cluster IP cannot be allocated, or undefined if it can. */
   private allocationError(requested: string, ranges: readonly AddressRange[]): string | undefined {
-    const number = addressNumber(requested);
-    if (number === undefined || !ranges.some((range) => range.ready && rangeContains(range, number))) return MISMATCHED;
+    const numericAddress = addressNumber(requested);
+    if (numericAddress === undefined || !ranges.some((range) => range.ready && rangeContains(range, numericAddress)))
+      return MISMATCHED;
     const objectError = this.validateAddressObject(requested);
     if (objectError !== undefined) return objectError;
-    const isAllocated = this.allocatedPredicate();
+    const isAllocated = this.createAllocatedCheck();
     return isAllocated(addressName(requested)) ? ALLOCATED : undefined;
   }
 
@@ -314,14 +316,14 @@ class ServiceAllocation {
       const requested = requestedPorts(spec.ports ?? []);
       for (const [i, port] of (spec.ports ?? []).entries()) {
         if (!port.nodePort && !needsNodePort(spec)) continue;
-        const shared = nodePortByPort.get(port.port);
-        if (shared === undefined) {
+        const sharedNodePort = nodePortByPort.get(port.port);
+        if (sharedNodePort === undefined) {
           const requestedPort = requested.get(port.port) ?? 0;
           if (requestedPort) this.allocateRequestedPort(requestedPort, i);
           port.nodePort = requestedPort || this.allocateAnyPort();
           nodePortByPort.set(port.port, port.nodePort);
-        } else if (!port.nodePort) port.nodePort = shared;
-        else if (port.nodePort !== shared) this.allocateRequestedPort(port.nodePort, i);
+        } else if (!port.nodePort) port.nodePort = sharedNodePort;
+        else if (port.nodePort !== sharedNodePort) this.allocateRequestedPort(port.nodePort, i);
       }
     }
     if (needsHealthCheckNodePort(spec)) this.allocateHealthCheckPort();
@@ -367,10 +369,13 @@ class ServiceAllocation {
 
 /** Checks a requested address for a dry run, which tests only the range and not whether the address is in use. */
 function validateDryRunAddress(requested: string, ranges: readonly AddressRange[]): string | undefined {
-  const number = addressNumber(requested);
-  const range = ranges.find((candidate) => number !== undefined && rangeContains(candidate, number)) ?? ranges[0];
+  const numericAddress = addressNumber(requested);
+  const range =
+    ranges.find((candidate) => numericAddress !== undefined && rangeContains(candidate, numericAddress)) ?? ranges[0];
   if (!range?.ready) return NOT_READY;
-  return number !== undefined && rangeContains(range, number) ? undefined : notInRange(addressName(requested), range);
+  return numericAddress !== undefined && rangeContains(range, numericAddress)
+    ? undefined
+    : notInRange(addressName(requested), range);
 }
 
 /** Maps each Service port number to the first node port that the spec requests for it. */

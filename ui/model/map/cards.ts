@@ -48,7 +48,7 @@ interface CardTargets {
 }
 
 /** Centres each card on its targets. Cards without targets go below the others. */
-function placeBeside(cards: readonly CardTargets[]): MapCard[] {
+function placeBesideTargets(cards: readonly CardTargets[]): MapCard[] {
   // Deduplicate positions, so that the pods of a collapsed section count once.
   const connected = cards.flatMap((card) =>
     card.middles.length > 0 ? { ...card, middle: mean([...new Set(card.middles)]) } : [],
@@ -58,33 +58,33 @@ function placeBeside(cards: readonly CardTargets[]): MapCard[] {
 }
 
 interface PodPositions {
-  readonly middleOf: (pod: string) => number | undefined;
+  readonly podMiddleOf: (pod: string) => number | undefined;
   /** The vertical centres of a Service's workloads, including those without pods. */
-  readonly middlesBehind: (service: string) => readonly number[];
+  readonly backendMiddlesOf: (service: string) => readonly number[];
 }
 
 export function placeServicesAndIngresses(
   { services, ingresses, selected }: ViewModel,
-  { middleOf, middlesBehind }: PodPositions,
+  { podMiddleOf, backendMiddlesOf }: PodPositions,
 ) {
   const visibleServices = services.filter(targetsPods).slice(0, MAX_CARDS);
   const targets = visibleServices.map(({ key, service, condition, endpoints }): CardTargets => {
-    const middles = endpoints.flatMap((pod) => middleOf(pod.key) ?? []);
+    const middles = endpoints.flatMap((pod) => podMiddleOf(pod.key) ?? []);
     // A card has an extra line if its Service is not serving. The selected Service also lists its selector.
     const extraLines =
       Number(condition !== "serving") + (key === selected?.key ? Math.max(1, selectorOf(service).length) : 0);
     return {
       key,
       height: TALL_CARD_HEIGHT + extraLines * LINE_HEIGHT,
-      middles: middles.length > 0 ? middles : middlesBehind(key),
+      middles: middles.length > 0 ? middles : backendMiddlesOf(key),
     };
   });
-  const placed = placeBeside(targets);
+  const placed = placeBesideTargets(targets);
   const serviceMiddles = new Map(placed.map(({ key, top, height }) => [key, top + (height - GAP) / 2]));
   const ingressTargets = ingresses.slice(0, MAX_CARDS).map((ingress) => ({
     key: ingress.key,
     height: TALL_CARD_HEIGHT,
     middles: ingress.routes.flatMap(({ to }) => serviceMiddles.get(to ?? "") ?? []),
   }));
-  return { services: placed, ingresses: placeBeside(ingressTargets) };
+  return { services: placed, ingresses: placeBesideTargets(ingressTargets) };
 }

@@ -24,7 +24,7 @@ const LABEL_HEIGHT = 1.35;
  * The layout of the text that explains why a workload is not ready: the characters that fit in a line on a phone, the
  * maximum number of lines, and the padding.
  */
-const CAUSE = { characters: 26, lines: 5, padding: 0.3 };
+const CAUSE_LAYOUT = { characters: 26, lines: 5, padding: 0.3 };
 const SYMBOL_ROW_HEIGHT = 1.6;
 const BOTTOM_PADDING = 0.4;
 const GAP = 0.8;
@@ -77,7 +77,7 @@ export interface MapGroup {
   /** The vertical centre of the workload's title. */
   readonly titleMiddle: number;
   /** The vertical centre of the row that lists the workload's NetworkPolicies. */
-  readonly reachMiddle: number;
+  readonly policyRowMiddle: number;
   readonly sections: readonly MapSection[];
   readonly canFold: boolean;
 }
@@ -94,7 +94,7 @@ export interface GroupLayoutInput {
 /**
  * Creates slots for the removed pods of a StatefulSet whose claims remain, so that the claims can be drawn beside them.
  */
-function keptSlots({ namespace, name, retainedClaims }: WorkloadModel): PodSlot[] {
+function createRemovedPodSlots({ namespace, name, retainedClaims }: WorkloadModel): PodSlot[] {
   const slots = new Map<string, PodSlot>();
   for (const claim of retainedClaims) {
     const pod = `${name}-${ordinalOf(claim.name)}`;
@@ -128,8 +128,10 @@ const countCardLines = ({ look }: PodSlot, { dnsNames, lacksDnsName, labels }: P
  */
 function closestLabels({ selected }: ViewModel, slots: readonly PodSlot[]): readonly LabelMatch[] {
   if (!selected) return [];
-  const all = slots.map(({ pod }) => (pod ? compareLabels(selected, pod) : [])).filter(({ length }) => length > 0);
-  return all.find((labels) => labels.every(({ isMatch }) => isMatch)) ?? all[0] ?? [];
+  const comparisons = slots
+    .map(({ pod }) => (pod ? compareLabels(selected, pod) : []))
+    .filter(({ length }) => length > 0);
+  return comparisons.find((labels) => labels.every(({ isMatch }) => isMatch)) ?? comparisons[0] ?? [];
 }
 
 /** Lays out a workload's sections starting at `sectionsTop`, oldest revision first. */
@@ -137,8 +139,9 @@ function layOutSections(model: ViewModel, group: WorkloadModel, sectionsTop: num
   const { snapshot } = model;
   const slotsByOwner = new Map<string, PodSlot[]>();
   for (const slot of group.slots) addTo(slotsByOwner, slot.pod?.owner ?? group.key, slot);
-  const placeholders = new Set(keptSlots(group));
-  if (placeholders.size > 0) slotsByOwner.set(group.key, [...(slotsByOwner.get(group.key) ?? []), ...placeholders]);
+  const removedPodSlots = new Set(createRemovedPodSlots(group));
+  if (removedPodSlots.size > 0)
+    slotsByOwner.set(group.key, [...(slotsByOwner.get(group.key) ?? []), ...removedPodSlots]);
   let nextTop = sectionsTop;
   const sorted = [...slotsByOwner].sort(([a], [b]) => revisionOf(snapshot, a) - revisionOf(snapshot, b));
   return sorted.map(([key, slots]): MapSection => {
@@ -150,7 +153,13 @@ function layOutSections(model: ViewModel, group: WorkloadModel, sectionsTop: num
     const placedSlots = slots.map((slot): MapSlot => {
       const notes = form === "names" ? buildPodNotes(model, slot) : undefined;
       const height = ROW + (notes ? countCardLines(slot, notes) * LINE_HEIGHT : 0);
-      const placedSlot = { slot, top: nextSlotTop, height: height - CARD_GAP, isKept: placeholders.has(slot), notes };
+      const placedSlot = {
+        slot,
+        top: nextSlotTop,
+        height: height - CARD_GAP,
+        isKept: removedPodSlots.has(slot),
+        notes,
+      };
       // a pod with several claims has a row for each of them
       if (notes) nextSlotTop += Math.max(height, ROW * slot.claims.length);
       return placedSlot;
@@ -193,7 +202,7 @@ export function longestText(groups: readonly MapGroup[]): number {
 function countCauseLines(fault: FaultModel | undefined, reason: ShownReason | undefined): number {
   if (fault?.name) return 1;
   const text = fault ? kubeletMessage(fault, reason?.short) : (reason?.short ?? "");
-  return Math.min(CAUSE.lines, Math.ceil(text.length / CAUSE.characters));
+  return Math.min(CAUSE_LAYOUT.lines, Math.ceil(text.length / CAUSE_LAYOUT.characters));
 }
 
 function foldThresholdFor({ groups, pods }: GroupLayoutInput["size"]): number {
@@ -221,7 +230,7 @@ export function placeGroups({ model, size, waits, toggled }: GroupLayoutInput): 
       top +
       TITLE_HEIGHT +
       (groupPolicies.length > 0 ? LABEL_HEIGHT : 0) +
-      (causeLines > 0 ? causeLines * LINE_HEIGHT + CAUSE.padding : 0);
+      (causeLines > 0 ? causeLines * LINE_HEIGHT + CAUSE_LAYOUT.padding : 0);
     const sections = layOutSections(model, group, sectionsTop, isFolded ? foldedForm : "names");
     const last = sections.at(-1);
     const height = (last ? last.top + last.height : sectionsTop) + BOTTOM_PADDING - top;
@@ -234,7 +243,7 @@ export function placeGroups({ model, size, waits, toggled }: GroupLayoutInput): 
       top,
       height,
       titleMiddle: top + TITLE_HEIGHT / 2,
-      reachMiddle: top + TITLE_HEIGHT + LABEL_HEIGHT / 2,
+      policyRowMiddle: top + TITLE_HEIGHT + LABEL_HEIGHT / 2,
       sections,
       canFold: group.slots.length > Math.min(foldThreshold, FOLD_THRESHOLDS.large) && !isHuge,
     };

@@ -63,7 +63,7 @@ export function linesBetween(
 ): readonly MapLine[] {
   // Nested maps, because building a string key for each of thousands of folded pods would be slow.
   const lines = new Map<MapAnchor, Map<MapAnchor, MapLine>>();
-  const draw = (fromKey: string, toKey: string, isUnready = false): void => {
+  const addLine = (fromKey: string, toKey: string, isUnready = false): void => {
     const from = anchors.get(fromKey);
     const to = anchors.get(toKey);
     if (!from || !to) return;
@@ -73,36 +73,37 @@ export function linesBetween(
     // A line to folded pods is solid if any of them is ready.
     if (!existing || (existing.isUnready && !isUnready)) linesByTarget.set(to, { from, to, isUnready });
   };
-  for (const { key, routes } of ingresses) for (const { to } of routes) if (to) draw(key, to);
-  for (const { key, endpoints } of services) for (const pod of endpoints) draw(key, pod.key, !pod.ready);
-  for (const { key, claim } of volumes.claims) if (claim.volume) draw(key, keyOf("PersistentVolume", "", claim.volume));
+  for (const { key, routes } of ingresses) for (const { to } of routes) if (to) addLine(key, to);
+  for (const { key, endpoints } of services) for (const pod of endpoints) addLine(key, pod.key, !pod.ready);
+  for (const { key, claim } of volumes.claims)
+    if (claim.volume) addLine(key, keyOf("PersistentVolume", "", claim.volume));
   for (const { group, sections } of groups)
     for (const { slots } of sections)
       for (const { slot } of slots)
         for (const { name } of slot.claims)
-          draw(slot.key, keyOf("PersistentVolumeClaim", group.namespace, name), !slot.pod);
+          addLine(slot.key, keyOf("PersistentVolumeClaim", group.namespace, name), !slot.pod);
   return [...lines.values()].flatMap((linesByTarget) => [...linesByTarget.values()]);
 }
 
 /** Builds lines from each policy's allowed source workloads to the workloads that it selects. */
-export function reachLines(groups: readonly MapGroup[], column: number): readonly MapLine[] {
-  const titles = new Map(
+export function buildPolicyLines(groups: readonly MapGroup[], column: number): readonly MapLine[] {
+  const titleAnchors = new Map(
     groups.map(({ group, titleMiddle }) => [
       group.key,
       { id: group.key, column, middle: titleMiddle, keys: [group.key] },
     ]),
   );
-  return groups.flatMap(({ group, policies, reachMiddle }) => {
+  return groups.flatMap(({ group, policies, policyRowMiddle }) => {
     const to: MapAnchor = {
       id: `${group.key} policies`,
       column,
-      middle: reachMiddle,
+      middle: policyRowMiddle,
       keys: policies.map(({ key }) => key),
     };
     const sources = new Set(policies.flatMap(({ allowed }) => [...allowed]));
     sources.delete(group.key);
     return [...sources].flatMap((source): MapLine[] => {
-      const from = titles.get(source);
+      const from = titleAnchors.get(source);
       return from ? [{ from, to, isUnready: false, isPolicy: true }] : [];
     });
   });
@@ -126,12 +127,12 @@ export function buildStrokes(lines: readonly MapLine[], columns: number): readon
   for (const line of lines) {
     const { from, to } = line;
     const startY = rounded(from.middle);
-    const end = rounded(to.middle);
+    const endY = rounded(to.middle);
     // A line within one column loops out to the right and back.
     const path =
       from.column === to.column
-        ? `M0 ${startY}C70 ${startY} 70 ${end} 0 ${end}`
-        : `M0 ${startY}C50 ${startY} 50 ${end} 100 ${end}`;
+        ? `M0 ${startY}C70 ${startY} 70 ${endY} 0 ${endY}`
+        : `M0 ${startY}C50 ${startY} 50 ${endY} 100 ${endY}`;
     tracks[from.column]?.push({ id: `${from.id} ${to.id}`, path, line });
   }
   return tracks;

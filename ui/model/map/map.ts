@@ -9,7 +9,7 @@ import { addTo } from "../lists.js";
 import type { ViewModel } from "../view-model.js";
 import { type MapCard, type MapColumn, placeServicesAndIngresses, targetsPods } from "./cards.js";
 import { countPods, type GroupLayoutInput, isLarge, longestText, type MapGroup, placeGroups } from "./groups.js";
-import { buildStrokes, cardAnchors, linesBetween, type MapStroke, podAnchors, reachLines } from "./lines.js";
+import { buildPolicyLines, buildStrokes, cardAnchors, linesBetween, type MapStroke, podAnchors } from "./lines.js";
 import { type MapOrder, orderWorkloads } from "./order.js";
 import { splitIntoComponents } from "./parts.js";
 import { placeStorage } from "./storage.js";
@@ -100,7 +100,10 @@ function layOutSheet(input: GroupLayoutInput, backends: MapOrder["backends"]): M
   const middleOf = (key: string): number | undefined => pods.get(key)?.middle;
   const middlesBehind = (service: string): readonly number[] =>
     (backends.get(service) ?? []).flatMap((group) => groupMiddles.get(group) ?? []);
-  const cards = { ...placeServicesAndIngresses(model, { middleOf, middlesBehind }), ...storage };
+  const cards = {
+    ...placeServicesAndIngresses(model, { podMiddleOf: middleOf, backendMiddlesOf: middlesBehind }),
+    ...storage,
+  };
   const allCards = Object.values(cards).flat();
   const height = allCards.reduce((max, card) => Math.max(max, card.top + card.height), bottom);
   const anchors = new Map([
@@ -111,7 +114,7 @@ function layOutSheet(input: GroupLayoutInput, backends: MapOrder["backends"]): M
     ...cardAnchors(cards.volumes, columnIndex("volumes")),
   ]);
   const tracks = buildStrokes(
-    [...linesBetween(model, groups, anchors), ...reachLines(groups, columnIndex("pods"))],
+    [...linesBetween(model, groups, anchors), ...buildPolicyLines(groups, columnIndex("pods"))],
     columns.length,
   );
   return { key: groups[0]?.group.key ?? allCards[0]?.key ?? "", model, columns, height, groups, cards, tracks };

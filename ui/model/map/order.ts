@@ -63,16 +63,16 @@ function findBackends({ services }: ViewModel, workloads: LabelledWorkloads): Wo
 }
 
 /** The connections that a policy allows, from source workloads to target workloads. */
-interface PolicyReach {
+interface AllowedTraffic {
   readonly from: ReadonlySet<WorkloadModel>;
   readonly to: readonly WorkloadModel[];
 }
 
-function findPolicyReaches(
+function findAllowedTraffic(
   snapshot: ClusterSnapshot,
   policies: readonly PolicyModel[],
   workloads: LabelledWorkloads,
-): readonly PolicyReach[] {
+): readonly AllowedTraffic[] {
   const selectedBy = (selector: LabelSelector) =>
     workloads
       .filter(({ labels }) => labels.some((podLabels) => matchesValidSelector(selector, podLabels)))
@@ -103,11 +103,11 @@ export function orderWorkloads(model: ViewModel): MapOrder {
   const { snapshot, groups, ingresses, policies } = model;
   const workloads = groups.map((group) => ({ group, labels: labelsOf(snapshot, group) }));
   const backends = findBackends(model, workloads);
-  const reaches = findPolicyReaches(snapshot, policies, workloads);
+  const allowedTraffic = findAllowedTraffic(snapshot, policies, workloads);
   const serviceBackends = new Set([...backends.values()].flat());
   // The workloads to which a policy allows connections from at least one other workload.
   const policyTargets = new Set(
-    reaches.flatMap(({ from, to }) =>
+    allowedTraffic.flatMap(({ from, to }) =>
       to.filter((workload) => {
         const otherSourceCount = from.has(workload) ? from.size - 1 : from.size;
         return otherSourceCount > 0;
@@ -121,21 +121,21 @@ export function orderWorkloads(model: ViewModel): MapOrder {
     (policyTargets.has(workload) ? 2 : 0) +
     (workload.kind === "StatefulSet" ? 1 : 0);
   const placed = new Set<WorkloadModel>();
-  const unvisitedReaches = new Set(reaches);
+  const unvisitedTraffic = new Set(allowedTraffic);
   // Places workloads and then, breadth-first, those that policies let them connect to. The queue grows during the loop.
-  const placeWithReached = (roots: readonly WorkloadModel[]): void => {
+  const placeWithReachable = (roots: readonly WorkloadModel[]): void => {
     const queue = [...roots];
     for (const workload of queue) {
       if (placed.has(workload)) continue;
       placed.add(workload);
-      for (const reach of unvisitedReaches) {
-        if (!reach.from.has(workload)) continue;
-        unvisitedReaches.delete(reach);
-        queue.push(...reach.to);
+      for (const traffic of unvisitedTraffic) {
+        if (!traffic.from.has(workload)) continue;
+        unvisitedTraffic.delete(traffic);
+        queue.push(...traffic.to);
       }
     }
   };
-  for (const { routes } of ingresses) placeWithReached(routes.flatMap(({ to }) => backends.get(to ?? "") ?? []));
-  for (const workload of [...groups].sort((a, b) => rank(a) - rank(b))) placeWithReached([workload]);
+  for (const { routes } of ingresses) placeWithReachable(routes.flatMap(({ to }) => backends.get(to ?? "") ?? []));
+  for (const workload of [...groups].sort((a, b) => rank(a) - rank(b))) placeWithReachable([workload]);
   return { groups: [...placed], backends };
 }

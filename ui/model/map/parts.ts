@@ -9,7 +9,7 @@ import type { MapOrder } from "./order.js";
 const UNUSED = "unused storage";
 
 /** Builds a union-find over the links, and returns a function that finds a key's root. */
-function rootFinder(links: Iterable<readonly [string, string]>): (key: string) => string {
+function createRootFinder(links: Iterable<readonly [string, string]>): (key: string) => string {
   const parents = new Map<string, string>();
   const rootOf = (key: string): string => {
     let root = key;
@@ -47,38 +47,38 @@ function* findLinks(model: ViewModel, backends: MapOrder["backends"]): Iterable<
 
 /** Splits a map into connected components, in workload order. Components without a workload come last. */
 export function splitIntoComponents(model: ViewModel, backends: MapOrder["backends"]): readonly ViewModel[] {
-  const rootOf = rootFinder(findLinks(model, backends));
+  const rootOf = createRootFinder(findLinks(model, backends));
   const roots = new Set<string>();
   // Groups items by component, and returns a function that looks up a component's items. Each new component is also
   // appended to `roots`, so the order of these calls sets the order of the result.
   const groupByComponent = <T extends { readonly key: string }>(
-    all: readonly T[],
+    items: readonly T[],
   ): ((root: string) => readonly T[]) => {
     const lists = new Map<string, T[]>();
-    for (const item of all) addTo(lists, rootOf(item.key), item);
+    for (const item of items) addTo(lists, rootOf(item.key), item);
     for (const root of lists.keys()) roots.add(root);
     return (root) => lists.get(root) ?? [];
   };
-  const groups = groupByComponent(model.groups);
-  const services = groupByComponent(model.services);
+  const groupsIn = groupByComponent(model.groups);
+  const servicesIn = groupByComponent(model.services);
   // Repeat an Ingress in each part that it routes to. Treating it as a link would often merge all parts into one.
   const ingresses = new Map<string, IngressModel[]>();
   for (const ingress of model.ingresses) {
     const targets = new Set(
-      ingress.routes.map(({ to = "" }) => rootOf(to)).filter((root) => services(root).length > 0),
+      ingress.routes.map(({ to = "" }) => rootOf(to)).filter((root) => servicesIn(root).length > 0),
     );
     for (const root of targets.size > 0 ? targets : [ingress.key]) {
       addTo(ingresses, root, ingress);
       roots.add(root);
     }
   }
-  const claims = groupByComponent(model.volumes.claims);
-  const unbound = groupByComponent(model.volumes.unbound);
+  const claimsIn = groupByComponent(model.volumes.claims);
+  const unboundVolumesIn = groupByComponent(model.volumes.unbound);
   return [...roots].map((root) => ({
     ...model,
-    groups: groups(root),
-    services: services(root),
+    groups: groupsIn(root),
+    services: servicesIn(root),
     ingresses: ingresses.get(root) ?? [],
-    volumes: { claims: claims(root), unbound: unbound(root) },
+    volumes: { claims: claimsIn(root), unbound: unboundVolumesIn(root) },
   }));
 }

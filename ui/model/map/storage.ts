@@ -19,14 +19,14 @@ const MAX_UNUSED_CARDS = 12;
 /**
  * Stacks one card per key downwards from `top`, or makes a single folded card with `foldedKey` if there are too many.
  */
-function stack(foldedKey: string, keys: readonly string[], top: number): readonly RowCard[] {
+function stackCards(foldedKey: string, keys: readonly string[], top: number): readonly RowCard[] {
   return keys.length > MAX_UNUSED_CARDS
     ? [{ key: foldedKey, top, folded: keys }]
     : keys.map((key, i) => ({ key, top: top + i * ROW }));
 }
 
 /** Places the claims that pods refer to, including missing claims. A shared claim goes beside its first pod. */
-function claimsOfPods(groups: readonly MapGroup[]): {
+function placeClaimsBesidePods(groups: readonly MapGroup[]): {
   readonly cards: readonly RowCard[];
   readonly placed: ReadonlySet<string>;
 } {
@@ -55,14 +55,14 @@ export function placeStorage(
   groups: readonly MapGroup[],
   unusedTop: number,
 ): StorageCards {
-  const { cards, placed } = claimsOfPods(groups);
+  const { cards, placed } = placeClaimsBesidePods(groups);
   const unused = claims.filter(({ key }) => !placed.has(key)).map(({ key }) => key);
-  const claimCards = [...cards, ...stack("claims", unused, unusedTop)];
-  const volumeOf = new Map(
+  const claimCards = [...cards, ...stackCards("claims", unused, unusedTop)];
+  const volumeKeyByClaim = new Map(
     claims.map(({ key, claim }) => [key, claim.volume && keyOf("PersistentVolume", "", claim.volume)]),
   );
   const boundVolumeCards = claimCards.flatMap(({ key, top, folded }): RowCard[] => {
-    const volumes = (folded ?? [key]).flatMap((claim) => volumeOf.get(claim) || []);
+    const volumes = (folded ?? [key]).flatMap((claim) => volumeKeyByClaim.get(claim) || []);
     if (folded) return volumes.length > 0 ? [{ key: `${key} volumes`, top, folded: volumes }] : [];
     return volumes.map((volume) => ({ key: volume, top }));
   });
@@ -71,7 +71,7 @@ export function placeStorage(
     claims: claimCards.map(withHeight),
     volumes: [
       ...boundVolumeCards,
-      ...stack(
+      ...stackCards(
         "volumes",
         unbound.map(({ key }) => key),
         unboundTop,

@@ -59,7 +59,7 @@ const KINDS: Readonly<Record<MapColumn, string>> = {
 };
 
 /** Returns the length of the longest address line, such as `10.96.0.7 · 80/TCP`. */
-const longestAddress = (sheets: readonly MapSheet[]): number =>
+const longestServiceAddress = (sheets: readonly MapSheet[]): number =>
   sheets
     .flatMap(({ model }) => model.services)
     .reduce((max, { service: { ip, ports } }) => Math.max(max, ip ? `${ip} · ${ports.join(", ")}`.length : 0), 0);
@@ -68,7 +68,7 @@ const longestAddress = (sheets: readonly MapSheet[]): number =>
  * Returns the CSS variables that size a band's grid. `ui/map.css` defines each column's minimum width as `--<name>` and
  * its maximum as `--<name>-most`.
  */
-function widthsOf({ columns, characters, sheets }: MapBand) {
+function gridVariablesOf({ columns, characters, sheets }: MapBand) {
   // `between` is the gap in which lines are drawn. The pods column is followed by a gap even if it is the last column,
   // to hold the NetworkPolicy arrows.
   const gridColumns = columns.flatMap((column, i) =>
@@ -76,7 +76,7 @@ function widthsOf({ columns, characters, sheets }: MapBand) {
   );
   return {
     "--characters": characters,
-    "--address": longestAddress(sheets),
+    "--address": longestServiceAddress(sheets),
     "--columns": gridColumns
       .map((name) => `minmax(var(--${name === "services" ? "services-fitted" : name}), var(--${name}-most))`)
       .join(" "),
@@ -111,7 +111,7 @@ function Band({
     scroller.scrollLeft += Math.max(0, pods.getBoundingClientRect().right - scroller.getBoundingClientRect().right);
   }, [band.characters, band.columns.length, hasHeads]);
   return (
-    <div ref={element} class="band" style={widthsOf(band)}>
+    <div ref={element} class="band" style={gridVariablesOf(band)}>
       {hasHeads && <ColumnHeadings columns={band.columns} texts={texts} />}
       {band.sheets.map((sheet) => (
         <Sheet key={hasHeads ? "" : sheet.key} of={sheet} texts={texts} onToggle={onToggle} />

@@ -16,8 +16,9 @@ interface TrackProps {
 
 export function Track({ strokes, height }: TrackProps) {
   const related = useContext(RelatedKeys);
-  const isEndLit = ({ keys }: MapAnchor): boolean => keys.some((key) => related.has(key));
-  const isLit = ({ line: { from, to } }: MapStroke): boolean => related.size > 0 && isEndLit(from) && isEndLit(to);
+  const isAnchorHighlighted = ({ keys }: MapAnchor): boolean => keys.some((key) => related.has(key));
+  const isLit = ({ line: { from, to } }: MapStroke): boolean =>
+    related.size > 0 && isAnchorHighlighted(from) && isAnchorHighlighted(to);
   // Each target of a policy line gets one arrowhead. Arrowheads are HTML elements, because the stretched SVG would
   // distort them.
   const arrowheads = new Map<string, { readonly top: number; readonly isLit: boolean }>();

@@ -17,19 +17,19 @@ class Cursor extends ShellObject {
     super();
   }
 
-  private with(option: MongoDocument): this {
+  private addOption(option: MongoDocument): this {
     this.options = { ...this.options, ...option };
     return this;
   }
   value = async (): Promise<readonly MongoDocument[]> =>
     batchOf(await this.server.runCommand(this.db, { ...this.query, ...this.options }));
 
-  first = async (): Promise<MongoDocument | undefined> => (await this.with({ limit: 1 }).value())[0];
+  first = async (): Promise<MongoDocument | undefined> => (await this.addOption({ limit: 1 }).value())[0];
 
   protected readonly methods: Readonly<Record<string, MongoshFunction>> = {
-    limit: (limit) => this.with({ limit: limit as number }),
-    skip: (skip) => this.with({ skip: skip as number }),
-    sort: (sort) => this.with({ sort: asDocument(sort) }),
+    limit: (limit) => this.addOption({ limit: limit as number }),
+    skip: (skip) => this.addOption({ skip: skip as number }),
+    sort: (sort) => this.addOption({ sort: asDocument(sort) }),
     pretty: () => this,
     readPref: () => this,
     toArray: () => this.value(),
@@ -69,11 +69,14 @@ class Collection extends ShellObject {
   }
 
   private async insert(documents: readonly ScriptValue[]): Promise<readonly MongoValue[]> {
-    const all = documents.map((document) => ({ _id: objectId(this.server.now()), ...asDocument(document) }));
-    const { writeErrors } = await this.server.runCommand(this.db, { insert: this.name, documents: all });
+    const documentsWithIds = documents.map((document) => ({
+      _id: objectId(this.server.now()),
+      ...asDocument(document),
+    }));
+    const { writeErrors } = await this.server.runCommand(this.db, { insert: this.name, documents: documentsWithIds });
     const [error] = Array.isArray(writeErrors) ? writeErrors : [];
     if (isDocument(error)) throw new ScriptError("MongoServerError", String(error.errmsg), error);
-    return all.map(({ _id }) => _id);
+    return documentsWithIds.map(({ _id }) => _id);
   }
 
   private async update(

@@ -62,101 +62,101 @@ class MongoshParser {
     return this.tokens[this.position++].text;
   }
 
-  script(): readonly ScriptStatement[] {
-    const all: ScriptStatement[] = [];
-    while (this.token.kind !== "end") if (!this.accept(";")) all.push(this.statement());
-    return all;
+  parseStatements(): readonly ScriptStatement[] {
+    const statements: ScriptStatement[] = [];
+    while (this.token.kind !== "end") if (!this.accept(";")) statements.push(this.parseStatement());
+    return statements;
   }
 
-  private block(): ScriptStatement {
+  private parseBlock(): ScriptStatement {
     const body: ScriptStatement[] = [];
     this.expect("{");
-    while (!this.accept("}")) if (!this.accept(";")) body.push(this.statement());
+    while (!this.accept("}")) if (!this.accept(";")) body.push(this.parseStatement());
     return { kind: "block", body };
   }
 
-  private statement(): ScriptStatement {
-    if (this.isAt("{")) return this.block();
+  private parseStatement(): ScriptStatement {
+    if (this.isAt("{")) return this.parseBlock();
     if (this.accept("if")) {
-      const test = this.parenthesized();
-      const yes = this.statement();
+      const test = this.parseParenthesized();
+      const yes = this.parseStatement();
       this.accept(";");
-      return { kind: "if", test, yes, ...(this.accept("else") ? { no: this.statement() } : {}) };
+      return { kind: "if", test, yes, ...(this.accept("else") ? { no: this.parseStatement() } : {}) };
     }
-    if (this.accept("while")) return { kind: "while", test: this.parenthesized(), body: this.statement() };
-    if (this.accept("for")) return this.loop();
+    if (this.accept("while")) return { kind: "while", test: this.parseParenthesized(), body: this.parseStatement() };
+    if (this.accept("for")) return this.parseFor();
     if (this.accept("try")) {
-      const body = this.block();
-      if (this.accept("finally")) return { kind: "block", body: [{ kind: "try", body }, this.block()] };
+      const body = this.parseBlock();
+      if (this.accept("finally")) return { kind: "block", body: [{ kind: "try", body }, this.parseBlock()] };
       this.expect("catch");
       const name = this.accept("(") ? this.expectName() : undefined;
       if (name !== undefined) this.expect(")");
-      return { kind: "try", body, ...(name === undefined ? {} : { name }), otherwise: this.block() };
+      return { kind: "try", body, ...(name === undefined ? {} : { name }), otherwise: this.parseBlock() };
     }
-    const statement = this.simpleStatement();
+    const statement = this.parseSimpleStatement();
     // A statement ends at a semicolon, a closing brace or a line break.
     if (!this.accept(";") && !this.isAt("}") && !this.token.startsLine) this.fail();
     return statement;
   }
 
   /** Parses `for (const item of items)` or a C-style for loop. */
-  private loop(): ScriptStatement {
+  private parseFor(): ScriptStatement {
     this.expect("(");
     const [, name, word] = this.tokens.slice(this.position, this.position + 3);
     if (word?.kind === "name" && word.text === "of") {
       this.position += 3;
-      const list = this.expression();
+      const list = this.parseExpression();
       this.expect(")");
-      return { kind: "each", name: name.text, list, body: this.statement() };
+      return { kind: "each", name: name.text, list, body: this.parseStatement() };
     }
-    const first = this.simpleStatement();
+    const initializer = this.parseSimpleStatement();
     this.expect(";");
-    const test = this.expression();
+    const test = this.parseExpression();
     this.expect(";");
-    const step = this.expression();
+    const step = this.parseExpression();
     this.expect(")");
-    return { kind: "block", body: [first, { kind: "while", test, step, body: this.statement() }] };
+    return { kind: "block", body: [initializer, { kind: "while", test, step, body: this.parseStatement() }] };
   }
 
-  private simpleStatement(): ScriptStatement {
+  private parseSimpleStatement(): ScriptStatement {
     if (this.accept("var") || this.accept("let") || this.accept("const")) {
       const name = this.expectName();
       return {
         kind: "declare",
         name,
-        value: this.accept("=") ? this.expression() : { kind: "value", value: undefined },
+        value: this.accept("=") ? this.parseExpression() : { kind: "value", value: undefined },
       };
     }
     if (this.isAt("function") && this.tokens[this.position + 1]?.kind === "name") {
       this.position++;
-      return { kind: "declare", name: this.expectName(), value: this.plainFunction() };
+      return { kind: "declare", name: this.expectName(), value: this.parseFunctionRest() };
     }
-    if (this.accept("throw")) return { kind: "throw", value: this.expression() };
-    if (!this.accept("return")) return { kind: "expression", value: this.expression() };
+    if (this.accept("throw")) return { kind: "throw", value: this.parseExpression() };
+    if (!this.accept("return")) return { kind: "expression", value: this.parseExpression() };
     return {
       kind: "return",
-      value: this.isAt(";") || this.isAt("}") ? { kind: "value", value: undefined } : this.expression(),
+      value: this.isAt(";") || this.isAt("}") ? { kind: "value", value: undefined } : this.parseExpression(),
     };
   }
 
-  private parenthesized(): ScriptNode {
+  private parseParenthesized(): ScriptNode {
     this.expect("(");
-    const inner = this.expression();
+    const inner = this.parseExpression();
     this.expect(")");
     return inner;
   }
 
-  expression(): ScriptNode {
+  parseExpression(): ScriptNode {
     if (++this.depth > MAX_DEPTH) throw new ScriptSyntaxError("the script is too deep");
-    const left = this.arrow() ?? this.conditional();
+    const left = this.tryParseArrow() ?? this.parseConditional();
     this.depth--;
-    const isTarget = left.kind === "name" || left.kind === "member";
-    if (isTarget && this.accept("=")) return { kind: "assign", target: left, value: this.expression() };
+    const isAssignable = left.kind === "name" || left.kind === "member";
+    if (isAssignable && this.accept("=")) return { kind: "assign", target: left, value: this.parseExpression() };
     // `x += y` and `x++` become plain assignments, as do `-=` and `--`.
     for (const sign of ["+", "-"]) {
-      if (isTarget && this.accept(`${sign}=`))
-        return { kind: "assign", target: left, value: { kind: "binary", sign, left, right: this.expression() } };
-      if (isTarget && this.accept(sign + sign))
+      if (isAssignable && this.accept(`${sign}=`))
+        return { kind: "assign", target: left, value: { kind: "binary", sign, left, right: this.parseExpression() } };
+      if (isAssignable && this.accept(sign + sign))
         return {
           kind: "assign",
           target: left,
@@ -170,7 +170,7 @@ class MongoshParser {
    * Parses an arrow function, if one starts here. It is recognized by a `=>` after the current name or after the next
    * `)`. Otherwise consumes nothing and returns undefined.
    */
-  private arrow(): ScriptNode | undefined {
+  private tryParseArrow(): ScriptNode | undefined {
     const end = this.isAt("(")
       ? this.tokens.findIndex(({ kind, text }, i) => i >= this.position && kind === "sign" && text === ")")
       : this.position;
@@ -178,7 +178,10 @@ class MongoshParser {
     if (end < 0 || next?.kind !== "sign" || next.text !== "=>") return undefined;
     const names = this.isAt("(") ? this.parseParameters() : [this.expectName()];
     this.expect("=>");
-    return this.lambda(names, this.isAt("{") ? this.block() : { kind: "return", value: this.expression() });
+    return this.functionNode(
+      names,
+      this.isAt("{") ? this.parseBlock() : { kind: "return", value: this.parseExpression() },
+    );
   }
 
   private parseParameters(): readonly string[] {
@@ -191,35 +194,39 @@ class MongoshParser {
     return names;
   }
 
-  private lambda = (names: readonly string[], body: ScriptStatement): ScriptNode => ({ kind: "function", names, body });
-  private plainFunction = (): ScriptNode => this.lambda(this.parseParameters(), this.block());
+  private functionNode = (names: readonly string[], body: ScriptStatement): ScriptNode => ({
+    kind: "function",
+    names,
+    body,
+  });
+  private parseFunctionRest = (): ScriptNode => this.functionNode(this.parseParameters(), this.parseBlock());
 
-  private conditional(): ScriptNode {
-    const test = this.binary(0);
+  private parseConditional(): ScriptNode {
+    const test = this.parseBinary(0);
     if (!this.accept("?")) return test;
-    const yes = this.expression();
+    const yes = this.parseExpression();
     this.expect(":");
-    return { kind: "choice", test, yes, no: this.expression() };
+    return { kind: "choice", test, yes, no: this.parseExpression() };
   }
 
-  private binary(level: number): ScriptNode {
-    if (level === PRECEDENCE_LEVELS.length) return this.unary();
-    let left = this.binary(level + 1);
+  private parseBinary(level: number): ScriptNode {
+    if (level === PRECEDENCE_LEVELS.length) return this.parseUnary();
+    let left = this.parseBinary(level + 1);
     for (;;) {
       const sign = this.token.text;
       if (this.token.kind !== "sign" || !PRECEDENCE_LEVELS[level].includes(sign)) return left;
       this.position++;
-      left = { kind: "binary", sign, left, right: this.binary(level + 1) };
+      left = { kind: "binary", sign, left, right: this.parseBinary(level + 1) };
     }
   }
 
-  private unary(): ScriptNode {
-    if (this.accept("!")) return { kind: "not", of: this.unary() };
-    if (this.accept("-")) return { kind: "minus", of: this.unary() };
-    if (this.accept("typeof")) return { kind: "typeof", of: this.unary() };
+  private parseUnary(): ScriptNode {
+    if (this.accept("!")) return { kind: "not", of: this.parseUnary() };
+    if (this.accept("-")) return { kind: "minus", of: this.parseUnary() };
+    if (this.accept("typeof")) return { kind: "typeof", of: this.parseUnary() };
     // `new` is ignored, so a constructor is called like a function.
     this.accept("new");
-    let node = this.primary();
+    let node = this.parsePrimary();
     for (;;) {
       const isOptional = this.isAt("?.");
       if (this.accept(".") || this.accept("?."))
@@ -230,7 +237,7 @@ class MongoshParser {
           ...(isOptional ? { isOptional } : {}),
         };
       else if (this.accept("[")) {
-        node = { kind: "member", of: node, name: this.expression() };
+        node = { kind: "member", of: node, name: this.parseExpression() };
         this.expect("]");
       } else if (this.accept("(")) node = { kind: "call", callee: node, args: this.parseExpressionList(")") };
       else return node;
@@ -240,21 +247,21 @@ class MongoshParser {
   private parseExpressionList(end: string): readonly ScriptNode[] {
     const items: ScriptNode[] = [];
     while (!this.accept(end)) {
-      items.push(this.expression());
+      items.push(this.parseExpression());
       if (!this.isAt(end)) this.expect(",");
     }
     return items;
   }
 
-  private primary(): ScriptNode {
+  private parsePrimary(): ScriptNode {
     const { kind, text } = this.token;
-    if (this.isAt("(")) return this.parenthesized();
+    if (this.isAt("(")) return this.parseParenthesized();
     if (kind === "end" || UNSUPPORTED_KEYWORDS.test(text)) return this.fail();
     this.position++;
     if (kind === "number") return { kind: "value", value: Number(text) };
     if (kind === "text") return { kind: "value", value: text };
     if (kind === "template") return parseTemplate(text);
-    if (kind === "name" && text === "function") return this.plainFunction();
+    if (kind === "name" && text === "function") return this.parseFunctionRest();
     if (kind === "name")
       return Object.hasOwn(LITERALS, text) ? { kind: "value", value: LITERALS[text] } : { kind: "name", name: text };
     if (text === "[") return { kind: "list", items: this.parseExpressionList("]") };
@@ -269,7 +276,7 @@ class MongoshParser {
       const { kind, text } = this.token;
       if (kind === "sign" || kind === "end") this.fail();
       this.position++;
-      entries.push([text, this.accept(":") ? this.expression() : { kind: "name", name: text }]);
+      entries.push([text, this.accept(":") ? this.parseExpression() : { kind: "name", name: text }]);
       if (!this.isAt("}")) this.expect(",");
     }
     return entries;
@@ -282,10 +289,11 @@ function parseTemplate(text: string): ScriptNode {
     .split(/\$\{([^}]*)\}/)
     .map(
       (part, i): ScriptNode =>
-        i % 2 === 0 ? { kind: "value", value: unescaped(part) } : new MongoshParser(tokenize(part)).expression(),
+        i % 2 === 0 ? { kind: "value", value: unescaped(part) } : new MongoshParser(tokenize(part)).parseExpression(),
     );
   return parts.reduce((left, right) => ({ kind: "binary", sign: "+", left, right }));
 }
 
 /** Parses a mongosh script. Throws ScriptSyntaxError. */
-export const parseScript = (text: string): readonly ScriptStatement[] => new MongoshParser(tokenize(text)).script();
+export const parseScript = (text: string): readonly ScriptStatement[] =>
+  new MongoshParser(tokenize(text)).parseStatements();

@@ -35,7 +35,7 @@ function checkLength(value: ScriptValue): ScriptValue {
 
 export class ScriptRunner {
   private readonly globals: Scope;
-  private depth = 0;
+  private callDepth = 0;
 
   /** `turn` yields to the event loop during long loops. */
   constructor(
@@ -51,12 +51,12 @@ export class ScriptRunner {
     const onValue = (value: ScriptValue): void => {
       last = value;
     };
-    for (const statement of statements) if (await this.statement(statement, this.globals, onValue)) break;
+    for (const statement of statements) if (await this.execute(statement, this.globals, onValue)) break;
     return last;
   }
 
   /** Executes a statement. Returns a result only if a `return` was reached. */
-  private async statement(
+  private async execute(
     statement: ScriptStatement,
     scope: Scope,
     onValue: (value: ScriptValue) => void = () => {},
@@ -71,11 +71,11 @@ export class ScriptRunner {
         return undefined;
       case "if": {
         const next = isTruthy(await this.evaluate(statement.test, scope)) ? statement.yes : statement.no;
-        return next && this.statement(next, scope, onValue);
+        return next && this.execute(next, scope, onValue);
       }
       case "while":
         while (isTruthy(await this.evaluate(statement.test, scope))) {
-          const returned = await this.statement(statement.body, scope, onValue);
+          const returned = await this.execute(statement.body, scope, onValue);
           if (returned) return returned;
           if (statement.step) await this.evaluate(statement.step, scope);
         }
@@ -84,14 +84,14 @@ export class ScriptRunner {
         const list = await this.evaluate(statement.list, scope);
         if (!Array.isArray(list)) throw new ScriptError("TypeError", "the value after 'of' is not iterable");
         for (const value of list as readonly ScriptValue[]) {
-          const returned = await this.statement(statement.body, new Map(scope).set(statement.name, { value }), onValue);
+          const returned = await this.execute(statement.body, new Map(scope).set(statement.name, { value }), onValue);
           if (returned) return returned;
         }
         return undefined;
       }
       case "block":
         for (const inner of statement.body) {
-          const returned = await this.statement(inner, scope, onValue);
+          const returned = await this.execute(inner, scope, onValue);
           if (returned) return returned;
         }
         return undefined;
@@ -107,14 +107,14 @@ export class ScriptRunner {
       }
       case "try":
         try {
-          return await this.statement(statement.body, scope, onValue);
+          return await this.execute(statement.body, scope, onValue);
         } catch (error) {
           if (!(error instanceof ScriptError) || !statement.otherwise) throw error;
           // Calls that the error unwound have not decremented the depth, so reset it.
-          this.depth = 0;
+          this.callDepth = 0;
           if (statement.name !== undefined)
             scope.set(statement.name, { value: { message: error.message, ...error.properties } });
-          return this.statement(statement.otherwise, scope, onValue);
+          return this.execute(statement.otherwise, scope, onValue);
         }
     }
   }
@@ -167,7 +167,7 @@ export class ScriptRunner {
           ? "undefined"
           : typeof (await this.evaluate(node.of, scope));
       case "binary":
-        return this.binary(node, scope);
+        return this.evaluateBinary(node, scope);
       case "choice":
         return this.evaluate(isTruthy(await this.evaluate(node.test, scope)) ? node.yes : node.no, scope);
       case "assign":
@@ -175,15 +175,15 @@ export class ScriptRunner {
       case "function":
         return async (...args) => {
           const inner: Scope = new Map([...scope, ...node.names.map((name, i) => [name, { value: args[i] }] as const)]);
-          if (++this.depth > MAX_DEPTH) throw new ScriptError("RangeError", "Maximum call stack size exceeded");
-          const returned = await this.statement(node.body, inner);
-          this.depth--;
+          if (++this.callDepth > MAX_DEPTH) throw new ScriptError("RangeError", "Maximum call stack size exceeded");
+          const returned = await this.execute(node.body, inner);
+          this.callDepth--;
           return returned?.value;
         };
     }
   }
 
-  private async binary(
+  private async evaluateBinary(
     { sign, left, right }: ScriptNode & { readonly kind: "binary" },
     scope: Scope,
   ): Promise<ScriptValue> {

@@ -45,17 +45,17 @@ export class ClusterBus implements PeerHandler {
 
   constructor(private readonly server: RedisServer) {
     const { config, process, log } = server;
-    const announced = (name: string): string => config.get(`cluster-announce-${name}`);
-    const me = {
-      host: announced("ip") || process.machine.network.address,
-      port: Number(announced("port")) || Number(config.get("port")),
-      busPort: Number(announced("bus-port")) || this.port,
-      hostname: announced("hostname"),
+    const announceSetting = (name: string): string => config.get(`cluster-announce-${name}`);
+    const announcedAddress = {
+      host: announceSetting("ip") || process.machine.network.address,
+      port: Number(announceSetting("port")) || Number(config.get("port")),
+      busPort: Number(announceSetting("bus-port")) || this.port,
+      hostname: announceSetting("hostname"),
     };
     const stored = this.loadNodesFile();
-    const myself = stored?.nodes.find(({ isMe }) => isMe) ?? { id: newId(), epoch: 0, main: undefined };
+    const savedIdentity = stored?.nodes.find(({ isMe }) => isMe) ?? { id: newId(), epoch: 0, main: undefined };
     this.view = new ClusterView(
-      { ...me, id: myself.id, epoch: myself.epoch, main: myself.main },
+      { ...announcedAddress, id: savedIdentity.id, epoch: savedIdentity.epoch, main: savedIdentity.main },
       {
         timeout: Number(config.get("cluster-node-timeout")),
         needsAllSlots: config.get("cluster-require-full-coverage") !== "no",
@@ -66,7 +66,9 @@ export class ClusterBus implements PeerHandler {
     );
     log(
       "*",
-      stored ? `Node configuration loaded, I'm ${myself.id}` : `No cluster configuration found, I'm ${myself.id}`,
+      stored
+        ? `Node configuration loaded, I'm ${savedIdentity.id}`
+        : `No cluster configuration found, I'm ${savedIdentity.id}`,
     );
     this.links = new PeerLinks(process, this);
     this.decisionTimer = new NextDecision(process, () => this.onChange());
@@ -78,7 +80,7 @@ export class ClusterBus implements PeerHandler {
     }
     if (!stored) return;
     this.view.epoch = stored.epoch;
-    this.view.updateNode(myself.id, { vote: { epoch: stored.lastVote, id: "" } });
+    this.view.updateNode(savedIdentity.id, { vote: { epoch: stored.lastVote, id: "" } });
   }
 
   private get port(): number {
@@ -86,13 +88,14 @@ export class ClusterBus implements PeerHandler {
     return Number(config.get("cluster-port")) || Number(config.get("port")) + BUS_PORT_OFFSET;
   }
 
-  private get file(): string {
+  private get nodesFilePath(): string {
     return this.server.config.get("cluster-config-file");
   }
 
   private loadNodesFile(): ReturnType<typeof readNodesFile> {
     const { files } = this.server.process;
-    const text = files.kind(this.file) === "file" ? Buffer.from(files.read(this.file)).toString() : "";
+    const text =
+      files.kind(this.nodesFilePath) === "file" ? Buffer.from(files.read(this.nodesFilePath)).toString() : "";
     if (text === "") return undefined;
     const found = readNodesFile(text);
     if (found) return found;
@@ -172,7 +175,7 @@ export class ClusterBus implements PeerHandler {
     if (text === this.lastSaved) return;
     this.lastSaved = text;
     try {
-      replaceFile(process, this.file, text);
+      replaceFile(process, this.nodesFilePath, text);
     } catch (error) {
       if (!(error instanceof SystemError)) throw error;
       log("#", `Fatal: can't update cluster config file: ${error.message}`);

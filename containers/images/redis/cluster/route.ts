@@ -10,15 +10,15 @@ const allArgs = (args: readonly string[]): readonly string[] => args;
 const firstTwo = (args: readonly string[]): readonly string[] => args.slice(0, 2);
 const everyOther = (args: readonly string[]): readonly string[] => args.filter((_, i) => i % 2 === 0);
 const butLast = (args: readonly string[]): readonly string[] => args.slice(0, -1);
-const byName = (names: string, keys: typeof allArgs): [string, typeof allArgs][] =>
+const entriesForCommands = (names: string, keys: typeof allArgs): [string, typeof allArgs][] =>
   names.split(" ").map((name) => [name, keys]);
 
 /** Maps each multi-key command to a function that picks the keys from its arguments. */
 const MULTI_KEY_COMMANDS = new Map([
-  ...byName("DEL EXISTS UNLINK TOUCH MGET SDIFF SINTER SUNION SDIFFSTORE SINTERSTORE SUNIONSTORE", allArgs),
-  ...byName("RENAME RENAMENX LMOVE RPOPLPUSH SMOVE", firstTwo),
-  ...byName("MSET MSETNX", everyOther),
-  ...byName("BLPOP BRPOP", butLast),
+  ...entriesForCommands("DEL EXISTS UNLINK TOUCH MGET SDIFF SINTER SUNION SDIFFSTORE SINTERSTORE SUNIONSTORE", allArgs),
+  ...entriesForCommands("RENAME RENAMENX LMOVE RPOPLPUSH SMOVE", firstTwo),
+  ...entriesForCommands("MSET MSETNX", everyOther),
+  ...entriesForCommands("BLPOP BRPOP", butLast),
 ]);
 
 export const extractKeys = ({ name, hasKey }: RedisCommand, args: readonly string[]): readonly string[] =>
@@ -31,13 +31,13 @@ interface RoutedRequest {
   readonly isAsking: boolean;
   /** Whether the client has sent `READONLY`, which lets a replica serve its reads. */
   readonly isReading: boolean;
-  has(key: string): boolean;
+  hasKey(key: string): boolean;
 }
 
 /** The redirection error, or undefined if this node serves the command. */
 export function findRedirection(
   view: ClusterView,
-  { keys, isWrite, isAsking, isReading, has }: RoutedRequest,
+  { keys, isWrite, isAsking, isReading, hasKey }: RoutedRequest,
 ): string | undefined {
   if (keys.length === 0) return undefined;
   const slot = hashSlot(keys[0]);
@@ -47,7 +47,7 @@ export function findRedirection(
   if (view.state === "fail") return "CLUSTERDOWN The cluster is down";
   const { me } = view;
   const migrationTarget = view.nodes.get(view.migrating.get(slot) ?? "");
-  const missingKeyCount = keys.filter((key) => !has(key)).length;
+  const missingKeyCount = keys.filter((key) => !hasKey(key)).length;
   if (migrationTarget && missingKeyCount > 0)
     return missingKeyCount < keys.length
       ? "TRYAGAIN Multiple keys request during rehashing of slot"

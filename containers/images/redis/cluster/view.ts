@@ -40,7 +40,7 @@ export class ClusterView {
   readonly importing = new Map<number, string>();
   readonly slots = new SlotOwners();
   /** For each forgotten node's ID, the time until which gossip cannot add it again. */
-  private readonly forgotten = new Map<string, number>();
+  private readonly forgottenUntil = new Map<string, number>();
   /** This replica's election. `at` is its start time, and `epoch` is set once it has started. */
   private election: (Partial<Ballot> & { readonly at: number }) | undefined;
   private myId: string;
@@ -82,7 +82,7 @@ export class ClusterView {
 
   forget(id: string, now: number): void {
     this.nodes.delete(id);
-    this.forgotten.set(id, now + FORGOTTEN_MS);
+    this.forgottenUntil.set(id, now + FORGOTTEN_MS);
     this.slots.reassign(id, undefined);
   }
 
@@ -94,7 +94,7 @@ export class ClusterView {
     this.nodes.set(id, { ...me, id, main: undefined, ...(id === me.id ? {} : { epoch: 0 }) });
     if (id !== me.id) this.epoch = 0;
     this.slots.clear();
-    for (const map of [this.migrating, this.importing, this.forgotten]) map.clear();
+    for (const map of [this.migrating, this.importing, this.forgottenUntil]) map.clear();
   }
 
   /** Builds this node's gossip message. */
@@ -116,7 +116,7 @@ export class ClusterView {
    */
   accepts({ to, nodes: [{ id }] }: ClusterMessage, now: number): boolean {
     if (to === undefined) return id !== this.myId;
-    return to === this.myId && id !== to && (this.nodes.has(id) || (this.forgotten.get(id) ?? 0) <= now);
+    return to === this.myId && id !== to && (this.nodes.has(id) || (this.forgottenUntil.get(id) ?? 0) <= now);
   }
 
   /** Merges the view that another node has sent. */
@@ -154,7 +154,7 @@ export class ClusterView {
     if (id === this.myId) return;
     const existing = this.nodes.get(id);
     if (!existing) {
-      if (!isLinked || (this.forgotten.get(id) ?? 0) > now) return;
+      if (!isLinked || (this.forgottenUntil.get(id) ?? 0) > now) return;
       this.add(report, now);
     } else if (!existing.isLinked && isLinked) this.updateNode(id, nodeInfoOf(report));
     else if (!existing.isLinked && health === "fail" && existing.health !== "fail") {
@@ -248,7 +248,7 @@ export class ClusterView {
     }
   }
 
-  private get retryMs(): number {
+  private get electionRetryMs(): number {
     return 2 * Math.max(2 * this.rules.timeout, 2000);
   }
 
@@ -263,7 +263,7 @@ export class ClusterView {
       master &&
       this.slots.rangesFor(master.id).length > 0 &&
       (isForced || (master.health === "fail" && rules.mayFailOver));
-    const hasTimedOut = this.election?.epoch !== undefined && now >= this.election.at + this.retryMs;
+    const hasTimedOut = this.election?.epoch !== undefined && now >= this.election.at + this.electionRetryMs;
     if (!needsFailover || hasTimedOut) this.election = undefined;
     if (!needsFailover) return;
     if (!this.election) {
@@ -308,7 +308,7 @@ export class ClusterView {
     const { election } = this;
     return Math.min(
       ...peerDeadlines,
-      election ? election.at + (election.epoch === undefined ? 0 : this.retryMs) : Number.POSITIVE_INFINITY,
+      election ? election.at + (election.epoch === undefined ? 0 : this.electionRetryMs) : Number.POSITIVE_INFINITY,
     );
   }
 }

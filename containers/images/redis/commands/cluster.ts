@@ -42,29 +42,29 @@ const keysInSlot = ({ db }: RedisCall, slot: number): string[] =>
 const slotAssignmentCommand =
   (action: "add" | "del", { isRange = false } = {}): ClusterHandler =>
   ({ view }, ...words) => {
-    const isAdded = action === "add";
-    const numbers = words.map(parseSlot);
+    const isAdding = action === "add";
+    const slotArguments = words.map(parseSlot);
     const name = `${action}slots${isRange ? "range" : ""}`;
     if (words.length === 0 || (isRange && words.length % 2 === 1))
       throw new RedisError(`ERR wrong number of arguments for 'cluster|${name}' command`);
     const selected = isRange
-      ? numbers.flatMap((from, i) => {
+      ? slotArguments.flatMap((from, i) => {
           if (i % 2 === 1) return [];
-          const to = numbers[i + 1];
+          const to = slotArguments[i + 1];
           if (from > to) throw new RedisError(`ERR start slot number ${from} is greater than end slot number ${to}`);
           return Array.from({ length: to - from + 1 }, (_, j) => from + j);
         })
-      : numbers;
+      : slotArguments;
     const seen = new Set<number>();
     for (const slotNumber of selected) {
       // Only an unowned slot can be added, and only an owned one deleted.
       const hasOwner = view.ownerOf(slotNumber) !== undefined;
-      if (isAdded ? hasOwner : !hasOwner)
-        throw new RedisError(`ERR Slot ${slotNumber} is already ${isAdded ? "busy" : "unassigned"}`);
+      if (isAdding ? hasOwner : !hasOwner)
+        throw new RedisError(`ERR Slot ${slotNumber} is already ${isAdding ? "busy" : "unassigned"}`);
       if (seen.has(slotNumber)) throw new RedisError(`ERR Slot ${slotNumber} specified multiple times`);
       seen.add(slotNumber);
     }
-    for (const slotNumber of seen) view.slots.assign(slotNumber, isAdded ? view.me.id : undefined);
+    for (const slotNumber of seen) view.slots.assign(slotNumber, isAdding ? view.me.id : undefined);
     return OK;
   };
 
@@ -208,7 +208,7 @@ const SUBCOMMANDS: Readonly<Record<string, ClusterHandler>> = {
   "SLAVES id": replicas,
   SLOTS: ({ view }) => clusterSlots(view),
 };
-const BY_NAME = new Map(
+const SUBCOMMANDS_BY_NAME = new Map(
   Object.entries(SUBCOMMANDS).map(([usage, run]) => {
     const [name, ...words] = usage.split(" ");
     const isVariadic = words[0] === "...";
@@ -226,7 +226,7 @@ const BY_NAME = new Map(
 function cluster(call: RedisCall, word: string, ...words: string[]): RedisReply {
   const { server } = call;
   if (!server.cluster) throw new RedisError("ERR This instance has cluster support disabled");
-  const subcommand = BY_NAME.get(word.toUpperCase());
+  const subcommand = SUBCOMMANDS_BY_NAME.get(word.toUpperCase());
   if (!subcommand) throw unknownError(`CLUSTER ${word}`);
   if (words.length < subcommand.min || words.length > subcommand.max)
     throw new RedisError(`ERR wrong number of arguments for 'cluster|${word.toLowerCase()}' command`);

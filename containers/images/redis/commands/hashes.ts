@@ -11,7 +11,7 @@ import { estimateBytes, Hash, type RedisKeyspace } from "../keyspace.js";
 import { OK } from "../protocol.js";
 
 /** Sets a hash field, and returns whether the field is new. */
-function put(db: RedisKeyspace, key: string, field: string, value: string): boolean {
+function setField(db: RedisKeyspace, key: string, field: string, value: string): boolean {
   const hash = db.hash(key) ?? db.createCollection(key, new Hash());
   const old = hash.get(field);
   hash.set(field, value);
@@ -20,8 +20,8 @@ function put(db: RedisKeyspace, key: string, field: string, value: string): bool
 }
 
 /** Sets each field-value pair, and returns the number of new fields. */
-const putAll = ({ db }: RedisCall, key: string, args: readonly string[], command: string): number =>
-  toPairs(args, command).filter(([field, value]) => put(db, key, field, value)).length;
+const setFields = ({ db }: RedisCall, key: string, args: readonly string[], command: string): number =>
+  toPairs(args, command).filter(([field, value]) => setField(db, key, field, value)).length;
 
 export const HASHES: CommandGroup = {
   reads: {
@@ -51,24 +51,25 @@ export const HASHES: CommandGroup = {
       }
       return removed;
     },
-    "HINCRBY key field increment": ({ db }, key, field, by) => {
-      const sum = parseInteger(db.hash(key)?.get(field) ?? "0", "ERR hash value is not an integer") + parseInteger(by);
-      put(db, key, field, String(sum));
+    "HINCRBY key field increment": ({ db }, key, field, increment) => {
+      const sum =
+        parseInteger(db.hash(key)?.get(field) ?? "0", "ERR hash value is not an integer") + parseInteger(increment);
+      setField(db, key, field, String(sum));
       return sum;
     },
-    "HINCRBYFLOAT key field increment": ({ db }, key, field, by) => {
+    "HINCRBYFLOAT key field increment": ({ db }, key, field, increment) => {
       const sum = formatFloat(
-        parseDouble(db.hash(key)?.get(field) ?? "0", "ERR hash value is not a float") + parseDouble(by),
+        parseDouble(db.hash(key)?.get(field) ?? "0", "ERR hash value is not a float") + parseDouble(increment),
       );
-      put(db, key, field, sum);
+      setField(db, key, field, sum);
       return sum;
     },
     "HMSET key field value ...": (call, key, ...args) => {
-      putAll(call, key, args, "hmset");
+      setFields(call, key, args, "hmset");
       return OK;
     },
-    "HSET key field value ...": (call, key, ...args) => putAll(call, key, args, "hset"),
+    "HSET key field value ...": (call, key, ...args) => setFields(call, key, args, "hset"),
     "HSETNX key field value": ({ db }, key, field, value) =>
-      Number(!db.hash(key)?.has(field) && put(db, key, field, value)),
+      Number(!db.hash(key)?.has(field) && setField(db, key, field, value)),
   },
 };

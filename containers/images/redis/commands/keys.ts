@@ -14,12 +14,12 @@ import { OK, RedisError, type RedisReply, StatusReply } from "../protocol.js";
  * Creates the handler for `EXPIRE` or a variant. `unitMs` is 1000 if the time argument is in seconds, and 1 for
  * milliseconds. With `isAbsolute`, the argument is a timestamp instead of a duration.
  */
-const expire =
-  (name: string, unit: number, isAbsolute = false): RedisHandler =>
+const expireCommand =
+  (name: string, unitMs: number, isAbsolute = false): RedisHandler =>
   (call, key, time, ...args) => {
     const { db } = call;
     const options = parseCommandOptions(args, { NX: 0, XX: 0, GT: 0, LT: 0 });
-    const expiresAt = parseInteger(time) * unit + (isAbsolute ? 0 : db.now());
+    const expiresAt = parseInteger(time) * unitMs + (isAbsolute ? 0 : db.now());
     if (!Number.isSafeInteger(expiresAt)) throw new RedisError(`ERR invalid expire time in '${name}' command`);
     const item = db.find(key);
     const oldExpiry = item?.until;
@@ -39,12 +39,12 @@ const expire =
  * Creates the handler for `TTL` or a variant. The handler returns -2 if the key does not exist, and -1 if it does not
  * expire.
  */
-const timeToLive =
-  (unit: number, isAbsolute = false): RedisHandler =>
+const timeToLiveCommand =
+  (unitMs: number, isAbsolute = false): RedisHandler =>
   ({ db }, key) => {
     const item = db.find(key);
     if (!item) return -2;
-    return item.until === undefined ? -1 : Math.round((item.until - (isAbsolute ? 0 : db.now())) / unit);
+    return item.until === undefined ? -1 : Math.round((item.until - (isAbsolute ? 0 : db.now())) / unitMs);
   };
 
 function rename({ db }: RedisCall, key: string, newKey: string, onlyIfAbsent: boolean): RedisReply {
@@ -62,10 +62,10 @@ export const KEYS: CommandGroup = {
   reads: {
     DBSIZE: ({ db }) => db.entries().size,
     "EXISTS key ...": ({ db }, ...keys) => keys.filter((key) => db.find(key)).length,
-    "EXPIRETIME key": timeToLive(1000, true),
+    "EXPIRETIME key": timeToLiveCommand(1000, true),
     "KEYS pattern": ({ db }, pattern) => [...db.entries().keys()].filter(wildcard(pattern)),
-    "PEXPIRETIME key": timeToLive(1, true),
-    "PTTL key": timeToLive(1),
+    "PEXPIRETIME key": timeToLiveCommand(1, true),
+    "PTTL key": timeToLiveCommand(1),
     RANDOMKEY: ({ db }) => {
       const keys = [...db.entries().keys()];
       return keys[Math.floor(Math.random() * keys.length)] ?? null;
@@ -85,7 +85,7 @@ export const KEYS: CommandGroup = {
       ];
     },
     "TOUCH key ...": ({ db }, ...keys) => keys.filter((key) => db.find(key)).length,
-    "TTL key": timeToLive(1000),
+    "TTL key": timeToLiveCommand(1000),
     "TYPE key": ({ db }, key) => {
       const item = db.find(key);
       return new StatusReply(item ? typeOf(item.data) : "none");
@@ -93,8 +93,8 @@ export const KEYS: CommandGroup = {
   },
   writes: {
     "DEL key ...": drop,
-    "EXPIRE key seconds ...": expire("expire", 1000),
-    "EXPIREAT key seconds ...": expire("expireat", 1000, true),
+    "EXPIRE key seconds ...": expireCommand("expire", 1000),
+    "EXPIREAT key seconds ...": expireCommand("expireat", 1000, true),
     "FLUSHALL ...": ({ server }) => {
       for (const db of server.databases) db.clear();
       return OK;
@@ -104,8 +104,8 @@ export const KEYS: CommandGroup = {
       return OK;
     },
     "PERSIST key": ({ db }, key) => Number(db.find(key)?.until !== undefined && db.expire(key, undefined)),
-    "PEXPIRE key milliseconds ...": expire("pexpire", 1),
-    "PEXPIREAT key milliseconds ...": expire("pexpireat", 1, true),
+    "PEXPIRE key milliseconds ...": expireCommand("pexpire", 1),
+    "PEXPIREAT key milliseconds ...": expireCommand("pexpireat", 1, true),
     "RENAME key newkey": (call, key, newKey) => rename(call, key, newKey, false),
     "RENAMENX key newkey": (call, key, newKey) => rename(call, key, newKey, true),
     "UNLINK key ...": drop,

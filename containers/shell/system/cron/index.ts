@@ -31,7 +31,7 @@ class Crond {
   }
 
   /** Reads the jobs from all users' crontabs. */
-  async read(): Promise<readonly UserJob[]> {
+  async readJobs(): Promise<readonly UserJob[]> {
     const { files } = this.process;
     const users = new Set(readUsers(files).map(({ name }) => name));
     const jobs: UserJob[] = [];
@@ -46,7 +46,7 @@ class Crond {
     return jobs;
   }
 
-  async start(job: UserJob): Promise<void> {
+  async startJob(job: UserJob): Promise<void> {
     const { process, running } = this;
     const { user, command } = job;
     const key = `${user} ${command}`;
@@ -77,15 +77,15 @@ class Crond {
   async run(): Promise<never> {
     const { process } = this;
     // Jobs without a schedule are `@reboot` jobs.
-    for (const job of await this.read()) if (!job.times) await this.start(job);
-    for (let last = process.now(); ; ) {
+    for (const job of await this.readJobs()) if (!job.times) await this.startJob(job);
+    for (let lastPassAt = process.now(); ; ) {
       await process.sleep(MINUTE_MS - (process.now() % MINUTE_MS));
       const now = process.now();
       // Collect every minute that has begun since the last pass, in case the clock has jumped.
       const minutes: number[] = [];
-      for (let at = last - (last % MINUTE_MS) + MINUTE_MS; at <= now; at += MINUTE_MS) minutes.push(at);
-      last = now;
-      for (const job of await this.read()) if (minutes.some((at) => isDue(job, at))) await this.start(job);
+      for (let at = lastPassAt - (lastPassAt % MINUTE_MS) + MINUTE_MS; at <= now; at += MINUTE_MS) minutes.push(at);
+      lastPassAt = now;
+      for (const job of await this.readJobs()) if (minutes.some((at) => isDue(job, at))) await this.startJob(job);
     }
   }
 }

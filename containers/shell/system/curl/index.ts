@@ -52,7 +52,7 @@ function toCurlTlsError({ verifyFailure, message }: TlsError, host: string): Cur
 /** The step that has timed out, in curl's wording. */
 type CurlStage = "Resolving" | "Connection" | "Operation";
 
-function toCurlError(error: unknown, { url }: HttpRequest, stage: CurlStage, ms: number): CurlError | undefined {
+function toCurlError(error: unknown, { url }: HttpRequest, stage: CurlStage, elapsedMs: number): CurlError | undefined {
   if (error instanceof CurlError) return error;
   if (error instanceof NameError)
     return new CurlError(EXIT_CODE.unresolvedHost, `Could not resolve host: ${error.message}`);
@@ -60,13 +60,13 @@ function toCurlError(error: unknown, { url }: HttpRequest, stage: CurlStage, ms:
     const isTimeout = error.cause instanceof SystemError && error.cause.code === "ETIMEDOUT";
     return new CurlError(
       isTimeout ? EXIT_CODE.timedOut : EXIT_CODE.connectFailed,
-      `Failed to connect to ${url.hostname} port ${portOf(url)} after ${ms} ms: Couldn't connect to server`,
+      `Failed to connect to ${url.hostname} port ${portOf(url)} after ${elapsedMs} ms: Couldn't connect to server`,
     );
   }
   if (error instanceof OperationTimeoutError)
     return new CurlError(
       EXIT_CODE.timedOut,
-      `${stage} timed out after ${ms} milliseconds${stage === "Operation" ? " with 0 bytes received" : ""}`,
+      `${stage} timed out after ${elapsedMs} milliseconds${stage === "Operation" ? " with 0 bytes received" : ""}`,
     );
   if (error instanceof TlsError) return toCurlTlsError(error, url.hostname);
   if (error instanceof HttpProtocolError)
@@ -122,7 +122,7 @@ class Curl {
     public request: HttpRequest,
   ) {}
 
-  private async verbose(mark: string, lines: readonly string[]): Promise<void> {
+  private async printVerbose(mark: string, lines: readonly string[]): Promise<void> {
     if (this.options.has("v")) await this.process.stderr.write(lines.map((line) => `${mark} ${line}\n`).join(""));
   }
 
@@ -132,22 +132,22 @@ class Curl {
       throw new CurlError(EXIT_CODE.unsupportedProtocol, `Protocol "${url.protocol.slice(0, -1)}" not supported`);
     const onAttempt = (address: string): Promise<void> => {
       this.stage = "Connection";
-      return this.verbose("*", [`  Trying ${address}:${portOf(url)}...`]);
+      return this.printVerbose("*", [`  Trying ${address}:${portOf(url)}...`]);
     };
     const reply = await sendRequest(this.process, this.request, onAttempt, () => {
       this.stage = "Operation";
     });
-    await this.verbose("*", [`Connected to ${url.hostname} (${reply.address}) port ${portOf(url)}`]);
-    await this.verbose(">", [
+    await this.printVerbose("*", [`Connected to ${url.hostname} (${reply.address}) port ${portOf(url)}`]);
+    await this.printVerbose(">", [
       `${method} ${url.pathname}${url.search} HTTP/1.1`,
       ...headers.map((pair) => pair.join(": ")),
       "",
     ]);
-    await this.verbose("<", headerLines(reply));
+    await this.printVerbose("<", headerLines(reply));
     return reply;
   }
 
-  private output(): ProgramOutput & { close(): void } {
+  private openOutput(): ProgramOutput & { close(): void } {
     const { options, request, process } = this;
     this.path = options.value("o") ?? (options.has("O") ? baseName(request.url.pathname) : undefined);
     return openOutputFile(process, this.path ?? "-");
@@ -156,7 +156,7 @@ class Curl {
   /** Sends the request, follows redirects and writes the response. Throws CurlError or a network error. */
   async transfer(): Promise<void> {
     const { options, process } = this;
-    const output = this.output();
+    const output = this.openOutput();
     try {
       for (;;) {
         const reply = await this.send();
@@ -207,10 +207,10 @@ async function runTransfer(process: Process, options: CommandOptions, request: H
   const curl = new Curl(process, options, request);
   const startTime = process.now();
   const limit = options.value("m") ?? options.value("connect-timeout");
-  const ms = limit === undefined ? undefined : parseDuration(limit);
+  const timeoutMs = limit === undefined ? undefined : parseDuration(limit);
   let failure: CurlError | undefined;
   try {
-    await withTimeout(process, ms, curl.transfer());
+    await withTimeout(process, timeoutMs, curl.transfer());
   } catch (error) {
     failure = toCurlError(error, curl.request, curl.stage, process.now() - startTime);
     if (!failure) throw error;

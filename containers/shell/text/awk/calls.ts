@@ -28,7 +28,7 @@ interface SpecialCall {
   readonly max: number;
   compile(compiler: ExpressionCompiler, args: readonly AwkExpression[]): void;
 }
-const SPECIAL: Readonly<Record<string, SpecialCall>> = {
+const SPECIAL_CALLS: Readonly<Record<string, SpecialCall>> = {
   length: { min: 0, max: 1, compile: compileLength },
   split: { min: 2, max: 3, compile: compileSplit },
   match: { min: 2, max: 2, compile: compileMatch },
@@ -37,7 +37,7 @@ const SPECIAL: Readonly<Record<string, SpecialCall>> = {
 };
 
 export function compileCall(compiler: ExpressionCompiler, { name, args, line }: AwkCall): void {
-  const special = Object.hasOwn(SPECIAL, name) ? SPECIAL[name] : undefined;
+  const special = Object.hasOwn(SPECIAL_CALLS, name) ? SPECIAL_CALLS[name] : undefined;
   const arity = special ?? (Object.hasOwn(BUILTINS, name) ? BUILTINS[name] : undefined);
   if (!arity) throw new CommandError(`cmd. line:${line}: ${unsimulatedOrUnknown(`the function ${name}`)}`);
   if (args.length < arity.min) throw new CommandError(`cmd. line:${line}: Too few arguments`);
@@ -104,9 +104,9 @@ function compileSubstitute(
   [pattern, text, target = RECORD]: readonly AwkExpression[],
   isGlobal: boolean,
 ): void {
-  const isTarget = target.kind === "name" || target.kind === "element" || target.kind === "field";
+  const isAssignable = target.kind === "name" || target.kind === "element" || target.kind === "field";
   // If the target is not assignable, the substitution only returns its count.
-  const storage = isTarget ? compiler.compileTarget(target) : undefined;
+  const storage = isAssignable ? compiler.compileTarget(target) : undefined;
   if (!storage) compiler.compileExpression(target);
   compiler.compilePattern(pattern);
   compiler.compileExpression(text);

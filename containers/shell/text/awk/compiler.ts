@@ -94,8 +94,8 @@ export class ExpressionCompiler {
         this.emit((machine) => machine.push(node.regex.test(machine.record.recordText()) ? 1 : 0));
         return;
       case "name": {
-        const cell = this.resolveVariable(node.name);
-        this.emit((machine) => machine.push(requireScalar(cell(machine))));
+        const getVariable = this.resolveVariable(node.name);
+        this.emit((machine) => machine.push(requireScalar(getVariable(machine))));
         return;
       }
       case "element":
@@ -122,29 +122,29 @@ export class ExpressionCompiler {
       }
       case "choice": {
         const elseLabel = { at: 0 };
-        const end = { at: 0 };
+        const endLabel = { at: 0 };
         this.compileExpression(node.condition);
         this.jumpIf(false, elseLabel);
         this.compileExpression(node.whenTrue);
-        this.jump(end);
+        this.jump(endLabel);
         this.bindLabel(elseLabel);
         this.compileExpression(node.whenFalse);
-        this.bindLabel(end);
+        this.bindLabel(endLabel);
         return;
       }
       case "and":
       case "or": {
         const shortCircuitLabel = { at: 0 };
-        const end = { at: 0 };
+        const endLabel = { at: 0 };
         const shortCircuitValue = node.kind === "or";
         this.compileExpression(node.left);
         this.jumpIf(shortCircuitValue, shortCircuitLabel);
         this.compileExpression(node.right);
         this.emit((machine) => machine.push(isTrue(machine.pop()) ? 1 : 0));
-        this.jump(end);
+        this.jump(endLabel);
         this.bindLabel(shortCircuitLabel);
         this.emit((machine) => machine.push(shortCircuitValue ? 1 : 0));
-        this.bindLabel(end);
+        this.bindLabel(endLabel);
         return;
       }
       case "binary": {
@@ -166,9 +166,11 @@ export class ExpressionCompiler {
         });
         return;
       case "in": {
-        const cell = this.resolveVariable(node.name);
+        const getVariable = this.resolveVariable(node.name);
         this.compileExpressions(node.keys);
-        this.emit((machine) => machine.push(requireArray(cell(machine)).has(machine.popKey(node.keys.length)) ? 1 : 0));
+        this.emit((machine) =>
+          machine.push(requireArray(getVariable(machine)).has(machine.popKey(node.keys.length)) ? 1 : 0),
+        );
         return;
       }
       case "getline":
@@ -193,11 +195,11 @@ export class ExpressionCompiler {
 
   compileTarget(node: AwkTarget): AwkStorage {
     if (node.kind === "name") {
-      const cell = this.resolveVariable(node.name);
+      const getVariable = this.resolveVariable(node.name);
       return {
-        load: (machine) => requireScalar(cell(machine)),
+        load: (machine) => requireScalar(getVariable(machine)),
         store(machine, value) {
-          const target = cell(machine);
+          const target = getVariable(machine);
           requireScalar(target);
           target.value = value;
         },
@@ -211,19 +213,19 @@ export class ExpressionCompiler {
         store: (machine, value) => machine.record.setField(machine.pop() as number, value),
       };
     }
-    const cell = this.resolveVariable(node.name);
+    const getVariable = this.resolveVariable(node.name);
     this.compileExpressions(node.keys);
     this.emit((machine) => machine.push(machine.popKey(node.keys.length)));
     return {
       load(machine) {
-        const array = requireArray(cell(machine));
+        const array = requireArray(getVariable(machine));
         const key = machine.stack.at(-1) as string;
         const value = array.get(key);
         // in awk, reading an element creates it
         if (value === undefined && !array.has(key)) machine.setElement(array, key, undefined);
         return value;
       },
-      store: (machine, value) => machine.setElement(requireArray(cell(machine)), machine.pop() as string, value),
+      store: (machine, value) => machine.setElement(requireArray(getVariable(machine)), machine.pop() as string, value),
     };
   }
 
@@ -270,19 +272,19 @@ export class ExpressionCompiler {
       if (arg.kind !== "name") this.compileExpression(arg);
       else {
         // arrays, and variables that may become one, are passed by reference
-        const cell = this.resolveVariable(arg.name);
+        const getVariable = this.resolveVariable(arg.name);
         this.emit((machine) => {
-          const variable = cell(machine);
+          const variable = getVariable(machine);
           machine.push(variable.value === undefined ? new Untyped(variable) : variable.value);
         });
       }
     }
     const count = node.args.length;
     this.emit((machine) => {
-      const cells: AwkVariable[] =
+      const frame: AwkVariable[] =
         count > 0 ? machine.stack.splice(-count).map((value) => ({ value: value as AwkVariable["value"] })) : [];
-      while (cells.length < entry.frameSize.at) cells.push({ value: undefined });
-      machine.call(entry.at, cells);
+      while (frame.length < entry.frameSize.at) frame.push({ value: undefined });
+      machine.call(entry.at, frame);
     });
   }
 }

@@ -22,11 +22,11 @@ export function evaluatePodsInNamespace(
   // use at most half of the request's remaining time
   const timeLimitMs = Math.min(MAX_MS, deadline ? (deadline.until - startTime) / 2 : MAX_MS);
   const podsByReason = new Map<string, string[]>();
-  let checked = 0;
+  let checkedCount = 0;
   const hasBudget = (timeFraction: number): boolean =>
-    checked < MAX_PODS && performance.now() - startTime < timeLimitMs * timeFraction;
+    checkedCount < MAX_PODS && performance.now() - startTime < timeLimitMs * timeFraction;
   const check = ({ metadata, spec }: Pod): void => {
-    checked++;
+    checkedCount++;
     const reasons = reasonsOf(evaluatePodSecurity(standard, metadata, spec, services.kinds.release));
     if (!reasons) return;
     const names = podsByReason.get(reasons) ?? [];
@@ -35,8 +35,8 @@ export function evaluatePodsInNamespace(
   };
 
   const { entries } = services.store.list(`${storagePrefix(pods)}${namespace}/`);
-  let total = entries.length;
-  const controllers = new Set<string | undefined>();
+  let eligibleCount = entries.length;
+  const checkedControllers = new Set<string | undefined>();
   // The pods of one controller are usually alike. Check one pod per controller first, and postpone the others in case a
   // limit is reached.
   const postponed: Pod[] = [];
@@ -44,21 +44,23 @@ export function evaluatePodsInNamespace(
     // If pods have been postponed, reserve half of the time for them.
     if (i > 0 && !hasBudget(postponed.length > 0 ? 0.5 : 1)) break;
     const pod = decodeEntry(entry, pods);
-    const controller = pod.metadata.ownerReferences?.find((owner) => owner.controller)?.uid;
+    const controllerUid = pod.metadata.ownerReferences?.find((owner) => owner.controller)?.uid;
     const { runtimeClassName } = pod.spec;
-    const isExempt = runtimeClassName !== undefined && rules.runtimeClasses.has(runtimeClassName);
-    if (isExempt) total--;
-    else if (controller && controllers.has(controller)) postponed.push(pod);
+    const isExempt = runtimeClassName !== undefined && rules.exemptRuntimeClasses.has(runtimeClassName);
+    if (isExempt) eligibleCount--;
+    else if (controllerUid && checkedControllers.has(controllerUid)) postponed.push(pod);
     else {
-      controllers.add(controller);
+      checkedControllers.add(controllerUid);
       check(pod);
     }
   }
   for (const pod of postponed) if (hasBudget(1)) check(pod);
 
   return [
-    ...(checked < total
-      ? [`new PodSecurity enforce level only checked against the first ${checked} of ${total} existing pods`]
+    ...(checkedCount < eligibleCount
+      ? [
+          `new PodSecurity enforce level only checked against the first ${checkedCount} of ${eligibleCount} existing pods`,
+        ]
       : []),
     ...(podsByReason.size > 0
       ? [`existing pods in namespace "${namespace}" violate the new PodSecurity enforce level "${nameOf(standard)}"`]

@@ -32,7 +32,7 @@ export function validateNamespace(
   if (errors.length > 0 && !(before && hasSameErrors(errors, before.errors)))
     throw invalid(invalidKind(attributes.kind), name, errors);
   if (before && !isEnforcementStricter(policy, before.policy)) return;
-  if (rules.namespaces.has(name)) {
+  if (rules.exemptNamespaces.has(name)) {
     const ignored = ignoredPolicy(policy, rules.defaults, labels);
     if (ignored !== undefined)
       ctx.warn(`namespace "${name}" is exempt from Pod Security, and the policy (${ignored}) will be ignored`);

@@ -25,25 +25,34 @@ import type { AdmissionAttributes } from "../types.js";
 import type { PodSecurityRules } from "./rules.js";
 
 type PodTemplateExtractor = KindHook<[object: ApiObject], PodTemplateSpec | undefined>;
-const inSpec: PodTemplateExtractor = ({ spec }: TemplateOwner) => spec?.template;
+const templateInSpec: PodTemplateExtractor = ({ spec }: TemplateOwner) => spec?.template;
 
 /** For each `group/resource` that has a pod template, the function that extracts the template. */
-const TEMPLATES: Readonly<Record<string, PodTemplateExtractor>> = {
-  "/replicationcontrollers": inSpec,
+const TEMPLATE_EXTRACTORS: Readonly<Record<string, PodTemplateExtractor>> = {
+  "/replicationcontrollers": templateInSpec,
   "/podtemplates": ({ template }: PodTemplate) => template,
-  "apps/replicasets": inSpec,
-  "apps/deployments": inSpec,
-  "apps/statefulsets": inSpec,
-  "apps/daemonsets": inSpec,
-  "batch/jobs": inSpec,
+  "apps/replicasets": templateInSpec,
+  "apps/deployments": templateInSpec,
+  "apps/statefulsets": templateInSpec,
+  "apps/daemonsets": templateInSpec,
+  "batch/jobs": templateInSpec,
   "batch/cronjobs": ({ spec }: CronJob) => spec?.jobTemplate?.spec?.template,
 };
 
 export const getTemplateExtractor = ({ group, resource }: Kind): PodTemplateExtractor | undefined =>
-  group === "" || group === "apps" || group === "batch" ? TEMPLATES[`${group}/${resource}`] : undefined;
+  group === "" || group === "apps" || group === "batch" ? TEMPLATE_EXTRACTORS[`${group}/${resource}`] : undefined;
 
 /** Subresources that cannot change a pod's spec. */
-const IGNORED = new Set(["exec", "attach", "binding", "eviction", "log", "portforward", "proxy", "status"]);
+const IGNORED_SUBRESOURCES = new Set([
+  "exec",
+  "attach",
+  "binding",
+  "eviction",
+  "log",
+  "portforward",
+  "proxy",
+  "status",
+]);
 
 const addAuditAnnotation = (ctx: RequestContext, key: string, value: string): void =>
   ctx.annotate?.(PREFIX + key, value);
@@ -56,9 +65,9 @@ export function validatePod(
   services: DecisionServices,
 ): void {
   if (
-    IGNORED.has(attributes.subresource) ||
+    IGNORED_SUBRESOURCES.has(attributes.subresource) ||
     !isWriteOf(attributes, PODS, attributes.subresource) ||
-    isExempt(rules, attributes, ctx)
+    checkAndAuditExemption(rules, attributes, ctx)
   )
     return;
   const namespace = lookupObject(services, NAMESPACES, attributes.namespace);
@@ -83,7 +92,7 @@ export function validatePodController(
   services: DecisionServices,
 ): void {
   // Trusted requests get no warnings, so checking them is useful only if they are audited.
-  if ((ctx.trusted && !ctx.annotate) || isExempt(rules, attributes, ctx)) return;
+  if ((ctx.trusted && !ctx.annotate) || checkAndAuditExemption(rules, attributes, ctx)) return;
   const namespace = lookupObject(services, NAMESPACES, attributes.namespace);
   if (!namespace)
     addAuditAnnotation(
@@ -99,8 +108,8 @@ export function validatePodController(
 }
 
 /** Returns whether the request's namespace or user is exempt, and records an exemption in an audit annotation. */
-function isExempt(
-  { namespaces, users }: PodSecurityRules,
+function checkAndAuditExemption(
+  { exemptNamespaces: namespaces, exemptUsers: users }: PodSecurityRules,
   { namespace }: AdmissionAttributes,
   ctx: RequestContext,
 ): boolean {
@@ -140,7 +149,7 @@ function evaluatePod(
   // enforce only on pods, not on pod templates
   const isEnforced = pod === attributes.object;
   const { spec = { containers: [] }, metadata = {} } = pod;
-  if (rules.runtimeClasses.has(spec.runtimeClassName)) {
+  if (rules.exemptRuntimeClasses.has(spec.runtimeClassName)) {
     addAuditAnnotation(ctx, "exempt", "runtimeClass");
     return;
   }

@@ -8,9 +8,9 @@ import type { ModeStandards } from "../../../../api/kinds/podsecurity/standards.
 /** The compiled PodSecurity defaults and exemptions. */
 export interface PodSecurityRules {
   readonly defaults: ModeStandards;
-  readonly namespaces: ReadonlySet<string | undefined>;
-  readonly users: ReadonlySet<string | undefined>;
-  readonly runtimeClasses: ReadonlySet<string | undefined>;
+  readonly exemptNamespaces: ReadonlySet<string | undefined>;
+  readonly exemptUsers: ReadonlySet<string | undefined>;
+  readonly exemptRuntimeClasses: ReadonlySet<string | undefined>;
 }
 
 /** Compiles the plugin's settings. Throws an error for invalid settings, with upstream's message. */
@@ -21,8 +21,8 @@ export function compilePodSecurityRules(settings: PodSecuritySettings): PodSecur
   const { namespaces, usernames, runtimeClasses } = settings.exemptions ?? {};
   return {
     defaults: defaultPolicy(settings),
-    namespaces: new Set(namespaces),
-    users: new Set(usernames),
-    runtimeClasses: new Set(runtimeClasses),
+    exemptNamespaces: new Set(namespaces),
+    exemptUsers: new Set(usernames),
+    exemptRuntimeClasses: new Set(runtimeClasses),
   };
 }

@@ -30,7 +30,7 @@ type MutatingPolicy = AdmissionPolicy<MutatingAdmissionPolicySpec, Mutator>;
 
 /** Runs MutatingAdmissionPolicies in sequence, each on the result of the previous one. */
 export function mutatingPolicies(store: Store): AdmissionPlugin {
-  const policies = createPolicySource(
+  const getPolicies = createPolicySource(
     store,
     mutatingAdmissionPolicy,
     mutatingAdmissionPolicyBinding,
@@ -38,9 +38,9 @@ export function mutatingPolicies(store: Store): AdmissionPlugin {
   );
   return {
     name: NAME,
-    hasWebhooks: () => policies().length > 0,
+    hasWebhooks: () => getPolicies().length > 0,
     admit(attributes, ctx, services, reinvocation) {
-      const activePolicies = policies();
+      const activePolicies = getPolicies();
       if (activePolicies.length === 0 || ctx.starting || attributes.operation === "DELETE") return;
       const request = toPolicyRequest(attributes);
       if (request) new PolicyDispatch(request, ctx, services, reinvocation).run(activePolicies);
@@ -186,14 +186,14 @@ class PolicyDispatch {
         index,
         createExpressionScope(values, matchedKind, () => getRequestNamespace(this.request, this.services), param),
       );
-      const next = applyPolicyPatch(patch, type, object, this.services);
+      const patched = applyPolicyPatch(patch, type, object, this.services);
       const { type: requestType = attributes.kind } = attributes;
       // Upstream cannot convert a patched built-in object back to the request's API version, so report the same error.
       if (type.schema.builtIn && !isSameType(requestType, type))
         throw new MutationError(
           `converting (${type.version}.${type.kind}) to (${requestType.version}.${requestType.kind}): unknown conversion`,
         );
-      this.#versioned.change(next);
+      this.#versioned.change(patched);
       return true;
     } catch (error) {
       if (!(error instanceof MutationError)) throw error;

@@ -31,17 +31,17 @@ export function applyPolicyPatch(
   object: ApiObject,
   services: DecisionServices,
 ): ApiObject {
-  const next = canonicalize(
+  const patched = canonicalize(
     type,
     "operations" in patch
       ? decodeForRelease(services.kinds.release, () => applyPatchOperations(patch.operations, type, object))
-      : applyMutation(patch.configuration, type, object, services),
+      : applyConfiguration(patch.configuration, type, object, services),
   );
-  type.defaults?.(next, services.kinds.release);
-  return next;
+  type.defaults?.(patched, services.kinds.release);
+  return patched;
 }
 
-function applyMutation(
+function applyConfiguration(
   configuration: Readonly<Record<string, unknown>>,
   type: ObjectType,
   object: ApiObject,
@@ -55,8 +55,8 @@ function applyMutation(
       `failed to convert patch object to typed object: no corresponding type for ${group}/${version}, Kind=${kind}`,
     );
   try {
-    const next = mergeConfiguration(schema, object, { ...configuration, apiVersion: apiVersionOf(type), kind });
-    return schema.builtIn ? decodeLoosely(schema, next) : next;
+    const patched = mergeConfiguration(schema, object, { ...configuration, apiVersion: apiVersionOf(type), kind });
+    return schema.builtIn ? decodeLoosely(schema, patched) : patched;
   } catch (error) {
     if (error instanceof Unfit) throw patchError(error.message);
     throw error instanceof DecodeError ? new MutationError(error.message) : error;
@@ -64,18 +64,18 @@ function applyMutation(
 }
 
 function applyPatchOperations(operations: Operations, type: ObjectType, object: ApiObject): ApiObject {
-  let next: ApiObject;
+  let patched: ApiObject;
   try {
-    next = applyOperations(object, operations);
+    patched = applyOperations(object, operations);
   } catch (error) {
     // A failed `test` operation is not an error. It skips the whole patch.
     if (error instanceof JsonPatchTestError) return object;
     throw error instanceof JsonPatchError ? new MutationError(`JSON Patch: ${error.message}`) : error;
   }
   try {
-    checkType(type, next);
-    if (!type.schema.builtIn) return next;
-    const { object: decoded, strictErrors } = decodeValue(type.schema, next);
+    checkType(type, patched);
+    if (!type.schema.builtIn) return patched;
+    const { object: decoded, strictErrors } = decodeValue(type.schema, patched);
     if (strictErrors.length > 0) throw internalError(`strict decoding error: ${strictErrors.toSorted().join(", ")}`);
     return decoded;
   } catch (error) {

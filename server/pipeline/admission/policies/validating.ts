@@ -31,7 +31,7 @@ const MAX_ANNOTATION_BYTES = 10 * 1024;
 
 /** Runs all ValidatingAdmissionPolicies, and reports the first denial. */
 export function validatingPolicies(store: Store): AdmissionPlugin {
-  const policies = createPolicySource(
+  const getPolicies = createPolicySource(
     store,
     validatingAdmissionPolicy,
     validatingAdmissionPolicyBinding,
@@ -39,9 +39,9 @@ export function validatingPolicies(store: Store): AdmissionPlugin {
   );
   return {
     name: "ValidatingAdmissionPolicy",
-    hasWebhooks: () => policies().length > 0,
+    hasWebhooks: () => getPolicies().length > 0,
     validate(attributes, ctx, services) {
-      const activePolicies = policies();
+      const activePolicies = getPolicies();
       if (activePolicies.length === 0 || ctx.starting) return;
       const request = toPolicyRequest(attributes);
       if (!request) return;

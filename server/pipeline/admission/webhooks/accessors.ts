@@ -52,10 +52,10 @@ export function createWebhookSource(store: Store, kind: Kind<WebhookConfiguratio
 }
 
 function createAccessors(configuration: string, webhooks: readonly Webhook[]): WebhookAccessor[] {
-  const seen = new Map<string, number>();
+  const countByName = new Map<string, number>();
   return webhooks.map((webhook) => {
-    const before = seen.get(webhook.name) ?? 0;
-    seen.set(webhook.name, before + 1);
-    return new WebhookAccessor(configuration, `${configuration}/${webhook.name}/${before}`, webhook);
+    const duplicateIndex = countByName.get(webhook.name) ?? 0;
+    countByName.set(webhook.name, duplicateIndex + 1);
+    return new WebhookAccessor(configuration, `${configuration}/${webhook.name}/${duplicateIndex}`, webhook);
   });
 }

@@ -17,11 +17,11 @@ const annotationsByRequest = new WeakMap<RequestContext, Map<string, string>>();
 export function addAuditAnnotation(ctx: RequestContext, key: string, value: string, level?: "Request"): void {
   // Ignore keys that are not a valid `prefix/name`. `isQualifiedName` returns a list of errors.
   if (!ctx.annotate || key.split("/").length !== 2 || isQualifiedName(key).length > 0) return;
-  const notes = annotationsByRequest.get(ctx) ?? new Map<string, string>();
-  annotationsByRequest.set(ctx, notes);
-  const earlierValue = notes.get(key);
+  const recorded = annotationsByRequest.get(ctx) ?? new Map<string, string>();
+  annotationsByRequest.set(ctx, recorded);
+  const earlierValue = recorded.get(key);
   if (earlierValue !== undefined && earlierValue !== value) return;
-  notes.set(key, value);
+  recorded.set(key, value);
   ctx.annotate(key, value, level);
 }
 

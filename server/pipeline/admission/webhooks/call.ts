@@ -125,13 +125,13 @@ export function callWebhook(
         failure:
           "could not create admission objects: webhook does not accept known AdmissionReview versions (v1, v1beta1)",
       };
-    const id = uid();
+    const reviewUid = uid();
     try {
       const responseText = await withDeadline(ctx, timeoutSeconds ?? DEFAULT_TIMEOUT_SECONDS, (seconds) =>
-        client.post(clientConfig, reviewText(version, id, requestText), seconds),
+        client.post(clientConfig, reviewText(version, reviewUid, requestText), seconds),
       );
       const review = await decodeReview(responseText, version);
-      const verdict = readAdmissionResponse(review, version, id, mutating);
+      const verdict = readAdmissionResponse(review, version, reviewUid, mutating);
       return "fault" in verdict ? { failure: `received invalid webhook response: ${verdict.fault}` } : { verdict };
     } catch (error) {
       if (!(error instanceof WebhookError)) throw error;
