@@ -44,6 +44,7 @@ export function missingEvictionTaint(node: Node): Taint | undefined {
 /**
  * Computes the taints that follow from the node's conditions and `spec.unschedulable`, and keeps unrelated taints.
  * Returns undefined if nothing changes. A first NoExecute taint is added only if `mayEvict` is set. `now` is RFC 3339.
+ * Sources: doNoScheduleTaintingPass, processTaintBaseEviction.
  */
 export function planTaints(node: Node, now: string, mayEvict: boolean): Taint[] | undefined {
   const taints = taintsOf(node);

@@ -1,4 +1,7 @@
-/** Builds the request URL from a webhook's `clientConfig`. */
+/**
+ * Builds the request URL from a webhook's `clientConfig`.
+ * Sources: apiserver pkg/util/webhook/client.go hookClientConfig; client-go rest.Request URL.
+ */
 import { posix } from "node:path";
 import { quote } from "../../api/machinery/field.js";
 

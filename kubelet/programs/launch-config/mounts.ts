@@ -20,7 +20,10 @@ const isReadOnly = (volume: Volume): boolean =>
 const resolveSubPath = ({ subPath, subPathExpr }: VolumeMount, env: ReadonlyMap<string, string>): string =>
   subPathExpr ? expand(subPathExpr, (name) => env.get(name)) : (subPath ?? "");
 
-/** Returns an error message if the mount's `subPath` or `subPathExpr` is invalid. */
+/**
+ * Returns an error message if the mount's `subPath` or `subPathExpr` is invalid.
+ * Sources: makeMounts, ExpandContainerVolumeMounts.
+ */
 export function validateMount(mount: VolumeMount, env: ReadonlyMap<string, string>): string | undefined {
   const missing = new Set<string>();
   // Expand only to collect the variables that are unset or empty.

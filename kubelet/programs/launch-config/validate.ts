@@ -11,6 +11,7 @@ const NONE: ReadonlyMap<string, string> = new Map();
 /**
  * Returns an error message if the container has an invalid `subPath`, or a variable whose `fileKeyRef` cannot be
  * resolved.
+ * Sources: kubelet_pods.go makeEnvironmentVariables, makeMounts.
  */
 export function validateContainerStart(pod: Pod, container: Container, podEnv: PodEnvironment): string | undefined {
   const { env = [], volumeMounts = [] } = container;

@@ -1,4 +1,7 @@
-/** Implements the SubjectAccessReview kinds and SelfSubjectRulesReview, which tell a client what a user may do. */
+/**
+ * Implements the SubjectAccessReview kinds and SelfSubjectRulesReview, which tell a client what a user may do.
+ * Sources: pkg/registry/authorization/<kind>/rest.go, pkg/registry/authorization/util.
+ */
 
 import { parseFieldSelector } from "../../../api/kinds/fields.js";
 import { labelSelectorAsSelector, parseLabelSelector } from "../../../api/kinds/labels.js";
