@@ -41,7 +41,9 @@ export const addStateFlags = (command: Command): Command =>
       if (name !== undefined) command.setOptionValueWithSource("state", namedClusterFolder(name), "cli");
     });
 
-/** Returns the flag that selects the cluster in a state folder, for a command in a message. */
+/**
+ * Returns `--name NAME` or `--state DIR` for the cluster in a state folder, for use in commands that messages suggest.
+ */
 export function formatStateFlag(state: string): string {
   const name = clusterNameOf(state);
   return name === undefined ? `--state ${quote(state)}` : `--name ${name}`;

@@ -1,7 +1,10 @@
 /** The layout of `--help`. */
 import { Help, type HelpConfiguration } from "commander";
 
-/** Longer flags get a line of their own. Otherwise one long flag would leave no room to wrap any description. */
+/**
+ * The maximum width of the flag column. A longer flag gets a line of its own. Otherwise it would widen the column, and
+ * leave too little room for all the descriptions.
+ */
 const MAX_TERM_WIDTH = 26;
 
 export const HELP_LAYOUT: HelpConfiguration = {

@@ -99,7 +99,7 @@ async function listImages(flags: ListFlags, self: Command): Promise<void> {
   for (const { metadata, status } of await listOf<Node>(api, NODES))
     for (const { names } of status?.images ?? [])
       for (const name of names ?? []) if (names?.length === 1 || !name.includes("@")) add(name, metadata.name ?? "");
-  // Collect the images that pods have pulled, whose container statuses have an image ID.
+  // Also collect the images that pods have pulled. A container's status has an image ID once its image is pulled.
   for (const { spec, status = {} } of await listOf<Pod>(api, "/api/v1/pods"))
     for (const statuses of [status.initContainerStatuses, status.containerStatuses, status.ephemeralContainerStatuses])
       for (const { image, imageID: id } of statuses ?? [])

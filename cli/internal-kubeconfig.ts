@@ -1,4 +1,7 @@
-/** Kubeconfigs for other containers, which reach the API server by its first `--san`. */
+/**
+ * Builds kubeconfigs for clients in other containers. These reach the API server through the host name in the cluster's
+ * first `--san` flag.
+ */
 import { chmodSync, statSync } from "node:fs";
 import { readContexts } from "../client/kubeconfig/contexts.js";
 import { hasOnlyOurEntries } from "../client/kubeconfig/edit.js";
@@ -10,7 +13,10 @@ import { urlHost } from "../cluster/identity/certificate-names.js";
 export const withServerHost = (kubeconfig: string, host: string): string =>
   kubeconfig.replace(/(?<=^ +server: https:\/\/)(\[.*\]|[^:\s]+)/m, urlHost(host));
 
-/** Writes a copy of the kubeconfig that points to `host`. Throws if the file holds anything but an earlier copy. */
+/**
+ * Writes a copy of the kubeconfig that points to `host`. Throws unless the file is missing, empty, or an earlier copy
+ * of this kind.
+ */
 export async function writeInternalKubeconfig(file: string, kubeconfig: string, host: string): Promise<void> {
   await modifyKubeconfig(file, (text) => {
     const { contexts } = readContexts(file);
@@ -19,6 +25,6 @@ export async function writeInternalKubeconfig(file: string, kubeconfig: string, 
       throw new UserError(`--internal-kubeconfig would overwrite ${file}: choose a file of its own`);
     return withServerHost(kubeconfig, host);
   });
-  // other containers run as other users
+  // Make the file readable by everyone, because other containers may run as different users.
   if (statSync(file).isFile()) chmodSync(file, 0o644);
 }

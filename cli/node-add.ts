@@ -127,7 +127,10 @@ async function addNodes(flags: AddNodeFlags, command: Command): Promise<void> {
   }
 }
 
-/** Whether pods of a removed node still exist. A new node with the same name would take them over. */
+/**
+ * Whether any pods are still bound to this node name, for example after the node was removed. A new node with that name
+ * would take them over.
+ */
 async function hasPods(api: ClusterApi, node: string): Promise<boolean> {
   const { items } = await requireSuccess(api.ask("GET", `/api/v1/pods?fieldSelector=spec.nodeName%3D${node}&limit=1`));
   return items.length > 0;

@@ -129,7 +129,10 @@ export class OffloadingResourceClient implements ResourceClient {
     return entry && this.context.replicas.isLarge(entry) ? entry : undefined;
   }
 
-  /** Returns the stored object, or the write's response if removing the last finalizer deleted the object. */
+  /**
+   * Returns the object as it is stored after a write. If the write deleted the object by removing its last finalizer,
+   * returns the write's response instead.
+   */
   private storedOrResponse(namespace: string, response: ApiObject): ApiObject {
     const entry = this.entry(namespace, response.metadata.name ?? "");
     return entry ? decodeEntry(entry, this.context.kind()) : response;

@@ -73,8 +73,8 @@ const withTypeMeta = (kind: Kind, object: ApiObject): ApiObject => ({
 const ignoreWarning = (): void => {};
 
 /**
- * Calls the request pipeline for one resource. It is a class because a starting cluster creates hundreds, which then
- * share their methods.
+ * Calls the request pipeline for one resource. A starting cluster creates hundreds of these clients, so they are
+ * instances of a class, which share one set of methods.
  */
 class PipelineResourceClient implements ResourceClient {
   constructor(

@@ -52,15 +52,15 @@ const PROXY_SEED = 0x70726f;
 /** Probabilistic faults use a separate random sequence, so that they do not affect generated pod names. */
 const FAULT_SEED = 0x666c74;
 
-/** A third more than the 150,000 pods that Kubernetes supports. */
+/** The default limit on the number of pods. It is a third more than the 150,000 that Kubernetes supports. */
 const DEFAULT_MAX_PODS = 200_000;
 
 /** The user and the field manager of the API server's own client. */
 const [LOOPBACK_USER, LOOPBACK_USER_AGENT] = ["system:apiserver", "kube-apiserver"];
 
 /**
- * Caps retry delays, so that a user who has fixed a problem does not wait for minutes. Manual clocks keep client-go's
- * backoff, because they skip it.
+ * The maximum retry delay at the "brisk" pace, so that a user who has fixed a problem does not wait for minutes. It
+ * does not apply with a manual clock, which can jump over client-go's longer backoff.
  */
 const BRISK_RETRY_MS = 1000;
 
@@ -74,8 +74,8 @@ function replicaScript(): string | undefined {
 }
 
 /**
- * Authenticates client certificates, static tokens, service account tokens and bootstrap tokens. `now` is the time by
- * which certificates expire.
+ * Creates the authenticator for client certificates, static tokens, service account tokens and bootstrap tokens. `now`
+ * returns the time against which certificate expiry is checked.
  */
 function createClusterAuthenticator(
   { adminCertificate, clientCas, credentials, log, options }: SharedClusterConfig,
@@ -256,7 +256,7 @@ export function createControlPlane(
         isSecretUnknown: (namespace, name) =>
           options.placeholderSecrets === true && skipHistory.isSecretUnknown(namespace, name),
         onSkip(pod, container, skip) {
-          // in strict mode, the command fails instead
+          // In strict mode, an unsimulated command fails instead of being skipped, so only "opaque" skips are recorded.
           if (!options.strict || skip.source === "opaque") skipHistory.record(pod, container, skip);
         },
         programMemory: options.programMemory,

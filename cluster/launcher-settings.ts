@@ -8,7 +8,7 @@ interface LauncherSettings {
   readonly nodePorts?: PortRange;
   /** Set if the launcher itself writes the kubeconfig that a config file names. */
   readonly writesKubeconfig?: boolean;
-  /** Sent once, as `Warning` headers. */
+  /** Warnings for the API server to send once, as `Warning` response headers. */
   readonly warnings?: readonly string[];
 }
 

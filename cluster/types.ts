@@ -65,7 +65,7 @@ export interface ControlPlane extends ControlPlaneOptions {
   /** Receives client requests, excluding requests from built-in controllers. */
   readonly externalAudit: AuditBroadcaster;
   readonly requests: RequestRecorder;
-  /** Functions that describe the calls of `wait` in progress, for the report of a failed test. */
+  /** One function for each `wait` call in progress. Each describes its call for the report of a failed test. */
   readonly pendingWaits: Set<() => string>;
   readonly faults: ClusterFaults;
   readonly client: Client;

@@ -123,7 +123,7 @@ export function validateFormat(expr: Expr, checker: Checker, source: CelSource):
   const [list] = expr.args;
   if (list?.kind !== "list") return;
   try {
-    // Upstream reads bytes, not characters.
+    // Upstream scans the format string byte by byte, so convert it to one character per UTF-8 byte.
     const count = countArguments(
       Buffer.from(String(expr.target.value), "utf8").toString("latin1"),
       list.elements,

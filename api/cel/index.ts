@@ -37,7 +37,7 @@ export interface CheckedExpression {
   readonly facts: Pick<Checker, "typeOf" | "names" | "calls">;
 }
 
-/** The result of a compilation: the expression, or the errors, as upstream prints them after `compilation failed: `. */
+/** The checked expression, or the error text that upstream prints after `compilation failed: `. */
 type Compiled = CheckedExpression | { readonly error: string };
 
 /** The parser's settings: Kubernetes' macros, with or without `cel.bind`. */

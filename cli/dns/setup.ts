@@ -127,7 +127,8 @@ function doRemove(flags: SetupFlags): void {
   const locations = installLocations(DEFAULT_COREFILE.domain, dnsmasqFolder(machine)).filter(
     ({ resolver }) => !flags.for || resolver === flags.for,
   );
-  // Warn about other people's files. A missing file is treated as mockube's, so it causes no warning.
+  // Warn about existing files that mockube did not write. For a missing file, mockube's marker stands in as the
+  // content, which suppresses the warning.
   for (const file of locations.flatMap(({ files }) => files))
     if (!isWrittenByMockube(machine.read(file) ?? "# mockube:"))
       printStderr(`${file} was not created by mockube and is left unchanged`);

@@ -96,8 +96,9 @@ export async function next(session: LabSession, { anyway }: { readonly anyway?: 
   if (lab.exam && isAtEnd(session)) return print(...lastTaskText(lab, progress));
   if (lab.exam || hasPassedAll(session)) return show(await nextStep(session));
   // With `--anyway`, mockube solves the step instead of checking it.
-  const done = anyway ? await solve(session) : session;
-  if (!anyway) await requireStepDone(session);
+  let done = session;
+  if (anyway) done = await solve(session);
+  else await requireStepDone(session);
   print(`✓ ${phrasesFor(progress).done}`);
   return show(await nextStep(done));
 }

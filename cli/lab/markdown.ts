@@ -3,14 +3,17 @@ import { codeOf, type MarkdownNode, parseMarkdown, urlOf } from "../../ui/lab/ma
 import { bold, cyan, linesOf } from "../print.js";
 import { widthOf, wrap } from "./wrap.js";
 
-/** Stands for a literal backtick until a line is wrapped, because `wrap` recognizes code spans by their backticks. */
+/**
+ * Temporarily replaces literal backticks until a line has been wrapped. Otherwise `wrap` would mistake them for the
+ * delimiters of a code span.
+ */
 const LITERAL_BACKTICK = "\0";
 
 /** Returns the wrap width: at most 100 columns on a terminal, and unlimited otherwise. */
 const wrapWidth = (): number =>
   process.stdout.isTTY ? Math.min(process.stdout.columns, 100) : Number.POSITIVE_INFINITY;
 
-/** Returns a node's text. Code spans and emphasis keep their marks. */
+/** Returns a node's text. Code spans and emphasis keep their Markdown delimiters. */
 function inlineText({ token, children }: MarkdownNode): string {
   const literal = token.content.replaceAll("`", LITERAL_BACKTICK).replaceAll("\t", " ");
   const text = children.length > 0 ? children.map(inlineText).join("") : literal;
@@ -53,7 +56,10 @@ function tableLines(table: MarkdownNode): string[] {
 
 interface RenderedLine {
   readonly text: string;
-  /** Code gets no list indentation or quote marks, because they would be copied with it. */
+  /**
+   * Whether the line is part of a code block. Such lines get no list indentation or `>` prefix, because users would
+   * copy those along with the code.
+   */
   readonly isCode?: boolean;
 }
 

@@ -25,7 +25,7 @@ export async function startLab(name: string, command: readonly string[], flags: 
   const running = await openLab(name, {
     ...flags,
     executable: process.argv[1] ?? "",
-    // the shell stays open, because it may hold unsaved work
+    // Only warn, and leave the learner's shell open, because it may hold unsaved work.
     onStateLost: ({ message }) => warn(message),
   });
   try {

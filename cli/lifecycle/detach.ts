@@ -19,8 +19,8 @@ import type { StartReport } from "./types.js";
 /** The environment variable that passes the log path to the background process. */
 const LOG_VARIABLE = "MOCKUBE_DETACHED_LOG";
 /**
- * The environment variable that passes on the config file's settings. The file may be a pipe, which cannot be read
- * twice.
+ * The environment variable that passes the config file's settings to the background process. That process cannot reread
+ * the file, which may have been a pipe.
  */
 const CONFIG_VARIABLE = "MOCKUBE_DETACHED_CONFIG";
 const INTERRUPTED_EXIT_CODE = 130;
@@ -65,7 +65,7 @@ export function findLauncher(): Launcher | undefined {
     abandoned,
     report(report) {
       isReported = true;
-      // without a callback, a closed channel would end the process
+      // The empty callback ignores a failed send. Without it, sending on a closed channel would crash the process.
       process.send?.(report, () => {});
     },
     async fail(error) {
@@ -76,8 +76,9 @@ export function findLauncher(): Launcher | undefined {
 }
 
 /**
- * Starts the cluster in the background, and passes on its warnings and errors. Resolves to its report, or to the exit
- * code if it did not start. `state` is undefined for a cluster in memory. `onEnd` is called before anything is printed.
+ * Starts the cluster in a background process, and prints that process's warnings and errors. Resolves to the start
+ * report, or to the exit code if the start failed. `state` is undefined for an in-memory cluster. `beforePrinting` is
+ * called once the start has succeeded or failed.
  */
 export async function startDetached(
   state: string | undefined,
@@ -85,7 +86,8 @@ export async function startDetached(
   onEnd: () => void,
 ): Promise<StartReport | number> {
   const createdFolders = state === undefined ? [] : await makeFolder(state);
-  // Log to a temporary file until the cluster is ready, because another cluster may be using the folder.
+  // Log to a temporary file until the cluster is ready. Another cluster may be running in the state folder, and its log
+  // must not be overwritten.
   const startLog = path.join(state ?? os.tmpdir(), `${LOG_FILE}.${randomBytes(6).toString("hex")}`);
   const log = state === undefined ? startLog : path.join(state, LOG_FILE);
   const logFd = openSync(startLog, "ax", 0o600);
@@ -98,7 +100,8 @@ export async function startDetached(
   onEnd();
   const logText = existsSync(startLog) ? readFileSync(startLog, "utf8").trim() : "";
   if (logText) printStderr(...linesOf(logText));
-  // No new cluster has started. Print the errors that the log lacks, and clean up.
+  // The start failed, or the cluster was already running. Print any errors that were not in the log, and remove the
+  // temporary log.
   if (typeof result === "number" || result.wasRunning) {
     printStderr(...errors.filter((line) => !logText.includes(sanitizeLine(line).trim())));
     closeSync(logFd);

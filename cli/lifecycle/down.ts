@@ -57,8 +57,11 @@ async function down(flags: DownFlags, command: Command): Promise<void> {
       `${note && `${note}. `}Delete the cluster in ${state}, with its volumes and snapshots?`,
       "nothing was deleted",
     );
+    // The cluster's status may have changed while the user was answering.
+
     cluster = await findCluster(command, flags);
   }
+  // Let a cluster that is still starting finish before stopping it.
   await waitUntil(async () => {
     if (cluster.status.status === "starting") cluster = await findCluster(command, flags);
     return cluster.status.status !== "starting";
@@ -70,7 +73,10 @@ async function down(flags: DownFlags, command: Command): Promise<void> {
   if (flags.delete) await remove(state);
 }
 
-/** Returns a note if kubectl's current context is another cluster, which the user may have meant, or else "". */
+/**
+ * Returns a note if kubectl's current context points to a different cluster, because the user may have meant to delete
+ * that one. Otherwise returns "".
+ */
 async function describeOtherContext(state: string): Promise<string> {
   const { readContexts } = await import("../../client/kubeconfig/contexts.js");
   const filesFromEnv = kubeconfigFiles(process.env.KUBECONFIG);
@@ -78,8 +84,8 @@ async function describeOtherContext(state: string): Promise<string> {
   const currentName = configs.map(({ current }) => current).find(Boolean);
   const contexts = configs.find((config) => config.contexts.some(({ name }) => name === currentName))?.contexts ?? [];
   const current = contexts.find(({ name }) => name === currentName);
-  // A context's `owner` identifies the mockube cluster that wrote it. An added user's context has none, so look at all
-  // contexts of the same cluster.
+  // Find the state folder of the current context's cluster, which mockube records in a context's `owner`. Contexts of
+  // added users have no `owner`, so search all contexts of that cluster.
   const folder = contexts.find(({ cluster, owner }) => owner && cluster === current?.cluster)?.owner?.state;
   if (!current || (folder !== undefined && isSameFolder(folder, state))) return "";
   return `kubectl's current context, ${currentName}, points to another cluster${folder ? ` (${folder})` : ""}`;
@@ -98,6 +104,7 @@ async function stopByKubeconfig(file: string, current: FoundCluster): Promise<vo
   const target = current.status.status === "stopped" ? detached.shift() : current;
   if (!target) return print("mockube is not running");
   await stop(target);
+  // Make the next running cluster current, so that repeating the command stops it.
   if (detached.length === 0) return;
   await useContext(file, detached[0].context);
   print(`switched to context ${detached[0].context}, whose cluster is still running: repeat this command to stop it`);
@@ -115,7 +122,7 @@ async function stop({ status: { status, pid, state, url }, access }: FoundCluste
   if (code !== 200) throw new UserError(`${name} is still running: ${body.message ?? `it responded with ${code}`}`);
   const hasStopped = async (): Promise<boolean> => {
     if (state === undefined) return (await findAt(access).catch(() => undefined))?.status.status === "stopped";
-    // a supervisor may have started the cluster again
+    // A different PID also counts as stopped: a supervisor has already restarted the cluster in a new process.
     const holderPid = readProcessFile(state)?.pid;
     return (holderPid !== undefined && holderPid !== pid) || !isFolderInUse(state);
   };
@@ -127,7 +134,7 @@ async function stop({ status: { status, pid, state, url }, access }: FoundCluste
 
 async function remove(state: string): Promise<void> {
   const { deleteCluster } = await import("../../cluster/state/delete.js");
-  // older versions do not remember which kubeconfigs they have written to
+  // Also clean the default kubeconfigs, because older versions did not record which kubeconfigs they wrote to.
   const defaultKubeconfigs = [...kubeconfigFiles(process.env.KUBECONFIG), path.join(homedir(), ".kube/config")];
   const { kubeconfigs, kept } = await deleteCluster(
     state,

@@ -1,4 +1,7 @@
-/** Finds out whether a cluster runs. It asks the cluster itself, because a recorded process ID may have been reused. */
+/**
+ * Determines whether a cluster is running by querying its API server. The recorded process ID is not enough, because it
+ * may have been reused.
+ */
 
 import { existsSync } from "node:fs";
 import path from "node:path";
@@ -99,9 +102,11 @@ async function probeFolder(state: string): Promise<FoundCluster> {
   const access = await loadAccess(state, record?.url);
   const response = access && (await requestStatus(access).catch(() => undefined));
   const reported = response?.code === 200 ? (response.body as ClusterStatus) : undefined;
-  // Compare folders, because a copied state folder still has the original cluster's address and credentials.
+  // Check that the server is using this folder. A copied state folder has the original cluster's URL and credentials,
+  // so the original may have responded.
   if (reported?.state !== undefined && isSameFolder(reported.state, state)) return { status: reported, access };
-  // Probe the lock only if a process may exist, because the probe could interfere with a cluster that is starting.
+  // Test the store's lock only if there is a process record or a response, because the test could interfere with a
+  // cluster that is starting.
   if (!(record || response) || !isFolderInUse(state)) return { status: { status: "stopped", state } };
   const { pid, url } = record ?? {};
   // The server responds but has no status route: a lab, the library or an older release started it.
@@ -112,8 +117,8 @@ async function probeFolder(state: string): Promise<FoundCluster> {
 export const isFolderInUse = (state: string): boolean => isStoreLocked(path.join(state, "store.db"));
 
 /**
- * Builds connection settings from the recorded URL. Falls back to the user-editable kubeconfig, because older releases
- * record no URL.
+ * Builds the settings for connecting to a state folder's cluster. Older releases record no `url`, so it is then read
+ * from the folder's kubeconfig, which the user may have edited.
  */
 async function loadAccess(state: string, url: string | undefined): Promise<ServerAccess | undefined> {
   try {

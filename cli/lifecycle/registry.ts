@@ -1,6 +1,7 @@
 /**
- * Records where `mockube up` has started clusters outside the default folders, for `mockube list`. Each has its own
- * file, so concurrent commands need no lock. Errors are ignored, because a cluster must work without a home folder.
+ * Records the clusters that `mockube up` has started outside the default folders, so that `mockube list` can find them.
+ * Each cluster has its own file, so concurrent commands need no lock. Errors are ignored, because a cluster must work
+ * without a home folder.
  */
 import { createHash } from "node:crypto";
 import { lstatSync, mkdirSync, readdirSync, readFileSync, rmdirSync, rmSync, statSync, writeFileSync } from "node:fs";
@@ -43,7 +44,8 @@ export const listFolder = (folder: string): string[] =>
 export function registerCluster({ state, kubeconfig, pid }: ClusterLocation): void {
   if (state === mockubeHome() || clusterNameOf(state) !== undefined) return;
   ignoringErrors(() => {
-    // under sudo, new folders would belong to root and block the user's own clusters
+    // Do nothing if the home folder belongs to another user, as under sudo. New folders would belong to root, and the
+    // user could not create clusters in them.
     const { uid } = statSync(homedir());
     if (uid !== (process.getuid?.() ?? uid)) return;
     for (const folder of [mockubeHome(), namedClustersFolder(), registryFolder()])
@@ -64,7 +66,7 @@ export const pruneRegistry = (): ClusterLocation[] =>
       }) ?? [],
   );
 
-/** Forgets a cluster that no longer exists, and removes the folders that only held its entry. */
+/** Removes a cluster's registry entry, and then the registry's folders if they are empty. */
 export function unregisterCluster(location: ClusterLocation): void {
   ignoringErrors(() => {
     rmSync(entryFile(location));

@@ -18,7 +18,7 @@ export interface ClusterStatus {
   readonly context?: string;
   /** The log file. Set only for a cluster that runs in the background. */
   readonly log?: string;
-  /** The options of the previous start that are not in effect, as a command line. */
+  /** Options that the previous start used but this one does not, formatted as command-line flags. */
   readonly droppedOptions?: string;
 }
 

@@ -54,7 +54,8 @@ function parseFactor(text: string): number {
 
 async function load(file: string | undefined, flags: LoadRunFlags, command: Command): Promise<void> {
   const { auditLog, speed } = flags;
-  if ((file === undefined) === (auditLog === undefined))
+  const sourceCount = [file, auditLog].filter((source) => source !== undefined).length;
+  if (sourceCount !== 1)
     throw new UserError("specify either a file that describes the load, or an audit log with --audit-log");
   if (speed !== undefined && auditLog === undefined) throw new UserError("--speed requires --audit-log");
   const description =

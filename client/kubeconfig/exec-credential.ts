@@ -36,7 +36,7 @@ class CredentialError extends LinesError {
 }
 
 const VERSIONS = ["client.authentication.k8s.io/v1beta1", "client.authentication.k8s.io/v1"];
-/** The name of the cluster's extension that is passed to the command. */
+/** If the kubeconfig's cluster has an extension with this name, its contents are passed to the plugin. */
 const EXTENSION = "client.authentication.k8s.io/exec";
 
 const HINT = `It looks like you are trying to use a client-go credential plugin that is not installed.
@@ -73,12 +73,13 @@ export function execPlugin(
     const pending = latestRun;
     const cached = await pending;
     if (cached && cached.expires >= now()) return cached;
-    // another call may have run the command meanwhile
+    // If another caller started a new run while this one waited, use that run instead of starting a second.
     return latestRun === pending ? renew() : getCredential();
   };
   return {
     getCredential,
     async reportRejected(old) {
+      // Each run yields a new object. If the latest one is not the rejected one, it has already been renewed.
       if (old === (await latestRun)) await renew();
     },
   };
@@ -91,7 +92,7 @@ function isInteractive(mode: string): boolean {
   return mode !== "Never" && isTerminal;
 }
 
-/** Source: client-go rest/exec.go ConfigToExecCluster. */
+/** Builds the cluster information that is passed to a plugin. Source: client-go rest/exec.go ConfigToExecCluster. */
 const toExecCluster = (cluster: KubeconfigCluster, ca: Buffer | undefined) => ({
   server: cluster.server,
   ...(cluster["tls-server-name"] && { "tls-server-name": cluster["tls-server-name"] }),
@@ -152,7 +153,8 @@ async function parseExecCredential(
     expirationTimestamp,
   } = status as Readonly<Record<string, string | undefined>>;
   if (!token && !cert && !key) throw new CredentialError("exec plugin didn't return a token or cert/key pair");
-  if (!cert !== !key) throw new CredentialError("exec plugin returned only certificate or key, not both");
+  if ((cert && !key) || (key && !cert))
+    throw new CredentialError("exec plugin returned only certificate or key, not both");
   const expires = expirationTimestamp ? Date.parse(expirationTimestamp) : Number.POSITIVE_INFINITY;
   if (Number.isNaN(expires))
     throw new CredentialError(`decoding stdout: expirationTimestamp is not a valid time: ${expirationTimestamp}`);

@@ -67,7 +67,10 @@ function followLinks(file: string): string {
 
 interface ReplacementFile {
   readonly name: string;
-  /** Whether the new file has the same owner as the old one: only root can give a file to another user. */
+  /**
+   * Whether the new file has the same owner as the old one. This can be false, because only root can change a file's
+   * owner.
+   */
   readonly hasSameOwner: boolean;
 }
 
@@ -109,6 +112,7 @@ function replaceIfUnchanged(
     // a file that is mounted into a container cannot be replaced, only written
     if ((error as NodeJS.ErrnoException).code !== "EBUSY") throw error;
   }
+  // A rename failed or would change the file's owner, so overwrite the file in place.
   fs.writeFileSync(target, text);
   return true;
 }

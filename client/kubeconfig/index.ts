@@ -16,7 +16,7 @@ import {
 export type { ContextChange } from "./edit.js";
 export { type AdminConnection, renderKubeconfig, renderUserKubeconfig } from "./render.js";
 
-/** The addresses of clusters in memory that run in this process. */
+/** The server URLs of the in-memory clusters that are running in this process. */
 const runningServers = new Set<string>();
 
 /** Whether a cluster no longer exists: its state folder was deleted, or, for a cluster in memory, it no longer runs. */
@@ -39,8 +39,8 @@ export async function writeKubeconfig(
   if (state === undefined) runningServers.add(connection.server);
   await modifyKubeconfig(file, async (text) => {
     change = { context };
-    // Avoid loading the YAML library if the file is empty, was zeroed by a power failure, or differs only in the server
-    // address.
+    // Overwrite the whole file if it has nothing to preserve: it is empty, was zeroed by a power failure, or differs
+    // only in the server URL. This avoids loading the YAML library.
     if (
       /^[\s\0]*$/.test(text) ||
       text.replace(serverLinePattern, serverLinePattern.exec(standalone)?.[0] ?? "") === standalone
@@ -57,8 +57,8 @@ export async function writeKubeconfig(
 }
 
 /**
- * Adds a user to the kubeconfig that has their cluster: the first file with a current context. Returns the name of the
- * new context. Throws KubeconfigError, or the system's errors.
+ * Adds a user to the first of `files` that has a current context. Returns the name of the user's new context. Throws
+ * KubeconfigError or a system error.
  */
 export async function addUser(files: readonly string[], user: UserCertificate, namespace?: string): Promise<string> {
   const { hasCurrent, putUser } = await import("./user.js");
@@ -76,7 +76,10 @@ export async function addUser(files: readonly string[], user: UserCertificate, n
 /** Records that an in-memory cluster has stopped, so that its kubeconfig entry names can be reused. */
 export const forgetKubeconfig = (server: string): void => void runningServers.delete(server);
 
-/** Removes the cluster of `state` from a kubeconfig, or all mockube clusters if `state` is omitted. */
+/**
+ * Removes from a kubeconfig the cluster whose state folder is `state`. If `state` is omitted, removes all mockube
+ * clusters.
+ */
 export async function cleanKubeconfig(file: string, state?: string) {
   const { removeClusters } = await import("./edit.js");
   let removed: Omit<ReturnType<typeof removeClusters>, "text"> = { contexts: [] };

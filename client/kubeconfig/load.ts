@@ -37,7 +37,7 @@ export async function loadKubeconfigs(files: readonly string[]): Promise<MergedK
 }
 
 function merge(configs: readonly Kubeconfig[]): MergedKubeconfig {
-  // reversed, because later entries of a map replace earlier ones
+  // The first file must win, but a Map keeps the last value for a key, so reverse the order.
   const reversed = [...configs].reverse();
   return {
     clusters: new Map(reversed.flatMap(({ clusters }) => clusters.map(({ name, cluster }) => [name, cluster]))),

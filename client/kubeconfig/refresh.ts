@@ -7,8 +7,8 @@ const hostOf = (url: unknown): string | undefined =>
   URL.canParse(String(url)) ? new URL(String(url)).hostname : undefined;
 
 /**
- * Updates the address of a restarted cluster in the text of a kubeconfig. An entry no longer belongs to the cluster if
- * it has another CA, or if the user has pointed it to another host, such as a tunnel. Throws KubeconfigError.
+ * Returns the kubeconfig text with a restarted cluster's server URL updated. An entry is left unchanged if it has a
+ * different CA, or if the user has pointed it to another host, such as a tunnel. Throws KubeconfigError.
  */
 export function refreshServer(
   text: string,

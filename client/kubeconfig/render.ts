@@ -1,6 +1,6 @@
 import { clusterNameOf } from "../named-clusters.js";
 
-/** The address of a cluster and the credentials of its administrator. */
+/** A cluster's URL and its administrator's credentials. */
 export interface AdminConnection {
   /** The server URL, such as `https://127.0.0.1:6443`. */
   readonly server: string;
@@ -28,9 +28,12 @@ export interface OwnerExtension extends KubeconfigOwner {
   readonly previousContext?: string;
 }
 
-/** The name of mockube's extension, and of the first cluster and context in a file. */
+/** The name of mockube's kubeconfig extension. It is also the default name of the cluster and context entries. */
 export const NAME = "mockube";
-/** The name of a cluster's entries unless it is taken: `mockube`, or `mockube-NAME` for a named cluster. */
+/**
+ * Returns the first choice of name for a cluster's kubeconfig entries: `mockube`, or `mockube-NAME` for a named
+ * cluster.
+ */
 export const preferredContextName = (state?: string): string => [NAME, clusterNameOf(state)].filter(Boolean).join("-");
 export const adminUserName = (name: string): string => `${name}-admin`;
 

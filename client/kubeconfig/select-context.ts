@@ -50,7 +50,7 @@ function validateClusterInfo(name: string, cluster: KubeconfigCluster): string[]
     ...(proxy
       ? validateProxyUrl(proxy).map((error) => `invalid 'proxy-url' "${proxy}" for cluster "${name}": ${error}`)
       : []),
-    // the message is copied from client-go, which also rejects this combination despite saying "override"
+    // Setting both is an error, as in client-go, even though its message says that one overrides the other.
     ...(file && data.length > 0
       ? [
           `certificate-authority-data and certificate-authority are both specified for ${name}. certificate-authority-data will override.`,

@@ -63,7 +63,7 @@ async function buildServerAccess({ context, cluster, user }: KubeconfigSelection
     proxy: cluster["proxy-url"] || undefined,
     namespace: context.namespace || undefined,
   };
-  // credentials are not sent without TLS, where others could read them
+  // Omit the credentials for plain HTTP, because others could read them in transit.
   if (url.startsWith("http:")) return access;
   const ca = await dataOrFile(cluster["certificate-authority-data"], cluster["certificate-authority"]);
   const insecure = cluster["insecure-skip-tls-verify"];
@@ -73,7 +73,10 @@ async function buildServerAccess({ context, cluster, user }: KubeconfigSelection
   return user ? { ...server, ...(await loadUserCredentials(user, cluster, ca)) } : server;
 }
 
-/** Source: client-go rest/url_utils.go DefaultServerURL. */
+/**
+ * Validates and normalizes a cluster's `server`. A bare `host:port` gets the scheme `http`. Source: client-go
+ * rest/url_utils.go DefaultServerURL.
+ */
 function parseServerUrl(server: string): string {
   const fullUrl = /^[a-z][a-z0-9+.-]*:\/\//i.test(server) ? server : `http://${server}`;
   const { protocol, host, pathname, username } = URL.canParse(fullUrl) ? new URL(fullUrl) : ({} as Partial<URL>);

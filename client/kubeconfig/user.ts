@@ -8,8 +8,8 @@ import { contextName, type UserCertificate, userFields } from "./render.js";
 export const hasCurrent = (text: string): boolean => Boolean(openKubeconfig(text).config().current);
 
 /**
- * Adds a user for the cluster of the current context, with a new context. The current context stays. Throws
- * KubeconfigError.
+ * Adds a user, and a context that pairs the user with the current context's cluster. Does not switch to the new
+ * context. Throws KubeconfigError.
  */
 export function putUser(
   text: string,
@@ -26,7 +26,7 @@ export function putUser(
   return { text: document.text(), context };
 }
 
-/** Whether `putUser` created this context for the cluster of one of `contexts`. */
+/** Whether `context` is named like one that `putUser` creates, and refers to the same cluster as one of `contexts`. */
 export function isUserOf(context: KubeconfigItem, contexts: readonly KubeconfigItem[]): boolean {
   const { cluster, user } = itemFields(context, "context");
   return (

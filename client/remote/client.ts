@@ -17,7 +17,10 @@ import type { ApiConnection, Sleep } from "./connection.js";
 import { listAll } from "./list.js";
 import { createRequestSender, type RestClientOptions, realSleep, type SendRequest } from "./requests.js";
 
-/** The informers of the same process. The client reads from them in `modify`, and adds the results of its writes. */
+/**
+ * Access to this process's informer caches. `modify` reads objects from them, and the client stores the results of its
+ * writes in them.
+ */
 export interface ObjectCache {
   /** Returns the object, if an informer of its resource has it. */
   cached(ref: ResourceRef, namespace: string, name: string): ApiObject | undefined;
@@ -52,7 +55,9 @@ interface RemoteClientState {
   readonly send: SendRequest;
   readonly informers: ObjectCache | undefined;
   readonly pause: Sleep;
-  /** A lock for each object that is being modified, so that this process does not conflict with itself. */
+  /**
+   * A lock for each object that is being modified, so that concurrent `modify` calls in this process do not conflict.
+   */
   readonly locks: Map<string, { readonly limiter: Limiter; users: number }>;
 }
 
@@ -177,7 +182,7 @@ class RemoteResourceClient implements ResourceClient {
         } catch (error) {
           if (!isConflict(error) || tries === CONFLICT_ATTEMPTS) throw error;
         }
-        // the first conflict usually means that the informer has not seen the latest version yet
+        // Retry the first conflict without a pause, because it usually only means that the informer's copy was stale.
         if (tries > 1) await this.shared.pause(CONFLICT_DELAY_MS);
         current = await this.get(namespace, name);
       }
@@ -239,7 +244,10 @@ class RemoteResourceClient implements ResourceClient {
   }
 }
 
-/** Drops managedFields that an informer has trimmed, so that the server keeps its own. */
+/**
+ * Omits managedFields from an update if an informer has stripped their `fieldsV1`. The server then keeps its complete
+ * entries.
+ */
 function withoutPartialManagedFields(object: ApiObject): ApiObject {
   const { managedFields = [], ...metadata } = object.metadata;
   return managedFields.some(({ manager, fieldsV1 }) => manager && !fieldsV1) ? { ...object, metadata } : object;

@@ -91,7 +91,7 @@ async function requestJson(
   try {
     return { code: response.statusCode ?? 0, body: JSON.parse(text) };
   } catch {
-    // only mockube serves the control API
+    // Only mockube serves `/mockube/`, so a 404 for such a path means that this is some other server.
     const diagnosis =
       response.statusCode === 404 && route.startsWith("/mockube/")
         ? "is not a mockube cluster"
@@ -103,7 +103,7 @@ async function requestJson(
 /** Returns the response body, or throws a UserError with the server's message if the request failed. */
 export async function requireSuccess(response: Promise<ApiResponse>): Promise<ApiResponse["body"]> {
   const { code, body } = await response;
-  // the current context belongs to a user without this permission
+  // The control API refused the user of the current context, so suggest switching to an administrator.
   if (code === 403 && body?.message?.includes('path "/mockube/'))
     throw new UserError(`${body.message}: choose the context of an administrator with \`kubectl config use-context\``);
   if (code >= 300) throw new UserError(body?.message ?? `the server responded with ${code}`);

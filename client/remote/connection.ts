@@ -3,8 +3,8 @@ import type { IncomingMessage } from "node:http";
 /** A connection to an API server, with a user's credentials. `createTransport` creates one from a kubeconfig. */
 export interface ApiConnection {
   /**
-   * Resolves when the response headers arrive, whatever the status. `timeoutMs` limits both that wait and idle time in
-   * the body.
+   * Sends a request, and resolves when the response headers arrive, whatever the status. `timeoutMs` limits the wait
+   * for the headers, and also any pause while the body is received.
    */
   request(method: string, path: string, options?: ConnectionRequestOptions): Promise<IncomingMessage>;
 }

@@ -10,9 +10,9 @@ interface DiscoveredResources {
 }
 
 /**
- * Whether the server's discovery documents list a resource. A 404 alone is ambiguous, because kube-apiserver answers a
- * request for an unknown API group with the same plain text as a gateway that has lost its route. Rejects if the
- * documents cannot be read.
+ * Whether the server's discovery documents list a resource. A 404 does not prove that a resource is missing:
+ * kube-apiserver's plain-text 404 for an unknown API group looks the same as that of a gateway without a route. Rejects
+ * if the documents cannot be read.
  */
 export async function isServed(
   send: SendRequest,

@@ -25,7 +25,8 @@ export interface ReceivedResponse {
 
 /**
  * A response that probably did not come from the API server, such as a gateway's error page or a truncated body. Unlike
- * in client-go, it has no reason, so that callers never mistake a gateway's 404 for NotFound or its 409 for a conflict.
+ * in client-go, the error's `reason` field is empty, so that callers never mistake a gateway's 404 for NotFound or its
+ * 409 for a conflict.
  */
 class UnexpectedResponse extends ApiError {}
 

@@ -59,7 +59,10 @@ export class RemoteInformer extends IndexedInformer {
     for (const byName of this.#objects.values()) for (const object of byName.values()) yield [keyOf(object), object];
   }
 
-  /** Adds a handler and replays the cached objects. Ignores `mentioning`, because the objects are already parsed. */
+  /**
+   * Adds a handler, and calls its `add` for each cached object. The handler's `mentioning` filter is ignored, because
+   * the objects here are already parsed.
+   */
   handle(handler: InformerHandler<ApiObject>): () => void {
     this.handlers.add(handler);
     if (handler.add) for (const object of this.list()) handler.add(object);
@@ -72,7 +75,8 @@ export class RemoteInformer extends IndexedInformer {
     const before = this.get(namespace, name);
     const newVersion = resourceVersionOf(object);
     const oldVersion = resourceVersionOf(before);
-    if (before && !(isReset ? newVersion !== oldVersion : isNewerResourceVersion(newVersion, oldVersion))) return;
+    const supersedesCached = isReset ? newVersion !== oldVersion : isNewerResourceVersion(newVersion, oldVersion);
+    if (before && !supersedesCached) return;
     // the object was recreated, and the watch missed its deletion
     if (before && before.metadata.uid !== uid) this.#drop(before);
     this.#store(object, before?.metadata.uid === uid ? before : undefined);
@@ -86,8 +90,9 @@ export class RemoteInformer extends IndexedInformer {
   }
 
   /**
-   * Replaces the objects of a namespace ("" for all) with a list at `version`. `isReset` means that the server's
-   * history has restarted, so newer cached versions are discarded too.
+   * Replaces the cached objects of a namespace ("" for all) with the result of a list at resourceVersion `version`.
+   * Cached objects that are newer than the list are kept, unless `isReset` says that the server's history has
+   * restarted.
    */
   replace(namespace: string, objects: readonly ApiObject[], version: string, isReset: boolean): void {
     const present = new Set(objects.map(keyOf));

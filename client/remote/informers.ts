@@ -22,8 +22,8 @@ export interface RemoteInformers extends Informers, ObjectCache {
    */
   ready(refs: readonly ResourceRef[]): Promise<void>;
   /**
-   * Resumes all watches at once, on new connections. After an outage, they may be in a long backoff, or on a connection
-   * that has died silently.
+   * Immediately resumes all watches on new connections. This is useful after an outage, when a watch may be in a long
+   * backoff or on a connection that has died silently.
    */
   reconnect(): void;
 }

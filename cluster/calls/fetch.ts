@@ -24,6 +24,7 @@ const ORIGIN_HEADERS = ["authorization", "cookie", "host"];
 function followRedirect(previous: OutgoingRequest, status: number, location: string): OutgoingRequest {
   const url = new URL(location, previous.url);
   const headers = new Headers(previous.headers);
+  // A 303 changes every method except HEAD to GET. A 301 or 302 changes only POST.
   const becomesGet = status === 303 ? previous.method !== "HEAD" : status < 303 && previous.method === "POST";
   if (becomesGet) for (const name of BODY_HEADERS) headers.delete(name);
   if (url.origin !== previous.url.origin) for (const name of ORIGIN_HEADERS) headers.delete(name);
@@ -65,7 +66,8 @@ export const createFetchCall =
     validateCallOptions("fetch", { namespace, ca }, { ...NAMESPACE_RULES, ca: text });
     const request = new Request(input, init);
     const { method, headers, redirect } = request;
-    // the signal of `request` stops following the caller's once `request` is garbage-collected
+    // Use the caller's own signal. `request.signal` would no longer report an abort once `request` is
+    // garbage-collected.
     const signal = init.signal ?? (input instanceof Request ? input.signal : undefined);
     const body = request.body ? Buffer.from(await request.arrayBuffer()) : undefined;
     const first = { url: new URL(request.url), method, headers, body, signal, ca };

@@ -6,8 +6,8 @@ import type { KindSchema } from "../../api/kinds/schema/schema.js";
 import type { TypeRef } from "../../api/kinds/schema/types.js";
 
 /**
- * Splits a path such as `spec.containers[0].imge` into segments. Map keys that contain dots are split too, which is
- * harmless because they have no known subfields.
+ * Splits a path such as `spec.containers[0].imge` into segments. A map key that contains dots is wrongly split too.
+ * This is harmless, because there are no known fields to suggest below such a key.
  */
 const splitFieldPath = (path: string): string[] => path.replaceAll("[", ".[").split(".");
 

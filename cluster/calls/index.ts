@@ -22,7 +22,8 @@ import { createWaitCall, type Wait } from "./wait.js";
  * an object that you applied or read. The namespace is `default` unless you pass `{ namespace }`.
  */
 export interface ClusterMethods {
-  // Document the methods here. Editors would show comments on the types' overloads instead, so those have none.
+  // Document the methods here, and not on the overloads of their types. If an overload had a comment, editors would
+  // show that comment instead.
   /**
    * Creates or updates objects, and resolves to them in the order given. Pass YAML or JSON text, the path or file URL
    * of a file or folder, an object, or an array of these.
@@ -158,7 +159,7 @@ export function createClusterMethods(plane: ControlPlane, hostAccess = createHos
     client: libraryClient,
     informers,
     clock,
-    // a skipping clock moves on by itself
+    // A skipping clock advances by itself, so calls such as `wait` do not need to advance it.
     time: isSkipping(clock) ? undefined : time,
     why,
     checkContext: plane.checkContext,

@@ -14,7 +14,7 @@ const hideValues = (data: object): object => Object.fromEntries(Object.keys(data
 export function formatLastState({ apiVersion, kind, metadata, ...fields }: ApiObject): string {
   const isSecret = apiVersion === "v1" && kind === "Secret";
   const { generation, deletionTimestamp, finalizers, labels } = metadata;
-  // kubectl apply copies the whole object into an annotation
+  // Omit the annotation in which `kubectl apply` stores a copy of the whole object.
   const { "kubectl.kubernetes.io/last-applied-configuration": _, ...others } = metadata.annotations ?? {};
   const annotations = Object.keys(others).length > 0 ? others : undefined;
   const summary = { metadata: { generation, deletionTimestamp, finalizers, labels, annotations }, ...fields };

@@ -24,6 +24,7 @@ export function createLibraryClient(
   { client, rawClient, faults, externalAudit }: LibraryClientDeps,
 ): Client {
   const { name } = ADMIN;
+  // With the `calls` option, the library's calls are recorded like those of external clients.
   if (!calls) return client.as(name, AGENT);
   return auditedClient(
     faultInjectingClient(rawClient.as(name, AGENT), faults, name, AGENT, false),

@@ -68,7 +68,7 @@ async function* readLogLines(plane: Stoppable, open: () => Promise<LogStream>): 
       rest = lines.pop() ?? "";
       yield* lines;
     }
-    // ending the iterator normally would wrongly suggest that the container has exited
+    // Throw if the log ended because the cluster stopped. A normal end would suggest that the container has exited.
     assertRunning(plane);
     if (rest) yield rest;
   } catch (error) {

@@ -56,6 +56,7 @@ export const createPortForwardCall =
       if (number === undefined) throw badRequest(`pod ${name} has no port named ${podPort}`);
       return [{ namespace: target.namespace, pod: name, uid }, number];
     };
+    // Fail now, rather than at the first connection, if the pod or port cannot be used.
     await locate();
     // each connection looks the pod up again, so that a client can reconnect after the pod was replaced
     return listen(`${target.kind.group} ${formatTarget(target)} ${port}`, async () =>

@@ -8,7 +8,10 @@ import { createLogsCall } from "./logs.js";
 import type { ObjectTarget } from "./targets.js";
 import type { Explanation, Reason } from "./why.js";
 
-/** Names another namespace that has an object of this name, or else lists the kind's objects in this namespace. */
+/**
+ * Builds a hint for a missing object. If another namespace has an object of that name, the hint says so. Otherwise it
+ * lists the objects of the same kind in the target's namespace.
+ */
 function notFoundHint({ informers }: CallContext, target: ObjectTarget): string {
   const { kind, namespace, name } = target;
   const candidates = informers.informer(kind).list();
@@ -25,7 +28,7 @@ function notFoundHint({ informers }: CallContext, target: ObjectTarget): string 
 
 /** Throws the error of a call, with a hint if the object does not exist. */
 export function rethrowWithHint(context: CallContext, target: ObjectTarget, error: unknown): never {
-  // a missing subresource is a 404 too
+  // If the object exists, the 404 is about a missing subresource, and needs no hint.
   if (!isNotFound(error) || context.informers.informer(target.kind).get(target.namespace, target.name)) throw error;
   const { status, headers } = error as ApiError;
   throw new ApiError({ ...status, message: `${status.message}. ${notFoundHint(context, target)}` }, headers);
@@ -33,7 +36,7 @@ export function rethrowWithHint(context: CallContext, target: ObjectTarget, erro
 
 const LOG_TAIL_LINES = 5;
 
-/** Returns the pods that delay an object. */
+/** Yields the pods that these reasons, or their nested reasons, are about. */
 function* blockingPods(reasons: readonly Reason[]): Iterable<{ readonly namespace?: string; readonly name: string }> {
   for (const { about, below } of reasons) {
     if (about.kind === "Pod") yield about;

@@ -17,7 +17,8 @@ export function assertRunning({ childForks }: Stoppable): void {
 }
 
 /**
- * Runs a call. Rejects with "this cluster has stopped" unless it succeeds within `graceMs` of the start of a shutdown.
+ * Runs a call, and rejects with "this cluster has stopped" if a shutdown prevents it. A call that is in progress when
+ * the shutdown begins has `graceMs` to succeed.
  */
 export async function guardCall<T>(plane: Stoppable, call: () => Promise<T>, graceMs = GRACE_MS): Promise<T> {
   assertRunning(plane);
@@ -32,7 +33,8 @@ export async function guardCall<T>(plane: Stoppable, call: () => Promise<T>, gra
   try {
     return await Promise.race([call(), stopped]);
   } catch (error) {
-    // During a shutdown, this replaces any error, including the empty rejection of `stopped`.
+    // If the cluster is stopping, throw "this cluster has stopped" instead of `error`. This also covers `stopped`,
+    // which rejects without a value.
     assertRunning(plane);
     throw error;
   } finally {

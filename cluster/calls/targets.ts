@@ -10,8 +10,8 @@ const resourceNames = (kinds: readonly Kind[]): string[] =>
   kinds.flatMap(({ resource, singular, shortNames = [] }) => [resource, singular, ...shortNames]);
 
 /**
- * Resolves a resource name that kubectl accepts: `statefulsets`, `sts`, `Pod`, `widgets.example.com`. Throws kubectl's
- * error, with the most similar name.
+ * Resolves a resource name that kubectl accepts, such as `statefulsets`, `sts`, `Pod` or `widgets.example.com`. For an
+ * unknown name, throws kubectl's error and suggests the most similar name.
  */
 export function resolveKind(kinds: KindCatalogue, name: string): Kind {
   const kind = kindNamed(kinds.all, name);

@@ -38,7 +38,9 @@ export type ObjectForName<Name extends string> = Name extends `${infer Word}/${s
   ? ObjectForKind<Word>
   : AnyObject;
 
-/** An object that you applied or read, also with @kubernetes/client-node. Methods accept it in place of a name. */
+/**
+ * An object that you applied or read, including one from @kubernetes/client-node. Methods accept it in place of a name.
+ */
 export interface ObjectLike {
   readonly apiVersion?: string;
   readonly kind?: string;

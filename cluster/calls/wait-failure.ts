@@ -41,8 +41,8 @@ const namedTarget = ({ selection: { kind, namespace, name } }: WaitGoal): Object
   name === undefined ? undefined : { kind, namespace, name };
 
 /**
- * Summarizes an unmet goal. `failure` is a phrase such as `is not ready after 4 s`, `timeSuffix` is its ending (` after
- * 4 s`), and `cause` overrides the verdict's reason.
+ * Summarizes why a goal is not met. `failure` is a phrase such as `is not ready after 4 s`. `timeSuffix` is the time
+ * part alone, such as ` after 4 s`. If `cause` is given, it replaces the reason in the object's verdict.
  */
 function summarize(goal: WaitGoal, failure: string, timeSuffix: string, cause?: string): string {
   const { selection, state, count, progress } = goal;

@@ -60,8 +60,8 @@ export function trackState(
       if (!checked.has(name)) record(name, object, UNCHECKED, sequence);
       return verdict.then((found) => {
         // Discard the result if the object has been forgotten, or if a newer check has been recorded.
-        if ((checked.get(name)?.sequence ?? Number.POSITIVE_INFINITY) <= sequence)
-          record(name, object, found, sequence);
+        const recorded = checked.get(name);
+        if (recorded && recorded.sequence <= sequence) record(name, object, found, sequence);
       });
     },
     forget,

@@ -1,9 +1,15 @@
-/** Shorter than the timeout of most test runners, so that a failed wait can explain itself. */
+/**
+ * This is shorter than the timeout of most test runners, so that the user sees the wait's explanation instead of the
+ * runner's timeout error.
+ */
 const DEFAULT_TIMEOUT_MS = 4000;
 /** A timer with a longer delay would fire at once. */
 const MAX_TIMEOUT_MS = 2 ** 31 - 1;
 
-/** The timeout of a wait that sets none. A slow machine can raise it without changes to the tests. */
+/**
+ * Returns the timeout for a wait without `timeoutMs`. On a slow machine, MOCKUBE_WAIT_TIMEOUT_MS raises it without
+ * changes to the tests.
+ */
 export function defaultWaitTimeoutMs(env: NodeJS.ProcessEnv): number {
   const value = env.MOCKUBE_WAIT_TIMEOUT_MS;
   if (!value) return DEFAULT_TIMEOUT_MS;

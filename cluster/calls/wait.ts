@@ -65,7 +65,7 @@ const RULES: Readonly<Record<keyof WaitSelectorOptions, OptionRule>> = {
 /** How far a wait may advance a manual clock. The same limit as for `settle`. */
 const MAX_ADVANCE_MS = 3_600_000;
 
-/** States that an object without its volumes cannot reach. */
+/** The states that an object can reach only once its volumes are available. */
 const STATES_NEEDING_VOLUMES: readonly string[] = [
   "ready",
   "available",

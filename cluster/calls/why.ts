@@ -137,7 +137,9 @@ const EXPLAINED_KINDS: ReadonlySet<string> = new Set([
   "StatefulSet",
 ]);
 
-/** Describes an object that waits for nothing, by its phase or its pods. */
+/**
+ * Describes an object that is not waiting for anything. The sentence includes its phase or its number of ready pods.
+ */
 function describeIdleObject(about: NamedObject, object: ConventionalObject): Phrase {
   const { spec, status } = object;
   const { phase, conditions, readyReplicas } = status ?? {};
@@ -153,7 +155,7 @@ function describeIdleObject(about: NamedObject, object: ConventionalObject): Phr
     : describeReadyPods(readyReplicas ?? 0, spec.replicas);
 }
 
-/** Translations are loaded when a client asks for them. */
+/** Returns the translator for a language. The Korean phrases are imported only on first use. */
 const loadTranslator = async (language: string | undefined): Promise<PhraseTranslator> =>
   language === "ko" ? (await import("../../controllers/why/korean.js")).inKorean : inEnglish;
 
@@ -162,7 +164,10 @@ interface WhyDeps {
   readonly client: Client;
   /** True if the cluster has a manual clock. */
   readonly still?: boolean;
-  /** Probes the endpoints of a service, because only a connection shows whether their ports are open. */
+  /**
+   * Connects to a Service's endpoints, and reports those that refuse the connection. There is no other way to tell
+   * whether their ports are open.
+   */
   refused?(service: NamedObject): Promise<readonly ControllerDecision[]>;
 }
 
@@ -179,7 +184,7 @@ export function createWhy({ context, client, still = false, refused }: WhyDeps):
     const reasonChains = shouldProbePorts
       ? (await refused(object)).map((decision) => ({ ...decision, below: [] }))
       : recordedReasons;
-    // an object that does not exist yet may be known to the controller that will create it
+    // A missing object is not an error if there are reasons for it: a controller may be waiting to create it.
     const storedObject = await client
       .resource(kind)
       .get(targetNamespace, name)
@@ -209,7 +214,7 @@ export function createWhy({ context, client, still = false, refused }: WhyDeps):
             ),
           ]
         : [];
-    // findings are details of the sentence above them, if there is one
+    // Indent the findings if they follow a reason or the "waits for nothing" sentence.
     const indent = reasonChains.length > 0 || idleLines.length > 0 ? "  " : "";
     return {
       apiVersion: "mockube.dev/v1",

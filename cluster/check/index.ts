@@ -1,4 +1,7 @@
-/** `mockube check`: the findings of all objects in a namespace or cluster, once their rollouts are over. */
+/**
+ * Implements `mockube check`. It waits for rollouts to end, and then collects the findings for all objects in a
+ * namespace or cluster.
+ */
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { NAMESPACES, PODS, type Pod } from "../../client/api.js";
 import { inEnglish } from "../../client/component/phrase.js";
@@ -14,7 +17,7 @@ import { containerStatusesOf, WORKLOADS } from "./workloads.js";
 export interface CheckReport {
   readonly apiVersion: "mockube.dev/v1";
   readonly kind: "CheckReport";
-  /** How many workloads were checked, including pods that belong to none. */
+  /** How many workloads were checked. A standalone pod counts as one workload. */
   readonly workloads: number;
   /** Errors, then warnings, then notes. */
   readonly findings: readonly Finding[];
@@ -55,7 +58,7 @@ async function readLogTail(
 export async function checkCluster(plane: ControlPlane, logs: LogsCall, options: CheckOptions): Promise<CheckReport> {
   const { informers, client, checkContext } = plane;
   const { namespace } = options;
-  // a misspelt namespace must not pass
+  // Throw if the namespace does not exist. Otherwise, a misspelt namespace would have no findings, and pass the check.
   if (namespace) await client.resource(NAMESPACES).get("", namespace);
   await settle(plane, options);
   const subjects = listSubjects(informers, namespace);
@@ -67,7 +70,7 @@ export async function checkCluster(plane: ControlPlane, logs: LogsCall, options:
   for (const { metadata } of informers.informer(NAMESPACES).list())
     if (!namespace || metadata.name === namespace)
       rawFindings.push(...checkDeletedHooks(checkContext, metadata.name ?? ""));
-  // several workloads can lead to the same finding, such as that of a Secret
+  // Remove duplicates. For example, workloads that share a Secret can each report the same problem with it.
   const unique = new Map<string, Finding>();
   for (const raw of rawFindings) {
     const finding = translateFinding(raw, inEnglish);

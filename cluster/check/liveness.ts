@@ -14,8 +14,8 @@ import { podSpecField, podsOf, type Subject, topWorkloadOf } from "./workloads.j
 const hasLivenessProbe = ({ spec }: Pod): boolean => spec.containers.some(({ livenessProbe }) => livenessProbe);
 
 /**
- * Returns one finding for each workload in the namespace, or only for `subject`. This is not a rule, because Events are
- * not cached and must be listed.
+ * Returns at most one finding per workload in the namespace. If `subject` is given, only that workload is checked.
+ * Unlike a `Rule`, this is asynchronous, because Events are not cached and must be listed.
  */
 export async function findFailingLivenessProbes(
   { informers, now }: CheckContext,
@@ -36,11 +36,12 @@ export async function findFailingLivenessProbes(
     if (!container?.livenessProbe || !message.startsWith("Liveness probe failed")) continue;
     const { periodSeconds = 10, failureThreshold = 3 } = container.livenessProbe;
     const isKilled = count >= failureThreshold;
-    // Ignore Events older than two probe periods. A container that is being killed is not probed, so add its grace
-    // period.
+    // Ignore Events older than two probe periods. A container that is being killed is no longer probed and gets no new
+    // Events, so also allow for its termination grace period.
     const maxEventAgeSeconds = 2 * periodSeconds + (isKilled ? Number(pod.spec.terminationGracePeriodSeconds ?? 0) : 0);
     if (now() - (parseTime(lastTimestamp) ?? 0) > maxEventAgeSeconds * 1000) continue;
     const { ref, object } = subject ?? topWorkloadOf(informers, pod);
+    // Keep an error from another pod of this workload, so that a warning cannot replace it.
     if (findings.get(object.metadata.uid)?.severity === "error") continue;
     findings.set(object.metadata.uid, {
       severity: isKilled ? "error" : "warning",

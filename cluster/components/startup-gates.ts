@@ -1,10 +1,14 @@
 /**
- * Holds back requests that need the components while these are still starting, in a fork or a restarted large cluster.
+ * A fork or a restarted large cluster serves requests before its controllers and kubelet have started. These gates
+ * delay the requests that depend on those components.
  */
 import { systemClock } from "../../client/clock/clock.js";
 import type { ActivityTracker } from "../../client/component/types.js";
 
-/** The maximum wait for a fork to start, and then for the controllers to go quiet. */
+/**
+ * The time limit for each step of `waitForQuiet`: waiting for the components to start, and waiting for the controllers
+ * to go quiet.
+ */
 const MAX_WAIT_MS = 2000;
 /** How often to check whether a large cluster's kubelets have synced the requested pod. */
 const POLL_INTERVAL_MS = 50;
@@ -20,11 +24,14 @@ interface DeferredComponents {
 }
 
 interface StartupGates {
-  /** Delays a request until controller state, or the containers of the pod with this UID, are available. */
+  /**
+   * Delays a request until the controllers' state is available. If `uid` is given, the request needs the containers of
+   * that pod instead.
+   */
   waitForComponents(uid?: string): Promise<void>;
   /**
-   * Delays a connection to a pod during startup. It cannot wait for idle controllers, because a controller may be
-   * blocked on this webhook call.
+   * Delays a connection to a pod during startup, for a limited time. It must not wait until the controllers are idle:
+   * the connection may be a webhook call that a controller is itself waiting for.
    */
   waitForQuiet(): Promise<void>;
 }

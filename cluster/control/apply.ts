@@ -19,7 +19,8 @@ export const loadRoutes = (apply: Apply): ControlRoutes => ({
         })),
       };
     } catch (error) {
-      // a plain Error means that the text has no manifests; bugs have other classes
+      // `apply` throws a plain Error if the text has no manifests, so report that as a bad request. Errors such as
+      // TypeError are bugs, and are rethrown.
       if (error instanceof ApiError || (error as Error).constructor !== Error) throw error;
       throw badRequest((error as Error).message);
     }

@@ -24,12 +24,15 @@ export interface DnsQueryResult {
   readonly additionals: readonly string[];
   readonly plugin: string | undefined;
   readonly rule: string;
-  /** The objects behind the answer: `Service default/nginx (headless)`. */
+  /** The objects that the answer was built from, such as `Service default/nginx (headless)`. */
   readonly objects: readonly string[];
 }
 
 const RECURSION_DESIRED = 0x0100;
-/** The bytes of a query besides its name's text: the header (12), the name's framing (2), and the type and class (4). */
+/**
+ * The size of a DNS query, excluding the text of the name: 12 bytes of header, 2 that frame the name, and 4 for the
+ * type and class.
+ */
 const QUERY_OVERHEAD_BYTES = 18;
 
 function endpointLine({ addresses, hostname, conditions, targetRef }: Endpoint): string {
@@ -37,6 +40,7 @@ function endpointLine({ addresses, hostname, conditions, targetRef }: Endpoint):
   return `${(addresses ?? []).join(" ")}${hostname ? ` ${hostname}` : ""} ${conditions?.ready === false ? "not ready" : "ready"}${target}`;
 }
 
+/** Whether `name` is the endpoint's hostname, its target's name, or one of its IP addresses written with hyphens. */
 const endpointHasName = ({ addresses, hostname, targetRef }: Endpoint, name: string): boolean =>
   hostname === name ||
   targetRef?.name === name ||

@@ -9,7 +9,7 @@ import { dnsQuery } from "./dns-query.js";
 /** The routes that report the DNS settings and run DNS queries. */
 export function dnsRoutes(plane: Pick<ControlPlane, "client" | "config" | "dns" | "ensureStarted">): ControlRoutes {
   const requireDns = async (): Promise<DnsResponder> => {
-    // the DNS of a fork may not have started
+    // A fork starts its components lazily, so make sure that its DNS server is running.
     await plane.ensureStarted?.();
     if (!plane.dns) throw badRequest("this cluster has no DNS");
     return plane.dns;

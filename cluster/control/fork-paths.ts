@@ -1,6 +1,6 @@
 /**
- * Forks have their own ports. Clients that reach only the cluster's port, for example in a container, reach its forks
- * below `/mockube/forks/ID/`.
+ * Each fork has its own port, but some clients, such as those in a container, can reach only the parent cluster's port.
+ * They can access a fork there, under `/mockube/forks/ID/`.
  */
 import type { IncomingMessage, Server, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
@@ -8,7 +8,7 @@ import type { ControlPlane } from "../types.js";
 
 export const FORK_PATH_PREFIX = "/mockube/forks/";
 
-/** Forwards requests for forks before the server handles them itself. */
+/** Intercepts the server's requests, and forwards those under FORK_PATH_PREFIX to the fork's server. */
 export function routeForkRequests(server: Server, { forks }: Pick<ControlPlane, "forks">): void {
   for (const event of ["request", "upgrade"]) {
     const listeners = server.listeners(event);

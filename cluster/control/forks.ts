@@ -47,14 +47,15 @@ export function forkRoutes(plane: ControlPlane): ControlRoutes {
     const stopFork = (): Promise<void> => shutdown.unwind();
     family.size++;
     shutdown.add(() => family.size--);
-    // A fork keeps its parent fork from expiring.
+    // If this cluster is itself a fork, keep it from expiring while the new fork exists.
     shutdown.add(forkLease?.hold() ?? (() => {}));
     const lease = createIdleLease(idleMs, stopFork);
     shutdown.add(lease.cancel);
     try {
       const fork = await createFork(plane, { family, hold: lease.hold });
       shutdown.add(() => fork.cluster.stop());
-      // Start recording requests even if the parent does not, because tests inspect them.
+      // `clear()` also turns request recording on. Tests inspect a fork's requests, so record them even if the parent
+      // does not.
       fork.cluster.requests.clear();
       const { token, ca, controlPort, dnsPort } = fork.cluster;
       const id = `fork-${++lastId}`;

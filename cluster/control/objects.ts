@@ -1,7 +1,7 @@
 /**
- * Exposes the library's object methods as routes, so that clients in other languages name objects as kubectl does and
- * get the same errors. Even reads use POST, so that RBAC permission to GET all non-resource URLs does not reveal
- * Secrets.
+ * Exposes the library's object methods as routes, so that clients in other languages can name objects as in kubectl and
+ * get the same errors. Even reads use POST. Otherwise, a user who may GET all non-resource URLs could read Secrets
+ * through these routes.
  */
 
 import { parseExactly } from "../../server/codec/json.js";

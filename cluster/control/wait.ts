@@ -13,8 +13,9 @@ export function rethrowAsTimeout(error: unknown): never {
 }
 
 /**
- * Waits for an object to reach a state and returns it, or responds 504 with the reason. `for=changed=VERSION` returns
- * the object's next version, so that clients can apply custom predicates.
+ * The routes that wait for objects to reach a state. On timeout, they respond 504 with the reason.
+ * `for=changed=VERSION` waits until the resourceVersion differs from VERSION, so that a client can test its own
+ * predicate after each change.
  */
 export const waitRoutes = (wait: Wait): ControlRoutes => ({
   async "POST wait"(query) {
@@ -26,7 +27,7 @@ export const waitRoutes = (wait: Wait): ControlRoutes => ({
       knownVersion === undefined
         ? (state as "ready")
         : ({ metadata }: AnyObject) => metadata.resourceVersion !== knownVersion;
-    // a deleted object cannot be returned
+    // A wait for "deleted" yields no object, so respond with a success Status.
     return (await wait<AnyObject>(object, until, options).catch(rethrowAsTimeout)) ?? GONE;
   },
   async "POST wait/all"(query) {

@@ -34,7 +34,7 @@ const OPTIONS: Readonly<Record<keyof UserOptions, OptionRule>> = {
   },
 };
 
-/** Throws a TypeError for an option that would have no effect. */
+/** Throws a TypeError if an option is unknown or invalid, or if the name is missing. */
 export function validateUserOptions(options: UserOptions): UserOptions {
   validateCallOptions("user", options ?? {}, OPTIONS);
   if (options?.name === undefined) throw new TypeError('user: a name is required, as in user({ name: "jane" })');

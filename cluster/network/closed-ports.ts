@@ -1,6 +1,6 @@
 /**
- * Finds services whose pods do not listen at the target port. Only a connection shows this, because the programs decide
- * which ports are open.
+ * Finds Services whose pods do not listen on the target port. This requires connecting to the pods, because the running
+ * programs, not the pod specs, determine which ports are open.
  */
 
 import type { EndpointSlice } from "../../api/kinds/schema/api/discovery.v1.js";
@@ -23,7 +23,7 @@ const isConnectionRefused = (connect: ConnectToPort, address: string, port: numb
       connection.destroy();
       return false;
     },
-    // a pod that does not answer may still listen, because something else can block the connection
+    // Only a refusal proves that the port is closed. After any other error, the pod may be listening but unreachable.
     ({ code }: NodeJS.ErrnoException) => code === "ECONNREFUSED",
   );
 
@@ -38,6 +38,7 @@ export async function explainClosedPorts(
     .informer<EndpointSlice>(ENDPOINT_SLICES)
     .list(namespace)
     .filter(({ metadata }) => metadata.labels?.[SERVICE_NAME] === name);
+  // For each TCP port, the ready endpoints to probe, as a map from IP address to pod name.
   const endpointsByPort = new Map<number, Map<string, string>>();
   for (const { endpoints, ports } of slices)
     for (const { port, protocol = "TCP" } of ports ?? [])

@@ -88,7 +88,10 @@ export function createKubeletServer(
     const reply = createStreamReply(response);
     const { segments: words, query } = parsePath(request);
     const denial = await checkAccess(request, words[0] ?? "", kubeletHost.node.metadata.name ?? "");
-    if (denial) return void reply.code(denial[0]).header("content-type", "text/plain; charset=utf-8").send(denial[1]);
+    if (denial) {
+      const [status, text] = denial;
+      return void reply.code(status).header("content-type", "text/plain; charset=utf-8").send(text);
+    }
     if (!isStreamEndpoint(words[0] ?? "")) return answerNode(kubeletHost, request, response);
     const pod = (namespace: string, name: string): Pod | undefined =>
       kubeletHost.pods.find(({ metadata }) => metadata.namespace === namespace && metadata.name === name);

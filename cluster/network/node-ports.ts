@@ -51,7 +51,10 @@ export function publishNodePorts({ informers, connect, bind, warn }: PublishOpti
   const services = informers.informer<Service>(SERVICES);
   const listeners = new Map<string, Promise<ListeningPort | undefined>>();
 
-  /** Connects through the first node that accepts: with externalTrafficPolicy Local, some nodes refuse. */
+  /**
+   * Tries the node port on each node until one accepts. With externalTrafficPolicy Local, some nodes refuse the
+   * connection.
+   */
   const dialNodePort = async (port: number): Promise<Duplex> => {
     let lastError: unknown = new Error("there is no node");
     for (const node of nodes.list())
@@ -72,8 +75,8 @@ export function publishNodePorts({ informers, connect, bind, warn }: PublishOpti
     }
   };
   /**
-   * Picks the destination for a UDP node port. With externalTrafficPolicy Local, some nodes drop traffic, so the
-   * cluster IP is used to reach the same endpoints.
+   * Picks the destination for datagrams sent to a UDP node port, which is normally the first node. With
+   * externalTrafficPolicy Local, that node might drop them, so the Service's cluster IP is used instead.
    */
   const udpTarget = (service: Service | undefined, nodePort: number): readonly [address: string, port: number] => {
     const { externalTrafficPolicy, clusterIP = "", ports = [] } = service?.spec ?? {};

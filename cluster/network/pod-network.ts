@@ -30,7 +30,7 @@ interface NetworkOptions {
   readonly random: () => number;
   now(): number;
   api(): InProcessListener | undefined;
-  /** The pod with this address, if its status does not show the address yet. */
+  /** Finds the pod with this IP address, even if the pod's status does not show the address yet. */
   podAtAddress(address: string): { readonly namespace: string; readonly name: string } | undefined;
   /** The cluster DNS address for pods. */
   readonly dnsAddress: string;
@@ -39,9 +39,9 @@ interface NetworkOptions {
 
 interface ClusterNetwork {
   /**
-   * The network hooks of the container runtime. `ask` sends a DNS query, `route` resolves a Service address to its
-   * endpoints (`places`), and `lets` applies NetworkPolicies. `host` and `answers` find the built-in TCP and UDP server
-   * at an address.
+   * The network hooks for the container runtime. `ask` sends a DNS query. `route` resolves a Service address to its
+   * endpoints (`places`). `lets` checks NetworkPolicies. `host` finds the built-in TCP server at an address, and
+   * `answers` finds the built-in UDP server.
    */
   readonly options: Required<Pick<ContainersOptions, "ask" | "route" | "host" | "lets" | "answers">>;
   stop(): void;
@@ -108,7 +108,8 @@ export function createNetwork({
         getComponents().policies.allows(from, NAME_SERVER, "UDP") ? queryDns(message) : undefined,
       route(to, from, protocol) {
         const route = getComponents().proxy(to, from, protocol);
-        // the built-in DNS server answers, unless the Service has one of the user's simulated pods as an endpoint
+        // Route the cluster DNS address to the built-in DNS server, unless the user has put their own pods behind the
+        // DNS Service.
         const isClusterDns = to.address === dnsAddress && to.port === NAME_SERVER.port;
         const hasSimulatedEndpoint =
           isClusterDns && typeof route === "object" && route.places.some(({ address }) => isUserPod(address));

@@ -12,8 +12,8 @@ export interface ListeningPort {
 const KEEP_ALIVE_DELAY_MS = 60_000;
 
 /**
- * The listen backlog. Node's default of 511 is too small for thousands of simultaneous clients. The OS limit, which Go
- * uses, still applies.
+ * The listen backlog. Node's default of 511 is too small for thousands of simultaneous clients. The operating system
+ * caps this value at its own limit, which is the value that Go uses.
  */
 export const BACKLOG = 4096;
 

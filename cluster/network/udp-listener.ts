@@ -18,8 +18,8 @@ interface ClientFlow extends DatagramFlow {
 }
 
 /**
- * Opens a port. `createFlow` creates the flow of a new client; `reply` sends datagrams back to it. Rejects with the
- * system error if it cannot listen.
+ * Listens on a UDP port. `createFlow` is called for each new client, with a function that sends datagrams back to that
+ * client. Rejects with the system error if it cannot listen.
  */
 export function listenUdp(
   host: string,
@@ -39,7 +39,8 @@ export function listenUdp(
     if (flows.size === MAX_FLOWS) closeFlow(flows.keys().next().value as string);
     const timer = setTimeout(() => closeFlow(client), IDLE_MS).unref();
     const flow = createFlow((message) => {
-      // Drop the reply if this flow has expired or been evicted. The timer identifies the flow.
+      // Drop the reply if this flow has expired or been evicted. The client may have a newer flow by now, which has a
+      // different timer.
       if (flows.get(client)?.timer !== timer) return;
       timer.refresh();
       socket.send(message, clientPort, address);
@@ -49,7 +50,7 @@ export function listenUdp(
   socket.on("message", (message, { address, port: clientPort }) => {
     const client = `${address} ${clientPort}`;
     const clientFlow = flows.get(client) ?? openFlow(client, address, clientPort);
-    // moved to the end, so that the most recent clients are last
+    // Reinsert the flow, so that the Map stays ordered from least to most recently active.
     flows.delete(client);
     flows.set(client, clientFlow);
     clientFlow.timer.refresh();

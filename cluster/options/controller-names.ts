@@ -99,7 +99,7 @@ export function createControllerFilter(selection: boolean | readonly string[]): 
       );
     (text.startsWith("-") ? disabled : enabled).add(name);
   }
-  // a name in the list wins over `-NAME`. Source: IsControllerEnabled
+  // If the list has both `NAME` and `-NAME`, the controller is enabled. Source: IsControllerEnabled
   const runs = Object.keys(KNOWN_CONTROLLERS).filter(
     (name) => enabled.has(name) || (includesAll && !disabled.has(name)),
   );

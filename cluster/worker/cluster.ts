@@ -29,8 +29,8 @@ export interface ThreadCluster extends Omit<Cluster, "client" | "informers" | "c
 }
 
 /**
- * Converts the argument of `apply` to values that can be sent to the thread. Objects with their own `toJSON` use it
- * here.
+ * Converts the argument of `apply` to values that can be sent to the worker thread. Any `toJSON` methods are called
+ * here, because methods cannot be sent.
  */
 function toCloneable(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(toCloneable);
@@ -113,7 +113,8 @@ export function createThreadClusterProxy(
   );
   const forks = new Set<Promise<ThreadCluster>>();
   const end = async (): Promise<void> => {
-    // also stop forks that are still starting; startup errors were already reported to the caller
+    // Stop all forks, including those that are still starting. Ignore errors, because the caller of `fork()` has
+    // already received any startup error.
     await Promise.all([...forks].map((fork) => fork.then((cluster) => cluster.stop()).catch(() => {})));
     // if the thread has ended, its cluster has stopped
     if (!thread.hasEnded) await callAsync("stop");

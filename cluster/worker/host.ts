@@ -95,7 +95,8 @@ export function serveClusters({ port, now: syncPort, signal }: ThreadPorts): voi
         ({ cluster }, ...args) => Reflect.apply(cluster[name], undefined, args),
       ]),
     ),
-    // omits `kubeconfigFile`: the main thread writes it, because a worker's temporary files are removed when it exits
+    // Leave out `kubeconfigFile`. The main thread writes that file, because the worker's temporary files are removed
+    // when the worker exits.
     user({ cluster }, options: UserOptions) {
       const { name, groups, expires, cert, key, kubeconfig } = cluster.user(options);
       return { name, groups, expires, cert, key, kubeconfig };
@@ -178,7 +179,7 @@ export function serveClusters({ port, now: syncPort, signal }: ThreadPorts): voi
       Atomics.notify(signal, REPLY_READY);
       return;
     }
-    // an error that is thrown synchronously must reject, too
+    // Run the operation inside a promise, so that a synchronous throw also produces an error reply.
     new Promise((resolve) => resolve(runOperation(message))).then(
       (value) => port.postMessage(toReply(id, value)),
       (error) => port.postMessage({ id, error: serializeError(error) } satisfies ThreadReply),

@@ -44,10 +44,12 @@ export async function startClusterInThread(options: ThreadOptions = {}): Promise
   const { state } = threadOptions;
   const thread = new WorkerThread();
   try {
+    // No cluster exists yet, so the cluster ID (0) is ignored.
     const description = await thread.call<ClusterDescription>(caller, 0, "start", threadOptions);
     const [file] = kubeconfigDestinations({ kubeconfig, state });
     if (!kubeconfig) return createThreadClusterProxy(thread, description, undefined, file);
-    // written from the main thread, which tracks the running clusters of the process
+    // Write the kubeconfig from the main thread, because the writer must know which clusters are running in this
+    // process.
     const { url: server, ca, token } = description;
     const certificate = readRenderedCertificate(description.kubeconfig);
     const context = await writeKubeconfig(file, { server, ca, token, certificate }, state && path.resolve(state));

@@ -1,6 +1,6 @@
 /**
- * The messages between a cluster in a worker thread and the main thread. Objects are sent as JSON text, so that they
- * become values of the realm that reads them.
+ * The messages between the main thread and a cluster in a worker thread. Objects are sent as JSON text, so that parsing
+ * them creates objects of the receiver's own JavaScript realm.
  */
 import type { MessagePort } from "node:worker_threads";
 import { ApiError } from "../../client/index.js";
@@ -53,7 +53,7 @@ export interface CallbackRequest extends CallbackHandle {
 export interface CallbackResult {
   readonly invocationId: number;
   readonly satisfied?: boolean;
-  /** The function threw an error, which the main thread keeps. */
+  /** Set if the predicate threw. The error itself stays in the main thread, which rejects the original call with it. */
   readonly threw?: true;
 }
 

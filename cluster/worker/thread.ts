@@ -21,7 +21,10 @@ import {
 
 /** The worker script's path, relative to this module in the `dist` bundle. */
 const MAIN = "../cluster/thread.js";
-/** How long a blocking call waits. The worker thread never takes this long, unless it has ended without notice. */
+/**
+ * The timeout of a synchronous call. It should be reached only if the worker thread has died without signalling its
+ * exit.
+ */
 const SYNC_CALL_TIMEOUT_MS = 30_000;
 
 interface OutstandingCall {
@@ -180,7 +183,7 @@ export class WorkerThread {
     this.#clusters++;
   }
 
-  /** Ends the thread when its last cluster has stopped. */
+  /** Records that one cluster has stopped, and ends the thread if that was the last one. */
   async release(): Promise<void> {
     if (--this.#clusters > 0) return;
     this.#wasStopped = !this.hasEnded;

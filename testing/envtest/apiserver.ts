@@ -1,6 +1,6 @@
 /**
- * The stand-in for envtest's `kube-apiserver` binary. It forwards its flags to the `etcd` stand-in, which has already
- * loaded mockube and runs the server.
+ * The stand-in for envtest's `kube-apiserver` binary. It only forwards its flags to the `etcd` stand-in. That process
+ * has already loaded mockube, so the API server runs there.
  */
 import { request } from "node:http";
 import type { Socket } from "node:net";
@@ -42,7 +42,8 @@ export async function runApiServer(args: readonly string[], { print, printError 
   try {
     supervise(await connect(etcd), args, folders, printError);
   } catch (error) {
-    // The etcd stand-in may have exited because envtest was killed. If so, clean up here.
+    // The connection can fail because envtest was killed and the etcd stand-in has exited. In that case, this process
+    // must remove envtest's temporary folders.
     if (isOrphan()) await removeLeftovers(folders);
     fail(klogError(`${etcd}: ${(error as Error).message}`));
   }
@@ -60,7 +61,10 @@ function connect(etcd: string): Promise<Socket> {
   });
 }
 
-/** Stands in for the API server until it exits, a signal stops it, or the parent process dies. */
+/**
+ * Asks the etcd stand-in to start the API server, and relays the server's log output and exit code. Stops the server on
+ * a signal, or when the parent process dies.
+ */
 function supervise(
   connection: Socket,
   args: readonly string[],
@@ -93,7 +97,8 @@ function supervise(
   connection.on("error", () => {});
   connection.on("close", () => {
     if (isOrphan()) return void cleanUpAndExit();
-    // A real API server outlives etcd. Stay alive too, to remove the folders if envtest is killed later.
+    // The etcd stand-in has gone away unexpectedly. A real API server would keep running, so this process does too. It
+    // can then still remove the temporary folders if envtest is killed later.
     if (ready && !isStopping && exitCode === undefined) setInterval(() => {}, 60_000);
     else process.exit(exitCode ?? 1);
   });

@@ -33,7 +33,10 @@ const RESPONSES: Readonly<Record<string, string>> = {
   "/version": `{"etcdserver":"${VERSION}","etcdcluster":"3.6.0","storage":"3.6.0"}`,
 };
 
-/** Starts the listener. host.ts runs the API server. */
+/**
+ * Starts the etcd stand-in's HTTP listener. Exits the process after `--version`, or if listening fails. The API server
+ * itself is started by host.ts.
+ */
 export async function beginEtcd(args: readonly string[], printError: (line: string) => void): Promise<Etcd> {
   if (args.some((arg) => /^--?version$/.test(arg))) {
     writeSync(1, `etcd Version: ${VERSION}\n`);

@@ -1,7 +1,7 @@
 /**
- * Runs the API server inside the stand-in for `etcd`, a process that lives as long as envtest. The stand-in for
- * `kube-apiserver` only connects to this process, sends its arguments, and receives log lines and an exit code
- * (messages.ts).
+ * Runs the API server inside the `etcd` stand-in, a process that lives as long as envtest. The `kube-apiserver`
+ * stand-in only connects to this process and sends its arguments. It then receives log lines and an exit code (see
+ * messages.ts).
  */
 import { once } from "node:events";
 import type { Socket } from "node:net";
@@ -31,8 +31,8 @@ export function hostApiServers(etcd: Etcd, warn: (line: string) => void): void {
   const folders = new Set([etcd.dataDir]);
   const connections = new Set<Socket>();
   let previousRun: Promise<void> = Promise.resolve();
-  // The time at which envtest read the `default` namespace, or infinity until then. serving-certs.ts uses it to find a
-  // folder.
+  // When envtest read the `default` namespace, or infinity if it has not yet. serving-certs.ts uses this time to
+  // identify envtest's folder of webhook certificates.
   let namespaceReadAt = Number.POSITIVE_INFINITY;
   onDefaultNamespaceRead(() => {
     namespaceReadAt = Date.now();
@@ -122,7 +122,8 @@ async function runApiServer(
   } catch (error) {
     return refuse(connection, (error as Error).message);
   }
-  // Delay only reads. Operators read from a cache but write to the server, so delaying writes would slow them down too.
+  // Delay only gets and lists. An operator reads from its cache, so this does not slow it down, whereas delayed writes
+  // would.
   if (latencyMs) cluster.fault({ verb: ["get", "list"], delayMs: latencyMs });
   sendMessage(connection, { ready: true });
   await disconnected;

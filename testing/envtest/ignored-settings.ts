@@ -7,7 +7,7 @@ import { FLAGS } from "../../server/http/flags.js";
 import { unimplementedPlugins } from "../../server/pipeline/admission/plugin-flags.js";
 import { type EnvtestFlags, getFlagList, getFlagValue } from "./arguments.js";
 
-/** The flags that the launcher applies in full. */
+/** The flags that mockube fully implements. */
 const APPLIED = [
   /^(bind-address|secure-port|cert-dir|tls-cert-file|tls-private-key-file)$/,
   /^(client-ca-file|token-auth-file|api-audiences|authorization-mode)$/,
@@ -40,7 +40,8 @@ export const selectFeatureGates = (flags: EnvtestFlags, version: KubernetesVersi
 
 /** Returns the values of one flag that mockube ignores. */
 function ignoredValues(flags: EnvtestFlags, name: string, version: KubernetesVersion): readonly string[] {
-  const [value = "", list = []] = [getFlagValue(flags, name), getFlagList(flags, name)];
+  const value = getFlagValue(flags, name) ?? "";
+  const list = getFlagList(flags, name) ?? [];
   switch (name) {
     case "feature-gates":
       return list.filter((setting) => !isSupportedGate(setting, version));
@@ -54,8 +55,8 @@ function ignoredValues(flags: EnvtestFlags, name: string, version: KubernetesVer
       return value.split(",").filter((cidr) => cidr.includes(":"));
   }
   if ([...APPLIED, IRRELEVANT].some((pattern) => pattern.test(name))) return [];
-  // Any other flag has a fixed value in mockube, usually its default from `FLAGS`. Only a different value counts as
-  // ignored.
+  // Every other flag has a fixed value in mockube, usually its default from `FLAGS`. Warn only if the user asked for a
+  // different value.
   const fixedValue = ALWAYS_ON.includes(name) ? "true" : FLAGS[name];
   const isSwitch = fixedValue === "true" || fixedValue === "false";
   // The default of a list flag is written as `[a,b]`.

@@ -1,4 +1,4 @@
-/** Ends a process together with its parent. */
+/** Detects that the parent process has exited. */
 import { isProcessRunning } from "../../client/local-machine.js";
 
 /**

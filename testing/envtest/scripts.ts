@@ -1,4 +1,7 @@
-/** The files that envtest starts: small shell scripts, because a shell answers `--help` faster than Node starts. */
+/**
+ * Generates the executables that envtest starts. They are small shell scripts, so that `--help` is answered without the
+ * cost of starting Node.
+ */
 import { FLAGS } from "../../server/http/flags.js";
 import { quote } from "../process/shell-quote.js";
 import { LATENCY_VARIABLE, VERSION_VARIABLE } from "./messages.js";

@@ -1,7 +1,7 @@
 /**
- * Finds envtest's folder for webhook certificates by its timestamp. No flag names the folder, but envtest creates it
- * right after reading the `default` namespace. Source: controller-runtime pkg/envtest, server.go Start, webhook.go
- * setupCA.
+ * Finds envtest's folder of webhook certificates. No flag names that folder, but envtest creates it right after reading
+ * the `default` namespace, so its timestamp identifies it. Source: controller-runtime pkg/envtest, server.go Start,
+ * webhook.go setupCA.
  */
 import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import { readdir, stat } from "node:fs/promises";

@@ -126,7 +126,7 @@ async function parseObjects(
   if (typeof apiVersion !== "string" || typeof kind !== "string")
     throw new Error(`${fieldPath}.template: needs an apiVersion and a kind`);
   const rawMetadata = parseFields(template.metadata ?? {}, `${fieldPath}.template.metadata`);
-  // A template with a UID was exported from a cluster.
+  // Only a template that was exported from a cluster has a UID. Strip the server-set fields from such a template.
   const { metadata: portableMetadata, ...fields } =
     rawMetadata.uid === undefined ? { ...template, metadata: rawMetadata } : withoutServerFields(template as ApiObject);
   const { namespace: _, ownerReferences: __, ...metadata } = portableMetadata as LoadFields;

@@ -52,7 +52,7 @@ export async function* readLines(file: string, signal: AbortSignal): AsyncGenera
   let afterCarriageReturn = false;
   for await (const text of readText(file)) {
     if (signal.aborted) return;
-    // a chunk can end between CR and LF
+    // If the previous chunk ended between CR and LF, drop the LF, because that line break has already been counted.
     const parts = (afterCarriageReturn ? text.replace(/^\n/, "") : text).split(/\r\n?|\n/);
     afterCarriageReturn = text.endsWith("\r");
     for (const [i, part] of parts.entries()) {

@@ -29,7 +29,10 @@ const notIterable = (value: CelValue, hasTwoVariables: boolean): CelError =>
       : `got '${goType(value)}', expected iterable type`,
   );
 
-/** Copies an empty initial list or map, so that the loop can add to the accumulator in place. */
+/**
+ * If the initial value is an empty list or map, returns a fresh one, so that the loop can add to the accumulator in
+ * place.
+ */
 function copyAccumulator(start: CelValue | undefined): CelValue | undefined {
   if (Array.isArray(start) && start.length === 0) return [];
   return start instanceof CelMap && start.size === 0 ? new CelMap() : start;
@@ -74,7 +77,10 @@ function createRunner(loop: CelLoop): LoopRunner {
   };
 }
 
-/** The condition of `all` or `exists`, and the result that ends the loop. */
+/**
+ * An `all` or `exists` loop. It ends early when `predicate` returns `shortCircuitOn`, which is false for `all` and true
+ * for `exists`.
+ */
 export interface CelQuantifier {
   readonly predicate: CelStep;
   readonly shortCircuitOn: boolean;
@@ -85,7 +91,8 @@ function createQuantifierRunner(
   { iter }: CelLoop,
   { predicate, shortCircuitOn }: CelQuantifier,
 ): (frame: EvaluationFrame, list: CelList) => CelResult {
-  // The cost of the loop condition: `@not_strictly_false(!accu)` for `exists`, and the same without `!` for `all`.
+  // Charge what the general loop's condition would cost: 3 for `exists`, which tests `@not_strictly_false(!accu)`, and
+  // 2 for `all`, which has no `!`.
   const conditionCost = shortCircuitOn ? 3 : 2;
   return (frame, list) => {
     let result: CelResult = !shortCircuitOn;
@@ -93,7 +100,8 @@ function createQuantifierRunner(
       charge(frame, conditionCost);
       if (result === shortCircuitOn) break;
       frame.slots[iter] = list[i];
-      // The general loop reads the accumulator in each step and once for the result, at a cost of 1 each.
+      // The general loop pays 1 for reading the accumulator in each step. It pays 1 more to read the result, which is
+      // added after this loop.
       frame.cost++;
       const value = predicate(frame);
       if (value === shortCircuitOn) result = shortCircuitOn;

@@ -1,4 +1,7 @@
-/** Maps: plain objects with string keys, and maps that expressions build. Source: cel-go common/types/map.go. */
+/**
+ * CEL's two map representations: plain objects, which have string keys, and `CelMap`, which expressions build. Source:
+ * cel-go common/types/map.go.
+ */
 import { type CelValue, Double, type PlainMap, SpecialValue, Uint } from "./values.js";
 
 /** Normalizes a map key, so that equal integers of different types match. */

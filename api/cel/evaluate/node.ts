@@ -3,9 +3,9 @@ import type { CelResult, CelStep, EvaluationFrame } from "./step.js";
 import type { CelValue } from "./values.js";
 
 /**
- * A compiled node. cel-go treats a variable and its field selections as one "attribute", which costs 1 for the variable
- * and 1 per selection. The variable is free when used as an index or as a branch of `?:`, so callers pass its cost as
- * `baseCost`.
+ * A compiled node. cel-go treats a variable together with its field selections as one "attribute". An attribute costs 1
+ * for the variable, plus 1 per selection. The variable is free if the attribute is an index or a branch of `?:`.
+ * Callers therefore pass the variable's cost, 0 or 1, as `baseCost`.
  */
 export class PlanNode {
   private constructor(
@@ -26,13 +26,13 @@ export class PlanNode {
   get run(): CelStep {
     return this.createStep(1);
   }
-  /** The closure for use as an index or a branch. */
+  /** The step to run if this node is an index or a branch of `?:`, where reading a variable is free. */
   get asIndexOrBranch(): CelStep {
     return this.createStep(0);
   }
   /**
-   * Returns the closure for use as the target of a selection. cel-go wraps a non-attribute target in an attribute,
-   * which adds `baseCost`.
+   * Returns the step to run if this node is the `x` in `x.field` or `x[i]`. If the node is not an attribute, cel-go
+   * wraps it in one, which adds `baseCost`.
    */
   asSelectionTarget(baseCost: 0 | 1): CelStep {
     const step = this.createStep(baseCost);

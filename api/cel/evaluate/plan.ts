@@ -51,9 +51,8 @@ const isRuntimeTypeName = (type: string): boolean =>
 const OPERATORS = new Set(["_&&_", "_||_", "_?_:_", "_?._", "_[_]", "_[?_]"]);
 
 /**
- * Functions whose second argument is a regular expression. A constant one must be valid, and upstream compiles it in
- * advance.
- * Source: regex.go FindRegexOptimization.
+ * Functions whose second argument is a regular expression. Upstream compiles a constant pattern in advance, so an
+ * invalid one is an error before evaluation. Source: regex.go FindRegexOptimization.
  */
 const REGEX_FUNCTIONS = new Set(["matches", "find", "findAll"]);
 
@@ -179,7 +178,7 @@ export class Planner {
       nodes.map((node) => this.facts.typeOf(node)),
       REGEX_FUNCTIONS.has(name) && second?.constant !== undefined,
     );
-    // Constant folding: a type conversion of a constant is evaluated now, and all other calls at run time.
+    // Constant folding: a type conversion of a constant is evaluated now. Every other call is left for run time.
     if (args.length !== 1 || first.constant === undefined || !CONVERSIONS.has(name)) return PlanNode.step(step);
     const value = step(new EvaluationFrame([], Number.POSITIVE_INFINITY));
     if (isFailed(value)) throw new ProgramError(value.message);
@@ -267,7 +266,10 @@ export class Planner {
     );
   }
 
-  /** Recognizes `all` and `exists` with one variable by their loop condition, and plans their predicate. */
+  /**
+   * If the loop is an `all` or `exists` with one variable, compiles its predicate for the fast path. Such loops are
+   * recognized by their loop condition.
+   */
   private quantifier(comprehension: Comprehension, scope: CelScope): CelQuantifier | undefined {
     if (
       comprehension.iter2 !== undefined ||
@@ -283,8 +285,8 @@ export class Planner {
   }
 
   /**
-   * Compiles the step of a loop that appends to a list, with an optional filter. Applies only to macro accumulators,
-   * whose names start with `@`.
+   * If the loop's step only appends to a list, possibly behind a filter, compiles it to an in-place append. Otherwise
+   * returns undefined. The accumulator must come from a macro, which gives it a name starting with `@`.
    */
   private append(comprehension: Comprehension, accu: number, scope: CelScope): CelStep | undefined {
     if (!comprehension.accumulator.startsWith("@")) return undefined;

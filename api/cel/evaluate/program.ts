@@ -41,7 +41,8 @@ export class CelProgram {
         ? { error: value.message, cost: frame.cost, exceeded: false }
         : { value, cost: frame.cost };
     } catch (error) {
-      // Comparing some values throws a CelError, which bypasses the operators that absorb errors.
+      // Errors are normally returned, but comparing certain values throws one. Operators such as `||` cannot absorb a
+      // thrown error, so it ends up here.
       if (error instanceof CelError) return { error: error.message, cost: frame.cost, exceeded: false };
       if (error instanceof Aborted) return { error: error.message, cost: frame.cost, exceeded: error.exceeded };
       // A very deep expression overflows the JavaScript stack. Upstream is unaffected, because Go's stack grows.

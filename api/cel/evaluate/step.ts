@@ -2,8 +2,8 @@
 import { CelError, type CelValue, type LibraryFunction } from "./values.js";
 
 /**
- * A value or an error. Errors are returned rather than thrown, because operators can absorb them and later operands
- * still incur cost.
+ * A value or an error. Errors are returned rather than thrown, because evaluation may continue: `error || true` is
+ * true, and the later operands still add to the cost.
  */
 export type CelResult = CelValue | CelError;
 
@@ -31,13 +31,16 @@ export class Aborted {
 
 const EXCEEDED = new Aborted("operation cancelled: actual cost limit exceeded", true);
 
-/** Adds to the cost. Every loop and call uses this, so no expression runs much longer than its limit allows. */
+/**
+ * Adds to the cost, and throws if that exceeds the limit. Every loop and call does this, so no expression runs much
+ * longer than its limit allows.
+ */
 export function charge(frame: EvaluationFrame, cost: number): void {
   frame.cost += cost;
   if (frame.cost > frame.limit) throw EXCEEDED;
 }
 
-/** Calls a function, and returns a CelError that it throws as its result. */
+/** Calls a library function. If it throws a CelError, returns that error instead. */
 export function invoke(fn: LibraryFunction, ...args: CelValue[]): CelResult {
   try {
     return fn(...args);

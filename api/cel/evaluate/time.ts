@@ -22,8 +22,8 @@ export const timestampOf = (ns: bigint, offset = 0): Timestamp =>
 const TIMESTAMP = /^(\d{4})-(\d\d)-(\d\d)T(\d\d?):(\d\d):(\d\d)(?:[.,](\d+))?(?:Z|([+-])(\d\d):(\d\d))$/;
 
 /**
- * Returns the length of a one-based month. Leap years repeat every 400 years, so an equivalent year avoids Date.UTC's
- * handling of 0 to 99.
+ * Returns the number of days in a one-based month. Date.UTC misreads the years 0 to 99, so the year is first mapped to
+ * 2000–2399. That is safe, because leap years repeat every 400 years.
  */
 const daysInMonth = (year: number, month: number): number =>
   new Date(Date.UTC(2000 + (year % 400), month, 0)).getUTCDate();
@@ -43,19 +43,23 @@ export function parseTimestamp(text: string): { readonly ns: bigint; readonly of
     number,
     number,
   ];
-  const offsetHour = Number(match[9] ?? 0);
-  const offsetMinute = Number(match[10] ?? 0);
+  const [fraction, offsetSign, offsetHourText, offsetMinuteText] = match.slice(7);
+  const offsetHour = Number(offsetHourText ?? 0);
+  const offsetMinute = Number(offsetMinuteText ?? 0);
   if (month < 1 || month > 12 || day < 1 || day > daysInMonth(year, month) || hour > 23 || minute > 59 || second > 59)
     return undefined;
   if (offsetHour > 24 || offsetMinute > 59) return undefined;
-  const offset = (offsetHour * 3600 + offsetMinute * 60) * (match[8] === "-" ? -1 : 1);
-  // Date.UTC reads the years 0 to 99 as 1900 to 1999.
+  const offset = (offsetHour * 3600 + offsetMinute * 60) * (offsetSign === "-" ? -1 : 1);
+  // Use `setUTCFullYear`, because Date.UTC reads the years 0 to 99 as 1900 to 1999.
   const millis =
     new Date(0).setUTCFullYear(year, month - 1, day) + ((hour * 60 + minute) * 60 + second - offset) * 1000;
-  return { ns: BigInt(millis) * 1_000_000n + BigInt((match[7] ?? "").slice(0, 9).padEnd(9, "0")), offset };
+  return { ns: BigInt(millis) * 1_000_000n + BigInt((fraction ?? "").slice(0, 9).padEnd(9, "0")), offset };
 }
 
-/** Source: time.RFC3339Nano. */
+/**
+ * Formats a timestamp in RFC 3339, with its own UTC offset and without trailing zeros in the fraction. Source:
+ * time.RFC3339Nano.
+ */
 export function timestampText({ ns, offset }: Timestamp): string {
   const { millis, nanos } = splitSeconds(ns);
   const fraction = nanos === 0 ? "" : `.${String(nanos).padStart(9, "0").replace(/0+$/, "")}`;

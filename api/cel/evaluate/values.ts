@@ -20,9 +20,10 @@ export type CelList = readonly CelValue[];
 export type PlainMap = { readonly [key: string]: CelValue };
 
 /**
- * A function of a library. It gets values, never errors, and fails by throwing a `CelError`. All overloads in
- * `declarations.ts` with one name share one implementation; the target of a method is the first argument. The evaluator
- * has checked the arguments, as deep as cel-go does (the first element of a list). Costs are in `cost/`.
+ * The implementation of a library function. Its arguments are values, never errors, and it fails by throwing a
+ * `CelError`. Overloads with the same name in `declarations.ts` share one implementation. A method receives its target
+ * as the first argument. The evaluator has already checked the argument types, but like cel-go it checks only the first
+ * element of a list. Costs are defined in `cost/`.
  */
 // biome-ignore lint/suspicious/noExplicitAny: each function names the types that its overloads let through
 export type LibraryFunction = (...args: any[]) => CelValue;
@@ -31,8 +32,8 @@ export type LibraryFunction = (...args: any[]) => CelValue;
 export type CelLibrary = Readonly<Record<string, LibraryFunction>>;
 
 /**
- * An error during an evaluation. `||`, `&&` and the quantifiers can absorb it. It is not an `Error`, because a stack
- * trace would cost more than the rule.
+ * An error during an evaluation. `||`, `&&`, `all` and `exists` ignore it if another operand decides the result. It
+ * does not extend `Error`, because capturing a stack trace would take longer than evaluating the expression.
  */
 export class CelError {
   constructor(readonly message: string) {}
@@ -49,13 +50,19 @@ export abstract class SpecialValue {
   abstract readonly type: string;
   /** Tests for equality. `other` is always an instance of the same class. */
   abstract equals(other: this): boolean;
-  /** The size for the cost of calls; undefined for values without one. Source: traits.Sizer. */
+  /**
+   * The size from which the cost of a call on this value is computed, or undefined if the value has no size. Source:
+   * traits.Sizer.
+   */
   get size(): number | undefined {
     return undefined;
   }
 }
 
-/** Whether the value has a library type. Upstream refuses to compare these with values of other types. */
+/**
+ * Whether the value's type comes from a Kubernetes library, such as `net.IP`. Upstream refuses to compare such a value
+ * with one of another type.
+ */
 export const isLibraryValue = (value: unknown): value is SpecialValue =>
   value instanceof SpecialValue && /^(?:net|kubernetes)\./.test(value.type);
 
@@ -126,7 +133,10 @@ export function intOf(value: bigint): Int64 {
   return Number.isSafeInteger(number) ? number : value;
 }
 
-/** Detects surrogate pairs. V8 rejects one-byte strings without scanning them. */
+/**
+ * Detects surrogate pairs. The test is cheap for most text, because V8 does not scan strings that it stores with one
+ * byte per character.
+ */
 const HIGH_SURROGATE = /[\ud800-\udbff]/;
 
 /** Returns the number of characters in a string: code points, not UTF-16 units. */

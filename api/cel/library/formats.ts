@@ -46,7 +46,10 @@ const isBase64 = (text: string): boolean => text !== "" && text.length % 4 === 0
 const isDate = (text: string): boolean =>
   /^\d{4}-\d\d-\d\d$/.test(text) && parseTimestamp(`${text}T00:00:00Z`) !== undefined;
 
-/** Upstream accepts any character before the fraction, and lower-case letters. */
+/**
+ * Whether the text is a date and time. Like upstream, this accepts lower-case letters, and any character in place of
+ * the decimal point.
+ */
 function isDateTime(text: string): boolean {
   const [date, time] = text.toLowerCase().split("t", 2) as [string, string | undefined];
   return (

@@ -1,6 +1,6 @@
 /**
- * The functions of all libraries, by name. Where two libraries have a function with the same name, the types of the
- * arguments decide.
+ * The functions of all libraries, by name. If two libraries define the same name, one implementation serves both, and
+ * chooses by the types of its arguments.
  */
 import type { CelLibrary, CelValue } from "../evaluate/values.js";
 import { ACCESS } from "./access.js";

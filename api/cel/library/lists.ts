@@ -130,8 +130,8 @@ function slice(list: CelList, start: number, end: number): CelList {
 }
 
 /**
- * Returns the integers from 0 to `count` - 1. A range above every cost limit is a sparse array, because evaluation
- * aborts before it is read.
+ * Returns the integers from 0 to `count` - 1. A count above a million exceeds every cost limit, so evaluation aborts
+ * before the list is read. In that case, only an unfilled array of that length is created.
  */
 const range = (count: number): CelList =>
   count > 1_000_000 ? new Array(Math.min(count, 2 ** 32 - 1)) : Array.from({ length: Math.max(0, count) }, (_, i) => i);

@@ -1,6 +1,9 @@
-/** Fixed and scientific notation as golang.org/x/text prints them for American English, which `format` uses. */
+/**
+ * Formats numbers for CEL's `format`, in fixed or scientific notation. The output matches golang.org/x/text for
+ * American English.
+ */
 
-/** Returns the exact value in units of 10^-places, rounded half to even. */
+/** Computes value × 10^places exactly, and rounds it to an integer, with ties going to the even one. */
 function scaleAndRound(value: number, places: number): bigint {
   // Decompose the non-negative IEEE 754 double into mantissa * 2^power. It has 11 exponent bits and 52 fraction bits.
   const bits = new DataView(new ArrayBuffer(8));
@@ -64,7 +67,8 @@ export function formatScientific(value: number): string {
   const nonFinite = formatNonFinite(value);
   if (nonFinite !== undefined) return nonFinite;
   let power = value === 0 ? 0 : Math.floor(Math.log10(Math.abs(value)));
-  // The logarithm may be off by one, and rounding may add a digit.
+  // Adjust `power` until there are exactly PLACES + 1 digits. The logarithm may be off by one, and rounding may add a
+  // digit.
   let digits = String(scaleAndRound(Math.abs(value), PLACES - power));
   while (value !== 0 && digits.length !== PLACES + 1) {
     power += digits.length > PLACES + 1 ? 1 : -1;

@@ -6,7 +6,10 @@ import { memoizePerSchema } from "../schema/schema.js";
  * cache compiled data per node. Source: apiextensions-apiserver pkg/apiserver/schema/structural.go.
  */
 export interface Structural {
-  /** Set only on the names that `withObjectMeta` adds. */
+  /**
+   * The length limit of `metadata.name` or `metadata.generateName`. Set only on the nodes that `withObjectMeta` adds
+   * for those fields.
+   */
   readonly maxNameLength?: number;
   /** The node's schema as written in the CRD. */
   readonly props: JSONSchemaProps;

@@ -53,8 +53,9 @@ function validateSpec(
 ): FieldError[] {
   const errors: FieldError[] = [];
   const exactlyOne = "exactly one of nonResourceAttributes or resourceAttributes must be specified";
-  // Both are set, or neither is.
-  if (!resourceAttributes === !nonResourceAttributes) {
+  const hasBoth = resourceAttributes && nonResourceAttributes;
+  const hasNeither = !resourceAttributes && !nonResourceAttributes;
+  if (hasBoth || hasNeither) {
     const value = nonResourceAttributes && toInternal(nonResourceAttributes);
     if (features.CorrectedValidationErrors) errors.push(invalid("spec", value, exactlyOne));
     else if (value)
@@ -102,7 +103,8 @@ function validateSelectorChoice(
 }
 
 /**
- * Unknown operators are valid: a newer client may use them, and a requirement that is not understood restricts nothing.
+ * Validates a field selector requirement. Unknown operators are accepted, because a newer client may use them. Such a
+ * requirement does not restrict anything.
  */
 function validateFieldRequirement(
   { key, operator, values }: { key?: string; operator?: string; values?: readonly string[] },

@@ -19,6 +19,8 @@ const contains = (folder: string, path: string): boolean => `${path}/`.startsWit
 /** Whether the container runs the database server rather than a client, such as a backup Job. */
 function runsServer({ command = [], args = [] }: Container, { server }: DatabaseImage): boolean {
   const argv = [...command, ...args];
+  // Assume that the image's default server runs if there are no arguments, or they start with an option or a config
+  // file.
   if (argv.length === 0 || argv[0].startsWith("-") || argv[0].endsWith(".conf")) return true;
   // Matches the server's executable, with an optional directory, at the start of a shell command or after `exec` or
   // `entrypoint.sh`.
@@ -52,7 +54,8 @@ function findDataDirectory(
   image: DatabaseImage,
   readConfig: ReadConfig,
 ): string | undefined {
-  // all of the pod's files count, because init containers often copy the configuration
+  // Search all ConfigMap and Secret volumes of the pod, even those that this container does not mount, because an init
+  // container often copies the configuration.
   const files = configReferences(spec).flatMap(({ kind, name, volume }) =>
     volume ? Object.values(readConfig(kind, name)) : [],
   );
@@ -98,7 +101,8 @@ function findMisplacedData(
       message: say`the data directory ${directory} of container ${container.name} is not on its claim`,
       fix: say`mount the volume ${claim} at ${isInImageVolume ? image.volume : directory}`,
     };
-  // containerd mounts a temporary folder at each VOLUME, unless the pod has a mount at exactly that path
+  // The data directory is below the claim's mount, but the image's VOLUME may lie in between. containerd mounts a
+  // temporary folder at each VOLUME, unless the pod has a mount at exactly that path.
   if (!isInImageVolume || contains(image.volume, mount.path)) return undefined;
   return {
     message: say`the image's VOLUME ${image.volume} covers the claim at ${mount.path}, so a real node loses the data when container ${container.name} restarts`,

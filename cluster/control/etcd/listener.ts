@@ -27,8 +27,8 @@ function etcdctlEnvFile(url: string, folder: string): string {
 }
 
 /**
- * Opens etcd's API. It has no RBAC, so any accepted client has full access. As in kubeadm, it therefore requires client
- * certificates from a separate CA, which is regenerated at each start.
+ * Starts serving etcd's API. That API has no RBAC, so any client that it accepts has full access. As in kubeadm,
+ * clients therefore need a certificate from a separate CA. The CA is regenerated at each start.
  */
 export async function openEtcd(plane: ControlPlane, port: number, shutdown: ShutdownStack): Promise<EtcdPort> {
   const { config, store } = plane;
@@ -39,7 +39,7 @@ export async function openEtcd(plane: ControlPlane, port: number, shutdown: Shut
   await mkdir(folder, { recursive: true });
   shutdown.add(async () => {
     if (store.findLoss?.()) return;
-    // the folder may hold the user's files, too
+    // Remove only mockube's files, because the user may have put others in the folder.
     for (const name of ETCD_FILES) await rm(path.join(folder, name), { force: true });
     await removeEmpty([folder]);
   });

@@ -15,7 +15,7 @@ const APISERVER_INTERNAL_KEYS = /^(compact_rev_key$|\/registry\/(ranges|masterle
 
 type SavedKeys = ReturnType<typeof readSnapshot>;
 
-/** Decodes the values with the kinds that `store` defines. */
+/** Decodes the saved values, using the built-in kinds and the CRDs in `store`. */
 function decodeAll(store: Store, saved: SavedKeys): Promise<(readonly [string, WriteDecision])[]> {
   const kinds = readStoredKinds(store);
   const contents = createValueCodec(() => kinds);
@@ -36,11 +36,12 @@ export async function restoreSnapshot(store: Store, file: string): Promise<void>
       "the state folder already contains a cluster: restore the snapshot into a new folder (--state DIR)",
     );
   const saved = readSnapshot(await readFile(file)).filter(({ key }) => !APISERVER_INTERNAL_KEYS.test(key));
-  // custom objects can only be decoded with their definitions, so these go into a scratch store first
+  // Decoding a custom object requires its CRD, so load the CRDs into a scratch store first.
   const definitions = saved.filter(({ key }) => key.startsWith(storagePrefix(customResourceDefinition)));
   const scratch = openStore({ file: ":memory:" });
   try {
     await commitAll(scratch, await decodeAll(scratch, definitions));
+    // List the CRDs first. They are the same entries as in `saved`, so the Set drops their second occurrence.
     await commitAll(store, await decodeAll(scratch, [...new Set([...definitions, ...saved])]));
   } finally {
     await scratch.close();

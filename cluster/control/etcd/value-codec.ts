@@ -1,6 +1,6 @@
 /**
- * The store as etcd's clients see it: objects in JSON, as kube-apiserver stores them with
- * --storage-media-type=application/json.
+ * Converts between stored objects and the values that etcd clients see. Those values are JSON, as kube-apiserver writes
+ * them with --storage-media-type=application/json.
  */
 
 import { type Kind, storageKey, storagePrefix, storedKind } from "../../../api/kinds/kind.js";
@@ -15,7 +15,7 @@ import type { EncodedValue } from "../../../storage/store.js";
 /** The first bytes of values in protobuf. Source: apimachinery serializer/protobuf. */
 const PROTOBUF_MAGIC = Buffer.from("k8s\0");
 
-/** Creates the codec. `stored` returns the current kinds, and must return a new array whenever they change. */
+/** Creates the codec. `getStoredKinds` returns the current kinds, and must return a new array whenever they change. */
 export function createValueCodec(stored: () => readonly Kind[]): ValueCodec {
   let cache: { readonly list: readonly Kind[]; readonly byPrefix: ReadonlyMap<string, Kind> } | undefined;
   /** Returns the kind stored at a key, or undefined if the key is not an object's. */
@@ -24,7 +24,8 @@ export function createValueCodec(stored: () => readonly Kind[]): ValueCodec {
     if (cache?.list !== list)
       cache = { list, byPrefix: new Map(list.map((kind) => [storagePrefix(kind), storedKind(kind)])) };
     const parts = key.split("/");
-    // A kind's prefix has one or two segments after `/registry/`.
+    // A kind's prefix is `/registry/x/` or `/registry/x/y/`. Counting the empty part before the first slash, that is 3
+    // or 4 parts.
     for (const length of [3, 4]) {
       const kind = cache.byPrefix.get(`${parts.slice(0, length).join("/")}/`);
       if (kind) return kind;

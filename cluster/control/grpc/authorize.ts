@@ -18,8 +18,8 @@ interface ControlRequest {
 }
 
 /**
- * Runs the call if the user may make the equivalent HTTP request, and writes it to the audit log. Throws 401, 403, and
- * what `run` throws. Client certificates are not accepted here, because the gRPC library handles TLS.
+ * Authorizes and audits a gRPC call as the equivalent HTTP request, and runs it. Throws 401 or 403 if access is denied.
+ * Client certificates are not accepted here, because the gRPC library handles TLS.
  */
 export async function runAuthorized<T>(
   { server, externalAudit }: ControlPlane,

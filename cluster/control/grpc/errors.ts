@@ -17,7 +17,7 @@ const CODES: Readonly<Record<string, number>> = {
   504: status.DEADLINE_EXCEEDED,
 };
 
-/** The message travels in a header, whose length is limited. */
+/** Error messages are truncated to this length, because gRPC sends them in a header of limited size. */
 const MAX_MESSAGE_LENGTH = 4000;
 
 /** Converts an error to a gRPC status code and message. */

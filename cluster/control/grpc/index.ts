@@ -16,7 +16,10 @@ import { type ControlMethod, METHODS, toRequestMessage } from "./methods.js";
 // Attach the .proto file's comments, so that gRPC reflection returns the API documentation.
 Control.file.proto.sourceCodeInfo = create(SourceCodeInfoSchema, { location: CONTROL_COMMENTS });
 
-/** A wait times out this long before the call's deadline, so that the client gets the reason. */
+/**
+ * A wait times out this long before the gRPC deadline, so that the client receives the wait's explanation instead of a
+ * deadline error.
+ */
 const BEFORE_DEADLINE_MS = 100;
 
 /** Converts the fields of a gRPC message to query parameters. */

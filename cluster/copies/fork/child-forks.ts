@@ -1,8 +1,8 @@
 import { badRequest } from "../../../server/errors.js";
 
 /**
- * The forks of a cluster, which stop with it. Otherwise a failed test that does not stop its fork would keep the
- * process alive.
+ * Tracks a cluster's forks, so that they are stopped when the cluster stops. Otherwise, a fork left behind by a failed
+ * test would keep the process alive.
  */
 export interface ChildForks {
   /** Whether the cluster has stopped or is stopping, and accepts no more forks. */

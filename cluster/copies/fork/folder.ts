@@ -13,7 +13,8 @@ export const POD_DATA_FOLDERS = ["logs", "nodes", "pods", "volumes"];
 export function copyPodData(from: string, to: string | ((part: string) => string)): void {
   for (const part of POD_DATA_FOLDERS) {
     const source = path.join(from, part);
-    // the user may have made the folder a link, and a copy of the link would share the files
+    // Resolve the folder first, in case the user made it a symlink. A copied symlink would still point to the original
+    // files.
     if (existsSync(source)) copyTree(realpathSync(source), typeof to === "string" ? path.join(to, part) : to(part));
   }
 }

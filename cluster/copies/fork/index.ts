@@ -1,8 +1,9 @@
 /**
- * An isolated copy of a running cluster. It shares all immutable data with its origin (`cluster/shared-config.ts`), and
- * has its own control plane (`cluster/control-plane.ts`). It listens immediately. Its components start when a client
- * writes, waits or accesses a container, or after a second. They start as after a restart
- * (`cluster/components/start.ts`), but do not repeat the origin's Events (see `isResumed` in the controller context).
+ * Creates forks: isolated copies of a running cluster. A fork shares all immutable data with its origin
+ * (`cluster/shared-config.ts`), and has its own control plane (`cluster/control-plane.ts`). Its API port opens
+ * immediately. Its components start when a client writes, waits or accesses a container, or else after one second. They
+ * start in the same way as after a restart (`cluster/components/start.ts`), but do not repeat the origin's Events (see
+ * `isResumed` in the controller context).
  */
 import type { Server } from "node:http";
 import { isManual, type ManualClock, manualClock, systemClock } from "../../../client/clock/clock.js";
@@ -92,7 +93,7 @@ export async function createFork(origin: ControlPlane, forkLease?: ForkLease): P
     const { log, options } = config;
     firstWriteWatcher.stop();
     systemClock.clearTimeout(autoStartTimer);
-    // callers that wait until the fork is idle also wait for this start
+    // Mark the fork as busy, so that callers who wait for it to be idle also wait for the components to start.
     context.activity.begin();
     try {
       const { port } = await listening;
@@ -124,7 +125,8 @@ export async function createFork(origin: ControlPlane, forkLease?: ForkLease): P
   try {
     const { port, dnsPort, server } = await listening;
     if (stopping) throw clusterStoppedError();
-    // the fork inherits any unfinished work from its origin
+    // If the origin's controllers are busy, the copied state contains unfinished work, so start the fork's controllers
+    // now.
     if (origin.context.activity.busy) void ensureStarted();
     return {
       server,

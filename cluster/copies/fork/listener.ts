@@ -48,7 +48,10 @@ export async function listenForFork(plane: ControlPlane, shutdown: ShutdownStack
   return { port, server: getServer };
 }
 
-/** Opens a DNS port for a fork whose DNS has not started: the first query starts it. Undefined if DNS is off. */
+/**
+ * Opens a fork's DNS port, and returns its number. The DNS server itself starts by the time of the first query. Returns
+ * undefined if DNS is disabled.
+ */
 export async function openDnsPort(plane: ControlPlane, shutdown: ShutdownStack): Promise<number | undefined> {
   const { host, options } = plane.config;
   if (options.dnsPort === false) return undefined;

@@ -4,8 +4,8 @@ import type { ListeningPort } from "../../network/tcp-listener.js";
 const MAX_REMEMBERED_PORTS = 4000;
 
 /**
- * The ports that a cluster and its forks have used. No port is used twice: forks share certificate and token, so a
- * client that a test has left running could otherwise continue in another test's cluster.
+ * Remembers the ports that a cluster and its forks have used, to avoid reusing them. All forks accept the same
+ * credentials. If a port were reused, a client left running by one test could connect to another test's fork.
  */
 export class PortHistory {
   readonly #used = new Set<number>();
@@ -20,7 +20,7 @@ export class PortHistory {
           this.#add(listener.port);
           return listener;
         }
-        // kept open until another port is found, so that the system does not offer it again
+        // Keep this port open until an unused one is found, so that the operating system does not offer it again.
         rejected.push(listener);
       }
     } finally {

@@ -50,8 +50,8 @@ export async function discoverResources(
 }
 
 /**
- * Discovers all resources in the order of discovery, each in the version that the server prefers. Groups that cannot be
- * read, for example because their API server is down, are in `unread`.
+ * Lists the server's resources in discovery order, each in its preferred version. `unread` lists the group versions
+ * that could not be read, for example because their API server is down.
  */
 export async function discoverPreferredResources(
   client: JsonApiClient,

@@ -15,8 +15,8 @@ export interface SourceDocument {
 }
 
 /**
- * Matches a YAML document marker, which applies even inside a block scalar. kubectl drops the text between `...` and
- * the next `---`, whereas mockube treats it as another document.
+ * Matches a YAML document marker, `---` or `...`. A marker ends the document even inside a block scalar. kubectl drops
+ * the text between `...` and the next `---`, whereas mockube treats that text as another document.
  */
 const MARKER = /^(?:---(?=[\s#]|$)|\.\.\.(?=\s|$))/;
 /** A blank line, a comment or a directive. */
@@ -83,12 +83,13 @@ const describeSecondDocument = (source: string, { line }: SourceDocument): strin
   `${source}, line ${line}: a second document begins here, but this file may contain only one`;
 
 /**
- * Parses one document. Throws an error with `source` and the line for invalid YAML, duplicate keys, and text that a
- * YAML parser would ignore.
+ * Parses one document. Throws for invalid YAML, duplicate keys, and trailing text that a YAML parser would ignore. The
+ * error names `source` and the line.
  */
 export async function parseDocument(document: SourceDocument, source: string): Promise<unknown> {
   const parsed = await yamlToJson(document.text).catch(() => undefined);
   if (!parsed || parsed.duplicates.length > 0) {
+    // Parse again with padding, so that the error messages have the file's line numbers.
     const { duplicates } = await yamlToJson(padToSourceLine(document)).catch((error: Error) => {
       throw new Error(`${source}: ${error.message}`);
     });
@@ -107,9 +108,9 @@ export async function readYamlFile(file: string): Promise<unknown> {
 }
 
 /**
- * Reads the text of a file's first document, for a decoder that reports syntax errors itself. kube-apiserver accepts
- * configuration files with more text after that document, so the caller decides in `onIgnored` whether this is an
- * error.
+ * Returns the text of a file's first document, and leaves syntax errors for the caller's decoder to report. If more
+ * text follows that document, `onIgnored` is called. The caller decides whether that is an error, because
+ * kube-apiserver accepts such configuration files.
  */
 export async function readYamlText(file: string, onIgnored: (message: string) => void): Promise<string> {
   const [document, second] = splitDocuments(await readTextFile(file));

@@ -87,7 +87,8 @@ function isControllerGenerated(
       /^endpointslice(mirroring)?-controller\.k8s\.io$/.test(labels["endpointslice.kubernetes.io/managed-by"] ?? "") ||
       name === "kubernetes"
     );
-  // the claims of a StatefulSet contain data, so they are exported although they have an owner
+  // An object with a built-in controller as its owner is regenerated. A StatefulSet's claims are the exception: they
+  // hold data, so they are exported.
   return ownerReferences.some(
     (owner) =>
       owner.controller === true &&

@@ -51,7 +51,7 @@ export async function exportTo(
           (await Promise.all(namespacesToList.map((namespace) => listAllObjects(client, resource, namespace)))).flat(),
         ];
       } catch (error) {
-        // the server does not answer at all, so further requests are useless
+        // Any other error means that the server is unreachable, so abort the whole export.
         if (!(error instanceof ApiResponseError)) throw error;
         readFailures.push({ what: qualifiedResourceName(resource), why: error.message });
         return [resource, []];
@@ -85,7 +85,8 @@ export async function exportTo(
  * could not be read.
  */
 function fileBelongsTo(resourceOrGroupVersion: string, relativePath: string): boolean {
-  const resource = relativePath.split("/")[1];
+  // The path is `NAMESPACE/RESOURCE/NAME.yaml`.
+  const [, resource] = relativePath.split("/");
   return (
     resource === resourceOrGroupVersion ||
     (resourceOrGroupVersion.includes("/") && resource.endsWith(`.${groupOf(resourceOrGroupVersion)}`))
@@ -102,10 +103,9 @@ function shouldExport(
 ): boolean {
   if (!all && isTransientKind({ apiVersion, kind })) return false;
   if (!verbs.includes("list") || !verbs.includes("create") || apiVersion.startsWith("events.k8s.io/")) return false;
-  return (
-    (secrets || apiVersion !== "v1" || name !== "secrets") &&
-    (namespaced || namespaces === undefined || kind === "CustomResourceDefinition")
-  );
+  if (!secrets && apiVersion === "v1" && name === "secrets") return false;
+  // If only some namespaces are exported, the only cluster-scoped objects included are CRDs.
+  return namespaced || namespaces === undefined || kind === "CustomResourceDefinition";
 }
 
 function createClusterLookup(objects: readonly ApiObject[]): ClusterLookup {

@@ -26,9 +26,9 @@ export const exportFilePath = (
 const DEVICE = /^(?:con|prn|aux|nul|com\d|lpt\d)(?=$|\.)/i;
 
 /**
- * Escapes a name for use as a path segment. Characters that a file system may refuse are escaped as in URLs:
- * `system%3anode`. A hexadecimal bit mask after a tilde marks the positions of capital letters, because some file systems ignore case: `Admin~1`.
- * Names that are too long end in a hash.
+ * Escapes a name for use as a path segment. Characters that a file system may refuse are percent-encoded, as in
+ * `system%3anode`. Some file systems ignore case, so a name with capitals gets a suffix: a tilde and a hexadecimal bit
+ * mask of their positions, as in `Admin~1`. A name that is too long is truncated, and ends in a hash.
  */
 export function escapePathSegment(name: string): string {
   const safeName = name

@@ -1,4 +1,7 @@
-/** One HTTP exchange over an existing connection. Node's `fetch` cannot do that without the undici package. */
+/**
+ * Sends one HTTP request over an existing connection. Node's `fetch` cannot use a given connection without the undici
+ * package.
+ */
 import { type IncomingMessage, request } from "node:http";
 import { isIP } from "node:net";
 import { type Duplex, pipeline, type Readable } from "node:stream";
@@ -20,7 +23,7 @@ const NULL_BODY_STATUSES = [204, 205, 304];
 function decodedBody(message: IncomingMessage): Readable {
   const encoding = message.headers["content-encoding"] ?? "";
   if (!["gzip", "deflate", "br"].includes(encoding)) return message;
-  // the reader of the returned stream gets the errors
+  // The callback can ignore errors, because the returned stream also reports them to its reader.
   return pipeline(message, encoding === "br" ? createBrotliDecompress() : createUnzip(), () => {});
 }
 

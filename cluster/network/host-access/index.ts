@@ -16,9 +16,12 @@ export interface HostAccess {
   listen(key: string, connect: () => Promise<Duplex>): Promise<number>;
 }
 
-/** The longest wait for the controllers before a connection, because a busy cluster is never idle. */
+/**
+ * Before connecting, wait at most this long for the controllers to finish their work. A busy cluster may never become
+ * idle.
+ */
 const MAX_SETTLE_MS = 2000;
-/** Each port takes a file descriptor. */
+/** The limit on forwarded ports, because each one uses a file descriptor. */
 const MAX_PORTS = 500;
 
 const CAUSES: Readonly<Record<string, string>> = {

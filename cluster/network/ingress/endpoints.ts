@@ -1,5 +1,6 @@
 /**
- * Finds the endpoints of a backend: ingress controllers connect to these directly, not to the address of the Service.
+ * Finds the endpoints of an Ingress backend. Ingress controllers connect directly to endpoints, and bypass the
+ * Service's cluster IP.
  */
 
 import type { ServicePort } from "../../../api/kinds/schema/api/core.v1.js";

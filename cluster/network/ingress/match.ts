@@ -1,4 +1,4 @@
-/** Finds the rule for a request. Pure. */
+/** Pure functions that find the Ingress rule for a request. */
 import { goRegExp, RegExpError } from "../../../api/regexp/index.js";
 import { ANY_HOST, type IngressHost, type IngressPath, type ServiceBackend, toWildcard } from "./table.js";
 
@@ -7,8 +7,14 @@ export function matchHost(sites: ReadonlyMap<string, IngressHost>, host: string)
   return sites.get(host) ?? sites.get(toWildcard(host)) ?? sites.get(ANY_HOST);
 }
 
-/** Common suffixes of path patterns, and the groups that `rewrite-target` can use from each. */
-const PATTERN_SUFFIXES: readonly (readonly [end: string, groups: (rest: string) => readonly string[] | undefined])[] = [
+/**
+ * Common endings of regex paths. For each, `captureGroups` takes the request path after the literal prefix, and returns
+ * the groups for `rewrite-target`, or undefined if it does not match.
+ */
+const PATTERN_SUFFIXES: readonly (readonly [
+  suffix: string,
+  captureGroups: (rest: string) => readonly string[] | undefined,
+])[] = [
   [
     "(/|$)(.*)",
     (rest) => {
@@ -22,15 +28,16 @@ const PATTERN_SUFFIXES: readonly (readonly [end: string, groups: (rest: string) 
 ];
 
 /**
- * Returns the capture groups, or undefined if the path does not match. Matching is case-insensitive, as in nginx.
- * Groups are captured only for a literal prefix followed by one of PATTERN_SUFFIXES; other patterns return none.
+ * Matches a regex path, ignoring case as nginx does. Returns the capture groups, or undefined if there is no match.
+ * Groups are captured only if the pattern is a literal prefix followed by one of PATTERN_SUFFIXES. Any other pattern
+ * that matches gives an empty array.
  */
 function matchPattern(pattern: string, path: string): readonly string[] | undefined {
-  const suffix = PATTERN_SUFFIXES.find(([end]) => pattern.endsWith(end));
-  const prefix = suffix ? pattern.slice(0, -suffix[0].length) : pattern;
+  const [suffix, captureGroups] = PATTERN_SUFFIXES.find(([end]) => pattern.endsWith(end)) ?? [];
+  const prefix = suffix ? pattern.slice(0, -suffix.length) : pattern;
   if (/^[\w/.~%-]*$/.test(prefix)) {
     if (!path.toLowerCase().startsWith(prefix.toLowerCase())) return undefined;
-    return suffix ? suffix[1](path.slice(prefix.length)) : [];
+    return captureGroups ? captureGroups(path.slice(prefix.length)) : [];
   }
   try {
     return goRegExp(`(?i)^${pattern}`).test(path) ? [] : undefined;
@@ -48,7 +55,6 @@ function matchPath({ matches, path: rulePath }: IngressPath, path: string): read
       path.startsWith(rulePath.endsWith("/") ? rulePath : `${rulePath}/`) ||
       `${path}/` === rulePath,
     text: () => path.startsWith(rulePath),
-    pattern: () => false,
   };
   if (matches === "pattern") return matchPattern(rulePath, path);
   return isMatch[matches]() ? [] : undefined;

@@ -50,7 +50,7 @@ function sendErrorPage(response: ServerResponse, status: number, headers: Readon
   response.end(page);
 }
 
-/** How long a client may go on sending a body that is refused. Source: nginx's `lingering_time`. */
+/** How long a client may keep uploading after its request body has been rejected. Source: nginx's `lingering_time`. */
 const LINGERING_MS = 30_000;
 
 /**
@@ -149,7 +149,7 @@ export function createGateway({ sites, endpoints, connect, securePort }: Gateway
     const responseHeaders = parseRawHeaders(
       "response" in upstreamResponse ? upstreamResponse.response.rawHeaders : upstreamResponse.rawHeaders,
     );
-    // This shape means that the backend has switched protocols (101).
+    // The result has a `response` field only if the backend has switched protocols (status 101).
     if ("response" in upstreamResponse) {
       if (!upgrade) return void upstreamResponse.connection.destroy();
       return completeUpgrade(response, upgrade, upstreamResponse.connection, upstreamResponse.head, responseHeaders);

@@ -1,4 +1,6 @@
-/** Decides by class which Ingresses are served, and sets the address in their status. */
+/**
+ * Selects the Ingresses that mockube serves, based on their IngressClass, and publishes their address in their status.
+ */
 
 import { isDefaultIngressClass } from "../../../api/kinds/networking/ingressclass/index.js";
 import type { Ingress, IngressClass } from "../../../api/kinds/schema/api/networking.v1.js";
@@ -18,7 +20,10 @@ const LEGACY_CLASS_ANNOTATION = "kubernetes.io/ingress.class";
 /** The address that kubectl shows in an Ingress's ADDRESS column. */
 const ADDRESS = { hostname: "localhost" };
 
-/** Creates the class if it is missing. It becomes the default if there is no other default class. */
+/**
+ * Creates the `nginx` IngressClass, unless a class with that name or controller exists. It becomes the default if no
+ * other class is.
+ */
 export async function ensureIngressClass(client: Client): Promise<void> {
   const classes = client.resource<IngressClass>(CLASSES);
   const { items } = await classes.list("");

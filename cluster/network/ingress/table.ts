@@ -78,8 +78,8 @@ function sortLocations(paths: readonly FoundPath[]): IngressPath[] {
       .map(({ type, isPattern: _, ...rest }) => ({ ...rest, matches: MATCH_BY_PATH_TYPE[type] }))
       .sort((a, b) => rank(b) - rank(a));
   }
-  // One pattern turns all paths of the host into patterns. Source: template.go enforceRegexModifier, location.go
-  // updateServerLocations.
+  // If any path of the host is a regular expression, all its paths are matched as regular expressions. Source:
+  // template.go enforceRegexModifier, location.go updateServerLocations.
   const hasExactSibling = ({ path, type, isPattern }: FoundPath): boolean =>
     type === "Prefix" &&
     !isPattern &&
@@ -127,7 +127,7 @@ export function buildRoutingTable(ingresses: readonly Ingress[]): ReadonlyMap<st
       for (const { path = "/", pathType, backend } of http?.paths ?? []) {
         const type = pathType as keyof typeof MATCH_BY_PATH_TYPE;
         if (site.paths.some((entry) => entry.path === path && entry.type === type)) continue;
-        const isRewritten = (target || path) !== path;
+        const isRewritten = Boolean(target) && target !== path;
         const isPattern = isRewritten || annotation("use-regex") === "true";
         site.paths.push({
           path,

@@ -20,8 +20,9 @@ const STDERR = 2;
 const ERROR = 3;
 const RESIZE = 4;
 const CHANNEL_COUNT = 5;
-/** Only v5 can signal the end of stdin. */
+/** The WebSocket subprotocols, in order of preference. Only v5 can signal the end of stdin. */
 const PROTOCOLS = ["v5.channel.k8s.io", "v4.channel.k8s.io"];
+const [V5_PROTOCOL, V4_PROTOCOL] = PROTOCOLS;
 /** The v5 protocol's signal for closing a channel. */
 const CLOSE = 255;
 
@@ -36,7 +37,7 @@ interface EndStatus {
 const ERROR_PREFIXES = /^(Internal error occurred: )*(error (executing command in|attaching to) container: )?/;
 
 function parseExitCode(text: string): number {
-  // the connection broke
+  // No Status has arrived, so the connection broke before the command ended.
   if (text === "") throw new Error("EOF");
   const { status, message, details } = JSON.parse(text) as EndStatus;
   if (status === "Success") return 0;
@@ -90,7 +91,7 @@ export async function execOverWebSocket(
   }
   if (streams.stdin) {
     const input = streams.stdin.pipe(channels.writer(STDIN));
-    input.once("finish", () => protocol === PROTOCOLS[0] && messages.send(Buffer.of(CLOSE, STDIN)));
+    input.once("finish", () => protocol === V5_PROTOCOL && messages.send(Buffer.of(CLOSE, STDIN)));
   }
   const resize = ({ columns, rows }: TerminalSize): void =>
     channels.send(RESIZE, Buffer.from(JSON.stringify({ Width: columns, Height: rows })));
@@ -113,7 +114,7 @@ const PORT_BYTES = 2;
 
 /** Opens a forwarded port. `path` must name exactly one port in its query. */
 export async function portForwardOverWebSocket(connection: Duplex, path: string): Promise<Duplex> {
-  const opened = await openSocket(connection, path, PROTOCOLS.slice(1));
+  const opened = await openSocket(connection, path, [V4_PROTOCOL]);
   const channels = new Channels(opened, 2, systemClock);
   const readable = channels.reader(DATA);
   const port = Duplex.from({ readable, writable: channels.writer(DATA) });

@@ -12,7 +12,10 @@ import { formatOptionValue, isNonEmptyString, isObject, joinWithOr } from "../ru
 export type ConfigPath = readonly string[];
 type ReportConfigProblem = (path: ConfigPath, message: string) => void;
 
-/** Maps option names of the library and of kind to the equivalent config file keys, for suggestions. */
+/**
+ * Suggestions for unknown keys. It maps option names that users know from mockube's library or from the kind tool to
+ * config file keys.
+ */
 const KEY_SUGGESTIONS = new Map<string, FlagKey>([
   ["admission", "enableAdmissionPlugins"],
   ["apiServerPort", "port"],
@@ -80,7 +83,7 @@ function decodeValue(key: FlagKey, value: unknown, folder: string, report: Repor
     }
   };
   const itemSchema = schema.items ?? schema.additionalProperties;
-  // a list or map whose entries are all commented out
+  // YAML reads a list or map as null if all its entries are commented out. Treat that as unset.
   if (itemSchema && value === null) return undefined;
   return tryOrReport([key], () => {
     assertType(schema, value);
@@ -98,10 +101,14 @@ function decodeValue(key: FlagKey, value: unknown, folder: string, report: Repor
   });
 }
 
-/** Validates inline node pools, and reports each problem at the path that its message starts with. */
+/**
+ * Validates inline node pools. Each error message starts with a field path, which is used to locate the problem in the
+ * file.
+ */
 function decodeNodePools(pools: unknown, report: ReportConfigProblem): unknown {
   for (const message of validateNodePools(pools)) {
-    // `nodePools[1] has no field "x". …` gives the path `nodePools[1]."x".`, and the segments nodePools, 1 and x.
+    // Extract the path from the message. For example, `nodePools[1] has no field "x". …` gives the segments
+    // `nodePools`, `1` and `x`.
     const pathText = /^[^ :]*/.exec(message.replace(" has no field ", "."))?.[0];
     const segments = pathText?.match(/[^[\]."]+/g) ?? [];
     report(segments, message);

@@ -17,7 +17,10 @@ const MERGED_OPTIONS = ["admission", "dns", "featureGates", "programs", "publish
 const withoutUndefined = (values: object = {}): object =>
   Object.fromEntries(Object.entries(values).filter(([, value]) => value !== undefined));
 
-/** Returns the settings of the file, overridden by `options`. `shutdown` closes the audit log that the file names. */
+/**
+ * Returns the config file's settings, overridden by `options`. If the file names an audit log, it is opened here and
+ * closed by `shutdown`.
+ */
 export async function applyConfigFile(
   file: string,
   options: ClusterOptions,
@@ -36,7 +39,9 @@ export async function applyConfigFile(
     ...fileOptions,
     kubeconfig: launcherSettings(options).writesKubeconfig ? undefined : fileOptions.kubeconfig,
     audit: audit?.settings,
+    // A node count in `options` overrides the file's node pools.
     nodePools: options.nodes === undefined ? fileOptions.nodePools : undefined,
+    // The file's snapshot only initializes a new cluster.
     fromSnapshot: hasCluster(options.state ?? fileOptions.state) ? undefined : fileOptions.fromSnapshot,
     ...withoutUndefined(options),
     ...Object.fromEntries(merged),

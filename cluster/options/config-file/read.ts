@@ -14,7 +14,10 @@ import { type ConfigPath, decodeConfig } from "./decode.js";
 
 const MAX_PROBLEMS = 10;
 
-/** Returns the offset of the deepest key or list item on the path that exists. */
+/**
+ * Follows a path through the YAML document as far as it exists, and returns the text offset of the last key or list
+ * item reached.
+ */
 function findOffset(node: unknown, [step, ...rest]: ConfigPath): number | undefined {
   if (step === undefined) return undefined;
   const pair = isMap(node) ? node.items.find(({ key }) => String(key) === step) : undefined;
@@ -41,7 +44,7 @@ export async function readConfigFile(name: string): Promise<FlagValues> {
   const [syntaxError] = [...document.errors, ...document.warnings];
   if (syntaxError) throw new UserError(`${locate(syntaxError.pos[0])}: invalid YAML: ${syntaxError.message}`);
   if (!isMap(document.contents)) throw new UserError(`${locate()}: expected keys and values, such as "nodes: 3"`);
-  // as a number, 1.40 would become 1.4
+  // Keep the source text of an unquoted version. Parsed as a number, 1.40 would become 1.4.
   const version = document.get("kubernetesVersion", true);
   if (isScalar(version) && typeof version.value === "number") version.value = version.source;
   let content: object;

@@ -1,6 +1,5 @@
 /**
- * The inputs for deciding when an idle cluster may leap, that is, skip to its next timer. Times come from
- * `performance.now()`.
+ * The inputs for deciding when an idle cluster may skip ahead to its next timer. Times come from `performance.now()`.
  */
 export interface SkipState {
   readonly now: number;
@@ -12,20 +11,20 @@ export interface SkipState {
   readonly lastRequestAt: number;
   readonly lastChange: number;
   readonly lastLeap: number;
-  /** The number of leaps since the last request of a client. */
+  /** How many times the clock has skipped since the last client request. */
   readonly leaps: number;
 }
 
 /** How long a watching client has to react to a change before time skips. */
 export const REACTION_MS = 20;
-/** After this time without a request, time skips more and more slowly. */
+/** Once no request has arrived for this long, the pauses between skips start to grow. */
 const SLOWDOWN_AFTER_MS = 1000;
 /**
  * The pause between skips, as a fraction of the time since the last request. It slows endless cycles, such as a crash
  * loop.
  */
 const SLOWDOWN_RATIO = 1 / 8;
-/** The number of leaps without a pause if no client is connected. */
+/** If no client is connected, the clock may skip this many times in a row without waiting REACTION_MS. */
 const FREE_LEAPS = 100;
 
 /** Returns how many milliseconds to wait before skipping, or 0 to skip now. */
@@ -40,7 +39,7 @@ export function delayBeforeSkip({
   leaps,
 }: SkipState): number {
   if (dueIn === Number.POSITIVE_INFINITY) return dueIn;
-  // There is no time to skip, so check again right after the timer has fired.
+  // The timer is due within 1 ms, which is not worth skipping. Check again just after it has fired.
   if (dueIn <= 1) return 2;
   if (hasPendingRequests) return REACTION_MS;
   const reactionDelayMs = hasConnections || leaps > FREE_LEAPS ? lastChange + REACTION_MS - now : 0;

@@ -16,20 +16,24 @@ interface SkippingOptions {
 }
 
 /**
- * The real time to wait for one timer's work before firing the next, so that a slow webhook cannot block other timers.
+ * After firing a timer, wait at most this long (in real time) for the resulting work before firing the next. Otherwise
+ * a slow webhook could block all other timers.
  */
 const TIMER_WORK_TIMEOUT_MS = 100;
 
 /** The longest delay that `setTimeout` supports. */
 const MAX_TIMEOUT_MS = 2 ** 31 - 1;
 
-/** Whenever the cluster is idle, makes the clock leap to the next timer that work is waiting for (`clock.wanted()`). */
+/**
+ * Whenever the cluster is idle, makes the clock skip to the next timer that some work is waiting for
+ * (`clock.wanted()`).
+ */
 export function startSkipping({ clock, activity, store, keep, onError }: SkippingOptions): { stop(): Promise<void> } {
   let stopped = false;
   let saving: Promise<void> | undefined;
   let lastChange = 0;
   let lastLeap = 0;
-  /** The number of leaps since the last request of a client. */
+  /** How many times the clock has skipped since the last client request. */
   let leaps = 0;
   let wake = (): void => {};
   const { clientTracker } = clock;

@@ -4,8 +4,8 @@ import { isSkipping } from "./clock.js";
 type AnyFunction = (...args: unknown[]) => unknown;
 
 /**
- * Wraps a client so that a skipping clock counts each call as a request and does not slow down. Has no effect with
- * other clocks.
+ * Wraps a client so that a skipping clock counts each call as a client request. Without requests, that clock would skip
+ * less and less often. With any other clock, returns the client unchanged.
  */
 export const trackCalls = <T extends object>(clock: Clock, client: T): T =>
   isSkipping(clock) ? reportCalls(client, clock.clientTracker.noteRequest) : client;

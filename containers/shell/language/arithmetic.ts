@@ -103,7 +103,7 @@ function power(base: bigint, exponent: bigint): bigint {
 
 /** Parses an integer literal such as `10`, `0x1f`, `017` or `2#101`. Returns undefined if it is invalid. */
 function parseLiteral(text: string): bigint | undefined {
-  // a fast path: most expressions begin with a name, not a digit
+  // Fast path: letters and `_` have higher character codes than digits, so this rejects names without running a regex.
   if (text.charCodeAt(0) > DIGIT_NINE) return undefined;
   const [, base, digits] = /^(\d+)#(\w+)$/.exec(text) ?? [];
   if (base === undefined) {
@@ -134,7 +134,7 @@ class ArithmeticParser {
     this.advance();
   }
 
-  /** The error for an unexpected token. */
+  /** Creates the error for an unexpected token. The arguments are the messages of dash and bash. */
   private unexpectedToken(dash = "expecting primary", bash = "syntax error: operand expected"): ArithmeticError {
     return new ArithmeticError(
       [dash, SYNTAX, bash],

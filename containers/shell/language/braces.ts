@@ -1,4 +1,6 @@
-/** `{a,b}` and `{1..5}`: turns one word into several, before all other expansions. */
+/**
+ * Brace expansion, as in `{a,b}` and `{1..5}`. It turns one word into several, and runs before all other expansions.
+ */
 import { ShellError } from "./errors.js";
 import { createWord, PartCollector } from "./scanner.js";
 import type { ShellWord, WordPart } from "./tree.js";
@@ -39,7 +41,7 @@ function parseBraceGroup(
   atoms: readonly Atom[],
   from: number,
 ): { readonly choices: readonly Atom[][]; readonly end: number } | undefined {
-  // The index before each alternative: the opening brace, then each top-level comma.
+  // The positions of the opening brace and of each top-level comma. An alternative starts after each of them.
   const separators = [from];
   let depth = 0;
   for (let index = from + 1; index < atoms.length; index++) {

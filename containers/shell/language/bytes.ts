@@ -43,8 +43,8 @@ export function decode(bytes: Uint8Array): string {
 
 export function encode(text: string): Uint8Array {
   if (text.isWellFormed()) return Buffer.from(text);
-  // Split at the escaped bytes, which become the odd parts. The lookbehind excludes the second half of a surrogate
-  // pair.
+  // Split the text at the lone surrogates that stand for invalid bytes. They end up at the odd indexes of `parts`. The
+  // lookbehind skips the second half of a valid surrogate pair.
   const parts = text.split(/([\udc80-\udcff])(?<![\ud800-\udbff]\1)/);
   return Buffer.concat(
     parts.map((part, i) => (i % 2 === 1 ? Buffer.of(part.charCodeAt(0) - SURROGATE_BASE) : Buffer.from(part))),

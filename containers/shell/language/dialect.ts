@@ -1,6 +1,6 @@
 /**
- * The shells of images: `sh` is dash on Debian and busybox's ash on Alpine. Each has its own error strings, and dash
- * has the fewest features.
+ * The shell being simulated. `sh` is dash in Debian images, and busybox's ash in Alpine images. Each shell has its own
+ * error messages, and dash has the fewest features.
  */
 export type Dialect = "dash" | "ash" | "bash";
 

@@ -1,7 +1,10 @@
 import { notSimulatedMessage } from "../../kernel/unsimulated.js";
 import { forDialect, type PerDialect } from "./dialect.js";
 
-/** A syntax error. `isUnfinished` means that the input is only incomplete. */
+/**
+ * A syntax error. `isUnfinished` is set if the input ended in the middle of a command, so that more input could make it
+ * valid.
+ */
 export class ShellSyntaxError extends Error {
   /** The builtin, such as `eval`, that was running the invalid code. */
   command: string | undefined;

@@ -21,8 +21,9 @@ const SIMPLE: Readonly<Record<string, string>> = {
 const SEQUENCE = /\\(?:x([0-9A-Fa-f]{1,2})|u([0-9A-Fa-f]{1,4})|U([0-9A-Fa-f]{1,8})|(0?[0-7]{1,3})|c(?:.*)|(.))/gs;
 
 /**
- * Expands backslash escapes for `echo` and `%b` (`\0101`), `$'…'` (`\101`, `\'`) and `printf` formats (`\101`, `\"`).
- * Unknown escapes are kept. `isStopped` is set if `\c` ended the output.
+ * Expands backslash escapes, and keeps unknown ones as they are. The syntax depends on `context`: "echo" is for `echo`
+ * and `%b` (`\0101`), "quotes" for `$'…'` (`\101`, `\'`), and "format" for `printf` formats (`\101`, `\"`). `isStopped`
+ * is set if `\c` ended the output.
  */
 export function expandEscapes(
   text: string,
@@ -43,7 +44,7 @@ export function expandEscapes(
     }
     if (octal !== undefined) {
       if (context === "echo" && isBash && !octal.startsWith("0")) return match;
-      // only echo accepts four octal digits, the first being 0
+      // Only `echo` accepts the four-digit form `\0nnn`. Elsewhere, the fourth digit is ordinary text.
       const usesAllDigits = context === "echo" || !octal.startsWith("0") || octal.length < 4;
       return usesAllDigits
         ? byteText(Number.parseInt(octal, 8) & 0xff)
@@ -61,6 +62,9 @@ export function expandEscapes(
   return { text: mergeEscapedBytes(result), isStopped };
 }
 
-/** Decodes a leading `\cA` in `$'…'` to the control character with the letter's low five bits, and expands the rest. */
+/**
+ * Expands text that starts with a control escape such as `\cA`, for `$'…'`. The control character's code is the low
+ * five bits of the letter.
+ */
 const decodeControlEscape = (text: string): string =>
   text.length < 3 ? text : String.fromCharCode(text.charCodeAt(2) & 31) + expandEscapes(text.slice(3), "quotes").text;

@@ -55,6 +55,10 @@ export function* expandToNumber(shell: Shell, word: ShellWord): Steps<bigint> {
   return evaluateArithmetic(yield* expandToString(shell, word), arithmeticContext(shell));
 }
 
+/**
+ * Gives arithmetic expressions access to the shell's variables. A subscript is used as text for an associative array,
+ * and evaluated as a number otherwise.
+ */
 export const arithmeticContext = (shell: Shell): ArithmeticContext => ({
   isDash: shell.isDash,
   get(name, index) {

@@ -1,4 +1,7 @@
-/** Patterns with groups, which bash has with `shopt -s extglob`: `@(a|b)`, `?(a)`, `*(a)`, `+(a)`, `!(a)`. */
+/**
+ * Matches the extended glob patterns that bash enables with `shopt -s extglob`: `@(a|b)`, `?(a)`, `*(a)`, `+(a)` and
+ * `!(a)`.
+ */
 import { memoize } from "../memoize.js";
 import { ShellError } from "./errors.js";
 import { compileGlob, type GlobPattern, matches, type PatternCharacter, parsePatternCharacter } from "./pattern.js";
@@ -11,7 +14,7 @@ type PatternNode =
 
 type MatchPositions = ReadonlySet<number>;
 
-/** Limits a search, because nested groups can take exponential time. */
+/** The maximum number of steps in one match. Without a limit, nested groups could take exponential time. */
 const MAX_STEPS = 5_000_000;
 
 const hasGroup = (text: string): boolean => /(?:^|[^\\])[?*+@!]\(/.test(text);
@@ -22,8 +25,8 @@ interface PatternChoices {
 }
 
 /**
- * Parses up to the end of the pattern, or of the current group with `isInner`. Returns undefined if a group is not
- * closed.
+ * Parses up to the end of the pattern. If `isInGroup` is set, stops at the group's closing parenthesis instead. Returns
+ * undefined if a group is not closed.
  */
 function parseAlternatives(text: string, from: number, isInner: boolean): PatternChoices | undefined {
   const choices: PatternNode[][] = [[]];
@@ -77,7 +80,8 @@ class GroupSearch {
         const code = this.text.codePointAt(index);
         const char = code === undefined ? undefined : String.fromCodePoint(code);
         const { unit } = node;
-        // A unit is a literal character, a test for a bracket expression, or absent for `?`.
+        // `unit` is a string for a literal character, and a predicate for a bracket expression. It is absent for `?`,
+        // which matches any character.
         if (char !== undefined && (typeof unit === "string" ? unit === char : !unit || unit(char)))
           positions.add(index + char.length);
       }
@@ -123,6 +127,7 @@ const compileExtglob = memoize((text): GlobPattern => {
 export const compileShellPattern = ({ extras }: Shell, text: string, isTest = false): GlobPattern =>
   (isTest || extras.has("extglob")) && hasGroup(text) ? compileExtglob(text) : compileGlob(text);
 
+/** Whether extglob is enabled and the pattern contains a group such as `@(a|b)`. */
 export const isGrouped = ({ extras }: Shell, text: string): boolean => extras.has("extglob") && hasGroup(text);
 
 /** Matches a pattern of `case` or `[[ ]]`, honouring `shopt -s nocasematch`. */

@@ -26,8 +26,8 @@ export class FieldSplitter implements FieldCollector {
   /** Whether a field has been started. It may still be empty, as for `""`. */
   private hasField = false;
   /**
-   * Whitespace has just ended a field. A following non-whitespace separator belongs to the same delimiter, as in `a ,
-   * b`.
+   * Whether whitespace has just ended a field. If a non-whitespace separator comes next, as in `a , b`, it does not end
+   * a second field.
    */
   private isInGap = false;
   private size = 0;

@@ -1,4 +1,4 @@
-/** The shell's built-in commands as programs. */
+/** The shells, and standalone versions of commands such as `echo` and `test`. */
 import type { Process, Program } from "../../program.js";
 import { printingProgram } from "../complain.js";
 import { createShellProgram } from "../shell.js";

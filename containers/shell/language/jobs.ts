@@ -45,7 +45,7 @@ export class Jobs {
     this.jobs = this.jobs.filter((candidate) => candidate !== job);
   }
 
-  /** Finds a job by `%1`, `%%`, `%name`, or the number of one of its processes. */
+  /** Finds a job by `%1`, `%%`, `%name`, or the PID of one of its processes. */
   find(text: string): ShellJob | undefined {
     if (!text.startsWith("%")) return this.jobs.find((job) => job.children.some((child) => String(child.pid) === text));
     const name = text.slice(1);

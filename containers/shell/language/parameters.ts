@@ -1,6 +1,6 @@
 /**
  * Evaluates `${…}`. Operators are stored as written, such as `:-` or `##`, except for "length" (`${#x}`) and "wrong"
- * (invalid syntax). An error's three messages or statuses are those of dash, ash and bash.
+ * (invalid syntax). If an error lists three messages or exit codes, they are for dash, ash and bash, in that order.
  */
 import { forDialect } from "./dialect.js";
 import { FATAL, ShellError, unsimulatedError } from "./errors.js";
@@ -109,6 +109,7 @@ function trimPattern(text: string, pattern: GlobPattern, operator: string): stri
   return start < 0 ? text : text.slice(0, start);
 }
 
+/** Evaluates `${x:offset:length}`. The parameter's `word` is the offset, and `second` is the length. */
 function* sliceValue(shell: Shell, parameter: Parameter, value: ParameterValue): Steps<ParameterValue> {
   const { word, second } = parameter;
   const from = Number(word ? yield* expandToNumber(shell, word) : 0n);
@@ -173,7 +174,8 @@ export function* parameterValue(
     return yield* parameterValue(shell, resolveIndirect(shell, parameter));
   }
   const value = yield* plainValue(shell, parameter);
-  // Use a default (`-`), assign it (`=`), fail (`?`) or use an alternative (`+`). With a colon, empty counts as unset.
+  // These operators depend on whether the parameter is set. If it is unset, `-` uses the word, `=` also assigns the
+  // word, and `?` fails. If it is set, `+` uses the word. After a colon, an empty value counts as unset.
   if (operator !== undefined && /^:?[-=?+]$/.test(operator)) {
     const isSet = value !== undefined && !(Array.isArray(value) && value.length === 0);
     const hasValue = operator.startsWith(":")
@@ -212,6 +214,7 @@ export function* parameterValue(
   if (operator === ":") return { value: yield* sliceValue(shell, parameter, value) };
   if (/^[\^,~]/.test(operator)) return { value: yield* convertCase(shell, parameter, value) };
   if (operator.startsWith("@")) return { value: applyTransform(operator, value) };
+  // The remaining operators take a pattern: `#` and `%` remove the match, and `/` replaces it.
   const pattern = compileShellPattern(shell, yield* expandToPattern(shell, word as ShellWord));
   if (!operator.startsWith("/")) return { value: mapValue(value, (text) => trimPattern(text, pattern, operator)) };
   const replacement = parameter.second ? yield* expandToString(shell, parameter.second) : "";

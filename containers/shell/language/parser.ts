@@ -1,7 +1,7 @@
 /**
  * The shell's recursive descent parser. Commands are parsed one at a time, so the lines before a syntax error still
- * run. `this.token` caches the lookahead token, so setting it to undefined consumes that token. A "sign" is an operator
- * token, a newline or the end of the input. A chain is a series of pipelines joined by `&&` or `||`.
+ * run. A "sign" is an operator token, a newline or the end of the input. A chain is a series of pipelines joined by
+ * `&&` or `||`.
  */
 import { expandBraces } from "./braces.js";
 import { createWord } from "./scanner.js";
@@ -20,7 +20,10 @@ import type {
 } from "./tree.js";
 
 const ASSIGNMENT = /^([A-Za-z_]\w*)(\+?)=/;
-/** For shells without `+=`. The empty group gives it the same captures as ASSIGNMENT. */
+/**
+ * Matches an assignment in shells that have no `+=`. The empty group keeps the capture numbers the same as in
+ * ASSIGNMENT.
+ */
 const PLAIN_ASSIGNMENT = /^([A-Za-z_]\w*)()=/;
 const ARRAY_ELEMENT_START = /^([A-Za-z_]\w*)\[/;
 /** Words that end a list of commands. */
@@ -36,7 +39,7 @@ export class ShellParser extends ShellLexer {
     const list = this.list(true);
     if (!this.isSign("newline") && !this.isSign("end")) throw this.unexpected();
     // Do not look ahead, because the current line must run before the next is read.
-    this.token = undefined;
+    this.consumeToken();
     return list;
   }
 
@@ -52,10 +55,10 @@ export class ShellParser extends ShellLexer {
   }
 
   protected override parseSubshellBody(): CommandList {
-    this.token = undefined;
+    this.consumeToken();
     const body = this.list(false);
     if (!this.isSign(")")) throw this.unexpected(")");
-    this.token = undefined;
+    this.consumeToken();
     return body;
   }
 
@@ -73,7 +76,7 @@ export class ShellParser extends ShellLexer {
       const isBackground = this.isSign("&");
       const text = this.text.slice(from, this.peek().from).trim();
       chains.push({ ...chain, isBackground, text });
-      if (isBackground || this.isSign(";")) this.token = undefined;
+      if (isBackground || this.isSign(";")) this.consumeToken();
       else if (!this.isSign("newline") || isOneLine) break;
       if (!isOneLine) this.skipNewlines();
       if (["&", ";", "|", "&&", "||"].some((sign) => this.isSign(sign))) throw this.unexpected();
@@ -93,7 +96,7 @@ export class ShellParser extends ShellLexer {
     const rest: { isAnd: boolean; pipeline: Pipeline }[] = [];
     while (this.isSign("&&") || this.isSign("||")) {
       const isAnd = this.isSign("&&");
-      this.token = undefined;
+      this.consumeToken();
       this.skipNewlines();
       rest.push({ isAnd, pipeline: this.pipeline() });
     }
@@ -109,6 +112,7 @@ export class ShellParser extends ShellLexer {
     }
     const commands = [this.command()];
     while (this.isSign("|") || this.isSign("|&")) {
+      // `a |& b` is short for `a 2>&1 | b`.
       if (this.isSign("|&")) {
         const last = commands[commands.length - 1];
         const stderrToStdout: Redirection = {
@@ -118,7 +122,7 @@ export class ShellParser extends ShellLexer {
         };
         commands[commands.length - 1] = { ...last, redirections: [...last.redirections, stderrToStdout] };
       }
-      this.token = undefined;
+      this.consumeToken();
       this.skipNewlines();
       commands.push(this.command());
     }
@@ -144,7 +148,7 @@ export class ShellParser extends ShellLexer {
       if (this.isBash && this.text[from + 1] === "(") {
         const startLine = this.line;
         this.position = from + 2;
-        this.token = undefined;
+        this.consumeToken();
         const expression = this.expression("))");
         if (expression) return { kind: "number", expression, ...common };
         this.position = from + 1;
@@ -158,7 +162,7 @@ export class ShellParser extends ShellLexer {
       return undefined;
     }
     if (word === "[[") {
-      this.token = undefined;
+      this.consumeToken();
       this.isTesting = this.isBash;
       const test = parseTestExpression(this.testWords());
       this.isTesting = false;
@@ -166,19 +170,19 @@ export class ShellParser extends ShellLexer {
     }
     if (CLOSERS.has(word)) throw this.unexpected();
     if (!["{", "if", "while", "until", "for", "case", "function"].includes(word)) return undefined;
-    this.token = undefined;
-    if (word === "{") return { kind: "group", body: this.body("}"), ...common };
+    this.consumeToken();
+    if (word === "{") return { kind: "group", body: this.nonEmptyList("}"), ...common };
     if (word === "if") return { kind: "if", ...this.branches(), ...common };
     if (word === "case") return { kind: "case", ...this.parseCase(), ...common };
     if (word === "for") return { ...this.parseFor(), ...common };
     if (word === "function") {
       const name = this.literalText();
       if (name === undefined) throw this.syntaxError("Bad function name");
-      this.token = undefined;
+      this.consumeToken();
       if (this.isSign("(")) {
-        this.token = undefined;
+        this.consumeToken();
         if (!this.isSign(")")) throw this.unexpected(")");
-        this.token = undefined;
+        this.consumeToken();
       }
       return this.parseFunctionBody(name, line);
     }
@@ -186,7 +190,7 @@ export class ShellParser extends ShellLexer {
       kind: "while",
       isUntil: word === "until",
       test: this.nonEmptyList("do"),
-      body: this.body("done"),
+      body: this.nonEmptyList("done"),
       ...common,
     };
   }
@@ -199,8 +203,9 @@ export class ShellParser extends ShellLexer {
     return list;
   }
 
-  private body(end: string): CommandList {
-    return this.nonEmptyList(end);
+  /** Discards the lookahead token, so that the next `peek()` reads a new one. */
+  private consumeToken(): void {
+    this.token = undefined;
   }
 
   private branches() {
@@ -212,11 +217,11 @@ export class ShellParser extends ShellLexer {
     return { branches, otherwise };
   }
 
-  /** Parses `for name in …`, or bash's `for ((start; test; step))`, whose kind is `count`. */
+  /** Parses `for name in …` or bash's `for ((start; test; step))`. The second form becomes a node of kind `count`. */
   private parseFor() {
     if (this.isBash && this.isSign("(") && this.text[this.peek().from + 1] === "(") {
       this.position = this.peek().from + 2;
-      this.token = undefined;
+      this.consumeToken();
       const start = this.expression(";");
       const test = this.expression(";");
       const step = this.expression("))");
@@ -225,7 +230,7 @@ export class ShellParser extends ShellLexer {
     }
     const name = this.literalText();
     if (name === undefined || !/^[A-Za-z_]\w*$/.test(name)) throw this.syntaxError("Bad for loop variable");
-    this.token = undefined;
+    this.consumeToken();
     this.skipNewlines();
     let words: ShellWord[] | undefined;
     let text: string | undefined;
@@ -234,7 +239,7 @@ export class ShellParser extends ShellLexer {
       const { from } = this.peek();
       for (let token = this.peek(); token.kind === "word"; token = this.peek()) {
         words.push(...this.applyBraceExpansion(token.word));
-        this.token = undefined;
+        this.consumeToken();
       }
       text = this.text.slice(from, this.peek().from).trim();
       if (!this.isSign(";") && !this.isSign("newline")) throw this.unexpected();
@@ -243,11 +248,11 @@ export class ShellParser extends ShellLexer {
   }
 
   private doGroup(): CommandList {
-    if (this.isSign(";")) this.token = undefined;
+    if (this.isSign(";")) this.consumeToken();
     this.skipNewlines();
-    if (this.accept("{")) return this.body("}");
+    if (this.accept("{")) return this.nonEmptyList("}");
     this.expect("do");
-    return this.body("done");
+    return this.nonEmptyList("done");
   }
 
   private parseCase() {
@@ -259,20 +264,20 @@ export class ShellParser extends ShellLexer {
     this.skipNewlines();
     const branches: Branch[] = [];
     while (!this.accept("esac")) {
-      if (this.isSign("(")) this.token = undefined;
+      if (this.isSign("(")) this.consumeToken();
       const patterns: ShellWord[] = [];
       do {
-        if (patterns.length > 0) this.token = undefined;
+        if (patterns.length > 0) this.consumeToken();
         const pattern = this.peek();
         if (pattern.kind !== "word") throw this.unexpected();
         patterns.push(pattern.word);
-        this.token = undefined;
+        this.consumeToken();
       } while (this.isSign("|"));
       if (!this.isSign(")")) throw this.unexpected(")");
-      this.token = undefined;
+      this.consumeToken();
       const body = this.list(false);
       const end = [";;", ";&", ";;&"].find((sign) => this.isSign(sign));
-      if (end !== undefined) this.token = undefined;
+      if (end !== undefined) this.consumeToken();
       else if (this.peekReservedWord() !== "esac") throw this.unexpected(";;");
       branches.push({ patterns, body, end: end ?? ";;" });
       this.skipNewlines();
@@ -306,7 +311,7 @@ export class ShellParser extends ShellLexer {
       if (words.length === 0 && this.replaceAlias(token)) continue;
       const declares = words.length > 0 && DECLARATION_COMMANDS.has(words[0].plain ?? "");
       const assignment = words.length === 0 || declares ? this.assignment(token.word) : undefined;
-      this.token = undefined;
+      this.consumeToken();
       if (!assignment) words.push(...this.applyBraceExpansion(token.word));
       else if (words.length === 0) assignments.push(assignment);
       else words.push({ ...token.word, assignment });
@@ -318,9 +323,9 @@ export class ShellParser extends ShellLexer {
   /** Parses a function definition: `name() …`. */
   private functionDefinition(word: ShellWord, line: number): ShellCommand {
     if (word.plain === undefined) throw this.syntaxError("Bad function name");
-    this.token = undefined;
+    this.consumeToken();
     if (!this.isSign(")")) throw this.unexpected(")");
-    this.token = undefined;
+    this.consumeToken();
     return this.parseFunctionBody(word.plain, line);
   }
 
@@ -337,7 +342,7 @@ export class ShellParser extends ShellLexer {
     this.expandedAliases.add(expansionKey);
     this.text = this.text.slice(0, token.from) + text + this.text.slice(this.position);
     this.position = token.from;
-    this.token = undefined;
+    this.consumeToken();
     return true;
   }
 
@@ -387,7 +392,7 @@ export class ShellParser extends ShellLexer {
 
   /** Parses the `(…)` of an array assignment. */
   private items(): readonly ShellWord[] {
-    this.token = undefined;
+    this.consumeToken();
     this.position++;
     const items: ShellWord[] = [];
     for (;;) {
@@ -395,6 +400,7 @@ export class ShellParser extends ShellLexer {
       const token = this.advanceToken();
       if (token.kind === "sign" && token.sign === ")") return items;
       if (token.kind !== "word") {
+        // Put the token back, so that the error names it.
         this.token = token;
         throw this.unexpected(")");
       }
@@ -403,13 +409,13 @@ export class ShellParser extends ShellLexer {
   }
 
   private redirection(): Redirection {
-    const { operator, number, variable } = this.advanceToken() as ShellToken & { kind: "redirection" };
+    const { operator, number: fileDescriptor, variable } = this.advanceToken() as ShellToken & { kind: "redirection" };
     const token = this.peek();
     if (token.kind !== "word") throw this.unexpected();
-    this.token = undefined;
+    this.consumeToken();
     const redirection: Redirection = {
       operator: operator === "<<-" ? "<<" : operator,
-      number,
+      number: fileDescriptor,
       variable,
       target: token.word,
     };
@@ -418,7 +424,7 @@ export class ShellParser extends ShellLexer {
     return redirection;
   }
 
-  /** The interface through which `[[ ]]` reads its words. */
+  /** Creates the token reader that the parser of `[[ ]]` uses. */
   private testWords(): TestWords {
     return {
       peek: () => {
@@ -431,7 +437,7 @@ export class ShellParser extends ShellLexer {
       },
       take: () => void this.advanceToken(),
       readRegex: () => {
-        this.token = undefined;
+        this.consumeToken();
         this.skipBlanks();
         return this.word(true);
       },

@@ -1,6 +1,6 @@
 /**
- * Binary strings, with one character per byte as in the C locale, so that commands preserve all bytes. File names are
- * normal strings.
+ * Input and output helpers for the text commands. They hold data in binary strings, which have one character per byte
+ * as in the C locale, so that all bytes are preserved. File names are normal strings.
  */
 import { OutOfMemory, SystemError } from "../../errors.js";
 import type { Process, ProgramInput, ProgramOutput } from "../../program.js";
@@ -15,7 +15,7 @@ export const fromBytes = (bytes: Uint8Array): string =>
 export const toBinaryString = (word: string): string => fromBytes(Buffer.from(word));
 export const fromBinaryString = (text: string): string => toBytes(text).toString();
 
-/** The longest line, and the longest value in sed, awk and jq. */
+/** The maximum length of a line, and of a value in sed, awk and jq. */
 export const MAX_VALUE_LENGTH = 64 * 1024 * 1024;
 
 const NEWLINE = 10;
@@ -120,7 +120,7 @@ export class BufferedOutput {
   }
 }
 
-/** Opens a required input. Throws UsageError with the path. */
+/** Opens an input file. If that fails, throws a UsageError that names the path. */
 export function requireInput(process: Process, path: string): ReturnType<typeof openInput> {
   try {
     return openInput(process, path);

@@ -16,7 +16,7 @@ export const cmp: Program = withErrorExitCode(2, async (process) => {
   for (const [i, path] of [leftPath, rightPath].entries()) {
     const input = await tryOrReport(process, path, () => openInput(process, path));
     if (!input) return 2;
-    // Discard the bytes that this file's skip operand asks for.
+    // The third and fourth operands give the number of bytes to skip at the start of each file.
     for await (const _ of takeBytes(input, parseCount(skips[i] ?? "0")));
     inputs.push(input);
   }

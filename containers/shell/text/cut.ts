@@ -27,7 +27,7 @@ function selectIndexes(
 ): number[] {
   const indexes = Array.from({ length: count }, (_, i) => i);
   const isIn = (i: number): boolean => ranges.some(([first, last]) => i + 1 >= first && i < last);
-  if (!usesListOrder) return indexes.filter((i) => isIn(i) !== isComplement);
+  if (!usesListOrder) return indexes.filter((i) => (isComplement ? !isIn(i) : isIn(i)));
   return ranges.flatMap(([first, last]) => indexes.slice(first - 1, last));
 }
 
@@ -46,7 +46,10 @@ export const cut: Program = async (process) => {
   const outputDelimiter = options.has("O") ? toBinaryString(options.value("O") as string) : inFields ? delimiter : "";
   const isSingleByteRange = !inFields && ranges.length === 1 && !options.has("complement");
   const cutLine = (line: string): string | undefined => {
-    if (isSingleByteRange) return line.slice(ranges[0][0] - 1, ranges[0][1]);
+    if (isSingleByteRange) {
+      const [first, last] = ranges[0];
+      return line.slice(first - 1, last);
+    }
     if (inFields && !line.includes(delimiter)) return options.has("s") ? undefined : line;
     const parts = inFields ? line.split(delimiter) : [...line];
     return selectIndexes(ranges, parts.length, options.has("D"), options.has("complement"))

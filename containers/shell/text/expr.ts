@@ -19,7 +19,10 @@ const LEVELS: readonly (readonly string[])[] = [
 const isInteger = (text: string): boolean => /^-?\d+$/.test(text);
 const isFalse = (text: string): boolean => text === "" || /^-?0+$/.test(text);
 
-/** Matches the beginning of the text: returns the first group, or the length of the match. */
+/**
+ * Matches `pattern` at the start of `text`. Returns the first capture group if the pattern has one, and otherwise the
+ * length of the match.
+ */
 function matchPrefix(text: string, pattern: string): string {
   const regex = new Regex(pattern.startsWith("^") ? pattern : `^${pattern}`);
   const match = regex.find(text);
@@ -44,7 +47,7 @@ function combine(operator: string, left: string, right: string): string {
   return String(BigInt.asIntN(64, OPERATIONS[operator](BigInt(left), BigInt(right))));
 }
 
-/** Parses and evaluates an expression, whose parts are words. */
+/** Parses and evaluates the arguments of `expr`. Each argument is one token. */
 class ExprEvaluator {
   private position = 0;
 

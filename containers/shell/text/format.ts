@@ -23,7 +23,7 @@ function formatGeneral(value: number, precision: number, keepsZeros: boolean): s
   return power === undefined ? trimmed : `${trimmed}e${formatExponent(power)}`;
 }
 
-/** The exponent, with at least two digits. */
+/** Pads a signed exponent to at least two digits: `+5` becomes `+05`. */
 const formatExponent = (power: string): string => power[0] + power.slice(1).padStart(2, "0");
 
 function formatInteger(value: bigint, type: string, precision: number | undefined, isAlternateForm: boolean): string {
@@ -33,7 +33,7 @@ function formatInteger(value: bigint, type: string, precision: number | undefine
 
 function formatFloat(value: number, type: string, decimals: number, isAlternateForm: boolean): string {
   if (!Number.isFinite(value)) return Number.isNaN(value) ? "nan" : "inf";
-  // toFixed writes large numbers with an exponent
+  // `toFixed` switches to exponent notation at 1e21, so format larger numbers through BigInt.
   if (type === "f")
     return value >= 1e21
       ? `${BigInt(value)}${decimals > 0 ? `.${"0".repeat(decimals)}` : ""}`
@@ -82,6 +82,7 @@ export function formatNumber(format: string, value: number | bigint): string {
     if (isNegative) sign = "-";
     else if (isSigned && flags.includes("+")) sign = "+";
     else if (isSigned && flags.includes(" ")) sign = " ";
-    return padded(kind === type ? text : text.toUpperCase(), Math.min(MAX_WIDTH, Number(width || 0)), padFlags, sign);
+    const isUpperCase = kind !== type;
+    return padded(isUpperCase ? text.toUpperCase() : text, Math.min(MAX_WIDTH, Number(width || 0)), padFlags, sign);
   });
 }

@@ -1,7 +1,7 @@
 /**
  * POSIX regular expressions for binary strings (see bytes.ts). JavaScript's engine can take exponential time, so it is
- * used only when backtracking is bounded, and a linear-time matcher otherwise. Back references need JavaScript's
- * engine, so an expression with them is refused if it could take too long.
+ * used only if the estimated backtracking is small. Otherwise, a linear-time matcher runs. That matcher does not
+ * support back references, so an expression that has them is refused if it could take too long.
  */
 import { childNodes, expandedSize, getTextLimit, isAmbiguous } from "./regex/cost.js";
 import { toJavaScriptSource } from "./regex/javascript.js";
@@ -94,8 +94,8 @@ export class Regex {
   }
 
   /**
-   * Whether the text is too long for JavaScript's engine. If so, throws for an expression with back references, which
-   * has no other matcher.
+   * Whether the text is too long for JavaScript's engine. Throws if it is too long and the expression has back
+   * references, because the linear matcher does not support them.
    */
   private needsLinearMatcher(text: string): boolean {
     if (text.length <= this.maxFastLength) return false;

@@ -3,7 +3,7 @@ import { readOptions } from "../options.js";
 import { fromBinaryString, mapLines, toBinaryString } from "./bytes.js";
 
 function reverseLine(line: string): string {
-  // reverses whole characters, and not their bytes
+  // Decode non-ASCII text first, so that the bytes of each character stay in order.
   if (/[\x80-\xff]/.test(line)) return toBinaryString([...fromBinaryString(line)].reverse().join(""));
   let text = "";
   for (let at = line.length - 1; at >= 0; at--) text += line[at];

@@ -17,7 +17,7 @@ export class TextScanner {
 export abstract class TokenScanner extends TextScanner {
   protected token = "";
 
-  /** Moves to the next token, and returns the current one. */
+  /** Moves to the next token, and returns the token that was just consumed. */
   protected abstract advance(): string;
   protected abstract fail(): never;
 

@@ -7,7 +7,7 @@ const isNumber = (word: string): boolean => /^[-+]?(\d+\.?\d*|\.\d+)(e[-+]?\d+)?
 const countDecimals = (word: string): number => /\.(\d*)/.exec(word)?.[1].length ?? 0;
 
 export const seq: Program = async (process) => {
-  // a negative number is not an option
+  // Stop parsing options at the first numeric operand, so that a negative number is not mistaken for an option.
   const firstNumber = process.args.findIndex(
     (word, i) => i > 0 && isNumber(word) && !/^-[sf]$/.test(process.args[i - 1]),
   );

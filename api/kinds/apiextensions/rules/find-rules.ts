@@ -5,7 +5,10 @@ import type { Structural } from "../structural.js";
 export interface SchemasWithRules {
   /** Nodes that have rules, or whose descendants have some. */
   readonly nodes: ReadonlySet<Structural>;
-  /** Whether there are rules outside of any `allOf`. Without them, upstream ignores the rules within `allOf` too. */
+  /**
+   * Whether the schema has a rule that is not inside an `allOf`. If it has none, upstream also ignores the rules inside
+   * `allOf`.
+   */
   readonly any: boolean;
 }
 

@@ -1,7 +1,6 @@
 /**
- * `x-kubernetes-validations`: rules in CEL for the objects of a custom kind. `ruleErrors` validates the rules of a
- * definition, `validateRules` validates objects with them. Rules are compiled on first use, and kept with the schema's
- * nodes.
+ * The CEL rules in a CRD's `x-kubernetes-validations`. `ruleErrors` checks the rules themselves, and `validateRules`
+ * checks a custom object against them. Rules are compiled on first use, and cached per schema node.
  */
 import type { Structural } from "../structural.js";
 import { getRuleChecks } from "./checks.js";

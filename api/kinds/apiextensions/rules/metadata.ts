@@ -15,7 +15,7 @@ function createMetadata(declared: Structural | undefined): Structural {
     ...STRING_NODE,
     maxNameLength: Math.min(limit, declared?.properties.get(field)?.props.maxLength ?? limit),
   });
-  // a generated suffix has at least one character
+  // `generateName` must leave room for a generated suffix of at least one character.
   return createNode("object", {
     name: nameNode("name", MAX_NAME_LENGTH),
     generateName: nameNode("generateName", MAX_NAME_LENGTH - 1),

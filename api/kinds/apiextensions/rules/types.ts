@@ -1,6 +1,6 @@
 /**
- * The CEL types of the values that a schema describes, and their maximum sizes, for the estimate of a rule's cost.
- * Source: apiserver pkg/cel/common/schemas.go SchemaDeclType, pkg/cel/types.go, pkg/cel/limits.go.
+ * Derives CEL types from a schema, together with the maximum sizes of their values. The sizes are used to estimate a
+ * rule's cost. Source: apiserver pkg/cel/common/schemas.go SchemaDeclType, pkg/cel/types.go, pkg/cel/limits.go.
  */
 
 import type { TypeProvider } from "../../../cel/checker.js";
@@ -16,7 +16,10 @@ export const MAX_REQUEST_BYTES = 3 * 1024 * 1024;
 
 /** A CEL type with the size bounds that cost estimation needs. */
 export interface DeclType {
-  /** The CEL type. For objects, maps and lists it is a placeholder, because their exact type depends on their path. */
+  /**
+   * The CEL type. For objects, maps and lists, this is only a generic type: the exact type depends on the value's path,
+   * and comes from `TypeNames`.
+   */
   readonly type: CelType;
   /** Only for objects: the properties, by their names in CEL. */
   readonly fields?: ReadonlyMap<string, DeclType>;
@@ -86,7 +89,7 @@ function objectType(node: Structural): DeclType {
     if (!declared) continue;
     const escaped = escapeName(name);
     if (escaped !== undefined) fields.set(escaped, declared);
-    // A property with a default need not be in the request.
+    // Count only required properties without a default, because a request can omit all others.
     if (required.has(name) && property.props.default == null) minSize += Buffer.byteLength(name) + declared.minSize + 4;
   }
   return { type: OBJECT, fields, maxElements: 0, minSize };
@@ -111,8 +114,8 @@ function buildDeclType(schema: Structural, isResource: boolean): DeclType | unde
     case "array": {
       const element = node.items && declaredType(node.items, isEmbedded(node.items));
       if (!element) return undefined;
-      // Without `maxItems`, count how many minimal items, each with a comma, fit between the brackets of the largest
-      // request.
+      // Without `maxItems`, the limit is the number of items that fit in the largest request. Allow two bytes for the
+      // brackets, and one for each item's comma.
       const maxElements =
         props.maxItems === undefined
           ? Math.floor((MAX_REQUEST_BYTES - 2) / (element.minSize + 1))
@@ -146,8 +149,8 @@ function buildDeclType(schema: Structural, isResource: boolean): DeclType | unde
 }
 
 /**
- * Returns a function that looks up the maximum size of the value at a path. The first step, the variable's name, is
- * skipped.
+ * Returns a function that looks up the maximum size of the value at a path. A path starts with the variable's name,
+ * which is ignored.
  */
 export const createSizeLookup =
   (declared: DeclType, boundedNames = false): Sizes =>

@@ -1,4 +1,4 @@
-/** The fields that a rule uses, so that the other fields of an object need not be converted to CEL values. */
+/** Finds the fields that rules read, so that an object's other fields need not be converted to CEL values. */
 import { children, type Expr } from "../../../cel/ast.js";
 
 /** The parts of a value that rules read: either the entire value or specific fields. */

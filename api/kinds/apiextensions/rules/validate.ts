@@ -43,11 +43,11 @@ const STOP_VALIDATION = Symbol();
 
 /** The old values that tell whether a node has changed. */
 interface ValueHistory {
-  /** The node's own old value, if it is correlated. */
+  /** The node's old value, if the old object has a counterpart for it. */
   readonly own?: CorrelatedValue;
   /**
-   * The old and new value of the nearest correlated ancestor, which are compared if `own` is missing. Unset at the
-   * root.
+   * The old and new values of the nearest ancestor that exists in both objects. If the node has no old value of its
+   * own, these decide whether it has changed. Unset at the root.
    */
   readonly around?: { readonly before: CorrelatedValue; readonly now: unknown };
 }
@@ -109,7 +109,7 @@ class Evaluation {
     throw STOP_VALIDATION;
   }
 
-  /** Subtracts the cost of an evaluation from the budget; false when the budget is exceeded. */
+  /** Subtracts an evaluation's cost from the budget. Returns false if the remaining budget does not cover it. */
   private charge({ cost }: EvaluationResult): boolean {
     if (cost > this.budget) return false;
     this.budget -= cost;
@@ -119,7 +119,8 @@ class Evaluation {
   walk(checks: RuleChecks, path: string, value: unknown, old: unknown, history: ValueHistory): void {
     if (value === null || value === undefined) return;
     this.evaluateRules(checks, path, value, old ?? undefined, history);
-    // Rules in an `allOf` are ratcheted only if the enclosing value is unchanged.
+    // A failed rule in an `allOf` becomes a warning only if the enclosing value is unchanged, so omit the node's own
+    // old value.
     for (const item of checks.allOf) this.walk(item, path, value, old, { around: history.around });
     if (Array.isArray(value)) this.walkList(checks, path, value, old, history);
     else if (isMap(value)) this.walkMap(checks, path, value, old, history);
@@ -149,8 +150,8 @@ class Evaluation {
   ): void {
     const before = (key: string): unknown => (isMap(old) && has(old, key) ? old[key] : undefined);
     const fieldHistory = (key: string): ValueHistory => {
-      // Ignore apiVersion and kind when detecting changes, because both objects have been converted to the same
-      // version.
+      // The root's apiVersion and kind never count as unchanged. Both objects have been converted to the same version,
+      // so comparing them would prove nothing.
       if (history.own && !history.around && (key === "apiVersion" || key === "kind")) return NO_HISTORY;
       return childHistory(history, value, (own) => own.field(value, key));
     };
@@ -233,8 +234,8 @@ class Evaluation {
   }
 
   /**
-   * Evaluates a rule's messageExpression. Returns undefined if it is absent or fails. Exceeding the budget aborts the
-   * validation.
+   * Evaluates a rule's messageExpression. Returns undefined if it is absent or gives no usable message. Returns an
+   * `error` if it exceeds a cost limit, in which case the caller must stop validating.
    */
   private message(
     { message, source }: CompiledRule,
@@ -298,8 +299,8 @@ export const validateRules = (
   );
 
 /**
- * Validates a default: it must be valid as a new value, and as an unchanged one. Source: apiextensions-apiserver
- * pkg/apiserver/schema/defaulting.
+ * Validates a default value against the rules twice: as an update that leaves it unchanged, and as a newly created
+ * value. Source: apiextensions-apiserver pkg/apiserver/schema/defaulting.
  */
 export function validateDefault(schema: Structural, value: unknown): readonly FieldError[] {
   const { errors } = evaluate(schema, value, value, NO_HISTORY, OBJECT_BUDGET);

@@ -1,7 +1,7 @@
 /**
- * JSON values as CEL values, by their schema. Most need no conversion: an object is copied only if a field that a rule
- * uses needs one.
- * Source: apiserver pkg/cel/common/valuesunstructured.go.
+ * Converts JSON values to CEL values according to their schema. Most values need no conversion. An object is copied
+ * only if a rule reads one of its fields and that field must be converted. Source: apiserver
+ * pkg/cel/common/valuesunstructured.go.
  */
 import { UnorderedList } from "../../../cel/evaluate/lists.js";
 import { parseDuration, parseTimestamp } from "../../../cel/evaluate/time.js";
@@ -120,7 +120,10 @@ function mapReader(values: Structural, keepListTypes: boolean): ValueReader | un
       : value;
 }
 
-/** Returns a function that identifies a list's elements, or undefined if the list is ordered. */
+/**
+ * Returns a function that computes an element's key, for a list of type `set` or `map`. Returns undefined for an
+ * ordinary, ordered list.
+ */
 function createElementIdentity({ props }: Structural): ((element: CelValue) => unknown) | undefined {
   const type = props["x-kubernetes-list-type"];
   if (type === "set") return (element) => element;

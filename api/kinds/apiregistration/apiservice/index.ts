@@ -14,7 +14,7 @@ import {
   validateAPIServiceUpdate,
 } from "./validate.js";
 
-/** Returns the condition of a group version that the API server itself serves. */
+/** Creates the Available condition for a local APIService, which the API server serves itself. */
 export const localCondition = (now: number): APIServiceCondition => ({
   type: "Available",
   status: "True",

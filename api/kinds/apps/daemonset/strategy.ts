@@ -1,6 +1,6 @@
 /**
- * Source: pkg/registry/apps/daemonset strategy.go; the annotation is where apps/v1 keeps the internal
- * templateGeneration (conversion.go).
+ * Maintains a DaemonSet's template generation. It is a field of upstream's internal type, which apps/v1 stores in an
+ * annotation. Source: pkg/registry/apps/daemonset strategy.go; pkg/apis/apps/v1 conversion.go.
  */
 
 import { type Int64, parseInt64, successor } from "../../../machinery/int64.js";
@@ -38,7 +38,10 @@ export function prepareForCreate(object: DaemonSet): void {
   setTemplateGeneration(object, generation < 1 ? 1 : generation);
 }
 
-/** Clients cannot change the template generation: it counts changes of the template. */
+/**
+ * Keeps the old status, and increments the template generation if the template has changed. Any generation that the
+ * client sent is ignored.
+ */
 export function prepareForUpdate(object: DaemonSet, old: DaemonSet): void {
   keepStatus(object, old);
   const changed = !templateEqual(object.spec?.template, old.spec?.template);

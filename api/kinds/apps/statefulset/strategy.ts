@@ -14,8 +14,8 @@ export function prepareForUpdate(object: StatefulSet, old: StatefulSet): void {
 }
 
 /**
- * Returns template warnings. Updates check the pod template only if the spec changed. Claim templates are always
- * checked, under upstream's capitalized path.
+ * Returns the warnings for a create or update. An update checks the pod template only if the spec has changed. Claim
+ * templates are always checked. On update, their path ends in `.Spec`, as it does upstream.
  */
 export function warnings(object: StatefulSet, old?: StatefulSet): string[] {
   const result =

@@ -138,7 +138,8 @@ function validateSpec(
     const annotations = template.metadata?.annotations;
     errors.push(...validateTemplateLabels(template, compiled, fieldPath));
     if (!relaxations.skipPodTemplate) errors.push(...validatePodTemplateSpec(template, fieldPath, options));
-    // Labels and annotations are validated twice, as upstream does, so the causes list both.
+    // Like upstream, validate the labels and annotations a second time, under a different path. An invalid one is
+    // therefore reported twice.
     errors.push(
       ...validateLabels(template.metadata?.labels, `${fieldPath}.labels`),
       ...validateAnnotations(annotations, `${fieldPath}.annotations`),

@@ -14,7 +14,7 @@ export interface CompletionRule {
   readonly hasFolders?: boolean;
   /** No space is appended after a completion. */
   readonly isOpen?: boolean;
-  /** The `complete` command that defined the rule. */
+  /** The options of the `complete` command that defined the rule, for `complete -p` to print. */
   readonly text: string;
 }
 
@@ -33,7 +33,10 @@ async function printRules(shell: Shell, names: readonly string[]): Promise<numbe
   return status;
 }
 
-/** Only cobra's completion functions are supported: for `__start_kubectl`, the shell queries `kubectl` directly. */
+/**
+ * Defines, prints or removes completion rules. Completion functions (`-F`) are never run. If the function is one of
+ * cobra's, such as `__start_kubectl`, the shell asks `kubectl` for completions directly.
+ */
 export const complete: ShellBuiltin = (shell, args) => {
   const options = readOptions(args, "abcdefgjksuvprDEIo:A:G:W:F:C:X:P:S:");
   const names = options.rest;

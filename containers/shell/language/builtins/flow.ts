@@ -29,6 +29,7 @@ export const exit: ShellBuiltin = async (shell, args) => {
     throw new ShellExit(parseExitStatus(shell, args[1]));
   } catch (error) {
     if (!(error instanceof ShellError) || !shell.isBash) throw error;
+    // Bash reports an invalid status argument, and still exits.
     throw new ShellExit(await shell.reportError(error));
   }
 };
@@ -59,7 +60,10 @@ const loopControlBuiltin =
 export const breakBuiltin = loopControlBuiltin("break");
 export const continueBuiltin = loopControlBuiltin("continue");
 
-/** Runs the code of `eval` or `source`. Bash continues after a syntax error in it. */
+/**
+ * Runs the code that was passed to `eval` or `source`. If that code has a syntax error, a non-interactive bash reports
+ * the error and continues.
+ */
 async function runInner(shell: Shell, text: string, line = 1): Promise<number> {
   try {
     return await drive(shell.nested(() => wait(runText(shell, text, false, line))));
@@ -112,11 +116,13 @@ export const source: ShellBuiltin = async (shell, args) => {
   shell.isInFile = true;
   const { calls } = shell;
   shell.calls = ["source", ...calls];
-  // in errors, dash and busybox show the file as the command name, and bash as the script name
+  // Make error messages name the sourced file. Dash and busybox print it where the command's name goes, and bash prints
+  // it instead of the script's name.
   shell.command = shell.isBash ? undefined : name;
   if (shell.isBash) Object.assign(shell, { textName: undefined, fileName: name });
   try {
     const status = await runInner(shell, text);
+    // A `return` in the sourced file ends only that file.
     if (shell.pendingJump?.kind !== "return") return status;
     shell.pendingJump = undefined;
     return shell.status;
@@ -146,7 +152,8 @@ export const trap: ShellBuiltin = async (shell, args) => {
     await shell.process.stdout.write(lines.join(""));
     return 0;
   }
-  // With a single argument, or a number as the first, all arguments are events whose traps are reset.
+  // The action is omitted if there is only one argument, or if the first argument is a number. The traps are then
+  // reset, as with the action `-`.
   const [action, ...events] = words.length === 1 || /^\d+$/.test(words[0]) ? ["-", ...words] : words;
   let status = 0;
   for (const word of events) {

@@ -1,4 +1,4 @@
-/** `history`: the lines that the user has typed. */
+/** The `history` builtin, which lists or edits the command history. */
 import { encode } from "../bytes.js";
 import { ShellError } from "../errors.js";
 import type { ShellBuiltin } from "./index.js";
@@ -18,7 +18,7 @@ export const history: ShellBuiltin = async (shell, args) => {
     const path = value ?? shell.get("HISTFILE");
     if (path) process.files.write(path, encode(lines.map((line) => `${line}\n`).join("")), { mode: 0o600 });
   }
-  // no-ops, because the history file is always up to date
+  // -a, -n and -r synchronize with the history file. They do nothing here, because that file is always up to date.
   else if (/^-[anr]$/.test(word ?? "")) return 0;
   else if (word !== undefined && !/^\d+$/.test(word)) throw new ShellError(`${word}: numeric argument required`, 1);
   else {

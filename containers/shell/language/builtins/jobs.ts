@@ -1,6 +1,6 @@
 /**
- * Job-control builtins. A job's last child determines its status. Arrays of three messages or exit codes have the
- * variants of dash, ash and bash.
+ * Job-control builtins. A job's exit status is that of its last process. An array of three messages or exit codes has
+ * the values for dash, ash and bash, in that order.
  */
 import { describeSignal, parseSignal, SIGNALS, type Signal } from "../../../kernel/signals.js";
 import { sendSignal, splitSignal } from "../../system/kill.js";
@@ -11,7 +11,10 @@ import { describeJobState, formatJobLine, type ShellJob } from "../jobs.js";
 import type { Shell } from "../shell.js";
 import type { ShellBuiltin } from "./index.js";
 
-/** Waits for a job. A trapped signal interrupts the wait, and determines the status. */
+/**
+ * Waits for a job, and returns its exit status. If a trapped signal interrupts the wait, returns the status for that
+ * signal instead.
+ */
 async function waitFor(shell: Shell, job: ShellJob): Promise<number> {
   const status = job.status ?? (await shell.traps.interruptible(job.children[job.children.length - 1].exited));
   if (status === undefined) return shell.traps.status;
@@ -24,6 +27,7 @@ async function waitFor(shell: Shell, job: ShellJob): Promise<number> {
 
 export const wait: ShellBuiltin = async (shell, args) => {
   const words = args.slice(1);
+  // `wait -n` waits for whichever job ends first.
   if (words[0] === "-n") {
     const jobs = shell.jobs.list();
     if (jobs.length === 0) return 127;
@@ -82,7 +86,7 @@ export const foreground: ShellBuiltin = async (shell, args) => {
   return status;
 };
 
-/** `bg`: resumes a stopped job without giving it input. */
+/** `bg`: resumes a stopped job in the background, where it cannot read from the terminal. */
 export const background: ShellBuiltin = async (shell, args) => {
   const job = jobNamed(shell, args);
   await shell.process.stdout.write(`[${job.number}]+ ${job.text} &\n`);
@@ -92,7 +96,7 @@ export const background: ShellBuiltin = async (shell, args) => {
 
 export const disown: ShellBuiltin = (shell, args) => {
   const words = args.slice(1).filter((arg) => !/^-[ahr]+$/.test(arg));
-  // Disown the named jobs. Without names, any option selects all jobs, and no option the current job.
+  // If no job is named, disown the current job, or every job if an option such as `-a` is given.
   const jobs =
     words.length > 0
       ? words.map((word) => shell.jobs.find(word))
@@ -108,7 +112,7 @@ export const kill: ShellBuiltin = async (shell, args) => {
   if (args[1] === "-l") {
     const number = args[2];
     const names = Object.keys(SIGNALS) as Signal[];
-    // The modulo also accepts an exit status, which is 128 plus the signal's number.
+    // The argument can be a signal number, or an exit status (128 plus the signal number). `% 128` handles both.
     const found =
       number === undefined ? names : names.filter((signalName) => SIGNALS[signalName] === Number(number) % 128);
     await stdout.write(found.map((signalName) => `${signalName}\n`).join(""));

@@ -53,7 +53,10 @@ export const type: ShellBuiltin = async (shell, args) => {
   return status;
 };
 
-/** Runs a command and ignores functions with its name, or describes it with `-v`. */
+/**
+ * The `command` builtin: runs a builtin or program even if a function has the same name. With `-v` or `-V`, it
+ * describes the command instead.
+ */
 export const command: ShellBuiltin = async (shell, args) => {
   const [option] = args.slice(1);
   if (option === "-V") return type(shell, args.slice(1));

@@ -55,8 +55,8 @@ function formatDate(format: string, value: string | undefined, process: PrintfCo
 }
 
 /**
- * Applies the format repeatedly, until all arguments are used, a pass uses none, or `\c` or an invalid directive stops
- * the output.
+ * Formats the arguments. The format is reused as long as arguments remain and each pass consumes at least one. `\c` or
+ * an invalid directive ends the output early.
  */
 export function formatPrintf(
   format: string,
@@ -177,7 +177,7 @@ function parseFloatArg(text: string | undefined, errors: PerDialect<string>[]): 
 function parseIntegerArg(text: string | undefined, errors: PerDialect<string>[], dialect: Dialect): bigint {
   const trimmed = text?.trim() ?? "";
   if (text === undefined || (trimmed === "" && dialect !== "ash")) return 0n;
-  // `'A` is the character's code
+  // An argument that starts with a quote, such as `'A`, stands for the code of the next character.
   if (/^["']/.test(trimmed)) return BigInt(trimmed.codePointAt(1) ?? 0);
   const [, sign, digits] = /^([-+]?)(0[xX][0-9a-fA-F]+|\d+)$/.exec(trimmed) ?? [];
   if (digits === undefined) {

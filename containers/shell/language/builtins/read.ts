@@ -92,7 +92,7 @@ function splitLine(line: string, count: number, separators: string): string[] {
     let end = line.length;
     while (end > index && isBlank(line[end - 1]) && line[end - 2] !== "\0") end--;
     const last = line.slice(index, end);
-    // a single separator at the end is not a part of the last field
+    // If the remainder's only separator is its last character, drop that separator.
     const hasLoneTrailingSeparator =
       last !== "" &&
       separators.includes(last.slice(-1)) &&
@@ -104,10 +104,11 @@ function splitLine(line: string, count: number, separators: string): string[] {
 
 export const read: ShellBuiltin = async (shell, args) => {
   const { isDash, isBash } = shell;
-  if (isDash && !args.slice(1).every((arg) => !/^-[^rp]/.test(arg)))
+  if (isDash && args.slice(1).some((arg) => /^-[^rp]/.test(arg)))
     throw new ShellError(`Illegal option -${args.find((arg) => /^-[^rp]/.test(arg))?.[1]}`);
   const options = parseBuiltinOptions(shell, args, "+rsep:t:n:N:d:u:a:i:");
   if (isDash && options.rest.length === 0) throw new ShellError("arg count");
+  // Only bash also accepts array elements, such as `a[1]`.
   const invalidName =
     options.rest.find((name) => !isName(name) && !isBash) ??
     options.rest.find((name) => !/^[A-Za-z_]\w*(?:\[.*\])?$/.test(name));

@@ -20,8 +20,9 @@ export const LETTERS: Readonly<Record<string, Option>> = {
 const NAMES: readonly Option[] = [...Object.values(LETTERS), "pipefail", "vi"].sort() as Option[];
 
 /**
- * Applies options such as `-eu`, `+x` and `-o NAME`, starting at `args[from]`. Returns the index after them. Flags
- * listed in `letters`, and an `-o` without a name, are left to the caller in `extraFlags`. Throws ShellError.
+ * Applies options such as `-eu`, `+x` and `-o NAME`, starting at `args[from]`. In the result, `next` is the index of
+ * the first other argument. `extraFlags` collects the flags that the caller must handle: those listed in `callerFlags`,
+ * and an `-o` without a name. Throws ShellError.
  */
 export function setOptions(
   shell: Shell,
@@ -63,7 +64,7 @@ function setOption(shell: Shell, name: string, isOn: boolean): void {
     else shell.extras.delete(name);
     return;
   }
-  // options that have no effect here
+  // Accept these options, but ignore them.
   if (
     !option &&
     /^(?:posix|emacs|nolog|debug|hashall|errtrace|functrace|braceexpand|interactive-comments|histexpand|history|physical|privileged)$/.test(
@@ -95,9 +96,10 @@ export const set: ShellBuiltin = async (shell, args) => {
   }
   let result: ReturnType<typeof setOptions>;
   try {
+    // `-E` and `-h` are accepted and ignored.
     result = setOptions(shell, args, 1, "Eh");
   } catch (error) {
-    // In ash, an error in a command with `-o` is only reported, instead of thrown.
+    // In ash, an invalid `set -o …` prints an error, but does not end the script.
     if (!(error instanceof ShellError) || shell.dialect !== "ash" || !args.some((arg) => /^[-+]\w*o$/.test(arg)))
       throw error;
     return shell.reportError(error);

@@ -4,7 +4,7 @@ import type { ShellBuiltin } from "./index.js";
 import { setOptions } from "./settings.js";
 
 const set = (words: string): ReadonlySet<string> => new Set(words.split(" "));
-/** The accepted options. Interactive ones have no effect. */
+/** The options that `shopt` accepts. Those that configure interactive features have no effect. */
 const KNOWN = set(
   "assoc_expand_once autocd cdspell checkhash checkjobs checkwinsize cmdhist complete_fullquote direxpand dirspell dotglob execfail expand_aliases extglob \
 extquote failglob force_fignore globasciiranges globskipdots globstar gnu_errfmt histappend histreedit histverify hostcomplete huponexit inherit_errexit \
@@ -19,8 +19,9 @@ promptvars sourcepath",
 const UNSIMULATED =
   /^(?:cdable_vars|compat\d\d|extdebug|localvar_inherit|localvar_unset|noexpand_translation|restricted_shell|varredir_close|xpg_echo)$/;
 
-/** Whether a `shopt` option is on. The shell stores only options that differ from their defaults. */
-const isOn = ({ extras }: Shell, name: string): boolean => extras.has(name) !== DEFAULT_ON.has(name);
+/** Whether a `shopt` option is on. `extras` holds the names of the options that differ from their defaults. */
+const isOn = ({ extras }: Shell, name: string): boolean =>
+  DEFAULT_ON.has(name) ? !extras.has(name) : extras.has(name);
 
 function setShopt(shell: Shell, name: string, newState: boolean): void {
   if (newState === DEFAULT_ON.has(name)) shell.extras.delete(name);

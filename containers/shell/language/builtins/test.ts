@@ -74,7 +74,8 @@ class TestEvaluator {
       this.position++;
       isNegated = !isNegated;
     }
-    return this.parsePrimary() !== isNegated;
+    const result = this.parsePrimary();
+    return isNegated ? !result : result;
   }
 
   private parsePrimary(): boolean {
@@ -109,7 +110,10 @@ class TestEvaluator {
   }
 }
 
-/** `test` and `[`. `isSet` implements bash's `-v`. */
+/**
+ * Evaluates `test` or `[`, and returns the exit status or the syntax error. `isSet` checks whether a variable is set,
+ * for bash's `-v`.
+ */
 export function test(
   process: Process,
   args: readonly string[],

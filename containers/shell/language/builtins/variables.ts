@@ -24,6 +24,7 @@ function parseAssignment(word: string): { readonly name: string; readonly value?
   return { name, value, isAppend: plus === "+" };
 }
 
+/** Performs the assignment in `word`, if it has one, and returns the variable's name. */
 function applyAssignment(shell: Shell, word: string): string {
   const { name, value, isAppend } = parseAssignment(word);
   if (value === undefined) return name;
@@ -33,7 +34,7 @@ function applyAssignment(shell: Shell, word: string): string {
   return name;
 }
 
-/** Prints all variables of a kind, as commands that set them. */
+/** Prints the selected variables, each as a command that would recreate it. */
 async function printVariables(
   shell: Shell,
   command: string,
@@ -179,10 +180,10 @@ async function showVariables(
   return status;
 }
 
-/** `local`, and `declare` with its attributes. */
+/** Implements `declare`, `typeset` and `local`. */
 export const declare: ShellBuiltin = async (shell, args) => {
   const [command] = args;
-  // other shells have `local`, but no attributes
+  // Dash and ash have `local`, but it takes no flags there.
   const { letters, words } = shell.isBash ? splitFlags(args) : { letters: "", words: args.slice(1) };
   if (command === "local" && shell.functionDepth === 0)
     throw new ShellError(["not in a function", "not in a function", "can only be used in a function"]);
@@ -214,7 +215,10 @@ export const declare: ShellBuiltin = async (shell, args) => {
   return 0;
 };
 
-/** Selects the variables that `declare` lists: those of the requested array type with any requested attribute. */
+/**
+ * Creates the filter for the variables that `declare` lists. `-a` and `-A` require that type of array. If `-i`, `-x` or
+ * `-r` are given, a variable must have at least one of those attributes.
+ */
 const createAttributeFilter =
   (letters: string) =>
   ({ items, hasKeys, isNumber, isExported, isReadOnly }: Variable): boolean => {

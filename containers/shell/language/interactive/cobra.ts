@@ -11,9 +11,11 @@ export interface Suggestion {
 
 export interface Suggestions {
   readonly all: readonly Suggestion[];
-  /** Do not append a space, because the word continues, as after `pod/`. */
+  /** If true, no space is appended after the completion, because the word is unfinished (for example, `pod/`). */
   readonly isOpen?: boolean;
+  /** Whether to suggest file names if no suggestion matches. */
   readonly hasFiles?: boolean;
+  /** Whether to suggest only folder names if no suggestion matches. */
   readonly hasFolders?: boolean;
   /** Completes only files with these extensions. */
   readonly extensions?: readonly string[];
@@ -26,7 +28,7 @@ export const completionArgs = (program: string, words: readonly string[]): reado
   ...words.slice(1),
 ];
 
-// The bits of cobra's directive, which the last line of output gives as `:NUMBER`.
+// The last line of cobra's output is `:NUMBER`. That number, the directive, is a combination of these flags.
 const ERROR = 1;
 const NO_SPACE = 2;
 const NO_FILES = 4;

@@ -10,7 +10,10 @@ import { CommandHistory } from "./history.js";
 
 const BELL = "\x07";
 
-/** Keys that move the cursor or edit the line. Each returns the terminal output. Negative lengths go backwards. */
+/**
+ * Handlers for the keys that move the cursor or edit the line. Each returns the text to write to the terminal. A
+ * negative length counts backwards from the cursor.
+ */
 const KEYS: Readonly<Record<string, (line: LineEditor) => string>> = {
   left: (line) => line.moveBy(-1),
   "^B": (line) => line.moveBy(-1),
@@ -33,7 +36,10 @@ const KEYS: Readonly<Record<string, (line: LineEditor) => string>> = {
   "Alt+l": (line) => recase(line, (word) => word.toLowerCase()),
   "Alt+c": (line) => recase(line, (word) => word.toLowerCase().replace(/\p{L}/u, (letter) => letter.toUpperCase())),
 };
-/** Kill keys, whose text ^Y yanks back. Each returns how many characters to remove after or before the cursor. */
+/**
+ * Handlers for the keys that cut ("kill") text, which ^Y can paste again. Each returns the number of characters to cut:
+ * positive for text after the cursor, negative for text before it.
+ */
 const KILL_KEYS: Readonly<Record<string, (line: LineEditor) => number>> = {
   "^K": () => Number.MAX_SAFE_INTEGER,
   "^U": () => -Number.MAX_SAFE_INTEGER,
@@ -50,9 +56,9 @@ function recase(line: LineEditor, change: (word: string) => string): string {
 /** The terminal state and prompts available to a completion handler. */
 export interface CompletionUi {
   readonly columns: number;
-  /** The previous key was also TAB, and changed nothing. */
+  /** Whether the previous key was also a TAB, and left the line unchanged. */
   readonly isAgain: boolean;
-  /** Asks a question that `y` or `n` answers. */
+  /** Asks a yes/no question, and resolves to true for yes. */
   confirm(question: string): Promise<boolean>;
   /** Resolves to undefined if the user interrupts the wait. */
   interruptible<T>(promise: Promise<T>): Promise<T | undefined>;
@@ -75,8 +81,9 @@ interface LineEditState {
   /** An editable copy of the history, with the new line at the end. */
   readonly entries: string[];
   entryIndex: number;
-  /** The previous key; empty after a completion. */
+  /** The name of the previous key. It is empty if that key was a TAB that changed the line. */
   lastKey: string;
+  /** Whether the current key was a TAB that changed the line. */
   hasCompleted: boolean;
   /** The undo stack, for ^_. */
   readonly undoStack: string[];
@@ -149,7 +156,8 @@ export class Editor {
         await this.show(`${line.isAtEnd ? "" : line.toEnd()}${name === "^C" ? "^C" : ""}\n`);
         return name === "^C" ? "interrupted" : line.text;
       }
-      // consecutive typed characters are one undo step
+      // Save the line for undo. A run of typed characters is undone as a whole, so save only before its first
+      // character.
       const before = isCharacterKey(key) && isCharacterKey({ name: state.lastKey }) ? undefined : line.text;
       if (name === "^_") {
         const old = state.undoStack.pop();
@@ -187,7 +195,7 @@ export class Editor {
     if (Object.hasOwn(KEYS, name)) return KEYS[name](line);
     if (!isCharacterKey({ name })) return "";
     let text = name;
-    // buffered characters are echoed in one write
+    // Also take any characters that have already arrived, so that they are echoed in a single write.
     for (let next = keys.bufferedKey; next && isCharacterKey(next); next = keys.bufferedKey) {
       text += next.name;
       keys.consume(next);
@@ -237,7 +245,10 @@ export class Editor {
     return shown;
   }
 
-  /** ^X^E: opens the line in an editor, then runs it. */
+  /**
+   * Handles the key after ^X. If it is ^E, opens the line in an external editor. Returns true if the caller should run
+   * the edited line.
+   */
   private async compose({ line, keys }: LineEditState): Promise<boolean> {
     const key = await keys.next();
     if (key?.name !== "^E" || !this.options.compose) return false;

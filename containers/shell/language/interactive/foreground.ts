@@ -8,7 +8,10 @@ import { TerminalGate } from "./gate.js";
 /** 128 + SIGTSTP. */
 const STOPPED_STATUS = 148;
 
-/** Creates the streams for a program that ^Z can suspend. Undefined if the shell has no terminal. */
+/**
+ * Puts a gate in front of the shell's terminal, so that ^Z can suspend a program's I/O. Returns the gate and the
+ * program's descriptors, or undefined if the shell is not interactive or has no terminal.
+ */
 export function createTerminalGate({
   process,
   isInteractive,
@@ -25,7 +28,10 @@ export function createTerminalGate({
   return { gate, descriptors: new Map(gated) };
 }
 
-/** Waits until the programs exit, or become a stopped job through ^Z. Returns the last one's exit code. */
+/**
+ * Waits for the last child to exit, and returns its exit code. If the user presses ^Z first, the children become a
+ * stopped job, and the result is STOPPED_STATUS.
+ */
 export async function waitInForeground(
   shell: Shell,
   children: readonly Child[],

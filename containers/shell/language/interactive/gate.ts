@@ -47,7 +47,7 @@ export class TerminalGate {
     this.canWrite = state !== "stopped";
     for (const call of [...this.calls]) {
       if (!call.cancel && this.allows(call)) call.begin();
-      // only reads can be cancelled
+      // Cancel a read in progress, and restart it when the job returns to the foreground. Writes in progress continue.
       else if (call.cancel && call.isRead && !this.canRead) {
         call.cancel();
         call.cancel = undefined;

@@ -19,6 +19,7 @@ const MODIFIER = /:(?:([hptre])|g?s(.)((?:(?!\2).)*)\2((?:(?!\2).)*)\2?)/y;
 const splitWords = (line: string): readonly string[] =>
   line.match(/(?:"(?:\\.|[^"\\])*"|'[^']*'|\\.|[^\s"'\\])+/gs) ?? [];
 
+/** Returns the history line that a match of EVENT selects. */
 function findEvent(
   lines: readonly string[],
   first: number,
@@ -29,6 +30,7 @@ function findEvent(
   return last === undefined && prefix !== undefined ? lines.findLast((line) => line.startsWith(prefix)) : lines.at(-1);
 }
 
+/** Returns the words of `line` that a match of WORD_DESIGNATOR selects, or undefined if they are out of range. */
 function selectWords(line: string, [, sign, from, to, rest]: readonly (string | undefined)[]): string | undefined {
   const words = splitWords(line);
   if (sign === "*") return words.slice(1).join(" ");
@@ -53,7 +55,7 @@ const match = (pattern: RegExp, text: string, index: number): RegExpExecArray | 
 };
 
 /**
- * Applies history expansion, or returns undefined if there is nothing to expand. `first` is the number of the oldest
+ * Applies history expansion, or returns undefined if there is nothing to expand. `firstNumber` is the number of the oldest
  * history entry.
  */
 export function expandEvents(line: string, lines: readonly string[], first = 1): ExpandedLine | undefined {

@@ -1,16 +1,16 @@
-/** The lines that a user has typed, and the file that keeps them. */
+/** An interactive shell's command history, in memory and in the history file. */
 import { tryCall } from "../../complain.js";
 import { decode, encode } from "../bytes.js";
 import type { Shell } from "../shell.js";
 
 /** Bash's HISTSIZE. */
 const DEFAULT_HISTSIZE = 500;
-/** The history file is truncated on load if it exceeds the limit by this many lines. */
+/** The history file is truncated on load only if it exceeds HISTFILESIZE by more than this many lines. */
 const SPARE = 500;
 
 export class CommandHistory {
   readonly lines: string[] = [];
-  /** The number of the first line. */
+  /** The history number of `lines[0]`, as used in `!N`. It grows as old lines are dropped. */
   first = 1;
 
   /** Adds a line to the history. Returns false if the line is ignored, for example because of HISTCONTROL. */

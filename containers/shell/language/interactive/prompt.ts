@@ -1,4 +1,4 @@
-/** The prompts of shells. */
+/** Expands the escapes and variables in a shell's prompt. */
 import { parseTimeZone, strftime } from "../../dates.js";
 import { logicalWorkingDir } from "../builtins/folders.js";
 import { forDialect } from "../dialect.js";
@@ -41,7 +41,7 @@ export async function expandPrompt(shell: Shell, name: "PS1" | "PS2"): Promise<s
     u: () => shell.get("USER") ?? (isRoot ? "root" : String(files.user.uid)),
     w: displayedFolder,
   };
-  // dash only expands `$` in a prompt
+  // Replace backslash escapes such as `\w`. Dash does not support them.
   const escaped = shell.isDash
     ? text
     : text.replace(/\\(?:([0-7]{3})|(.))/g, (match, octal?: string, letter?: string) => {

@@ -26,6 +26,7 @@ async function initializeSession(shell: Shell, options: StartupOptions): Promise
   shell.isTyped = true;
   shell.history = history;
   shell.traps.catchInterrupts();
+  // An interactive shell ignores these signals.
   for (const signal of ["QUIT", "TERM", "TSTP"] as const) shell.process.on(signal, () => {});
   if (!shell.isBash) return history;
   shell.extras.add("histexpand");
@@ -72,9 +73,10 @@ async function readCommands(shell: Shell, stream: OpenedTerminal, options: Start
     history,
     complete: (line, ui) => complete(shell, line, ui),
     compose: (text) => editInEditor(shell, text),
-    // like readline, treats an unset TERM as a dumb terminal
+    // Bracketed paste is off on a dumb terminal. As in readline, an unset TERM counts as dumb.
     marksPastes: () => shell.isBash && (shell.get("TERM") ?? "dumb") !== "dumb",
   });
+  // The lines typed so far of a command that is not yet complete.
   let text = "";
   let linesTyped = 0;
   for (;;) {

@@ -80,7 +80,10 @@ async function runCompleter(
   }
 }
 
-/** The candidates from the command's `complete` rule, or undefined if it has none. */
+/**
+ * Returns candidates from the rule that the `complete` built-in registered for the command, or undefined if there is no
+ * such rule.
+ */
 async function suggestFromRule(
   shell: Shell,
   typed: readonly string[],
@@ -106,7 +109,7 @@ async function suggestFromRule(
   };
 }
 
-/** Returns the completion candidates for the prefix `start`. */
+/** Returns the completion candidates that start with `prefix`. */
 export async function suggest(
   shell: Shell,
   typed: TypedWords,
@@ -115,16 +118,18 @@ export async function suggest(
   ui: CompletionUi,
 ): Promise<Suggestions> {
   const { words, isTarget } = typed;
+  // After `$` or `${`, complete a variable name.
   const [, opener, name] = /^(\$\{?)(\w*)$/.exec(start) ?? [];
   if (name !== undefined && typed.quote !== "'") {
     const names = shell.variables.names().filter((variableName) => variableName.startsWith(name));
     return { all: toSuggestions(names.map((variableName) => `${opener}${variableName}${opener === "$" ? "" : "}"}`)) };
   }
+  // The first word is a command name, unless it looks like a path or an assignment.
   if (words.length === 1 && !isTarget && !/[/=]/.test(words[0])) return { all: suggestCommands(shell, start) };
   const found = isTarget || words.length === 1 ? undefined : await suggestFromRule(shell, words, line, ui);
   const suggestions = (found?.all ?? []).filter(({ text }) => text.startsWith(start));
   if (suggestions.length > 0) return { ...found, all: suggestions };
   if (found && !found.hasFiles && !found.hasFolders) return { all: suggestions };
-  const isFolder = !found && !isTarget && /^(?:cd|pushd|rmdir)$/.test(words[0]);
-  return { all: suggestPaths(shell, start, isFolder ? { hasFolders: true } : found) };
+  const wantsFolder = !found && !isTarget && /^(?:cd|pushd|rmdir)$/.test(words[0]);
+  return { all: suggestPaths(shell, start, wantsFolder ? { hasFolders: true } : found) };
 }

@@ -16,7 +16,10 @@ export class ExpressionParser {
   protected token: AwkToken;
   private readonly tokens: AwkLexer;
   private depth = 0;
-  /** In the items of `print`, outside of parentheses, `>` writes to a file. */
+  /**
+   * True while the arguments of `print` are parsed, outside parentheses. In that position, `>` redirects the output
+   * instead of comparing.
+   */
   private isInPrint = false;
 
   constructor(source: string) {
@@ -37,7 +40,7 @@ export class ExpressionParser {
     return token;
   }
 
-  /** Whether the text after the current token matches. */
+  /** Whether the source text after the current token matches `pattern`. */
   protected isFollowedBy(pattern: RegExp): boolean {
     return this.tokens.isFollowedBy(pattern);
   }
@@ -176,6 +179,7 @@ export class ExpressionParser {
   private parsePipedGetline(command: AwkExpression): AwkExpression {
     let result = command;
     while (this.isAt("|") && this.isFollowedBy(/[ \t]*getline\b/y)) {
+      // Consume `|` and `getline`.
       this.advance();
       this.advance();
       result = { kind: "getline", from: { kind: "command", source: result }, to: this.optionalTarget() };
@@ -248,10 +252,12 @@ export class ExpressionParser {
     if (token.kind === "name") {
       const name = this.advance().text;
       if (this.accept("[")) return { kind: "element", name, keys: this.parseList("]") };
+      // `length` can be called without parentheses.
       return name === "length" ? { kind: "call", name, args: [], line: token.line } : { kind: "name", name };
     }
     if (token.kind === "function") {
       const name = this.advance().text;
+      // Consume the opening parenthesis.
       this.advance();
       return { kind: "call", name, args: this.parenthesized(() => this.parseList(")")), line: token.line };
     }

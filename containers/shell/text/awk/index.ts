@@ -114,7 +114,7 @@ async function execute(machine: AwkMachine, entries: AwkEntryPoints, input: Oper
       if (ended()) break;
       if (machine.stopReason === "nextfile") input.skip();
     }
-  // `exit` jumps to END; within END, it ends the program
+  // The END rules run even after an `exit` in BEGIN or in a main rule.
   if (entries.end !== undefined) await machine.run(entries.end);
   await machine.streams.closeAll();
   if (machine.exitCode || !input.hasFailed) return machine.exitCode;
@@ -129,7 +129,7 @@ export const awk: Program = withErrorExitCode([1, 2], async (process) => {
   const entries = compiler.program(program);
   const machine = new AwkMachine(process, new AwkStreams(process), compiler.instructions);
   const separator = options.value("F");
-  // POSIX: a single `t` means a tab
+  // POSIX: `-F t` sets the field separator to a tab.
   if (separator !== undefined)
     machine.globalVariable("FS").value = separator === "t" ? "\t" : decodeAwkEscapes(toBinaryString(separator));
   for (const word of options.values("v"))

@@ -28,10 +28,10 @@ interface AwkFrame {
 export type AwkJump = "next" | "nextfile" | "exit";
 
 const MAX_FRAMES = 20_000;
-/** How many instructions run between checks for whether to yield to the event loop. */
+/** After this many instructions, the machine checks whether it should yield to the event loop. */
 const STEPS_PER_YIELD = 2000;
 
-/** The main input, which `getline` reads too. */
+/** The records of awk's input files. Both the main loop and a plain `getline` read from it. */
 export interface MainInput {
   next(): Promise<string | undefined>;
 }
@@ -119,9 +119,12 @@ export class AwkMachine {
   }
 
   private measureMemory(): number {
-    const locals = [...this.globals.values(), ...this.locals, ...this.frames.flatMap((frame) => frame.locals)];
-    // Count each array once, although passing it to a function puts it in several variables.
-    return [...new Set(locals.map(({ value }) => value))].reduce((sum: number, value) => sum + estimateSize(value), 0);
+    const variables = [...this.globals.values(), ...this.locals, ...this.frames.flatMap((frame) => frame.locals)];
+    // An array that was passed to a function is held by several variables. The Set makes sure that it is counted once.
+    return [...new Set(variables.map(({ value }) => value))].reduce(
+      (sum: number, value) => sum + estimateSize(value),
+      0,
+    );
   }
 
   /** Runs from an instruction index until the program ends or stops. Returns a promise only when it must wait. */

@@ -4,7 +4,7 @@ import { type AwkValue, toNumber } from "./values.js";
 /** Matches `%[flags][width][.precision][length]type`. The length is ignored. */
 const SPEC = /%([-+ #0]*)(\d+|\*)?(?:\.(\d+|\*)?)?[hlLqjzt]*([\s\S])/g;
 
-/** `printf` and `sprintf`. Missing values count as empty. */
+/** Formats the arguments of `printf` or `sprintf`. Missing arguments count as empty. */
 export function formatValues(format: string, values: readonly AwkValue[], text: (value: AwkValue) => string): string {
   let argIndex = 0;
   return format.replace(

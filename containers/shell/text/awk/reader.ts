@@ -32,7 +32,8 @@ export class RecordReader {
       if (isParagraph) while (this.text[this.position] === "\n") this.position++;
       const rest = this.text.slice(this.position);
       const match = toRegex(isParagraph ? "\n\n+" : separator).find(rest);
-      // a separator at the end of the buffer may continue in the next chunk
+      // Ignore a match that reaches the end of the buffer before EOF, because the separator may continue in the next
+      // chunk.
       if (match && match.end > match.start && (match.end < rest.length || this.isAtEof))
         return this.sliceRecord(this.position + match.start, this.position + match.end);
     }

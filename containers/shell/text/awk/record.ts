@@ -11,6 +11,7 @@ export function splitFields(
   text: string,
   separator: string | { find(text: string, from?: number): { start: number; end: number } | undefined },
 ): string[] {
+  // The default separator, a space, stands for any run of blanks and newlines.
   if (separator === " ") return text.match(/[^ \t\n]+/g) ?? [];
   if (text === "") return [];
   if (separator === "") return [...text];
@@ -27,7 +28,10 @@ export function splitFields(
   return parts;
 }
 
-/** `$0` and its fields. After one changes, the other is recomputed on the next read. */
+/**
+ * The current record (`$0`) and its fields. Changing the record invalidates the fields, and vice versa. The invalid
+ * side is recomputed when it is next read.
+ */
 export class RecordFields {
   private text = "";
   private fields: AwkValue[] | undefined = [];
@@ -92,7 +96,7 @@ export class RecordFields {
   private split(): AwkValue[] {
     if (!this.fields) {
       const separator = toText(this.variables.FS.value as AwkValue, "%.6g");
-      // in paragraph mode, a newline always separates fields too
+      // If RS is empty, records are paragraphs. A newline then separates fields, in addition to FS.
       const isParagraph = this.variables.RS.value === "" && separator !== " ";
       const parts = splitFields(
         this.text,

@@ -19,7 +19,8 @@ export interface AwkEntryPoints {
 
 /**
  * Compiles statements into instructions for AwkMachine. A label is a jump target: it is created as `{ at: 0 }`, and
- * `bindLabel` fills in its address later. `frameSize` uses the same mutable box for a function's number of locals.
+ * `bindLabel` fills in its address later. `frameSize` also has the type Label, but its `at` counts the current
+ * function's local variables.
  */
 export class Compiler extends ExpressionCompiler {
   private readonly loops: AwkLoop[] = [];

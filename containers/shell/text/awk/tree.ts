@@ -62,7 +62,7 @@ export type AwkStatement =
   | { readonly kind: "next" | "nextfile" | "break" | "continue" };
 
 export interface AwkRule {
-  /** Two patterns make a range. */
+  /** No pattern (the rule always applies), one pattern, or the start and end of a range. */
   readonly patterns: readonly AwkExpression[];
   readonly body: AwkStatement;
 }

@@ -12,7 +12,10 @@ export class InputText {
 export type AwkValue = number | string | InputText | undefined;
 export type AwkArray = Map<string, AwkValue>;
 
-/** A variable that was passed to a function before it is known whether it is an array. */
+/**
+ * The value of a function parameter whose argument was an unset variable. It refers to the caller's variable, which
+ * becomes an array too if the function uses the parameter as one.
+ */
 export class Untyped {
   constructor(readonly cell: AwkVariable) {}
 }

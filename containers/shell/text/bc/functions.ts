@@ -1,6 +1,6 @@
 /**
- * The functions of `bc -l`, computed as power series in fixed point: values are multiplied by `unit`, which has more
- * digits than the result.
+ * The functions of `bc -l`, computed as power series. The arithmetic is fixed-point: a number x is stored as the
+ * integer x · `unit`. `unit` is a power of ten that gives more decimal places than the result needs.
  */
 import { type Decimal, fromInteger, integerRoot, rescale } from "./number.js";
 
@@ -32,7 +32,7 @@ const oddSum = (x: bigint, square: bigint, unit: bigint): bigint =>
   );
 
 const exponential: Series = (x, unit) => {
-  // halve the argument until it is small, then square the result as many times
+  // Use exp(x) = exp(x / 2)²: halve x until it is small, sum the series, then square the sum once for each halving.
   let halvings = 0n;
   while ((x < 0n ? -x : x) >> halvings > unit) halvings++;
   let result = sumSeries(unit, (term, i) => (term * x) / ((unit * i) << halvings));

@@ -161,7 +161,8 @@ class Bc {
     }
     if (callee.parameters.length !== args.length) throw new CommandError("mismatched parameters");
     if (++this.callDepth > MAX_CALL_DEPTH) throw new CommandError("too many calls within calls");
-    // the function's local names get their old values back when it returns
+    // Parameters and locals share one map with the global variables. Save the values that they hide, and restore them
+    // after the call.
     const locals = [...callee.parameters, ...callee.locals];
     const before = locals.map((local) => this.variables.get(local));
     for (const [i, local] of locals.entries()) this.variables.set(local, args[i] ?? ZERO);

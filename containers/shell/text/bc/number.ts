@@ -7,7 +7,7 @@ export interface Decimal {
   readonly scale: number;
 }
 
-/** The largest number of digits that is calculated. */
+/** The limit on a number's decimal places, and on the digits of a power. */
 const MAX_DIGITS = 100_000;
 
 const powerOfTen = (count: number): bigint => 10n ** BigInt(count);
@@ -31,7 +31,7 @@ export function compare(left: Decimal, right: Decimal): number {
 
 export const toNumber = ({ digits, scale }: Decimal): number => Number(digits / powerOfTen(scale));
 
-/** Calculates with the number of decimal places that POSIX requires. */
+/** Applies an arithmetic operator. The result has the number of decimal places that POSIX requires. */
 export function calculate(operator: string, left: Decimal, right: Decimal, scale: number): Decimal {
   const [a, b, commonScale] = alignScales(left, right);
   if (operator === "+") return { digits: a + b, scale: commonScale };

@@ -21,7 +21,7 @@ class Diff {
   private readonly isGnu: boolean;
   /** Accounts for the memory of the two files being compared. */
   private readonly memory: Allocation;
-  /** The command line that GNU repeats before the differences of each file in a folder. */
+  /** The command name and options. When GNU diff compares folders, it prints them before each file's differences. */
   private readonly command: string;
 
   constructor(
@@ -40,7 +40,7 @@ class Diff {
     const isFolder = (path: string): boolean => path !== "-" && files.kind(path) === "directory";
     const name = (path: string): string => path.slice(path.lastIndexOf("/") + 1);
     if (isFolder(leftPath) && isFolder(rightPath)) return this.compareFolders(leftPath, rightPath);
-    // Given a file and a folder, compare the file with its namesake in the folder.
+    // If only one path is a folder, compare the other with the file of the same name in that folder.
     if (isFolder(leftPath)) return this.comparePaths(`${leftPath}/${name(rightPath)}`, rightPath);
     if (isFolder(rightPath)) return this.comparePaths(leftPath, `${rightPath}/${name(leftPath)}`);
     return this.files(leftPath, rightPath);
@@ -50,7 +50,10 @@ class Diff {
     await this.out.flush();
   }
 
-  /** Compares two folders. `inside` is their path relative to the folders on the command line. */
+  /**
+   * Compares two folders, and returns whether they are the same. `relativeFolder` is their path below the folders given
+   * on the command line.
+   */
   private async compareFolders(leftPath: string, rightPath: string, inside = ""): Promise<boolean> {
     const { files } = this.process;
     const { has } = this.options;
@@ -82,11 +85,13 @@ class Diff {
         );
       else {
         const folder = leftNames.includes(name) ? leftPath : rightPath;
-        // busybox's `-r` shows only files, with their relative paths
+        // Report an entry that exists on one side only. Busybox with `-r` omits folders, and names files by their path
+        // below the top folder.
         if (this.isGnu || !has("r")) await this.out.add(`Only in ${folder}: ${name}\n`);
         else if (!isFolder)
           await this.out.add(`Only in ${inside === "" ? folder : folder.slice(0, -inside.length)}: ${inside}${name}\n`);
       }
+      // Entries without a difference have already continued with the next iteration.
       isSame = false;
     }
     return isSame;
@@ -142,8 +147,8 @@ class Diff {
       keys.push(has("i") ? key.toLowerCase() : key);
       if (keys.length % BATCH_SIZE === 0) await this.process.turn();
     }
-    // Mark an unterminated last line, so that it differs from a terminated one. A newline is a safe marker, as no line
-    // contains one.
+    // If the last line has no newline, it must not equal a line that has one. Append a newline to its key, because no
+    // other key can contain that character.
     if (!endsWithNewline) keys[keys.length - 1] += "\n";
     return keys;
   }

@@ -7,7 +7,10 @@ export interface LineChange {
   readonly to: readonly [number, number];
 }
 
-/** Beyond this many edits, the rest is reported as one change, because time and memory grow quadratically. */
+/**
+ * The search gives up after this many edits, because its time and memory grow quadratically. Everything between the
+ * common prefix and suffix is then reported as one change.
+ */
 const MAX_EDITS = 2000;
 /** How many lines are handled before yielding to the event loop. */
 const BATCH_SIZE = 16_384;
@@ -57,7 +60,10 @@ export async function computeChanges(
   return [{ from: [start, oldEnd], to: [start, newEnd] }];
 }
 
-/** Follows the edits back from the end, and joins neighbouring ones. */
+/**
+ * Reconstructs the changes by walking `traces` backwards from the end of both lists. Adjacent edits are merged into one
+ * change.
+ */
 function backtrack(
   traces: readonly Int32Array[],
   oldLength: number,

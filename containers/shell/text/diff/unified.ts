@@ -7,7 +7,7 @@ export const formatDiffLine = (mark: string, { lines, endsWithNewline }: Lines, 
 const formatRange = (from: number, count: number): string =>
   count === 1 ? `${from + 1}` : `${count === 0 ? from : from + 1},${count}`;
 
-/** Formats the changes as hunks with context lines. A change's `from` and `to` are its old and new line ranges. */
+/** Formats the changes as hunks, with `context` unchanged lines around each. */
 export function* formatUnifiedDiff(
   oldLines: Lines,
   newLines: Lines,

@@ -49,7 +49,7 @@ function applyFormat(pieces: readonly HexdumpFormatUnit[], bytes: Uint8Array): s
   };
   for (const { repeatCount, size, format } of pieces)
     for (let i = 0; i < repeatCount; i++) {
-      // the last repetition has no spaces at its end
+      // Omit the format's trailing spaces in its last repetition.
       const unitFormat = repeatCount > 1 && i === repeatCount - 1 ? format.replace(/ +$/, "") : format;
       const isMissing = size > 0 && offset >= bytes.length;
       const part = formatUnit(unitFormat, isMissing ? new Uint8Array(size) : bytes.subarray(offset, offset + size));

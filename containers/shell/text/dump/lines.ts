@@ -50,7 +50,7 @@ export async function dump(
       const wanted = bytes.subarray(skipped, skipped + Math.min(toShow, bytes.length));
       toShow -= wanted.length;
       pending = Buffer.concat([pending, wanted]);
-      // each byte of a line becomes a short string
+      // Formatting a line creates one short string per byte, so charge the process for that memory.
       memory.resize(Math.min(pending.length, width) * STRING_OVERHEAD);
       let index = 0;
       for (; index + width <= pending.length; index += width) {

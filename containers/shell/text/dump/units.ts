@@ -56,7 +56,7 @@ function readInteger(bytes: Uint8Array, isSigned: boolean, size: number): bigint
 export function integerUnit(type: string, size: number, blanks?: number): DumpUnit {
   const base = type === "x" ? 16 : type === "o" ? 8 : 10;
   const digits = (2n ** BigInt(8 * size) - 1n).toString(base).length;
-  // Decimal values are zero-padded only if `blanks` is given, as hexdump does.
+  // Decimal values are zero-padded only for `hexdump`, which is the caller that passes `blanks`.
   const isZeroPadded = base !== 10 || blanks !== undefined;
   return {
     size,
@@ -75,7 +75,7 @@ export const floatUnit = (size: number): DumpUnit => ({
     const padded = Buffer.alloc(size);
     padded.set(bytes);
     const value = size === 4 ? padded.readFloatLE() : padded.readDoubleLE();
-    // the fewest digits that identify the number
+    // Find the lowest precision, starting at 6 digits, at which the text parses back to the same number.
     let digits = 6;
     while (
       digits < 17 &&

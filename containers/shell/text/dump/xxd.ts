@@ -10,7 +10,7 @@ function reverseDump(process: Process, paths: readonly string[], isPlain: boolea
   return eachFile(process, paths.slice(0, 1), async (input) => {
     for await (const { lines } of lineBatches(process, input))
       for (const line of lines) {
-        // two spaces separate the numbers from the characters
+        // Keep only the hex digits: drop the offset before the colon, and the text column that follows two spaces.
         const digits = isPlain ? line : line.replace(/^[^:]*:\s*/, "").replace(/ {2}.*$/s, "");
         await process.stdout.write(Buffer.from(digits.replace(/[^0-9a-fA-F]/g, ""), "hex"));
       }

@@ -173,7 +173,10 @@ export class EditBuffer {
   }
 }
 
-/** The cursor position for a change. A change that starts with a newline is shown on the following line. */
+/**
+ * Returns where the cursor goes when a change is undone or redone. That is the start of the change, or the next line if
+ * the change starts with a line break after other text.
+ */
 const cursorForChange = ({ from, removed, added }: TextChange): TextPosition =>
   from.column > 0 && /^\n/.test(removed + added) ? { line: from.line + 1, column: 0 } : from;
 const isSame = (a: TextPosition, b: TextPosition): boolean => a.line === b.line && a.column === b.column;

@@ -10,7 +10,7 @@ const isContinuation = (line: string, index: number): boolean => {
   return endsSurrogatePair || charWidth(line[index]) === 0;
 };
 
-/** The column of the next character, at most the line's end. */
+/** Returns the index of the next character, or the line's length if there is none. */
 export function nextCharIndex(line: string, column: number): number {
   let index = column + 1;
   while (index < line.length && isContinuation(line, index)) index++;
@@ -23,7 +23,7 @@ export function previousCharIndex(line: string, column: number): number {
   return Math.max(0, index);
 }
 
-/** Whether each character is one column. */
+/** Whether the line has only printable ASCII, so that each character takes exactly one screen column. */
 export const isPrintableAscii = (line: string): boolean => /^[ -~]*$/.test(line);
 
 /** Converts an index in the line to a screen column. */

@@ -24,6 +24,6 @@ export const editorFiles = (files: ProcessFiles): EditorFiles => ({
   isWritable: (path) => files.kind(path) === undefined || files.may(path, "write"),
 });
 
-/** Whether the text has CRLF line endings, which are edited as LF. */
+/** Whether all line endings are CRLF. The editors convert these to LF while the file is open. */
 export const isDos = (text: string): boolean => text.includes("\r\n") && !/(?:^|[^\r])\n/.test(text);
 export const withoutReturns = (text: string): string => (isDos(text) ? text.replaceAll("\r\n", "\n") : text);

@@ -59,15 +59,16 @@ export function findFrom(
   position: TextPosition,
   isBackward = false,
 ): FoundText | undefined {
-  // The starting line is searched twice: first, and again after wrapping. Only its matches are filtered by column.
+  // The starting line is visited twice: in the first iteration, and in the last, after the search has wrapped around.
+  // Only on that line are matches compared with the starting column.
   for (let i = 0; i <= lines.length; i++) {
     const line = (position.line + (isBackward ? -i : i) + 2 * lines.length) % lines.length;
     const isFirst = i === 0;
     const isLast = i === lines.length;
     const hits = search(lines[line]).filter(([from]) => {
-      if (!isFirst && !isLast) return true;
-      if (isBackward === isFirst) return from < position.column;
-      return isFirst ? from > position.column : from <= position.column;
+      if (isFirst) return isBackward ? from < position.column : from > position.column;
+      if (isLast) return isBackward ? from <= position.column : from < position.column;
+      return true;
     });
     const hit = isBackward ? hits.at(-1) : hits[0];
     const isWrapped = isLast || (isBackward ? line > position.line : line < position.line);

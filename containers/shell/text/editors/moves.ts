@@ -3,7 +3,10 @@
 import type { EditBuffer, TextPosition } from "./buffer.js";
 import { nextCharIndex, previousCharIndex, toLineIndex, toScreenColumn } from "./characters.js";
 
-/** Remembers the goal column while the cursor moves up or down across shorter lines. */
+/**
+ * Moves the cursor up and down. It remembers the screen column where the movement began (the goal column), so that the
+ * cursor returns there after passing shorter lines.
+ */
 export class VerticalMoves {
   private goal: { readonly at: TextPosition; readonly columns: number } | undefined;
 
@@ -12,7 +15,7 @@ export class VerticalMoves {
     private readonly tab: () => number,
   ) {}
 
-  /** The position `delta` lines further down. */
+  /** Returns the position `delta` lines below the cursor, as close to the goal column as possible, and remembers it. */
   to(delta: number): TextPosition {
     const { lines, cursor } = this.buffer;
     const line = Math.max(0, Math.min(lines.length - 1, cursor.line + delta));

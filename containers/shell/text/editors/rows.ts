@@ -31,7 +31,7 @@ function computeRowStarts(text: string, width: number, tab: number): readonly Ro
   for (const char of text) {
     const size = char === "\t" ? tab - (screenColumn % tab) : charWidth(char);
     if (screenColumn + size > rowStartColumn + width) {
-      // a tab wraps onto the next row
+      // A tab that does not fit is split across the two rows. Any other character moves to the next row whole.
       rowStartColumn = char === "\t" ? rowStartColumn + width : screenColumn;
       starts.push({ column: rowStartColumn, index });
     }

@@ -8,7 +8,7 @@ const MAX_UNCHECKED_LENGTH = 24;
 function hasNestedQuantifier(source: string): boolean {
   // A stack with an entry for the top level and each open group: whether it contains a quantifier or an alternation.
   const groupHasRepeat: boolean[] = [false];
-  // Whether the previous token closed such a group.
+  // Whether the previous token closed a group that contains a quantifier or an alternation.
   let isAfterRepeatingGroup = false;
   // A token is an escape, a character class, a `{min,max}` quantifier or a single character.
   for (const [token] of source.matchAll(/\\.|\[\^?\]?(?:\\.|[^\]\\])*\]|[()*+|]|\{\d+,\d*\}|./gs)) {
@@ -50,7 +50,10 @@ const describeCapture = (
   string: part ?? null,
 });
 
-/** Returns the matches in the format of jq's `match`, or a boolean with `isTest`. Offsets count code points. */
+/**
+ * Returns the matches in the format of jq's `match`, with offsets in code points. If `isTest` is set, only returns
+ * whether there is a match.
+ */
 export function matches(text: JqJson, pattern: JqJson, flags: JqJson, isTest: boolean): JqJson {
   if (typeof text !== "string") throw new JqError(`${describeValue(text)} cannot be matched, as it is not a string`);
   if (typeof pattern !== "string")

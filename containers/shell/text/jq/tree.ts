@@ -16,6 +16,7 @@ export interface JqDefinition {
   readonly body: JqFilter;
 }
 
+/** A filter. `each` is `.[]`, `otherwise` is `a // b`, and `bind` is `source as $x | body`. */
 export type JqFilter =
   | { readonly kind: "identity" }
   | { readonly kind: "literal"; readonly value: JqJson }

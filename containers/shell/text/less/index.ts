@@ -50,7 +50,8 @@ export const less: Program = async (process: Process) => {
   );
   const paths = options.rest;
   const terminal = process.descriptors.get(1)?.terminal && findTerminal(process);
-  // -F prints short input without paging; the length is not known yet, so always print
+  // With -F, input that fits on one screen is printed without paging. The input's length is not known yet, so treat any
+  // input as short enough.
   if (!terminal || options.has("F")) return printFiles(process, paths);
   if (paths.length === 0 && process.descriptors.get(0)?.terminal) throw new CommandError("missing filename");
   const inputs: ReturnType<typeof openInput>[] = [];

@@ -1,6 +1,6 @@
 /**
- * The pager of `less`. It shows input that is still arriving. A line of input wraps into one or more rows of the
- * screen.
+ * The pager of `less`. It can display its input before the input has ended. Each input line wraps into one or more
+ * screen rows.
  */
 import type { WindowSize } from "../../../container.js";
 import type { FullScreen, ScreenFrame } from "../../terminal/full-screen.js";
@@ -30,7 +30,7 @@ export class LessPager implements FullScreen {
   /** The first visible row. */
   private top: TextRow = { line: 0, row: 0 };
   private message = "";
-  /** A search or a number, as typed so far. */
+  /** What the user has typed at the prompt so far: a search, a `:` command or a repeat count. */
   private promptText = "";
   private search: { readonly find: LineSearch; readonly text: string; readonly isBackward: boolean } | undefined;
   private size: WindowSize = { columns: 80, rows: 24 };
@@ -55,7 +55,7 @@ export class LessPager implements FullScreen {
     redraw();
   }
 
-  /** Appends input lines. Returns a promise to await if enough has been read ahead. */
+  /** Appends input lines. If enough lines are buffered, returns a promise that resolves when the pager needs more. */
   add(lines: readonly string[]): Promise<void> | undefined {
     const isScreenUnfilled = this.lines.length < this.top.line + this.height;
     // biome-ignore lint/suspicious/noControlCharactersInRegex: colours
@@ -169,7 +169,8 @@ export class LessPager implements FullScreen {
       this.message = "No previous regular expression";
       return;
     }
-    const delta = search.isBackward === isReversed ? 1 : -1;
+    const goesBackward = isReversed ? !search.isBackward : search.isBackward;
+    const delta = goesBackward ? -1 : 1;
     for (let line = this.top.line + delta; line >= 0 && line < lines.length; line += delta)
       if (search.find(lines[line]).length > 0) {
         this.top = { line, row: 0 };
@@ -198,8 +199,8 @@ export class LessPager implements FullScreen {
   }
 
   /**
-   * Edits the prompt, and returns true if it consumed the key. After a number, a command key is not consumed: the
-   * number is its count.
+   * Edits the prompt, and returns true if it consumed the key. A command key that follows a number is left for the
+   * caller, which uses the number as the command's count.
    */
   private handlePromptKey(key: string): boolean {
     const isNumber = /^\d/.test(this.promptText);
@@ -230,7 +231,7 @@ export class LessPager implements FullScreen {
           text: pattern,
           isBackward,
         };
-      // the search begins with the first line that is shown
+      // `findNext` starts below the top line, so check the top line first. If it matches, stay there.
       if (!isBackward && this.search?.find(this.lines[this.top.line] ?? "").length) return;
       this.findNext();
     } catch (error) {
@@ -245,8 +246,8 @@ const halfPageHeight = (pager: LessPager): number => Math.ceil(pager.height / 2)
 const HELP = "q: leave  Space, b: next page, last page  /: search, n: go on  g, G: begin, end";
 
 /**
- * The action of each key. Each entry below lists key names separated by spaces, and a hyphen stands for a space in a
- * name.
+ * The action for each key. In the list below, key names are separated by spaces, so a name such as "page down" is
+ * written `page-down`.
  */
 const KEYS: Readonly<Record<string, (pager: LessPager, count: number | undefined) => void>> = Object.fromEntries(
   (

@@ -38,7 +38,10 @@ function areDisjoint(left: RegexNode, right: RegexNode): boolean {
 const areAllDisjoint = (nodes: readonly RegexNode[]): boolean =>
   nodes.every((node, i) => nodes.slice(i + 1).every((other) => areDisjoint(node, other)));
 
-/** Whether the first branch that matches may not give the longest match. */
+/**
+ * Whether the expression has alternatives that could match at the same position, as in `a|ab`. The first alternative
+ * that matches is then not always the longest.
+ */
 export function isAmbiguous(node: RegexNode): boolean {
   return (node.kind === "either" && !areAllDisjoint(node.nodes)) || childNodes(node).some(isAmbiguous);
 }
@@ -55,15 +58,13 @@ function countMatchAttempts(node: RegexNode, length: number): number {
   if (node.kind === "all") return node.nodes.reduce((product, child) => product * countMatchAttempts(child, length), 1);
   if (node.kind !== "repeat") return 1;
   const max = Math.min(node.max, length);
-  // The number of possible repeat counts, times the attempts of the body at the highest count.
+  // Multiply the number of possible repeat counts by the cost of the worst case, in which the body repeats `max` times.
   return (max - Math.min(node.min, max) + 1) * countMatchAttempts(node.node, length) ** max;
 }
 
 const factorial = (n: number): number => (n <= 1 ? 1 : n * factorial(n - 1));
 
-/**
- * Counts consecutive unbounded repetitions. They divide the text between them, which limits the combinations to try.
- */
+/** Counts the unbounded repetitions that are concatenated in an expression. For example, `a*b+c` has two. */
 const countChainedRepeats = (node: RegexNode): number => {
   if (node.kind === "group") return countChainedRepeats(node.node);
   if (node.kind === "all") return node.nodes.reduce((sum, child) => sum + countChainedRepeats(child), 0);
@@ -72,7 +73,8 @@ const countChainedRepeats = (node: RegexNode): number => {
 
 /** Estimates the longest text that needs at most `max` backtracking attempts. */
 export function getTextLimit(node: RegexNode, isAnchored: boolean, max: number): number {
-  // k chained repetitions can split n bytes in about n^k / k! ways, not n^k. An unanchored start acts as one more.
+  // `countMatchAttempts` estimates n^k attempts for k concatenated repetitions on n bytes. They can only split the text
+  // in about n^k / k! ways, so divide by k!. An unanchored search counts as one more repetition.
   const overcountFactor = factorial(countChainedRepeats(node) + (isAnchored ? 0 : 1));
   const isFast = (length: number): boolean =>
     (countMatchAttempts(node, length) * (isAnchored ? 1 : length)) / overcountFactor <= max;

@@ -9,7 +9,7 @@ type RegexInstruction =
   | { readonly kind: "fork"; first: number; second: number }
   | { readonly kind: "found" };
 
-/** The start or end of a group, linked to the earlier ones. */
+/** The position at which a capture group starts or ends. A thread's marks form a linked list, newest first. */
 interface CaptureMark {
   readonly slot: number;
   readonly position: number;
@@ -119,14 +119,14 @@ export class PikeVm {
       return;
     }
     const fork = this.fork();
-    const position = this.instructions.length - 1;
+    const loopStart = this.instructions.length - 1;
     this.compile(node);
     const jumpBack = this.fork();
-    jumpBack.first = jumpBack.second = position;
+    jumpBack.first = jumpBack.second = loopStart;
     fork.second = this.instructions.length;
   }
 
-  /** Adds a fork that continues at the next step until its targets are set. */
+  /** Emits a fork instruction. Both of its targets point to the next instruction until the caller changes them. */
   private fork(): { kind: "fork"; first: number; second: number } {
     const next = this.instructions.length + 1;
     return this.emit({ kind: "fork", first: next, second: next });
@@ -144,5 +144,6 @@ function matchesAnchor(place: RegexAnchor, text: string, position: number): bool
   if (place === "no word after") return !after;
   if (place === "word start") return !before && after;
   if (place === "word end") return before && !after;
-  return (before !== after) === (place === "boundary");
+  const isBoundary = before !== after;
+  return place === "boundary" ? isBoundary : !isBoundary;
 }

@@ -44,11 +44,14 @@ export interface Syntax {
   /** Extended syntax: `+ ? | ( ) { }` are special without a backslash. */
   readonly extended?: boolean;
   readonly ignoreCase?: boolean;
-  /** `\n` and `\t` stand for characters, as in sed; `awk` also reads all escapes between brackets. */
+  /**
+   * Enables escapes for control characters, such as `\n` and `\t`. With "awk", a backslash also escapes any other
+   * character inside `[…]`.
+   */
   readonly escapes?: "sed" | "awk";
   /** `^` and `$` match at every line of the text. */
   readonly lines?: boolean;
-  /** Only the whole text, or a whole word, matches. */
+  /** Requires a match to span the whole text, or a whole word. */
   readonly whole?: "text" | "word";
 }
 
@@ -88,7 +91,7 @@ export class RegexParser {
     return { kind: "all", nodes: [{ kind: "place", place: before }, node, { kind: "place", place: after }] };
   }
 
-  /** Whether an operator is next. In basic expressions it has a backslash. */
+  /** Whether `operator` comes next. In basic syntax, operators are written with a leading backslash. */
   private isAt(operator: string): boolean {
     return this.source.startsWith(this.syntax.extended ? operator : `\\${operator}`, this.position);
   }
@@ -117,7 +120,7 @@ export class RegexParser {
   }
 
   private parseQuantifiers(node: RegexNode): RegexNode {
-    // in `^*`, the star is a plain character
+    // In basic syntax, an anchor takes no quantifier. For example, the star in `^*` is literal.
     if (node.kind === "place" && !this.syntax.extended) return node;
     let result = node;
     for (;;) {
@@ -148,8 +151,9 @@ export class RegexParser {
         this.source.indexOf("\\}", this.position) < 0 ? "Unmatched \\{" : "Invalid content of \\{\\}",
       );
     }
-    const min = Number(match[1] || 0);
-    const max = match[3] !== "" ? Number(match[3]) : match[2] ? Number.POSITIVE_INFINITY : min;
+    const [, minText, comma, maxText] = match;
+    const min = Number(minText || 0);
+    const max = maxText !== "" ? Number(maxText) : comma ? Number.POSITIVE_INFINITY : min;
     if (min > max) throw new RegexError("Invalid content of \\{\\}");
     if (Math.max(min, Number.isFinite(max) ? max : 0) > MAX_REPEATS) throw new RegexError("Regular expression too big");
     this.position = pattern.lastIndex;
@@ -172,7 +176,8 @@ export class RegexParser {
       return { kind: "place", place: this.syntax.lines ? "line start" : "start" };
     if (char === "$" && (extended || this.position === this.source.length || this.isAt(")") || this.isAt("|")))
       return { kind: "place", place: this.syntax.lines ? "line end" : "end" };
-    // without anything to repeat, the star is a plain character in basic expressions, and ignored in extended ones
+    // A leading quantifier has nothing to repeat. Extended syntax ignores it, and basic syntax reads it as a literal
+    // character.
     if (isFirst && extended && /[*+?]/.test(char)) return undefined;
     if (char !== "\\") return this.char(char);
     const escaped = this.source[this.position++];
@@ -226,7 +231,7 @@ export class RegexParser {
       );
     }
     this.position++;
-    // the case must be ignored before the set is inverted
+    // Add the other case before inverting the set, so that `[^a]` also excludes `A`.
     const foldedSet = this.syntax.ignoreCase ? foldCase(set) : set;
     return isInverse ? inverse(foldedSet) : foldedSet;
   }

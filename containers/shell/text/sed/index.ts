@@ -52,7 +52,7 @@ async function editInPlace(
     if (files.user.uid === 0) files.setOwner(temporary, uid, gid);
     const source = new LineSource(process, [path], "\n");
     const code = await run(source, output);
-    // a star stands for the name of the file
+    // Keep the original file as a backup. A `*` in the suffix is replaced with the file's name.
     if (suffix !== "")
       files.rename(
         path,

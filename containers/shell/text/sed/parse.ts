@@ -6,7 +6,8 @@ import { decodeSedEscapes, parseReplacementParts } from "./replace.js";
 import type { Action, Jump, SedAddress, SedCommand } from "./script.js";
 
 /**
- * Parses a sed script into a flat list of commands. A `{` stores the index of its `}`, and a branch that of its label.
+ * Parses a sed script into a flat list of commands. A `{` command stores the index of the matching `}`. A branch
+ * command (`b`, `t` or `T`) stores the index of the command after its label.
  */
 export class ScriptParser extends TextScanner {
   private readonly commands: SedCommand[] = [];
@@ -90,7 +91,7 @@ export class ScriptParser extends TextScanner {
       : new Regex(source, { ...this.syntax, ignoreCase: /i/i.test(flags), lines: /m/i.test(flags) });
   }
 
-  /** Reads up to the next unescaped `delimiter`. In a regular expression, bracket expressions may contain it. */
+  /** Reads up to the next unescaped `delimiter`. In a regular expression, a delimiter inside `[…]` does not count. */
   private readUntil(delimiter: string, isRegex: boolean): string {
     let text = "";
     while (this.position < this.source.length) {

@@ -73,7 +73,7 @@ export function replace(
     if (!match) break;
     const isEmpty = match.end === match.start;
     result += text.slice(index, match.start);
-    // there is no empty match directly after another match
+    // Ignore an empty match that starts where the previous match ended.
     if (!(isEmpty && match.start === previousMatchEnd)) {
       const isWanted = ++count >= nth;
       result += isWanted ? expandReplacement(parts, match) : text.slice(match.start, match.end);

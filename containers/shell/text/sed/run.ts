@@ -37,7 +37,10 @@ export class Sed {
   /** Output for the end of the cycle, from `a` and `r`. */
   private appendQueue: (TextAction | FileAction)[] = [];
   private lastRegex: Regex | undefined;
-  /** Active ranges, by the index of their command, with the last line if it is known. */
+  /**
+   * The address ranges that have started but not ended. Each maps a command's index to the range's last line number, or
+   * to undefined if that is not known in advance.
+   */
   private readonly ranges = new Map<number, number | undefined>();
 
   constructor(
@@ -60,7 +63,7 @@ export class Sed {
     this.length = length;
   }
 
-  /** Returns the exit code when the script sets one. */
+  /** Runs the script on each input line. Returns the exit code of `q` or `Q`, or undefined if the input ended first. */
   async run(): Promise<number | undefined> {
     let reusesPatternSpace = false;
     let code: number | undefined;
@@ -76,7 +79,7 @@ export class Sed {
       await this.printQueue();
       reusesPatternSpace = outcome === "again";
       if (typeof outcome === "object") code = outcome.code;
-      // a reader at the other end of a pipe must see each line as it comes
+      // Flush before waiting for more input, so that the next command in a pipeline gets its lines without delay.
       if (this.source.needsInput) await this.output.flush();
     }
     await this.output.flush();
@@ -96,8 +99,8 @@ export class Sed {
       const command = commands[index];
       const { action } = command;
       const isAddressed = command.from ? await this.appliesToLine(command) : true;
-      const isSkipped = isAddressed === command.isInverse;
-      if (isSkipped) {
+      const shouldRun = command.isInverse ? !isAddressed : isAddressed;
+      if (!shouldRun) {
         if (action.name === "{") index = action.to;
         continue;
       }
@@ -106,7 +109,7 @@ export class Sed {
         case "t":
         case "T":
           // `b` always jumps, `t` only after a substitution, and `T` only without one.
-          if (action.name === "b" || hasReplaced === (action.name === "t")) index = action.to - 1;
+          if (action.name === "b" || (action.name === "t" ? hasReplaced : !hasReplaced)) index = action.to - 1;
           if (action.name !== "b") hasReplaced = false;
           await this.process.turn();
           break;
@@ -223,9 +226,9 @@ export class Sed {
     if (to.kind === "line") end = to.line;
     if (to.kind === "more") end = number + to.lines;
     if (to.kind === "multiple") end = to.of > 0 ? Math.ceil(number / to.of) * to.of : number;
-    // Keep the range active unless it ends on this line.
-    if (end !== undefined ? end > number : to.kind !== "last" || !(await this.source.isLast()))
-      this.ranges.set(index, end);
+    const continuesAfterThisLine =
+      end !== undefined ? end > number : to.kind !== "last" || !(await this.source.isLast());
+    if (continuesAfterThisLine) this.ranges.set(index, end);
     return true;
   }
 

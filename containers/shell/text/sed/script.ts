@@ -4,7 +4,10 @@ import type { Regex } from "../regex.js";
 export type SedAddress =
   | { readonly kind: "line"; readonly line: number }
   | { readonly kind: "last" }
-  /** Undefined reuses the last regular expression. */
+  /**
+   * Selects the lines that match. An empty pattern, `//`, is stored as undefined and reuses the last regular
+   * expression.
+   */
   | { readonly kind: "regex"; readonly regex: Regex | undefined }
   /** Every STEP-th line, written `FIRST~STEP`. */
   | { readonly kind: "step"; readonly first: number; readonly step: number }
@@ -26,7 +29,7 @@ export interface Substitution {
   readonly file?: string;
 }
 
-/** Continues at another command. */
+/** A command that can jump. `to` is the index of the target command. */
 export interface Jump {
   readonly name: "{" | "b" | "t" | "T";
   to: number;
@@ -54,6 +57,6 @@ export interface SedCommand {
   readonly to?: SedAddress;
   readonly isInverse: boolean;
   readonly action: Action;
-  /** The index of the command, under which a run stores its state. */
+  /** The command's position in the script. It is the key under which `Sed` tracks the command's address range. */
   readonly index: number;
 }

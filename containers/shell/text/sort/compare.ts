@@ -4,7 +4,7 @@ import { UsageError } from "../../options.js";
 
 export type SortValue = string | number;
 
-/** The start or end of a key: field and character, from 1. */
+/** The start or end of a sort key. Fields and characters are numbered from 1. */
 interface SortKeyPosition {
   readonly field: number;
   readonly char: number;
@@ -34,7 +34,7 @@ export function readKey(text: string): SortKey {
   };
 }
 
-/** Start and end of the fields in a line. Without a separator, the spaces before a field belong to it. */
+/** Returns the start and end offsets of each field. If no separator is given, a field includes the blanks before it. */
 function findFieldBounds(line: string, separator: string | undefined): readonly (readonly [number, number])[] {
   const fields: [number, number][] = [];
   let index = 0;

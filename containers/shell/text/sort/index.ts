@@ -63,8 +63,12 @@ export const sort: Program = withErrorExitCode(2, async (process) => {
   const keyFlags = keys.length > 0 ? keys.map((key) => key.flags || flags) : [flags];
   const valueGetters = keyFlags.map(createSortValueGetter);
   const lines: string[] = [];
-  /** Precompute each line's sort value for every key. A plain whole-line key uses the lines directly. */
+  /**
+   * For each key, the precomputed sort values of all lines. A key that is just the unchanged line shares the `lines`
+   * array instead of copying it.
+   */
   const values: SortValue[][] = keyFlags.map((letters, i) => (keys[i] || /[^r]/.test(letters) ? [] : lines));
+  const computedKeyCount = values.filter((keyValues) => keyValues !== lines).length;
   const signs = keyFlags.map((letters) => (letters.includes("r") ? -1 : 1));
   const byKeys: LineComparison = (left, right) => {
     for (let i = 0; i < signs.length; i++) {
@@ -86,7 +90,7 @@ export const sort: Program = withErrorExitCode(2, async (process) => {
   const end = options.has("z") ? "\0" : "\n";
   const code = await eachFile(process, options.rest, async (input) => {
     const added = await allLines(process, input, end);
-    process.allocate(added.length * values.filter((keyValues) => keyValues !== lines).length * STRING_OVERHEAD);
+    process.allocate(added.length * computedKeyCount * STRING_OVERHEAD);
     for (const line of added) {
       lines.push(line);
       for (const [i, keyValues] of values.entries())

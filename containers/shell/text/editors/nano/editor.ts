@@ -229,7 +229,7 @@ export class NanoEditor implements FullScreen {
     if (key === "^C") this.setMessage("Cancelled");
   }
 
-  /** Scrolls the help screen. Its cursor marks the top row, so that every key scrolls. */
+  /** Scrolls the help screen. The help buffer's cursor is used as the scroll position: its line is shown at the top. */
   private scrollHelp({ buffer }: NanoText, key: string): void {
     const page = this.height - 1;
     const steps: Readonly<Record<string, number>> = {

@@ -25,7 +25,7 @@ export class ActivePrompt {
     return this.position;
   }
 
-  /** Returns true if the prompt is finished. */
+  /** Handles a key. Returns true if the prompt has been answered or cancelled. */
   press(key: string, pasted?: string): boolean {
     const { keys, answer } = this.question;
     if (key === "^C") return true;

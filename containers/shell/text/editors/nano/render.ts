@@ -96,6 +96,7 @@ export function renderNano(view: NanoView, { columns, rows }: WindowSize): Scree
     const isMarked =
       marked &&
       ((column: number): boolean => !isBefore({ line, column }, marked[0]) && isBefore({ line, column }, marked[1]));
+    // The length test avoids measuring short lines.
     const overflowsRight =
       lines[line].length > (start + width) / 2 && toScreenColumn(lines[line], lines[line].length, tab) > start + width;
     const row = renderRow(lines[line], {

@@ -11,7 +11,10 @@ interface ReplaceContext {
   showMessage(message: string): void;
 }
 
-/** A search starts after its position, so step back one column to include it. */
+/**
+ * Returns the position one column earlier. `findFrom` skips a match exactly at its starting position, so starting here
+ * includes that match.
+ */
 const justBefore = ({ line, column }: TextPosition): TextPosition => ({ line, column: column - 1 });
 
 function findNextMatch({ buffer, searchText }: ReplaceContext, from: TextPosition): FoundText | undefined {
@@ -22,7 +25,7 @@ function findNextMatch({ buffer, searchText }: ReplaceContext, from: TextPositio
 /** Replaces all remaining matches, a line at a time, and returns their number. */
 function replaceRest({ buffer, searchText, replacement }: ReplaceContext, from: TextPosition): number {
   let count = 0;
-  // lines that the new text adds are not searched
+  // A replacement can add lines. The loop skips those, so that inserted text is not replaced again.
   for (let line = from.line; line < buffer.lines.length; ) {
     const old = buffer.lines[line];
     const hits = plainSearch(searchText)(old).filter(([start]) => line > from.line || start >= from.column);

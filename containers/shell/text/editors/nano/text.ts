@@ -37,7 +37,7 @@ export class NanoText {
     return this.mark && inOrder(this.mark, this.buffer.cursor);
   }
 
-  /** Returns false if the key is not an editing key. */
+  /** Handles a key that moves the cursor or edits the text. Returns false for any other key. */
   press(key: string, pasted?: string): boolean {
     const isTyped = key === "paste" || [...key].length === 1;
     if (!isTyped && !Object.hasOwn(KEYS, key)) {
@@ -45,6 +45,7 @@ export class NanoText {
       this.buffer.step();
       return false;
     }
+    // A run of typed characters is one undo step. Every other key starts a new step.
     if (!isTyped || this.lastKey !== "typed") this.buffer.step();
     if (isTyped) this.type(pasted ?? key);
     else KEYS[key](this);
@@ -62,7 +63,7 @@ export class NanoText {
     this.buffer.cursor = to;
   }
 
-  /** Line and column are one-based. A negative line counts from the end. */
+  /** Moves the cursor to a one-based line and column. A negative line counts from the end. */
   goTo(line: number, column = 1): void {
     const { lines } = this.buffer;
     const to = Math.max(0, Math.min(lines.length, line < 0 ? lines.length + line + 1 : line) - 1);

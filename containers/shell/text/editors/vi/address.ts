@@ -48,7 +48,7 @@ export function readAddresses(vi: ViSession, text: string): ViAddresses {
   const last = isPair ? (stop?.line ?? vi.cursor.line) : first;
   const after = isPair ? (stop?.rest ?? rest.slice(1)).trimStart() : rest;
   if (first === undefined || last === undefined) return { first, last, rest: after };
-  // a bare line number beyond the end jumps to the last line
+  // An out-of-range line is an error only if a command follows. On its own, as in `:999`, it jumps to the last line.
   if (after !== "" && (first < -1 || last > end)) throw new ViError("E16: Invalid range");
   if (first > last) return { first: last, last: first, rest: after };
   return { first, last, rest: after };

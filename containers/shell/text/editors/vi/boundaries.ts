@@ -94,6 +94,7 @@ export function matchingBracket(lines: TextLines, { line, column }: TextPosition
   const bracket = lines[line][column];
   const index = PAIRS.indexOf(bracket);
   if (index < 0) return undefined;
+  // Opening brackets have even indexes in PAIRS, and are matched by searching forwards.
   const direction = index % 2 === 0 ? 1 : -1;
   const other = PAIRS[index + direction];
   let depth = 0;
@@ -118,7 +119,8 @@ export function enclosingBracket(
   open: string,
 ): TextPosition | undefined {
   const close = PAIRS[PAIRS.indexOf(open) + 1];
-  // A closing bracket under the cursor is counted by the loop, so the depth then starts at 0.
+  // `depth` counts the closing brackets still to be matched. If the cursor is on the closing bracket, the loop will
+  // count it, so start at 0.
   let depth = lines[line][column] === close ? 0 : 1;
   for (let i = line; i >= 0; i--)
     for (let index = i === line ? column : lines[i].length - 1; index >= 0; index--) {

@@ -52,13 +52,13 @@ function copyOrMove(vi: ViSession, { first, last, text }: ExCommand, isMoved: bo
   const copiedText = vi.buffer.text(range.from, range.to);
   const position = to < 0 ? { line: 0, column: 0 } : { line: to, column: vi.lines[to].length };
   const count = last - first + 1;
-  const insert = (): void => void vi.buffer.replace(position, position, to < 0 ? `${copiedText}\n` : `\n${copiedText}`);
   const savedRegister = vi.registers.get('"');
-  insert();
+  vi.buffer.replace(position, position, to < 0 ? `${copiedText}\n` : `\n${copiedText}`);
   if (isMoved) {
-    // Inserting above the original lines shifts them down. `cut` overwrites the unnamed register, so restore it.
+    // If the copy went above the original lines, they have moved down by `count`.
     const lineShift = to < first ? count : 0;
     cut(vi, linewiseRange(vi, first + lineShift, last + lineShift), undefined);
+    // `cut` has overwritten the unnamed register, so restore it.
     if (savedRegister) vi.registers.set('"', savedRegister);
   }
   vi.cursor = vi.firstNonBlank(isMoved && to >= last ? to : to + count);
@@ -75,7 +75,12 @@ function* runGlobal(
   if (delimiter === undefined) throw new ViError("E148: Regular expression missing from :global");
   const search = regexSearch(viRegex(vi, pattern));
   const [from, to] = hasLines ? [first, last] : [0, vi.lines.length - 1];
-  const isWanted = (line: string): boolean => search(line).length > 0 !== (isInverted || isForced);
+  // `:v` and `:g!` select the lines that do not match.
+  const wantsNonMatching = isInverted || isForced;
+  const isWanted = (line: string): boolean => {
+    const hasMatch = search(line).length > 0;
+    return wantsNonMatching ? !hasMatch : hasMatch;
+  };
   const matchingLines = Array.from({ length: to - from + 1 }, (_, i) => from + i).filter((line) =>
     isWanted(vi.lines[line]),
   );
@@ -168,6 +173,7 @@ const COMMANDS: readonly (readonly [names: RegExp, run: RunEx])[] = [
   [/^red(?:o)?$/, (vi) => void vi.buffer.redo()],
   [/^(?:f|file)$/, (vi) => setMessage(vi, `"${vi.name}" line ${vi.cursor.line + 1} of ${vi.lines.length}`)],
   [/^(?:h|help)$/, (vi) => setMessage(vi, "i: type, Esc: stop typing, :w saves, :q leaves, :q! leaves without saving")],
+  // These commands are accepted and ignored.
   [
     /^(?:noh|nohlsearch|sy|syntax|colo|colorscheme|filetype|let|au|autocmd|hi|highlight|map|nmap|nnoremap|inoremap|imap|vnoremap|mode|redr|redraw)$/,
     () => {},
@@ -177,6 +183,7 @@ const COMMANDS: readonly (readonly [names: RegExp, run: RunEx])[] = [
 /** Runs a command line. Throws ViError or RegexError. */
 export function* runCommandLine(vi: ViSession, typed: string): ViSteps<void> {
   const { first, last, rest }: ViAddresses = readAddresses(vi, typed);
+  // Without a command, as in `:12`, jump to the line. A `"` starts a comment.
   if (rest === "" || rest.startsWith('"')) {
     if (last !== undefined) {
       vi.markJump();
@@ -192,7 +199,8 @@ export function* runCommandLine(vi: ViSession, typed: string): ViSteps<void> {
   if (!found) throw new ViError(`E492: Not an editor command: ${typed}`);
   const { line } = vi.cursor;
   const lines = { first: Math.max(0, first ?? line), last: last ?? line, hasLines: first !== undefined };
-  const steps = found[1](vi, { ...lines, isForced: force === "!", text: /^[sgv&]$/.test(name) ? text : text.trim() });
+  const [, run] = found;
+  const steps = run(vi, { ...lines, isForced: force === "!", text: /^[sgv&]$/.test(name) ? text : text.trim() });
   if (steps) yield* steps;
 }
 

@@ -42,7 +42,7 @@ interface WritingOptions {
   readonly isAppended: boolean;
 }
 
-/** Throws ViError when the file cannot be written. */
+/** Writes the lines from `first` to `last` to a file. Throws ViError if the file cannot be written. */
 export function writeFile(vi: ViSession, path: string, { first, last, isForced, isAppended }: WritingOptions): void {
   if (path === "") throw new ViError("E32: No file name");
   const isCurrentFile = path === vi.name;

@@ -22,7 +22,7 @@ export class ViEditor implements FullScreen {
   private readonly vi: ViSession;
   /** The command loop, as a generator that receives the next key at each `yield`. */
   private readonly steps: ViSteps<void>;
-  /** Keys that `.` repeats. */
+  /** The recorded keys that the `.` (repeat) command has yet to replay. */
   private replayQueue: ViKey[] = [];
   /** The keys of the current command. */
   private keys: ViKey[] = [];
@@ -55,7 +55,7 @@ export class ViEditor implements FullScreen {
   press(name: string, text?: string): void {
     this.vi.message = "";
     const { mode, typed } = this.vi;
-    // pasted text is inserted, not run as commands
+    // In normal mode, wrap pasted text in `i` and Escape, so that it is inserted instead of being run as commands.
     const isNormalModePaste = name === "paste" && mode === "" && typed === undefined;
     for (const key of isNormalModePaste ? [{ name: "i" }, { name, text }, { name: "escape" }] : [{ name, text }])
       this.feedKey(key);
@@ -98,7 +98,7 @@ export class ViEditor implements FullScreen {
         vi.anchor = undefined;
         vi.message = error.message;
       }
-      // drops the remaining keys of a failed command
+      // If a command that `.` was replaying ended early, discard the rest of its keys.
       this.replayQueue = [];
       vi.cursor = vi.clampToCharacter(vi.cursor);
     }

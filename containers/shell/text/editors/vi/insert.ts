@@ -33,7 +33,7 @@ const EDITS: Readonly<Record<string, (vi: ViSession) => void>> = {
   backspace(vi) {
     const [blanks] = /^ +$/.exec(vi.line.slice(0, vi.cursor.column)) ?? [""];
     const { softtabstop, expandtab } = vi.settings;
-    // backspace removes a whole soft tab
+    // Within indentation made of spaces, delete back to the previous multiple of `softtabstop`.
     const softTabWidth = softtabstop > 0 && expandtab && blanks !== "" ? blanks.length % softtabstop || softtabstop : 0;
     remove(
       vi,
@@ -46,7 +46,10 @@ const EDITS: Readonly<Record<string, (vi: ViSession) => void>> = {
   "^T": (vi) => indent(vi, 1),
   "^D": (vi) => indent(vi, -1),
 };
-/** ^W and ^U stop at the start of the insertion, unless the cursor is already there. */
+/**
+ * Deletes the previous word (^W) or back to the start of the line (^U). If the cursor is past `start`, where the
+ * insertion began, the deletion stops there.
+ */
 function removeBack(vi: ViSession, name: string, start: TextPosition): void {
   const { line, column } = vi.cursor;
   let to: TextPosition;
@@ -74,7 +77,7 @@ function indent(vi: ViSession, direction: number): void {
   vi.cursor = { line, column: vi.lines[line].length - charsAfterCursor };
 }
 
-/** Runs insert mode. The typed text is inserted `count` times, with `lead` before each repetition. */
+/** Runs insert mode. The typed text is inserted `count` times, with `separator` between the copies. */
 export function* insertText(vi: ViSession, count = 1, lead = ""): ViSteps<void> {
   vi.mode = "INSERT";
   let textToRepeat = "";

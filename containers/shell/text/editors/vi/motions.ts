@@ -7,7 +7,10 @@ import type { ViSession, ViSteps } from "./session.js";
 
 export interface ViMotion {
   readonly to: TextPosition;
-  /** Whether the motion is linewise, inclusive (`with`) or exclusive (`without`). */
+  /**
+   * What an operator covers: whole lines (`lines`), the text including the last character (`with`), or the text
+   * excluding it (`without`).
+   */
   readonly kind: "lines" | "with" | "without";
 }
 
@@ -65,8 +68,8 @@ const toLine = (vi: ViSession, line: number): ViMotion => {
 };
 
 /**
- * Moves to a character, for `f`, `F`, `t` and `T`. When repeated (`isAgain`), `t` skips the match that it last stopped
- * at.
+ * Finds a character in the current line, for `f`, `F`, `t` and `T`. `t` and `T` stop next to the match, so a repeated
+ * search (`isRepeat`) must skip that match to make progress.
  */
 function toCharacter(vi: ViSession, key: string, char: string, count = 1, isAgain = false): ViMotion | undefined {
   const { line, cursor } = vi;
@@ -166,6 +169,7 @@ const MOVES: Readonly<Record<string, MoveKey>> = {
   "#": (vi, count = 1) => jump(vi, () => searchWord(vi, true, count)),
 };
 
+/** Moves to the position that `find` returns, and records the old position for `''`. */
 function jump(vi: ViSession, find: () => TextPosition): ViMotion {
   const to = find();
   vi.markJump();
@@ -173,8 +177,8 @@ function jump(vi: ViSession, find: () => TextPosition): ViMotion {
 }
 
 /**
- * Reads the motion that starts with this key. Returns undefined if there is none, or it fails. Throws ViError or
- * RegexError.
+ * Reads the motion that starts with this key. Returns undefined if the keys are not a motion, or if the cursor cannot
+ * move that way. Throws ViError or RegexError.
  */
 export function* readMotion(vi: ViSession, key: string, count: number | undefined): ViSteps<ViMotion | undefined> {
   if (Object.hasOwn(MOVES, key)) return MOVES[key](vi, count);

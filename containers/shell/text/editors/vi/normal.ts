@@ -24,7 +24,7 @@ type CommandRun = (vi: ViSession, command: ViCommand) => ViSteps<boolean>;
 
 interface ViOperand {
   readonly range: ViRange;
-  /** Where the cursor is afterwards, unless the operator moves it. */
+  /** The start of the motion or text object. The cursor goes here after a yank or a change of case. */
   readonly start: TextPosition;
 }
 
@@ -45,15 +45,15 @@ function* readOperand(vi: ViSession, key: string, count: number | undefined): Vi
     return range && { range, start: range.from };
   }
   const isWord = /^[wW]$/.test(next.key);
-  // `cw` changes only the word, without the space behind it
+  // Unlike `dw`, `cw` does not include the space after the word.
   const stopsAtWordEnd = key === "c" && isWord && /\S/.test(vi.line[from.column] ?? "");
   const motion = yield* readMotion(vi, stopsAtWordEnd ? endKey(vi, next.key, totalCount) : next.key, totalCount);
   return motion && { range: motionRange(vi, from, motion, isWord), start: inOrder(from, motion.to)[0] };
 }
 
 /**
- * Returns the motion that replaces `w` in `cw`. It is `e`, except on a word's last character, where `e` would reach
- * into the next word.
+ * Returns the motion key that `cw` uses instead of `w`, which is normally `e` (end of word). On a word's last
+ * character, `e` would jump to the end of the next word, so `l` is used there.
  */
 function endKey({ line, cursor }: ViSession, key: string, count = 1): string {
   const next = line[nextCharIndex(line, cursor.column)] ?? " ";
@@ -79,7 +79,8 @@ const shorthand = (key: string, motion: string): CommandRun =>
     if (motion === key)
       return yield* operate(vi, key, linewiseRange(vi, cursor.line, cursor.line + (count ?? 1) - 1), register);
     const movement = vi.line === "" ? undefined : yield* readMotion(vi, motion, count);
-    if (!movement && (key !== "c" || vi.line !== "")) return false;
+    // An empty line allows no motion, but `s` and `C` still enter insert mode there.
+    if (!movement && !(key === "c" && vi.line === "")) return false;
     return yield* operate(
       vi,
       key,

@@ -22,8 +22,12 @@ function wordObject(vi: ViSession, isAround: boolean, isBig: boolean): ViRange {
   const { line, cursor } = vi;
   let [from, to] = wordAround(line, cursor.column, isBig);
   const isBlank = (at: number): boolean => line[at] === " " || line[at] === "\t";
-  if (isAround && isBlank(from)) [, to] = to < line.length ? wordAround(line, to, isBig) : [0, to];
-  else if (isAround) {
+  if (isAround && isBlank(from)) {
+    // On blanks, `aw` also selects the following word.
+    if (to < line.length) [, to] = wordAround(line, to, isBig);
+  } else if (isAround) {
+    // On a word, `aw` also selects the blanks after it or, if there are none, those before it.
+
     if (isBlank(to)) while (isBlank(to)) to++;
     else while (from > 0 && isBlank(from - 1)) from--;
   }
@@ -84,6 +88,7 @@ function paragraphAt({ lines, cursor }: ViSession, isAround: boolean): ViRange {
   let to = cursor.line;
   while (from > 0 && isEmpty(from - 1) === startsOnEmptyLine) from--;
   while (to + 1 < lines.length && isEmpty(to + 1) === startsOnEmptyLine) to++;
+  // `ap` also selects the next run of blank or non-blank lines. At the end of the buffer, it takes the previous run.
   if (isAround && to + 1 === lines.length) while (from > 0 && isEmpty(from - 1) !== startsOnEmptyLine) from--;
   else if (isAround) while (to + 1 < lines.length && isEmpty(to + 1) !== startsOnEmptyLine) to++;
   return { from: { line: from, column: 0 }, to: { line: to, column: lines[to].length }, isLinewise: true };

@@ -17,7 +17,10 @@ export const linewiseRange = ({ lines }: ViSession, first: number, last: number)
   return { from: { line: first, column: 0 }, to: { line: end, column: lines[end].length }, isLinewise: true };
 };
 
-/** The range that a motion covers. `isWord` is set for `w`, which excludes the line break. */
+/**
+ * Returns the range that a motion covers. Set `isWordMotion` for `w` and `W`: if they land on the first word of a later
+ * line, the range ends before that line break.
+ */
 export function motionRange(vi: ViSession, position: TextPosition, { to, kind }: ViMotion, isWord = false): ViRange {
   const [from, end] = inOrder(position, to);
   if (kind === "lines") return linewiseRange(vi, from.line, end.line);
@@ -40,7 +43,7 @@ export function yank(vi: ViSession, { from, to, isLinewise }: ViRange, register:
   if (text !== "" || isLinewise) vi.setRegister(register, { text, isLinewise });
 }
 
-/** Removes text, and puts the cursor where it was. */
+/** Deletes a range and saves its text in a register. The cursor moves to the start of the range. */
 export function cut(vi: ViSession, range: ViRange, register: string | undefined): void {
   const { buffer } = vi;
   const { from, to, isLinewise } = range;
@@ -51,6 +54,7 @@ export function cut(vi: ViSession, range: ViRange, register: string | undefined)
     return;
   }
   const { lines } = buffer;
+  // Also delete one line break: the one after the range or, at the end of the buffer, the one before it.
   if (to.line + 1 < lines.length) buffer.replace(from, { line: to.line + 1, column: 0 }, "");
   else if (from.line > 0) buffer.replace({ line: from.line - 1, column: lines[from.line - 1].length }, to, "");
   else buffer.replace(from, to, "");
@@ -92,7 +96,10 @@ export function recase(vi: ViSession, { from, to }: ViRange, caseOperator: strin
   vi.cursor = vi.clampToCharacter(from);
 }
 
-/** Joins lines, for `J`. `gJ` passes false for `hasSpaces`. */
+/**
+ * Joins lines. `J` replaces each line's indentation with a space. `gJ`, for which `addsSpaces` is false, leaves the
+ * whitespace unchanged.
+ */
 export function joinLines(vi: ViSession, first: number, count: number, hasSpaces = true): boolean {
   if (first + 1 >= vi.lines.length) return false;
   const last = Math.min(first + count, vi.lines.length) - 1;

@@ -8,7 +8,7 @@ import { isAbove, type TextRow, TextRows } from "../rows.js";
 import type { ViSession } from "./session.js";
 import { selectedRange } from "./visual.js";
 
-/** The width of the cursor position in the status line. */
+/** The number of columns that the status line reserves for the cursor and scroll positions. */
 const RULER_WIDTH = 18;
 
 /**
@@ -59,7 +59,7 @@ export function renderVi(vi: ViSession, { columns, rows }: WindowSize): ScreenFr
   const margin = settings.number || settings.relativenumber ? Math.max(3, String(lines.length).length) + 1 : 0;
   const layout = new TextRows(lines, Math.max(1, columns - margin), settings.tabstop);
   const column = toScreenColumn(vi.line, cursor.column, settings.tabstop);
-  // in normal mode, the cursor is on the end of a tab
+  // A tab character spans several screen columns. In normal mode, the cursor is drawn on the last of them.
   const cursorColumn =
     vi.mode === "" && vi.line[cursor.column] === "\t"
       ? toScreenColumn(vi.line, cursor.column + 1, settings.tabstop) - 1

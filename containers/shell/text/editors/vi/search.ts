@@ -6,7 +6,7 @@ import { ViError, type ViSession, type ViSteps } from "./session.js";
 
 /** Compiles a Vim pattern, which is a POSIX basic regular expression with extra escapes. */
 export function viRegex({ settings }: ViSession, source: string): Regex {
-  // A leading `\v` selects extended syntax. `\c` and `\C` force case-insensitive and case-sensitive matching.
+  // A leading `\v` selects extended syntax. `\c` makes the match ignore case, and `\C` makes it case-sensitive.
   const isExtended = source.startsWith("\\v");
   const text = source.replace(/^\\[vmM]/, "").replace(/\\[cC]/g, "");
   const smartcaseApplies = settings.smartcase && /\p{Lu}/u.test(text);

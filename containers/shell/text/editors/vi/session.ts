@@ -27,6 +27,7 @@ export class ViError extends Error {}
 export class ViSession {
   buffer = new EditBuffer();
   moves: VerticalMoves;
+  /** The path of the file being edited, or "" if there is none. */
   name = "";
   /** The file has CRLF line endings. */
   isDos = false;
@@ -35,7 +36,7 @@ export class ViSession {
   message = "";
   /** The current mode. "" is normal mode. */
   mode: "" | "INSERT" | "REPLACE" | "VISUAL" | "VISUAL LINE" = "";
-  /** The line of a `:` command or a search, as typed so far. */
+  /** The `:` command or search typed so far, including its prompt character. Undefined if no prompt is open. */
   typed: string | undefined;
   /** The fixed end of the visual selection. */
   anchor: TextPosition | undefined;
@@ -45,7 +46,10 @@ export class ViSession {
   search: { readonly regex: Regex; readonly text: string; readonly isBackward: boolean } | undefined;
   /** The last `f`, `F`, `t` or `T`. */
   charSearch: { readonly key: string; readonly char: string } | undefined;
-  /** The first row on the screen: a line, and which of its rows. */
+  /**
+   * The position at the top of the screen. A long line wraps into several rows, and `row` is the first of them that is
+   * visible.
+   */
   top = { line: 0, row: 0 };
   /** The height of the text area, in rows. */
   height = 23;

@@ -1,4 +1,4 @@
-/** `:set`, with the options that have an effect here. */
+/** vi's `:set` command, and the options that this editor implements. */
 
 export interface ViSettings {
   number: boolean;
@@ -27,7 +27,7 @@ const FLAG_ABBREVIATIONS: Readonly<Record<string, Flag>> = {
   ro: "readonly",
 };
 const SIZE_ABBREVIATIONS: Readonly<Record<string, Size>> = { ts: "tabstop", sw: "shiftwidth", sts: "softtabstop" };
-/** Options that change only how vim looks or feels. */
+/** Options that `:set` accepts, but that have no effect in this editor. */
 const IGNORED =
   /^(?:no)?(?:paste|ruler|ru|showcmd|sc|showmode|smd|hlsearch|hls|incsearch|is|wrap|mouse|syntax|syn|compatible|cp|nocp|backup|swapfile|swf|bs|backspace|cursorline|cul|cuc|cursorcolumn|background|bg|encoding|enc|fileencoding|fenc|fileformat|ff|filetype|ft|hidden|laststatus|ls|scrolloff|so|smartindent|si|smarttab|sta|cindent|cin|title|visualbell|vb|errorbells|eb|wildmenu|wmnu|clipboard|cb|undofile|udf|textwidth|tw|foldmethod|fdm|showmatch|sm|termguicolors|tgc|t_Co|modeline|ml|lazyredraw|ttyfast|history|hi|autoread|ar|indentkeys|indk)$/;
 

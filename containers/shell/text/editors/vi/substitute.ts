@@ -16,8 +16,8 @@ interface ViSubstitution {
 const lastSubstitutions = new WeakMap<ViSession, ViSubstitution>();
 
 /**
- * Parses `/pattern/replacement/flags`, with any delimiter and optional trailing parts. Without a delimiter, the text is
- * flags for the previous substitution.
+ * Parses `/pattern/replacement/flags`. Other delimiters are allowed, and trailing parts may be omitted. If the text
+ * does not start with a delimiter, the previous substitution is reused, with the text as its flags.
  */
 function readSubstitution(
   vi: ViSession,
@@ -41,7 +41,10 @@ function readSubstitution(
   return { substitution: { regex, pattern, parts }, flags };
 }
 
-/** The `c` flag: prompts for each match in a line. Returns undefined if the user quits. */
+/**
+ * Asks before replacing each match in a line, for the `c` flag. Returns the number of replacements, or undefined if the
+ * user quits.
+ */
 function* substituteWithConfirm(
   vi: ViSession,
   line: number,

@@ -1,4 +1,4 @@
-/** `v` and `V`: selects text with the keys that move the cursor, for an operator. */
+/** vi's visual modes, `v` and `V`. The user selects text by moving the cursor, and then applies an operator to it. */
 import { RegexError } from "../../regex.js";
 import { inOrder, isBefore } from "../buffer.js";
 import { nextCharIndex, previousCharIndex } from "../characters.js";
@@ -10,7 +10,7 @@ import { operate } from "./operate.js";
 import { cut, joinLines, linewiseRange, type ViRange, yank } from "./operators.js";
 import { ViError, type ViSession, type ViSteps } from "./session.js";
 
-/** The operator for each key in visual mode. Capital letters work linewise. */
+/** The operator that each key runs in visual mode. `D`, `X`, `Y`, `C`, `S` and `R` apply it to whole lines. */
 const OPERATORS: Readonly<Record<string, string>> = {
   ...{
     d: "d",
@@ -86,7 +86,7 @@ function* applyToSelection(
 ): ViSteps<boolean | undefined> {
   const range = selectedRange(vi);
   if (!range) return undefined;
-  // after `$`, the selection ends where the next line begins
+  // A selection that includes a line break, as after `$`, ends in column 0 of the next line. Do not count that line.
   const last = range.to.line - (!range.isLinewise && range.to.column === 0 && range.to.line > range.from.line ? 1 : 0);
   const leaveVisualMode = (): void => {
     const from = range.from;
