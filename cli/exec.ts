@@ -28,13 +28,13 @@ export function execCommand(): Command {
     .option("--keep-on-failure", "if the command fails, keep the cluster and print where it is")
     .configureOutput({
       outputError(text, write) {
-        const unknown = /unknown option '.*'/.exec(text);
+        const unknownOptionMatch = /unknown option '.*'/.exec(text);
         // Without `--`, an unknown option was probably meant for the user's command.
-        const keepsDefaultMessage = !unknown || process.argv.includes("--");
+        const keepsDefaultMessage = !unknownOptionMatch || process.argv.includes("--");
         write(
           keepsDefaultMessage
             ? text
-            : `error: ${unknown[0]}. Put the command and its options after --: mockube exec -- kubectl get pods -o wide\n`,
+            : `error: ${unknownOptionMatch[0]}. Put the command and its options after --: mockube exec -- kubectl get pods -o wide\n`,
         );
       },
     });
@@ -84,8 +84,8 @@ async function exec(
     });
     try {
       const bindsClaims = createControllerFilter(options.controllers ?? true)("persistentvolume");
-      const endWatch = bindsClaims ? watchForMissingDefaultClass(cluster.informers, "exec", warn) : undefined;
-      process.exitCode = await runInTerminal(argv, environmentFor(cluster, kubeconfig)).finally(endWatch);
+      const stopWatching = bindsClaims ? watchForMissingDefaultClass(cluster.informers, "exec", warn) : undefined;
+      process.exitCode = await runInTerminal(argv, environmentFor(cluster, kubeconfig)).finally(stopWatching);
       isKept = keepOnFailure === true && process.exitCode !== 0;
       await exportOnExit(cluster, flags);
     } finally {

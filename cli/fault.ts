@@ -54,13 +54,13 @@ export function faultCommand(): Command {
 }
 
 async function addFault(options: string[], flags: TargetFlags, self: Command): Promise<void> {
-  const query = new URLSearchParams(options.map((option) => split(option)));
+  const query = new URLSearchParams(options.map((option) => splitNameAndValue(option)));
   const api = await connect(resolveKubeconfig(self, flags));
   const { id } = (await requireSuccess(api.ask("POST", `/mockube/faults?${query}`))) as { id: string };
   print(id);
 }
 
-function split(option: string): [string, string] {
+function splitNameAndValue(option: string): [string, string] {
   const index = option.indexOf("=");
   return index < 0 ? [option, ""] : [option.slice(0, index), option.slice(index + 1)];
 }

@@ -40,7 +40,7 @@ export function imageCommand(): Command {
   return command.addHelpText("after", EXAMPLES);
 }
 
-const listOf = async <T>(api: ClusterApi, path: string): Promise<readonly T[]> =>
+const fetchItems = async <T>(api: ClusterApi, path: string): Promise<readonly T[]> =>
   ((await requireSuccess(api.ask("GET", path))) as { items: readonly T[] }).items;
 
 async function loadImages(names: string[], flags: LoadFlags, self: Command): Promise<void> {
@@ -49,7 +49,7 @@ async function loadImages(names: string[], flags: LoadFlags, self: Command): Pro
     if (typeof reference === "string") throw new UserError(`${name} is not a valid image name: ${reference}`);
   }
   const api = await connect(resolveKubeconfig(self, flags));
-  const simulatedNodes = (await listOf<Node>(api, NODES)).filter(
+  const simulatedNodes = (await fetchItems<Node>(api, NODES)).filter(
     ({ status }) => (status?.nodeInfo?.osImage ?? "mockube") === "mockube",
   );
   const nodeNames =
@@ -57,7 +57,7 @@ async function loadImages(names: string[], flags: LoadFlags, self: Command): Pro
   const missing = nodeNames.find((name) => !simulatedNodes.some(({ metadata }) => metadata.name === name));
   if (missing !== undefined) throw new UserError(`no simulated node ${missing}`);
   if (nodeNames.length === 0) throw new UserError("the cluster has no simulated nodes");
-  for (const node of nodeNames) await loadInto(api, node, names);
+  for (const node of nodeNames) await addImagesToNode(api, node, names);
   for (const name of names)
     print(
       `image ${canonicalImage(name)} loaded on ${nodeNames.length === 1 ? `node ${nodeNames[0]}` : `${nodeNames.length} nodes`}`,
@@ -67,17 +67,17 @@ async function loadImages(names: string[], flags: LoadFlags, self: Command): Pro
 /** The maximum number of attempts when the status update of a node conflicts. */
 const MAX_ATTEMPTS = 5;
 
-async function loadInto(api: ClusterApi, name: string, images: readonly string[]): Promise<void> {
+async function addImagesToNode(api: ClusterApi, name: string, images: readonly string[]): Promise<void> {
   for (let attempt = 1; ; attempt++) {
     const { metadata, status } = (await requireSuccess(api.ask("GET", `${NODES}/${encodeURIComponent(name)}`))) as Node;
-    const old = status?.images ?? [];
-    const added = images.filter((image) => !old.some(({ names }) => names?.includes(canonicalImage(image))));
+    const existingImages = status?.images ?? [];
+    const added = images.filter((image) => !existingImages.some(({ names }) => names?.includes(canonicalImage(image))));
     if (added.length === 0) return;
-    const all = [
-      ...old,
+    const updatedImages = [
+      ...existingImages,
       ...added.map((image) => ({ names: [imageID(image), canonicalImage(image)], sizeBytes: imageSize(image) })),
     ];
-    const patch = { metadata: { resourceVersion: metadata.resourceVersion }, status: { images: all } };
+    const patch = { metadata: { resourceVersion: metadata.resourceVersion }, status: { images: updatedImages } };
     const response = api.ask(
       "PATCH",
       `${NODES}/${encodeURIComponent(name)}/status?fieldManager=mockube`,
@@ -96,11 +96,11 @@ async function listImages(flags: ListFlags, self: Command): Promise<void> {
   const add = (image: string, node: string): void =>
     void nodesByImage.set(image, (nodesByImage.get(image) ?? new Set()).add(node));
   // Collect the loaded images. A name with a digest (`@`) is listed only if the image has no other name.
-  for (const { metadata, status } of await listOf<Node>(api, NODES))
+  for (const { metadata, status } of await fetchItems<Node>(api, NODES))
     for (const { names } of status?.images ?? [])
       for (const name of names ?? []) if (names?.length === 1 || !name.includes("@")) add(name, metadata.name ?? "");
   // Also collect the images that pods have pulled. A container's status has an image ID once its image is pulled.
-  for (const { spec, status = {} } of await listOf<Pod>(api, "/api/v1/pods"))
+  for (const { spec, status = {} } of await fetchItems<Pod>(api, "/api/v1/pods"))
     for (const statuses of [status.initContainerStatuses, status.containerStatuses, status.ephemeralContainerStatuses])
       for (const { image, imageID: id } of statuses ?? [])
         if (image && id) add(canonicalImage(image), spec.nodeName ?? "");

@@ -51,23 +51,25 @@ export class OffloadingResourceClient implements ResourceClient {
   async create(namespace: string, object: ApiObject, options: WriteOptions = {}): Promise<ApiObject> {
     if (options.dryRun || !this.context.replicas.isLargeObject(object))
       return this.inner.create(namespace, object, options);
-    const created = await this.write(namespace, { method: "POST", type: JSON_TYPE, body: object }, options);
+    const created = await this.writeOnReplica(namespace, { method: "POST", type: JSON_TYPE, body: object }, options);
     return this.storedOrResponse(namespace, created);
   }
 
   update(namespace: string, object: ApiObject, options?: WriteOptions): Promise<ApiObject> {
-    return this.put(namespace, object, "", options) ?? this.inner.update(namespace, object, options);
+    return this.tryOffloadUpdate(namespace, object, "", options) ?? this.inner.update(namespace, object, options);
   }
 
   updateStatus(namespace: string, object: ApiObject, options?: WriteOptions): Promise<ApiObject> {
-    return this.put(namespace, object, "status", options) ?? this.inner.updateStatus(namespace, object, options);
+    return (
+      this.tryOffloadUpdate(namespace, object, "status", options) ?? this.inner.updateStatus(namespace, object, options)
+    );
   }
 
   /**
    * Offloads an update as a patch, if the stored object is large and has the same resourceVersion. Otherwise returns
    * undefined, and the caller uses the wrapped client.
    */
-  private put(
+  private tryOffloadUpdate(
     namespace: string,
     object: ApiObject,
     subresource: string,
@@ -101,7 +103,7 @@ export class OffloadingResourceClient implements ResourceClient {
     const { subresource, force } = options;
     return this.storedOrResponse(
       namespace,
-      await this.write(namespace, { method: "PATCH", name, subresource, type, body, force }, options),
+      await this.writeOnReplica(namespace, { method: "PATCH", name, subresource, type, body, force }, options),
     );
   }
 
@@ -109,7 +111,7 @@ export class OffloadingResourceClient implements ResourceClient {
     if (!this.findLargeEntry(namespace, name, options)) return this.inner.delete(namespace, name, options);
     const { gracePeriodSeconds, propagationPolicy, preconditions } = options;
     const body = { kind: "DeleteOptions", apiVersion: "v1", gracePeriodSeconds, propagationPolicy, preconditions };
-    await this.write(namespace, { method: "DELETE", name, type: JSON_TYPE, body }, options);
+    await this.writeOnReplica(namespace, { method: "DELETE", name, type: JSON_TYPE, body }, options);
   }
 
   async createSubresource(
@@ -117,7 +119,11 @@ export class OffloadingResourceClient implements ResourceClient {
   ): Promise<ApiObject> {
     if (!this.findLargeEntry(namespace, name, options))
       return this.inner.createSubresource(namespace, name, subresource, body, options);
-    return this.write(namespace, { method: "POST", name, subresource, type: JSON_TYPE, body, isWhole: true }, options);
+    return this.writeOnReplica(
+      namespace,
+      { method: "POST", name, subresource, type: JSON_TYPE, body, isWhole: true },
+      options,
+    );
   }
 
   private entry(namespace: string, name: string): KeyValue | undefined {
@@ -155,7 +161,7 @@ export class OffloadingResourceClient implements ResourceClient {
     };
     return this.storedOrResponse(
       namespace,
-      await this.write(
+      await this.writeOnReplica(
         namespace,
         { method: "PATCH", name, subresource: options.subresource, type: MERGE_PATCH_TYPE, body },
         options,
@@ -163,7 +169,7 @@ export class OffloadingResourceClient implements ResourceClient {
     );
   }
 
-  private write(
+  private writeOnReplica(
     namespace: string,
     { name, subresource, force, ...request }: OffloadedRequest,
     { fieldManager, fieldValidation = "Ignore", annotate }: WriteOptions,

@@ -86,7 +86,7 @@ export function tokenize(source: CelSource): CelToken[] {
     result.push({ type, text: source.slice(i, end), offset: i });
     i = end;
   };
-  const fail = (errorOffset: number): void => {
+  const reportAndSkip = (errorOffset: number): void => {
     source.report(i, `Syntax error: token recognition error at: '${source.slice(i, errorOffset + 1)}'`);
     source.drop(i, errorOffset + 1);
     i = errorOffset + 1;
@@ -101,9 +101,9 @@ export function tokenize(source: CelSource): CelToken[] {
       while (i < chars.length && chars[i] !== "\n") i++;
       continue;
     }
-    const text = readString(source, i);
-    if (text && text.end > 0) {
-      push(text.bytes ? "BYTES" : "STRING", text.end);
+    const stringLiteral = readString(source, i);
+    if (stringLiteral && stringLiteral.end > 0) {
+      push(stringLiteral.bytes ? "BYTES" : "STRING", stringLiteral.end);
       continue;
     }
     // Match against a bounded lookahead. The loop below finds the end of a longer identifier.
@@ -128,14 +128,14 @@ export function tokenize(source: CelSource): CelToken[] {
       let end = i + 1;
       while (end < chars.length && /[A-Za-z0-9_./ -]/.test(chars[end])) end++;
       if (chars[end] === "`" && end > i + 1) push("ESC_IDENTIFIER", end + 1);
-      else fail(end);
+      else reportAndSkip(end);
       continue;
     }
     const symbol = SYMBOLS.find((candidate) => rest.startsWith(candidate));
     if (symbol !== undefined) push(symbol as CelTokenKind, i + symbol.length);
-    else if (text) fail(~text.end);
+    else if (stringLiteral) reportAndSkip(~stringLiteral.end);
     // A lone `=`, `&` or `|` starts a two-character operator, so the error includes the next character.
-    else fail(char === "=" || char === "&" || char === "|" ? i + 1 : i);
+    else reportAndSkip(char === "=" || char === "&" || char === "|" ? i + 1 : i);
   }
   result.push({ type: "EOF", text: "", offset: chars.length });
   return result;

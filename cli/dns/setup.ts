@@ -89,13 +89,13 @@ async function doInstall(command: Command, flags: InstallFlags): Promise<void> {
       `found neither systemd-resolved nor dnsmasq: specify the resolver with --for, or configure yours to query ${responder.address} port ${responder.port} for ${responder.domain}`,
     );
   }
-  const chosen = detectMethod(resolver, machine);
-  if ("fault" in chosen) throw new UserError(chosen.fault);
-  const setup = planSetup(chosen, responder);
+  const method = detectMethod(resolver, machine);
+  if ("fault" in method) throw new UserError(method.fault);
+  const setup = planSetup(method, responder);
   assertNoForeignFiles(machine, setup);
   // remove files left by another method or an older mockube
   const newFiles = new Set(setup.files.map(({ file }) => file));
-  const obsolete = findInstalled(machine, installLocations(responder.domain, chosen.folder)).filter(
+  const obsolete = findInstalled(machine, installLocations(responder.domain, method.folder)).filter(
     (location) => location.resolver === resolver && !location.files.some((file) => newFiles.has(file)),
   );
   if (!flags.yes) {

@@ -75,7 +75,7 @@ function whyText({ lab, progress }: LabSession): readonly string[] {
 }
 
 /** Prints the current step, or the closing text if the lab is finished. */
-async function show(session: LabSession): Promise<void> {
+async function printStep(session: LabSession): Promise<void> {
   const { lab, progress } = session;
   print(...stepText(lab, progress, stepAt(session) ? undefined : await labAfter(lab)));
 }
@@ -94,17 +94,17 @@ async function solve(session: LabSession): Promise<LabSession> {
 export async function next(session: LabSession, { anyway }: { readonly anyway?: boolean }): Promise<void> {
   const { lab, progress } = session;
   if (lab.exam && isAtEnd(session)) return print(...lastTaskText(lab, progress));
-  if (lab.exam || hasPassedAll(session)) return show(await nextStep(session));
+  if (lab.exam || hasPassedAll(session)) return printStep(await nextStep(session));
   // With `--anyway`, mockube solves the step instead of checking it.
-  let done = session;
-  if (anyway) done = await solve(session);
+  let completedSession = session;
+  if (anyway) completedSession = await solve(session);
   else await requireStepDone(session);
   print(`✓ ${phrasesFor(progress).done}`);
-  return show(await nextStep(done));
+  return printStep(await nextStep(completedSession));
 }
 
 export async function step(session: LabSession, { number }: { readonly number: number }): Promise<void> {
-  await show(await goTo(session, number));
+  await printStep(await goTo(session, number));
 }
 
 export async function solution(session: LabSession): Promise<void> {
@@ -120,7 +120,7 @@ export async function reset(session: LabSession): Promise<void> {
   const restarted = await restartStep(session);
   // Skip the notice for an exam task with its own namespace, because resetting it does not affect other containers.
   print(...(stepAt(restarted)?.namespace ? [] : renderMarkdown(phrasesFor(restarted.progress).isReset)));
-  await show(restarted);
+  await printStep(restarted);
 }
 
 export async function newLab(folder: string): Promise<void> {

@@ -75,18 +75,18 @@ function suggestLessons(steps: ExamResult["steps"], { practise }: LabPhrases): r
 
 /** Formats an exam result, with each task's points and whether the learner passed. */
 export function resultText(lab: Lab, progress: Pick<Progress, "language">, result: ExamResult): readonly string[] {
-  const { steps, passed, points, all, took, minutes, pass } = result;
+  const { steps, passed, points, all: totalPoints, took, minutes, pass } = result;
   const phrases = phrasesFor(progress);
   return [
-    ...steps.flatMap(({ title, points: reached, of, missing, isNotBegun }) => [
-      `${reached === of ? green("✓") : red("✗")} ${reached}/${of}  ${title}`,
+    ...steps.flatMap(({ title, points: earnedPoints, of: maxPoints, missing, isNotBegun }) => [
+      `${earnedPoints === maxPoints ? green("✓") : red("✗")} ${earnedPoints}/${maxPoints}  ${title}`,
       ...(isNotBegun ? [phrases.notBegun] : missing).flatMap((text) =>
         renderMarkdown(text).map((line) => `       ${dim(line)}`),
       ),
     ]),
     ...suggestLessons(steps, phrases),
     "",
-    `${passed ? green(phrases.passed) : red(phrases.notPassed)}: ${phrases.points(points, all, took, minutes, pass)}`,
+    `${passed ? green(phrases.passed) : red(phrases.notPassed)}: ${phrases.points(points, totalPoints, took, minutes, pass)}`,
     "",
     ...renderMarkdown(`${phrases.over}\n${phrases.examAgain(labReference(lab))}`),
   ];

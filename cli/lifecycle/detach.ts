@@ -83,7 +83,7 @@ export function findLauncher(): Launcher | undefined {
 export async function startDetached(
   state: string | undefined,
   config: FlagValues | undefined,
-  onEnd: () => void,
+  beforePrinting: () => void,
 ): Promise<StartReport | number> {
   const createdFolders = state === undefined ? [] : await makeFolder(state);
   // Log to a temporary file until the cluster is ready. Another cluster may be running in the state folder, and its log
@@ -97,7 +97,7 @@ export async function startDetached(
     errors.push(`mockube: the background process failed: ${error.message}`);
     return 1;
   });
-  onEnd();
+  beforePrinting();
   const logText = existsSync(startLog) ? readFileSync(startLog, "utf8").trim() : "";
   if (logText) printStderr(...linesOf(logText));
   // The start failed, or the cluster was already running. Print any errors that were not in the log, and remove the

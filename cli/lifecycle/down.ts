@@ -70,7 +70,7 @@ async function down(flags: DownFlags, command: Command): Promise<void> {
   if (flags.kubeconfig !== undefined) return stopByKubeconfig(flags.kubeconfig, cluster);
   if (cluster.status.status !== "stopped") await stop(cluster);
   else if (!flags.delete) print("mockube is not running");
-  if (flags.delete) await remove(state);
+  if (flags.delete) await deleteAndReport(state);
 }
 
 /**
@@ -100,14 +100,16 @@ async function stopByKubeconfig(file: string, current: FoundCluster): Promise<vo
   const config = readContexts(file);
   const currentPid = config.contexts.find(({ name }) => name === config.current)?.owner?.pid;
   const otherClusters = currentPid === undefined ? [] : await findInMemory(file, (pid) => pid !== currentPid);
-  const detached = otherClusters.filter(({ status }) => status.log !== undefined);
-  const target = current.status.status === "stopped" ? detached.shift() : current;
+  const otherDetachedClusters = otherClusters.filter(({ status }) => status.log !== undefined);
+  const target = current.status.status === "stopped" ? otherDetachedClusters.shift() : current;
   if (!target) return print("mockube is not running");
   await stop(target);
   // Make the next running cluster current, so that repeating the command stops it.
-  if (detached.length === 0) return;
-  await useContext(file, detached[0].context);
-  print(`switched to context ${detached[0].context}, whose cluster is still running: repeat this command to stop it`);
+  if (otherDetachedClusters.length === 0) return;
+  await useContext(file, otherDetachedClusters[0].context);
+  print(
+    `switched to context ${otherDetachedClusters[0].context}, whose cluster is still running: repeat this command to stop it`,
+  );
 }
 
 async function stop({ status: { status, pid, state, url }, access }: FoundCluster): Promise<void> {
@@ -132,7 +134,7 @@ async function stop({ status: { status, pid, state, url }, access }: FoundCluste
   print("mockube has stopped");
 }
 
-async function remove(state: string): Promise<void> {
+async function deleteAndReport(state: string): Promise<void> {
   const { deleteCluster } = await import("../../cluster/state/delete.js");
   // Also clean the default kubeconfigs, because older versions did not record which kubeconfigs they wrote to.
   const defaultKubeconfigs = [...kubeconfigFiles(process.env.KUBECONFIG), path.join(homedir(), ".kube/config")];

@@ -63,12 +63,12 @@ async function load(file: string | undefined, flags: LoadRunFlags, command: Comm
   const api = await connect(resolveKubeconfig(command, flags));
   await (await import("./confirm.js")).confirmTarget(api, flags.yes === true);
   const { describedSource, recordedSource } = await import("../../testing/load/source.js");
-  const errors = await run(api, flags, (target) =>
+  const errorCount = await run(api, flags, (target) =>
     description
       ? describedSource(description, target)
       : Promise.resolve(recordedSource(auditLog as string, speed ?? 1, target)),
   );
-  if (errors > 0) process.exitCode = 1;
+  if (errorCount > 0) process.exitCode = 1;
 }
 
 const REFRESH_MS = 250;
@@ -77,7 +77,7 @@ const REFRESH_MS = 250;
 async function run(
   api: ClusterApi,
   { clean = false, json }: LoadRunFlags,
-  open: (target: LoadTarget) => Promise<LoadSource>,
+  openSource: (target: LoadTarget) => Promise<LoadSource>,
 ): Promise<number> {
   const { createTransport } = await import("../../client/remote/transport.js");
   const { LoadReport } = await import("../../testing/load/report.js");
@@ -85,10 +85,10 @@ async function run(
   const { watchPods } = await import("../../testing/load/pod-watch.js");
   const { removeOwned } = await import("../../testing/load/owned.js");
   const server = createTransport(api.access);
-  const stop = new AbortController();
-  const { signal } = stop;
-  void untilSignal().then(() => stop.abort());
-  const source = await open({ api, isCleaned: clean, signal });
+  const abortController = new AbortController();
+  const { signal } = abortController;
+  void untilSignal().then(() => abortController.abort());
+  const source = await openSource({ api, isCleaned: clean, signal });
   const pods = await watchPods(api, server, source.namespaces);
   const report = new LoadReport((warning) => {
     progress();

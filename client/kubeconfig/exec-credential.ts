@@ -25,7 +25,7 @@ export interface ExecPlugin {
    */
   getCredential(): Promise<ExecCredential>;
   /** Reports that the server rejected these credentials, so that they are renewed. */
-  reportRejected(old: ExecCredential): Promise<void>;
+  reportRejected(rejected: ExecCredential): Promise<void>;
 }
 
 /** Thrown when a plugin yields no credentials. The request has not been sent. */
@@ -39,7 +39,7 @@ const VERSIONS = ["client.authentication.k8s.io/v1beta1", "client.authentication
 /** If the kubeconfig's cluster has an extension with this name, its contents are passed to the plugin. */
 const EXTENSION = "client.authentication.k8s.io/exec";
 
-const HINT = `It looks like you are trying to use a client-go credential plugin that is not installed.
+const NOT_INSTALLED_HINT = `It looks like you are trying to use a client-go credential plugin that is not installed.
 
 To learn more about this feature, consult the documentation available at:
       https://kubernetes.io/docs/reference/access-authn-authz/authentication/#client-go-credential-plugins`;
@@ -78,9 +78,9 @@ export function execPlugin(
   };
   return {
     getCredential,
-    async reportRejected(old) {
+    async reportRejected(rejected) {
       // Each run yields a new object. If the latest one is not the rejected one, it has already been renewed.
-      if (old === (await latestRun)) await renew();
+      if (rejected === (await latestRun)) await renew();
     },
   };
 }
@@ -121,7 +121,7 @@ function runPlugin(
     });
     child.on("error", ({ code, message }: NodeJS.ErrnoException) =>
       code === "ENOENT"
-        ? fail(`executable ${command} not found`, HINT + (installHint && `\n\n${installHint}`))
+        ? fail(`executable ${command} not found`, NOT_INSTALLED_HINT + (installHint && `\n\n${installHint}`))
         : fail(message),
     );
     child.on("close", (code) =>

@@ -39,9 +39,9 @@ const flag = scalar<boolean>("bool", false);
 const bytes: FieldReader<Buffer> = {
   goType: "[]uint8",
   read(value, location) {
-    const read = canonicalBase64(text.read(value, location));
-    if (typeof read !== "string") throw new KubeconfigError(String(read.reason));
-    return Buffer.from(read, "base64");
+    const base64OrError = canonicalBase64(text.read(value, location));
+    if (typeof base64OrError !== "string") throw new KubeconfigError(String(base64OrError.reason));
+    return Buffer.from(base64OrError, "base64");
   },
 };
 
@@ -78,11 +78,11 @@ const struct = <F extends Readonly<Record<string, FieldReader<unknown>>>>(
       struct: name,
       path: location.path === "" ? field : `${location.path}.${field}`,
     });
-    const read = Object.entries(fields).map(([field, type]) => [
+    const entries = Object.entries(fields).map(([field, type]) => [
       field,
       type.read(Object.hasOwn(input, field) ? input[field] : undefined, fieldLocation(field)),
     ]);
-    return Object.fromEntries(read) as { [K in keyof F]: FieldValue<F[K]> };
+    return Object.fromEntries(entries) as { [K in keyof F]: FieldValue<F[K]> };
   },
 });
 

@@ -27,14 +27,14 @@ export async function modifyKubeconfig(
   if (stats) fs.accessSync(target, fs.constants.R_OK | fs.constants.W_OK);
   // Optimistic concurrency: prepare the new file without the lock, and retry if the old one has changed meanwhile.
   for (const deadline = performance.now() + LOCK_WAIT_MS; ; ) {
-    const old = read(target);
-    const next = await change(decodeKubeconfigText(file, old));
-    if (next === old.toString()) return;
-    const replacement = writeReplacement(target, next, stats);
+    const oldBytes = readOrEmpty(target);
+    const newText = await change(decodeKubeconfigText(file, oldBytes));
+    if (newText === oldBytes.toString()) return;
+    const replacement = writeReplacement(target, newText, stats);
     try {
       // hold the lock as briefly as possible, because a killed process leaves the lock file behind
       const isReplaced = await withFileLocks([path.resolve(file), target], deadline, () =>
-        replaceIfUnchanged(target, old, next, replacement),
+        replaceIfUnchanged(target, oldBytes, newText, replacement),
       );
       if (isReplaced) return;
     } finally {
@@ -47,7 +47,7 @@ export async function modifyKubeconfig(
 export const readRegularFile = (file: string): string =>
   fs.existsSync(file) && fs.statSync(file).isFile() ? decodeText(fs.readFileSync(file)) : "";
 
-const read = (file: string): Buffer => (fs.existsSync(file) ? fs.readFileSync(file) : Buffer.alloc(0));
+const readOrEmpty = (file: string): Buffer => (fs.existsSync(file) ? fs.readFileSync(file) : Buffer.alloc(0));
 
 function decodeKubeconfigText(file: string, bytes: Buffer): string {
   try {
@@ -98,11 +98,11 @@ function writeReplacement(target: string, text: string, stats: fs.Stats | undefi
 /** Replaces the file, or returns false if another program has changed it since it was read. */
 function replaceIfUnchanged(
   target: string,
-  old: Buffer,
+  oldBytes: Buffer,
   text: string,
   { name, hasSameOwner }: ReplacementFile,
 ): boolean {
-  if (!read(target).equals(old)) return false;
+  if (!readOrEmpty(target).equals(oldBytes)) return false;
   try {
     if (hasSameOwner) {
       fs.renameSync(name, target);

@@ -13,7 +13,7 @@ const hostOf = (url: unknown): string | undefined =>
 export function refreshServer(
   text: string,
   connection: AdminConnection,
-  state: string,
+  stateFolder: string,
   previousServer?: string,
 ): string {
   const document = openKubeconfig(text);
@@ -22,8 +22,8 @@ export function refreshServer(
   const ownHosts = [server, previousServer].map(hostOf);
   let isChanged = false;
   for (const context of contexts) {
-    const owner = readOwnerExtension(context)?.state;
-    if (owner === undefined || !isSameFolder(owner, state)) continue;
+    const ownerStateFolder = readOwnerExtension(context)?.state;
+    if (ownerStateFolder === undefined || !isSameFolder(ownerStateFolder, stateFolder)) continue;
     const name = String(itemFields(context, "context").cluster);
     const fields = itemFields(findByName(clusters, name), "cluster");
     if (

@@ -20,28 +20,29 @@ export function selectContext(
   requestedName?: string,
 ): KubeconfigSelection {
   const name = requestedName || current;
-  if (!name && contexts.size + clusters.size + users.size === 0) throw invalid(["no configuration has been provided"]);
+  if (!name && contexts.size + clusters.size + users.size === 0)
+    throw invalidConfigError(["no configuration has been provided"]);
   if (!name) throw new KubeconfigError("no current context; choose one with `kubectl config use-context`");
   const context = contexts.get(name);
   if (!context)
     throw requestedName
       ? new KubeconfigError(`context "${name}" does not exist`)
-      : invalid([`context was not found for specified context: ${name}`]);
+      : invalidConfigError([`context was not found for specified context: ${name}`]);
   const cluster = clusters.get(context.cluster);
-  if (!cluster) throw invalid([`cluster "${context.cluster}" was not found for context "${name}"`]);
+  if (!cluster) throw invalidConfigError([`cluster "${context.cluster}" was not found for context "${name}"`]);
   const user = users.get(context.user);
   const problems = [
     ...(user ? validateAuthInfo(context.user, user) : []),
     ...validateClusterInfo(context.cluster, cluster),
   ];
-  if (problems.length > 0) throw invalid(problems);
+  if (problems.length > 0) throw invalidConfigError(problems);
   return { context, cluster, user };
 }
 
-const invalid = (problems: readonly string[]): KubeconfigError =>
+const invalidConfigError = (problems: readonly string[]): KubeconfigError =>
   new KubeconfigError(`invalid configuration: ${problems.length === 1 ? problems[0] : `[${problems.join(", ")}]`}`);
 
-const PROXIES = ["http:", "https:", "socks5:"];
+const PROXY_SCHEMES = ["http:", "https:", "socks5:"];
 
 function validateClusterInfo(name: string, cluster: KubeconfigCluster): string[] {
   const { server, "proxy-url": proxy, "certificate-authority": file, "certificate-authority-data": data } = cluster;
@@ -63,7 +64,7 @@ function validateClusterInfo(name: string, cluster: KubeconfigCluster): string[]
 function validateProxyUrl(url: string): string[] {
   if (!URL.canParse(url)) return [`could not parse: ${url}`];
   const { protocol } = new URL(url);
-  return PROXIES.includes(protocol)
+  return PROXY_SCHEMES.includes(protocol)
     ? []
     : [`unsupported scheme "${protocol.slice(0, -1)}", must be http, https, or socks5`];
 }
@@ -114,13 +115,14 @@ export const effectiveInteractiveMode = ({ interactiveMode, apiVersion }: ExecCo
 
 function validateExecConfig(name: string, exec: ExecConfig, hasProvider: boolean): string[] {
   const mode = effectiveInteractiveMode(exec);
-  const missing = (what: string): string => `${what} must be specified for ${name} to use exec authentication plugin`;
+  const missingFieldMessage = (what: string): string =>
+    `${what} must be specified for ${name} to use exec authentication plugin`;
   return [
     ...(hasProvider ? [`authProvider cannot be provided in combination with an exec plugin for ${name}`] : []),
-    ...(exec.command ? [] : [missing("command")]),
-    ...(exec.apiVersion ? [] : [missing("apiVersion")]),
-    ...exec.env.flatMap((variable) => (variable.name ? [] : [missing("env variable name")])),
-    ...(mode ? [] : [missing("interactiveMode")]),
+    ...(exec.command ? [] : [missingFieldMessage("command")]),
+    ...(exec.apiVersion ? [] : [missingFieldMessage("apiVersion")]),
+    ...exec.env.flatMap((variable) => (variable.name ? [] : [missingFieldMessage("env variable name")])),
+    ...(mode ? [] : [missingFieldMessage("interactiveMode")]),
     ...(mode && !INTERACTIVE_MODES.includes(mode) ? [`invalid interactiveMode for ${name}: "${mode}"`] : []),
   ];
 }

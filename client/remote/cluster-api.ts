@@ -30,16 +30,18 @@ export async function connect(
   context?: string,
 ): Promise<ClusterApi> {
   const { readKubeconfig } = await import("../kubeconfig/server-access.js");
-  const file = [files].flat().join(", ");
+  const fileNames = [files].flat().join(", ");
   const access = await readKubeconfig(files, context).catch((error: Error) => {
-    throw prefixError(`${file} cannot be read as a kubeconfig`, error);
+    throw prefixError(`${fileNames} cannot be read as a kubeconfig`, error);
   });
   const { createTransport } = await import("./transport.js");
-  const server = createTransport(isInProcess ? { ...access, proxy: false } : access);
+  const transport = createTransport(isInProcess ? { ...access, proxy: false } : access);
   const send = (...args: Parameters<RestTransport["request"]>): ReturnType<RestTransport["request"]> =>
-    server.request(...args).catch((error: NodeJS.ErrnoException) => {
+    transport.request(...args).catch((error: NodeJS.ErrnoException) => {
       if (error instanceof LinesError) throw new UserError(error.lines);
-      throw new UserError(`cannot connect to ${access.url} (${error.code ?? error.message}), the server in ${file}`);
+      throw new UserError(
+        `cannot connect to ${access.url} (${error.code ?? error.message}), the server in ${fileNames}`,
+      );
     });
   return {
     namespace: access.namespace ?? "default",
@@ -65,9 +67,9 @@ async function* streamLines(send: Send, route: string): AsyncGenerator<string> {
       return;
     }
   }
-  let status = "";
-  for await (const line of text) status += line;
-  await requireSuccess(Promise.resolve({ code: response.statusCode ?? 500, body: JSON.parse(status) }));
+  let statusJson = "";
+  for await (const line of text) statusJson += line;
+  await requireSuccess(Promise.resolve({ code: response.statusCode ?? 500, body: JSON.parse(statusJson) }));
 }
 
 interface JsonRequest {

@@ -47,12 +47,12 @@ export class RemoteInformer extends IndexedInformer {
   #sorted(namespace: string): readonly ApiObject[] {
     const byName = this.#objects.get(namespace);
     if (!byName) return NONE;
-    let found = this.#listCache.get(namespace);
-    if (!found) {
-      found = [...byName].sort(([a], [b]) => compareKeys(a, b)).map(([, object]) => object);
-      this.#listCache.set(namespace, found);
+    let sorted = this.#listCache.get(namespace);
+    if (!sorted) {
+      sorted = [...byName].sort(([a], [b]) => compareKeys(a, b)).map(([, object]) => object);
+      this.#listCache.set(namespace, sorted);
     }
-    return found;
+    return sorted;
   }
 
   protected *entries(): Generator<[string, ApiObject]> {
@@ -95,9 +95,9 @@ export class RemoteInformer extends IndexedInformer {
    * restarted.
    */
   replace(namespace: string, objects: readonly ApiObject[], version: string, isReset: boolean): void {
-    const present = new Set(objects.map(keyOf));
+    const listedKeys = new Set(objects.map(keyOf));
     for (const cached of this.list(namespace))
-      if (!present.has(keyOf(cached)) && (isReset || !isNewerResourceVersion(resourceVersionOf(cached), version)))
+      if (!listedKeys.has(keyOf(cached)) && (isReset || !isNewerResourceVersion(resourceVersionOf(cached), version)))
         this.#drop(cached);
     for (const object of objects) this.put(object, isReset);
   }

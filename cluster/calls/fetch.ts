@@ -21,7 +21,7 @@ const BODY_HEADERS = ["content-encoding", "content-language", "content-length", 
 const ORIGIN_HEADERS = ["authorization", "cookie", "host"];
 
 /** Returns the request that follows a redirect. Source: the Fetch Standard, HTTP-redirect fetch. */
-function followRedirect(previous: OutgoingRequest, status: number, location: string): OutgoingRequest {
+function createRedirectedRequest(previous: OutgoingRequest, status: number, location: string): OutgoingRequest {
   const url = new URL(location, previous.url);
   const headers = new Headers(previous.headers);
   // A 303 changes every method except HEAD to GET. A 301 or 302 changes only POST.
@@ -39,7 +39,7 @@ async function followRedirects(
 ): Promise<Response> {
   const { sendRequest } = await import("../network/host-access/http.js");
   let request = first;
-  for (let count = 0; count <= MAX_REDIRECTS; count++) {
+  for (let redirectCount = 0; redirectCount <= MAX_REDIRECTS; redirectCount++) {
     const { protocol, hostname, port, href } = request.url;
     if (!(protocol in DEFAULT_PORTS)) throw new Error(`${href} must start with http:// or https://`);
     request.signal?.throwIfAborted();
@@ -51,11 +51,11 @@ async function followRedirects(
     if (location === null || mode === "manual" || !REDIRECT_STATUSES.includes(response.status))
       return Object.defineProperties(response, {
         url: { value: href.split("#")[0] },
-        redirected: { value: count > 0 },
+        redirected: { value: redirectCount > 0 },
       });
     await response.body?.cancel();
     if (mode === "error") throw new Error("unexpected redirect");
-    request = followRedirect(request, response.status, location);
+    request = createRedirectedRequest(request, response.status, location);
   }
   throw new Error("redirect count exceeded");
 }

@@ -39,11 +39,11 @@ const LOG_OPTION_RULES: Readonly<Record<keyof LogOptions, OptionRule>> = {
 
 async function openLog(
   context: CallContext,
-  text: string | ObjectLike,
+  reference: string | ObjectLike,
   { namespace, container, tail, previous = false, timestamps, follow }: LogOptions,
 ): Promise<LogStream> {
   if (!context.pods) throw badRequest("logs: no kubelet runs in this cluster");
-  const { pod, target } = await findContainer(context, text, namespace, container);
+  const { pod, target } = await findContainer(context, reference, namespace, container);
   const errorMessage = validateContainerLogStatus(pod, target.container, previous);
   if (errorMessage) throw badRequest(errorMessage);
   return context.pods.logs(target, { container: target.container, tailLines: tail, previous, timestamps, follow });
@@ -60,17 +60,17 @@ async function* readLogLines(plane: Stoppable, open: () => Promise<LogStream>): 
   const log = await guardCall(plane, open);
   const unsubscribe = plane.childForks.onClose(() => log.end());
   const decoder = new TextDecoder();
-  let rest = "";
+  let partialLine = "";
   try {
     assertRunning(plane);
     for await (const chunk of log) {
-      const lines = (rest + decoder.decode(chunk, { stream: true })).split("\n");
-      rest = lines.pop() ?? "";
+      const lines = (partialLine + decoder.decode(chunk, { stream: true })).split("\n");
+      partialLine = lines.pop() ?? "";
       yield* lines;
     }
     // Throw if the log ended because the cluster stopped. A normal end would suggest that the container has exited.
     assertRunning(plane);
-    if (rest) yield rest;
+    if (partialLine) yield partialLine;
   } catch (error) {
     assertRunning(plane);
     throw error;
@@ -81,10 +81,10 @@ async function* readLogLines(plane: Stoppable, open: () => Promise<LogStream>): 
 }
 
 export const createLogsCall = (context: CallContext): LogsCall =>
-  ((text: string | ObjectLike, options: LogOptions = {}) => {
+  ((reference: string | ObjectLike, options: LogOptions = {}) => {
     const start = async (): Promise<LogStream> => {
       validateCallOptions("logs", options, LOG_OPTION_RULES);
-      return openLog(context, text, options);
+      return openLog(context, reference, options);
     };
     return options?.follow ? readLogLines(context, start) : guardCall(context, () => start().then(readLogText));
   }) as LogsCall;

@@ -31,9 +31,9 @@ async function findTargetPort(
 ): Promise<number | string> {
   if (target.kind.kind !== "Service" || target.kind.group !== "") return port;
   const { spec } = await client.resource(SERVICES).get(target.namespace, target.name);
-  const found = spec.ports?.find((item) => item.protocol === "TCP" && (item.port === port || item.name === port));
-  if (!found) throw badRequest(`${formatTarget(target)} has no TCP port ${port}`);
-  return spec.clusterIP === "None" ? found.port : (found.targetPort ?? found.port);
+  const servicePort = spec.ports?.find((item) => item.protocol === "TCP" && (item.port === port || item.name === port));
+  if (!servicePort) throw badRequest(`${formatTarget(target)} has no TCP port ${port}`);
+  return spec.clusterIP === "None" ? servicePort.port : (servicePort.targetPort ?? servicePort.port);
 }
 
 export const createPortForwardCall =
@@ -44,22 +44,22 @@ export const createPortForwardCall =
     if (!pods) throw badRequest("portForward: no kubelet runs in this cluster");
     const port = parsePort(givenPort);
     const target = resolveTarget(kinds, reference, options.namespace);
-    const locate = async (): Promise<Parameters<typeof pods.forward>> => {
+    const resolvePodAndPort = async (): Promise<Parameters<typeof pods.forward>> => {
       const podPort = await findTargetPort(context, target, port);
       const { metadata, spec, status } = await resolvePod(context, reference, target.namespace);
       const { name = "", uid = "" } = metadata;
       if (status?.phase !== "Running")
         throw badRequest(`unable to forward port because pod ${name} is not running. Current status=${status?.phase}`);
-      const declared = [...spec.containers, ...(spec.initContainers ?? [])].flatMap(({ ports = [] }) => ports);
-      const number =
-        typeof podPort === "number" ? podPort : declared.find((item) => item.name === podPort)?.containerPort;
-      if (number === undefined) throw badRequest(`pod ${name} has no port named ${podPort}`);
-      return [{ namespace: target.namespace, pod: name, uid }, number];
+      const containerPorts = [...spec.containers, ...(spec.initContainers ?? [])].flatMap(({ ports = [] }) => ports);
+      const portNumber =
+        typeof podPort === "number" ? podPort : containerPorts.find((item) => item.name === podPort)?.containerPort;
+      if (portNumber === undefined) throw badRequest(`pod ${name} has no port named ${podPort}`);
+      return [{ namespace: target.namespace, pod: name, uid }, portNumber];
     };
     // Fail now, rather than at the first connection, if the pod or port cannot be used.
-    await locate();
+    await resolvePodAndPort();
     // each connection looks the pod up again, so that a client can reconnect after the pod was replaced
     return listen(`${target.kind.group} ${formatTarget(target)} ${port}`, async () =>
-      pods.forward(...(await locate())),
+      pods.forward(...(await resolvePodAndPort())),
     );
   };

@@ -22,7 +22,7 @@ export interface WaitGoal {
 const MAX_NAMES = 5;
 
 /** Picks the object to report. An object that can never reach the goal takes priority over a pending object. */
-function findBlocker({
+function findUnsatisfiedObject({
   selection,
   progress,
 }: WaitGoal): (CheckedObject & { readonly target: ObjectTarget }) | undefined {
@@ -33,7 +33,7 @@ function findBlocker({
 
 /** Returns an explanation if the wait is blocked by a missing StorageClass, which more waiting cannot fix. */
 export async function findPermanentBlocker(context: CallContext, goal: WaitGoal): Promise<string | undefined> {
-  const target = findBlocker(goal)?.target ?? namedTarget(goal);
+  const target = findUnsatisfiedObject(goal)?.target ?? namedTarget(goal);
   return target && explainMissingClass(context, target);
 }
 
@@ -47,7 +47,7 @@ const namedTarget = ({ selection: { kind, namespace, name } }: WaitGoal): Object
 function summarize(goal: WaitGoal, failure: string, timeSuffix: string, cause?: string): string {
   const { selection, state, count, progress } = goal;
   const { objects } = progress;
-  const blocker = findBlocker(goal);
+  const blocker = findUnsatisfiedObject(goal);
   if (blocker) {
     const { target, object, verdict } = blocker;
     const reason = cause ?? (verdict === true ? "" : verdict.because);
@@ -75,7 +75,7 @@ export async function describeWaitFailure(context: CallContext, goal: WaitGoal, 
   const seconds = `${(waitedMs ?? 0) / 1000} s`;
   const timeSuffix = waitedMs === undefined ? " and will not be" : ` after ${seconds}`;
   const failure = goal.state ? `is not ${goal.state}${timeSuffix}` : `did not satisfy the predicate within ${seconds}`;
-  const target = findBlocker(goal)?.target ?? namedTarget(goal);
+  const target = findUnsatisfiedObject(goal)?.target ?? namedTarget(goal);
   const summary = summarize(goal, failure, timeSuffix, await findPermanentBlocker(context, goal));
   return summary + (target ? await explainTarget(context, target) : "");
 }

@@ -58,10 +58,10 @@ export function trackState(
       const verdict = check(object);
       if (!isPromise(verdict)) return record(name, object, verdict, sequence);
       if (!checked.has(name)) record(name, object, UNCHECKED, sequence);
-      return verdict.then((found) => {
+      return verdict.then((resolvedVerdict) => {
         // Discard the result if the object has been forgotten, or if a newer check has been recorded.
         const recorded = checked.get(name);
-        if (recorded && recorded.sequence <= sequence) record(name, object, found, sequence);
+        if (recorded && recorded.sequence <= sequence) record(name, object, resolvedVerdict, sequence);
       });
     },
     forget,

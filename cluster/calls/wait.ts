@@ -82,9 +82,9 @@ const FAIL_FAST_DELAY_MS = 1000;
 const checkFromPredicate =
   (predicate: WaitPredicate<AnyObject>): AsyncWaitCheck =>
   (object) => {
-    const verdict = (result: LooseBoolean): WaitVerdict => Boolean(result) || { because: "" };
+    const toVerdict = (result: LooseBoolean): WaitVerdict => Boolean(result) || { because: "" };
     const result = predicate(cloneJson(object) as AnyObject);
-    return isPromise(result) ? result.then(verdict) : verdict(result);
+    return isPromise(result) ? result.then(toVerdict) : toVerdict(result);
   };
 
 export function createWaitCall(context: CallContext): Wait {

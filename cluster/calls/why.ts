@@ -96,8 +96,8 @@ const OPTIONS: Readonly<Record<keyof WhyOptions, OptionRule>> = {
 
 const formatTime = (ms: number): string => new Date(ms).toISOString();
 
-function toReason(link: DecisionChain, now: number, translate: PhraseTranslator): Reason {
-  const { by, about, state, because, rule, waitsFor = [], unblocks, since, next } = link;
+function toReason(chain: DecisionChain, now: number, translate: PhraseTranslator): Reason {
+  const { by, about, state, because, rule, waitsFor = [], unblocks, since, next } = chain;
   return {
     by,
     about,
@@ -108,8 +108,8 @@ function toReason(link: DecisionChain, now: number, translate: PhraseTranslator)
     ...(unblocks === undefined ? {} : { unblocks: translate(unblocks) }),
     ...(since === undefined ? {} : { since: formatTime(since) }),
     ...(next ? { next: { what: translate(next.what), at: formatTime(next.at) } } : {}),
-    sentence: oneLine(sentence(link, now, translate)),
-    below: link.below.map((child) => toReason(child, now, translate)),
+    sentence: oneLine(sentence(chain, now, translate)),
+    below: chain.below.map((child) => toReason(child, now, translate)),
   };
 }
 
@@ -171,7 +171,7 @@ interface WhyDeps {
   refused?(service: NamedObject): Promise<readonly ControllerDecision[]>;
 }
 
-export function createWhy({ context, client, still = false, refused }: WhyDeps): Why {
+export function createWhy({ context, client, still: hasManualClock = false, refused: probeEndpoints }: WhyDeps): Why {
   const { kinds, journal, now } = context;
   return async (reference, options = {}) => {
     validateCallOptions("why", options, OPTIONS, true);
@@ -180,9 +180,10 @@ export function createWhy({ context, client, still = false, refused }: WhyDeps):
     const { kind, name, namespace: targetNamespace } = resolveTarget(kinds, reference, namespace);
     const object: NamedObject = { kind: kind.kind, ...(targetNamespace ? { namespace: targetNamespace } : {}), name };
     const recordedReasons = explain(object, (child) => journal.about(child));
-    const shouldProbePorts = refused && recordedReasons.length === 0 && kind.kind === "Service" && kind.group === "";
+    const shouldProbePorts =
+      probeEndpoints && recordedReasons.length === 0 && kind.kind === "Service" && kind.group === "";
     const reasonChains = shouldProbePorts
-      ? (await refused(object)).map((decision) => ({ ...decision, below: [] }))
+      ? (await probeEndpoints(object)).map((decision) => ({ ...decision, below: [] }))
       : recordedReasons;
     // A missing object is not an error if there are reasons for it: a controller may be waiting to create it.
     const storedObject = await client
@@ -220,14 +221,14 @@ export function createWhy({ context, client, still = false, refused }: WhyDeps):
       apiVersion: "mockube.dev/v1",
       kind: "Explanation",
       object: { apiVersion: apiVersionOf(kind), ...object, exists: storedObject !== undefined },
-      reasons: reasonChains.map((link) => toReason(link, currentTime, translate)),
+      reasons: reasonChains.map((chain) => toReason(chain, currentTime, translate)),
       ...(skippedNotes.length > 0 ? { skipped: skippedNotes } : {}),
       ...(findings.length > 0 ? { findings } : {}),
-      ...(still ? { timeStandsStill: true } : {}),
+      ...(hasManualClock ? { timeStandsStill: true } : {}),
       text: (reasonChains.length > 0
         ? [
-            ...reasonChains.flatMap((link) => paragraph(link, currentTime, translate)),
-            ...(still ? [`  ${translate(explainStoppedClock(reasonChains, currentTime))}`] : []),
+            ...reasonChains.flatMap((chain) => paragraph(chain, currentTime, translate)),
+            ...(hasManualClock ? [`  ${translate(explainStoppedClock(reasonChains, currentTime))}`] : []),
           ]
         : idleLines
       )

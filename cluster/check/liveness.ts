@@ -23,13 +23,13 @@ export async function findFailingLivenessProbes(
   namespace = "",
   subject?: Subject,
 ): Promise<RawFinding[]> {
-  const probed = subject && podsOf(informers, subject).filter(hasLivenessProbe);
-  if (probed?.length === 0) return [];
-  const uids = probed && new Set(probed.map(({ metadata }) => metadata.uid));
+  const probedPods = subject && podsOf(informers, subject).filter(hasLivenessProbe);
+  if (probedPods?.length === 0) return [];
+  const probedPodUids = probedPods && new Set(probedPods.map(({ metadata }) => metadata.uid));
   const { items } = await client.resource<Event>(EVENTS).list(namespace, { fieldSelector: "reason=Unhealthy" });
-  const findings = new Map<string | undefined, RawFinding>();
+  const findingsByWorkload = new Map<string | undefined, RawFinding>();
   for (const { involvedObject: involved, message = "", lastTimestamp, count = 1 } of items) {
-    if (uids && !uids.has(involved.uid)) continue;
+    if (probedPodUids && !probedPodUids.has(involved.uid)) continue;
     const pod = informers.informer<Pod>(PODS).get(involved.namespace ?? "", involved.name ?? "");
     if (!pod || pod.metadata.uid !== involved.uid || !isPodActive(pod)) continue;
     const container = pod.spec.containers.find(({ name }) => involved.fieldPath === `spec.containers{${name}}`);
@@ -42,8 +42,8 @@ export async function findFailingLivenessProbes(
     if (now() - (parseTime(lastTimestamp) ?? 0) > maxEventAgeSeconds * 1000) continue;
     const { ref, object } = subject ?? topWorkloadOf(informers, pod);
     // Keep an error from another pod of this workload, so that a warning cannot replace it.
-    if (findings.get(object.metadata.uid)?.severity === "error") continue;
-    findings.set(object.metadata.uid, {
+    if (findingsByWorkload.get(object.metadata.uid)?.severity === "error") continue;
+    findingsByWorkload.set(object.metadata.uid, {
       severity: isKilled ? "error" : "warning",
       code: "LivenessProbeFails",
       object: ref,
@@ -52,5 +52,5 @@ export async function findFailingLivenessProbes(
       fix: say`correct the probe, or add a startupProbe if the container starts slowly`,
     });
   }
-  return [...findings.values()];
+  return [...findingsByWorkload.values()];
 }

@@ -35,7 +35,7 @@ const RECURSION_DESIRED = 0x0100;
  */
 const QUERY_OVERHEAD_BYTES = 18;
 
-function endpointLine({ addresses, hostname, conditions, targetRef }: Endpoint): string {
+function formatEndpoint({ addresses, hostname, conditions, targetRef }: Endpoint): string {
   const target = targetRef?.name ? `, ${targetRef.kind} ${targetRef.name}` : "";
   return `${(addresses ?? []).join(" ")}${hostname ? ` ${hostname}` : ""} ${conditions?.ready === false ? "not ready" : "ready"}${target}`;
 }
@@ -54,7 +54,9 @@ async function describeBackingObjects(
   client: Client,
   { namespace, service, endpoint: endpointName }: ServiceTarget,
 ): Promise<string[]> {
-  const { items } = await client.resource(SERVICES).list(namespace, { fieldSelector: `metadata.name=${service}` });
+  const { items: services } = await client
+    .resource(SERVICES)
+    .list(namespace, { fieldSelector: `metadata.name=${service}` });
   const slices = await client
     .resource(ENDPOINT_SLICES)
     .list(namespace, { labelSelector: `kubernetes.io/service-name=${service}` });
@@ -64,17 +66,17 @@ async function describeBackingObjects(
     return clusterIP === "None" ? "headless" : `${clusterIP}`;
   };
   return [
-    ...items.map((object) => `Service ${namespace}/${service} (${describeServiceType(object)})`),
+    ...services.map((object) => `Service ${namespace}/${service} (${describeServiceType(object)})`),
     ...slices.items.flatMap((slice) => {
       const name = `EndpointSlice ${namespace}/${slice.metadata.name}`;
       const endpoints = (slice.endpoints ?? []) as readonly Endpoint[];
       if (endpointName !== undefined)
         return endpoints
           .filter((endpoint) => endpointHasName(endpoint, endpointName))
-          .map((endpoint) => `${name}: ${endpointLine(endpoint)}`);
+          .map((endpoint) => `${name}: ${formatEndpoint(endpoint)}`);
       return endpoints.length === 0
         ? [`${name}: no endpoints`]
-        : endpoints.map((endpoint) => `${name}: ${endpointLine(endpoint)}`);
+        : endpoints.map((endpoint) => `${name}: ${formatEndpoint(endpoint)}`);
     }),
   ];
 }
@@ -100,15 +102,15 @@ export async function dnsQuery(
   const spec = pod ? ((await client.resource(PODS).get(namespace, pod)).spec as PodDns) : undefined;
   const resolverConfig = podResolverConfig(namespace, domain, spec);
   const tried: DnsQueryResult["tried"][number][] = [];
-  let last: { readonly name: string; readonly answer: DnsAnswer } | undefined;
+  let lastAttempt: { readonly name: string; readonly answer: DnsAnswer } | undefined;
   for (const candidate of resolverConfig.cluster ? candidates(name, resolverConfig) : []) {
     const answer = await lookUp(dns, candidate, type);
     tried.push({ name: candidate, rcode: rcodeName(answer.rcode), records: answer.answers.length });
-    last = { name: candidate, answer };
+    lastAttempt = { name: candidate, answer };
     if (answer.answers.length > 0) break;
   }
   const from = { namespace, pod, ...resolverConfig };
-  if (!last) {
+  if (!lastAttempt) {
     const rule = "this pod uses its node's resolver (dnsPolicy), not the cluster DNS";
     return {
       from,
@@ -125,7 +127,9 @@ export async function dnsQuery(
   }
   // If no candidate name resolves, report the answer for the first candidate.
   const reported =
-    last.answer.answers.length > 0 ? last : { name: tried[0].name, answer: await lookUp(dns, tried[0].name, type) };
+    lastAttempt.answer.answers.length > 0
+      ? lastAttempt
+      : { name: tried[0].name, answer: await lookUp(dns, tried[0].name, type) };
   const { rule, target: serviceTarget } = explain(reported.name, type, reported.answer, dns.zone, domain);
   return {
     from,

@@ -10,21 +10,21 @@ import type { ControlPlane } from "../types.js";
 export async function listenControlGrpc(
   plane: ControlPlane,
   port: number,
-  serving: () => boolean,
+  isServing: () => boolean,
   shutdown: ShutdownStack,
 ): Promise<void> {
   const { config, forkLease } = plane;
-  const open = async () =>
-    (await import("./grpc/index.js")).createControlGrpcServer(plane, () => serving() && !plane.halted);
-  let control: ReturnType<typeof open> | undefined;
+  const createServer = async () =>
+    (await import("./grpc/index.js")).createControlGrpcServer(plane, () => isServing() && !plane.halted);
+  let grpcServer: ReturnType<typeof createServer> | undefined;
   const accept = async (socket: Socket): Promise<void> => {
     if (forkLease) socket.once("close", forkLease.hold());
-    control ??= open();
-    (await control).enter(socket);
+    grpcServer ??= createServer();
+    (await grpcServer).enter(socket);
   };
   const listen = (): Promise<ListeningPort> => listenTcp(config.host, port, accept);
   const listener = await (port === 0 ? config.ports.listenOnUnusedPort(listen) : listen());
   shutdown.add(() => listener.close());
-  shutdown.add(async () => (await control)?.stop());
+  shutdown.add(async () => (await grpcServer)?.stop());
   plane.controlPort = listener.port;
 }

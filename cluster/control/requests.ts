@@ -38,12 +38,12 @@ export const requestRoutes = (
   kinds: KindCatalogue,
 ): ControlRoutes => ({
   "GET requests"(query) {
-    const objects = booleanParameter(query, "objects");
+    const includesBodies = booleanParameter(query, "objects");
     const selection = parseRequestSelection(query, SELECTION);
     const matches = Object.keys(selection).length > 0 ? createRequestFilter(selection, kinds) : () => true;
     const policy: AuditPolicy = {
       omitStages: ["RequestReceived"],
-      rules: [{ level: "None", namespaces: ["kube-node-lease"] }, { level: objects ? "Request" : "Metadata" }],
+      rules: [{ level: "None", namespaces: ["kube-node-lease"] }, { level: includesBodies ? "Request" : "Metadata" }],
     };
     const lines = new Readable({
       read() {},

@@ -10,7 +10,7 @@ import { say } from "../../client/component/phrase.js";
 import type { Informers } from "../../client/index.js";
 import type { StreamingRuntime } from "../../server/streams/pods.js";
 
-const SERVICE_NAME = "kubernetes.io/service-name";
+const SERVICE_NAME_LABEL = "kubernetes.io/service-name";
 
 /** The maximum number of endpoints that are tried for each port. */
 const MAX_PROBED_ENDPOINTS = 3;
@@ -37,7 +37,7 @@ export async function explainClosedPorts(
   const slices = informers
     .informer<EndpointSlice>(ENDPOINT_SLICES)
     .list(namespace)
-    .filter(({ metadata }) => metadata.labels?.[SERVICE_NAME] === name);
+    .filter(({ metadata }) => metadata.labels?.[SERVICE_NAME_LABEL] === name);
   // For each TCP port, the ready endpoints to probe, as a map from IP address to pod name.
   const endpointsByPort = new Map<number, Map<string, string>>();
   for (const { endpoints, ports } of slices)
@@ -55,15 +55,15 @@ export async function explainClosedPorts(
         (await isConnectionRefused(connect, address, port)) ? [pod] : [],
       ),
     );
-    const pods = probeResults.flat();
-    if (pods.length === 0) return [];
+    const refusingPods = probeResults.flat();
+    if (refusingPods.length === 0) return [];
     return [
       {
         by: "kube-proxy",
         of: about,
         about,
         state: say`targets port ${port}, which is closed`,
-        because: say`nothing is listening on it in ${pods.join(", ")}`,
+        because: say`nothing is listening on it in ${refusingPods.join(", ")}`,
         rule: "targetPort",
         unblocks: say`its targetPort is a port that its pods listen on`,
       },

@@ -51,7 +51,7 @@ export function createKubeletServer(
   host: () => KubeletHost | undefined,
   { pods, authenticator, authorizer, secure }: KubeletServerOptions,
 ): KubeletServer {
-  const trusted = new WeakSet<object>();
+  const trustedConnections = new WeakSet<object>();
   const open = new Set<() => void>();
 
   /**
@@ -60,13 +60,13 @@ export function createKubeletServer(
    */
   const checkAccess = async (
     request: IncomingMessage,
-    root: string,
-    name: string,
+    firstSegment: string,
+    nodeName: string,
   ): Promise<readonly [status: number, text: string] | undefined> => {
-    if (trusted.has(request.socket)) return undefined;
+    if (trustedConnections.has(request.socket)) return undefined;
     const user = await authenticator.request(request);
     if (!user || user === ANONYMOUS) return [401, "Unauthorized"];
-    const needed = requiredAccess(request.method ?? "", root);
+    const needed = requiredAccess(request.method ?? "", firstSegment);
     for (const subresource of needed.subresources) {
       const { allowed } = await authorizer.authorize({
         user,
@@ -74,7 +74,7 @@ export function createKubeletServer(
         group: "",
         resource: "nodes",
         subresource,
-        name,
+        name: nodeName,
         namespace: "",
       });
       if (allowed) return undefined;
@@ -86,16 +86,20 @@ export function createKubeletServer(
     const kubeletHost = host();
     if (!kubeletHost) return void request.socket.destroy();
     const reply = createStreamReply(response);
-    const { segments: words, query } = parsePath(request);
-    const denial = await checkAccess(request, words[0] ?? "", kubeletHost.node.metadata.name ?? "");
+    const { segments: pathSegments, query } = parsePath(request);
+    const denial = await checkAccess(request, pathSegments[0] ?? "", kubeletHost.node.metadata.name ?? "");
     if (denial) {
       const [status, text] = denial;
       return void reply.code(status).header("content-type", "text/plain; charset=utf-8").send(text);
     }
-    if (!isStreamEndpoint(words[0] ?? "")) return answerNode(kubeletHost, request, response);
-    const pod = (namespace: string, name: string): Pod | undefined =>
+    if (!isStreamEndpoint(pathSegments[0] ?? "")) return answerNode(kubeletHost, request, response);
+    const findPod = (namespace: string, name: string): Pod | undefined =>
       kubeletHost.pods.find(({ metadata }) => metadata.namespace === namespace && metadata.name === name);
-    await serveStreamEndpoint({ pods, clock: systemClock, open, request: { raw: request }, reply, pod }, words, query);
+    await serveStreamEndpoint(
+      { pods, clock: systemClock, open, request: { raw: request }, reply, pod: findPod },
+      pathSegments,
+      query,
+    );
   };
 
   const handle = (request: IncomingMessage, response: ServerResponse): void =>
@@ -107,7 +111,7 @@ export function createKubeletServer(
   routeUpgrades(server, handle);
   return {
     acceptTrusted(connection) {
-      trusted.add(connection);
+      trustedConnections.add(connection);
       connection.on("error", () => connection.destroy());
       server.emit("connection", asSocket(connection));
     },

@@ -67,9 +67,9 @@ export function publishNodePorts({ informers, connect, bind, warn }: PublishOpti
   };
   const onConnection = async (socket: Socket, port: number): Promise<void> => {
     try {
-      const inner = await dialNodePort(port);
-      if (socket.destroyed) inner.destroy();
-      else pipeBothWays(socket, inner);
+      const clusterConnection = await dialNodePort(port);
+      if (socket.destroyed) clusterConnection.destroy();
+      else pipeBothWays(socket, clusterConnection);
     } catch {
       socket.resetAndDestroy();
     }
@@ -88,9 +88,9 @@ export function publishNodePorts({ informers, connect, bind, warn }: PublishOpti
     nodePort: number,
     reply: (message: Uint8Array) => void,
   ): DatagramFlow => {
-    const inner = bind(reply);
+    const clusterSocket = bind(reply);
     const target = udpTarget(services.get(namespace, name), nodePort);
-    return { send: (message) => inner.send(message, ...target), close: () => inner.close() };
+    return { send: (message) => clusterSocket.send(message, ...target), close: () => clusterSocket.close() };
   };
   const openPort = (service: Service, key: string, { protocol, nodePort }: PublishedPort): void => {
     if (listeners.has(key)) return;

@@ -52,13 +52,13 @@ export function createNodeServers(
   const buildKubeletHost = (name: string): KubeletHost | undefined => {
     const node = informers().informer<Node>(NODES).get("", name);
     if (!node) servers.delete(name);
-    const pods = indexByNode(informers().informer<Pod>(PODS));
+    const podsOnNode = indexByNode(informers().informer<Pod>(PODS));
     return (
       node && {
         ...sharedHost,
         volumeUsage: volumeUsageOn(name),
         node,
-        pods: [...pods(name)].sort((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1)),
+        pods: [...podsOnNode(name)].sort((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1)),
       }
     );
   };

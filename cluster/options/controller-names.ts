@@ -100,10 +100,10 @@ export function createControllerFilter(selection: boolean | readonly string[]): 
     (text.startsWith("-") ? disabled : enabled).add(name);
   }
   // If the list has both `NAME` and `-NAME`, the controller is enabled. Source: IsControllerEnabled
-  const runs = Object.keys(KNOWN_CONTROLLERS).filter(
+  const selectedNames = Object.keys(KNOWN_CONTROLLERS).filter(
     (name) => enabled.has(name) || (includesAll && !disabled.has(name)),
   );
-  const components = new Set(runs.map((name) => KNOWN_CONTROLLERS[name].component));
+  const components = new Set(selectedNames.map((name) => KNOWN_CONTROLLERS[name].component));
   if (components.size > 0) components.add("external-addresses");
   return (component) => components.has(component);
 }

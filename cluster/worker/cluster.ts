@@ -80,14 +80,14 @@ export function createThreadClusterProxy(
       if (!stopping) await callAsync("unfollow", logId);
     }
   }
-  const createFaultProxy = (fault: string): Fault => {
+  const createFaultProxy = (faultId: string): Fault => {
     const end = async (): Promise<void> => {
-      if (!stopping) await callAsync("endFault", fault);
+      if (!stopping) await callAsync("endFault", faultId);
     };
     return {
-      id: fault,
+      id: faultId,
       get hits() {
-        return callSync<number>("hits", fault);
+        return callSync<number>("hits", faultId);
       },
       end,
       [Symbol.asyncDispose]: end,
@@ -105,14 +105,14 @@ export function createThreadClusterProxy(
     async (...target) => connect(await callAsync<number>("tunnel", ...target), "127.0.0.1"),
     fixedProperties.ca,
   );
-  const snapshots = new WeakMap<Snapshot, number>();
+  const snapshotIds = new WeakMap<Snapshot, number>();
   const getKubeconfigFile = kubeconfigFileGetter(
     { server: fixedProperties.url, kubeconfig: fixedProperties.kubeconfig },
     kubeconfigPath,
     fixedProperties.context,
   );
   const forks = new Set<Promise<ThreadCluster>>();
-  const end = async (): Promise<void> => {
+  const stopClusterAndForks = async (): Promise<void> => {
     // Stop all forks, including those that are still starting. Ignore errors, because the caller of `fork()` has
     // already received any startup error.
     await Promise.all([...forks].map((fork) => fork.then((cluster) => cluster.stop()).catch(() => {})));
@@ -121,7 +121,7 @@ export function createThreadClusterProxy(
     onStopped();
     await thread.release();
   };
-  const stop = (): Promise<void> => (stopping ??= end());
+  const stop = (): Promise<void> => (stopping ??= stopClusterAndForks());
 
   return {
     ...fixedProperties,
@@ -186,11 +186,11 @@ export function createThreadClusterProxy(
     async snapshot() {
       const { id: snapshotId, revision } = await callAsync<{ id: number; revision: number }>("snapshot");
       const snapshot: Snapshot = { revision };
-      snapshots.set(snapshot, snapshotId);
+      snapshotIds.set(snapshot, snapshotId);
       return snapshot;
     },
     async restore(snapshot) {
-      const snapshotId = snapshots.get(snapshot);
+      const snapshotId = snapshotIds.get(snapshot);
       if (snapshotId === undefined) throw new TypeError("restore expects a snapshot taken from the same cluster");
       await callAsync("restore", snapshotId);
     },

@@ -20,7 +20,7 @@ import {
 } from "./messages.js";
 
 /** The worker script's path, relative to this module in the `dist` bundle. */
-const MAIN = "../cluster/thread.js";
+const WORKER_SCRIPT = "../cluster/thread.js";
 /**
  * The timeout of a synchronous call. It should be reached only if the worker thread has died without signalling its
  * exit.
@@ -29,7 +29,7 @@ const SYNC_CALL_TIMEOUT_MS = 30_000;
 
 interface OutstandingCall {
   readonly caller: Error;
-  readonly functions: readonly RegisteredCallback[];
+  readonly callbacks: readonly RegisteredCallback[];
   resolve(value: unknown): void;
   reject(error: unknown): void;
 }
@@ -62,7 +62,7 @@ export class WorkerThread {
     this.#port = main.port1;
     this.#syncPort = sync.port1;
     const ports: ThreadPorts = { port: main.port2, now: sync.port2, signal: this.#signal };
-    this.#worker = new Worker(fileURLToPath(new URL(MAIN, import.meta.url)), {
+    this.#worker = new Worker(fileURLToPath(new URL(WORKER_SCRIPT, import.meta.url)), {
       workerData: ports,
       transferList: [main.port2, sync.port2],
       // modules that the user preloads are not meant for this thread
@@ -100,10 +100,10 @@ export class WorkerThread {
   }
 
   #createCall(
-    cluster: number,
+    clusterId: number,
     operation: string,
     args: readonly unknown[],
-    functions: RegisteredCallback[],
+    callbacks: RegisteredCallback[],
   ): ThreadCall {
     const clones = args.map((arg) => {
       if (typeof arg !== "function") return arg;
@@ -111,28 +111,28 @@ export class WorkerThread {
         callbackId: ++this.#lastId,
         callback: arg as RegisteredCallback["callback"],
       };
-      functions.push(registered);
+      callbacks.push(registered);
       this.#callbacks.set(registered.callbackId, registered);
       return { callbackId: registered.callbackId } satisfies CallbackHandle;
     });
-    return { id: ++this.#lastId, cluster, operation, args: clones };
+    return { id: ++this.#lastId, cluster: clusterId, operation, args: clones };
   }
 
   /** Sends a call to the thread and resolves to its result. Errors get the stack trace of `caller`. */
-  call<T>(caller: Error, cluster: number, operation: string, ...args: readonly unknown[]): Promise<T> {
+  call<T>(caller: Error, clusterId: number, operation: string, ...args: readonly unknown[]): Promise<T> {
     return new Promise<unknown>((resolve, reject) => {
       if (this.hasEnded) throw deserializeError({ name: "Error", message: this.#exitMessage() }, caller);
-      const functions: RegisteredCallback[] = [];
-      const request = this.#createCall(cluster, operation, args, functions);
+      const callbacks: RegisteredCallback[] = [];
+      const request = this.#createCall(clusterId, operation, args, callbacks);
       this.#port.postMessage(request);
-      this.#pendingCalls.set(request.id, { caller, functions, resolve, reject });
+      this.#pendingCalls.set(request.id, { caller, callbacks, resolve, reject });
       this.#port.ref();
     }) as Promise<T>;
   }
 
   /** Sends a call to the thread and blocks until the result arrives. */
-  callSync<T>(caller: Error, cluster: number, operation: string, ...args: readonly unknown[]): T {
-    const request = this.#createCall(cluster, operation, args, []);
+  callSync<T>(caller: Error, clusterId: number, operation: string, ...args: readonly unknown[]): T {
+    const request = this.#createCall(clusterId, operation, args, []);
     Atomics.store(this.#signal, REPLY_READY, 0);
     if (!this.hasEnded) {
       this.#port.postMessage({ ...request, now: true } satisfies ThreadCall);
@@ -160,9 +160,9 @@ export class WorkerThread {
     this.#pendingCalls.delete(id);
     if (this.#pendingCalls.size === 0) this.#port.unref();
     if (!pending) return;
-    const { caller, functions, resolve, reject } = pending;
-    for (const { callbackId } of functions) this.#callbacks.delete(callbackId);
-    const threw = functions.find((registered) => registered.threw)?.threw;
+    const { caller, callbacks, resolve, reject } = pending;
+    for (const { callbackId } of callbacks) this.#callbacks.delete(callbackId);
+    const threw = callbacks.find((registered) => registered.threw)?.threw;
     if (!error) resolve(value === undefined ? undefined : JSON.parse(value));
     else reject(threw ? threw.error : deserializeError(error, caller));
   }

@@ -35,23 +35,23 @@ export async function runApiServer(args: readonly string[], { print, printError 
     return fail(`Error: ${error.message}`);
   }
   if (flags.has("version")) return void print(`Kubernetes ${getRelease(kubernetesVersion()).gitVersion}`);
-  const etcd = getFlagList(flags, "etcd-servers")?.[0];
-  if (!etcd) return fail(klogError("--etcd-servers must be specified"));
+  const etcdUrl = getFlagList(flags, "etcd-servers")?.[0];
+  if (!etcdUrl) return fail(klogError("--etcd-servers must be specified"));
   const certDir = getFlagValue(flags, "cert-dir");
   const folders = certDir ? [path.resolve(certDir)] : [];
   try {
-    supervise(await connect(etcd), args, folders, printError);
+    supervise(await connect(etcdUrl), args, folders, printError);
   } catch (error) {
     // The connection can fail because envtest was killed and the etcd stand-in has exited. In that case, this process
     // must remove envtest's temporary folders.
     if (isOrphan()) await removeLeftovers(folders);
-    fail(klogError(`${etcd}: ${(error as Error).message}`));
+    fail(klogError(`${etcdUrl}: ${(error as Error).message}`));
   }
 }
 
-function connect(etcd: string): Promise<Socket> {
+function connect(etcdUrl: string): Promise<Socket> {
   return new Promise((resolve, reject) => {
-    request(etcd, { headers: { connection: "upgrade", upgrade: PROTOCOL } })
+    request(etcdUrl, { headers: { connection: "upgrade", upgrade: PROTOCOL } })
       .on("upgrade", (_response, connection) => resolve(connection))
       .on("response", () =>
         reject(new Error("this is not mockube's etcd, and mockube's API server works with no other")),
@@ -72,7 +72,7 @@ function supervise(
   printError: Output["printError"],
 ): void {
   let namespaceReadAt = Number.POSITIVE_INFINITY;
-  let ready = false;
+  let isReady = false;
   let exitCode: number | undefined;
   let isStopping = false;
   const stop = (): void => {
@@ -91,7 +91,7 @@ function supervise(
     if ("folders" in message) folders.push(...message.folders);
     else if ("stderr" in message) printError(message.stderr);
     else if ("seen" in message) namespaceReadAt = message.seen;
-    else if ("ready" in message) ready = true;
+    else if ("ready" in message) isReady = true;
     else exitCode = message.exit;
   });
   connection.on("error", () => {});
@@ -99,7 +99,7 @@ function supervise(
     if (isOrphan()) return void cleanUpAndExit();
     // The etcd stand-in has gone away unexpectedly. A real API server would keep running, so this process does too. It
     // can then still remove the temporary folders if envtest is killed later.
-    if (ready && !isStopping && exitCode === undefined) setInterval(() => {}, 60_000);
+    if (isReady && !isStopping && exitCode === undefined) setInterval(() => {}, 60_000);
     else process.exit(exitCode ?? 1);
   });
   sendMessage(connection, {

@@ -49,12 +49,12 @@ async function writeProgram(folder: string, name: string, text: string): Promise
 }
 
 /** Returns the first kubectl on the PATH that is not a script of mockube's. */
-function findKubectl(variable = ""): string | undefined {
-  const folders = variable.split(path.delimiter).filter(Boolean);
-  return folders.map((folder) => path.resolve(folder, "kubectl")).find(isProgram);
+function findKubectl(searchPath = ""): string | undefined {
+  const folders = searchPath.split(path.delimiter).filter(Boolean);
+  return folders.map((folder) => path.resolve(folder, "kubectl")).find(isRealExecutable);
 }
 
-function isProgram(file: string): boolean {
+function isRealExecutable(file: string): boolean {
   try {
     accessSync(file, constants.X_OK);
     return statSync(file).isFile() && !isMockubeScript(readHead(file));

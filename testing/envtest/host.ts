@@ -27,7 +27,7 @@ import { findServingCertFolders, onDefaultNamespaceRead } from "./serving-certs.
 const STATE_FOLDER = "mockube";
 
 /** Serves until a signal stops the process or its parent has ended. */
-export function hostApiServers(etcd: Etcd, warn: (line: string) => void): void {
+export function hostApiServers(etcd: Etcd, warn: (message: string) => void): void {
   const folders = new Set([etcd.dataDir]);
   const connections = new Set<Socket>();
   let previousRun: Promise<void> = Promise.resolve();
@@ -41,12 +41,12 @@ export function hostApiServers(etcd: Etcd, warn: (line: string) => void): void {
   etcd.onApiServer((connection) => {
     connections.add(connection);
     connection.on("error", () => {}).on("end", () => connections.delete(connection));
-    readMessages(connection, (line) => {
+    readMessages(connection, (message) => {
       if (connections.size > 1)
         return refuse(connection, "mockube supports one API server per etcd, and this etcd already has one");
       // the previous API server may still be stopping
       previousRun = previousRun.then(() =>
-        runApiServer(connection, line as EnvtestStart, { dataDir: etcd.dataDir, folders, warn }),
+        runApiServer(connection, message as EnvtestStart, { dataDir: etcd.dataDir, folders, warn }),
       );
     });
   });
@@ -59,9 +59,9 @@ export function hostApiServers(etcd: Etcd, warn: (line: string) => void): void {
   process.on("SIGTERM", shutDownAndExit).on("SIGINT", shutDownAndExit);
   // Runs if envtest was killed, and so could not remove its own temporary folders.
   const cleanUp = async (): Promise<void> => {
-    const certificates = await findServingCertFolders(namespaceReadAt, Date.now(), folders);
+    const certFolders = await findServingCertFolders(namespaceReadAt, Date.now(), folders);
     await shutDown();
-    await removeLeftovers([...folders, ...certificates]);
+    await removeLeftovers([...folders, ...certFolders]);
     process.exit(0);
   };
   whenOrphaned(() => void cleanUp());
@@ -77,7 +77,7 @@ interface HostContext {
   readonly dataDir: string;
   /** The folders to remove if envtest is killed. */
   readonly folders: Set<string>;
-  readonly warn: (line: string) => void;
+  readonly warn: (message: string) => void;
 }
 
 /** Runs one API server until the connection ends. */
@@ -98,7 +98,7 @@ async function runApiServer(
     const verbosity = Number(getFlagValue(flags, "v") ?? 0);
     const auditFlags = toAuditFlags(flags, cwd);
     const log = createKlogLogger(verbosity, (stderr) => sendMessage(connection, { stderr }));
-    audit = auditFlags && (await openAuditLog(auditFlags, (line) => log.warn({}, line)));
+    audit = auditFlags && (await openAuditLog(auditFlags, (message) => log.warn({}, message)));
     const { version } = getRelease(kubernetesVersion);
     const warnings = describeIgnoredSettings(flags, version);
     for (const warning of warnings) log.warn({}, warning);

@@ -59,7 +59,7 @@ export async function parseLoadDescription(
   value: unknown,
   origin: { readonly folder: string; readonly name: string },
 ): Promise<LoadDescription> {
-  const spec = parseFields(value, "the description", [
+  const spec = requireObject(value, "the description", [
     "name",
     "seed",
     "namespaces",
@@ -78,14 +78,14 @@ export async function parseLoadDescription(
       "load");
   if (typeof name !== "string" || !/^[a-z0-9]([-a-z0-9]{0,48}[a-z0-9])?$/.test(name))
     throw new Error("name: must be at most 50 lowercase letters, digits and dashes");
-  const objects = parseList(spec.objects, "objects");
+  const objects = requireList(spec.objects, "objects");
   if (objects.length === 0) throw new Error("objects: name at least one template");
   return {
     name,
-    seed: parseNumber(spec.seed ?? 1, "seed", [0, 0xffff_ffff]),
-    namespaces: parseNumber(spec.namespaces ?? 1, "namespaces", [1, 10_000]),
+    seed: requireInteger(spec.seed ?? 1, "seed", [0, 0xffff_ffff]),
+    namespaces: requireInteger(spec.namespaces ?? 1, "namespaces", [1, 10_000]),
     rounds:
-      spec.rounds === "forever" ? Number.POSITIVE_INFINITY : parseNumber(spec.rounds ?? 1, "rounds", [1, MAX_COUNT]),
+      spec.rounds === "forever" ? Number.POSITIVE_INFINITY : requireInteger(spec.rounds ?? 1, "rounds", [1, MAX_COUNT]),
     rate: parseRate(spec),
     objects: await Promise.all(
       objects.map((entry, i) => parseObjects(entry, `objects[${i}]`, { name, folder: origin.folder })),
@@ -94,12 +94,12 @@ export async function parseLoadDescription(
 }
 
 function parseRate({ rate, burst, stages }: LoadFields): LoadRate {
-  const ramps = parseList(stages ?? [], "stages").map((stage, i): LoadRamp => {
+  const ramps = requireList(stages ?? [], "stages").map((stage, i): LoadRamp => {
     const fieldPath = `stages[${i}]`;
-    const { duration, target } = parseFields(stage, fieldPath, ["duration", "target"]);
+    const { duration, target } = requireObject(stage, fieldPath, ["duration", "target"]);
     const seconds = typeof duration === "string" ? parseDuration(duration) / 1000 : Number.NaN;
     if (!(seconds > 0)) throw new Error(`${fieldPath}.duration: must be a duration such as 30s or 5m`);
-    return { seconds, target: parseNumber(target, `${fieldPath}.target`, [0, MAX_COUNT]) };
+    return { seconds, target: requireInteger(target, `${fieldPath}.target`, [0, MAX_COUNT]) };
   });
   // As in k6, ramps start at a rate of 0 by default.
   const initialRate = rate ?? (ramps.length > 0 ? 0 : 10);
@@ -109,7 +109,7 @@ function parseRate({ rate, burst, stages }: LoadFields): LoadRate {
     (initialRate === 0 && ramps.length === 0)
   )
     throw new Error("rate: must be a number of requests per second");
-  return { rate: initialRate, burst: parseNumber(burst ?? 1, "burst", [1, MAX_COUNT]), stages: ramps };
+  return { rate: initialRate, burst: requireInteger(burst ?? 1, "burst", [1, MAX_COUNT]), stages: ramps };
 }
 
 async function parseObjects(
@@ -117,29 +117,32 @@ async function parseObjects(
   fieldPath: string,
   { name, folder }: { readonly name: string; readonly folder: string },
 ): Promise<LoadObjects> {
-  const spec = parseFields(value, fieldPath, ["count", "scale", "update", "delete", "patch", "template"]);
-  const template = parseFields(
+  const spec = requireObject(value, fieldPath, ["count", "scale", "update", "delete", "patch", "template"]);
+  const template = requireObject(
     typeof spec.template === "string" ? await readYamlFile(path.resolve(folder, spec.template)) : spec.template,
     `${fieldPath}.template`,
   );
   const { apiVersion, kind } = template;
   if (typeof apiVersion !== "string" || typeof kind !== "string")
     throw new Error(`${fieldPath}.template: needs an apiVersion and a kind`);
-  const rawMetadata = parseFields(template.metadata ?? {}, `${fieldPath}.template.metadata`);
+  const rawMetadata = requireObject(template.metadata ?? {}, `${fieldPath}.template.metadata`);
   // Only a template that was exported from a cluster has a UID. Strip the server-set fields from such a template.
   const { metadata: portableMetadata, ...fields } =
     rawMetadata.uid === undefined ? { ...template, metadata: rawMetadata } : withoutServerFields(template as ApiObject);
   const { namespace: _, ownerReferences: __, ...metadata } = portableMetadata as LoadFields;
   const baseName = String(metadata.name ?? kind.toLowerCase());
-  const deleteShare = parseShare(spec.delete, `${fieldPath}.delete`);
+  const deleteShare = parsePercentage(spec.delete, `${fieldPath}.delete`);
   if (deleteShare > 1) throw new Error(`${fieldPath}.delete: an object can be deleted only once: use 100% or less`);
-  const labels = { ...parseFields(metadata.labels ?? {}, `${fieldPath}.template.metadata.labels`), [LOAD_LABEL]: name };
+  const labels = {
+    ...requireObject(metadata.labels ?? {}, `${fieldPath}.template.metadata.labels`),
+    [LOAD_LABEL]: name,
+  };
   return {
     apiVersion,
     kind,
-    count: parseNumber(spec.count ?? 1, `${fieldPath}.count`, [1, MAX_COUNT]),
-    scale: parseShare(spec.scale, `${fieldPath}.scale`),
-    update: parseShare(spec.update, `${fieldPath}.update`),
+    count: requireInteger(spec.count ?? 1, `${fieldPath}.count`, [1, MAX_COUNT]),
+    scale: parsePercentage(spec.scale, `${fieldPath}.scale`),
+    update: parsePercentage(spec.update, `${fieldPath}.update`),
     delete: deleteShare,
     template: compile(
       {
@@ -177,7 +180,7 @@ function compile(value: unknown, fieldPath: string): Filler {
 }
 
 /** Checks that a value is an object. If `allowedFields` is given, other fields are rejected. */
-function parseFields(value: unknown, fieldPath: string, allowedFields?: readonly string[]): LoadFields {
+function requireObject(value: unknown, fieldPath: string, allowedFields?: readonly string[]): LoadFields {
   if (typeof value !== "object" || value === null || Array.isArray(value))
     throw new Error(`${fieldPath}: needs fields, such as ${allowedFields?.at(-1) ?? "kind"}`);
   const unknownField = allowedFields && Object.keys(value).find((key) => !allowedFields.includes(key));
@@ -186,19 +189,19 @@ function parseFields(value: unknown, fieldPath: string, allowedFields?: readonly
   return value as LoadFields;
 }
 
-function parseList(value: unknown, fieldPath: string): readonly unknown[] {
+function requireList(value: unknown, fieldPath: string): readonly unknown[] {
   if (!Array.isArray(value)) throw new Error(`${fieldPath}: must be a list`);
   return value;
 }
 
-function parseNumber(value: unknown, fieldPath: string, [min, max]: readonly [number, number]): number {
+function requireInteger(value: unknown, fieldPath: string, [min, max]: readonly [number, number]): number {
   if (typeof value !== "number" || !Number.isInteger(value) || value < min || value > max)
     throw new Error(`${fieldPath}: must be a whole number from ${min} to ${max}`);
   return value;
 }
 
 /** Converts a percentage such as `30%` to a fraction such as 0.3. */
-function parseShare(value: unknown, fieldPath: string): number {
+function parsePercentage(value: unknown, fieldPath: string): number {
   if (value === undefined) return 0;
   const [, percent] = (typeof value === "string" && /^(\d{1,5}(?:\.\d+)?)%$/.exec(value)) || [];
   if (percent === undefined) throw new Error(`${fieldPath}: must be a percentage of the objects, such as 30%`);

@@ -15,9 +15,9 @@ interface CelLoop {
   readonly step: CelStep;
   readonly result: CelStep;
   /** The frame's slots for the accumulator and the variables. */
-  readonly accu: number;
-  readonly iter: number;
-  readonly iter2: number | undefined;
+  readonly accumulatorSlot: number;
+  readonly variableSlot: number;
+  readonly secondVariableSlot: number | undefined;
   /** The initial value of the accumulator; undefined when it is computed on first use. */
   readonly start: CelValue | undefined;
 }
@@ -42,14 +42,14 @@ function copyAccumulator(start: CelValue | undefined): CelValue | undefined {
 type LoopRunner = (frame: EvaluationFrame, range: CelValue) => CelResult;
 
 function createRunner(loop: CelLoop): LoopRunner {
-  const { condition, step, accu, iter, iter2 } = loop;
+  const { condition, step, accumulatorSlot, variableSlot, secondVariableSlot } = loop;
   /** Runs one iteration; returns whether the loop continues. */
   const iterate = (frame: EvaluationFrame, first: CelResult, second: CelResult | undefined): boolean => {
     const { slots } = frame;
-    slots[iter] = first;
-    if (iter2 !== undefined) slots[iter2] = second;
+    slots[variableSlot] = first;
+    if (secondVariableSlot !== undefined) slots[secondVariableSlot] = second;
     if (condition(frame) === false) return false;
-    slots[accu] = step(frame);
+    slots[accumulatorSlot] = step(frame);
     // Charging 0 only checks the cost limit.
     charge(frame, 0);
     return true;
@@ -59,20 +59,22 @@ function createRunner(loop: CelLoop): LoopRunner {
     if (Array.isArray(range)) {
       for (let i = 0; i < range.length; i++) {
         const shouldContinue =
-          iter2 === undefined ? iterate(frame, range[i] as CelValue, undefined) : iterate(frame, i, range[i]);
+          secondVariableSlot === undefined
+            ? iterate(frame, range[i] as CelValue, undefined)
+            : iterate(frame, i, range[i]);
         if (!shouldContinue) break;
       }
       return undefined;
     }
-    if (!isMap(range)) return notIterable(range, iter2 !== undefined);
+    if (!isMap(range)) return notIterable(range, secondVariableSlot !== undefined);
     charge(frame, surcharge(mapSize(range), KEYS_PER_COST_UNIT));
-    if (iter2 === undefined) {
+    if (secondVariableSlot === undefined) {
       for (const key of mapKeys(range)) if (!iterate(frame, key, undefined)) break;
     } else for (const [key, value] of mapEntries(range)) if (!iterate(frame, key, value)) break;
     return undefined;
   };
   return (frame, range) => {
-    frame.slots[accu] = copyAccumulator(loop.start);
+    frame.slots[accumulatorSlot] = copyAccumulator(loop.start);
     return iterateAll(frame, range) ?? loop.result(frame);
   };
 }
@@ -88,7 +90,7 @@ export interface CelQuantifier {
 
 /** Returns a fast path for `all` and `exists` over a list. Charges the same cost as the general loop. */
 function createQuantifierRunner(
-  { iter }: CelLoop,
+  { variableSlot }: CelLoop,
   { predicate, shortCircuitOn }: CelQuantifier,
 ): (frame: EvaluationFrame, list: CelList) => CelResult {
   // Charge what the general loop's condition would cost: 3 for `exists`, which tests `@not_strictly_false(!accu)`, and
@@ -99,7 +101,7 @@ function createQuantifierRunner(
     for (let i = 0; i < list.length; i++) {
       charge(frame, conditionCost);
       if (result === shortCircuitOn) break;
-      frame.slots[iter] = list[i];
+      frame.slots[variableSlot] = list[i];
       // The general loop pays 1 for reading the accumulator in each step. It pays 1 more to read the result, which is
       // added after this loop.
       frame.cost++;
@@ -123,10 +125,10 @@ export function loopStep(loop: CelLoop, quantifier: CelQuantifier | undefined): 
 }
 
 /** Compiles `accu + [element]` to an in-place append. `listCost` is the cost of the one-element list. */
-export function appendStep(accu: number, element: CelStep, listCost: number): CelStep {
+export function appendStep(accumulatorSlot: number, element: CelStep, listCost: number): CelStep {
   return (frame) => {
     const value = element(frame);
-    const list = frame.slots[accu] as CelResult;
+    const list = frame.slots[accumulatorSlot] as CelResult;
     // charge for reading the accumulator, building the one-element list, and concatenating
     frame.cost += 1 + listCost + 1;
     if (isFailed(list)) return list;

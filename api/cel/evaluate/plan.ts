@@ -92,7 +92,7 @@ export class Planner {
 
   private planNode(expr: Expr, scope: CelScope): PlanNode {
     const name = this.facts.names.get(expr);
-    if (name !== undefined) return this.name(expr, name, scope);
+    if (name !== undefined) return this.planIdentifier(expr, name, scope);
     switch (expr.kind) {
       case "literal":
         return PlanNode.constant(literalValue(expr));
@@ -105,22 +105,22 @@ export class Planner {
         );
       }
       case "call":
-        return this.call(expr, scope);
+        return this.planCall(expr, scope);
       case "list":
-        return this.list(expr, scope);
+        return this.planList(expr, scope);
       case "map":
-        return this.map(expr, scope);
+        return this.planMap(expr, scope);
       case "struct":
-        return this.struct(expr, scope);
+        return this.planStruct(expr, scope);
       case "comprehension":
-        return this.loop(expr, scope);
+        return this.planLoop(expr, scope);
       default:
         throw new ProgramError("unsupported expression");
     }
   }
 
   /** Compiles an identifier: a type name, a loop variable, or an input variable, which gets a slot on first use. */
-  private name(expr: Expr, name: string, scope: CelScope): PlanNode {
+  private planIdentifier(expr: Expr, name: string, scope: CelScope): PlanNode {
     const local = scope.get(name);
     const type = this.facts.typeOf(expr);
     if (!local && type.kind === "type" && !isRuntimeTypeName(name))
@@ -141,8 +141,8 @@ export class Planner {
     });
   }
 
-  private call(expr: CallExpr, scope: CelScope): PlanNode {
-    if (!OPERATORS.has(expr.name)) return this.functionCall(expr, scope);
+  private planCall(expr: CallExpr, scope: CelScope): PlanNode {
+    if (!OPERATORS.has(expr.name)) return this.planFunctionCall(expr, scope);
     const [first, second, third] = expr.args.map((arg) => this.plan(arg, scope)) as [PlanNode, PlanNode, PlanNode];
     switch (expr.name) {
       case "_&&_":
@@ -150,13 +150,13 @@ export class Planner {
       case "_||_":
         return PlanNode.step(logicStep(true, first.run, second.run));
       case "_?_:_":
-        return conditional(first.run, second, third);
+        return planConditional(first.run, second, third);
       default:
         return planAccess(first, second, expr.name !== "_[_]");
     }
   }
 
-  private functionCall(expr: CallExpr, scope: CelScope): PlanNode {
+  private planFunctionCall(expr: CallExpr, scope: CelScope): PlanNode {
     const callee = this.facts.calls.get(expr);
     if (!callee) throw new ProgramError(`no such overload: ${expr.name}`);
     const nodes = expr.target && callee.member ? [expr.target, ...expr.args] : expr.args;
@@ -185,7 +185,7 @@ export class Planner {
     return PlanNode.constant(value);
   }
 
-  private list(expr: Expr & { kind: "list" }, scope: CelScope): PlanNode {
+  private planList(expr: Expr & { kind: "list" }, scope: CelScope): PlanNode {
     const elements = expr.elements.map((element) => this.plan(element, scope));
     const steps = elements.map((element) => element.run);
     const build = (frame: EvaluationFrame): CelResult => {
@@ -203,7 +203,7 @@ export class Planner {
     return planCollection(elements, build, LIST_COST);
   }
 
-  private map(expr: Expr & { kind: "map" }, scope: CelScope): PlanNode {
+  private planMap(expr: Expr & { kind: "map" }, scope: CelScope): PlanNode {
     const entries = expr.entries.map(
       (entry) => [this.plan(entry.key, scope), this.plan(entry.value, scope), entry.optional] as const,
     );
@@ -229,7 +229,7 @@ export class Planner {
     return planCollection(parts, build, MAP_COST);
   }
 
-  private struct(expr: Expr & { kind: "struct" }, scope: CelScope): PlanNode {
+  private planStruct(expr: Expr & { kind: "struct" }, scope: CelScope): PlanNode {
     const fields = expr.fields.map((field) => [field, this.plan(field.value, scope).run] as const);
     return PlanNode.step((frame) => {
       const message: [string, CelValue][] = [];
@@ -246,22 +246,24 @@ export class Planner {
     });
   }
 
-  private loop(comprehension: Comprehension, scope: CelScope): PlanNode {
+  private planLoop(comprehension: Comprehension, scope: CelScope): PlanNode {
     const range = this.plan(comprehension.range, scope).run;
     const init = this.plan(comprehension.init, scope);
-    const accu = this.slotCount++;
-    const iter = this.slotCount++;
-    const iter2 = comprehension.iter2 === undefined ? undefined : this.slotCount++;
-    const withAccu = new Map([...scope, [comprehension.accumulator, { slot: accu, init: init.run }]]);
-    const inner = new Map([...withAccu, [comprehension.iterVar, { slot: iter }]]);
-    if (comprehension.iter2 !== undefined && iter2 !== undefined) inner.set(comprehension.iter2, { slot: iter2 });
-    const condition = this.plan(comprehension.condition, inner).run;
-    const step = this.append(comprehension, accu, inner) ?? this.plan(comprehension.step, inner).run;
-    const result = this.plan(comprehension.result, withAccu).run;
+    const accumulatorSlot = this.slotCount++;
+    const variableSlot = this.slotCount++;
+    const secondVariableSlot = comprehension.iter2 === undefined ? undefined : this.slotCount++;
+    const resultScope = new Map([...scope, [comprehension.accumulator, { slot: accumulatorSlot, init: init.run }]]);
+    const bodyScope = new Map([...resultScope, [comprehension.iterVar, { slot: variableSlot }]]);
+    if (comprehension.iter2 !== undefined && secondVariableSlot !== undefined)
+      bodyScope.set(comprehension.iter2, { slot: secondVariableSlot });
+    const condition = this.plan(comprehension.condition, bodyScope).run;
+    const step =
+      this.planAppend(comprehension, accumulatorSlot, bodyScope) ?? this.plan(comprehension.step, bodyScope).run;
+    const result = this.plan(comprehension.result, resultScope).run;
     return PlanNode.step(
       loopStep(
-        { range, condition, step, result, accu, iter, iter2, start: init.constant },
-        this.quantifier(comprehension, inner),
+        { range, condition, step, result, accumulatorSlot, variableSlot, secondVariableSlot, start: init.constant },
+        this.planQuantifier(comprehension, bodyScope),
       ),
     );
   }
@@ -270,7 +272,7 @@ export class Planner {
    * If the loop is an `all` or `exists` with one variable, compiles its predicate for the fast path. Such loops are
    * recognized by their loop condition.
    */
-  private quantifier(comprehension: Comprehension, scope: CelScope): CelQuantifier | undefined {
+  private planQuantifier(comprehension: Comprehension, scope: CelScope): CelQuantifier | undefined {
     if (
       comprehension.iter2 !== undefined ||
       comprehension.condition.kind !== "call" ||
@@ -288,7 +290,7 @@ export class Planner {
    * If the loop's step only appends to a list, possibly behind a filter, compiles it to an in-place append. Otherwise
    * returns undefined. The accumulator must come from a macro, which gives it a name starting with `@`.
    */
-  private append(comprehension: Comprehension, accu: number, scope: CelScope): CelStep | undefined {
+  private planAppend(comprehension: Comprehension, accumulatorSlot: number, scope: CelScope): CelStep | undefined {
     if (!comprehension.accumulator.startsWith("@")) return undefined;
     // The step must have the form `accu + [element]`, or `filter ? accu + [element] : accu`.
     const [sum, filter] =
@@ -305,9 +307,9 @@ export class Planner {
     )
       return undefined;
     const element = this.plan(added.elements[0], scope);
-    const append = appendStep(accu, element.run, element.constant === undefined ? LIST_COST : 0);
+    const append = appendStep(accumulatorSlot, element.run, element.constant === undefined ? LIST_COST : 0);
     if (!filter) return append;
-    return conditional(this.plan(filter, scope).run, PlanNode.step(append), this.plan(accumulator, scope)).run;
+    return planConditional(this.plan(filter, scope).run, PlanNode.step(append), this.plan(accumulator, scope)).run;
   }
 }
 
@@ -325,7 +327,7 @@ function logicStep(shortCircuitOn: boolean, a: CelStep, b: CelStep): CelStep {
 }
 
 /** Compiles `a ? b : c`. The operator itself is free. */
-function conditional(test: CelStep, whenTrue: PlanNode, whenFalse: PlanNode): PlanNode {
+function planConditional(test: CelStep, whenTrue: PlanNode, whenFalse: PlanNode): PlanNode {
   const then = whenTrue.asIndexOrBranch;
   const otherwise = whenFalse.asIndexOrBranch;
   return PlanNode.attribute(() => (frame) => {

@@ -111,7 +111,7 @@ function check(target: PathCheck | ResourceCheck, verb: string): CelDecision {
 }
 
 /** RBAC ignores selectors, so they do not change the decision. */
-const ignoreSelector = (of: ResourceCheck): ResourceCheck => of;
+const ignoreSelector = (resourceCheck: ResourceCheck): ResourceCheck => resourceCheck;
 
 export const ACCESS: CelLibrary = {
   path: (authorizer: CelAuthorizer, path: string) => new PathCheck(authorizer, nonEmpty(path, "path")),

@@ -33,27 +33,30 @@ class CIDR extends SpecialValue {
   readonly type = "net.CIDR";
   constructor(
     readonly bytes: AddressBytes,
-    readonly length: number,
+    readonly prefixLength: number,
   ) {
     super();
   }
   equals(other: CIDR): boolean {
-    return this.length === other.length && sameBytes(this.bytes, other.bytes);
+    return this.prefixLength === other.prefixLength && sameBytes(this.bytes, other.bytes);
   }
   override get size(): number {
-    return Math.ceil(this.length / 8);
+    return Math.ceil(this.prefixLength / 8);
   }
   override toString(): string {
-    return `${formatAddress(this.bytes)}/${this.length}`;
+    return `${formatAddress(this.bytes)}/${this.prefixLength}`;
   }
   contains(bytes: AddressBytes): boolean {
-    return bytes.length === this.bytes.length && sameBytes(masked(bytes, this.length), masked(this.bytes, this.length));
+    return (
+      bytes.length === this.bytes.length &&
+      sameBytes(masked(bytes, this.prefixLength), masked(this.bytes, this.prefixLength))
+    );
   }
 }
 
 /** Sets the bits after the prefix to zero. The low byte of `0xff00 >> n` is a mask of n leading ones. */
-const masked = (bytes: AddressBytes, length: number): AddressBytes =>
-  bytes.map((byte, i) => byte & (0xff00 >> Math.min(8, Math.max(0, length - 8 * i))));
+const masked = (bytes: AddressBytes, prefixLength: number): AddressBytes =>
+  bytes.map((byte, i) => byte & (0xff00 >> Math.min(8, Math.max(0, prefixLength - 8 * i))));
 
 function parseIP(text: string): IP {
   const parsed = parseAddress(text);
@@ -108,7 +111,7 @@ export const IPS: CelLibrary = {
   cidr: parseCIDR,
   containsCIDR: (net: CIDR, other: CIDR | string) => {
     const inner = typeof other === "string" ? parseCIDR(other) : other;
-    return net.length <= inner.length && net.contains(inner.bytes);
+    return net.prefixLength <= inner.prefixLength && net.contains(inner.bytes);
   },
   containsIP: (net: CIDR, other: IP | string) => {
     if (typeof other === "string" && !isIP(other)) fail("no such overload");
@@ -129,6 +132,6 @@ export const IPS: CelLibrary = {
   isLinkLocalUnicast,
   isLoopback,
   isUnspecified,
-  masked: (net: CIDR) => new CIDR(masked(net.bytes, net.length), net.length),
-  prefixLength: (net: CIDR) => net.length,
+  masked: (net: CIDR) => new CIDR(masked(net.bytes, net.prefixLength), net.prefixLength),
+  prefixLength: (net: CIDR) => net.prefixLength,
 };

@@ -18,10 +18,10 @@ type SavedKeys = ReturnType<typeof readSnapshot>;
 /** Decodes the saved values, using the built-in kinds and the CRDs in `store`. */
 function decodeAll(store: Store, saved: SavedKeys): Promise<(readonly [string, WriteDecision])[]> {
   const kinds = readStoredKinds(store);
-  const contents = createValueCodec(() => kinds);
+  const codec = createValueCodec(() => kinds);
   return Promise.all(
     saved.map(
-      async ({ key, value }) => [key, { action: "put", encode: await contents.fromEtcdValue(key, value) }] as const,
+      async ({ key, value }) => [key, { action: "put", encode: await codec.fromEtcdValue(key, value) }] as const,
     ),
   );
 }
@@ -37,12 +37,12 @@ export async function restoreSnapshot(store: Store, file: string): Promise<void>
     );
   const saved = readSnapshot(await readFile(file)).filter(({ key }) => !APISERVER_INTERNAL_KEYS.test(key));
   // Decoding a custom object requires its CRD, so load the CRDs into a scratch store first.
-  const definitions = saved.filter(({ key }) => key.startsWith(storagePrefix(customResourceDefinition)));
+  const crds = saved.filter(({ key }) => key.startsWith(storagePrefix(customResourceDefinition)));
   const scratch = openStore({ file: ":memory:" });
   try {
-    await commitAll(scratch, await decodeAll(scratch, definitions));
+    await commitAll(scratch, await decodeAll(scratch, crds));
     // List the CRDs first. They are the same entries as in `saved`, so the Set drops their second occurrence.
-    await commitAll(store, await decodeAll(scratch, [...new Set([...definitions, ...saved])]));
+    await commitAll(store, await decodeAll(scratch, [...new Set([...crds, ...saved])]));
   } finally {
     await scratch.close();
   }

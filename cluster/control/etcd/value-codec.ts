@@ -16,13 +16,13 @@ import type { EncodedValue } from "../../../storage/store.js";
 const PROTOBUF_MAGIC = Buffer.from("k8s\0");
 
 /** Creates the codec. `getStoredKinds` returns the current kinds, and must return a new array whenever they change. */
-export function createValueCodec(stored: () => readonly Kind[]): ValueCodec {
-  let cache: { readonly list: readonly Kind[]; readonly byPrefix: ReadonlyMap<string, Kind> } | undefined;
+export function createValueCodec(getStoredKinds: () => readonly Kind[]): ValueCodec {
+  let cache: { readonly kinds: readonly Kind[]; readonly byPrefix: ReadonlyMap<string, Kind> } | undefined;
   /** Returns the kind stored at a key, or undefined if the key is not an object's. */
   const findKindForKey = (key: string): Kind | undefined => {
-    const list = stored();
-    if (cache?.list !== list)
-      cache = { list, byPrefix: new Map(list.map((kind) => [storagePrefix(kind), storedKind(kind)])) };
+    const kinds = getStoredKinds();
+    if (cache?.kinds !== kinds)
+      cache = { kinds, byPrefix: new Map(kinds.map((kind) => [storagePrefix(kind), storedKind(kind)])) };
     const parts = key.split("/");
     // A kind's prefix is `/registry/x/` or `/registry/x/y/`. Counting the empty part before the first slash, that is 3
     // or 4 parts.

@@ -33,10 +33,10 @@ function toQueryParameters({ names = {}, body }: ControlMethod, fields: GrpcFiel
 
 /** Converts audit log lines to gRPC messages. */
 async function* streamRequestMessages(lines: Readable): AsyncGenerator<GrpcJson> {
-  let rest = "";
+  let partialLine = "";
   for await (const chunk of lines.setEncoding("utf8")) {
-    const completeLines = (rest + chunk).split("\n");
-    rest = completeLines.pop() ?? "";
+    const completeLines = (partialLine + chunk).split("\n");
+    partialLine = completeLines.pop() ?? "";
     for (const line of completeLines) yield toRequestMessage(JSON.parse(line));
   }
 }

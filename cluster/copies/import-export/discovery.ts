@@ -58,21 +58,22 @@ export async function discoverPreferredResources(
 ): Promise<{ readonly resources: readonly ResourceDescription[]; readonly unread: readonly ReadFailure[] }> {
   const { groups } = await client.get("/apis");
   const unread: ReadFailure[] = [];
-  const found = await Promise.all(
+  const resourcesByGroup = await Promise.all(
     [["v1"], ...groups.map(groupVersions)].map(async (versions: readonly string[]) => {
-      const seen = new Map<string, ResourceDescription>();
+      const resourcesByName = new Map<string, ResourceDescription>();
       for (const version of versions) {
         const resources = await discoverResources(client, version).catch((error: Error) => {
           unread.push({ what: version, why: error.message });
           return [];
         });
         // a resource that is missing in the preferred version is taken from another one
-        for (const resource of resources) if (!seen.has(resource.name)) seen.set(resource.name, resource);
+        for (const resource of resources)
+          if (!resourcesByName.has(resource.name)) resourcesByName.set(resource.name, resource);
       }
-      return [...seen.values()];
+      return [...resourcesByName.values()];
     }),
   );
-  return { resources: found.flat(), unread };
+  return { resources: resourcesByGroup.flat(), unread };
 }
 
 /** Returns the versions of a group, with the preferred one first. */
@@ -89,7 +90,7 @@ export async function listAllObjects(
   namespace = "",
 ): Promise<ApiDocument[]> {
   const path = collectionPath(resource, namespace);
-  const found: ApiDocument[] = [];
+  const objects: ApiDocument[] = [];
   let continueToken = "";
   do {
     const page = await client
@@ -100,10 +101,10 @@ export async function listAllObjects(
         throw error;
       });
     if (!page) return (await client.get(path)).items.map((item: ApiDocument) => withTypeMeta(item, resource));
-    found.push(...(page.items ?? []).map((item: ApiDocument) => withTypeMeta(item, resource)));
+    objects.push(...(page.items ?? []).map((item: ApiDocument) => withTypeMeta(item, resource)));
     continueToken = page.metadata?.continue ?? "";
   } while (continueToken);
-  return found;
+  return objects;
 }
 
 const withTypeMeta = (item: ApiDocument, { apiVersion, kind }: ResourceDescription): ApiDocument => ({

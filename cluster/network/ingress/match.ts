@@ -48,7 +48,7 @@ function matchPattern(pattern: string, path: string): readonly string[] | undefi
 }
 
 function matchPath({ matches, path: rulePath }: IngressPath, path: string): readonly string[] | undefined {
-  const isMatch = {
+  const matchers = {
     exact: () => path === rulePath,
     elements: () =>
       path === rulePath ||
@@ -57,7 +57,7 @@ function matchPath({ matches, path: rulePath }: IngressPath, path: string): read
     text: () => path.startsWith(rulePath),
   };
   if (matches === "pattern") return matchPattern(rulePath, path);
-  return isMatch[matches]() ? [] : undefined;
+  return matchers[matches]() ? [] : undefined;
 }
 
 export interface IngressRoute {

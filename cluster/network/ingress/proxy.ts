@@ -14,7 +14,7 @@ import { type IngressRoute, matchHost, matchRoute } from "./match.js";
 import { DEFAULT_MAX_BODY_BYTES, type IngressHost, type ServiceBackend } from "./table.js";
 
 interface GatewayOptions {
-  sites(): ReadonlyMap<string, IngressHost>;
+  getRoutingTable(): ReadonlyMap<string, IngressHost>;
   endpoints(backend: ServiceBackend): readonly BackendAddress[];
   connect(address: string, port: number): Promise<Duplex>;
   /** The port for HTTPS; undefined if there is none. */
@@ -82,14 +82,14 @@ function upstreamHeaders(
   removeHopByHop(result);
   if (isUpgrade && protocol) result.set("Upgrade", protocol).set("Connection", ["upgrade"]);
   if (headers["transfer-encoding"]) result.set("Transfer-Encoding", ["chunked"]);
-  const client = socket.remoteAddress?.replace(/^::ffff:(?=\d+\.)/, "") ?? "";
+  const clientAddress = socket.remoteAddress?.replace(/^::ffff:(?=\d+\.)/, "") ?? "";
   const scheme = isSecure ? "https" : "http";
   const forwardedFor = result.get("X-Forwarded-For");
   if (forwardedFor) result.set("X-Original-Forwarded-For", forwardedFor);
   const forwardedHeaders = {
     "X-Request-Id": headers["x-request-id"]?.toString() ?? randomBytes(16).toString("hex"),
-    "X-Real-Ip": client,
-    "X-Forwarded-For": client,
+    "X-Real-Ip": clientAddress,
+    "X-Forwarded-For": clientAddress,
     "X-Forwarded-Host": headers.host ?? "",
     "X-Forwarded-Port": String(port),
     "X-Forwarded-Proto": scheme,
@@ -114,7 +114,7 @@ async function dialUpstream(
   return undefined;
 }
 
-export function createGateway({ sites, endpoints, connect, securePort }: GatewayOptions) {
+export function createGateway({ getRoutingTable, endpoints, connect, securePort }: GatewayOptions) {
   let roundRobinIndex = 0;
   const proxyRequest = async (
     request: IncomingMessage,
@@ -133,10 +133,10 @@ export function createGateway({ sites, endpoints, connect, securePort }: Gateway
     const upstream = sendProxyRequest(connection, { method: request.method ?? "GET", target, headers });
     response.once("close", () => upstream.request.destroy());
     request.on("error", () => upstream.request.destroy());
-    let size = 0;
+    let receivedBytes = 0;
     const enforceBodyLimit = (chunk: Buffer): void => {
-      size += chunk.length;
-      if (size <= route.maxBodyBytes) return;
+      receivedBytes += chunk.length;
+      if (receivedBytes <= route.maxBodyBytes) return;
       request.off("data", enforceBodyLimit).unpipe();
       upstream.request.destroy();
       if (response.headersSent) response.destroy();
@@ -144,7 +144,7 @@ export function createGateway({ sites, endpoints, connect, securePort }: Gateway
     if (upgrade) upstream.request.end();
     else request.on("data", enforceBodyLimit).pipe(upstream.request);
     const upstreamResponse = await upstream.answer.catch(() => undefined);
-    if (size > route.maxBodyBytes) return sendPayloadTooLarge(request, response);
+    if (receivedBytes > route.maxBodyBytes) return sendPayloadTooLarge(request, response);
     if (!upstreamResponse) return sendErrorPage(response, 502);
     const responseHeaders = parseRawHeaders(
       "response" in upstreamResponse ? upstreamResponse.response.rawHeaders : upstreamResponse.rawHeaders,
@@ -165,12 +165,12 @@ export function createGateway({ sites, endpoints, connect, securePort }: Gateway
   return async (request: IncomingMessage, response: ServerResponse, isSecure: boolean): Promise<void> => {
     const requestTarget = parseRequestTarget(request);
     if (!requestTarget) return sendErrorPage(response, 400);
-    const site = matchHost(sites(), requestTarget.host);
+    const site = matchHost(getRoutingTable(), requestTarget.host);
     const route = matchRoute(site, requestTarget.path);
     if (Number(request.headers["content-length"] ?? 0) > (route?.maxBodyBytes ?? DEFAULT_MAX_BODY_BYTES))
       return sendPayloadTooLarge(request, response);
     const port = securePort();
-    if (site?.isRedirected && !isSecure && port !== undefined)
+    if (site?.redirectsToHttps && !isSecure && port !== undefined)
       return sendErrorPage(response, 308, {
         Location: `https://${requestTarget.host}${port === 443 ? "" : `:${port}`}${request.url}`,
       });

@@ -33,7 +33,7 @@ export interface IngressHost {
   /** `namespace/name` of the Secret with the certificate. */
   readonly secret?: string;
   /** Whether HTTP requests are redirected to HTTPS. */
-  readonly isRedirected: boolean;
+  readonly redirectsToHttps: boolean;
 }
 
 /** The key for rules without a host. */
@@ -65,13 +65,13 @@ function parseBodySize(size: string | undefined): number {
   return Number(digits) * (UNITS[unit.toLowerCase()] ?? 1) || Number.POSITIVE_INFINITY;
 }
 
-interface FoundPath extends Omit<IngressPath, "matches"> {
+interface DeclaredPath extends Omit<IngressPath, "matches"> {
   readonly type: keyof typeof MATCH_BY_PATH_TYPE;
   readonly isPattern: boolean;
 }
 
 /** Sorts paths in nginx's match order: exact paths come first, then the longest ones. */
-function sortLocations(paths: readonly FoundPath[]): IngressPath[] {
+function sortLocations(paths: readonly DeclaredPath[]): IngressPath[] {
   if (!paths.some(({ isPattern }) => isPattern)) {
     const rank = ({ matches, path }: IngressPath): number => (matches === "exact" ? 1e6 : 0) + path.length;
     return paths
@@ -80,7 +80,7 @@ function sortLocations(paths: readonly FoundPath[]): IngressPath[] {
   }
   // If any path of the host is a regular expression, all its paths are matched as regular expressions. Source:
   // template.go enforceRegexModifier, location.go updateServerLocations.
-  const hasExactSibling = ({ path, type, isPattern }: FoundPath): boolean =>
+  const hasExactSibling = ({ path, type, isPattern }: DeclaredPath): boolean =>
     type === "Prefix" &&
     !isPattern &&
     !path.endsWith("/") &&
@@ -94,23 +94,23 @@ function sortLocations(paths: readonly FoundPath[]): IngressPath[] {
 }
 
 interface IngressHostBuilder {
-  paths: FoundPath[];
+  paths: DeclaredPath[];
   fallback?: IngressHost["fallback"];
   secret?: string;
-  isRedirected: boolean;
+  redirectsToHttps: boolean;
 }
 
 /** Groups the Ingress rules by host. If several Ingresses have the same path, the oldest wins. */
 export function buildRoutingTable(ingresses: readonly Ingress[]): ReadonlyMap<string, IngressHost> {
   const sites = new Map<string, IngressHostBuilder>();
   const getOrAddHost = (host: string): IngressHostBuilder => {
-    const site = sites.get(host) ?? { paths: [], isRedirected: false };
+    const site = sites.get(host) ?? { paths: [], redirectsToHttps: false };
     sites.set(host, site);
     return site;
   };
   for (const ingress of ingresses.toSorted((a, b) => (creationSortKey(a) < creationSortKey(b) ? -1 : 1))) {
     const { rules = [], tls = [], defaultBackend } = ingress.spec ?? {};
-    const annotation = (what: string): string | undefined => ingress.metadata.annotations?.[ANNOTATION_PREFIX + what];
+    const annotation = (name: string): string | undefined => ingress.metadata.annotations?.[ANNOTATION_PREFIX + name];
     const target = annotation("rewrite-target");
     const maxBodyBytes = parseBodySize(annotation("proxy-body-size"));
     const defaultService = defaultBackend && toServiceBackend(ingress, defaultBackend);
@@ -123,7 +123,7 @@ export function buildRoutingTable(ingresses: readonly Ingress[]): ReadonlyMap<st
         ({ hosts = [] }) => hosts.length === 0 || hosts.includes(host) || hosts.includes(toWildcard(host)),
       );
       if (tlsEntry?.secretName) site.secret ??= `${ingress.metadata.namespace}/${tlsEntry.secretName}`;
-      if (tlsEntry) site.isRedirected ||= annotation("ssl-redirect") !== "false";
+      if (tlsEntry) site.redirectsToHttps ||= annotation("ssl-redirect") !== "false";
       for (const { path = "/", pathType, backend } of http?.paths ?? []) {
         const type = pathType as keyof typeof MATCH_BY_PATH_TYPE;
         if (site.paths.some((entry) => entry.path === path && entry.type === type)) continue;

@@ -117,14 +117,14 @@ export async function portForwardOverWebSocket(connection: Duplex, path: string)
   const opened = await openSocket(connection, path, [V4_PROTOCOL]);
   const channels = new Channels(opened, 2, systemClock);
   const readable = channels.reader(DATA);
-  const port = Duplex.from({ readable, writable: channels.writer(DATA) });
+  const portStream = Duplex.from({ readable, writable: channels.writer(DATA) });
   let isPortHeader = true;
   channels.listen(PORT_ERROR, (bytes) => {
-    if (!isPortHeader) port.destroy(new Error(bytes.toString()));
+    if (!isPortHeader) portStream.destroy(new Error(bytes.toString()));
     isPortHeader = false;
   });
   if (readable.readableLength < PORT_BYTES) await once(readable, "readable");
   readable.read(PORT_BYTES);
-  port.once("close", () => opened.socket.terminate());
-  return port;
+  portStream.once("close", () => opened.socket.terminate());
+  return portStream;
 }

@@ -25,7 +25,7 @@ const SLOWDOWN_AFTER_MS = 1000;
  */
 const SLOWDOWN_RATIO = 1 / 8;
 /** If no client is connected, the clock may skip this many times in a row without waiting REACTION_MS. */
-const FREE_LEAPS = 100;
+const MAX_SKIPS_WITHOUT_PAUSE = 100;
 
 /** Returns how many milliseconds to wait before skipping, or 0 to skip now. */
 export function delayBeforeSkip({
@@ -34,16 +34,17 @@ export function delayBeforeSkip({
   hasPendingRequests,
   hasConnections,
   lastRequestAt,
-  lastChange,
-  lastLeap,
-  leaps,
+  lastChange: lastChangeAt,
+  lastLeap: lastSkipAt,
+  leaps: skipCount,
 }: SkipState): number {
   if (dueIn === Number.POSITIVE_INFINITY) return dueIn;
   // The timer is due within 1 ms, which is not worth skipping. Check again just after it has fired.
   if (dueIn <= 1) return 2;
   if (hasPendingRequests) return REACTION_MS;
-  const reactionDelayMs = hasConnections || leaps > FREE_LEAPS ? lastChange + REACTION_MS - now : 0;
+  const reactionDelayMs = hasConnections || skipCount > MAX_SKIPS_WITHOUT_PAUSE ? lastChangeAt + REACTION_MS - now : 0;
   const sinceLastRequest = now - lastRequestAt;
-  const slowdownDelayMs = sinceLastRequest > SLOWDOWN_AFTER_MS ? lastLeap + sinceLastRequest * SLOWDOWN_RATIO - now : 0;
+  const slowdownDelayMs =
+    sinceLastRequest > SLOWDOWN_AFTER_MS ? lastSkipAt + sinceLastRequest * SLOWDOWN_RATIO - now : 0;
   return Math.max(reactionDelayMs, slowdownDelayMs, 0);
 }

@@ -28,17 +28,19 @@ const MAX_TIMEOUT_MS = 2 ** 31 - 1;
  * Whenever the cluster is idle, makes the clock skip to the next timer that some work is waiting for
  * (`clock.wanted()`).
  */
-export function startSkipping({ clock, activity, store, keep, onError }: SkippingOptions): { stop(): Promise<void> } {
+export function startSkipping({ clock, activity, store, keep: persistTime, onError }: SkippingOptions): {
+  stop(): Promise<void>;
+} {
   let stopped = false;
   let saving: Promise<void> | undefined;
-  let lastChange = 0;
-  let lastLeap = 0;
+  let lastChangeAt = 0;
+  let lastSkipAt = 0;
   /** How many times the clock has skipped since the last client request. */
-  let leaps = 0;
+  let skipCount = 0;
   let wake = (): void => {};
   const { clientTracker } = clock;
   const watcher = watchRelevantChanges(store, () => {
-    lastChange = performance.now();
+    lastChangeAt = performance.now();
   });
   clock.onChange(() => wake());
 
@@ -53,12 +55,12 @@ export function startSkipping({ clock, activity, store, keep, onError }: Skippin
       };
     });
   const waitForIdle = async (): Promise<void> => {
-    let limit: NodeJS.Timeout | undefined;
+    let timeout: NodeJS.Timeout | undefined;
     await Promise.race([
       activity.idle(),
-      new Promise((resolve) => (limit = setTimeout(resolve, TIMER_WORK_TIMEOUT_MS))),
+      new Promise((resolve) => (timeout = setTimeout(resolve, TIMER_WORK_TIMEOUT_MS))),
     ]);
-    clearTimeout(limit);
+    clearTimeout(timeout);
   };
   const currentState = (): SkipState => ({
     now: performance.now(),
@@ -66,9 +68,9 @@ export function startSkipping({ clock, activity, store, keep, onError }: Skippin
     hasPendingRequests: clientTracker.hasPendingRequests,
     hasConnections: clientTracker.hasConnections,
     lastRequestAt: clientTracker.lastRequestAt,
-    lastChange,
-    lastLeap,
-    leaps,
+    lastChange: lastChangeAt,
+    lastLeap: lastSkipAt,
+    leaps: skipCount,
   });
   const run = async (): Promise<void> => {
     for (;;) {
@@ -79,13 +81,13 @@ export function startSkipping({ clock, activity, store, keep, onError }: Skippin
         await sleep(pause);
         continue;
       }
-      const to = clock.wanted() as number;
-      saving = keep?.(to).catch(onError);
+      const targetTime = clock.wanted() as number;
+      saving = persistTime?.(targetTime).catch(onError);
       await saving;
       if (stopped) return;
-      leaps = clientTracker.lastRequestAt > lastLeap ? 1 : leaps + 1;
-      lastLeap = performance.now();
-      await clock.leap(to, waitForIdle);
+      skipCount = clientTracker.lastRequestAt > lastSkipAt ? 1 : skipCount + 1;
+      lastSkipAt = performance.now();
+      await clock.leap(targetTime, waitForIdle);
     }
   };
   void run();

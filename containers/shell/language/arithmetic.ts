@@ -45,7 +45,7 @@ const TOKEN =
 const DIGIT_NINE = "9".charCodeAt(0);
 const MAX_DEPTH = 100;
 /** The recursion limit for variables whose values are themselves expressions. */
-const MAX_LOOKUPS = 100;
+const MAX_LOOKUP_DEPTH = 100;
 
 /** An error in an expression, with its position. */
 class ArithmeticError extends Error {
@@ -57,7 +57,7 @@ class ArithmeticError extends Error {
   }
 }
 
-const SYNTAX = "arithmetic syntax error";
+const ASH_SYNTAX_ERROR = "arithmetic syntax error";
 const toInt64 = (value: bigint): bigint => BigInt.asIntN(64, value);
 const fromBoolean = (value: boolean): bigint => (value ? 1n : 0n);
 
@@ -81,7 +81,7 @@ export const OPERATIONS: Readonly<Record<string, (a: bigint, b: bigint) => bigin
   ">=": (a, b) => fromBoolean(a >= b),
 };
 
-function combine(operator: string, a: bigint, b: bigint, tokenStart: number): bigint {
+function applyOperator(operator: string, a: bigint, b: bigint, tokenStart: number): bigint {
   if (b === 0n && (operator === "/" || operator === "%"))
     throw new ArithmeticError(["division by zero", "divide by zero", "division by 0"], tokenStart);
   if (b < 0n && operator === "**")
@@ -137,14 +137,14 @@ class ArithmeticParser {
   /** Creates the error for an unexpected token. The arguments are the messages of dash and bash. */
   private unexpectedToken(dash = "expecting primary", bash = "syntax error: operand expected"): ArithmeticError {
     return new ArithmeticError(
-      [dash, SYNTAX, bash],
+      [dash, ASH_SYNTAX_ERROR, bash],
       this.token === undefined ? this.previousTokenStart : this.tokenStart,
     );
   }
 
   parse(): ArithmeticExpression {
     if (this.token === undefined) return () => 0n;
-    const result = this.comma();
+    const result = this.parseComma();
     if (this.token !== undefined) throw this.unexpectedToken("expecting EOF", "syntax error in expression");
     return result;
   }
@@ -153,16 +153,16 @@ class ArithmeticParser {
     this.previousTokenStart = this.tokenStart;
     this.tokenStart =
       this.position + (/^\s*/.exec(this.text.slice(this.position, this.position + 100))?.[0].length ?? 0);
-    const token = this.isDash ? DASH_TOKEN : TOKEN;
-    token.lastIndex = this.position;
-    const match = token.exec(this.text);
+    const tokenPattern = this.isDash ? DASH_TOKEN : TOKEN;
+    tokenPattern.lastIndex = this.position;
+    const match = tokenPattern.exec(this.text);
     if (!match && this.text.slice(this.position).trim() !== "")
       throw new ArithmeticError(
-        ["expecting EOF", SYNTAX, "syntax error: invalid arithmetic operator"],
+        ["expecting EOF", ASH_SYNTAX_ERROR, "syntax error: invalid arithmetic operator"],
         this.tokenStart,
       );
     this.token = match?.[1] ?? match?.[2] ?? match?.[3];
-    if (match) this.position = token.lastIndex;
+    if (match) this.position = tokenPattern.lastIndex;
   }
 
   private accept(token: string): boolean {
@@ -171,12 +171,12 @@ class ArithmeticParser {
     return true;
   }
 
-  private comma(): ArithmeticExpression {
+  private parseComma(): ArithmeticExpression {
     if (++this.depth > MAX_DEPTH) throw this.unexpectedToken();
-    let result = this.conditional();
+    let result = this.parseConditional();
     while (this.accept(",")) {
       const first = result;
-      const second = this.conditional();
+      const second = this.parseConditional();
       result = (context) => {
         first(context);
         return second(context);
@@ -186,20 +186,20 @@ class ArithmeticParser {
     return result;
   }
 
-  private conditional(): ArithmeticExpression {
-    const test = this.binary(0);
+  private parseConditional(): ArithmeticExpression {
+    const test = this.parseBinary(0);
     if (!this.accept("?")) return test;
-    const whenTrue = this.comma();
+    const whenTrue = this.parseComma();
     if (!this.accept(":")) throw this.unexpectedToken();
     if (++this.depth > MAX_DEPTH) throw this.unexpectedToken();
-    const whenFalse = this.conditional();
+    const whenFalse = this.parseConditional();
     this.depth--;
     return (context) => (test(context) !== 0n ? whenTrue(context) : whenFalse(context));
   }
 
-  private binary(level: number): ArithmeticExpression {
-    if (level === PRECEDENCE_LEVELS.length) return this.exponentiation();
-    let left = this.binary(level + 1);
+  private parseBinary(level: number): ArithmeticExpression {
+    if (level === PRECEDENCE_LEVELS.length) return this.parseExponentiation();
+    let left = this.parseBinary(level + 1);
     for (
       let operator = this.token;
       operator !== undefined && PRECEDENCE_LEVELS[level].includes(operator);
@@ -208,26 +208,26 @@ class ArithmeticParser {
       this.advance();
       const { tokenStart } = this;
       const a = left;
-      const b = this.binary(level + 1);
+      const b = this.parseBinary(level + 1);
       const currentOperator = operator;
       if (currentOperator === "&&") left = (context) => fromBoolean(a(context) !== 0n && b(context) !== 0n);
       else if (currentOperator === "||") left = (context) => fromBoolean(a(context) !== 0n || b(context) !== 0n);
-      else left = (context) => combine(currentOperator, a(context), b(context), tokenStart);
+      else left = (context) => applyOperator(currentOperator, a(context), b(context), tokenStart);
     }
     return left;
   }
 
-  private exponentiation(): ArithmeticExpression {
-    const base = this.unary();
+  private parseExponentiation(): ArithmeticExpression {
+    const base = this.parseUnary();
     if (!this.accept("**")) return base;
     const { tokenStart } = this;
-    const exponent = this.exponentiation();
-    return (context) => combine("**", base(context), exponent(context), tokenStart);
+    const exponent = this.parseExponentiation();
+    return (context) => applyOperator("**", base(context), exponent(context), tokenStart);
   }
 
-  private unary(): ArithmeticExpression {
+  private parseUnary(): ArithmeticExpression {
     const operator = this.token;
-    if (operator === undefined || !["-", "+", "!", "~", "++", "--"].includes(operator)) return this.primary();
+    if (operator === undefined || !["-", "+", "!", "~", "++", "--"].includes(operator)) return this.parsePrimary();
     if (++this.depth > MAX_DEPTH) throw this.unexpectedToken();
     this.advance();
     if (operator === "++" || operator === "--") {
@@ -236,16 +236,16 @@ class ArithmeticParser {
       this.depth--;
       return (context) => variable.set(context, toInt64(variable.get(context) + step));
     }
-    const value = this.unary();
+    const value = this.parseUnary();
     this.depth--;
     if (operator === "-") return (context) => toInt64(-value(context));
     if (operator === "!") return (context) => fromBoolean(value(context) === 0n);
     return operator === "~" ? (context) => ~value(context) : value;
   }
 
-  private primary(): ArithmeticExpression {
+  private parsePrimary(): ArithmeticExpression {
     if (this.accept("(")) {
-      const inside = this.comma();
+      const inside = this.parseComma();
       if (!this.accept(")")) throw this.unexpectedToken();
       return inside;
     }
@@ -253,7 +253,7 @@ class ArithmeticParser {
       const value = parseLiteral(this.token);
       if (value === undefined)
         throw new ArithmeticError(
-          ["expecting EOF", SYNTAX, `${this.token}: value too great for base`],
+          ["expecting EOF", ASH_SYNTAX_ERROR, `${this.token}: value too great for base`],
           this.tokenStart,
         );
       this.advance();
@@ -274,11 +274,14 @@ class ArithmeticParser {
     this.advance();
     if (++this.depth > MAX_DEPTH) throw this.unexpectedToken();
     const { tokenStart } = this;
-    const value = this.conditional();
+    const value = this.parseConditional();
     this.depth--;
     if (nextOperator === "=") return (context) => variable.set(context, value(context));
     return (context) =>
-      variable.set(context, combine(nextOperator.slice(0, -1), variable.get(context), value(context), tokenStart));
+      variable.set(
+        context,
+        applyOperator(nextOperator.slice(0, -1), variable.get(context), value(context), tokenStart),
+      );
   }
 
   private parseVariable(): ArithmeticVariable {
@@ -288,7 +291,7 @@ class ArithmeticParser {
     let index: ((context: ArithmeticContext) => ArrayIndex) | undefined;
     if (this.accept("[")) {
       const { tokenStart } = this;
-      const value = this.comma();
+      const value = this.parseComma();
       const text = this.text.slice(tokenStart, this.tokenStart).trim();
       if (!this.accept("]")) throw this.unexpectedToken();
       index = (context) => ({ text, number: () => value(context) });
@@ -309,7 +312,7 @@ function evaluateValue(text: string | undefined, context: ArithmeticContext, loo
   const value = parseLiteral(trimmed);
   if (value !== undefined) return value;
   if (context.isDash && lookupDepth > 0) throw new ShellError(`Illegal number: ${text}`);
-  if (lookupDepth === MAX_LOOKUPS) throw new ShellError("expression recursion loop detected");
+  if (lookupDepth === MAX_LOOKUP_DEPTH) throw new ShellError("expression recursion loop detected");
   return evaluateExpression(trimmed, context, lookupDepth + 1);
 }
 

@@ -124,11 +124,11 @@ const isPlain = ({ operator, index, name }: Parameter): boolean =>
   operator === undefined && index === undefined && name !== "@" && name !== "*";
 
 function* addParameter(shell: Shell, parameter: Parameter, collector: FieldCollector, isQuoted: boolean): Steps<void> {
-  const found = yield* parameterValue(shell, parameter);
+  const expansion = yield* parameterValue(shell, parameter);
   // `"${x:-}"` yields a field even if it is empty
-  if ("word" in found && isQuoted) collector.add("", true);
-  if ("word" in found) return yield* expandParts(shell, found.word.parts, collector, isQuoted, true);
-  const { value = "" } = found;
+  if ("word" in expansion && isQuoted) collector.add("", true);
+  if ("word" in expansion) return yield* expandParts(shell, expansion.word.parts, collector, isQuoted, true);
+  const { value = "" } = expansion;
   if (typeof value === "string") {
     if (isQuoted) collector.add(value, true);
     else collector.split(value);

@@ -28,17 +28,17 @@ interface PatternChoices {
  * Parses up to the end of the pattern. If `isInGroup` is set, stops at the group's closing parenthesis instead. Returns
  * undefined if a group is not closed.
  */
-function parseAlternatives(text: string, from: number, isInner: boolean): PatternChoices | undefined {
+function parseAlternatives(text: string, from: number, isInGroup: boolean): PatternChoices | undefined {
   const choices: PatternNode[][] = [[]];
   let index = from;
-  while (index < text.length && !(isInner && text[index] === ")")) {
+  while (index < text.length && !(isInGroup && text[index] === ")")) {
     const currentChoice = choices[choices.length - 1];
     if (/[?*+@!]/.test(text[index]) && text[index + 1] === "(") {
       const group = parseAlternatives(text, index + 2, true);
       if (!group) return undefined;
       currentChoice.push({ kind: "group", operator: text[index], choices: group.choices });
       index = group.end + 1;
-    } else if (isInner && text[index] === "|") {
+    } else if (isInGroup && text[index] === "|") {
       choices.push([]);
       index++;
     } else if (text[index] === "*") {
@@ -50,7 +50,7 @@ function parseAlternatives(text: string, from: number, isInner: boolean): Patter
       index = end;
     }
   }
-  return isInner && index >= text.length ? undefined : { choices, end: index };
+  return isInGroup && index >= text.length ? undefined : { choices, end: index };
 }
 
 /**
@@ -65,15 +65,15 @@ class GroupSearch {
     let positions = from;
     for (const node of nodes) {
       if (positions.size === 0) break;
-      positions = this.step(node, positions);
+      positions = this.matchNode(node, positions);
     }
     return positions;
   }
 
-  private step(node: PatternNode, from: MatchPositions): MatchPositions {
+  private matchNode(node: PatternNode, from: MatchPositions): MatchPositions {
     this.steps += from.size;
     if (this.steps > MAX_STEPS) throw new ShellError("pattern takes too long");
-    if (node.kind === "star") return this.allFrom(Math.min(...from));
+    if (node.kind === "star") return this.positionsFrom(Math.min(...from));
     if (node.kind === "character") {
       const positions = new Set<number>();
       for (const index of from) {
@@ -87,10 +87,14 @@ class GroupSearch {
       }
       return positions;
     }
-    return this.group(node.operator, node.choices, from);
+    return this.matchGroup(node.operator, node.choices, from);
   }
 
-  private group(operator: string, choices: readonly (readonly PatternNode[])[], from: MatchPositions): MatchPositions {
+  private matchGroup(
+    operator: string,
+    choices: readonly (readonly PatternNode[])[],
+    from: MatchPositions,
+  ): MatchPositions {
     const matchOnce = (positions: MatchPositions): Set<number> =>
       new Set(choices.flatMap((nodes) => [...this.matchSequence(nodes, positions)]));
     if (operator === "@") return matchOnce(from);
@@ -99,7 +103,7 @@ class GroupSearch {
       return new Set(
         [...from].flatMap((index) => {
           const matchedEnds = matchOnce(new Set([index]));
-          return [...this.allFrom(index)].filter((end) => !matchedEnds.has(end));
+          return [...this.positionsFrom(index)].filter((end) => !matchedEnds.has(end));
         }),
       );
     // For `+` and `*`, repeat the group until it reaches no new position.
@@ -111,7 +115,7 @@ class GroupSearch {
     return operator === "*" ? new Set([...from, ...found]) : found;
   }
 
-  private allFrom(start: number): MatchPositions {
+  private positionsFrom(start: number): MatchPositions {
     this.steps += this.text.length - start;
     return new Set(Array.from({ length: this.text.length - start + 1 }, (_, i) => start + i));
   }

@@ -29,7 +29,7 @@ export class FieldSplitter implements FieldCollector {
    * Whether whitespace has just ended a field. If a non-whitespace separator comes next, as in `a , b`, it does not end
    * a second field.
    */
-  private isInGap = false;
+  private isAfterWhitespace = false;
   private size = 0;
 
   constructor(private readonly separators: string) {}
@@ -49,9 +49,9 @@ export class FieldSplitter implements FieldCollector {
       if (BLANK.test(text[index])) {
         if (this.hasField) {
           this.endField();
-          this.isInGap = true;
+          this.isAfterWhitespace = true;
         }
-      } else if (this.isInGap) this.isInGap = false;
+      } else if (this.isAfterWhitespace) this.isAfterWhitespace = false;
       else {
         // A non-whitespace separator ends a field even if it is empty.
         this.hasField = true;
@@ -68,7 +68,7 @@ export class FieldSplitter implements FieldCollector {
     }
     this.text = "";
     this.hasField = false;
-    this.isInGap = false;
+    this.isAfterWhitespace = false;
   }
 
   private append(text: string): void {
@@ -77,7 +77,7 @@ export class FieldSplitter implements FieldCollector {
     if (this.size > MAX_TEXT) throw new OutOfMemory();
     this.text += text;
     this.hasField = true;
-    this.isInGap = false;
+    this.isAfterWhitespace = false;
   }
 }
 

@@ -36,7 +36,7 @@ export class ShellParser extends ShellLexer {
   next(): CommandList | undefined {
     while (this.isSign("newline")) this.advanceToken();
     if (this.isSign("end")) return undefined;
-    const list = this.list(true);
+    const list = this.parseList(true);
     if (!this.isSign("newline") && !this.isSign("end")) throw this.unexpected();
     // Do not look ahead, because the current line must run before the next is read.
     this.consumeToken();
@@ -56,7 +56,7 @@ export class ShellParser extends ShellLexer {
 
   protected override parseSubshellBody(): CommandList {
     this.consumeToken();
-    const body = this.list(false);
+    const body = this.parseList(false);
     if (!this.isSign(")")) throw this.unexpected(")");
     this.consumeToken();
     return body;
@@ -67,12 +67,12 @@ export class ShellParser extends ShellLexer {
     return createWord([{ kind: "quotes", parts: inner.parts({ end: undefined, isQuoted: true }) }]);
   }
 
-  private list(isOneLine: boolean): CommandList {
+  private parseList(isOneLine: boolean): CommandList {
     const chains: Chain[] = [];
     if (!isOneLine) this.skipNewlines();
-    while (!this.isAtEnd()) {
+    while (!this.isAtListEnd()) {
       const { from } = this.peek();
-      const chain = this.chain();
+      const chain = this.parseChain();
       const isBackground = this.isSign("&");
       const text = this.text.slice(from, this.peek().from).trim();
       chains.push({ ...chain, isBackground, text });
@@ -85,32 +85,32 @@ export class ShellParser extends ShellLexer {
   }
 
   /** Whether a list of commands ends here. */
-  private isAtEnd(): boolean {
+  private isAtListEnd(): boolean {
     const token = this.peek();
     if (token.kind === "sign") return token.sign !== "(";
     return CLOSERS.has(this.peekReservedWord() ?? "");
   }
 
-  private chain(): Pick<Chain, "first" | "rest"> {
-    const first = this.pipeline();
+  private parseChain(): Pick<Chain, "first" | "rest"> {
+    const first = this.parsePipeline();
     const rest: { isAnd: boolean; pipeline: Pipeline }[] = [];
     while (this.isSign("&&") || this.isSign("||")) {
       const isAnd = this.isSign("&&");
       this.consumeToken();
       this.skipNewlines();
-      rest.push({ isAnd, pipeline: this.pipeline() });
+      rest.push({ isAnd, pipeline: this.parsePipeline() });
     }
     return { first, rest };
   }
 
-  private pipeline(): Pipeline {
+  private parsePipeline(): Pipeline {
     let isNegated = false;
     const isTimed = this.accept("time");
     while (this.accept("!")) {
       isNegated = !isNegated;
       if (!this.isBash && this.peekReservedWord() === "!") throw this.unexpected();
     }
-    const commands = [this.command()];
+    const commands = [this.parseCommand()];
     while (this.isSign("|") || this.isSign("|&")) {
       // `a |& b` is short for `a 2>&1 | b`.
       if (this.isSign("|&")) {
@@ -124,23 +124,23 @@ export class ShellParser extends ShellLexer {
       }
       this.consumeToken();
       this.skipNewlines();
-      commands.push(this.command());
+      commands.push(this.parseCommand());
     }
     return { isNegated, isTimed, commands };
   }
 
-  private command(): ShellCommand {
+  private parseCommand(): ShellCommand {
     return this.nested(() => {
       const { line } = this;
-      const compound = this.compound(line);
+      const compound = this.parseCompoundCommand(line);
       if (!compound) return this.parseSimpleCommand(line);
       const redirections = [...compound.redirections];
-      while (this.peek().kind === "redirection") redirections.push(this.redirection());
+      while (this.peek().kind === "redirection") redirections.push(this.parseRedirection());
       return { ...compound, redirections };
     });
   }
 
-  private compound(line: number): ShellCommand | undefined {
+  private parseCompoundCommand(line: number): ShellCommand | undefined {
     const common = { line, redirections: [] };
     if (this.isSign("(")) {
       const { from } = this.peek();
@@ -164,15 +164,15 @@ export class ShellParser extends ShellLexer {
     if (word === "[[") {
       this.consumeToken();
       this.isTesting = this.isBash;
-      const test = parseTestExpression(this.testWords());
+      const test = parseTestExpression(this.createTestReader());
       this.isTesting = false;
       return { kind: "test", test, ...common };
     }
     if (CLOSERS.has(word)) throw this.unexpected();
     if (!["{", "if", "while", "until", "for", "case", "function"].includes(word)) return undefined;
     this.consumeToken();
-    if (word === "{") return { kind: "group", body: this.nonEmptyList("}"), ...common };
-    if (word === "if") return { kind: "if", ...this.branches(), ...common };
+    if (word === "{") return { kind: "group", body: this.parseListUntil("}"), ...common };
+    if (word === "if") return { kind: "if", ...this.parseIf(), ...common };
     if (word === "case") return { kind: "case", ...this.parseCase(), ...common };
     if (word === "for") return { ...this.parseFor(), ...common };
     if (word === "function") {
@@ -189,15 +189,15 @@ export class ShellParser extends ShellLexer {
     return {
       kind: "while",
       isUntil: word === "until",
-      test: this.nonEmptyList("do"),
-      body: this.nonEmptyList("done"),
+      test: this.parseListUntil("do"),
+      body: this.parseListUntil("done"),
       ...common,
     };
   }
 
   /** Parses a non-empty list and its closing keyword. */
-  private nonEmptyList(end: string): CommandList {
-    const list = this.list(false);
+  private parseListUntil(end: string): CommandList {
+    const list = this.parseList(false);
     if (list.length === 0) throw this.unexpected(this.isSign("end") ? end : undefined);
     this.expect(end);
     return list;
@@ -208,11 +208,11 @@ export class ShellParser extends ShellLexer {
     this.token = undefined;
   }
 
-  private branches() {
-    const branches = [{ test: this.nonEmptyList("then"), body: this.list(false) }];
-    while (this.accept("elif")) branches.push({ test: this.nonEmptyList("then"), body: this.list(false) });
+  private parseIf() {
+    const branches = [{ test: this.parseListUntil("then"), body: this.parseList(false) }];
+    while (this.accept("elif")) branches.push({ test: this.parseListUntil("then"), body: this.parseList(false) });
     if (branches.some(({ body }) => body.length === 0)) throw this.unexpected();
-    const otherwise = this.accept("else") ? this.nonEmptyList("fi") : undefined;
+    const otherwise = this.accept("else") ? this.parseListUntil("fi") : undefined;
     if (!otherwise) this.expect("fi");
     return { branches, otherwise };
   }
@@ -226,7 +226,7 @@ export class ShellParser extends ShellLexer {
       const test = this.expression(";");
       const step = this.expression("))");
       if (!start || !test || !step) throw this.syntaxError("Bad for loop");
-      return { kind: "count", expressions: [start, test, step], body: this.doGroup() } as const;
+      return { kind: "count", expressions: [start, test, step], body: this.parseLoopBody() } as const;
     }
     const name = this.literalText();
     if (name === undefined || !/^[A-Za-z_]\w*$/.test(name)) throw this.syntaxError("Bad for loop variable");
@@ -244,15 +244,15 @@ export class ShellParser extends ShellLexer {
       text = this.text.slice(from, this.peek().from).trim();
       if (!this.isSign(";") && !this.isSign("newline")) throw this.unexpected();
     }
-    return { kind: "for", name, words, text, body: this.doGroup() } as const;
+    return { kind: "for", name, words, text, body: this.parseLoopBody() } as const;
   }
 
-  private doGroup(): CommandList {
+  private parseLoopBody(): CommandList {
     if (this.isSign(";")) this.consumeToken();
     this.skipNewlines();
-    if (this.accept("{")) return this.nonEmptyList("}");
+    if (this.accept("{")) return this.parseListUntil("}");
     this.expect("do");
-    return this.nonEmptyList("done");
+    return this.parseListUntil("done");
   }
 
   private parseCase() {
@@ -275,7 +275,7 @@ export class ShellParser extends ShellLexer {
       } while (this.isSign("|"));
       if (!this.isSign(")")) throw this.unexpected(")");
       this.consumeToken();
-      const body = this.list(false);
+      const body = this.parseList(false);
       const end = [";;", ";&", ";;&"].find((sign) => this.isSign(sign));
       if (end !== undefined) this.consumeToken();
       else if (this.peekReservedWord() !== "esac") throw this.unexpected(";;");
@@ -288,7 +288,7 @@ export class ShellParser extends ShellLexer {
   private parseFunctionBody(name: string, line: number): ShellCommand {
     this.skipNewlines();
     const { from } = this.peek();
-    const body = this.command();
+    const body = this.parseCommand();
     const text = this.text.slice(from, this.peek().from).trim();
     return { kind: "function", name, body, text, line, redirections: [] };
   }
@@ -300,17 +300,17 @@ export class ShellParser extends ShellLexer {
     for (;;) {
       const token = this.peek();
       if (token.kind === "redirection") {
-        redirections.push(this.redirection());
+        redirections.push(this.parseRedirection());
         continue;
       }
       if (token.kind === "sign") {
         if (token.sign === "(" && words.length === 1 && assignments.length === 0 && redirections.length === 0)
-          return this.functionDefinition(words[0], line);
+          return this.parseFunctionDefinition(words[0], line);
         break;
       }
       if (words.length === 0 && this.replaceAlias(token)) continue;
-      const declares = words.length > 0 && DECLARATION_COMMANDS.has(words[0].plain ?? "");
-      const assignment = words.length === 0 || declares ? this.assignment(token.word) : undefined;
+      const isDeclaration = words.length > 0 && DECLARATION_COMMANDS.has(words[0].plain ?? "");
+      const assignment = words.length === 0 || isDeclaration ? this.parseAssignment(token.word) : undefined;
       this.consumeToken();
       if (!assignment) words.push(...this.applyBraceExpansion(token.word));
       else if (words.length === 0) assignments.push(assignment);
@@ -321,7 +321,7 @@ export class ShellParser extends ShellLexer {
   }
 
   /** Parses a function definition: `name() …`. */
-  private functionDefinition(word: ShellWord, line: number): ShellCommand {
+  private parseFunctionDefinition(word: ShellWord, line: number): ShellCommand {
     if (word.plain === undefined) throw this.syntaxError("Bad function name");
     this.consumeToken();
     if (!this.isSign(")")) throw this.unexpected(")");
@@ -351,7 +351,7 @@ export class ShellParser extends ShellLexer {
   }
 
   /** Parses `name=value`, `name+=value`, `name[index]=value` or `name=(…)`. */
-  private assignment(word: ShellWord): Assignment | undefined {
+  private parseAssignment(word: ShellWord): Assignment | undefined {
     const [first, ...rest] = word.parts;
     if (first?.kind !== "text" || first.isQuoted) return undefined;
     const [head, name, plus] = (this.isBash ? ASSIGNMENT : PLAIN_ASSIGNMENT).exec(first.text) ?? [];
@@ -361,7 +361,8 @@ export class ShellParser extends ShellLexer {
         : undefined;
     const valueText = first.text.slice(head.length);
     const parts: WordPart[] = valueText === "" ? rest : [{ ...first, text: valueText }, ...rest];
-    const items = this.isBash && parts.length === 0 && this.text[this.position] === "(" ? this.items() : undefined;
+    const items =
+      this.isBash && parts.length === 0 && this.text[this.position] === "(" ? this.parseArrayItems() : undefined;
     return { name, isAdded: plus === "+", value: createWord(parts), ...(items ? { items } : {}) };
   }
 
@@ -391,7 +392,7 @@ export class ShellParser extends ShellLexer {
   }
 
   /** Parses the `(…)` of an array assignment. */
-  private items(): readonly ShellWord[] {
+  private parseArrayItems(): readonly ShellWord[] {
     this.consumeToken();
     this.position++;
     const items: ShellWord[] = [];
@@ -408,7 +409,7 @@ export class ShellParser extends ShellLexer {
     }
   }
 
-  private redirection(): Redirection {
+  private parseRedirection(): Redirection {
     const { operator, number: fileDescriptor, variable } = this.advanceToken() as ShellToken & { kind: "redirection" };
     const token = this.peek();
     if (token.kind !== "word") throw this.unexpected();
@@ -425,7 +426,7 @@ export class ShellParser extends ShellLexer {
   }
 
   /** Creates the token reader that the parser of `[[ ]]` uses. */
-  private testWords(): TestWords {
+  private createTestReader(): TestWords {
     return {
       peek: () => {
         this.skipNewlines();

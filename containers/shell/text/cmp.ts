@@ -22,33 +22,33 @@ export const cmp: Program = withErrorExitCode(2, async (process) => {
   }
   let byteNumber = 0;
   let line = 1;
-  let code = 0;
+  let exitCode = 0;
   let remainingBytes = options.has("n") ? parseCount(options.value("n") as string) : Number.POSITIVE_INFINITY;
   while (remainingBytes > 0) {
-    const first = await inputs[0].read();
-    const second = await inputs[1].read();
-    if (!first || !second) {
-      if (!first && !second) return code;
-      if (!isSilent) await printError(process, `EOF on ${first ? rightPath : leftPath}`);
+    const leftBytes = await inputs[0].read();
+    const rightBytes = await inputs[1].read();
+    if (!leftBytes || !rightBytes) {
+      if (!leftBytes && !rightBytes) return exitCode;
+      if (!isSilent) await printError(process, `EOF on ${leftBytes ? rightPath : leftPath}`);
       return 1;
     }
     await process.turn();
-    const length = Math.min(first.length, second.length, remainingBytes);
+    const length = Math.min(leftBytes.length, rightBytes.length, remainingBytes);
     for (let i = 0; i < length; i++) {
       byteNumber++;
-      if (first[i] !== second[i]) {
-        code = 1;
+      if (leftBytes[i] !== rightBytes[i]) {
+        exitCode = 1;
         if (!isSilent && !listsAllDifferences)
           await process.stdout.write(`${leftPath} ${rightPath} differ: char ${byteNumber}, line ${line}\n`);
         if (!listsAllDifferences) return 1;
-        const [a, b] = [first[i], second[i]].map((byte) => byte.toString(8).padStart(3));
+        const [a, b] = [leftBytes[i], rightBytes[i]].map((byte) => byte.toString(8).padStart(3));
         await process.stdout.write(`${byteNumber} ${a} ${b}\n`);
       }
-      if (first[i] === NEWLINE) line++;
+      if (leftBytes[i] === NEWLINE) line++;
     }
     remainingBytes -= length;
-    inputs[0].unread(first.subarray(length));
-    inputs[1].unread(second.subarray(length));
+    inputs[0].unread(leftBytes.subarray(length));
+    inputs[1].unread(rightBytes.subarray(length));
   }
-  return code;
+  return exitCode;
 });

@@ -26,8 +26,8 @@ function selectIndexes(
   isComplement: boolean,
 ): number[] {
   const indexes = Array.from({ length: count }, (_, i) => i);
-  const isIn = (i: number): boolean => ranges.some(([first, last]) => i + 1 >= first && i < last);
-  if (!usesListOrder) return indexes.filter((i) => (isComplement ? !isIn(i) : isIn(i)));
+  const isInRanges = (i: number): boolean => ranges.some(([first, last]) => i + 1 >= first && i < last);
+  if (!usesListOrder) return indexes.filter((i) => (isComplement ? !isInRanges(i) : isInRanges(i)));
   return ranges.flatMap(([first, last]) => indexes.slice(first - 1, last));
 }
 
@@ -38,20 +38,20 @@ export const cut: Program = async (process) => {
   );
   const list = options.value("b") ?? options.value("c") ?? options.value("f");
   if (list === undefined) throw new UsageError("expected a list of bytes, characters, or fields");
-  const inFields = !options.has("b") && !options.has("c");
-  if (!inFields && (options.has("d") || options.has("s")))
+  const cutsFields = !options.has("b") && !options.has("c");
+  if (!cutsFields && (options.has("d") || options.has("s")))
     throw new UsageError("suppressing non-delimited lines makes sense only when operating on fields");
   const ranges = parseRanges(list);
   const delimiter = toBinaryString(options.value("d") ?? "\t").slice(0, 1) || "\0";
-  const outputDelimiter = options.has("O") ? toBinaryString(options.value("O") as string) : inFields ? delimiter : "";
-  const isSingleByteRange = !inFields && ranges.length === 1 && !options.has("complement");
+  const outputDelimiter = options.has("O") ? toBinaryString(options.value("O") as string) : cutsFields ? delimiter : "";
+  const isSingleByteRange = !cutsFields && ranges.length === 1 && !options.has("complement");
   const cutLine = (line: string): string | undefined => {
     if (isSingleByteRange) {
       const [first, last] = ranges[0];
       return line.slice(first - 1, last);
     }
-    if (inFields && !line.includes(delimiter)) return options.has("s") ? undefined : line;
-    const parts = inFields ? line.split(delimiter) : [...line];
+    if (cutsFields && !line.includes(delimiter)) return options.has("s") ? undefined : line;
+    const parts = cutsFields ? line.split(delimiter) : [...line];
     return selectIndexes(ranges, parts.length, options.has("D"), options.has("complement"))
       .map((i) => parts[i])
       .join(outputDelimiter);

@@ -30,7 +30,7 @@ function matchPrefix(text: string, pattern: string): string {
   return String(match?.end ?? 0);
 }
 
-function combine(operator: string, left: string, right: string): string {
+function applyOperator(operator: string, left: string, right: string): string {
   if (operator === ":") return matchPrefix(left, right);
   if (operator === "|") {
     if (!isFalse(left)) return left;
@@ -53,8 +53,8 @@ class ExprEvaluator {
 
   constructor(private readonly words: readonly string[]) {}
 
-  value(): string {
-    const value = this.expression();
+  evaluate(): string {
+    const value = this.parseExpression();
     if (this.position < this.words.length) throw new CommandError("syntax error");
     return value;
   }
@@ -65,18 +65,18 @@ class ExprEvaluator {
     return word;
   }
 
-  private expression(): string {
+  private parseExpression(): string {
     return parseBinaryOperators(LEVELS, {
       acceptOperator: (operators) => (operators.includes(this.words[this.position]) ? this.next() : undefined),
       parseOperand: () => this.parsePrimary(),
-      createNode: combine,
+      createNode: applyOperator,
     });
   }
 
   private parsePrimary(): string {
     const word = this.next();
     if (word === "(") {
-      const value = this.expression();
+      const value = this.parseExpression();
       if (this.next() !== ")") throw new CommandError("syntax error");
       return value;
     }
@@ -102,7 +102,7 @@ class ExprEvaluator {
 export const expr: Program = withErrorExitCode(2, async (process) => {
   const words = process.args.slice(process.args[1] === "--" ? 2 : 1).map(toBinaryString);
   if (words.length === 0) throw new CommandError("too few arguments");
-  const value = new ExprEvaluator(words).value();
+  const value = new ExprEvaluator(words).evaluate();
   await process.stdout.write(`${fromBinaryString(value)}\n`);
   return isFalse(value) ? 1 : 0;
 });

@@ -52,8 +52,8 @@ export function padded(text: string, width: number, flags: string, sign = ""): s
 
 /** Formats a number with a printf format such as `%5.2f`. Text around the conversion is kept. */
 export function formatNumber(format: string, value: number | bigint): string {
-  return format.replace(SPEC, (_, flags: string, width: string, precision: string | undefined, kind: string) => {
-    const type = kind.toLowerCase();
+  return format.replace(SPEC, (_, flags: string, width: string, precision: string | undefined, conversion: string) => {
+    const type = conversion.toLowerCase();
     const decimals = precision === undefined ? undefined : Math.min(MAX_WIDTH, Number(precision || 0));
     const isInteger = Object.hasOwn(BASES, type);
     const isSigned = !"uox".includes(type);
@@ -82,7 +82,7 @@ export function formatNumber(format: string, value: number | bigint): string {
     if (isNegative) sign = "-";
     else if (isSigned && flags.includes("+")) sign = "+";
     else if (isSigned && flags.includes(" ")) sign = " ";
-    const isUpperCase = kind !== type;
+    const isUpperCase = conversion !== type;
     return padded(isUpperCase ? text.toUpperCase() : text, Math.min(MAX_WIDTH, Number(width || 0)), padFlags, sign);
   });
 }

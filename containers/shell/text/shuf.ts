@@ -12,10 +12,10 @@ async function inputLines(
   words: readonly string[],
   range: string | undefined,
   isEcho: boolean,
-  end: string,
+  terminator: string,
 ): Promise<string[]> {
   if (isEcho) return words.map(toBinaryString);
-  if (range === undefined) return allLines(process, requireInput(process, words[0] ?? "-"), end);
+  if (range === undefined) return allLines(process, requireInput(process, words[0] ?? "-"), terminator);
   const [, from, to] = /^(\d+)-(\d+)$/.exec(range) ?? [];
   if (from === undefined || Number(to) < Number(from)) throw new UsageError(`invalid range '${range}'`);
   const length = Number(to) - Number(from) + 1;
@@ -26,8 +26,8 @@ async function inputLines(
 
 export const shuf: Program = async (process) => {
   const options = readOptions(process.args, "e,echo i,input-range: n,head-count: o,output: r,repeat z,zero-terminated");
-  const end = options.has("z") ? "\0" : "\n";
-  const lines = await inputLines(process, options.rest, options.value("i"), options.has("e"), end);
+  const terminator = options.has("z") ? "\0" : "\n";
+  const lines = await inputLines(process, options.rest, options.value("i"), options.has("e"), terminator);
   let max: number;
   if (options.has("n")) max = parseCount(options.value("n") as string);
   else if (options.has("r")) max = Number.POSITIVE_INFINITY;
@@ -38,7 +38,7 @@ export const shuf: Program = async (process) => {
     const index = options.has("r") ? randomInt(lines.length) : i + randomInt(lines.length - i);
     const line = lines[index];
     if (!options.has("r")) [lines[index], lines[i]] = [lines[i], line];
-    await output.add(line + end);
+    await output.add(line + terminator);
     if (i % 4096 === 0) await process.turn();
   }
   await output.flush();

@@ -29,18 +29,18 @@ function containsRules(parts: readonly JSONSchemaProps[] | undefined): boolean {
 
 export function findSchemasWithRules(schema: Structural): SchemasWithRules {
   const nodes = new Set<Structural>();
-  let any = false;
+  let hasRulesOutsideAllOf = false;
   const visit = (node: Structural): boolean => {
     const { props, properties, additional, items } = node;
     const hasOwnRules = hasDirectRules(props);
-    any ||= hasOwnRules;
-    let found = hasOwnRules || containsRules(props.allOf);
-    for (const property of properties.values()) if (visit(property)) found = true;
-    if (typeof additional === "object" && visit(additional)) found = true;
-    if (items && visit(items)) found = true;
-    if (found) nodes.add(node);
-    return found;
+    hasRulesOutsideAllOf ||= hasOwnRules;
+    let subtreeHasRules = hasOwnRules || containsRules(props.allOf);
+    for (const property of properties.values()) if (visit(property)) subtreeHasRules = true;
+    if (typeof additional === "object" && visit(additional)) subtreeHasRules = true;
+    if (items && visit(items)) subtreeHasRules = true;
+    if (subtreeHasRules) nodes.add(node);
+    return subtreeHasRules;
   };
   visit(schema);
-  return { nodes, any };
+  return { nodes, any: hasRulesOutsideAllOf };
 }

@@ -49,21 +49,21 @@ interface ValueHistory {
    * The old and new values of the nearest ancestor that exists in both objects. If the node has no old value of its
    * own, these decide whether it has changed. Unset at the root.
    */
-  readonly around?: { readonly before: CorrelatedValue; readonly now: unknown };
+  readonly around?: { readonly oldValue: CorrelatedValue; readonly newValue: unknown };
 }
 
 const NO_HISTORY: ValueHistory = {};
 
 function childHistory(
   { own, around }: ValueHistory,
-  now: unknown,
+  newValue: unknown,
   find: (correlated: CorrelatedValue) => CorrelatedValue | undefined,
 ): ValueHistory {
-  return own ? { own: find(own), around: { before: own, now } } : { around };
+  return own ? { own: find(own), around: { oldValue: own, newValue } } : { around };
 }
 
-const isUnchanged = ({ own, around }: ValueHistory, now: unknown): boolean =>
-  own ? own.equals(now) : (around?.before.equals(around.now) ?? false);
+const isUnchanged = ({ own, around }: ValueHistory, newValue: unknown): boolean =>
+  own ? own.equals(newValue) : (around?.oldValue.equals(around.newValue) ?? false);
 
 const ruleErrorText = ({ rule, message }: ValidationRule): string => trimSpace(message || rule);
 const defaultMessage = (rule: ValidationRule): string =>
@@ -134,10 +134,10 @@ class Evaluation {
     history: ValueHistory,
   ): void {
     if (!items) return;
-    const before = Array.isArray(old) ? new CorrelatedValue(old, node.props) : undefined;
+    const oldList = Array.isArray(old) ? new CorrelatedValue(old, node.props) : undefined;
     value.forEach((item, i) => {
       const itemHistory = childHistory(history, value, (own) => own.item(item));
-      this.walk(items, `${path}[${i}]`, item, before?.item(item)?.value, itemHistory);
+      this.walk(items, `${path}[${i}]`, item, oldList?.item(item)?.value, itemHistory);
     });
   }
 
@@ -148,7 +148,7 @@ class Evaluation {
     old: unknown,
     history: ValueHistory,
   ): void {
-    const before = (key: string): unknown => (isMap(old) && has(old, key) ? old[key] : undefined);
+    const oldField = (key: string): unknown => (isMap(old) && has(old, key) ? old[key] : undefined);
     const fieldHistory = (key: string): ValueHistory => {
       // The root's apiVersion and kind never count as unchanged. Both objects have been converted to the same version,
       // so comparing them would prove nothing.
@@ -156,9 +156,10 @@ class Evaluation {
       return childHistory(history, value, (own) => own.field(value, key));
     };
     if (additional)
-      for (const key in value) this.walk(additional, `${path}[${key}]`, value[key], before(key), fieldHistory(key));
+      for (const key in value) this.walk(additional, `${path}[${key}]`, value[key], oldField(key), fieldHistory(key));
     for (const [key, checks] of properties)
-      if (has(value, key)) this.walk(checks, path ? `${path}.${key}` : key, value[key], before(key), fieldHistory(key));
+      if (has(value, key))
+        this.walk(checks, path ? `${path}.${key}` : key, value[key], oldField(key), fieldHistory(key));
   }
 
   private evaluateRules(
@@ -208,12 +209,17 @@ class Evaluation {
           this.stop();
         } else fail(`${error} evaluating rule: ${ruleErrorText(source)}`);
       } else if (result.value !== true)
-        this.report(compiled, { node, path, value }, variables, !compiled.usesOld && isUnchanged(history, value));
+        this.reportFailedRule(
+          compiled,
+          { node, path, value },
+          variables,
+          !compiled.usesOld && isUnchanged(history, value),
+        );
     }
   }
 
   /** Reports a failed rule: as a warning if `isRatcheted` (the value is unchanged), otherwise as an error. */
-  private report(
+  private reportFailedRule(
     compiled: CompiledRule,
     { node, path, value }: ValidatedValue,
     variables: Readonly<Record<string, CelValue>>,

@@ -40,7 +40,7 @@ const UNITS: readonly (readonly [names: readonly string[], ns: bigint])[] = [
  * Parses a duration in Go syntax (`1h30m`) or Scala syntax (`3 days`). Source: kube-openapi
  * pkg/validation/strfmt/duration.go.
  */
-function duration(text: string): CelValue | CelError {
+function readDuration(text: string): CelValue | CelError {
   let ns = parseDuration(text);
   if (ns === undefined)
     for (const [, count = "", unit = ""] of text.matchAll(/(\d+)[\t\n\f\r ]*([A-Za-z\u00b5]+)/g)) {
@@ -70,7 +70,7 @@ const stringReader =
     typeof value === "string" ? read(value) : value;
 
 const FORMATS: Readonly<Record<string, ValueReader>> = {
-  duration: stringReader(duration),
+  duration: stringReader(readDuration),
   date: stringReader(readDate),
   "date-time": stringReader(readTimestamp),
   byte: stringReader((text) => Buffer.from(text, "base64")),
@@ -130,10 +130,10 @@ function createElementIdentity({ props }: Structural): ((element: CelValue) => u
   if (type !== "map") return undefined;
   const keys = props["x-kubernetes-list-map-keys"] ?? [];
   const [first = ""] = keys;
-  const part = (element: CelValue, key: string): unknown =>
+  const fieldOf = (element: CelValue, key: string): unknown =>
     typeof element === "object" && element !== null ? (element as PlainMap)[key] : undefined;
-  if (keys.length === 1) return (element) => part(element, first);
-  return (element) => keys.map((key) => `${typeof part(element, key)} ${part(element, key)}`).join("\0");
+  if (keys.length === 1) return (element) => fieldOf(element, first);
+  return (element) => keys.map((key) => `${typeof fieldOf(element, key)} ${fieldOf(element, key)}`).join("\0");
 }
 
 function listReader(node: Structural, keepListTypes: boolean): ValueReader | undefined {

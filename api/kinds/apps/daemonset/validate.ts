@@ -41,11 +41,12 @@ function validateStrategy(strategy: DaemonSetUpdateStrategy, path: string): Fiel
     ...validateAtMost100Percent(maxUnavailable, `${fieldPath}.maxUnavailable`),
     ...validateAtMost100Percent(maxSurge, `${fieldPath}.maxSurge`),
   ];
-  const unavailable = intOrPercentValue(maxUnavailable) !== 0;
-  const surge = intOrPercentValue(maxSurge) !== 0;
-  if (unavailable && surge)
+  const allowsUnavailable = intOrPercentValue(maxUnavailable) !== 0;
+  const allowsSurge = intOrPercentValue(maxSurge) !== 0;
+  if (allowsUnavailable && allowsSurge)
     errors.push(invalid(`${fieldPath}.maxSurge`, maxSurge, "may not be set when maxUnavailable is non-zero"));
-  if (!unavailable && !surge) errors.push(required(`${fieldPath}.maxUnavailable`, "cannot be 0 when maxSurge is 0"));
+  if (!allowsUnavailable && !allowsSurge)
+    errors.push(required(`${fieldPath}.maxUnavailable`, "cannot be 0 when maxSurge is 0"));
   return errors;
 }
 

@@ -64,7 +64,7 @@ export const continueBuiltin = loopControlBuiltin("continue");
  * Runs the code that was passed to `eval` or `source`. If that code has a syntax error, a non-interactive bash reports
  * the error and continues.
  */
-async function runInner(shell: Shell, text: string, line = 1): Promise<number> {
+async function runNestedCode(shell: Shell, text: string, line = 1): Promise<number> {
   try {
     return await drive(shell.nested(() => wait(runText(shell, text, false, line))));
   } catch (error) {
@@ -80,7 +80,7 @@ export const evalBuiltin: ShellBuiltin = async (shell, args) => {
   shell.command = shell.isBash ? undefined : args[0];
   if (shell.isBash) shell.textName = "eval";
   try {
-    return await runInner(shell, text, shell.isDash ? 1 : shell.line);
+    return await runNestedCode(shell, text, shell.isDash ? 1 : shell.line);
   } finally {
     shell.textName = textName;
   }
@@ -121,7 +121,7 @@ export const source: ShellBuiltin = async (shell, args) => {
   shell.command = shell.isBash ? undefined : name;
   if (shell.isBash) Object.assign(shell, { textName: undefined, fileName: name });
   try {
-    const status = await runInner(shell, text);
+    const status = await runNestedCode(shell, text);
     // A `return` in the sourced file ends only that file.
     if (shell.pendingJump?.kind !== "return") return status;
     shell.pendingJump = undefined;

@@ -71,14 +71,14 @@ export const jobs: ShellBuiltin = async (shell, args) => {
   return 0;
 };
 
-const jobNamed = (shell: Shell, [, name]: readonly string[]): ShellJob => {
+const requireJobFromArgs = (shell: Shell, [, name]: readonly string[]): ShellJob => {
   const job = shell.jobs.find(name ?? "%+");
   if (!job) throw new ShellError(`${name ?? "%+"}: no such job`);
   return job;
 };
 
 export const foreground: ShellBuiltin = async (shell, args) => {
-  const job = jobNamed(shell, args);
+  const job = requireJobFromArgs(shell, args);
   await shell.process.stdout.write(`${job.text}\n`);
   if (!job.gate || job.status !== undefined) return waitFor(shell, job);
   const status = await waitInForeground(shell, job.children, job.gate, job.text);
@@ -88,7 +88,7 @@ export const foreground: ShellBuiltin = async (shell, args) => {
 
 /** `bg`: resumes a stopped job in the background, where it cannot read from the terminal. */
 export const background: ShellBuiltin = async (shell, args) => {
-  const job = jobNamed(shell, args);
+  const job = requireJobFromArgs(shell, args);
   await shell.process.stdout.write(`[${job.number}]+ ${job.text} &\n`);
   job.gate?.setState("background");
   return 0;
@@ -144,7 +144,7 @@ export const kill: ShellBuiltin = async (shell, args) => {
     const targets = job ? job.children.map((child) => child.pid) : [Number(word)];
     for (const pid of targets) {
       // PID 0 means the shell's own process group, which is addressed by its negated ID.
-      const target = pid === 0 && signal ? -groupOf(shell) : pid;
+      const target = pid === 0 && signal ? -processGroupOf(shell) : pid;
       if (sendSignal(machine, target, signal) && Number.isInteger(pid)) continue;
       await shell.printAppletError(
         Number.isInteger(pid)
@@ -157,5 +157,5 @@ export const kill: ShellBuiltin = async (shell, args) => {
   return status;
 };
 
-const groupOf = ({ process }: Shell): number =>
+const processGroupOf = ({ process }: Shell): number =>
   process.machine.processes().find(({ pid }) => pid === process.pid)?.group ?? process.pid;

@@ -33,7 +33,10 @@ export const mapfile: ShellBuiltin = async (shell, args) => {
   const lines = new Map(options.has("O") ? shell.variables.find(name)?.items : []);
   const memory = new Allocation(shell.process);
   for (let read = 0; read < linesToSkip + maxLines; read++) {
-    const { text, status } = await readUpTo(shell, source, { end: delimiterByte, max: Number.POSITIVE_INFINITY });
+    const { text, status } = await readUpTo(shell, source, {
+      delimiterByte: delimiterByte,
+      maxBytes: Number.POSITIVE_INFINITY,
+    });
     if (text === "" && status !== 0) break;
     const index = read - linesToSkip;
     if (index < 0) continue;

@@ -39,15 +39,15 @@ export const type: ShellBuiltin = async (shell, args) => {
   const printsPathOnly = args.includes("-p") || args.includes("-P");
   let status = 0;
   for (const name of args.slice(1).filter((arg) => !/^-[tpPaf]+$/.test(arg))) {
-    const found = lookUpCommand(shell, name);
-    if (!found) {
+    const meaning = lookUpCommand(shell, name);
+    if (!meaning) {
       status = shell.isBash ? 1 : 127;
       if (shell.isBash && !printsKindOnly && !printsPathOnly) await shell.printError(`${name}: not found`);
       else if (!printsKindOnly && !printsPathOnly) await shell.process.stdout.write(`${name}: not found\n`);
-    } else if (printsPathOnly) await shell.process.stdout.write(found.kind === "file" ? `${found.text}\n` : "");
+    } else if (printsPathOnly) await shell.process.stdout.write(meaning.kind === "file" ? `${meaning.text}\n` : "");
     else
       await shell.process.stdout.write(
-        `${printsKindOnly ? found.kind : `${name} is ${describeCommand(shell, found)}`}\n`,
+        `${printsKindOnly ? meaning.kind : `${name} is ${describeCommand(shell, meaning)}`}\n`,
       );
   }
   return status;
@@ -65,10 +65,12 @@ export const command: ShellBuiltin = async (shell, args) => {
     const names = shell.isBash ? args.slice(2) : args.slice(2, 3);
     let isFound = false;
     for (const name of names) {
-      const found = lookUpCommand(shell, name);
-      if (!found) continue;
+      const meaning = lookUpCommand(shell, name);
+      if (!meaning) continue;
       isFound = true;
-      await shell.process.stdout.write(`${found.kind === "alias" ? `alias ${name}='${found.text}'` : found.text}\n`);
+      await shell.process.stdout.write(
+        `${meaning.kind === "alias" ? `alias ${name}='${meaning.text}'` : meaning.text}\n`,
+      );
     }
     if (isFound) return 0;
     return shell.isBash ? 1 : 127;
@@ -79,8 +81,10 @@ export const command: ShellBuiltin = async (shell, args) => {
   shell.command = handler ? words[0] : undefined;
   if (handler) return handler(shell, words);
   const env = shell.variables.environment();
-  const found = await findProgram(shell, words, env);
-  return typeof found === "number" ? found : shell.process.until(shell.process.run({ ...found, env }).exited);
+  const programOrStatus = await findProgram(shell, words, env);
+  return typeof programOrStatus === "number"
+    ? programOrStatus
+    : shell.process.until(shell.process.run({ ...programOrStatus, env }).exited);
 };
 
 export const builtin: ShellBuiltin = (shell, args) => {
@@ -93,9 +97,9 @@ export const builtin: ShellBuiltin = (shell, args) => {
 /** Implements `command exec …`, whose redirections do not persist. */
 export const execBuiltin: ShellBuiltin = async (shell, args) => {
   const env = shell.variables.environment();
-  const found = args.length < 2 ? 0 : await findProgram(shell, args.slice(1), env);
-  if (typeof found === "number") return found;
-  throw new ExecRequest(found.args, env);
+  const programOrStatus = args.length < 2 ? 0 : await findProgram(shell, args.slice(1), env);
+  if (typeof programOrStatus === "number") return programOrStatus;
+  throw new ExecRequest(programOrStatus.args, env);
 };
 
 export const hash: ShellBuiltin = async (shell, args) => {

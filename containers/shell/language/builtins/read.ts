@@ -25,45 +25,49 @@ interface InputLine {
 
 interface ReadLimits {
   /** The delimiter byte. */
-  readonly end: number;
+  readonly delimiterByte: number;
   /** The maximum number of bytes to read. */
-  readonly max: number;
+  readonly maxBytes: number;
   /** A child process that exits when the timeout expires. */
   readonly timer?: Child | undefined;
 }
 
 /** Reads up to the delimiter or the byte limit, and leaves the rest for other readers. */
-export async function readUpTo(shell: Shell, source: ByteSource, { end, max, timer }: ReadLimits): Promise<InputLine> {
+export async function readUpTo(
+  shell: Shell,
+  source: ByteSource,
+  { delimiterByte, maxBytes, timer }: ReadLimits,
+): Promise<InputLine> {
   const chunks: Uint8Array[] = [];
   const memory = new Allocation(shell.process);
-  const done = (status: number): InputLine => {
+  const finish = (status: number): InputLine => {
     memory.free();
     return { text: decode(Buffer.concat(chunks)), status };
   };
-  while (memory.size < max) {
-    let stop = (): void => {};
+  while (memory.size < maxBytes) {
+    let cancelRead = (): void => {};
     const pendingRead = new Promise<{ readonly bytes: Uint8Array | undefined }>((resolve) => {
-      stop = source.read((bytes) => resolve({ bytes }));
+      cancelRead = source.read((bytes) => resolve({ bytes }));
     });
     const next = await shell.traps.interruptible(timer ? Promise.race([pendingRead, timer.exited]) : pendingRead);
     // `next` is undefined if a trapped signal interrupted the read, and a number if the timer exited.
     if (typeof next !== "object") {
-      stop();
-      return done(next === undefined ? shell.traps.status : TIMED_OUT);
+      cancelRead();
+      return finish(next === undefined ? shell.traps.status : TIMED_OUT);
     }
     const { bytes } = next;
-    if (!bytes) return done(1);
-    const allowedBytes = bytes.subarray(0, max - memory.size);
-    const index = allowedBytes.indexOf(end);
+    if (!bytes) return finish(1);
+    const allowedBytes = bytes.subarray(0, maxBytes - memory.size);
+    const index = allowedBytes.indexOf(delimiterByte);
     const length = index < 0 ? allowedBytes.length : index;
     const used = index < 0 ? length : index + 1;
     if (used < bytes.length) source.unread(bytes.subarray(used));
     chunks.push(bytes.subarray(0, length));
-    if (index >= 0) return done(0);
+    if (index >= 0) return finish(0);
     memory.grow(length);
     if (memory.size > MAX_LINE_LENGTH) throw new OutOfMemory();
   }
-  return done(0);
+  return finish(0);
 }
 
 /**
@@ -136,16 +140,23 @@ export const read: ShellBuiltin = async (shell, args) => {
   const previousEcho = terminal?.echo;
   if (terminal && options.has("s")) terminal.echo = false;
   const delimiter = options.value("d");
-  const end = delimiter === undefined ? NEWLINE : (Buffer.from(delimiter)[0] ?? 0);
-  const max = Number(options.value("N") ?? options.value("n") ?? Number.POSITIVE_INFINITY);
+  const delimiterByte = delimiter === undefined ? NEWLINE : (Buffer.from(delimiter)[0] ?? 0);
+  const maxBytes = Number(options.value("N") ?? options.value("n") ?? Number.POSITIVE_INFINITY);
   let line: InputLine = { text: "", status: 0 };
   try {
     for (let isContinued = true; isContinued; ) {
-      const next = await readUpTo(shell, source, { end: options.has("N") ? NO_DELIMITER : end, max, timer });
+      const next = await readUpTo(shell, source, {
+        delimiterByte: options.has("N") ? NO_DELIMITER : delimiterByte,
+        maxBytes,
+        timer,
+      });
       line = { text: line.text + next.text, status: next.status };
       // An unescaped trailing backslash continues the line.
       isContinued =
-        !options.has("r") && next.status === 0 && /(?:^|[^\\])(?:\\\\)*\\$/.test(line.text) && end === NEWLINE;
+        !options.has("r") &&
+        next.status === 0 &&
+        /(?:^|[^\\])(?:\\\\)*\\$/.test(line.text) &&
+        delimiterByte === NEWLINE;
       if (isContinued) line = { ...line, text: line.text.slice(0, -1) };
     }
   } finally {
@@ -155,10 +166,10 @@ export const read: ShellBuiltin = async (shell, args) => {
   // Mark each escaped character with `\0`, so that `splitLine` does not split on it.
   const text = options.has("r") ? line.text : line.text.replace(/\\(.)/gs, "\0$1");
   const separators = shell.get("IFS") ?? " \t\n";
-  const array = options.value("a");
-  if (array !== undefined)
+  const arrayName = options.value("a");
+  if (arrayName !== undefined)
     shell.variables.setItems(
-      array,
+      arrayName,
       new Map(splitLine(text, Number.POSITIVE_INFINITY, separators).map((field, i) => [String(i), field])),
     );
   else if (options.rest.length === 0) shell.variables.set("REPLY", text.replaceAll("\0", ""));

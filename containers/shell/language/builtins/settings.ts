@@ -17,7 +17,7 @@ export const LETTERS: Readonly<Record<string, Option>> = {
   v: "verbose",
   x: "xtrace",
 };
-const NAMES: readonly Option[] = [...Object.values(LETTERS), "pipefail", "vi"].sort() as Option[];
+const OPTION_NAMES: readonly Option[] = [...Object.values(LETTERS), "pipefail", "vi"].sort() as Option[];
 
 /**
  * Applies options such as `-eu`, `+x` and `-o NAME`, starting at `args[from]`. In the result, `next` is the index of
@@ -28,7 +28,7 @@ export function setOptions(
   shell: Shell,
   args: readonly string[],
   from: number,
-  letters = "",
+  callerFlags = "",
 ): { readonly next: number; readonly extraFlags: string } {
   let next = from;
   let extraFlags = "";
@@ -36,7 +36,7 @@ export function setOptions(
     const word = args[next];
     const isOn = word.startsWith("-");
     for (const letter of word.slice(1)) {
-      if (letters.includes(letter)) extraFlags += letter;
+      if (callerFlags.includes(letter)) extraFlags += letter;
       else if (letter === "o") {
         const name = args[++next];
         if (name !== undefined) setOption(shell, name, isOn);
@@ -58,7 +58,7 @@ export function setOptions(
 }
 
 function setOption(shell: Shell, name: string, isOn: boolean): void {
-  const option = NAMES.find((candidate) => candidate === name);
+  const option = OPTION_NAMES.find((candidate) => candidate === name);
   if (name === "histexpand" && shell.isBash) {
     if (isOn) shell.extras.add(name);
     else shell.extras.delete(name);
@@ -107,7 +107,7 @@ export const set: ShellBuiltin = async (shell, args) => {
   const { next, extraFlags } = result;
   if (extraFlags.includes("o"))
     await shell.process.stdout.write(
-      NAMES.map((name) => `${name.padEnd(16)}${shell.options.has(name) ? "on" : "off"}\n`).join(""),
+      OPTION_NAMES.map((name) => `${name.padEnd(16)}${shell.options.has(name) ? "on" : "off"}\n`).join(""),
     );
   if (args[next] === "--") shell.positional = args.slice(next + 1);
   else if (next < args.length) shell.positional = args.slice(args[next] === "-" ? next + 1 : next);

@@ -3,16 +3,16 @@ import type { Shell } from "../shell.js";
 import type { ShellBuiltin } from "./index.js";
 import { setOptions } from "./settings.js";
 
-const set = (words: string): ReadonlySet<string> => new Set(words.split(" "));
+const wordSet = (words: string): ReadonlySet<string> => new Set(words.split(" "));
 /** The options that `shopt` accepts. Those that configure interactive features have no effect. */
-const KNOWN = set(
+const KNOWN = wordSet(
   "assoc_expand_once autocd cdspell checkhash checkjobs checkwinsize cmdhist complete_fullquote direxpand dirspell dotglob execfail expand_aliases extglob \
 extquote failglob force_fignore globasciiranges globskipdots globstar gnu_errfmt histappend histreedit histverify hostcomplete huponexit inherit_errexit \
 interactive_comments lastpipe lithist login_shell mailwarn no_empty_cmd_completion nocaseglob nocasematch nullglob patsub_replacement progcomp progcomp_alias \
 promptvars shift_verbose sourcepath",
 );
 /** Options that are on by default. */
-const DEFAULT_ON = set(
+const DEFAULT_ON = wordSet(
   "checkwinsize cmdhist complete_fullquote extquote force_fignore globasciiranges globskipdots hostcomplete interactive_comments patsub_replacement progcomp \
 promptvars sourcepath",
 );
@@ -20,7 +20,7 @@ const UNSIMULATED =
   /^(?:cdable_vars|compat\d\d|extdebug|localvar_inherit|localvar_unset|noexpand_translation|restricted_shell|varredir_close|xpg_echo)$/;
 
 /** Whether a `shopt` option is on. `extras` holds the names of the options that differ from their defaults. */
-const isOn = ({ extras }: Shell, name: string): boolean =>
+const isShoptOn = ({ extras }: Shell, name: string): boolean =>
   DEFAULT_ON.has(name) ? !extras.has(name) : extras.has(name);
 
 function setShopt(shell: Shell, name: string, newState: boolean): void {
@@ -40,7 +40,7 @@ export const shopt: ShellBuiltin = async (shell, args) => {
     return 0;
   }
   const isEnabled = (name: string): boolean =>
-    flags.includes("o") ? shell.options.has(name as never) : isOn(shell, name);
+    flags.includes("o") ? shell.options.has(name as never) : isShoptOn(shell, name);
   let status = 0;
   for (const name of flags.includes("o") ? [] : names) {
     if (KNOWN.has(name)) continue;
@@ -56,11 +56,11 @@ export const shopt: ShellBuiltin = async (shell, args) => {
   const visibleNames =
     names.length > 0
       ? validNames
-      : [...KNOWN].filter((name) => newState === undefined || isOn(shell, name) === newState);
-  const lineOf = (name: string): string =>
+      : [...KNOWN].filter((name) => newState === undefined || isShoptOn(shell, name) === newState);
+  const formatOption = (name: string): string =>
     flags.includes("p")
       ? `shopt ${isEnabled(name) ? "-s" : "-u"} ${name}\n`
       : `${name.padEnd(15)}\t${isEnabled(name) ? "on" : "off"}\n`;
-  if (!flags.includes("q")) await shell.process.stdout.write(visibleNames.map(lineOf).join(""));
+  if (!flags.includes("q")) await shell.process.stdout.write(visibleNames.map(formatOption).join(""));
   return status || (names.every(isEnabled) ? 0 : 1);
 };

@@ -34,12 +34,12 @@ class TestEvaluator {
     private readonly isSet: IsSet | undefined,
   ) {}
 
-  private isBinary(word: string | undefined): boolean {
+  private isBinaryOperator(word: string | undefined): boolean {
     if (word === undefined || (word === "==" && this.dialect === "dash")) return false;
     return Object.hasOwn(NUMBER_COMPARISONS, word) || Object.hasOwn(COMPARISONS, word);
   }
 
-  read(): boolean {
+  evaluate(): boolean {
     const result = this.parseOr();
     const [next] = this.words.slice(this.position);
     if (next === undefined) return result;
@@ -69,7 +69,7 @@ class TestEvaluator {
     while (
       this.words[this.position] === "!" &&
       this.position + 1 < this.words.length &&
-      !this.isBinary(this.words[this.position + 1])
+      !this.isBinaryOperator(this.words[this.position + 1])
     ) {
       this.position++;
       isNegated = !isNegated;
@@ -81,29 +81,29 @@ class TestEvaluator {
   private parsePrimary(): boolean {
     const { words, position: at } = this;
     const word = words[at];
-    const operator = words[at + 1];
+    const nextWord = words[at + 1];
     const right = words[at + 2];
     if (word === undefined) throw new TestSyntaxError(["argument expected", "argument expected", "argument expected"]);
-    if (right !== undefined && this.isBinary(operator)) {
+    if (right !== undefined && this.isBinaryOperator(nextWord)) {
       this.position += 3;
-      if (Object.hasOwn(NUMBER_COMPARISONS, operator))
-        return NUMBER_COMPARISONS[operator](parseInteger(word), parseInteger(right));
-      return COMPARISONS[operator](this.process, word, right, this.dialect === "bash");
+      if (Object.hasOwn(NUMBER_COMPARISONS, nextWord))
+        return NUMBER_COMPARISONS[nextWord](parseInteger(word), parseInteger(right));
+      return COMPARISONS[nextWord](this.process, word, right, this.dialect === "bash");
     }
-    if (word === "(" && operator !== undefined) {
+    if (word === "(" && nextWord !== undefined) {
       this.position++;
       const result = this.parseOr();
       if (words[this.position++] !== ")")
         throw new TestSyntaxError(["closing paren expected", "closing paren expected", "`)' expected"]);
       return result;
     }
-    if (operator !== undefined && word === "-v" && this.isSet) {
+    if (nextWord !== undefined && word === "-v" && this.isSet) {
       this.position += 2;
-      return this.isSet(operator);
+      return this.isSet(nextWord);
     }
-    if (operator !== undefined && Object.hasOwn(TESTS, word)) {
+    if (nextWord !== undefined && Object.hasOwn(TESTS, word)) {
       this.position += 2;
-      return TESTS[word](this.process, operator);
+      return TESTS[word](this.process, nextWord);
     }
     this.position++;
     return word !== "";
@@ -124,7 +124,7 @@ export function test(
     const isBracket = args[0].endsWith("[");
     if (isBracket && args.at(-1) !== "]") throw new TestSyntaxError(["missing ]", "missing ]", "missing `]'"]);
     const words = args.slice(1, isBracket ? -1 : undefined);
-    return words.length > 0 && new TestEvaluator(process, words, dialect, isSet).read() ? 0 : 1;
+    return words.length > 0 && new TestEvaluator(process, words, dialect, isSet).evaluate() ? 0 : 1;
   } catch (error) {
     if (error instanceof TestSyntaxError) return error;
     throw error;

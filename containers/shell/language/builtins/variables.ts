@@ -149,7 +149,7 @@ const ATTRIBUTES: Readonly<Record<string, (variable: Variable, isOn: boolean) =>
 const NON_ATTRIBUTE_FLAGS = "fFgInprtx";
 
 /** Prints functions, for `declare -f` and `declare -F`. */
-async function showFunctions(shell: Shell, names: readonly string[], hasBodies: boolean): Promise<number> {
+async function printFunctions(shell: Shell, names: readonly string[], hasBodies: boolean): Promise<number> {
   const { functions, process } = shell;
   const visibleNames = names.length > 0 ? names : [...functions.keys()].sort();
   const namePrefix = names.length > 0 ? "" : "declare -f ";
@@ -162,7 +162,7 @@ async function showFunctions(shell: Shell, names: readonly string[], hasBodies: 
   return texts.every((text) => text) ? 0 : 1;
 }
 
-async function showVariables(
+async function printDeclarations(
   shell: Shell,
   names: readonly string[],
   isSelected: (variable: Variable) => unknown,
@@ -195,9 +195,10 @@ export const declare: ShellBuiltin = async (shell, args) => {
     ({ letter }) => !Object.hasOwn(ATTRIBUTES, letter) && !NON_ATTRIBUTE_FLAGS.includes(letter) && letter !== "-",
   );
   if (invalid && shell.isBash) throw new ShellError(`-${invalid.letter}: invalid option`, 2);
-  if (/[fF]/.test(letters)) return showFunctions(shell, words, !letters.includes("F"));
+  if (/[fF]/.test(letters)) return printFunctions(shell, words, !letters.includes("F"));
   if (words.length === 0 && command === "local") return 0;
-  if (words.length === 0 || letters.includes("p")) return showVariables(shell, words, createAttributeFilter(letters));
+  if (words.length === 0 || letters.includes("p"))
+    return printDeclarations(shell, words, createAttributeFilter(letters));
   for (const word of words) {
     const { name, value } = parseAssignment(word);
     if (shell.functionDepth > 0 && !letters.includes("g"))

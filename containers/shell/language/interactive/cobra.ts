@@ -34,20 +34,20 @@ const NO_SPACE = 2;
 const NO_FILES = 4;
 const BY_EXTENSION = 8;
 const FOLDERS = 16;
-const HELP = "_activeHelp_ ";
+const HELP_LINE_PREFIX = "_activeHelp_ ";
 
 export function parseCompletions(output: string): Suggestions {
   const lines = output.replace(/\n$/, "").split("\n");
   const [, number] = /^:(\d+)$/.exec(lines.pop() ?? "") ?? [];
   const directive = number === undefined ? ERROR : Number(number);
-  const has = (bit: number): boolean => (directive & bit) !== 0;
-  if (has(ERROR)) return { all: [] };
-  const found = lines.filter((line) => line !== "" && !line.startsWith(HELP));
-  if (has(BY_EXTENSION)) return { all: [], hasFiles: true, extensions: found };
-  if (has(FOLDERS)) return { all: [], hasFolders: true };
-  const suggestions = found.map((line): Suggestion => {
+  const hasFlag = (bit: number): boolean => (directive & bit) !== 0;
+  if (hasFlag(ERROR)) return { all: [] };
+  const candidates = lines.filter((line) => line !== "" && !line.startsWith(HELP_LINE_PREFIX));
+  if (hasFlag(BY_EXTENSION)) return { all: [], hasFiles: true, extensions: candidates };
+  if (hasFlag(FOLDERS)) return { all: [], hasFolders: true };
+  const suggestions = candidates.map((line): Suggestion => {
     const [text, description] = line.split(/\t(.*)/s, 2);
     return description ? { text, about: description } : { text };
   });
-  return { all: suggestions, isOpen: has(NO_SPACE), hasFiles: !has(NO_FILES) };
+  return { all: suggestions, isOpen: hasFlag(NO_SPACE), hasFiles: !hasFlag(NO_FILES) };
 }

@@ -12,7 +12,7 @@ import { typedWords } from "./words.js";
 const QUERY_THRESHOLD = 100;
 const BELL = "\x07";
 
-const escaped = (text: string): string => text.replace(/[\s'"\\$&;|<>()`*?[\]#~!{}]/g, "\\$&");
+const escapeMetacharacters = (text: string): string => text.replace(/[\s'"\\$&;|<>()`*?[\]#~!{}]/g, "\\$&");
 
 function commonPrefix(words: readonly string[]): string {
   let length = words[0].length;
@@ -20,13 +20,13 @@ function commonPrefix(words: readonly string[]): string {
   return words[0].slice(0, length);
 }
 
-function formatCandidates(found: readonly Suggestion[], columns: number): string {
+function formatCandidates(candidates: readonly Suggestion[], columns: number): string {
   // Show only the last path component, keeping a folder's trailing slash.
-  const names = found.map(({ text }) => text.slice(text.lastIndexOf("/", text.length - 2) + 1));
-  if (!found.some(({ about }) => about))
+  const names = candidates.map(({ text }) => text.slice(text.lastIndexOf("/", text.length - 2) + 1));
+  if (!candidates.some(({ about }) => about))
     return formatColumns(names, names.map(textWidth), { width: columns, isByRow: false, isGnu: false });
   const widest = Math.max(...names.map(textWidth));
-  return found
+  return candidates
     .map(({ about }, i) => {
       const padding = " ".repeat(widest - textWidth(names[i]));
       const line = about ? `${names[i]}${padding}  (${about})` : names[i];
@@ -51,7 +51,7 @@ export async function complete(shell: Shell, line: LineEditor, ui: CompletionUi)
   // After a complete word, close any open quote and add a space.
   const terminator = isUnique && !completion.endsWith("/") && !isOpen ? quote + space : "";
   const rest = completion.slice(prefix.length);
-  const insertion = (quote !== "" || completion.startsWith("$") ? rest : escaped(rest)) + terminator;
+  const insertion = (quote !== "" || completion.startsWith("$") ? rest : escapeMetacharacters(rest)) + terminator;
   if (insertion !== "") return line.insert(insertion);
   // List the candidates only at the second TAB.
   if (isUnique || !ui.isAgain) return BELL;

@@ -32,9 +32,10 @@ const KEYS: Readonly<Record<string, (line: LineEditor) => string>> = {
   "^D": (line) => line.replace(1),
   "^T": (line) => line.transposeChars(),
   "^L": (line) => `\x1b[H\x1b[J${line.draw()}`,
-  "Alt+u": (line) => recase(line, (word) => word.toUpperCase()),
-  "Alt+l": (line) => recase(line, (word) => word.toLowerCase()),
-  "Alt+c": (line) => recase(line, (word) => word.toLowerCase().replace(/\p{L}/u, (letter) => letter.toUpperCase())),
+  "Alt+u": (line) => changeWordCase(line, (word) => word.toUpperCase()),
+  "Alt+l": (line) => changeWordCase(line, (word) => word.toLowerCase()),
+  "Alt+c": (line) =>
+    changeWordCase(line, (word) => word.toLowerCase().replace(/\p{L}/u, (letter) => letter.toUpperCase())),
 };
 /**
  * Handlers for the keys that cut ("kill") text, which ^Y can paste again. Each returns the number of characters to cut:
@@ -48,7 +49,7 @@ const KILL_KEYS: Readonly<Record<string, (line: LineEditor) => number>> = {
   "Alt+d": (line) => line.wordLength(true),
 };
 
-function recase(line: LineEditor, change: (word: string) => string): string {
+function changeWordCase(line: LineEditor, change: (word: string) => string): string {
   const length = line.wordLength(true);
   return line.replace(length, change(line.textNearCursor(length)));
 }
@@ -158,28 +159,28 @@ export class Editor {
       }
       // Save the line for undo. A run of typed characters is undone as a whole, so save only before its first
       // character.
-      const before = isCharacterKey(key) && isCharacterKey({ name: state.lastKey }) ? undefined : line.text;
+      const undoText = isCharacterKey(key) && isCharacterKey({ name: state.lastKey }) ? undefined : line.text;
       if (name === "^_") {
         const old = state.undoStack.pop();
         await this.show(old === undefined ? BELL : line.set(old));
       } else if (name === "^X") {
         if (await this.compose(state)) return line.text;
-      } else if (name === "^R") await this.search(state);
-      else await this.show(text === undefined ? await this.press(state, name) : line.insert(text));
-      if (before !== undefined && before !== line.text && name !== "^_") state.undoStack.push(before);
+      } else if (name === "^R") await this.searchHistory(state);
+      else await this.show(text === undefined ? await this.handleKey(state, name) : line.insert(text));
+      if (undoText !== undefined && undoText !== line.text && name !== "^_") state.undoStack.push(undoText);
       state.lastKey = state.hasCompleted ? "" : name;
       state.hasCompleted = false;
     }
   }
 
   /** Handles a key press, and returns the terminal output. */
-  private async press(state: LineEditState, name: string): Promise<string> {
+  private async handleKey(state: LineEditState, name: string): Promise<string> {
     const { line, keys, entryIndex } = state;
-    if (name === "up" || name === "^P") return this.recall(state, entryIndex - 1);
-    if (name === "down" || name === "^N") return this.recall(state, entryIndex + 1);
-    if (name === "Alt+<") return this.recall(state, 0);
-    if (name === "Alt+>") return this.recall(state, state.entries.length - 1);
-    if (name === "Alt+." || name === "Alt+_") return this.lastArgument(state);
+    if (name === "up" || name === "^P") return this.showHistoryEntry(state, entryIndex - 1);
+    if (name === "down" || name === "^N") return this.showHistoryEntry(state, entryIndex + 1);
+    if (name === "Alt+<") return this.showHistoryEntry(state, 0);
+    if (name === "Alt+>") return this.showHistoryEntry(state, state.entries.length - 1);
+    if (name === "Alt+." || name === "Alt+_") return this.insertLastArgument(state);
     if (name === "^Y") return line.insert(this.killBuffer);
     if (name === "tab") return this.complete(state);
     if (Object.hasOwn(KILL_KEYS, name)) {
@@ -203,7 +204,7 @@ export class Editor {
     return line.insert(text);
   }
 
-  private recall(state: LineEditState, to: number): string {
+  private showHistoryEntry(state: LineEditState, to: number): string {
     const { line, entries, entryIndex } = state;
     if (to < 0 || to >= entries.length) return "";
     entries[entryIndex] = line.text;
@@ -212,14 +213,14 @@ export class Editor {
   }
 
   /** Alt+.: inserts the last word of the previous line. Repeating it goes further back. */
-  private lastArgument(state: LineEditState): string {
+  private insertLastArgument(state: LineEditState): string {
     const { line, lastKey, argument } = state;
     const isAgain = lastKey === "Alt+." || lastKey === "Alt+_";
     const stepsBack = isAgain ? argument.back + 1 : 1;
-    const before = this.history.lines.at(-stepsBack);
-    if (before === undefined) return BELL;
+    const historyLine = this.history.lines.at(-stepsBack);
+    if (historyLine === undefined) return BELL;
     // The last word, which may contain quoted or escaped spaces.
-    const word = /(?:"[^"]*"|'[^']*'|\\.|[^\s"'\\])+(?=\s*$)/s.exec(before)?.[0] ?? "";
+    const word = /(?:"[^"]*"|'[^']*'|\\.|[^\s"'\\])+(?=\s*$)/s.exec(historyLine)?.[0] ?? "";
     state.argument = { back: stepsBack, length: [...word].length };
     return line.replace(isAgain ? -argument.length : 0, word);
   }
@@ -240,9 +241,9 @@ export class Editor {
       },
       interruptible: (promise) => keys.waitUnlessInterrupted(promise),
     };
-    const shown = (await this.options.complete?.(line, ui)) ?? "";
+    const output = (await this.options.complete?.(line, ui)) ?? "";
     state.hasCompleted = line.text !== text;
-    return shown;
+    return output;
   }
 
   /**
@@ -262,8 +263,8 @@ export class Editor {
   }
 
   /** ^R: reverse history search. The key that ends the search is then processed normally. */
-  private async search({ line, keys }: LineEditState): Promise<void> {
-    const before = line.text;
+  private async searchHistory({ line, keys }: LineEditState): Promise<void> {
+    const originalText = line.text;
     let query = "";
     let stepsBack = 0;
     await this.show(line.set(""));
@@ -279,7 +280,7 @@ export class Editor {
       else if (isCharacterKey(key)) query += key.name;
       else {
         if (key.name === "^G") keys.consume(key);
-        return this.show(line.set(key.name === "^G" ? before : (hit ?? before)));
+        return this.show(line.set(key.name === "^G" ? originalText : (hit ?? originalText)));
       }
       keys.consume(key);
     }

@@ -1,6 +1,6 @@
 /** Bash's history expansion: `!!`, `!$`, `!kubectl`, `^old^new`. Source: readline's histexpand.c */
 
-type ExpandedLine = { readonly text: string; readonly isOnlyShown: boolean } | { readonly error: string };
+type ExpandedLine = { readonly text: string; readonly isPrintOnly: boolean } | { readonly error: string };
 
 /**
  * Matches an event, which selects a history line: `!!`, `!N`, `!-N`, `!?substring?`, a bare `!` before a word
@@ -21,13 +21,16 @@ const splitWords = (line: string): readonly string[] =>
 
 /** Returns the history line that a match of EVENT selects. */
 function findEvent(
-  lines: readonly string[],
-  first: number,
+  history: readonly string[],
+  firstNumber: number,
   [, last, number, substring, prefix]: readonly (string | undefined)[],
 ): string | undefined {
-  if (number !== undefined) return number.startsWith("-") ? lines.at(Number(number)) : lines[Number(number) - first];
-  if (substring !== undefined) return lines.findLast((line) => line.includes(substring));
-  return last === undefined && prefix !== undefined ? lines.findLast((line) => line.startsWith(prefix)) : lines.at(-1);
+  if (number !== undefined)
+    return number.startsWith("-") ? history.at(Number(number)) : history[Number(number) - firstNumber];
+  if (substring !== undefined) return history.findLast((line) => line.includes(substring));
+  return last === undefined && prefix !== undefined
+    ? history.findLast((line) => line.startsWith(prefix))
+    : history.at(-1);
 }
 
 /** Returns the words of `line` that a match of WORD_DESIGNATOR selects, or undefined if they are out of range. */
@@ -58,20 +61,20 @@ const match = (pattern: RegExp, text: string, index: number): RegExpExecArray | 
  * Applies history expansion, or returns undefined if there is nothing to expand. `firstNumber` is the number of the oldest
  * history entry.
  */
-export function expandEvents(line: string, lines: readonly string[], first = 1): ExpandedLine | undefined {
+export function expandEvents(line: string, history: readonly string[], firstNumber = 1): ExpandedLine | undefined {
   // `^old^new` repeats the last line with one substitution.
   const [quickSubstitution, old, replacement] = /^\^([^^\n]+)\^([^^\n]*)\^?$/.exec(line) ?? [];
   if (quickSubstitution !== undefined) {
-    const last = lines.at(-1);
+    const last = history.at(-1);
     return last?.includes(old)
-      ? { text: last.replace(old, () => replacement), isOnlyShown: false }
+      ? { text: last.replace(old, () => replacement), isPrintOnly: false }
       : { error: `:s${quickSubstitution}: substitution failed` };
   }
   if (!line.includes("!")) return undefined;
   let text = "";
   let quote = "";
   let isExpanded = false;
-  let isOnlyShown = false;
+  let isPrintOnly = false;
   for (let index = 0; index < line.length; ) {
     const char = line[index];
     // `!` is literal in single quotes, after `[`, `$` or `${`, and before a closing double quote.
@@ -90,18 +93,18 @@ export function expandEvents(line: string, lines: readonly string[], first = 1):
     }
     const words = match(WORD_DESIGNATOR, line, EVENT.lastIndex) ?? [""];
     let end = index + event[0].length + words[0].length;
-    const found = findEvent(lines, first, event);
-    if (found === undefined) return { error: `${line.slice(index, end)}: event not found` };
-    let part = selectWords(found, words);
+    const historyLine = findEvent(history, firstNumber, event);
+    if (historyLine === undefined) return { error: `${line.slice(index, end)}: event not found` };
+    let part = selectWords(historyLine, words);
     if (part === undefined) return { error: `${words[0]}: bad word specifier` };
     for (let modifier = match(MODIFIER, line, end); modifier; modifier = match(MODIFIER, line, end)) {
       part = applyModifier(part, modifier);
-      isOnlyShown ||= modifier[1] === "p";
+      isPrintOnly ||= modifier[1] === "p";
       end += modifier[0].length;
     }
     text += part;
     isExpanded = true;
     index = end;
   }
-  return isExpanded ? { text, isOnlyShown } : undefined;
+  return isExpanded ? { text, isPrintOnly } : undefined;
 }

@@ -6,7 +6,7 @@ import type { Shell } from "../shell.js";
 /** Bash's HISTSIZE. */
 const DEFAULT_HISTSIZE = 500;
 /** The history file is truncated on load only if it exceeds HISTFILESIZE by more than this many lines. */
-const SPARE = 500;
+const MAX_EXCESS_LINES = 500;
 
 export class CommandHistory {
   readonly lines: string[] = [];
@@ -29,7 +29,7 @@ export class CommandHistory {
   }
 }
 
-const sizeOf = (shell: Shell, name: string): number => {
+const readSizeVariable = (shell: Shell, name: string): number => {
   const text = shell.get(name) ?? "";
   return /^\d+$/.test(text) ? Number(text) : DEFAULT_HISTSIZE;
 };
@@ -43,14 +43,15 @@ export function loadHistory(shell: Shell, history: CommandHistory): void {
   const lines = decode(bytes)
     .split("\n")
     .filter((line) => line !== "" && !/^#\d+$/.test(line));
-  const max = sizeOf(shell, "HISTFILESIZE");
+  const max = readSizeVariable(shell, "HISTFILESIZE");
   const kept = lines.slice(-max);
-  if (lines.length > max + SPARE) tryCall(() => shell.process.files.write(path, encode(`${kept.join("\n")}\n`)));
-  for (const line of kept) history.add(line, "", sizeOf(shell, "HISTSIZE"));
+  if (lines.length > max + MAX_EXCESS_LINES)
+    tryCall(() => shell.process.files.write(path, encode(`${kept.join("\n")}\n`)));
+  for (const line of kept) history.add(line, "", readSizeVariable(shell, "HISTSIZE"));
 }
 
 /** Joins a multi-line command into one line if that keeps its meaning, like bash's `cmdhist`. */
-export function onOneLine(text: string): string {
+export function joinCommandLines(text: string): string {
   const lines = text.split("\n").map((line) => line.trim());
   // Lines cannot be joined after an unclosed quote, a here-document or a comment.
   const needsLineBreak = (line: string): boolean =>
@@ -71,7 +72,11 @@ export function onOneLine(text: string): string {
  * disconnect without notice.
  */
 export function rememberLine(shell: Shell, history: CommandHistory, text: string): void {
-  const isAdded = history.add(text, shell.isBash ? shell.get("HISTCONTROL") : undefined, sizeOf(shell, "HISTSIZE"));
+  const isAdded = history.add(
+    text,
+    shell.isBash ? shell.get("HISTCONTROL") : undefined,
+    readSizeVariable(shell, "HISTSIZE"),
+  );
   if (!isAdded || !shell.isBash) return;
   const path = shell.get("HISTFILE");
   if (path) tryCall(() => shell.process.files.write(path, encode(`${text}\n`), { append: true, mode: 0o600 }));

@@ -11,7 +11,7 @@ import { drive } from "../steps.js";
 import { complete } from "./complete.js";
 import { Editor } from "./editor.js";
 import type { OpenedTerminal } from "./gate.js";
-import { CommandHistory, loadHistory, onOneLine, rememberLine } from "./history.js";
+import { CommandHistory, joinCommandLines, loadHistory, rememberLine } from "./history.js";
 import { expandEvents } from "./history-expansion.js";
 import { expandPrompt } from "./prompt.js";
 import { runStartupFiles, type StartupOptions } from "./startup.js";
@@ -48,9 +48,9 @@ async function editInEditor(shell: Shell, text: string): Promise<string> {
   });
   if (!isWritten) return text;
   const status = await runText(shell, `\${VISUAL:-\${EDITOR:-$(command -v nano || echo vi)}} ${path}`);
-  const changed = status === 0 ? tryCall(() => decode(files.read(path))) : "";
+  const editedText = status === 0 ? tryCall(() => decode(files.read(path))) : "";
   tryCall(() => files.remove(path));
-  return (changed ?? text).trimEnd();
+  return (editedText ?? text).trimEnd();
 }
 
 /** Runs the user's input until `exit` or ^D, then ends any stopped jobs. */
@@ -100,7 +100,7 @@ async function readCommands(shell: Shell, stream: OpenedTerminal, options: Start
     const command = text;
     // Add the command to the history before it runs, so that `history` lists itself.
     const remember = (): void =>
-      rememberLine(shell, history, shell.isBash ? onOneLine(command.trimEnd()) : command.trimEnd());
+      rememberLine(shell, history, shell.isBash ? joinCommandLines(command.trimEnd()) : command.trimEnd());
     const commandLineCount = text.split("\n").length - 1;
     const firstLineNumber = linesTyped - commandLineCount + 1;
     if (await runIfComplete(shell, text, firstLineNumber, remember)) text = "";
@@ -116,7 +116,7 @@ async function expandHistory(shell: Shell, history: CommandHistory, line: string
     return undefined;
   }
   await shell.print(`${result.text}\n`);
-  if (!result.isOnlyShown) return result.text;
+  if (!result.isPrintOnly) return result.text;
   rememberLine(shell, history, result.text);
   return undefined;
 }
@@ -132,7 +132,7 @@ async function runPromptCommand(shell: Shell): Promise<void> {
 /** Runs the text, calling `beforeRun` first. Returns false if it is an incomplete command. */
 async function runIfComplete(shell: Shell, text: string, line: number, beforeRun = (): void => {}): Promise<boolean> {
   let hasBegun = false;
-  const notifyOnce = (): void => {
+  const callBeforeRunOnce = (): void => {
     if (!hasBegun) beforeRun();
     hasBegun = true;
   };
@@ -140,14 +140,14 @@ async function runIfComplete(shell: Shell, text: string, line: number, beforeRun
     const parser = new ShellParser(text, { dialect: shell.dialect, aliases: shell.aliases }, line);
     parser.mayGrow = true;
     for (let list = parser.next(); list; list = parser.next()) {
-      notifyOnce();
+      callBeforeRunOnce();
       await drive(runList(shell, list));
       shell.pendingJump = undefined;
     }
     await runTraps(shell);
   } catch (error) {
     if (error instanceof ShellSyntaxError && error.isUnfinished) return false;
-    notifyOnce();
+    callBeforeRunOnce();
     if (error instanceof Interrupted) {
       await shell.print("\n");
       shell.status = INTERRUPTED_STATUS;

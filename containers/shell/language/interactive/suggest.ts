@@ -14,7 +14,7 @@ import type { TypedWords } from "./words.js";
 const MAX_OUTPUT = 1024 * 1024;
 const toSuggestions = (texts: readonly string[]): Suggestion[] => texts.map((text) => ({ text }));
 
-function suggestCommands(shell: Shell, start: string): Suggestion[] {
+function suggestCommands(shell: Shell, prefix: string): Suggestion[] {
   const folders = (shell.get("PATH") ?? "").split(":").filter((folder) => folder !== "");
   const names = [
     ...builtinNames(shell.dialect),
@@ -22,26 +22,27 @@ function suggestCommands(shell: Shell, start: string): Suggestion[] {
     ...shell.aliases.keys(),
     ...folders.flatMap((folder) => tryCall(() => shell.process.files.names(folder)) ?? []),
   ];
-  return toSuggestions([...new Set(names)].filter((name) => name.startsWith(start)).sort());
+  return toSuggestions([...new Set(names)].filter((name) => name.startsWith(prefix)).sort());
 }
 
 function suggestPaths(
   shell: Shell,
-  start: string,
+  prefix: string,
   { hasFolders = false, extensions }: Omit<Suggestions, "all"> = {},
 ): Suggestion[] {
   const { files } = shell.process;
-  const nameStart = start.lastIndexOf("/") + 1;
-  const folderPrefix = start.slice(0, nameStart);
+  const nameStart = prefix.lastIndexOf("/") + 1;
+  const folderPrefix = prefix.slice(0, nameStart);
   const folder = folderPrefix.replace(/^~(?=\/)/, shell.get("HOME") ?? "~") || ".";
-  const name = start.slice(nameStart);
+  const name = prefix.slice(nameStart);
   const isFolder = (entry: string): boolean => files.kind(`${folder}/${entry}`) === "directory";
-  const isWanted = (entry: string): boolean => !extensions || extensions.some((end) => entry.endsWith(`.${end}`));
+  const hasWantedExtension = (entry: string): boolean =>
+    !extensions || extensions.some((extension) => entry.endsWith(`.${extension}`));
   const dotEntries = /^\.\.?$/.test(name) ? [name] : [];
   return [...dotEntries, ...(tryCall(() => files.names(folder)) ?? [])]
     .filter((entry) => entry.startsWith(name) && (name.startsWith(".") || !entry.startsWith(".")))
     .map((entry) => ({ entry, isFolder: isFolder(entry) }))
-    .filter((item) => item.isFolder || (!hasFolders && isWanted(item.entry)))
+    .filter((item) => item.isFolder || (!hasFolders && hasWantedExtension(item.entry)))
     .map((item) => ({ text: folderPrefix + item.entry + (item.isFolder ? "/" : "") }));
 }
 
@@ -95,12 +96,17 @@ async function suggestFromRule(
   if (!rule) return undefined;
   const { cobra, program, words, hasFiles, hasFolders, isOpen } = rule;
   if (cobra !== undefined) return parseCompletions(await runCompleter(shell, completionArgs(cobra, typed), ui));
-  const last = typed.at(-1) ?? "";
+  const currentWord = typed.at(-1) ?? "";
   const completionEnv = { COMP_LINE: line, COMP_POINT: String(Buffer.byteLength(line)) };
   const output =
     program === undefined
       ? ""
-      : await runCompleter(shell, [...program.split(/\s+/), command, last, typed.at(-2) ?? ""], ui, completionEnv);
+      : await runCompleter(
+          shell,
+          [...program.split(/\s+/), command, currentWord, typed.at(-2) ?? ""],
+          ui,
+          completionEnv,
+        );
   return {
     all: toSuggestions([...(words ?? []), ...output.split("\n").filter((text) => text !== "")]),
     hasFiles,
@@ -113,23 +119,23 @@ async function suggestFromRule(
 export async function suggest(
   shell: Shell,
   typed: TypedWords,
-  start: string,
+  prefix: string,
   line: string,
   ui: CompletionUi,
 ): Promise<Suggestions> {
-  const { words, isTarget } = typed;
+  const { words, isRedirectionTarget: isTarget } = typed;
   // After `$` or `${`, complete a variable name.
-  const [, opener, name] = /^(\$\{?)(\w*)$/.exec(start) ?? [];
+  const [, opener, name] = /^(\$\{?)(\w*)$/.exec(prefix) ?? [];
   if (name !== undefined && typed.quote !== "'") {
     const names = shell.variables.names().filter((variableName) => variableName.startsWith(name));
     return { all: toSuggestions(names.map((variableName) => `${opener}${variableName}${opener === "$" ? "" : "}"}`)) };
   }
   // The first word is a command name, unless it looks like a path or an assignment.
-  if (words.length === 1 && !isTarget && !/[/=]/.test(words[0])) return { all: suggestCommands(shell, start) };
-  const found = isTarget || words.length === 1 ? undefined : await suggestFromRule(shell, words, line, ui);
-  const suggestions = (found?.all ?? []).filter(({ text }) => text.startsWith(start));
-  if (suggestions.length > 0) return { ...found, all: suggestions };
-  if (found && !found.hasFiles && !found.hasFolders) return { all: suggestions };
-  const wantsFolder = !found && !isTarget && /^(?:cd|pushd|rmdir)$/.test(words[0]);
-  return { all: suggestPaths(shell, start, wantsFolder ? { hasFolders: true } : found) };
+  if (words.length === 1 && !isTarget && !/[/=]/.test(words[0])) return { all: suggestCommands(shell, prefix) };
+  const ruleResult = isTarget || words.length === 1 ? undefined : await suggestFromRule(shell, words, line, ui);
+  const suggestions = (ruleResult?.all ?? []).filter(({ text }) => text.startsWith(prefix));
+  if (suggestions.length > 0) return { ...ruleResult, all: suggestions };
+  if (ruleResult && !ruleResult.hasFiles && !ruleResult.hasFolders) return { all: suggestions };
+  const wantsFolder = !ruleResult && !isTarget && /^(?:cd|pushd|rmdir)$/.test(words[0]);
+  return { all: suggestPaths(shell, prefix, wantsFolder ? { hasFolders: true } : ruleResult) };
 }

@@ -6,7 +6,7 @@ export interface TypedWords {
   /** The open quote at the cursor, if there is one. */
   readonly quote: "'" | '"' | "";
   /** The word at the cursor is the target of a redirection. */
-  readonly isTarget: boolean;
+  readonly isRedirectionTarget: boolean;
 }
 
 const ASSIGNMENT = /^[A-Za-z_]\w*\+?=/;
@@ -16,10 +16,10 @@ export function typedWords(text: string): TypedWords {
   let words: string[] = [];
   let word: string | undefined;
   let quote: TypedWords["quote"] = "";
-  let isTarget = false;
+  let isRedirectionTarget = false;
   const finishWord = (): void => {
-    if (word !== undefined && !isTarget) words.push(word);
-    if (word !== undefined) isTarget = false;
+    if (word !== undefined && !isRedirectionTarget) words.push(word);
+    if (word !== undefined) isRedirectionTarget = false;
     word = undefined;
   };
   for (let index = 0; index < text.length; index++) {
@@ -36,14 +36,14 @@ export function typedWords(text: string): TypedWords {
       finishWord();
       // An operator starts a new command. Braces count only outside a word.
       words = [];
-      isTarget = false;
+      isRedirectionTarget = false;
     } else if (char === "<" || char === ">") {
       // the digit in `2>` is not a word
       if (!/^\d$/.test(word ?? "")) finishWord();
       word = undefined;
-      isTarget = true;
+      isRedirectionTarget = true;
     } else word = (word ?? "") + char;
   }
   const commandIndex = words.findIndex((candidate) => !ASSIGNMENT.test(candidate));
-  return { words: [...(commandIndex < 0 ? [] : words.slice(commandIndex)), word ?? ""], quote, isTarget };
+  return { words: [...(commandIndex < 0 ? [] : words.slice(commandIndex)), word ?? ""], quote, isRedirectionTarget };
 }

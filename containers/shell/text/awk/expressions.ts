@@ -14,7 +14,7 @@ const MAX_DEPTH = 500;
 /** Parses expressions, from the lowest precedence to the highest. */
 export class ExpressionParser {
   protected token: AwkToken;
-  private readonly tokens: AwkLexer;
+  private readonly lexer: AwkLexer;
   private depth = 0;
   /**
    * True while the arguments of `print` are parsed, outside parentheses. In that position, `>` redirects the output
@@ -23,12 +23,12 @@ export class ExpressionParser {
   private isInPrint = false;
 
   constructor(source: string) {
-    this.tokens = new AwkLexer(source);
-    this.token = this.tokens.next();
+    this.lexer = new AwkLexer(source);
+    this.token = this.lexer.next();
   }
 
   protected fail(): never {
-    return this.tokens.fail(
+    return this.lexer.fail(
       this.token.kind === "end" ? "Unexpected end of string" : "Unexpected token",
       this.token.line,
     );
@@ -36,13 +36,13 @@ export class ExpressionParser {
 
   protected advance(): AwkToken {
     const { token } = this;
-    this.token = this.tokens.next();
+    this.token = this.lexer.next();
     return token;
   }
 
   /** Whether the source text after the current token matches `pattern`. */
   protected isFollowedBy(pattern: RegExp): boolean {
-    return this.tokens.isFollowedBy(pattern);
+    return this.lexer.isFollowedBy(pattern);
   }
 
   /** Whether the current token is one of these operators ("mark") or keywords ("word"). */
@@ -92,12 +92,12 @@ export class ExpressionParser {
       items.push(this.parseExpression());
     } while (this.accept(","));
     this.isInPrint = false;
-    const [only] = items;
-    return items.length === 1 && only.kind === "list" ? only.items : items;
+    const [firstItem] = items;
+    return items.length === 1 && firstItem.kind === "list" ? firstItem.items : items;
   }
 
   protected parseExpression(): AwkExpression {
-    if (++this.depth > MAX_DEPTH) this.tokens.fail("Too many levels of parentheses");
+    if (++this.depth > MAX_DEPTH) this.lexer.fail("Too many levels of parentheses");
     const left = this.parseConditional();
     let result = left;
     if (this.token.kind === "mark" && ASSIGNMENTS.has(this.token.text)) {
@@ -130,14 +130,14 @@ export class ExpressionParser {
     return { kind: "choice", condition, whenTrue, whenFalse: this.parseExpression() };
   }
 
-  private operator(texts: readonly string[]): string | undefined {
+  private acceptOperator(texts: readonly string[]): string | undefined {
     return this.isAt(...texts) ? this.advance().text : undefined;
   }
 
   private parseLogical(): AwkExpression {
     return parseBinaryOperators<AwkExpression>([["||"], ["&&"]], {
       acceptOperator: (operators) => {
-        const operator = this.operator(operators);
+        const operator = this.acceptOperator(operators);
         if (operator) this.skipNewlines();
         return operator;
       },
@@ -157,8 +157,8 @@ export class ExpressionParser {
     let left = this.parseRelation();
     while (this.isAt("~", "!~")) {
       const isInverse = this.advance().text === "!~";
-      const found: AwkExpression = { kind: "match", text: left, pattern: this.parseRelation() };
-      left = isInverse ? { kind: "unary", operator: "!", operand: found } : found;
+      const matchNode: AwkExpression = { kind: "match", text: left, pattern: this.parseRelation() };
+      left = isInverse ? { kind: "unary", operator: "!", operand: matchNode } : matchNode;
     }
     return left;
   }
@@ -182,7 +182,7 @@ export class ExpressionParser {
       // Consume `|` and `getline`.
       this.advance();
       this.advance();
-      result = { kind: "getline", from: { kind: "command", source: result }, to: this.optionalTarget() };
+      result = { kind: "getline", from: { kind: "command", source: result }, to: this.parseOptionalTarget() };
     }
     return result;
   }
@@ -207,7 +207,7 @@ export class ExpressionParser {
 
   private parseArithmetic(): AwkExpression {
     return parseBinaryOperators<AwkExpression>(ARITHMETIC_LEVELS, {
-      acceptOperator: (operators) => this.operator(operators),
+      acceptOperator: (operators) => this.acceptOperator(operators),
       parseOperand: () => this.parseUnary(),
       createNode: (operator, left, right) => ({ kind: "binary", operator, left, right }),
     });
@@ -215,7 +215,7 @@ export class ExpressionParser {
 
   private parseUnary(): AwkExpression {
     if (!this.isAt("!", "-", "+")) return this.parsePower();
-    if (++this.depth > MAX_DEPTH) this.tokens.fail("Too many levels of parentheses");
+    if (++this.depth > MAX_DEPTH) this.lexer.fail("Too many levels of parentheses");
     const operator = this.advance().text;
     const operand = this.parseUnary();
     this.depth--;
@@ -241,7 +241,7 @@ export class ExpressionParser {
     return { kind: "step", delta: this.advance().text === "++" ? 1 : -1, isPrefix: false, to: node };
   }
 
-  private optionalTarget(): AwkTarget | undefined {
+  private parseOptionalTarget(): AwkTarget | undefined {
     return this.token.kind === "name" || this.isAt("$") ? this.toAssignable(this.parsePrimary()) : undefined;
   }
 
@@ -262,8 +262,8 @@ export class ExpressionParser {
       return { kind: "call", name, args: this.parenthesized(() => this.parseList(")")), line: token.line };
     }
     if (this.isAt("/", "/=")) {
-      const source = this.tokens.readRegex(token);
-      this.token = this.tokens.next();
+      const source = this.lexer.readRegex(token);
+      this.token = this.lexer.next();
       return { kind: "regex", regex: new Regex(source, { extended: true, escapes: "awk" }) };
     }
     if (this.accept("$"))
@@ -274,7 +274,7 @@ export class ExpressionParser {
       return items.length > 1 ? { kind: "list", items } : items[0];
     }
     if (this.accept("getline")) {
-      const to = this.optionalTarget();
+      const to = this.parseOptionalTarget();
       return {
         kind: "getline",
         to,

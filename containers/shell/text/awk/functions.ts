@@ -22,8 +22,8 @@ const bitwiseBuiltin = (calculate: (a: bigint, b: bigint) => bigint): AwkBuiltin
 
 /** Returns the next pseudo-random number in [0, 1), using Mulberry32. The sequence depends only on the seed. */
 function random(machine: AwkMachine): number {
-  machine.random = (machine.random + 0x6d2b79f5) | 0;
-  let mixed = Math.imul(machine.random ^ (machine.random >>> 15), 1 | machine.random);
+  machine.randomState = (machine.randomState + 0x6d2b79f5) | 0;
+  let mixed = Math.imul(machine.randomState ^ (machine.randomState >>> 15), 1 | machine.randomState);
   mixed = (mixed + Math.imul(mixed ^ (mixed >>> 7), 61 | mixed)) ^ mixed;
   return ((mixed ^ (mixed >>> 14)) >>> 0) / 2 ** 32;
 }
@@ -53,7 +53,7 @@ export const BUILTINS: Readonly<Record<string, AwkBuiltin>> = {
   srand: defineBuiltin(0, 1, (machine, [seed]) => {
     const before = machine.seed;
     machine.seed = seed === undefined ? Math.floor(machine.process.now() / 1000) : toNumber(seed);
-    machine.random = machine.seed | 0;
+    machine.randomState = machine.seed | 0;
     return before;
   }),
   index: defineBuiltin(2, 2, (machine, [text, part]) =>

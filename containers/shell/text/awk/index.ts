@@ -26,15 +26,15 @@ class Operands implements MainInput {
   constructor(private readonly machine: AwkMachine) {}
 
   /** The next record, if it is already buffered. */
-  take(): string | undefined {
+  takeBuffered(): string | undefined {
     return this.countRecord(this.reader?.takeBuffered(this.separator));
   }
 
   async next(): Promise<string | undefined> {
     for (;;) {
-      if (!this.reader && !(await this.open())) return undefined;
-      const ready = this.take();
-      if (ready !== undefined) return ready;
+      if (!this.reader && !(await this.openNextFile())) return undefined;
+      const buffered = this.takeBuffered();
+      if (buffered !== undefined) return buffered;
       // Flush first, so that the user sees all output before awk blocks on input.
       await this.machine.streams.stdout.flush();
       try {
@@ -45,12 +45,12 @@ class Operands implements MainInput {
         await printError(this.machine.process, error.message);
         this.hasFailed = true;
       }
-      this.skip();
+      this.skipFile();
     }
   }
 
   /** Skips the rest of the current file. */
-  skip(): void {
+  skipFile(): void {
     this.close();
     this.reader = undefined;
   }
@@ -66,7 +66,7 @@ class Operands implements MainInput {
     return record;
   }
 
-  private async open(): Promise<boolean> {
+  private async openNextFile(): Promise<boolean> {
     const { machine } = this;
     const words = machine.globalVariable("ARGV").value as Map<string, AwkValue>;
     while (this.argIndex < toNumber(machine.globalVariable("ARGC").value as AwkValue)) {
@@ -102,20 +102,20 @@ function tryAssign(machine: AwkMachine, word: string): boolean {
   return true;
 }
 
-async function execute(machine: AwkMachine, entries: AwkEntryPoints, input: Operands): Promise<number> {
-  const ended = (): boolean => machine.stopReason === "exit";
-  if (entries.begin !== undefined) await machine.run(entries.begin);
-  if (!ended() && (entries.rules !== undefined || entries.end !== undefined))
-    for (let record = await input.next(); record !== undefined; record = input.take() ?? (await input.next())) {
+async function execute(machine: AwkMachine, entryPoints: AwkEntryPoints, input: Operands): Promise<number> {
+  const hasExited = (): boolean => machine.stopReason === "exit";
+  if (entryPoints.begin !== undefined) await machine.run(entryPoints.begin);
+  if (!hasExited() && (entryPoints.rules !== undefined || entryPoints.end !== undefined))
+    for (let record = await input.next(); record !== undefined; record = input.takeBuffered() ?? (await input.next())) {
       machine.record.set(record);
-      if (entries.rules === undefined) continue;
-      const wait = machine.run(entries.rules);
+      if (entryPoints.rules === undefined) continue;
+      const wait = machine.run(entryPoints.rules);
       if (wait) await wait;
-      if (ended()) break;
-      if (machine.stopReason === "nextfile") input.skip();
+      if (hasExited()) break;
+      if (machine.stopReason === "nextfile") input.skipFile();
     }
   // The END rules run even after an `exit` in BEGIN or in a main rule.
-  if (entries.end !== undefined) await machine.run(entries.end);
+  if (entryPoints.end !== undefined) await machine.run(entryPoints.end);
   await machine.streams.closeAll();
   if (machine.exitCode || !input.hasFailed) return machine.exitCode;
   return isGnu(machine.process.files) ? 2 : 1;
@@ -126,7 +126,7 @@ export const awk: Program = withErrorExitCode([1, 2], async (process) => {
   const { lines, words } = await readProgram(process, options, "no program");
   const program = new AwkParser(lines.join("\n")).parse();
   const compiler = new Compiler(program.functions);
-  const entries = compiler.program(program);
+  const entryPoints = compiler.program(program);
   const machine = new AwkMachine(process, new AwkStreams(process), compiler.instructions);
   const separator = options.value("F");
   // POSIX: `-F t` sets the field separator to a tab.
@@ -139,5 +139,5 @@ export const awk: Program = withErrorExitCode([1, 2], async (process) => {
     ["awk", ...words].map((word, i): [string, AwkValue] => [String(i), new InputText(toBinaryString(word))]),
   );
   machine.main = new Operands(machine);
-  return execute(machine, entries, machine.main as Operands);
+  return execute(machine, entryPoints, machine.main as Operands);
 });

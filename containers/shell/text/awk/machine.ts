@@ -54,7 +54,7 @@ export class AwkMachine {
   main: MainInput | undefined;
   seed = 0;
   /** The state of the generator behind `rand()`. */
-  random = 0;
+  randomState = 0;
   private readonly convfmt: AwkVariable;
   private readonly subsep: AwkVariable;
   private readonly frames: AwkFrame[] = [];
@@ -128,8 +128,8 @@ export class AwkMachine {
   }
 
   /** Runs from an instruction index until the program ends or stops. Returns a promise only when it must wait. */
-  run(from: number): Promise<void> | undefined {
-    this.programCounter = from;
+  run(address: number): Promise<void> | undefined {
+    this.programCounter = address;
     this.stack.length = 0;
     this.frames.length = 0;
     const wait = this.runUntilBlocked();
@@ -141,11 +141,11 @@ export class AwkMachine {
     this.programCounter = -1;
   }
 
-  call(from: number, locals: AwkVariable[]): void {
+  call(address: number, locals: AwkVariable[]): void {
     if (this.frames.length >= MAX_FRAMES) throw new CommandError("Too many calls within calls");
     this.frames.push({ locals: this.locals, returnAddress: this.programCounter });
     this.locals = locals;
-    this.programCounter = from;
+    this.programCounter = address;
   }
 
   popFrame(): void {

@@ -12,10 +12,10 @@ export class AwkParser extends ExpressionParser {
 
   parse(): AwkProgram {
     for (this.skipTerminators(); this.token.kind !== "end"; this.skipTerminators()) {
-      if (this.accept("BEGIN")) this.begin.push(this.block());
-      else if (this.accept("END")) this.end.push(this.block());
-      else if (this.accept("function", "func")) this.function();
-      else this.rule();
+      if (this.accept("BEGIN")) this.begin.push(this.parseBlock());
+      else if (this.accept("END")) this.end.push(this.parseBlock());
+      else if (this.accept("function", "func")) this.parseFunction();
+      else this.parseRule();
     }
     const { begin, rules, end, functions } = this;
     return { begin, rules, end, functions };
@@ -25,7 +25,7 @@ export class AwkParser extends ExpressionParser {
     while (this.token.kind === "newline" || this.isAt(";")) this.advance();
   }
 
-  private function(): void {
+  private parseFunction(): void {
     const name = this.expectName("name", "function");
     this.expect("(");
     const parameters: string[] = [];
@@ -34,10 +34,10 @@ export class AwkParser extends ExpressionParser {
       if (this.accept(",")) this.skipNewlines();
     }
     this.skipNewlines();
-    this.functions.set(name, { parameters, body: this.block() });
+    this.functions.set(name, { parameters, body: this.parseBlock() });
   }
 
-  private rule(): void {
+  private parseRule(): void {
     const patterns: AwkExpression[] = [];
     if (!this.isAt("{")) {
       patterns.push(this.parseExpression());
@@ -46,35 +46,35 @@ export class AwkParser extends ExpressionParser {
         patterns.push(this.parseExpression());
       }
     }
-    this.rules.push({ patterns, body: this.isAt("{") ? this.block() : DEFAULT_ACTION });
+    this.rules.push({ patterns, body: this.isAt("{") ? this.parseBlock() : DEFAULT_ACTION });
   }
 
-  private block(): AwkStatement {
+  private parseBlock(): AwkStatement {
     this.expect("{");
     const statements: AwkStatement[] = [];
-    for (this.skipTerminators(); !this.accept("}"); this.skipTerminators()) statements.push(this.statement());
+    for (this.skipTerminators(); !this.accept("}"); this.skipTerminators()) statements.push(this.parseStatement());
     return { kind: "block", statements };
   }
 
   /** Parses a statement, with the semicolon or newline after it. */
-  private statement(): AwkStatement {
-    if (this.isAt("{")) return this.block();
+  private parseStatement(): AwkStatement {
+    if (this.isAt("{")) return this.parseBlock();
     if (this.accept(";")) return { kind: "block", statements: [] };
     if (this.accept("if")) return this.parseIf();
     if (this.accept("while")) {
-      const condition = this.condition();
-      return { kind: "loop", condition, body: this.accept(";") ? { kind: "block", statements: [] } : this.body() };
+      const condition = this.parseCondition();
+      return { kind: "loop", condition, body: this.accept(";") ? { kind: "block", statements: [] } : this.parseBody() };
     }
     if (this.accept("do")) {
-      const body = this.body();
+      const body = this.parseBody();
       this.skipTerminators();
       this.expect("while");
-      const condition = this.condition();
+      const condition = this.parseCondition();
       this.endStatement();
       return { kind: "loop", condition, body, isDoWhile: true };
     }
-    if (this.accept("for")) return this.loop();
-    const statement = this.simple();
+    if (this.accept("for")) return this.parseFor();
+    const statement = this.parseSimpleStatement();
     this.endStatement();
     return statement;
   }
@@ -84,28 +84,28 @@ export class AwkParser extends ExpressionParser {
     else if (this.token.kind !== "end" && !this.isAt("}")) this.fail();
   }
 
-  private condition(): AwkExpression {
+  private parseCondition(): AwkExpression {
     this.expect("(");
     const condition = this.parseExpression();
     this.expect(")");
     return condition;
   }
 
-  private body(): AwkStatement {
+  private parseBody(): AwkStatement {
     this.skipNewlines();
-    return this.statement();
+    return this.parseStatement();
   }
 
   private parseIf(): AwkStatement {
-    const condition = this.condition();
-    const whenTrue = this.body();
+    const condition = this.parseCondition();
+    const whenTrue = this.parseBody();
     // an `else` may be on a later line
     this.skipTerminators();
     if (!this.accept("else")) return { kind: "if", condition, whenTrue: whenTrue };
-    return { kind: "if", condition, whenTrue: whenTrue, whenFalse: this.body() };
+    return { kind: "if", condition, whenTrue: whenTrue, whenFalse: this.parseBody() };
   }
 
-  private loop(): AwkStatement {
+  private parseFor(): AwkStatement {
     this.expect("(");
     // `for (key in array)`
     if (this.token.kind === "name" && this.isFollowedBy(/\s*in\s+[A-Za-z_]\w*\s*\)/y)) {
@@ -113,27 +113,27 @@ export class AwkParser extends ExpressionParser {
       this.expect("in");
       const array = this.expectName();
       this.expect(")");
-      return { kind: "each", name, array, body: this.body() };
+      return { kind: "each", name, array, body: this.parseBody() };
     }
     const parseClause = <T>(end: string, read: () => T): T | undefined => {
-      const found = this.isAt(end) ? undefined : read();
+      const clause = this.isAt(end) ? undefined : read();
       this.expect(end);
       if (end === ";") this.skipNewlines();
-      return found;
+      return clause;
     };
-    const first = parseClause(";", () => this.simple());
+    const first = parseClause(";", () => this.parseSimpleStatement());
     const condition = parseClause(";", () => this.parseExpression());
-    const step = parseClause(")", () => this.simple());
+    const step = parseClause(")", () => this.parseSimpleStatement());
     return {
       kind: "loop",
       init: first,
       condition,
       step,
-      body: this.accept(";") ? { kind: "block", statements: [] } : this.body(),
+      body: this.accept(";") ? { kind: "block", statements: [] } : this.parseBody(),
     };
   }
 
-  private simple(): AwkStatement {
+  private parseSimpleStatement(): AwkStatement {
     if (this.isAt("print", "printf")) {
       const kind = this.advance().text as "print" | "printf";
       const items = this.parsePrintItems();

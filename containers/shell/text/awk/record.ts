@@ -35,7 +35,7 @@ export function splitFields(
 export class RecordFields {
   private text = "";
   private fields: AwkValue[] | undefined = [];
-  private isStale = false;
+  private isTextStale = false;
 
   constructor(
     private readonly variables: {
@@ -49,24 +49,24 @@ export class RecordFields {
   set(text: string): void {
     this.text = text;
     this.fields = undefined;
-    this.isStale = false;
+    this.isTextStale = false;
   }
 
   recordText(): string {
-    if (this.isStale) {
+    if (this.isTextStale) {
       const { OFS, CONVFMT } = this.variables;
       const format = toText(CONVFMT.value as AwkValue, "");
-      this.text = this.split()
+      this.text = this.getFields()
         .map((value) => toText(value, format))
         .join(toText(OFS.value as AwkValue, format));
       if (this.text.length > MAX_VALUE_LENGTH) throw new OutOfMemory();
-      this.isStale = false;
+      this.isTextStale = false;
     }
     return this.text;
   }
 
   get(index: number): AwkValue {
-    return index === 0 ? new InputText(this.recordText()) : this.split()[index - 1];
+    return index === 0 ? new InputText(this.recordText()) : this.getFields()[index - 1];
   }
 
   setField(index: number, value: AwkValue): void {
@@ -74,26 +74,26 @@ export class RecordFields {
       this.set(toText(value, toText(this.variables.CONVFMT.value as AwkValue, "")));
       return;
     }
-    const fields = this.split();
+    const fields = this.getFields();
     if (index > fields.length) this.resize(index);
     fields[index - 1] = value;
-    this.isStale = true;
+    this.isTextStale = true;
   }
 
   /** The number of fields (NF). */
   get count(): number {
-    return this.split().length;
+    return this.getFields().length;
   }
 
   resize(count: number): void {
     if (!(count >= 0 && count <= MAX_FIELDS)) throw new CommandError("Access to negative field");
-    const fields = this.split();
+    const fields = this.getFields();
     while (fields.length < count) fields.push("");
     fields.length = count;
-    this.isStale = true;
+    this.isTextStale = true;
   }
 
-  private split(): AwkValue[] {
+  private getFields(): AwkValue[] {
     if (!this.fields) {
       const separator = toText(this.variables.FS.value as AwkValue, "%.6g");
       // If RS is empty, records are paragraphs. A newline then separates fields, in addition to FS.

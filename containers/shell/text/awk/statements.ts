@@ -50,18 +50,18 @@ export class Compiler extends ExpressionCompiler {
     const compileAll = (statements: readonly AwkStatement[]) => () => {
       for (const child of statements) this.compileStatement(child);
     };
-    const rules = (): void => {
-      for (const rule of program.rules) this.rule(rule);
+    const compileRules = (): void => {
+      for (const rule of program.rules) this.compileRule(rule);
     };
     return {
       begin: program.begin.length > 0 ? compileSection(compileAll(program.begin)) : undefined,
-      rules: program.rules.length > 0 ? compileSection(rules) : undefined,
+      rules: program.rules.length > 0 ? compileSection(compileRules) : undefined,
       end: program.end.length > 0 ? compileSection(compileAll(program.end)) : undefined,
     };
   }
 
   /** Compiles `pattern { … }`, or the range form `from, to { … }`. */
-  private rule({ patterns: [from, to], body }: AwkRule): void {
+  private compileRule({ patterns: [from, to], body }: AwkRule): void {
     const inRangeLabel = { at: 0 };
     const skipLabel = { at: 0 };
     // A hidden variable records whether the range is active. The space in its name prevents clashes with user
@@ -97,22 +97,22 @@ export class Compiler extends ExpressionCompiler {
         return;
       case "print":
       case "printf":
-        this.print(node);
+        this.compilePrint(node);
         return;
       case "if": {
         const elseLabel = { at: 0 };
-        const end = { at: 0 };
+        const endLabel = { at: 0 };
         this.compileExpression(node.condition);
         this.jumpIf(false, elseLabel);
         this.compileStatement(node.whenTrue);
-        if (node.whenFalse) this.jump(end);
+        if (node.whenFalse) this.jump(endLabel);
         this.bindLabel(elseLabel);
         if (node.whenFalse) this.compileStatement(node.whenFalse);
-        this.bindLabel(end);
+        this.bindLabel(endLabel);
         return;
       }
       case "loop":
-        this.loop(node);
+        this.compileLoop(node);
         return;
       case "each":
         this.compileForIn(node);
@@ -156,12 +156,12 @@ export class Compiler extends ExpressionCompiler {
     }
   }
 
-  private loop({ init, condition, step, body, isDoWhile }: Extract<AwkStatement, { kind: "loop" }>): void {
-    const top = { at: 0 };
+  private compileLoop({ init, condition, step, body, isDoWhile }: Extract<AwkStatement, { kind: "loop" }>): void {
+    const startLabel = { at: 0 };
     const continueLabel = { at: 0 };
     const breakLabel = { at: 0 };
     if (init) this.compileStatement(init);
-    this.bindLabel(top);
+    this.bindLabel(startLabel);
     if (condition && !isDoWhile) {
       this.compileExpression(condition);
       this.jumpIf(false, breakLabel);
@@ -171,8 +171,8 @@ export class Compiler extends ExpressionCompiler {
     if (step) this.compileStatement(step);
     if (condition && isDoWhile) {
       this.compileExpression(condition);
-      this.jumpIf(true, top);
-    } else this.jump(top);
+      this.jumpIf(true, startLabel);
+    } else this.jump(startLabel);
     this.bindLabel(breakLabel);
   }
 
@@ -211,7 +211,7 @@ export class Compiler extends ExpressionCompiler {
     this.loops.pop();
   }
 
-  private print({ kind, items, to }: Extract<AwkStatement, { kind: "print" | "printf" }>): void {
+  private compilePrint({ kind, items, to }: Extract<AwkStatement, { kind: "print" | "printf" }>): void {
     this.compileExpressions(items);
     if (to) this.compileExpression(to.target);
     const count = items.length;
@@ -220,12 +220,12 @@ export class Compiler extends ExpressionCompiler {
       const values = (count > 0 ? machine.stack.splice(-count) : []) as AwkValue[];
       if (kind === "printf")
         return output.add(formatValues(machine.text(values[0]), values.slice(1), (value) => machine.text(value)));
-      const [format, fieldSeparator, end] = ["OFMT", "OFS", "ORS"].map((name) =>
+      const [format, fieldSeparator, recordSeparator] = ["OFMT", "OFS", "ORS"].map((name) =>
         machine.text(machine.globalVariable(name).value as AwkValue),
       );
       const text =
         count === 0 ? machine.record.recordText() : values.map((value) => toText(value, format)).join(fieldSeparator);
-      return output.add(text + end);
+      return output.add(text + recordSeparator);
     });
   }
 }

@@ -8,7 +8,7 @@ import { RecordReader } from "./reader.js";
 
 interface OpenStream<T> {
   /** The reader or writer through which awk uses the stream. */
-  readonly end: T;
+  readonly handle: T;
   close(): Promise<number>;
 }
 
@@ -24,27 +24,28 @@ export class AwkStreams {
 
   output(operator: ">" | ">>" | "|", name: string): BufferedOutput {
     if (operator !== "|" && (name === "/dev/stdout" || name === "-")) return this.stdout;
-    const open =
+    const stream =
       this.outputs.get(name) ??
-      (operator === "|" ? this.commandToWrite(name) : this.fileToWrite(name, operator === ">>"));
-    this.outputs.set(name, open);
-    return open.end;
+      (operator === "|" ? this.openPipeToCommand(name) : this.openFileForWriting(name, operator === ">>"));
+    this.outputs.set(name, stream);
+    return stream.handle;
   }
 
   /** Opens a file or command for reading. Returns undefined if the file cannot be read. */
   input(kind: "file" | "command", name: string): RecordReader | undefined {
-    const open =
-      this.inputs.get(name) ?? tryCall(() => (kind === "file" ? this.fileToRead(name) : this.commandToRead(name)));
-    if (open) this.inputs.set(name, open);
-    return open?.end;
+    const stream =
+      this.inputs.get(name) ??
+      tryCall(() => (kind === "file" ? this.openFileForReading(name) : this.openPipeFromCommand(name)));
+    if (stream) this.inputs.set(name, stream);
+    return stream?.handle;
   }
 
   /** Closes a stream and returns its exit code, or -1 if no stream has this name. */
   async close(name: string): Promise<number> {
     let code = -1;
-    for (const open of [this.outputs, this.inputs]) {
-      const stream = open.get(name);
-      open.delete(name);
+    for (const streams of [this.outputs, this.inputs]) {
+      const stream = streams.get(name);
+      streams.delete(name);
       if (stream) code = await stream.close();
     }
     return code;
@@ -52,7 +53,7 @@ export class AwkStreams {
 
   async flush(): Promise<void> {
     await this.stdout.flush();
-    for (const { end } of this.outputs.values()) await end.flush();
+    for (const { handle: end } of this.outputs.values()) await end.flush();
   }
 
   async closeAll(): Promise<void> {
@@ -68,15 +69,15 @@ export class AwkStreams {
 
   private start(command: string, replaced: Readonly<Record<number, Descriptor>>): Child {
     const descriptors = new Map(this.process.descriptors);
-    for (const [number, descriptor] of Object.entries(replaced)) descriptors.set(Number(number), descriptor);
+    for (const [fd, descriptor] of Object.entries(replaced)) descriptors.set(Number(fd), descriptor);
     return this.process.run({ args: ["sh", "-c", fromBinaryString(command)], descriptors });
   }
 
-  private fileToWrite(name: string, appends: boolean): OpenStream<BufferedOutput> {
+  private openFileForWriting(name: string, appends: boolean): OpenStream<BufferedOutput> {
     const file = openOutputFile(this.process, fromBinaryString(name), appends);
     const writer = new BufferedOutput(file);
     return {
-      end: writer,
+      handle: writer,
       async close() {
         await writer.flush();
         file.close();
@@ -85,10 +86,10 @@ export class AwkStreams {
     };
   }
 
-  private fileToRead(name: string): OpenStream<RecordReader> {
+  private openFileForReading(name: string): OpenStream<RecordReader> {
     const file = openInput(this.process, fromBinaryString(name));
     return {
-      end: new RecordReader(this.process, file),
+      handle: new RecordReader(this.process, file),
       async close() {
         file.close();
         return 0;
@@ -96,13 +97,13 @@ export class AwkStreams {
     };
   }
 
-  private commandToWrite(command: string): OpenStream<BufferedOutput> {
+  private openPipeToCommand(command: string): OpenStream<BufferedOutput> {
     const { reader, writer: end } = pipe();
     end.retain();
     const child = this.start(command, { 0: reader });
-    const writer = new BufferedOutput({ write: (data) => this.put(end, data) });
+    const writer = new BufferedOutput({ write: (data) => this.writeToPipe(end, data) });
     return {
-      end: writer,
+      handle: writer,
       close: async () => {
         await writer.flush();
         end.release();
@@ -111,12 +112,12 @@ export class AwkStreams {
     };
   }
 
-  private commandToRead(command: string): OpenStream<RecordReader> {
+  private openPipeFromCommand(command: string): OpenStream<RecordReader> {
     const { reader: end, writer } = pipe();
     end.retain();
     const child = this.start(command, { 1: writer });
     return {
-      end: new RecordReader(this.process, toProgramInput(this.process, end.source as ByteSource)),
+      handle: new RecordReader(this.process, toProgramInput(this.process, end.source as ByteSource)),
       close: async () => {
         end.release();
         return this.process.until(child.exited);
@@ -124,7 +125,7 @@ export class AwkStreams {
     };
   }
 
-  private async put(end: Descriptor, data: string | Uint8Array): Promise<void> {
+  private async writeToPipe(end: Descriptor, data: string | Uint8Array): Promise<void> {
     const bytes = typeof data === "string" ? Buffer.from(data) : data;
     // Ignore a failed write: output to a command that has exited is discarded.
     await this.process.until(new Promise<boolean>((resolve) => end.sink?.write(bytes, resolve)));

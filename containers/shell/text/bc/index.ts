@@ -45,12 +45,12 @@ class Bc {
     return false;
   }
 
-  private setting(name: string, defaultValue: number): number {
+  private readSetting(name: string, defaultValue: number): number {
     return toNumber(this.variables.get(name) ?? fromInteger(defaultValue));
   }
 
   private formatValue(value: Decimal): string {
-    return formatDecimal(value, Math.min(16, Math.max(2, this.setting("obase", 10))));
+    return formatDecimal(value, Math.min(16, Math.max(2, this.readSetting("obase", 10))));
   }
 
   private write(text: string): Promise<void> {
@@ -61,7 +61,7 @@ class Bc {
     await this.process.turn();
     switch (node.kind) {
       case "show": {
-        const value = await this.value(node.operand);
+        const value = await this.evaluate(node.operand);
         if (node.operand.kind === "assign") return undefined;
         this.variables.set("last", value);
         await this.write(`${this.formatValue(value)}\n`);
@@ -69,7 +69,7 @@ class Bc {
       }
       case "print":
         for (const item of node.items)
-          await this.write(typeof item === "string" ? item : this.formatValue(await this.value(item)));
+          await this.write(typeof item === "string" ? item : this.formatValue(await this.evaluate(item)));
         return undefined;
       case "block":
         for (const statement of node.statements) {
@@ -78,41 +78,41 @@ class Bc {
         }
         return undefined;
       case "if":
-        if (isTrue(await this.value(node.condition))) return this.execute(node.whenTrue);
+        if (isTrue(await this.evaluate(node.condition))) return this.execute(node.whenTrue);
         return node.whenFalse && this.execute(node.whenFalse);
       case "loop":
-        if (node.init) await this.value(node.init);
-        while (!node.condition || isTrue(await this.value(node.condition))) {
+        if (node.init) await this.evaluate(node.init);
+        while (!node.condition || isTrue(await this.evaluate(node.condition))) {
           const jump = await this.execute(node.body);
           if (jump === "break") break;
           if (jump && jump !== "continue") return jump;
-          if (node.step) await this.value(node.step);
+          if (node.step) await this.evaluate(node.step);
         }
         return undefined;
       case "define":
         this.functions.set(node.name, node);
         return undefined;
       case "return":
-        return { value: node.value ? await this.value(node.value) : ZERO };
+        return { value: node.value ? await this.evaluate(node.value) : ZERO };
       default:
         return node.kind;
     }
   }
 
   private async variableKey({ name, index }: BcVariable): Promise<string> {
-    return index ? `${name}[${toNumber(await this.value(index))}]` : name;
+    return index ? `${name}[${toNumber(await this.evaluate(index))}]` : name;
   }
 
-  private async value(node: BcExpression): Promise<Decimal> {
-    const scale = this.setting("scale", 0);
+  private async evaluate(node: BcExpression): Promise<Decimal> {
+    const scale = this.readSetting("scale", 0);
     switch (node.kind) {
       case "number":
-        return parseDecimal(node.text, this.setting("ibase", 10));
+        return parseDecimal(node.text, this.readSetting("ibase", 10));
       case "name":
         return this.variables.get(await this.variableKey(node)) ?? fromInteger(/^[io]base$/.test(node.name) ? 10 : 0);
       case "assign": {
         const key = await this.variableKey(node.to);
-        const right = await this.value(node.value);
+        const right = await this.evaluate(node.value);
         const value =
           node.operator === "=" ? right : calculate(node.operator[0], this.variables.get(key) ?? ZERO, right, scale);
         this.variables.set(key, value);
@@ -126,11 +126,16 @@ class Bc {
         return node.isPrefix ? after : before;
       }
       case "unary": {
-        const value = await this.value(node.operand);
+        const value = await this.evaluate(node.operand);
         return node.operator === "-" ? { ...value, digits: -value.digits } : fromInteger(isTrue(value) ? 0 : 1);
       }
       case "binary":
-        return this.binary(node.operator, await this.value(node.left), await this.value(node.right), scale);
+        return this.applyBinaryOperator(
+          node.operator,
+          await this.evaluate(node.left),
+          await this.evaluate(node.right),
+          scale,
+        );
       case "call":
         return this.call(node.name, await this.evaluateAll(node.args), scale);
     }
@@ -138,11 +143,11 @@ class Bc {
 
   private async evaluateAll(nodes: readonly BcExpression[]): Promise<Decimal[]> {
     const values: Decimal[] = [];
-    for (const node of nodes) values.push(await this.value(node));
+    for (const node of nodes) values.push(await this.evaluate(node));
     return values;
   }
 
-  private binary(operator: string, left: Decimal, right: Decimal, scale: number): Decimal {
+  private applyBinaryOperator(operator: string, left: Decimal, right: Decimal, scale: number): Decimal {
     if (/^[-+*/%^]$/.test(operator)) return calculate(operator, left, right, scale);
     if (operator === "&&") return fromInteger(isTrue(left) && isTrue(right) ? 1 : 0);
     if (operator === "||") return fromInteger(isTrue(left) || isTrue(right) ? 1 : 0);
@@ -164,10 +169,10 @@ class Bc {
     // Parameters and locals share one map with the global variables. Save the values that they hide, and restore them
     // after the call.
     const locals = [...callee.parameters, ...callee.locals];
-    const before = locals.map((local) => this.variables.get(local));
+    const savedValues = locals.map((local) => this.variables.get(local));
     for (const [i, local] of locals.entries()) this.variables.set(local, args[i] ?? ZERO);
     const jump = await this.execute(callee.body);
-    for (const [i, local] of locals.entries()) this.variables.set(local, before[i] ?? ZERO);
+    for (const [i, local] of locals.entries()) this.variables.set(local, savedValues[i] ?? ZERO);
     this.callDepth--;
     return typeof jump === "object" ? jump.value : ZERO;
   }

@@ -77,7 +77,7 @@ export class BcParser extends TokenScanner {
   next(): BcStatement | undefined {
     while (this.accept("\n", ";"));
     if (this.token === "") return undefined;
-    const statement = this.statement();
+    const statement = this.parseStatement();
     if (this.token !== "" && !this.accept("\n", ";"))
       throw new CommandError(`bad statement terminator at '${this.token}'`);
     return statement;
@@ -96,18 +96,18 @@ export class BcParser extends TokenScanner {
   }
 
   /** Parses statements up to the closing brace. */
-  private block(): BcStatement {
+  private parseBlock(): BcStatement {
     const statements: BcStatement[] = [];
     for (;;) {
       while (this.accept("\n", ";"));
       if (this.accept("}")) return { kind: "block", statements };
       if (this.token === "") throw new CommandError("unexpected end of file");
-      statements.push(this.statement());
+      statements.push(this.parseStatement());
     }
   }
 
-  private statement(): BcStatement {
-    if (this.accept("{")) return this.block();
+  private parseStatement(): BcStatement {
+    if (this.accept("{")) return this.parseBlock();
     if (this.token.startsWith('"')) return { kind: "print", items: [this.advance().slice(1, -1)] };
     if (this.accept("print")) {
       const items: (string | BcExpression)[] = [];
@@ -115,41 +115,41 @@ export class BcParser extends TokenScanner {
         items.push(
           this.token.startsWith('"')
             ? this.advance().slice(1, -1).replaceAll("\\n", "\n").replaceAll("\\t", "\t")
-            : this.expression(),
+            : this.parseExpression(),
         );
       while (this.accept(","));
       return { kind: "print", items };
     }
     if (this.accept("if")) {
-      const condition = this.condition();
-      const whenTrue = this.body();
-      return { kind: "if", condition, whenTrue, ...(this.accept("else") && { whenFalse: this.body() }) };
+      const condition = this.parseCondition();
+      const whenTrue = this.parseBody();
+      return { kind: "if", condition, whenTrue, ...(this.accept("else") && { whenFalse: this.parseBody() }) };
     }
-    if (this.accept("while")) return { kind: "loop", condition: this.condition(), body: this.body() };
-    if (this.accept("for")) return this.loop();
-    if (this.accept("define")) return this.definition();
+    if (this.accept("while")) return { kind: "loop", condition: this.parseCondition(), body: this.parseBody() };
+    if (this.accept("for")) return this.parseFor();
+    if (this.accept("define")) return this.parseFunctionDefinition();
     if (this.accept("return"))
-      return { kind: "return", value: ["\n", ";", "}", ""].includes(this.token) ? undefined : this.expression() };
+      return { kind: "return", value: ["\n", ";", "}", ""].includes(this.token) ? undefined : this.parseExpression() };
     const word = this.accept("break", "continue", "quit", "halt");
     if (word) return { kind: word === "halt" ? "quit" : (word as "quit") };
-    return { kind: "show", operand: this.expression() };
+    return { kind: "show", operand: this.parseExpression() };
   }
 
-  private condition(): BcExpression {
+  private parseCondition(): BcExpression {
     this.expect("(");
-    const condition = this.expression();
+    const condition = this.parseExpression();
     this.expect(")");
     return condition;
   }
 
-  private body(): BcStatement {
+  private parseBody(): BcStatement {
     this.accept("\n");
-    return this.statement();
+    return this.parseStatement();
   }
 
-  private loop(): BcStatement {
+  private parseFor(): BcStatement {
     const parseClause = (end: string): BcExpression | undefined => {
-      const found = this.token === end ? undefined : this.expression();
+      const found = this.token === end ? undefined : this.parseExpression();
       this.expect(end);
       return found;
     };
@@ -157,10 +157,10 @@ export class BcParser extends TokenScanner {
     const init = parseClause(";");
     const condition = parseClause(";");
     const step = parseClause(")");
-    return { kind: "loop", init, condition, step, body: this.body() };
+    return { kind: "loop", init, condition, step, body: this.parseBody() };
   }
 
-  private definition(): BcStatement {
+  private parseFunctionDefinition(): BcStatement {
     const name = this.advance();
     const parseNames = (end: readonly string[]): string[] => {
       const found: string[] = [];
@@ -177,44 +177,46 @@ export class BcParser extends TokenScanner {
     this.expect("{");
     while (this.accept("\n", ";"));
     const locals = this.accept("auto") ? parseNames(["\n", ";"]) : [];
-    return { kind: "define", name, parameters, locals, body: this.block() };
+    return { kind: "define", name, parameters, locals, body: this.parseBlock() };
   }
 
-  private expression(): BcExpression {
-    const left = this.binary();
+  private parseExpression(): BcExpression {
+    const left = this.parseBinary();
     const operator = this.accept("=", "+=", "-=", "*=", "/=", "%=", "^=");
     if (!operator) return left;
     if (left.kind !== "name") throw new CommandError("bad assignment");
-    return { kind: "assign", operator, to: left, value: this.expression() };
+    return { kind: "assign", operator, to: left, value: this.parseExpression() };
   }
 
-  private binary(): BcExpression {
+  private parseBinary(): BcExpression {
     return parseBinaryOperators<BcExpression>(PRECEDENCE_LEVELS, {
       acceptOperator: (operators) => this.accept(...operators),
-      parseOperand: () => this.signed(),
+      parseOperand: () => this.parseUnaryOrPower(),
       createNode: (operator, left, right) => ({ kind: "binary", operator, left, right }),
     });
   }
 
-  private signed(): BcExpression {
+  private parseUnaryOrPower(): BcExpression {
     const operator = this.accept("-", "!");
-    if (operator) return { kind: "unary", operator, operand: this.signed() };
-    const left = this.operand();
-    return this.accept("^") ? { kind: "binary", operator: "^", left, right: this.signed() } : left;
+    if (operator) return { kind: "unary", operator, operand: this.parseUnaryOrPower() };
+    const left = this.parseIncrement();
+    return this.accept("^") ? { kind: "binary", operator: "^", left, right: this.parseUnaryOrPower() } : left;
   }
 
-  private operand(): BcExpression {
-    const step = this.accept("++", "--");
-    const operand = this.primary();
+  private parseIncrement(): BcExpression {
+    const prefixOperator = this.accept("++", "--");
+    const operand = this.parsePrimary();
     if (operand.kind !== "name") return operand;
-    if (step) return { kind: "step", delta: step === "++" ? 1 : -1, isPrefix: true, to: operand };
-    const after = this.accept("++", "--");
-    return after ? { kind: "step", delta: after === "++" ? 1 : -1, isPrefix: false, to: operand } : operand;
+    if (prefixOperator) return { kind: "step", delta: prefixOperator === "++" ? 1 : -1, isPrefix: true, to: operand };
+    const postfixOperator = this.accept("++", "--");
+    return postfixOperator
+      ? { kind: "step", delta: postfixOperator === "++" ? 1 : -1, isPrefix: false, to: operand }
+      : operand;
   }
 
-  private primary(): BcExpression {
+  private parsePrimary(): BcExpression {
     if (this.accept("(")) {
-      const inner = this.expression();
+      const inner = this.parseExpression();
       this.expect(")");
       return inner;
     }
@@ -223,14 +225,14 @@ export class BcParser extends TokenScanner {
     if (!isName(this.token)) throw new CommandError(`bad expression at '${this.token.trim()}'`);
     const name = this.advance();
     if (this.accept("[")) {
-      const index = this.expression();
+      const index = this.parseExpression();
       this.expect("]");
       return { kind: "name", name, index };
     }
     if (!this.accept("(")) return { kind: "name", name };
     const args: BcExpression[] = [];
     while (!this.accept(")")) {
-      args.push(this.expression());
+      args.push(this.parseExpression());
       this.accept(",");
     }
     return { kind: "call", name, args };

@@ -38,12 +38,12 @@ class Diff {
   async comparePaths(leftPath: string, rightPath: string): Promise<boolean> {
     const { files } = this.process;
     const isFolder = (path: string): boolean => path !== "-" && files.kind(path) === "directory";
-    const name = (path: string): string => path.slice(path.lastIndexOf("/") + 1);
+    const baseName = (path: string): string => path.slice(path.lastIndexOf("/") + 1);
     if (isFolder(leftPath) && isFolder(rightPath)) return this.compareFolders(leftPath, rightPath);
     // If only one path is a folder, compare the other with the file of the same name in that folder.
-    if (isFolder(leftPath)) return this.comparePaths(`${leftPath}/${name(rightPath)}`, rightPath);
-    if (isFolder(rightPath)) return this.comparePaths(leftPath, `${rightPath}/${name(leftPath)}`);
-    return this.files(leftPath, rightPath);
+    if (isFolder(leftPath)) return this.comparePaths(`${leftPath}/${baseName(rightPath)}`, rightPath);
+    if (isFolder(rightPath)) return this.comparePaths(leftPath, `${rightPath}/${baseName(leftPath)}`);
+    return this.compareFiles(leftPath, rightPath);
   }
 
   async flush(): Promise<void> {
@@ -54,7 +54,7 @@ class Diff {
    * Compares two folders, and returns whether they are the same. `relativeFolder` is their path below the folders given
    * on the command line.
    */
-  private async compareFolders(leftPath: string, rightPath: string, inside = ""): Promise<boolean> {
+  private async compareFolders(leftPath: string, rightPath: string, relativeFolder = ""): Promise<boolean> {
     const { files } = this.process;
     const { has } = this.options;
     let isSame = true;
@@ -74,12 +74,12 @@ class Diff {
           continue;
         } else {
           const isChildSame = isFolder
-            ? await this.compareFolders(leftChild, rightChild, `${inside}${name}/`)
-            : await this.files(leftChild, rightChild, true);
+            ? await this.compareFolders(leftChild, rightChild, `${relativeFolder}${name}/`)
+            : await this.compareFiles(leftChild, rightChild, true);
           if (isChildSame) continue;
         }
       } else if (has("N") && !isFolder)
-        await this.files(
+        await this.compareFiles(
           leftNames.includes(name) ? leftChild : "/dev/null",
           rightNames.includes(name) ? rightChild : "/dev/null",
         );
@@ -89,7 +89,9 @@ class Diff {
         // below the top folder.
         if (this.isGnu || !has("r")) await this.out.add(`Only in ${folder}: ${name}\n`);
         else if (!isFolder)
-          await this.out.add(`Only in ${inside === "" ? folder : folder.slice(0, -inside.length)}: ${inside}${name}\n`);
+          await this.out.add(
+            `Only in ${relativeFolder === "" ? folder : folder.slice(0, -relativeFolder.length)}: ${relativeFolder}${name}\n`,
+          );
       }
       // Entries without a difference have already continued with the next iteration.
       isSame = false;
@@ -98,13 +100,15 @@ class Diff {
   }
 
   /** Compares two files and prints their differences. Returns whether they are the same. */
-  private async files(leftPath: string, rightPath: string, isInFolder = false): Promise<boolean> {
+  private async compareFiles(leftPath: string, rightPath: string, isInFolder = false): Promise<boolean> {
     const { has, value, values } = this.options;
     this.memory.free();
-    const first = await this.read(leftPath);
-    const second = await this.read(rightPath);
-    const lineChanges = await computeChanges(await this.keys(first), await this.keys(second), () =>
-      this.process.turn(),
+    const leftLines = await this.read(leftPath);
+    const rightLines = await this.read(rightPath);
+    const lineChanges = await computeChanges(
+      await this.comparisonKeys(leftLines),
+      await this.comparisonKeys(rightLines),
+      () => this.process.turn(),
     );
     const isSame = lineChanges.length === 0;
     if (isSame && has("s")) await this.out.add(`Files ${leftPath} and ${rightPath} are identical\n`);
@@ -114,7 +118,7 @@ class Diff {
       const labels = values("L");
       if (isInFolder && this.isGnu) await this.out.add(toBinaryString(`${this.command} ${leftPath} ${rightPath}\n`));
       if (this.isGnu && !has("u") && !has("U")) {
-        for (const text of formatNormalDiff(first, second, lineChanges)) await this.out.add(text);
+        for (const text of formatNormalDiff(leftLines, rightLines, lineChanges)) await this.out.add(text);
         return false;
       }
       await this.out.add(
@@ -122,7 +126,7 @@ class Diff {
           `--- ${labels[0] ?? this.formatFileHeader(leftPath)}\n+++ ${labels[1] ?? this.formatFileHeader(rightPath)}\n`,
         ),
       );
-      for (const line of formatUnifiedDiff(first, second, lineChanges, parseCount(value("U") ?? "3")))
+      for (const line of formatUnifiedDiff(leftLines, rightLines, lineChanges, parseCount(value("U") ?? "3")))
         await this.out.add(line);
     }
     return false;
@@ -136,7 +140,7 @@ class Diff {
   }
 
   /** Normalizes lines for comparison, according to `-w`, `-b` and `-i`. */
-  private async keys({ lines, endsWithNewline }: Lines): Promise<readonly string[]> {
+  private async comparisonKeys({ lines, endsWithNewline }: Lines): Promise<readonly string[]> {
     const { has } = this.options;
     if (endsWithNewline && !has("w") && !has("b") && !has("i")) return lines;
     const keys: string[] = [];

@@ -8,12 +8,14 @@ const formatRange = (from: number, to: number): string =>
 
 /** Formats changes in the default output format of POSIX and GNU diff. */
 export function* formatNormalDiff(oldLines: Lines, newLines: Lines, changes: readonly LineChange[]): Generator<string> {
-  const lines = (mark: string, text: Lines, [from, to]: readonly [number, number]): string =>
+  const formatLines = (mark: string, text: Lines, [from, to]: readonly [number, number]): string =>
     Array.from({ length: to - from }, (_, i) => formatDiffLine(mark, text, from + i)).join("");
-  for (const { from, to } of changes) {
+  for (const { oldRange, newRange } of changes) {
     // Add (the old range is empty), delete (the new range is empty) or change.
-    const letter = from[0] === from[1] ? "a" : to[0] === to[1] ? "d" : "c";
-    yield `${formatRange(...from)}${letter}${formatRange(...to)}\n`;
-    yield lines("< ", oldLines, from) + (letter === "c" ? "---\n" : "") + lines("> ", newLines, to);
+    const letter = oldRange[0] === oldRange[1] ? "a" : newRange[0] === newRange[1] ? "d" : "c";
+    yield `${formatRange(...oldRange)}${letter}${formatRange(...newRange)}\n`;
+    yield formatLines("< ", oldLines, oldRange) +
+      (letter === "c" ? "---\n" : "") +
+      formatLines("> ", newLines, newRange);
   }
 }

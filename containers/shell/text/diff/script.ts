@@ -2,9 +2,9 @@
 
 export interface LineChange {
   /** The removed lines of the first list, as start and end; the end is excluded. */
-  readonly from: readonly [number, number];
+  readonly oldRange: readonly [number, number];
   /** The added lines of the second list. */
-  readonly to: readonly [number, number];
+  readonly newRange: readonly [number, number];
 }
 
 /**
@@ -57,7 +57,7 @@ export async function computeChanges(
     furthest = next;
     await yieldToEventLoop();
   }
-  return [{ from: [start, oldEnd], to: [start, newEnd] }];
+  return [{ oldRange: [start, oldEnd], newRange: [start, newEnd] }];
 }
 
 /**
@@ -83,12 +83,15 @@ function backtrack(
     const afterX = isInsert ? xBeforeInsertion : xBeforeDeletion + 1;
     const [beforeX, beforeY] = isInsert ? [afterX, afterX - diagonal - 1] : [afterX - 1, afterX - diagonal];
     const change: LineChange = {
-      from: [start + beforeX, start + afterX],
-      to: [start + beforeY, start + afterX - diagonal],
+      oldRange: [start + beforeX, start + afterX],
+      newRange: [start + beforeY, start + afterX - diagonal],
     };
     const last = result.at(-1);
-    if (last && last.from[0] === change.from[1] && last.to[0] === change.to[1])
-      result[result.length - 1] = { from: [change.from[0], last.from[1]], to: [change.to[0], last.to[1]] };
+    if (last && last.oldRange[0] === change.oldRange[1] && last.newRange[0] === change.newRange[1])
+      result[result.length - 1] = {
+        oldRange: [change.oldRange[0], last.oldRange[1]],
+        newRange: [change.newRange[0], last.newRange[1]],
+      };
     else result.push(change);
     [x, y] = [beforeX, beforeY];
   }

@@ -17,21 +17,22 @@ export function* formatUnifiedDiff(
   for (let first = 0; first < changes.length; ) {
     let last = first;
     // merge nearby changes into one hunk
-    while (last + 1 < changes.length && changes[last + 1].from[0] - changes[last].from[1] <= 2 * context) last++;
-    const contextBefore = Math.min(context, changes[first].from[0]);
-    const contextAfter = Math.min(context, oldLines.lines.length - changes[last].from[1]);
-    const oldStart = changes[first].from[0] - contextBefore;
-    const newStart = changes[first].to[0] - contextBefore;
-    const oldCount = changes[last].from[1] + contextAfter - oldStart;
-    const newCount = changes[last].to[1] + contextAfter - newStart;
+    while (last + 1 < changes.length && changes[last + 1].oldRange[0] - changes[last].oldRange[1] <= 2 * context)
+      last++;
+    const contextBefore = Math.min(context, changes[first].oldRange[0]);
+    const contextAfter = Math.min(context, oldLines.lines.length - changes[last].oldRange[1]);
+    const oldStart = changes[first].oldRange[0] - contextBefore;
+    const newStart = changes[first].newRange[0] - contextBefore;
+    const oldCount = changes[last].oldRange[1] + contextAfter - oldStart;
+    const newCount = changes[last].newRange[1] + contextAfter - newStart;
     yield `@@ -${formatRange(oldStart, oldCount)} +${formatRange(newStart, newCount)} @@\n`;
     let index = oldStart;
     for (const change of changes.slice(first, last + 1)) {
-      for (; index < change.from[0]; index++) yield formatDiffLine(" ", oldLines, index);
-      for (; index < change.from[1]; index++) yield formatDiffLine("-", oldLines, index);
-      for (let i = change.to[0]; i < change.to[1]; i++) yield formatDiffLine("+", newLines, i);
+      for (; index < change.oldRange[0]; index++) yield formatDiffLine(" ", oldLines, index);
+      for (; index < change.oldRange[1]; index++) yield formatDiffLine("-", oldLines, index);
+      for (let i = change.newRange[0]; i < change.newRange[1]; i++) yield formatDiffLine("+", newLines, i);
     }
-    for (; index < changes[last].from[1] + contextAfter; index++) yield formatDiffLine(" ", oldLines, index);
+    for (; index < changes[last].oldRange[1] + contextAfter; index++) yield formatDiffLine(" ", oldLines, index);
     first = last + 1;
   }
 }

@@ -2,7 +2,7 @@ import type { Process } from "../../../program.js";
 import { Allocation, STRING_OVERHEAD } from "../../memory.js";
 import { BufferedOutput, eachFile } from "../bytes.js";
 
-interface Dump {
+interface DumpOptions {
   readonly width: number;
   readonly skip: number;
   readonly max: number;
@@ -19,36 +19,37 @@ interface Dump {
 export async function dump(
   process: Process,
   paths: readonly string[],
-  { width, skip, max, isVerbose, line, after = "\n", end }: Dump,
+  { width, skip, max, isVerbose, line, after = "\n", end }: DumpOptions,
 ): Promise<number> {
   const output = new BufferedOutput(process.stdout);
   const memory = new Allocation(process);
   let pending = Buffer.alloc(0);
   let offset = 0;
-  let toSkip = skip;
-  let toShow = max;
+  let bytesLeftToSkip = skip;
+  let bytesLeftToShow = max;
   let previousLine: Buffer | undefined;
   let isFolded = false;
   const printLine = (bytes: Buffer): Promise<void> | undefined => {
     // A run of repeated lines is folded into a single `*`.
-    const isSame = !isVerbose && previousLine !== undefined && bytes.length === width && previousLine.equals(bytes);
-    const wait = isSame ? (isFolded ? undefined : output.add("*\n")) : output.add(line(bytes, offset) + after);
-    isFolded = isSame;
+    const repeatsPrevious =
+      !isVerbose && previousLine !== undefined && bytes.length === width && previousLine.equals(bytes);
+    const wait = repeatsPrevious ? (isFolded ? undefined : output.add("*\n")) : output.add(line(bytes, offset) + after);
+    isFolded = repeatsPrevious;
     previousLine = bytes;
     offset += bytes.length;
     return wait;
   };
   const code = await eachFile(process, paths, async (input) => {
     for (
-      let bytes = toShow > 0 ? await input.read() : undefined;
+      let bytes = bytesLeftToShow > 0 ? await input.read() : undefined;
       bytes;
-      bytes = toShow > 0 ? await input.read() : undefined
+      bytes = bytesLeftToShow > 0 ? await input.read() : undefined
     ) {
-      const skipped = Math.min(toSkip, bytes.length);
-      toSkip -= skipped;
+      const skipped = Math.min(bytesLeftToSkip, bytes.length);
+      bytesLeftToSkip -= skipped;
       offset += skipped;
-      const wanted = bytes.subarray(skipped, skipped + Math.min(toShow, bytes.length));
-      toShow -= wanted.length;
+      const wanted = bytes.subarray(skipped, skipped + Math.min(bytesLeftToShow, bytes.length));
+      bytesLeftToShow -= wanted.length;
       pending = Buffer.concat([pending, wanted]);
       // Formatting a line creates one short string per byte, so charge the process for that memory.
       memory.resize(Math.min(pending.length, width) * STRING_OVERHEAD);

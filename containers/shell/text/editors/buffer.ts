@@ -18,8 +18,8 @@ interface UndoStep {
   /** The cursor position before the step. */
   readonly cursor: TextPosition;
   /** The buffer's version before and after the step. */
-  readonly before: number;
-  after: number;
+  readonly versionBefore: number;
+  versionAfter: number;
 }
 
 /** The maximum buffer length. All editors share one heap, and a long buffer slows down every keystroke. */
@@ -41,11 +41,11 @@ export const inOrder = (a: TextPosition, b: TextPosition): readonly [TextPositio
 
 /** Returns the position at which `text` ends if it starts at `from`. */
 function positionAfter(from: TextPosition, text: string): TextPosition {
-  const last = text.lastIndexOf("\n");
-  if (last < 0) return { line: from.line, column: from.column + text.length };
+  const lastNewline = text.lastIndexOf("\n");
+  if (lastNewline < 0) return { line: from.line, column: from.column + text.length };
   let line = from.line;
   for (let at = text.indexOf("\n"); at >= 0; at = text.indexOf("\n", at + 1)) line++;
-  return { line, column: text.length - last - 1 };
+  return { line, column: text.length - lastNewline - 1 };
 }
 
 export class EditBuffer {
@@ -80,7 +80,7 @@ export class EditBuffer {
   }
 
   /** Ends the current undo step. */
-  step(): void {
+  endUndoStep(): void {
     this.isStepOpen = false;
   }
 
@@ -103,24 +103,24 @@ export class EditBuffer {
     if (added.length > removed.length && this.length + added.length - removed.length > MAX_TEXT_LENGTH)
       throw new TextTooLong();
     if (!this.isStepOpen) {
-      this.undoStack.push({ changes: [], cursor: this.cursor, before: this.version, after: 0 });
+      this.undoStack.push({ changes: [], cursor: this.cursor, versionBefore: this.version, versionAfter: 0 });
       this.isStepOpen = true;
     }
     this.redoStack = [];
     const step = this.undoStack[this.undoStack.length - 1];
-    const last = step.changes.at(-1);
+    const lastChange = step.changes.at(-1);
     // consecutive typed characters merge into one change
     if (
-      last &&
+      lastChange &&
       removed === "" &&
-      last.removed === "" &&
+      lastChange.removed === "" &&
       !added.includes("\n") &&
-      !last.added.includes("\n") &&
-      isSame(positionAfter(last.from, last.added), from)
+      !lastChange.added.includes("\n") &&
+      isSamePosition(positionAfter(lastChange.from, lastChange.added), from)
     )
-      step.changes[step.changes.length - 1] = { ...last, added: last.added + added };
+      step.changes[step.changes.length - 1] = { ...lastChange, added: lastChange.added + added };
     else step.changes.push({ from, removed, added });
-    step.after = this.version = ++this.latestVersion;
+    step.versionAfter = this.version = ++this.latestVersion;
     this.undoSize += removed.length + added.length;
     while (this.undoSize > MAX_UNDO_CHARS && this.undoStack.length > 1)
       this.undoSize -= sizeOf(this.undoStack.shift() as UndoStep);
@@ -139,7 +139,7 @@ export class EditBuffer {
       !isBefore(positionAfter(first.from, first.removed), { ...step.cursor, column: 0 });
     this.cursor = this.clamp(isCursorInChange ? step.cursor : cursorForChange(first));
     this.redoStack.push(step);
-    this.version = step.before;
+    this.version = step.versionBefore;
     this.isStepOpen = false;
     return true;
   }
@@ -150,7 +150,7 @@ export class EditBuffer {
     for (const { from, removed, added } of step.changes) this.applyChange(from, removed, added);
     this.cursor = this.clamp(cursorForChange(step.changes[0]));
     this.undoStack.push(step);
-    this.version = step.after;
+    this.version = step.versionAfter;
     this.isStepOpen = false;
     return true;
   }
@@ -179,6 +179,6 @@ export class EditBuffer {
  */
 const cursorForChange = ({ from, removed, added }: TextChange): TextPosition =>
   from.column > 0 && /^\n/.test(removed + added) ? { line: from.line + 1, column: 0 } : from;
-const isSame = (a: TextPosition, b: TextPosition): boolean => a.line === b.line && a.column === b.column;
+const isSamePosition = (a: TextPosition, b: TextPosition): boolean => a.line === b.line && a.column === b.column;
 const sizeOf = ({ changes }: UndoStep): number =>
   changes.reduce((sum, { removed, added }) => sum + removed.length + added.length, 0);

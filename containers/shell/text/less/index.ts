@@ -66,13 +66,13 @@ export const less: Program = async (process: Process) => {
   const name = paths.length === 1 && paths[0] !== "-" ? paths[0] : "";
   const pager = new LessPager({
     name,
-    hasNumbers: options.has("N"),
-    isCut: options.has("S"),
+    showsLineNumbers: options.has("N"),
+    truncatesLines: options.has("S"),
     ignoreCase: options.has("i") || options.has("I"),
   });
   for (const start of startCommands) for (const key of start.slice(1)) pager.press(key);
   return Promise.race([
     feedPager(process, inputs, pager),
-    pager.hasContent.then(() => runFullScreen(process, terminal, pager)),
+    pager.contentReady.then(() => runFullScreen(process, terminal, pager)),
   ]);
 };

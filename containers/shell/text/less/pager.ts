@@ -16,9 +16,9 @@ const READ_AHEAD_LINES = 1000;
 
 interface LessOptions {
   readonly name: string;
-  readonly hasNumbers: boolean;
+  readonly showsLineNumbers: boolean;
   /** Whether long lines are truncated instead of wrapped. */
-  readonly isCut: boolean;
+  readonly truncatesLines: boolean;
   readonly ignoreCase: boolean;
 }
 
@@ -37,10 +37,10 @@ export class LessPager implements FullScreen {
   /** An action deferred until the end of the input. */
   private pendingAction: (() => void) | undefined;
   private resumeReading = (): void => {};
-  private markHasContent = (): void => {};
+  private markContentReady = (): void => {};
   /** Resolves when there is something to show. */
-  readonly hasContent = new Promise<void>((resolve) => {
-    this.markHasContent = resolve;
+  readonly contentReady = new Promise<void>((resolve) => {
+    this.markContentReady = resolve;
   });
   private redraw = (): void => {};
 
@@ -60,7 +60,7 @@ export class LessPager implements FullScreen {
     const isScreenUnfilled = this.lines.length < this.top.line + this.height;
     // biome-ignore lint/suspicious/noControlCharactersInRegex: colours
     for (const line of lines) this.lines.push(line.replace(/\x1b\[[\d;]*[mK]|\r$/g, ""));
-    this.markHasContent();
+    this.markContentReady();
     if (isScreenUnfilled) this.redraw();
     if (this.needsMore) return undefined;
     return new Promise((resolve) => {
@@ -74,7 +74,7 @@ export class LessPager implements FullScreen {
     const { pendingAction } = this;
     this.pendingAction = undefined;
     pendingAction?.();
-    this.markHasContent();
+    this.markContentReady();
     this.redraw();
   }
 
@@ -94,18 +94,20 @@ export class LessPager implements FullScreen {
     const { height, rows } = this;
     const text: string[] = [];
     for (let { line, row } = this.top; text.length < height && line < this.lines.length; line++, row = 0) {
-      const rowStarts = rows.starts(line).slice(0, this.options.isCut ? 1 : undefined);
+      const rowStarts = rows.starts(line).slice(0, this.options.truncatesLines ? 1 : undefined);
       const hits = this.search?.find(this.lines[line]) ?? [];
       const isMarked =
         hits.length === 0
           ? undefined
           : (column: number): boolean => hits.some(([from, to]) => column >= from && column < to);
       for (let i = row; i < rowStarts.length && text.length < height; i++) {
-        const number = this.options.hasNumbers ? `${i === 0 ? String(line + 1).padStart(7) : " ".repeat(7)} ` : "";
+        const margin = this.options.showsLineNumbers
+          ? `${i === 0 ? String(line + 1).padStart(7) : " ".repeat(7)} `
+          : "";
         const from = rowStarts[i].column;
         const width = (rowStarts[i + 1]?.column ?? from + rows.width) - from;
         text.push(
-          number +
+          margin +
             renderRow(this.lines[line], {
               from,
               width,
@@ -185,7 +187,11 @@ export class LessPager implements FullScreen {
   }
 
   private get rows(): TextRows {
-    return new TextRows(this.lines, Math.max(1, this.size.columns - (this.options.hasNumbers ? 8 : 0)), TAB_WIDTH);
+    return new TextRows(
+      this.lines,
+      Math.max(1, this.size.columns - (this.options.showsLineNumbers ? 8 : 0)),
+      TAB_WIDTH,
+    );
   }
 
   private get isAtEnd(): boolean {

@@ -13,7 +13,7 @@ type RegexInstruction =
 interface CaptureMark {
   readonly slot: number;
   readonly position: number;
-  readonly before: CaptureMark | undefined;
+  readonly previous: CaptureMark | undefined;
 }
 /** One candidate match. `step` is the index of its next instruction, and `start` is where it began in the text. */
 interface RegexThread {
@@ -62,7 +62,7 @@ export class PikeVm {
         } else if (instruction.kind === "fork") {
           stack.push({ step: instruction.second, start, captures }, { step: instruction.first, start, captures });
         } else if (instruction.kind === "save")
-          stack.push({ step: step + 1, start, captures: { slot: instruction.slot, position, before: captures } });
+          stack.push({ step: step + 1, start, captures: { slot: instruction.slot, position, previous: captures } });
         else if (instruction.kind === "place") {
           if (matchesAnchor(instruction.place, text, position)) stack.push({ step: step + 1, start, captures });
         } else if (!best || start < best.start || position > best.end) best = { start, end: position, captures };
@@ -72,7 +72,7 @@ export class PikeVm {
     if (!best) return undefined;
     const result = new Array<number>(2 * this.groups + 2).fill(-1);
     // Marks are linked newest first, so a repeated group reports its last repetition.
-    for (let capture = best.captures; capture; capture = capture.before)
+    for (let capture = best.captures; capture; capture = capture.previous)
       if (result[capture.slot] < 0) result[capture.slot] = capture.position;
     [result[0], result[1]] = [best.start, best.end];
     return result;
@@ -97,9 +97,9 @@ export class PikeVm {
   private compileAlternatives(nodes: readonly RegexNode[]): void {
     // Each alternative but the last starts with a fork to the next one, and ends with a jump past them all.
     const exitJumps = nodes.slice(1).map((_, i) => {
-      const fork = this.fork();
+      const fork = this.emitFork();
       this.compile(nodes[i]);
-      const end = this.fork();
+      const end = this.emitFork();
       fork.second = this.instructions.length;
       return end;
     });
@@ -111,23 +111,23 @@ export class PikeVm {
     for (let i = 0; i < min; i++) this.compile(node);
     if (Number.isFinite(max)) {
       const forks = Array.from({ length: max - min }, () => {
-        const fork = this.fork();
+        const fork = this.emitFork();
         this.compile(node);
         return fork;
       });
       for (const fork of forks) fork.second = this.instructions.length;
       return;
     }
-    const fork = this.fork();
+    const fork = this.emitFork();
     const loopStart = this.instructions.length - 1;
     this.compile(node);
-    const jumpBack = this.fork();
+    const jumpBack = this.emitFork();
     jumpBack.first = jumpBack.second = loopStart;
     fork.second = this.instructions.length;
   }
 
   /** Emits a fork instruction. Both of its targets point to the next instruction until the caller changes them. */
-  private fork(): { kind: "fork"; first: number; second: number } {
+  private emitFork(): { kind: "fork"; first: number; second: number } {
     const next = this.instructions.length + 1;
     return this.emit({ kind: "fork", first: next, second: next });
   }
@@ -138,12 +138,12 @@ function matchesAnchor(place: RegexAnchor, text: string, position: number): bool
   if (place === "end") return position === text.length;
   if (place === "line start") return position === 0 || text[position - 1] === "\n";
   if (place === "line end") return position === text.length || text[position] === "\n";
-  const before = position > 0 && isWord(text.charCodeAt(position - 1));
-  const after = position < text.length && isWord(text.charCodeAt(position));
-  if (place === "no word before") return !before;
-  if (place === "no word after") return !after;
-  if (place === "word start") return !before && after;
-  if (place === "word end") return before && !after;
-  const isBoundary = before !== after;
+  const isWordBefore = position > 0 && isWord(text.charCodeAt(position - 1));
+  const isWordAfter = position < text.length && isWord(text.charCodeAt(position));
+  if (place === "no word before") return !isWordBefore;
+  if (place === "no word after") return !isWordAfter;
+  if (place === "word start") return !isWordBefore && isWordAfter;
+  if (place === "word end") return isWordBefore && !isWordAfter;
+  const isBoundary = isWordBefore !== isWordAfter;
   return place === "boundary" ? isBoundary : !isBoundary;
 }

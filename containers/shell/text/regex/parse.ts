@@ -82,7 +82,7 @@ export class RegexParser {
   ) {}
 
   parse(): RegexNode {
-    const node = this.alternation();
+    const node = this.parseAlternation();
     if (this.position < this.source.length) throw new RegexError("Unmatched ) or \\)");
     const { whole } = this.syntax;
     if (!whole) return node;
@@ -102,18 +102,18 @@ export class RegexParser {
     return matches;
   }
 
-  private alternation(): RegexNode {
+  private parseAlternation(): RegexNode {
     if (++this.depth > MAX_DEPTH) throw new RegexError("Regular expression too big");
-    const nodes = [this.concatenation()];
-    while (this.accept("|")) nodes.push(this.concatenation());
+    const nodes = [this.parseConcatenation()];
+    while (this.accept("|")) nodes.push(this.parseConcatenation());
     this.depth--;
     return nodes.length === 1 ? nodes[0] : { kind: "either", nodes };
   }
 
-  private concatenation(): RegexNode {
+  private parseConcatenation(): RegexNode {
     const nodes: RegexNode[] = [];
     while (this.position < this.source.length && !this.isAt("|") && !this.isAt(")")) {
-      const node = this.atom(nodes.length === 0);
+      const node = this.parseAtom(nodes.length === 0);
       if (node) nodes.push(this.parseQuantifiers(node));
     }
     return nodes.length === 1 ? nodes[0] : { kind: "all", nodes };
@@ -160,18 +160,18 @@ export class RegexParser {
     return [min, max];
   }
 
-  private atom(isFirst: boolean): RegexNode | undefined {
+  private parseAtom(isFirst: boolean): RegexNode | undefined {
     const { extended, escapes } = this.syntax;
     if (this.accept("(")) {
       const group = ++this.groups;
-      const node = this.alternation();
+      const node = this.parseAlternation();
       if (!this.accept(")")) throw new RegexError("Unmatched ( or \\(");
       this.closedGroups.add(group);
       return { kind: "group", group, node };
     }
     const char = this.source[this.position++];
     if (char === ".") return { kind: "set", set: ANY };
-    if (char === "[") return this.set(this.brackets());
+    if (char === "[") return this.setNode(this.parseBracketExpression());
     if (char === "^" && (extended || isFirst))
       return { kind: "place", place: this.syntax.lines ? "line start" : "start" };
     if (char === "$" && (extended || this.position === this.source.length || this.isAt(")") || this.isAt("|")))
@@ -179,28 +179,28 @@ export class RegexParser {
     // A leading quantifier has nothing to repeat. Extended syntax ignores it, and basic syntax reads it as a literal
     // character.
     if (isFirst && extended && /[*+?]/.test(char)) return undefined;
-    if (char !== "\\") return this.char(char);
+    if (char !== "\\") return this.charNode(char);
     const escaped = this.source[this.position++];
     if (escaped === undefined) throw new RegexError("Trailing backslash");
     if (/[1-9]/.test(escaped) && escapes !== "awk") {
       if (!this.closedGroups.has(Number(escaped))) throw new RegexError("Invalid back reference");
       return { kind: "back", group: Number(escaped) };
     }
-    if (escapes && Object.hasOwn(ESCAPES, escaped)) return this.char(ESCAPES[escaped]);
+    if (escapes && Object.hasOwn(ESCAPES, escaped)) return this.charNode(ESCAPES[escaped]);
     if (Object.hasOwn(SETS, escaped)) return { kind: "set", set: SETS[escaped] };
     if (Object.hasOwn(ANCHORS, escaped)) return { kind: "place", place: ANCHORS[escaped] };
-    return this.char(escaped);
+    return this.charNode(escaped);
   }
 
-  private char(char: string): RegexNode {
-    return this.set(singleByteSet(char.charCodeAt(0)));
+  private charNode(char: string): RegexNode {
+    return this.setNode(singleByteSet(char.charCodeAt(0)));
   }
 
-  private set(set: ByteSet): RegexNode {
+  private setNode(set: ByteSet): RegexNode {
     return { kind: "set", set: this.syntax.ignoreCase ? foldCase(set) : set };
   }
 
-  private brackets(): ByteSet {
+  private parseBracketExpression(): ByteSet {
     const isInverse = this.source[this.position] === "^";
     if (isInverse) this.position++;
     let set = createByteSet(() => false);

@@ -10,7 +10,7 @@ import { type Lines, lineBatches } from "../bytes.js";
 export class LineSource {
   /** The file that the current line came from. */
   path = "-";
-  number = 0;
+  lineNumber = 0;
   /** A file could not be read. */
   hasFailed = false;
   /** Whether the current line has no trailing newline. */
@@ -26,7 +26,7 @@ export class LineSource {
   constructor(
     private readonly process: Process,
     paths: readonly string[],
-    private readonly end: string,
+    private readonly terminator: string,
   ) {
     this.remainingPaths = [...paths];
   }
@@ -34,7 +34,7 @@ export class LineSource {
   async next(): Promise<string | undefined> {
     if (this.position === this.lines.length && !(await this.fill())) return undefined;
     this.path = this.nextPath;
-    this.number++;
+    this.lineNumber++;
     const line = this.lines[this.position++];
     this.lacksNewline = !this.endsWithNewline;
     return line;
@@ -59,7 +59,7 @@ export class LineSource {
           this.nextPath = path;
           const input = openInput(this.process, path);
           this.close = input.close;
-          this.batches = lineBatches(this.process, input, this.end);
+          this.batches = lineBatches(this.process, input, this.terminator);
         }
         const { value, done } = await this.batches.next();
         if (!done) {

@@ -10,7 +10,7 @@ export class SedOutput {
 
   constructor(
     output: ProgramOutput,
-    private readonly end: string,
+    private readonly terminator: string,
   ) {
     this.out = new BufferedOutput(output);
   }
@@ -18,11 +18,11 @@ export class SedOutput {
   async line(text: string, lacksNewline: boolean): Promise<void> {
     await this.text(text);
     if (lacksNewline) this.hasPendingNewline = true;
-    else await this.out.add(this.end);
+    else await this.out.add(this.terminator);
   }
 
   async text(text: string): Promise<void> {
-    if (this.hasPendingNewline) await this.out.add(this.end);
+    if (this.hasPendingNewline) await this.out.add(this.terminator);
     this.hasPendingNewline = false;
     await this.out.add(text);
   }

@@ -24,10 +24,10 @@ export class ScriptParser extends TextScanner {
     const openBlocks: Jump[] = [];
     const jumps: { readonly label: string; readonly action: Jump }[] = [];
     for (this.match(/[\s;]*/y); this.position < this.source.length; this.match(/[\s;]*/y)) {
-      const from = this.address();
+      const from = this.parseAddress();
       let to: SedAddress | undefined;
       if (from && this.match(/[ \t]*,[ \t]*/y)) {
-        to = this.address(true);
+        to = this.parseAddress(true);
         if (!to) throw new CommandError("unexpected ','");
       }
       this.match(/[ \t]*/y);
@@ -37,7 +37,7 @@ export class ScriptParser extends TextScanner {
       if (name === "#") this.match(/[^\n]*/y);
       else if (name === ":") this.labels.set(this.match(/[ \t]*[^\s;]*/y).trim(), this.commands.length);
       else {
-        const action = this.action(name);
+        const action = this.parseAction(name);
         if (action.name === "{") openBlocks.push(action);
         else if (action.name === "}") {
           const block = openBlocks.pop();
@@ -66,26 +66,26 @@ export class ScriptParser extends TextScanner {
     if (next !== undefined && !/[;\n}#]/.test(next)) throw new CommandError("extra characters after command");
   }
 
-  private number(): number | undefined {
+  private parseNumber(): number | undefined {
     const digits = this.match(/\d+/y);
     return digits === "" ? undefined : Number(digits);
   }
 
-  private address(isSecond = false): SedAddress | undefined {
-    if (isSecond && this.match(/\+/y)) return { kind: "more", lines: this.number() ?? 0 };
-    if (isSecond && this.match(/~/y)) return { kind: "multiple", of: this.number() ?? 0 };
+  private parseAddress(isRangeEnd = false): SedAddress | undefined {
+    if (isRangeEnd && this.match(/\+/y)) return { kind: "more", lines: this.parseNumber() ?? 0 };
+    if (isRangeEnd && this.match(/~/y)) return { kind: "multiple", of: this.parseNumber() ?? 0 };
     if (this.match(/\$/y)) return { kind: "last" };
-    const line = this.number();
+    const line = this.parseNumber();
     if (line !== undefined)
-      return this.match(/~/y) ? { kind: "step", first: line, step: this.number() ?? 0 } : { kind: "line", line };
+      return this.match(/~/y) ? { kind: "step", first: line, step: this.parseNumber() ?? 0 } : { kind: "line", line };
     // A regex address is `/regex/`, or `\cregexc` with any delimiter c.
     if (!this.match(/\/|\\(?=[^\n])/y)) return undefined;
     const delimiter = this.source[this.position - 1] === "/" ? "/" : this.source[this.position++];
     const source = this.readUntil(delimiter, true);
-    return { kind: "regex", regex: this.regex(source, this.match(/[IM]*/y)) };
+    return { kind: "regex", regex: this.compileRegex(source, this.match(/[IM]*/y)) };
   }
 
-  private regex(source: string, flags: string): Regex | undefined {
+  private compileRegex(source: string, flags: string): Regex | undefined {
     return source === ""
       ? undefined
       : new Regex(source, { ...this.syntax, ignoreCase: /i/i.test(flags), lines: /m/i.test(flags) });
@@ -108,7 +108,7 @@ export class ScriptParser extends TextScanner {
     throw new CommandError(`unmatched '${fromBinaryString(delimiter)}'`);
   }
 
-  private action(name: string): Action {
+  private parseAction(name: string): Action {
     switch (name) {
       case "{":
       case "b":
@@ -118,11 +118,11 @@ export class ScriptParser extends TextScanner {
       case "a":
       case "i":
       case "c":
-        return { name, text: this.text() };
+        return { name, text: this.parseText() };
       case "q":
       case "Q":
         this.match(/[ \t]*/y);
-        return { name, code: this.number() ?? 0 };
+        return { name, code: this.parseNumber() ?? 0 };
       case "r":
       case "w": {
         const file = fromBinaryString(this.match(/[^\n]*/y).trim());
@@ -130,9 +130,9 @@ export class ScriptParser extends TextScanner {
         return { name, file };
       }
       case "s":
-        return this.substitution();
+        return this.parseSubstitution();
       case "y":
-        return this.translation();
+        return this.parseTranslation();
       default:
         if (/^[}=dDgGhHlnNpPxzF]$/.test(name)) return { name } as Action;
         throw new CommandError(`unsupported command ${fromBinaryString(name)}`);
@@ -140,13 +140,13 @@ export class ScriptParser extends TextScanner {
   }
 
   /** Parses the text argument of `a`, `i` or `c`. A trailing backslash continues it on the next line. */
-  private text(): string {
+  private parseText(): string {
     this.match(/[ \t]*(?:\\[ \t]*\n|\\(?=[ \t]))?/y);
     const text = this.match(/(?:[^\\\n]|\\[\s\S])*\\?/y);
     return `${decodeSedEscapes(text.replace(/^\\(?=[a-zA-Z])/, "").replace(/\\$/, ""))}\n`;
   }
 
-  private substitution(): Action {
+  private parseSubstitution(): Action {
     const delimiter = this.source[this.position++];
     if (delimiter === undefined || delimiter === "\n" || delimiter === "\\")
       throw new CommandError("bad delimiter in substitution expression");
@@ -158,7 +158,7 @@ export class ScriptParser extends TextScanner {
       .trim();
     if (/[a-zA-Z]/.test(this.source[this.position] ?? ""))
       throw new CommandError("bad option in substitution expression");
-    const regex = this.regex(source, flags);
+    const regex = this.compileRegex(source, flags);
     const parts = parseReplacementParts(replacement);
     const highestGroup = Math.max(
       0,
@@ -180,7 +180,7 @@ export class ScriptParser extends TextScanner {
     };
   }
 
-  private translation(): Action {
+  private parseTranslation(): Action {
     const delimiter = this.source[this.position++] ?? "";
     const from = decodeSedEscapes(this.readUntil(delimiter, false));
     const to = decodeSedEscapes(this.readUntil(delimiter, false));

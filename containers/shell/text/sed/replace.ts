@@ -65,9 +65,9 @@ export function replace(
 ): { readonly text: string; readonly count: number } | undefined {
   let result = "";
   let index = 0;
-  let count = 0;
+  let matchCount = 0;
   let previousMatchEnd = -1;
-  let changes = 0;
+  let replacedCount = 0;
   while (index <= text.length) {
     const match = regex.find(text, index);
     if (!match) break;
@@ -75,14 +75,14 @@ export function replace(
     result += text.slice(index, match.start);
     // Ignore an empty match that starts where the previous match ended.
     if (!(isEmpty && match.start === previousMatchEnd)) {
-      const isWanted = ++count >= nth;
+      const isWanted = ++matchCount >= nth;
       result += isWanted ? expandReplacement(parts, match) : text.slice(match.start, match.end);
-      if (isWanted) changes++;
+      if (isWanted) replacedCount++;
     }
     index = previousMatchEnd = match.end;
     // After an empty match, copy one character, so that the search advances.
     if (isEmpty) result += text.slice(index, ++index);
-    if (changes > 0 && !isGlobal) break;
+    if (replacedCount > 0 && !isGlobal) break;
   }
-  return changes > 0 ? { text: result + text.slice(index), count: changes } : undefined;
+  return replacedCount > 0 ? { text: result + text.slice(index), count: replacedCount } : undefined;
 }

@@ -10,7 +10,7 @@ import { formatUnambiguous, type SedFiles, type SedOutput } from "./output.js";
 import { replace } from "./replace.js";
 import type { FileAction, SedAddress, SedCommand, Substitution, TextAction } from "./script.js";
 
-function joined(left: string, right: string): string {
+function joinLines(left: string, right: string): string {
   if (left.length + right.length > MAX_VALUE_LENGTH) throw new OutOfMemory();
   return `${left}\n${right}`;
 }
@@ -20,9 +20,9 @@ const SPACE_COMMANDS: Readonly<
   Record<"g" | "G" | "h" | "H" | "x" | "z", (pattern: string, hold: string) => readonly [pattern: string, hold: string]>
 > = {
   g: (_, hold) => [hold, hold],
-  G: (pattern, hold) => [joined(pattern, hold), hold],
+  G: (pattern, hold) => [joinLines(pattern, hold), hold],
   h: (pattern) => [pattern, pattern],
-  H: (pattern, hold) => [pattern, joined(hold, pattern)],
+  H: (pattern, hold) => [pattern, joinLines(hold, pattern)],
   x: (pattern, hold) => [hold, pattern],
   z: (_, hold) => ["", hold],
 };
@@ -57,7 +57,7 @@ export class Sed {
       if (from?.kind === "line" && from.line === 0 && to?.kind === "regex") this.ranges.set(index, undefined);
   }
 
-  private countGrowth(): void {
+  private recordMemoryGrowth(): void {
     const length = this.pattern.length + this.hold.length;
     if (length > this.length) this.memory.recordWrite(STRING_OVERHEAD + length - this.length);
     this.length = length;
@@ -95,7 +95,7 @@ export class Sed {
     const { commands } = this.script;
     let hasReplaced = false;
     for (let index = 0; index < commands.length; index++) {
-      this.countGrowth();
+      this.recordMemoryGrowth();
       const command = commands[index];
       const { action } = command;
       const isAddressed = command.from ? await this.appliesToLine(command) : true;
@@ -114,7 +114,7 @@ export class Sed {
           await this.process.turn();
           break;
         case "=":
-          await this.output.text(`${source.number}\n`);
+          await this.output.text(`${source.lineNumber}\n`);
           break;
         case "F":
           await this.output.text(`${toBinaryString(source.path)}\n`);
@@ -151,7 +151,7 @@ export class Sed {
         case "N": {
           if (await source.isLast()) return "over";
           await this.printQueue();
-          this.pattern = joined(this.pattern, (await source.next()) ?? "");
+          this.pattern = joinLines(this.pattern, (await source.next()) ?? "");
           break;
         }
         case "p":
@@ -201,33 +201,33 @@ export class Sed {
   }
 
   private async matchesAddress(address: SedAddress): Promise<boolean> {
-    const { number } = this.source;
-    if (address.kind === "line") return number === address.line;
+    const { lineNumber } = this.source;
+    if (address.kind === "line") return lineNumber === address.line;
     if (address.kind === "last") return this.source.isLast();
     if (address.kind === "regex") return this.resolveRegex(address.regex).test(this.pattern);
     if (address.kind === "step")
       return address.step > 0
-        ? number >= address.first && (number - address.first) % address.step === 0
-        : number === address.first;
+        ? lineNumber >= address.first && (lineNumber - address.first) % address.step === 0
+        : lineNumber === address.first;
     return false;
   }
 
   /** Whether a command's address selects the current line. Also starts and ends the command's range. */
   private async appliesToLine({ from, to, index }: SedCommand): Promise<boolean> {
     if (!from || !to) return !from || this.matchesAddress(from);
-    const { number } = this.source;
+    const { lineNumber } = this.source;
     if (this.ranges.has(index)) {
       const end = this.ranges.get(index);
-      if (end !== undefined ? number >= end : await this.matchesAddress(to)) this.ranges.delete(index);
-      return end === undefined || number <= end;
+      if (end !== undefined ? lineNumber >= end : await this.matchesAddress(to)) this.ranges.delete(index);
+      return end === undefined || lineNumber <= end;
     }
     if (!(await this.matchesAddress(from))) return false;
     let end: number | undefined;
     if (to.kind === "line") end = to.line;
-    if (to.kind === "more") end = number + to.lines;
-    if (to.kind === "multiple") end = to.of > 0 ? Math.ceil(number / to.of) * to.of : number;
+    if (to.kind === "more") end = lineNumber + to.lines;
+    if (to.kind === "multiple") end = to.of > 0 ? Math.ceil(lineNumber / to.of) * to.of : lineNumber;
     const continuesAfterThisLine =
-      end !== undefined ? end > number : to.kind !== "last" || !(await this.source.isLast());
+      end !== undefined ? end > lineNumber : to.kind !== "last" || !(await this.source.isLast());
     if (continuesAfterThisLine) this.ranges.set(index, end);
     return true;
   }

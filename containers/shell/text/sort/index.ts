@@ -69,12 +69,12 @@ export const sort: Program = withErrorExitCode(2, async (process) => {
    */
   const values: SortValue[][] = keyFlags.map((letters, i) => (keys[i] || /[^r]/.test(letters) ? [] : lines));
   const computedKeyCount = values.filter((keyValues) => keyValues !== lines).length;
-  const signs = keyFlags.map((letters) => (letters.includes("r") ? -1 : 1));
+  const directions = keyFlags.map((letters) => (letters.includes("r") ? -1 : 1));
   const byKeys: LineComparison = (left, right) => {
-    for (let i = 0; i < signs.length; i++) {
+    for (let i = 0; i < directions.length; i++) {
       const a = values[i][left];
       const b = values[i][right];
-      if (a !== b) return a < b ? -signs[i] : signs[i];
+      if (a !== b) return a < b ? -directions[i] : directions[i];
     }
     return 0;
   };
@@ -87,9 +87,9 @@ export const sort: Program = withErrorExitCode(2, async (process) => {
   };
   const compare: LineComparison = (left, right) => byKeys(left, right) || byBytes(left, right);
 
-  const end = options.has("z") ? "\0" : "\n";
+  const terminator = options.has("z") ? "\0" : "\n";
   const code = await eachFile(process, options.rest, async (input) => {
-    const added = await allLines(process, input, end);
+    const added = await allLines(process, input, terminator);
     process.allocate(added.length * computedKeyCount * STRING_OVERHEAD);
     for (const line of added) {
       lines.push(line);
@@ -112,12 +112,12 @@ export const sort: Program = withErrorExitCode(2, async (process) => {
       );
     return firstUnsorted < 0 ? 0 : 1;
   }
-  const result = await mergeSort(process, lines.length, compare);
+  const sortedIndexes = await mergeSort(process, lines.length, compare);
   const file = openOutputFile(process, options.value("o") ?? "-");
   const output = new BufferedOutput(file);
-  for (let i = 0; i < result.length; i++) {
-    if (options.has("u") && i > 0 && byKeys(result[i - 1], result[i]) === 0) continue;
-    const wait = output.add(lines[result[i]] + end);
+  for (let i = 0; i < sortedIndexes.length; i++) {
+    if (options.has("u") && i > 0 && byKeys(sortedIndexes[i - 1], sortedIndexes[i]) === 0) continue;
+    const wait = output.add(lines[sortedIndexes[i]] + terminator);
     if (wait) await wait;
   }
   await output.flush();

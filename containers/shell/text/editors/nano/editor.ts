@@ -23,7 +23,7 @@ export class NanoEditor implements FullScreen {
   private readonly clipboard = { text: "" };
   private height = 20;
   private text: NanoText;
-  private name = "";
+  private fileName = "";
   private isDos = false;
   private prompt: ActivePrompt | undefined;
   private searchText = "";
@@ -43,7 +43,7 @@ export class NanoEditor implements FullScreen {
   open(path: string, line = 1, column = 1): void {
     try {
       const text = this.files.read(path);
-      this.name = path;
+      this.fileName = path;
       this.isDos = isDos(text ?? "");
       this.text = this.createText(withoutReturns(text ?? ""));
       this.setMessage(
@@ -86,13 +86,13 @@ export class NanoEditor implements FullScreen {
     const { help, prompt, text } = this;
     const { buffer, marked } = help ?? text;
     const { tab } = this.options;
-    const [name, hasNumbers] = help ? ["Help", false] : [this.name, this.hasNumbers];
+    const [name, hasNumbers] = help ? ["Help", false] : [this.fileName, this.hasNumbers];
     const view = {
       buffer,
       name,
       message: text.message,
-      question: prompt,
-      marked,
+      prompt,
+      selection: marked,
       hasNumbers,
       tab,
       top: help ? buffer.cursor.line : this.top,
@@ -106,7 +106,7 @@ export class NanoEditor implements FullScreen {
     const answer = (path: string): void => {
       const write = (): void => this.write(path, onSaved);
       if (path === "") this.setMessage("Cancelled");
-      else if (path === this.name || !this.exists(path)) write();
+      else if (path === this.fileName || !this.exists(path)) write();
       else {
         const onOverwriteAnswer = (key: string): void => {
           if (key === "Y") write();
@@ -118,26 +118,26 @@ export class NanoEditor implements FullScreen {
         });
       }
     };
-    this.openPrompt({ label: "File Name to Write: ", answer }, this.name);
+    this.openPrompt({ label: "File Name to Write: ", answer }, this.fileName);
   }
 
   /** Saves the file under its name. */
   quickSave(): void {
-    if (this.name === "") this.save();
-    else this.write(this.name);
+    if (this.fileName === "") this.save();
+    else this.write(this.fileName);
   }
 
   quit(): void {
-    const end = (): void => {
+    const exit = (): void => {
       this.status = 0;
     };
-    const answer = (key: string): void => (key === "Y" ? this.save(end) : end());
+    const answer = (key: string): void => (key === "Y" ? this.save(exit) : exit());
     if (this.text.buffer.isModified)
       this.openPrompt({ label: "Save modified buffer? ", keys: { Y: "Yes", N: "No" }, answer });
-    else end();
+    else exit();
   }
 
-  insert(): void {
+  insertFile(): void {
     const answer = (path: string): void => {
       try {
         const text = this.files.read(path);
@@ -178,14 +178,14 @@ export class NanoEditor implements FullScreen {
       prompt: (prompt: NanoPrompt) => this.openPrompt(prompt),
       showMessage: (message: string) => this.setMessage(message),
     };
-    const start = (pattern: string): void => {
+    const askForReplacement = (pattern: string): void => {
       if (pattern !== "")
         this.openPrompt({
           label: "Replace with: ",
           answer: (text) => replaceFrom({ ...context, searchText: pattern, replacement: text }, buffer.cursor),
         });
     };
-    this.openPrompt({ label: "Search (to replace): ", answer: start });
+    this.openPrompt({ label: "Search (to replace): ", answer: askForReplacement });
   }
 
   goTo(): void {
@@ -264,7 +264,7 @@ export class NanoEditor implements FullScreen {
       this.setMessage(`Error writing ${path}: ${errorMessage(error)}`);
       return;
     }
-    this.name = path;
+    this.fileName = path;
     buffer.markSaved();
     this.setMessage(`Wrote ${formatLineCount(this.lineCount)}`);
     onSaved();
@@ -274,7 +274,7 @@ export class NanoEditor implements FullScreen {
 const KEYS: Readonly<Record<string, (nano: NanoEditor) => void>> = {
   "^G": (nano) => nano.showHelp(),
   "^O": (nano) => nano.save(),
-  "^R": (nano) => nano.insert(),
+  "^R": (nano) => nano.insertFile(),
   "^S": (nano) => nano.quickSave(),
   "^W": (nano) => nano.search(),
   "^X": (nano) => nano.quit(),

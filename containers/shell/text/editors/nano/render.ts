@@ -12,9 +12,9 @@ interface NanoView {
   /** The file name, or an empty string for a new buffer. */
   readonly name: string;
   readonly message: string;
-  readonly question: ActivePrompt | undefined;
+  readonly prompt: ActivePrompt | undefined;
   /** The highlighted selection. */
-  readonly marked: readonly [from: TextPosition, to: TextPosition] | undefined;
+  readonly selection: readonly [from: TextPosition, to: TextPosition] | undefined;
   readonly hasNumbers: boolean;
   readonly tab: number;
   /** The first visible line. */
@@ -56,9 +56,9 @@ function renderTitle({ name, buffer }: NanoView, columns: number): string {
   return reverseVideo(padded(padded(left, start) + visibleTitle, columns - right.length) + right);
 }
 
-function renderShortcuts(question: ActivePrompt | undefined, columns: number): readonly string[] {
-  const keys = Object.entries(question?.question.keys ?? {}).map(([key, meaning]): KeyHelp => [` ${key}`, meaning]);
-  const shortcuts = question ? [...keys, ["^C", "Cancel"] as const] : HELP;
+function renderShortcuts(prompt: ActivePrompt | undefined, columns: number): readonly string[] {
+  const keys = Object.entries(prompt?.question.keys ?? {}).map(([key, meaning]): KeyHelp => [` ${key}`, meaning]);
+  const shortcuts = prompt ? [...keys, ["^C", "Cancel"] as const] : HELP;
   const columnCount = Math.max(1, Math.min(HELP.length / 2, Math.floor(columns / MIN_SHORTCUT_WIDTH)));
   const width = Math.floor(columns / columnCount);
   const formatShortcut = ([key, meaning]: KeyHelp): string =>
@@ -79,7 +79,7 @@ function pageStart(column: number, width: number): number {
 }
 
 export function renderNano(view: NanoView, { columns, rows }: WindowSize): ScreenFrame {
-  const { buffer, question, message, marked, tab } = view;
+  const { buffer, prompt, message, selection, tab } = view;
   const { lines, cursor } = buffer;
   const hasHelp = rows > 6;
   const height = Math.max(1, rows - (hasHelp ? 4 : 2));
@@ -94,8 +94,9 @@ export function renderNano(view: NanoView, { columns, rows }: WindowSize): Scree
     // Only the cursor's line scrolls horizontally. `<` and `>` mark text that is cut off.
     const start = line === cursor.line ? scrollOffset : 0;
     const isMarked =
-      marked &&
-      ((column: number): boolean => !isBefore({ line, column }, marked[0]) && isBefore({ line, column }, marked[1]));
+      selection &&
+      ((column: number): boolean =>
+        !isBefore({ line, column }, selection[0]) && isBefore({ line, column }, selection[1]));
     // The length test avoids measuring short lines.
     const overflowsRight =
       lines[line].length > (start + width) / 2 && toScreenColumn(lines[line], lines[line].length, tab) > start + width;
@@ -113,15 +114,15 @@ export function renderNano(view: NanoView, { columns, rows }: WindowSize): Scree
   const messageRow =
     message === "" ? "" : `${" ".repeat(messageIndent)}${reverseVideo(`[ ${prefixWithin(message, columns - 4)} ]`)}`;
   const promptBeforeCursor =
-    question && suffixWithin(question.question.label + question.text.slice(0, question.cursor), columns - 1);
-  const promptLine = question && `${promptBeforeCursor}${question.text.slice(question.cursor)}`;
+    prompt && suffixWithin(prompt.question.label + prompt.text.slice(0, prompt.cursor), columns - 1);
+  const promptLine = prompt && `${promptBeforeCursor}${prompt.text.slice(prompt.cursor)}`;
   const screenRows = [
     renderTitle(view, columns),
     ...text,
     promptLine === undefined ? messageRow : reverseVideo(padded(promptLine, columns)),
-    ...(hasHelp ? renderShortcuts(question, columns) : []),
+    ...(hasHelp ? renderShortcuts(prompt, columns) : []),
   ];
-  if (question) return { rows: screenRows, cursor: [height + 1, textWidth(promptBeforeCursor ?? "")] };
+  if (prompt) return { rows: screenRows, cursor: [height + 1, textWidth(promptBeforeCursor ?? "")] };
   return {
     rows: screenRows,
     cursor: [

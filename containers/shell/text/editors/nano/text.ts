@@ -42,11 +42,11 @@ export class NanoText {
     const isTyped = key === "paste" || [...key].length === 1;
     if (!isTyped && !Object.hasOwn(KEYS, key)) {
       this.lastKey = "";
-      this.buffer.step();
+      this.buffer.endUndoStep();
       return false;
     }
     // A run of typed characters is one undo step. Every other key starts a new step.
-    if (!isTyped || this.lastKey !== "typed") this.buffer.step();
+    if (!isTyped || this.lastKey !== "typed") this.buffer.endUndoStep();
     if (isTyped) this.type(pasted ?? key);
     else KEYS[key](this);
     this.lastKey = isTyped ? "typed" : key;
@@ -92,11 +92,11 @@ export class NanoText {
     this.moveTo(this.moves.to(lines));
   }
 
-  byPage(direction: 1 | -1): void {
+  moveByPage(direction: 1 | -1): void {
     this.moveByLines(direction * Math.max(1, this.height() - 2));
   }
 
-  toColumn(column: number): void {
+  moveToColumn(column: number): void {
     this.moveTo({ line: this.buffer.cursor.line, column: Math.min(column, this.currentLine.length) });
   }
 
@@ -106,8 +106,8 @@ export class NanoText {
   }
 
   indent(): void {
-    const { tab, hasSpaces } = this.options;
-    this.type(hasSpaces ? " ".repeat(tab - (this.column % tab)) : "\t");
+    const { tab, hasSpaces: expandsTabs } = this.options;
+    this.type(expandsTabs ? " ".repeat(tab - (this.column % tab)) : "\t");
   }
 
   /** Deletes the selection, or else the text from the cursor to this position. */
@@ -163,10 +163,10 @@ const KEYS: Readonly<Record<string, (text: NanoText) => void>> = Object.fromEntr
       ["right ^F", (text) => text.moveTo(forward(text.buffer, text.buffer.cursor))],
       ["up ^P", (text) => text.moveByLines(-1)],
       ["down ^N", (text) => text.moveByLines(1)],
-      ["page-up ^Y", (text) => text.byPage(-1)],
-      ["page-down ^V", (text) => text.byPage(1)],
-      ["home ^A", (text) => text.toColumn(0)],
-      ["end ^E", (text) => text.toColumn(Number.POSITIVE_INFINITY)],
+      ["page-up ^Y", (text) => text.moveByPage(-1)],
+      ["page-down ^V", (text) => text.moveByPage(1)],
+      ["home ^A", (text) => text.moveToColumn(0)],
+      ["end ^E", (text) => text.moveToColumn(Number.POSITIVE_INFINITY)],
       ["word-left", (text) => text.moveTo(previousWord(text.buffer, text.buffer.cursor))],
       ["word-right", (text) => text.moveTo(nextWord(text.buffer, text.buffer.cursor))],
       ["first-line Alt+\\ Alt+|", (text) => text.moveTo({ line: 0, column: 0 })],

@@ -20,9 +20,9 @@ function classOf(char: string, isBig: boolean): number {
 
 /** Finds the end of the run of same-class characters that starts at `column`. */
 function endOfClassRun(text: string, column: number, isBig: boolean): number {
-  const kind = classOf(text[column], isBig);
+  const charClass = classOf(text[column], isBig);
   let index = column;
-  while (index < text.length && classOf(text[index], isBig) === kind) index++;
+  while (index < text.length && classOf(text[index], isBig) === charClass) index++;
   return index;
 }
 
@@ -46,8 +46,8 @@ export function wordBack(lines: TextLines, { line, column }: TextPosition, isBig
     const text = lines[i];
     while (index > 0 && classOf(text[index - 1], isBig) === 0) index--;
     if (index > 0) {
-      const kind = classOf(text[index - 1], isBig);
-      while (index > 0 && classOf(text[index - 1], isBig) === kind) index--;
+      const charClass = classOf(text[index - 1], isBig);
+      while (index > 0 && classOf(text[index - 1], isBig) === charClass) index--;
       return { line: i, column: index };
     }
     if (i === 0 || (i < line && text === "")) return { line: i, column: 0 };
@@ -71,9 +71,9 @@ export function wordEnd(lines: TextLines, { line, column }: TextPosition, isBig:
 /** The start and end of the word or run of blanks at a column. */
 export function wordAround(text: string, column: number, isBig: boolean): readonly [from: number, to: number] {
   if (text === "") return [0, 0];
-  const kind = classOf(text[column], isBig);
+  const charClass = classOf(text[column], isBig);
   let from = column;
-  while (from > 0 && classOf(text[from - 1], isBig) === kind) from--;
+  while (from > 0 && classOf(text[from - 1], isBig) === charClass) from--;
   return [from, endOfClassRun(text, column, isBig)];
 }
 

@@ -24,10 +24,10 @@ interface ExCommand {
 const expandName = (vi: ViSession, text: string): string => (text === "%" ? vi.name : text);
 
 function write(vi: ViSession, { first, last, hasLines, isForced, text }: ExCommand): void {
-  const [, sign, path] = /^(>>|!)?\s*(.*)$/s.exec(text) ?? [];
-  if (sign === "!") throw new ViError(notSimulatedMessage("running commands in vi"));
+  const [, operator, path] = /^(>>|!)?\s*(.*)$/s.exec(text) ?? [];
+  if (operator === "!") throw new ViError(notSimulatedMessage("running commands in vi"));
   const [from, to] = hasLines ? [first, last] : [0, vi.lines.length - 1];
-  writeFile(vi, expandName(vi, path) || vi.name, { first: from, last: to, isForced, isAppended: sign === ">>" });
+  writeFile(vi, expandName(vi, path) || vi.name, { first: from, last: to, isForced, isAppended: operator === ">>" });
 }
 
 function quit(vi: ViSession, isForced: boolean, status = 0): void {
@@ -39,29 +39,29 @@ function edit(vi: ViSession, { text, isForced }: ExCommand): void {
   if (vi.buffer.isModified && !isForced) throw new ViError("E37: No write since last change (add ! to override)");
   if ((text || vi.name) === "") throw new ViError("E32: No file name");
   const { line } = vi.cursor;
-  const isSame = text === "" || text === vi.name;
+  const isSameFile = text === "" || text === vi.name;
   openFile(vi, expandName(vi, text) || vi.name);
-  if (isSame) vi.cursor = vi.firstNonBlank(line);
+  if (isSameFile) vi.cursor = vi.firstNonBlank(line);
 }
 
 /** `:copy` and `:move`: inserts the lines after the target line, which is -1 for the top of the buffer. */
-function copyOrMove(vi: ViSession, { first, last, text }: ExCommand, isMoved: boolean): void {
+function copyOrMove(vi: ViSession, { first, last, text }: ExCommand, isMove: boolean): void {
   const { first: to = vi.cursor.line } = text === "0" ? { first: -1 } : readAddresses(vi, text);
-  if (isMoved && to >= first && to < last) throw new ViError("E134: Cannot move a range of lines into itself");
+  if (isMove && to >= first && to < last) throw new ViError("E134: Cannot move a range of lines into itself");
   const range = linewiseRange(vi, first, last);
   const copiedText = vi.buffer.text(range.from, range.to);
   const position = to < 0 ? { line: 0, column: 0 } : { line: to, column: vi.lines[to].length };
   const count = last - first + 1;
   const savedRegister = vi.registers.get('"');
   vi.buffer.replace(position, position, to < 0 ? `${copiedText}\n` : `\n${copiedText}`);
-  if (isMoved) {
+  if (isMove) {
     // If the copy went above the original lines, they have moved down by `count`.
     const lineShift = to < first ? count : 0;
     cut(vi, linewiseRange(vi, first + lineShift, last + lineShift), undefined);
     // `cut` has overwritten the unnamed register, so restore it.
     if (savedRegister) vi.registers.set('"', savedRegister);
   }
-  vi.cursor = vi.firstNonBlank(isMoved && to >= last ? to : to + count);
+  vi.cursor = vi.firstNonBlank(isMove && to >= last ? to : to + count);
 }
 
 /** Runs a command on every matching line, as in `:g/web/d`. */

@@ -75,7 +75,7 @@ export class ViEditor implements FullScreen {
   private *run(): ViSteps<void> {
     const { vi } = this;
     for (;;) {
-      vi.buffer.step();
+      vi.buffer.endUndoStep();
       let register: string | undefined;
       let { key, count } = yield* readCount(yield);
       if (key === '"') {

@@ -7,9 +7,9 @@ import { linewiseRange, shift } from "./operators.js";
 import type { ViSession, ViSteps } from "./session.js";
 import { tabOf } from "./settings.js";
 
-const isText = (name: string): boolean => [...name].length === 1;
+const isCharacterKey = (name: string): boolean => [...name].length === 1;
 
-function remove(vi: ViSession, to: TextPosition): void {
+function deleteTo(vi: ViSession, to: TextPosition): void {
   const [from, end] = inOrder(vi.cursor, to);
   vi.buffer.replace(from, end, "");
   vi.cursor = from;
@@ -35,14 +35,14 @@ const EDITS: Readonly<Record<string, (vi: ViSession) => void>> = {
     const { softtabstop, expandtab } = vi.settings;
     // Within indentation made of spaces, delete back to the previous multiple of `softtabstop`.
     const softTabWidth = softtabstop > 0 && expandtab && blanks !== "" ? blanks.length % softtabstop || softtabstop : 0;
-    remove(
+    deleteTo(
       vi,
       softTabWidth > 0
         ? { line: vi.cursor.line, column: vi.cursor.column - softTabWidth }
         : backward(vi.buffer, vi.cursor),
     );
   },
-  delete: (vi) => remove(vi, forward(vi.buffer, vi.cursor)),
+  delete: (vi) => deleteTo(vi, forward(vi.buffer, vi.cursor)),
   "^T": (vi) => indent(vi, 1),
   "^D": (vi) => indent(vi, -1),
 };
@@ -50,13 +50,13 @@ const EDITS: Readonly<Record<string, (vi: ViSession) => void>> = {
  * Deletes the previous word (^W) or back to the start of the line (^U). If the cursor is past `start`, where the
  * insertion began, the deletion stops there.
  */
-function removeBack(vi: ViSession, name: string, start: TextPosition): void {
+function deleteBackward(vi: ViSession, name: string, start: TextPosition): void {
   const { line, column } = vi.cursor;
   let to: TextPosition;
   if (column === 0) to = backward(vi.buffer, vi.cursor);
   else if (name === "^U") to = { line, column: 0 };
   else to = wordBack(vi.lines, vi.cursor, false);
-  remove(vi, start.line === line && start.column < column && to.column < start.column ? start : to);
+  deleteTo(vi, start.line === line && start.column < column && to.column < start.column ? start : to);
 }
 
 const MOVES: Readonly<Record<string, (vi: ViSession) => TextPosition>> = {
@@ -78,14 +78,14 @@ function indent(vi: ViSession, direction: number): void {
 }
 
 /** Runs insert mode. The typed text is inserted `count` times, with `separator` between the copies. */
-export function* insertText(vi: ViSession, count = 1, lead = ""): ViSteps<void> {
+export function* insertText(vi: ViSession, count = 1, separator = ""): ViSteps<void> {
   vi.mode = "INSERT";
   let textToRepeat = "";
   let start = vi.cursor;
   for (;;) {
     const { name, text } = yield;
     if (name === "escape" || name === "^C") break;
-    const added = text ?? (isText(name) ? name : undefined);
+    const added = text ?? (isCharacterKey(name) ? name : undefined);
     if (added !== undefined) {
       typeText(vi, added);
       textToRepeat += added;
@@ -96,7 +96,7 @@ export function* insertText(vi: ViSession, count = 1, lead = ""): ViSteps<void> 
       else if (name === "backspace") textToRepeat = textToRepeat.slice(0, -1);
       else textToRepeat = "";
     } else if (name === "^W" || name === "^U") {
-      removeBack(vi, name, start);
+      deleteBackward(vi, name, start);
       textToRepeat = "";
     } else if (Object.hasOwn(MOVES, name)) {
       vi.cursor = MOVES[name](vi);
@@ -104,7 +104,7 @@ export function* insertText(vi: ViSession, count = 1, lead = ""): ViSteps<void> 
       start = vi.cursor;
     }
   }
-  const repetition = lead + textToRepeat;
+  const repetition = separator + textToRepeat;
   if ((count - 1) * repetition.length > MAX_TEXT_LENGTH) throw new TextTooLong();
   if (count > 1 && textToRepeat !== "") typeText(vi, repetition.repeat(count - 1));
   vi.mode = "";
@@ -130,7 +130,7 @@ export function* overwrite(vi: ViSession): ViSteps<void> {
       vi.cursor = { line, column: previousCharIndex(vi.line, column) };
       vi.buffer.replace(vi.cursor, { line, column }, old);
     } else if (name === "enter") typeText(vi, "\n");
-    else if (isText(name) || text !== undefined) {
+    else if (isCharacterKey(name) || text !== undefined) {
       const added = text ?? name;
       const end = { line, column: nextCharIndex(vi.line, column) };
       replaced.push(vi.buffer.text(vi.cursor, end));

@@ -57,10 +57,10 @@ const horizontalMotion =
     return exclusiveMotion(to);
   };
 
-const wordBackMotion = (vi: ViSession, count: number | undefined, isBig: boolean): ViMotion | undefined =>
+const wordBackMotion = (vi: ViSession, count: number | undefined, isBigWord: boolean): ViMotion | undefined =>
   vi.cursor.line + vi.cursor.column === 0
     ? undefined
-    : exclusiveMotion(repeatMotion(count, vi.cursor, (position) => wordBack(vi.lines, position, isBig)));
+    : exclusiveMotion(repeatMotion(count, vi.cursor, (position) => wordBack(vi.lines, position, isBigWord)));
 
 const toLine = (vi: ViSession, line: number): ViMotion => {
   vi.markJump();
@@ -71,19 +71,19 @@ const toLine = (vi: ViSession, line: number): ViMotion => {
  * Finds a character in the current line, for `f`, `F`, `t` and `T`. `t` and `T` stop next to the match, so a repeated
  * search (`isRepeat`) must skip that match to make progress.
  */
-function toCharacter(vi: ViSession, key: string, char: string, count = 1, isAgain = false): ViMotion | undefined {
+function toCharacter(vi: ViSession, key: string, char: string, count = 1, isRepeat = false): ViMotion | undefined {
   const { line, cursor } = vi;
-  const isBack = key === "F" || key === "T";
+  const isBackward = key === "F" || key === "T";
   const stopsBeforeMatch = key === "t" || key === "T";
   let index = cursor.column;
-  if (isAgain && stopsBeforeMatch && count === 1) index += isBack ? -1 : 1;
+  if (isRepeat && stopsBeforeMatch && count === 1) index += isBackward ? -1 : 1;
   for (let i = 0; i < count; i++) {
-    index = isBack ? (index > 0 ? line.lastIndexOf(char, index - 1) : -1) : line.indexOf(char, index + 1);
+    index = isBackward ? (index > 0 ? line.lastIndexOf(char, index - 1) : -1) : line.indexOf(char, index + 1);
     if (index < 0) return undefined;
   }
   let column = index;
-  if (stopsBeforeMatch) column = isBack ? index + char.length : previousCharIndex(line, index);
-  return isBack ? exclusiveMotion({ line: cursor.line, column }) : inclusiveMotion({ line: cursor.line, column });
+  if (stopsBeforeMatch) column = isBackward ? index + char.length : previousCharIndex(line, index);
+  return isBackward ? exclusiveMotion({ line: cursor.line, column }) : inclusiveMotion({ line: cursor.line, column });
 }
 
 function repeatFind(vi: ViSession, count: number | undefined, isReversed: boolean): ViMotion | undefined {

@@ -35,8 +35,8 @@ function* readOperand(vi: ViSession, key: string, count: number | undefined): Vi
   const totalCount = count === undefined && next.count === undefined ? undefined : (count ?? 1) * (next.count ?? 1);
   // A doubled operator, such as `dd` or `guu`, acts on whole lines.
   if (next.key === key || next.key === key.slice(-1)) {
-    const isLast = from.line + 1 === vi.lines.length;
-    return isLast && (totalCount ?? 1) > 1
+    const isOnLastLine = from.line + 1 === vi.lines.length;
+    return isOnLastLine && (totalCount ?? 1) > 1
       ? undefined
       : { range: linewiseRange(vi, from.line, from.line + (totalCount ?? 1) - 1), start: from };
   }
@@ -44,21 +44,25 @@ function* readOperand(vi: ViSession, key: string, count: number | undefined): Vi
     const range = objectAt(vi, next.key === "a", (yield).name);
     return range && { range, start: range.from };
   }
-  const isWord = /^[wW]$/.test(next.key);
+  const isWordMotion = /^[wW]$/.test(next.key);
   // Unlike `dw`, `cw` does not include the space after the word.
-  const stopsAtWordEnd = key === "c" && isWord && /\S/.test(vi.line[from.column] ?? "");
-  const motion = yield* readMotion(vi, stopsAtWordEnd ? endKey(vi, next.key, totalCount) : next.key, totalCount);
-  return motion && { range: motionRange(vi, from, motion, isWord), start: inOrder(from, motion.to)[0] };
+  const stopsAtWordEnd = key === "c" && isWordMotion && /\S/.test(vi.line[from.column] ?? "");
+  const motion = yield* readMotion(
+    vi,
+    stopsAtWordEnd ? changeWordMotionKey(vi, next.key, totalCount) : next.key,
+    totalCount,
+  );
+  return motion && { range: motionRange(vi, from, motion, isWordMotion), start: inOrder(from, motion.to)[0] };
 }
 
 /**
  * Returns the motion key that `cw` uses instead of `w`, which is normally `e` (end of word). On a word's last
  * character, `e` would jump to the end of the next word, so `l` is used there.
  */
-function endKey({ line, cursor }: ViSession, key: string, count = 1): string {
+function changeWordMotionKey({ line, cursor }: ViSession, key: string, count = 1): string {
   const next = line[nextCharIndex(line, cursor.column)] ?? " ";
-  const isLast = /\s/.test(next) || (key === "w" && /\w/.test(line[cursor.column]) !== /\w/.test(next));
-  if (isLast && count === 1) return "l";
+  const isAtWordEnd = /\s/.test(next) || (key === "w" && /\w/.test(line[cursor.column]) !== /\w/.test(next));
+  if (isAtWordEnd && count === 1) return "l";
   return key === "w" ? "e" : "E";
 }
 

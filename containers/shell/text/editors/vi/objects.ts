@@ -18,13 +18,13 @@ const OPENING_BRACKET_BY_KEY: Readonly<Record<string, string>> = {
   B: "{",
 };
 
-function wordObject(vi: ViSession, isAround: boolean, isBig: boolean): ViRange {
+function wordObject(vi: ViSession, isAround: boolean, isBigWord: boolean): ViRange {
   const { line, cursor } = vi;
-  let [from, to] = wordAround(line, cursor.column, isBig);
+  let [from, to] = wordAround(line, cursor.column, isBigWord);
   const isBlank = (at: number): boolean => line[at] === " " || line[at] === "\t";
   if (isAround && isBlank(from)) {
     // On blanks, `aw` also selects the following word.
-    if (to < line.length) [, to] = wordAround(line, to, isBig);
+    if (to < line.length) [, to] = wordAround(line, to, isBigWord);
   } else if (isAround) {
     // On a word, `aw` also selects the blanks after it or, if there are none, those before it.
 
@@ -54,7 +54,7 @@ function quoteObject(vi: ViSession, isAround: boolean, quote: string): ViRange |
 }
 
 /** Finds the next opening bracket, which is used if the cursor is not inside a pair. */
-function nextOpen({ lines, cursor }: ViSession, open: string): TextPosition | undefined {
+function nextOpeningBracket({ lines, cursor }: ViSession, open: string): TextPosition | undefined {
   for (let line = cursor.line; line < lines.length; line++) {
     const column = lines[line].indexOf(open, line === cursor.line ? cursor.column : 0);
     if (column >= 0) return { line, column };
@@ -63,7 +63,7 @@ function nextOpen({ lines, cursor }: ViSession, open: string): TextPosition | un
 }
 
 function bracketObject(vi: ViSession, isAround: boolean, open: string): ViRange | undefined {
-  const from = enclosingBracket(vi.lines, vi.cursor, open) ?? nextOpen(vi, open);
+  const from = enclosingBracket(vi.lines, vi.cursor, open) ?? nextOpeningBracket(vi, open);
   const to = from && matchingBracket(vi.lines, from);
   if (!from || !to) return undefined;
   if (isAround) return { from, to: { ...to, column: to.column + 1 }, isLinewise: false };

@@ -21,14 +21,19 @@ export const linewiseRange = ({ lines }: ViSession, first: number, last: number)
  * Returns the range that a motion covers. Set `isWordMotion` for `w` and `W`: if they land on the first word of a later
  * line, the range ends before that line break.
  */
-export function motionRange(vi: ViSession, position: TextPosition, { to, kind }: ViMotion, isWord = false): ViRange {
+export function motionRange(
+  vi: ViSession,
+  position: TextPosition,
+  { to, kind }: ViMotion,
+  isWordMotion = false,
+): ViRange {
   const [from, end] = inOrder(position, to);
   if (kind === "lines") return linewiseRange(vi, from.line, end.line);
   // An inclusive motion also covers the character at its end.
   if (kind === "with")
     return { from, to: { line: end.line, column: nextCharIndex(vi.lines[end.line], end.column) }, isLinewise: false };
   const previousLineEnd = { line: end.line - 1, column: vi.lines[end.line - 1]?.length ?? 0 };
-  if (isWord && end.line > from.line && /^[ \t]*$/.test(vi.lines[end.line].slice(0, end.column)))
+  if (isWordMotion && end.line > from.line && /^[ \t]*$/.test(vi.lines[end.line].slice(0, end.column)))
     return { from, to: previousLineEnd, isLinewise: false };
   if (end.column > 0 || end.line === from.line) return { from, to: end, isLinewise: false };
   // An exclusive motion that ends in column 0 stops at the end of the previous line. It becomes linewise if only blanks
@@ -100,16 +105,17 @@ export function recase(vi: ViSession, { from, to }: ViRange, caseOperator: strin
  * Joins lines. `J` replaces each line's indentation with a space. `gJ`, for which `addsSpaces` is false, leaves the
  * whitespace unchanged.
  */
-export function joinLines(vi: ViSession, first: number, count: number, hasSpaces = true): boolean {
+export function joinLines(vi: ViSession, first: number, count: number, addsSpaces = true): boolean {
   if (first + 1 >= vi.lines.length) return false;
   const last = Math.min(first + count, vi.lines.length) - 1;
   const parts = [vi.lines[first]];
   let length = parts[0].length;
   let joinColumn = 0;
   for (let line = first + 1; line <= last; line++) {
-    const rest = hasSpaces ? vi.lines[line].trimStart() : vi.lines[line];
+    const rest = addsSpaces ? vi.lines[line].trimStart() : vi.lines[line];
     const before = parts[parts.length - 1];
-    const space = !hasSpaces || rest === "" || rest.startsWith(")") || /[ \t]$/.test(before) || length === 0 ? "" : " ";
+    const space =
+      !addsSpaces || rest === "" || rest.startsWith(")") || /[ \t]$/.test(before) || length === 0 ? "" : " ";
     joinColumn = length;
     parts.push(space + rest);
     length += space.length + rest.length;

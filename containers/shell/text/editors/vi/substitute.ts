@@ -23,7 +23,7 @@ function readSubstitution(
   vi: ViSession,
   text: string,
 ): { readonly substitution: ViSubstitution; readonly flags: string } {
-  const [, delimiter, source = "", target = "", flags = ""] =
+  const [, delimiter, source = "", replacement = "", flags = ""] =
     /^([^\w\s"|])((?:\\.|(?!\1)[^\\])*)(?:\1((?:\\.|(?!\1)[^\\])*)(?:\1(.*))?)?$/s.exec(text) ?? [];
   const previous = lastSubstitutions.get(vi);
   if (delimiter === undefined) {
@@ -36,7 +36,7 @@ function readSubstitution(
   const regex = viRegex(vi, flags.includes("i") ? `\\c${pattern}` : flags.includes("I") ? `\\C${pattern}` : pattern);
   // In a Vim replacement, a newline is written \r (\n means NUL). Convert it to sed's syntax.
   const parts = parseReplacementParts(
-    toRegexText(target.replaceAll(`\\${delimiter}`, delimiter).replace(/(?<!\\)((?:\\\\)*)\\r/g, "$1\\n")),
+    toRegexText(replacement.replaceAll(`\\${delimiter}`, delimiter).replace(/(?<!\\)((?:\\\\)*)\\r/g, "$1\\n")),
   );
   return { substitution: { regex, pattern, parts }, flags };
 }
@@ -89,8 +89,8 @@ export function* substitute(vi: ViSession, text: string, lines: readonly number[
   let count = 0;
   let changedLines = 0;
   let addedLines = 0;
-  for (const number of lines) {
-    const line = number + addedLines;
+  for (const originalLine of lines) {
+    const line = originalLine + addedLines;
     const old = vi.lines[line];
     const lineCountBefore = vi.lines.length;
     if (flags.includes("c")) {

@@ -61,7 +61,7 @@ function replaceEach(vi: ViSession, { from, to }: ViRange, char: string): void {
 }
 
 /** `p`: replaces the selection with a register, and stores the replaced text in the unnamed register. */
-function putOver(vi: ViSession, range: ViRange, name: string | undefined): void {
+function pasteOverSelection(vi: ViSession, range: ViRange, name: string | undefined): void {
   const { from, to, isLinewise } = range;
   const register = vi.register(name);
   if (!register) {
@@ -87,7 +87,8 @@ function* applyToSelection(
   const range = selectedRange(vi);
   if (!range) return undefined;
   // A selection that includes a line break, as after `$`, ends in column 0 of the next line. Do not count that line.
-  const last = range.to.line - (!range.isLinewise && range.to.column === 0 && range.to.line > range.from.line ? 1 : 0);
+  const lastLine =
+    range.to.line - (!range.isLinewise && range.to.column === 0 && range.to.line > range.from.line ? 1 : 0);
   const leaveVisualMode = (): void => {
     const from = range.from;
     const to = { line: range.to.line, column: previousCharIndex(vi.lines[range.to.line], range.to.column) };
@@ -103,14 +104,14 @@ function* applyToSelection(
     return yield* operate(
       vi,
       OPERATORS[key],
-      forcesLinewise ? linewiseRange(vi, range.from.line, last) : range,
+      forcesLinewise ? linewiseRange(vi, range.from.line, lastLine) : range,
       register,
       count,
     );
   }
   if (key === "J") {
     leaveVisualMode();
-    return joinLines(vi, range.from.line, Math.max(2, last - range.from.line + 1));
+    return joinLines(vi, range.from.line, Math.max(2, lastLine - range.from.line + 1));
   }
   if (key === "r") {
     const { name } = yield;
@@ -120,7 +121,7 @@ function* applyToSelection(
   }
   if (key === "p" || key === "P") {
     leaveVisualMode();
-    putOver(vi, range, register);
+    pasteOverSelection(vi, range, register);
     return true;
   }
   if (key !== ":") return undefined;
@@ -130,7 +131,7 @@ function* applyToSelection(
 }
 
 /** Reads a motion and shows any error in the status line, so that a failed search does not end visual mode. */
-function* guardedMotion(vi: ViSession, key: string, count: number | undefined): ReturnType<typeof readMotion> {
+function* readMotionOrShowError(vi: ViSession, key: string, count: number | undefined): ReturnType<typeof readMotion> {
   try {
     return yield* readMotion(vi, key, count);
   } catch (error) {
@@ -156,15 +157,18 @@ export function* selectText(vi: ViSession, mode: "VISUAL" | "VISUAL LINE"): ViSt
     if (requestedMode) vi.mode = requestedMode;
     else if (key === "o") [vi.anchor, vi.cursor] = [vi.cursor, vi.anchor];
     else if (key === "i" || key === "a") {
-      const found = objectAt(vi, key === "a", (yield).name);
-      if (!found) continue;
-      vi.anchor = found.from;
-      vi.cursor = { line: found.to.line, column: previousCharIndex(vi.lines[found.to.line], found.to.column) };
-      if (found.isLinewise) vi.mode = "VISUAL LINE";
+      const textObject = objectAt(vi, key === "a", (yield).name);
+      if (!textObject) continue;
+      vi.anchor = textObject.from;
+      vi.cursor = {
+        line: textObject.to.line,
+        column: previousCharIndex(vi.lines[textObject.to.line], textObject.to.column),
+      };
+      if (textObject.isLinewise) vi.mode = "VISUAL LINE";
     } else {
       const changed = yield* applyToSelection(vi, key, count, register);
       if (changed !== undefined) return changed;
-      const motion = yield* guardedMotion(vi, key, count);
+      const motion = yield* readMotionOrShowError(vi, key, count);
       if (motion)
         vi.cursor =
           key === "$"
