@@ -6,7 +6,10 @@ import { randomUUID } from "node:crypto";
 import pc from "picocolors";
 import { escapeJsonControls, oneLine } from "../api/kinds/text.js";
 
-/** A placeholder for the start of mockube's own escape codes. It is random, so untrusted text cannot contain it. */
+/**
+ * Marks the start of mockube's own escape codes until a line has been sanitized. The marker is random, so untrusted
+ * text cannot contain it.
+ */
 const ESCAPE_PLACEHOLDER = pc.isColorSupported ? randomUUID() : undefined;
 
 /** Creates a function that wraps text in the ANSI SGR codes that turn a style on and off. */

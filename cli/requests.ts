@@ -64,9 +64,11 @@ const READS = ["get", "list", "watch"];
 /** Whether a request matches the client-side filters. The server filters only by resource. */
 export function matchesFilters(event: AuditEvent, flags: Omit<RequestFlags, "output" | "resource">): boolean {
   const { verb, objectRef, responseStatus, sourceIPs, stage } = event;
+  // Requests from in-process controllers have no source IP.
+  const isClientResourceRequest = sourceIPs !== undefined && objectRef !== undefined;
+  const isInScope = flags.all ? !event.requestURI.startsWith("/mockube/") : isClientResourceRequest;
   return (
-    // Requests from in-process controllers have no source IP, and are hidden without --all.
-    (flags.all ? !event.requestURI.startsWith("/mockube/") : sourceIPs !== undefined && objectRef !== undefined) &&
+    isInScope &&
     (!flags.failed || (responseStatus?.code ?? 0) >= 400) &&
     (!flags.writes || (objectRef !== undefined && !READS.includes(verb))) &&
     (!flags.user || userOf(event).endsWith(flags.user)) &&
@@ -80,8 +82,8 @@ const isLongRunning = ({ verb, objectRef }: AuditEvent): boolean =>
   verb === "watch" || ["attach", "exec", "log", "portforward", "proxy"].includes(objectRef?.subresource ?? "");
 
 /**
- * Formats the user and client program, as in `admin (kubectl)`, because several programs may share a kubeconfig.
- * Built-in controllers are identified by their user.
+ * Formats a request's user and client program, as in `admin (kubectl)`. The program is shown because several programs
+ * may share a kubeconfig. It is omitted for `system:` users, such as the built-in controllers.
  */
 function describeCaller(event: AuditEvent): string {
   const user = userOf(event);

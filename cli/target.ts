@@ -43,7 +43,7 @@ function defaultKubeconfigIfMockube(): string[] {
     // Matches `current-context: [USER@]mockube[-SUFFIX]`. The suffix is a cluster's name, a number, or both.
     const [match, suffix = ""] =
       /^current-context: *"?(?:[^\s"]+@)?mockube(?:-([a-z\d.-]+))?"?\s*$/m.exec(decodeText(readFileSync(file))) ?? [];
-    // a number is appended if the name of the context was taken
+    // Also try the suffix without a trailing number, which mockube appends if the context name is already taken.
     const isNamed = [suffix, suffix.replace(/-\d+$/, "")].some((name) => existsSync(namedClusterFolder(name)));
     return match && (/^\d*$/.test(suffix) || isNamed) ? [file] : [];
   } catch {

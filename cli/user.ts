@@ -57,7 +57,7 @@ async function addUser(name: string, flags: AddFlags, command: Command): Promise
   const output = flags.output ?? `${name.replace(/[^\p{L}\p{N}@._-]+/gu, "-")}.kubeconfig`;
   const files = resolveKubeconfig(command, flags);
   const api = await connect(files);
-  // checked first, so that no user is created whose kubeconfig cannot be written
+  // Check the output file first, so that no user is created if their kubeconfig cannot be written.
   if (!flags.merge && output !== "-") await assertReplaceable(output, name);
   const namespace = flags.namespace || api.namespace;
   if (flags.role !== undefined) await bindRole(api, name, flags.role, namespace);
@@ -99,6 +99,7 @@ async function assertReplaceable(file: string, name: string): Promise<void> {
     throw new UserError(`${file} already exists with different content: choose another file with --output, or --merge`);
 }
 
+/** Writes the user's kubeconfig to a file or stdout, and returns a hint on how to use it. */
 async function write(file: string, { access }: ClusterApi, user: UserCredential, namespace: string): Promise<string> {
   const { renderUserKubeconfig } = await import("../client/kubeconfig/render.js");
   const text = renderUserKubeconfig(
@@ -115,15 +116,17 @@ async function write(file: string, { access }: ClusterApi, user: UserCredential,
 async function mergeIntoKubeconfig(files: readonly string[], user: UserCredential, namespace: string): Promise<string> {
   const { addUser } = await import("../client/kubeconfig/index.js");
   const context = quote(await addUser(files, user, namespace));
-  // kubectl does not know the context if KUBECONFIG is not set or names other files
+  // Suggest `--kubeconfig` unless kubectl already reads these files by default.
   const envFiles = kubeconfigFiles(process.env.KUBECONFIG);
   const kubectlFiles =
     envFiles.length > 0 ? envFiles.map((file) => path.resolve(file)) : [path.join(homedir(), ".kube/config")];
-  const file = files.every((candidate) => kubectlFiles.includes(candidate)) ? "" : ` --kubeconfig ${quote(files[0])}`;
-  return `kubectl${file} --context ${context}`;
+  const kubeconfigFlag = files.every((candidate) => kubectlFiles.includes(candidate))
+    ? ""
+    : ` --kubeconfig ${quote(files[0])}`;
+  return `kubectl${kubeconfigFlag} --context ${context}`;
 }
 
-/** Returns the user's permissions beyond those that every user has. */
+/** Describes the user's roles, apart from those that every user has. If there are none, suggests how to grant one. */
 async function describePermissions(api: ClusterApi, { name, groups }: UserCredential): Promise<string> {
   const spec = {
     user: name,

@@ -124,8 +124,8 @@ export interface Informer<T extends ApiObject = ApiObject> {
 }
 
 /**
- * Pass this as `mentioning` to `Informer.handle` to skip the existing objects, when everything that depends on them is
- * synced at startup anyway.
+ * Pass this as `mentioning` to `Informer.handle` to receive only changes, and not the existing objects. Use it if the
+ * keys that the handler would enqueue are reconciled at startup anyway.
  */
 export const CHANGES_ONLY: readonly string[] = [];
 

@@ -5,7 +5,7 @@
 import { listPages } from "../storage/pages.js";
 import type { KeyValue, Store } from "../storage/store.js";
 
-/** The number of objects in one step. */
+/** The number of objects that `replayDeferred` replays before it yields. */
 const PAGE_SIZE = 256;
 
 export class DeferredInitialSync {
@@ -20,12 +20,18 @@ export class DeferredInitialSync {
     this.#store = store;
   }
 
-  /** Marks all existing objects as old. */
+  /**
+   * Records the current revision. Objects that have not changed since then count as "old", and their sync can be
+   * deferred.
+   */
   markRevision(): void {
     this.#upTo = this.#store.revision;
   }
 
-  /** Whether an old object is being replayed right now. Queues give its keys low priority. */
+  /**
+   * Whether a handler is being called for an object that has not changed since the restart. Keys enqueued during that
+   * call get low priority.
+   */
   readonly isOldWork = (): boolean => this.#isReplayingOld;
 
   /** Replays the entries under a prefix to a new handler. With `canWait`, old entries are left to `replayDeferred`. */

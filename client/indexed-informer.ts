@@ -67,7 +67,10 @@ export abstract class IndexedInformer implements Informer {
     return index;
   }
 
-  /** Updates the indexes for all changes first, so that handlers see a consistent state. */
+  /**
+   * Applies changes to the indexes, and then notifies the handlers. In this order, handlers never see a partly updated
+   * index.
+   */
   protected dispatch(changes: readonly InformerChange[]): void {
     for (const { key, before, object, isDeleted } of changes)
       for (const index of this.#indexes.values()) index.change(key, before, isDeleted ? undefined : object);

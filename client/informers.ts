@@ -52,8 +52,9 @@ export function createInformers(services: Services, initialSync?: DeferredInitia
 }
 
 /**
- * Decodes custom objects in their stored version, because an informer cannot wait for a conversion webhook. Consumers
- * read only metadata, where conversion can change only labels and annotations.
+ * Decodes a stored object. A custom object that would need a conversion webhook stays in its stored version, because an
+ * informer cannot wait for the webhook. That is acceptable because consumers read only its metadata, of which a webhook
+ * can change only labels and annotations.
  */
 const decodeForInformer = (entry: KeyValue, kind: Kind): ApiObject => {
   if (!usesConversionWebhook(kind) && isReadable(entry, kind)) return decodeEntry(entry, kind);
@@ -62,8 +63,8 @@ const decodeForInformer = (entry: KeyValue, kind: Kind): ApiObject => {
 };
 
 /**
- * A prefilter that avoids parsing: whether an entry's JSON contains one of `texts`. It is always true if the entry is
- * already parsed (`memo`), or if `texts` is undefined.
+ * Whether an entry's JSON contains one of `texts`, checked without parsing it. Also returns true if `texts` is
+ * undefined, or if the entry is already parsed (`memo`), since skipping it would then save nothing.
  */
 function mayMention(entry: KeyValue, texts: readonly string[] | undefined): boolean {
   if (!texts || entry.memo !== undefined) return true;
@@ -125,7 +126,7 @@ class StoreInformer extends IndexedInformer {
     else for (const entry of this.services.store.list(prefix).entries) notify(entry);
   }
 
-  /** Uses a changed definition of the kind from now on. */
+  /** Replaces the informer's Kind, for example after its CRD has changed. */
   updateKind(kind: Kind): void {
     this.kind = kind;
   }

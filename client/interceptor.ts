@@ -46,8 +46,8 @@ const describeWrite = (verb: string, namespace: string, body: ApiObject, subreso
 });
 
 /**
- * Routes a resource client's calls through an interceptor. It is a class because a starting cluster creates hundreds,
- * which then share their methods.
+ * Routes a resource client's calls through an interceptor. A starting cluster creates hundreds of these clients, and a
+ * class lets them share their methods.
  */
 class InterceptedResourceClient<T extends ApiObject> implements ResourceClient<T> {
   constructor(
@@ -65,24 +65,25 @@ class InterceptedResourceClient<T extends ApiObject> implements ResourceClient<T
   }
 
   list(...args: Parameters<ResourceClient<T>["list"]>): ReturnType<ResourceClient<T>["list"]> {
-    return this.invoke({ verb: "list", namespace: args[0] }, () => this.inner.list(...args));
+    const [namespace] = args;
+    return this.invoke({ verb: "list", namespace }, () => this.inner.list(...args));
   }
 
-  create(...args: Parameters<ResourceClient<T>["create"]>): Promise<T> {
-    return this.invoke(describeWrite("create", args[0], args[1]), (extraOptions) =>
-      this.inner.create(args[0], args[1], { ...args[2], ...extraOptions }),
+  create(namespace: string, object: T, options?: WriteOptions): Promise<T> {
+    return this.invoke(describeWrite("create", namespace, object), (extraOptions) =>
+      this.inner.create(namespace, object, { ...options, ...extraOptions }),
     );
   }
 
-  update(...args: Parameters<ResourceClient<T>["update"]>): Promise<T> {
-    return this.invoke(describeWrite("update", args[0], args[1]), (extraOptions) =>
-      this.inner.update(args[0], args[1], { ...args[2], ...extraOptions }),
+  update(namespace: string, object: T, options?: WriteOptions): Promise<T> {
+    return this.invoke(describeWrite("update", namespace, object), (extraOptions) =>
+      this.inner.update(namespace, object, { ...options, ...extraOptions }),
     );
   }
 
-  updateStatus(...args: Parameters<ResourceClient<T>["updateStatus"]>): Promise<T> {
-    return this.invoke(describeWrite("update", args[0], args[1], "status"), (extraOptions) =>
-      this.inner.updateStatus(args[0], args[1], { ...args[2], ...extraOptions }),
+  updateStatus(namespace: string, object: T, options?: WriteOptions): Promise<T> {
+    return this.invoke(describeWrite("update", namespace, object, "status"), (extraOptions) =>
+      this.inner.updateStatus(namespace, object, { ...options, ...extraOptions }),
     );
   }
 
@@ -109,8 +110,9 @@ class InterceptedResourceClient<T extends ApiObject> implements ResourceClient<T
   }
 
   delete(...args: Parameters<ResourceClient<T>["delete"]>): Promise<void> {
-    return this.invoke({ verb: "delete", namespace: args[0], name: args[1] }, (extraOptions) =>
-      this.inner.delete(args[0], args[1], { ...args[2], ...extraOptions }),
+    const [namespace, name, options] = args;
+    return this.invoke({ verb: "delete", namespace, name }, (extraOptions) =>
+      this.inner.delete(namespace, name, { ...options, ...extraOptions }),
     );
   }
 
@@ -120,9 +122,9 @@ class InterceptedResourceClient<T extends ApiObject> implements ResourceClient<T
     );
   }
 
-  updateScale(...args: Parameters<ResourceClient<T>["updateScale"]>): Promise<ScaleObject> {
-    return this.invoke(describeWrite("update", args[0], args[1], "scale"), (extraOptions) =>
-      this.inner.updateScale(args[0], args[1], { ...args[2], ...extraOptions }),
+  updateScale(namespace: string, scale: ScaleObject, options?: WriteOptions): Promise<ScaleObject> {
+    return this.invoke(describeWrite("update", namespace, scale, "scale"), (extraOptions) =>
+      this.inner.updateScale(namespace, scale, { ...options, ...extraOptions }),
     );
   }
 

@@ -214,7 +214,7 @@ export function createUserHandle(credential: UserCredential, kubeconfig: string)
   };
 }
 
-/** Returns the address and the credentials for clients of a cluster. */
+/** Returns the server URL, the CA and the administrator's credentials for a cluster. */
 export const adminConnection = (
   { host, credentials, adminCertificate }: SharedClusterConfig,
   port: number,
@@ -235,12 +235,12 @@ interface ClusterHandleOptions extends Pick<Cluster, "port" | "made" | "context"
 }
 
 /**
- * Injects a node fault. Removing the fault does nothing on a stopped cluster, because cleanup code may run in any
- * order.
+ * Injects a node fault. Its `end` does nothing once the cluster has stopped, because a test's cleanup may stop the
+ * cluster first.
  */
 function addNodeFault(plane: ControlPlane, options: NodeFault): Promise<Fault> {
   if (plane.childForks.isClosed) return Promise.reject(clusterStoppedError());
-  // invalid options throw synchronously, as for other faults
+  // Call this outside `guardCall`, so that invalid options throw synchronously, as they do for other faults.
   const adding = plane.faults.add(options);
   return guardCall(plane, async () => {
     const fault = await adding;

@@ -20,14 +20,15 @@ export interface IdleSample {
 
 const SAMPLE_INTERVAL_MS = 1000;
 /**
- * The consecutive idle samples needed before a release. V8 shrinks the young generation (16 MB) only if less than 1,000
- * bytes a millisecond were allocated since the last collection (Heap::ReduceNewSpaceSize).
+ * The number of consecutive idle samples needed before memory is released. The wait lets V8 also shrink its young
+ * generation (16 MB). It does that only if the allocation rate since the last collection is below 1,000 bytes per
+ * millisecond (Heap::ReduceNewSpaceSize).
  */
 const MIN_IDLE_SAMPLES = 18;
 const IDLE_UTILIZATION = 0.03;
-/** The least amount of memory that is worth a pause of a tenth of a second. */
+/** A collection pauses the process for a tenth of a second, so it is started only if it can free at least this much. */
 const MIN_RECLAIMABLE_BYTES = 16 * 1024 * 1024;
-/** The pause grows with the memory in use. Above this limit it would be too long. */
+/** No collection is started if more memory than this is in use, because the pause would be too long. */
 const MAX_LIVE_BYTES = 250 * 1024 * 1024;
 
 /**
@@ -36,7 +37,7 @@ const MAX_LIVE_BYTES = 250 * 1024 * 1024;
  */
 export function createIdleDetector(): (sample: IdleSample) => boolean {
   let idleSamples = 0;
-  /** The heap size at the last attempt, or the smallest since. */
+  /** The heap size at the last release, or the smallest size seen since then. */
   let baselineBytes = 0;
   return ({ busy, total, live }) => {
     baselineBytes = Math.min(baselineBytes, total);
@@ -68,7 +69,7 @@ export function releaseMemoryWhenIdle(): void {
   }, SAMPLE_INTERVAL_MS).unref();
 }
 
-/** Detects full garbage collections, because only those run finalizers for old objects. */
+/** Detects full garbage collections: the finalizer of a registered object runs only after a full collection. */
 const collected = new FinalizationRegistry<() => void>((callback) => callback());
 const whenCollected = (callback: () => void): void => collected.register({}, callback);
 
@@ -97,7 +98,7 @@ function trackLiveBytes(): () => number {
  */
 const LARGE_HEAP_BYTES = 200 * 1024 * 1024;
 const GROWTH_BYTES = 300 * 1024 * 1024;
-/** With less growth, V8 would spend most of its time collecting. */
+/** The heap may always grow by at least this percentage. With less, V8 would spend most of its time collecting. */
 const MIN_GROWTH_PERCENT = 15;
 
 /** Returns the percentage by which the heap may grow before the next full collection, or 0 for V8's default. */
@@ -105,8 +106,8 @@ export const heapGrowth = (live: number): number =>
   live > LARGE_HEAP_BYTES ? Math.max(MIN_GROWTH_PERCENT, Math.round((100 * GROWTH_BYTES) / live)) : 0;
 
 /**
- * Keeps a large heap closer to what is in use. To be called before a cluster starts, because its state folder can be
- * large.
+ * Limits how far a large heap grows between collections. Call it before starting a cluster, because loading a large
+ * state folder already grows the heap.
  */
 export function limitHeapGrowth(): void {
   let currentGrowth = 0;
@@ -125,9 +126,9 @@ export function limitHeapGrowth(): void {
 const COLLECTION_TRIGGER_BYTES = 65 * 1024 * 1024;
 
 /**
- * Makes V8 collect all garbage in steps, as it does under load, and resolves when it is done. `gc()` collects at once
- * and would also discard the object shapes and optimised code of requests (MarkCompactCollector::RetainMaps): the next
- * thousands of requests would take twice as long.
+ * Triggers an incremental full garbage collection, and resolves when it is done. `gc()` is not used, because it would
+ * also discard V8's hidden classes and optimised code (MarkCompactCollector::RetainMaps). The next thousands of
+ * requests would then take twice as long.
  */
 export function releaseMemory(): Promise<void> {
   return new Promise((resolve) => {

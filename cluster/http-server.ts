@@ -29,7 +29,7 @@ export function httpServerOptions(plane: ControlPlane, port: () => number, ready
     faults: plane.faults.requests,
     pods: pods?.serving ?? remoteKubeletRuntime(plane),
     clock: systemClock,
-    // a client cannot connect to 0.0.0.0 or ::, so a real address is given
+    // The address to advertise to a client. `urlHost` replaces 0.0.0.0 and ::, to which a client cannot connect.
     address: (socket) => `${isInProcessSocket(socket) ? API_ADDRESS : urlHost(host)}:${port()}`,
     ready: () => ready() && !plane.halted,
     flags: () => ({
@@ -76,8 +76,8 @@ export async function listen(
 ): Promise<number> {
   let port = requestedPort;
   const { tls } = plane.config;
-  // Advertise no client CAs until the cluster is ready. Doing so makes Node parse all its CAs, which takes a tenth of
-  // the startup time.
+  // Advertise no client CAs until the cluster is ready. Setting them makes Node parse all of its own CAs, which would
+  // take a tenth of the startup time.
   const clients = (): ClientCaBundle => (ready() ? tls.clients() : NO_CLIENT_CAS);
   const httpServer = plane.server.http({ ...httpServerOptions(plane, () => port, ready), tls: { ...tls, clients } });
   if (isSkipping(plane.clock)) plane.clock.clientTracker.observe(httpServer.server, ready);

@@ -1,6 +1,6 @@
 /**
- * Replaces load.ts for users' bundlers, which select it through the "module" condition in package.json. They can follow
- * a static import, but not a file that is read at run time.
+ * Replaces load.ts when a user bundles mockube into their own program. Bundlers select it through the "module"
+ * condition in package.json. They can follow its static import, but not the file read in load.ts.
  */
 
 import { pathToFileURL } from "node:url";

@@ -12,14 +12,18 @@ import { type BundleFactory, instantiate } from "./instantiate.js";
 const BUNDLE_URL = new URL("./mockube.cjs", import.meta.url).href;
 const BUNDLE_FILE = fileURLToPath(BUNDLE_URL);
 const CACHE_FILE = `${BUNDLE_FILE}.cache`;
-/** V8 stores the file name for stack traces in the cache, so it must not be a path on the build machine. */
+/**
+ * The bundle's file name in stack traces. V8 stores it in the code cache, so it must not be a path on the build
+ * machine.
+ */
 const NAME_IN_STACKS = "node_modules/mockube/dist/bundle/mockube.cjs";
 
 let script: Script | undefined;
 let bundle: Bundle | undefined;
 
 function loadFactory(): BundleFactory {
-  // Jest runs tests in a context with its own globals, and only its `require` evaluates code there.
+  // Under Jest, use `require` instead. Jest runs tests in a separate context with its own globals, and only its
+  // `require` loads code into that context.
   if (runInThisContext("Object") !== Object) return createRequire(BUNDLE_FILE)(BUNDLE_FILE);
   script = new Script(readFileSync(BUNDLE_FILE).toString(), {
     filename: NAME_IN_STACKS,

@@ -65,8 +65,8 @@ const PATCH_FIELDS: Readonly<Record<string, CelType>> = { op: STRING, path: STRI
 const NO_TYPE = structType("");
 
 /**
- * `Object`, `Object.spec` and so on accept any field; `JSONPatch` has the four fields of a patch operation. Source:
- * pkg/cel/mutation.
+ * Resolves the types that mutation patches use. `Object` and its nested types, such as `Object.spec`, accept any field.
+ * `JSONPatch` has the four fields of a patch operation. Source: pkg/cel/mutation.
  */
 function patchType(name: string): { field: (field: string) => CelType | undefined } | undefined {
   if (name === "JSONPatch")
@@ -80,7 +80,10 @@ export interface AdmissionVariables {
   readonly authorizer?: boolean;
   /** Whether the types and functions for building patches are available. */
   readonly patches?: boolean;
-  /** The types of `variables.…`, by name, for the variables that are declared already. */
+  /**
+   * The types of the policy's variables that have been declared so far, by name. Expressions refer to them as
+   * `variables.NAME`.
+   */
   readonly variables?: ReadonlyMap<string, CelType>;
   /**
    * The type names of `object` and `params`, if known. Upstream omits `authorizer.requestResource` when they are set.

@@ -5,7 +5,7 @@ import type { Pod, PodTemplateSpec, ReplicationController, Service } from "./sch
 import type { Condition } from "./schema/api/meta.v1.js";
 import type { Ingress } from "./schema/api/networking.v1.js";
 
-/** The fields that have the same meaning in all kinds that have them, by Kubernetes' API conventions. */
+/** An object with the spec and status fields that Kubernetes' API conventions define in the same way for every kind. */
 export interface ConventionalObject extends ApiObject {
   spec?: object & { replicas?: number; suspend?: boolean; template?: PodTemplateSpec };
   status?: object & {

@@ -119,7 +119,7 @@ async function nodes(flags: NodesFlags): Promise<void> {
   if (flags.remove) return print(`${await removeNodes(target)} simulated nodes removed`);
   await confirmRealNodes(target, flags.yes === true);
   const progress = await spinner();
-  // loaded here, so that --help does not wait for it
+  // Import the cluster code lazily, so that it does not slow down `--help`.
   const { joinCluster } = await import("../../cluster/remote-nodes/index.js");
   const joined = await joinCluster({
     access: target.access,
@@ -146,7 +146,8 @@ async function nodes(flags: NodesFlags): Promise<void> {
   progress.done(`${printed} (${((performance.now() - started) / 1000).toFixed(2)} s)`);
   print(line("cluster", target.access.url), line("kubelets", `at ${joined.address}`), line("state", joined.folder));
   releaseMemoryWhenIdle();
-  // the counts change as other processes join and leave
+  // The node counts change as other processes join and leave. Print them again once they are the same in two
+  // consecutive polls.
   let last = printed;
   const pollTimer = setInterval(() => {
     const current = describeShare();

@@ -26,7 +26,7 @@ export async function connectTo(kubeconfig: string | undefined, context: string 
   if (!files.some((file) => existsSync(file)))
     throw new UserError(`no kubeconfig at ${files.join(" or ")}: specify one with --kubeconfig`);
   const api = await connect(files, false, context);
-  // clusters have no ID, so by convention a namespace's UID serves as one
+  // Kubernetes clusters have no ID. By convention, the UID of the kube-system namespace is used instead.
   const { metadata } = await requireSuccess(api.ask("GET", "/api/v1/namespaces/kube-system"));
   const { items } = await requireSuccess(api.ask("GET", NODES));
   return { ...api, id: metadata.uid, nodes: items };
@@ -56,7 +56,8 @@ export async function removeNodes({ ask, nodes }: NodesTarget): Promise<number> 
   const simulated = nodes.filter(isSimulated);
   await forEachConcurrently(simulated, async ({ metadata }) => {
     const { code, body } = await ask("DELETE", `${NODES}/${metadata.name}`);
-    // a gateway's 404 does not mean that the node is gone
+    // Ignore a node that is already gone. Check the reason rather than the code, because a gateway can also respond
+    // with 404.
     if (code >= 300 && body?.reason !== "NotFound")
       throw new UserError(body?.message ?? `the server responded with ${code}`);
   });

@@ -92,7 +92,9 @@ const describeLocked = (flags: UpFlags): string =>
 
 /** With --if-not-running, reports the cluster and returns true if it is already running. */
 async function reuseRunning(plan: UpPlan, launcher?: Launcher, wasLocked?: boolean): Promise<boolean> {
-  const report = plan.flags.ifNotRunning && (await (await import("./running.js")).reportIfRunning(plan, wasLocked));
+  if (!plan.flags.ifNotRunning) return false;
+  const { reportIfRunning } = await import("./running.js");
+  const report = await reportIfRunning(plan, wasLocked);
   if (!report) return false;
   if (launcher) launcher.report(report);
   else printReport(report, plan.flags);
@@ -130,7 +132,9 @@ async function runCluster(plan: UpPlan, launcher: Launcher | undefined): Promise
   // listen early, so that Ctrl-C during startup also stops the cluster cleanly
   const signalled = untilSignal();
   const parent = process.ppid;
-  const orphaned = new Promise<false>((resolve) => flags.endWithParent && whenOrphaned(() => resolve(false), parent));
+  const orphaned = new Promise<false>((resolve) => {
+    if (flags.endWithParent) whenOrphaned(() => resolve(false), parent);
+  });
   const brokenPipe = untilBrokenPipe();
   const unsupportedNode = unsupportedNodeMessage(process.versions.node);
   if (unsupportedNode) printStderr(`Warning: ${unsupportedNode}`);
@@ -145,7 +149,7 @@ async function runCluster(plan: UpPlan, launcher: Launcher | undefined): Promise
   for (const folder of requiredFolders) if (folder) createdFolders.unshift(...(await makeFolder(path.resolve(folder))));
   const audit = await openAuditLog(flags, warn);
   const progress = await spinner(flags.json);
-  // loaded here, so that --help does not wait for it
+  // Import the cluster code lazily, so that it does not slow down `--help`.
   const { startCluster } = await import("../../cluster/index.js");
   const notices: string[] = [];
   let cluster: Cluster;
@@ -217,6 +221,7 @@ async function runCluster(plan: UpPlan, launcher: Launcher | undefined): Promise
   if (flags.from !== undefined) warn(...(await findMissingClasses(cluster)));
   if (createControllerFilter(options.controllers ?? true)("persistentvolume"))
     watchForMissingDefaultClass(cluster.informers, "up", warn);
+  // The default context name was taken, so another cluster in this kubeconfig may still be running.
   if (launcher && flags.memory && status.context !== "mockube") await warnOfOtherClusters(flags);
   launcher?.report(report);
   releaseMemoryWhenIdle();
@@ -233,7 +238,7 @@ async function runCluster(plan: UpPlan, launcher: Launcher | undefined): Promise
     await cluster.stop();
     await audit.close();
   }
-  // keeps the registry from growing with temporary state folders
+  // Prune the registry of clusters, so that entries for temporary state folders do not accumulate.
   pruneRegistry();
   if (!launcher || !flags.memory) return;
   unregisterCluster(status);
@@ -242,8 +247,8 @@ async function runCluster(plan: UpPlan, launcher: Launcher | undefined): Promise
 }
 
 /**
- * Saves the options in the state folder. Failure is not fatal, because a cluster must start on a full disk so that its
- * user can delete objects.
+ * Saves the options in the state folder. A failure is not fatal: even on a full disk the cluster must start, so that
+ * the user can delete objects.
  */
 function recordOptions({ flags, record }: UpPlan): void {
   try {

@@ -51,8 +51,8 @@ const recordable = (values: FlagValues): FlagValues =>
   );
 
 /**
- * Merges the options: the command line overrides the config file, or else a named cluster's saved options. A named
- * cluster saves its options when it is created, and whenever it is started with a config file.
+ * Merges the options. The command line overrides the config file. Without a config file, it overrides a named cluster's
+ * saved options. Those are saved when the cluster is created, and whenever it is started with a config file.
  */
 export function planUp({ commandLine, config, state, name, exists, previous }: UpRequest): UpPlan {
   // Ignore `fromSnapshot` for an existing cluster, so that the same config file works for restarts.
@@ -76,7 +76,7 @@ export function planUp({ commandLine, config, state, name, exists, previous }: U
   };
 }
 
-/** The lists and maps whose flags cannot be repeated. */
+/** The list and map flags that take one comma-separated argument, instead of being repeated. */
 const COMMA_SEPARATED: readonly FlagKey[] = ["controllers", "dnsExtra"];
 
 function formatFlag(key: FlagKey, value: FlagValues[FlagKey]): string[] {

@@ -27,7 +27,8 @@ export async function readUpRequest(command: Command, launcher: Launcher | undef
   const name = clusterNameOf(state);
   const exists = hasCluster(state);
   const file = path.join(state, UP_OPTIONS_FILE);
-  // checked before reading, because a concurrent start may create the file in between
+  // Check that the file exists before reading it. In the other order, a file that a concurrent start creates in between
+  // would be reported as unreadable.
   const needsRecord = name !== undefined && !config && exists && existsSync(file);
   const previous = readUpOptions(state);
   if (needsRecord && !previous)

@@ -114,7 +114,7 @@ function kubeconfigLines(
   ];
 }
 
-/** Summarizes the cluster's contents, based on the flags, its original settings or the imported files. */
+/** Describes the cluster's nodes, and whether it is new, imported or resumed. */
 async function describeContents(cluster: Cluster, { flags, isUnchanged }: UpPlan): Promise<string> {
   const isNew = cluster.made && flags.from === undefined;
   const count = isNew && !flags.nodePools ? flags.nodes : (await cluster.client.resource(NODES).list("")).items.length;

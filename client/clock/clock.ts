@@ -134,7 +134,9 @@ export function manualClock(start: number): ManualClock {
     },
     wanted() {
       let first = Number.POSITIVE_INFINITY;
-      for (const timers of [oneShotTimers, scheduled]) for (const { due } of timers) if (due < first) first = due;
+      for (const timers of [oneShotTimers, scheduled]) {
+        for (const { due } of timers) if (due < first) first = due;
+      }
       return first === Number.POSITIVE_INFINITY ? undefined : first;
     },
   };

@@ -1,6 +1,7 @@
 /**
- * A clock that never goes backwards. Go uses a separate monotonic clock for timeouts, backoffs and probes. We use one
- * clock for both timestamps and deadlines, so setting it back an hour would delay every deadline by an hour.
+ * A clock that never goes backwards. mockube uses one clock for both timestamps and deadlines, whereas Go has a
+ * separate monotonic clock for timeouts, backoffs and probes. If our clock were set back an hour, every deadline would
+ * be delayed by an hour.
  */
 import type { Clock } from "../component/types.js";
 import { systemClock } from "./clock.js";
@@ -34,7 +35,8 @@ export function steadyClock(
     steady: true,
     now,
     setTimeout(run, ms, repeats) {
-      // lengthen the delay to compensate for the clock running slow
+      // While this clock is ahead of the machine's, it runs slowly. The machine's timer must then wait longer for `ms`
+      // to pass on this clock.
       const aheadMs = Math.max(now() - machine.now(), 0);
       return machine.setTimeout(run, Math.min(ms + aheadMs, Math.ceil(ms / SLEWED_SPEED)), repeats);
     },

@@ -5,7 +5,7 @@ export interface CollectedObject {
   readonly namespace: string;
   readonly name: string;
   readonly cause: string;
-  /** Whether the intended owner seems to exist. */
+  /** True if the intended owner seems to exist, which suggests that the object's owner reference was wrong. */
   readonly hasWrongReference: boolean;
 }
 

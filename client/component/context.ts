@@ -9,7 +9,7 @@ import { Heartbeats } from "./heartbeats.js";
 import { createJournal, type DecisionJournal } from "./journal.js";
 import type { ActivityTracker, Clock, ControllerContext, Logger } from "./types.js";
 
-/** Creates the context that all controllers share, including one sequence of Event names. */
+/** Creates the context that all controllers share. They also share one generator of Event names. */
 export function createControllerContext(deps: {
   readonly client: Client;
   readonly informers: Informers;

@@ -1,6 +1,7 @@
 /**
- * Tells the control plane that this process's nodes are alive. Renewing every Lease each ten seconds would be most of
- * an idle cluster's work, so kubelets renew them only before a client reads them, or while a client watches them.
+ * Tells the control plane that this process's nodes are alive. Renewing every node's Lease every ten seconds would be
+ * most of an idle cluster's work. So kubelets renew their Leases only just before a client reads Leases, or while a
+ * client watches them.
  */
 
 /** The kubelets of this process. */

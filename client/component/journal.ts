@@ -1,6 +1,6 @@
 /**
- * Records what each component is waiting for and why, for `mockube why`. Each sync of a key replaces its statements. No
- * component acts on them.
+ * Records what each component is waiting for and why. Each reconcile of an object replaces the statements recorded for
+ * it. The statements are only for `mockube why`; no component acts on them.
  */
 
 import type { ApiObject } from "../../api/kinds/object.js";
@@ -22,7 +22,7 @@ export interface DecisionStatement {
   readonly about: NamedObject;
   /** The object whose controller makes the statement. Defaults to the queried object. */
   readonly of?: NamedObject;
-  /** The object's state as a predicate, such as `is not created`. */
+  /** The object's state, worded to follow its name, such as `is not created`. */
   readonly state: Phrase;
   /** The cause of that state, such as `web-0 is not Ready`. */
   readonly because: Phrase;
@@ -73,7 +73,8 @@ export interface DecisionJournal {
 }
 
 /**
- * The maximum number of objects per component. At the limit, the longest-blocked object is evicted until its next sync.
+ * The maximum number of objects per component. At the limit, the object that was recorded first is dropped. Its next
+ * reconcile records it again.
  */
 const MAX_KEYS = 10_000;
 /** Statements remembered per object. */
@@ -84,7 +85,7 @@ const NONE: readonly DecisionStatement[] = [];
 /** Whether two references identify the same object. */
 export const isSameObject = (a: NamedObject, b: NamedObject): boolean =>
   a.name === b.name && a.kind === b.kind && (a.namespace ?? "") === (b.namespace ?? "");
-/** Whether two statements are equal, ignoring `next.at`. */
+/** Whether two statements give the same state, cause and rule for the same object. */
 const isSameStatement = (a: DecisionStatement, b: DecisionStatement): boolean =>
   phraseValuesEqual(a.state, b.state) &&
   phraseValuesEqual(a.because, b.because) &&
@@ -92,6 +93,7 @@ const isSameStatement = (a: DecisionStatement, b: DecisionStatement): boolean =>
   isSameObject(a.about, b.about);
 const areSameObjects = (a: readonly NamedObject[] = [], b: readonly NamedObject[] = []): boolean =>
   a.length === b.length && a.every((named, i) => isSameObject(named, b[i]));
+/** Whether two statements are the same, and also agree on what they wait for and when the next step is due. */
 const unchanged = (a: DecisionStatement, b: DecisionStatement): boolean =>
   isSameStatement(a, b) &&
   a.next?.at === b.next?.at &&
@@ -122,19 +124,19 @@ class ComponentNotes implements DecisionNotes {
       if (before) this.decisions.delete(key);
       return;
     }
-    // most syncs repeat the previous statements
+    // Most reconciles record the same statements as last time, so there is nothing to update.
     if (before?.length === statements.length && statements.every((statement, i) => unchanged(before[i], statement)))
       return;
     const now = this.clock.now();
     const slash = key.indexOf("/");
-    const of: NamedObject =
+    const reconciledObject: NamedObject =
       slash < 0
         ? { kind: this.kind, name: key }
         : { kind: this.kind, namespace: key.slice(0, slash), name: key.slice(slash + 1) };
     const decisions = statements.slice(0, MAX_STATEMENTS).map((statement): ControllerDecision => {
       const since = statement.since ?? before?.find((earlier) => isSameStatement(earlier, statement))?.since ?? now;
-      // with a spread, Node 20 would create a hidden class for each of these objects
-      return Object.assign({}, statement, { by: this.by, of, since });
+      // Use Object.assign, because with a spread, Node 20 would create a separate V8 hidden class for each decision.
+      return Object.assign({}, statement, { by: this.by, of: reconciledObject, since });
     });
     if (!before && this.decisions.size >= this.maxKeys)
       this.decisions.delete(this.decisions.keys().next().value as string);
@@ -151,9 +153,10 @@ class ComponentNotes implements DecisionNotes {
         ? this.decisions.get(object.namespace ? `${object.namespace}/${object.name}` : object.name)
         : undefined;
     if (ownDecisions) yield* ownDecisions;
-    for (const decisions of this.decisions.values())
-      if (decisions !== ownDecisions)
-        for (const decision of decisions) if (isSameObject(decision.about, object)) yield decision;
+    for (const decisions of this.decisions.values()) {
+      if (decisions === ownDecisions) continue;
+      yield* decisions.filter((decision) => isSameObject(decision.about, object));
+    }
   }
 }
 

@@ -70,13 +70,16 @@ export interface ControllerContext {
   random(): number;
   /** True in a fork. The parent's controllers have already handled the existing objects, so Events are not repeated. */
   readonly isResumed?: boolean;
-  /** Whether the API server has a backlog of writes. Work should then stay queued, where it takes far less memory. */
+  /**
+   * Whether the API server has a backlog of writes. New reconciles should then wait, because a queued key takes far
+   * less memory than a running reconcile.
+   */
   readonly isBehind?: () => boolean;
   /** Whether the keys being enqueued belong to the initial sync after a restart, which has low priority. */
   readonly isOldWork?: (() => boolean) | undefined;
   /** Counts work in progress, so that `settle` knows when the control plane is at rest. */
   readonly activity: ActivityTracker;
-  /** The counts of all queues, for /metrics. */
+  /** The metrics of all work queues, served at /metrics. */
   readonly queues: WorkQueueMetrics;
   /** The maximum retry backoff in milliseconds. Defaults to client-go's 1000 seconds. */
   readonly longestRetryMs?: number;
@@ -121,11 +124,14 @@ export interface QueueOptions {
   /** How many keys run at a time; 1 by default. */
   readonly workers?: number;
   /**
-   * Delays reconciles until the cluster is otherwise idle, by at most this long. For controllers where one reconcile
-   * covers many changes.
+   * Delays reconciles until the cluster is otherwise idle, by at most this long. Use it if one reconcile can handle
+   * many accumulated changes.
    */
   readonly batchDelayMs?: number;
-  /** Which keys `batchDelayMs` applies to; all by default. An urgent key also releases the delayed ones. */
+  /**
+   * Selects the keys that `batchDelayMs` applies to (all, by default). Enqueuing any other key also ends the delay of
+   * the waiting keys.
+   */
   canDelay?(key: string): boolean;
   /**
    * Returns the number of pods that reconciling a key reads. Keys with hundreds of pods are delayed, so that one

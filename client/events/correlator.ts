@@ -26,7 +26,10 @@ const joinKey = (...parts: (string | undefined)[]): string => parts.map((part) =
 
 /** Merges and drops the Events of one recorder, with the limits of client-go's EventCorrelator. */
 export class EventCorrelator {
-  /** The distinct messages of each aggregation group (usually one), and the time of its latest Event. */
+  /**
+   * For each combination of object, type and reason: the digests of its distinct recent messages, and the time of its
+   * latest Event. A single digest, the usual case, is stored without an array.
+   */
   private readonly groups = new DigestLruCache<Digest | readonly Digest[]>(CACHE_SIZE);
   /** Events seen before, each with the time of its first occurrence. */
   private readonly seenEvents = new DigestLruCache<RepeatedEvent>(CACHE_SIZE);
@@ -39,7 +42,9 @@ export class EventCorrelator {
    */
   correlate(event: Event, now: number, newName: (involved: string) => string): EventCorrelateResult | undefined {
     const { involvedObject: reference } = event;
-    // The key omits source and reporter, which are fixed per correlator. A UID replaces kind, namespace and name.
+    // Build a key for the involved object and the Event's type. The Event's source and reporter are left out, because
+    // they are the same for all Events of a correlator. If the object has a UID, its kind, namespace and name are not
+    // needed.
     const involved = reference.uid
       ? joinKey(reference.uid, reference.apiVersion, event.type)
       : joinKey(reference.kind, reference.namespace, reference.name, "", reference.apiVersion, event.type);
@@ -47,12 +52,13 @@ export class EventCorrelator {
     const groupKey = digest(joinKey(involved, event.reason));
     // Aggregate: once an object has AGGREGATE_AFTER distinct recent messages for one reason, they share one Event.
     const groupEntry = this.groups.get(groupKey);
-    const message = digest(event.message ?? "");
+    const messageDigest = digest(event.message ?? "");
     let messages = groupEntry && now - groupEntry.time <= AGGREGATE_WINDOW_MS ? [groupEntry.value].flat() : [];
-    if (!messages.includes(message)) messages = messages.concat(message);
+    if (!messages.includes(messageDigest)) messages = messages.concat(messageDigest);
     const isCombined = messages.length >= AGGREGATE_AFTER;
+    // Drop the oldest message, to keep the list bounded.
     if (isCombined) messages = messages.slice(1);
-    this.groups.set(groupKey, now, messages.length === 1 ? message : messages);
+    this.groups.set(groupKey, now, messages.length === 1 ? messageDigest : messages);
 
     let key = digest(joinKey(involved, reference.fieldPath, event.reason, event.message));
     let observed = event;

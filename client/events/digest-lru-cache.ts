@@ -32,7 +32,10 @@ const NONE = -1;
  */
 const [NEXT_IN_BUCKET, OLDER, NEWER, BUCKET_HEAD, LINKS_PER_SLOT] = [0, 1, 2, 3, 4];
 
-/** An LRU cache that takes a quarter of a Map's memory, because a cluster can have tens of thousands of entries. */
+/**
+ * An LRU cache stored in flat arrays. It takes a quarter of the memory of a Map, which matters because a cluster can
+ * have tens of thousands of entries.
+ */
 export class DigestLruCache<V> {
   readonly #keys: Digest[] = [];
   readonly #times: number[] = [];

@@ -21,7 +21,7 @@ export function createEventNameGenerator(): EventNameGenerator {
   };
 }
 
-/** Generates a fallback Event name, for objects whose name would make an invalid one. */
+/** Generates a random UUID. It is used as the Event's name if a name derived from the object would be invalid. */
 function uuid(): string {
   const hex = randomBytes(16).toString("hex");
   return `${hex.slice(0, 8)}-${hex.slice(8, 12)}-4${hex.slice(13, 16)}-8${hex.slice(17, 20)}-${hex.slice(20)}`;

@@ -21,12 +21,12 @@ const NOTE_LIMIT = 1024;
 
 interface SeriesRecord {
   /**
-   * When the Event was first written. Only this and the note are stored, because a repetition supplies all other
-   * fields.
+   * When the Event was first written. If the Event must be recreated, this and `note` are combined with the fields of
+   * the repeated occurrence.
    */
   readonly since: number;
   readonly note: string;
-  /** The Event's name, once it is written. */
+  /** The Event's name. It is a promise while the Event is being created. */
   name: string | Promise<string>;
   /** The time of the latest occurrence, in epoch milliseconds. */
   last: number;
@@ -139,6 +139,7 @@ export function createEventSeriesRecorder(
       createEvent(events, buildEvent(name, note, now), name, () => ctx.eventNames(objectName, ctx.clock.now())),
     );
     const remembered: SeriesRecord = { since: now, note, name, last: now, repeated: false };
+    // If the write failed, it resolves to undefined, and the proposed name is kept.
     remembered.name = pendingWrite.then((finalName = name) => {
       remembered.name = finalName;
       return finalName;

@@ -25,7 +25,7 @@ export interface AttachableVolume {
   readonly driver: string;
   /** The driver's name for the volume. */
   readonly handle: string;
-  /** The volume's name in the status of a Node. */
+  /** The name under which the volume is listed in a Node's status. */
   readonly uniqueName: string;
 }
 

@@ -14,7 +14,9 @@ import { dirname, join } from "node:path";
 import type { PersistentVolume } from "../api.js";
 import { type DiskIdentity, digest, hasUserPath, identifyDisk } from "./disk-identity.js";
 
-/** Accepts a PersistentVolume name or `disk_<hash>`, neither of which can escape `volumes/`. */
+/**
+ * Whether a string looks like a PersistentVolume name or `disk_<hash>`. Such a folder name cannot escape `volumes/`.
+ */
 export const isDiskFolderName = (name: string): boolean => /^(?:disk_)?[a-z0-9][a-z0-9.-]*$/.test(name);
 
 export interface DiskLocation {
@@ -27,11 +29,15 @@ export interface DiskLocation {
 export interface DiskFolders {
   /** Finds the folder of a volume's disk. Returns undefined if no volume has used the disk yet. */
   find(volume: PersistentVolume): DiskLocation | undefined;
-  /** Finds or assigns the folder of a volume's disk. An inline pod volume may have no name. */
+  /**
+   * Returns the folder of a volume's disk, and assigns one if there is none yet. The volume may be nameless, if it
+   * stands for a pod's inline volume.
+   */
   assign(volume: PersistentVolume): DiskLocation;
   /**
-   * Registers the folder named after the volume as the volume's disk, so that its files can be found after the volume
-   * is deleted. The folder may come from an older release or from the user.
+   * If a folder named after the volume already holds its files, records that folder as the location of the volume's
+   * disk. The files can then still be found after the volume is deleted. Such a folder may come from an older release
+   * or from the user.
    */
   adopt(volume: PersistentVolume): void;
   /** Removes the records of a folder that was deleted. */
@@ -74,6 +80,7 @@ export function recordedDiskFolders(root: string): string[] {
 export function createDiskFolders(root: string): DiskFolders {
   const keyRecordPath = (hash: string): string => join(root, ".disks", "by-key", hash);
   const folderRecordPath = (folder: string): string => join(root, ".disks", "by-folder", folder);
+  const recordedFolderOf = (diskKey: string): string | undefined => readRecord(keyRecordPath(hashOf(diskKey)));
   const recordDisk = ({ key }: DiskIdentity, folder: string): void => {
     writeRecordIfMissing(folderRecordPath(folder), hashOf(key));
     writeRecordIfMissing(keyRecordPath(hashOf(key)), folder);
@@ -91,14 +98,14 @@ export function createDiskFolders(root: string): DiskFolders {
   };
 
   /**
-   * Finds a folder without the volume's name: by the disk's record, a parent NFS export's record, or its provisioned
-   * name.
+   * Finds a disk's folder without using the volume's name. Tries the disk's record, then the records of enclosing NFS
+   * exports, then a folder named after the volume that the disk was provisioned for.
    */
   const findByDisk = (disk: DiskIdentity): DiskLocation | undefined => {
-    const recorded = readRecord(keyRecordPath(hashOf(disk.key)));
+    const recorded = recordedFolderOf(disk.key);
     if (recorded) return { folder: recorded };
     for (const { key, path } of disk.parents ?? []) {
-      const folder = readRecord(keyRecordPath(hashOf(key)));
+      const folder = recordedFolderOf(key);
       if (folder) return { folder, path };
     }
     const folders = disk.isProvisionedAs && existsSync(root) ? readdirSync(root) : [];
@@ -110,9 +117,10 @@ export function createDiskFolders(root: string): DiskFolders {
     const disk = identifyDisk(volume);
     const name = folderNameOf(volume);
     if (!disk) return name === undefined ? undefined : { folder: name };
-    // Imported volumes have no folders, so another volume on the same disk may have created the folder first.
+    // A provisioned disk normally uses the folder named after its volume. But an imported volume starts without a
+    // folder, so another volume on the same disk may have been assigned one first.
     if (name && disk.isProvisionedAs?.(name))
-      return { folder: existsSync(join(root, name)) ? name : (readRecord(keyRecordPath(hashOf(disk.key))) ?? name) };
+      return { folder: existsSync(join(root, name)) ? name : (recordedFolderOf(disk.key) ?? name) };
     return name && ownsFolder(volume, disk, name) ? { folder: name } : findByDisk(disk);
   };
 
@@ -136,7 +144,8 @@ export function createDiskFolders(root: string): DiskFolders {
       const name = folderNameOf(volume);
       if (!disk || !name) return;
       const isRetained = volume.status?.phase === "Released" && volume.spec.persistentVolumeReclaimPolicy !== "Delete";
-      if ((isRetained || !disk.isProvisionedAs?.(name)) && ownsFolder(volume, disk, name)) recordDisk(disk, name);
+      const needsRecord = isRetained || !disk.isProvisionedAs?.(name);
+      if (needsRecord && ownsFolder(volume, disk, name)) recordDisk(disk, name);
     },
     forget(folder) {
       const hash = readRecord(folderRecordPath(folder));

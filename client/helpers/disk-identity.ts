@@ -63,8 +63,8 @@ function identifyExport(server: string, path: string): DiskIdentity {
 }
 
 /**
- * Identifies a disk by its provisioned name alone, because the rest of a handle varies. For example, in-tree GCE disks
- * omit the project.
+ * Identifies a disk only by the name of the volume that it was provisioned for. The rest of the handle can differ for
+ * the same disk: for example, in-tree GCE volumes omit the project.
  */
 const identifyByName = (kind: string, provisioned: string): DiskIdentity => ({
   key: JSON.stringify([kind, provisioned]),

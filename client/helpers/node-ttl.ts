@@ -6,7 +6,10 @@
 /** The Node annotation that holds the cache TTL in seconds. */
 export const TTL_ANNOTATION = "node.alpha.kubernetes.io/ttl";
 
-/** The ranges overlap, so that a cluster near a boundary does not switch back and forth. */
+/**
+ * The TTL for each range of node counts. The ranges overlap, so that the TTL of a cluster near a boundary does not
+ * switch back and forth.
+ */
 const RANGES = [
   { min: 0, max: 100, ttl: "0" },
   { min: 90, max: 500, ttl: "15" },

@@ -16,7 +16,10 @@ const DRIVER_ZONE_LABELS = [
 /** Caches the extended labels, because the scheduler needs them for each pair of node and volume. */
 const cache = new WeakMap<NodeLabelSet, NodeLabelSet>();
 
-/** Adds the node's zone under each driver's label that the node does not have. */
+/**
+ * Returns the node's labels, plus each CSI driver's zone label set to the node's zone. Existing labels are not
+ * overwritten.
+ */
 export function withDriverZones(labels: NodeLabelSet): NodeLabelSet {
   const zone = labels[ZONE];
   if (zone === undefined) return labels;

@@ -10,7 +10,7 @@ export interface KubeconfigDocument {
   /** Sets a field of the item with this name, and adds the item if it is missing. */
   put(list: KubeconfigSection, name: string, field: string, value: object): void;
   remove(list: KubeconfigSection, name: string): void;
-  /** Sets the address of an existing cluster. */
+  /** Sets the server URL of an existing cluster. */
   setServer(cluster: string, server: string): void;
   setCurrent(context: string): void;
   text(): string;
@@ -31,7 +31,7 @@ export function openKubeconfig(text: string): KubeconfigDocument {
   // A kubeconfig in JSON parses as a YAML flow mapping. New nodes must use that style too.
   const isJson = root.flow === true;
   const createNode = (value: unknown): Node => quoteAmbiguousScalars(document.createNode(value, { flow: isJson }));
-  const list = (name: KubeconfigSection): YAMLSeq => {
+  const getOrCreateSection = (name: KubeconfigSection): YAMLSeq => {
     const found = root.get(name, true) as unknown;
     if (isSeq(found)) {
       if (found.items.length === 0) found.flow = isJson;
@@ -48,19 +48,22 @@ export function openKubeconfig(text: string): KubeconfigDocument {
     items.items.findIndex((item) => isMap(item) && item.get("name") === name);
   return {
     config: () => readEntries(document),
-    put(name, item, field, value) {
-      const items = list(name);
-      const index = indexByName(items, item);
-      if (index < 0) items.add(createNode({ name: item, [field]: value }));
+    put(section, name, field, value) {
+      const items = getOrCreateSection(section);
+      const index = indexByName(items, name);
+      if (index < 0) items.add(createNode({ name, [field]: value }));
       else (items.items[index] as YAMLMap).set(field, createNode(value));
     },
-    remove(name, item) {
-      const items = list(name);
-      const index = indexByName(items, item);
+    remove(section, name) {
+      const items = getOrCreateSection(section);
+      const index = indexByName(items, name);
       if (index >= 0) items.delete(index);
     },
     setServer: (cluster, server) =>
-      root.setIn(["clusters", indexByName(list("clusters"), cluster), "cluster", "server"], createNode(server)),
+      root.setIn(
+        ["clusters", indexByName(getOrCreateSection("clusters"), cluster), "cluster", "server"],
+        createNode(server),
+      ),
     setCurrent: (context) => root.set("current-context", createNode(context)),
     text() {
       const serialized = document.toString({

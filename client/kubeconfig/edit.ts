@@ -46,6 +46,7 @@ export function putCluster(
   const config = document.config();
   const { context, cluster, user } = chooseEntryNames(config, owner, isGone);
   const oldContext = findByName(config.contexts, context);
+  // If the cluster's context is already current, keep the previous context that was recorded for it.
   const previous =
     config.current === context ? readOwnerExtension(oldContext)?.previousContext : config.current || undefined;
   const fields = clusterFields(connection);
@@ -53,7 +54,7 @@ export function putCluster(
   const isSameCluster =
     itemFields(findByName(config.clusters, cluster), "cluster")["certificate-authority-data"] ===
     fields["certificate-authority-data"];
-  // users of an earlier cluster with this name are removed
+  // If this replaces a different cluster of the same name, remove that cluster's users and their contexts.
   if (!isSameCluster && oldContext) removeUsers(document, userContexts(config, [oldContext]));
   document.put("clusters", cluster, "cluster", fields);
   document.put("users", user, "user", adminFields(connection));
@@ -98,7 +99,7 @@ export function removeClusters(
     const ownerExtension = readOwnerExtension(context);
     if (state !== undefined) return ownerExtension?.state !== undefined && isSameFolder(ownerExtension.state, state);
     const names = ownedEntryNames(context);
-    // entries written by older releases have no owner extension
+    // Older releases wrote no owner extension, so also recognize entries by their names and their CA.
     return (
       ownerExtension !== undefined ||
       (names !== undefined && names.context === names.cluster && hasOurCA(findByName(config.clusters, names.cluster)))

@@ -25,7 +25,7 @@ interface KubeconfigNames {
   readonly user: string;
 }
 
-/** Whether the cluster of an entry with this owner extension and address no longer exists. */
+/** Whether the cluster with this owner extension and server URL no longer exists. */
 export type IsClusterGone = (ownerExtension: OwnerExtension, server: string) => boolean;
 
 export const itemFields = (item: KubeconfigItem | undefined, field: string): Readonly<Record<string, unknown>> => {
@@ -53,7 +53,10 @@ export const findByName = (list: readonly KubeconfigItem[], name: unknown): Kube
 const contextServer = (config: KubeconfigEntries, context: KubeconfigItem): string =>
   String(itemFields(findByName(config.clusters, itemFields(context, "context").cluster), "cluster").server);
 
-/** Returns the cluster's existing entry names, or else its preferred name, with a number if that is taken. */
+/**
+ * Chooses the names of a cluster's kubeconfig entries. Reuses the existing names if the cluster is already in the file.
+ * Otherwise uses its preferred name, with a suffix such as `-2` if that name is taken.
+ */
 export function chooseEntryNames(
   config: KubeconfigEntries,
   { state }: KubeconfigOwner,
@@ -88,7 +91,8 @@ function isNameAvailable(config: KubeconfigEntries, name: string, isGone: IsClus
   const cluster = findByName(config.clusters, name);
   if (cluster && !hasOurCA(cluster)) return false;
   const user = findByName(config.users, adminUserName(name));
-  // a client certificate is ours only if mockube wrote the context too
+  // A user entry may be overwritten if it has only a token. It may also have a client certificate, but only if mockube
+  // wrote the matching context.
   const isOurs = config.contexts.some((item) => ownedEntryNames(item)?.cluster === name && readOwnerExtension(item));
   const ownFields = isOurs ? ["token", "client-certificate-data", "client-key-data"] : ["token"];
   if (user && Object.keys(itemFields(user, "user")).some((field) => !ownFields.includes(field))) return false;
@@ -97,7 +101,8 @@ function isNameAvailable(config: KubeconfigEntries, name: string, isGone: IsClus
     const names = ownedEntryNames(context);
     if (context.name !== name && names?.cluster !== name) return true;
     const ownerExtension = readOwnerExtension(context);
-    // entries written by older releases or by the user have no owner extension
+    // A context can be replaced if its cluster is gone, or if it has no owner extension because an older release or the
+    // user wrote it.
     return (
       names?.cluster === name &&
       (ownerExtension === undefined || isGone(ownerExtension, contextServer(config, context)))

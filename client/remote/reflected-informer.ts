@@ -9,12 +9,16 @@ export interface InformerSelection extends ClientListOptions {
   /** Restricts the informer to this namespace. */
   readonly namespace?: string;
   /**
-   * Watches only the namespaces that contain objects of a primary resource, such as Secrets where there are pods.
-   * `counts` filters the primary objects. A primary object becomes visible only after this informer has synced its
-   * namespace. Each namespace has its own watch and connection.
+   * Watches only the namespaces that contain objects of another, "primary" resource. For example, Secrets are watched
+   * only in namespaces that have pods. If `counts` is given, only the primary objects that it accepts are considered. A
+   * primary object is cached only after this informer has synced its namespace. Each namespace has its own watch and
+   * connection.
    */
   readonly beside?: { readonly ref: ResourceRef; counts?(object: ApiObject): boolean };
-  /** Drops `fieldsV1` from managedFields, which can be half of an object. Updates leave the server's copy intact. */
+  /**
+   * Drops `fieldsV1` from the managedFields of cached objects, where it can take half of the memory. Writing such an
+   * object back does not change the server's managedFields.
+   */
   readonly isLean?: boolean;
 }
 
@@ -72,9 +76,11 @@ export class ReflectedInformer {
   cacheWriteResult(object: ApiObject): void {
     const { namespace = "", name = "", resourceVersion } = object.metadata;
     const reflector = this.#reflectors.get(this.primary || this.selection.namespace ? namespace : "");
-    // if the watch has passed this version, the object may have been deleted since
+    // Skip the object if the watch has already reached its version. It may have been deleted since, and caching it
+    // would bring it back.
     if (!reflector?.hasNotReached(resourceVersion)) return;
-    // Selectors are not evaluated here. With one, only objects that are already cached are updated.
+    // Only the server evaluates selectors. If the informer has a selector, an object is known to match only if it is
+    // already cached.
     const isSelected =
       !(this.selection.fieldSelector || this.selection.labelSelector) ||
       this.informer.get(namespace, name) !== undefined;
@@ -131,6 +137,7 @@ export class ReflectedInformer {
     if (closing.signal.aborted || isNeeded()) return;
     this.#reflectors.get(namespace)?.stop();
     this.#reflectors.delete(namespace);
+    // Remove the namespace's objects from the cache.
     this.informer.replace(namespace, [], "", true);
   }
 }

@@ -32,7 +32,10 @@ interface ReceivedEvent {
 const BACKOFF_INITIAL_MS = 800;
 const BACKOFF_MAX_MS = 30_000;
 const BACKOFF_RESET_MS = 120_000;
-/** Each watch lasts a random 1 to 2 times this long, so that not all end at once. Source: defaultMinWatchTimeout. */
+/**
+ * Each watch lasts between one and two times this long, chosen at random so that watches do not all end at once.
+ * Source: defaultMinWatchTimeout.
+ */
 const MIN_WATCH_TIMEOUT_SECONDS = 300;
 /** A watch that is silent for this long is assumed dead, because bookmarks arrive about once a minute. */
 const WATCH_IDLE_TIMEOUT_MS = 180_000;
@@ -46,12 +49,13 @@ export class Reflector {
    * Resolves after the initial list. Rejects if the server rejects that list, although the reflector keeps retrying.
    */
   readonly synced: Promise<void>;
+  /** Resolves or rejects `synced`. */
   #settle!: { readonly resolve: () => void; readonly reject: (error: Error) => void };
   /** The resourceVersion to watch from. Undefined if a list is needed. */
   #resumeVersion: string | undefined;
   /** The last resourceVersion seen, kept even after it has expired. */
   #lastVersion = "";
-  /** Set when the connection breaks, because the server may come back with a new history. */
+  /** Set when the connection breaks. The server may then have been recreated, with resourceVersions that start over. */
   #mayHaveReset = false;
   #delay = BACKOFF_INITIAL_MS;
   #failedAt = Number.NEGATIVE_INFINITY;
@@ -109,6 +113,7 @@ export class Reflector {
     else if (!TRANSIENT_STATUS_CODES.includes(error.code)) this.#resumeVersion = undefined;
     if (await this.#meansNotServed(error)) {
       this.#resumeVersion = undefined;
+      // A resource that is not served has no objects, so empty the cache and count it as synced.
       informer.replace(request.namespace, [], "", true);
       this.#settle.resolve();
     } else if (!isExpired(error) && !this.#attemptAbort.signal.aborted) {
@@ -121,7 +126,8 @@ export class Reflector {
   async #meansNotServed(error: Error): Promise<boolean> {
     if (!(error instanceof ApiError) || error.code !== 404) return false;
     const { send, request } = this.options;
-    // If discovery is forbidden, the API server itself is responding, so trust the 404.
+    // Ask discovery whether the resource is served. If that request is forbidden, the responses do come from the API
+    // server, so trust the 404.
     return isServed(send, request.ref, { userAgent: request.userAgent, signal: this.#attemptAbort.signal }).then(
       (served) => !served,
       isForbidden,
@@ -159,14 +165,8 @@ export class Reflector {
     const { items, resourceVersion } = await listAll(send, request);
     await this.options.prepare(items);
     if (this.#isStopped) return resourceVersion;
-    runHandlers(() =>
-      informer.replace(
-        request.namespace,
-        items,
-        resourceVersion,
-        isNewerResourceVersion(this.#lastVersion, resourceVersion),
-      ),
-    );
+    const hasServerReset = isNewerResourceVersion(this.#lastVersion, resourceVersion);
+    runHandlers(() => informer.replace(request.namespace, items, resourceVersion, hasServerReset));
     this.#lastVersion = resourceVersion;
     this.#settle.resolve();
     return resourceVersion;
@@ -225,7 +225,10 @@ function parseEvent(line: string): ReceivedEvent {
   return event;
 }
 
-/** Rethrows a handler's error as uncaught: it is a bug, which a relist cannot fix. */
+/**
+ * Applies a cache change, which runs the informer's handlers. If a handler throws, the error becomes an uncaught
+ * exception, because it is a bug that a relist cannot fix.
+ */
 function runHandlers(change: () => void): void {
   try {
     change();

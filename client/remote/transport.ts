@@ -28,7 +28,8 @@ interface TransportRequestOptions {
   readonly headers?: RemoteHeaders;
   readonly body?: string;
   /**
-   * The timeout in milliseconds for the start of the response, including the time to connect, and for each pause in it.
+   * How many milliseconds to wait for the response to start, including the time to connect. The same limit applies to
+   * each pause within the response.
    */
   readonly timeoutMs?: number;
   /** Aborts the request, and its response. */
@@ -64,11 +65,15 @@ export function createTransport(
     host: hostname.replace(/^\[|\]$/g, ""),
     port: Number(port) || (protocol === "https:" ? 443 : 80),
   };
-  const proxy = access.proxy ? new URL(access.proxy) : access.proxy === false ? undefined : findProxy(target);
+  const chooseProxy = (): URL | undefined => {
+if (access.proxy === false) return undefined;
+return access.proxy ? new URL(access.proxy) : findProxy(target);
+};
+const proxy = chooseProxy();
   const getSecureContext = cachingSecureContext(access);
   const getToken = cachingTokenSource(access);
   const getCertificate = cachingCertificateLoader(access);
-  // Returns the current credential from the exec plugin or the certificate files. It is called `issued` below.
+  // Returns the current credential from the exec plugin or the certificate files.
   const credentials = (): Promise<ExecCredential | undefined> => access.plugin?.getCredential() ?? getCertificate();
 
   // Opens a TCP or TLS socket to the server or to a proxy. With `tunnel`, TLS runs over that existing socket.
@@ -136,7 +141,8 @@ export function createTransport(
       };
       const abort = (): void => fail(signal?.reason);
       const timeOut = (): void => {
-        // the idle connections are probably dead too. Source: cmd/kubelet/app/server.go, OnHeartbeatFailure
+        // If this connection is dead, the idle ones probably are too, so close them. Source: cmd/kubelet/app/server.go,
+        // OnHeartbeatFailure
         agent.closeIdle();
         fail(new Error(`${access.url} does not answer`));
       };
@@ -185,7 +191,8 @@ export function createTransport(
 }
 
 interface AgentRequestOptions extends ClientRequestArgs {
-  readonly issued?: ExecCredential;
+  readonly /** The credential whose client certificate the connection must use. */
+readonly issued?: ExecCredential;
 }
 
 /** Keeps connections open between requests, separately for each client certificate. */
@@ -247,8 +254,8 @@ function cachingTokenSource({ token, tokenFile }: ServerAccess): () => Promise<s
 }
 
 /**
- * Returns a getter that periodically reloads the client certificate. Rotation writes two files, so it keeps the last
- * pair while they are missing or mismatched. Source: transport.go cachingCertificateLoader.
+ * Returns a getter that periodically reloads the client certificate and key. During a rotation, the two files can be
+ * missing or mismatched. The getter then returns the last valid pair. Source: transport.go cachingCertificateLoader.
  */
 function cachingCertificateLoader({
   certificateFiles: files,

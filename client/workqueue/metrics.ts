@@ -4,7 +4,7 @@ import { formatMetrics, Histogram, type MetricFamily } from "../../api/kinds/pro
 /** The histogram buckets, matching upstream's ExponentialBuckets(10e-9, 10, 10). */
 const BUCKETS = [1e-8, 1e-7, 1e-6, 1e-5, 1e-4, 1e-3, 0.01, 0.1, 1, 10];
 
-/** The counts of all queues with one name. */
+/** The metrics shared by all queues with the same name. */
 interface QueueMetrics {
   adds: number;
   retries: number;

@@ -1,4 +1,7 @@
-/** Small batches keep event loop turns short, because a new pod needs dozens of turns. */
+/**
+ * Low-priority keys are taken only until a batch has this many keys. Small batches keep event loop turns short, which
+ * matters because starting a new pod takes dozens of turns.
+ */
 const LOW_PRIORITY_BATCH = 32;
 
 /** A FIFO of keys. Low-priority keys come last, like the initial list in controller-runtime's priority queue. */
@@ -23,7 +26,10 @@ export class PendingKeys {
     return this.#lowPriority.delete(key);
   }
 
-  /** Passes keys to `work` while `mayTake` returns true for the number taken so far. */
+  /**
+   * Removes keys from the queue and passes them to `work`. Before each key, calls `mayTake` with the number taken so
+   * far, and stops if it returns false.
+   */
   take(mayTake: (taken: number) => boolean, work: (key: string) => unknown): void {
     let taken = 0;
     while (taken < this.#normal.length && mayTake(taken)) work(this.#normal[taken++]);

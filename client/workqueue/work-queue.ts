@@ -12,7 +12,10 @@ import { exponentialBackoff } from "./backoff.js";
 import { WorkQueueMetrics } from "./metrics.js";
 import { PendingKeys } from "./pending-keys.js";
 
-/** Keys with at least this many pods are delayed, by about ten times the duration of their reconcile. */
+/**
+ * The reconcile of a workload with at least this many pods is delayed by `DELAY_MS_PER_POD` per pod. That is about ten
+ * times as long as the reconcile takes.
+ */
 const LARGE_WORKLOAD_PODS = 500;
 const DELAY_MS_PER_POD = 0.03;
 
@@ -23,7 +26,7 @@ const DELAY_MS_PER_POD = 0.03;
 export const canStartWork = (ctx: Pick<ControllerContext, "isBehind">, startedCount: number): boolean =>
   startedCount < 2 || !ctx.isBehind?.();
 
-/** Builds `sizeOf` from a function of the key's object. */
+/** Creates a `QueueOptions.sizeOf` callback, which looks up the key's object and passes it to `size`. */
 export const sizeBy =
   <T extends ApiObject>(informer: Informer<T>, size: (object: T) => number | undefined) =>
   (key: string): number => {
@@ -44,6 +47,7 @@ export function createWorkQueue(
   const workers = options.workers ?? 1;
   const backoff = exponentialBackoff(undefined, ctx.longestRetryMs);
   const { batchDelayMs } = options;
+  const isBatched = batchDelayMs !== undefined;
   const metrics = (ctx.queues ?? new WorkQueueMetrics()).forQueue(options.name);
   /**
    * The keys that need a reconcile, with their enqueue times. Each key counts as one unit of `ctx.activity`. With
@@ -51,9 +55,11 @@ export function createWorkQueue(
    */
   const dirty = new Map<string, number>();
   const running = new Set<string>();
+  /** The dirty keys that are ready for a worker: they are neither running nor delayed for their size. */
   const waiting = new PendingKeys();
   /** The waiting keys that are exempt from `batchDelayMs`. */
   const urgent = new Set<string>();
+  /** The timers of `addAfter`, by key. */
   const delayed = new Map<string, { due: number; timer: Timer; repeats?: RecurringTimerKind }>();
   /** Whether processing is scheduled for the end of this turn (`soon`), and for when the cluster is idle (`quiet`). */
   const scheduled = { soon: false, quiet: false };
@@ -61,14 +67,14 @@ export function createWorkQueue(
 
   const schedule = (): void => {
     if (stopped || waiting.isEmpty || running.size >= workers) return;
-    const when = batchDelayMs !== undefined && urgent.size === 0 ? "quiet" : "soon";
+    const when = isBatched && urgent.size === 0 ? "quiet" : "soon";
     if (scheduled[when]) return;
     scheduled[when] = true;
-    if (batchDelayMs !== undefined) ctx.activity.begin();
+    if (isBatched) ctx.activity.begin();
     const run = (): void => {
       scheduled[when] = false;
       startWorkers();
-      if (batchDelayMs !== undefined) ctx.activity.end();
+      if (isBatched) ctx.activity.end();
     };
     if (when === "soon") setImmediate(run);
     else ctx.activity.defer(run, batchDelayMs as number);
@@ -92,12 +98,12 @@ export function createWorkQueue(
       push(key);
       return;
     }
-    // count the deferred work as activity until it has run
-    if (batchDelayMs !== undefined) ctx.activity.begin();
+    // In a batched queue, dirty keys do not count as activity, so count this delay instead.
+    if (isBatched) ctx.activity.begin();
     ctx.activity.defer(() => {
       if (!stopped) push(key);
       schedule();
-      if (batchDelayMs !== undefined) ctx.activity.end();
+      if (isBatched) ctx.activity.end();
     }, size * DELAY_MS_PER_POD);
   };
 
@@ -108,7 +114,7 @@ export function createWorkQueue(
     dirty.delete(key);
     urgent.delete(key);
     running.add(key);
-    if (batchDelayMs !== undefined) ctx.activity.begin();
+    if (isBatched) ctx.activity.begin();
     try {
       const next = await options.reconcile(key);
       backoff.forget(key);
@@ -137,7 +143,7 @@ export function createWorkQueue(
       dirty.set(key, performance.now());
       metrics.adds++;
       metrics.depth++;
-      if (batchDelayMs === undefined) ctx.activity.begin();
+      if (!isBatched) ctx.activity.begin();
     } else {
       // The key is already queued. Continue only to promote it from low to normal priority.
       const isPromoted = !isInitialSync && waiting.removeLowPriority(key);
@@ -159,7 +165,8 @@ export function createWorkQueue(
     }
     // Each key keeps only its earliest timer.
     const existing = delayed.get(key);
-    // a scheduled timer replaces a periodic one, because callers may wait for it
+    // A "scheduled" timer always replaces a "periodic" one, because users may wait for scheduled timers. The earlier
+    // due time is kept.
     const becomesScheduled = existing?.repeats === "periodic" && periodic === "scheduled";
     const due = Math.min(ctx.clock.now() + ms, becomesScheduled ? existing.due : Number.POSITIVE_INFINITY);
     if (existing && existing.due <= due && !becomesScheduled) return;
@@ -180,8 +187,8 @@ export function createWorkQueue(
       stopped = true;
       for (const { timer } of delayed.values()) ctx.clock.clearTimeout(timer);
       delayed.clear();
-      // Running reconciles call `activity.end` themselves.
-      if (batchDelayMs === undefined) for (const _ of dirty) ctx.activity.end();
+      // End the activity of the keys that will now never be reconciled. Running reconciles end their own.
+      if (!isBatched) for (const _ of dirty) ctx.activity.end();
       metrics.depth -= dirty.size;
       dirty.clear();
       waiting.clear();

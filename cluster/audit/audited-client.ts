@@ -68,8 +68,8 @@ function createAuditInterceptor(broadcaster: AuditBroadcaster): ClientIntercepto
     },
     async intercept(scope, call, run) {
       if (!call.written) return runAudited(scope, call, run);
-      // This call's body is known only after it has run. Run it first, buffer its annotations, and audit it afterwards
-      // if it wrote anything.
+      // The body of a `modify` call is known only after it has run. So run the call first and buffer its annotations.
+      // If it wrote anything, replay its result through the audit log.
       const annotations: Parameters<Annotate>[] = [];
       const done = run({ annotate: (...annotation) => annotations.push(annotation) });
       await done.catch(() => {});

@@ -36,8 +36,7 @@ export async function openAudit(
       try {
         onEvent(toAuditEvent(event));
       } catch (error) {
-        // an error in the user's callback becomes an uncaught exception, as with any listener, and does not fail the
-        // request
+        // Rethrow the callback's error as an uncaught exception, so that it does not fail the request.
         queueMicrotask(() => {
           throw error;
         });
@@ -61,7 +60,7 @@ export const createForkAuditLog = (
 ): AuditSink => ({
   evaluatePolicy,
   now,
-  // an event from a fork of a fork has the annotation already
+  // Keep an existing fork annotation. It means that the event comes from a fork of this fork.
   emit: ({ tail, ...event }) =>
     emit({ ...event, tail: { ...tail, annotations: sorted({ [FORK_ANNOTATION]: url(), ...tail.annotations }) } }),
 });

@@ -46,7 +46,8 @@ export class RecentRequests {
     this.bytes -= this.unfinishedSizes.get(oldest) ?? bodySize(oldest);
     this.unfinishedSizes.delete(oldest);
     this.dropped++;
-    // compact only when half of the array is unused, for amortized constant time
+    // Compact the array only when more than half of it is unused, so that dropping an event takes amortized constant
+    // time.
     if (this.oldestIndex * 2 <= this.events.length) return;
     this.events = this.events.slice(this.oldestIndex);
     this.oldestIndex = 0;

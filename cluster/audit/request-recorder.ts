@@ -101,7 +101,10 @@ export function recordRequests(
   });
 }
 
-/** Returns a function that selects events. Throws 400 for an invalid selection, and says what is allowed. */
+/**
+ * Compiles a selection into a predicate on audit events. For an invalid selection, throws a 400 error that lists the
+ * allowed values.
+ */
 export function createRequestFilter(
   selection: RequestSelection,
   kinds: KindCatalogue,

@@ -13,11 +13,12 @@ export function createRequestHandler({ server, ca, token }: AdminConnection): Ap
   return (rawRequest, rawResponse) => {
     const request = rawRequest as IncomingMessage;
     const response = rawResponse as ServerResponse;
-    // the server closes idle connections
+    // The agent is never destroyed, because the server closes its idle connections.
     agent ??= new https.Agent({ ca, keepAlive: true });
     const isLoopback = LOOPBACK.test(request.socket.remoteAddress ?? "");
     const headers = { ...(isLoopback ? { authorization: `Bearer ${token}` } : {}), ...request.headers };
-    // the certificate is checked for the cluster's address, not for the name in the request
+    // An empty `servername` makes Node verify the certificate against the cluster's host, rather than the forwarded
+    // Host header.
     const upstreamRequest = https.request(
       new URL(server),
       { agent, method: request.method, path: request.url, headers, servername: "" },

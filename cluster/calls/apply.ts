@@ -59,7 +59,10 @@ function validateStrictly({ kinds }: CallContext, kind: Kind, object: ApiObject)
   }
 }
 
-/** Checks all objects before the first is applied. Objects of kinds that this call defines are checked later. */
+/**
+ * Validates all objects before any is applied. Custom objects whose CRD is among the manifests are skipped here, and
+ * validated when they are applied.
+ */
 function validateManifests(context: CallContext, found: readonly ManifestObject[]): void {
   const hasCrdInManifests = ({ apiVersion = "", kind }: ApiObject): boolean =>
     found.some(
@@ -90,7 +93,7 @@ async function applyOne(context: CallContext, object: ApiObject, defaultNamespac
   const desired = { ...object, metadata: namespace ? { ...metadata, namespace } : metadata };
   const client = context.client.resource(kind);
   const { name } = object.metadata;
-  // an object with generateName gets a new name each time
+  // An object with only `generateName` cannot be applied, so it is created, with a new name on each call.
   return copyWithTypeMeta(
     kind,
     await (name
@@ -118,7 +121,7 @@ export function createApplyCall(context: CallContext): Apply {
         throw error instanceof ApiError ? withSource(source, error) : error;
       }
       if (isCrd(object)) await wait(`customresourcedefinitions/${object.metadata.name}`, "ready");
-      // a pod needs the service account that a controller creates for its namespace
+      // Wait for a controller to create the namespace's default service account, which its pods need.
       if (object.kind === "Namespace") await context.idle();
     }
     return found.map((item) => applied.get(item) as T);

@@ -68,7 +68,7 @@ const checkPhase =
   ({ status }) =>
     phases.includes(status?.phase ?? "") || notYet(status?.phase ? `it is ${status.phase}` : "it has no phase yet");
 
-/** Fails as long as the status describes an earlier generation of the spec. */
+/** Wraps a check so that it fails until the object's status reflects the latest generation of its spec. */
 const requireCurrentGeneration =
   <T extends ConventionalObject>(check: WaitCheck<T>): WaitCheck<T> =>
   (object) =>
@@ -192,7 +192,7 @@ const GENERIC_CHECKS: Readonly<Record<string, WaitCheck>> = {
 /** Returns the checks that apply to a kind, keyed by state name. */
 function checksForKind(kind: Kind): Readonly<Partial<Record<string, WaitCheck>>> {
   const { created, deleted } = GENERIC_CHECKS;
-  // the controller of a custom kind decides which conditions there are
+  // Any generic state is allowed for a custom kind, because only its controller knows which conditions it sets.
   if (!kind.schema.builtIn) return GENERIC_CHECKS;
   const kindChecks = CHECKS_BY_KIND[kind.kind];
   // an object without conditions, such as a ConfigMap, is ready when it exists

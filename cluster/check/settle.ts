@@ -15,7 +15,7 @@ export interface CheckOptions {
   /** Default: all namespaces. */
   readonly namespace?: string | undefined;
   readonly timeoutMs: number;
-  /** How long containers must have been running, because one that is about to crash can be ready. */
+  /** How long every container must have been running. A container can be ready for a moment and then crash. */
   readonly minUptimeMs: number;
 }
 
@@ -41,7 +41,10 @@ async function isSettled(plane: ControlPlane, { namespace, minUptimeMs }: CheckO
   return (await findFailingLivenessProbes(checkContext, plane.client, namespace)).length === 0;
 }
 
-/** Waits for workloads to settle. A manual clock is advanced as in `cluster.wait`, and also measures the timeout. */
+/**
+ * Waits for workloads to settle. If the cluster has a manual clock, advances it as `cluster.wait` does, and measures
+ * the timeout on that clock.
+ */
 export async function settle(plane: ControlPlane, options: CheckOptions): Promise<void> {
   const { clock, context } = plane;
   const manualTime = isSkipping(clock) ? undefined : plane.time;

@@ -1,7 +1,8 @@
 /**
- * Remembers skipped containers (whose command mockube did not really run) after their pods are deleted, if they had
- * permission to create Secrets or belonged to a Helm hook. A namespace's history is a file in `logs/NAMESPACE_UID`, so
- * restarts, forks and snapshots keep it like a pod's log, and a new namespace of the same name starts without one.
+ * Remembers skipped containers after their pods are deleted. A container is "skipped" if mockube did not really run its
+ * command. Only those that had permission to create Secrets or belonged to a Helm hook are remembered. Each namespace's
+ * history is a file in `logs/NAMESPACE_UID`. It therefore survives restarts, forks and snapshots, but does not carry
+ * over to a new namespace of the same name.
  */
 import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
@@ -65,8 +66,10 @@ export class SkipHistory implements SecretCreators, Controller {
       informers.informer(NAMESPACES).handle({ delete: (namespace) => this.remove(namespace) }, CHANGES_ONLY),
       informers.informer<Pod>(PODS).handle(
         {
+          // A new pod starts a new run of its hook, which replaces the earlier run.
           add: (pod) =>
             this.forgetHooks(pod, ({ workload }) => isSameObject(workload, topWorkloadOf(informers, pod).ref)),
+          // A deleted hook is remembered only if it succeeded.
           delete: (pod) =>
             this.forgetHooks(pod, (hook) => hook.pod === pod.metadata.name && pod.status?.phase !== "Succeeded"),
         },
@@ -98,7 +101,10 @@ export class SkipHistory implements SecretCreators, Controller {
     return () => void this.listeners.delete(listener);
   }
 
-  /** Records a skipped command. Call it immediately, because Helm deletes a hook's Role together with its Job. */
+  /**
+   * Records a skipped command. Call it as soon as the command is skipped, because it checks the pod's permissions, and
+   * Helm deletes a hook's Role together with its Job.
+   */
   record(pod: Pod, container: string, skip: Skip): void {
     if (!isMainProcess(skip)) return;
     const { namespace = "", name = "" } = pod.metadata;
@@ -132,7 +138,10 @@ export class SkipHistory implements SecretCreators, Controller {
     return this.deps.informers.informer(NAMESPACES).get("", namespace)?.metadata.uid;
   }
 
-  /** Returns a namespace's history folder. The UID is validated because the etcd API can store arbitrary UIDs. */
+  /**
+   * Returns a namespace's history folder. The UID is validated before it is used in a path, because a client of the
+   * etcd API can store any string as a UID.
+   */
   private historyFolder(uid: string): string {
     if (!isPodFolder(uid)) throw new Error(`${uid} is not a UUID`);
     return path.join(this.deps.folder, uid);

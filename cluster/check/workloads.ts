@@ -21,7 +21,7 @@ import { controllerOf } from "../../client/helpers/pod-template.js";
 import type { Informers, ResourceRef } from "../../client/index.js";
 import { addControllerIndex, ownedBy } from "../../controllers/runtime/adoption.js";
 
-/** An object with its kind, which cached objects may lack. */
+/** An object to check. `ref` holds its kind, because objects from informers may have no `kind` field. */
 export interface Subject<T = ConventionalObject> {
   readonly ref: NamedObject;
   readonly object: T;

@@ -75,8 +75,8 @@ export async function bootstrap(client: Client, options: BootstrapOptions): Prom
     kind: string,
     objects: readonly T[],
   ): readonly T[] => objects.filter(({ metadata }) => !options.isOverridden?.(kind, metadata.name ?? ""));
-  // The default namespace marks the first start as complete. Create these objects before it, so that an interrupted
-  // start is retried.
+  // The first start counts as complete once the `default` namespace exists. Create these objects before that namespace,
+  // so that they are not left missing if the start is interrupted.
   const defaultObjects = options.isFirstStart
     ? [
         ...withoutOverridden("StorageClass", storageClassesFor(options.environment)).map((storageClass) =>
@@ -111,7 +111,7 @@ export async function bootstrap(client: Client, options: BootstrapOptions): Prom
   await Promise.all(SYSTEM_NAMESPACES.map(ensureNamespace));
   await Promise.all([
     createIfMissing("", "services", "default", kubernetesService(options)),
-    // ensured at every start, because the administrator's kubeconfig depends on this binding
+    // This binding is recreated at every start if it is missing, because the administrator's permissions depend on it.
     options.kubeadm && createIfMissing("rbac.authorization.k8s.io", "clusterrolebindings", "", ADMIN_BINDING),
     reconcileApiEndpoints(client, options),
     publishClientCas(client, options.clientCa, options.ownCa, options.now),
@@ -124,7 +124,10 @@ export async function bootstrap(client: Client, options: BootstrapOptions): Prom
 const initialNodes = ({ nodes, clusterIPs }: BootstrapOptions) =>
   typeof nodes === "object" ? poolNodes(nodes, clusterIPs) : defaultNodes(nodes, clusterIPs);
 
-/** The address of the host as the simulated nodes see it: endpoints may not have loopback addresses. */
+/**
+ * The API server's IP address as the simulated nodes see it. It cannot be 127.0.0.1, because Endpoints reject loopback
+ * addresses.
+ */
 export const API_ADDRESS = "172.18.0.1";
 const LABELS = { component: "apiserver", provider: "kubernetes" };
 

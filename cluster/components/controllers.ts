@@ -58,7 +58,7 @@ export interface ControllerDeps {
   readonly kubelet?: Controller;
   /** Deletes a namespace's objects on aggregated API servers. */
   readonly others?: NamespaceOptions["others"];
-  /** Asks metrics adapters for the metrics of autoscalers. */
+  /** Sends a request to an aggregated API server. Autoscalers use it to query metrics adapters. */
   readonly askServer: AggregatedApiFetcher;
   /** The minimum time that a finished Job with a TTL is kept. */
   readonly shortestStayMs?: number;

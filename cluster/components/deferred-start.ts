@@ -14,7 +14,10 @@ import type { ShutdownStack } from "../shutdown-stack.js";
 import type { ControlPlane, DeferredStart } from "../types.js";
 import { componentStartSteps } from "./start.js";
 
-/** Up to this many pods, startup takes only seconds, and waits for the controllers' initial sync. */
+/**
+ * A cluster with more pods than this gets a deferred start. A smaller one waits for the controllers' initial sync,
+ * which takes only seconds.
+ */
 const LARGE_CLUSTER_PODS = 10_000;
 /** The resources that must be fully loaded before the scheduler and kubelets start. */
 const REQUIRED_RESOURCES: readonly string[] = ["pods", "nodes"];
@@ -107,7 +110,7 @@ export function createDeferredStart(store: Store, ready: Promise<void>, shutdown
         finish();
       });
       const { activity } = plane.context;
-      // callers that wait until the cluster is idle also wait for this start
+      // Count the deferred start as activity, so that callers who wait for an idle cluster also wait for it.
       activity.begin();
       void ready
         .then(() => run(plane))

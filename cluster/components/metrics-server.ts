@@ -2,7 +2,7 @@ import { METRICS_API, METRICS_READER } from "../../api/kinds/metrics/index.js";
 import type { APIService } from "../../api/kinds/schema/api/apiregistration.v1.js";
 import type { ClusterRole } from "../../api/kinds/schema/api/rbac.v1.js";
 
-/** Helm adopts existing objects if they carry the labels and annotations of the release that it installs. */
+/** The labels and annotations that let a Helm release named metrics-server adopt an existing object. */
 const HELM_RELEASE_METADATA = {
   labels: { "app.kubernetes.io/managed-by": "Helm" },
   annotations: { "meta.helm.sh/release-name": "metrics-server", "meta.helm.sh/release-namespace": "kube-system" },

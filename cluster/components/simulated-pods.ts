@@ -52,8 +52,8 @@ interface SimulatedPodsOptions extends Omit<KubeletOptions, "inside"> {
   /** Creates the tokens that pods find in their volumes. */
   readonly token: KubeletEnvironment["token"];
   /**
-   * Whether the pod's tokens are available. If not, `wake` is called later. When this option is omitted, tokens are
-   * issued on first read.
+   * Whether the pod's service account tokens are available. If they are not, `wake` is called later. If this callback
+   * is omitted, tokens are issued on first read.
    */
   hasTokens?(pod: Pod, wake: () => void): boolean;
   /** Images that run the user's own programs. */
@@ -62,7 +62,7 @@ interface SimulatedPodsOptions extends Omit<KubeletOptions, "inside"> {
   readonly programMemory?: number;
   /** See `ClusterOptions.strict`. */
   readonly strict?: boolean;
-  /** Resolves when the kubelets have started, and the pod with this uid has what its programs need. */
+  /** Resolves when the kubelets have started, and the pod with this UID is prepared to run its programs. */
   waitForComponents(uid: string): Promise<void>;
   /**
    * Resolves when the kubelets have started and the cluster is idle. Components that are blocked in this call count as
@@ -90,11 +90,14 @@ export interface SimulatedPods {
   server(node: string): KubeletServer;
   /** Opens a UDP port in the cluster's network, for a client outside of it. */
   bind(onMessage: (message: Uint8Array) => void): Datagrams;
-  /** Lets `find` choose the programs of containers that start from now on, until the returned function is called. */
+  /**
+   * Registers a callback that can replace the programs of containers that start from now on. Returns a function that
+   * unregisters it.
+   */
   standIn(find: FindStandIn): () => void;
   /** Clears the cached state of volume, pod and node folders after the folders are replaced. */
   forgetDisks(): void;
-  /** Writes the unsaved data and buffered output of containers to the state folder, before that is copied. */
+  /** Writes the containers' unsaved data and buffered output to the state folder. Call it before copying the folder. */
   flush(): void;
   stop(): void;
 }
@@ -107,8 +110,8 @@ const RCODE_OFFSET = 3;
 const RCODE_MASK = 0x0f;
 
 /**
- * Changes a DNS answer to what a pod would get on a real cluster. If the Corefile forwards nothing, mockube's DNS
- * refuses names outside the cluster. A real cluster forwards such queries, and an unknown name gives NXDOMAIN.
+ * Turns a REFUSED response into NXDOMAIN. If the Corefile has no forwarding, mockube's DNS refuses names outside the
+ * cluster. A real cluster would forward the query, and get NXDOMAIN for an unknown name.
  */
 export function toForwardedAnswer(response: Uint8Array): Uint8Array {
   if ((response[RCODE_OFFSET] & RCODE_MASK) !== RCODE.REFUSED) return response;
@@ -188,7 +191,8 @@ export function createSimulatedPods({
     createLogs({ folder: path.join(folder, "logs"), now: () => clock.now(), isFolderLost: options.isFolderLost }),
     isElsewhere,
   );
-  // most programs are idle until a client connects, and need no tokens before that
+  // A pod waits for its tokens only if one of its programs does work on startup. Most programs are idle until a client
+  // connects.
   const runsImmediately = ({ image = "", command, args }: Container): boolean =>
     containers.classifyCommand(resolveImage(image).full, command, args) === "acts";
   const isPrepared =

@@ -14,6 +14,9 @@ import { apiServerControllers, createControllers } from "./controllers.js";
 /** DNS uses a separate random sequence, so that queries do not affect generated pod names. */
 const DNS_SEED = 0x646e73;
 
+/** `external-addresses` is enabled whenever any other controller is. */
+const runsAnyController = (config: ControlPlane["config"]): boolean => config.runs("external-addresses");
+
 interface StartComponentsOptions {
   /** Called before each step. */
   readonly progress?: (step: string) => void;
@@ -40,7 +43,7 @@ export async function startComponentsAndDns(
     });
     shutdown.add(() => skipping.stop());
   }
-  if (config.runs("external-addresses")) progress("Starting the controllers and the kubelets");
+  if (runsAnyController(config)) progress("Starting the controllers and the kubelets");
   shutdown.add(() => plane.componentShutdown?.unwind());
   start(plane);
   if (dnsPort === false) return;
@@ -73,7 +76,7 @@ export function* componentStartSteps(plane: ControlPlane): Iterable<ComponentSta
     start: () => void running.push(component.start(context)),
   });
   yield* apiServerControllers(ranges, server.aggregator).map(toStartStep);
-  if (!runs("external-addresses")) return;
+  if (!runsAnyController(config)) return;
   const { skipHistory } = plane.checkContext;
   if (pods) yield toStartStep(skipHistory);
   if (pods && config.options.placeholderSecrets) yield toStartStep(createPlaceholderSecretController(skipHistory));

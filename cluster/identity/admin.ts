@@ -8,10 +8,16 @@ import { issueClientCertificate } from "./users.js";
 export const ADMIN_GROUP = "kubeadm:cluster-admins";
 const ADMIN_NAME = "kubernetes-admin";
 
-/** Longer than kubeadm's year, because copies of a kubeconfig are not renewed. The CA's expiry still limits it. */
+/**
+ * The certificate lasts ten years rather than kubeadm's one, because copies of a kubeconfig are never renewed. It still
+ * stops working when the CA expires.
+ */
 const LIFETIME_SECONDS = 10 * 365 * 24 * 3600;
 
-/** Issues the certificate of kubeadm's admin.conf, which is kind's kubeconfig. */
+/**
+ * Issues the administrator's client certificate, with the same user and group as in kubeadm's admin.conf, which kind
+ * uses.
+ */
 export function issueAdminCertificate(ca: KeyAndCert): KeyAndCert {
   const user = { name: ADMIN_NAME, groups: [ADMIN_GROUP], seconds: LIFETIME_SECONDS };
   const { cert, key } = issueClientCertificate(ca, user, Date.now());

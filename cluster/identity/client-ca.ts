@@ -70,8 +70,8 @@ const AUTHENTICATION_CONFIG_MAP = "extension-apiserver-authentication";
 export const FRONT_PROXY_USER = "front-proxy-client";
 
 /**
- * The headers that name the user of a forwarded request, and the certificate authority that verifies the front proxy.
- * Source: cmd/kubeadm/app/phases/controlplane getAPIServerCommand.
+ * Returns the ConfigMap entries that tell extension API servers how to authenticate forwarded requests: the headers
+ * that name the user, and the front proxy's CA. Source: cmd/kubeadm/app/phases/controlplane getAPIServerCommand.
  */
 const requestHeaders = (pem: string): Readonly<Record<string, string>> => ({
   "requestheader-allowed-names": JSON.stringify([FRONT_PROXY_USER]),

@@ -72,8 +72,8 @@ export async function tokenSettings(options: ServiceAccountOptions, clusterKey: 
   const verificationKeys = (await Promise.all(files.map((name) => readKeyFile(name, "public", publicKeys)))).flat();
   let cachedKey = providedKey;
   const signing = () => (cachedKey ??= signingKey(clusterKey));
-  // If the user gave both kinds of key, only their verification keys are used. Otherwise the signing key is added on
-  // first use.
+  // If the user gave both a signing key and verification keys, only those verification keys are accepted. Otherwise the
+  // signing key's public key is accepted too, and is added on first use.
   let allPublicKeys: readonly PublicKey[] | undefined =
     providedKey && verificationKeys.length > 0 ? verificationKeys : undefined;
   const keys: TokenSettings["keys"] = { signing, public: () => (allPublicKeys ??= [signing(), ...verificationKeys]) };
@@ -81,8 +81,8 @@ export async function tokenSettings(options: ServiceAccountOptions, clusterKey: 
 }
 
 /**
- * Labels a Secret whose token is used. If that fails, the token is still accepted. Source:
- * legacyValidator.patchSecretWithLastUsedDate.
+ * Creates a tracker that records the use of a legacy token in the labels of its Secret. If the patch fails, the token
+ * is still accepted. Source: legacyValidator.patchSecretWithLastUsedDate.
  */
 export const trackTokens =
   (client: () => Client): TokenTracker =>

@@ -19,8 +19,9 @@ export const HEAP_SIZE = readHeapSize();
 const RESERVE = Math.max(HEAP_SIZE / 4, 70 * MIB);
 
 /**
- * Whether the old generation has grown into the reserve. Usage includes garbage, but V8 collects before garbage fills
- * half of the free space, so this stays false on a large heap whose live data takes half or less.
+ * Whether the old generation has grown into the reserve. The measured usage includes garbage, but V8 collects before
+ * garbage fills half of the free space. So on a large heap, garbage alone cannot make this true while live data takes
+ * at most half of the heap.
  */
 export function isHeapLow(): boolean {
   const used = getHeapSpaceStatistics().reduce(

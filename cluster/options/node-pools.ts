@@ -90,6 +90,7 @@ function* validatePoolNode(pool: NodePool, prefix: string): Iterable<string> {
     const [nodeField, poolField] = Object.entries(poolFields).find(([start]) => field.startsWith(start)) ?? ["", ""];
     yield `${prefix}.${poolField}${field.slice(nodeField.length)}: ${message}`;
   }
+  // Zones and the machine type must be valid label values. The label keys here are arbitrary.
   for (const [i, zone] of (pool.zones ?? []).entries())
     for (const { message } of validateLabels({ zone }, "")) yield `${prefix}.zones[${i}]: ${message}`;
   for (const { message } of validateLabels({ type: pool.machineType ?? "" }, ""))

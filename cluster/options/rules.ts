@@ -7,7 +7,10 @@ export interface OptionRule {
   /** The expected value, in words. */
   readonly expected: string;
   readonly isValid: OptionPredicate;
-  /** Whether an invalid value only causes a warning, because it worked in a released version. */
+  /**
+   * Whether an invalid value causes only a warning instead of an error. This keeps values working that an earlier
+   * release accepted.
+   */
   readonly isTolerated?: OptionPredicate;
   /** Treats a tolerated value as unset. */
   readonly treatAsUnset?: true;
@@ -25,7 +28,10 @@ export const quoted = (choices: readonly string[]): string[] => choices.map((cho
 export const isObject: OptionPredicate = (value) =>
   typeof value === "object" && value !== null && !Array.isArray(value);
 export const isNonEmptyString: OptionPredicate = (value) => typeof value === "string" && value !== "";
-/** Also accepts numeric strings, because values may come from environment variables. */
+/**
+ * Whether a value is a non-negative integer. Numeric strings count too, because values may come from environment
+ * variables.
+ */
 export const isNonNegativeInteger: OptionPredicate = (value) =>
   (typeof value === "number" || isNonEmptyString(value)) && /^\d+$/.test(String(value));
 export const isPort: OptionPredicate = (value) => isNonNegativeInteger(value) && Number(value) < 65_536;
@@ -45,6 +51,7 @@ export const text: OptionRule = { expected: "a string", isValid: (value) => type
 export const stringList = (what: string): OptionRule => ({ expected: `a list of ${what}`, isValid: isStringList });
 export const flag: OptionRule = { expected: "true or false", isValid: (value) => typeof value === "boolean" };
 export const port: OptionRule = { expected: "a port from 0 to 65535", isValid: isPort };
+/** Creates the rule for an option that is an object of nested options. */
 export const within = (
   rules: OptionRules,
   expected = `an object: { ${Object.keys(rules).join(", ")} }`,
@@ -70,11 +77,14 @@ interface OptionProblem {
   readonly isTolerated: boolean;
 }
 
-/** null counts as unset, except for `state`, where falling back to memory would silently lose the cluster. */
+/**
+ * Whether an option is unset. `null` counts as unset, except for `state`: treating that as unset would silently keep
+ * the cluster in memory, and lose it on exit.
+ */
 export const isUnset = (name: string, value: unknown): boolean =>
   value === undefined || (value === null && name !== "state");
 
-/** A message with a suggestion also lists all options if there are at most this many. */
+/** If a function has more options than this, an error that suggests one of them does not also list them all. */
 const MAX_LISTED_OPTIONS = 10;
 
 /** A hint for nested options that were given as one name, such as `admission.enable`. */
@@ -118,7 +128,10 @@ export function* findOptionProblems(
   }
 }
 
-/** Throws if a call without options gets an object. Other arguments, such as the index from `map`, are ignored. */
+/**
+ * Throws if a method that takes no options receives an options object. Other arguments are ignored, such as the index
+ * that `Array.map` passes to a callback.
+ */
 export function assertNoOptions(call: string, [options]: readonly unknown[]): void {
   if (
     isObject(options) &&
@@ -129,8 +142,8 @@ export function assertNoOptions(call: string, [options]: readonly unknown[]): vo
 }
 
 /**
- * Throws a TypeError for the first invalid option. `warnOnUnknown` is for calls that ignored unknown options in the
- * first release.
+ * Throws a TypeError for the first invalid option. With `warnOnUnknown`, an unknown option that is not a likely typo
+ * causes only a warning. That is for methods that ignored unknown options in the first release.
  */
 export function validateCallOptions(call: string, options: unknown, rules: OptionRules, warnOnUnknown = false): void {
   if (options === undefined) return;
@@ -140,7 +153,10 @@ export function validateCallOptions(call: string, options: unknown, rules: Optio
     );
   for (const { text, isForeign } of findOptionProblems(options as object, rules, call)) {
     // The message for an unknown option already names the call, so only an invalid value needs the prefix.
-    if (!isForeign || !warnOnUnknown) throw new TypeError(isForeign === undefined ? `${call}: ${text}` : text);
+    const isInvalidValue = isForeign === undefined;
+    if (isInvalidValue) throw new TypeError(`${call}: ${text}`);
+    const isLikelyTypo = !isForeign;
+    if (isLikelyTypo || !warnOnUnknown) throw new TypeError(text);
     process.emitWarning(text);
   }
 }

@@ -2,7 +2,10 @@
 import { readFile } from "node:fs/promises";
 import { textOfFile } from "../../api/kinds/text.js";
 
-/** Node omits the path from errors after `open`, and its EACCES does not say whether the file was read or written. */
+/**
+ * Makes a read error name its file and operation. Node's EISDIR has no path, and its EACCES does not say whether a read
+ * or a write failed.
+ */
 export function describeReadError(error: NodeJS.ErrnoException, file: string): Error {
   if (error.code === "EISDIR") return Object.assign(error, { path: file });
   if (error.code === "EACCES")
@@ -15,5 +18,5 @@ export const readUserFile = (file: string): Promise<Buffer> =>
     throw describeReadError(error, file);
   });
 
-/** Accepts UTF-8 and UTF-16, and removes a byte order mark. */
+/** Reads a UTF-8 or UTF-16 text file, and removes any byte order mark. */
 export const readTextFile = async (file: string): Promise<string> => textOfFile(await readUserFile(file), file);

@@ -229,7 +229,7 @@ const OPTIONS: Readonly<Record<keyof ClusterOptions, OptionRule>> = {
   serviceAccountSigningKeyFile: file,
   serviceAccountJwksUri: { expected: "a URL", isValid: isNonEmptyString },
   apiAudiences: stringList("audiences"),
-  // released versions ignored an option with this name, such as the config object of a test runner
+  // Earlier releases ignored `config`, so callers may pass something unrelated, such as a test runner's config object.
   config: { ...file, isTolerated: anyValue, treatAsUnset: true },
 };
 
@@ -242,11 +242,13 @@ const allowsUnknownOptions = (path: string): boolean => !path.includes(".") || /
 /** Checks the options of `startCluster`. Throws a TypeError for an invalid option. */
 export function validateClusterOptions(options: ClusterOptions): ClusterOptions {
   for (const { text, path, isForeign, isTolerated } of findOptionProblems(options, OPTIONS, "startCluster")) {
-    if (!isTolerated && !(isForeign && allowsUnknownOptions(path))) throw new TypeError(text);
+    const isIgnoredUnknownOption = isForeign && allowsUnknownOptions(path);
+    if (!isTolerated && !isIgnoredUnknownOption) throw new TypeError(text);
     process.emitWarning(text);
   }
   for (const name of unimplementedPlugins(options.admission?.enable ?? []))
     process.emitWarning(`admission.enable: mockube has no plugin ${name}, so it does nothing`);
+  // Replace nulls, and tolerated values that count as unset, with undefined.
   const unset = Object.entries(options).filter(([name, value]) => {
     const { treatAsUnset = false, isValid = anyValue } = OPTIONS[name as keyof ClusterOptions] ?? {};
     return value !== undefined && (isUnset(name, value) || (treatAsUnset && !isValid(value)));

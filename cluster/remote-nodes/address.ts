@@ -2,9 +2,10 @@ import type { NetworkInterfaceInfo } from "node:os";
 import { isInCIDR } from "../../kubelet/addresses.js";
 
 /**
- * Picks a local address that the API server can reach. `servers` are the API server's advertised addresses, and `local`
- * is the source address of our connections to it. A containerized API server is reached through a forwarded port, but
- * must connect back through the container network. Pure.
+ * Picks a local IP address that the API server can connect to. `servers` are the API server's advertised addresses. The
+ * default is `local`, the source address of our connections to it. That does not work for an API server in a container,
+ * which we reach through a forwarded port. So unless the server runs on this machine, an interface in its subnet is
+ * preferred. Pure.
  */
 export function reachableAddress(
   servers: readonly string[],

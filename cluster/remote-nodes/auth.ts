@@ -102,7 +102,7 @@ export async function createKubeletAuth(client: Client, clock: Clock, log: Logge
       clients = pem === "" ? NO_CLIENT_CAS : readAuthorities(pem);
       currentPem = pem;
     } catch (error) {
-      // network errors are reported once for all requests, as an outage
+      // Log network errors only at debug level, because outage.ts reports them once for all requests.
       const level = pem === undefined && !hasServerStatus(error) ? "debug" : "warn";
       log[level]({ error: describeError(error) }, "cannot update the client CAs");
     }

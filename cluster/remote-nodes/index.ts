@@ -161,7 +161,14 @@ export async function joinCluster(options: JoinOptions): Promise<JoinedNodes> {
     });
     shutdown.add(() => dns.stop());
     const pods = createSimulatedPods({
-      ...{ clock, activity, journal, folder, clusterIPs, usage, pace, images },
+      clock,
+      activity,
+      journal,
+      folder,
+      clusterIPs,
+      usage,
+      pace,
+      images,
       nameServer: clusterInformers.informer<core.Service>(SERVICES).get("kube-system", "kube-dns")?.spec?.clusterIP,
       informers: () => informers,
       random: Math.random,
@@ -179,8 +186,9 @@ export async function joinCluster(options: JoinOptions): Promise<JoinedNodes> {
         if (pod) await tokens.prepare(pod);
       },
       waitForQuiet: async () => {},
-      isElsewhere: (of, name) =>
-        (of === "pod" ? podByUid(name) : clusterInformers.informer<Node>(NODES).get("", name)) !== undefined,
+      // A pod or node that still exists in the cluster may be running in another process.
+      isElsewhere: (kind, name) =>
+        (kind === "pod" ? podByUid(name) : clusterInformers.informer<Node>(NODES).get("", name)) !== undefined,
     });
     shutdown.add(() => pods.stop());
     const context = createControllerContext({

@@ -4,8 +4,8 @@ import type { Clock, Logger, Timer } from "../../client/component/types.js";
 import { isRejectedByServer } from "../../client/remote/index.js";
 
 /**
- * An outage ends this long after a successful request, if none fails meanwhile. The delay lets heartbeats sent during
- * the outage time out, and makes a flapping connection count as one outage.
+ * An outage ends this long after a successful request, if no request fails in the meantime. During the delay,
+ * heartbeats that were sent during the outage can time out. A flapping connection also counts as only one outage.
  */
 const STABLE_MS = 10_000;
 

@@ -1,6 +1,6 @@
 /**
- * Opens one kubelet port per node, because only the port identifies the node that a client such as metrics-server is
- * querying. All ports share one TLS terminator.
+ * Opens a separate kubelet port for each node. All nodes share one IP address, so only the port tells which node a
+ * client such as metrics-server is querying. All ports share one TLS terminator.
  */
 import { Socket } from "node:net";
 import type { KubeletEndpoint } from "../../kubelet/node/status.js";
@@ -20,8 +20,8 @@ interface KubeletPorts {
 }
 
 /**
- * `address` is both the listen address and the one advertised in Node objects. `server` returns a node's kubelet
- * server.
+ * Creates the manager of the kubelet ports. They listen on `address`, which is also advertised in the Node objects.
+ * `server` returns a node's kubelet server.
  */
 export function kubeletPorts(
   address: string,

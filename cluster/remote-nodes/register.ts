@@ -79,7 +79,8 @@ export async function registerNodes(
   const [firstNode, ...remainingNodes] = nodes.filter(({ metadata }) => !informer.get("", metadata.name ?? ""));
   if (firstNode) {
     await create(firstNode);
-    // the first node shows whether the controller manager allocates pod CIDRs
+    // Wait to see whether the controller manager gives the first node a pod CIDR. If it does not, allocate the CIDRs
+    // here.
     const isAllocated = (): boolean => informer.get("", firstNode.metadata.name ?? "")?.spec?.podCIDR !== undefined;
     for (let ms = 0; ms < ALLOCATION_MS && !isAllocated(); ms += POLL_INTERVAL_MS) await pause(POLL_INTERVAL_MS);
     const ownAllocations = isAllocated() ? undefined : podCIDRs();

@@ -1,4 +1,7 @@
-/** Translates error messages from busybox's wording, which commands use, to GNU's for Debian-based images. */
+/**
+ * Commands write their error messages in busybox's wording. This file translates them to GNU's wording for Debian-based
+ * images, and provides GNU's usage hints and exit codes.
+ */
 
 type GnuWording = readonly [busybox: RegExp, gnu: string];
 
@@ -104,7 +107,7 @@ export function toGnuMessage(command: string, text: string): string {
   return text;
 }
 
-/** The "Try --help" line after a usage error. */
+/** Returns the "Try --help" line that follows the error message `text`, or "" if that error has no hint. */
 export const usageHint = (command: string, text: string): string =>
   /^(?:missing|extra|option|you must|must specify|expected a list|empty archive)/.test(text)
     ? `Try '${command} --help'${command === "tar" ? " or 'tar --usage'" : ""} for more information.\n`

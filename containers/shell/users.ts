@@ -9,21 +9,24 @@ interface AccountLine {
   readonly fields: readonly string[];
 }
 
+const ID_FIELD = 2;
+const GROUP_MEMBERS_FIELD = 3;
+
 function readAccountFile(files: ProcessFiles, path: string): readonly AccountLine[] {
   if (!files.may(path, "read")) return [];
   return Buffer.from(files.read(path))
     .toString()
     .split("\n")
     .map((line) => line.split(":"))
-    .filter((fields) => fields.length > 2)
-    .map((fields) => ({ name: fields[0], id: Number(fields[2]), fields }));
+    .filter((fields) => fields.length > ID_FIELD)
+    .map((fields) => ({ name: fields[0], id: Number(fields[ID_FIELD]), fields }));
 }
 
 export const readUsers = (files: ProcessFiles): readonly AccountLine[] => readAccountFile(files, "/etc/passwd");
 export const readGroups = (files: ProcessFiles): readonly AccountLine[] => readAccountFile(files, "/etc/group");
 /** Returns the IDs of the groups that list a user as a member. These may not include the user's primary group. */
 export const findMemberGroups = (files: ProcessFiles, name: string): readonly number[] =>
-  readGroups(files).flatMap(({ id, fields }) => (fields[3]?.split(",").includes(name) ? id : []));
+  readGroups(files).flatMap(({ id, fields }) => (fields[GROUP_MEMBERS_FIELD]?.split(",").includes(name) ? id : []));
 export const lookUpName = (list: readonly AccountLine[], id: number): string | undefined =>
   list.find((account) => account.id === id)?.name;
 

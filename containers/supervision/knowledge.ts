@@ -55,7 +55,10 @@ export class ContainerKnowledge {
     return this.isUnknownImage && this.config.uid === undefined;
   }
 
-  /** Records that the container wrote or removed a file, so the image's version no longer matters. */
+  /**
+   * Records that the container wrote or removed a file. From then on, it does not matter what the real image has at
+   * that path.
+   */
   noteChange(path: string): void {
     if (this.changedPaths.size < MAX_CHANGED_PATHS) this.changedPaths.add(path);
   }
@@ -64,7 +67,10 @@ export class ContainerKnowledge {
     this.hasSkippedInstaller ||= INSTALLER.test(posix.basename(name));
   }
 
-  /** Whether the path is in a volume such as a ConfigMap, and its contents are known. */
+  /**
+   * Whether the path is in a volume that is projected from API objects, such as a ConfigMap, and whose contents are
+   * fully known.
+   */
   isFromApi({ mount }: FileAccess): boolean {
     return mount?.source.kind === "files" && !this.isForeign({ mount });
   }
@@ -75,7 +81,10 @@ export class ContainerKnowledge {
     return mount?.source.kind === "folder" && this.config.isForeign?.(mount.path) === true;
   }
 
-  /** Whether the command is a file in a foreign volume (see `isForeign`), and so may be incomplete. */
+  /**
+   * Whether the command is a file in a volume that another container's skipped program could have written. Such a file
+   * may be incomplete.
+   */
   isForeignProgram(files: ProcessFiles, name: string): boolean {
     return name.includes("/") && this.isInForeignVolume(posix.resolve(files.folder, name));
   }
@@ -107,18 +116,18 @@ export class ContainerKnowledge {
     // `nvidia-smi` comes from the runtime, not the image, so it is certainly missing in a container without GPUs.
     if (name === "" || posix.basename(name) === "nvidia-smi") return false;
     const folders = (env.get("PATH") ?? PATH).split(":");
-    const isInImage =
-      mayExist(files, name) ||
-      this.mayHaveInstalled(files, name) ||
-      !(isComplete || hasUnsimulated || layer.entries.usr);
-    if (!name.includes("/")) return isInImage || folders.some((folder) => this.mayHoldPrograms(this.findMount(folder)));
+    const declaresItsPrograms = isComplete || hasUnsimulated || layer.entries.usr;
+    const mayBeInImage = mayExist(files, name) || this.mayHaveInstalled(files, name) || !declaresItsPrograms;
+    if (!name.includes("/"))
+      return mayBeInImage || folders.some((folder) => this.mayHoldPrograms(this.findMount(folder)));
     // The file exists, so it must be a script whose interpreter is missing.
-    if (files.kind(name)) return isInImage;
+    if (files.kind(name)) return mayBeInImage;
     const mount = this.findMount(posix.resolve(files.folder, name));
     if (mount) return mount.source.kind !== "files" && (hasSkipped || this.mayHoldPrograms(mount));
-    // The real image may install a program that mockube has on the PATH in a different folder.
+    // The path does not exist, but a program of the same name is on the PATH. The real image may have it at the
+    // requested path.
     const isElsewhere = !isComplete && folders.some((folder) => files.kind(`${folder}/${posix.basename(name)}`));
-    return hasSkipped || isInImage || isElsewhere || this.isOmittedFromImage(name);
+    return hasSkipped || mayBeInImage || isElsewhere || this.isOmittedFromImage(name);
   }
 
   private mayHaveInstalled(files: ProcessFiles, name: string): boolean {
@@ -132,6 +141,7 @@ export class ContainerKnowledge {
     return !isComplete && (LIBRARY_FILE.test(path) || (entrypoint !== undefined && ENTRYPOINT_FILE.test(path)));
   }
 
+  /** Whether a volume could contain programs on a real node that it lacks in the simulation. */
   private mayHoldPrograms(mount: Mount | undefined): boolean {
     return (
       mount !== undefined && mount.source.kind !== "files" && (!this.image.isComplete || this.isForeign({ mount }))

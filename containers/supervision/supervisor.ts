@@ -41,7 +41,10 @@ export interface SupervisorOptions {
   isUnknown?(code: number): boolean;
 }
 
-/** Stops repetition that the shell's loop detection misses, such as recursion. */
+/**
+ * The command is abandoned after skipping this many programs. This ends repetition that the shell's loop detection
+ * misses, such as recursion.
+ */
 const MAX_SKIPPED_PROGRAMS = 1000;
 
 export class Supervisor {
@@ -53,7 +56,10 @@ export class Supervisor {
   hasBackgroundJobs = false;
   private readonly gapKinds = new Set<Gap["kind"]>();
   private latentGap: Gap | undefined;
-  /** A script has captured the output of a program that could not find a file, so any later argument may be wrong. */
+  /**
+   * Set when a script has captured the output of a program that lacked a file that the real container may have. The
+   * script may use that wrong output in any later command.
+   */
   private hasUnknownData = false;
   /**
    * Set if the latest command would also have failed on a real node. "exit" is a deliberate failure, such as `exit 1`.
@@ -62,6 +68,10 @@ export class Supervisor {
 
   constructor(readonly options: SupervisorOptions) {}
 
+  /**
+   * Whether a gap of this kind has occurred. A probe or hook also counts the programs that the container's own command
+   * skipped.
+   */
   hasGap(kind: Gap["kind"]): boolean {
     return this.gapKinds.has(kind) || (kind === "program" && this.options.main?.hasGap(kind) === true);
   }
@@ -111,7 +121,10 @@ export class Supervisor {
     this.certainFailureCause = "error";
   }
 
-  /** Records a deliberate failure, such as `exit 1`. It is certain unless the script has branched after a gap. */
+  /**
+   * Records a deliberate failure, such as `exit 1`. It would also occur on a real node, unless the script may have
+   * taken the wrong branch because of a gap.
+   */
   recordExplicitFailure(): void {
     if (!this.hasBranched) this.certainFailureCause ??= "exit";
   }
@@ -141,6 +154,7 @@ export class Supervisor {
     this.release();
   }
 
+  /** Stops simulating the command, because its result cannot be known. */
   abandon(): void {
     if (!this.isActive) return;
     this.release();

@@ -21,7 +21,10 @@ export class ProcessTrace implements FileObserver {
   private missingFiles: FileAccess[] = [];
   /** An account or variable that the real image may define. */
   private missingDefinition: string | undefined;
-  /** Data that the process has read and that may differ on a real node, such as a placeholder's response. */
+  /**
+   * Data that the process has read and that may differ on a real node, such as a response from the stand-in for an
+   * unsimulated server.
+   */
   private uncertainInput: Gap | undefined;
   private hasWritten = false;
   private hasCertainError = false;
@@ -40,8 +43,8 @@ export class ProcessTrace implements FileObserver {
   }
 
   /**
-   * Called when the process polls a file that has not grown. If its writer was skipped, a script such as `daemon; tail
-   * -F log | grep -m1 up` would hang.
+   * Called when the process polls a file that has not grown. Abandons the command if a skipped program may be the
+   * file's writer, because a script such as `daemon; tail -F log | grep -m1 up` would otherwise hang.
    */
   polledFile(path: string): void {
     const { supervisor, process } = this;
@@ -50,7 +53,8 @@ export class ProcessTrace implements FileObserver {
   }
 
   /**
-   * Called when the process opens an empty named pipe without a writer. Only a background job could still write to it.
+   * Called when the process opens an empty named pipe without a writer. Unless a background job could still write to
+   * it, the intended writer may be a skipped program.
    */
   openedIdlePipe(path: string): void {
     if (!this.supervisor.hasBackgroundJobs) this.abandonIfWriterSkipped(path);
@@ -101,6 +105,10 @@ export class ProcessTrace implements FileObserver {
     if (this.missingDefinition === undefined) this.hasCertainError = true;
   }
 
+  /**
+   * Called when a program was not found. Returns whether the real container may have it, and otherwise records the
+   * failure.
+   */
   mayHaveProgram(name: string): boolean {
     const { supervisor, process } = this;
     if (this.knowledge.mayHaveProgram(process.files, process.env, name, supervisor.hasGap("program"))) return true;
@@ -129,20 +137,22 @@ export class ProcessTrace implements FileObserver {
   }
 
   onUnreachable(address: string): void {
-    // a skipped program might have started the server
+    // The failure is not certain for a loopback address, or if a program was skipped, because that program might have
+    // started the server.
     if (!isLoopback(address) && !this.supervisor.hasGap("program")) this.hasCertainError = true;
   }
 
   /**
-   * Detects "not simulated" errors in the output, because a server's refusal is only visible in what its client prints.
+   * Records a gap if the output contains a "not simulated" error. When a simulated server refuses a request, the
+   * client's output is the only sign of it.
    */
   onOutput(text: string): void {
     if (isNotSimulatedError(text)) this.supervisor.addGap({ kind: "result", name: this.process.args[0] });
   }
 
   /**
-   * Called when the process or a shell command has ended. `isTest` marks a conditional test, for which a missing file
-   * matters even on success, and an unset variable does not.
+   * Called when the process or a shell command has ended. `isTest` is set for `test`, `[` and `[[`. For those, a
+   * missing file can be a gap even if the test succeeds, but an unset variable is never a gap.
    */
   onCommandEnd(code: number, isTest = false): void {
     const { supervisor, uncertainInput } = this;
@@ -172,9 +182,9 @@ export class ProcessTrace implements FileObserver {
     const possibleFile = unobserved(files, () =>
       missingFiles.findLast((access) => knowledge.mayHaveFile(files, access)),
     );
-    const name = possibleFile?.path ?? (missingFiles.length === 0 ? this.missingDefinition : undefined);
-    if (uncertainInput && !possibleFile) supervisor.addGap(uncertainInput);
-    else if (name !== undefined && !(possibleFile === undefined && supervisor.hasCertainError))
-      supervisor.addGap({ kind: "content", name }, supervisor.isCaptured(process));
+    if (possibleFile) supervisor.addGap({ kind: "content", name: possibleFile.path }, supervisor.isCaptured(process));
+    else if (uncertainInput) supervisor.addGap(uncertainInput);
+    else if (missingFiles.length === 0 && this.missingDefinition !== undefined && !supervisor.hasCertainError)
+      supervisor.addGap({ kind: "content", name: this.missingDefinition }, supervisor.isCaptured(process));
   }
 }

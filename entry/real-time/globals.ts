@@ -30,7 +30,8 @@ function findRealDate(prototype: object): DateConstructor {
 }
 const RealDate = findRealDate(globalThis.Date.prototype);
 
-// Tests also replace single methods, as with `vi.spyOn(Date, "now")`.
+// A test may have replaced only `Date.now`, as with `vi.spyOn(Date, "now")`. In that case, read the time from a new
+// Date.
 const dateNow = RealDate.now.name === "now" && !isFake(RealDate.now) ? RealDate.now : () => new RealDate().getTime();
 const performanceNow = performance.now.bind(performance);
 

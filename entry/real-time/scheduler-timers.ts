@@ -42,7 +42,10 @@ class PromiseTimer {
     this.#pending = undefined;
   }
 
-  /** Starts waiting for the due time. Replaces a pending wait, whose `ref` option cannot be changed. */
+  /**
+   * Starts waiting for the due time. Any pending wait is cancelled, because restarting it is the only way to change its
+   * `ref` option.
+   */
   #arm(): this {
     this.close();
     this.#pending = new AbortController();

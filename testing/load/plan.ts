@@ -19,7 +19,7 @@ export interface LoadStep {
   readonly body?: unknown;
 }
 
-/** A slot for one object, which is empty after a deletion. */
+/** Holds one of a template's objects. A deletion empties the slot, and the next round fills it with a new object. */
 interface Slot {
   readonly objects: LoadObjects;
   /** The object's 1-based index. A replacement for a deleted object gets a new index, and therefore a new name. */
@@ -66,7 +66,8 @@ export function* planLoad(description: LoadDescription, batchSize = BATCH_SIZE):
   for (let round = 0; round < description.rounds; round++) {
     let isEmpty = true;
     for (let batch = 0; batch < batchCount; batch++) {
-      // rounded up, so that the first batch has an object of every template
+      // Each batch takes an equal share of every template's objects. The bounds are rounded up, so that the first batch
+      // has an object of every template.
       const ranges = description.objects.map(({ count }) => ({
         from: Math.ceil((count * batch) / batchCount),
         to: Math.ceil((count * (batch + 1)) / batchCount),
@@ -111,7 +112,8 @@ function planRound(
   const countsByVerb = [scale, update, remove].map((share) => distributeSelections(share, range, random));
   return slots.flatMap((slot, i) => {
     const [scaled, updated, deleted] = countsByVerb.map((counts) => counts[i]);
-    // Creations are spread evenly over the times 0 to 1. A deletion comes 0.2 to 1 later, and changes come in between.
+    // These times only determine the order within the round. Creations are spread evenly from 0 to 1. An object's
+    // deletion comes 0.2 to 1 after its creation, and its changes come in between.
     const createdAt = slot.exists ? 0 : i / slots.length;
     const lifetime = deleted ? 0.2 + 0.8 * random() : 1;
     const scheduleAfterCreate = (verb: LoadVerb, count: number): PlannedOperation[] =>
@@ -126,8 +128,8 @@ function planRound(
 }
 
 /**
- * Returns how many times each object in the range is chosen. Totals are exact across ranges: 30% of 10 objects is
- * always 3.
+ * Randomly chooses objects for an operation, and returns how many times each object in the range is chosen. The total
+ * over all ranges is exact: a share of 0.3 always chooses 3 of 10 objects.
  */
 export function distributeSelections(share: number, { from, to }: Range, random: Random): number[] {
   const count = to - from;

@@ -7,7 +7,10 @@ import type { LoadRequest } from "./request.js";
 const MAX_IN_FLIGHT = 50;
 /** Slightly longer than kube-apiserver's own limit of a minute. */
 const REQUEST_TIMEOUT_MS = 70_000;
-/** The loop yields after this many requests. Skipped requests do no I/O, and would otherwise starve signal handlers. */
+/**
+ * The send loop yields to the event loop after this many requests. Skipped requests do no I/O, so a long run of them
+ * would otherwise block signal handlers.
+ */
 const REQUESTS_PER_TURN = 1000;
 
 interface LoadPlayerOptions {
@@ -39,7 +42,7 @@ export async function play(
   for await (const request of requests) {
     if (++count % REQUESTS_PER_TURN === 0) await nextTurn();
     const delayMs = request.at - (performance.now() - startedAt);
-    // timers have a resolution of 1 ms
+    // Do not sleep for less than the timer resolution of 1 ms.
     if (delayMs > 1) await sleep(delayMs, undefined, { signal }).catch(() => {});
     if (!signal.aborted && inFlight.size >= MAX_IN_FLIGHT)
       await new Promise<void>((resolve) => {
@@ -76,7 +79,7 @@ async function send(
     if (method === "DELETE") failedCreates.delete(object);
     return;
   }
-  // Only planned requests define `follows`. In a replay, a failed create does not cancel later requests.
+  // A failed create cancels the object's later requests, except in an audit log replay, where `follows` is undefined.
   const hasDependentRequests = creates && request.follows !== undefined;
   const startedAt = performance.now();
   try {

@@ -18,7 +18,7 @@ const QUIET_MS = 1000;
 const STUCK_MS = 30_000;
 const RETRY_MS = 1000;
 
-/** Watches the new pods in these namespaces. Undefined if the user may not list the pods of the cluster. */
+/** Watches the new pods in these namespaces. Returns undefined if the user may not list pods across the cluster. */
 export async function watchPods(
   api: ClusterApi,
   server: RestTransport,
@@ -32,7 +32,10 @@ export async function watchPods(
     const { code, body } = await api.ask("GET", `${PODS}?limit=1`);
     return code === 200 ? body.metadata.resourceVersion : undefined;
   };
-  /** Watches from this version on. Returns the last version that was seen; undefined if the server no longer has it. */
+  /**
+   * Watches from a resourceVersion until the watch ends. Returns the last version seen, or undefined after an error
+   * such as an expired version.
+   */
   const watchFrom = async (from: string): Promise<string | undefined> => {
     const response = await server.request("GET", `${PODS}?watch=true&allowWatchBookmarks=true&resourceVersion=${from}`);
     close = () => void response.destroy();

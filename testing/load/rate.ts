@@ -26,10 +26,10 @@ export function* requestTimes({ rate, burst, stages }: LoadRate): Generator<numb
     { seconds: Number.POSITIVE_INFINITY, target: stages.at(-1)?.target ?? rate },
   ]) {
     const acceleration = (target - startRate) / seconds;
-    // The average rate times the duration. The endless final stage has infinitely many requests, or none at a rate of
-    // 0.
-    const requestsInStage =
-      seconds === Number.POSITIVE_INFINITY ? (startRate > 0 ? seconds : 0) : ((startRate + target) / 2) * seconds;
+    // The number of requests in a stage is its average rate times its duration. The final stage never ends, so it has
+    // infinitely many, unless its rate is 0.
+    let requestsInStage = ((startRate + target) / 2) * seconds;
+    if (seconds === Number.POSITIVE_INFINITY) requestsInStage = startRate > 0 ? Number.POSITIVE_INFINITY : 0;
     for (; sent - requestsBeforeStage < requestsInStage; sent += burst) {
       const indexInStage = sent - requestsBeforeStage;
       // Solve `indexInStage = startRate * t + acceleration * t² / 2` for the time t.

@@ -14,7 +14,10 @@ const METHODS: Readonly<Record<string, string>> = {
   delete: "DELETE",
   deletecollection: "DELETE",
 };
-/** Writes of the control plane are skipped, because the target cluster's own controllers repeat them. */
+/**
+ * Matches the user names of the control plane. Their writes are not replayed, because the target cluster's own
+ * components make them again.
+ */
 const CONTROL_PLANE =
   /^system:(serviceaccount:kube-system:|node:|kube-|apiserver$|aggregator$|cloud-controller-manager$)/;
 /** Subresources that cannot be replayed, because the log contains neither streams nor tokens. */
@@ -139,14 +142,14 @@ function patchType({ requestObject, requestURI, objectRef }: AuditEvent): string
 }
 
 /**
- * Makes logged DeleteOptions replayable. They have an internal apiVersion, and their preconditions refer to the
- * recorded cluster's UIDs.
+ * Makes logged DeleteOptions replayable. Replaces their internal apiVersion, and drops the preconditions, which refer
+ * to UIDs of the recorded cluster.
  */
 const deleteOptions = ({ preconditions: _, ...options }: ReplayBody): ReplayBody => ({ ...options, apiVersion: "v1" });
 
 /**
- * Removes fields that are specific to the recorded cluster. `name` is the generated name in that cluster, which later
- * requests use.
+ * Removes the fields that are specific to the recorded cluster. For a create, pass the `name` that the object got
+ * there. With `generateName` it would otherwise get a different name, and later requests would not find it.
  */
 function portableBody(body: ReplayBody, name?: string): ReplayBody {
   if (Array.isArray(body) || !body.metadata) return body;

@@ -15,7 +15,7 @@ interface LoadFailure {
   readonly message: string;
 }
 
-/** Without a limit, warnings that contain object names would grow without bound. */
+/** The maximum number of distinct warnings. Warnings can contain object names, so there could be one per object. */
 const MAX_WARNINGS = 20;
 
 export class LoadReport {

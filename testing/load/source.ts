@@ -47,10 +47,8 @@ export async function describedSource(
       `an earlier run of ${name} left ${leftovers[0].path.split("/").slice(-2).join("/")} behind: --clean deletes such objects before and after this run`,
     );
   await removeOwned(api, leftovers, signal);
-  const namespaces = Array.from(
-    { length: objects.some((entry) => resources.get(entry)?.namespaced) ? description.namespaces : 0 },
-    (_, i) => `${name}-${i + 1}`,
-  );
+  const needsNamespaces = objects.some((entry) => resources.get(entry)?.namespaced);
+  const namespaces = Array.from({ length: needsNamespaces ? description.namespaces : 0 }, (_, i) => `${name}-${i + 1}`);
   const createdObjects: OwnedObject[] = [];
   for (const namespace of namespaces) {
     if (signal.aborted) break;
@@ -102,12 +100,13 @@ export function recordedSource(file: string, speed: number, { api, isCleaned, si
     requests: replay(file, speed, counts, signal),
     namespaces,
     prepare({ resource, object, namespace, creates }) {
+      // If the log creates a namespace itself, it need not be created here.
       if (creates && resource === NAMESPACES.name) namespaces.add(object.slice(object.lastIndexOf("/") + 1));
       if (namespace === undefined || namespaces.has(namespace)) return undefined;
       namespaces.add(namespace);
-      return createNamespace(api, namespace, "audit-log").then(
-        (ownedNamespace) => void (ownedNamespace && createdObjects.push(ownedNamespace)),
-      );
+      return createNamespace(api, namespace, "audit-log").then((ownedNamespace) => {
+        if (ownedNamespace) createdObjects.push(ownedNamespace);
+      });
     },
     created: isCleaned
       ? ({ object }, response) => {

@@ -15,8 +15,8 @@ export const randomInteger = (random: Random, from: number, to: number): number 
   from + Math.floor(random() * (to - from + 1));
 
 /**
- * Compiles a placeholder. Returns undefined for other tools' templates, such as `{{ .Value }}`. Throws if the
- * placeholder looks misspelt.
+ * Compiles a placeholder. Returns undefined if the expression is meant for another template engine, such as `{{ .Value
+ * }}`. Throws if it looks like a misspelt placeholder.
  */
 function compilePlaceholder(expression: string): ((index: number, random: Random) => number | string) | undefined {
   if (expression === "index") return (index) => index;
@@ -43,7 +43,7 @@ function compileString(text: string): Filler {
   if (whole === text)
     return (index, random) => {
       const value = fillFirst?.(index, random);
-      // fields such as replicas must be numbers
+      // A string that is just one placeholder can become a number, as fields such as `replicas` require.
       return typeof value === "string" && isNumber(value) ? Number(value) : value;
     };
   // The literal text around the placeholders. `reduce` starts at part 1, and placeholder i - 1 comes before part i.

@@ -15,10 +15,11 @@ export interface NamespaceHolder {
 }
 
 /**
- * Resolves when the command has printed a line. Rejects with its output if the machine does not allow these namespaces.
+ * Starts the holder's command, and resolves once it has printed a line. Rejects with its error output if it exits
+ * first, as it does on a machine that forbids these namespaces.
  */
 export async function startNamespaceHolder([program, ...args]: readonly string[]): Promise<NamespaceHolder> {
-  // detached, because Ctrl-C in the terminal is for mockube only
+  // Detach the holder, so that Ctrl-C in the terminal reaches only mockube.
   const child = spawn(program, args, {
     cwd: "/",
     env: { PATH: TOOL_PATH, LC_ALL: "C" },

@@ -27,7 +27,7 @@ process.on("message", ({ id, what, port, address }) => {
 });
 process.on("disconnect", () => process.exit());
 `;
-/** How long the process stays alive for further connections, because starting it is slow. */
+/** How long the idle helper process is kept for further requests, because starting it is slow. */
 const IDLE_MS = 5000;
 
 interface BrokerResponse {

@@ -21,6 +21,8 @@ export interface BackgroundCommands {
   readonly isSpawning: boolean;
 }
 
+/** The index of the socket's inode in a row of /proc/net/tcp. */
+const INODE_COLUMN = 9;
 const CHECK_INTERVAL_MS = 250;
 /**
  * The number of checks without a heartbeat that indicates a deadlock. This is two seconds, well within the default
@@ -49,8 +51,8 @@ const childrenOf = (pid: number): number[] =>
   tryReadProc(() => readdirSync(`/proc/${pid}/task`))?.flatMap((id) => childrenOfThread(`${pid}/task/${id}`)) ?? [];
 
 /**
- * SIGINT is the bit with value 2 in the mask of ignored signals. The pattern lists the last hex digits that have this
- * bit.
+ * Whether a process ignores SIGINT. `SigIgn` is a hexadecimal bit mask in which SIGINT has the value 2, so the pattern
+ * matches every last digit that includes that bit.
  */
 const ignoresSigint = (pid: number): boolean => /^SigIgn:.*[2367abef]$/m.test(readProc(`${pid}/status`));
 const readsDevNull = (pid: number): boolean => tryReadProc(() => readlinkSync(`/proc/${pid}/fd/0`)) === "/dev/null";
@@ -62,7 +64,8 @@ const readsDevNull = (pid: number): boolean => tryReadProc(() => readlinkSync(`/
  */
 function awaitedChildrenOf(pid: number): number[] {
   const children = childrenOf(pid);
-  // A sign of a background job counts only if the child did not inherit it from its parent.
+  // Ignoring SIGINT or reading /dev/null marks a background job only if the parent does not do the same, since children
+  // inherit both.
   const foreground = children.filter(
     (child) =>
       ![ignoresSigint, readsDevNull].some((hasBackgroundSign) => hasBackgroundSign(child) && !hasBackgroundSign(pid)),
@@ -92,7 +95,7 @@ function isConnected(pids: readonly number[], port: number): boolean {
     .flatMap((table) => tryReadProc(() => readFileSync(`/proc/net/${table}`, "utf8").split("\n")) ?? [])
     .map((line) => line.trim().split(/\s+/))
     .filter(([, , remote = ""]) => Number.parseInt(remote.split(":")[1], 16) === port)
-    .map((fields) => `socket:[${fields[9]}]`);
+    .map((fields) => `socket:[${fields[INODE_COLUMN]}]`);
   return pids.some((pid) =>
     tryReadProc(() => readdirSync(`/proc/${pid}/fd`))?.some((fd) =>
       sockets.includes(tryReadProc(() => readlinkSync(`/proc/${pid}/fd/${fd}`)) ?? ""),

@@ -5,9 +5,9 @@
 import { type ChildProcess, spawn } from "node:child_process";
 
 /**
- * The watchdog script. Its first input line has a PID and an optional process group, and a second line dismisses it. If
- * the pipe closes instead, mockube has died. The script then sends SIGTERM, followed by SIGKILL after the kubelet's
- * minimum grace period. Each process gets SIGTERM only once, because a second one often aborts a graceful shutdown.
+ * The watchdog script. It reads a line with the PID and an optional process group, and exits if a second line arrives.
+ * If its input closes instead, mockube has died. The script then sends SIGTERM, and SIGKILL after the kubelet's minimum
+ * grace period. Each process gets SIGTERM only once, because a second one often aborts a graceful shutdown.
  */
 const SCRIPT = `
 read -r pid group || exit
@@ -23,9 +23,9 @@ kill -s KILL -- $group $pids
 `;
 
 /**
- * Starts a process, and ensures that it and its descendants stop if mockube dies before its output closes. Set
- * `isGroupLeader` if it is spawned with `detached`. Windows needs no watchdog, because libuv's job object ends children
- * with their parent.
+ * Starts a process with a watchdog, which stops it and its descendants if mockube dies. The watchdog is dismissed when
+ * the process has exited and closed its output. Set `isGroupLeader` if the process is spawned with `detached`. Windows
+ * needs no watchdog, because libuv's job object ends children with their parent.
  */
 export function withWatchdog<T extends ChildProcess>(start: () => T, { isGroupLeader = false } = {}): T {
   if (process.platform === "win32") return start();

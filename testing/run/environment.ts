@@ -160,10 +160,10 @@ export async function prepareRunEnvironment(container: RunContainer, settings: R
         const mappedPort = options.port?.get(podPort);
         if (linuxNamespaces?.network)
           return linuxNamespaces.network.connect(mappedPort ?? podPort, isLocal).catch(() => undefined);
-        // pods must not reach other programs of this machine through this pod
-        return (isNamed || mappedPort !== undefined) && !taken.includes(podPort)
-          ? connectLocally(mappedPort ?? podPort).catch(() => undefined)
-          : undefined;
+        // Forward only ports that the container or a Service declares, or that the user has mapped. They must also have
+        // been free at startup. Otherwise pods could reach unrelated programs on this machine.
+        const mayForward = (isNamed || mappedPort !== undefined) && !taken.includes(podPort);
+        return mayForward ? connectLocally(mappedPort ?? podPort).catch(() => undefined) : undefined;
       },
       updateFiles(mount, files) {
         // as in a pod, subPath mounts are not updated

@@ -69,7 +69,10 @@ function listEntries(folder: string): Dirent[] {
   }
 }
 
-/** Mirrors a host folder into the new root, except for the `missing` paths and their ancestors. */
+/**
+ * Mirrors a host folder into the new root, and returns the bind mounts needed. The `missing` paths are left out. Their
+ * ancestors are recreated instead of bind-mounted, so that mount points can be created in them.
+ */
 function mirrorHostFolder(root: string, folder: string, missing: readonly string[]): FolderBinding[] {
   mkdirSync(path.join(root, folder), { recursive: true });
   return listEntries(folder).flatMap((entry): FolderBinding[] => {
@@ -97,7 +100,8 @@ function prepareRoot(root: string, requested: readonly PlacedVolume[]): FolderBi
       (other) => other.path.length < volume.path.length && isWithin(volume.path, other.path),
     );
     if (outer) makeMountPoint(path.join(outer.source, path.relative(outer.path, volume.path)), isFolder(volume));
-    // /tmp is world-writable and should stay shared with the host
+    // Anyone can write to /tmp, so create the mount point on the host. /tmp then need not be recreated, and stays
+    // shared with the host.
     else if (volume.path.startsWith("/tmp/")) makeMountPoint(volume.path, isFolder(volume));
     if (!outer && !hasHostMountPoint(volume)) missing.push(volume);
   }

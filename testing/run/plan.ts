@@ -3,8 +3,8 @@ import path from "node:path";
 import type { RunContainer } from "../../cluster/run/messages.js";
 
 /**
- * Returns the container's arguments without the program, which the user's command replaces. With a wrapper entry point,
- * the program is in `args`.
+ * Returns the container's arguments without its program, which the user's command replaces. If there is no `command`,
+ * an absolute path at the start of `args` is taken to be the program, as passed to a wrapper entry point.
  */
 export const argumentsOf = ({ command, args }: Pick<RunContainer, "command" | "args">): readonly string[] =>
   command.length > 0 ? [...command.slice(1), ...args] : args.slice(args[0]?.startsWith("/") ? 1 : 0);
@@ -29,7 +29,10 @@ export interface ProcessEnvOptions {
   /** The paths of the volumes that are only available below `root`. */
   readonly unmounted: readonly string[];
   readonly kubeconfig: string;
-  /** The API server, if the process cannot reach the address of its Service. */
+  /**
+   * The API server's URL. It is set if the process is not on the pod network, and so cannot reach the `kubernetes`
+   * Service.
+   */
   readonly server?: URL | undefined;
 }
 

@@ -60,7 +60,7 @@ export interface ClusterSide {
 export interface PodNetwork {
   /** Connects to the process, on the pod's 127.0.0.1 if `isLocal`. Rejects with the system error. */
   connect(port: number, isLocal: boolean): Promise<Socket>;
-  /** Listens on the ports that are new in the cluster and on the machine. */
+  /** Starts forwarding the ports that have appeared in the cluster or on this machine since the last call. */
   update(): Promise<void>;
   close(): Promise<void>;
 }
@@ -127,8 +127,8 @@ export async function openPodNetwork(
   let isClosed = false;
   dns.on("message", async (query, from) => {
     const response = await nameResolver.resolve(query);
-    // open new listeners before returning an address, because the process connects immediately. Most search-domain
-    // queries have no answer, and skip this
+    // The process connects as soon as it gets an IP address, so start forwarding any new ports first. Responses without
+    // answers, which most search-domain queries get, need no update.
     if (response?.readUInt16BE(ANSWER_COUNT_OFFSET) && !isClosed) await update();
     if (response && !isClosed) dns.send(response, from.port, from.address);
   });

@@ -18,7 +18,10 @@ export interface UserProcess {
 /** How long descendants may take to stop after the main process exits. */
 const DESCENDANT_GRACE_MS = 10_000;
 
-/** Resolves the program's path, so that a wrong name is reported before a pod is replaced. */
+/**
+ * Returns the command with its program resolved to a path. Call it early, so that a misspelt name is reported before a
+ * pod is replaced.
+ */
 export function resolveProgram([name = "", ...args]: readonly string[]): readonly string[] {
   if (process.platform === "win32") return [name, ...args];
   const program = name.includes("/")
@@ -36,7 +39,8 @@ export function startProcess(
   onOutput: (stream: "stdout" | "stderr", bytes: Buffer) => void,
 ): UserProcess {
   const hasGroups = process.platform !== "win32";
-  // use a separate process group, or Ctrl-C would arrive twice and abort controller-runtime's graceful shutdown
+  // Use a separate process group. Otherwise the process would get Ctrl-C from both the terminal and mockube, and a
+  // second signal aborts controller-runtime's graceful shutdown.
   const child = withWatchdog(
     () => spawn(program, args, { env, stdio: ["inherit", "pipe", "pipe"], detached: hasGroups }),
     { isGroupLeader: true },

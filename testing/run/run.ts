@@ -171,7 +171,8 @@ class WorkloadRun {
       this.current = undefined;
       return run.environment.close();
     });
-    const isLast = this.isEnding || !(run.isStopped || this.settings.options.restart);
+    const shouldRestart = run.isStopped || this.settings.options.restart;
+    const isLast = this.isEnding || !shouldRestart;
     this.send({ type: "exit", start: run.start, code, isLast });
     if (!isLast)
       return this.settings.warn(
@@ -209,7 +210,9 @@ export async function runWorkload(
     );
     if (!run.hasStarted) warn("no container of the workload has started yet:", ...text.split("\n"));
   };
-  setTimeout(() => void (run.hasStarted || explain().catch(() => {})), EXPLAIN_AFTER_MS).unref();
+  setTimeout(() => {
+    if (!run.hasStarted) explain().catch(() => {});
+  }, EXPLAIN_AFTER_MS).unref();
   const result = await run.result;
   await new Promise<void>((resolve) => (socket.destroyed ? resolve() : socket.on("close", resolve).end()));
   if (result instanceof Error) throw result;

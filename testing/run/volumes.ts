@@ -50,7 +50,10 @@ function createPathResolver(folder: string, names: HostNames): (name: string) =>
   };
 }
 
-/** Resolves a subPath on the host. Its name may be escaped, because the program reaches it through a link or mount. */
+/**
+ * Resolves a subPath on the host. Escaped host file names are acceptable here, because the program sees only the link
+ * or mount that leads to the path.
+ */
 const resolveSubPath = (volume: string, subPath: string): string =>
   hostNamesFor(volume).path(volume, path.posix.resolve("/", subPath));
 

@@ -29,8 +29,9 @@ export interface PolicyExpression {
 }
 
 /**
- * Validates an expression, whose type must be in `expectedTypes` unless that is empty. Errors print `badValue`. Source:
- * pkg/apis/admissionregistration/validation validateCELCondition.
+ * Compiles an expression and returns its errors. Its type must be one of `expectedTypes`, or any type if that list is
+ * empty. Errors show `badValue` as the invalid value. Source: pkg/apis/admissionregistration/validation
+ * validateCELCondition.
  */
 export function expressionErrors(
   environment: CelEnvironment,
@@ -40,8 +41,9 @@ export function expressionErrors(
   badValue = text,
 ): FieldError[] {
   const checked = environment.compile(text);
-  const error = "error" in checked ? `compilation failed: ${checked.error}` : typeError(checked.type, expectedTypes);
-  if ("error" in checked || error !== undefined) return [invalid(path, badValue, error ?? "")];
+  if ("error" in checked) return [invalid(path, badValue, `compilation failed: ${checked.error}`)];
+  const error = typeError(checked.type, expectedTypes);
+  if (error !== undefined) return [invalid(path, badValue, error)];
   const program = programOf(checked);
   return "error" in program ? [internal(path, `program instantiation failed: ${program.error}`)] : [];
 }
@@ -80,7 +82,7 @@ export class Expressions {
     ];
   }
 
-  /** Begins a round of evaluations with one cost budget. Variables are computed again. */
+  /** Begins a round of evaluations that share one cost budget. Variable values from earlier rounds are not reused. */
   startRound(scope: ExpressionScope, budget: number): Round {
     return new Round(scope, this.#variables, budget);
   }

@@ -25,7 +25,9 @@ const isNamespace = ({ group, version, resource }: AdmissionSubject): boolean =>
 
 function hasScope(scope: string | null | undefined, subject: AdmissionSubject): boolean {
   const inNamespace = !isNamespace(subject) && subject.namespace !== "";
-  return (scope ?? "*") === "*" || (scope === "Namespaced" ? inNamespace : scope === "Cluster" && !inNamespace);
+  if (scope === "Namespaced") return inNamespace;
+  if (scope === "Cluster") return !inNamespace;
+  return (scope ?? "*") === "*";
 }
 
 /**

@@ -17,7 +17,7 @@ import { staticSuffixWarnings } from "./static-names.js";
 import type { PolicyBindingObject, PolicyObject } from "./types.js";
 import { variableType } from "./variables.js";
 
-/** Returns the names and the common fields of the kinds of this group. */
+/** Returns the part of a Kind that all admissionregistration.k8s.io kinds share. */
 export const admissionKind = (kind: string) =>
   ({
     ...builtInKind("admissionregistration.k8s.io/v1", kind),

@@ -7,7 +7,10 @@ import { DYN, listType, mapType } from "../../cel/types.js";
 
 const KEPT = new Set(["any", "bool", "bytes", "double", "duration", "int", "null", "string", "timestamp", "uint"]);
 
-/** Returns the type that later expressions see for a variable. Messages and other uncommon types become `dyn`. */
+/**
+ * Returns the type that later expressions see for a variable. Any type other than a list, a map or one of
+ * `PRESERVED_KINDS` becomes `dyn`.
+ */
 export function variableType(type: Type): Type {
   const params = type.params.map(variableType) as [Type, Type];
   if (type.kind === "list") return listType(params[0]);

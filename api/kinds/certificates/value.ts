@@ -15,7 +15,8 @@ const restrictedStringDecoder =
 
 function utf8(content: Buffer): string {
   const text = content.toString("utf8");
-  // bytes that are not valid UTF-8 change when they are decoded and encoded
+  // Detect invalid UTF-8 by a round trip: decoding replaces invalid bytes, so they do not encode back to the same
+  // content.
   if (!Buffer.from(text, "utf8").equals(content)) throw new DerError("asn1: invalid UTF-8 string");
   return text;
 }
@@ -42,7 +43,7 @@ const STRINGS: Readonly<Record<number, (content: Buffer) => string>> = {
   [TAG.ia5]: restrictedStringDecoder("IA5String", /^[\x00-\x7f]*$/),
   [TAG.bmp]: bmp,
 };
-/** Types that are not strings, but must be well-formed. */
+/** Validators for the non-string types. Their values are not used, but a malformed one is still an error. */
 const NON_STRING_VALIDATORS: Readonly<Record<number, (content: Buffer) => unknown>> = {
   [TAG.boolean]: parseBoolean,
   [TAG.integer]: parseInt64,

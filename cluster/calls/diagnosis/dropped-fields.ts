@@ -3,7 +3,7 @@ import { IGNORED_STATUS, PRUNED_FIELDS } from "../../../server/audit/diagnosis.j
 import type { CallContext } from "../context.js";
 import { describeRequest } from "./refused-requests.js";
 
-/** Lists the successful writes of custom objects that were stored only in part. */
+/** Describes the successful writes of custom objects in which the server pruned fields or ignored the status. */
 export function describeDroppedFields({ recordedRequests }: Pick<CallContext, "recordedRequests">): string[] {
   const entries = new Map<string, string>();
   for (const event of recordedRequests()) {
@@ -18,7 +18,8 @@ export function describeDroppedFields({ recordedRequests }: Pick<CallContext, "r
         `${describeRequest(event)}: the API server pruned ${pruned}, which the CRD's schema for ${apiVersion} does not declare`,
       );
     const statusKey = `status ${resource}.${apiGroup} ${namespace}/${name}`;
-    // a later write to /status clears the finding, because some clients write to both endpoints
+    // Some clients send the status to both the main endpoint and /status. If a write to /status follows, do not report
+    // the ignored status.
     if (subresource === "status") entries.delete(statusKey);
     if (ignored)
       entries.set(

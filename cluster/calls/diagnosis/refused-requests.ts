@@ -13,7 +13,10 @@ export function describeRequest({ verb, objectRef = {}, user, impersonatedUser }
   return `${verb} ${path}${namespace ? ` in namespace ${namespace}` : ""} by ${username}`;
 }
 
-/** Errors that correct clients routinely get: from existence checks, idempotent creates and expired watches. */
+/**
+ * Whether the error is one that correct clients routinely get, from existence checks, idempotent creates or expired
+ * watches.
+ */
 const isRoutine = ({ verb, responseStatus }: AuditEvent): boolean =>
   (responseStatus?.code === 404 && (verb === "get" || verb === "delete")) ||
   responseStatus?.code === 410 ||
@@ -36,7 +39,7 @@ export function describeRefusedRequests({ recordedRequests, kinds }: CallContext
   for (const event of recordedRequests()) {
     const { code = 0, message = "" } = event.responseStatus ?? {};
     const request = describeRequest(event);
-    // a conflict is resolved once the client's retry succeeds
+    // If the same request later succeeds, do not report its earlier conflict.
     if (code < 400) failures.delete(`409 ${request}`);
     if (code < 400 || isRoutine(event)) continue;
     const key = `${code} ${request}`;

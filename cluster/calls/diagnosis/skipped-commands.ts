@@ -4,7 +4,10 @@ import type { CallContext } from "../context.js";
 import { explainObject } from "../reasons.js";
 import { resolveKind } from "../targets.js";
 
-/** Names the commands that were not really run, for one pod of each workload. */
+/**
+ * Describes the container commands that were skipped because they cannot be simulated. Only one pod of each workload is
+ * reported.
+ */
 export async function describeSkippedCommands(context: CallContext): Promise<string[]> {
   const kind = resolveKind(context.kinds, "pods");
   const byOwner = new Map<string | undefined, readonly string[]>();
@@ -15,7 +18,7 @@ export async function describeSkippedCommands(context: CallContext): Promise<str
     const explanation = await explainObject(context, { kind, namespace, name }).catch((error) => {
       if (!isNotFound(error)) throw error;
     });
-    // the explanation of a pod that is not ready already has these sentences
+    // Leave out pods that are not ready, because the section on unready objects already lists their skipped commands.
     if (explanation?.skipped && explanation.reasons.length === 0) byOwner.set(owner, explanation.skipped);
   }
   return [...byOwner.values()].flat();

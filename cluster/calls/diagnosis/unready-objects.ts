@@ -5,7 +5,10 @@ import { explainObject, formatExplanation } from "../reasons.js";
 import { resolveKind } from "../targets.js";
 import type { Reason } from "../why.js";
 
-/** Workloads come before the objects that they own, so that each problem is reported once. */
+/**
+ * The kinds to check. Owners come before their dependents, so that a problem is reported only once, for the topmost
+ * object.
+ */
 const KINDS = [
   "deployments.apps",
   "statefulsets.apps",

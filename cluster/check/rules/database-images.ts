@@ -37,17 +37,21 @@ const IMAGES: ReadonlyMap<string, DatabaseImage> = new Map([
   ["redis", { server: "redis-server", setting: "--dir|^[ \\t]*dir(?= )", usesWorkingDir: true, ...storedAt("/data") }],
 ]);
 
-/** Since this version, the data is in a folder for each major version, and the `VOLUME` is one level higher. */
+/**
+ * From this PostgreSQL version on, the data directory includes the major version, and the image's `VOLUME` is
+ * /var/lib/postgresql.
+ */
 const POSTGRES_VERSIONED_LAYOUT = 18;
 
 export function findDatabaseImage(image: string): DatabaseImage | undefined {
   const reference = parseReference(image);
   if (typeof reference === "string") return undefined;
-  // mirrors keep `library/` in the path
+  // Official images are recognized by `library/` in their path, which registry mirrors also keep.
   const found = IMAGES.get(/(?:^|\/)library\/([^/]+)$/.exec(reference.path)?.[1] ?? "");
   if (found !== POSTGRES) return found;
   const version = Number.parseInt(reference.tag ?? "", 10);
-  // Without a numeric tag, the version of a pinned image is unknown, and any other is assumed to have the new layout.
+  // If the tag has no version number, an image that is pinned by digest could be any version. An unpinned one, such as
+  // `latest`, is assumed to have the versioned layout.
   if (!version && reference.digest) return undefined;
   const major = version || POSTGRES_VERSIONED_LAYOUT;
   if (major < POSTGRES_VERSIONED_LAYOUT) return found;

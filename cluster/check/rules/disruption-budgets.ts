@@ -47,7 +47,8 @@ export const checkDisruptionBudget: Rule = ({ informers }, { ref, object }) => {
   ];
   const { minAvailable, maxUnavailable } = budget.spec ?? {};
   const total = countDesiredPods(informers, budget, pods);
-  // both percentages are rounded up. Source: pkg/controller/disruption getExpectedPodCount
+  // Percentages are rounded up, for both maxUnavailable and minAvailable. Source: pkg/controller/disruption
+  // getExpectedPodCount
   if (maxUnavailable !== undefined && scaledValueFromIntOrPercent(maxUnavailable, total, true) === 0)
     return warning("spec.maxUnavailable", say`no pod may be unavailable`, say`set maxUnavailable to 1 or more`);
   const required = scaledValueFromIntOrPercent(minAvailable, total, true);

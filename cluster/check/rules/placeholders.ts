@@ -1,4 +1,7 @@
-/** Warns about the placeholder Secrets that mockube created for missing ones, because each may hide a misspelt name. */
+/**
+ * Warns about the placeholder Secrets that mockube created in place of missing ones. A Secret may have been missing
+ * only because its name is misspelt, and the placeholder would hide that.
+ */
 
 import type { Secret } from "../../../api/kinds/schema/api/core.v1.js";
 import { say } from "../../../client/component/phrase.js";

@@ -43,7 +43,8 @@ function undeclaredProbes(
     (["httpGet", "tcpSocket", "grpc"] as const).flatMap((handler) => {
       const { port, host }: { port?: string | number; host?: string } = container[probe]?.[handler] ?? {};
       if (port === undefined || declares(ports, port)) return [];
-      // the kubelet resolves a name only among the container's own ports
+      // A named port is reported even if another container declares it, because the kubelet looks only at the
+      // container's own ports.
       const isNamed = typeof port === "string";
       // Accept a port number if the probe has its own host, the container declares no ports, or another container
       // declares it.
@@ -78,8 +79,9 @@ export const checkTargetPorts: Rule<Service> = ({ informers }, service) => {
   const { ports = [], clusterIP }: ServiceSpec = service.object.spec;
   const specs = selectedPodSpecs(informers, service);
   const declared = specs.flatMap(declaredPorts);
-  // The clients of a headless Service connect to the pods directly. While one of its ports has endpoints, DNS has the
-  // pods' addresses, so a port with an unknown `targetPort` name only loses its SRV records.
+  // An unknown `targetPort` name matters less for a headless Service, whose clients connect to the pods directly. As
+  // long as another port has endpoints, DNS still returns the pods' IP addresses, and only this port's SRV records are
+  // missing.
   const isHeadless = clusterIP === "None";
   const hasEndpoints = ports.some(
     ({ targetPort, protocol }) => typeof targetPort !== "string" || declares(declared, targetPort, protocol),

@@ -1,6 +1,7 @@
 /**
- * Reports unready workloads, failed Jobs and unbound claims, using the reasons that controllers record for `mockube
- * why`. Reasons form a chain from the workload to the root cause, such as StatefulSet, pod, claim.
+ * Reports unready workloads, failed Jobs and unbound claims. A finding draws on two sources. A "chain" lists what the
+ * controllers are waiting for, as in `mockube why`: for example a StatefulSet, its pod, and that pod's claim. A "pod
+ * cause" is a problem found in the pod's own spec and status (see pod-causes.ts).
  */
 
 import { isKind } from "../../../api/kinds/conventions.js";
@@ -17,7 +18,10 @@ import { findPodCause } from "./pod-causes.js";
 const findWaitReasons = ({ journal }: CheckContext, { ref }: Subject): DecisionChain[] =>
   explain(ref, (object) => journal.about(object));
 
-/** Returns the object that determines readiness: a CronJob's latest Job, or otherwise the subject itself. */
+/**
+ * Returns the workload whose status decides whether `subject` is ready. For a CronJob, that is its latest Job, if it
+ * has one. For other kinds, it is `subject` itself.
+ */
 function readinessSubject({ informers }: CheckContext, subject: Subject): Subject | undefined {
   if (subject.ref.kind !== "CronJob") return subject;
   const created = ({ object }: Subject): number => Date.parse(object.metadata.creationTimestamp ?? "");
@@ -27,8 +31,8 @@ function readinessSubject({ informers }: CheckContext, subject: Subject): Subjec
 }
 
 /**
- * Returns the reasons why a claim is unbound. WaitForFirstConsumer is ignored, because any pod that uses the claim is
- * reported instead.
+ * Returns the chains that explain why a claim is unbound. A claim that only waits for its first consumer is not
+ * blocked. If a pod uses it, that pod is reported instead.
  */
 const claimBlockers = (context: CheckContext, claim: Subject): DecisionChain[] =>
   claim.object.status?.phase === "Bound"
@@ -52,7 +56,7 @@ export function readinessOf(context: CheckContext, subject: Subject): WaitVerdic
   return createWaitCheck(kind, "ready")(target.object);
 }
 
-/** Returns the fix for the root cause, which is the last reason in the chain. */
+/** Suggests a fix, using the deepest link of the chain that says what would unblock it. */
 function fixFromReason(reason: DecisionChain | undefined): Phrase {
   const unblocks = reason && flattenChain(reason).findLast((link) => link.unblocks)?.unblocks;
   return unblocks ? say`it continues when ${unblocks}` : say`look at its Events, or wait longer`;
@@ -97,7 +101,7 @@ export const checkReadiness: Rule = (context, subject, translate) => {
   const target = readinessSubject(context, subject);
   if (verdict === true || !target) return [];
   const { ref } = subject;
-  // the longest chain comes closest to the cause
+  // Use the longest chain, because it gets closest to the root cause.
   const reason = findWaitReasons(context, target)
     .sort((a, b) => flattenChain(b).length - flattenChain(a).length)
     .at(0);
@@ -105,17 +109,26 @@ export const checkReadiness: Rule = (context, subject, translate) => {
   const blockingPodName = reason && flattenChain(reason).findLast(({ about }) => about.kind === "Pod")?.about.name;
   const pod = unready.find(({ metadata }) => metadata.name === blockingPodName) ?? unready.at(0);
   const cause = pod && findPodCause(context, pod);
-  const field = cause?.field ?? schedulingField(reason, pod);
-  const mayBeClaimProblem = !field || field === "volumes";
+  // Blame the field of the pod cause, or else the one that prevents scheduling. If that is unknown or only says
+  // "volumes", the field that declares a blocked claim is more precise.
+  const podField = cause?.field ?? schedulingField(reason, pod);
+  const mayBeClaimProblem = !podField || podField === "volumes";
+  const blockedClaimField = mayBeClaimProblem ? claimField(subject, reason) : undefined;
+
+  // The pod cause takes precedence over these defaults.
+  const defaultCode = verdict.never && ref.kind !== "Deployment" ? "Failed" : "NotReady";
+  const defaultMessage = (): Phrase => verbatim(reason ? sentence(reason, context.now(), translate) : verdict.because);
+
+  const isCronJobWithFailedJob = ref.kind === "CronJob" && verdict.never;
   return [
     {
       severity: "error",
-      code: cause?.code ?? (verdict.never && ref.kind !== "Deployment" ? "Failed" : "NotReady"),
+      code: cause?.code ?? defaultCode,
       object: ref,
-      field: (mayBeClaimProblem && claimField(subject, reason)) || podSpecField(ref, field),
-      message: cause?.message ?? verbatim(reason ? sentence(reason, context.now(), translate) : verdict.because),
+      field: blockedClaimField ?? podSpecField(ref, podField),
+      message: cause?.message ?? defaultMessage(),
       fix: cause?.fix ?? fixFromReason(reason),
-      repeatsReasons: !cause?.message && (target === subject || !verdict.never),
+      repeatsReasons: !cause?.message && !isCronJobWithFailedJob,
       failedContainer: cause?.failedContainer,
     },
   ];

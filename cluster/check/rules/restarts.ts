@@ -7,7 +7,7 @@ import { parseTime } from "../../../client/helpers/time.js";
 import type { Rule } from "../context.js";
 import { containerField, containerStatusesOf, podSpecField, podsOf } from "../workloads.js";
 
-/** After a run of this length, the kubelet resets a container's back-off. */
+/** If a container runs for this long, the kubelet resets its restart back-off. */
 const BACKOFF_RESET_MS = 600_000;
 const MARGIN_MS = 10_000;
 

@@ -1,6 +1,6 @@
 /**
- * Reports role bindings that name a missing ServiceAccount. A program that mockube skips sends no API requests, so no
- * failed request would reveal the mistake.
+ * Reports role bindings that name a missing ServiceAccount. On a real cluster, the program's API requests would be
+ * denied. If mockube skips the program, it sends no requests, so nothing else would reveal the mistake.
  */
 import type { RoleBinding, Subject } from "../../../api/kinds/schema/api/rbac.v1.js";
 import { SERVICE_ACCOUNTS } from "../../../client/api.js";
@@ -11,7 +11,7 @@ export const checkRoleBinding: Rule<RoleBinding> = ({ informers }, { ref, object
   const subjects: readonly Subject[] = object.subjects ?? [];
   const accounts = informers.informer(SERVICE_ACCOUNTS);
   return subjects.flatMap(({ kind, name, namespace = ref.namespace ?? "" }) =>
-    // a real cluster has accounts in kube-system that mockube's components do not need
+    // Ignore kube-system, where a real cluster has ServiceAccounts that mockube does not create.
     kind !== "ServiceAccount" || namespace === "kube-system" || accounts.get(namespace, name)
       ? []
       : {

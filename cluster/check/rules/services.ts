@@ -63,7 +63,10 @@ export const checkServiceSelector: Rule<Service> = ({ informers }, service) => {
   return [];
 };
 
-/** Values that differ only in numbers, such as `db-0` and `db-1`, are different on purpose. */
+/**
+ * Whether `wanted` looks like a typo of `actual`. Values that differ only in digits, such as `db-0` and `db-1`, do not
+ * count.
+ */
 const isMisspelling = (wanted: string, actual: string): boolean =>
   wanted.replace(/\d+/g, "") !== actual.replace(/\d+/g, "") && correctTypo(actual, [wanted]) !== undefined;
 

@@ -13,7 +13,7 @@ export interface FolderSyncResult {
   readonly files: number;
   readonly changed: number;
   readonly removed: number;
-  /** Files of deleted objects that were changed since the last export, and therefore kept. */
+  /** The files that were kept after their objects were deleted, because the user had edited them. */
   readonly kept: readonly string[];
 }
 
@@ -27,9 +27,9 @@ const none = (): boolean => false;
 const PRIVATE_MODE = 0o600;
 
 /**
- * Syncs a folder to `files`, which is keyed by slash-separated path. Keeps files that no export wrote and those
- * selected by `stays`, and skips unchanged files. Throws before the first write if it would overwrite a file that no
- * export wrote.
+ * Makes a folder match `files`, which maps slash-separated paths to contents. Unchanged files are not rewritten. Other
+ * files from earlier exports are removed, unless `stays` selects them. The user's own files are never touched: if one
+ * would be overwritten, this throws before writing anything.
  */
 export async function syncExportFolder(
   folder: string,
@@ -52,11 +52,13 @@ export async function syncExportFolder(
     if (existing !== text) changes.push([relativePath, text]);
   }
   await mkdir(folder, { recursive: true });
-  // update the index before the files, so that the next export recognizes them after an interruption
+  // Write the index first. If this export is interrupted, the next one then knows that the new files are not the
+  // user's.
   if (changes.length > 0) await writeExportIndex(folder, new Map([...oldIndex, ...newIndex]));
   for (const [relativePath, text] of changes)
     await replaceFile(path.join(folder, relativePath), text, isSecret(relativePath) ? PRIVATE_MODE : undefined);
-  // Restrict Secret files, which earlier versions made world-readable. Files owned by another user keep their mode.
+  // Earlier releases made Secret files world-readable, so restrict the unchanged ones too. Errors are ignored, because
+  // a file may belong to another user.
   for (const relativePath of newIndex.keys())
     if (isSecret(relativePath)) await chmod(path.join(folder, relativePath), PRIVATE_MODE).catch(() => {});
   // Remove the files of objects that are gone, unless the user has edited them.
@@ -93,7 +95,7 @@ async function readExportIndex(folder: string): Promise<ReadonlyMap<string, stri
   const lines = ((await readIfExists(folder, EXPORT_INDEX_FILE)) ?? "").split(/\r?\n/);
   // Each line of the index is a hash, two spaces and a path.
   const entries = lines.map((line) => /^([0-9a-f]{16}) {2}(.+)$/.exec(line)).filter((match) => match !== null);
-  // a path outside the folder does not come from an export
+  // Ignore paths that lead outside the folder, which an export never writes.
   return new Map(
     entries
       .filter(([, , relativePath]) => isSafeRelativePath(relativePath))
@@ -118,7 +120,7 @@ async function writeExportIndex(folder: string, entries: ReadonlyMap<string, str
 async function replaceFile(file: string, text: string, mode = 0o666): Promise<void> {
   await mkdir(path.dirname(file), { recursive: true });
   const temporary = path.join(path.dirname(file), `.${process.pid}.mockube`);
-  // an existing file would keep its mode
+  // Remove any leftover temporary file, because `writeFile` applies `mode` only to a new file.
   await rm(temporary, { force: true });
   await writeFile(temporary, text, { mode });
   await rename(temporary, file);

@@ -12,7 +12,7 @@ const BUILT_IN: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Whether an apiVersion belongs to Kubernetes' own kinds, on which its controllers act. Custom kinds may have the same
- * names.
+ * Whether an apiVersion belongs to a built-in API group. The kind alone does not tell, because a custom kind can have
+ * the same name as a built-in one.
  */
 export const isBuiltIn = (apiVersion?: string): boolean => BUILT_IN.has(groupOf(apiVersion));

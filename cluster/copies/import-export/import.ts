@@ -33,8 +33,8 @@ const RETRY_DELAY_MS = 20;
 const SERVICE_ACCOUNT_TIMEOUT_MS = 1_000;
 
 /**
- * Imports objects into a running cluster, in an order in which they can be created. Existing objects are changed to
- * match the files; fields that the files do not name stay. Misspelt fields are errors.
+ * Imports objects into a running cluster, in dependency order. An existing object is patched, so it keeps the fields
+ * that its manifest omits. Unknown fields are errors.
  */
 export async function importInto(
   client: JsonApiClient,
@@ -42,16 +42,13 @@ export async function importInto(
   { namespace = "default" }: ImportOptions = {},
 ): Promise<ImportResult> {
   const uids = new Set(manifests.map(({ object }) => object.metadata.uid).filter(Boolean));
-  // an object that `kubectl get -o yaml` saved still has fields of its old cluster
+  // An object with a UID was saved from a cluster, as by `kubectl get -o yaml`. Strip its cluster-specific fields.
   const items = manifests.map((item) => ({
     ...item,
     object: item.object.metadata.uid ? toPortable(item.object, (uid) => uids.has(uid)) : item.object,
   }));
-  const importer = new Importer(
-    client,
-    namespace,
-    new Set(items.flatMap(({ object }) => (isCrd(object) ? [object.spec?.group] : []))),
-  );
+  const crdGroups = new Set(items.flatMap(({ object }) => (isCrd(object) ? [object.spec?.group] : [])));
+  const importer = new Importer(client, namespace, crdGroups);
   const refused: string[] = [];
   for (const { object, source } of sortByInstallOrder(items)) {
     try {
@@ -103,7 +100,7 @@ class Importer {
     const hasSeparateStatus = resource.hasStatus && resource.name !== "nodes";
     const status = hasSeparateStatus ? portableStatus(manifest) : undefined;
     if (hasSeparateStatus) delete object.status;
-    // a finished Job must not start again before its status is set
+    // Create a finished Job as suspended, so that it does not run again before its status is set.
     const mustSuspend = resource.apiVersion === "batch/v1" && isJobFinished(status) && object.spec?.suspend !== true;
     const stored = await this.#write(
       resource,
@@ -151,7 +148,7 @@ class Importer {
     }
   }
 
-  /** Creates the service account if no controller does. */
+  /** Creates a namespace's default ServiceAccount, for a cluster in which no controller does. */
   async #createDefaultServiceAccount(namespace: string): Promise<void> {
     const account = { apiVersion: "v1", kind: "ServiceAccount", metadata: { name: "default", namespace } };
     await this.client
@@ -165,7 +162,8 @@ class Importer {
       this.unchanged++;
       return existing;
     }
-    // admission adds items to lists of a Pod, and a merge patch would remove them, which is forbidden
+    // Use a strategic merge patch for Pods. Admission adds items to a Pod's lists, and a plain merge patch would try to
+    // remove those items, which is forbidden.
     const type =
       object.kind === "Pod" && object.apiVersion === "v1" ? "application/strategic-merge-patch+json" : MERGE_PATCH;
     const changed = await this.client.send("PATCH", `${objectPath}?${QUERY}`, object, type);
@@ -252,7 +250,10 @@ function ignoreAlreadyExists(error: unknown): undefined {
   if (!(error instanceof ApiResponseError) || error.reason !== "AlreadyExists") throw error;
 }
 
-/** Keeps the finalizers that the cluster has given to the object, because files do not contain them. */
+/**
+ * Returns a copy of `object` that also has the existing object's system finalizers. Exported files omit those, so the
+ * patch would otherwise remove them.
+ */
 function withFinalizersOf({ metadata: { finalizers: old = [] } }: ApiObject, object: ApiObject): ApiObject {
   const { finalizers } = object.metadata;
   if (!finalizers) return object;
@@ -263,6 +264,7 @@ function withFinalizersOf({ metadata: { finalizers: old = [] } }: ApiObject, obj
   };
 }
 
+/** Whether every field of `subset` has the same value in `superset`. Arrays must have the same length. */
 function isSubset(subset: unknown, superset: unknown): boolean {
   if (typeof subset !== "object" || subset === null || typeof superset !== "object" || superset === null)
     return subset === superset || subset === undefined;

@@ -89,7 +89,7 @@ const JOB_LABELS = ["batch.kubernetes.io/controller-uid", "batch.kubernetes.io/j
 const SYSTEM_LABELS: Readonly<Record<string, readonly string[]>> = {
   "/Namespace": ["kubernetes.io/metadata.name"],
   "batch/Job": JOB_LABELS,
-  // copied from the node
+  // These labels are copied from the pod's node.
   "/Pod": [REGION, ZONE],
 };
 
@@ -100,7 +100,7 @@ const SANITIZERS: Readonly<Record<string, KindHook<[object: SpecAndStatus, exist
       delete object.spec;
     },
     "/Node": ({ spec }: Node) => {
-      // taints for the state of the node, which the node controller sets again
+      // Drop the taints that reflect the node's state, because the node controller sets them again.
       const taints = (spec.taints ?? []).filter(({ key }) => !key.startsWith("node.kubernetes.io/"));
       if (taints.length > 0) spec.taints = taints;
       else delete spec.taints;

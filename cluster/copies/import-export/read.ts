@@ -45,7 +45,9 @@ async function listManifestFiles(inputPath: string, ancestors: ReadonlySet<strin
 const kustomization = (inputPath: string): string =>
   `a kustomization, not plain manifests; render it to a file first: kubectl kustomize ${inputPath} > all.yaml`;
 
-/** Files from which other programs generate manifests, and the advice for each. */
+/**
+ * Files that mark a folder as a Helm chart or a kustomization, each with the error text that explains how to render it.
+ */
 const GENERATOR_FILES: Readonly<Record<string, (inputPath: string) => string>> = {
   "Chart.yaml": (inputPath) =>
     `a Helm chart, not plain manifests; render it to a file first: helm template ${inputPath} > all.yaml`,
@@ -79,7 +81,8 @@ const TEMPLATE_MESSAGE = "this is a template: it contains {{ … }}. Render it f
 
 const parseManifest = (document: SourceDocument, source: string): Promise<unknown> =>
   parseDocument(document, source).catch((error: Error) => {
-    // duplicate keys are not a sign of a template
+    // If a document with `{{` fails to parse, report it as an unrendered template. A LinesError is about duplicate
+    // keys, and is passed on unchanged.
     const template = error instanceof LinesError ? undefined : templateLine(document.text);
     throw template === undefined
       ? error

@@ -33,11 +33,11 @@ export async function readStartObjects(inputPath: string | undefined): Promise<S
 }
 
 /** Imports the objects. Throws one error that lists all rejected objects. */
-export async function importStartObjects({ manifests: found }: StartObjects, access: ServerAccess): Promise<void> {
-  if (found.length === 0) return;
+export async function importStartObjects({ manifests }: StartObjects, access: ServerAccess): Promise<void> {
+  if (manifests.length === 0) return;
   const client = createJsonApiClient(access);
   try {
-    const { refused } = await importInto(client, found);
+    const { refused } = await importInto(client, manifests);
     if (refused.length > 0) throw new LinesError(refused);
   } finally {
     client.close();

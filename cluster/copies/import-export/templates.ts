@@ -1,7 +1,10 @@
 import type { Unstructured } from "../../../api/kinds/object.js";
 import { isBuiltIn } from "./groups.js";
 
-/** Template expressions that only Helm uses. Other programs use the same braces in alerts, workflows and messages. */
+/**
+ * Matches Helm-specific template expressions. A bare `{{` is not enough, because alerts, workflows and messages use it
+ * too.
+ */
 const HELM =
   /\{\{-?\s*(?:\.(?:Values|Release|Chart|Capabilities|Template|Files)\b|include\s+"|(?:if|with|range|end|else)\b)/;
 
@@ -14,9 +17,10 @@ export function templateLine(text: string): number | undefined {
 }
 
 /**
- * Whether an object is an unrendered template although it is valid YAML. Names never contain braces. Other fields are
- * checked only for Helm's own expressions, and only in built-in kinds: custom objects, annotations and the data of
- * ConfigMaps and Secrets may contain templates for other programs.
+ * Whether an object is an unrendered template that happens to be valid YAML. Any `{{` counts in its apiVersion, kind or
+ * metadata. In the other fields of built-in kinds, only Helm-specific expressions count. Annotations, the data of
+ * ConfigMaps and Secrets, and the bodies of custom objects are not checked, because they may hold templates for other
+ * programs.
  */
 export function isTemplate({ apiVersion, kind, metadata, data, stringData, ...content }: Unstructured): boolean {
   const { annotations, ...names } = metadata ?? {};

@@ -12,7 +12,7 @@ import type { ControlPlane } from "../../types.js";
 import { copyPodData } from "../fork/folder.js";
 import type { SnapshotRepository, SnapshotSummary, SnapshotsFolder } from "./types.js";
 
-/** The prefix of incomplete folders, which no snapshot's name can have. */
+/** The name prefix of incomplete snapshot folders. A valid snapshot name cannot start with it. */
 const PARTIAL = ".partial-";
 
 /**

@@ -23,8 +23,8 @@ const entriesByKey = ({ store, kinds }: StoredObjects): Map<string, SnapshotEntr
   );
 
 /**
- * Encodes the object with its new revision. A custom object gets a copy of its schema, so that the current definition
- * decides how it is read.
+ * Returns a function that encodes the object at a new revision. A custom object is encoded with a copy of its schema,
+ * so that later reads decode it with the current CRD instead of the snapshot's.
  */
 const reencode =
   ({ entry, kind }: SnapshotEntry) =>
@@ -49,8 +49,8 @@ export function diffObjects(current: StoredObjects, desired: StoredObjects): Map
 }
 
 /**
- * Commits the changes atomically. No change may be a no-op, because the store drops the batch if its last change is
- * one.
+ * Commits the changes atomically. Each change must really modify the store: if the last one is a no-op, the store drops
+ * the whole batch.
  */
 export async function commitAll(
   store: Store,
@@ -59,8 +59,9 @@ export async function commitAll(
   const otherChanges = [...changes];
   const last = otherChanges.pop();
   if (!last) return;
-  await store.write(last[0], (_current, draft) => {
+  const [lastKey, lastDecision] = last;
+  await store.write(lastKey, (_current, draft) => {
     for (const [key, decision] of otherChanges) draft.alsoWrite(key, () => decision);
-    return last[1];
+    return lastDecision;
   });
 }

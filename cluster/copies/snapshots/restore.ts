@@ -8,9 +8,9 @@ import { removeStaging, rollBackFiles, type StagedFiles, stageFiles } from "./st
 import type { Snapshot, SnapshotContent } from "./types.js";
 
 /**
- * Restores a snapshot's objects and files, or changes nothing. Revisions keep increasing, and watchers receive the
- * changes as usual, so that clients need not list again. With etcd, `etcdutl snapshot restore --bump-revision` does
- * this. Controllers and kubelets start again, as after a restart.
+ * Restores a snapshot's objects and files. On failure, nothing is changed. Revisions keep increasing, as with `etcdutl
+ * snapshot restore --bump-revision`. Watchers receive the changes as usual, so clients need not list again. Controllers
+ * and kubelets are restarted.
  */
 export const restore = (plane: ControlPlane, snapshot: Snapshot): Promise<void> =>
   plane.restoreLock(() => restoreNow(plane, snapshot as SnapshotContent));
@@ -64,8 +64,8 @@ async function replaceState(plane: ControlPlane, snapshot: SnapshotContent, file
 }
 
 /**
- * Starts the controllers and the kubelets on files that match the objects. If that is impossible, the cluster is
- * halted.
+ * Rolls the files back unless the restore was committed, and restarts the controllers and kubelets. If that fails,
+ * halts the cluster.
  */
 function resume(plane: ControlPlane): void {
   try {

@@ -56,7 +56,8 @@ interface FilesAndStore {
   readonly store: Store;
 }
 
-type PodDataEntry = readonly [part: string, name: string];
+/** A direct child of a pod data folder, such as `["volumes", "pvc-123"]`. */
+type PodDataEntry = readonly [dataFolder: string, name: string];
 /** Returns the path of a pod data folder, such as `volumes`. */
 type Location = (part: string) => string;
 
@@ -65,7 +66,10 @@ const inPlace =
   (part) =>
     path.join(folder, part);
 
-/** Locates the old or new files of a restore. A pod data folder on another mount has its own staging folder. */
+/**
+ * Returns where a restore stages the old or the new files. A pod data folder on another mount has its own staging
+ * folder.
+ */
 const stagingLocation =
   (folder: string, id: string, side: "old" | "new"): Location =>
   (part) => {
@@ -88,8 +92,9 @@ function move([part, name]: PodDataEntry, from: Location, to: Location): void {
 }
 
 /**
- * Creates the staging folders. A trial rename detects separate mounts, because device numbers do not reveal bind
- * mounts.
+ * Creates the staging folders. One is created inside each pod data folder, and then moved into the main staging folder.
+ * If the move fails with EXDEV, the folder is on another mount, and keeps its own. Comparing device numbers instead
+ * would miss bind mounts.
  */
 function createStaging(folder: string, id: string): void {
   const outer = stagingFolder(folder, id);
@@ -130,7 +135,7 @@ export function stageFiles(cluster: FilesAndStore, snapshot: FilesAndStore): Sta
   };
 }
 
-/** Puts back the files that a restore has replaced without committing. Can be interrupted and repeated. */
+/** Restores the old files of every restore that did not commit. It is safe to run again after an interruption. */
 export function rollBackFiles(folder: string, store: Store): void {
   assertFolderOwned(store);
   for (const id of stagingIds(folder)) {
@@ -139,7 +144,8 @@ export function rollBackFiles(folder: string, store: Store): void {
     if (existsSync(addedListFile)) {
       const added: PodDataEntry[] = JSON.parse(readFileSync(addedListFile, "utf8"));
       for (const entry of added) rmSync(path.join(folder, ...entry), { recursive: true, force: true });
-      // remove the list before restoring the old files, or a retry would delete them
+      // Remove the list before moving the old files back. Otherwise a retry would delete old files that have the same
+      // names as added ones.
       rmSync(addedListFile);
     }
     const old = stagingLocation(folder, id, "old");

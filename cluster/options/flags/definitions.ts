@@ -69,7 +69,7 @@ const STATE_AND_DATA = {
     type: types.filePath,
     argument: "dir",
     description: "load objects from this folder or file at startup: your manifests, or the output of `mockube export`",
-    // repeating the import unasked would revert the user's changes
+    // A restart does not repeat the import, because that would revert the user's later changes.
     isTransient: true,
   },
   exportOnExit: {

@@ -7,7 +7,10 @@ import { fileURLToPath } from "node:url";
 import type { PodProgram, Programs, WebProgram } from "../../../containers/own/types.js";
 import type { FlagValues } from "./types.js";
 
-/** The bundle runs as a `vm.Script`, which has no `import()`: entry/instantiate.ts passes it in. */
+/**
+ * The bundle runs as a `vm.Script`, in which `import()` does not work. entry/instantiate.ts provides this function
+ * instead.
+ */
 declare const __import: ((url: string) => Promise<unknown>) | undefined;
 const load = (url: string): Promise<unknown> => (typeof __import === "function" ? __import(url) : import(url));
 
@@ -28,17 +31,18 @@ export function endFailedContainer(error: unknown): boolean {
   const isInStack = (url: string): boolean => stack.includes(`${url}:`) || stack.includes(`${fileURLToPath(url)}:`);
   const urls = [...failByModuleUrl.keys()];
   const sameContainer = urls.filter((url) => stack.includes(`${url}:`));
-  // the module's container has already exited, as when a `pod.signal` listener throws
+  // Ignore an error from a container that has already exited, such as one thrown by a `pod.signal` listener.
   if (sameContainer.length === 0 && [...moduleFileUrls].some((file) => stack.includes(`${file}?container=`)))
     return true;
-  // all containers of an image share its CommonJS modules
+  // Otherwise, match by file alone. A CommonJS module is shared by all containers of its image, so its stack frames
+  // identify no container.
   const sameModule =
     sameContainer.length > 0 ? sameContainer : urls.filter((url) => isInStack(url.replace(/\?.*/, "")));
   // An error from a module's dependency may name neither the module nor mockube. In that case, fail all running
   // containers.
   const culprits = sameModule.length > 0 || MOCKUBE_FRAME.test(stack) ? sameModule : urls;
   for (const url of culprits) failByModuleUrl.get(url)?.(error);
-  // an error from a container that has ended is ignored
+  // The error also counts as handled if it came from a module that has no running container.
   return culprits.length > 0 || [...moduleFileUrls].some(isInStack);
 }
 
@@ -56,7 +60,7 @@ function createModuleProgram(file: string): PodProgram {
     const run = async () => {
       const { default: exported } = (await load(url)) as { readonly default?: unknown };
       if (typeof exported === "function") return (exported as PodProgram)(process, pod);
-      // loaded here, so that --help does not wait for it
+      // Import the wrapper lazily, so that it does not slow down `--help`.
       if (isWebProgram(exported))
         return (await import("../../../containers/own/run.js")).wrapWebProgram(exported)(process, pod);
       throw new TypeError(

@@ -43,7 +43,7 @@ export interface FlagValues extends Pick<ClusterOptions, (typeof DIRECT_FLAGS)[n
   readonly state?: string;
   readonly memory?: boolean;
   readonly exportOnExit?: string;
-  /** A file, or the pools themselves in a config file. */
+  /** The path of a node pools file. A config file can also list the pools inline. */
   readonly nodePools?: string | readonly NodePool[];
   readonly controllers?: readonly string[];
   /** URLs of modules by image name. */
@@ -90,8 +90,8 @@ export interface FlagValueType {
   /** Whether the value is a path or a list of paths. */
   readonly isPath?: boolean;
   /**
-   * Parses an argument of the flag, or throws an error that says what is expected. A config file passes each list item,
-   * and each map entry as `KEY=VALUE`, with the folder of the file.
+   * Parses one argument of the flag, or throws an error that says what is expected. For a config file, it is called
+   * once per list item, or once per map entry with `KEY=VALUE`. `folder` is then the config file's folder.
    */
   parse?(text: string, previous?: unknown, folder?: string): unknown;
 }
@@ -107,6 +107,9 @@ export interface FlagDefinition {
   readonly conflicts?: readonly FlagKey[];
   /** The entry points that ignore this option in a config file. */
   readonly ignoredBy?: readonly ("exec" | "library")[];
-  /** Set if a restart does not need the flag: it concerns one invocation, or the cluster stores its effect. */
+  /**
+   * Set if the flag is not repeated on a restart. Either it applies to only one invocation, or its effect is already
+   * stored in the cluster.
+   */
   readonly isTransient?: boolean;
 }

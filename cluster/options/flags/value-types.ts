@@ -17,7 +17,7 @@ import type { FlagValueType, ValueSchema } from "./types.js";
 const STRING: ValueSchema = { type: "string" };
 const mapOf = (additionalProperties: ValueSchema): ValueSchema => ({ type: "object", additionalProperties });
 
-/** Resolves a path in a config file. There is no shell to expand `~`. */
+/** Resolves a path from a config file relative to `folder`. Also expands `~`, because no shell has done so. */
 export const resolveConfigPath = (folder: string, text: string): string =>
   path.resolve(folder, text.replace(/^~(?=$|[\\/])/, homedir));
 
@@ -53,7 +53,7 @@ export const integer = (maximum: number): FlagValueType => ({
 });
 export const port = integer(65535);
 
-/** A list that grows each time the flag is repeated. */
+/** Creates the type of a repeatable flag, whose arguments accumulate in a list. */
 export const repeated = (
   parseItems: (text: string) => string | readonly string[] = String,
   items = STRING,
@@ -95,7 +95,10 @@ export const featureGates: FlagValueType = {
   parse: (text, previous?: GateSettings) => ({ ...previous, ...parseGateSettings(text) }),
 };
 
-/** The smallest range that has a tenth address, for the kube-dns Service. */
+/**
+ * The longest prefix allowed for the Service CIDR. The range must include a tenth address, which the kube-dns Service
+ * uses.
+ */
 const MAX_SERVICE_PREFIX = 28;
 
 export const serviceRange: FlagValueType = {

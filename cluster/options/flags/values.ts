@@ -26,7 +26,10 @@ export const areInConflict = (a: FlagKey, b: FlagKey): boolean =>
 /** Mutually exclusive flags that select where the cluster is stored. */
 const LOCATIONS: readonly FlagKey[] = ["name", "state", "memory"];
 
-/** Applies `overrides` to `base`. Maps are merged, and a flag also replaces its alternatives, as `nodes` does `nodePools`. */
+/**
+ * Applies `overrides` to `base`. Map values are merged. An override also removes conflicting flags from `base`: for
+ * example, `nodes` removes `nodePools`.
+ */
 export function overrideFlags(base: FlagValues, overrides: FlagValues): FlagValues {
   const active = activeKeys(overrides);
   const isReplaced = (key: FlagKey): boolean =>
@@ -37,7 +40,7 @@ export function overrideFlags(base: FlagValues, overrides: FlagValues): FlagValu
   return { ...filterFlags(base, (key) => !isReplaced(key)), ...overrides, ...Object.fromEntries(maps) };
 }
 
-/** Applies `resolve` to every path. `-` stands for standard output, and an empty value for no file. */
+/** Applies `resolve` to every path, except `-` (standard output) and "" (no file). */
 export function resolveFlagPaths(values: FlagValues, resolve: (file: string) => string): FlagValues {
   const resolveValue = (value: unknown): unknown => {
     if (Array.isArray(value)) return value.map(resolveValue);

@@ -14,27 +14,24 @@ interface VisitContext {
 }
 
 async function visit(context: VisitContext, path: string, depth: number): Promise<void> {
-  const { process, walk, predicate, startPath, followLinks: follow, excluded } = context;
+  const { process, walk, predicate, startPath, followLinks, excluded } = context;
   const { files } = process;
   await process.turn();
   const stat = await tryOrReport(process, path, () =>
-    follow && files.kind(path) ? files.stat(path) : files.lstat(path),
+    followLinks && files.kind(path) ? files.stat(path) : files.lstat(path),
   );
   if (!stat) {
     walk.code = 1;
     return;
   }
   const evaluate = async (): Promise<void> => {
-    if (depth >= walk.minDepth) await predicate({ path, stat, depth, startPath: startPath });
+    if (depth >= walk.minDepth) await predicate({ path, stat, depth, startPath });
   };
   walk.isPruned = false;
   if (!walk.isDepthFirst) await evaluate();
-  if (
-    stat.kind === "directory" &&
-    depth < walk.maxDepth &&
-    !(walk.isPruned && !walk.isDepthFirst) &&
-    !excluded.has(files.real(path))
-  ) {
+  // `-prune` has no effect with `-depth`.
+  const isPruned = walk.isPruned && !walk.isDepthFirst;
+  if (stat.kind === "directory" && depth < walk.maxDepth && !isPruned && !excluded.has(files.real(path))) {
     const names = await tryOrReport(process, path, () => files.names(path));
     if (!names) walk.code = 1;
     for (const name of names ?? []) {

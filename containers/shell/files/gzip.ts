@@ -44,14 +44,15 @@ const createGzipCommand =
       const hasGzipSuffix = /\.t?gz$/.test(path);
       const target = decompress ? path.replace(/\.gz$/, "") : `${path}.gz`;
       let problem: string | undefined;
-      if (path === "-" || options.has("c") || options.has("t")) problem = undefined;
-      else if (decompress && !hasGzipSuffix) problem = `${path}: unknown suffix - ignored`;
-      else if (!options.has("f") && target !== path && process.files.kind(target))
+      const writesFile = path !== "-" && !options.has("c") && !options.has("t");
+      if (writesFile && decompress && !hasGzipSuffix) problem = `${path}: unknown suffix - ignored`;
+      else if (writesFile && !options.has("f") && target !== path && process.files.kind(target))
         problem = `can't open '${target}': File exists`;
       try {
-        if (problem) await printError(process, problem);
-        else await convert(process, path, options, decompress);
-        if (problem) code = 1;
+        if (problem) {
+          await printError(process, problem);
+          code = 1;
+        } else await convert(process, path, options, decompress);
       } catch (error) {
         if (!(error instanceof ZipError || error instanceof SystemError)) throw error;
         await printError(process, error instanceof ZipError ? error.message : `${path}: ${error.message}`);

@@ -13,7 +13,7 @@ export const ln: Program = async (process) => {
   const { files } = process;
   const { rest } = options;
   if (rest.length === 0) throw new UsageError("missing file operand");
-  // with only one name, the link goes into the working directory
+  // With only one operand, the link is created in the working directory.
   const [targets, destination] = rest.length === 1 ? [rest, "."] : [rest.slice(0, -1), rest[rest.length - 1]];
   const isLink = lstatIfExists(files, destination)?.kind === "link";
   const intoFolder = files.kind(destination) === "directory" && !options.has("T") && !(options.has("n") && isLink);

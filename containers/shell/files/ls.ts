@@ -24,7 +24,7 @@ const OPTIONS = `
 `;
 const GNU_OPTIONS = "B,ignore-backups --time-style: mNZ";
 const HALF_A_YEAR_MS = (3600 * 24 * 365 * 1000) / 2;
-/** A file that is dated further in the future shows its year instead of its time. */
+/** If a file's timestamp is at least this far in the future, `ls -l` shows the year instead of the time of day. */
 const FUTURE_TOLERANCE_MS = 15 * 60_000;
 const DEFAULT_LINE_WIDTH = 80;
 
@@ -39,7 +39,12 @@ type LsHeading = "none" | "first" | "next";
 
 /** Device numbers, which `ls` shows in the place of the size. */
 const DEVICES: Readonly<Record<string, readonly [major: number, minor: number]>> = {
-  ...{ full: [1, 7], null: [1, 3], random: [1, 8], tty: [5, 0], urandom: [1, 9], zero: [1, 5] },
+  full: [1, 7],
+  null: [1, 3],
+  random: [1, 8],
+  tty: [5, 0],
+  urandom: [1, 9],
+  zero: [1, 5],
 };
 
 /** A column before the file name. `width` is busybox's fixed width; GNU sizes columns to fit. */
@@ -122,7 +127,7 @@ class Listing {
     this.isGnu = isGnu(process.files);
     this.isLong = ["l", "n", "g", "o", "full-time"].some(options.has);
     this.isTerminal = terminal !== undefined;
-    // busybox leaves the last column empty
+    // Busybox does not use the last character of each line.
     this.columns =
       Number(options.value("w")) ||
       (terminal && terminal.columns > 1 ? terminal.columns : DEFAULT_LINE_WIDTH) - (this.isGnu ? 0 : 1);
@@ -139,7 +144,7 @@ class Listing {
     this.zone = parseTimeZone(process.env.get("TZ"));
   }
 
-  item(name: string, path: string, followLinks: boolean): LsFile {
+  statFile(name: string, path: string, followLinks: boolean): LsFile {
     const { files } = this.process;
     return { name, path, stat: followLinks && files.kind(path) ? files.stat(path) : files.lstat(path) };
   }
@@ -152,7 +157,7 @@ class Listing {
       (showsHidden || !name.startsWith(".")) && !(options.has("B") && name.endsWith("~"));
     const names = [...(showsDotEntries ? [".", ".."] : []), ...process.files.names(path).filter(isShown)];
     return sortFiles(
-      names.map((name) => this.item(name, join(path, name), options.has("L"))),
+      names.map((name) => this.statFile(name, join(path, name), options.has("L"))),
       options,
     );
   }
@@ -179,7 +184,7 @@ class Listing {
     return this.options.has("h") ? cell(this.humanSize(stat.size), 7) : cell(stat.size, 9);
   }
 
-  private cells(item: LsFile): readonly LsColumn[] {
+  private cellsBeforeName(item: LsFile): readonly LsColumn[] {
     const { options } = this;
     const { stat } = item;
     const cells: LsColumn[] = [];
@@ -190,6 +195,7 @@ class Listing {
     const owner = [user ?? stat.uid, group ?? stat.gid].map(
       (word): LsColumn => ({ text: this.isGnu ? String(word) : String(word).slice(0, 8), width: 8, isLeft: true }),
     );
+    // `-o` omits the group, and `-g` omits the user.
     if (options.has("o")) owner.pop();
     if (options.has("g")) owner.shift();
     return [
@@ -219,9 +225,9 @@ class Listing {
   }
 
   /** Formats a list of files, in columns if the output is a terminal. */
-  text(items: readonly LsFile[]): string {
+  formatFiles(items: LsFile[]): string {
     const { options, isGnu, columns } = this;
-    const cells = items.map((item) => this.cells(item));
+    const cells = items.map((item) => this.cellsBeforeName(item));
     const widths = (cells[0] ?? []).map(({ width }, i) =>
       isGnu ? Math.max(...cells.map((row) => row[i].text.length)) : width,
     );
@@ -248,7 +254,7 @@ class Listing {
     const { process, options } = this;
     const items = this.readEntries(path);
     const head = heading === "none" ? "" : `${heading === "next" ? "\n" : ""}${path}:\n`;
-    await process.stdout.write(head + this.formatTotal(items) + this.text(items));
+    await process.stdout.write(head + this.formatTotal(items) + this.formatFiles(items));
     const subfolders = options.has("R")
       ? items.filter(({ name, stat }) => stat.kind === "directory" && name !== "." && name !== "..")
       : [];
@@ -275,13 +281,14 @@ export const ls: Program = async (process) => {
   const options = readOptions(process.args, OPTIONS + (isGnu(process.files) ? GNU_OPTIONS : ""));
   const listing = new Listing(process, options);
   const paths = options.rest.length > 0 ? options.rest : ["."];
+  // An operand that is a symlink is followed by default, but not with a long format, `-d` or `-F`.
   const followLinks =
     options.has("L") || options.has("H") || !["l", "n", "d", "F", "full-time", "g", "o"].some(options.has);
   const found: LsFile[] = [];
   const code = await forEachOperand(
     process,
     paths,
-    (path) => found.push(listing.item(path, path, followLinks)),
+    (path) => found.push(listing.statFile(path, path, followLinks)),
     (path, text) => (listing.isGnu ? `cannot access '${path}': ${text}` : `${path}: ${text}`),
   );
   const isFolder = ({ stat }: LsFile): boolean => stat.kind === "directory" && !options.has("d");
@@ -290,7 +297,7 @@ export const ls: Program = async (process) => {
     options,
   );
   const folders = sortFiles(found.filter(isFolder), options);
-  if (files.length > 0) await process.stdout.write(listing.text(files));
+  if (files.length > 0) await process.stdout.write(listing.formatFiles(files));
   const heading = paths.length === 1 && !options.has("R") ? "none" : files.length > 0 ? "next" : "first";
   await listing.listFolders(folders, heading);
   const worst = Math.max(code, listing.code);

@@ -20,13 +20,17 @@ export const mktemp: Program = async (process) => {
   const [, prefix, trailingXs = ""] = /^(.*?)(X*)$/s.exec(name) ?? [];
   const withGnu = isGnu(files);
   if (withGnu && trailingXs.length < 3) throw new UsageError(`too few X's in template '${template}'`);
+  // If the template has too few Xs, no attempt is made and EINVAL is reported.
+  const hasEnoughXs = trailingXs.length >= (withGnu ? 3 : 6);
   let problem = new SystemError("EINVAL");
-  for (let i = 0; trailingXs.length >= (withGnu ? 3 : 6) && i < MAX_ATTEMPTS; i++) {
+  for (let i = 0; hasEnoughXs && i < MAX_ATTEMPTS; i++) {
     const path = prefix + Array.from(trailingXs, () => LETTERS[randomInt(LETTERS.length)]).join("");
     try {
-      if (options.has("u") && files.kind(path)) continue;
-      if (!options.has("u") && options.has("d")) files.makeFolder(path, 0o700);
-      else if (!options.has("u")) files.open(path, { write: true, create: true, exclusive: true, mode: 0o600 }).close();
+      if (options.has("u")) {
+        // A dry run only looks for an unused name.
+        if (files.kind(path)) continue;
+      } else if (options.has("d")) files.makeFolder(path, 0o700);
+      else files.open(path, { write: true, create: true, exclusive: true, mode: 0o600 }).close();
       await process.stdout.write(`${path}\n`);
       return 0;
     } catch (error) {

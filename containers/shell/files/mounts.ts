@@ -8,7 +8,7 @@ import type { Process, Program } from "../../program.js";
 import { printError } from "../complain.js";
 import { CommandError, readOptions } from "../options.js";
 
-/** Linux gives a tmpfs half of the machine's memory by default. */
+/** The default size of a tmpfs. It stands for half of the machine's memory, which is Linux's default. */
 const DEFAULT_TMPFS_SIZE = 4 * 1024 ** 3;
 const UNITS: Readonly<Record<string, number>> = { "": 1, k: 1024, m: 1024 ** 2, g: 1024 ** 3 };
 

@@ -33,7 +33,7 @@ export const mv: Program = async (process) => {
       files.rename(from, to);
     } catch (error) {
       if (!(error instanceof SystemError) || error.code !== "EXDEV") throw error;
-      // a move across file systems needs a copy
+      // A rename cannot cross file systems, so copy the source and then remove it.
       if (target && (target.kind === "directory") !== (source.kind === "directory")) {
         const [targetPrefix, sourcePrefix] = target.kind === "directory" ? ["", "non-"] : ["non-", ""];
         await printError(process, `can't overwrite ${targetPrefix}directory with ${sourcePrefix}directory`);

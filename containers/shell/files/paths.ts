@@ -42,7 +42,7 @@ export function realPath(files: ProcessFiles, path: string, missing: MissingName
       files.readLink(path).startsWith("/") ? files.readLink(path) : join(parentOf(path), files.readLink(path)),
       missing,
     );
-  // busybox fails for a bare name without a directory
+  // Busybox fails for a missing file if its path has no directory part.
   if (missing === "last" && !path.includes("/") && !isGnu(files)) throw new SystemError("ENOENT");
   const name = baseName(path);
   const parent = missing === "any" ? realPath(files, parentOf(path), missing) : files.real(parentOf(path));

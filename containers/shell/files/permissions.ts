@@ -29,7 +29,7 @@ const missingOperandError = (process: Process, word: string | undefined): UsageE
   new UsageError(word !== undefined && isGnu(process.files) ? `missing operand after '${word}'` : "missing operand");
 
 export const chmod: Program = async (process) => {
-  // `-x` is a mode here, not an option
+  // An argument such as `-x` is a mode. Insert `--` before it, so that it is not parsed as an option.
   const modeIndex = process.args.findIndex((word, i) => i > 0 && /^-[rwxXst]+(,.*)?$/.test(word));
   const args = modeIndex < 0 ? process.args : process.args.toSpliced(modeIndex, 0, "--");
   const options = readOptions(args, "R,recursive v,verbose c,changes f,quiet,silent --reference:");

@@ -1,3 +1,4 @@
+/** The `stat` and `file` commands. */
 import type { MountInfo, Stat } from "../../files/files.js";
 import { unsimulatedOrUnknown } from "../../kernel/unsimulated.js";
 import type { Process, Program } from "../../program.js";
@@ -127,7 +128,7 @@ export const stat: Program = async (process) => {
   );
 };
 
-/** The description that `file` gives, from the first bytes. */
+/** Detects a file's type from its first bytes, and returns the description that `file` prints. */
 function describeContents(bytes: Uint8Array): string {
   const text = Buffer.from(bytes);
   const start = text.toString("latin1", 0, 8);

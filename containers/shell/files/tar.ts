@@ -42,7 +42,7 @@ function formatMember(member: Member, isLong: boolean, formatTime: (ms: number) 
   return `${formatMode({ kind, mode: member.mode })} ${owner} ${String(member.size).padStart(9)} ${formatTime(member.modified)} ${member.name}${target}\n`;
 }
 
-/** Reads the lines of the files that an option names. */
+/** Returns the non-empty lines of all files passed to the option `letter` (`-T` or `-X`). */
 async function readListFiles(process: Process, options: CommandOptions, letter: string): Promise<readonly string[]> {
   const lines: string[] = [];
   for (const path of options.values(letter))
@@ -50,7 +50,7 @@ async function readListFiles(process: Process, options: CommandOptions, letter: 
   return lines;
 }
 
-/** Returns a predicate that excludes a path if a pattern matches any run of its components. */
+/** Returns a predicate for excluded paths. A pattern can match any consecutive components: `b/c` excludes `a/b/c/d`. */
 function createExcludeFilter(patterns: readonly string[]): (path: string) => boolean {
   const tests = patterns.map((pattern) => wildcard(trimTrailingSlashes(pattern)));
   return (path) => {
@@ -84,9 +84,10 @@ async function create(
     onMember,
     warn: (text: string) => printError(process, text),
   };
-  const chunks = createArchive(process, paths, archiveOptions, () => {
+  const onError = (): void => {
     code = 1;
-  });
+  };
+  const chunks = createArchive(process, paths, archiveOptions, onError);
   for await (const bytes of isZipped ? streamThroughZlib(process, chunks, createGzip()) : chunks)
     await archive.write(bytes);
   if (code !== 0) await printError(process, "error exit delayed from previous errors");
@@ -153,8 +154,7 @@ async function run(process: Process): Promise<number> {
   const zone = parseTimeZone(process.env.get("TZ"));
   const verbose = options.values("v").length;
   // List the members on stderr if stdout carries the archive or the extracted contents.
-  const listingOutput =
-    (isCreating || options.has("O")) && (path === "-" || options.has("O")) ? process.stderr : process.stdout;
+  const listingOutput = (isCreating && path === "-") || options.has("O") ? process.stderr : process.stdout;
   const job: TarTask = {
     process,
     options,
@@ -182,6 +182,7 @@ async function run(process: Process): Promise<number> {
   };
   try {
     if (!(await tryOrReport(process, `can't change directory to '${folder}'`, enter))) return 1;
+    // The archive was opened for writing only with `-c`.
     if (!("write" in archive)) return await extractOrList(job, archive);
     return await create(job, archive, options.has("z") || (options.has("a") && /\.t?gz$/.test(path)));
   } catch (error) {

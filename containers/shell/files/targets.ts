@@ -7,7 +7,7 @@ export interface Targets {
   readonly sources: readonly string[];
   /** The destination: the value of `-t`, or else the last operand. */
   readonly last: string;
-  /** The target is a folder for the sources. */
+  /** Whether the sources go inside the destination, rather than taking its name. */
   readonly isFolder: boolean;
 }
 

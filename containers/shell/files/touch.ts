@@ -4,7 +4,7 @@ import { parseTimeZone } from "../dates.js";
 import { readOptions, UsageError } from "../options.js";
 import { parseDate } from "../parse-date.js";
 
-/** Moves the year of `touch -t [[CC]YY]MMDDhhmm[.ss]` to the end, as for `date`. */
+/** Moves the year of `touch -t [[CC]YY]MMDDhhmm[.ss]` after the minutes, which gives the format that `date` accepts. */
 const yearLast = (text: string): string => text.replace(/^((?:\d\d)?\d\d)(\d{8})(\.\d\d)?$/, "$2$1$3");
 
 export const touch: Program = async (process) => {

@@ -12,13 +12,13 @@ interface Drawing {
   readonly count: TreeTotals;
   readonly showsHidden: boolean;
   readonly isFoldersOnly: boolean;
-  readonly depth: number;
+  readonly maxDepth: number;
 }
 
 async function draw(drawing: Drawing, path: string, indent: string, depth: number): Promise<void> {
   const { process, count, showsHidden, isFoldersOnly } = drawing;
   const { files } = process;
-  if (depth >= drawing.depth) return;
+  if (depth >= drawing.maxDepth) return;
   const visibleNames = files
     .names(path)
     .filter(
@@ -49,7 +49,7 @@ export const tree: Program = async (process) => {
     count,
     showsHidden: options.has("a"),
     isFoldersOnly: options.has("d"),
-    depth: Number(options.value("L") ?? Number.POSITIVE_INFINITY),
+    maxDepth: Number(options.value("L") ?? Number.POSITIVE_INFINITY),
   };
   for (const path of options.rest.length > 0 ? options.rest : ["."]) {
     const isFolder = process.files.kind(path) === "directory" && process.files.may(path, "read");

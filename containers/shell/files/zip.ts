@@ -19,7 +19,7 @@ export async function* streamThroughZlib(
   engine.on("error", ({ code }: NodeJS.ErrnoException) => {
     failure ??= new ZipError(code === "Z_BUF_ERROR" ? "unexpected end of file" : "invalid magic");
   });
-  // on an error, zlib closes the stream without calling back
+  // On an error, zlib closes the stream without calling the write callback. So "close" must also end the current wait.
   let wake = (): void => {};
   engine.on("close", () => wake());
   const runAndWait = async (operation: (done: () => void) => void): Promise<void> => {

@@ -1,6 +1,6 @@
 /**
- * Shell patterns: `*`, `?`, `[a-z]` and backslash escapes. Matching needs no backtracking, because the first match of a
- * segment between stars is enough.
+ * Matches shell patterns: `*`, `?`, `[a-z]` and backslash escapes. A pattern is split into segments at each `*`. No
+ * backtracking is needed, because a segment's earliest match leaves the most room for the later segments.
  */
 import { memoize } from "../memoize.js";
 
@@ -126,8 +126,9 @@ function search(
   segment: Segment,
   text: string,
   from: number,
-  isLast: boolean,
+  occurrence: "first" | "last",
 ): { readonly index: number; readonly end: number } | undefined {
+  const isLast = occurrence === "last";
   if (segment.text !== undefined) {
     const index = isLast ? text.lastIndexOf(segment.text) : text.indexOf(segment.text, from);
     return index < from ? undefined : { index, end: index + segment.text.length };
@@ -153,7 +154,7 @@ export function prefixEnd({ segments, ends }: GlobPattern, text: string, from: n
   let end = matchSegment(segments[0], text, from);
   if (end < 0) return -1;
   for (let i = 1; i < segments.length; i++) {
-    const found = search(segments[i], text, end, isLongest && i === segments.length - 1);
+    const found = search(segments[i], text, end, isLongest && i === segments.length - 1 ? "last" : "first");
     if (!found) return -2;
     end = found.end;
   }
@@ -175,7 +176,7 @@ export function suffixStart({ segments, ends }: GlobPattern, text: string, isLon
   // matches as early as possible instead.
   for (let i = segments.length - 2; i >= 0; i--) {
     const head = text.slice(0, start);
-    const found = search(segments[i], head, 0, !(isLongest && i === 0));
+    const found = search(segments[i], head, 0, isLongest && i === 0 ? "first" : "last");
     if (!found) return -1;
     start = found.index;
   }
@@ -197,7 +198,8 @@ export function matches(pattern: GlobPattern, text: string): boolean {
   const { segments, ends } = pattern;
   if (ends) return ends(text, 0).has(text.length);
   if (segments.length === 1) return matchSegment(segments[0], text, 0) === text.length;
-  // The last segment must match at the end, and the others from the start, without overlapping it.
+  // Match the last segment at the end of the text, and the other segments from its start. The two matches must not
+  // overlap.
   const start = suffixStart({ segments: segments.slice(-1) }, text, false);
   if (start < 0) return false;
   const end = prefixEnd({ segments: segments.slice(0, -1) }, text, 0, false);
@@ -210,7 +212,7 @@ export function isPattern(text: string): boolean {
     const char = text[index];
     if (char === "\\") index++;
     else if (char === "*" || char === "?") return true;
-    // `[` alone is the name of a command
+    // A `[` without a later `]` is literal, as in the `[` command.
     else if (char === "[" && text.lastIndexOf("]") > index + 1) return true;
   }
   return false;
@@ -219,4 +221,5 @@ export function isPattern(text: string): boolean {
 /** Escapes glob metacharacters with backslashes. */
 export const escapeGlob = (text: string): string =>
   /[\\*?[\]!^()|-]/.test(text) ? text.replace(/[\\*?[\]!^()|-]/g, "\\$&") : text;
+/** Removes the backslash escapes from a pattern. */
 export const unquoted = (text: string): string => (text.includes("\\") ? text.replace(/\\(.)/gs, "$1") : text);

@@ -80,6 +80,7 @@ function* resolveRedirection(
         FAILED,
       );
   }
+  // `&>file`, `&>>file` and `>&file` redirect both stdout and stderr.
   const targetFds = operator.startsWith("&") || operator === ">&" ? [1, 2] : [targetFd];
   const stream = isSocket(shell, text)
     ? yield* wait(openSocket(shell, text))
@@ -88,8 +89,8 @@ function* resolveRedirection(
 }
 
 /**
- * Redirects the shell's own streams, and returns a function that restores them. Without `isTemporary`, the redirections
- * are permanent. Throws ShellError.
+ * Redirects the shell's own streams, and returns a function that restores them. If `isTemporary` is false, that
+ * function does nothing. Throws ShellError.
  */
 export function* redirect(shell: Shell, redirections: readonly Redirection[], isTemporary = true): Steps<() => void> {
   const { process } = shell;
@@ -104,12 +105,13 @@ export function* redirect(shell: Shell, redirections: readonly Redirection[], is
     for (const redirection of redirections) {
       let changes = yield* resolveRedirection(shell, redirection);
       if (redirection.variable !== undefined) {
-        // `{name}>file` takes the first free descriptor from 10, and stores its number in the variable. `{name}>&-`
-        // closes that descriptor.
+        // `{name}>file` opens the lowest free descriptor that is 10 or higher, and stores its number in the variable
+        // `name`. `{name}>&-` closes that descriptor.
         let freeFd = 10;
         while (process.descriptors.has(freeFd)) freeFd++;
-        const closes = changes[0][1] === undefined;
-        changes = [[closes ? Number(shell.get(redirection.variable)) : freeFd, changes[0][1]]];
+        const [, descriptor] = changes[0];
+        const closes = descriptor === undefined;
+        changes = [[closes ? Number(shell.get(redirection.variable)) : freeFd, descriptor]];
         if (!closes) shell.variables.set(redirection.variable, String(freeFd));
       }
       for (const [number, stream] of changes) {

@@ -22,7 +22,7 @@ import type { Chain, CommandList, Pipeline, ShellCommand } from "./tree.js";
 
 /** Runs a command list. If `isLast` is set, nothing follows in this process, so the shell can exec the last command. */
 export function* runList(shell: Shell, list: CommandList, isLast = false): Steps<number> {
-  shell.status = list.length === 0 ? 0 : shell.status;
+  if (list.length === 0) shell.status = 0;
   for (const [i, chain] of list.entries()) {
     shell.currentCommandText = chain.text;
     if (chain.isBackground) yield* startJob(shell, chain);
@@ -37,10 +37,12 @@ function* runChain(shell: Shell, { first, rest }: Pick<Chain, "first" | "rest">,
   yield* runCondition(shell, () => runPipeline(shell, first, false));
   for (const [i, { isAnd, pipeline }] of rest.entries()) {
     if (shell.pendingJump) return;
-    // A final `a && exit 1` fails regardless of the status of `a`, so a final `&&` does not count as a branch.
+    // An `&&` in the script's last chain is not recorded as a branch. For example, a final `a && exit 1` fails whether
+    // or not `a` succeeds.
     if (!isLast || !isAnd) supervisorOf(shell)?.recordBranch();
     // `&&` runs only after a success, and `||` only after a failure.
-    if (isAnd !== (shell.status === 0)) continue;
+    const shouldRun = isAnd ? shell.status === 0 : shell.status !== 0;
+    if (!shouldRun) continue;
     if (i === rest.length - 1) yield* runPipeline(shell, pipeline, isLast);
     else yield* runCondition(shell, () => runPipeline(shell, pipeline, false));
   }
@@ -91,8 +93,8 @@ function* startJob(shell: Shell, chain: Chain): Steps<void> {
 }
 
 /**
- * Starts each command of a pipeline in a subshell. Only background jobs pass `prepare`; in an interactive shell, their
- * subshells become process group leaders.
+ * Starts each command of a pipeline in a subshell. Only background jobs pass `prepare`, which is called in each
+ * subshell before its command. In an interactive shell, the subshells of background jobs become process group leaders.
  */
 function startPipeline(
   shell: Shell,
@@ -119,7 +121,10 @@ function startPipeline(
   return children;
 }
 
-/** With `shopt -s lastpipe`, the last command of a pipeline runs in the shell itself, so that its variables stay. */
+/**
+ * Runs a pipeline under `shopt -s lastpipe`. The last command runs in the shell itself, so the variables that it sets
+ * outlast the pipeline.
+ */
 function* runWithLastpipe(shell: Shell, commands: readonly ShellCommand[]): Steps<number> {
   const { process } = shell;
   const { reader, writer } = pipe();
@@ -250,7 +255,8 @@ function* runCompound(
         const supervisor = supervisorOf(shell);
         const skippedBefore = supervisor?.counts.skippedPrograms;
         const status = yield* runCondition(shell, () => runList(shell, test));
-        // the condition's result is unknown, and running the wrong branch could do harm
+        // If the condition skipped an unsimulated program, its result is unknown. Stop simulating, because running the
+        // wrong branch could do harm.
         if (supervisor?.counts.skippedPrograms !== skippedBefore) abandon(shell);
         supervisor?.recordBranch();
         if (shell.pendingJump) return status;
@@ -260,7 +266,7 @@ function* runCompound(
     case "while": {
       const shouldContinue = function* (): Steps<boolean> {
         const hasSucceeded = (yield* runCondition(shell, () => runList(shell, command.test))) === 0;
-        return hasSucceeded !== command.isUntil && !shell.pendingJump;
+        return (command.isUntil ? !hasSucceeded : hasSucceeded) && !shell.pendingJump;
       };
       return yield* runLoop(shell, command, shouldContinue);
     }
@@ -275,6 +281,7 @@ function* runCompound(
         return true;
       });
     }
+    // for ((start; test; step))
     case "count": {
       const [start, test, step] = command.expressions;
       let isFirst = true;
@@ -289,6 +296,7 @@ function* runCompound(
     case "function":
       shell.functions.set(command.name, command);
       return 0;
+    // ((expression))
     case "number":
       return (yield* expandToNumber(shell, command.expression)) === 0n ? 1 : 0;
     case "test":
@@ -296,6 +304,7 @@ function* runCompound(
   }
 }
 
+/** Runs a loop. `advance` is called before each iteration, and returns whether the body should run. */
 function* runLoop(shell: Shell, command: Loop, next: () => Steps<boolean> | boolean): Steps<number> {
   const supervisor = supervisorOf(shell);
   const watch = supervisor?.isActive ? new LoopWatch(shell, supervisor, command) : undefined;
@@ -322,7 +331,8 @@ function* runLoop(shell: Shell, command: Loop, next: () => Steps<boolean> | bool
       shell.pendingJump = undefined;
       if (jump.kind === "break") break;
     }
-    // the condition itself may run `break` or `continue`
+    // Clear a pending `break` or `continue` that has no more loops to leave. The loop's condition can also run these
+    // commands.
     if (shell.pendingJump && shell.pendingJump.kind !== "return" && shell.pendingJump.levels <= 0)
       shell.pendingJump = undefined;
   } finally {

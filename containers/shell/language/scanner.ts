@@ -44,13 +44,17 @@ export class PartCollector {
   }
 
   add(...parts: readonly WordPart[]): void {
-    if (this.text !== "") this.parts.push({ kind: "text", text: this.text, isQuoted: this.isQuoted });
-    this.text = "";
+    this.flushText();
     this.parts.push(...parts);
   }
 
+  private flushText(): void {
+    if (this.text !== "") this.parts.push({ kind: "text", text: this.text, isQuoted: this.isQuoted });
+    this.text = "";
+  }
+
   finish(): WordPart[] {
-    this.add();
+    this.flushText();
     return this.parts;
   }
 }
@@ -89,7 +93,7 @@ export abstract class ShellScanner {
     return new ShellSyntaxError(messages, this.line, isUnfinished);
   }
 
-  /** The error for a quote or bracket that is not closed. */
+  /** Creates the error for a quote or bracket that is not closed. */
   private unterminatedError(message: string, end: string): ShellSyntaxError {
     return this.syntaxError(message, true, `unexpected EOF while looking for matching \`${end}'`);
   }
@@ -231,6 +235,7 @@ export abstract class ShellScanner {
       }
       if (char === "$" || char === "`")
         part = (isQuoted ? undefined : this.readQuotation(char)) ?? this.readExpansion(isQuoted);
+      // Even in a quoted context, `${…}` can contain double quotes, and a subscript can contain both kinds.
       else if (!isQuoted || (char === '"' && end === "}") || ((char === '"' || char === "'") && end === "]"))
         part = this.readQuotation(char);
       if (part) parts.add(...part);
@@ -311,7 +316,7 @@ export abstract class ShellScanner {
       const part = char === "$" || char === "`" ? this.readExpansion(true) : undefined;
       if (part) parts.add(...part);
       else {
-        // quotes have no meaning here
+        // Double quotes are dropped in arithmetic expressions.
         if (char !== '"') parts.addText(char);
         this.position++;
       }
@@ -331,7 +336,7 @@ export abstract class ShellScanner {
     const name = this.match(NAME) ?? this.match(/\d+/y) ?? this.match(SPECIAL_PARAMETER);
     if (name === undefined) return this.badSubstitution(from, isQuoted);
     const index = this.isBash && this.skip("[") ? createWord(this.parts({ end: "]", isQuoted: true })) : undefined;
-    // `${!prefix*}` stands for names of variables
+    // `${!prefix*}` expands to the names of all variables that start with the prefix.
     if (operator === "!" && this.match(/[@*]\}/y)) return { kind: "parameter", name, operator: "!*" };
     if (this.skip("}")) return { kind: "parameter", name, index, operator };
     if (operator === "length") return this.badSubstitution(from, isQuoted);
@@ -396,6 +401,7 @@ export abstract class ShellScanner {
       }
       this.position++;
       const startsLength = char === ":" && nesting === 0 && parts.length === 1;
+      // `?` counts as nesting, so that the colon in `a ? b : c` does not start the length.
       if (char === "(" || char === "?") nesting++;
       else if (char === ")" || (char === ":" && nesting > 0)) nesting--;
       if (startsLength) parts.push(new PartCollector(true));

@@ -42,9 +42,9 @@ interface ControlTransfer {
   levels: number;
 }
 
-/** The longest output of a command substitution. */
+/** The maximum output size of a command substitution. */
 const MAX_OUTPUT_BYTES = 32 * 1024 * 1024;
-/** The deepest nesting of functions, files and `eval`. */
+/** The maximum nesting depth of functions, sourced files and `eval`. */
 const MAX_DEPTH = 1000;
 const STACK_UNWIND_INTERVAL = 16;
 
@@ -87,15 +87,15 @@ export class Shell {
   isTyped = false;
   /** The text of the running command line. */
   currentCommandText = "";
-  /** The source name in bash's errors for code that is not a file: `-c` or `eval`. */
+  /** What bash's syntax errors call the running code if it does not come from a file: `-c` or `eval`. */
   textName: string | undefined;
-  /** The file that `.` runs, which bash names in errors. */
+  /** The file that is being sourced with `.`. Bash includes it in error messages. */
   fileName: string | undefined;
   /** Whether a sourced file is running. */
   isInFile = false;
   /** The exit status of the last command (`$?`). */
   status = 0;
-  /** The status of the last `$(…)`, which becomes that of a command with only assignments. */
+  /** The exit status of the last `$(…)`. A command with only assignments, such as `a=$(false)`, returns this status. */
   substitutionStatus = 0;
   /** `$$`: the top-level shell's PID, even in subshells. */
   readonly pid: number;
@@ -110,7 +110,7 @@ export class Shell {
   getoptsPosition = { index: 1, offset: 1 };
   /** Greater than 0 while a condition runs, which suspends `set -e`. */
   conditionDepth = 0;
-  /** The running built-in command, for errors. */
+  /** The name of the running builtin, which prefixes error messages. */
   command: string | undefined;
   /** The current nesting depth of functions, sourced files and `eval`. */
   depth = 0;
@@ -195,20 +195,20 @@ export class Shell {
   }
 
   private async printSyntaxError({
-    messages: words,
+    messages,
     line,
     place,
     file,
     command = this.command,
   }: ShellSyntaxError): Promise<void> {
-    if (!this.isBash) return this.printError(words, line, command);
+    if (!this.isBash) return this.printError(messages, line, command);
     const isTypedAtPrompt = this.isTyped && file === undefined;
     const name = this.isTyped && !isTypedAtPrompt ? `${this.name}: ${file}` : (this.fileName ?? this.name);
     const sourcePrefix = this.textName === undefined ? "" : `${this.textName}: `;
     const linePrefix = isTypedAtPrompt ? "" : `line ${line}: `;
     const location = `${name}: ${sourcePrefix}${linePrefix}`;
     const quotedSource = place === undefined || isTypedAtPrompt ? "" : `${location}\`${place}'\n`;
-    await this.print(`${location}${forDialect(words, "bash")}\n${quotedSource}`);
+    await this.print(`${location}${forDialect(messages, "bash")}\n${quotedSource}`);
   }
 
   /** Prints an error, and returns the status. */
@@ -218,7 +218,7 @@ export class Shell {
     return error instanceof ShellSyntaxError ? 2 : forDialect(error.status, this.dialect);
   }
 
-  /** Prints an error of a builtin that busybox implements as an applet. */
+  /** Prints an error of a builtin that busybox implements as an applet. In ash, such an error has no line number. */
   async printAppletError(words: PerDialect<string>): Promise<void> {
     if (this.dialect === "ash")
       await this.print(`${this.name.slice(this.name.lastIndexOf("/") + 1)}: ${forDialect(words, "ash")}\n`);
@@ -284,7 +284,10 @@ export class Shell {
     this.substitutionFds = [];
   }
 
-  /** Runs a function, a file or `eval` under a depth limit. It yields periodically to unwind the JavaScript stack. */
+  /**
+   * Runs a function, a sourced file or `eval` under a depth limit. Every `STACK_UNWIND_INTERVAL` levels, it continues
+   * in a microtask, so that the JavaScript stack does not overflow.
+   */
   *nested<T>(run: () => Steps<T>): Steps<T> {
     if (++this.depth > MAX_DEPTH) {
       this.depth = 0;

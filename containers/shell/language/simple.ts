@@ -88,7 +88,7 @@ function* runHook(shell: Shell, event: "DEBUG" | "RETURN"): Steps<void> {
   }
 }
 
-/** Closes the streams of `<(…)` after their command. */
+/** Closes the descriptors of process substitutions, once the command that used them has finished. */
 function closeSubstitutions(shell: Shell): void {
   for (const number of shell.substitutionFds.splice(0)) shell.process.assign(number, undefined);
 }
@@ -128,10 +128,9 @@ function* assign(shell: Shell, assignment: Assignment): Steps<void> {
     // `+=` keeps the existing elements. An existing scalar becomes element 0.
     const elements = new Map(isAdded ? (old?.items ?? (old?.value === undefined ? [] : [["0", old.value]])) : []);
     // `declare -A m=(a 1 b 2)` alternates keys and values
-    if (
-      old?.hasKeys &&
-      !items[0]?.parts.some((part, i) => i === 0 && part.kind === "text" && part.text.startsWith("["))
-    ) {
+    const firstPart = items[0]?.parts[0];
+    const hasExplicitKeys = firstPart?.kind === "text" && firstPart.text.startsWith("[");
+    if (old?.hasKeys && !hasExplicitKeys) {
       const fields = yield* expandWords(shell, items);
       for (let i = 0; i < fields.length; i += 2) elements.set(fields[i], fields[i + 1] ?? "");
       return variables.setItems(name, elements);
@@ -177,7 +176,7 @@ function* assignAll(shell: Shell, { assignments, redirections }: Simple): Steps<
   }
   if (redirections.length === 0) return shell.substitutionStatus;
   try {
-    // The redirections only open or create their files.
+    // There is no command to run, so undo the redirections at once. Their files are still created or truncated.
     const undo = yield* redirect(shell, redirections);
     undo();
     return shell.substitutionStatus;
@@ -192,7 +191,7 @@ function* reportFailure(shell: Shell, error: unknown): Steps<number> {
 }
 
 function* callFunction(shell: Shell, body: ShellCommand, [name, ...args]: readonly string[]): Steps<number> {
-  const { positional, loopDepth: loops, calls } = shell;
+  const { positional, loopDepth, calls } = shell;
   shell.calls = [name, ...(calls.length === 0 && shell.isNamed ? ["main"] : calls)];
   shell.positional = args;
   shell.loopDepth = 0;
@@ -207,7 +206,7 @@ function* callFunction(shell: Shell, body: ShellCommand, [name, ...args]: readon
   } finally {
     shell.variables.popScope();
     shell.functionDepth--;
-    shell.loopDepth = loops;
+    shell.loopDepth = loopDepth;
     shell.calls = calls;
     shell.positional = positional;
   }
@@ -235,7 +234,7 @@ const FATAL_BUILTINS = new Set([...SPECIAL_BUILTINS, "local"]);
 const COMMAND_RUNNING_BUILTINS = new Set([".", "builtin", "command", "eval", "source"]);
 
 function* callBuiltin(shell: Shell, builtin: ShellBuiltin, args: readonly string[]): Steps<number> {
-  const before = shell.command;
+  const outerCommand = shell.command;
   shell.command = args[0];
   try {
     const status = builtin(shell, args);
@@ -257,7 +256,7 @@ function* callBuiltin(shell: Shell, builtin: ShellBuiltin, args: readonly string
     );
     return 1;
   } finally {
-    shell.command = before;
+    shell.command = outerCommand;
   }
 }
 
@@ -276,10 +275,10 @@ function* runExec(shell: Shell, command: Simple, args: readonly string[]): Steps
   }
   if (rest.length === 0) return 0;
   const env = yield* buildEnvironment(shell, command);
-  const before = shell.command;
+  const outerCommand = shell.command;
   shell.command = "exec";
   const programOrStatus = yield* wait(findProgram(shell, rest, env));
-  shell.command = before;
+  shell.command = outerCommand;
   if (typeof programOrStatus !== "number") throw new ExecRequest(programOrStatus.args, env);
   if (shell.isInteractive) return programOrStatus;
   throw new ShellExit(programOrStatus);
@@ -332,6 +331,8 @@ function* traceCommand(shell: Shell, { assignments }: Simple, args: readonly str
   const texts = yield* formatAssignments(shell, assignments);
   const words = args.map((word) => quoteForTrace(word, shell.dialect));
   // bash prints a line for each assignment
-  if (shell.isBash) for (const text of texts.splice(0)) yield* wait(trace(shell, text));
+  if (shell.isBash) {
+    for (const text of texts.splice(0)) yield* wait(trace(shell, text));
+  }
   yield* wait(trace(shell, [...texts, ...words].join(" ")));
 }

@@ -9,7 +9,7 @@ export function* wait<T>(value: T | Promise<T>): Steps<T> {
   return value instanceof Promise ? yield value : value;
 }
 
-/** Runs the steps to their end, and returns a promise only when they wait. */
+/** Runs a coroutine to completion. Returns its result directly if it never had to wait, and a promise otherwise. */
 export function drive<T>(steps: Steps<T>): T | Promise<T> {
   const { done, value } = steps.next();
   return done ? value : resume(steps, value);

@@ -8,7 +8,10 @@ import type { CommandList, ShellCommand, ShellWord } from "./tree.js";
 
 export const supervisorOf = ({ process }: Shell): Supervisor | undefined => process.trace?.supervisor;
 
-/** Commands with which a script reports a failure or passes it on. */
+/**
+ * Commands that a script typically runs to report or propagate a failure. They do not clear the supervisor's record of
+ * that failure.
+ */
 const REPORTING = new Set(["echo", "printf", "exit", "return", "false", "sleep"]);
 
 const recursionDepth = ({ calls }: Shell): number => calls.length - new Set(calls).size;
@@ -37,12 +40,16 @@ export function afterCommand({ process }: Shell, command: ShellCommand, status: 
 /** Stops simulating the container's command. Throws ProcessEnded, because this also ends the shell. */
 export function abandon(shell: Shell): void {
   supervisorOf(shell)?.abandon();
+  // `turn` throws if the process has ended.
   void shell.process.turn();
 }
 
 /** An iteration that takes this long is assumed to have waited for something. */
 const MIN_WAIT_MS = 100;
-/** The maximum number of iterations with an unknown result, for a bounded loop that waits. */
+/**
+ * How many iterations with an unknown result are allowed in a `for` loop that waits. Also limits the depth of a
+ * recursive function that sleeps.
+ */
 const MAX_RETRIES = 3;
 /** The maximum number of iterations with an unknown result, for a loop that never waits. */
 const MAX_BUSY_ROUNDS = 100;
@@ -53,7 +60,7 @@ const extractNames = (text: string): string[] => text.match(/[\w-]+/g) ?? [];
 /** Whether a loop's body, or a function that it calls, can leave the loop. */
 function canLeave({ functions }: Shell, body: CommandList): boolean {
   const names = new Set(extractNames(textOf(body)));
-  // The loop also visits the names that it adds, so it follows nested calls.
+  // Iterating over a Set also visits the entries added along the way, so this follows nested function calls.
   for (const name of names) for (const inner of extractNames(functions.get(name)?.text ?? "")) names.add(inner);
   return ["break", "exit", "return", "exec"].some((name) => names.has(name));
 }
@@ -89,6 +96,7 @@ export class LoopWatch {
     const { shell, supervisor, countsAtIterationStart, loop } = this;
     const { counts } = supervisor;
     if (counts.gaps === 0 && !supervisor.hasUnknownState) return;
+    // The loop's condition skipped a program, so it is unknown whether the loop would continue.
     if (counts.skippedPrograms > this.countsBeforeCondition.skippedPrograms) abandon(shell);
     const isUnknown =
       (counts.gaps > countsAtIterationStart.gaps || supervisor.hasUnknownState) &&
@@ -113,10 +121,12 @@ export class LoopWatch {
     if (counts.gaps > this.countsBeforeCondition.gaps || canLeave(shell, loop.body)) return true;
     if (loop.kind !== "while") return false;
     const condition = textOf(loop.test).trim();
-    // an infinite loop around a skipped program is a restart loop for a server, which would still be running
+    // In a server's container, an infinite loop around a skipped program is taken to restart the server. The real
+    // server would still be running in the first iteration.
     if (/^(?:true|false|:|sleep \S+|\[ \w+ \])$/.test(condition))
       return options.isServer === true && counts.skippedPrograms > this.countsAtIterationStart.skippedPrograms;
-    // If the condition's variables change between iterations, the loop is counting.
+    // If the condition's variables change between iterations, this is a counting loop, which ends regardless of any
+    // result.
     const previous = this.conditionValues;
     this.conditionValues = JSON.stringify([
       shell.positional.length,

@@ -6,7 +6,7 @@ export interface TestWords {
   /** Returns the next word or operator without consuming it. */
   peek(): ShellWord | string;
   take(): void;
-  /** The word after `=~`. */
+  /** Reads the regular expression after `=~`. */
   readRegex(): ShellWord;
   syntaxError(): ShellSyntaxError;
 }

@@ -42,7 +42,10 @@ const formatRecord = (record: DnsRecord): string =>
 
 const isType = (word: string): word is RecordType => Object.hasOwn(TYPES, word.toUpperCase());
 
-/** Tries the search list, and returns the first response with records. Throws DnsError. */
+/**
+ * Queries the name with each search domain, and returns the first response that has records. If none has any, returns
+ * the first response. Throws DnsError.
+ */
 async function queryWithSearch(
   process: Process,
   name: string,
@@ -83,6 +86,7 @@ function parseDigArguments(args: readonly string[]): DigOptions {
     else if (DIG_FLAGS.test(word)) flags.add(word.slice(1));
     else if (word === "-x") names.push([reverseName(args[++i] ?? "") ?? "", "PTR"]);
     else if (word === "-t") type = args[++i]?.toUpperCase() as RecordType;
+    // Skip the timeout, and a port that is the default anyway.
     else if (word === "-W" || (word === "-p" && args[i + 1] === "53")) i++;
     else if (word.startsWith("+")) ignored.push(word);
     else if (word.startsWith("-") && word !== "-4") throw new UsageError(unsimulatedOrUnknown(`option ${word}`));
@@ -153,6 +157,7 @@ const HOST_FORMATS: Readonly<Record<string, (data: string) => string>> = {
 
 export const host: Program = async (process) => {
   const { names } = parseDigArguments(process.args);
+  // In `host NAME SERVER`, the operands after the first are servers, but the parser treats them as names.
   const [[name, type], ...servers] = names;
   await warnOfIgnored(
     process,
@@ -185,7 +190,7 @@ export const host: Program = async (process) => {
   return text ? 0 : 1;
 };
 
-/** The nslookup of Debian and of images for debugging DNS, which uses the search list. */
+/** BIND's `nslookup`, as found in Debian and in DNS debugging images. It uses the search list of /etc/resolv.conf. */
 export async function bindNslookup(process: Process): Promise<number> {
   const { name, server, types } = readRequest(process.args);
   const address = await serverFor(process, server);

@@ -3,7 +3,7 @@ import type { Process, Program } from "../../program.js";
 import { printError } from "../complain.js";
 import { readOptions } from "../options.js";
 
-/** Execs another command, or prints the error as `env` and `nohup` do. */
+/** Replaces this process with another command. If that fails, prints the error and returns exit code 126 or 127. */
 export async function runInstead(
   process: Process,
   args: readonly string[],

@@ -18,7 +18,7 @@ function openInheritable(process: Process, path: string): OpenedFile | undefined
   return stream.file;
 }
 
-/** Waits up to `ms` for the lock. Returns false on timeout. */
+/** Waits up to `timeoutMs` for the lock. Returns false on timeout. */
 async function lock(process: Process, file: OpenedFile, isShared: boolean, timeoutMs: number): Promise<boolean> {
   const deadline = process.now() + timeoutMs;
   while (!tryLock(file, isShared)) {
@@ -45,6 +45,7 @@ export const flock: Program = async (process) => {
   const isShellCommand = rest[0] === "-c" || rest[0] === "--command";
   if (isShellCommand && rest.length !== 2)
     throw new CommandError(rest.length < 2 ? "option requires an argument -- 'c'" : "-c takes only one argument");
+  // `flock FILE COMMAND` locks a path, and `flock FD` locks a descriptor that is already open.
   let file: OpenedFile | undefined;
   if (rest.length > 0)
     try {
@@ -59,7 +60,7 @@ export const flock: Program = async (process) => {
     if (!stream) throw new CommandError(`${target}: Bad file descriptor`);
     file = stream.file;
   }
-  // a descriptor that is not a file never has a conflicting lock
+  // `file` is undefined if the descriptor is not a file, such as a pipe. Locking it then always succeeds.
   if (file && options.has("u")) unlock(file);
   else if (file) {
     const seconds = options.value("w");

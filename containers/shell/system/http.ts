@@ -1,4 +1,7 @@
-/** An HTTP/1.1 client for `wget` and `curl`. Node's own client would open sockets of the machine. */
+/**
+ * An HTTP/1.1 client for `wget` and `curl`. Node's own client is not used, because it would open real sockets on the
+ * host.
+ */
 import { SystemError } from "../../errors.js";
 import { connectTls, type TlsTrust } from "../../kernel/secure.js";
 import type { Process, ProgramInput } from "../../program.js";
@@ -57,7 +60,7 @@ const throwConnectionReset = (): never => {
   throw new SystemError("ECONNRESET");
 };
 
-/** The longest line of a header. */
+/** The maximum length of a header line. */
 const MAX_LINE_LENGTH = 65_536;
 const MAX_HEADERS = 1000;
 const NEWLINE = 10;

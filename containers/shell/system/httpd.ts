@@ -1,4 +1,4 @@
-/** busybox's web server: files of a folder, and scripts in its `cgi-bin`. */
+/** Busybox's web server. It serves the files in a folder, and runs the CGI scripts in that folder's `cgi-bin`. */
 
 import { SystemError } from "../../errors.js";
 import { serveHttp, type WebHandler, type WebRequest, type WebResponse } from "../../images/web/http.js";
@@ -16,26 +16,29 @@ const ERRORS: Readonly<Record<number, readonly [title: string, text: string]>> =
   501: ["Not Implemented", "The requested method is not recognized"],
 };
 const TYPES: Readonly<Record<string, string>> = {
-  ...{
-    txt: "text/plain",
-    h: "text/plain",
-    c: "text/plain",
-    cc: "text/plain",
-    cpp: "text/plain",
-    htm: "text/html",
-    html: "text/html",
-    css: "text/css",
-  },
-  ...{
-    jpg: "image/jpeg",
-    jpeg: "image/jpeg",
-    gif: "image/gif",
-    png: "image/png",
-    svg: "image/svg+xml",
-    js: "application/javascript",
-  },
-  ...{ wav: "audio/wav", mid: "audio/midi", midi: "audio/midi", mp3: "audio/mpeg" },
-  ...{ avi: "video/x-msvideo", qt: "video/quicktime", mov: "video/quicktime", mpe: "video/mpeg", mpeg: "video/mpeg" },
+  txt: "text/plain",
+  h: "text/plain",
+  c: "text/plain",
+  cc: "text/plain",
+  cpp: "text/plain",
+  htm: "text/html",
+  html: "text/html",
+  css: "text/css",
+  jpg: "image/jpeg",
+  jpeg: "image/jpeg",
+  gif: "image/gif",
+  png: "image/png",
+  svg: "image/svg+xml",
+  js: "application/javascript",
+  wav: "audio/wav",
+  mid: "audio/midi",
+  midi: "audio/midi",
+  mp3: "audio/mpeg",
+  avi: "video/x-msvideo",
+  qt: "video/quicktime",
+  mov: "video/quicktime",
+  mpe: "video/mpeg",
+  mpeg: "video/mpeg",
 };
 
 interface Settings {
@@ -128,6 +131,8 @@ async function runScript(process: Process, { home }: Settings, request: WebReque
   input.writer.retain();
   const descriptors = new Map([...process.descriptors, [0, input.reader] as const, [1, output.writer] as const]);
   process.run({ args: [script], env, descriptors, supervisor: null });
+  // Write the request body while the output is being read. Write errors are ignored: the script need not read its
+  // input.
   const sent = toProgramOutput(process, input.writer.sink!)
     .write(request.body)
     .catch(() => {})
@@ -144,7 +149,7 @@ function scriptResponse(text: Buffer): WebResponse {
   const lines = head.split(/\r?\n/).filter(Boolean);
   const [, status = "200"] = /^(?:HTTP\/\S+|Status:) (\d{3})/.exec(lines[0] ?? "") ?? [];
   const headers = lines
-    .flatMap((line) => [/^([\w-]+):\s*(.*)$/.exec(line) ?? []])
+    .map((line) => /^([\w-]+):\s*(.*)$/.exec(line) ?? [])
     .filter(([, name]) => name !== undefined && name !== "Status");
   return {
     status: Number(status),
@@ -199,7 +204,7 @@ export const httpd: Program = async (process) => {
     }
   };
   if (options.has("f")) return serveForever(process, serve(process));
-  // daemonizes: this process exits once the child is listening
+  // Without `-f`, the server runs in a child process. This process exits once the child is listening.
   return process.until(
     new Promise<number>((resolve, reject) => {
       const program: Program = (daemon) => {

@@ -3,11 +3,14 @@ import { printingProgram } from "../complain.js";
 import { CommandError, readOptions, UsageError } from "../options.js";
 import { findMemberGroups, isGnu, lookUpName, readGroups, readUsers } from "../users.js";
 
-/** A user with the numbers of their groups; the first is the primary one. */
+/** A user's ID and group IDs. The primary group comes first. */
 interface UserGroups {
   readonly uid: number;
   readonly groups: readonly number[];
 }
+
+/** The index of the primary group ID in a line of /etc/passwd. */
+const PASSWD_GID_FIELD = 3;
 
 function formatIdentity(process: Process, args: readonly string[]): string {
   const options = readOptions(args, "u,user g,group G,groups n,name r,real");
@@ -19,7 +22,7 @@ function formatIdentity(process: Process, args: readonly string[]): string {
   const namedUser =
     users.find(({ name }) => name === userName) ?? users.find((account) => String(account.id) === userName);
   if (userName !== undefined && !namedUser) throw new CommandError(`unknown user ${userName}`);
-  const primaryGid = namedUser ? Number(namedUser.fields[3]) : files.user.gid;
+  const primaryGid = namedUser ? Number(namedUser.fields[PASSWD_GID_FIELD]) : files.user.gid;
   const extraGroups = namedUser ? findMemberGroups(files, namedUser.name) : files.user.groups;
   // the process's own groups are sorted; another user's keep the order of /etc/group
   const supplementary = namedUser ? extraGroups : [...extraGroups].sort((a, b) => a - b);
@@ -27,7 +30,7 @@ function formatIdentity(process: Process, args: readonly string[]): string {
     uid: namedUser?.id ?? files.user.uid,
     groups: [...new Set([primaryGid, ...supplementary])],
   };
-  // busybox does not list the primary group first
+  // For the current user, busybox sorts all groups by ID instead of listing the primary group first.
   const listed = namedUser || isGnu(files) ? identity.groups : [...identity.groups].sort((a, b) => a - b);
   const selectors = ["u", "g", "G"].filter(options.has);
   if (selectors.length > 1 || (options.has("n") && selectors.length === 0))

@@ -1,4 +1,4 @@
-/** The pod's network interface, as programs in it see it. */
+/** The pod's network interface, the commands that show it (`ifconfig`, `route` and `arp`), and `getent`. */
 import { notSimulatedMessage, unsimulatedOrUnknown } from "../../kernel/unsimulated.js";
 import type { Process, Program } from "../../program.js";
 import { printingProgram } from "../complain.js";
@@ -9,6 +9,7 @@ import { lookUp, readHostsFile, reverseLookUp } from "./dns/resolver.js";
 export interface InterfaceInfo {
   readonly address: string;
   readonly gateway: string;
+  /** The network address of the pod's subnet. */
   readonly net: string;
   readonly broadcast: string;
   /** The MAC address. */
@@ -69,17 +70,21 @@ export const route = printingProgram((process) => {
 /** The simulated network needs no ARP, so the table is empty. */
 export const arp: Program = ({ args }) => (readOptions(args, "anev").rest.length > 0 ? 1 : 0);
 
-/** Source: glibc's nss/getent.c hosts_keys and ahosts_keys_int. */
+/**
+ * Looks up a host, and returns the lines that `getent hosts` or `getent ahosts` prints for it. Source: glibc's
+ * nss/getent.c hosts_keys and ahosts_keys_int.
+ */
 async function hostLines(process: Process, database: string, key: string): Promise<string[]> {
   const { name, addresses } = await lookUp(process, key);
   if (database === "hosts") {
     const displayName = addresses[0] === key ? await reverseLookUp(process, key) : name;
     return displayName === undefined ? [] : addresses.map((address) => `${address.padEnd(15)} ${displayName}`);
   }
-  // a line for each type of socket; only the first line has the canonical name
+  // Each address gets one line per socket type. Only the very first line includes the canonical name.
   const types = isGnu(process.files) ? ["STREAM", "DGRAM", "RAW"] : ["STREAM", "DGRAM"];
+  const databaseOf = (address: string): string => (address.includes(":") ? "ahostsv6" : "ahostsv4");
   return addresses
-    .filter((address) => database === "ahosts" || address.includes(":") === (database === "ahostsv6"))
+    .filter((address) => database === "ahosts" || database === databaseOf(address))
     .flatMap((address) => types.map((type) => `${address.padEnd(15)} ${type.padEnd(6)} `))
     .map((line, i) => (i === 0 ? line + name : line));
 }

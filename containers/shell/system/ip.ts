@@ -1,3 +1,6 @@
+/**
+ * The `ip` command. It shows the pod's addresses, links, routes and rules. Only links can be changed (see links.ts).
+ */
 import { notSimulatedMessage, unsimulatedOrUnknown } from "../../kernel/unsimulated.js";
 import type { Process, Program } from "../../program.js";
 import { CommandError, UsageError } from "../options.js";
@@ -52,6 +55,7 @@ function parseIpOptions(args: readonly string[]): IpOptions {
     else if (/^br(?:ief)?$/.test(name)) isBrief = true;
     else if (/^(?:4|6|0)$/.test(name)) family = { 4: "inet", 6: "inet6", 0: "link" }[name];
     else if (/^f(?:amily)?$/.test(name)) family = args[++index];
+    // The options that match here, such as `-color`, are accepted and ignored.
     else if (!/^(?:c(?:olor)?(?:=.*)?|n|N|r|resolve)$/.test(name))
       throw new UsageError(notSimulatedMessage(`the option '${args[index]}'`));
   }
@@ -65,8 +69,11 @@ function formatDevice(device: NetworkDevice, { isOneLine, isBrief, family }: IpO
   if (isBrief) {
     // The brief format has the name, the state, and either the IP address or the MAC address and flags.
     const [, state] = /state (\w+)/.exec(title) ?? [];
-    const rest = withAddress ? (inet?.split(" ")[0] ?? "") : `${link.split(" ")[1]} <${/<(.*)>/.exec(title)?.[1]}>`;
-    return `${(/^[^:]+/.exec(title)?.[0] ?? name).padEnd(16)} ${state?.padEnd(14)} ${rest} \n`;
+    const [, macAddress] = link.split(" ");
+    const flags = /<(.*)>/.exec(title)?.[1];
+    const displayName = /^[^:]+/.exec(title)?.[0] ?? name;
+    const details = withAddress ? (inet?.split(" ")[0] ?? "") : `${macAddress} <${flags}>`;
+    return `${displayName.padEnd(16)} ${state?.padEnd(14)} ${details} \n`;
   }
   if (withAddress && isOneLine) return inet === undefined ? "" : `${index}: ${name}    inet ${inet}\\${LIFETIME}\n`;
   const lines = [`${index}: ${title}`, ...(family === undefined || family === "link" ? [`    ${link}`] : [])];

@@ -1,4 +1,4 @@
-/** Commands that send signals. */
+/** `kill`, `killall` and `pidof`. */
 import { parseSignal, SIGNALS, type Signal } from "../../kernel/signals.js";
 import type { ContainerMachine, Process, ProcessInfo, Program } from "../../program.js";
 import { printError } from "../complain.js";
@@ -33,7 +33,7 @@ function parseSignalArgs(words: readonly string[]): SignalArguments {
   return { signal, rest };
 }
 
-/** Sends a signal, or without one only checks that the process exists. Returns false if it does not. */
+/** Sends a signal, and returns whether the process exists. If `signal` is undefined, nothing is sent. */
 export const sendSignal = (machine: ContainerMachine, pid: number, signal: Signal | undefined): boolean =>
   signal
     ? machine.signal(pid, signal)
@@ -44,7 +44,7 @@ function listSignals(words: readonly string[]): string {
   if (words.length === 0) return NAMES.map((name) => `${String(SIGNALS[name]).padStart(2)}) ${name}\n`).join("");
   return words
     .map((word) => {
-      // an exit code above 128 contains a signal's number
+      // The number can also be the exit code of a killed process, which is 128 plus the signal number.
       const signal = parseSignal(/^\d+$/.test(word) ? String(Number(word) % 128) : word);
       if (!signal) throw new UsageError(`unknown signal '${word}'`);
       return `${/^\d+$/.test(word) ? signal : SIGNALS[signal]}\n`;

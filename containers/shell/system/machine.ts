@@ -45,7 +45,7 @@ export const nproc = printingProgram(({ args }) => {
   return `${Math.max(1, PROCESSORS - ignored)}\n`;
 });
 
-/** The machine's uptime begins with the container's first process. */
+/** Returns the machine's simulated boot time, which is the start time of the container's oldest process. */
 const upSince = (process: Process): number =>
   Math.min(...process.machine.processes().map(({ startedAt }) => startedAt));
 
@@ -103,7 +103,7 @@ export const top: Program = async (process) => {
   }
 };
 
-/** As in real containers, there is no system log, so the text is dropped. */
+/** Discards the message, because containers have no system log. With `-s`, prints it to stderr. */
 export const logger: Program = async (process) => {
   const options = readOptions(process.args, "s,stderr t,tag: p,priority:");
   if (options.has("s")) await process.stderr.write(`${options.value("t") ?? "root"}: ${options.rest.join(" ")}\n`);

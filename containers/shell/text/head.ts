@@ -44,6 +44,7 @@ async function printAllButLast(process: Process, input: ProgramInput, amount: nu
     heldBack.push(Uint8Array.from(bytes));
     total += size(bytes);
     lacksFinalNewline = bytes[bytes.length - 1] !== NEWLINE;
+    // Print the oldest chunk once the newer chunks hold more than the amount to leave out.
     while (heldBack.length > 1 && total - size(heldBack[0]) > amount) {
       const oldest = heldBack.shift() as Uint8Array;
       total -= size(oldest);

@@ -36,20 +36,24 @@ export const join: Program = async (process) => {
   const [leftPath, rightPath] = options.rest;
   if (rightPath === undefined) throw new UsageError("missing operand");
   const separator = options.has("t") ? toBinaryString(options.value("t") as string) : undefined;
-  const fields = ["1", "2"].map((letter) => Number(options.value(letter) ?? options.value("j") ?? 1) - 1);
-  const first = groups(process, leftPath, fields[0], separator);
-  const second = groups(process, rightPath, fields[1], separator);
+  const keyIndexes = ["1", "2"].map((letter) => Number(options.value(letter) ?? options.value("j") ?? 1) - 1);
+  const first = groups(process, leftPath, keyIndexes[0], separator);
+  const second = groups(process, rightPath, keyIndexes[1], separator);
+  // The files ("1" or "2") whose rows are printed even if the other file lacks their key.
   const unpaired = [...options.values("a"), ...options.values("v")];
   const outputFields = options.value("o")?.split(/[ ,]+/);
   const emptyFieldText = toBinaryString(options.value("e") ?? "");
   const output = new BufferedOutput(process.stdout);
   const print = async (left: JoinRow | undefined, right: JoinRow | undefined): Promise<void> => {
     const key = (left ?? right)?.key ?? "";
-    const otherFields = [left, right].flatMap((row, i) => row?.fields.filter((_, at) => at !== fields[i]) ?? []);
+    const otherFields = [left, right].flatMap((row, i) => row?.fields.filter((_, at) => at !== keyIndexes[i]) ?? []);
     // Each `-o` entry is `0` for the key, or `FILE.FIELD` with both counted from 1.
-    const chosen = outputFields?.map((name) =>
-      name === "0" ? key : ([left, right][Number(name[0]) - 1]?.fields[Number(name.slice(2)) - 1] ?? emptyFieldText),
-    );
+    const chosen = outputFields?.map((spec) => {
+      if (spec === "0") return key;
+      const fileNumber = Number(spec[0]);
+      const fieldNumber = Number(spec.slice(2));
+      return [left, right][fileNumber - 1]?.fields[fieldNumber - 1] ?? emptyFieldText;
+    });
     await output.add(`${(chosen ?? [key, ...otherFields]).join(separator ?? " ")}\n`);
   };
   let [leftGroup, rightGroup]: (JoinRow[] | undefined)[] = [(await first.next()).value, (await second.next()).value];

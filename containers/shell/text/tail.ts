@@ -15,11 +15,11 @@ const CHUNK_BYTES = 65_536;
 interface TailRange {
   readonly amount: number;
   readonly inBytes: boolean;
-  /** `+N`: starts at this line or byte, and does not count from the end. */
+  /** Set for `+N`, which means that `amount` counts from the start of the input instead of its end. */
   readonly isFrom: boolean;
 }
 
-/** A file to follow. Only regular files have a `handle`, because other inputs block on read or end for good. */
+/** A file to follow. Only regular files have a `handle` for polling. Other inputs cannot grow after they reach EOF. */
 interface TailFile {
   readonly path: string;
   handle: Handle | undefined;
@@ -53,7 +53,8 @@ async function printLast(input: ProgramInput, process: Process, { amount, inByte
     memory.grow(bytes.length);
     chunks.push({ bytes: Uint8Array.from(bytes), size });
     total += size;
-    // keep one extra newline, to find the start of the first printed line
+    // Drop the oldest chunk only if the others hold more than `amount`. When counting lines, the extra newline marks
+    // the start of the first line to print.
     while (total - chunks[0].size > amount) {
       const [oldest] = chunks.splice(0, 1);
       total -= oldest.size;
@@ -117,7 +118,7 @@ async function follow(
   followsByName: boolean,
   title: (path: string) => string,
 ): Promise<number> {
-  // no input can grow, so this waits until the process ends
+  // None of the inputs can grow, so wait until the process is killed.
   if (!followsByName && files.every((file) => !file.handle)) return process.until(new Promise<number>(() => {}));
   let current = files.at(-1);
   for (;;) {
@@ -126,6 +127,7 @@ async function follow(
     for (const file of files) {
       if (followsByName) await reopenIfReplaced(process, file);
       if (!file.handle) continue;
+      // The file was truncated, so read it again from the start.
       if (file.handle.stat().size < file.position) {
         file.handle.seek(0);
         file.position = 0;
@@ -162,6 +164,7 @@ export const tail: Program = async (process) => {
     try {
       const file: TailFile = { path, handle: openRegularFile(process, path), position: 0 };
       const input = file.handle ? createFileInput(process, file) : openInput(process, path);
+      // The first title has no blank line before it.
       await process.stdout.write(files.length === 0 ? title(path).slice(1) : title(path));
       files.push(file);
       await (range.isFrom ? printFrom : printLast)(input, process, range);

@@ -63,7 +63,7 @@ export const tr: Program = async (process) => {
   const to = second === undefined ? [] : expand(second);
   if (second === "") throw new UsageError("STRING2 cannot be empty");
   const map = Uint8Array.from({ length: 256 }, (_, code) => code);
-  // the last character of a shorter second set is repeated
+  // If the second set is shorter, its last character is repeated. With `-t`, the first set is truncated instead.
   const translated = deletes || to.length === 0 ? [] : options.has("t") ? from.slice(0, to.length) : from;
   for (const [i, code] of translated.entries()) map[code] = to[Math.min(i, to.length - 1)];
   const deleted = new Set(deletes ? from : []);
@@ -76,7 +76,8 @@ export const tr: Program = async (process) => {
       if (deleted.has(byte)) continue;
       const code = map[byte];
       if (code === previousByte && squeezed.has(code)) continue;
-      result[length++] = previousByte = code;
+      result[length++] = code;
+      previousByte = code;
     }
     if (length > 0) await process.stdout.write(result.subarray(0, length));
   }

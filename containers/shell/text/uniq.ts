@@ -27,7 +27,9 @@ export const uniq: Program = async (process) => {
   let key: string | undefined;
   let repeatCount = 0;
   const printRun = (): Promise<void> | undefined => {
-    if (repeatCount === 0 || (repeatCount > 1 ? options.has("u") : options.has("d"))) return undefined;
+    // `-u` hides repeated lines, and `-d` hides unique ones.
+    const isHidden = repeatCount > 1 ? options.has("u") : options.has("d");
+    if (repeatCount === 0 || isHidden) return undefined;
     return output.add(`${options.has("c") ? `${String(repeatCount).padStart(7)} ` : ""}${firstLineOfRun}${end}`);
   };
   const isPlain = fieldsToSkip === 0 && charsToSkip === 0 && width === undefined && !options.has("i");

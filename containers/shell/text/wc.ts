@@ -47,14 +47,15 @@ async function measure(input: ProgramInput, needsByteScan: boolean): Promise<Wor
 }
 
 /**
- * Returns the column width. Busybox uses a fixed width. GNU fits the total size of the files, or uses 7 if any input is
- * not a regular file.
+ * Returns the column width. Busybox uses a fixed width. GNU uses the number of digits in the files' total size, or 7 if
+ * any input is not a regular file.
  */
 function widthOf({ files }: Process, paths: readonly string[], columns: number): number {
   if (columns === 1 && paths.length < 2) return 1;
   if (!isGnu(files)) return 9;
   const existingPaths = paths.filter((path) => path === "-" || files.kind(path));
-  if (paths.length > 0 && existingPaths[0] !== paths[0]) return 1;
+  const isFirstFileMissing = paths.length > 0 && existingPaths[0] !== paths[0];
+  if (isFirstFileMissing) return 1;
   if (
     paths.length === 0 ||
     existingPaths.some((path) => path === "-" || files.kind(path) !== "file" || files.stat(path).isDevice)

@@ -19,7 +19,10 @@ import {
   validateMutatingOperations,
 } from "../rules.js";
 
-/** Patch types: the field that belongs to each, and the type that its expression must have. */
+/**
+ * For each patch type: the mutation's field that holds the expression, and the CEL type that the expression must
+ * return.
+ */
 const PATCHES = {
   ApplyConfiguration: ["applyConfiguration", "Object"],
   JSONPatch: ["jsonPatch", "list(JSONPatch)"],

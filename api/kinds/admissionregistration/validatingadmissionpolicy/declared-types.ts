@@ -10,7 +10,10 @@ import { mustStruct, OBJECT_META } from "../../schema/index.js";
 import type { KindSchema } from "../../schema/schema.js";
 import type { GoScalar, GoSpecial, TypeRef } from "../../schema/types.js";
 
-/** Wraps a CEL type with zero sizes. Sizes are unused, because policy expressions get no cost estimate. */
+/**
+ * Wraps a CEL type as a DeclType whose size bounds are zero. The bounds are only for cost estimates, which policy
+ * expressions do not get.
+ */
 const withoutSizes = (type: CelType): DeclType => ({ type, maxElements: 0, minSize: 0 });
 
 const OBJECT = structType("object");
@@ -26,7 +29,10 @@ const SCALARS: Readonly<Partial<Record<GoScalar, DeclType>>> = {
   bytes: withoutSizes(simpleType("bytes")),
 };
 
-/** As upstream, expressions cannot read quantities or free-form values, so those are omitted. */
+/**
+ * The CEL types of special Go types. Quantities and free-form values are omitted, because expressions cannot read them
+ * upstream either.
+ */
 const SPECIALS: Readonly<Partial<Record<GoSpecial, DeclType>>> = {
   Time: TIME,
   MicroTime: TIME,

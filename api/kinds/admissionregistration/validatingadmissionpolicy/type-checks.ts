@@ -21,8 +21,8 @@ import { declaredObject } from "./declared-types.js";
 const MAX_KINDS_PER_RULE = 10;
 
 /**
- * Limits the total length of the expressions checked across all kinds. Upstream needs no limit because it checks in a
- * controller, but here it would block other requests.
+ * Limits the total length of the expressions checked across all kinds. Upstream runs these checks in a separate
+ * controller and needs no limit. Here, a long check would block other requests.
  */
 const MAX_CHECKED_LENGTH = 1_000_000;
 

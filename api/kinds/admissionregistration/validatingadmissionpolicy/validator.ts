@@ -22,8 +22,8 @@ import {
 const BUDGET = 10_000_000;
 const MAX_MESSAGE_BYTES = 5 * 1024;
 /**
- * An upper bound on one expression's cost. It is above the limit, because evaluation stops only after a step has
- * exceeded the limit.
+ * An upper bound on one expression's cost. It is higher than `CALL_LIMIT`, because evaluation stops only after a step
+ * has already exceeded that limit.
  */
 const MAX_EXPRESSION_COST = 1.5 * CALL_LIMIT;
 
@@ -57,8 +57,8 @@ export class PolicyValidator {
   readonly #conditions: MatchConditions | undefined;
   readonly #rules: readonly PolicyValidation[];
   /**
-   * An upper bound on the cost of all message expressions and the variables that they may use. 0 without such
-   * expressions.
+   * An upper bound on the total cost of the message expressions and the variables that they may use. It is 0 if there
+   * are no message expressions.
    */
   readonly #maxMessageCost: number;
   readonly #annotations: readonly (readonly [key: string, value: PolicyExpression])[];
@@ -101,12 +101,13 @@ export class PolicyValidator {
    * annotation expressions cannot use the authorizer.
    */
   evaluate(scope: ExpressionScope, conditionScope: ExpressionScope): PolicyResult {
-    const matches = this.#conditions?.evaluate(conditionScope) ?? true;
-    if (matches === false) return EMPTY_RESULT;
-    if (matches !== true) return { ...EMPTY_RESULT, violations: this.#violationsForError(matches) };
+    const matchOrError = this.#conditions?.evaluate(conditionScope) ?? true;
+    if (matchOrError === false) return EMPTY_RESULT;
+    if (typeof matchOrError === "string")
+      return { ...EMPTY_RESULT, violations: this.#violationsForError(matchOrError) };
     try {
       const violations = this.#validate(scope);
-      return { ...this.#annotate(scope), violations: violations };
+      return { ...this.#annotate(scope), violations };
     } catch (error) {
       if (error instanceof OutOfBudget) return { ...EMPTY_RESULT, violations: this.#violationsForError(error.message) };
       throw error;
@@ -116,7 +117,8 @@ export class PolicyValidator {
   #validate(scope: ExpressionScope): readonly PolicyViolation[] {
     const round = this.#expressions.startRound(scope, BUDGET);
     const results = this.#rules.map(({ expression }) => round.evaluate(expression));
-    const messages = this.#messages(scope, round, (i) => (results[i] as { value?: unknown }).value === false);
+    const hasFailed = (i: number): boolean => (results[i] as { value?: unknown }).value === false;
+    const messages = this.#evaluateMessages(scope, round, hasFailed);
     return results.flatMap((result, index) => {
       if ("error" in result) return this.#violationsForError(result.error, index);
       if (messages instanceof OutOfBudget)
@@ -130,10 +132,11 @@ export class PolicyValidator {
   }
 
   /**
-   * Evaluates message expressions with the remaining budget. Upstream evaluates all of them. Unneeded messages are
-   * skipped here if they could not exhaust the budget, because the result is then the same.
+   * Evaluates the message expressions with the remaining budget. Upstream evaluates all of them, even for validations
+   * that passed, and so may run out of budget. If the budget is certain to suffice, only the needed messages are
+   * evaluated, which gives the same result.
    */
-  #messages(
+  #evaluateMessages(
     scope: ExpressionScope,
     { remaining }: Round,
     isNeeded: (index: number) => boolean,
@@ -168,6 +171,10 @@ export class PolicyValidator {
   }
 }
 
+/**
+ * Chooses a violation's message: the result of `messageExpression` if it is one short line, or else the static
+ * `message`, or else the expression's text.
+ */
 function violationMessage({ message = "", expression }: Validation, computed: Evaluated | undefined): string {
   const value = computed && "value" in computed && typeof computed.value === "string" ? computed.value.trim() : "";
   const usable = byteLength(value) <= MAX_MESSAGE_BYTES && !value.includes("\n") ? value : "";

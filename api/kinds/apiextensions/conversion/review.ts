@@ -16,7 +16,7 @@ export class ConversionReviewError extends Error {
 const GROUP = "apiextensions.k8s.io";
 const KIND = "ConversionReview";
 
-/** Returns the first version of ConversionReview in the definition's list that mockube knows. */
+/** Returns the first of the CRD's `conversionReviewVersions` that mockube supports. */
 export function reviewVersion(versions: readonly string[] | null | undefined): ReviewVersion {
   const found = knownReviewVersion(versions);
   if (!found) throw new ConversionReviewError("no supported conversion review versions");

@@ -71,7 +71,8 @@ export const customResourceDefinition: Kind<CustomResourceDefinition> = {
     ...formatWarnings(object, old),
     ...(release?.features.NonScalarSetWarnings ? nonScalarSetWarnings(object, old) : []),
   ],
-  // clients can write metadata, including finalizers, through the status, because upstream's reset has no effect
+  // As upstream, a write to /status can also change metadata, including finalizers. Upstream's code to reset the
+  // metadata has no effect.
   status: statusView({ prepareForUpdate: defaultStoredVersions, validateUpdate: validateDefinitionStatus }),
   printer: DEFAULT_PRINTER,
   overrides: (features) => (features.CRDTableColumns ? { printer: definitionPrinter } : undefined),

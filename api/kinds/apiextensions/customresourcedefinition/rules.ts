@@ -17,6 +17,7 @@ import { validateSpec } from "../definition/validate.js";
 import { CREATE_OPTIONS, optionsForUpdate } from "../definition/validation-options.js";
 import { itemOf, someSchema } from "../definition/walk.js";
 
+/** Validates a CRD's name, which must be `<plural>.<group>`. */
 export function definitionName(name: string, prefix: boolean, object?: CustomResourceDefinition): string[] {
   const { group = "", names } = object?.spec ?? {};
   const isValid = name === `${names?.plural ?? ""}.${group}`;
@@ -43,7 +44,9 @@ function validateStoredVersions(object: CustomResourceDefinition): FieldError[] 
   const isDuplicate = repeats(names);
   const specNames = new Set(names);
   const lastIndexByName = new Map(stored.map((name, i) => [name, i]));
+  // A storage version with a duplicate name counts as missing, even if that name is stored.
   const missing = versions.filter(({ name, storage }, i) => storage && (!storedNames.has(name) || isDuplicate[i]));
+  // A stored version that is no longer in the spec is reported once, at its last index.
   const removed = stored
     .map((name, i) => ({ name, i }))
     .filter(({ name, i }) => lastIndexByName.get(name) === i && !specNames.has(name));
@@ -77,7 +80,8 @@ const validateRest = (object: CustomResourceDefinition, old?: CustomResourceDefi
 ];
 
 /**
- * Limits the total size of error messages. They repeat values and long paths, so a small CRD could produce gigabytes.
+ * Limits the total size of the validation errors. Each error repeats values and long paths, so even a small CRD could
+ * produce gigabytes of them.
  */
 const MAX_TEXT = 4 * 1024 * 1024;
 
@@ -135,7 +139,10 @@ export function formatWarnings(object: CustomResourceDefinition, old?: CustomRes
   );
 }
 
-/** Warns about sets of lists or objects, unless the stored CRD already has them. */
+/**
+ * Warns if `x-kubernetes-list-type: set` is used for items that are arrays or objects. An update does not warn if the
+ * stored CRD already had such a set.
+ */
 export function nonScalarSetWarnings(object: CustomResourceDefinition, old?: CustomResourceDefinition): string[] {
   const hasSetOf = (type: string, { spec }: CustomResourceDefinition): boolean =>
     someSchema(

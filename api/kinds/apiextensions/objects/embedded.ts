@@ -1,7 +1,6 @@
 /**
- * Objects within objects (`x-kubernetes-embedded-resource`): they have an apiVersion, a kind and metadata of the usual
- * type.
- * Source: apiextensions-apiserver pkg/apiserver/schema/objectmeta.
+ * Decodes and validates Kubernetes objects that are embedded in a custom object (`x-kubernetes-embedded-resource`).
+ * Each has its own apiVersion, kind and ObjectMeta. Source: apiextensions-apiserver pkg/apiserver/schema/objectmeta.
  */
 
 import { expectedMessage } from "../../../machinery/engine-errors.js";
@@ -48,7 +47,7 @@ function visitEmbedded(
 
 const childPath = (path: string, key: string): string => (path ? `${path}.${key}` : key);
 
-/** Stops the walk at the first error. */
+/** Thrown by a visitor to stop `visitEmbedded` at the first error. */
 class EmbeddedFieldError extends Error {
   constructor(readonly error: FieldError) {
     super(error.message);
@@ -119,7 +118,7 @@ export function validateEmbedded(object: JsonMap, schema: Structural | undefined
     const metadata = resource.metadata as ObjectMeta;
     errors.push(
       ...validateObjectMeta(
-        // An embedded resource needs no name.
+        // An embedded resource needs no name, but `validateObjectMeta` requires one.
         { ...metadata, name: metadata.name || "fakename" },
         Boolean(metadata.namespace),
         nameIsPathSegment,

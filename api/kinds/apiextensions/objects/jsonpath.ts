@@ -165,7 +165,7 @@ const slice =
       return value.slice(start, end).filter((_, i) => i % (stride ?? 1) === 0);
     });
 
-/** Returns the position of the bracket that closes a filter; brackets in quotes do not count. */
+/** Returns the index of the `)` that closes a `[?(` filter. Parentheses inside quotes are skipped. */
 function filterEnd(text: string): number {
   let openQuote = "";
   for (let i = "[?(".length; ; i++) {
@@ -179,15 +179,16 @@ function filterEnd(text: string): number {
 
 /** Parses the inside of `[?(…)]`: either `left operator right`, or a single path that must exist. */
 function parseFilter(text: string): JsonPathStep {
-  const comparison = /^([^!<>=]+)([!<>=]+)(.+?)$/s.exec(text);
-  const left = chainSteps(parseSteps(comparison?.[1] ?? text));
-  const right = comparison ? chainSteps(parseSteps(comparison[3])) : undefined;
+  const [, leftText = text, operator, rightText] = /^([^!<>=]+)([!<>=]+)(.+?)$/s.exec(text) ?? [];
+  const left = chainSteps(parseSteps(leftText));
+  const right = rightText === undefined ? undefined : chainSteps(parseSteps(rightText));
   const passes = (item: unknown): boolean => {
-    if (!right) return left([item]).length > 0;
-    const found = [left([item]), right([item])];
-    if (found.some((values) => values.length === 0)) return false;
-    if (found.some((values) => values.length > 1)) throw new JsonPathMismatch();
-    return compare(found[0][0], comparison?.[2] as string, found[1][0]);
+    const leftValues = left([item]);
+    if (!right) return leftValues.length > 0;
+    const rightValues = right([item]);
+    if (leftValues.length === 0 || rightValues.length === 0) return false;
+    if (leftValues.length > 1 || rightValues.length > 1) throw new JsonPathMismatch();
+    return compare(leftValues[0], operator, rightValues[0]);
   };
   return (values) =>
     values.flatMap((value) => {

@@ -73,7 +73,8 @@ function validateMapList(items: readonly unknown[], keys: readonly string[], pat
     return result;
   };
   const [firstKey = "", ...otherKeys] = keys;
-  // A single key is the common case. Its value identifies the item, so no object needs to be built and serialized.
+  // Most lists have a single key field. Its value can then identify an item directly, which avoids building and
+  // serializing an object.
   const identities =
     otherKeys.length > 0
       ? items.map(keysOf)

@@ -40,7 +40,10 @@ export function validateMetadataTypes(metadata: unknown): string | undefined {
   return undefined;
 }
 
-/** Returns metadata unchanged, if its types are right. */
+/**
+ * A `ReadMetadata` that only checks the field types. It throws if one is wrong, and otherwise returns the metadata
+ * unchanged.
+ */
 export const readTypedMetadata: ReadMetadata = (metadata) => {
   const error = validateMetadataTypes(metadata);
   if (error !== undefined) throw new Error(error);

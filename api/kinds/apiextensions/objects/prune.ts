@@ -5,7 +5,7 @@ import { has, isMap, pathText } from "./values.js";
 /** Fields that every resource has, embedded ones too. Schemas need not name them. */
 const RESOURCE_FIELDS: ReadonlySet<string> = new Set(["apiVersion", "kind", "metadata"]);
 
-/** The position of the walk, and the fields that it dropped. */
+/** The state of a pruning pass: the path of the current value, and the paths of the unknown fields removed so far. */
 interface PruneWalk {
   readonly path: (string | number)[];
   readonly unknownPaths: string[];
@@ -73,20 +73,15 @@ function pruneValue(
   }
   if (!isMap(value)) return;
   for (const key in value) {
-    // The field's schema, or `true` to keep a field without one. That includes fields that `additionalProperties:
-    // false` forbids, so that validation can reject them.
+    // `childSchema` is the field's schema, or `true` if the field has none but must be kept. A field that
+    // `additionalProperties: false` forbids is kept too, so that validation can reject it.
     const childSchema =
       schema?.properties.get(key) ?? (schema?.props.additionalProperties === false || schema?.additional);
     const item = value[key];
     if (item === undefined) continue;
-    if (
-      item === null &&
-      !walk.keepsNulls &&
-      typeof childSchema === "object" &&
-      !childSchema.props.nullable &&
-      !hasDefault(childSchema)
-    )
-      delete value[key];
+    const isDisallowedNull =
+      item === null && typeof childSchema === "object" && !childSchema.props.nullable && !hasDefault(childSchema);
+    if (isDisallowedNull && !walk.keepsNulls) delete value[key];
     else if (isResource && RESOURCE_FIELDS.has(key)) continue;
     else if (childSchema) {
       if (typeof item !== "object" || item === null) continue;

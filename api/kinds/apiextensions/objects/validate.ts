@@ -14,7 +14,7 @@ import { SchemaReport } from "./openapi/report.js";
 import { validatorOf } from "./openapi/validator.js";
 import { validateScaleSpec, validateScaleStatus } from "./scale.js";
 
-/** The rules for objects of one version of a definition. */
+/** The validation rules for the objects of one CRD version. */
 export interface ObjectRules {
   readonly schema: Structural;
   readonly scale?: CustomResourceSubresourceScale;
@@ -100,8 +100,8 @@ const BLOCKING: ReadonlySet<FieldErrorType> = new Set([
 ]);
 
 /**
- * Returns `errors` plus the errors of the CEL rules. After a blocking error, adds a note that the rules were skipped
- * instead.
+ * Returns `errors` plus the errors of the CEL rules. If there is already a `BLOCKING` error, the rules are not run, and
+ * an error that says so is added.
  */
 function withRules(
   errors: FieldError[],
@@ -111,14 +111,14 @@ function withRules(
   old?: ApiObject,
 ): FieldError[] {
   if (!validateRules) return errors;
-  if ([...metadataErrors, ...errors].some(({ type }) => BLOCKING.has(type)))
-    errors.push(
-      invalid(
-        "<nil>",
-        null,
-        "some validation rules were not checked because the object was invalid; correct the existing errors to complete validation",
-      ),
-    );
-  else return [...errors, ...validateRules(object, old)];
+  const isBlocked = [...metadataErrors, ...errors].some(({ type }) => BLOCKING.has(type));
+  if (!isBlocked) return [...errors, ...validateRules(object, old)];
+  errors.push(
+    invalid(
+      "<nil>",
+      null,
+      "some validation rules were not checked because the object was invalid; correct the existing errors to complete validation",
+    ),
+  );
   return errors;
 }

@@ -21,7 +21,7 @@ interface SchemaRules {
   readonly read: (value: unknown) => CelValue;
 }
 
-/** Functions whose result depends on whether a list is a set or a map. */
+/** The CEL operators whose result depends on a list's `x-kubernetes-list-type`. */
 const LIST_TYPE_OPERATORS = new Set(["_==_", "_!=_", "_+_"]);
 
 /** Keeps only an expression's program, to free the much larger syntax tree and type information. */

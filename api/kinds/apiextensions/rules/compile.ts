@@ -29,7 +29,7 @@ export interface CompiledRule<E extends Runnable = Runnable> {
   readonly field: string;
 }
 
-/** The type name of `self`. Upstream puts the current time in it, so that no rule depends on the name. */
+/** The CEL type name of `self`. Upstream includes the current time in this name, so no rule can depend on it. */
 const SELF_TYPE = "selfType";
 
 function createEnvironment(declared: DeclType, optionalOld: boolean): CelEnvironment {
@@ -42,7 +42,8 @@ function createEnvironment(declared: DeclType, optionalOld: boolean): CelEnviron
 }
 
 /**
- * Makes a program read fields by their JSON names, so that objects need not be copied with the escaped names of CEL.
+ * Rewrites a syntax tree in place, replacing CEL's escaped field names with the JSON names. The program can then read
+ * objects directly, without a copy that has escaped keys.
  */
 function unescapeFieldNames({ tree, facts }: CheckedExpression): void {
   const seen = new Set<Expr>();

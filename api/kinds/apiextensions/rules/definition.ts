@@ -1,7 +1,7 @@
 /**
- * Validates the rules in a definition's schema: rules that do not compile, cost too much, or use `oldSelf` where the
- * old value cannot be found. Source: apiextensions-apiserver pkg/apis/apiextensions/validation/validation.go,
- * cel_validation.go.
+ * Validates the CEL rules in a CRD's schema. Reports rules that do not compile, cost too much, or use `oldSelf` on a
+ * value whose old version cannot be identified. Source: apiextensions-apiserver
+ * pkg/apis/apiextensions/validation/validation.go, cel_validation.go.
  */
 import { estimateCost } from "../../../cel/cost/estimate.js";
 import { formatFixed } from "../../../cel/library/numbers.js";
@@ -23,7 +23,7 @@ export interface RuleOptions {
   readonly findings?: readonly FieldError[];
   /** Skips the cost limit for individual expressions, for example if the schema has not changed. */
   readonly anyCost?: boolean;
-  /** Cost estimates use the maximum length of `metadata.name` and `metadata.generateName`. */
+  /** Whether cost estimates assume the maximum allowed length for `metadata.name` and `metadata.generateName`. */
   readonly boundedNames?: boolean;
 }
 
@@ -97,7 +97,7 @@ class RuleValidator {
       type: string | undefined,
       correlatableTypes: readonly (string | undefined)[],
     ): string | undefined => context.uncorrelatablePath ?? (correlatableTypes.includes(type) ? undefined : path);
-    const childContext = { isRoot: false, cardinality: cardinality, uncorrelatablePath: context.uncorrelatablePath };
+    const childContext = { isRoot: false, cardinality, uncorrelatablePath: context.uncorrelatablePath };
     if (typeof additional === "object")
       this.visit(additional, `${path}.additionalProperties`, { ...childContext, declared: declared?.element });
     const uncorrelatableFields = findUncorrelatable(props["x-kubernetes-map-type"], [undefined, "granular", "atomic"]);
@@ -134,7 +134,7 @@ class RuleValidator {
   ): void {
     if (!rule) return;
     const sizes = createSizeLookup(declared, this.options.boundedNames);
-    // Without a limit in the schema, the size of a request limits the number of values.
+    // If the schema does not limit the number of values, assume as many as fit into one request.
     const maxValues = isUnbounded(cardinality) ? Math.floor(MAX_REQUEST_BYTES / (declared.minSize + 1)) : cardinality;
     if ("error" in rule) this.errors.push(invalid(`${fieldPath}.rule`, printRule(source), rule.error));
     else
@@ -181,7 +181,10 @@ class RuleValidator {
   }
 }
 
-/** Validates the rules of a structural schema, which appears at `path`: `spec.validation.openAPIV3Schema`. */
+/**
+ * Validates the CEL rules of a structural schema. `path` is the schema's location in the CRD, such as
+ * `spec.validation.openAPIV3Schema`.
+ */
 export function ruleErrors(schema: Structural, path: string, options: RuleOptions = {}): FieldError[] {
   const validator = new RuleValidator(options, findSchemasWithRules(schema).nodes);
   validator.visit(schema, path, { declared: undefined, isRoot: true, cardinality: 1, uncorrelatablePath: undefined });

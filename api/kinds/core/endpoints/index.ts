@@ -64,7 +64,7 @@ function validateSubsets(subsets: readonly EndpointSubset[]): FieldError[] {
 
 function validate(object: Endpoints, old?: Endpoints): FieldError[] {
   const errors = validateSubsets(subsetsOf(object));
-  // Older servers accepted other data, so unchanged subsets are not validated again.
+  // Ignore errors in subsets that an update leaves unchanged, because older servers validated them less strictly.
   return errors.length > 0 && old && semanticEqual(subsetsOf(old), subsetsOf(object)) ? [] : errors;
 }
 

@@ -26,8 +26,8 @@ export function validateLegacyEvent(
   };
   if (!event.eventTime) {
     // A legacy Event must be in its object's namespace, or in "default" if the object is cluster-scoped.
-    if (objectNamespace === "" ? namespace !== "" && namespace !== "default" : namespace !== objectNamespace)
-      errors.push(mismatch());
+    const allowedNamespaces = objectNamespace === "" ? ["", "default"] : [objectNamespace];
+    if (!allowedNamespaces.includes(namespace)) errors.push(mismatch());
   } else {
     if (objectNamespace === "" && namespace !== "default" && namespace !== "kube-system") errors.push(mismatch());
     const reporter: string = event.reportingComponent ?? "";

@@ -7,7 +7,7 @@ import type { LimitRange, LimitRangeItem } from "../../schema/api/core.v1.js";
 import { isOvercommitAllowed, validateContainerResourceName, validateResourceName } from "../pod/resources.js";
 
 const TYPES = ["Pod", "Container", "PersistentVolumeClaim"];
-/** Go's MaxInt64 / 1000: smaller quantities can be compared in thousandths. */
+/** Go's MaxInt64 / 1000. A smaller quantity can be converted to thousandths without overflowing. */
 const MAX_MILLI = Number((1n << 63n) / 1000n);
 
 function validateType(type: string, path: string): FieldError[] {
@@ -23,11 +23,11 @@ function validateResource(
   lists: Readonly<Record<"min" | "max" | "default" | "defaultRequest" | "maxLimitRequestRatio", WritableResourceList>>,
   path: string,
 ): FieldError[] {
-  const { [name]: min } = lists.min;
-  const { [name]: max } = lists.max;
-  const { [name]: limit } = lists.default;
-  const { [name]: request } = lists.defaultRequest;
-  const { [name]: ratio } = lists.maxLimitRequestRatio;
+  const min = lists.min[name];
+  const max = lists.max[name];
+  const limit = lists.default[name];
+  const request = lists.defaultRequest[name];
+  const ratio = lists.maxLimitRequestRatio[name];
   const errors: FieldError[] = [];
   const show = (quantity: string): string => canonicalQuantity(quantity);
   const exceeds = (a: string | undefined, b: string | undefined): boolean =>
@@ -65,7 +65,8 @@ function validateResource(
     const fitsMilli = [ratio, min, max].every((quantity) => quantityValue(quantity) < MAX_MILLI);
     const toNumber = fitsMilli ? quantityMilliValue : quantityValue;
     const bound = toNumber(max) / toNumber(min);
-    if ((fitsMilli ? quantityMilliValue(ratio) / 1000 : quantityValue(ratio)) > bound)
+    const ratioValue = fitsMilli ? quantityMilliValue(ratio) / 1000 : quantityValue(ratio);
+    if (ratioValue > bound)
       addError("maxLimitRequestRatio", ratio, `ratio ${show(ratio)} is greater than max/min = ${bound.toFixed(6)}`);
   }
   if (

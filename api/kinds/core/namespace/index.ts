@@ -15,7 +15,7 @@ import {
 
 const NAME_LABEL = "kubernetes.io/metadata.name";
 
-/** Every namespace gets its name as a label, whatever the client sent. */
+/** Sets the `kubernetes.io/metadata.name` label to the namespace's name, overwriting any value from the client. */
 function labelName(object: Namespace): void {
   if (!object.metadata.name) return;
   object.metadata.labels ??= {};

@@ -1,4 +1,7 @@
-/** Annotations of nodes that later became fields. Source: pkg/apis/core/validation ValidateNodeSpecificAnnotations. */
+/**
+ * Validates the legacy Node annotations for taints and `preferAvoidPods`. Source: pkg/apis/core/validation
+ * ValidateNodeSpecificAnnotations.
+ */
 import { type FieldError, invalid, required } from "../../../machinery/field.js";
 import type { Taint } from "../../schema/api/core.v1.js";
 import { goJSONError, readGoStructs } from "../../validation/go-json-text.js";

@@ -10,8 +10,8 @@ import { nodePrinter } from "./printer.js";
 import { validateNode, validateNodeChange, validateNodeUpdate } from "./validate.js";
 
 /**
- * Defaults an empty `allocatable` to `capacity`. Upstream's storage drops an empty map, and this default is reapplied
- * on read.
+ * Defaults a missing or empty `allocatable` to `capacity`. Upstream has the same result for an empty map: its storage
+ * drops the map, and the default is applied when the Node is read back.
  */
 function defaultAllocatable({ status }: Node): void {
   if (status?.capacity && Object.keys(status.allocatable ?? {}).length === 0)
@@ -47,7 +47,7 @@ export const node: Kind<Node> = {
     for (const list of [object.status?.capacity, object.status?.allocatable]) roundAmounts(list);
     if (!object.status?.allocatable) defaultAllocatable(object);
   },
-  // A kubelet registers its node with a status, so creates keep it.
+  // Unlike most kinds, a new Node keeps its status, because a kubelet includes it when it registers.
   prepareForCreate(object) {
     if (object.spec) delete object.spec.configSource;
     if (object.status) delete object.status.config;

@@ -47,7 +47,7 @@ function validateAmounts(object: Node): FieldError[] {
   );
 }
 
-/** Features must be sorted, unique, and valid names. */
+/** Checks that the declared features have valid names, and are sorted and unique. */
 function validateDeclaredFeatures(features: readonly string[]): FieldError[] {
   const errors: FieldError[] = [];
   for (const [i, feature] of features.entries()) {
@@ -90,7 +90,8 @@ export function validateNode(object: Node): FieldError[] {
       errors.push(internal("spec.podCIDRs", `invalid PodCIDRs. failed to check with dual stack with error:${reason}`));
     }
     const ipv6Count = cidrs.filter((cidr) => isIPv6String(cidr.split("/")[0])).length;
-    if (invalidIndex >= 0 || ipv6Count === 0 || ipv6Count === cidrs.length || cidrs.length > 2)
+    const isDualStackPair = cidrs.length === 2 && ipv6Count === 1;
+    if (invalidIndex >= 0 || !isDualStackPair)
       errors.push(invalid("spec.podCIDRs", cidrs, "may specify no more than one CIDR for each IP family"));
   }
   return errors;
@@ -113,7 +114,8 @@ export function validateNodeChange(object: Node, old: Node): FieldError[] {
   }
   const before = podCIDRsOf(old);
   const after = podCIDRsOf(object);
-  // Once set, the CIDRs are immutable. A changed length is one error. Otherwise each changed CIDR is one.
+  // The pod CIDRs cannot change once they are set. Report one error if their number changed, or else one error for each
+  // changed CIDR.
   let errorCount = 0;
   if (before.length > 0)
     errorCount = before.length !== after.length ? 1 : before.filter((cidr, i) => cidr !== after[i]).length;

@@ -108,15 +108,12 @@ export const persistentVolume: Kind<PersistentVolume> = {
       object.status ??= {};
       const { status } = object;
       const oldTransitionTime = old.status?.lastPhaseTransitionTime;
-      // Unless the client sets a new transition time, keep the old one for the same phase, and use the current time for
-      // a new phase.
+      // Default the transition time. If the phase is unchanged, a missing time becomes the old one. If the phase
+      // changed, a missing or unchanged time becomes the current time.
+      const isTimeMissing = (status.lastPhaseTransitionTime ?? null) === null;
       if (status.phase === old.status?.phase) {
-        if ((status.lastPhaseTransitionTime ?? null) === null && oldTransitionTime)
-          status.lastPhaseTransitionTime = oldTransitionTime;
-      } else if (
-        (status.lastPhaseTransitionTime ?? null) === null ||
-        status.lastPhaseTransitionTime === oldTransitionTime
-      ) {
+        if (isTimeMissing && oldTransitionTime) status.lastPhaseTransitionTime = oldTransitionTime;
+      } else if (isTimeMissing || status.lastPhaseTransitionTime === oldTransitionTime) {
         status.lastPhaseTransitionTime = formatTime(ctx.now);
       }
     },

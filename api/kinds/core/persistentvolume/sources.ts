@@ -121,9 +121,9 @@ const sharedSourceRule =
 
 interface VolumeSourceRule {
   readonly field: keyof PartialVolumeSpec;
-  /** The path in the errors of `check`. Defaults to `field`. */
+  /** The source's name in the paths of errors from `check`. Defaults to `field`. */
   readonly path?: string;
-  /** The path in the "more than 1 volume type" error. Defaults to `field`. */
+  /** The source's name in the path of the "more than 1 volume type" error. Defaults to `field`. */
   readonly extra?: string;
   check(spec: PartialVolumeSpec, name: string, path: string, root: string): FieldError[];
 }

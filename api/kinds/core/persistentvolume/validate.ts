@@ -181,7 +181,8 @@ function sameAffinity(affinity: VolumeNodeAffinity | undefined, old: VolumeNodeA
     for (const list of ["matchExpressions", "matchFields"] as const) {
       for (const [j, requirement] of (term[list] ?? []).entries()) {
         const key = affinity?.required?.nodeSelectorTerms?.[i]?.[list]?.[j]?.key;
-        // a label without a GA replacement maps to ""
+        // If the update uses the GA name of this label, rename the label in the copy too. A label without a GA name
+        // maps to "".
         if ((BETA_TO_GA[requirement.key] ?? "") === (key ?? "")) requirement.key = key ?? "";
       }
     }
@@ -201,7 +202,7 @@ export function validatePersistentVolumeUpdate(
   // Upstream validates the object twice during an update, so its errors appear twice.
   const errors = [...objectErrors, ...validateMountOptions(object), ...objectErrors];
   const spec = structuredClone(object.spec ?? {});
-  // The secret for expansion may be added later, but not changed.
+  // `controllerExpandSecretRef` may be added to an existing volume, so leave a new one out of the immutability check.
   if (old.spec?.csi && !old.spec.csi.controllerExpandSecretRef && spec.csi) delete spec.csi.controllerExpandSecretRef;
   if (!internalEqual("PersistentVolumeSpec", sourceOf(spec), sourceOf(old.spec))) {
     const before = goJson(internalSource(old.spec, release), " ");

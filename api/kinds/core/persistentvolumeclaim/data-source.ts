@@ -10,9 +10,9 @@ const isLegacySource = (source: { apiGroup?: string; kind?: string } | undefined
   (source?.kind === "VolumeSnapshot" && source.apiGroup === "snapshot.storage.k8s.io");
 
 /**
- * Drops a `dataSourceRef` that names a namespace, because CrossNamespaceVolumeDataSource is off. Without a
- * `dataSourceRef`, also drops a `dataSource` that is neither a claim nor a VolumeSnapshot. A stored claim that already
- * uses the field is exempt.
+ * Drops unsupported data sources. A `dataSourceRef` with a namespace is dropped, because CrossNamespaceVolumeDataSource
+ * is off. If there is no `dataSourceRef`, a `dataSource` is dropped unless it is a claim or a VolumeSnapshot. A field
+ * is kept if the stored claim already uses it.
  */
 export function enforceDataSourceCompatibility(spec: PartialClaimSpec, old?: PartialClaimSpec): void {
   if (!spec) return;

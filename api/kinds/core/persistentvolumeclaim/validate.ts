@@ -36,7 +36,7 @@ const RESIZE_STATUSES = [
 export const validateClaim = (object: PersistentVolumeClaim): FieldError[] =>
   validateClaimSpec(object.spec ?? {}, "spec");
 
-/** Whether the class moves from the annotation to the field with the same value. */
+/** Whether an update sets `spec.storageClassName` to the class that the claim's legacy annotation already named. */
 function movesFromAnnotation(object: PersistentVolumeClaim, old: PersistentVolumeClaim): boolean {
   const before = old.metadata.annotations?.[STORAGE_CLASS_ANNOTATION];
   const after = object.metadata.annotations?.[STORAGE_CLASS_ANNOTATION];
@@ -113,7 +113,8 @@ export function validateClaimUpdate(object: PersistentVolumeClaim, old: Persiste
     out.push(forbidden("spec", `${text}\n${internalDiff(SPEC, before, spec)}`));
   }
   const size = (claim: PersistentVolumeClaim): string => String(claim.spec?.resources?.requests?.storage ?? "0");
-  // A smaller request undoes a failed expansion; it must stay above the volume's capacity.
+  // The request may be reduced to recover from a failed expansion, but it must stay above the volume's current
+  // capacity.
   if (
     compareQuantity(size(object), size(old)) < 0 &&
     compareQuantity(size(object), String(old.status?.capacity?.storage ?? "0")) <= 0

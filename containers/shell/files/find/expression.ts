@@ -8,7 +8,7 @@ import { compileLs, compilePrintf } from "./format.js";
 import { compilePathRegex } from "./regex.js";
 import { compileTest, type FindEntry } from "./tests.js";
 
-/** The state that the expression and the walk share. */
+/** The state shared by the compiled expression and the directory walk in ../find.ts. */
 export interface FindWalk {
   maxDepth: number;
   minDepth: number;
@@ -17,6 +17,7 @@ export interface FindWalk {
   /** Set by `-prune`: the current folder is not entered. */
   isPruned: boolean;
   shouldQuit: boolean;
+  /** Set by `-xdev`: the walk does not enter other mounts. */
   isOneDevice: boolean;
   code: number;
   /** Callbacks to run after the last file. They flush the batches of `-exec … +`. */
@@ -109,6 +110,7 @@ class FindParser {
     return predicate;
   }
 
+  /** Parses an option that affects the whole search. As a predicate, it matches every file. */
   private parseOption(word: string, nextArgument: () => string): FindPredicate | undefined {
     const { walk } = this;
     if (word === "-maxdepth") walk.maxDepth = Number(nextArgument());
@@ -156,8 +158,11 @@ class FindParser {
       };
     if (!/^-(print0?|delete|exec|ok)$/.test(word)) return undefined;
     this.hasAction = true;
-    if (word === "-delete") walk.isDepthFirst = true;
-    if (word === "-delete") return this.deleteAction();
+    if (word === "-delete") {
+      // A folder can only be deleted after its contents.
+      walk.isDepthFirst = true;
+      return this.deleteAction();
+    }
     return word.startsWith("-print") ? this.print(word === "-print" ? "\n" : "\0") : this.parseExec();
   }
 

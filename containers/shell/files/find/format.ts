@@ -28,7 +28,7 @@ const kibibytesUsed = ({ kind, size }: Stat): number => (kind === "link" ? 0 : r
 const seconds = (ms: number): string =>
   `${Math.floor(ms / 1000)}.${String(Math.floor(ms % 1000)).padStart(3, "0")}0000000`;
 
-/** Source: GNU findutils, find/print.c. */
+/** Compiles a `-printf` format into a function that formats one file. Source: GNU findutils, find/print.c. */
 export function compilePrintf(process: Process, format: string): (file: FindEntry) => string {
   const { files } = process;
   const zone = parseTimeZone(process.env.get("TZ"));
@@ -48,7 +48,7 @@ export function compilePrintf(process: Process, format: string): (file: FindEntr
     g: ({ stat }) => lookUpName(groups, stat.gid) ?? stat.gid,
     G: ({ stat }) => stat.gid,
     h: ({ path }) => parentOf(path),
-    H: ({ startPath: top }) => top,
+    H: ({ startPath }) => startPath,
     i: ({ stat }) => stat.inode,
     k: ({ stat }) => kibibytesUsed(stat),
     l: ({ path, stat }) => (stat.kind === "link" ? files.readLink(path) : ""),
@@ -56,7 +56,7 @@ export function compilePrintf(process: Process, format: string): (file: FindEntr
     M: ({ stat }) => formatMode(stat),
     n: ({ stat }) => stat.links,
     p: ({ path }) => path,
-    P: ({ path, startPath: top }) => path.slice(top.length).replace(/^\/+/, ""),
+    P: ({ path, startPath }) => path.slice(startPath.length).replace(/^\/+/, ""),
     s: ({ stat }) => stat.size,
     u: ({ stat }) => lookUpName(users, stat.uid) ?? stat.uid,
     U: ({ stat }) => stat.uid,

@@ -41,7 +41,7 @@ const BYTES_PER_UNIT: Readonly<Record<string, number>> = {
 };
 const KINDS: Readonly<Record<string, Stat["kind"]>> = { f: "file", d: "directory", l: "link" };
 
-/** GNU rounds sizes up to whole units, so that `-1k` matches only empty files; busybox compares bytes. */
+/** Compiles `-size`. GNU rounds sizes up to whole units, so `-1k` matches only empty files. Busybox compares bytes. */
 function bySize(text: string, { files }: Process): FindTest {
   const [, sign, digits, unit = ""] = /^([-+]?)(\d+)([bcwkMG]?)$/.exec(text) ?? [];
   if (digits === undefined) throw new UsageError(`invalid number '${text}'`);
@@ -154,11 +154,15 @@ const TESTS_WITHOUT_ARGUMENT: Readonly<Record<string, (process: Process) => Find
   },
 };
 
-/** Compiles a test, calling `value` for its argument if it takes one. Returns undefined for an unknown test. */
-export function compileTest(process: Process, word: string, value: () => string): FindTest | undefined {
+/**
+ * Compiles a test such as `-name`, or returns undefined if it is unknown. Calls `nextArgument` if the test takes an
+ * argument.
+ */
+export function compileTest(process: Process, word: string, nextArgument: () => string): FindTest | undefined {
   const name = word.slice(1);
   const canonicalName = Object.hasOwn(TEST_ALIASES, name) ? TEST_ALIASES[name] : name;
-  if (Object.hasOwn(TESTS_WITH_ARGUMENT, canonicalName)) return TESTS_WITH_ARGUMENT[canonicalName](value(), process);
+  if (Object.hasOwn(TESTS_WITH_ARGUMENT, canonicalName))
+    return TESTS_WITH_ARGUMENT[canonicalName](nextArgument(), process);
   return Object.hasOwn(TESTS_WITHOUT_ARGUMENT, canonicalName)
     ? TESTS_WITHOUT_ARGUMENT[canonicalName](process)
     : undefined;

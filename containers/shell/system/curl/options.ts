@@ -67,7 +67,10 @@ function loadTlsTrust({ files, env }: Process, options: CommandOptions): TlsTrus
 
 const isPem = (bytes: Uint8Array): boolean => Buffer.from(bytes).includes("-----BEGIN CERTIFICATE-----");
 
-/** `--interface` must name the pod's own address or interface. Source: curl's lib/cf-socket.c bindlocal. */
+/**
+ * Throws CurlError unless `--interface` names one of the pod's own addresses or interfaces. Source: curl's
+ * lib/cf-socket.c bindlocal.
+ */
 function checkInterface({ machine }: Process, options: CommandOptions): void {
   const name = options.value("interface")?.replace(/^(if|host)!/, "");
   if (name === undefined || ["lo", "eth0", "127.0.0.1", machine.network.address].includes(name)) return;
@@ -98,12 +101,15 @@ export async function buildRequest(process: Process, options: CommandOptions, te
       : undefined;
   if (json !== undefined) body = await readDataOption(process, "data-binary", json);
   if (upload !== undefined) body = await readAll(process, openInput(process, upload));
+  // `-G` sends the data in the query string instead of the body.
   if (options.has("G") && body) {
     url.search += `${url.search === "" ? "?" : "&"}${body}`;
     body = undefined;
   }
-  const method =
-    options.value("X") ?? (options.has("I") ? "HEAD" : upload !== undefined ? "PUT" : body ? "POST" : "GET");
+  let impliedMethod = body ? "POST" : "GET";
+  if (options.has("I")) impliedMethod = "HEAD";
+  else if (upload !== undefined) impliedMethod = "PUT";
+  const method = options.value("X") ?? impliedMethod;
   const customHeaders = options.values("H").map((line) => {
     const [, name = line, value = ""] = /^([^:;]*)[:;]\s*(.*)$/s.exec(line) ?? [];
     return [name, value] as const;

@@ -28,7 +28,7 @@ export interface LookupAnswer {
   readonly id: number;
   readonly rcode: number;
   readonly isAuthoritative: boolean;
-  /** The names of the flags in `dig`. */
+  /** The header flags that are set, by the names that `dig` prints, such as `qr` and `aa`. */
   readonly flags: readonly string[];
   readonly answers: readonly DnsRecord[];
   readonly authorities: readonly DnsRecord[];
@@ -45,6 +45,7 @@ const MAX_LABEL_LENGTH = 63;
 const MAX_NAME_LENGTH = 253;
 
 export function encodeQuestion(id: number, name: string, type: RecordType): Uint8Array {
+  // The root name "." has no labels. Empty labels in any other name are kept, and rejected below.
   const labels = name
     .replace(/\.$/, "")
     .split(".")
@@ -54,7 +55,7 @@ export function encodeQuestion(id: number, name: string, type: RecordType): Uint
     throw new DnsError("not a name");
   const header = Buffer.alloc(12);
   header.writeUInt16BE(id, 0);
-  // flags: recursion desired; one question
+  // Set the "recursion desired" flag, and a question count of 1.
   header[2] = 1;
   header[5] = 1;
   return Buffer.concat([
@@ -88,7 +89,7 @@ class AnswerReader {
   }
 
   /** Reads a name, following compression pointers. */
-  name(): string {
+  readName(): string {
     const labels: string[] = [];
     let resumeOffset: number | undefined;
     for (let length = this.readUint(1); length > 0; length = this.readUint(1)) {
@@ -117,16 +118,16 @@ class AnswerReader {
     const end = this.offset + length;
     if (type === "A" && length === 4) return [[...this.readBytes(4)].join(".")];
     if (type === "AAAA" && length === 16) return [ipv6Text(this.readBytes(16))];
-    if (type === "NS" || type === "CNAME" || type === "PTR") return [this.name()];
-    if (type === "MX") return [this.readUint(2), this.name()];
-    if (type === "SRV") return [this.readUint(2), this.readUint(2), this.readUint(2), this.name()];
+    if (type === "NS" || type === "CNAME" || type === "PTR") return [this.readName()];
+    if (type === "MX") return [this.readUint(2), this.readName()];
+    if (type === "SRV") return [this.readUint(2), this.readUint(2), this.readUint(2), this.readName()];
     if (type === "TXT" || type === "HINFO") return this.readStrings(end);
-    if (type === "SOA") return [this.name(), this.name(), ...Array.from({ length: 5 }, () => this.readUint(4))];
+    if (type === "SOA") return [this.readName(), this.readName(), ...Array.from({ length: 5 }, () => this.readUint(4))];
     return [this.readBytes(length).toString("hex")];
   }
 
   record(): DnsRecord {
-    const name = this.name();
+    const name = this.readName();
     const number = this.readUint(2);
     const type = (Object.keys(TYPES) as RecordType[]).find((typeName) => TYPES[typeName] === number) ?? `TYPE${number}`;
     // Skip the class.
@@ -148,10 +149,10 @@ export function decodeAnswer(bytes: Uint8Array): LookupAnswer {
   const [id, bits, questionCount, ...counts] = Array.from({ length: 6 }, () => reader.readUint(2));
   for (let i = 0; i < questionCount; i++) {
     // Skip the question: its name, type and class.
-    reader.name();
+    reader.readName();
     reader.readBytes(4);
   }
-  // OPT records (type 41) belong to the transport, and are not shown
+  // Drop OPT records (type 41), which hold EDNS options rather than DNS data.
   const [answers, authorities, additional] = counts.map((count) =>
     Array.from({ length: count }, () => reader.record()).filter(({ type }) => type !== "TYPE41"),
   );

@@ -1,4 +1,4 @@
-/** The common parts of the commands that query name servers. */
+/** Helpers for `nslookup` and `dig`: argument parsing, choosing the name server, and formatting records. */
 import { notSimulatedMessage, unsimulatedOrUnknown } from "../../../kernel/unsimulated.js";
 import type { Process } from "../../../program.js";
 import { UsageError } from "../../options.js";

@@ -69,6 +69,7 @@ async function queryPod(process: Process, server: string, question: Uint8Array):
   const reply = new Promise<Uint8Array | undefined>((resolve) => (onMessage = resolve));
   const socket = network.bind(0, (message) => onMessage(message));
   const cancel = process.after(TIMEOUT_MS, () => onMessage());
+  // If nothing listens on the port, stop waiting at once.
   process.background(socket.send(question, server, 53).then((isHeard) => isHeard || onMessage()));
   try {
     return await process.until(reply);
@@ -113,7 +114,10 @@ async function exchange(
   }
 }
 
-/** Looks a name up using the search list. Gives up if the server does not respond. */
+/**
+ * Looks a name up using the search list. Returns undefined if no candidate has records of this type. If the server does
+ * not respond, gives up and returns an empty list of records.
+ */
 export async function searchRecords(
   process: Process,
   name: string,
@@ -137,7 +141,10 @@ export async function lookUp(
 ): Promise<{ readonly name: string; readonly addresses: readonly string[] }> {
   if (isAddress(name)) return { name, addresses: [name] };
   const hostsMatch = readHostsFile(process.files).filter(([, ...names]) => names.includes(name));
-  if (hostsMatch.length > 0) return { name: hostsMatch[0][1], addresses: hostsMatch.map(([address]) => address) };
+  if (hostsMatch.length > 0) {
+    const [, canonicalName] = hostsMatch[0];
+    return { name: canonicalName, addresses: hostsMatch.map(([address]) => address) };
+  }
   if (name === "localhost") return { name, addresses: ["127.0.0.1"] };
   const { records = [] } =
     (await searchRecords(process, name, "A")) ?? (await searchRecords(process, name, "AAAA")) ?? {};

@@ -11,7 +11,7 @@ export interface GrepColours {
   readonly match: Paint;
   readonly name: Paint;
   readonly number: Paint;
-  /** The `:` between the parts of a line. */
+  /** Colours the separators: `:` or `-` after a file name or line number, and `--` between groups of lines. */
   readonly mark: Paint;
 }
 

@@ -36,7 +36,8 @@ function* matchedParts(search: GrepSearch, line: string): Generator<string> {
 function highlightMatches(search: GrepSearch, line: string): string {
   const { match: paint } = search.colours;
   // Skip the search if colours are off.
-  if (paint("x") === "x") return line;
+  const hasColours = paint("x") !== "x";
+  if (!hasColours) return line;
   let text = "";
   let from = 0;
   for (let index = 0; index <= line.length; ) {
@@ -69,7 +70,7 @@ class Grep {
   }
 
   /** Searches a file, or a folder recursively. The path "" is the working directory, whose files get no `./` prefix. */
-  async path(path: string, depth = 0): Promise<void> {
+  async searchPath(path: string, depth = 0): Promise<void> {
     const { has, includesFile, entersFolder } = this.search;
     const { files } = this.process;
     let input: ReturnType<typeof openInput> | undefined;
@@ -90,7 +91,7 @@ class Grep {
           // Without -R, GNU follows no symlinks, and busybox only those to files.
           if (kind === "link" && !has("R") && (isFolder || isGnu(files))) continue;
           if (isFolder ? entersFolder(name) : includesFile(name) && files.kind(childPath) === "file")
-            await this.path(childPath, depth + 1);
+            await this.searchPath(childPath, depth + 1);
           if (this.canStop) return;
         }
         return;
@@ -111,6 +112,10 @@ class Grep {
     const { patterns, has, before, after, max, colours } = this.search;
     const name = colours.name(toBinaryString(path));
     const inverts = has("v");
+    const isSelected = (line: string): boolean => {
+      const isMatch = patterns.some((pattern) => pattern.test(line));
+      return inverts ? !isMatch : isMatch;
+    };
     const showsParts = has("o");
     const showsLineNumbers = has("n");
     const hidesLines = ["q", "l", "L", "c"].some(has);
@@ -128,9 +133,10 @@ class Grep {
       for (const line of lines) {
         await this.process.turn();
         lineNumber++;
-        if (matchCount < max && patterns.some((pattern) => pattern.test(line)) !== inverts) {
+        if (matchCount < max && isSelected(line)) {
           matchCount++;
-          this.isFound ||= !has("L");
+          // With `-L`, success means a file without a match, which is checked below.
+          if (!has("L")) this.isFound = true;
           if (has("q") || has("l") || has("L")) break reading;
           if (hidesLines) continue;
           if (showsParts) {
@@ -169,7 +175,8 @@ class Grep {
     contextMemory.free();
     if (has("c") && !has("q") && !has("l") && !has("L"))
       await this.out.add(`${this.showsFileNames ? name + colours.mark(":") : ""}${matchCount}\n`);
-    if (!has("q") && (has("l") ? matchCount > 0 : has("L") && matchCount === 0)) {
+    const printsName = has("l") ? matchCount > 0 : has("L") && matchCount === 0;
+    if (!has("q") && printsName) {
       await this.out.add(`${name}\n`);
       this.isFound = true;
     }
@@ -186,7 +193,7 @@ export const grep: Program = withErrorExitCode(2, async (process) => {
     search,
     search.has("H") || ((paths.length > 1 || isRecursive) && !search.has("h")),
   );
-  for (const path of paths) if (!searcher.canStop) await searcher.path(path);
+  for (const path of paths) if (!searcher.canStop) await searcher.searchPath(path);
   if (search.has("q") && searcher.isFound) return 0;
   if (searcher.hasFailed) return 2;
   return searcher.isFound ? 0 : 1;

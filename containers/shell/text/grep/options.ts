@@ -17,7 +17,7 @@ export interface GrepSearch {
   /** The number of matching lines after which to stop reading a file (`-m`). */
   readonly max: number;
   readonly colours: GrepColours;
-  /** Whether a file in a folder is searched. */
+  /** Whether a file found by a recursive search passes `--include` and `--exclude`. */
   includesFile(name: string): boolean;
   entersFolder(name: string): boolean;
 }
@@ -32,7 +32,8 @@ function glob(pattern: string): (name: string) => boolean {
 }
 
 /**
- * Translates the subset of PCRE that POSIX can express. Otherwise throws the UsageError of a grep built without `-P`.
+ * Translates a Perl regex to POSIX extended syntax. If POSIX cannot express the pattern, throws the UsageError that a
+ * grep built without `-P` reports.
  */
 function translatePcre(source: string): string {
   // Reject `(?…)` groups other than `(?:…)`, escapes such as `\K` and `\b`, backreferences, and lazy or possessive
@@ -57,7 +58,7 @@ const OPTIONS = `
   --exclude-dir: yI
 `;
 
-/** Parses the command line. Throws UsageError, RegexError, SystemError for a file of patterns. */
+/** Parses the command line. Throws UsageError or RegexError, or SystemError if a pattern file (`-f`) cannot be read. */
 export async function readSearch(process: Process, name: string): Promise<GrepSearch> {
   // `-2` means `-C 2`
   const args = process.args.map((word, i) => (i > 0 ? word.replace(/^-(\d+)$/, "-C$1") : word));

@@ -16,7 +16,7 @@ import { describeValue, JqError } from "./operators.js";
 import { deletePaths, getKey, type JqPath, setPath } from "./paths.js";
 import { matches } from "./regex.js";
 
-/** `halt` and `halt_error`: ends the program. */
+/** Thrown by `halt` and `halt_error` to end the program. */
 export class Halt extends Error {
   constructor(
     readonly code: number,

@@ -41,7 +41,10 @@ class Break extends Error {
   }
 }
 
-/** A filter is aborted after this many steps without a result, because it blocks the event loop. */
+/**
+ * A filter is aborted after this many steps without a result. Evaluation is synchronous, so an endless filter would
+ * block the event loop.
+ */
 const MAX_STEPS = 5_000_000;
 
 const isClosure = (value: JqScope["value"]): value is Closure =>
@@ -114,8 +117,9 @@ export class JqEvaluator {
       case "and":
       case "or":
         for (const { value: left } of this.run(node.left, scope, withoutPath(input))) {
-          // Short circuit: a true left side decides `or`, and a false one decides `and`.
-          if (isTrue(left) === (node.kind === "or")) yield { value: node.kind === "or" };
+          // Short-circuit: the right side is not evaluated if the left side determines the result.
+          if (node.kind === "or" && isTrue(left)) yield { value: true };
+          else if (node.kind === "and" && !isTrue(left)) yield { value: false };
           else
             for (const { value: right } of this.run(node.right, scope, withoutPath(input)))
               yield { value: isTrue(right) };
@@ -324,6 +328,7 @@ export class JqEvaluator {
     yield* this.bindParts(parts, value, scope, 0);
   }
 
+  /** Destructures the entries of an array or object pattern, starting at `index`, and yields the resulting scopes. */
   private *bindParts(
     parts: Extract<JqPattern, { kind: "object" }>["entries"],
     value: JqJson,
@@ -334,12 +339,12 @@ export class JqEvaluator {
       yield scope;
       return;
     }
-    const { key, name, value: inner } = parts[index];
+    const { key, name, value: subpattern } = parts[index];
     for (const { value: chosen } of this.run(key, scope, { value })) {
       const found = getKey(value, chosen);
       const namedScope: JqScope | undefined =
         name === undefined ? scope : { name: `$${name}`, value: found, next: scope };
-      for (const bound of inner ? this.bind(inner, found, namedScope) : [namedScope])
+      for (const bound of subpattern ? this.bind(subpattern, found, namedScope) : [namedScope])
         yield* this.bindParts(parts, value, bound, index + 1);
     }
   }
@@ -412,7 +417,7 @@ export class JqEvaluator {
     }
     const builtin = BUILTINS[key];
     if (!builtin) throw new FilterError(unsimulatedOrUnknown(key));
-    // the values of the last argument change slowest
+    // The arguments are reversed so that the last one is the outermost loop of the Cartesian product.
     for (const values of this.cartesianProduct(args.toReversed(), scope, input))
       yield { value: builtin.call(this, input.value, ...values.toReversed()) };
   }
@@ -428,7 +433,8 @@ export class JqEvaluator {
     scope: JqScope | undefined,
     input: LocatedValue,
   ): Generator<LocatedValue> {
-    // lexical scope: a function sees itself and earlier definitions, and a filter argument sees the caller's scope
+    // Scoping is lexical. A function runs in the scope of its definition, which includes the function itself. A filter
+    // argument runs in the scope that it captured from the caller.
     let inner: JqScope | undefined = parameters.length === 0 && closureScope ? closureScope : definitionScope;
     const valueParameters = parameters.flatMap((parameter, i) =>
       parameter.startsWith("$") ? [{ name: parameter, filter: args[i] }] : [],
@@ -451,7 +457,10 @@ export class JqEvaluator {
 }
 
 const NULL: LocatedValue = { value: null };
-/** The scope that a top-level argument captures, because undefined has another meaning in `Closure.scope`. */
+/**
+ * The scope captured by an argument of a top-level call. Undefined cannot be used, because in `Closure.scope` it means
+ * that no scope was captured.
+ */
 const EMPTY_SCOPE: JqScope = { name: "", value: null, next: undefined };
 
 /** Drops a value's path, for subexpressions that do not need path tracking. */

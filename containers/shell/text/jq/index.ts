@@ -10,7 +10,7 @@ import { isTrue, JqError } from "./operators.js";
 import { type JqOptions, readJqOptions } from "./options.js";
 import { FilterError, FilterParser } from "./parse.js";
 
-/** An estimate of the memory that one character of JSON needs when it is parsed. */
+/** The estimated memory use of parsed JSON, in bytes per character of its text. */
 const PARSED_BYTES_PER_CHAR = 8;
 
 /**
@@ -47,13 +47,12 @@ class Jq {
     const needsAllInput = has("s") || has("n") || /\binputs?\b/.test(filter);
     let text = "";
     try {
-      if (!has("n") || needsAllInput)
-        for await (const piece of this.readChunks()) {
-          if (needsAllInput) {
-            this.process.allocate(piece.length * PARSED_BYTES_PER_CHAR);
-            text += piece;
-          } else await this.processChunk(piece);
-        }
+      for await (const piece of this.readChunks()) {
+        if (needsAllInput) {
+          this.process.allocate(piece.length * PARSED_BYTES_PER_CHAR);
+          text += piece;
+        } else await this.processChunk(piece);
+      }
       if (needsAllInput) this.loadChunk(text);
       if (has("n")) await this.runFilter(null);
       else if (has("s")) await this.runFilter(has("R") ? text : this.readAllValues());

@@ -1,4 +1,7 @@
-/** JSON values. Objects are maps, which keep the order of all keys. */
+/**
+ * jq's JSON values, with parsing, formatting and ordering. Objects are Maps, because a plain object would reorder
+ * integer keys.
+ */
 import { compareValues } from "../order.js";
 import { TextScanner } from "../scanner.js";
 
@@ -30,7 +33,7 @@ export class JsonReader extends TextScanner {
   /** Parses the next value, or returns undefined at EOF. Throws JsonError. */
   next(): JqJson | undefined {
     this.match(SPACES);
-    return this.position >= this.source.length ? undefined : this.value(0);
+    return this.position >= this.source.length ? undefined : this.parseValue(0);
   }
 
   /** The one-based line number of the current position. */
@@ -50,7 +53,7 @@ export class JsonReader extends TextScanner {
     return true;
   }
 
-  private value(depth: number): JqJson {
+  private parseValue(depth: number): JqJson {
     if (depth > MAX_DEPTH) this.fail("Exceeds depth limit for parsing");
     this.match(SPACES);
     if (this.accept("{")) {
@@ -60,7 +63,7 @@ export class JsonReader extends TextScanner {
         if (!this.accept('"')) this.fail("Object keys must be strings");
         const key = this.string();
         if (!this.accept(":")) this.fail("Objects must consist of key:value pairs");
-        object.set(key, this.value(depth + 1));
+        object.set(key, this.parseValue(depth + 1));
       }
       return object;
     }
@@ -68,7 +71,7 @@ export class JsonReader extends TextScanner {
       const array: JqJson[] = [];
       while (!this.accept("]")) {
         if (array.length > 0 && !this.accept(",")) this.fail("Expected separator between values");
-        array.push(this.value(depth + 1));
+        array.push(this.parseValue(depth + 1));
       }
       return array;
     }

@@ -28,7 +28,10 @@ function parseJsonArgument(text: string, name: string): JqJson[] {
   }
 }
 
-/** Parses the command line: some options have two values, and options may follow the filter. Throws UsageError. */
+/**
+ * Parses the command line. jq has its own parser because options such as `--arg NAME VALUE` take two values. Options
+ * may follow the filter. Throws UsageError.
+ */
 export async function readJqOptions(process: Process): Promise<JqOptions> {
   const flags = new Set<string>();
   const operands: string[] = [];
@@ -57,6 +60,7 @@ export async function readJqOptions(process: Process): Promise<JqOptions> {
     } else if (!word.startsWith("--")) {
       for (const letter of word.slice(1)) flags.add(resolveOption(letter));
     } else if (name === "") operands.push(...remainingArgs.splice(0));
+    // Each of the next four options takes a variable name, followed by its value or file.
     else if (name === "arg") variables.set(nextArgument(name), nextArgument(name));
     else if (name === "argjson")
       variables.set(nextArgument(name), parseJsonArgument(nextArgument(name), name)[0] ?? null);

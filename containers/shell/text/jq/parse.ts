@@ -43,10 +43,10 @@ export class FilterParser extends TokenScanner {
     return filter;
   }
 
-  /** Parses definitions without a filter. */
+  /** Parses a source that contains only `def` definitions, such as the prelude. */
   definitions(): JqDefinition[] {
     const found: JqDefinition[] = [];
-    while (this.token === "def") found.push(this.definition());
+    while (this.token === "def") found.push(this.parseDefinition());
     return found;
   }
 
@@ -83,7 +83,7 @@ export class FilterParser extends TokenScanner {
     if (++this.depth > MAX_DEPTH) throw new FilterError("too many levels of parentheses");
     try {
       if (this.isAt("def")) {
-        const definition = this.definition();
+        const definition = this.parseDefinition();
         return { kind: "define", definition, body: this.isAt("") || this.isAt(")") ? IDENTITY : this.parsePipe() };
       }
       if (this.accept("label")) {
@@ -94,7 +94,7 @@ export class FilterParser extends TokenScanner {
       }
       const left = this.parseComma();
       if (this.accept("as")) {
-        const pattern = this.pattern();
+        const pattern = this.parsePattern();
         this.expect("|");
         return this.bindLastTerm(left, pattern, this.parsePipe());
       }
@@ -104,14 +104,17 @@ export class FilterParser extends TokenScanner {
     }
   }
 
-  /** `a, b as $x | c` binds only the term directly before `as`. */
+  /**
+   * Builds the node for `left as pattern | body`. Only the last term of `left` is bound: `a, b as $x | c` means `a, (b
+   * as $x | c)`.
+   */
   private bindLastTerm(left: JqFilter, pattern: JqPattern, body: JqFilter): JqFilter {
     if ((left.kind === "comma" || left.kind === "binary" || left.kind === "otherwise") && "right" in left)
       return { ...left, right: this.bindLastTerm(left.right, pattern, body) } as JqFilter;
     return { kind: "bind", source: left, pattern, body };
   }
 
-  private definition(): JqDefinition {
+  private parseDefinition(): JqDefinition {
     this.expect("def");
     const name = this.expectWord();
     const parameters: string[] = [];
@@ -153,16 +156,16 @@ export class FilterParser extends TokenScanner {
     });
   }
 
-  /** A term with its suffixes, such as `.name` and `[0]`. */
+  /** Parses a term and its suffixes, such as `.name` and `[0]`. */
   private parsePostfix(): JqFilter {
     if (this.accept("-")) return { kind: "minus", operand: this.parsePostfix() };
-    let term = this.term();
+    let term = this.parseTerm();
     for (;;) {
       if (this.accept("?")) term = { kind: "try", body: term };
       else if (this.accept("[")) term = this.parseBrackets(term);
       else if (this.token === "." && /[A-Za-z_"[]/.test(this.source[this.position] ?? "")) {
         this.advance();
-        term = this.accept("[") ? this.parseBrackets(term) : { kind: "index", operand: term, index: this.key() };
+        term = this.accept("[") ? this.parseBrackets(term) : { kind: "index", operand: term, index: this.parseKey() };
       } else return term;
     }
   }
@@ -186,10 +189,11 @@ export class FilterParser extends TokenScanner {
   }
 
   /** Parses a field name, which may be quoted. */
-  private key(): JqFilter {
+  private parseKey(): JqFilter {
     return this.token === '"' ? this.parseString("text") : { kind: "literal", value: this.expectWord() };
   }
 
+  /** Parses a string literal. `format` is the jq format, such as `base64`, that is applied to each `\(…)` in it. */
   private parseString(format: string): JqFilter {
     const parts: (string | JqFilter)[] = [];
     let text = "";
@@ -220,7 +224,7 @@ export class FilterParser extends TokenScanner {
     return parts.length === 0 ? { kind: "literal", value: text } : { kind: "string", parts: [...parts, text], format };
   }
 
-  private term(): JqFilter {
+  private parseTerm(): JqFilter {
     const { token } = this;
     if (/^\d/.test(token) || (token === "." && /\d/.test(this.source[this.position] ?? ""))) {
       this.position = this.tokenStart;
@@ -233,7 +237,7 @@ export class FilterParser extends TokenScanner {
     if (token === ".") {
       const isKey = /[A-Za-z_"]/.test(this.source[this.position] ?? "");
       this.advance();
-      return isKey ? { kind: "index", operand: IDENTITY, index: this.key() } : IDENTITY;
+      return isKey ? { kind: "index", operand: IDENTITY, index: this.parseKey() } : IDENTITY;
     }
     if (this.accept("(")) {
       const inner = this.parsePipe();
@@ -286,7 +290,7 @@ export class FilterParser extends TokenScanner {
   private parseFold(kind: "reduce" | "foreach"): JqFilter {
     const source = this.parsePostfix();
     this.expect("as");
-    const pattern = this.pattern();
+    const pattern = this.parsePattern();
     this.expect("(");
     const init = this.parsePipe();
     this.expect(";");
@@ -308,9 +312,13 @@ export class FilterParser extends TokenScanner {
         entries.push({ key: { kind: "literal", value: name }, value: { kind: "variable", name } });
         continue;
       }
-      const isGrouped = this.accept("(") !== undefined;
-      const key = isGrouped ? this.parsePipe() : this.accept("@") ? this.parseString(this.expectWord()) : this.key();
-      if (isGrouped) this.expect(")");
+      let key: JqFilter;
+      if (this.accept("(")) {
+        key = this.parsePipe();
+        this.expect(")");
+      } else if (this.accept("@")) key = this.parseString(this.expectWord());
+      else key = this.parseKey();
+      // `{a}` is short for `{a: .a}`.
       entries.push({
         key,
         value: this.accept(":") ? this.parseMemberValue() : { kind: "index", operand: IDENTITY, index: key },
@@ -325,11 +333,11 @@ export class FilterParser extends TokenScanner {
     return this.accept("|") ? { kind: "pipe", left, right: this.parseMemberValue() } : left;
   }
 
-  private pattern(): JqPattern {
+  private parsePattern(): JqPattern {
     if (this.accept("$")) return { kind: "variable", name: this.expectWord() };
     if (this.accept("[")) {
-      const items = [this.pattern()];
-      while (this.accept(",")) items.push(this.pattern());
+      const items = [this.parsePattern()];
+      while (this.accept(",")) items.push(this.parsePattern());
       this.expect("]");
       return { kind: "array", items };
     }
@@ -337,8 +345,8 @@ export class FilterParser extends TokenScanner {
     const entries: { key: JqFilter; name?: string; value?: JqPattern }[] = [];
     do {
       const name = this.accept("$") ? this.expectWord() : undefined;
-      const key: JqFilter = name === undefined ? this.key() : { kind: "literal", value: name };
-      entries.push({ key, name, ...(this.accept(":") && { value: this.pattern() }) });
+      const key: JqFilter = name === undefined ? this.parseKey() : { kind: "literal", value: name };
+      entries.push({ key, name, ...(this.accept(":") && { value: this.parsePattern() }) });
     } while (this.accept(","));
     this.expect("}");
     return { kind: "object", entries };

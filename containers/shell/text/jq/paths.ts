@@ -7,7 +7,7 @@ export type JqPath = readonly JqJson[];
 /** The longest array that a path may create. */
 const MAX_ARRAY_LENGTH = 1_000_000;
 
-/** The key of a slice is an object: `{"start": 1, "end": null}`. */
+/** Creates the path element for a slice. For `.[1:]` it is `{"start": 1, "end": null}`. */
 export const sliceKey = (start: JqJson, end: JqJson): JqJson => objectOf({ start, end });
 
 function sliceBounds(key: ReadonlyMap<string, JqJson>, length: number): [number, number] {

@@ -12,7 +12,7 @@ import { splitAtDelimiter, splitWords, type XargsWord } from "./split.js";
 /** The longest command line, as in busybox. */
 const MAX_COMMAND_LENGTH = 32 * 1024;
 
-/** Ends the run with this exit code. */
+/** Thrown to make xargs print a message and exit with `code`. */
 class Stop extends Error {
   constructor(
     readonly code: number,
@@ -48,6 +48,7 @@ class Xargs {
     // Avoid an unhandled rejection. `waitForSlot` rethrows the error later.
     completion.catch(() => {});
     this.running.add(completion);
+    // `-P 0` means no limit.
     const maxProcesses = options.has("P") ? parseCount(options.value("P") as string) || Number.POSITIVE_INFINITY : 1;
     if (this.running.size >= maxProcesses) await this.waitForSlot();
   }
@@ -57,9 +58,10 @@ class Xargs {
   }
 
   private async waitForSlot(): Promise<void> {
-    // Find which task finishes first. The array keeps its promise from being unwrapped.
-    const done = await Promise.race([...this.running].map((task) => task.then(() => [task] as const)));
-    this.running.delete(done[0]);
+    // Find which task finishes first. Each task is wrapped in an array, because `then` would otherwise unwrap the
+    // promise.
+    const [finishedTask] = await Promise.race([...this.running].map((task) => task.then(() => [task] as const)));
+    this.running.delete(finishedTask);
   }
 
   private checkExitCode(name: string, code: number): void {
@@ -103,7 +105,10 @@ async function runBatches(
   let hasRun = false;
   const run = async (): Promise<void> => {
     await runner.run([...command, ...items]);
-    [items, size, lines, hasRun] = [[], baseCommandLength, 0, true];
+    items = [];
+    size = baseCommandLength;
+    lines = 0;
+    hasRun = true;
   };
   for await (const { text, endsLine } of words) {
     if (text === options.value("E")) break;
@@ -114,6 +119,7 @@ async function runBatches(
     if (endsLine) lines++;
     if (items.length >= maxWords || lines >= maxLines) await run();
   }
+  // With empty input, the command still runs once, unless `-r` is given.
   if (items.length > 0 || !(hasRun || options.has("r"))) await run();
 }
 

@@ -8,7 +8,7 @@ export interface XargsWord {
   readonly endsLine: boolean;
 }
 
-/** Splits the input into words at spaces, with quotes and backslashes. Throws UsageError. */
+/** Splits the input into words at whitespace, respecting quotes and backslash escapes. Throws UsageError. */
 export async function* splitWords(process: Process, input: ProgramInput): AsyncGenerator<XargsWord> {
   let text = "";
   let isInWord = false;

@@ -8,7 +8,10 @@ import { generalError } from "./errors.js";
 import { SchemaReport } from "./report.js";
 import { validatorOf } from "./validator.js";
 
-/** Validates a value against one alternative, and reports errors even if the value is unchanged. */
+/**
+ * Validates a value against one alternative. There is no ratcheting: errors count even if an update left the value
+ * unchanged.
+ */
 function validate(schema: JSONSchemaProps, value: unknown, path: string): SchemaReport {
   const report = new SchemaReport();
   validatorOf(schema).run(value, path, report);

@@ -10,7 +10,7 @@ import { has, isMap, type JsonMap } from "../values.js";
 export const itemsOf = ({ items }: JSONSchemaProps): JSONSchemaProps | undefined =>
   Array.isArray(items) ? undefined : items;
 
-/** Returns the schema of a map's values, where there is one. */
+/** Returns the schema of a map's values, or undefined if `additionalProperties` is not a schema. */
 export const valuesOf = ({ additionalProperties }: JSONSchemaProps): JSONSchemaProps | undefined =>
   typeof additionalProperties === "object" ? additionalProperties : undefined;
 

@@ -2,8 +2,9 @@ import { isInt } from "../../../go-fmt.js";
 import { canonicalJson } from "../go-text.js";
 
 /**
- * Builds an enum membership test with Go's conversions: an integer converts to a character, and a float is truncated.
- * Null never matches. Source: kube-openapi pkg/validation/validate basicCommonValidator.
+ * Returns a predicate for membership in an enum. As in Go, the value is converted to each member's type: the integer 97
+ * matches "a", and 1.5 matches 1. Null never matches. Source: kube-openapi pkg/validation/validate
+ * basicCommonValidator.
  */
 export function enumTest(members: readonly unknown[]): (value: unknown) => boolean {
   const texts = new Set(members.filter((member) => typeof member === "string"));

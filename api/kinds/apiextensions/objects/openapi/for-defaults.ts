@@ -4,8 +4,9 @@ const cache = new WeakMap<JSONSchemaProps, JSONSchemaProps>();
 const results = new WeakSet<JSONSchemaProps>();
 
 /**
- * Returns the schema that defaults are validated with. It has no type for int-or-string, and keeps unknown formats.
- * Source: Structural.ToKubeOpenAPI; objects use the schema from NewSchemaValidator instead.
+ * Returns the variant of a schema that is used to validate its defaults. Unlike for objects, an int-or-string field
+ * accepts any type, and unknown formats are not dropped. Source: Structural.ToKubeOpenAPI; objects use the schema from
+ * NewSchemaValidator instead.
  */
 export function defaultsSchema(props: JSONSchemaProps): JSONSchemaProps {
   const cached = cache.get(props);

@@ -73,8 +73,8 @@ function isDuration(text: string): boolean {
 function isDate(text: string): boolean {
   const [, year, month, day] = (/^(\d{4})-(\d\d)-(\d\d)$/.exec(text) ?? []).map(Number);
   if (year === undefined || month === undefined || day === undefined) return false;
-  // Day 0 of the next month is the last day of this one. Leap years repeat every 400 years, so the year can be shifted
-  // away from 0 to 99, which Date.UTC reads as 19xx.
+  // Day 0 of the next month is the last day of this one. Date.UTC would read the years 0 to 99 as 19xx, so use an
+  // equivalent year from 2000 on: leap years repeat every 400 years.
   return month >= 1 && month <= 12 && day >= 1 && day <= new Date(Date.UTC(2000 + (year % 400), month, 0)).getUTCDate();
 }
 

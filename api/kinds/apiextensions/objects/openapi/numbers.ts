@@ -10,7 +10,7 @@ import type { SchemaReport } from "./report.js";
 
 const MAX_SAFE = Number.MAX_SAFE_INTEGER;
 
-/** Whether a float counts as an integer, rounding errors included. Source: go-openapi/swag IsFloat64AJSONInteger. */
+/** Whether a float is an integer, allowing for small rounding errors. Source: go-openapi/swag IsFloat64AJSONInteger. */
 export function isNearlyInteger(value: number): boolean {
   if (Number.isNaN(value) || Math.abs(value) > MAX_SAFE) return false;
   if (Number.isInteger(value)) return true;
@@ -63,14 +63,13 @@ export function checkNumber(
   const { multipleOf, minimum, maximum } = props;
   // An integer is compared with its limits as an int64, unless a limit is invalid for the schema's type.
   const isInteger = isInt(value);
-  if (multipleOf !== undefined)
-    checkMultiple(value, multipleOf, checkRange("MultipleOf", multipleOf) && isInteger, path, report);
+  if (multipleOf !== undefined) {
+    const isFactorValid = checkRange("MultipleOf", multipleOf);
+    checkMultiple(value, multipleOf, isFactorValid && isInteger, path, report);
+  }
   if (minimum !== undefined) {
-    const [actual, limit, formatNumber] = comparable(
-      value,
-      minimum,
-      checkRange("Minimum boundary", minimum) && isInteger,
-    );
+    const isLimitValid = checkRange("Minimum boundary", minimum);
+    const [actual, limit, formatNumber] = comparable(value, minimum, isLimitValid && isInteger);
     const exclusive = props.exclusiveMinimum === true;
     if (exclusive ? actual <= limit : actual < limit)
       report.add(
@@ -82,11 +81,8 @@ export function checkNumber(
       );
   }
   if (maximum !== undefined) {
-    const [actual, limit, formatNumber] = comparable(
-      value,
-      maximum,
-      checkRange("Maximum boundary", maximum) && isInteger,
-    );
+    const isLimitValid = checkRange("Maximum boundary", maximum);
+    const [actual, limit, formatNumber] = comparable(value, maximum, isLimitValid && isInteger);
     const exclusive = props.exclusiveMaximum === true;
     if (exclusive ? actual >= limit : actual > limit)
       report.add(

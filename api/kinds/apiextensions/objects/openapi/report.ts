@@ -1,10 +1,13 @@
 /**
- * Collects unique errors and counts passed checks, like kube-openapi's validate.Result. The count decides which failed
- * alternative is reported.
+ * Collects unique errors and counts passed checks, like kube-openapi's validate.Result. If all alternatives of an
+ * `anyOf` or `oneOf` fail, the one with the highest count is reported.
  */
 import { type FieldError, MAX_FIELD_ERRORS } from "../../../../machinery/field.js";
 
-/** One error, before the path of the object is known. `name` is undefined if the error belongs to no field. */
+/**
+ * A validation error that is not yet a FieldError. `name` is the field's path within the validated value, or undefined
+ * if the error belongs to no field.
+ */
 export interface SchemaViolation {
   readonly message: string;
   readonly name: string | undefined;

@@ -27,7 +27,7 @@ import { formatTest } from "./formats.js";
 import { checkNumber, isNearlyInteger, type NumberRules } from "./numbers.js";
 import type { SchemaReport } from "./report.js";
 
-/** The JSON type of a value and, for numbers, the format in which Go keeps it. */
+/** A value's JSON type and format. Only numbers have a format, which is their Go type: int64 or float64. */
 type ValueFormat = readonly [type: string, format: string];
 const NULL: ValueFormat = ["null", ""];
 const TEXT: ValueFormat = ["string", ""];
@@ -149,11 +149,11 @@ class SchemaValidator {
         types.includes("integer") &&
         isNearlyInteger(Number(value instanceof NumberText ? value.value : value)));
     const isStringOrList = type === "string" || type === "array";
+    // If a non-numeric schema has a format, strings and lists get no type error.
+    const isTypeUnchecked = format && isStringOrList && !isNumericSchema;
     if (format && !isStringOrList && !hasValidType && foundFormat !== format)
       report.add(wrongType(path, format, foundFormat));
-    // If a non-numeric schema has a format, strings and lists get no type error.
-    else if (!hasValidType && !(format && isStringOrList && !isNumericSchema))
-      report.add(wrongType(path, types.join(","), type));
+    else if (!hasValidType && !isTypeUnchecked) report.add(wrongType(path, types.join(","), type));
     else report.matches++;
   }
 
