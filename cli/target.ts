@@ -44,8 +44,8 @@ function defaultKubeconfigIfMockube(): string[] {
     const [match, suffix = ""] =
       /^current-context: *"?(?:[^\s"]+@)?mockube(?:-([a-z\d.-]+))?"?\s*$/m.exec(decodeText(readFileSync(file))) ?? [];
     // Also try the suffix without a trailing number, which mockube appends if the context name is already taken.
-    const isNamed = [suffix, suffix.replace(/-\d+$/, "")].some((name) => existsSync(namedClusterFolder(name)));
-    return match && (/^\d*$/.test(suffix) || isNamed) ? [file] : [];
+    const isNamedCluster = [suffix, suffix.replace(/-\d+$/, "")].some((name) => existsSync(namedClusterFolder(name)));
+    return match && (/^\d*$/.test(suffix) || isNamedCluster) ? [file] : [];
   } catch {
     return [];
   }
@@ -61,8 +61,8 @@ export function resolveKubeconfig(
 ): readonly string[] {
   const candidates = kubeconfig === undefined ? [] : [kubeconfig];
   if (candidates.length === 0 && command.getOptionValueSource("state") !== "cli") {
-    const variable = kubeconfigFiles(process.env.KUBECONFIG);
-    candidates.push(...(variable.length > 0 ? variable : defaultKubeconfigIfMockube()));
+    const envFiles = kubeconfigFiles(process.env.KUBECONFIG);
+    candidates.push(...(envFiles.length > 0 ? envFiles : defaultKubeconfigIfMockube()));
   }
   const files = (candidates.length > 0 ? candidates : [path.join(state, "kubeconfig")]).map((file) =>
     path.resolve(file),

@@ -66,7 +66,7 @@ async function addUser(name: string, flags: AddFlags, command: Command): Promise
   const user = (await requireSuccess(api.ask("POST", `/mockube/users?${query}`))) as UserCredential;
   const usageHint = flags.merge
     ? await mergeIntoKubeconfig(files, user, namespace)
-    : await write(output, api, user, namespace);
+    : await writeUserKubeconfig(output, api, user, namespace);
   const until = user.expires.slice(0, 16).replace("T", " ");
   const report = output === "-" && !flags.merge ? printStderr : print;
   report(`${name} can log in until ${until} UTC: ${usageHint}`, await describePermissions(api, user));
@@ -100,7 +100,12 @@ async function assertReplaceable(file: string, name: string): Promise<void> {
 }
 
 /** Writes the user's kubeconfig to a file or stdout, and returns a hint on how to use it. */
-async function write(file: string, { access }: ClusterApi, user: UserCredential, namespace: string): Promise<string> {
+async function writeUserKubeconfig(
+  file: string,
+  { access }: ClusterApi,
+  user: UserCredential,
+  namespace: string,
+): Promise<string> {
   const { renderUserKubeconfig } = await import("../client/kubeconfig/render.js");
   const text = renderUserKubeconfig(
     { server: access.url, ca: access.insecure ? undefined : access.ca?.toString() },

@@ -7,7 +7,7 @@ class InformerIndex {
   readonly byKey = new Map<string, Map<string, ApiObject>>();
   constructor(readonly keys: (object: ApiObject) => readonly string[]) {}
 
-  change(key: string, before: ApiObject | undefined, after: ApiObject | undefined): void {
+  update(key: string, before: ApiObject | undefined, after: ApiObject | undefined): void {
     const oldKeys = before ? this.keys(before) : [];
     const newKeys = after ? this.keys(after) : [];
     for (const indexKey of oldKeys) {
@@ -62,7 +62,7 @@ export abstract class IndexedInformer implements Informer {
     const keys = this.#indexers.get(name);
     if (!keys) throw new Error(`informer of ${this.resource} has no index ${name}`);
     const index = new InformerIndex(keys);
-    for (const [key, object] of this.entries()) index.change(key, undefined, object);
+    for (const [key, object] of this.entries()) index.update(key, undefined, object);
     this.#indexes.set(name, index);
     return index;
   }
@@ -73,7 +73,7 @@ export abstract class IndexedInformer implements Informer {
    */
   protected dispatch(changes: readonly InformerChange[]): void {
     for (const { key, before, object, isDeleted } of changes)
-      for (const index of this.#indexes.values()) index.change(key, before, isDeleted ? undefined : object);
+      for (const index of this.#indexes.values()) index.update(key, before, isDeleted ? undefined : object);
     for (const { before, object, isDeleted } of changes)
       for (const handler of this.handlers) {
         if (isDeleted) handler.delete?.(object);

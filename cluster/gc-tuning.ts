@@ -70,23 +70,23 @@ export function releaseMemoryWhenIdle(): void {
 }
 
 /** Detects full garbage collections: the finalizer of a registered object runs only after a full collection. */
-const collected = new FinalizationRegistry<() => void>((callback) => callback());
-const whenCollected = (callback: () => void): void => collected.register({}, callback);
+const collectionDetector = new FinalizationRegistry<() => void>((callback) => callback());
+const whenCollected = (callback: () => void): void => collectionDetector.register({}, callback);
 
 const usedHeapBytes = (): number => getHeapStatistics().used_heap_size;
 
 /** Reports how much of the heap is in use after each full collection. */
-function afterCollections(onCollected: (live: number) => void): void {
+function afterEachCollection(onCollected: (live: number) => void): void {
   whenCollected(() => {
     onCollected(usedHeapBytes());
-    afterCollections(onCollected);
+    afterEachCollection(onCollected);
   });
 }
 
 /** Returns a getter for the heap usage after the last full collection. */
 function trackLiveBytes(): () => number {
   let live: number | undefined;
-  afterCollections((bytes) => {
+  afterEachCollection((bytes) => {
     live = bytes;
   });
   return () => live ?? usedHeapBytes();
@@ -111,7 +111,7 @@ export const heapGrowth = (live: number): number =>
  */
 export function limitHeapGrowth(): void {
   let currentGrowth = 0;
-  afterCollections((live) => {
+  afterEachCollection((live) => {
     const growth = heapGrowth(live);
     if (growth === currentGrowth) return;
     currentGrowth = growth;

@@ -140,22 +140,22 @@ async function nodes(flags: NodesFlags): Promise<void> {
     throw error;
   });
   const line = (name: string, value: string): string => `  ${dim(name.padEnd(12))}${value}`;
-  const describeShare = (): string =>
+  const describeCounts = (): string =>
     `${joined.count().own} of ${joined.count().all} simulated nodes run in this process`;
-  let printed = describeShare();
-  progress.done(`${printed} (${((performance.now() - started) / 1000).toFixed(2)} s)`);
+  let printedCounts = describeCounts();
+  progress.done(`${printedCounts} (${((performance.now() - started) / 1000).toFixed(2)} s)`);
   print(line("cluster", target.access.url), line("kubelets", `at ${joined.address}`), line("state", joined.folder));
   releaseMemoryWhenIdle();
   // The node counts change as other processes join and leave. Print them again once they are the same in two
   // consecutive polls.
-  let last = printed;
+  let previousCounts = printedCounts;
   const pollTimer = setInterval(() => {
-    const current = describeShare();
-    if (current === last && current !== printed) {
-      printed = current;
-      print(current);
+    const currentCounts = describeCounts();
+    if (currentCounts === previousCounts && currentCounts !== printedCounts) {
+      printedCounts = currentCounts;
+      print(currentCounts);
     }
-    last = current;
+    previousCounts = currentCounts;
   }, POLL_INTERVAL_MS);
   await signalled;
   clearInterval(pollTimer);

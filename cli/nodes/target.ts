@@ -18,10 +18,10 @@ const NODES = "/api/v1/nodes";
 
 /** Connects with the given kubeconfig, or with kubectl's default. */
 export async function connectTo(kubeconfig: string | undefined, context: string | undefined): Promise<NodesTarget> {
-  const variable = kubeconfigFiles(process.env.KUBECONFIG);
+  const envFiles = kubeconfigFiles(process.env.KUBECONFIG);
   let files: string[];
   if (kubeconfig) files = [path.resolve(kubeconfig)];
-  else if (variable.length > 0) files = variable;
+  else if (envFiles.length > 0) files = envFiles;
   else files = [path.join(homedir(), ".kube/config")];
   if (!files.some((file) => existsSync(file)))
     throw new UserError(`no kubeconfig at ${files.join(" or ")}: specify one with --kubeconfig`);

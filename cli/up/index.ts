@@ -102,22 +102,22 @@ async function reuseRunning(plan: UpPlan, launcher?: Launcher, wasLocked?: boole
 }
 
 async function upDetached(flags: UpFlags, config: FlagValues | undefined): Promise<void> {
-  const started = performance.now();
+  const startedAt = performance.now();
   if (flags.memory && !flags.kubeconfig)
     throw new UserError("--detach with --memory requires --kubeconfig FILE, for `mockube down --kubeconfig FILE`");
   const progress = await spinner(flags.json);
   const result = await startDetached(flags.memory ? undefined : path.resolve(flags.state), config, progress.fail);
   if (typeof result === "number") process.exitCode = result;
-  else printReport(result, flags, progress, started);
+  else printReport(result, flags, progress, startedAt);
 }
 
 function printReport(
   { status, summary, wasRunning }: StartReport,
   { json }: UpFlags,
   progress?: Spinner,
-  started = 0,
+  startedAt = 0,
 ): void {
-  const seconds = ((performance.now() - started) / 1000).toFixed(2);
+  const seconds = ((performance.now() - startedAt) / 1000).toFixed(2);
   if (json) printJson(JSON.stringify(status));
   else {
     if (!wasRunning) progress?.done(`mockube is ready (Kubernetes ${status.kubernetesVersion}, ${seconds} s)`);
@@ -128,12 +128,12 @@ function printReport(
 /** Starts the cluster in this process, reports it, waits until it should stop, and shuts it down. */
 async function runCluster(plan: UpPlan, launcher: Launcher | undefined): Promise<void> {
   const { flags } = plan;
-  const started = performance.now();
+  const startedAt = performance.now();
   // listen early, so that Ctrl-C during startup also stops the cluster cleanly
   const signalled = untilSignal();
-  const parent = process.ppid;
+  const parentPid = process.ppid;
   const orphaned = new Promise<false>((resolve) => {
-    if (flags.endWithParent) whenOrphaned(() => resolve(false), parent);
+    if (flags.endWithParent) whenOrphaned(() => resolve(false), parentPid);
   });
   const brokenPipe = untilBrokenPipe();
   const unsupportedNode = unsupportedNodeMessage(process.versions.node);
@@ -155,21 +155,21 @@ async function runCluster(plan: UpPlan, launcher: Launcher | undefined): Promise
   let cluster: Cluster;
   let page: ClusterPage | undefined;
   const ready = createDeferred();
-  const stopRequest = createDeferred();
-  let stateLoss: Error | undefined;
+  const internalStop = createDeferred();
+  let stateLostError: Error | undefined;
   let status: ClusterStatus;
-  let exported: Promise<void> | undefined;
-  const exportOnce = (): Promise<void> => (exported ??= exportOnExit(cluster, flags));
+  let pendingExport: Promise<void> | undefined;
+  const exportOnce = (): Promise<void> => (pendingExport ??= exportOnExit(cluster, flags));
   const lifecycle: ClusterOptions["lifecycle"] = {
     status: () => ready.promise.then(() => status),
     async stop() {
       await ready.promise;
       // Export before responding, so that `mockube down` can report a failure while the objects still exist.
       await exportOnce().catch((error: unknown) => {
-        exported = undefined;
+        pendingExport = undefined;
         throw error;
       });
-      setImmediate(stopRequest.fulfill);
+      setImmediate(internalStop.fulfill);
     },
   };
   const pageAddress = { host: flags.pageHost, port: flags.pagePort };
@@ -188,8 +188,8 @@ async function runCluster(plan: UpPlan, launcher: Launcher | undefined): Promise
       onProgress: progress.step,
       onNotice: (notice) => notices.push(notice),
       onStateLost(error) {
-        stateLoss = error;
-        stopRequest.fulfill();
+        stateLostError = error;
+        internalStop.fulfill();
       },
     });
   } catch (error) {
@@ -215,7 +215,7 @@ async function runCluster(plan: UpPlan, launcher: Launcher | undefined): Promise
   if (!flags.memory || launcher) registerCluster(status);
   ready.fulfill();
   const report = { status, summary: await formatSummary(cluster, plan, status) };
-  if (!launcher) printReport(report, flags, progress, started);
+  if (!launcher) printReport(report, flags, progress, startedAt);
   warn(...notices, ...anonymousAccessWarning(flags));
   warn(...(await ignoredByExistingCluster(plan, cluster, options.nodePools)));
   if (flags.from !== undefined) warn(...(await findMissingClasses(cluster)));
@@ -226,12 +226,12 @@ async function runCluster(plan: UpPlan, launcher: Launcher | undefined): Promise
   launcher?.report(report);
   releaseMemoryWhenIdle();
   probePipe();
-  const stopRequested = Promise.race([signalled, stopRequest.promise, ...(launcher ? [launcher.abandoned] : [])]);
+  const stopRequested = Promise.race([signalled, internalStop.promise, ...(launcher ? [launcher.abandoned] : [])]);
   // A broken pipe or a dead parent also stops the cluster, but without a message.
   const wasRequested = await Promise.race([stopRequested.then(() => true), brokenPipe, orphaned]);
   if (wasRequested) printStderr("", "Stopping");
   try {
-    if (stateLoss) throw stateLoss;
+    if (stateLostError) throw stateLostError;
     await exportOnce();
   } finally {
     page?.close();

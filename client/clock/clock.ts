@@ -64,10 +64,10 @@ export function manualClock(start: number): ManualClock {
   const cancelled = new WeakSet<ManualTimer>();
   /** Timers that do not repeat. */
   const oneShotTimers = new Set<ManualTimer>();
-  const scheduled = new Set<ManualTimer>();
+  const scheduledTimers = new Set<ManualTimer>();
   const untrack = (timer: ManualTimer): void => {
     oneShotTimers.delete(timer);
-    scheduled.delete(timer);
+    scheduledTimers.delete(timer);
   };
   const firesBefore = (a: ManualTimer, b: ManualTimer): boolean =>
     a.due < b.due || (a.due === b.due && a.order < b.order);
@@ -100,7 +100,7 @@ export function manualClock(start: number): ManualClock {
     setTimeout(run, ms, repeats): Timer {
       const timer: ManualTimer = { due: now + Math.max(ms, 0), order: nextOrder++, run };
       if (!repeats) oneShotTimers.add(timer);
-      else if (repeats === "scheduled") scheduled.add(timer);
+      else if (repeats === "scheduled") scheduledTimers.add(timer);
       push(timer);
       return timer;
     },
@@ -111,20 +111,20 @@ export function manualClock(start: number): ManualClock {
     },
     advance(ms) {
       const until = now + Math.max(ms, 0);
-      for (let first = peek(); first && first.due <= until; first = peek()) {
+      for (let earliest = peek(); earliest && earliest.due <= until; earliest = peek()) {
         pop();
-        untrack(first);
-        now = Math.max(now, first.due);
-        first.run();
+        untrack(earliest);
+        now = Math.max(now, earliest.due);
+        earliest.run();
       }
       now = until;
     },
     async leap(to, rest) {
       now = Math.max(now, to);
-      for (let first = peek(); first && first.due <= to; first = peek()) {
+      for (let earliest = peek(); earliest && earliest.due <= to; earliest = peek()) {
         pop();
-        untrack(first);
-        first.run();
+        untrack(earliest);
+        earliest.run();
         await rest();
       }
     },
@@ -133,11 +133,11 @@ export function manualClock(start: number): ManualClock {
       return oneShotTimers.size > 0;
     },
     wanted() {
-      let first = Number.POSITIVE_INFINITY;
-      for (const timers of [oneShotTimers, scheduled]) {
-        for (const { due } of timers) if (due < first) first = due;
+      let earliest = Number.POSITIVE_INFINITY;
+      for (const timers of [oneShotTimers, scheduledTimers]) {
+        for (const { due } of timers) if (due < earliest) earliest = due;
       }
-      return first === Number.POSITIVE_INFINITY ? undefined : first;
+      return earliest === Number.POSITIVE_INFINITY ? undefined : earliest;
     },
   };
 }

@@ -94,7 +94,7 @@ const isSameStatement = (a: DecisionStatement, b: DecisionStatement): boolean =>
 const areSameObjects = (a: readonly NamedObject[] = [], b: readonly NamedObject[] = []): boolean =>
   a.length === b.length && a.every((named, i) => isSameObject(named, b[i]));
 /** Whether two statements are the same, and also agree on what they wait for and when the next step is due. */
-const unchanged = (a: DecisionStatement, b: DecisionStatement): boolean =>
+const isUnchanged = (a: DecisionStatement, b: DecisionStatement): boolean =>
   isSameStatement(a, b) &&
   a.next?.at === b.next?.at &&
   phraseValuesEqual(a.unblocks, b.unblocks) &&
@@ -119,13 +119,16 @@ class ComponentNotes implements DecisionNotes {
   ) {}
 
   record(key: string, statements: readonly DecisionStatement[] = NONE): void {
-    const before = this.decisions.get(key);
+    const previous = this.decisions.get(key);
     if (statements.length === 0) {
-      if (before) this.decisions.delete(key);
+      if (previous) this.decisions.delete(key);
       return;
     }
     // Most reconciles record the same statements as last time, so there is nothing to update.
-    if (before?.length === statements.length && statements.every((statement, i) => unchanged(before[i], statement)))
+    if (
+      previous?.length === statements.length &&
+      statements.every((statement, i) => isUnchanged(previous[i], statement))
+    )
       return;
     const now = this.clock.now();
     const slash = key.indexOf("/");
@@ -134,11 +137,11 @@ class ComponentNotes implements DecisionNotes {
         ? { kind: this.kind, name: key }
         : { kind: this.kind, namespace: key.slice(0, slash), name: key.slice(slash + 1) };
     const decisions = statements.slice(0, MAX_STATEMENTS).map((statement): ControllerDecision => {
-      const since = statement.since ?? before?.find((earlier) => isSameStatement(earlier, statement))?.since ?? now;
+      const since = statement.since ?? previous?.find((earlier) => isSameStatement(earlier, statement))?.since ?? now;
       // Use Object.assign, because with a spread, Node 20 would create a separate V8 hidden class for each decision.
       return Object.assign({}, statement, { by: this.by, of: reconciledObject, since });
     });
-    if (!before && this.decisions.size >= this.maxKeys)
+    if (!previous && this.decisions.size >= this.maxKeys)
       this.decisions.delete(this.decisions.keys().next().value as string);
     this.decisions.set(key, decisions);
   }

@@ -40,33 +40,33 @@ export class EventCorrelator {
    * Decides whether to create or patch an Event, or returns undefined to drop it. `newName` generates the name of an
    * aggregated Event. `now` is in epoch milliseconds.
    */
-  correlate(event: Event, now: number, newName: (involved: string) => string): EventCorrelateResult | undefined {
+  correlate(event: Event, now: number, newName: (objectName: string) => string): EventCorrelateResult | undefined {
     const { involvedObject: reference } = event;
     // Build a key for the involved object and the Event's type. The Event's source and reporter are left out, because
     // they are the same for all Events of a correlator. If the object has a UID, its kind, namespace and name are not
     // needed.
-    const involved = reference.uid
+    const objectKey = reference.uid
       ? joinKey(reference.uid, reference.apiVersion, event.type)
       : joinKey(reference.kind, reference.namespace, reference.name, "", reference.apiVersion, event.type);
-    const spamKey = digest(involved);
-    const groupKey = digest(joinKey(involved, event.reason));
+    const spamKey = digest(objectKey);
+    const groupKey = digest(joinKey(objectKey, event.reason));
     // Aggregate: once an object has AGGREGATE_AFTER distinct recent messages for one reason, they share one Event.
     const groupEntry = this.groups.get(groupKey);
     const messageDigest = digest(event.message ?? "");
-    let messages = groupEntry && now - groupEntry.time <= AGGREGATE_WINDOW_MS ? [groupEntry.value].flat() : [];
-    if (!messages.includes(messageDigest)) messages = messages.concat(messageDigest);
-    const isCombined = messages.length >= AGGREGATE_AFTER;
+    let messageDigests = groupEntry && now - groupEntry.time <= AGGREGATE_WINDOW_MS ? [groupEntry.value].flat() : [];
+    if (!messageDigests.includes(messageDigest)) messageDigests = messageDigests.concat(messageDigest);
+    const isAggregated = messageDigests.length >= AGGREGATE_AFTER;
     // Drop the oldest message, to keep the list bounded.
-    if (isCombined) messages = messages.slice(1);
-    this.groups.set(groupKey, now, messages.length === 1 ? messageDigest : messages);
+    if (isAggregated) messageDigests = messageDigests.slice(1);
+    this.groups.set(groupKey, now, messageDigests.length === 1 ? messageDigest : messageDigests);
 
-    let key = digest(joinKey(involved, reference.fieldPath, event.reason, event.message));
-    let observed = event;
-    if (isCombined) {
+    let key = digest(joinKey(objectKey, reference.fieldPath, event.reason, event.message));
+    let eventToWrite = event;
+    if (isAggregated) {
       key = groupKey;
       // As upstream, an aggregated Event has no reporting component or instance.
       const { reportingComponent: _, reportingInstance: __, ...rest } = event;
-      observed = {
+      eventToWrite = {
         ...rest,
         metadata: { name: newName(reference.name ?? ""), namespace: event.metadata.namespace },
         message: `(combined from similar events): ${event.message}`,
@@ -83,18 +83,18 @@ export class EventCorrelator {
     let patch: EventCorrelateResult["patch"];
     if (previousOccurrence) {
       const count = eventCount(previousOccurrence.value) + 1;
-      observed = {
-        ...observed,
-        metadata: { ...observed.metadata, name: eventName(previousOccurrence.value) },
+      eventToWrite = {
+        ...eventToWrite,
+        metadata: { ...eventToWrite.metadata, name: eventName(previousOccurrence.value) },
         firstTimestamp: timestamp(previousOccurrence.time),
         count,
       };
-      patch = { count, lastTimestamp: observed.lastTimestamp ?? "", message: observed.message ?? "" };
+      patch = { count, lastTimestamp: eventToWrite.lastTimestamp ?? "", message: eventToWrite.message ?? "" };
     }
-    const { metadata, count = 1 } = observed;
+    const { metadata, count = 1 } = eventToWrite;
     const name = metadata.name ?? "";
     this.seenEvents.set(key, previousOccurrence?.time ?? now, count === 1 ? name : { name, count });
-    return this.passesSpamFilter(spamKey, now) ? { key, event: observed, patch } : undefined;
+    return this.takeSpamToken(spamKey, now) ? { key, event: eventToWrite, patch } : undefined;
   }
 
   /** Returns an Event's current name, which may have changed after a name conflict. */
@@ -112,7 +112,7 @@ export class EventCorrelator {
    * Takes a token from a bucket, if one is left. Each token taken postpones the time at which the bucket is full by
    * SPAM_REFILL_MS.
    */
-  private passesSpamFilter(spamKey: Digest, now: number): boolean {
+  private takeSpamToken(spamKey: Digest, now: number): boolean {
     const refilledAt = Math.max(now, this.spamBuckets.get(spamKey)?.time ?? now);
     const accepted = refilledAt - now <= (SPAM_BURST - 1) * SPAM_REFILL_MS;
     this.spamBuckets.set(spamKey, accepted ? refilledAt + SPAM_REFILL_MS : refilledAt, undefined);

@@ -77,10 +77,10 @@ function createRecorder(deps: RecorderDeps, component: string, host: string | un
     }
   };
 
-  const send = (result: EventCorrelateResult): void => {
+  const enqueueWrite = (result: EventCorrelateResult): void => {
     deps.activity.begin();
-    const before = inFlight.get(result.key);
-    const pendingWrite = (before ? before.then(() => write(result)) : write(result)).then(() => {
+    const previousWrite = inFlight.get(result.key);
+    const pendingWrite = (previousWrite ? previousWrite.then(() => write(result)) : write(result)).then(() => {
       if (inFlight.get(result.key) === pendingWrite) inFlight.delete(result.key);
       deps.activity.end();
     });
@@ -92,10 +92,10 @@ function createRecorder(deps: RecorderDeps, component: string, host: string | un
       const now = deps.clock.now();
       const name = deps.eventNames(involvedObject.metadata.name ?? "", now);
       const event = makeEvent(involvedObject, { type, reason, message, fieldPath }, { component, host }, name, now);
-      const result = correlator.correlate(event, now, (involved) => deps.eventNames(involved, now));
+      const result = correlator.correlate(event, now, (objectName) => deps.eventNames(objectName, now));
       if (!result) return;
-      if (isReady) send(result);
-      else void deps.whenReady?.then(() => send(result));
+      if (isReady) enqueueWrite(result);
+      else void deps.whenReady?.then(() => enqueueWrite(result));
     },
   };
 }

@@ -29,7 +29,7 @@ interface SeriesRecord {
   /** The Event's name. It is a promise while the Event is being created. */
   name: string | Promise<string>;
   /** The time of the latest occurrence, in epoch milliseconds. */
-  last: number;
+  lastSeenAt: number;
   repeated: boolean;
 }
 
@@ -66,12 +66,12 @@ export function createEventSeriesRecorder(
   const evictExpired = (now: number): void => {
     // The map is ordered oldest first, because an entry moves to the end when it is used.
     for (const [key, entry] of seen) {
-      if (seen.size < CACHE_SIZE && entry.last + WINDOW_MS > now) break;
+      if (seen.size < CACHE_SIZE && entry.lastSeenAt + WINDOW_MS > now) break;
       seen.delete(key);
     }
   };
   /** Runs a write in the background. As upstream, the Event is lost if the write fails. */
-  const write = async <T>(run: () => Promise<T>): Promise<T | undefined> => {
+  const writeInBackground = async <T>(run: () => Promise<T>): Promise<T | undefined> => {
     ctx.activity.begin();
     try {
       return await run();
@@ -117,12 +117,12 @@ export function createEventSeriesRecorder(
     const existingRecord = seen.get(key);
     if (existingRecord) {
       seen.delete(key);
-      existingRecord.last = now;
+      existingRecord.lastSeenAt = now;
       seen.set(key, existingRecord);
       if (existingRecord.repeated) return;
       existingRecord.repeated = true;
       const series = { count: 2, lastObservedTime: microTimestamp(now) };
-      void write(async () => {
+      void writeInBackground(async () => {
         const name = await existingRecord.name;
         try {
           await events.patch(namespace, name, "application/merge-patch+json", { series });
@@ -135,15 +135,15 @@ export function createEventSeriesRecorder(
     }
     const name = ctx.eventNames(objectName, now);
     const note = truncateNote(text);
-    const pendingWrite = write(() =>
+    const pendingWrite = writeInBackground(() =>
       createEvent(events, buildEvent(name, note, now), name, () => ctx.eventNames(objectName, ctx.clock.now())),
     );
-    const remembered: SeriesRecord = { since: now, note, name, last: now, repeated: false };
+    const newRecord: SeriesRecord = { since: now, note, name, lastSeenAt: now, repeated: false };
     // If the write failed, it resolves to undefined, and the proposed name is kept.
-    remembered.name = pendingWrite.then((finalName = name) => {
-      remembered.name = finalName;
+    newRecord.name = pendingWrite.then((finalName = name) => {
+      newRecord.name = finalName;
       return finalName;
     });
-    seen.set(key, remembered);
+    seen.set(key, newRecord);
   };
 }

@@ -134,8 +134,8 @@ export function createDiskFolders(root: string): DiskFolders {
       if (location && (!disk || location.path || disk.isProvisionedAs?.(location.folder))) return location;
       if (!disk) throw new Error("the volume has neither a name nor a disk");
       // The folder name may still belong to the retained disk of an earlier volume with this name.
-      const isFree = name !== undefined && readRecord(folderRecordPath(name)) === undefined;
-      const folder = location?.folder ?? (isFree ? name : `disk_${hashOf(disk.key)}`);
+      const isNameFree = name !== undefined && readRecord(folderRecordPath(name)) === undefined;
+      const folder = location?.folder ?? (isNameFree ? name : `disk_${hashOf(disk.key)}`);
       recordDisk(disk, folder);
       return { folder };
     },

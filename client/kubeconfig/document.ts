@@ -8,8 +8,8 @@ type KubeconfigSection = "clusters" | "users" | "contexts";
 export interface KubeconfigDocument {
   config(): KubeconfigEntries;
   /** Sets a field of the item with this name, and adds the item if it is missing. */
-  put(list: KubeconfigSection, name: string, field: string, value: object): void;
-  remove(list: KubeconfigSection, name: string): void;
+  put(section: KubeconfigSection, name: string, field: string, value: object): void;
+  remove(section: KubeconfigSection, name: string): void;
   /** Sets the server URL of an existing cluster. */
   setServer(cluster: string, server: string): void;
   setCurrent(context: string): void;
@@ -84,8 +84,8 @@ function readEntries(document: Document): KubeconfigEntries {
   } catch (error) {
     throw new KubeconfigError((error as Error).message);
   }
-  const items = (list: KubeconfigSection): KubeconfigItem[] =>
-    Array.isArray(plain[list]) ? plain[list].filter((item) => typeof item === "object") : [];
+  const items = (section: KubeconfigSection): KubeconfigItem[] =>
+    Array.isArray(plain[section]) ? plain[section].filter((item) => typeof item === "object") : [];
   const current = plain["current-context"];
   return {
     clusters: items("clusters"),

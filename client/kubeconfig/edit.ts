@@ -90,14 +90,15 @@ export interface RemovedContexts {
  */
 export function removeClusters(
   text: string,
-  state?: string,
+  stateFolder?: string,
   isSameFolder: (folder: string, other: string) => boolean = Object.is,
 ): RemovedContexts & { readonly text: string } {
   const document = openKubeconfig(text);
   const config = document.config();
-  const ownedContexts = config.contexts.filter((context) => {
+  const removedAdminContexts = config.contexts.filter((context) => {
     const ownerExtension = readOwnerExtension(context);
-    if (state !== undefined) return ownerExtension?.state !== undefined && isSameFolder(ownerExtension.state, state);
+    if (stateFolder !== undefined)
+      return ownerExtension?.state !== undefined && isSameFolder(ownerExtension.state, stateFolder);
     const names = ownedEntryNames(context);
     // Older releases wrote no owner extension, so also recognize entries by their names and their CA.
     return (
@@ -105,29 +106,31 @@ export function removeClusters(
       (names !== undefined && names.context === names.cluster && hasOurCA(findByName(config.clusters, names.cluster)))
     );
   });
-  if (ownedContexts.length === 0) return { text, contexts: [], current: config.current };
+  if (removedAdminContexts.length === 0) return { text, contexts: [], current: config.current };
   /** The user contexts that belong to the removed clusters. */
-  const users = userContexts(config, ownedContexts);
-  const remaining = config.contexts.filter((context) => !ownedContexts.includes(context) && !users.includes(context));
+  const removedUserContexts = userContexts(config, removedAdminContexts);
+  const remaining = config.contexts.filter(
+    (context) => !removedAdminContexts.includes(context) && !removedUserContexts.includes(context),
+  );
   /** Follows the chain of previous contexts to the first context that is not being removed. */
   const findSurvivingContext = (name: string | undefined): string => {
     const seen = new Set<string>();
     for (
       let current = name;
       current && !seen.has(current);
-      current = readOwnerExtension(findByName(ownedContexts, current))?.previousContext
+      current = readOwnerExtension(findByName(removedAdminContexts, current))?.previousContext
     ) {
       seen.add(current);
       if (findByName(remaining, current)) return current;
     }
     return "";
   };
-  for (const context of ownedContexts) removeClusterEntries(document, context);
-  removeUsers(document, users);
+  for (const context of removedAdminContexts) removeClusterEntries(document, context);
+  removeUsers(document, removedUserContexts);
   // Repair the `previousContext` links that point to a removed context.
   for (const context of remaining) {
     const ownerExtension = readOwnerExtension(context);
-    if (ownerExtension?.previousContext && findByName(ownedContexts, ownerExtension.previousContext))
+    if (ownerExtension?.previousContext && findByName(removedAdminContexts, ownerExtension.previousContext))
       document.put("contexts", String(context.name), "context", {
         ...itemFields(context, "context"),
         extensions: withOwnerExtension(context, {
@@ -137,15 +140,15 @@ export function removeClusters(
       });
   }
   // A user context records no previous context, so follow the chain from its cluster's administrator context.
-  const currentUserContext = findByName(users, config.current);
+  const currentUserContext = findByName(removedUserContexts, config.current);
   const chainStart = currentUserContext
-    ? ownedContexts.find((context) => isUserOf(currentUserContext, [context]))?.name
+    ? removedAdminContexts.find((context) => isUserOf(currentUserContext, [context]))?.name
     : config.current;
-  const current = findByName(ownedContexts, chainStart) ? findSurvivingContext(chainStart) : config.current;
+  const current = findByName(removedAdminContexts, chainStart) ? findSurvivingContext(chainStart) : config.current;
   if (current !== config.current) document.setCurrent(current ?? "");
   return {
     text: document.text(),
-    contexts: [...ownedContexts, ...users].map((context) => String(context.name)),
+    contexts: [...removedAdminContexts, ...removedUserContexts].map((context) => String(context.name)),
     current,
   };
 }
@@ -161,8 +164,8 @@ export function hasOnlyOurEntries(text: string): boolean {
   }
 }
 
-const userContexts = ({ contexts }: KubeconfigEntries, ours: readonly KubeconfigItem[]): KubeconfigItem[] =>
-  contexts.filter((context) => !ours.includes(context) && isUserOf(context, ours));
+const userContexts = ({ contexts }: KubeconfigEntries, adminContexts: readonly KubeconfigItem[]): KubeconfigItem[] =>
+  contexts.filter((context) => !adminContexts.includes(context) && isUserOf(context, adminContexts));
 
 function removeUsers(document: KubeconfigDocument, users: readonly KubeconfigItem[]): void {
   for (const { name } of users) for (const list of ["contexts", "users"] as const) document.remove(list, String(name));

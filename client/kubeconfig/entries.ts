@@ -93,9 +93,11 @@ function isNameAvailable(config: KubeconfigEntries, name: string, isGone: IsClus
   const user = findByName(config.users, adminUserName(name));
   // A user entry may be overwritten if it has only a token. It may also have a client certificate, but only if mockube
   // wrote the matching context.
-  const isOurs = config.contexts.some((item) => ownedEntryNames(item)?.cluster === name && readOwnerExtension(item));
-  const ownFields = isOurs ? ["token", "client-certificate-data", "client-key-data"] : ["token"];
-  if (user && Object.keys(itemFields(user, "user")).some((field) => !ownFields.includes(field))) return false;
+  const hasOurContext = config.contexts.some(
+    (item) => ownedEntryNames(item)?.cluster === name && readOwnerExtension(item),
+  );
+  const overwritableFields = hasOurContext ? ["token", "client-certificate-data", "client-key-data"] : ["token"];
+  if (user && Object.keys(itemFields(user, "user")).some((field) => !overwritableFields.includes(field))) return false;
   // Every context that uses the name must be a mockube context that can be replaced.
   return config.contexts.every((context) => {
     const names = ownedEntryNames(context);

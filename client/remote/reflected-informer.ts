@@ -34,7 +34,7 @@ const stripManagedFieldSets = (object: ApiObject): ApiObject => {
   const managedFields = object.metadata.managedFields?.map(({ fieldsV1: _, ...entry }) => entry);
   return managedFields ? { ...object, metadata: { ...object.metadata, managedFields } } : object;
 };
-const unchanged = (object: ApiObject): ApiObject => object;
+const identity = (object: ApiObject): ApiObject => object;
 const namespaceOf = ({ metadata }: ApiObject): string => metadata.namespace ?? "";
 
 /** An informer and the reflectors that fill it. It has either a single reflector or one per needed namespace. */
@@ -56,7 +56,7 @@ export class ReflectedInformer {
     private readonly primary: ReflectedInformer | undefined,
   ) {
     this.informer = new RemoteInformer(selection.ref.resource);
-    this.#transform = selection.isLean ? stripManagedFieldSets : unchanged;
+    this.#transform = selection.isLean ? stripManagedFieldSets : identity;
     if (!primary) {
       this.#startReflector(selection.namespace ?? "");
       return;

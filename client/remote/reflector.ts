@@ -98,8 +98,8 @@ export class Reflector {
         this.#mayHaveReset = false;
         this.#resumeVersion ??= await this.#list();
         const startTime = performance.now();
-        const events = await this.#watch(this.#resumeVersion);
-        if (events === 0 && performance.now() - startTime < VERY_SHORT_WATCH_MS) await this.#backOff();
+        const eventCount = await this.#watch(this.#resumeVersion);
+        if (eventCount === 0 && performance.now() - startTime < VERY_SHORT_WATCH_MS) await this.#backOff();
       } catch (error) {
         if (!this.#attemptAbort.signal.aborted) await this.#handleFailure(error as Error);
       }
@@ -185,11 +185,11 @@ export class Reflector {
       signal: this.#attemptAbort.signal,
     });
     if (response.statusCode !== 200) throw errorFromResponse(await readResponse(response), { method: "GET", ref });
-    let events = 0;
+    let eventCount = 0;
     try {
       for await (const lines of readLineBatches(response)) {
         await this.#handleEvents(lines.map(parseEvent));
-        events += lines.length;
+        eventCount += lines.length;
       }
     } catch (error) {
       if (error instanceof ApiError) throw error;
@@ -197,12 +197,12 @@ export class Reflector {
     } finally {
       response.destroy();
     }
-    return events;
+    return eventCount;
   }
 
-  async #handleEvents(lines: readonly ReceivedEvent[]): Promise<void> {
+  async #handleEvents(receivedEvents: readonly ReceivedEvent[]): Promise<void> {
     const { informer, prepare, request } = this.options;
-    const events = lines.map(({ type, object }) => ({
+    const events = receivedEvents.map(({ type, object }) => ({
       type,
       object: type === "ERROR" || type === "BOOKMARK" ? object : request.transform(object),
     }));

@@ -66,30 +66,30 @@ export function createTransport(
     port: Number(port) || (protocol === "https:" ? 443 : 80),
   };
   const chooseProxy = (): URL | undefined => {
-if (access.proxy === false) return undefined;
-return access.proxy ? new URL(access.proxy) : findProxy(target);
-};
-const proxy = chooseProxy();
+    if (access.proxy === false) return undefined;
+    return access.proxy ? new URL(access.proxy) : findProxy(target);
+  };
+  const proxy = chooseProxy();
   const getSecureContext = cachingSecureContext(access);
   const getToken = cachingTokenSource(access);
   const getCertificate = cachingCertificateLoader(access);
   // Returns the current credential from the exec plugin or the certificate files.
-  const credentials = (): Promise<ExecCredential | undefined> => access.plugin?.getCredential() ?? getCertificate();
+  const getCredential = (): Promise<ExecCredential | undefined> => access.plugin?.getCredential() ?? getCertificate();
 
   // Opens a TCP or TLS socket to the server or to a proxy. With `tunnel`, TLS runs over that existing socket.
-  const open = async (
+  const openSocket = async (
     { host: peerHost, port: peerPort, isSecure }: ProxyEndpoint,
-    issued: ExecCredential | undefined,
+    credential: ExecCredential | undefined,
     tunnel?: Socket,
   ): Promise<Socket> => {
-    const name = access.servername ?? peerHost;
+    const serverName = access.servername ?? peerHost;
     const socket = isSecure
       ? connectTls({
           ...(tunnel ? { socket: tunnel } : { host: peerHost, port: peerPort }),
-          secureContext: getSecureContext(issued),
+          secureContext: getSecureContext(credential),
           rejectUnauthorized: !access.insecure,
-          servername: isIP(name) ? "" : name,
-          checkServerIdentity: (_, certificate) => checkServerIdentity(name, certificate),
+          servername: isIP(serverName) ? "" : serverName,
+          checkServerIdentity: (_, certificate) => checkServerIdentity(serverName, certificate),
           ALPNProtocols: ["http/1.1"],
         })
       : connectTcp({ host: peerHost, port: peerPort });
@@ -103,18 +103,18 @@ const proxy = chooseProxy();
     }
   };
   /** Opens a socket. `isTunnel` forces a proxy tunnel even for plain HTTP. */
-  const connect = async (issued: ExecCredential | undefined, isTunnel = false): Promise<Socket> => {
+  const connect = async (credential: ExecCredential | undefined, isTunnel = false): Promise<Socket> => {
     const serverEndpoint = { host: target.host, port: target.port, isSecure: protocol === "https:" };
-    if (!proxy) return open(serverEndpoint, issued);
+    if (!proxy) return openSocket(serverEndpoint, credential);
     const proxySocket = (await connectThrough(
       proxy,
       isTunnel ? { ...target, protocol: "https:" } : target,
-      (proxyEndpoint) => open(proxyEndpoint, issued),
+      (proxyEndpoint) => openSocket(proxyEndpoint, credential),
     )) as Socket;
-    return serverEndpoint.isSecure ? open(serverEndpoint, issued, proxySocket) : proxySocket;
+    return serverEndpoint.isSecure ? openSocket(serverEndpoint, credential, proxySocket) : proxySocket;
   };
-  const headersFor = async (issued: ExecCredential | undefined): Promise<RemoteHeaders> => {
-    const token = (await getToken()) ?? issued?.token;
+  const headersFor = async (credential: ExecCredential | undefined): Promise<RemoteHeaders> => {
+    const token = (await getToken()) ?? credential?.token;
     const { username, password } = access.login ?? {};
     return {
       ...(token && { authorization: `Bearer ${token}` }),
@@ -123,7 +123,7 @@ const proxy = chooseProxy();
     };
   };
 
-  const agent = new CertificateAgent((issued) => connect(issued));
+  const agent = new CertificateAgent((credential) => connect(credential));
   const usesAbsoluteUrl = isForwarded(proxy, target);
   const prefix = (usesAbsoluteUrl ? `${protocol}//${host}` : "") + pathname.replace(/\/$/, "");
   const send = (
@@ -133,11 +133,11 @@ const proxy = chooseProxy();
   ): Promise<IncomingMessage> =>
     new Promise((resolve, reject) => {
       signal?.throwIfAborted();
-      const sent = request(options, resolve);
+      const clientRequest = request(options, resolve);
       const fail = (error: Error): void => {
         // Reject immediately, because a request that is still connecting emits its error only when the attempt ends.
         reject(error);
-        sent.destroy(error);
+        clientRequest.destroy(error);
       };
       const abort = (): void => fail(signal?.reason);
       const timeOut = (): void => {
@@ -149,31 +149,31 @@ const proxy = chooseProxy();
       // Node's own timeout starts only once the request has a socket
       const timer = options.timeout ? setTimeout(timeOut, options.timeout) : undefined;
       signal?.addEventListener("abort", abort);
-      sent.on("timeout", timeOut).on("error", reject);
-      sent.on("response", () => clearTimeout(timer));
-      sent.on("close", () => {
+      clientRequest.on("timeout", timeOut).on("error", reject);
+      clientRequest.on("response", () => clearTimeout(timer));
+      clientRequest.on("close", () => {
         clearTimeout(timer);
         signal?.removeEventListener("abort", abort);
       });
-      sent.end(body);
+      clientRequest.end(body);
     });
   return {
     url: access.url,
     async request(method, path, { headers, body, timeoutMs, signal } = {}) {
-      const issued = await credentials();
+      const credential = await getCredential();
       // Set Content-Length explicitly. Node omits it for DELETE, so the server would parse the body as the next
       // request.
-      const length = body === undefined ? undefined : { "content-length": String(Buffer.byteLength(body)) };
+      const lengthHeader = body === undefined ? undefined : { "content-length": String(Buffer.byteLength(body)) };
       const allHeaders = {
         host,
-        ...length,
+        ...lengthHeader,
         ...headers,
-        ...(await headersFor(issued)),
+        ...(await headersFor(credential)),
         ...(usesAbsoluteUrl && proxy && proxyHeaders(proxy)),
       };
       const options: AgentRequestOptions = {
         agent,
-        issued,
+        issued: credential,
         method,
         path: prefix + path,
         headers: allHeaders,
@@ -181,18 +181,18 @@ const proxy = chooseProxy();
       };
       const response = await send(options, body, signal);
       // Renew the credentials for the next request. If renewal fails, that request reports the error.
-      if (response.statusCode === 401 && issued) await access.plugin?.reportRejected(issued).catch(() => {});
+      if (response.statusCode === 401 && credential) await access.plugin?.reportRejected(credential).catch(() => {});
       return response;
     },
-    connect: async () => connect(await credentials(), true),
+    connect: async () => connect(await getCredential(), true),
     headers: async () => headersFor(await access.plugin?.getCredential()),
     close: () => agent.destroy(),
   };
 }
 
 interface AgentRequestOptions extends ClientRequestArgs {
-  readonly /** The credential whose client certificate the connection must use. */
-readonly issued?: ExecCredential;
+  /** The credential whose client certificate the connection must use. */
+  readonly issued?: ExecCredential;
 }
 
 /** Keeps connections open between requests, separately for each client certificate. */

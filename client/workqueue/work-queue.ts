@@ -60,12 +60,12 @@ export function createWorkQueue(
   /** The waiting keys that are exempt from `batchDelayMs`. */
   const urgent = new Set<string>();
   /** The timers of `addAfter`, by key. */
-  const delayed = new Map<string, { due: number; timer: Timer; repeats?: RecurringTimerKind }>();
+  const requeueTimers = new Map<string, { due: number; timer: Timer; repeats?: RecurringTimerKind }>();
   /** Whether processing is scheduled for the end of this turn (`soon`), and for when the cluster is idle (`quiet`). */
   const scheduled = { soon: false, quiet: false };
   let stopped = false;
 
-  const schedule = (): void => {
+  const scheduleWorkers = (): void => {
     if (stopped || waiting.isEmpty || running.size >= workers) return;
     const when = isBatched && urgent.size === 0 ? "quiet" : "soon";
     if (scheduled[when]) return;
@@ -83,10 +83,10 @@ export function createWorkQueue(
   const startWorkers = (): void => {
     if (stopped) return;
     waiting.take((taken) => running.size < workers && canStartWork(ctx, taken), processKey);
-    schedule();
+    scheduleWorkers();
   };
 
-  const push = (key: string): void => {
+  const markWaiting = (key: string): void => {
     waiting.add(key);
     if (options.canDelay?.(key) === false) urgent.add(key);
   };
@@ -95,14 +95,14 @@ export function createWorkQueue(
   const enqueue = (key: string): void => {
     const size = options.sizeOf?.(key) ?? 0;
     if (size < LARGE_WORKLOAD_PODS) {
-      push(key);
+      markWaiting(key);
       return;
     }
     // In a batched queue, dirty keys do not count as activity, so count this delay instead.
     if (isBatched) ctx.activity.begin();
     ctx.activity.defer(() => {
-      if (!stopped) push(key);
-      schedule();
+      if (!stopped) markWaiting(key);
+      scheduleWorkers();
       if (isBatched) ctx.activity.end();
     }, size * DELAY_MS_PER_POD);
   };
@@ -116,9 +116,9 @@ export function createWorkQueue(
     running.add(key);
     if (isBatched) ctx.activity.begin();
     try {
-      const next = await options.reconcile(key);
+      const result = await options.reconcile(key);
       backoff.forget(key);
-      if (next) addAfter(key, next.requeueAfterMs, next.periodic);
+      if (result) addAfter(key, result.requeueAfterMs, result.periodic);
     } catch (error) {
       if (!stopped) {
         const delay = backoff.next(key);
@@ -132,7 +132,7 @@ export function createWorkQueue(
     running.delete(key);
     metrics.workDuration.observe((performance.now() - startTime) / 1000);
     if (dirty.has(key) && !stopped) enqueue(key);
-    schedule();
+    scheduleWorkers();
     ctx.activity.end();
   };
 
@@ -153,7 +153,7 @@ export function createWorkQueue(
     if (running.has(key)) return;
     if (isInitialSync) waiting.addLowPriority(key);
     else enqueue(key);
-    schedule();
+    scheduleWorkers();
   };
 
   const addAfter = (key: string, ms: number, periodic?: RecurringTimerKind): void => {
@@ -164,7 +164,7 @@ export function createWorkQueue(
       return;
     }
     // Each key keeps only its earliest timer.
-    const existing = delayed.get(key);
+    const existing = requeueTimers.get(key);
     // A "scheduled" timer always replaces a "periodic" one, because users may wait for scheduled timers. The earlier
     // due time is kept.
     const becomesScheduled = existing?.repeats === "periodic" && periodic === "scheduled";
@@ -172,11 +172,11 @@ export function createWorkQueue(
     if (existing && existing.due <= due && !becomesScheduled) return;
     if (existing) ctx.clock.clearTimeout(existing.timer);
     const requeue = (): void => {
-      delayed.delete(key);
+      requeueTimers.delete(key);
       add(key);
     };
     const timer = ctx.clock.setTimeout(requeue, due - ctx.clock.now(), periodic);
-    delayed.set(key, { due, timer, repeats: periodic });
+    requeueTimers.set(key, { due, timer, repeats: periodic });
   };
 
   return {
@@ -185,8 +185,8 @@ export function createWorkQueue(
     stop() {
       if (stopped) return;
       stopped = true;
-      for (const { timer } of delayed.values()) ctx.clock.clearTimeout(timer);
-      delayed.clear();
+      for (const { timer } of requeueTimers.values()) ctx.clock.clearTimeout(timer);
+      requeueTimers.clear();
       // End the activity of the keys that will now never be reconciled. Running reconciles end their own.
       if (!isBatched) for (const _ of dirty) ctx.activity.end();
       metrics.depth -= dirty.size;

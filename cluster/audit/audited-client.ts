@@ -29,7 +29,7 @@ function createAuditInterceptor(broadcaster: AuditBroadcaster): ClientIntercepto
   ): Promise<R> => {
     const { group, version, resource } = ref;
     const identity = userInfoFor(user);
-    const parts = [
+    const pathSegments = [
       group ? `apis/${group}` : "api",
       version,
       namespace && `namespaces/${namespace}`,
@@ -39,7 +39,7 @@ function createAuditInterceptor(broadcaster: AuditBroadcaster): ClientIntercepto
     ];
     const recording = broadcaster.record({
       auditID: randomUUID(),
-      requestURI: `/${parts.filter(Boolean).join("/")}`,
+      requestURI: `/${pathSegments.filter(Boolean).join("/")}`,
       sourceIPs: [],
       userAgent: agent,
       getAttributes: () => ({
@@ -71,13 +71,13 @@ function createAuditInterceptor(broadcaster: AuditBroadcaster): ClientIntercepto
       // The body of a `modify` call is known only after it has run. So run the call first and buffer its annotations.
       // If it wrote anything, replay its result through the audit log.
       const annotations: Parameters<Annotate>[] = [];
-      const done = run({ annotate: (...annotation) => annotations.push(annotation) });
-      await done.catch(() => {});
+      const result = run({ annotate: (...annotation) => annotations.push(annotation) });
+      await result.catch(() => {});
       const body = call.written();
-      if (body === undefined) return done;
+      if (body === undefined) return result;
       return runAudited(scope, { ...call, body }, ({ annotate } = {}) => {
         for (const annotation of annotations) annotate?.(...annotation);
-        return done;
+        return result;
       });
     },
   };

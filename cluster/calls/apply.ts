@@ -63,13 +63,13 @@ function validateStrictly({ kinds }: CallContext, kind: Kind, object: ApiObject)
  * Validates all objects before any is applied. Custom objects whose CRD is among the manifests are skipped here, and
  * validated when they are applied.
  */
-function validateManifests(context: CallContext, found: readonly ManifestObject[]): void {
+function validateManifests(context: CallContext, manifests: readonly ManifestObject[]): void {
   const hasCrdInManifests = ({ apiVersion = "", kind }: ApiObject): boolean =>
-    found.some(
+    manifests.some(
       ({ object }) =>
         isCrd(object) && object.spec?.names?.kind === kind && apiVersion.startsWith(`${object.spec.group}/`),
     );
-  const errors = found.flatMap(({ object, source }) => {
+  const errors = manifests.flatMap(({ object, source }) => {
     if (hasCrdInManifests(object)) return [];
     try {
       const message = validateStrictly(context, resolveObjectKind(context, object), object);
@@ -106,14 +106,14 @@ export function createApplyCall(context: CallContext): Apply {
   const wait = createWaitCall(context);
   return async <T extends object>(what: string | object, options: NamespacedOptions = {}): Promise<T[]> => {
     validateCallOptions("apply", options, NAMESPACE_RULES);
-    const found = await loadManifests(what);
-    if (found.length === 0)
+    const manifests = await loadManifests(what);
+    if (manifests.length === 0)
       throw badRequest(
         `no objects passed to apply${typeof what === "string" && !isManifestText(what) ? `: there are none in ${what}` : ""}`,
       );
-    validateManifests(context, found);
+    validateManifests(context, manifests);
     const applied = new Map<ManifestObject, AnyObject>();
-    for (const item of sortByInstallOrder(found)) {
+    for (const item of sortByInstallOrder(manifests)) {
       const { object, source } = item;
       try {
         applied.set(item, await applyOne(context, object, options.namespace || "default"));
@@ -124,6 +124,6 @@ export function createApplyCall(context: CallContext): Apply {
       // Wait for a controller to create the namespace's default service account, which its pods need.
       if (object.kind === "Namespace") await context.idle();
     }
-    return found.map((item) => applied.get(item) as T);
+    return manifests.map((item) => applied.get(item) as T);
   };
 }

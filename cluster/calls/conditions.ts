@@ -52,7 +52,7 @@ const describeCondition = ({ type, status, reason, message }: Partial<Condition>
  * Checks a status condition, ignoring case. A condition from an earlier generation does not count. Source:
  * ConditionalWait.checkCondition.
  */
-const checkCondition =
+const conditionCheck =
   (type: string, status = "True"): WaitCheck =>
   (object) => {
     const found = findCondition(object, type);
@@ -63,7 +63,7 @@ const checkCondition =
     return found.status?.toLowerCase() === status.toLowerCase() || notYet(describeCondition(found));
   };
 
-const checkPhase =
+const phaseCheck =
   (...phases: readonly string[]): WaitCheck =>
   ({ status }) =>
     phases.includes(status?.phase ?? "") || notYet(status?.phase ? `it is ${status.phase}` : "it has no phase yet");
@@ -122,16 +122,16 @@ const replicaCountCheck = (field: "readyReplicas" | "availableReplicas", state: 
 const checkJobComplete: WaitCheck<Job> = (job) => {
   const failed = findCondition(job, "Failed");
   if (failed?.status === "True") return { because: `it failed (${failed.reason}): ${failed.message}`, never: true };
-  const verdict = checkCondition("Complete")(job);
+  const verdict = conditionCheck("Complete")(job);
   return (
     verdict === true || notYet(`${job.status?.succeeded ?? 0} of ${job.spec?.completions ?? 1} pods have succeeded`)
   );
 };
 
-const jobFailed: WaitCheck = (job) =>
+const checkJobFailed: WaitCheck = (job) =>
   findCondition(job, "Complete")?.status === "True"
     ? notYet("it has completed successfully")
-    : checkCondition("Failed")(job);
+    : conditionCheck("Failed")(job);
 
 /** Source: ReadyChecker.serviceReady. */
 const checkService: WaitCheck<Service> = ({ spec, status }) => {
@@ -149,10 +149,10 @@ const exists: WaitCheck = () => true;
 /** States that have a special meaning for a kind. */
 const CHECKS_BY_KIND: Readonly<Record<string, Readonly<Partial<Record<string, WaitCheck>>>>> = {
   Pod: {
-    ready: checkCondition("Ready"),
-    running: checkPhase("Running"),
-    complete: checkPhase("Succeeded"),
-    failed: checkPhase("Failed"),
+    ready: conditionCheck("Ready"),
+    running: phaseCheck("Running"),
+    complete: phaseCheck("Succeeded"),
+    failed: phaseCheck("Failed"),
   },
   Deployment: { ready: checkDeployment },
   StatefulSet: { ready: checkStatefulSet, available: replicaCountCheck("availableReplicas", "available") },
@@ -165,26 +165,26 @@ const CHECKS_BY_KIND: Readonly<Record<string, Readonly<Partial<Record<string, Wa
     ready: replicaCountCheck("readyReplicas", "ready"),
     available: replicaCountCheck("availableReplicas", "available"),
   },
-  Job: { ready: checkJobComplete, complete: checkJobComplete, failed: jobFailed },
-  PersistentVolumeClaim: { ready: checkPhase("Bound"), bound: checkPhase("Bound") },
+  Job: { ready: checkJobComplete, complete: checkJobComplete, failed: checkJobFailed },
+  PersistentVolumeClaim: { ready: phaseCheck("Bound"), bound: phaseCheck("Bound") },
   PersistentVolume: {
-    ready: checkPhase("Available", "Bound"),
-    available: checkPhase("Available"),
-    bound: checkPhase("Bound"),
+    ready: phaseCheck("Available", "Bound"),
+    available: phaseCheck("Available"),
+    bound: phaseCheck("Bound"),
   },
   Service: { ready: checkService },
-  Namespace: { ready: checkPhase("Active") },
-  CustomResourceDefinition: { ready: checkCondition("Established") },
-  APIService: { ready: checkCondition("Available") },
-  Node: { ready: checkCondition("Ready") },
+  Namespace: { ready: phaseCheck("Active") },
+  CustomResourceDefinition: { ready: conditionCheck("Established") },
+  APIService: { ready: conditionCheck("Available") },
+  Node: { ready: conditionCheck("Ready") },
 };
 
 /** Checks for the states that apply to any kind with status conditions. */
 const GENERIC_CHECKS: Readonly<Record<string, WaitCheck>> = {
-  ready: checkCondition("Ready"),
-  available: checkCondition("Available"),
-  complete: checkCondition("Complete"),
-  failed: checkCondition("Failed"),
+  ready: conditionCheck("Ready"),
+  available: conditionCheck("Available"),
+  complete: conditionCheck("Complete"),
+  failed: conditionCheck("Failed"),
   created: exists,
   deleted: () => notYet("it still exists"),
 };
@@ -208,7 +208,7 @@ function checksForKind(kind: Kind): Readonly<Partial<Record<string, WaitCheck>>>
 /** Returns the check for a named state. Throws an error that lists the valid states if it is unknown. */
 export function createWaitCheck(kind: Kind, state: string): WaitCheck {
   const [head, type, status, ...rest] = state.split("=");
-  if (head.toLowerCase() === "condition" && type && rest.length === 0) return checkCondition(type, status);
+  if (head.toLowerCase() === "condition" && type && rest.length === 0) return conditionCheck(type, status);
   const checks = checksForKind(kind);
   const found = Object.hasOwn(checks, state.toLowerCase()) ? checks[state.toLowerCase()] : undefined;
   if (found) return found;

@@ -77,7 +77,7 @@ export async function bootstrap(client: Client, options: BootstrapOptions): Prom
   ): readonly T[] => objects.filter(({ metadata }) => !options.isOverridden?.(kind, metadata.name ?? ""));
   // The first start counts as complete once the `default` namespace exists. Create these objects before that namespace,
   // so that they are not left missing if the start is interrupted.
-  const defaultObjects = options.isFirstStart
+  const firstStartWrites = options.isFirstStart
     ? [
         ...withoutOverridden("StorageClass", storageClassesFor(options.environment)).map((storageClass) =>
           createIfMissing("storage.k8s.io", "storageclasses", "", storageClass),
@@ -92,7 +92,7 @@ export async function bootstrap(client: Client, options: BootstrapOptions): Prom
       ]
     : [];
   // the ServiceCIDR must exist before the first Service can get a cluster IP
-  await Promise.all([ensureDefaultServiceCIDR(client, [options.clusterIPs], options.now), ...defaultObjects]);
+  await Promise.all([ensureDefaultServiceCIDR(client, [options.clusterIPs], options.now), ...firstStartWrites]);
   const ensureNamespace = (name: string): Promise<void> =>
     createIfMissing("", "namespaces", "", { metadata: { name } });
   if (options.isFirstStart && options.environment !== "none") {

@@ -77,7 +77,7 @@ interface SimulatedPodsOptions extends Omit<KubeletOptions, "inside"> {
    * Whether another process now runs this pod (by UID) or node (by name), so that its files must be kept. Default:
    * false.
    */
-  isElsewhere?(of: "pod" | "node", name: string): boolean;
+  isElsewhere?(ownerKind: "pod" | "node", name: string): boolean;
 }
 
 type FindStandIn = NonNullable<ProgramOptions["standInFor"]>;
@@ -125,8 +125,8 @@ export function toForwardedAnswer(response: Uint8Array): Uint8Array {
 const protectSharedFolders = (folders: Folders, isElsewhere: IsElsewhere): Folders => ({
   ...folders,
   pods: () => folders.pods().filter((uid) => !isElsewhere("pod", uid)),
-  remove(of, name) {
-    if (!isElsewhere(of, name)) folders.remove(of, name);
+  remove(ownerKind, name) {
+    if (!isElsewhere(ownerKind, name)) folders.remove(ownerKind, name);
   },
 });
 
@@ -199,7 +199,7 @@ export function createSimulatedPods({
     hasTokens &&
     ((pod: Pod, wake: () => void): boolean => !pod.spec.containers.some(runsImmediately) || hasTokens(pod, wake));
   const renewsTokens = hasTokens !== undefined;
-  const environment = {
+  const kubeletEnvironment = {
     isPrepared,
     renewsTokens,
     folders: protectSharedFolders(createFolders(folder, containers.hostPath), isElsewhere),
@@ -207,17 +207,18 @@ export function createSimulatedPods({
     token,
   };
   const terminations = new TerminationCounts();
-  const standIns = new Set<FindStandIn>();
-  const standInFor: FindStandIn = (pod, container) => [...standIns].map((find) => find(pod, container)).find(Boolean);
+  const standInFinders = new Set<FindStandIn>();
+  const standInFor: FindStandIn = (pod, container) =>
+    [...standInFinders].map((find) => find(pod, container)).find(Boolean);
   const standIn = (find: FindStandIn): (() => void) => {
-    standIns.add(find);
-    return () => void standIns.delete(find);
+    standInFinders.add(find);
+    return () => void standInFinders.delete(find);
   };
   const kubelet: Kubelet = createKubelet({
     ...options,
     clusterIPs,
     terminations,
-    inside: { containers, logs, place: environment, standInFor },
+    inside: { containers, logs, place: kubeletEnvironment, standInFor },
   });
   const serving = createServing({
     inside: {
@@ -239,17 +240,17 @@ export function createSimulatedPods({
       clock,
       usage,
       terminations,
-      dns: environment.dns,
+      dns: kubeletEnvironment.dns,
       log: serving.logs,
       logFile: logs.file,
       disk: {
-        emptyDir: (pod, name) => containers.used(emptyDirFolder(environment, pod, name)),
+        emptyDir: (pod, name) => containers.used(emptyDirFolder(kubeletEnvironment, pod, name)),
         layer: kubelet.inside.writtenBytes,
         log: logs.size,
       },
       usedBy(volume, node) {
-        const found = environment.folders.ofVolume(volume, node);
-        return found && containers.used(found.disk);
+        const volumeFolder = kubeletEnvironment.folders.ofVolume(volume, node);
+        return volumeFolder && containers.used(volumeFolder.disk);
       },
     },
   );

@@ -100,12 +100,12 @@ export function* componentStartSteps(plane: ControlPlane): Iterable<ComponentSta
 async function startClusterDns(plane: ControlPlane, port: number, shutdown: ShutdownStack): Promise<void> {
   const { host, log, options, credentials } = plane.config;
   const { grpc, ...settings } = options.dns ?? {};
-  const overGrpc = grpc && { port: grpc.port, tls: grpc.plaintext ? undefined : credentials.certificates.server };
+  const grpcOptions = grpc && { port: grpc.port, tls: grpc.plaintext ? undefined : credentials.certificates.server };
   const { informers, clock } = plane;
   const dns = await startDns({
     ...settings,
     outside: options.outside,
-    grpc: overGrpc,
+    grpc: grpcOptions,
     informers,
     clock,
     host,

@@ -67,7 +67,7 @@ interface FaultSummary {
   readonly options: FaultOptions | NodeFault;
 }
 
-async function setStopped(client: Client, name: string, stopped: boolean): Promise<void> {
+async function setNodeStopped(client: Client, name: string, stopped: boolean): Promise<void> {
   await client.resource(NODES).patch("", name, "application/merge-patch+json", {
     metadata: { annotations: { [STOPPED]: stopped ? "true" : null } },
   });
@@ -105,7 +105,7 @@ export function createFaults(
   const requests = new RequestFaults(random, kinds);
   const names = new Faults<string, NameFault>(random);
   const claims = new Faults<ClaimReference, string>(random);
-  const added = new Map<string, { readonly fault: Fault; readonly options: FaultSummary["options"] }>();
+  const activeFaults = new Map<string, { readonly fault: Fault; readonly options: FaultSummary["options"] }>();
   let lastId = 0;
 
   const register = (options: FaultSummary["options"], id: string, count: HitCount, remove: () => unknown): Fault => {
@@ -115,11 +115,11 @@ export function createFaults(
         return count.hits;
       },
       async end() {
-        if (added.delete(id)) await remove();
+        if (activeFaults.delete(id)) await remove();
       },
       [Symbol.asyncDispose]: () => fault.end(),
     };
-    added.set(id, { fault, options });
+    activeFaults.set(id, { fault, options });
     return fault;
   };
 
@@ -130,8 +130,8 @@ export function createFaults(
       checkOptionNames(options, ["node"]);
       if (typeof options.node !== "string") throw invalidFault("node must be the name of a node");
       const { node } = options;
-      return setStopped(client(), node, true).then(() =>
-        register(options, id, { hits: 1 }, () => setStopped(client(), node, false)),
+      return setNodeStopped(client(), node, true).then(() =>
+        register(options, id, { hits: 1 }, () => setNodeStopped(client(), node, false)),
       );
     }
     if (options.dns !== undefined) {
@@ -148,9 +148,9 @@ export function createFaults(
 
   return {
     add: add as AddFault,
-    list: () => [...added.values()].map(({ fault: { id, hits }, options }) => ({ id, hits, options })),
+    list: () => [...activeFaults.values()].map(({ fault: { id, hits }, options }) => ({ id, hits, options })),
     async end(id) {
-      const entry = added.get(id);
+      const entry = activeFaults.get(id);
       await entry?.fault.end();
       return entry !== undefined;
     },

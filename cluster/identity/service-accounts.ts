@@ -60,22 +60,25 @@ async function readKeyFile<T>(file: string, description: string, parse: (text: s
 export async function tokenSettings(options: ServiceAccountOptions, clusterKey: string): Promise<TokenSettings> {
   const {
     serviceAccountIssuer = [],
-    serviceAccountKeyFile: files = [],
-    serviceAccountSigningKeyFile: file,
+    serviceAccountKeyFile: verificationKeyFiles = [],
+    serviceAccountSigningKeyFile: signingKeyFile,
     serviceAccountJwksUri: jwksUri,
   } = options;
   const [first = DEFAULT_AUDIENCES[0], ...otherIssuers] = serviceAccountIssuer;
   const issuers: TokenSettings["issuers"] = [first, ...otherIssuers];
   checkIssuers(issuers);
   if (jwksUri !== undefined) checkJwksUri(jwksUri);
-  const providedKey = file === undefined ? undefined : await readKeyFile(file, "private", signingKey);
-  const verificationKeys = (await Promise.all(files.map((name) => readKeyFile(name, "public", publicKeys)))).flat();
-  let cachedKey = providedKey;
+  const providedSigningKey =
+    signingKeyFile === undefined ? undefined : await readKeyFile(signingKeyFile, "private", signingKey);
+  const verificationKeys = (
+    await Promise.all(verificationKeyFiles.map((name) => readKeyFile(name, "public", publicKeys)))
+  ).flat();
+  let cachedKey = providedSigningKey;
   const signing = () => (cachedKey ??= signingKey(clusterKey));
   // If the user gave both a signing key and verification keys, only those verification keys are accepted. Otherwise the
   // signing key's public key is accepted too, and is added on first use.
   let allPublicKeys: readonly PublicKey[] | undefined =
-    providedKey && verificationKeys.length > 0 ? verificationKeys : undefined;
+    providedSigningKey && verificationKeys.length > 0 ? verificationKeys : undefined;
   const keys: TokenSettings["keys"] = { signing, public: () => (allPublicKeys ??= [signing(), ...verificationKeys]) };
   return { issuers, audiences: options.apiAudiences?.length ? options.apiAudiences : issuers, keys, jwksUri };
 }

@@ -99,7 +99,7 @@ function nestedOptionHint(name: string, names: readonly string[]): string {
 export function* findOptionProblems(
   options: object,
   rules: OptionRules,
-  owner: string,
+  functionName: string,
   prefix = "",
 ): Iterable<OptionProblem> {
   const names = Object.keys(rules);
@@ -113,7 +113,7 @@ export function* findOptionProblems(
         path,
         isForeign: suggestion === "",
         isTolerated: false,
-        text: `${owner} has no option ${JSON.stringify(path)}.${optionList}${suggestion}`,
+        text: `${functionName} has no option ${JSON.stringify(path)}.${optionList}${suggestion}`,
       };
       continue;
     }
@@ -124,7 +124,7 @@ export function* findOptionProblems(
         isTolerated: isTolerated?.(value) ?? false,
         text: `${path} must be ${expected}, not ${formatOptionValue(value)}${hint?.(value) ?? ""}`,
       };
-    else if (within && isObject(value)) yield* findOptionProblems(value as object, within, owner, `${path}.`);
+    else if (within && isObject(value)) yield* findOptionProblems(value as object, within, functionName, `${path}.`);
   }
 }
 

@@ -28,9 +28,9 @@ import type { UserInfo } from "../../server/pipeline/types.js";
 import type { KubeletServerOptions } from "../network/kubelet-server.js";
 import { TtlCache } from "./ttl-cache.js";
 
-const review = (group: string, resource: string) => ({ group, version: "v1", resource });
-const TOKEN_REVIEWS = review("authentication.k8s.io", "tokenreviews");
-const ACCESS_REVIEWS = review("authorization.k8s.io", "subjectaccessreviews");
+const v1Resource = (group: string, resource: string) => ({ group, version: "v1", resource });
+const TOKEN_REVIEWS = v1Resource("authentication.k8s.io", "tokenreviews");
+const ACCESS_REVIEWS = v1Resource("authorization.k8s.io", "subjectaccessreviews");
 
 /**
  * The defaults of a kubelet: authentication.webhook.cacheTTL, authorization.webhook.cacheAuthorizedTTL and
@@ -93,13 +93,13 @@ async function fetchClientCas(client: Client): Promise<string> {
 export async function createKubeletAuth(client: Client, clock: Clock, log: Logger): Promise<KubeletAuth> {
   const now = (): number => clock.now();
   let currentPem = "";
-  let clients = NO_CLIENT_CAS;
+  let clientCas = NO_CLIENT_CAS;
   const refresh = async (): Promise<void> => {
     let pem: string | undefined;
     try {
       pem = await fetchClientCas(client);
       if (pem === currentPem) return;
-      clients = pem === "" ? NO_CLIENT_CAS : readAuthorities(pem);
+      clientCas = pem === "" ? NO_CLIENT_CAS : readAuthorities(pem);
       currentPem = pem;
     } catch (error) {
       // Log network errors only at debug level, because outage.ts reports them once for all requests.
@@ -115,14 +115,14 @@ export async function createKubeletAuth(client: Client, clock: Clock, log: Logge
   scheduleRefresh();
   const authenticator: Authenticator = createAuthenticator({
     audiences: DEFAULT_AUDIENCES,
-    requests: [clientCertificateAuthenticator(() => clients, now)],
+    requests: [clientCertificateAuthenticator(() => clientCas, now)],
     tokens: [webhookTokenAuthenticator(client, now)],
     onFailure: (reason) => log.warn({ error: reason }, "a kubelet failed to authenticate a client"),
   });
   return {
     authenticator,
     authorizer: webhookAuthorizer(client, now),
-    clients: () => clients,
+    clients: () => clientCas,
     stop: () => clock.clearTimeout(timer),
   };
 }

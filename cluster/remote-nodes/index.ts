@@ -140,11 +140,11 @@ export async function joinCluster(options: JoinOptions): Promise<JoinedNodes> {
     const allPods = clusterInformers.informer<Pod>(PODS);
     allPods.addIndex(BY_UID, ({ metadata }) => [metadata.uid ?? ""]);
     const podByUid = (uid: string): Pod | undefined => allPods.byIndex(BY_UID, uid)[0];
-    const isRunning = ({ metadata }: Pod): boolean => {
+    const isRunningHere = ({ metadata }: Pod): boolean => {
       const pod = podByUid(metadata.uid ?? "");
       return pod !== undefined && !isPodTerminal(pod) && ownNodes.has(pod.spec.nodeName ?? "");
     };
-    const tokens = remoteTokens({ client, clock, log, isRunning });
+    const tokens = remoteTokens({ client, clock, log, isRunning: isRunningHere });
     shutdown.add(tokens.stop);
     const activity = createActivity();
     const journal = createJournal(clock);

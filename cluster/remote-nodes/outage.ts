@@ -18,15 +18,15 @@ interface OutageMonitor {
 }
 
 export function monitorOutages(log: Logger, clock: Clock, onRecovery: () => void): OutageMonitor {
-  let startedAt: number | undefined;
-  let recovery: Timer | undefined;
+  let outageStartedAt: number | undefined;
+  let recoveryTimer: Timer | undefined;
   const cancelRecovery = (): void => {
-    clock.clearTimeout(recovery);
-    recovery = undefined;
+    clock.clearTimeout(recoveryTimer);
+    recoveryTimer = undefined;
   };
   const recover = (seconds: number): void => {
-    startedAt = undefined;
-    recovery = undefined;
+    outageStartedAt = undefined;
+    recoveryTimer = undefined;
     log.warn({ outageSeconds: seconds }, "the API server is available again");
     onRecovery();
   };
@@ -34,21 +34,22 @@ export function monitorOutages(log: Logger, clock: Clock, onRecovery: () => void
     log: {
       debug: (fields, message) => log.debug(fields, message),
       info: (fields, message) => log.info(fields, message),
-      warn: (fields, message) => log[startedAt !== undefined && "error" in fields ? "debug" : "warn"](fields, message),
+      warn: (fields, message) =>
+        log[outageStartedAt !== undefined && "error" in fields ? "debug" : "warn"](fields, message),
       error: (fields, message) => log.error(fields, message),
     },
     observe(error) {
       if (error && !isRejectedByServer(error)) {
         cancelRecovery();
-        if (startedAt !== undefined) return;
-        startedAt = clock.now();
+        if (outageStartedAt !== undefined) return;
+        outageStartedAt = clock.now();
         log.warn(
           { error: error.message || (error as NodeJS.ErrnoException).code },
           "the API server is unavailable: pods keep running, and requests are retried",
         );
-      } else if (!error && startedAt !== undefined) {
-        const seconds = Math.round((clock.now() - startedAt) / 1000);
-        recovery ??= clock.setTimeout(() => recover(seconds), STABLE_MS, "periodic");
+      } else if (!error && outageStartedAt !== undefined) {
+        const seconds = Math.round((clock.now() - outageStartedAt) / 1000);
+        recoveryTimer ??= clock.setTimeout(() => recover(seconds), STABLE_MS, "periodic");
       }
     },
     stop: cancelRecovery,

@@ -30,30 +30,30 @@ export function kubeletPorts(
 ): KubeletPorts {
   const { server: certificate, ca } = generateCertificates([], [address], Date.now());
   const tlsTerminator = createTlsTerminator({ key: certificate.key, cert: `${certificate.cert}\n${ca.cert}`, clients });
-  const open = new Map<string, Promise<ListeningPort>>();
-  const ports = new Map<string, number>();
+  const listeners = new Map<string, Promise<ListeningPort>>();
+  const portNumbers = new Map<string, number>();
   return {
     async open(node) {
-      const existing = open.get(node);
+      const existing = listeners.get(node);
       if (existing) return void (await existing);
       const opening = listenTcp(address, 0, (socket) => server(node).accept(socket));
-      open.set(node, opening);
+      listeners.set(node, opening);
       try {
-        ports.set(node, (await opening).port);
+        portNumbers.set(node, (await opening).port);
       } catch (error) {
-        open.delete(node);
+        listeners.delete(node);
         throw error;
       }
     },
     close(node) {
-      void open.get(node)?.then(
+      void listeners.get(node)?.then(
         (port) => port.close(),
         () => {},
       );
-      open.delete(node);
-      ports.delete(node);
+      listeners.delete(node);
+      portNumbers.delete(node);
     },
-    endpointOf: (node) => ({ address, port: ports.get(node) ?? 0 }),
+    endpointOf: (node) => ({ address, port: portNumbers.get(node) ?? 0 }),
     secure: (connection, inner) =>
       connection instanceof Socket
         ? tlsTerminator.accept(connection, inner)

@@ -7,7 +7,7 @@ import { ignoreErrors, isAlreadyExists } from "../../client/errors.js";
 import { createSubnets, type Subnets } from "../../kubelet/subnets.js";
 
 /** How long to wait for the controller manager to allocate a new node's pod CIDR. */
-const ALLOCATION_MS = 2000;
+const ALLOCATION_TIMEOUT_MS = 2000;
 const POLL_INTERVAL_MS = 100;
 
 /**
@@ -16,15 +16,15 @@ const POLL_INTERVAL_MS = 100;
  */
 export function allocateMissingPodCIDRs(
   nodeNames: readonly string[],
-  present: ReadonlyMap<string, Node>,
+  existingNodes: ReadonlyMap<string, Node>,
   subnets: Subnets,
 ): Map<string, string> {
   const used = new Set(
-    [...present.values()].flatMap(({ spec }) => (spec?.podCIDR ? [subnets.numberOf(spec.podCIDR)] : [])),
+    [...existingNodes.values()].flatMap(({ spec }) => (spec?.podCIDR ? [subnets.numberOf(spec.podCIDR)] : [])),
   );
   const podCIDRs = new Map<string, string>();
   nodeNames.forEach((name, i) => {
-    if (present.get(name)?.spec?.podCIDR) return;
+    if (existingNodes.get(name)?.spec?.podCIDR) return;
     // Node i of n tries the subnets i, i + n, i + 2n and so on, so no two nodes can pick the same one.
     let subnetIndex = i;
     while (used.has(subnetIndex)) subnetIndex += nodeNames.length;
@@ -46,7 +46,7 @@ async function waitForPodCIDRs(countMissing: () => number, pause: NodeRegistrati
   let previouslyRemaining = Number.POSITIVE_INFINITY;
   let remaining = countMissing();
   while (remaining > 0 && remaining < previouslyRemaining) {
-    await pause(ALLOCATION_MS);
+    await pause(ALLOCATION_TIMEOUT_MS);
     previouslyRemaining = remaining;
     remaining = countMissing();
   }
@@ -63,7 +63,7 @@ export async function registerNodes(
   const informer = informers.informer<Node>(NODES);
   const resource = client.resource<Node>(NODES);
   const names = nodes.map(({ metadata }) => metadata.name ?? "");
-  const podCIDRs = (): Map<string, string> =>
+  const planMissingPodCIDRs = (): Map<string, string> =>
     allocateMissingPodCIDRs(
       names,
       new Map(informer.list().map((node) => [node.metadata.name ?? "", node])),
@@ -82,14 +82,15 @@ export async function registerNodes(
     // Wait to see whether the controller manager gives the first node a pod CIDR. If it does not, allocate the CIDRs
     // here.
     const isAllocated = (): boolean => informer.get("", firstNode.metadata.name ?? "")?.spec?.podCIDR !== undefined;
-    for (let ms = 0; ms < ALLOCATION_MS && !isAllocated(); ms += POLL_INTERVAL_MS) await pause(POLL_INTERVAL_MS);
-    const ownAllocations = isAllocated() ? undefined : podCIDRs();
+    for (let ms = 0; ms < ALLOCATION_TIMEOUT_MS && !isAllocated(); ms += POLL_INTERVAL_MS)
+      await pause(POLL_INTERVAL_MS);
+    const ownAllocations = isAllocated() ? undefined : planMissingPodCIDRs();
     await forEachConcurrently(remainingNodes, (node) =>
       create(withPodCIDR(node, ownAllocations?.get(node.metadata.name ?? ""))),
     );
-    if (!ownAllocations) await waitForPodCIDRs(() => podCIDRs().size, pause);
+    if (!ownAllocations) await waitForPodCIDRs(() => planMissingPodCIDRs().size, pause);
   }
-  await forEachConcurrently([...podCIDRs()], async ([name, podCIDR]) => {
+  await forEachConcurrently([...planMissingPodCIDRs()], async ([name, podCIDR]) => {
     await resource.modify("", name, (node) => (node.spec?.podCIDR ? undefined : withPodCIDR(node, podCIDR)));
   });
   return firstNode ? 1 + remainingNodes.length : 0;

@@ -115,19 +115,20 @@ export class ContainerKnowledge {
     const { isComplete, hasUnsimulated, layer } = this.image;
     // `nvidia-smi` comes from the runtime, not the image, so it is certainly missing in a container without GPUs.
     if (name === "" || posix.basename(name) === "nvidia-smi") return false;
-    const folders = (env.get("PATH") ?? PATH).split(":");
+    const pathFolders = (env.get("PATH") ?? PATH).split(":");
     const declaresItsPrograms = isComplete || hasUnsimulated || layer.entries.usr;
     const mayBeInImage = mayExist(files, name) || this.mayHaveInstalled(files, name) || !declaresItsPrograms;
     if (!name.includes("/"))
-      return mayBeInImage || folders.some((folder) => this.mayHoldPrograms(this.findMount(folder)));
+      return mayBeInImage || pathFolders.some((folder) => this.mayHoldPrograms(this.findMount(folder)));
     // The file exists, so it must be a script whose interpreter is missing.
     if (files.kind(name)) return mayBeInImage;
     const mount = this.findMount(posix.resolve(files.folder, name));
     if (mount) return mount.source.kind !== "files" && (hasSkipped || this.mayHoldPrograms(mount));
     // The path does not exist, but a program of the same name is on the PATH. The real image may have it at the
     // requested path.
-    const isElsewhere = !isComplete && folders.some((folder) => files.kind(`${folder}/${posix.basename(name)}`));
-    return hasSkipped || mayBeInImage || isElsewhere || this.isOmittedFromImage(name);
+    const isElsewhereOnPath =
+      !isComplete && pathFolders.some((folder) => files.kind(`${folder}/${posix.basename(name)}`));
+    return hasSkipped || mayBeInImage || isElsewhereOnPath || this.isOmittedFromImage(name);
   }
 
   private mayHaveInstalled(files: ProcessFiles, name: string): boolean {

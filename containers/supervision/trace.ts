@@ -20,7 +20,7 @@ export class ProcessTrace implements FileObserver {
   private hasBackgroundAncestor = false;
   private missingFiles: FileAccess[] = [];
   /** An account or variable that the real image may define. */
-  private missingDefinition: string | undefined;
+  private missingAccountOrVariable: string | undefined;
   /**
    * Data that the process has read and that may differ on a real node, such as a response from the stand-in for an
    * unsimulated server.
@@ -46,7 +46,7 @@ export class ProcessTrace implements FileObserver {
    * Called when the process polls a file that has not grown. Abandons the command if a skipped program may be the
    * file's writer, because a script such as `daemon; tail -F log | grep -m1 up` would otherwise hang.
    */
-  polledFile(path: string): void {
+  onFilePolled(path: string): void {
     const { supervisor, process } = this;
     const isAwaited = !this.isBackground && !this.hasBackgroundAncestor && supervisor.isCaptured(process);
     if (isAwaited) this.abandonIfWriterSkipped(path);
@@ -84,7 +84,7 @@ export class ProcessTrace implements FileObserver {
       if (access.isInImage) knowledge.noteChange(path);
     } else if (knowledge.isForeign(access)) this.supervisor.addGap({ kind: "result", name: path, isLatent: true });
     else if (!knowledge.isSubstitute(access)) return;
-    else if (ACCOUNT_FILES.includes(path)) this.missingDefinition ??= path;
+    else if (ACCOUNT_FILES.includes(path)) this.missingAccountOrVariable ??= path;
     else this.uncertainInput ??= { kind: "result", name: path };
   }
 
@@ -102,7 +102,7 @@ export class ProcessTrace implements FileObserver {
 
   onReadOnlyWrite(): void {
     // The error is not certain if a variable was missing, because the path may have been built from it.
-    if (this.missingDefinition === undefined) this.hasCertainError = true;
+    if (this.missingAccountOrVariable === undefined) this.hasCertainError = true;
   }
 
   /**
@@ -122,7 +122,7 @@ export class ProcessTrace implements FileObserver {
   }
 
   missedVariable(name: string): void {
-    if (this.knowledge.isUnknownImage && /^[A-Z]/.test(name)) this.missingDefinition = `$${name}`;
+    if (this.knowledge.isUnknownImage && /^[A-Z]/.test(name)) this.missingAccountOrVariable = `$${name}`;
   }
 
   /** Records a DNS lookup. Only the last query counts, because a resolver walks its search list until a name exists. */
@@ -156,12 +156,12 @@ export class ProcessTrace implements FileObserver {
    */
   onCommandEnd(code: number, isTest = false): void {
     const { supervisor, uncertainInput } = this;
-    if (isTest) this.missingDefinition = undefined;
+    if (isTest) this.missingAccountOrVariable = undefined;
     if (code !== 0 || isTest) this.classifyFailure();
     else if (uncertainInput && (this.hasWritten || supervisor.isCaptured(this.process)))
       supervisor.addGap({ ...uncertainInput, isLatent: true });
     if (this.missingFiles.length > 0) this.missingFiles = [];
-    this.missingDefinition = undefined;
+    this.missingAccountOrVariable = undefined;
     this.hasCertainError = false;
   }
 
@@ -184,7 +184,7 @@ export class ProcessTrace implements FileObserver {
     );
     if (possibleFile) supervisor.addGap({ kind: "content", name: possibleFile.path }, supervisor.isCaptured(process));
     else if (uncertainInput) supervisor.addGap(uncertainInput);
-    else if (missingFiles.length === 0 && this.missingDefinition !== undefined && !supervisor.hasCertainError)
-      supervisor.addGap({ kind: "content", name: this.missingDefinition }, supervisor.isCaptured(process));
+    else if (missingFiles.length === 0 && this.missingAccountOrVariable !== undefined && !supervisor.hasCertainError)
+      supervisor.addGap({ kind: "content", name: this.missingAccountOrVariable }, supervisor.isCaptured(process));
   }
 }

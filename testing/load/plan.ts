@@ -64,7 +64,7 @@ export function* planLoad(description: LoadDescription, batchSize = BATCH_SIZE):
   const slotsByBatch: Slot[][][] = [];
   const lastIndexByTemplate = description.objects.map(() => 0);
   for (let round = 0; round < description.rounds; round++) {
-    let isEmpty = true;
+    let isRoundEmpty = true;
     for (let batch = 0; batch < batchCount; batch++) {
       // Each batch takes an equal share of every template's objects. The bounds are rounded up, so that the first batch
       // has an object of every template.
@@ -78,7 +78,7 @@ export function* planLoad(description: LoadDescription, batchSize = BATCH_SIZE):
       const operations = slots
         .flatMap((templateSlots, i) => planRound(templateSlots, ranges[i], description.objects[i], random))
         .sort((a, b) => a.order - b.order);
-      isEmpty &&= operations.length === 0;
+      isRoundEmpty &&= operations.length === 0;
       for (const { verb, slot } of operations) {
         const { value: at } = sendTimes.next();
         if (at === undefined) return;
@@ -95,7 +95,7 @@ export function* planLoad(description: LoadDescription, batchSize = BATCH_SIZE):
         };
       }
     }
-    if (isEmpty) return;
+    if (isRoundEmpty) return;
   }
 }
 
@@ -106,23 +106,23 @@ const createEmptySlots = (objects: LoadObjects, { from, to }: Range): Slot[] =>
 function planRound(
   slots: readonly Slot[],
   range: Range,
-  { scale, update, delete: remove }: LoadObjects,
+  { scale, update, delete: deleteShare }: LoadObjects,
   random: Random,
 ): PlannedOperation[] {
-  const countsByVerb = [scale, update, remove].map((share) => distributeSelections(share, range, random));
+  const countsByVerb = [scale, update, deleteShare].map((share) => distributeSelections(share, range, random));
   return slots.flatMap((slot, i) => {
-    const [scaled, updated, deleted] = countsByVerb.map((counts) => counts[i]);
+    const [scaleCount, updateCount, deleteCount] = countsByVerb.map((counts) => counts[i]);
     // These times only determine the order within the round. Creations are spread evenly from 0 to 1. An object's
     // deletion comes 0.2 to 1 after its creation, and its changes come in between.
     const createdAt = slot.exists ? 0 : i / slots.length;
-    const lifetime = deleted ? 0.2 + 0.8 * random() : 1;
+    const lifetime = deleteCount ? 0.2 + 0.8 * random() : 1;
     const scheduleAfterCreate = (verb: LoadVerb, count: number): PlannedOperation[] =>
       Array.from({ length: count }, () => ({ order: createdAt + lifetime * random(), verb, slot }));
     return [
       ...(slot.exists ? [] : [{ order: createdAt, verb: "create" as const, slot }]),
-      ...scheduleAfterCreate("scale", scaled),
-      ...scheduleAfterCreate("update", updated),
-      ...(deleted ? [{ order: createdAt + lifetime, verb: "delete" as const, slot }] : []),
+      ...scheduleAfterCreate("scale", scaleCount),
+      ...scheduleAfterCreate("update", updateCount),
+      ...(deleteCount ? [{ order: createdAt + lifetime, verb: "delete" as const, slot }] : []),
     ];
   });
 }

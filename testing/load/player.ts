@@ -53,17 +53,17 @@ export async function play(
     const { object, namespace } = request;
     // Wait for the in-flight request for the same object, or else for the one for its Namespace.
     const predecessor = lastByObject.get(object) ?? lastByObject.get(`/api/v1/namespaces/${namespace}`);
-    const sent: Promise<void> = (
+    const completion: Promise<void> = (
       predecessor
         ? predecessor.then(() => send(request, options, failedCreates))
         : send(request, options, failedCreates)
     ).finally(() => {
-      inFlight.delete(sent);
+      inFlight.delete(completion);
       onSlotFree();
-      if (lastByObject.get(object) === sent) lastByObject.delete(object);
+      if (lastByObject.get(object) === completion) lastByObject.delete(object);
     });
-    inFlight.add(sent);
-    lastByObject.set(object, sent);
+    inFlight.add(completion);
+    lastByObject.set(object, completion);
   }
   await Promise.all(inFlight);
 }

@@ -49,13 +49,13 @@ export async function describedSource(
   await removeOwned(api, leftovers, signal);
   const needsNamespaces = objects.some((entry) => resources.get(entry)?.namespaced);
   const namespaces = Array.from({ length: needsNamespaces ? description.namespaces : 0 }, (_, i) => `${name}-${i + 1}`);
-  const createdObjects: OwnedObject[] = [];
+  const createdNamespaces: OwnedObject[] = [];
   for (const namespace of namespaces) {
     if (signal.aborted) break;
     const ownedNamespace = await createNamespace(api, namespace, name);
-    if (ownedNamespace) createdObjects.push(ownedNamespace);
+    if (ownedNamespace) createdNamespaces.push(ownedNamespace);
     else {
-      await removeOwned(api, createdObjects, signal);
+      await removeOwned(api, createdNamespaces, signal);
       throw new UserError(
         `namespace ${namespace} exists and was not created by mockube load: give the description another name, as in \`name: ${name}-load\``,
       );
@@ -82,9 +82,9 @@ async function resolveResources(
   const found = new Map<object, ResourceDescription>();
   for (const entry of objects) {
     const { apiVersion, kind } = entry;
-    const all = resourcesByApiVersion.get(apiVersion) ?? discoverResources(discovery, apiVersion);
-    resourcesByApiVersion.set(apiVersion, all);
-    const resource = (await all).find((resource) => resource.kind === kind);
+    const discovered = resourcesByApiVersion.get(apiVersion) ?? discoverResources(discovery, apiVersion);
+    resourcesByApiVersion.set(apiVersion, discovered);
+    const resource = (await discovered).find((resource) => resource.kind === kind);
     if (!resource) throw new UserError(`${api.access.url} has no kind ${kind} in ${apiVersion}`);
     found.set(entry, resource);
   }

@@ -47,19 +47,19 @@ export interface SocketBroker {
 
 /** Creates a broker for the network namespace of the process with PID `owner`. */
 export function createSocketBroker({ nsenter }: NamespaceTools, owner: number, idleMs = IDLE_MS): SocketBroker {
-  const waiting = new Map<number, (response: Omit<BrokerResponse, "id">, handle?: unknown) => void>();
+  const pendingRequests = new Map<number, (response: Omit<BrokerResponse, "id">, handle?: unknown) => void>();
   let child: ChildProcess | undefined;
-  let timer: NodeJS.Timeout | undefined;
+  let idleTimer: NodeJS.Timeout | undefined;
   let lastId = 0;
 
   function close(): void {
     if (child?.connected) child.disconnect();
     child = undefined;
-    clearTimeout(timer);
-    for (const settle of waiting.values()) settle({ code: "ECONNABORTED" });
+    clearTimeout(idleTimer);
+    for (const settle of pendingRequests.values()) settle({ code: "ECONNABORTED" });
   }
   function start(): ChildProcess {
-    const started = spawn(
+    const helper = spawn(
       nsenter,
       [`--target=${owner}`, "--user", "--net", "--preserve-credentials", process.execPath, "-e", SCRIPT],
       {
@@ -69,23 +69,23 @@ export function createSocketBroker({ nsenter }: NamespaceTools, owner: number, i
         detached: true,
       },
     );
-    started.on("message", ({ id, code }: BrokerResponse, handle) => waiting.get(id)?.({ code }, handle));
-    started.on("error", () => {});
-    started.on("close", () => child === started && close());
-    return started;
+    helper.on("message", ({ id, code }: BrokerResponse, handle) => pendingRequests.get(id)?.({ code }, handle));
+    helper.on("error", () => {});
+    helper.on("close", () => child === helper && close());
+    return helper;
   }
   /** Creates a method that requests a socket from the helper process. */
   const request =
     <T>(what: "listen" | "bind" | "connect") =>
     (port: number, address = "127.0.0.1"): Promise<T> => {
-      clearTimeout(timer);
+      clearTimeout(idleTimer);
       child ??= start();
       const id = ++lastId;
       child.send({ id, what, port, address });
       return new Promise((resolve, reject) => {
-        waiting.set(id, ({ code }, handle) => {
-          waiting.delete(id);
-          if (waiting.size === 0 && child) timer = setTimeout(close, idleMs).unref();
+        pendingRequests.set(id, ({ code }, handle) => {
+          pendingRequests.delete(id);
+          if (pendingRequests.size === 0 && child) idleTimer = setTimeout(close, idleMs).unref();
           if (code) reject(Object.assign(new Error(`port ${port} of the sandbox: ${code}`), { code }));
           else resolve(handle as T);
         });

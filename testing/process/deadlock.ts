@@ -31,7 +31,7 @@ const CHECK_INTERVAL_MS = 250;
 const MAX_MISSED_CHECKS = 8;
 
 /** Runs `read` and ignores errors, because a process's /proc files vanish when it exits. */
-function tryReadProc<T>(read: () => T): T | undefined {
+function tryOnProcess<T>(read: () => T): T | undefined {
   try {
     return read();
   } catch {
@@ -39,7 +39,7 @@ function tryReadProc<T>(read: () => T): T | undefined {
   }
 }
 
-const readProc = (file: string): string => tryReadProc(() => readFileSync(`/proc/${file}`, "utf8")) ?? "";
+const readProc = (file: string): string => tryOnProcess(() => readFileSync(`/proc/${file}`, "utf8")) ?? "";
 
 const isSleeping = (thread: string): boolean => /^State:\s+S/m.test(readProc(`${thread}/status`));
 
@@ -48,14 +48,14 @@ export const childrenOfThread = (thread: string): number[] =>
   readProc(`${thread}/children`).match(/\d+/g)?.map(Number) ?? [];
 
 const childrenOf = (pid: number): number[] =>
-  tryReadProc(() => readdirSync(`/proc/${pid}/task`))?.flatMap((id) => childrenOfThread(`${pid}/task/${id}`)) ?? [];
+  tryOnProcess(() => readdirSync(`/proc/${pid}/task`))?.flatMap((id) => childrenOfThread(`${pid}/task/${id}`)) ?? [];
 
 /**
  * Whether a process ignores SIGINT. `SigIgn` is a hexadecimal bit mask in which SIGINT has the value 2, so the pattern
  * matches every last digit that includes that bit.
  */
 const ignoresSigint = (pid: number): boolean => /^SigIgn:.*[2367abef]$/m.test(readProc(`${pid}/status`));
-const readsDevNull = (pid: number): boolean => tryReadProc(() => readlinkSync(`/proc/${pid}/fd/0`)) === "/dev/null";
+const readsDevNull = (pid: number): boolean => tryOnProcess(() => readlinkSync(`/proc/${pid}/fd/0`)) === "/dev/null";
 
 /**
  * Returns the children that a process is waiting for, excluding background jobs. A shell starts those with SIGINT
@@ -92,13 +92,13 @@ const findSynchronousCommand = (thread: string, { pids, isSpawning }: Background
 function isConnected(pids: readonly number[], port: number): boolean {
   // Column 2 is the remote `address:port` in hex. Column 9 is the socket's inode, which the links in /proc/PID/fd name.
   const sockets = ["tcp", "tcp6"]
-    .flatMap((table) => tryReadProc(() => readFileSync(`/proc/net/${table}`, "utf8").split("\n")) ?? [])
+    .flatMap((table) => tryOnProcess(() => readFileSync(`/proc/net/${table}`, "utf8").split("\n")) ?? [])
     .map((line) => line.trim().split(/\s+/))
     .filter(([, , remote = ""]) => Number.parseInt(remote.split(":")[1], 16) === port)
     .map((fields) => `socket:[${fields[INODE_COLUMN]}]`);
   return pids.some((pid) =>
-    tryReadProc(() => readdirSync(`/proc/${pid}/fd`))?.some((fd) =>
-      sockets.includes(tryReadProc(() => readlinkSync(`/proc/${pid}/fd/${fd}`)) ?? ""),
+    tryOnProcess(() => readdirSync(`/proc/${pid}/fd`))?.some((fd) =>
+      sockets.includes(tryOnProcess(() => readlinkSync(`/proc/${pid}/fd/${fd}`)) ?? ""),
     ),
   );
 }
@@ -125,10 +125,10 @@ export function watchForDeadlocks(thread: string, tests: MessagePort): void {
       missedChecks = beats === lastBeats && isSleeping(thread) ? missedChecks + 1 : 0;
       lastBeats = beats;
       if (missedChecks < MAX_MISSED_CHECKS) return;
-      const command = findSynchronousCommand(thread, background);
-      if (command === undefined || !isConnected(processTree(command, awaitedChildrenOf), port)) return;
+      const commandPid = findSynchronousCommand(thread, background);
+      if (commandPid === undefined || !isConnected(processTree(commandPid, awaitedChildrenOf), port)) return;
       Atomics.add(terminated, 0, 1);
-      for (const pid of processTree(command, childrenOf)) tryReadProc(() => process.kill(pid, "SIGTERM"));
+      for (const pid of processTree(commandPid, childrenOf)) tryOnProcess(() => process.kill(pid, "SIGTERM"));
       missedChecks = 0;
     }, CHECK_INTERVAL_MS);
   });

@@ -60,7 +60,7 @@ async function connectLocally(port: number): Promise<Socket> {
  * Finds pod ports that another host program already listens on. Forwarding to them would make probes succeed against
  * the wrong program.
  */
-async function takenPorts({ ports }: RunContainer, { options, warn }: RunSettings): Promise<number[]> {
+async function findAndReportTakenPorts({ ports }: RunContainer, { options, warn }: RunSettings): Promise<number[]> {
   const isTaken = async (port: number): Promise<boolean> => {
     const socket = await connectLocally(options.port?.get(port) ?? port).catch(() => undefined);
     socket?.destroy();
@@ -146,7 +146,7 @@ export async function prepareRunEnvironment(container: RunContainer, settings: R
         ),
       ),
     );
-    const taken = linuxNamespaces?.network ? [] : await takenPorts(container, settings);
+    const taken = linuxNamespaces?.network ? [] : await findAndReportTakenPorts(container, settings);
     const args = options.args ? argumentsOf(container).map((arg) => withRoot(arg, root, unmounted)) : [];
     return {
       argv: [...(linuxNamespaces?.argv ?? []), ...argv, ...args],

@@ -43,8 +43,8 @@ type FolderBinding = readonly [source: string, target: string];
 /** Resolves symlinks in a path's parent folders, so that /var/run/secrets becomes /run/secrets. */
 function resolveParentLinks(file: string): string {
   if (file === "/") return file;
-  const named = path.join(resolveParentLinks(path.dirname(file)), path.basename(file));
-  return existsSync(named) && statSync(named).isDirectory() ? realpathSync(named) : named;
+  const resolved = path.join(resolveParentLinks(path.dirname(file)), path.basename(file));
+  return existsSync(resolved) && statSync(resolved).isDirectory() ? realpathSync(resolved) : resolved;
 }
 
 /** Creates the file or folder on which `source` can be mounted. */
@@ -96,14 +96,18 @@ function prepareRoot(root: string, requested: readonly PlacedVolume[]): FolderBi
   // The volumes that have no mount point on the host or in an enclosing volume.
   const missing: PlacedVolume[] = [];
   for (const volume of volumes) {
-    const outer = volumes.findLast(
+    const enclosingVolume = volumes.findLast(
       (other) => other.path.length < volume.path.length && isWithin(volume.path, other.path),
     );
-    if (outer) makeMountPoint(path.join(outer.source, path.relative(outer.path, volume.path)), isFolder(volume));
+    if (enclosingVolume)
+      makeMountPoint(
+        path.join(enclosingVolume.source, path.relative(enclosingVolume.path, volume.path)),
+        isFolder(volume),
+      );
     // Anyone can write to /tmp, so create the mount point on the host. /tmp then need not be recreated, and stays
     // shared with the host.
     else if (volume.path.startsWith("/tmp/")) makeMountPoint(volume.path, isFolder(volume));
-    if (!outer && !hasHostMountPoint(volume)) missing.push(volume);
+    if (!enclosingVolume && !hasHostMountPoint(volume)) missing.push(volume);
   }
   const mirrored = mirrorHostFolder(
     root,

@@ -85,8 +85,23 @@ export async function openPodNetwork(
   { address, mounts }: RunContainer,
   cluster: ClusterSide,
 ): Promise<PodNetwork> {
-  const enter = [tools.nsenter, `--target=${holderPid}`, "--user", "--preserve-credentials", tools.unshare, "--net"];
-  const gateway = await startNamespaceHolder([...enter, "sh", "-euc", SETUP, "sh", String(holderPid), address]);
+  const newNetworkNamespace = [
+    tools.nsenter,
+    `--target=${holderPid}`,
+    "--user",
+    "--preserve-credentials",
+    tools.unshare,
+    "--net",
+  ];
+  const gateway = await startNamespaceHolder([
+    ...newNetworkNamespace,
+    "sh",
+    "-euc",
+    SETUP,
+    "sh",
+    String(holderPid),
+    address,
+  ]);
   const gatewayPid = Number(gateway.line);
   // A socket broker is a helper process that opens sockets in another network namespace, and hands them to this
   // process.
@@ -99,12 +114,13 @@ export async function openPodNetwork(
   const servers = new Map<number, Promise<Server | undefined>>();
 
   async function forward(socket: Socket): Promise<void> {
-    const { localAddress: to = "", localPort: port = 0 } = socket;
+    const { localAddress: destination = "", localPort: port = 0 } = socket;
     socket.allowHalfOpen = true;
     socket.setNoDelay().on("error", () => socket.destroy());
-    if (to === MACHINE_ADDRESS) return splice(socket, connectToMachine(port));
-    if (nameResolver.isExternal(to)) return splice(socket, connect({ host: to, port, noDelay: true }));
-    const tunnel = await cluster.connect(to, port).catch(() => undefined);
+    if (destination === MACHINE_ADDRESS) return splice(socket, connectToMachine(port));
+    if (nameResolver.isExternal(destination))
+      return splice(socket, connect({ host: destination, port, noDelay: true }));
+    const tunnel = await cluster.connect(destination, port).catch(() => undefined);
     if (tunnel) splice(socket, tunnel);
     else if (!socket.destroyed) socket.resetAndDestroy();
   }
@@ -122,15 +138,15 @@ export async function openPodNetwork(
   }
 
   const [, nameServer] = /^nameserver (\S+)/m.exec(resolvConf) ?? [];
-  const dns = await gatewayBroker.bind(DNS_PORT, nameServer);
-  dns.on("error", () => {});
+  const dnsSocket = await gatewayBroker.bind(DNS_PORT, nameServer);
+  dnsSocket.on("error", () => {});
   let isClosed = false;
-  dns.on("message", async (query, from) => {
+  dnsSocket.on("message", async (query, from) => {
     const response = await nameResolver.resolve(query);
     // The process connects as soon as it gets an IP address, so start forwarding any new ports first. Responses without
     // answers, which most search-domain queries get, need no update.
     if (response?.readUInt16BE(ANSWER_COUNT_OFFSET) && !isClosed) await update();
-    if (response && !isClosed) dns.send(response, from.port, from.address);
+    if (response && !isClosed) dnsSocket.send(response, from.port, from.address);
   });
   await update();
   return {
@@ -138,7 +154,7 @@ export async function openPodNetwork(
     update,
     async close() {
       isClosed = true;
-      dns.close();
+      dnsSocket.close();
       gatewayBroker.close();
       podBroker.close();
       for (const server of await Promise.all(servers.values())) server?.close();

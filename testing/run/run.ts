@@ -27,7 +27,7 @@ const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
 interface ProcessRun {
   /** The cluster's ID for this start of the process. */
-  readonly start: number;
+  readonly startId: number;
   readonly environment: RunEnvironment;
   readonly process: UserProcess;
   /** Whether the kubelet stopped the container, in which case the process restarts with the next container. */
@@ -46,7 +46,7 @@ class WorkloadRun {
   private readonly settings: RunSettings;
   private runId = "";
   private ports: readonly number[] = [];
-  private lastId = 0;
+  private lastDnsQueryId = 0;
   private isEnding = false;
   private failure: Error | undefined;
   /** Resolves when the latest process has exited and its environment is cleaned up. */
@@ -94,7 +94,7 @@ class WorkloadRun {
   }
 
   private queryDns(query: Buffer): Promise<Buffer | undefined> {
-    const id = ++this.lastId;
+    const id = ++this.lastDnsQueryId;
     this.send({ type: "ask", id, message: query.toString("base64") });
     return new Promise((resolve) => this.pendingDnsQueries.set(id, resolve));
   }
@@ -113,7 +113,7 @@ class WorkloadRun {
         this.ports = message.ports;
         return current?.environment.updatePorts();
       case "signal":
-        if (current?.start !== message.start) return;
+        if (current?.startId !== message.start) return;
         return message.signal === "SIGTERM" ? this.terminate(current) : this.kill(current);
       case "connect":
         return void this.accept(message.id, current?.environment.connect(message));
@@ -152,7 +152,7 @@ class WorkloadRun {
     this.send({ type: "refused", id });
   }
 
-  private async start(start: number, container: RunContainer): Promise<void> {
+  private async start(startId: number, container: RunContainer): Promise<void> {
     // Wait for the previous process, which may still hold the ports.
     await this.ended;
     if (this.isEnding) return;
@@ -160,9 +160,9 @@ class WorkloadRun {
     this.settings.warn(`the program ${this.hasStarted ? "starts again in" : "runs as"} pod/${container.pod}`);
     this.hasStarted = true;
     const process = startProcess(environment.argv, environment.env, (stream, bytes) =>
-      this.send({ type: "output", start, stream, bytes: bytes.toString("base64") }),
+      this.send({ type: "output", start: startId, stream, bytes: bytes.toString("base64") }),
     );
-    this.current = { start, environment, process };
+    this.current = { startId, environment, process };
     this.ended = this.awaitExit(this.current).catch(this.finish);
   }
 
@@ -173,7 +173,7 @@ class WorkloadRun {
     });
     const shouldRestart = run.isStopped || this.settings.options.restart;
     const isLast = this.isEnding || !shouldRestart;
-    this.send({ type: "exit", start: run.start, code, isLast });
+    this.send({ type: "exit", start: run.startId, code, isLast });
     if (!isLast)
       return this.settings.warn(
         `the program exited with code ${code}. It restarts when the kubelet starts a container of the workload`,

@@ -91,7 +91,7 @@ export class Expressions {
 /** The `variables` map. Each entry is evaluated on first use. */
 class CompositedVariables extends CelMap {
   /** The cost of evaluating variables that has not yet been charged to the budget. */
-  cost = 0;
+  unchargedCost = 0;
 
   constructor(
     private readonly expressions: ReadonlyMap<string, PolicyExpression>,
@@ -116,7 +116,7 @@ class CompositedVariables extends CelMap {
   #compute({ program }: PolicyExpression, errorPrefix: string): CelResult {
     if ("error" in program) return new CelError(`${errorPrefix} fails to compile: ${program.error}`);
     const result = program.run(this.scope);
-    this.cost += result.cost;
+    this.unchargedCost += result.cost;
     return "error" in result ? new CelError(`${errorPrefix} fails to evaluate: ${result.error}`) : result.value;
   }
 }
@@ -152,8 +152,8 @@ export class Round {
     const result = program.run(this.scope);
     this.remaining -= result.cost;
     if (this.#composited) {
-      this.remaining -= this.#composited.cost;
-      this.#composited.cost = 0;
+      this.remaining -= this.#composited.unchargedCost;
+      this.#composited.unchargedCost = 0;
     }
     if (this.remaining < 0) throw new OutOfBudget();
     return "error" in result ? { error: `expression '${text}' resulted in error: ${result.error}` } : result;

@@ -23,7 +23,7 @@ const includesOrWildcard = (items: readonly string[] | null | undefined, wanted:
 const isNamespace = ({ group, version, resource }: AdmissionSubject): boolean =>
   group === "" && version === "v1" && resource === "namespaces";
 
-function hasScope(scope: string | null | undefined, subject: AdmissionSubject): boolean {
+function matchesScope(scope: string | null | undefined, subject: AdmissionSubject): boolean {
   const inNamespace = !isNamespace(subject) && subject.namespace !== "";
   if (scope === "Namespaced") return inNamespace;
   if (scope === "Cluster") return !inNamespace;
@@ -34,7 +34,7 @@ function hasScope(scope: string | null | undefined, subject: AdmissionSubject): 
  * Matches resource patterns. `pods` excludes subresources, `pods/*` includes them, and `*` matches every top-level
  * resource.
  */
-function hasResource(
+function matchesResource(
   resources: readonly string[] | null | undefined,
   { resource, subresource }: AdmissionSubject,
 ): boolean {
@@ -46,11 +46,11 @@ function hasResource(
 }
 
 export const matchesRule = (rule: RuleWithOperations, subject: AdmissionSubject): boolean =>
-  hasScope(rule.scope, subject) &&
+  matchesScope(rule.scope, subject) &&
   includesOrWildcard(rule.operations, subject.operation) &&
   includesOrWildcard(rule.apiGroups, subject.group) &&
   includesOrWildcard(rule.apiVersions, subject.version) &&
-  hasResource(rule.resources, subject);
+  matchesResource(rule.resources, subject);
 
 const EXEMPT = /^(?:(?:Validating|Mutating)(?:WebhookConfiguration|AdmissionPolicy(?:Binding)?))$/;
 

@@ -49,13 +49,13 @@ function validateResources(resources: readonly string[], path: string): FieldErr
       continue;
     }
     const name = resource.slice(0, slash);
-    const sub = resource.slice(slash + 1);
+    const subresource = resource.slice(slash + 1);
     if (resourcesWithAnySubresource.has(name))
       errors.push(invalid(`${path}[${i}]`, resource, `if '${name}/*' is present, must not specify ${resource}`));
-    if (subresourcesOfAnyResource.has(sub))
-      errors.push(invalid(`${path}[${i}]`, resource, `if '*/${sub}' is present, must not specify ${resource}`));
-    if (sub === "*") resourcesWithAnySubresource.add(name);
-    if (name === "*") subresourcesOfAnyResource.add(sub);
+    if (subresourcesOfAnyResource.has(subresource))
+      errors.push(invalid(`${path}[${i}]`, resource, `if '*/${subresource}' is present, must not specify ${resource}`));
+    if (subresource === "*") resourcesWithAnySubresource.add(name);
+    if (name === "*") subresourcesOfAnyResource.add(subresource);
   }
   if (resources.length > 1 && resources.includes("*/*"))
     errors.push(invalid(path, resources, "if '*/*' is present, must not specify other resources"));
@@ -104,12 +104,12 @@ function validateNamedRule(rule: NamedRuleWithOperations, path: string): FieldEr
 
 export function validateMatchResources(match: MatchResources | null | undefined, path: string): FieldError[] {
   if (!match) return [];
-  const selector = (name: "namespaceSelector" | "objectSelector"): FieldError[] =>
+  const validateSelector = (name: "namespaceSelector" | "objectSelector"): FieldError[] =>
     match[name] ? validateLabelSelector(match[name], {}, `${path}.${name}`) : [required(`${path}.${name}`)];
   return [
     ...oneOf(match.matchPolicy, MATCH_POLICIES, `${path}.matchPolicy`, true),
-    ...selector("namespaceSelector"),
-    ...selector("objectSelector"),
+    ...validateSelector("namespaceSelector"),
+    ...validateSelector("objectSelector"),
     ...(match.resourceRules ?? []).flatMap((rule, i) => validateNamedRule(rule, `${path}.resourceRules[${i}]`)),
     ...(match.excludeResourceRules ?? []).flatMap((rule, i) =>
       validateNamedRule(rule, `${path}.excludeResourceRules[${i}]`),

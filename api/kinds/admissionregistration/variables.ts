@@ -5,7 +5,18 @@
 import type { Type } from "../../cel/index.js";
 import { DYN, listType, mapType } from "../../cel/types.js";
 
-const KEPT = new Set(["any", "bool", "bytes", "double", "duration", "int", "null", "string", "timestamp", "uint"]);
+const PRESERVED_KINDS = new Set([
+  "any",
+  "bool",
+  "bytes",
+  "double",
+  "duration",
+  "int",
+  "null",
+  "string",
+  "timestamp",
+  "uint",
+]);
 
 /**
  * Returns the type that later expressions see for a variable. Any type other than a list, a map or one of
@@ -15,5 +26,5 @@ export function variableType(type: Type): Type {
   const params = type.params.map(variableType) as [Type, Type];
   if (type.kind === "list") return listType(params[0]);
   if (type.kind === "map") return mapType(...params);
-  return KEPT.has(type.kind) ? type : DYN;
+  return PRESERVED_KINDS.has(type.kind) ? type : DYN;
 }

@@ -25,7 +25,7 @@ export type Webhook = ValidatingWebhook & MutatingWebhook;
 interface WebhookStrictness {
   readonly checksConditions: boolean;
   readonly requiresNoSideEffects: boolean;
-  readonly knownReviewVersion: boolean;
+  readonly requiresKnownReviewVersion: boolean;
   readonly requiresUniqueNames: boolean;
   readonly allowsInvalidSelectors: boolean;
 }
@@ -33,7 +33,7 @@ interface WebhookStrictness {
 const STRICT: WebhookStrictness = {
   checksConditions: true,
   requiresNoSideEffects: true,
-  knownReviewVersion: true,
+  requiresKnownReviewVersion: true,
   requiresUniqueNames: true,
   allowsInvalidSelectors: false,
 };
@@ -53,7 +53,7 @@ function strictnessFor(object: WebhookConfiguration, old: WebhookConfiguration):
       webhooks.length !== oldWebhooks.length ||
       oldWebhooks.some((webhook, i) => !semanticEqual(webhooks[i]?.matchConditions, webhook.matchConditions)),
     requiresNoSideEffects: oldWebhooks.every((webhook) => NO_SIDE_EFFECTS.includes(webhook.sideEffects ?? "")),
-    knownReviewVersion: oldWebhooks.every(
+    requiresKnownReviewVersion: oldWebhooks.every(
       (webhook) =>
         !webhook.admissionReviewVersions?.length || knownReviewVersion(webhook.admissionReviewVersions) !== undefined,
     ),
@@ -64,13 +64,18 @@ function strictnessFor(object: WebhookConfiguration, old: WebhookConfiguration):
   };
 }
 
-function validateWebhook(webhook: Webhook, mutating: boolean, strict: WebhookStrictness, path: string): FieldError[] {
+function validateWebhook(
+  webhook: Webhook,
+  mutating: boolean,
+  strictness: WebhookStrictness,
+  path: string,
+): FieldError[] {
   const errors = isFullyQualifiedName(`${path}.name`, webhook.name ?? "");
   for (const [i, rule] of (webhook.rules ?? []).entries())
     errors.push(...validateRuleWithOperations(rule, `${path}.rules[${i}]`));
   errors.push(...oneOf(webhook.failurePolicy, FAILURE_POLICIES, `${path}.failurePolicy`, false));
   errors.push(...oneOf(webhook.matchPolicy, MATCH_POLICIES, `${path}.matchPolicy`, false));
-  const sideEffects = strict.requiresNoSideEffects ? NO_SIDE_EFFECTS : SIDE_EFFECTS;
+  const sideEffects = strictness.requiresNoSideEffects ? NO_SIDE_EFFECTS : SIDE_EFFECTS;
   if (webhook.sideEffects === undefined || webhook.sideEffects === null)
     errors.push(required(`${path}.sideEffects`, `must specify one of ${sideEffects.join(", ")}`));
   else if (!sideEffects.includes(webhook.sideEffects))
@@ -84,32 +89,32 @@ function validateWebhook(webhook: Webhook, mutating: boolean, strict: WebhookStr
     errors.push(
       ...validateLabelSelector(
         webhook[name],
-        { allowInvalidLabelValueInSelector: strict.allowsInvalidSelectors },
+        { allowInvalidLabelValueInSelector: strictness.allowsInvalidSelectors },
         `${path}.${name}`,
       ),
     );
   if (mutating)
     errors.push(...oneOf(webhook.reinvocationPolicy, REINVOCATION_POLICIES, `${path}.reinvocationPolicy`, false));
   errors.push(...validateWebhookClient(webhook.clientConfig ?? {}, `${path}.clientConfig`));
-  if (strict.checksConditions)
+  if (strictness.checksConditions)
     errors.push(...validateMatchConditions(webhook.matchConditions, {}, `${path}.matchConditions`));
   return errors;
 }
 
-function validateAll(object: WebhookConfiguration, mutating: boolean, strict: WebhookStrictness): FieldError[] {
+function validateAll(object: WebhookConfiguration, mutating: boolean, strictness: WebhookStrictness): FieldError[] {
   const names = new Set<string>();
   return webhooksOf(object).flatMap((webhook, i) => {
     const path = `webhooks[${i}]`;
     const errors = [
-      ...validateWebhook(webhook, mutating, strict, path),
+      ...validateWebhook(webhook, mutating, strictness, path),
       ...validateReviewVersions(
         webhook.admissionReviewVersions ?? [],
-        strict.knownReviewVersion,
+        strictness.requiresKnownReviewVersion,
         `${path}.admissionReviewVersions`,
         NO_REVIEW_VERSION_MESSAGE,
       ),
     ];
-    if (strict.requiresUniqueNames && webhook.name && names.has(webhook.name))
+    if (strictness.requiresUniqueNames && webhook.name && names.has(webhook.name))
       errors.push(duplicate(`${path}.name`, webhook.name));
     names.add(webhook.name);
     return errors;

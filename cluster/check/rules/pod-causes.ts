@@ -32,13 +32,14 @@ function findMissingConfig({ informers, skipHistory }: CheckContext, { metadata,
     if (isOptional || name === ROOT_CA) continue;
     const config = findConfig(informers, metadata.namespace, reference);
     if (config) {
-      const present = Object.keys({ ...config.data, ...config.binaryData });
-      const key = keys.find((wanted) => !present.includes(wanted));
-      if (key === undefined) continue;
-      const addKeyFix = say`add the key ${key} to ${kind} ${name}`;
+      const existingKeys = Object.keys({ ...config.data, ...config.binaryData });
+      const missingKey = keys.find((wanted) => !existingKeys.includes(wanted));
+      if (missingKey === undefined) continue;
+      const addKeyFix = say`add the key ${missingKey} to ${kind} ${name}`;
       return {
         field,
-        fix: present.length > 0 ? say`${addKeyFix}, or ${say`use one of: ${formatList(present)}`}` : addKeyFix,
+        fix:
+          existingKeys.length > 0 ? say`${addKeyFix}, or ${say`use one of: ${formatList(existingKeys)}`}` : addKeyFix,
       };
     }
     const creators = kind === "Secret" ? skipHistory.forNamespace(metadata.namespace).secretCreators : [];
@@ -59,9 +60,9 @@ function findUnreadyContainer(pod: Pod): PodCause | undefined {
     const status = statuses.find(({ name }) => name === container.name);
     if (!status || status.ready) continue;
     const { state = {}, lastState, started } = status;
-    const waiting = state.waiting?.reason ?? "";
-    if (waiting.includes("Image")) return { field: `${field}.image` };
-    if (waiting === "ContainerCreating" || waiting === "PodInitializing") continue;
+    const waitingReason = state.waiting?.reason ?? "";
+    if (waitingReason.includes("Image")) return { field: `${field}.image` };
+    if (waitingReason === "ContainerCreating" || waitingReason === "PodInitializing") continue;
     const failedContainer = { pod: pod.metadata.name ?? "", container: container.name };
     const exit = state.running ? undefined : (state.terminated ?? lastState?.terminated);
     if (exit?.exitCode === 0 && pod.spec.restartPolicy !== "Always") continue;

@@ -25,12 +25,12 @@ const declares = (ports: readonly ContainerPort[], port: string | number, protoc
 const formatPort = (port: string | number, protocol = "TCP"): string =>
   protocol === "TCP" ? `${port}` : `${port}/${protocol}`;
 
-function fixPort(ports: readonly ContainerPort[]): Phrase {
-  const declare = say`add it to the container's ports`;
+function suggestPortFix(ports: readonly ContainerPort[]): Phrase {
+  const declarePortFix = say`add it to the container's ports`;
   const choices = ports.map(
     ({ name, containerPort, protocol }) => `${formatPort(containerPort, protocol)}${name ? ` (${name})` : ""}`,
   );
-  return choices.length > 0 ? say`${declare}, or ${say`use one of: ${formatList(choices)}`}` : declare;
+  return choices.length > 0 ? say`${declarePortFix}, or ${say`use one of: ${formatList(choices)}`}` : declarePortFix;
 }
 
 /** Returns the probes of a container that use an undeclared port. */
@@ -69,7 +69,7 @@ export const checkProbePorts: Rule = (_context, subject) => {
         object: subject.ref,
         field: podSpecField(subject.ref, `${field}.${uses[0].probe}.${uses[0].handler}.port`),
         message: say`the ${probes} of container ${container.name} uses port ${port}, which the container does not declare`,
-        fix: fixPort(container.ports ?? []),
+        fix: suggestPortFix(container.ports ?? []),
       };
     });
   });
@@ -89,7 +89,7 @@ export const checkTargetPorts: Rule<Service> = ({ informers }, service) => {
   return ports.flatMap(({ name, port, targetPort = port, protocol = "TCP" }, i): RawFinding[] => {
     if (specs.length === 0 || declares(declared, targetPort, protocol)) return [];
     const target = formatPort(targetPort, protocol);
-    const common = { object: service.ref, field: `spec.ports[${name || i}].targetPort`, fix: fixPort(declared) };
+    const common = { object: service.ref, field: `spec.ports[${name || i}].targetPort`, fix: suggestPortFix(declared) };
     if (typeof targetPort === "string") {
       const message = say`port ${port} has no endpoints, because no selected pod has a port named ${target}`;
       return [

@@ -15,18 +15,18 @@ import type { CheckContext, Rule } from "../context.js";
 import { childrenOf, podSpecField, podsOf, type Subject, WORKLOADS } from "../workloads.js";
 import { findPodCause } from "./pod-causes.js";
 
-const findWaitReasons = ({ journal }: CheckContext, { ref }: Subject): DecisionChain[] =>
+const findWaitChains = ({ journal }: CheckContext, { ref }: Subject): DecisionChain[] =>
   explain(ref, (object) => journal.about(object));
 
 /**
  * Returns the workload whose status decides whether `subject` is ready. For a CronJob, that is its latest Job, if it
  * has one. For other kinds, it is `subject` itself.
  */
-function readinessSubject({ informers }: CheckContext, subject: Subject): Subject | undefined {
+function workloadToCheck({ informers }: CheckContext, subject: Subject): Subject | undefined {
   if (subject.ref.kind !== "CronJob") return subject;
-  const created = ({ object }: Subject): number => Date.parse(object.metadata.creationTimestamp ?? "");
+  const createdAt = ({ object }: Subject): number => Date.parse(object.metadata.creationTimestamp ?? "");
   return childrenOf(informers, subject)
-    .sort((a, b) => created(a) - created(b))
+    .sort((a, b) => createdAt(a) - createdAt(b))
     .at(-1);
 }
 
@@ -37,7 +37,7 @@ function readinessSubject({ informers }: CheckContext, subject: Subject): Subjec
 const claimBlockers = (context: CheckContext, claim: Subject): DecisionChain[] =>
   claim.object.status?.phase === "Bound"
     ? []
-    : findWaitReasons(context, claim).filter(({ rule }) => rule !== "WaitForFirstConsumer");
+    : findWaitChains(context, claim).filter(({ rule }) => rule !== "WaitForFirstConsumer");
 
 /**
  * Returns `true` if there is nothing to wait for. Otherwise returns the reason, with `never` set if the failure is
@@ -46,28 +46,29 @@ const claimBlockers = (context: CheckContext, claim: Subject): DecisionChain[] =
 export function readinessOf(context: CheckContext, subject: Subject): WaitVerdict {
   if (subject.ref.kind === "PersistentVolumeClaim")
     return claimBlockers(context, subject).length === 0 || { because: "it is not bound" };
-  const target = readinessSubject(context, subject);
-  const resource = target && WORKLOADS.get(target.ref.kind);
-  const kind = resource && context.kinds.findKind(resource.group, resource.version, target.ref.kind);
+  const workload = workloadToCheck(context, subject);
+  const resource = workload && WORKLOADS.get(workload.ref.kind);
+  const kind = resource && context.kinds.findKind(resource.group, resource.version, workload.ref.kind);
   if (!kind) return true;
-  const { spec, status } = target.object;
+  const { spec, status } = workload.object;
   if (status?.phase === "Succeeded" || spec?.suspend) return true;
   if (status?.phase === "Failed") return { because: "it has failed", never: true };
-  return createWaitCheck(kind, "ready")(target.object);
+  return createWaitCheck(kind, "ready")(workload.object);
 }
 
 /** Suggests a fix, using the deepest link of the chain that says what would unblock it. */
-function fixFromReason(reason: DecisionChain | undefined): Phrase {
-  const unblocks = reason && flattenChain(reason).findLast((link) => link.unblocks)?.unblocks;
+function fixFromChain(chain: DecisionChain | undefined): Phrase {
+  const unblocks = chain && flattenChain(chain).findLast((link) => link.unblocks)?.unblocks;
   return unblocks ? say`it continues when ${unblocks}` : say`look at its Events, or wait longer`;
 }
 
 /** If the chain of reasons includes a claim, returns the workload's field that declares that claim. */
-function claimField({ ref, object }: Subject, reason: DecisionChain | undefined): string | undefined {
-  const claim = reason && flattenChain(reason).find(({ about }) => about.kind === "PersistentVolumeClaim")?.about.name;
-  if (!claim) return undefined;
+function claimField({ ref, object }: Subject, chain: DecisionChain | undefined): string | undefined {
+  const claimName =
+    chain && flattenChain(chain).find(({ about }) => about.kind === "PersistentVolumeClaim")?.about.name;
+  if (!claimName) return undefined;
   const templates = isKind(object, "StatefulSet", ref.kind) ? (object.spec.volumeClaimTemplates ?? []) : [];
-  const template = templates.find(({ metadata }) => claim.startsWith(`${metadata.name}-${ref.name}-`));
+  const template = templates.find(({ metadata }) => claimName.startsWith(`${metadata.name}-${ref.name}-`));
   return template ? `spec.volumeClaimTemplates[${template.metadata.name}]` : podSpecField(ref, "volumes");
 }
 
@@ -86,8 +87,8 @@ const SCHEDULING_FIELDS: Readonly<Partial<Record<string, string>>> = {
  * Returns the pod spec field that prevents scheduling. In the scheduler's reasons, `rule` lists the filter plugins that
  * failed.
  */
-function schedulingField(reason: DecisionChain | undefined, pod: Pod | undefined): string | undefined {
-  const plugins = (reason ? flattenChain(reason) : []).flatMap(({ rule }) =>
+function schedulingField(chain: DecisionChain | undefined, pod: Pod | undefined): string | undefined {
+  const plugins = (chain ? flattenChain(chain) : []).flatMap(({ rule }) =>
     typeof rule === "string" ? rule.split(", ") : [],
   );
   if (plugins.includes("NodeAffinity") && !pod?.spec.affinity?.nodeAffinity) return "nodeSelector";
@@ -98,38 +99,38 @@ const isUnready = (pod: Pod): boolean => !isPodReady(pod) && !isTerminating(pod)
 
 export const checkReadiness: Rule = (context, subject, translate) => {
   const verdict = readinessOf(context, subject);
-  const target = readinessSubject(context, subject);
-  if (verdict === true || !target) return [];
+  const workload = workloadToCheck(context, subject);
+  if (verdict === true || !workload) return [];
   const { ref } = subject;
   // Use the longest chain, because it gets closest to the root cause.
-  const reason = findWaitReasons(context, target)
+  const chain = findWaitChains(context, workload)
     .sort((a, b) => flattenChain(b).length - flattenChain(a).length)
     .at(0);
-  const unready = podsOf(context.informers, target).filter(isUnready);
-  const blockingPodName = reason && flattenChain(reason).findLast(({ about }) => about.kind === "Pod")?.about.name;
-  const pod = unready.find(({ metadata }) => metadata.name === blockingPodName) ?? unready.at(0);
-  const cause = pod && findPodCause(context, pod);
+  const unreadyPods = podsOf(context.informers, workload).filter(isUnready);
+  const blockingPodName = chain && flattenChain(chain).findLast(({ about }) => about.kind === "Pod")?.about.name;
+  const pod = unreadyPods.find(({ metadata }) => metadata.name === blockingPodName) ?? unreadyPods.at(0);
+  const podCause = pod && findPodCause(context, pod);
   // Blame the field of the pod cause, or else the one that prevents scheduling. If that is unknown or only says
   // "volumes", the field that declares a blocked claim is more precise.
-  const podField = cause?.field ?? schedulingField(reason, pod);
+  const podField = podCause?.field ?? schedulingField(chain, pod);
   const mayBeClaimProblem = !podField || podField === "volumes";
-  const blockedClaimField = mayBeClaimProblem ? claimField(subject, reason) : undefined;
+  const blockedClaimField = mayBeClaimProblem ? claimField(subject, chain) : undefined;
 
   // The pod cause takes precedence over these defaults.
   const defaultCode = verdict.never && ref.kind !== "Deployment" ? "Failed" : "NotReady";
-  const defaultMessage = (): Phrase => verbatim(reason ? sentence(reason, context.now(), translate) : verdict.because);
+  const defaultMessage = (): Phrase => verbatim(chain ? sentence(chain, context.now(), translate) : verdict.because);
 
   const isCronJobWithFailedJob = ref.kind === "CronJob" && verdict.never;
   return [
     {
       severity: "error",
-      code: cause?.code ?? defaultCode,
+      code: podCause?.code ?? defaultCode,
       object: ref,
       field: blockedClaimField ?? podSpecField(ref, podField),
-      message: cause?.message ?? defaultMessage(),
-      fix: cause?.fix ?? fixFromReason(reason),
-      repeatsReasons: !cause?.message && !isCronJobWithFailedJob,
-      failedContainer: cause?.failedContainer,
+      message: podCause?.message ?? defaultMessage(),
+      fix: podCause?.fix ?? fixFromChain(chain),
+      repeatsReasons: !podCause?.message && !isCronJobWithFailedJob,
+      failedContainer: podCause?.failedContainer,
     },
   ];
 };
@@ -137,12 +138,12 @@ export const checkReadiness: Rule = (context, subject, translate) => {
 export const checkClaim: Rule = (context, subject, translate) =>
   claimBlockers(context, subject)
     .slice(-1)
-    .map((reason) => ({
+    .map((chain) => ({
       severity: "error",
       code: "UnboundClaim",
       object: subject.ref,
-      field: typeof reason.rule === "string" && reason.rule.startsWith("spec.") ? reason.rule : "spec.storageClassName",
-      message: verbatim(sentence(reason, context.now(), translate)),
-      fix: fixFromReason(reason),
+      field: typeof chain.rule === "string" && chain.rule.startsWith("spec.") ? chain.rule : "spec.storageClassName",
+      message: verbatim(sentence(chain, context.now(), translate)),
+      fix: fixFromChain(chain),
       repeatsReasons: true,
     }));

@@ -17,13 +17,13 @@ const MARGIN_MS = 10_000;
  */
 export const recentlyRestarted = (pod: Pod, now: number): ContainerStatus[] =>
   (isPodActive(pod) ? containerStatusesOf(pod) : []).filter(({ state, lastState }) => {
-    const [runningSince, started, finished] = [
+    const [runningSince, lastStartedAt, lastFinishedAt] = [
       state?.running?.startedAt,
       lastState?.terminated?.startedAt,
       lastState?.terminated?.finishedAt,
     ].map((time) => parseTime(time));
-    if (runningSince === undefined || started === undefined || finished === undefined) return false;
-    const lastRunMs = finished - started;
+    if (runningSince === undefined || lastStartedAt === undefined || lastFinishedAt === undefined) return false;
+    const lastRunMs = lastFinishedAt - lastStartedAt;
     return lastRunMs < BACKOFF_RESET_MS && now - runningSince < Math.min(2 * lastRunMs + MARGIN_MS, BACKOFF_RESET_MS);
   });
 
@@ -32,7 +32,9 @@ export const checkRestarts: Rule = ({ informers, now }, subject) => {
     for (const { name, restartCount = 0, lastState } of recentlyRestarted(pod, now())) {
       if (restartCount < 2) continue;
       const { exitCode, reason } = lastState?.terminated ?? {};
-      const isProbed = pod.spec.containers.some((container) => container.name === name && container.livenessProbe);
+      const hasLivenessProbe = pod.spec.containers.some(
+        (container) => container.name === name && container.livenessProbe,
+      );
       const fix = say`correct what ends the container with exit code ${exitCode} (${reason})`;
       return [
         {
@@ -41,7 +43,7 @@ export const checkRestarts: Rule = ({ informers, now }, subject) => {
           object: subject.ref,
           field: podSpecField(subject.ref, containerField(pod.spec, name)),
           message: say`container ${name} of pod ${pod.metadata.name} keeps restarting (${restartCount} restarts)`,
-          fix: isProbed ? say`${fix}, such as a failing livenessProbe` : fix,
+          fix: hasLivenessProbe ? say`${fix}, such as a failing livenessProbe` : fix,
           failedContainer: { pod: pod.metadata.name ?? "", container: name },
         },
       ];

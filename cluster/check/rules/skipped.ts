@@ -75,9 +75,9 @@ export const checkSkipped: Rule = (context, subject) => {
   const hasSucceeded = isKind(object, "Job", subject.ref.kind)
     ? object.status?.completionTime
     : object.status?.phase === "Succeeded";
-  const hasPassed = isHelmTest(object) && hasSucceeded;
-  const test = hasPassed ? skipped.find(({ skip }) => isMainProcess(skip)) : undefined;
-  return [...(test ? [toTestWarning(test)] : []), ...skipped.map(toFinding)];
+  const isPassedHelmTest = isHelmTest(object) && hasSucceeded;
+  const skippedTest = isPassedHelmTest ? skipped.find(({ skip }) => isMainProcess(skip)) : undefined;
+  return [...(skippedTest ? [toTestWarning(skippedTest)] : []), ...skipped.map(toFinding)];
 };
 
 /** Reports skipped commands of deleted Helm hooks. Helm usually deletes a hook as soon as it succeeds. */

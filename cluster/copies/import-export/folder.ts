@@ -23,7 +23,7 @@ interface FolderRules {
   /** Whether only the owner of the folder may read the file. */
   readonly isSecret?: (relativePath: string) => boolean;
 }
-const none = (): boolean => false;
+const matchesNothing = (): boolean => false;
 const PRIVATE_MODE = 0o600;
 
 /**
@@ -34,7 +34,7 @@ const PRIVATE_MODE = 0o600;
 export async function syncExportFolder(
   folder: string,
   files: ReadonlyMap<string, string>,
-  { stays = none, isSecret = none }: FolderRules = {},
+  { stays = matchesNothing, isSecret = matchesNothing }: FolderRules = {},
 ): Promise<FolderSyncResult> {
   const oldIndex = await readExportIndex(folder);
   const changes: [relativePath: string, text: string][] = [];
@@ -130,10 +130,10 @@ async function replaceFile(file: string, text: string, mode = 0o666): Promise<vo
 async function removeFile(folder: string, relativePath: string): Promise<void> {
   await rm(path.join(folder, relativePath));
   for (let parent = path.dirname(relativePath); parent !== "."; parent = path.dirname(parent)) {
-    const isEmpty = await rmdir(path.join(folder, parent)).then(
+    const wasRemoved = await rmdir(path.join(folder, parent)).then(
       () => true,
       () => false,
     );
-    if (!isEmpty) return;
+    if (!wasRemoved) return;
   }
 }

@@ -125,7 +125,7 @@ class Importer {
     const deadline = startedAt + READY_TIMEOUT_MS;
     for (;;) {
       try {
-        const stored = await this.client.send("POST", `${path}?${QUERY}`, object);
+        const stored = await this.client.send("POST", `${path}?${WRITE_QUERY}`, object);
         this.created++;
         return stored;
       } catch (error) {
@@ -152,7 +152,7 @@ class Importer {
   async #createDefaultServiceAccount(namespace: string): Promise<void> {
     const account = { apiVersion: "v1", kind: "ServiceAccount", metadata: { name: "default", namespace } };
     await this.client
-      .send("POST", `/api/v1/namespaces/${encodeURIComponent(namespace)}/serviceaccounts?${QUERY}`, account)
+      .send("POST", `/api/v1/namespaces/${encodeURIComponent(namespace)}/serviceaccounts?${WRITE_QUERY}`, account)
       .catch(ignoreAlreadyExists);
   }
 
@@ -164,9 +164,9 @@ class Importer {
     }
     // Use a strategic merge patch for Pods. Admission adds items to a Pod's lists, and a plain merge patch would try to
     // remove those items, which is forbidden.
-    const type =
+    const patchType =
       object.kind === "Pod" && object.apiVersion === "v1" ? "application/strategic-merge-patch+json" : MERGE_PATCH;
-    const changed = await this.client.send("PATCH", `${objectPath}?${QUERY}`, object, type);
+    const changed = await this.client.send("PATCH", `${objectPath}?${WRITE_QUERY}`, object, patchType);
     this.changed++;
     return changed;
   }
@@ -202,7 +202,7 @@ class Importer {
   async #ensureNamespace(name: string): Promise<void> {
     if (this.#knownNamespaces.has(name)) return;
     const stored = await this.client
-      .send("POST", `/api/v1/namespaces?${QUERY}`, { apiVersion: "v1", kind: "Namespace", metadata: { name } })
+      .send("POST", `/api/v1/namespaces?${WRITE_QUERY}`, { apiVersion: "v1", kind: "Namespace", metadata: { name } })
       .catch(ignoreAlreadyExists);
     if (stored) this.namespaces.push(name);
     this.#knownNamespaces.add(name);
@@ -240,7 +240,7 @@ class Importer {
 }
 
 const MERGE_PATCH = "application/merge-patch+json";
-const QUERY = "fieldValidation=Strict&fieldManager=mockube-import";
+const WRITE_QUERY = "fieldValidation=Strict&fieldManager=mockube-import";
 
 function ignoreNotFound(error: unknown): undefined {
   if (!(error instanceof ApiResponseError) || error.code !== 404) throw error;
@@ -254,13 +254,19 @@ function ignoreAlreadyExists(error: unknown): undefined {
  * Returns a copy of `object` that also has the existing object's system finalizers. Exported files omit those, so the
  * patch would otherwise remove them.
  */
-function withFinalizersOf({ metadata: { finalizers: old = [] } }: ApiObject, object: ApiObject): ApiObject {
+function withFinalizersOf(
+  { metadata: { finalizers: existingFinalizers = [] } }: ApiObject,
+  object: ApiObject,
+): ApiObject {
   const { finalizers } = object.metadata;
   if (!finalizers) return object;
-  const kept = old.filter((name) => finalizers.includes(name) || isSystemFinalizer(name));
+  const kept = existingFinalizers.filter((name) => finalizers.includes(name) || isSystemFinalizer(name));
   return {
     ...object,
-    metadata: { ...object.metadata, finalizers: [...kept, ...finalizers.filter((name) => !old.includes(name))] },
+    metadata: {
+      ...object.metadata,
+      finalizers: [...kept, ...finalizers.filter((name) => !existingFinalizers.includes(name))],
+    },
   };
 }
 

@@ -23,24 +23,26 @@ import { isBuiltIn } from "./groups.js";
  */
 export function toPortable(original: ApiObject, exists: (uid: string) => boolean): ApiObject {
   const object: ConventionalObject = cloneJson(original);
-  const key = `${groupOf(object.apiVersion)}/${object.kind}`;
+  const groupKind = `${groupOf(object.apiVersion)}/${object.kind}`;
   const { metadata } = object;
   const { labels = {}, annotations = {}, finalizers = [], ownerReferences = [] } = metadata;
   object.metadata = omitEmpty({
     name: metadata.name,
     namespace: metadata.namespace,
-    labels: omitKeys(labels, SYSTEM_LABELS[key] ?? []),
+    labels: omitKeys(labels, SYSTEM_LABELS[groupKind] ?? []),
     annotations: omitKeys(annotations, SYSTEM_ANNOTATIONS),
     finalizers: finalizers.filter((name) => !isSystemFinalizer(name)),
-    ownerReferences: ownerReferences.filter(({ kind }) => !(key === CLAIM && kind === "StatefulSet")).map(withoutUid),
+    ownerReferences: ownerReferences
+      .filter(({ kind }) => !(groupKind === CLAIM_GROUP_KIND && kind === "StatefulSet"))
+      .map(withoutUid),
   });
-  SANITIZERS[key]?.(object, exists);
+  SANITIZERS[groupKind]?.(object, exists);
   object.status = portableStatus(object);
   if (isEmpty(object.status)) delete object.status;
   return object;
 }
 
-const CLAIM = "/PersistentVolumeClaim";
+const CLAIM_GROUP_KIND = "/PersistentVolumeClaim";
 
 /** Removes an owner reference's UID, which will differ in the target cluster. */
 const withoutUid = ({ uid: _, ...owner }: OwnerReference): OwnerReference => owner as OwnerReference;
@@ -120,10 +122,10 @@ const SANITIZERS: Readonly<Record<string, KindHook<[object: SpecAndStatus, exist
     },
     "/Pod": ({ spec }: Pod) => {
       delete spec.nodeName;
-      const isToken = ({ name }: { name: string }): boolean => /^kube-api-access-[a-z0-9]{5}$/.test(name);
-      filterList(spec, "volumes", (volume) => !isToken(volume));
+      const isTokenVolume = ({ name }: { name: string }): boolean => /^kube-api-access-[a-z0-9]{5}$/.test(name);
+      filterList(spec, "volumes", (volume) => !isTokenVolume(volume));
       for (const container of [...(spec.initContainers ?? []), ...(spec.containers ?? [])])
-        filterList(container, "volumeMounts", (mount) => !isToken(mount));
+        filterList(container, "volumeMounts", (mount) => !isTokenVolume(mount));
       delete spec.ephemeralContainers;
     },
     "/Secret": (object: Secret) => {

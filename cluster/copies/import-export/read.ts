@@ -42,7 +42,7 @@ async function listManifestFiles(inputPath: string, ancestors: ReadonlySet<strin
   return found;
 }
 
-const kustomization = (inputPath: string): string =>
+const kustomizationAdvice = (inputPath: string): string =>
   `a kustomization, not plain manifests; render it to a file first: kubectl kustomize ${inputPath} > all.yaml`;
 
 /**
@@ -51,9 +51,9 @@ const kustomization = (inputPath: string): string =>
 const GENERATOR_FILES: Readonly<Record<string, (inputPath: string) => string>> = {
   "Chart.yaml": (inputPath) =>
     `a Helm chart, not plain manifests; render it to a file first: helm template ${inputPath} > all.yaml`,
-  "kustomization.yaml": kustomization,
-  "kustomization.yml": kustomization,
-  Kustomization: kustomization,
+  "kustomization.yaml": kustomizationAdvice,
+  "kustomization.yml": kustomizationAdvice,
+  Kustomization: kustomizationAdvice,
 };
 
 /**
@@ -83,10 +83,10 @@ const parseManifest = (document: SourceDocument, source: string): Promise<unknow
   parseDocument(document, source).catch((error: Error) => {
     // If a document with `{{` fails to parse, report it as an unrendered template. A LinesError is about duplicate
     // keys, and is passed on unchanged.
-    const template = error instanceof LinesError ? undefined : templateLine(document.text);
-    throw template === undefined
+    const templateLineNumber = error instanceof LinesError ? undefined : templateLine(document.text);
+    throw templateLineNumber === undefined
       ? error
-      : new Error(`${source}, line ${document.line + template - 1}: ${TEMPLATE_MESSAGE}`);
+      : new Error(`${source}, line ${document.line + templateLineNumber - 1}: ${TEMPLATE_MESSAGE}`);
   });
 
 type ManifestFields = Readonly<Record<string, unknown>>;

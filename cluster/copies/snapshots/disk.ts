@@ -13,7 +13,7 @@ import { copyPodData } from "../fork/folder.js";
 import type { SnapshotRepository, SnapshotSummary, SnapshotsFolder } from "./types.js";
 
 /** The name prefix of incomplete snapshot folders. A valid snapshot name cannot start with it. */
-const PARTIAL = ".partial-";
+const PARTIAL_PREFIX = ".partial-";
 
 /**
  * Stores snapshots in the state folder. Each is a folder with `store.db`, the pods' files and `snapshot.json`. A folder
@@ -23,7 +23,7 @@ const PARTIAL = ".partial-";
 export function createDiskSnapshots(plane: ControlPlane, { folder, store }: SnapshotsFolder): SnapshotRepository {
   assertFolderOwned(store);
   const snapshotFolder = ({ name }: Pick<SnapshotSummary, "name">): string => path.join(folder, name);
-  const names = async (): Promise<string[]> =>
+  const listFolderNames = async (): Promise<string[]> =>
     readdir(folder).catch((error: NodeJS.ErrnoException) => {
       if (error.code === "ENOENT") return [];
       throw error;
@@ -41,14 +41,14 @@ export function createDiskSnapshots(plane: ControlPlane, { folder, store }: Snap
   const createPartialFolder = (): string => {
     assertFolderOwned(store);
     mkdirSync(folder, { recursive: true });
-    return mkdtempSync(path.join(folder, PARTIAL));
+    return mkdtempSync(path.join(folder, PARTIAL_PREFIX));
   };
   // remove partial folders left by a killed process
-  const cleanup = names()
+  const cleanup = listFolderNames()
     .then((entries) =>
       Promise.all(
         entries
-          .filter((name) => name.startsWith(PARTIAL))
+          .filter((name) => name.startsWith(PARTIAL_PREFIX))
           .map((name) => rm(path.join(folder, name), { recursive: true })),
       ),
     )
@@ -58,7 +58,9 @@ export function createDiskSnapshots(plane: ControlPlane, { folder, store }: Snap
     async list() {
       await cleanup;
       assertFolderOwned(store);
-      const found = await Promise.all((await names()).filter((name) => !name.startsWith(".")).map(readSummary));
+      const found = await Promise.all(
+        (await listFolderNames()).filter((name) => !name.startsWith(".")).map(readSummary),
+      );
       return found.flatMap((summary) => summary ?? []);
     },
     async put(summary) {
@@ -81,12 +83,12 @@ export function createDiskSnapshots(plane: ControlPlane, { folder, store }: Snap
       }
     },
     async open(summary) {
-      const file = openStore({ file: path.join(snapshotFolder(summary), "store.db") });
+      const diskStore = openStore({ file: path.join(snapshotFolder(summary), "store.db") });
       try {
         // a missing or truncated file opens as an empty store, and restoring that would delete every object
-        if (file.count("") === 0)
+        if (diskStore.count("") === 0)
           throw bareError(`the snapshot in ${snapshotFolder(summary)} is damaged: its store.db is missing or empty`);
-        const snapshotStore = file.fork();
+        const snapshotStore = diskStore.fork();
         return {
           revision: summary.revision,
           store: snapshotStore,
@@ -95,7 +97,7 @@ export function createDiskSnapshots(plane: ControlPlane, { folder, store }: Snap
           end: () => snapshotStore.close(),
         };
       } finally {
-        await file.close();
+        await diskStore.close();
       }
     },
     async remove(summary) {

@@ -59,12 +59,12 @@ interface FilesAndStore {
 /** A direct child of a pod data folder, such as `["volumes", "pvc-123"]`. */
 type PodDataEntry = readonly [dataFolder: string, name: string];
 /** Returns the path of a pod data folder, such as `volumes`. */
-type Location = (part: string) => string;
+type Location = (dataFolder: string) => string;
 
-const inPlace =
+const liveLocation =
   (folder: string): Location =>
-  (part) =>
-    path.join(folder, part);
+  (dataFolder) =>
+    path.join(folder, dataFolder);
 
 /**
  * Returns where a restore stages the old or the new files. A pod data folder on another mount has its own staging
@@ -72,19 +72,19 @@ const inPlace =
  */
 const stagingLocation =
   (folder: string, id: string, side: "old" | "new"): Location =>
-  (part) => {
-    const inner = stagingFolder(path.join(folder, part), id);
-    return path.join(existsSync(inner) ? inner : stagingFolder(folder, id), side, part);
+  (dataFolder) => {
+    const innerStaging = stagingFolder(path.join(folder, dataFolder), id);
+    return path.join(existsSync(innerStaging) ? innerStaging : stagingFolder(folder, id), side, dataFolder);
   };
 
 const listEntries = (location: Location): PodDataEntry[] =>
-  POD_DATA_FOLDERS.flatMap((part) => listNames(location(part)).map((name) => [part, name] as const));
+  POD_DATA_FOLDERS.flatMap((dataFolder) => listNames(location(dataFolder)).map((name) => [dataFolder, name] as const));
 
-function move([part, name]: PodDataEntry, from: Location, to: Location): void {
-  const source = path.join(from(part), name);
-  mkdirSync(to(part), { recursive: true });
+function move([dataFolder, name]: PodDataEntry, from: Location, to: Location): void {
+  const source = path.join(from(dataFolder), name);
+  mkdirSync(to(dataFolder), { recursive: true });
   try {
-    renameSync(source, path.join(to(part), name));
+    renameSync(source, path.join(to(dataFolder), name));
   } catch (error) {
     // ignore a missing source, because another thread may be removing a deleted pod's files
     if (lstatSync(source, { throwIfNoEntry: false })) throw error;
@@ -97,13 +97,13 @@ function move([part, name]: PodDataEntry, from: Location, to: Location): void {
  * would miss bind mounts.
  */
 function createStaging(folder: string, id: string): void {
-  const outer = stagingFolder(folder, id);
-  mkdirSync(outer, { recursive: true });
-  for (const part of POD_DATA_FOLDERS.filter((name) => existsSync(path.join(folder, name)))) {
-    const inner = stagingFolder(path.join(folder, part), id);
-    mkdirSync(inner);
+  const mainStaging = stagingFolder(folder, id);
+  mkdirSync(mainStaging, { recursive: true });
+  for (const dataFolder of POD_DATA_FOLDERS.filter((name) => existsSync(path.join(folder, name)))) {
+    const innerStaging = stagingFolder(path.join(folder, dataFolder), id);
+    mkdirSync(innerStaging);
     try {
-      renameSync(inner, path.join(outer, part));
+      renameSync(innerStaging, path.join(mainStaging, dataFolder));
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== "EXDEV") throw error;
     }
@@ -113,7 +113,7 @@ function createStaging(folder: string, id: string): void {
 /** Copies a snapshot's files into a staging folder beside the cluster's current files. */
 export function stageFiles(cluster: FilesAndStore, snapshot: FilesAndStore): StagedFiles {
   const id = randomUUID();
-  const current = inPlace(cluster.folder);
+  const current = liveLocation(cluster.folder);
   const staged = stagingLocation(cluster.folder, id, "new");
   const addedListFile = path.join(stagingFolder(cluster.folder, id), ADDED_LIST_FILE);
   assertFolderOwned(cluster.store);
@@ -124,7 +124,8 @@ export function stageFiles(cluster: FilesAndStore, snapshot: FilesAndStore): Sta
     swap() {
       assertFolderOwned(cluster.store);
       const rules = [cluster, snapshot].map(({ folder, store }) => entryRules(folder, store));
-      const belongsToCluster = ([part, name]: PodDataEntry): boolean => rules.some((rule) => rule.get(part)?.(name));
+      const belongsToCluster = ([dataFolder, name]: PodDataEntry): boolean =>
+        rules.some((rule) => rule.get(dataFolder)?.(name));
       for (const entry of listEntries(current).filter(belongsToCluster))
         move(entry, current, stagingLocation(cluster.folder, id, "old"));
       const added = listEntries(staged).filter(belongsToCluster);
@@ -149,14 +150,14 @@ export function rollBackFiles(folder: string, store: Store): void {
       rmSync(addedListFile);
     }
     const old = stagingLocation(folder, id, "old");
-    for (const entry of listEntries(old)) move(entry, old, inPlace(folder));
+    for (const entry of listEntries(old)) move(entry, old, liveLocation(folder));
   }
 }
 
 /** Removes the staging folders with whatever they hold. */
 export async function removeStagingFolders(folder: string): Promise<void> {
   for (const id of stagingIds(folder))
-    for (const parent of [...POD_DATA_FOLDERS.map(inPlace(folder)), folder])
+    for (const parent of [...POD_DATA_FOLDERS.map(liveLocation(folder)), folder])
       if (existsSync(stagingFolder(parent, id))) await removeTree(stagingFolder(parent, id));
 }
 

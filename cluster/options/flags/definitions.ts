@@ -13,27 +13,27 @@ type FlagGroup = Readonly<Partial<Record<FlagKey, FlagDefinition>>>;
 
 // Shared attributes of flags. `ignoredBy` lists the entry points that ignore the key in a config file, and
 // `isTransient` marks a flag that a restart does not repeat.
-const NOT_EXEC = { ignoredBy: ["exec"] } as const;
+const IGNORED_BY_EXEC = { ignoredBy: ["exec"] } as const;
 const UP_ONLY = { ignoredBy: ["exec", "library"] } as const;
-const INVOCATION = { ...UP_ONLY, isTransient: true } as const;
+const UP_ONLY_TRANSIENT = { ...UP_ONLY, isTransient: true } as const;
 
 const PROCESS = {
   detach: {
     type: types.boolean,
     description: "run in the background, and return when the cluster is ready; the log is in the state folder",
-    ...INVOCATION,
+    ...UP_ONLY_TRANSIENT,
     short: "-d",
   },
   ifNotRunning: {
     type: types.boolean,
     description: "succeed without starting anything if the cluster is already running",
-    ...INVOCATION,
+    ...UP_ONLY_TRANSIENT,
   },
-  json: { type: types.boolean, description: "print the cluster's addresses and files as JSON", ...INVOCATION },
+  json: { type: types.boolean, description: "print the cluster's addresses and files as JSON", ...UP_ONLY_TRANSIENT },
   endWithParent: {
     type: types.boolean,
     description: "stop when the parent process exits or is killed; useful when tests start mockube",
-    ...INVOCATION,
+    ...UP_ONLY_TRANSIENT,
     conflicts: ["detach"],
   },
 } satisfies FlagGroup;
@@ -44,26 +44,26 @@ const STATE_AND_DATA = {
     argument: "name",
     description:
       "name of the cluster, instead of --state; a named cluster gets free ports and its own context, and resumes with its options",
-    ...INVOCATION,
+    ...UP_ONLY_TRANSIENT,
     conflicts: ["state", "memory"],
   },
   state: {
     type: types.filePath,
     argument: "dir",
     description: "state folder, where the cluster is stored",
-    ...NOT_EXEC,
+    ...IGNORED_BY_EXEC,
     isTransient: true,
   },
   memory: {
     type: types.boolean,
     description: "keep the cluster in memory and discard it on exit",
-    ...NOT_EXEC,
+    ...IGNORED_BY_EXEC,
     isTransient: true,
   },
   fsync: {
     type: types.boolean,
     description: "flush every write to disk: slower, but no write is lost in a power failure",
-    ...NOT_EXEC,
+    ...IGNORED_BY_EXEC,
   },
   from: {
     type: types.filePath,
@@ -171,21 +171,26 @@ const API_SERVER = {
     type: types.host,
     argument: "address",
     description: "address or host name to listen on; 0.0.0.0 listens on all interfaces",
-    ...NOT_EXEC,
+    ...IGNORED_BY_EXEC,
   },
-  port: { type: types.port, argument: "port", description: "port of the API server; 0 picks a free port", ...NOT_EXEC },
+  port: {
+    type: types.port,
+    argument: "port",
+    description: "port of the API server; 0 picks a free port",
+    ...IGNORED_BY_EXEC,
+  },
   san: {
     type: types.repeated(types.parseHostName),
     argument: "name",
     description:
       "extra host name or address for the server certificate, for clients on other machines; can be repeated",
-    ...NOT_EXEC,
+    ...IGNORED_BY_EXEC,
   },
   kubeconfig: {
     type: types.filePath,
     argument: "file",
     description: "add the cluster to this kubeconfig, keeping its other entries (default: a file in the state folder)",
-    ...NOT_EXEC,
+    ...IGNORED_BY_EXEC,
     isTransient: true,
   },
   internalKubeconfig: {
@@ -199,13 +204,13 @@ const API_SERVER = {
     type: types.port,
     argument: "port",
     description: "serve the control API over gRPC on this port; 0 picks a free port",
-    ...NOT_EXEC,
+    ...IGNORED_BY_EXEC,
   },
   etcdPort: {
     type: types.port,
     argument: "port",
     description: "serve the etcd API on this port, for etcdctl; 0 picks a free port",
-    ...NOT_EXEC,
+    ...IGNORED_BY_EXEC,
   },
 } satisfies FlagGroup;
 
@@ -214,7 +219,7 @@ const DNS = {
     type: types.port,
     argument: "port",
     description: "port of the DNS server (UDP and TCP); 0 picks a free port",
-    ...NOT_EXEC,
+    ...IGNORED_BY_EXEC,
   },
   corefile: {
     type: types.filePath,
@@ -230,9 +235,9 @@ const DNS = {
     type: types.port,
     argument: "port",
     description: "serve DNS over gRPC (CoreDNS's DnsService) on this port; 0 picks a free port",
-    ...NOT_EXEC,
+    ...IGNORED_BY_EXEC,
   },
-  grpcPlaintext: { type: types.boolean, description: "serve DNS over gRPC without TLS", ...NOT_EXEC },
+  grpcPlaintext: { type: types.boolean, description: "serve DNS over gRPC without TLS", ...IGNORED_BY_EXEC },
   dnsUpstream: {
     type: types.string,
     argument: "address",
@@ -242,7 +247,7 @@ const DNS = {
     type: types.extraDnsPorts,
     argument: "mode=port,...",
     description: "extra DNS ports, each with its own --dns-pods mode",
-    ...NOT_EXEC,
+    ...IGNORED_BY_EXEC,
   },
 } satisfies FlagGroup;
 

@@ -29,18 +29,20 @@ const MOCKUBE_FRAME = /[\\/]mockube\.cjs:|[\\/]dist[\\/](?:bundle|cli|cluster)[\
 export function endFailedContainer(error: unknown): boolean {
   const stack = error instanceof Error ? String(error.stack) : "";
   const isInStack = (url: string): boolean => stack.includes(`${url}:`) || stack.includes(`${fileURLToPath(url)}:`);
-  const urls = [...failByModuleUrl.keys()];
-  const sameContainer = urls.filter((url) => stack.includes(`${url}:`));
+  const runningUrls = [...failByModuleUrl.keys()];
+  const matchedByContainer = runningUrls.filter((url) => stack.includes(`${url}:`));
   // Ignore an error from a container that has already exited, such as one thrown by a `pod.signal` listener.
-  if (sameContainer.length === 0 && [...moduleFileUrls].some((file) => stack.includes(`${file}?container=`)))
+  if (matchedByContainer.length === 0 && [...moduleFileUrls].some((file) => stack.includes(`${file}?container=`)))
     return true;
   // Otherwise, match by file alone. A CommonJS module is shared by all containers of its image, so its stack frames
   // identify no container.
-  const sameModule =
-    sameContainer.length > 0 ? sameContainer : urls.filter((url) => isInStack(url.replace(/\?.*/, "")));
+  const matchedUrls =
+    matchedByContainer.length > 0
+      ? matchedByContainer
+      : runningUrls.filter((url) => isInStack(url.replace(/\?.*/, "")));
   // An error from a module's dependency may name neither the module nor mockube. In that case, fail all running
   // containers.
-  const culprits = sameModule.length > 0 || MOCKUBE_FRAME.test(stack) ? sameModule : urls;
+  const culprits = matchedUrls.length > 0 || MOCKUBE_FRAME.test(stack) ? matchedUrls : runningUrls;
   for (const url of culprits) failByModuleUrl.get(url)?.(error);
   // The error also counts as handled if it came from a module that has no running container.
   return culprits.length > 0 || [...moduleFileUrls].some(isInStack);

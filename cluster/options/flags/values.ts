@@ -34,10 +34,10 @@ export function overrideFlags(base: FlagValues, overrides: FlagValues): FlagValu
   const active = activeKeys(overrides);
   const isReplaced = (key: FlagKey): boolean =>
     active.some((other) => areInConflict(key, other) || (LOCATIONS.includes(key) && LOCATIONS.includes(other)));
-  const maps = active
+  const mergedMaps = active
     .filter((key) => isObject(base[key]))
     .map((key) => [key, Object.assign({}, base[key], overrides[key])]);
-  return { ...filterFlags(base, (key) => !isReplaced(key)), ...overrides, ...Object.fromEntries(maps) };
+  return { ...filterFlags(base, (key) => !isReplaced(key)), ...overrides, ...Object.fromEntries(mergedMaps) };
 }
 
 /** Applies `resolve` to every path, except `-` (standard output) and "" (no file). */

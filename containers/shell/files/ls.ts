@@ -48,14 +48,14 @@ const DEVICES: Readonly<Record<string, readonly [major: number, minor: number]>>
 };
 
 /** A column before the file name. `width` is busybox's fixed width; GNU sizes columns to fit. */
-interface LsColumn {
+interface LsCell {
   readonly text: string;
   readonly width: number;
   readonly isLeft?: true;
 }
 
-const cell = (value: string | number, width: number): LsColumn => ({ text: String(value), width });
-const padded = ({ text, isLeft }: LsColumn, width: number): string =>
+const cell = (value: string | number, width: number): LsCell => ({ text: String(value), width });
+const padded = ({ text, isLeft }: LsCell, width: number): string =>
   isLeft ? text.padEnd(width) : text.padStart(width);
 
 const extension = (name: string): string => (name.includes(".") ? name.slice(name.lastIndexOf(".")) : "");
@@ -109,7 +109,7 @@ function colourOf({ kind, mode, pipe }: Stat, isGnu: boolean): string | undefine
 class Listing {
   private readonly isLong: boolean;
   private readonly isTerminal: boolean;
-  private readonly columns: number;
+  private readonly lineWidth: number;
   private readonly isColoured: boolean;
   private readonly users;
   private readonly groups;
@@ -128,7 +128,7 @@ class Listing {
     this.isLong = ["l", "n", "g", "o", "full-time"].some(options.has);
     this.isTerminal = terminal !== undefined;
     // Busybox does not use the last character of each line.
-    this.columns =
+    this.lineWidth =
       Number(options.value("w")) ||
       (terminal && terminal.columns > 1 ? terminal.columns : DEFAULT_LINE_WIDTH) - (this.isGnu ? 0 : 1);
     // A bare `--color` means always. Without the option, only busybox uses colours on a terminal.
@@ -176,7 +176,7 @@ class Listing {
     );
   }
 
-  private size({ name, stat }: LsFile): LsColumn {
+  private sizeCell({ name, stat }: LsFile): LsCell {
     const deviceNumbers = stat.isDevice ? DEVICES[name.slice(name.lastIndexOf("/") + 1)] : undefined;
     // busybox pads the major number to 4 characters, and the minor to 3.
     if (deviceNumbers)
@@ -184,26 +184,26 @@ class Listing {
     return this.options.has("h") ? cell(this.humanSize(stat.size), 7) : cell(stat.size, 9);
   }
 
-  private cellsBeforeName(item: LsFile): readonly LsColumn[] {
+  private cellsBeforeName(item: LsFile): readonly LsCell[] {
     const { options } = this;
     const { stat } = item;
-    const cells: LsColumn[] = [];
+    const cells: LsCell[] = [];
     if (options.has("i")) cells.push(cell(stat.inode, 7));
     if (options.has("s")) cells.push(cell(stat.kind === "link" ? 0 : roundUpToBlocks(stat.size) / 1024, 6));
     if (!this.isLong) return cells;
     const [user, group] = options.has("n") ? [] : [lookUpName(this.users, stat.uid), lookUpName(this.groups, stat.gid)];
-    const owner = [user ?? stat.uid, group ?? stat.gid].map(
-      (word): LsColumn => ({ text: this.isGnu ? String(word) : String(word).slice(0, 8), width: 8, isLeft: true }),
+    const ownerCells = [user ?? stat.uid, group ?? stat.gid].map(
+      (word): LsCell => ({ text: this.isGnu ? String(word) : String(word).slice(0, 8), width: 8, isLeft: true }),
     );
     // `-o` omits the group, and `-g` omits the user.
-    if (options.has("o")) owner.pop();
-    if (options.has("g")) owner.shift();
+    if (options.has("o")) ownerCells.pop();
+    if (options.has("g")) ownerCells.shift();
     return [
       ...cells,
       cell(formatMode(stat), 0),
       cell(stat.links, 4),
-      ...owner,
-      this.size(item),
+      ...ownerCells,
+      this.sizeCell(item),
       cell(this.formatTime(stat), 0),
     ];
   }
@@ -225,8 +225,8 @@ class Listing {
   }
 
   /** Formats a list of files, in columns if the output is a terminal. */
-  formatFiles(items: LsFile[]): string {
-    const { options, isGnu, columns } = this;
+  formatFiles(items: readonly LsFile[]): string {
+    const { options, isGnu, lineWidth } = this;
     const cells = items.map((item) => this.cellsBeforeName(item));
     const widths = (cells[0] ?? []).map(({ width }, i) =>
       isGnu ? Math.max(...cells.map((row) => row[i].text.length)) : width,
@@ -239,7 +239,7 @@ class Listing {
     const lengths = items.map(
       ({ name, stat }, i) => prefixes[i].length + textWidth(name) + typeIndicator(stat, options).length,
     );
-    return formatColumns(lines, lengths, { width: columns, isByRow: options.has("x"), isGnu });
+    return formatColumns(lines, lengths, { width: lineWidth, isByRow: options.has("x"), isGnu });
   }
 
   private formatTotal(items: readonly LsFile[]): string {
@@ -300,7 +300,7 @@ export const ls: Program = async (process) => {
   if (files.length > 0) await process.stdout.write(listing.formatFiles(files));
   const heading = paths.length === 1 && !options.has("R") ? "none" : files.length > 0 ? "next" : "first";
   await listing.listFolders(folders, heading);
-  const worst = Math.max(code, listing.code);
+  const exitCode = Math.max(code, listing.code);
   // GNU's exit code for errors is 2, and busybox's is 1.
-  return listing.isGnu ? worst * 2 : worst;
+  return listing.isGnu ? exitCode * 2 : exitCode;
 };

@@ -15,14 +15,14 @@ export const mktemp: Program = async (process) => {
   const [template] = options.rest;
   const folder =
     options.value("p") ?? (template === undefined || options.has("t") ? (env.get("TMPDIR") ?? "/tmp") : undefined);
-  const name =
+  const pathTemplate =
     folder === undefined ? (template ?? "") : join(folder, template ?? `tmp.${"X".repeat(isGnu(files) ? 10 : 6)}`);
-  const [, prefix, trailingXs = ""] = /^(.*?)(X*)$/s.exec(name) ?? [];
+  const [, prefix, trailingXs = ""] = /^(.*?)(X*)$/s.exec(pathTemplate) ?? [];
   const withGnu = isGnu(files);
   if (withGnu && trailingXs.length < 3) throw new UsageError(`too few X's in template '${template}'`);
   // If the template has too few Xs, no attempt is made and EINVAL is reported.
   const hasEnoughXs = trailingXs.length >= (withGnu ? 3 : 6);
-  let problem = new SystemError("EINVAL");
+  let lastError = new SystemError("EINVAL");
   for (let i = 0; hasEnoughXs && i < MAX_ATTEMPTS; i++) {
     const path = prefix + Array.from(trailingXs, () => LETTERS[randomInt(LETTERS.length)]).join("");
     try {
@@ -35,7 +35,7 @@ export const mktemp: Program = async (process) => {
       return 0;
     } catch (error) {
       if (!(error instanceof SystemError)) throw error;
-      problem = error;
+      lastError = error;
       if (error.code !== "EEXIST") break;
     }
   }
@@ -43,8 +43,8 @@ export const mktemp: Program = async (process) => {
     await printError(
       process,
       withGnu
-        ? `failed to create ${options.has("d") ? "directory" : "file"} via template '${name}': ${problem.message}`
-        : `(null): ${problem.message}`,
+        ? `failed to create ${options.has("d") ? "directory" : "file"} via template '${pathTemplate}': ${lastError.message}`
+        : `(null): ${lastError.message}`,
     );
   return 1;
 };

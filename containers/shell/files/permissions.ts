@@ -25,8 +25,10 @@ async function forEachPath(
   return Math.max(await forEachOperand(process, paths, visit), code);
 }
 
-const missingOperandError = (process: Process, word: string | undefined): UsageError =>
-  new UsageError(word !== undefined && isGnu(process.files) ? `missing operand after '${word}'` : "missing operand");
+const missingOperandError = (process: Process, lastOperand: string | undefined): UsageError =>
+  new UsageError(
+    lastOperand !== undefined && isGnu(process.files) ? `missing operand after '${lastOperand}'` : "missing operand",
+  );
 
 export const chmod: Program = async (process) => {
   // An argument such as `-x` is a mode. Insert `--` before it, so that it is not parsed as an option.
@@ -35,14 +37,14 @@ export const chmod: Program = async (process) => {
   const options = readOptions(args, "R,recursive v,verbose c,changes f,quiet,silent --reference:");
   const { files } = process;
   const referencePath = options.value("reference");
-  const [text, ...paths] =
+  const [modeSpec, ...paths] =
     referencePath === undefined ? options.rest : [files.stat(referencePath).mode.toString(8), ...options.rest];
-  if (text === undefined || paths.length === 0) throw missingOperandError(process, text);
-  if (applyModeSpec(text, 0) === undefined) throw new CommandError(`invalid mode '${text}'`);
+  if (modeSpec === undefined || paths.length === 0) throw missingOperandError(process, modeSpec);
+  if (applyModeSpec(modeSpec, 0) === undefined) throw new CommandError(`invalid mode '${modeSpec}'`);
   return forEachPath(process, paths, options, async (path) => {
     const stat = files.stat(path);
     const mode =
-      applyModeSpec(text, stat.mode, { umask: files.umask, isFolder: stat.kind === "directory" }) ?? stat.mode;
+      applyModeSpec(modeSpec, stat.mode, { umask: files.umask, isFolder: stat.kind === "directory" }) ?? stat.mode;
     files.setMode(path, mode);
     const describeMode = (bits: number): string =>
       `${bits.toString(8).padStart(4, "0")} (${formatMode({ kind: stat.kind, mode: bits }).slice(1)})`;

@@ -17,8 +17,10 @@ const TYPE_BITS = { file: 0o100000, directory: 0o040000, link: 0o120000 } as con
 const DEVICE = 0x39;
 
 /** The innermost mount that contains a path. */
-export function findMount(mounts: readonly MountInfo[], real: string): MountInfo {
-  const enclosingMounts = mounts.filter(({ path }) => path === "/" || real === path || real.startsWith(`${path}/`));
+export function findMount(mounts: readonly MountInfo[], realPath: string): MountInfo {
+  const enclosingMounts = mounts.filter(
+    ({ path }) => path === "/" || realPath === path || realPath.startsWith(`${path}/`),
+  );
   return enclosingMounts.reduce((best, mount) => (mount.path.length >= best.path.length ? mount : best));
 }
 
@@ -27,11 +29,11 @@ function fileDirectives(process: Process, path: string, stat: Stat): Readonly<Re
   const zone = parseTimeZone(process.env.get("TZ"));
   const time = (): string => strftime("%Y-%m-%d %H:%M:%S.%N %z", stat.modified, zone);
   const seconds = (): number => Math.floor(stat.modified / 1000);
-  const target = (): string => (stat.kind === "link" ? ` -> ${files.readLink(path)}` : "");
+  const linkSuffix = (): string => (stat.kind === "link" ? ` -> ${files.readLink(path)}` : "");
   return {
     n: () => path,
     N: () => (stat.kind === "link" ? `'${path}' -> '${files.readLink(path)}'` : `'${path}'`),
-    L: () => `${path}${target()}`,
+    L: () => `${path}${linkSuffix()}`,
     s: () => stat.size,
     b: () => (stat.kind === "link" ? 0 : roundUpToBlocks(stat.size) / 512),
     B: () => 512,
@@ -131,15 +133,15 @@ export const stat: Program = async (process) => {
 /** Detects a file's type from its first bytes, and returns the description that `file` prints. */
 function describeContents(bytes: Uint8Array): string {
   const text = Buffer.from(bytes);
-  const start = text.toString("latin1", 0, 8);
-  const script = /^#!\s*(\S+)/.exec(text.toString("latin1", 0, 80));
+  const magic = text.toString("latin1", 0, 8);
+  const shebang = /^#!\s*(\S+)/.exec(text.toString("latin1", 0, 80));
   if (bytes.length === 0) return "empty";
-  if (script)
-    return `${/\b(ba|da|a)?sh$/.test(script[1]) ? "POSIX shell" : `a ${script[1]}`} script, ASCII text executable`;
-  if (start.startsWith("\x7fELF")) return "ELF 64-bit LSB executable";
-  if (start.startsWith("\x1f\x8b")) return "gzip compressed data";
-  if (start.startsWith("\x89PNG")) return "PNG image data";
-  if (start.startsWith("PK\x03\x04")) return "Zip archive data";
+  if (shebang)
+    return `${/\b(ba|da|a)?sh$/.test(shebang[1]) ? "POSIX shell" : `a ${shebang[1]}`} script, ASCII text executable`;
+  if (magic.startsWith("\x7fELF")) return "ELF 64-bit LSB executable";
+  if (magic.startsWith("\x1f\x8b")) return "gzip compressed data";
+  if (magic.startsWith("\x89PNG")) return "PNG image data";
+  if (magic.startsWith("PK\x03\x04")) return "Zip archive data";
   if (text.toString("latin1", 257, 262) === "ustar") return "POSIX tar archive";
   if (text.includes(0)) return "data";
   if (text.every((byte) => byte < 128)) return /^\s*[[{]/.test(text.toString()) ? "JSON text data" : "ASCII text";

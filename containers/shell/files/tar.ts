@@ -57,7 +57,8 @@ function createExcludeFilter(patterns: readonly string[]): (path: string) => boo
     const names = path.split("/").filter((name) => name !== "");
     return tests.some(
       (test) =>
-        test(path) || names.some((_, i) => names.some((__, j) => j >= i && test(names.slice(i, j + 1).join("/")))),
+        test(path) ||
+        names.some((_, start) => names.some((__, end) => end >= start && test(names.slice(start, end + 1).join("/")))),
     );
   };
 }
@@ -70,7 +71,7 @@ interface TarTask {
   readonly onMember: (member: Member) => Promise<void>;
 }
 
-async function create(
+async function writeArchive(
   { process, options, isExcluded, onMember }: TarTask,
   archive: ProgramOutput,
   isZipped: boolean,
@@ -110,7 +111,7 @@ async function extractOrList(
   const requestedNames = [...options.rest, ...(await readListFiles(process, options, "T"))].map((name) =>
     trimTrailingSlashes(name),
   );
-  const seen = new Set<string>();
+  const foundNames = new Set<string>();
   const strip = Number(options.value("strip-components") ?? 0);
   const isRoot = process.files.user.uid === 0;
   const extract = createExtractor(process, {
@@ -125,14 +126,14 @@ async function extractOrList(
     const name = trimTrailingSlashes(member.name);
     const matchedName = requestedNames.find((prefix) => name === prefix || name.startsWith(`${prefix}/`));
     if ((requestedNames.length > 0 && matchedName === undefined) || isExcluded(name)) return;
-    if (matchedName !== undefined) seen.add(matchedName);
+    if (matchedName !== undefined) foundNames.add(matchedName);
     await onMember(member);
     if (options.has("t")) return;
     if (options.has("O")) for await (const piece of bytes) await process.stdout.write(piece);
     else if (!(await extract(member, bytes))) code = 1;
   });
   for (const name of requestedNames)
-    if (!seen.has(name)) {
+    if (!foundNames.has(name)) {
       await printError(process, `${name}: not found in archive`);
       code = 1;
     }
@@ -152,15 +153,15 @@ async function run(process: Process): Promise<number> {
   const path = options.value("f") ?? "-";
   const isCreating = options.has("c");
   const zone = parseTimeZone(process.env.get("TZ"));
-  const verbose = options.values("v").length;
+  const verboseFlagCount = options.values("v").length;
   // List the members on stderr if stdout carries the archive or the extracted contents.
   const listingOutput = (isCreating && path === "-") || options.has("O") ? process.stderr : process.stdout;
-  const job: TarTask = {
+  const task: TarTask = {
     process,
     options,
     isExcluded: createExcludeFilter([...options.values("exclude"), ...(await readListFiles(process, options, "X"))]),
     onMember: async (member) => {
-      const verbosity = verbose + (options.has("t") ? 1 : 0);
+      const verbosity = verboseFlagCount + (options.has("t") ? 1 : 0);
       if (verbosity > 0)
         await listingOutput.write(
           formatMember(member, verbosity > 1, (ms) =>
@@ -176,15 +177,15 @@ async function run(process: Process): Promise<number> {
   );
   if (!archive) return 1;
   const folder = options.value("C");
-  const enter = (): true => {
+  const changeDirectory = (): true => {
     if (folder !== undefined) process.files.enter(folder);
     return true;
   };
   try {
-    if (!(await tryOrReport(process, `can't change directory to '${folder}'`, enter))) return 1;
+    if (!(await tryOrReport(process, `can't change directory to '${folder}'`, changeDirectory))) return 1;
     // The archive was opened for writing only with `-c`.
-    if (!("write" in archive)) return await extractOrList(job, archive);
-    return await create(job, archive, options.has("z") || (options.has("a") && /\.t?gz$/.test(path)));
+    if (!("write" in archive)) return await extractOrList(task, archive);
+    return await writeArchive(task, archive, options.has("z") || (options.has("a") && /\.t?gz$/.test(path)));
   } catch (error) {
     if (!(error instanceof ArchiveError || error instanceof ZipError)) throw error;
     await printError(process, error.message);

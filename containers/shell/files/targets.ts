@@ -15,14 +15,18 @@ export interface Targets {
 export function sourcesAndTarget({ files }: Process, options: CommandOptions): Targets {
   const folder = options.value("t");
   const sources = folder === undefined ? options.rest.slice(0, -1) : options.rest;
-  const last = folder ?? options.rest.at(-1);
-  if (last === undefined || sources.length === 0)
+  const destination = folder ?? options.rest.at(-1);
+  if (destination === undefined || sources.length === 0)
     throw new UsageError(
-      last !== undefined && isGnu(files) ? `missing destination file operand after '${last}'` : "missing file operand",
+      destination !== undefined && isGnu(files)
+        ? `missing destination file operand after '${destination}'`
+        : "missing file operand",
     );
   const isFolder =
-    !options.has("T") && (folder !== undefined || sources.length > 1 || files.kind(last) === "directory");
-  if (isFolder && isGnu(files) && files.kind(last) !== "directory")
-    throw new UsageError(`target '${last}': ${new SystemError(files.kind(last) ? "ENOTDIR" : "ENOENT").message}`);
-  return { sources, last, isFolder };
+    !options.has("T") && (folder !== undefined || sources.length > 1 || files.kind(destination) === "directory");
+  if (isFolder && isGnu(files) && files.kind(destination) !== "directory")
+    throw new UsageError(
+      `target '${destination}': ${new SystemError(files.kind(destination) ? "ENOTDIR" : "ENOENT").message}`,
+    );
+  return { sources, last: destination, isFolder };
 }

@@ -82,8 +82,8 @@ export function parsePatternCharacter(
 ): { readonly unit: PatternCharacter; readonly end: number } {
   const char = text[index];
   if (char === "?") return { unit: undefined, end: index + 1 };
-  const set = char === "[" ? parseBracketExpression(text, index) : undefined;
-  if (set) return set;
+  const bracketExpression = char === "[" ? parseBracketExpression(text, index) : undefined;
+  if (bracketExpression) return bracketExpression;
   const from = char === "\\" && index + 1 < text.length ? index + 1 : index;
   const literal = String.fromCodePoint(text.codePointAt(from) ?? 0);
   return { unit: literal, end: from + literal.length };
@@ -122,7 +122,7 @@ function matchSegment(segment: Segment, text: string, index: number): number {
 }
 
 /** Finds the first or last match at or after `from`. */
-function search(
+function findSegment(
   segment: Segment,
   text: string,
   from: number,
@@ -154,7 +154,7 @@ export function prefixEnd({ segments, ends }: GlobPattern, text: string, from: n
   let end = matchSegment(segments[0], text, from);
   if (end < 0) return -1;
   for (let i = 1; i < segments.length; i++) {
-    const found = search(segments[i], text, end, isLongest && i === segments.length - 1 ? "last" : "first");
+    const found = findSegment(segments[i], text, end, isLongest && i === segments.length - 1 ? "last" : "first");
     if (!found) return -2;
     end = found.end;
   }
@@ -167,16 +167,17 @@ export function suffixStart({ segments, ends }: GlobPattern, text: string, isLon
     const starts = Array.from({ length: text.length + 1 }, (_, i) => (isLongest ? i : text.length - i));
     return starts.find((start) => ends(text, start).has(text.length)) ?? -1;
   }
-  const final = segments[segments.length - 1];
+  const lastSegment = segments[segments.length - 1];
   let start: number;
-  if (final.text !== undefined) start = text.endsWith(final.text) ? text.length - final.text.length : -1;
-  else start = matchAtEnd(final, text);
+  if (lastSegment.text !== undefined)
+    start = text.endsWith(lastSegment.text) ? text.length - lastSegment.text.length : -1;
+  else start = matchAtEnd(lastSegment, text);
   if (start < 0) return -1;
   // Match the other segments from right to left, each as late as possible. For the longest suffix, the first segment
   // matches as early as possible instead.
   for (let i = segments.length - 2; i >= 0; i--) {
     const head = text.slice(0, start);
-    const found = search(segments[i], head, 0, isLongest && i === 0 ? "first" : "last");
+    const found = findSegment(segments[i], head, 0, isLongest && i === 0 ? "first" : "last");
     if (!found) return -1;
     start = found.index;
   }

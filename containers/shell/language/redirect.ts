@@ -11,7 +11,7 @@ import { type Steps, wait } from "./steps.js";
 import type { Redirection } from "./tree.js";
 
 /** The status after a failed redirection, in dash, ash and bash. */
-const FAILED = [2, 1, 1] as const;
+const FAILURE_STATUS = [2, 1, 1] as const;
 const CREATE: Opening = { write: true, create: true, truncate: true };
 const OPEN_MODES: Readonly<Record<string, Opening>> = {
   "<": { read: true },
@@ -51,7 +51,7 @@ function openTarget(shell: Shell, path: string, operator: string): Descriptor {
     const verb = flags.create ? "create" : "open";
     throw new ShellError(
       [`cannot ${verb} ${path}: ${dash}`, `can't ${verb} ${path}: ${ash}`, `${path}: ${bash}`],
-      FAILED,
+      FAILURE_STATUS,
     );
   }
 }
@@ -67,17 +67,17 @@ function* resolveRedirection(
   if (operator === "<&" || operator === ">&") {
     if (text === "-") return [[targetFd, undefined]];
     // `>&3` duplicates descriptor 3, and `>&3-` also closes it.
-    const [, sourceFd, moves] = /^(\d+)(-?)$/.exec(text) ?? [];
+    const [, sourceFd, closesSource] = /^(\d+)(-?)$/.exec(text) ?? [];
     if (sourceFd !== undefined) {
       const stream = shell.process.descriptors.get(Number(sourceFd));
-      if (!stream) throw new ShellError(`${sourceFd}: Bad file descriptor`, FAILED);
-      const closed = moves ? [[Number(sourceFd), undefined] as const] : [];
+      if (!stream) throw new ShellError(`${sourceFd}: Bad file descriptor`, FAILURE_STATUS);
+      const closed = closesSource ? [[Number(sourceFd), undefined] as const] : [];
       return [[targetFd, stream], ...closed];
     }
     if (operator === "<&" || number !== undefined)
       throw new ShellError(
         ["Syntax error: Bad fd number", "syntax error: bad fd number", `${text}: ambiguous redirect`],
-        FAILED,
+        FAILURE_STATUS,
       );
   }
   // `&>file`, `&>>file` and `>&file` redirect both stdout and stderr.

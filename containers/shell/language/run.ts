@@ -105,10 +105,10 @@ function startPipeline(
   const children: Child[] = [];
   let input = baseDescriptors.get(0);
   for (const [i, command] of commands.entries()) {
-    const next = i < commands.length - 1 ? pipe() : undefined;
+    const outputPipe = i < commands.length - 1 ? pipe() : undefined;
     const descriptors = new Map(baseDescriptors);
     if (input) descriptors.set(0, input);
-    if (next) descriptors.set(1, next.writer);
+    if (outputPipe) descriptors.set(1, outputPipe.writer);
     const { conditionDepth } = shell;
     const run = (subshell: Shell): Steps<number> => {
       prepare?.(subshell);
@@ -116,7 +116,7 @@ function startPipeline(
       return runCommand(subshell, command, true);
     };
     children.push(shell.fork(run, descriptors, (prepare && shell.isInteractive) || undefined));
-    input = next?.reader;
+    input = outputPipe?.reader;
   }
   return children;
 }
@@ -132,14 +132,14 @@ function* runWithLastpipe(shell: Shell, commands: readonly ShellCommand[]): Step
   const stdin = process.descriptors.get(0);
   stdin?.retain();
   process.assign(0, reader);
-  let last: number;
+  let lastStatus: number;
   try {
-    last = yield* runCommand(shell, commands[commands.length - 1], false);
+    lastStatus = yield* runCommand(shell, commands[commands.length - 1], false);
   } finally {
     process.assign(0, stdin);
     stdin?.release();
   }
-  return yield* waitForPipeline(shell, children, [last]);
+  return yield* waitForPipeline(shell, children, [lastStatus]);
 }
 
 /**
@@ -156,9 +156,9 @@ function* waitForPipeline(
     ...lastpipeStatus,
   ];
   shell.pipeStatus = statuses;
-  const last = statuses[statuses.length - 1];
+  const lastStatus = statuses[statuses.length - 1];
   if (lastpipeStatus.length === 0) yield* reportFatalSignal(shell, children[children.length - 1]);
-  return shell.options.has("pipefail") ? (statuses.findLast((status) => status !== 0) ?? 0) : last;
+  return shell.options.has("pipefail") ? (statuses.findLast((status) => status !== 0) ?? 0) : lastStatus;
 }
 
 /** Prints the signal that ended a command, as shells do. */
@@ -272,12 +272,12 @@ function* runCompound(
     }
     case "for": {
       const words = command.words ? yield* expandWords(shell, command.words) : [...shell.positional];
-      let next = 0;
+      let wordIndex = 0;
       return yield* runLoop(shell, command, () => {
-        if (next === words.length) return false;
+        if (wordIndex === words.length) return false;
         if (shell.isBash && shell.options.has("xtrace"))
           shell.process.background(trace(shell, `for ${command.name} in ${command.text ?? '"$@"'}`));
-        shell.variables.set(command.name, words[next++]);
+        shell.variables.set(command.name, words[wordIndex++]);
         return true;
       });
     }
@@ -305,23 +305,23 @@ function* runCompound(
 }
 
 /** Runs a loop. `advance` is called before each iteration, and returns whether the body should run. */
-function* runLoop(shell: Shell, command: Loop, next: () => Steps<boolean> | boolean): Steps<number> {
+function* runLoop(shell: Shell, command: Loop, advance: () => Steps<boolean> | boolean): Steps<number> {
   const supervisor = supervisorOf(shell);
   const watch = supervisor?.isActive ? new LoopWatch(shell, supervisor, command) : undefined;
   let status = 0;
   shell.loopDepth++;
   try {
     for (;;) {
-      const more = next();
-      const shouldContinue = typeof more === "boolean" ? more : yield* more;
+      const resultOrSteps = advance();
+      const shouldContinue = typeof resultOrSteps === "boolean" ? resultOrSteps : yield* resultOrSteps;
       supervisor?.recordBranch();
       if (!shouldContinue) break;
-      watch?.beginRound();
+      watch?.beginIteration();
       const turn = shell.process.turn();
       if (turn) yield* wait(turn);
       shell.traps.throwIfInterrupted();
       status = yield* runList(shell, command.body);
-      watch?.endRound();
+      watch?.endIteration();
       const { pendingJump: jump } = shell;
       if (!jump) continue;
       if (jump.kind === "return") break;

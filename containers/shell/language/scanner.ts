@@ -226,11 +226,11 @@ export abstract class ShellScanner {
       let part: WordPart[] | undefined;
       if (isQuoted && char === "\\") {
         const next = this.text[this.position + 1];
-        const isSpecial =
+        const isEscape =
           next === "$" || next === "`" || next === "\\" || next === "\n" || (next === end && next !== undefined);
         if (next === "\n") this.line++;
-        else parts.addText(isSpecial ? next : "\\");
-        this.position += isSpecial ? 2 : 1;
+        else parts.addText(isEscape ? next : "\\");
+        this.position += isEscape ? 2 : 1;
         continue;
       }
       if (char === "$" || char === "`")
@@ -250,12 +250,12 @@ export abstract class ShellScanner {
 
   /** Reads an expansion that starts with `$` or a backquote. Returns undefined for a literal `$`. */
   private readExpansion(isQuoted: boolean): WordPart[] | undefined {
-    if (this.text[this.position] === "`") return [{ kind: "output", body: this.backquoted(isQuoted) }];
+    if (this.text[this.position] === "`") return [{ kind: "output", body: this.readBackquoted(isQuoted) }];
     if (this.lookingAt("$((")) {
-      const number = this.arithmetic();
-      if (number) return [number];
+      const arithmeticPart = this.readArithmetic();
+      if (arithmeticPart) return [arithmeticPart];
     }
-    if (this.isBash && this.lookingAt("$[")) return [this.oldArithmetic()];
+    if (this.isBash && this.lookingAt("$[")) return [this.readLegacyArithmetic()];
     if (this.skip("$(")) return [{ kind: "output", body: this.nested(() => this.parseSubshellBody()) }];
     if (this.skip("${")) return [this.nested(() => this.readBracedParameter(isQuoted))];
     this.position++;
@@ -265,7 +265,7 @@ export abstract class ShellScanner {
     return undefined;
   }
 
-  private backquoted(isQuoted: boolean): CommandList {
+  private readBackquoted(isQuoted: boolean): CommandList {
     let end = this.position + 1;
     let text = "";
     for (; this.text[end] !== "`"; end++) {
@@ -280,7 +280,7 @@ export abstract class ShellScanner {
   }
 
   /** Reads `$((…))`. Returns undefined if it turns out to be a subshell inside `$( … )`. */
-  private arithmetic(): WordPart | undefined {
+  private readArithmetic(): WordPart | undefined {
     const { position, line } = this;
     this.position += 3;
     const expression = this.expression("))");
@@ -291,7 +291,7 @@ export abstract class ShellScanner {
   }
 
   /** Reads `$[…]`, bash's legacy syntax for arithmetic expansion. */
-  private oldArithmetic(): WordPart {
+  private readLegacyArithmetic(): WordPart {
     this.position += 2;
     const expression = this.expression("]");
     if (!expression) throw this.unterminatedError("Missing ']'", "]");
@@ -344,11 +344,11 @@ export abstract class ShellScanner {
     const suffixOperator = this.match(OPERATORS[this.dialect]);
     if (suffixOperator === undefined) return this.badSubstitution(from, isQuoted);
     const parameter = { kind: "parameter", name, index, operator: (operator ?? "") + suffixOperator } as const;
-    if (/^[#%]/.test(suffixOperator)) return { ...parameter, word: this.patternWord() };
+    if (/^[#%]/.test(suffixOperator)) return { ...parameter, word: this.readPattern() };
     if (suffixOperator.startsWith("/")) {
       // The pattern may be empty only after `/#` and `/%`: `${x/#/y}` adds a prefix, but `${x///y}` starts its pattern
       // with a slash.
-      const word = this.patternWord("/", suffixOperator.length === 2 && suffixOperator !== "//");
+      const word = this.readPattern("/", suffixOperator.length === 2 && suffixOperator !== "//");
       return this.text[this.position - 1] === "/"
         ? { ...parameter, word, second: readWordUntil("}") }
         : { ...parameter, word };
@@ -368,7 +368,7 @@ export abstract class ShellScanner {
   }
 
   /** Reads a pattern up to `}` or `end`. Quotes in a pattern take effect even inside double quotes. */
-  private patternWord(end?: string, mayBeEmpty = false): ShellWord {
+  private readPattern(end?: string, mayBeEmpty = false): ShellWord {
     const parts = new PartCollector(false);
     for (;;) {
       const char = this.text[this.position];

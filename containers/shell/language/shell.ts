@@ -219,10 +219,10 @@ export class Shell {
   }
 
   /** Prints an error of a builtin that busybox implements as an applet. In ash, such an error has no line number. */
-  async printAppletError(words: PerDialect<string>): Promise<void> {
+  async printAppletError(message: PerDialect<string>): Promise<void> {
     if (this.dialect === "ash")
-      await this.print(`${this.name.slice(this.name.lastIndexOf("/") + 1)}: ${forDialect(words, "ash")}\n`);
-    else await this.printError(words);
+      await this.print(`${this.name.slice(this.name.lastIndexOf("/") + 1)}: ${forDialect(message, "ash")}\n`);
+    else await this.printError(message);
   }
 
   /** Writes to standard error, if it is open. */

@@ -17,14 +17,14 @@ import { beforeCommand } from "./supervised.js";
 import { quoteForTrace, trace } from "./trace.js";
 import type { Assignment, ShellCommand, ShellWord } from "./tree.js";
 
-type Simple = ShellCommand & { readonly kind: "simple" };
+type SimpleCommand = ShellCommand & { readonly kind: "simple" };
 
-export function* runSimple(shell: Shell, command: Simple, isLast: boolean): Steps<number> {
+export function* runSimple(shell: Shell, command: SimpleCommand, isLast: boolean): Steps<number> {
   shell.line = command.line;
   shell.substitutionStatus = 0;
   if (!shell.traps.isEmpty) yield* runHook(shell, "DEBUG");
   const args = yield* expandArguments(shell, command.words);
-  if (args.length === 0) return yield* assignAll(shell, command);
+  if (args.length === 0) return yield* runAssignments(shell, command);
   const [name] = args;
   beforeCommand(shell, name, command.words);
   const shellFunction = shell.functions.get(name);
@@ -90,7 +90,7 @@ function* runHook(shell: Shell, event: "DEBUG" | "RETURN"): Steps<void> {
 
 /** Closes the descriptors of process substitutions, once the command that used them has finished. */
 function closeSubstitutions(shell: Shell): void {
-  for (const number of shell.substitutionFds.splice(0)) shell.process.assign(number, undefined);
+  for (const fd of shell.substitutionFds.splice(0)) shell.process.assign(fd, undefined);
 }
 
 /** Expands a command's words. Assignment arguments, as in `export a=$b`, are not split into fields. */
@@ -150,20 +150,20 @@ function* assign(shell: Shell, assignment: Assignment): Steps<void> {
     const key = yield* expandSubscript(shell, name, index);
     const text = yield* expandToString(shell, assignment.value, true);
     const old = variables.find(name);
-    const before = old?.items?.get(key);
+    const oldElement = old?.items?.get(key);
     if (old?.isNumber)
       variables.setItem(
         name,
         key,
-        String(yield* expandToNumber(shell, { parts: [], plain: isAdded ? `${before ?? 0}+(${text})` : text })),
+        String(yield* expandToNumber(shell, { parts: [], plain: isAdded ? `${oldElement ?? 0}+(${text})` : text })),
       );
-    else variables.setItem(name, key, isAdded ? (before ?? "") + text : text);
+    else variables.setItem(name, key, isAdded ? (oldElement ?? "") + text : text);
   } else variables.set(name, yield* expandAssignedValue(shell, assignment));
   if (shell.options.has("allexport")) variables.export(name);
 }
 
 /** Runs a command that has only assignments and redirections. */
-function* assignAll(shell: Shell, { assignments, redirections }: Simple): Steps<number> {
+function* runAssignments(shell: Shell, { assignments, redirections }: SimpleCommand): Steps<number> {
   for (const assignment of assignments) {
     yield* assign(shell, assignment);
     if (shell.options.has("xtrace"))
@@ -261,7 +261,7 @@ function* callBuiltin(shell: Shell, builtin: ShellBuiltin, args: readonly string
 }
 
 /** `exec`: makes the redirections permanent, and replaces the shell with the program, if one is given. */
-function* runExec(shell: Shell, command: Simple, args: readonly string[]): Steps<number> {
+function* runExec(shell: Shell, command: SimpleCommand, args: readonly string[]): Steps<number> {
   let rest = args.slice(1);
   // the options of `exec` have no effect on mockube's programs
   while (/^-[acl]/.test(rest[0] ?? "")) rest = rest.slice(rest[0] === "-a" ? 2 : 1);
@@ -284,14 +284,14 @@ function* runExec(shell: Shell, command: Simple, args: readonly string[]): Steps
   throw new ShellExit(programOrStatus);
 }
 
-function* buildEnvironment(shell: Shell, { assignments }: Simple): Steps<ReadonlyMap<string, string>> {
+function* buildEnvironment(shell: Shell, { assignments }: SimpleCommand): Steps<ReadonlyMap<string, string>> {
   if (assignments.length === 0) return shell.variables.environment();
   const env = new Map(shell.variables.environment());
   for (const assignment of assignments) env.set(assignment.name, yield* expandAssignedValue(shell, assignment));
   return env;
 }
 
-function* runProgram(shell: Shell, command: Simple, args: readonly string[], isLast: boolean): Steps<number> {
+function* runProgram(shell: Shell, command: SimpleCommand, args: readonly string[], isLast: boolean): Steps<number> {
   const { process } = shell;
   let undo: (() => void) | undefined;
   let child: Child;
@@ -327,7 +327,7 @@ function* formatAssignments(shell: Shell, assignments: readonly Assignment[]): S
   return texts;
 }
 
-function* traceCommand(shell: Shell, { assignments }: Simple, args: readonly string[]): Steps<void> {
+function* traceCommand(shell: Shell, { assignments }: SimpleCommand, args: readonly string[]): Steps<void> {
   const texts = yield* formatAssignments(shell, assignments);
   const words = args.map((word) => quoteForTrace(word, shell.dialect));
   // bash prints a line for each assignment

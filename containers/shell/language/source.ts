@@ -58,7 +58,7 @@ export async function importFunctions(shell: Shell): Promise<void> {
   }
 }
 
-async function readText(process: Process, input: ProgramInput): Promise<string | undefined> {
+async function readOneLine(process: Process, input: ProgramInput): Promise<string | undefined> {
   const line = await readLine(process, input);
   return line && decode(line);
 }
@@ -67,7 +67,7 @@ async function readText(process: Process, input: ProgramInput): Promise<string |
 async function readAvailableLines(process: Process, input: ProgramInput): Promise<string | undefined> {
   const bytes = await input.read();
   if (!bytes || bytes.at(-1) === NEWLINE) return bytes && decode(bytes);
-  return decode(bytes) + ((await readText(process, input)) ?? "");
+  return decode(bytes) + ((await readOneLine(process, input)) ?? "");
 }
 
 /**
@@ -75,7 +75,7 @@ async function readAvailableLines(process: Process, input: ProgramInput): Promis
  * read ahead.
  */
 export async function runInput(shell: Shell): Promise<number> {
-  const readMore = shell.isBash ? readText : readAvailableLines;
+  const readMore = shell.isBash ? readOneLine : readAvailableLines;
   const { stdin } = shell.process;
   let status = 0;
   let text = "";

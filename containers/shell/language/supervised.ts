@@ -12,7 +12,7 @@ export const supervisorOf = ({ process }: Shell): Supervisor | undefined => proc
  * Commands that a script typically runs to report or propagate a failure. They do not clear the supervisor's record of
  * that failure.
  */
-const REPORTING = new Set(["echo", "printf", "exit", "return", "false", "sleep"]);
+const FAILURE_REPORTING_COMMANDS = new Set(["echo", "printf", "exit", "return", "false", "sleep"]);
 
 const recursionDepth = ({ calls }: Shell): number => calls.length - new Set(calls).size;
 
@@ -26,7 +26,7 @@ export function beforeCommand(shell: Shell, name: string, words: readonly ShellW
     recursionDepth(shell) >= MAX_RETRIES
   )
     abandon(shell);
-  if (!REPORTING.has(name)) supervisor?.clearFailure();
+  if (!FAILURE_REPORTING_COMMANDS.has(name)) supervisor?.clearFailure();
   else if (name === "false" || (name === "exit" && Number(words[1]?.plain) > 0)) supervisor?.recordExplicitFailure();
 }
 
@@ -52,7 +52,7 @@ const MIN_WAIT_MS = 100;
  */
 const MAX_RETRIES = 3;
 /** The maximum number of iterations with an unknown result, for a loop that never waits. */
-const MAX_BUSY_ROUNDS = 100;
+const MAX_BUSY_ITERATIONS = 100;
 
 const textOf = (list: CommandList): string => list.map(({ text }) => text).join("\n");
 const extractNames = (text: string): string[] => text.match(/[\w-]+/g) ?? [];
@@ -87,12 +87,12 @@ export class LoopWatch {
     this.iterationStartedAt = shell.process.now();
   }
 
-  endRound(): void {
+  endIteration(): void {
     this.countsBeforeCondition = { ...this.supervisor.counts };
   }
 
   /** Called before each iteration. Throws ProcessEnded if the command is abandoned. */
-  beginRound(): void {
+  beginIteration(): void {
     const { shell, supervisor, countsAtIterationStart, loop } = this;
     const { counts } = supervisor;
     if (counts.gaps === 0 && !supervisor.hasUnknownState) return;
@@ -107,7 +107,7 @@ export class LoopWatch {
     const maxWaitingIterations = isBounded ? MAX_RETRIES : 1;
     const isStuck = hasWaited
       ? this.unknownIterations >= maxWaitingIterations
-      : !isBounded && this.unknownIterations >= MAX_BUSY_ROUNDS;
+      : !isBounded && this.unknownIterations >= MAX_BUSY_ITERATIONS;
     if (isStuck) abandon(shell);
     this.countsAtIterationStart = { ...counts };
     this.iterationStartedAt = shell.process.now();

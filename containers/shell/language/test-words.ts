@@ -35,7 +35,7 @@ function unquotedText(word: ShellWord | string): string | undefined {
 
 /** Reads the content of `[[ ]]`, and the closing brackets. */
 export function parseTestExpression(words: TestWords): TestExpression {
-  const next = (): ShellWord => {
+  const takeWord = (): ShellWord => {
     const word = words.peek();
     if (typeof word === "string") throw words.syntaxError();
     words.take();
@@ -49,11 +49,11 @@ export function parseTestExpression(words: TestWords): TestExpression {
         words.take();
         return word;
       },
-      parseOperand: primary,
+      parseOperand: parsePrimary,
       createNode: (operator, left, right) => ({ kind: operator === "||" ? "or" : "and", left, right }),
     });
 
-  const primary = (): TestExpression => {
+  const parsePrimary = (): TestExpression => {
     if (words.peek() === "(") {
       words.take();
       const test = parseLogical();
@@ -61,17 +61,17 @@ export function parseTestExpression(words: TestWords): TestExpression {
       words.take();
       return test;
     }
-    const left = next();
+    const left = takeWord();
     const text = unquotedText(left);
-    if (text === "!") return { kind: "not", test: primary() };
+    if (text === "!") return { kind: "not", test: parsePrimary() };
     const following = unquotedText(words.peek());
     if (text !== undefined && /^-[a-zA-Z]$/.test(text) && following !== "]]" && !BINARY_OPERATORS.has(following ?? ""))
-      return { kind: "unary", operator: text, word: next() };
+      return { kind: "unary", operator: text, word: takeWord() };
     // A word on its own tests for a non-empty string.
     if (following === undefined || !(BINARY_OPERATORS.has(following) || following === "<" || following === ">"))
       return { kind: "unary", operator: "-n", word: left };
     words.take();
-    return { kind: "binary", operator: following, left, right: following === "=~" ? words.readRegex() : next() };
+    return { kind: "binary", operator: following, left, right: following === "=~" ? words.readRegex() : takeWord() };
   };
   const test = parseLogical();
   if (unquotedText(words.peek()) !== "]]") throw words.syntaxError();

@@ -40,7 +40,7 @@ const formatRecordData = ({ type, fields }: DnsRecord): string =>
 const formatRecord = (record: DnsRecord): string =>
   `${toFqdn(record.name)}\t${record.ttl}\tIN\t${record.type}\t${formatRecordData(record)}\n`;
 
-const isType = (word: string): word is RecordType => Object.hasOwn(TYPES, word.toUpperCase());
+const isRecordType = (word: string): word is RecordType => Object.hasOwn(TYPES, word.toUpperCase());
 
 /**
  * Queries the name with each search domain, and returns the first response that has records. If none has any, returns
@@ -90,7 +90,7 @@ function parseDigArguments(args: readonly string[]): DigOptions {
     else if (word === "-W" || (word === "-p" && args[i + 1] === "53")) i++;
     else if (word.startsWith("+")) ignored.push(word);
     else if (word.startsWith("-") && word !== "-4") throw new UsageError(unsimulatedOrUnknown(`option ${word}`));
-    else if (isType(word)) type = word.toUpperCase() as RecordType;
+    else if (isRecordType(word)) type = word.toUpperCase() as RecordType;
     else if (!word.startsWith("-") && word.toUpperCase() !== "IN") names.push([word, "A"]);
   }
   const queries = names.length > 0 ? names : ([[".", "NS"]] as const);
@@ -102,7 +102,7 @@ function parseDigArguments(args: readonly string[]): DigOptions {
   };
 }
 
-function section(title: string, records: readonly DnsRecord[]): string {
+function formatSection(title: string, records: readonly DnsRecord[]): string {
   return records.length === 0 ? "" : `;; ${title} SECTION:\n${records.map(formatRecord).join("")}\n`;
 }
 
@@ -117,9 +117,9 @@ function formatDigOutput(
     `\n; <<>> DiG 9.18 <<>> ${process.args.slice(1).join(" ")}\n;; global options: +cmd\n;; Got answer:\n`,
     `;; ->>HEADER<<- opcode: QUERY, status: ${rcodeName(answer.rcode)}, id: ${answer.id}\n;; flags: ${answer.flags.join(" ")}; ${counts}\n\n`,
     `;; QUESTION SECTION:\n;${toFqdn(name)}\t\tIN\t${type}\n\n`,
-    section("ANSWER", answer.answers),
-    section("AUTHORITY", answer.authorities),
-    section("ADDITIONAL", answer.additional),
+    formatSection("ANSWER", answer.answers),
+    formatSection("AUTHORITY", answer.authorities),
+    formatSection("ADDITIONAL", answer.additional),
     `;; Query time: 0 msec\n;; SERVER: ${server}#53(${server}) (UDP)\n;; WHEN: ${strftime("%a %b %d %H:%M:%S %Z %Y", process.now())}\n\n`,
   ].join("");
 }

@@ -23,14 +23,14 @@ async function lock(process: Process, file: OpenedFile, isShared: boolean, timeo
   const deadline = process.now() + timeoutMs;
   while (!tryLock(file, isShared)) {
     if (process.now() >= deadline) return false;
-    const [changed, stop] = watchLock(file);
-    let cancel = (): void => {};
+    const [changed, stopWatching] = watchLock(file);
+    let cancelTimeout = (): void => {};
     const timeout = new Promise<void>((resolve) => {
-      if (Number.isFinite(deadline)) cancel = process.after(deadline - process.now(), resolve);
+      if (Number.isFinite(deadline)) cancelTimeout = process.after(deadline - process.now(), resolve);
     });
     await process.until(Promise.race([changed, timeout]));
-    stop();
-    cancel();
+    stopWatching();
+    cancelTimeout();
   }
   return true;
 }
@@ -40,14 +40,16 @@ export const flock: Program = async (process) => {
     ? " w,wait,timeout: E,conflict-exit-code: o,close F,no-fork --verbose"
     : "";
   const options = readOptions(process.args, `+ s,shared x,exclusive n,nonblock u,unlock e${gnuOptionSpec}`);
-  const [target, ...rest] = options.rest;
+  const [target, ...commandWords] = options.rest;
   if (target === undefined) throw new UsageError("missing operand");
-  const isShellCommand = rest[0] === "-c" || rest[0] === "--command";
-  if (isShellCommand && rest.length !== 2)
-    throw new CommandError(rest.length < 2 ? "option requires an argument -- 'c'" : "-c takes only one argument");
+  const isShellCommand = commandWords[0] === "-c" || commandWords[0] === "--command";
+  if (isShellCommand && commandWords.length !== 2)
+    throw new CommandError(
+      commandWords.length < 2 ? "option requires an argument -- 'c'" : "-c takes only one argument",
+    );
   // `flock FILE COMMAND` locks a path, and `flock FD` locks a descriptor that is already open.
   let file: OpenedFile | undefined;
-  if (rest.length > 0)
+  if (commandWords.length > 0)
     try {
       file = openInheritable(process, target);
     } catch (error) {
@@ -67,8 +69,8 @@ export const flock: Program = async (process) => {
     const timeoutMs = options.has("n") ? 0 : seconds === undefined ? Number.POSITIVE_INFINITY : parseDuration(seconds);
     if (!(await lock(process, file, options.has("s"), timeoutMs))) return Number(options.value("E") ?? 1);
   }
-  if (rest.length === 0) return 0;
-  const args = isShellCommand ? [process.env.get("SHELL") || "/bin/sh", "-c", rest[1]] : rest;
+  if (commandWords.length === 0) return 0;
+  const args = isShellCommand ? [process.env.get("SHELL") || "/bin/sh", "-c", commandWords[1]] : commandWords;
   try {
     return await process.until(process.run({ args }).exited);
   } catch (error) {

@@ -15,7 +15,7 @@ const ERRORS: Readonly<Record<number, readonly [title: string, text: string]>> =
   404: ["Not Found", "The requested URL was not found"],
   501: ["Not Implemented", "The requested method is not recognized"],
 };
-const TYPES: Readonly<Record<string, string>> = {
+const MIME_TYPES: Readonly<Record<string, string>> = {
   txt: "text/plain",
   h: "text/plain",
   c: "text/plain",
@@ -49,7 +49,7 @@ interface Settings {
 
 /** Reads the index, home and MIME type settings of httpd.conf. Throws CommandError for unsupported lines. */
 function readSettings({ files }: Process, path: string, home: string): Settings {
-  let settings: Settings = { home, index: "index.html", types: TYPES };
+  let settings: Settings = { home, index: "index.html", types: MIME_TYPES };
   if (files.kind(path) !== "file") return settings;
   for (const line of Buffer.from(files.read(path))
     .toString()
@@ -133,13 +133,13 @@ async function runScript(process: Process, { home }: Settings, request: WebReque
   process.run({ args: [script], env, descriptors, supervisor: null });
   // Write the request body while the output is being read. Write errors are ignored: the script need not read its
   // input.
-  const sent = toProgramOutput(process, input.writer.sink!)
+  const bodyWritten = toProgramOutput(process, input.writer.sink!)
     .write(request.body)
     .catch(() => {})
     .finally(() => input.writer.release());
   const text = await readAll(process, toProgramInput(process, output.reader.source!));
   output.reader.release();
-  await sent;
+  await bodyWritten;
   return scriptResponse(text);
 }
 
@@ -168,8 +168,8 @@ async function respond(process: Process, settings: Settings, request: WebRequest
   const kind = files.kind(home + path);
   if (kind === "directory" && !path.endsWith("/"))
     return { status: 302, headers: { Connection: "close", "Content-type": "text/html", Location: `${path}/` } };
-  const found = kind === "directory" ? `${home}${path}${index}` : home + path;
-  if (files.kind(found) === "file") return fileResponse(process, found, request, settings);
+  const filePath = kind === "directory" ? `${home}${path}${index}` : home + path;
+  if (files.kind(filePath) === "file") return fileResponse(process, filePath, request, settings);
   const indexScript = "/cgi-bin/index.cgi";
   if (kind === "directory" && files.kind(home + indexScript) === "file")
     return runScript(process, settings, { ...request, path: indexScript });
@@ -195,7 +195,7 @@ export const httpd: Program = async (process) => {
     if (verbosity > 0) await child.stderr.write(`${peer}: response:${response.status ?? 200}\n`);
     return response;
   };
-  const serve = (serverProcess: Process): (() => void) => {
+  const listen = (serverProcess: Process): (() => void) => {
     try {
       return serveHttp(serverProcess, Number(port), handleRequest);
     } catch (error) {
@@ -203,13 +203,13 @@ export const httpd: Program = async (process) => {
       throw new CommandError(`bind: ${error.message}`);
     }
   };
-  if (options.has("f")) return serveForever(process, serve(process));
+  if (options.has("f")) return serveForever(process, listen(process));
   // Without `-f`, the server runs in a child process. This process exits once the child is listening.
   return process.until(
     new Promise<number>((resolve, reject) => {
       const program: Program = (daemon) => {
         try {
-          const close = serve(daemon);
+          const close = listen(daemon);
           resolve(0);
           return serveForever(daemon, close);
         } catch (error) {

@@ -31,20 +31,20 @@ function formatIdentity(process: Process, args: readonly string[]): string {
     groups: [...new Set([primaryGid, ...supplementary])],
   };
   // For the current user, busybox sorts all groups by ID instead of listing the primary group first.
-  const listed = namedUser || isGnu(files) ? identity.groups : [...identity.groups].sort((a, b) => a - b);
+  const displayedGroups = namedUser || isGnu(files) ? identity.groups : [...identity.groups].sort((a, b) => a - b);
   const selectors = ["u", "g", "G"].filter(options.has);
   if (selectors.length > 1 || (options.has("n") && selectors.length === 0))
     throw new UsageError("cannot print only names or real IDs in default format");
-  const formatNameOrId = (list: typeof users, number: number): string => {
-    const name = lookUpName(list, number);
-    return options.has("n") ? (name ?? String(number)) : String(number);
+  const formatNameOrId = (accounts: typeof users, accountId: number): string => {
+    const name = lookUpName(accounts, accountId);
+    return options.has("n") ? (name ?? String(accountId)) : String(accountId);
   };
-  const formatIdAndName = (list: typeof users, number: number): string =>
-    `${number}${lookUpName(list, number) === undefined ? "" : `(${lookUpName(list, number)})`}`;
+  const formatIdAndName = (accounts: typeof users, accountId: number): string =>
+    `${accountId}${lookUpName(accounts, accountId) === undefined ? "" : `(${lookUpName(accounts, accountId)})`}`;
   if (options.has("u")) return `${formatNameOrId(users, identity.uid)}\n`;
   if (options.has("g")) return `${formatNameOrId(groups, primaryGid)}\n`;
   if (options.has("G")) return `${identity.groups.map((group) => formatNameOrId(groups, group)).join(" ")}\n`;
-  const groupList = listed.map((group) => formatIdAndName(groups, group)).join(",");
+  const groupList = displayedGroups.map((group) => formatIdAndName(groups, group)).join(",");
   return `uid=${formatIdAndName(users, identity.uid)} gid=${formatIdAndName(groups, primaryGid)} groups=${groupList}\n`;
 }
 

@@ -99,8 +99,8 @@ function selectDevices(process: Process, words: readonly string[]): readonly Net
 
 function formatRoutes({ address, gateway, net }: InterfaceInfo, [command, ...words]: readonly string[]): string {
   if (command !== "get") {
-    const isDefault = words.includes("default") || words.includes("0/0");
-    return `default via ${gateway} dev eth0\n${isDefault ? "" : `${net}/24 dev eth0 scope link  src ${address}\n`}`;
+    const showsOnlyDefault = words.includes("default") || words.includes("0/0");
+    return `default via ${gateway} dev eth0\n${showsOnlyDefault ? "" : `${net}/24 dev eth0 scope link  src ${address}\n`}`;
   }
   const [target = ""] = words;
   const isInSubnet = target.startsWith(net.replace(/\d+$/, ""));

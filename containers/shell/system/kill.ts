@@ -53,7 +53,7 @@ function listSignals(words: readonly string[]): string {
 }
 
 /** Implements the `kill` program, and `killall -l`. */
-async function killWith(process: Process, words: readonly string[]): Promise<number> {
+async function runKill(process: Process, words: readonly string[]): Promise<number> {
   if (words[0] === "-l") {
     await process.stdout.write(listSignals(words.slice(1)));
     return 0;
@@ -73,7 +73,7 @@ async function killWith(process: Process, words: readonly string[]): Promise<num
   return code;
 }
 
-export const kill: Program = (process) => killWith(process, process.args.slice(1));
+export const kill: Program = (process) => runKill(process, process.args.slice(1));
 
 const findByName = (process: Process, names: readonly string[]): readonly ProcessInfo[] =>
   process.machine
@@ -84,7 +84,7 @@ const findByName = (process: Process, names: readonly string[]): readonly Proces
 
 export const killall: Program = async (process) => {
   const words = process.args.slice(1);
-  if (words[0] === "-l") return killWith(process, words);
+  if (words[0] === "-l") return runKill(process, words);
   const isQuiet = words[0] === "-q";
   const { signal, rest } = parseSignalArgs(isQuiet ? words.slice(1) : words);
   if (rest.length === 0) throw new UsageError("you need to specify whom to kill");

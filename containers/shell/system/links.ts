@@ -30,7 +30,7 @@ export function addedDevices({ machine }: Process) {
 const netlinkError = (problem: string): string => `RTNETLINK answers: ${problem}`;
 const notFoundMessage = (name: string): string => `can't find device '${name}'`;
 
-function add(links: Map<string, NetworkLink>, words: readonly string[]): string | undefined {
+function addLink(links: Map<string, NetworkLink>, words: readonly string[]): string | undefined {
   const typeIndex = words.indexOf("type");
   const [name = "", type = ""] = [words[0] === "name" ? words[1] : words[0], typeIndex < 0 ? "" : words[typeIndex + 1]];
   if (BUILT_IN_LINKS.includes(name) || links.has(name)) return netlinkError("File exists");
@@ -40,7 +40,7 @@ function add(links: Map<string, NetworkLink>, words: readonly string[]): string 
   return undefined;
 }
 
-function set(links: Map<string, NetworkLink>, words: readonly string[]): string | undefined {
+function setLink(links: Map<string, NetworkLink>, words: readonly string[]): string | undefined {
   const [name = "", ...settings] = words[0] === "dev" ? words.slice(1) : words;
   const link = links.get(name);
   if (!link) return BUILT_IN_LINKS.includes(name) ? netlinkError("Operation not supported") : notFoundMessage(name);
@@ -53,8 +53,8 @@ function set(links: Map<string, NetworkLink>, words: readonly string[]): string 
 export function changeLinks(process: Process, command: string, words: readonly string[]): string | undefined {
   if (!hasCapability(process, "NET_ADMIN")) return netlinkError("Operation not permitted");
   const { links } = process.machine.network;
-  if (/^a(dd?)?$/.test(command)) return add(links, words);
-  if (/^set?$/.test(command)) return set(links, words);
+  if (/^a(dd?)?$/.test(command)) return addLink(links, words);
+  if (/^set?$/.test(command)) return setLink(links, words);
   if (!/^d(el(ete)?)?$/.test(command)) return netlinkError("Operation not supported");
   const name = (words[0] === "dev" ? words[1] : words[0]) ?? "";
   if (links.delete(name)) return undefined;

@@ -34,20 +34,20 @@ async function printFirst(process: Process, input: ProgramInput, amount: number,
 
 /** Prints all but the last lines or bytes. */
 async function printAllButLast(process: Process, input: ProgramInput, amount: number, inBytes: boolean): Promise<void> {
-  const size = (bytes: Uint8Array): number => (inBytes ? bytes.length : countLines(bytes));
+  const amountIn = (bytes: Uint8Array): number => (inBytes ? bytes.length : countLines(bytes));
   const heldBack: Uint8Array[] = [];
   const memory = new Allocation(process);
-  let total = 0;
+  let heldBackAmount = 0;
   let lacksFinalNewline = false;
   for (let bytes = await input.read(); bytes; bytes = await input.read()) {
     memory.grow(bytes.length);
     heldBack.push(Uint8Array.from(bytes));
-    total += size(bytes);
+    heldBackAmount += amountIn(bytes);
     lacksFinalNewline = bytes[bytes.length - 1] !== NEWLINE;
     // Print the oldest chunk once the newer chunks hold more than the amount to leave out.
-    while (heldBack.length > 1 && total - size(heldBack[0]) > amount) {
+    while (heldBack.length > 1 && heldBackAmount - amountIn(heldBack[0]) > amount) {
       const oldest = heldBack.shift() as Uint8Array;
-      total -= size(oldest);
+      heldBackAmount -= amountIn(oldest);
       memory.grow(-oldest.length);
       await process.stdout.write(oldest);
     }
@@ -55,7 +55,7 @@ async function printAllButLast(process: Process, input: ProgramInput, amount: nu
   memory.free();
   const rest = Buffer.concat(heldBack);
   // a last line without a newline counts too
-  const amountToPrint = inBytes ? rest.length - amount : total + (lacksFinalNewline ? 1 : 0) - amount;
+  const amountToPrint = inBytes ? rest.length - amount : heldBackAmount + (lacksFinalNewline ? 1 : 0) - amount;
   if (amountToPrint > 0)
     await process.stdout.write(rest.subarray(0, inBytes ? amountToPrint : findEndOfLines(rest, amountToPrint)));
 }

@@ -9,17 +9,17 @@ interface JoinRow {
 }
 
 /** Groups the rows of a sorted file by their key. */
-async function* groups(
+async function* readGroups(
   process: Process,
   path: string,
-  field: number,
+  keyIndex: number,
   separator: string | undefined,
 ): AsyncGenerator<JoinRow[]> {
   let group: JoinRow[] = [];
   const memory = new Allocation(process);
   for await (const line of eachLine(process, requireInput(process, path))) {
     const fields = separator === undefined ? (line.match(/[^ \t]+/g) ?? []) : line.split(separator);
-    const row = { key: fields[field] ?? "", fields };
+    const row = { key: fields[keyIndex] ?? "", fields };
     if (group.length > 0 && group[0].key !== row.key) {
       yield group;
       group = [];
@@ -37,10 +37,10 @@ export const join: Program = async (process) => {
   if (rightPath === undefined) throw new UsageError("missing operand");
   const separator = options.has("t") ? toBinaryString(options.value("t") as string) : undefined;
   const keyIndexes = ["1", "2"].map((letter) => Number(options.value(letter) ?? options.value("j") ?? 1) - 1);
-  const first = groups(process, leftPath, keyIndexes[0], separator);
-  const second = groups(process, rightPath, keyIndexes[1], separator);
+  const leftGroups = readGroups(process, leftPath, keyIndexes[0], separator);
+  const rightGroups = readGroups(process, rightPath, keyIndexes[1], separator);
   // The files ("1" or "2") whose rows are printed even if the other file lacks their key.
-  const unpaired = [...options.values("a"), ...options.values("v")];
+  const unpairedFiles = [...options.values("a"), ...options.values("v")];
   const outputFields = options.value("o")?.split(/[ ,]+/);
   const emptyFieldText = toBinaryString(options.value("e") ?? "");
   const output = new BufferedOutput(process.stdout);
@@ -56,18 +56,21 @@ export const join: Program = async (process) => {
     });
     await output.add(`${(chosen ?? [key, ...otherFields]).join(separator ?? " ")}\n`);
   };
-  let [leftGroup, rightGroup]: (JoinRow[] | undefined)[] = [(await first.next()).value, (await second.next()).value];
+  let [leftGroup, rightGroup]: (JoinRow[] | undefined)[] = [
+    (await leftGroups.next()).value,
+    (await rightGroups.next()).value,
+  ];
   while (leftGroup || rightGroup) {
     const isLeftUnpaired =
       leftGroup !== undefined && (rightGroup === undefined || leftGroup[0].key < rightGroup[0].key);
     const isRightUnpaired =
       !isLeftUnpaired && rightGroup !== undefined && (leftGroup === undefined || rightGroup[0].key < leftGroup[0].key);
-    if (isLeftUnpaired && unpaired.includes("1")) for (const row of leftGroup ?? []) await print(row, undefined);
-    if (isRightUnpaired && unpaired.includes("2")) for (const row of rightGroup ?? []) await print(undefined, row);
+    if (isLeftUnpaired && unpairedFiles.includes("1")) for (const row of leftGroup ?? []) await print(row, undefined);
+    if (isRightUnpaired && unpairedFiles.includes("2")) for (const row of rightGroup ?? []) await print(undefined, row);
     if (!isLeftUnpaired && !isRightUnpaired && !options.has("v"))
       for (const left of leftGroup ?? []) for (const right of rightGroup ?? []) await print(left, right);
-    if (!isRightUnpaired) leftGroup = (await first.next()).value;
-    if (!isLeftUnpaired) rightGroup = (await second.next()).value;
+    if (!isRightUnpaired) leftGroup = (await leftGroups.next()).value;
+    if (!isLeftUnpaired) rightGroup = (await rightGroups.next()).value;
   }
   await output.flush();
   return 0;

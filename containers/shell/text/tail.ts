@@ -16,7 +16,7 @@ interface TailRange {
   readonly amount: number;
   readonly inBytes: boolean;
   /** Set for `+N`, which means that `amount` counts from the start of the input instead of its end. */
-  readonly isFrom: boolean;
+  readonly countsFromStart: boolean;
 }
 
 /** A file to follow. Only regular files have a `handle` for polling. Other inputs cannot grow after they reach EOF. */
@@ -27,14 +27,14 @@ interface TailFile {
 }
 
 async function printFrom(input: ProgramInput, process: Process, { amount, inBytes }: TailRange): Promise<void> {
-  let skip = Math.max(0, amount - 1);
+  let amountToSkip = Math.max(0, amount - 1);
   for (let bytes = await input.read(); bytes; bytes = await input.read()) {
     let index = 0;
     if (inBytes) {
-      index = Math.min(skip, bytes.length);
-      skip -= index;
+      index = Math.min(amountToSkip, bytes.length);
+      amountToSkip -= index;
     } else
-      for (; skip > 0 && index < bytes.length; skip--) {
+      for (; amountToSkip > 0 && index < bytes.length; amountToSkip--) {
         const end = bytes.indexOf(NEWLINE, index);
         index = end < 0 ? bytes.length : end + 1;
         if (end < 0) break;
@@ -73,12 +73,12 @@ async function printLast(input: ProgramInput, process: Process, { amount, inByte
 
 /** Opens a regular file. Returns undefined for stdin, pipes, and paths in /proc or /dev other than /dev/shm. */
 function openRegularFile(process: Process, path: string): Handle | undefined {
-  const isPlain =
+  const isRegular =
     path !== "-" &&
     process.files.kind(path) === "file" &&
     !process.files.stat(path).pipe &&
     !/^\/(dev\/(?!shm\/)|proc\/)/.test(process.files.real(path));
-  return isPlain ? process.files.open(path, { read: true }) : undefined;
+  return isRegular ? process.files.open(path, { read: true }) : undefined;
 }
 
 const createFileInput = (process: Process, file: TailFile): ProgramInput => ({
@@ -116,11 +116,11 @@ async function follow(
   files: readonly TailFile[],
   intervalMs: number,
   followsByName: boolean,
-  title: (path: string) => string,
+  formatTitle: (path: string) => string,
 ): Promise<number> {
   // None of the inputs can grow, so wait until the process is killed.
   if (!followsByName && files.every((file) => !file.handle)) return process.until(new Promise<number>(() => {}));
-  let current = files.at(-1);
+  let lastPrintedFile = files.at(-1);
   for (;;) {
     await process.sleep(intervalMs);
     let hasGrown = false;
@@ -134,13 +134,13 @@ async function follow(
       }
       const input = createFileInput(process, file);
       for (let bytes = await input.read(); bytes; bytes = await input.read()) {
-        if (current !== file) await process.stdout.write(title(file.path));
-        current = file;
+        if (lastPrintedFile !== file) await process.stdout.write(formatTitle(file.path));
+        lastPrintedFile = file;
         hasGrown = true;
         await process.stdout.write(bytes);
       }
     }
-    if (!hasGrown) process.trace?.polledFile(files[0].path);
+    if (!hasGrown) process.trace?.onFilePolled(files[0].path);
   }
 }
 
@@ -151,11 +151,16 @@ export const tail: Program = async (process) => {
   );
   const inBytes = options.has("c");
   const text = options.value(inBytes ? "c" : "n") ?? "10";
-  const range: TailRange = { amount: parseCount(text.replace(/^[+-]/, "")), inBytes, isFrom: text.startsWith("+") };
+  const range: TailRange = {
+    amount: parseCount(text.replace(/^[+-]/, "")),
+    inBytes,
+    countsFromStart: text.startsWith("+"),
+  };
   const followsByName = options.has("F");
   const paths = options.rest.length > 0 ? options.rest : ["-"];
   const hasTitles = options.has("v") || (paths.length > 1 && !options.has("q"));
-  const title = (path: string): string => (hasTitles ? `\n==> ${path === "-" ? "standard input" : path} <==\n` : "");
+  const formatTitle = (path: string): string =>
+    hasTitles ? `\n==> ${path === "-" ? "standard input" : path} <==\n` : "";
   const files: TailFile[] = [];
   const withGnu = isGnu(process.files);
   let code = 0;
@@ -165,9 +170,9 @@ export const tail: Program = async (process) => {
       const file: TailFile = { path, handle: openRegularFile(process, path), position: 0 };
       const input = file.handle ? createFileInput(process, file) : openInput(process, path);
       // The first title has no blank line before it.
-      await process.stdout.write(files.length === 0 ? title(path).slice(1) : title(path));
+      await process.stdout.write(files.length === 0 ? formatTitle(path).slice(1) : formatTitle(path));
       files.push(file);
-      await (range.isFrom ? printFrom : printLast)(input, process, range);
+      await (range.countsFromStart ? printFrom : printLast)(input, process, range);
     } catch (error) {
       if (!(error instanceof SystemError) || error.code === "EPIPE") throw error;
       await printError(process, readingError(process, path, error));
@@ -177,5 +182,5 @@ export const tail: Program = async (process) => {
     }
   if (files.length === 0 && hasUnreadableFile && !withGnu) await printError(process, "no files");
   if (files.length === 0 || !(options.has("f") || followsByName)) return code;
-  return follow(process, files, Number(options.value("s") ?? 1) * 1000, followsByName, title);
+  return follow(process, files, Number(options.value("s") ?? 1) * 1000, followsByName, formatTitle);
 };

@@ -6,7 +6,7 @@ import { CLASSES } from "./regex/sets.js";
 const ESCAPES: Readonly<Record<string, number>> = { a: 7, b: 8, f: 12, n: 10, r: 13, t: 9, v: 11 };
 
 /** Expands a set such as `a-z`, `[:upper:]`, `\012` or `[x*3]` into its bytes. Throws UsageError. */
-function expand(word: string): number[] {
+function expandSet(word: string): number[] {
   const text = toBinaryString(word);
   const codes: number[] = [];
   let index = 0;
@@ -55,17 +55,17 @@ export const tr: Program = async (process) => {
   if (second === undefined && !deletes && !squeezes) throw new UsageError(`missing operand after '${first}'`);
   if (options.rest.length > (deletes && !squeezes ? 1 : 2))
     throw new UsageError(`extra operand '${options.rest.at(-1)}'`);
-  const firstSet = new Set(expand(first));
-  const isInverse = options.has("c") || options.has("C");
-  const from = isInverse
+  const firstSet = new Set(expandSet(first));
+  const isComplement = options.has("c") || options.has("C");
+  const from = isComplement
     ? Array.from({ length: 256 }, (_, code) => code).filter((code) => !firstSet.has(code))
-    : expand(first);
-  const to = second === undefined ? [] : expand(second);
+    : expandSet(first);
+  const to = second === undefined ? [] : expandSet(second);
   if (second === "") throw new UsageError("STRING2 cannot be empty");
-  const map = Uint8Array.from({ length: 256 }, (_, code) => code);
+  const translationTable = Uint8Array.from({ length: 256 }, (_, code) => code);
   // If the second set is shorter, its last character is repeated. With `-t`, the first set is truncated instead.
   const translated = deletes || to.length === 0 ? [] : options.has("t") ? from.slice(0, to.length) : from;
-  for (const [i, code] of translated.entries()) map[code] = to[Math.min(i, to.length - 1)];
+  for (const [i, code] of translated.entries()) translationTable[code] = to[Math.min(i, to.length - 1)];
   const deleted = new Set(deletes ? from : []);
   const squeezed = new Set(squeezes ? (second === undefined ? from : to) : []);
   let previousByte = -1;
@@ -74,7 +74,7 @@ export const tr: Program = async (process) => {
     let length = 0;
     for (const byte of bytes) {
       if (deleted.has(byte)) continue;
-      const code = map[byte];
+      const code = translationTable[byte];
       if (code === previousByte && squeezed.has(code)) continue;
       result[length++] = code;
       previousByte = code;

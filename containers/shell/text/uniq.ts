@@ -10,7 +10,7 @@ export const uniq: Program = async (process) => {
     "c,count d,repeated u,unique i,ignore-case f,skip-fields: s,skip-chars: w,check-chars: z",
   );
   const [source = "-", target = "-"] = options.rest;
-  const end = options.has("z") ? "\0" : "\n";
+  const terminator = options.has("z") ? "\0" : "\n";
   const fieldsToSkip = parseCount(options.value("f") ?? "0");
   const charsToSkip = parseCount(options.value("s") ?? "0");
   const width = options.has("w") ? parseCount(options.value("w") as string) : undefined;
@@ -30,17 +30,17 @@ export const uniq: Program = async (process) => {
     // `-u` hides repeated lines, and `-d` hides unique ones.
     const isHidden = repeatCount > 1 ? options.has("u") : options.has("d");
     if (repeatCount === 0 || isHidden) return undefined;
-    return output.add(`${options.has("c") ? `${String(repeatCount).padStart(7)} ` : ""}${firstLineOfRun}${end}`);
+    return output.add(`${options.has("c") ? `${String(repeatCount).padStart(7)} ` : ""}${firstLineOfRun}${terminator}`);
   };
-  const isPlain = fieldsToSkip === 0 && charsToSkip === 0 && width === undefined && !options.has("i");
-  for await (const group of lineBatches(process, requireInput(process, source), end))
+  const comparesWholeLines = fieldsToSkip === 0 && charsToSkip === 0 && width === undefined && !options.has("i");
+  for await (const group of lineBatches(process, requireInput(process, source), terminator))
     for (const line of group.lines) {
-      const next = isPlain ? line : keyOf(line);
-      if (next !== key) {
-        const wait = printRun();
-        if (wait) await wait;
+      const lineKey = comparesWholeLines ? line : keyOf(line);
+      if (lineKey !== key) {
+        const pendingWrite = printRun();
+        if (pendingWrite) await pendingWrite;
         firstLineOfRun = line;
-        key = next;
+        key = lineKey;
         repeatCount = 0;
       }
       repeatCount++;

@@ -24,15 +24,15 @@ export function reviewVersion(versions: readonly string[] | null | undefined): R
 }
 
 /** Builds the request body for one serialized object. Upstream also converts lists one object at a time. */
-export const reviewText = (version: ReviewVersion, uid: string, desired: string, object: string): string =>
-  `{"kind":"${KIND}","apiVersion":"${GROUP}/${version}","request":{"uid":${goJson(uid)},"desiredAPIVersion":${goJson(desired)},"objects":[${object}]},` +
+export const reviewText = (version: ReviewVersion, uid: string, desiredApiVersion: string, object: string): string =>
+  `{"kind":"${KIND}","apiVersion":"${GROUP}/${version}","request":{"uid":${goJson(uid)},"desiredAPIVersion":${goJson(desiredApiVersion)},"objects":[${object}]},` +
   `"response":{"uid":"","convertedObjects":null,"result":{"metadata":{}}}}\n`;
 
 /**
  * The response fields whose JSON type is checked. `field` and `type` are Go's names for error messages, in which
  * `VERSION` stands for the review version.
  */
-const TYPES: readonly {
+const RESPONSE_FIELD_TYPES: readonly {
   readonly path: readonly string[];
   readonly json: string;
   readonly field: string;
@@ -59,7 +59,7 @@ const textAt = (value: unknown, path: readonly string[]): string => (valueAtPath
 function checkType(review: unknown, version: ReviewVersion): void {
   const error = validateReviewType(review, GROUP, KIND, version);
   if (error !== undefined) throw new ConversionReviewError(error);
-  for (const { path, json, field, type } of TYPES) {
+  for (const { path, json, field, type } of RESPONSE_FIELD_TYPES) {
     const value = valueAtPath(review, path);
     if (value === undefined || value === null || jsonKind(value) === json) continue;
     throw new ConversionReviewError(

@@ -45,19 +45,21 @@ function validateStoredVersions(object: CustomResourceDefinition): FieldError[] 
   const specNames = new Set(names);
   const lastIndexByName = new Map(stored.map((name, i) => [name, i]));
   // A storage version with a duplicate name counts as missing, even if that name is stored.
-  const missing = versions.filter(({ name, storage }, i) => storage && (!storedNames.has(name) || isDuplicate[i]));
+  const missingFromStatus = versions.filter(
+    ({ name, storage }, i) => storage && (!storedNames.has(name) || isDuplicate[i]),
+  );
   // A stored version that is no longer in the spec is reported once, at its last index.
-  const removed = stored
+  const removedFromSpec = stored
     .map((name, i) => ({ name, i }))
     .filter(({ name, i }) => lastIndexByName.get(name) === i && !specNames.has(name));
   return [
-    ...missing.map(({ name }) => invalid(fieldPath, stored, `must have the storage version ${name}`)),
-    ...removed.map(({ name, i }) => {
-      const until = `must remain in spec.versions until a storage migration ensures no data remains persisted in ${name} and removes ${name} from status.storedVersions`;
+    ...missingFromStatus.map(({ name }) => invalid(fieldPath, stored, `must have the storage version ${name}`)),
+    ...removedFromSpec.map(({ name, i }) => {
+      const requirement = `must remain in spec.versions until a storage migration ensures no data remains persisted in ${name} and removes ${name} from status.storedVersions`;
       return invalid(
         `${fieldPath}[${i}]`,
         name,
-        `missing from spec.versions; ${name} was previously a storage version, and ${until}`,
+        `missing from spec.versions; ${name} was previously a storage version, and ${requirement}`,
       );
     }),
   ];
@@ -83,10 +85,10 @@ const validateRest = (object: CustomResourceDefinition, old?: CustomResourceDefi
  * Limits the total size of the validation errors. Each error repeats values and long paths, so even a small CRD could
  * produce gigabytes of them.
  */
-const MAX_TEXT = 4 * 1024 * 1024;
+const MAX_ERROR_TEXT_LENGTH = 4 * 1024 * 1024;
 
 function truncateErrors(errors: readonly FieldError[]): FieldError[] {
-  let remaining = MAX_TEXT;
+  let remaining = MAX_ERROR_TEXT_LENGTH;
   const end = errors.findIndex(({ field, message }) => {
     remaining -= field.length + message.length;
     return remaining < 0;
@@ -106,19 +108,19 @@ export function validateDefinitionUpdate(
   { features }: Release,
 ): FieldError[] {
   const spec = normalizeSpec(object.spec);
-  const before = normalizeSpec(old.spec);
-  const options = optionsForUpdate(spec, before, isConditionTrue(old, "Established"));
+  const oldSpec = normalizeSpec(old.spec);
+  const options = optionsForUpdate(spec, oldSpec, isConditionTrue(old, "Established"));
   return truncateErrors([
     ...validateObjectMetaUpdate(object.metadata, old.metadata),
     ...validateSpec(spec, { ...options, boundedNames: features.BoundedNameRuleCost }),
     ...(options.requireImmutableNames
       ? [
-          ...validateImmutableType(spec.scope, before.scope, "spec.scope"),
-          ...validateImmutableField(spec.names.kind, before.names.kind, "spec.names.kind"),
+          ...validateImmutableType(spec.scope, oldSpec.scope, "spec.scope"),
+          ...validateImmutableField(spec.names.kind, oldSpec.names.kind, "spec.names.kind"),
         ]
       : []),
-    ...validateImmutableField(spec.group, before.group, "spec.group"),
-    ...validateImmutableField(spec.names.plural, before.names.plural, "spec.names.plural"),
+    ...validateImmutableField(spec.group, oldSpec.group, "spec.group"),
+    ...validateImmutableField(spec.names.plural, oldSpec.names.plural, "spec.names.plural"),
     ...validateRest(object, old),
   ]);
 }

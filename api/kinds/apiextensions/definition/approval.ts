@@ -18,13 +18,16 @@ interface Approval {
 export function approvalOf(group: string, { annotations }: ObjectMeta): Approval | undefined {
   if (!/(^|\.)(k8s|kubernetes)\.io$/.test(group)) return undefined;
   const text = annotations?.[ANNOTATION] ?? "";
-  const must = `protected groups must have approval annotation ${quote(ANNOTATION)}`;
-  if (text === "") return { state: "Missing", reason: `${must}, ${SEE}` };
+  const requirement = `protected groups must have approval annotation ${quote(ANNOTATION)}`;
+  if (text === "") return { state: "Missing", reason: `${requirement}, ${SEE}` };
   if (text.startsWith("unapproved")) return { state: "Unapproved", reason: `not approved: ${quote(text)}` };
   const url = parseURL(text);
   if (!("error" in url) && url.scheme !== "" && url.host !== "")
     return { state: "Approved", reason: `approved in ${text}` };
-  return { state: "Invalid", reason: `${must} with either a URL or a reason starting with "unapproved", ${SEE}` };
+  return {
+    state: "Invalid",
+    reason: `${requirement} with either a URL or a reason starting with "unapproved", ${SEE}`,
+  };
 }
 
 /**

@@ -41,46 +41,46 @@ const TERMINATOR = /[ \t\r\n.,[\]$@{}]/;
 
 /** Parses a path whose syntax has already been validated. */
 function parseSteps(text: string): JsonPathStep[] {
-  const result: JsonPathStep[] = [];
+  const steps: JsonPathStep[] = [];
   let rest = text;
   const consumeField = (from: number): void => {
     let end = from;
     while (end < rest.length && !TERMINATOR.test(rest[end])) end += rest[end] === "\\" ? 2 : 1;
     const name = rest.slice(from, end);
-    result.push(name === "*" ? wildcard : memberStep(name.replaceAll("\\", "")));
+    steps.push(name === "*" ? wildcard : memberStep(name.replaceAll("\\", "")));
     rest = rest.slice(end);
   };
   while (rest && rest[0] !== "}") {
     const char = rest[0];
     if (rest.startsWith("[?(")) {
       const end = filterEnd(rest);
-      result.push(parseFilter(rest.slice("[?(".length, end)));
+      steps.push(parseFilter(rest.slice("[?(".length, end)));
       rest = rest.slice(end + ")]".length);
     } else if (rest.startsWith("..")) {
-      result.push(descend);
+      steps.push(descend);
       rest = rest.slice(2);
       if (/^[\p{L}\p{Nd}_]/u.test(rest)) consumeField(0);
     } else if (char === " " || char === "@" || char === "$") rest = rest.slice(1);
     else if (char === "[") {
       const end = rest.indexOf("]");
-      result.push(...parseSubscript(rest.slice(1, end)));
+      steps.push(...parseSubscript(rest.slice(1, end)));
       rest = rest.slice(end + 1);
     } else if (char === '"' || char === "'") {
       let end = 1;
       while (rest[end] !== char || rest[end - 1] === "\\") end++;
-      result.push(constant(unquoted(rest.slice(1, end))));
+      steps.push(constantStep(unquoted(rest.slice(1, end))));
       rest = rest.slice(end + 1);
     } else if (char === ".") consumeField(1);
     else {
       // A bare word: a number, a boolean or a template keyword.
       const word = /^(?:[+-]?[\d.]+|[^ \t\r\n.,[\]$@{}]+)/.exec(rest)?.[0] ?? char;
-      if (/^[+-]?[\d.]/.test(word)) result.push(constant(Number(word)));
-      else if (word === "true" || word === "false") result.push(constant(word === "true"));
-      else result.push(alwaysFail);
+      if (/^[+-]?[\d.]/.test(word)) steps.push(constantStep(Number(word)));
+      else if (word === "true" || word === "false") steps.push(constantStep(word === "true"));
+      else steps.push(alwaysFail);
       rest = rest.slice(word.length);
     }
   }
-  return result;
+  return steps;
 }
 
 const unquoted = (text: string): string =>
@@ -91,7 +91,7 @@ const alwaysFail: JsonPathStep = () => {
   throw new JsonPathMismatch();
 };
 
-const constant =
+const constantStep =
   (value: unknown): JsonPathStep =>
   (values) =>
     values.map(() => value);
@@ -137,11 +137,11 @@ function parseSubscript(text: string): JsonPathStep[] {
   const start = from === "" ? undefined : Number(from);
   const isIndex = to === undefined;
   const end = isIndex ? (start ?? 0) + 1 : parseBound(to);
-  return [slice(start, end, isIndex, parseBound(stride))];
+  return [sliceStep(start, end, isIndex, parseBound(stride))];
 }
 
 /** Selects a slice of a list. `single` is true for an index rather than a range. */
-const slice =
+const sliceStep =
   (from: number | undefined, to: number | undefined, single: boolean, stride: number | undefined): JsonPathStep =>
   (values) =>
     values.flatMap((value) => {

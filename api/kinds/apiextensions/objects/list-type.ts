@@ -47,9 +47,9 @@ function duplicateIndexes(values: readonly unknown[]): number[] {
     const value = values[i];
     const isScalar = typeof value !== "object" || value === null;
     const [seen, key] = isScalar ? [countsByScalar, value] : [countsByJson, canonicalJson(value)];
-    const count = seen.get(key) ?? 0;
-    seen.set(key, count + 1);
-    if (count === 1) found.push(i);
+    const earlierOccurrences = seen.get(key) ?? 0;
+    seen.set(key, earlierOccurrences + 1);
+    if (earlierOccurrences === 1) found.push(i);
   }
   return found;
 }

@@ -86,13 +86,13 @@ function pruneValue(
     else if (childSchema) {
       if (typeof item !== "object" || item === null) continue;
       // `additionalProperties: true` keeps the key, but the value's own fields are still pruned.
-      const next = childSchema === true ? undefined : childSchema;
+      const valueSchema = childSchema === true ? undefined : childSchema;
       path.push(key);
       pruneValue(
         item,
-        next,
-        next?.props["x-kubernetes-embedded-resource"] === true,
-        next?.props["x-kubernetes-preserve-unknown-fields"] === true,
+        valueSchema,
+        valueSchema?.props["x-kubernetes-embedded-resource"] === true,
+        valueSchema?.props["x-kubernetes-preserve-unknown-fields"] === true,
         walk,
       );
       path.pop();

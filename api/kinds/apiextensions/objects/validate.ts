@@ -36,7 +36,7 @@ export function validateObject(
     ...validateEmbedded(object, schema),
     ...validateListTypes(object, schema),
   ];
-  return withRules(errors, rules, metadataErrors, object);
+  return addCelErrors(errors, rules, metadataErrors, object);
 }
 
 /** Validates a changed object. Errors in unchanged values are tolerated. */
@@ -54,7 +54,7 @@ export function validateObjectUpdate(
     ...validateEmbedded(object, schema),
     ...newDuplicates(object, old, schema),
   ];
-  return withRules(errors, rules, metadataErrors, object, old);
+  return addCelErrors(errors, rules, metadataErrors, object, old);
 }
 
 /** Validates a change through `/status`: only the status is validated with the schema. */
@@ -71,7 +71,7 @@ export function validateStatusUpdate(
     ...validateScaleStatus(object, scale),
     ...newDuplicates(object, old, schema),
   ];
-  return withRules(errors, rules, metadataErrors, object, old);
+  return addCelErrors(errors, rules, metadataErrors, object, old);
 }
 
 /** Validates a value against the OpenAPI schema only. `base` is the value's path in its object. */
@@ -103,7 +103,7 @@ const BLOCKING: ReadonlySet<FieldErrorType> = new Set([
  * Returns `errors` plus the errors of the CEL rules. If there is already a `BLOCKING` error, the rules are not run, and
  * an error that says so is added.
  */
-function withRules(
+function addCelErrors(
   errors: FieldError[],
   { validateRules }: ObjectRules,
   metadataErrors: readonly FieldError[],

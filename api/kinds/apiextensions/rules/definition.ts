@@ -60,19 +60,19 @@ function costExceededMessage(description: string, cost: number, limit: number): 
 
 class RuleValidator {
   readonly errors: FieldError[] = [];
-  private total = 0;
+  private totalCost = 0;
   /** The expressions that cost at least 1% of the total limit. The top four are reported if that limit is exceeded. */
   private readonly expensive: { readonly path: string; readonly cost: number }[] = [];
 
   constructor(
     private readonly options: RuleOptions,
-    private readonly nodes: SchemasWithRules["nodes"],
+    private readonly nodesWithRules: SchemasWithRules["nodes"],
   ) {}
 
-  private charge(path: string, cost: number, description: string): void {
+  private addCost(path: string, cost: number, description: string): void {
     if (!this.options.anyCost && cost > EXPRESSION_LIMIT)
       this.errors.push(forbidden(path, costExceededMessage(description, cost, EXPRESSION_LIMIT)));
-    this.total += cost;
+    this.totalCost += cost;
     if (cost >= TOTAL_LIMIT / 100) this.expensive.push({ path, cost });
   }
 
@@ -81,7 +81,7 @@ class RuleValidator {
   }
 
   visit(node: Structural, path: string, context: CelSchemaContext): void {
-    if (!this.nodes.has(node)) return;
+    if (!this.nodesWithRules.has(node)) return;
     const { props, properties, additional, items } = node;
     const rules = props["x-kubernetes-validations"] ?? [];
     const needsCelType = rules.length > 0 || context.declared !== undefined;
@@ -100,12 +100,16 @@ class RuleValidator {
     const childContext = { isRoot: false, cardinality, uncorrelatablePath: context.uncorrelatablePath };
     if (typeof additional === "object")
       this.visit(additional, `${path}.additionalProperties`, { ...childContext, declared: declared?.element });
-    const uncorrelatableFields = findUncorrelatable(props["x-kubernetes-map-type"], [undefined, "granular", "atomic"]);
+    const fieldsUncorrelatablePath = findUncorrelatable(props["x-kubernetes-map-type"], [
+      undefined,
+      "granular",
+      "atomic",
+    ]);
     for (const [name, property] of properties)
-      if (this.nodes.has(property))
+      if (this.nodesWithRules.has(property))
         this.visit(property, `${path}.properties[${name}]`, {
           ...childContext,
-          uncorrelatablePath: uncorrelatableFields,
+          uncorrelatablePath: fieldsUncorrelatablePath,
           declared: declared?.fields?.get(escapeName(name) ?? ""),
         });
     if (items)
@@ -138,7 +142,7 @@ class RuleValidator {
     const maxValues = isUnbounded(cardinality) ? Math.floor(MAX_REQUEST_BYTES / (declared.minSize + 1)) : cardinality;
     if ("error" in rule) this.errors.push(invalid(`${fieldPath}.rule`, printRule(source), rule.error));
     else
-      this.charge(
+      this.addCost(
         `${fieldPath}.rule`,
         multiplyCosts(estimateCost(rule.checked, sizes).max, maxValues),
         "estimated rule cost",
@@ -146,7 +150,7 @@ class RuleValidator {
     if (message && "error" in message)
       this.errors.push(invalid(`${fieldPath}.messageExpression`, printRule(source), message.error));
     else if (message)
-      this.charge(
+      this.addCost(
         `${fieldPath}.messageExpression`,
         estimateCost(message.checked, sizes).max,
         "estimated messageExpression cost",
@@ -171,12 +175,12 @@ class RuleValidator {
 
   /** Checks the total cost, and returns all errors. */
   finish(path: string): FieldError[] {
-    if (this.total <= TOTAL_LIMIT) return this.errors;
+    if (this.totalCost <= TOTAL_LIMIT) return this.errors;
     const mostExpensive = this.expensive.sort((a, b) => b.cost - a.cost).slice(0, 4);
     const contributed = "contributed to estimated rule cost total exceeding cost limit for entire OpenAPIv3 schema";
     this.errors.push(...mostExpensive.map((item) => forbidden(item.path, contributed)));
     const description = "x-kubernetes-validations estimated rule cost total for entire OpenAPIv3 schema";
-    this.errors.push(forbidden(path, costExceededMessage(description, this.total, TOTAL_LIMIT)));
+    this.errors.push(forbidden(path, costExceededMessage(description, this.totalCost, TOTAL_LIMIT)));
     return this.errors;
   }
 }

@@ -64,24 +64,24 @@ export const EVENT_FIELDS: Kind<Event>["selectable"] = {
 /** Source: pkg/printers/internalversion printEvent. */
 export const eventPrinter = printer<Event>(COLUMNS, (event, ctx) => {
   const since = (time: string | null | undefined): string => translateTimestampSince(ctx.now, time);
-  const first = since(event.firstTimestamp || event.eventTime);
-  let last: string;
-  if (event.series) last = since(event.series.lastObservedTime);
-  else if (event.lastTimestamp) last = since(event.lastTimestamp);
-  else last = first;
+  const firstSeen = since(event.firstTimestamp || event.eventTime);
+  let lastSeen: string;
+  if (event.series) lastSeen = since(event.series.lastObservedTime);
+  else if (event.lastTimestamp) lastSeen = since(event.lastTimestamp);
+  else lastSeen = firstSeen;
   const count: number = event.series ? (event.series.count ?? 0) : event.count || 1;
   const kind = String(event.involvedObject?.kind ?? "").toLowerCase();
   const component = event.source?.component || (event.reportingComponent ?? "");
   const host = event.source?.host || (event.reportingInstance ?? "");
   return [
-    last,
+    lastSeen,
     event.type ?? "",
     event.reason ?? "",
     event.involvedObject?.name ? `${kind}/${event.involvedObject.name}` : kind,
     event.involvedObject?.fieldPath ?? "",
     host ? `${component}, ${host}` : component,
     String(event.message ?? "").trim(),
-    first,
+    firstSeen,
     count,
     event.metadata.name ?? "",
   ];

@@ -64,10 +64,10 @@ function validateResource(
   if (ratio !== undefined && min !== undefined && max !== undefined) {
     const fitsMilli = [ratio, min, max].every((quantity) => quantityValue(quantity) < MAX_MILLI);
     const toNumber = fitsMilli ? quantityMilliValue : quantityValue;
-    const bound = toNumber(max) / toNumber(min);
+    const maxRatio = toNumber(max) / toNumber(min);
     const ratioValue = fitsMilli ? quantityMilliValue(ratio) / 1000 : quantityValue(ratio);
-    if (ratioValue > bound)
-      addError("maxLimitRequestRatio", ratio, `ratio ${show(ratio)} is greater than max/min = ${bound.toFixed(6)}`);
+    if (ratioValue > maxRatio)
+      addError("maxLimitRequestRatio", ratio, `ratio ${show(ratio)} is greater than max/min = ${maxRatio.toFixed(6)}`);
   }
   if (
     !isOvercommitAllowed(name) &&
@@ -88,7 +88,7 @@ function validateItem(item: LimitRangeItem, path: string): FieldError[] {
   const validateName =
     item.type === "Pod" || item.type === "Container" ? validateContainerResourceName : validateResourceName;
   const names = new Set<string>();
-  const validateList = (
+  const readAndValidateList = (
     field: "min" | "max" | "default" | "defaultRequest" | "maxLimitRequestRatio",
   ): WritableResourceList => {
     const list = Object.create(null) as WritableResourceList;
@@ -104,15 +104,15 @@ function validateItem(item: LimitRangeItem, path: string): FieldError[] {
       errors.push(forbidden(`${path}.${field}`, "may not be specified when `type` is 'Pod'"));
     return {};
   };
-  const max = validateList("max");
-  const min = validateList("min");
-  const limits = item.type === "Pod" ? forbidForPods("default") : validateList("default");
-  const requests = item.type === "Pod" ? forbidForPods("defaultRequest") : validateList("defaultRequest");
+  const max = readAndValidateList("max");
+  const min = readAndValidateList("min");
+  const limits = item.type === "Pod" ? forbidForPods("default") : readAndValidateList("default");
+  const requests = item.type === "Pod" ? forbidForPods("defaultRequest") : readAndValidateList("defaultRequest");
   if (item.type === "PersistentVolumeClaim" && min.storage === undefined && max.storage === undefined)
     errors.push(
       required(`${path}.limits`, "either minimum or maximum storage value is required, but neither was provided"),
     );
-  const ratios = validateList("maxLimitRequestRatio");
+  const ratios = readAndValidateList("maxLimitRequestRatio");
   const lists = { min, max, default: limits, defaultRequest: requests, maxLimitRequestRatio: ratios };
   return [...errors, ...[...names].sort().flatMap((name) => validateResource(name, lists, path))];
 }

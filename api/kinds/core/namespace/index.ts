@@ -16,14 +16,14 @@ import {
 const NAME_LABEL = "kubernetes.io/metadata.name";
 
 /** Sets the `kubernetes.io/metadata.name` label to the namespace's name, overwriting any value from the client. */
-function labelName(object: Namespace): void {
+function setNameLabel(object: Namespace): void {
   if (!object.metadata.name) return;
   object.metadata.labels ??= {};
   object.metadata.labels[NAME_LABEL] = object.metadata.name;
 }
 
 function defaults(object: Namespace): void {
-  labelName(object);
+  setNameLabel(object);
   object.status ??= {};
   if (!object.status.phase) object.status.phase = "Active";
 }
@@ -48,12 +48,12 @@ export const namespace: Kind<Namespace> = {
     object.status = { phase: "Active" };
     const finalizers: string[] = object.spec?.finalizers ?? [];
     if (!finalizers.includes("kubernetes")) object.spec = { ...object.spec, finalizers: [...finalizers, "kubernetes"] };
-    labelName(object);
+    setNameLabel(object);
   },
   prepareForUpdate(object, old) {
     object.spec = old.spec;
     object.status = old.status;
-    labelName(object);
+    setNameLabel(object);
   },
   validate,
   validateUpdate: (object, old) => [
@@ -64,7 +64,7 @@ export const namespace: Kind<Namespace> = {
   returnDeletedObject: true,
   selectable: { "status.phase": (namespace) => namespace.status?.phase ?? "" },
   status: statusView({
-    prepareForUpdate: labelName,
+    prepareForUpdate: setNameLabel,
     validateUpdate(object, old) {
       const errors = validateKubeObjectMetaUpdate(object.metadata, old.metadata);
       const phase = object.status?.phase ?? "";
@@ -86,7 +86,7 @@ export const namespace: Kind<Namespace> = {
       verbs: ["update"],
       prepareForUpdate(object, old) {
         object.status = old.status;
-        labelName(object);
+        setNameLabel(object);
       },
       validateUpdate: (object, old) => [
         ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),

@@ -38,19 +38,19 @@ export const validateClaim = (object: PersistentVolumeClaim): FieldError[] =>
 
 /** Whether an update sets `spec.storageClassName` to the class that the claim's legacy annotation already named. */
 function movesFromAnnotation(object: PersistentVolumeClaim, old: PersistentVolumeClaim): boolean {
-  const before = old.metadata.annotations?.[STORAGE_CLASS_ANNOTATION];
-  const after = object.metadata.annotations?.[STORAGE_CLASS_ANNOTATION];
-  const unset = (old.spec?.storageClassName ?? null) === null;
+  const oldAnnotation = old.metadata.annotations?.[STORAGE_CLASS_ANNOTATION];
+  const newAnnotation = object.metadata.annotations?.[STORAGE_CLASS_ANNOTATION];
+  const wasFieldUnset = (old.spec?.storageClassName ?? null) === null;
   return (
-    before !== undefined &&
-    unset &&
-    object.spec?.storageClassName === before &&
-    (after === undefined || after === before)
+    oldAnnotation !== undefined &&
+    wasFieldUnset &&
+    object.spec?.storageClassName === oldAnnotation &&
+    (newAnnotation === undefined || newAnnotation === oldAnnotation)
   );
 }
 
 /** Whether an update assigns a StorageClass to a claim that had none, as retroactive defaulting does. */
-function getsClass(object: PersistentVolumeClaim, old: PersistentVolumeClaim): boolean {
+function assignsFirstClass(object: PersistentVolumeClaim, old: PersistentVolumeClaim): boolean {
   const annotation = old.metadata.annotations?.[STORAGE_CLASS_ANNOTATION];
   const newClass = object.spec?.storageClassName ?? null;
   return (
@@ -75,7 +75,7 @@ function withoutPermittedChanges(
     const oldClass = old.metadata.annotations?.[STORAGE_CLASS_ANNOTATION] ?? "";
     if (newClass !== oldClass)
       errors.push(invalid(`metadata.annotations.${STORAGE_CLASS_ANNOTATION}`, newClass, FIELD_IS_IMMUTABLE));
-    if (getsClass(object, old)) spec.storageClassName = before.storageClassName;
+    if (assignsFirstClass(object, old)) spec.storageClassName = before.storageClassName;
   }
   if (object.status?.phase === "Bound") {
     if (spec.resources?.requests) spec.resources.requests.storage = before.resources?.requests?.storage ?? "0";
@@ -100,28 +100,29 @@ function validateAttributesClassChange(object: PersistentVolumeClaim, old: Persi
 }
 
 export function validateClaimUpdate(object: PersistentVolumeClaim, old: PersistentVolumeClaim): FieldError[] {
-  const out = [
+  const allErrors = [
     ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
     ...validateKubeObjectMeta(object.metadata, true, nameIsDNSSubdomain),
     ...validateClaimSpec(object.spec ?? {}, "spec", claimOptions(old.spec ?? {})),
   ];
   const { spec, before, errors } = withoutPermittedChanges(object, old);
-  out.push(...errors);
+  allErrors.push(...errors);
   if (!internalEqual(SPEC, spec, before)) {
     const text =
       "spec is immutable after creation except resources.requests and volumeAttributesClassName for bound claims";
-    out.push(forbidden("spec", `${text}\n${internalDiff(SPEC, before, spec)}`));
+    allErrors.push(forbidden("spec", `${text}\n${internalDiff(SPEC, before, spec)}`));
   }
-  const size = (claim: PersistentVolumeClaim): string => String(claim.spec?.resources?.requests?.storage ?? "0");
+  const requestedSize = (claim: PersistentVolumeClaim): string =>
+    String(claim.spec?.resources?.requests?.storage ?? "0");
   // The request may be reduced to recover from a failed expansion, but it must stay above the volume's current
   // capacity.
   if (
-    compareQuantity(size(object), size(old)) < 0 &&
-    compareQuantity(size(object), String(old.status?.capacity?.storage ?? "0")) <= 0
+    compareQuantity(requestedSize(object), requestedSize(old)) < 0 &&
+    compareQuantity(requestedSize(object), String(old.status?.capacity?.storage ?? "0")) <= 0
   )
-    out.push(forbidden(STORAGE, "field can not be less than status.capacity"));
+    allErrors.push(forbidden(STORAGE, "field can not be less than status.capacity"));
   return [
-    ...out,
+    ...allErrors,
     ...validateImmutableType(object.spec?.volumeMode, old.spec?.volumeMode, "volumeMode"),
     ...validateAttributesClassChange(object, old),
   ];

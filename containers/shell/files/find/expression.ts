@@ -47,10 +47,10 @@ class FindParser {
     const predicate = this.words.length > 0 ? this.parseOr() : () => true;
     if (this.words.length > 0) throw new UsageError(`unrecognized: ${this.words[0]}`);
     // An expression without an action implies `-print`.
-    return this.hasAction ? predicate : async (file) => (await predicate(file)) && this.print("\n")(file);
+    return this.hasAction ? predicate : async (file) => (await predicate(file)) && this.printAction("\n")(file);
   }
 
-  private print(end: string): FindPredicate {
+  private printAction(end: string): FindPredicate {
     return async ({ path }) => {
       await this.process.stdout.write(path + end);
       return true;
@@ -66,9 +66,9 @@ class FindParser {
   private parseOr(): FindPredicate {
     let left = this.parseAnd();
     while (this.accept("-o", "-or")) {
-      const a = left;
-      const b = this.parseAnd();
-      left = async (file) => (await a(file)) || b(file);
+      const previous = left;
+      const right = this.parseAnd();
+      left = async (file) => (await previous(file)) || right(file);
     }
     return left;
   }
@@ -77,9 +77,9 @@ class FindParser {
     let left = this.parsePrimary();
     while (this.words.length > 0 && !["-o", "-or", ")"].includes(this.words[0])) {
       this.accept("-a", "-and");
-      const a = left;
-      const b = this.parsePrimary();
-      left = async (file) => (await a(file)) && b(file);
+      const previous = left;
+      const right = this.parsePrimary();
+      left = async (file) => (await previous(file)) && right(file);
     }
     return left;
   }
@@ -104,7 +104,7 @@ class FindParser {
       this.parseOption(word, nextArgument) ??
       this.parseAction(word) ??
       this.parseRegexTest(word, nextArgument) ??
-      this.parsePrintAction(word, nextArgument) ??
+      this.parseFormatAction(word, nextArgument) ??
       compileTest(this.process, word, nextArgument);
     if (!predicate) throw new UsageError(word.startsWith("-") ? unsimulatedOrUnknown(word) : `unrecognized: ${word}`);
     return predicate;
@@ -133,12 +133,12 @@ class FindParser {
   }
 
   /** Parses `-printf` and `-ls`, which only GNU find has. */
-  private parsePrintAction(word: string, nextArgument: () => string): FindPredicate | undefined {
+  private parseFormatAction(word: string, nextArgument: () => string): FindPredicate | undefined {
     if (!isGnu(this.process.files) || !/^-(?:printf|ls)$/.test(word)) return undefined;
     this.hasAction = true;
-    const text = word === "-ls" ? compileLs(this.process) : compilePrintf(this.process, nextArgument());
+    const format = word === "-ls" ? compileLs(this.process) : compilePrintf(this.process, nextArgument());
     return async (file) => {
-      await this.process.stdout.write(text(file));
+      await this.process.stdout.write(format(file));
       return true;
     };
   }
@@ -163,20 +163,20 @@ class FindParser {
       walk.isDepthFirst = true;
       return this.deleteAction();
     }
-    return word.startsWith("-print") ? this.print(word === "-print" ? "\n" : "\0") : this.parseExec();
+    return word.startsWith("-print") ? this.printAction(word === "-print" ? "\n" : "\0") : this.parseExec();
   }
 
   private deleteAction(): FindPredicate {
     const { files } = this.process;
     return async ({ path, stat }) => {
       if (path === ".") return true;
-      const done = await tryOrReport(this.process, path, () => {
+      const isDeleted = await tryOrReport(this.process, path, () => {
         if (stat.kind === "directory") files.removeFolder(path);
         else files.remove(path);
         return true;
       });
-      if (!done) this.walk.code = 1;
-      return done ?? false;
+      if (!isDeleted) this.walk.code = 1;
+      return isDeleted ?? false;
     };
   }
 

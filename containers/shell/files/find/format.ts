@@ -25,7 +25,7 @@ const ESCAPES: Readonly<Record<string, string>> = {
 
 const kibibytesUsed = ({ kind, size }: Stat): number => (kind === "link" ? 0 : roundUpToBlocks(size) / 1024);
 /** Formats a time as seconds with ten decimal places. */
-const seconds = (ms: number): string =>
+const formatSeconds = (ms: number): string =>
   `${Math.floor(ms / 1000)}.${String(Math.floor(ms % 1000)).padStart(3, "0")}0000000`;
 
 /** Compiles a `-printf` format into a function that formats one file. Source: GNU findutils, find/print.c. */
@@ -36,7 +36,7 @@ export function compilePrintf(process: Process, format: string): (file: FindEntr
   const groups = readGroups(files);
   const formatTime = (ms: number, letter: string): string => {
     if (letter === "") return strftime("%a %b %e %H:%M:%S.0000000000 %Y", ms, zone);
-    if (letter === "@") return seconds(ms);
+    if (letter === "@") return formatSeconds(ms);
     if (letter === "+") return `${strftime("%Y-%m-%d+%H:%M:%S", ms, zone)}.0000000000`;
     return letter === "S" ? `${strftime("%S", ms, zone)}.0000000000` : strftime(`%${letter}`, ms, zone);
   };
@@ -85,12 +85,12 @@ export function compilePrintf(process: Process, format: string): (file: FindEntr
 
 /** Compiles `-ls`, using the column widths of findutils' lib/listfile.c. */
 export function compileLs(process: Process): (file: FindEntry) => string {
-  const print = compilePrintf(process, "%9i %6k %M %3n %-8u %-8g %8s ");
+  const formatColumns = compilePrintf(process, "%9i %6k %M %3n %-8u %-8g %8s ");
   const zone = parseTimeZone(process.env.get("TZ"));
   return (file) => {
     const { stat, path } = file;
     const isRecent = Math.abs(process.now() - stat.modified) < HALF_A_YEAR_MS;
     const target = stat.kind === "link" ? ` -> ${process.files.readLink(path)}` : "";
-    return `${print(file)}${strftime(isRecent ? "%b %e %H:%M" : "%b %e  %Y", stat.modified, zone)} ${path}${target}\n`;
+    return `${formatColumns(file)}${strftime(isRecent ? "%b %e %H:%M" : "%b %e  %Y", stat.modified, zone)} ${path}${target}\n`;
   };
 }

@@ -42,7 +42,7 @@ const BYTES_PER_UNIT: Readonly<Record<string, number>> = {
 const KINDS: Readonly<Record<string, Stat["kind"]>> = { f: "file", d: "directory", l: "link" };
 
 /** Compiles `-size`. GNU rounds sizes up to whole units, so `-1k` matches only empty files. Busybox compares bytes. */
-function bySize(text: string, { files }: Process): FindTest {
+function sizeTest(text: string, { files }: Process): FindTest {
   const [, sign, digits, unit = ""] = /^([-+]?)(\d+)([bcwkMG]?)$/.exec(text) ?? [];
   if (digits === undefined) throw new UsageError(`invalid number '${text}'`);
   if (!isGnu(files)) {
@@ -54,7 +54,7 @@ function bySize(text: string, { files }: Process): FindTest {
 }
 
 /** Compiles `-perm`: `-MODE` needs all of the bits, `/MODE` or `+MODE` any of them, and `MODE` an exact match. */
-function byPermissions(text: string): FindTest {
+function permissionsTest(text: string): FindTest {
   const mode = applyModeSpec(text.replace(/^[-/+]/, ""), 0);
   if (mode === undefined) throw new UsageError(`invalid mode '${text}'`);
   if (text.startsWith("-")) return ({ stat }) => (stat.mode & mode) === mode;
@@ -62,16 +62,16 @@ function byPermissions(text: string): FindTest {
   return ({ stat }) => (stat.mode & 0o7777) === mode;
 }
 
-type ValuedTest = (text: string, process: Process) => FindTest;
+type TestCompiler = (text: string, process: Process) => FindTest;
 
 const patternTest =
-  (textOf: (path: string) => string, ignoreCase: boolean): ValuedTest =>
+  (textOf: (path: string) => string, ignoreCase: boolean): TestCompiler =>
   (text) => {
     const matches = wildcard(text, { ignoreCase });
     return ({ path }) => matches(textOf(path));
   };
 const numericTest =
-  (option: string, numberOf: (stat: Stat, process: Process) => number): ValuedTest =>
+  (option: string, numberOf: (stat: Stat, process: Process) => number): TestCompiler =>
   (text, process) => {
     const matches = parseComparison(text, option);
     return ({ stat }) => matches(numberOf(stat, process));
@@ -79,7 +79,7 @@ const numericTest =
 const wholePath = (path: string): string => path;
 
 /** Tests that take an argument. */
-const TESTS_WITH_ARGUMENT: Readonly<Record<string, ValuedTest>> = {
+const TESTS_WITH_ARGUMENT: Readonly<Record<string, TestCompiler>> = {
   name: patternTest(baseName, false),
   iname: patternTest(baseName, true),
   path: patternTest(wholePath, false),
@@ -91,8 +91,8 @@ const TESTS_WITH_ARGUMENT: Readonly<Record<string, ValuedTest>> = {
     const kinds = letters.map((letter) => KINDS[letter]);
     return ({ stat }) => kinds.includes(stat.kind);
   },
-  size: bySize,
-  perm: byPermissions,
+  size: sizeTest,
+  perm: permissionsTest,
   mtime: numericTest("-mtime", ({ modified }, process) => Math.floor((process.now() - modified) / 86_400_000)),
   mmin: numericTest("-mmin", ({ modified }, process) => Math.floor((process.now() - modified) / 60_000)),
   links: numericTest("-links", ({ links }) => links),

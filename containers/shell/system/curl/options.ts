@@ -90,17 +90,17 @@ export async function buildRequest(process: Process, options: CommandOptions, te
     ["c", "0", "6"].filter(options.has).map((letter) => `-${letter}`),
   );
   checkInterface(process, options);
-  const parts: Buffer[] = [];
+  const dataParts: Buffer[] = [];
   for (const option of DATA_OPTIONS)
-    for (const value of options.values(option)) parts.push(await readDataOption(process, option, value));
+    for (const value of options.values(option)) dataParts.push(await readDataOption(process, option, value));
   const json = options.value("json");
-  const upload = options.value("T");
+  const uploadPath = options.value("T");
   let body: Buffer | undefined =
-    parts.length > 0
-      ? Buffer.concat(parts.flatMap((part, i) => (i === 0 ? [part] : [Buffer.from("&"), part])))
+    dataParts.length > 0
+      ? Buffer.concat(dataParts.flatMap((part, i) => (i === 0 ? [part] : [Buffer.from("&"), part])))
       : undefined;
   if (json !== undefined) body = await readDataOption(process, "data-binary", json);
-  if (upload !== undefined) body = await readAll(process, openInput(process, upload));
+  if (uploadPath !== undefined) body = await readAll(process, openInput(process, uploadPath));
   // `-G` sends the data in the query string instead of the body.
   if (options.has("G") && body) {
     url.search += `${url.search === "" ? "?" : "&"}${body}`;
@@ -108,7 +108,7 @@ export async function buildRequest(process: Process, options: CommandOptions, te
   }
   let impliedMethod = body ? "POST" : "GET";
   if (options.has("I")) impliedMethod = "HEAD";
-  else if (upload !== undefined) impliedMethod = "PUT";
+  else if (uploadPath !== undefined) impliedMethod = "PUT";
   const method = options.value("X") ?? impliedMethod;
   const customHeaders = options.values("H").map((line) => {
     const [, name = line, value = ""] = /^([^:;]*)[:;]\s*(.*)$/s.exec(line) ?? [];
@@ -126,7 +126,7 @@ export async function buildRequest(process: Process, options: CommandOptions, te
     Referer: options.value("e"),
     Cookie: options.value("b"),
     "Content-Length": body ? String(body.length) : undefined,
-    "Content-Type": body && upload === undefined ? contentType : undefined,
+    "Content-Type": body && uploadPath === undefined ? contentType : undefined,
   };
   const trust = url.protocol === "https:" ? { trust: loadTlsTrust(process, options) } : {};
   return {

@@ -126,10 +126,11 @@ class AnswerReader {
     return [this.readBytes(length).toString("hex")];
   }
 
-  record(): DnsRecord {
+  readRecord(): DnsRecord {
     const name = this.readName();
-    const number = this.readUint(2);
-    const type = (Object.keys(TYPES) as RecordType[]).find((typeName) => TYPES[typeName] === number) ?? `TYPE${number}`;
+    const typeCode = this.readUint(2);
+    const type =
+      (Object.keys(TYPES) as RecordType[]).find((typeName) => TYPES[typeName] === typeCode) ?? `TYPE${typeCode}`;
     // Skip the class.
     this.offset += 2;
     const ttl = this.readUint(4);
@@ -154,7 +155,7 @@ export function decodeAnswer(bytes: Uint8Array): LookupAnswer {
   }
   // Drop OPT records (type 41), which hold EDNS options rather than DNS data.
   const [answers, authorities, additional] = counts.map((count) =>
-    Array.from({ length: count }, () => reader.record()).filter(({ type }) => type !== "TYPE41"),
+    Array.from({ length: count }, () => reader.readRecord()).filter(({ type }) => type !== "TYPE41"),
   );
   return {
     id,
@@ -175,9 +176,9 @@ export function reverseName(address: string): string | undefined {
   if (!/^[\da-f:]+$/i.test(address) || !address.includes(":")) return undefined;
   const [head, tail] = address.split("::");
   const groups = (text: string | undefined): string[] => (text ? text.split(":") : []);
-  const zeros = tail === undefined ? 0 : 8 - groups(head).length - groups(tail).length;
-  if (zeros < 0) return undefined;
-  const all = [...groups(head), ...Array<string>(zeros).fill("0"), ...groups(tail)];
+  const omittedGroupCount = tail === undefined ? 0 : 8 - groups(head).length - groups(tail).length;
+  if (omittedGroupCount < 0) return undefined;
+  const all = [...groups(head), ...Array<string>(omittedGroupCount).fill("0"), ...groups(tail)];
   if (all.length !== 8) return undefined;
   const digits = all.map((group) => group.padStart(4, "0")).join("");
   return `${[...digits].reverse().join(".")}.ip6.arpa`;

@@ -5,21 +5,21 @@ import { UsageError } from "../../options.js";
 import { type DnsRecord, type RecordType, TYPES } from "./message.js";
 import { resolveAddresses, resolverConfig } from "./resolver.js";
 
-const SOA = ["origin", "mail addr", "serial", "refresh", "retry", "expire", "minimum"];
+const SOA_FIELD_NAMES = ["origin", "mail addr", "serial", "refresh", "retry", "expire", "minimum"];
 
-const TEXTS: Readonly<Record<string, (fields: readonly string[]) => string>> = {
+const RECORD_FORMATS: Readonly<Record<string, (fields: readonly string[]) => string>> = {
   CNAME: ([name]) => `\tcanonical name = ${name}`,
   NS: ([name]) => `\tnameserver = ${name}`,
   PTR: ([name]) => `\tname = ${name}`,
   MX: (fields) => `\tmail exchanger = ${fields.join(" ")}`,
   SRV: (fields) => `\tservice = ${fields.join(" ")}`,
   TXT: (fields) => `\ttext = ${fields.map((text) => `"${text}"`).join(" ")}`,
-  SOA: (fields) => fields.map((field, i) => `\n\t${SOA[i]} = ${field}`).join(""),
+  SOA: (fields) => fields.map((field, i) => `\n\t${SOA_FIELD_NAMES[i]} = ${field}`).join(""),
 };
 
 export function recordText({ name, type, fields }: DnsRecord): string {
   if (type === "A" || type === "AAAA") return `Name:\t${name}\nAddress: ${fields[0]}\n`;
-  return Object.hasOwn(TEXTS, type) ? `${name}${TEXTS[type](fields)}\n` : "";
+  return Object.hasOwn(RECORD_FORMATS, type) ? `${name}${RECORD_FORMATS[type](fields)}\n` : "";
 }
 
 export interface LookupRequest {

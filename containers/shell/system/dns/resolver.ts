@@ -65,16 +65,16 @@ const TIMEOUT_MS = 5000;
 /** Sends a query to a DNS server in a pod. Resolves to undefined if there is no response. */
 async function queryPod(process: Process, server: string, question: Uint8Array): Promise<Uint8Array | undefined> {
   const { network } = process.machine;
-  let onMessage: (answer?: Uint8Array) => void = () => {};
-  const reply = new Promise<Uint8Array | undefined>((resolve) => (onMessage = resolve));
-  const socket = network.bind(0, (message) => onMessage(message));
-  const cancel = process.after(TIMEOUT_MS, () => onMessage());
+  let resolveReply: (answer?: Uint8Array) => void = () => {};
+  const reply = new Promise<Uint8Array | undefined>((resolve) => (resolveReply = resolve));
+  const socket = network.bind(0, (message) => resolveReply(message));
+  const cancelTimeout = process.after(TIMEOUT_MS, () => resolveReply());
   // If nothing listens on the port, stop waiting at once.
-  process.background(socket.send(question, server, 53).then((isHeard) => isHeard || onMessage()));
+  process.background(socket.send(question, server, 53).then((isHeard) => isHeard || resolveReply()));
   try {
     return await process.until(reply);
   } finally {
-    cancel();
+    cancelTimeout();
     socket.close();
   }
 }
@@ -140,10 +140,10 @@ export async function lookUp(
   name: string,
 ): Promise<{ readonly name: string; readonly addresses: readonly string[] }> {
   if (isAddress(name)) return { name, addresses: [name] };
-  const hostsMatch = readHostsFile(process.files).filter(([, ...names]) => names.includes(name));
-  if (hostsMatch.length > 0) {
-    const [, canonicalName] = hostsMatch[0];
-    return { name: canonicalName, addresses: hostsMatch.map(([address]) => address) };
+  const hostsEntries = readHostsFile(process.files).filter(([, ...names]) => names.includes(name));
+  if (hostsEntries.length > 0) {
+    const [, canonicalName] = hostsEntries[0];
+    return { name: canonicalName, addresses: hostsEntries.map(([address]) => address) };
   }
   if (name === "localhost") return { name, addresses: ["127.0.0.1"] };
   const { records = [] } =

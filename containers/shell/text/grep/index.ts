@@ -116,11 +116,11 @@ class Grep {
       const isMatch = patterns.some((pattern) => pattern.test(line));
       return inverts ? !isMatch : isMatch;
     };
-    const showsParts = has("o");
+    const showsOnlyMatches = has("o");
     const showsLineNumbers = has("n");
     const hidesLines = ["q", "l", "L", "c"].some(has);
     const terminator = has("z") ? "\0" : "\n";
-    const prefix = (lineNumber: number, mark: string): string =>
+    const formatPrefix = (lineNumber: number, mark: string): string =>
       (this.showsFileNames ? name + colours.mark(mark) : "") +
       (showsLineNumbers ? colours.number(String(lineNumber)) + colours.mark(mark) : "");
     const beforeContext: string[] = [];
@@ -139,21 +139,23 @@ class Grep {
           if (!has("L")) this.isFound = true;
           if (has("q") || has("l") || has("L")) break reading;
           if (hidesLines) continue;
-          if (showsParts) {
+          if (showsOnlyMatches) {
             if (!inverts)
               for (const part of matchedParts(this.search, line))
-                await this.out.add(prefix(lineNumber, ":") + colours.match(part) + terminator);
+                await this.out.add(formatPrefix(lineNumber, ":") + colours.match(part) + terminator);
             continue;
           }
           // Separate groups of lines that are not adjacent.
           if ((before > 0 || after > 0) && this.hasPrinted && lineNumber - beforeContext.length > lastPrintedLine + 1)
             await this.out.add(`${colours.mark("--")}\n`);
           for (let i = beforeContext.length; i > 0; i--)
-            await this.out.add(prefix(lineNumber - i, "-") + beforeContext[beforeContext.length - i] + terminator);
+            await this.out.add(
+              formatPrefix(lineNumber - i, "-") + beforeContext[beforeContext.length - i] + terminator,
+            );
           beforeContext.length = 0;
           contextMemory.free();
           await this.out.add(
-            prefix(lineNumber, ":") + (inverts ? line : highlightMatches(this.search, line)) + terminator,
+            formatPrefix(lineNumber, ":") + (inverts ? line : highlightMatches(this.search, line)) + terminator,
           );
           this.hasPrinted = true;
           afterContextLeft = after;
@@ -161,7 +163,7 @@ class Grep {
         } else if (afterContextLeft > 0) {
           afterContextLeft--;
           lastPrintedLine = lineNumber;
-          await this.out.add(prefix(lineNumber, "-") + line + terminator);
+          await this.out.add(formatPrefix(lineNumber, "-") + line + terminator);
         } else if (matchCount < max && before > 0) {
           beforeContext.push(line);
           contextMemory.grow(line.length + STRING_OVERHEAD);

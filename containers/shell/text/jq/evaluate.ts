@@ -171,7 +171,7 @@ export class JqEvaluator {
         );
       }
       case "variable":
-        yield { value: this.variable(node.name, scope) };
+        yield { value: this.lookUpVariable(node.name, scope) };
         return;
       case "call":
         return yield* this.call(node.name, node.args, scope, input);
@@ -359,20 +359,20 @@ export class JqEvaluator {
       let state: JqJson = first;
       for (const { value } of this.run(node.source, scope, withoutPath(input)))
         for (const inner of this.bind(node.pattern, value, scope)) {
-          let isEmpty = true;
+          let stepHadNoResult = true;
           for (const next of this.run(node.step, inner, { value: state })) {
             state = next.value;
-            isEmpty = false;
+            stepHadNoResult = false;
             if (node.kind === "foreach")
               yield* node.extract ? this.run(node.extract, inner, { value: state }) : [{ value: state }];
           }
-          if (isEmpty && node.kind === "reduce") state = null;
+          if (stepHadNoResult && node.kind === "reduce") state = null;
         }
       if (node.kind === "reduce") yield { value: state };
     }
   }
 
-  private variable(name: string, scope: JqScope | undefined): JqJson {
+  private lookUpVariable(name: string, scope: JqScope | undefined): JqJson {
     const found = lookUp(scope, `$${name}`);
     const value = found ? found.value : this.variables.get(name);
     if (value === undefined) throw new FilterError(`$${name} is not defined at <top-level>`);

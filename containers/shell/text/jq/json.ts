@@ -61,7 +61,7 @@ export class JsonReader extends TextScanner {
       while (!this.accept("}")) {
         if (object.size > 0 && !this.accept(",")) this.fail("Objects must consist of key:value pairs");
         if (!this.accept('"')) this.fail("Object keys must be strings");
-        const key = this.string();
+        const key = this.parseString();
         if (!this.accept(":")) this.fail("Objects must consist of key:value pairs");
         object.set(key, this.parseValue(depth + 1));
       }
@@ -75,7 +75,7 @@ export class JsonReader extends TextScanner {
       }
       return array;
     }
-    if (this.accept('"')) return this.string();
+    if (this.accept('"')) return this.parseString();
     const number = this.match(NUMBER);
     if (number !== "") return /n/i.test(number) ? Number.NaN : Number(number);
     const constant = this.match(/true|false|null/y);
@@ -86,7 +86,7 @@ export class JsonReader extends TextScanner {
     return this.fail("Invalid numeric literal");
   }
 
-  private string(): string {
+  private parseString(): string {
     let text = "";
     for (;;) {
       text += this.match(UNESCAPED_TEXT);
@@ -166,21 +166,21 @@ export function compare(left: JqJson, right: JqJson): number {
   if (typeOrder !== 0) return typeOrder;
   if (typeof left === "string") return compareValues(left, right as string);
   if (isArray(left)) {
-    const second = right as readonly JqJson[];
-    for (let i = 0; i < Math.min(left.length, second.length); i++) {
-      const order = compare(left[i], second[i]);
+    const rightItems = right as readonly JqJson[];
+    for (let i = 0; i < Math.min(left.length, rightItems.length); i++) {
+      const order = compare(left[i], rightItems[i]);
       if (order !== 0) return order;
     }
-    return left.length - second.length;
+    return left.length - rightItems.length;
   }
   if (isObject(left)) {
-    const first = keysOf(left);
-    const second = keysOf(right as JsonObject);
-    const order = compare(first, second);
+    const leftKeys = keysOf(left);
+    const rightKeys = keysOf(right as JsonObject);
+    const order = compare(leftKeys, rightKeys);
     if (order !== 0) return order;
     return compare(
-      first.map((key) => left.get(key) as JqJson),
-      second.map((key) => (right as JsonObject).get(key) as JqJson),
+      leftKeys.map((key) => left.get(key) as JqJson),
+      rightKeys.map((key) => (right as JsonObject).get(key) as JqJson),
     );
   }
   return compareValues(Number(left), Number(right));

@@ -44,7 +44,7 @@ export class FilterParser extends TokenScanner {
   }
 
   /** Parses a source that contains only `def` definitions, such as the prelude. */
-  definitions(): JqDefinition[] {
+  parseDefinitions(): JqDefinition[] {
     const found: JqDefinition[] = [];
     while (this.token === "def") found.push(this.parseDefinition());
     return found;

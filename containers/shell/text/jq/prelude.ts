@@ -103,7 +103,7 @@ let definitions: ReadonlyMap<string, JqDefinition> | undefined;
 export function prelude(key: string): JqDefinition | undefined {
   definitions ??= new Map(
     new FilterParser(SOURCE)
-      .definitions()
+      .parseDefinitions()
       .map((definition) => [`${definition.name}/${definition.parameters.length}`, definition]),
   );
   return definitions.get(key);

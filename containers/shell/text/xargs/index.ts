@@ -100,27 +100,27 @@ async function runBatches(
   );
   const baseCommandLength = command.reduce((sum, word) => sum + word.length + 1, 0);
   let items: string[] = [];
-  let size = baseCommandLength;
-  let lines = 0;
+  let commandLength = baseCommandLength;
+  let lineCount = 0;
   let hasRun = false;
-  const run = async (): Promise<void> => {
+  const runBatch = async (): Promise<void> => {
     await runner.run([...command, ...items]);
     items = [];
-    size = baseCommandLength;
-    lines = 0;
+    commandLength = baseCommandLength;
+    lineCount = 0;
     hasRun = true;
   };
   for await (const { text, endsLine } of words) {
     if (text === options.value("E")) break;
-    if (items.length > 0 && size + text.length + 1 > maxLength) await run();
-    if (size + text.length + 1 > maxLength) throw new UsageError("argument line too long");
+    if (items.length > 0 && commandLength + text.length + 1 > maxLength) await runBatch();
+    if (commandLength + text.length + 1 > maxLength) throw new UsageError("argument line too long");
     items.push(fromBinaryString(text));
-    size += text.length + 1;
-    if (endsLine) lines++;
-    if (items.length >= maxWords || lines >= maxLines) await run();
+    commandLength += text.length + 1;
+    if (endsLine) lineCount++;
+    if (items.length >= maxWords || lineCount >= maxLines) await runBatch();
   }
   // With empty input, the command still runs once, unless `-r` is given.
-  if (items.length > 0 || !(hasRun || options.has("r"))) await run();
+  if (items.length > 0 || !(hasRun || options.has("r"))) await runBatch();
 }
 
 const OPTIONS =

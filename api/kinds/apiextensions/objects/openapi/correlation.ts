@@ -20,7 +20,7 @@ const propertyOf = (schema: JSONSchemaProps, key: string): JSONSchemaProps | und
 /** Caches comparisons and map list indexes during one validation. */
 class CorrelationCache {
   readonly equal = new Map<object, boolean>();
-  readonly keyed = new Map<object, Map<string, unknown>>();
+  readonly itemsByKey = new Map<object, Map<string, unknown>>();
 }
 
 /** Joins an item's key fields into a lookup key. Returns undefined if a key field is missing. */
@@ -58,14 +58,14 @@ export class CorrelatedValue {
     const keys = schema["x-kubernetes-list-map-keys"] ?? [];
     if (!items || !Array.isArray(value) || schema["x-kubernetes-list-type"] !== "map" || keys.length === 0)
       return undefined;
-    let byKey = cache.keyed.get(value);
+    let byKey = cache.itemsByKey.get(value);
     if (!byKey) {
       byKey = new Map();
       for (const item of value) {
         const key = keyOf(item, keys);
         if (key !== undefined && !byKey.has(key)) byKey.set(key, item);
       }
-      cache.keyed.set(value, byKey);
+      cache.itemsByKey.set(value, byKey);
     }
     const found = byKey.get(keyOf(newValue, keys) ?? "");
     return found === undefined ? undefined : new CorrelatedValue(found, items, cache);

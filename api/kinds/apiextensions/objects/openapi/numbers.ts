@@ -69,7 +69,7 @@ export function checkNumber(
   }
   if (minimum !== undefined) {
     const isLimitValid = checkRange("Minimum boundary", minimum);
-    const [actual, limit, formatNumber] = comparable(value, minimum, isLimitValid && isInteger);
+    const [actual, limit, formatNumber] = toCommonType(value, minimum, isLimitValid && isInteger);
     const exclusive = props.exclusiveMinimum === true;
     if (exclusive ? actual <= limit : actual < limit)
       report.add(
@@ -82,7 +82,7 @@ export function checkNumber(
   }
   if (maximum !== undefined) {
     const isLimitValid = checkRange("Maximum boundary", maximum);
-    const [actual, limit, formatNumber] = comparable(value, maximum, isLimitValid && isInteger);
+    const [actual, limit, formatNumber] = toCommonType(value, maximum, isLimitValid && isInteger);
     const exclusive = props.exclusiveMaximum === true;
     if (exclusive ? actual >= limit : actual > limit)
       report.add(
@@ -100,7 +100,7 @@ const intText: NumberFormatter = (value) => new PrintedValue(String(value));
 const floatText: NumberFormatter = (value) => new PrintedValue(goFloat(Number(value)));
 
 /** Converts a value and its limit to a common type, int64 or float, and returns them with that type's formatter. */
-const comparable = (
+const toCommonType = (
   value: number | bigint,
   limit: number,
   asInt: boolean,
@@ -114,7 +114,7 @@ function checkMultiple(
   path: string,
   report: SchemaReport,
 ): void {
-  const [actual, factor, formatNumber] = comparable(value, multipleOf, asInt);
+  const [actual, factor, formatNumber] = toCommonType(value, multipleOf, asInt);
   if (factor <= 0) report.add(notPositive(path, formatNumber(factor)));
   else if (
     asInt

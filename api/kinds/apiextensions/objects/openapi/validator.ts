@@ -181,9 +181,9 @@ class SchemaValidator {
     oldValue: CorrelatedValue | undefined,
   ): void {
     const { minItems, maxItems } = this.props;
-    const items = itemsOf(this.props);
-    if (items) {
-      const validator = validatorOf(items);
+    const itemSchema = itemsOf(this.props);
+    if (itemSchema) {
+      const validator = validatorOf(itemSchema);
       for (let i = 0; i < list.length; i++) validator.run(list[i], `${path}[${i}]`, report, oldValue?.item(list[i]));
     }
     if (minItems !== undefined && list.length < minItems)
@@ -210,9 +210,9 @@ class SchemaValidator {
     // Errors in the root object's apiVersion and kind are never ratcheted.
     const oldValueOf = (key: string): CorrelatedValue | undefined =>
       path === "" && (key === "kind" || key === "apiVersion") ? undefined : oldValue?.field(object, key);
-    const values = valuesOf(this.props);
-    if (values) {
-      const validator = validatorOf(values);
+    const valueSchema = valuesOf(this.props);
+    if (valueSchema) {
+      const validator = validatorOf(valueSchema);
       for (const key in object)
         if (has(object, key) && !propertySchema(properties, key))
           validator.run(object[key], `${path}.${key}`, report, oldValueOf(key));
