@@ -1,7 +1,7 @@
 import { fstatSync } from "node:fs";
 import { print } from "./print.js";
 
-/** Long enough for a reader such as `head` to exit. */
+/** How long `probePipe` waits before it writes. This gives a reader such as `head` time to exit. */
 const PROBE_DELAY_MS = 1000;
 
 let onBrokenPipe = (): void => process.exit();

@@ -1,4 +1,4 @@
-/** Builds the command lines of `up` and `exec` from the flag definitions. */
+/** Adds the cluster flags to the `up` and `exec` commands, based on the shared flag definitions. */
 import { type Command, Option } from "commander";
 import { FLAG_DEFAULTS, FLAG_GROUPS, FLAGS } from "../cluster/options/flags/definitions.js";
 import type { FlagKey, FlagValues } from "../cluster/options/flags/types.js";
@@ -41,8 +41,8 @@ export const commandLineFlags = (command: Command): FlagValues =>
   filterFlags(command.opts(), (key) => command.getOptionValueSource(key) === "cli");
 
 /**
- * Warns if AlwaysAllow is combined with anonymous access. kube-apiserver disables anonymous access in that case, but
- * existing mockube users rely on it.
+ * Returns a warning if AlwaysAllow is combined with anonymous access. kube-apiserver disables anonymous access in that
+ * case. mockube leaves it enabled, because existing users rely on this combination.
  */
 export const anonymousAccessWarning = ({ authorization, anonymousAuth }: FlagValues): string[] =>
   authorization === "AlwaysAllow" && anonymousAuth

@@ -1,4 +1,7 @@
-/** Lists the CLI commands in help order. Each command is loaded on demand, to keep startup fast. */
+/**
+ * Builds the `mockube` program from its commands, and adds the argument checks that they share. Each command is loaded
+ * on demand, to keep startup fast.
+ */
 import { Command } from "commander";
 import { UserError } from "../client/user-error.js";
 import { HELP_LAYOUT } from "./help.js";
@@ -85,7 +88,8 @@ Examples:
 function refuseEmptyArguments(_top: Command, command: Command): void {
   if (command.opts().state === "") throw new UserError("--state may not be empty");
   for (const [i, argument] of command.registeredArguments.entries()) {
-    // The user's command line may contain empty arguments.
+    // Skip optional arguments. Also skip `<command>`, the program that the user wants to run, whose arguments may be
+    // empty.
     if (!argument.required || argument.name() === "command") continue;
     if ([command.processedArgs[i]].flat().includes("")) throw new UserError(`<${argument.name()}> may not be empty`);
   }

@@ -7,7 +7,10 @@ import { defaultClassCommand, needsDefaultClass } from "../controllers/volume/de
 /** The delay before warning. It lets the claim bind, or a StorageClass later in the same manifest be created. */
 const GRACE_MS = 1000;
 
-/** Returns a function that runs a final check and stops the watch. */
+/**
+ * Watches for a claim that is stuck because there is no default StorageClass, and warns once. Returns a function that
+ * runs a final check and stops the watch.
+ */
 export function watchForMissingDefaultClass(
   informers: Informers,
   command: "up" | "exec",
@@ -36,6 +39,7 @@ export function watchForMissingDefaultClass(
     warn(`claim ${keyOf(waiting)} is waiting, because this cluster has no default StorageClass. ${fix}`);
   };
   const add = (claim: PersistentVolumeClaim): void => {
+    // The empty list makes this a check of the claim alone. The StorageClasses are checked after the delay.
     if (!needsDefaultClass(claim, [])) return;
     candidates.push(claim);
     timer ??= setTimeout(report, GRACE_MS).unref();

@@ -38,7 +38,9 @@ interface ClusterSettings {
   /** The subject alternative names of the server certificate. */
   readonly names: ServerNames;
   readonly ranges: ServiceRanges;
-  /** Programs outside the cluster that answer for Services. */
+  /**
+   * The addresses of programs outside the cluster that handle the traffic of specific Services (the `services` option).
+   */
   readonly programs: ReadonlyMap<string, ProgramAddress>;
   /** Tells whether a component, such as `kubelet`, is enabled. */
   readonly runs: ControllerFilter;
@@ -136,8 +138,8 @@ export async function withCredentials(
 }
 
 /**
- * Whether a cluster works without its own certificate authority, like kube-apiserver. Generating one takes half of the
- * startup time.
+ * Whether the options allow the cluster to run without its own certificate authority (CA). This is worth checking,
+ * because generating a CA takes half of the startup time.
  */
 const canRunWithoutCa = (
   options: ClusterOptions,

@@ -94,6 +94,7 @@ async function start(options: ClusterOptions, shutdown: ShutdownStack): Promise<
       folderLost.fulfill();
     };
     const store = openClusterStore(folder, { fsync: options.fsync, onNotice, onLost }, shutdown);
+    // The empty prefix counts all keys. Only a new cluster, whose store is empty, is removed after a failed start.
     if (store.count("") === 0) cleanUp = removeNewFiles;
     if (folder) await finishRestore(folder, store, onNotice);
     if (folder && store.count("") === 0) writeVersionFile(folder, release);
@@ -118,12 +119,13 @@ async function start(options: ClusterOptions, shutdown: ShutdownStack): Promise<
     progress("Starting the API server");
     const { config, saved } = await withCredentials(settings, folder);
     shutdown.add(() => saved.catch(() => {}));
-    // with the same seed, a restart would repeat the UIDs and names of objects that still exist
+    // On a restart, add the store's revision to the seed. An unchanged seed would repeat the UIDs and names of objects
+    // that still exist.
     const seed = (options.seed ?? randomInt(2 ** 32)) + (isFirstStart ? 0 : store.revision);
     const audit = options.audit && (await openAudit(options.audit, () => clock.now(), log));
     const { promise: whenReady, fulfill: markStarted } = createDeferred();
-    // A large cluster serves requests before its controllers start, unless there is an import. An import needs them to
-    // establish CRDs, and to create the ServiceAccounts of new namespaces.
+    // A large cluster serves requests before its controllers start. The exception is a start that imports objects,
+    // because the controllers must then establish CRDs and create the ServiceAccounts of new namespaces.
     const deferredStart =
       isLargeCluster(store) && startObjects.manifests.length === 0
         ? createDeferredStart(store, whenReady, shutdown)
@@ -166,7 +168,7 @@ async function start(options: ClusterOptions, shutdown: ShutdownStack): Promise<
         clusterIPs: ranges.clusterIPs,
         clientCa: config.clientCas().pem,
         ownCa: config.hasOwnCa ? config.credentials.certificates.ca.cert : "",
-        isFirstStart: isFirstStart,
+        isFirstStart,
         corefile: defaultCorefile(DEFAULT_COREFILE),
         now: clock.now(),
       }),
@@ -195,7 +197,7 @@ async function start(options: ClusterOptions, shutdown: ShutdownStack): Promise<
     // wait for the controllers, so that a ready cluster has its default service account and schedulable nodes
     await waitForControllers();
     await saved;
-    // history begins here, as in an API server that has just started
+    // Discard the watch history of the startup writes, because an API server that has just started has no history.
     if (isFirstStart) await store.compact(store.revision);
     assertFolderOwned(store);
     ready = true;
@@ -243,7 +245,7 @@ async function start(options: ClusterOptions, shutdown: ShutdownStack): Promise<
   }
 }
 
-/** Finishes a restore during which the last process was killed. */
+/** Cleans up after a snapshot restore that was interrupted because the previous process was killed. */
 async function finishRestore(folder: string, store: Store, onNotice: (notice: string) => void): Promise<void> {
   rollBackFiles(folder, store);
   await removeStaging(folder, store).catch((error) =>
@@ -259,7 +261,7 @@ async function stopAfterLoss(
   childForks.stopCause = store.findLoss?.();
   const error = new UserError(`the cluster has stopped, because ${childForks.stopCause?.message}`);
   const { onStateLost = () => onNotice(error.message) } = config.options;
-  // outside of the promise chain, so that an error in the user's callback is not swallowed
+  // Call `onStateLost` outside the promise chain, so that an error in the user's callback is not swallowed.
   await stop().finally(() => queueMicrotask(() => onStateLost(error)));
 }
 
@@ -277,8 +279,8 @@ async function openNodePorts(
 }
 
 /**
- * Creates the clock that the option names. Throws if the real clock would take the cluster's time backwards, because it
- * was moved ahead earlier.
+ * Creates the clock that the option names. Throws if the real clock is requested but the cluster's saved time is in the
+ * future, because time must not go backwards.
  */
 async function createClock(
   option: NonNullable<ClusterOptions["clock"]>,
@@ -286,7 +288,8 @@ async function createClock(
 ): Promise<Clock> {
   if (typeof option === "object") return option;
   const saved = (await savedClock?.read()) ?? 0;
-  // a clock that was ahead continues from its last time, and is never behind the machine's
+  // A manual clock resumes at its saved time, and a skipping clock keeps its saved lead over the machine's clock.
+  // Neither starts behind the machine's clock.
   if (option === "manual") return manualClock(Math.max(saved, Date.now()));
   if (option === "skipping") return skippingClock(Date.now() + Math.max((await savedClock?.readOffsetMs()) ?? 0, 0));
   if (saved > Date.now())

@@ -1,4 +1,7 @@
-/** Values of literals. Source: cel-go parser/unescape.go, parser.go VisitInt … VisitBytes. */
+/**
+ * Converts the source text of CEL literals to their values. Source: cel-go parser/unescape.go, parser.go VisitInt …
+ * VisitBytes.
+ */
 
 const SIMPLE_ESCAPES: Readonly<Record<string, string>> = {
   a: "\x07",
@@ -21,7 +24,7 @@ function unescapeOne(sequence: string, isBytes: boolean): string | { readonly er
   if ((char === "u" || char === "U") && isBytes) return { error: "unable to unescape string" };
   const code = /[xXuU]/.test(char) ? Number.parseInt(sequence.slice(1), 16) : Number.parseInt(sequence, 8);
   if (!isBytes && !isUnicodeScalar(code)) return { error: "invalid unicode code point" };
-  // Bytes are kept as a string of characters below 256.
+  // This also works for bytes literals, which are represented as strings with one character (0 to 255) per byte.
   return String.fromCodePoint(code);
 }
 

@@ -1,12 +1,11 @@
 /**
- * Macros: calls that the parser replaces, mostly by a loop over a range. Every node that a macro adds has the position
- * of the call's bracket.
- * Source: cel-go parser/macro.go, cel/library.go (optMap), ext/comprehensions.go, ext/bindings.go, ext/lists.go
- * (sortBy).
+ * Expands CEL macros. A macro looks like a call, but the parser replaces it with another expression, usually a loop
+ * over a list or map. The generated nodes get the source position of the call's opening parenthesis. Source: cel-go
+ * parser/macro.go, cel/library.go (optMap), ext/comprehensions.go, ext/bindings.go, ext/lists.go (sortBy).
  */
 import type { Expr, LiteralType } from "./ast.js";
 
-/** A call as it is written. */
+/** A parsed call, before macro expansion. */
 interface MacroCall {
   readonly offset: number;
   readonly name: string;
@@ -24,7 +23,10 @@ export type MacroSet = ReadonlyMap<string, (call: MacroCall) => MacroExpansion>;
 const ACCU = "@result";
 const RESERVED_ACCUS = new Set([ACCU, "__result__"]);
 
-/** A loop over a range: `init` is the accumulator's first value, `step` its next. */
+/**
+ * A loop over the list or map `range`. The accumulator variable starts as `init`, and is set to `step` in each
+ * iteration.
+ */
 interface MacroLoop {
   readonly range: Expr;
   readonly vars: readonly string[];
@@ -35,7 +37,10 @@ interface MacroLoop {
   readonly accu?: string;
 }
 
-/** Builds nodes that share one source position. Reuses the call's own nodes, which upstream copies. */
+/**
+ * Builds syntax nodes that all have the same source position. The nodes of the macro's arguments are reused, whereas
+ * upstream copies them.
+ */
 class Builder {
   constructor(readonly offset: number) {}
   ident = (name: string): Expr => ({ kind: "ident", offset: this.offset, name });
@@ -126,7 +131,10 @@ function collect(
   return builder.loop({ ...over, condition: builder.literal("bool", true), step, result: builder.accu() });
 }
 
-/** Returns the single loop variable, or the error. */
+/**
+ * Returns the name of a loop variable. Returns an error if the name is reserved, or one with `message` if `expr` is not
+ * an identifier.
+ */
 function loopVariableName(expr: Expr, message: string): string | { readonly offset: number; readonly error: string } {
   if (expr.kind !== "ident") return { offset: expr.offset, error: message };
   return RESERVED_ACCUS.has(expr.name)
@@ -140,6 +148,7 @@ function loopVariableNames(a: Expr, b: Expr): string[] | { readonly offset: numb
   const [first, second] = [a, b].map((expr) => (expr as { name: string }).name) as [string, string];
   if (first === second) return { offset: b.offset, error: `duplicate variable name: ${first}` };
   for (const expr of [a, b]) {
+    // Only the check for reserved names can fail here, so no message for non-identifiers is needed.
     const name = loopVariableName(expr, "");
     if (typeof name !== "string") return name;
   }
@@ -177,7 +186,7 @@ function expandMap({ offset, target, args }: MacroCall): MacroExpansion {
   );
 }
 
-function filter({ offset, target, args }: MacroCall): MacroExpansion {
+function expandFilter({ offset, target, args }: MacroCall): MacroExpansion {
   const name = loopVariableName(args[0], "argument is not an identifier");
   if (isError(name)) return name;
   const builder = new Builder(offset);
@@ -276,7 +285,7 @@ export const MACROS: MacroSet = new Map<string, (call: MacroCall) => MacroExpans
   ["exists_one/2/true", oneVariableQuantifier("exists_one")],
   ["map/2/true", expandMap],
   ["map/3/true", expandMap],
-  ["filter/2/true", filter],
+  ["filter/2/true", expandFilter],
   ["optMap/2/true", optionalMap(false)],
   ["optFlatMap/2/true", optionalMap(true)],
   ["all/3/true", twoVariableQuantifier("all")],

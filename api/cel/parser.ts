@@ -1,8 +1,8 @@
 /**
- * A recursive descent parser for CEL. Each method is named after a rule of the grammar. The numbers passed to `match`,
- * `sync` and the rules are opaque state IDs of ANTLR's generated parser, so that error recovery and messages match
- * cel-go's. `match` consumes a token, `sync` checks the next token before a choice, and `follow` holds the tokens that
- * may come after a rule (see recovery.ts). Source: cel-go parser/gen/CEL.g4, parser/parser.go.
+ * A recursive descent parser for CEL. Each `parse…` method implements a part of the grammar. The numbers passed to
+ * `match`, `sync` and those methods are opaque state IDs of ANTLR's generated parser. They make error recovery and
+ * messages match cel-go's. `match` consumes a token, `sync` checks the next token before a choice, and `follow` holds
+ * the tokens that may come after a rule (see recovery.ts). Source: cel-go parser/gen/CEL.g4, parser/parser.go.
  */
 import { type Expr, OPERATORS } from "./ast.js";
 import type { CelToken, CelTokenKind } from "./lexer.js";
@@ -77,14 +77,14 @@ class CelParser extends PrimaryParser {
       const term = (termState: number): Expr =>
         isOr ? this.logical("&&", termState, afterTerm) : this.relation(termState, 0, afterTerm);
       const terms = [term(isOr ? 45 : 53)];
-      const ops: number[] = [];
+      const operatorOffsets: number[] = [];
       this.sync(isOr ? 50 : 58, afterTerm);
       while (this.peek() === op) {
-        ops.push(this.match(isOr ? 46 : 54, op, EXPR).offset);
+        operatorOffsets.push(this.match(isOr ? 46 : 54, op, EXPR).offset);
         terms.push(term(isOr ? 47 : 55));
         this.sync(isOr ? 52 : 60, afterTerm);
       }
-      return this.balanced(`_${op}_`, terms, ops, 0, ops.length - 1);
+      return this.balanced(`_${op}_`, terms, operatorOffsets, 0, operatorOffsets.length - 1);
     } catch (error) {
       this.recoverFrom(error);
       return this.errorNode();
@@ -94,13 +94,23 @@ class CelParser extends PrimaryParser {
   }
 
   /**
-   * Builds a balanced tree from the operators `low` to `high`. `ops[i]` is the offset of the operator after `terms[i]`.
+   * Builds a balanced tree from the operators at the indexes `low` to `high`. `operatorOffsets[i]` is the source
+   * position of the operator after `terms[i]`.
    */
-  private balanced(name: string, terms: readonly Expr[], ops: readonly number[], low: number, high: number): Expr {
+  private balanced(
+    name: string,
+    terms: readonly Expr[],
+    operatorOffsets: readonly number[],
+    low: number,
+    high: number,
+  ): Expr {
     if (high < low) return terms[low];
     const mid = (low + high + 1) >> 1;
-    const args = [this.balanced(name, terms, ops, low, mid - 1), this.balanced(name, terms, ops, mid + 1, high)];
-    return { kind: "call", offset: ops[mid], name, args };
+    const args = [
+      this.balanced(name, terms, operatorOffsets, low, mid - 1),
+      this.balanced(name, terms, operatorOffsets, mid + 1, high),
+    ];
+    return { kind: "call", offset: operatorOffsets[mid], name, args };
   }
 
   private binary(op: CelToken, left: Expr, right: Expr): Expr {
@@ -108,8 +118,8 @@ class CelParser extends PrimaryParser {
   }
 
   /**
-   * Parses comparisons. The right operand is parsed with precedence 2, which consumes no operator, so comparisons are
-   * left-associative.
+   * Parses a chain of comparisons. The recursive call for the right operand passes precedence 2, which stops that call
+   * before the next comparison operator. This makes comparisons left-associative.
    */
   private relation(state: number, precedence: number, follow: TokenSet): Expr {
     this.enterRule("relation", state, follow);
@@ -160,7 +170,7 @@ class CelParser extends PrimaryParser {
     return false;
   }
 
-  /** Parses a member with a run of `!` or `-` before it. Pairs of operators cancel out. */
+  /** Parses an operand that may be preceded by several `!` or several `-`. Pairs of these operators cancel out. */
   private unary(state: number, follow: TokenSet): Expr {
     this.enterRule("unary", state, follow);
     try {
@@ -185,7 +195,8 @@ class CelParser extends PrimaryParser {
         ops.push(this.match(93, "-", PRIMARY));
         this.sync(96, PRIMARY, "loopBack");
         if (!PRIMARY.has(this.peek())) throw this.noViableAlternative(1);
-        // A further minus is always an operator, even before a number. This call only throws if no operand follows.
+        // Ignore the result, because a repeated minus is always an operator, even before a number. The call is needed
+        // because it throws if no operand follows.
         if (this.peek() === "-") this.isNegativeLiteral();
       } while (this.peek() === "-");
       const operand = this.member(98, END);

@@ -42,7 +42,10 @@ const RESERVED = new Set(
 export const isNumber = (type: CelTokenKind): boolean => type === "NUM_INT" || type === "NUM_FLOAT";
 
 export abstract class PrimaryParser extends Recovery {
-  /** Errors found in subexpressions that parsed. They are discarded if parsing is aborted. */
+  /**
+   * The offsets and messages of errors in grammatically valid input, such as an invalid literal. They are reported only
+   * if parsing is not aborted.
+   */
   protected readonly errors: [number, string][] = [];
 
   constructor(
@@ -59,6 +62,7 @@ export abstract class PrimaryParser extends Recovery {
     return { kind: "error", offset: offset };
   }
 
+  /** Builds a call node, or the macro's expansion if the call matches a macro. */
   protected call(offset: number, name: string, args: readonly Expr[], target?: Expr): Expr {
     const expanded = expandMacro(this.macros, { offset: offset, name, target, args });
     if (expanded === undefined) return { kind: "call", offset: offset, name, ...(target ? { target } : {}), args };
@@ -314,13 +318,13 @@ export abstract class PrimaryParser extends Recovery {
         if (negative && !isNumber(this.peek(2))) throw this.noViableAlternative(2);
         if (negative) this.take();
         const { type, text } = this.take();
-        return this.value(offset, type, text, negative);
+        return this.buildLiteral(offset, type, text, negative);
       },
       this.errorNode,
     );
   }
 
-  private value(offset: number, type: CelTokenKind, text: string, negative: boolean): Expr {
+  private buildLiteral(offset: number, type: CelTokenKind, text: string, negative: boolean): Expr {
     switch (type) {
       case "NUM_INT":
       case "NUM_UINT": {

@@ -12,7 +12,10 @@ type GrammarSymbol = CelTokenKind | "epsilon" | TokenSet;
 const union = (...symbols: readonly GrammarSymbol[]): Set<CelTokenKind | "epsilon"> =>
   new Set(symbols.flatMap((symbol) => (typeof symbol === "string" ? [symbol] : [...symbol])));
 
-/** Interned token sets. The grammar bounds their number. */
+/**
+ * Caches the token sets by their symbols. The cache needs no size limit, because the grammar uses a fixed number of
+ * sets.
+ */
 const sets = new Map<string, TokenSet>();
 const setNames = new Map<TokenSet, string>();
 
@@ -135,8 +138,8 @@ export class Recovery {
   }
 
   /**
-   * Parses a grammar rule, and returns `fallback` if no alternative matches. Deeply nested rules inline this logic to
-   * save stack space.
+   * Parses a grammar rule with `read`. If no alternative matches, recovers and returns the result of `fallback`. Rules
+   * that can recurse deeply repeat this code instead of calling it, to save stack space.
    */
   protected rule<T>(name: string, state: number, follow: TokenSet, read: () => T, fallback: () => T): T {
     this.enterRule(name, state, follow);
@@ -168,7 +171,10 @@ export class Recovery {
     this.source.report(token.offset, `Syntax error: ${message}`);
   }
 
-  /** Returns the tokens that may come next, including those after the rules that may end here. */
+  /**
+   * Returns the tokens that may come next. If the current rule may end here, the result includes the tokens that may
+   * follow the rule.
+   */
   private expected(acceptedHere: TokenSet): Set<CelTokenKind> {
     const result = new Set(acceptedHere);
     // While the rule may end here ("epsilon"), replace that marker with the tokens that follow the rule, moving
@@ -223,7 +229,10 @@ export class Recovery {
     );
   }
 
-  /** Reports and skips the next token if the one after it fits. Returns whether it did. */
+  /**
+   * Recovers from one extra token: if the token after the next is acceptable, reports the next token and skips it.
+   * Returns true if a token was skipped.
+   */
   private singleTokenDeletion(acceptedHere: TokenSet): boolean {
     if (!this.expected(acceptedHere).has(this.peek(2))) return false;
     this.reportUnwantedToken(acceptedHere);
@@ -252,7 +261,10 @@ export class Recovery {
     return new Mismatch(last, `no viable alternative at input ${quoted(input)}`);
   }
 
-  /** Checks that the next token fits at a choice or a loop. */
+  /**
+   * Checks that the next token is acceptable, before the parser chooses an alternative or repeats a loop. If it is not,
+   * recovers by skipping tokens or throws a Mismatch.
+   */
   protected sync(state: number, acceptedHere: TokenSet, kind: LookaheadPoint = "block"): void {
     this.state = state;
     if (this.recovering || acceptedHere.has("epsilon") || acceptedHere.has(this.peek())) return;
@@ -262,7 +274,11 @@ export class Recovery {
     } else if (!this.singleTokenDeletion(acceptedHere)) throw this.mismatch(acceptedHere);
   }
 
-  /** Consumes a token of the given type. If the next token is in `after` instead, inserts the missing token. */
+  /**
+   * Consumes a token of the given type. On a mismatch, first tries to skip one extra token. If that fails and the next
+   * token is one that may follow (`after`), reports the expected token as missing and returns a synthetic one.
+   * Otherwise throws a Mismatch.
+   */
   protected match(state: number, type: CelTokenKind, after: TokenSet): CelToken {
     this.state = state;
     const token = this.token();

@@ -1,6 +1,7 @@
 /**
- * The text of an expression and its errors, printed as in cel-go: each with its line and a caret below. Source: cel-go
- * common/source.go, common/error.go, common/errors.go. Positions count code points.
+ * Holds an expression's source text and collects its errors. As in cel-go, each error is printed with its source line
+ * and a caret under its position. Positions count code points. Source: cel-go common/source.go, common/error.go,
+ * common/errors.go. Positions count code points.
  */
 
 /** An error in an expression. `line` and `column` are -1 if it has no position. */

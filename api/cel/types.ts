@@ -104,7 +104,10 @@ export class Unifier {
   }
 }
 
-/** Replaces bound parameters; with `toDyn`, unbound ones become dyn. */
+/**
+ * Replaces each type parameter in `type` with the type that it is bound to. If `toDyn` is true, unbound parameters are
+ * replaced with `dyn`.
+ */
 export function substitute(bindings: Bindings, type: CelType, toDyn: boolean): CelType {
   if (type.kind === "param") {
     const bound = bindings.get(type.name);
@@ -131,10 +134,13 @@ function isEqualOrLessSpecific(a: CelType, b: CelType): boolean {
   return isExact(a, b);
 }
 
-/** Returns the more general of two types that fit each other. */
+/** Returns the more general of two compatible types. */
 export const mostGeneral = (a: CelType, b: CelType): CelType => (isEqualOrLessSpecific(a, b) ? a : b);
 
-/** The occurs check: whether the parameter `type` does not occur in `enclosingType`. A type cannot contain itself. */
+/**
+ * Whether the type parameter `type` appears nowhere in `enclosingType`. This "occurs check" prevents a binding that
+ * would make a type contain itself.
+ */
 function isAbsent(bindings: Bindings, type: CelType, enclosingType: CelType): boolean {
   if (isExact(type, enclosingType)) return false;
   if (enclosingType.kind === "param") {
@@ -144,24 +150,21 @@ function isAbsent(bindings: Bindings, type: CelType, enclosingType: CelType): bo
   return enclosingType.params.every((p) => isAbsent(bindings, type, p));
 }
 
-/**
- * Binds the type parameter `b` to `a`, or widens its existing binding. Returns whether that succeeded, and whether `b`
- * was already bound.
- */
-function bindTo(unifier: Unifier, a: CelType, b: CelType): [fits: boolean, bound: boolean] {
-  if (isExact(a, b)) return [true, true];
+/** Binds the type parameter `param` to `type`, or widens its existing binding. */
+function bindTo(unifier: Unifier, type: CelType, param: CelType): { fits: boolean; wasBound: boolean } {
+  if (isExact(type, param)) return { fits: true, wasBound: true };
   const { bindings } = unifier;
-  const bound = bindings.get(b.name);
+  const bound = bindings.get(param.name);
   if (bound) {
-    if (isExact(a, bound)) return [true, true];
-    if (!isAssignable(unifier, a, bound)) return [false, true];
-    const general = mostGeneral(a, bound);
-    if (isAbsent(bindings, b, general)) unifier.bind(b.name, general);
-    return [true, true];
+    if (isExact(type, bound)) return { fits: true, wasBound: true };
+    if (!isAssignable(unifier, type, bound)) return { fits: false, wasBound: true };
+    const general = mostGeneral(type, bound);
+    if (isAbsent(bindings, param, general)) unifier.bind(param.name, general);
+    return { fits: true, wasBound: true };
   }
-  if (!isAbsent(bindings, b, a)) return [false, false];
-  unifier.bind(b.name, a);
-  return [true, false];
+  if (!isAbsent(bindings, param, type)) return { fits: false, wasBound: false };
+  unifier.bind(param.name, type);
+  return { fits: true, wasBound: false };
 }
 
 const isNullable = (type: CelType): boolean =>
@@ -170,10 +173,10 @@ const isNullable = (type: CelType): boolean =>
 /** Whether two types are compatible. As a side effect, binds their type parameters in `unifier`. */
 function isAssignable(unifier: Unifier, a: CelType, b: CelType): boolean {
   if (b.kind === "param") {
-    const [ok, bound] = bindTo(unifier, a, b);
-    if (ok || bound) return ok;
+    const { fits, wasBound } = bindTo(unifier, a, b);
+    if (fits || wasBound) return fits;
   }
-  if (a.kind === "param") return bindTo(unifier, b, a)[0];
+  if (a.kind === "param") return bindTo(unifier, b, a).fits;
   if (isDynOrError(a) || isDynOrError(b)) return true;
   if (a.kind === "null") return isNullable(b);
   if (b.kind === "null") return isNullable(a);

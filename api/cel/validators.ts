@@ -12,8 +12,8 @@ import { validateFormat } from "./formatting.js";
 import type { CelSource } from "./source.js";
 import { type CelType, formatType, unwrapOptional } from "./types.js";
 
-/** A node, and whether it is an argument of `format` or within one. */
-type ExprVisit = readonly [e: Expr, formatted: boolean];
+/** A syntax node, and whether it is inside a call of `format`. */
+type ExprVisit = readonly [expr: Expr, isInFormatCall: boolean];
 
 /** Lists all nodes in pre-order, visiting shared nodes once. */
 function listNodes(root: Expr): ExprVisit[] {
@@ -37,6 +37,7 @@ function isValidConversion(name: string, arg: Expr & { kind: "literal" }): boole
   return !isFailed(invoke(convert, literalValue(arg)));
 }
 
+/** Returns the first argument of each call of the function `name`, if that argument is a literal. */
 function literalArguments(visits: readonly ExprVisit[], name: string): (Expr & { kind: "literal" })[] {
   const calls = visits
     .map(([expr]) => expr)

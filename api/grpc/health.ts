@@ -14,7 +14,7 @@ export function healthService(names: readonly string[], serving: () => boolean):
       if (value === ServingStatus.SERVICE_UNKNOWN) callback({ code: status.NOT_FOUND, details: "unknown service" });
       else callback(null, { status: value });
     },
-    // the status never changes, and the stream stays open until the client ends it
+    // Send the status only once. The stream then stays open until the client cancels it.
     watch(call) {
       call.write({ status: statusOf(call.request.service) });
       call.on("cancelled", () => call.end());

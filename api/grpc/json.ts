@@ -1,6 +1,6 @@
 /**
- * Implements services with JSON instead of protobuf messages. In protobuf's JSON format, times and durations are
- * strings.
+ * Lets the handlers of a gRPC service take and return JSON, which is converted to and from protobuf messages. In
+ * protobuf's JSON format, times and durations are strings.
  */
 import { once } from "node:events";
 import { type DescService, fromJson, type JsonValue, type Message, toJson } from "@bufbuild/protobuf";

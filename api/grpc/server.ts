@@ -62,7 +62,7 @@ export async function listenGrpc(
   return {
     port: bound,
     async stop() {
-      // a graceful stop would wait until the clients end their watches
+      // Force the shutdown, because a graceful one would wait until all clients have ended their watches.
       server.forceShutdown();
     },
   };

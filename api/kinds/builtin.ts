@@ -3,7 +3,10 @@ import { builtIn } from "./schema/schema.js";
 
 type KindNames = Pick<Kind, "group" | "version" | "kind" | "resource" | "singular" | "schema">;
 
-/** Source: apimachinery pkg/api/meta UnsafeGuessKindToResource. */
+/**
+ * Returns the plural resource name for a lowercase kind name. Source: apimachinery pkg/api/meta
+ * UnsafeGuessKindToResource.
+ */
 function pluralOf(singular: string): string {
   if (singular === "endpoints") return singular;
   if (singular.endsWith("s")) return `${singular}es`;

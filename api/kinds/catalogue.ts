@@ -24,7 +24,10 @@ export class KindCatalogue {
   static readonly #initial = memoizePerSchema(
     (release: Release) => new KindCatalogue(getBuiltInKinds(release), release),
   );
-  /** Like `#initial`, with the built-in kinds that a cluster adds at startup. */
+  /**
+   * Shared catalogues like `#initial` that also contain the extra built-in kinds that a cluster adds at startup. There
+   * is one for each release and list of extra kinds.
+   */
   static readonly #extended = memoizePerSchema((release: Release) =>
     memoizePerSchema((added: readonly Kind[]) => new KindCatalogue([...getBuiltInKinds(release), ...added], release)),
   );
@@ -38,7 +41,7 @@ export class KindCatalogue {
   #lists: Lists | undefined;
   #groups: ServedGroups | undefined;
 
-  /** `kinds` defaults to the release's built-in kinds. */
+  /** Creates a catalogue of `kinds`. If they are omitted, the catalogue starts with the release's built-in kinds. */
   constructor(
     kinds?: readonly Kind[],
     readonly release: Release = DEFAULT_RELEASE,
@@ -73,7 +76,8 @@ export class KindCatalogue {
 
   /** Finds a kind by its plural resource name. */
   find(group: string, version: string, resource: string): Kind | undefined {
-    // each request does a dozen lookups, and building the key costs more than the lookup itself
+    // Try the cache first. Each request does a dozen lookups, and building the full key costs more than the lookup
+    // itself.
     const recent = this.#recent.get(resource);
     if (recent?.group === group && recent.version === version) return recent;
     const kind = this.#resources.get(`${group}/${version}/${resource}`);
@@ -164,7 +168,10 @@ export class KindCatalogue {
     return this.#lists;
   }
 
-  /** Separate from the sorted lists, so that a request after a CRD change does not trigger a sort. */
+  /**
+   * The served groups and their versions. They are cached separately from the sorted lists, so that a request after a
+   * CRD change does not trigger a sort.
+   */
   get #servedGroups(): ServedGroups {
     this.#groups ??= collectGroups(this.#resources.values());
     return this.#groups;
@@ -207,6 +214,7 @@ function buildLists(kinds: readonly Kind[]): Lists {
   const orderedKinds = [...kinds.filter((kind) => kind.schema.builtIn), ...custom];
   const stored = new Map<Kind, Kind>();
   for (const kind of orderedKinds) {
+    // Prefer the storage version, which has no `storedAs`. If that is not served, keep the first version in the list.
     if (!kind.storedAs || !stored.has(kind.storedAs.kind)) stored.set(storedKind(kind), kind);
   }
   const multiVersion = new Set(orderedKinds.flatMap((kind) => (kind.storedAs ? [kind.storedAs.kind] : [])));

@@ -48,7 +48,7 @@ function unescapeValue(text: string): string {
       result += char;
       escaped = false;
     } else if (char === "\\") escaped = true;
-    // Upstream prints the character with %v, which prints its number.
+    // The message shows the character's code point, as upstream's does (it formats the character with %v).
     else if (char === "," || char === "=")
       throw new FieldSelectorError(`invalid field selector: unescaped character in value: ${char.codePointAt(0)}`);
     else result += char;
@@ -72,7 +72,8 @@ function createFieldSelector(terms: readonly FieldTerm[]): FieldSelector {
   return {
     terms,
     empty: terms.length === 0,
-    matches: (get) => terms.every((term) => (get(term.field) === term.value) !== term.not),
+    matches: (get) =>
+      terms.every((term) => (term.not ? get(term.field) !== term.value : get(term.field) === term.value)),
     exact: (field) => terms.find((term) => !term.not && term.field === field)?.value,
     toString: () => terms.map((term) => `${term.field}${term.not ? "!=" : "="}${escapeValue(term.value)}`).join(","),
   };
@@ -88,6 +89,7 @@ export const parseFieldSelector = (text: string): FieldSelector =>
       .sort()
       .filter((term) => term !== "")
       .map((term) => parseTerm(text, term))
-      // an empty term selects everything (hasTerm.Transform)
+      // Drop a term whose field and value are both empty, because upstream treats it as matching everything
+      // (hasTerm.Transform).
       .filter(({ field, value }) => field !== "" || value !== ""),
   );

@@ -62,7 +62,9 @@ export function humanDuration(ms: number): string {
   return `${years}y`;
 }
 
-/** Returns the age of a timestamp, `<unknown>` without one. `now` in milliseconds since the epoch. */
+/**
+ * Formats the age of a timestamp, or returns `<unknown>` if it is missing. `now` is in milliseconds since the epoch.
+ */
 export function translateTimestampSince(now: number, timestamp: string | null | undefined): string {
   return timestamp ? humanDuration(now - Date.parse(timestamp)) : "<unknown>";
 }
@@ -103,7 +105,7 @@ export const objectPrinter = <T extends ApiObject>(columns: readonly TableColumn
     ];
   });
 
-/** Name and Created At, for kinds that upstream prints with the default convertor. */
+/** Prints only the Name and Created At columns. It is used for kinds that have no printer of their own upstream. */
 export const DEFAULT_PRINTER: Printer = printer([NAME_COLUMN, CREATED_AT_COLUMN], (object) => [
   object.metadata.name ?? "",
   object.metadata.creationTimestamp ?? "0001-01-01T00:00:00Z",

@@ -30,10 +30,16 @@ function quoted(text: string): string {
   return `${result}"`;
 }
 
-/** Returns the number of days in a month (1 to 12), as day 0 of the next month. Leap years repeat every 400 years. */
+/**
+ * Returns the number of days in a month (1 to 12). For `Date.UTC`, day 0 of the next month is the last day of this
+ * month. The year is mapped to 2000–2399, which is safe because leap years repeat every 400 years.
+ */
 const daysIn = (year: number, month: number): number => new Date(Date.UTC(2000 + (year % 400), month, 0)).getUTCDate();
 
-/** Parses by a layout, piece by piece as Go's time.Parse, so that the error names the piece that failed. */
+/**
+ * Parses a time in the given layout. Like Go's time.Parse, it reads one element at a time, so that an error can name
+ * the element that failed.
+ */
 function parseInstant(text: string, layout: string): Instant {
   let rest = text;
   const parseError = (element: string, input: string): TimeError =>
@@ -95,7 +101,7 @@ function parseInstant(text: string, layout: string): Instant {
   }
   if (rest) throw new TimeError(`parsing time ${quoted(text)}: extra text: ${quoted(rest)}`);
   if (day < 1 || day > daysIn(year, month)) throw rangeError("day");
-  // Date.UTC reads the years 0 to 99 as 1900 to 1999.
+  // Set the year with `setUTCFullYear`, because `Date.UTC` would read the years 0 to 99 as 1900 to 1999.
   const date = new Date(0);
   date.setUTCFullYear(year, month - 1, day);
   date.setUTCHours(hour, minute, second);
@@ -106,7 +112,7 @@ const ZERO_TIME_MILLIS = new Date("0001-01-01T00:00:00Z").getTime();
 const formatToSeconds = (millis: number): string =>
   new Date(millis).toISOString().slice(0, "YYYY-MM-DDThh:mm:ss".length);
 
-/** The days that every year has: 1 to 28 of any month, 29 and 30 except in February, and 31 of the long months. */
+/** Matches every valid month and day except February 29, whose validity depends on the year. */
 const MONTH_AND_DAY = /(?:0[1-9]|1[0-2])-(?:0[1-9]|1\d|2[0-8])|(?:0[13-9]|1[0-2])-(?:29|30)|(?:0[13578]|1[02])-31/;
 const DATE_AND_TIME = String.raw`[1-9]\d{3}-(?:${MONTH_AND_DAY.source})T(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d`;
 // Times that match these patterns are valid and canonical, so they need no parsing.
@@ -161,7 +167,7 @@ const UNIT_NANOS: Readonly<Record<string, number>> = {
   h: 3600e9,
 };
 
-/** Source: Go's time.ParseDuration. Returns milliseconds. Throws TimeError. */
+/** Parses a duration such as `1h30m` to milliseconds. Throws TimeError. Source: Go's time.ParseDuration. */
 export function parseDuration(text: string): number {
   const invalidError = (): TimeError => new TimeError(`time: invalid duration ${quoted(text)}`);
   let rest = text.replace(/^[-+]/, "");
@@ -183,7 +189,7 @@ export function parseDuration(text: string): number {
   return (sign * nanos) / 1e6;
 }
 
-/** Source: Go's Duration.String, for milliseconds: `1h0m0s`, `1.5s`, `250ms`, `0s`. */
+/** Formats milliseconds as a duration, such as `1h0m0s`, `1.5s`, `250ms` or `0s`. Source: Go's Duration.String. */
 export function formatDuration(millis: number): string {
   const sign = millis < 0 ? "-" : "";
   const ms = Math.abs(millis);

@@ -181,6 +181,9 @@ function parse(groupVersion: string, line: string): UpstreamResource {
 export const upstreamResources = (): UpstreamResource[] =>
   Object.entries(RESOURCES).flatMap(([gv, lines]) => lines.map((line) => parse(gv, line)));
 
-/** Whether the newest kube-apiserver serves this by default; `name` is `pods` or `pods/log`. */
+/**
+ * Whether the newest kube-apiserver serves a resource or subresource by default. Examples of `name` are `pods` and
+ * `pods/log`.
+ */
 export const isUpstreamResource = (group: string, version: string, name: string): boolean =>
   RESOURCES[group ? `${group}/${version}` : version]?.some((line) => line.startsWith(`${name} `)) ?? false;

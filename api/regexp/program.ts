@@ -32,14 +32,14 @@ const isAnchored = (node: RegExpNode): boolean => {
 };
 
 /**
- * Compiles a pattern from its end to its beginning, so that each step knows the next one. Source: Go's
- * regexp/syntax/compile.go, simplify.go.
+ * Compiles a syntax tree into a list of steps. It works backwards from the end of the pattern, so that the index of
+ * each step's successor is already known. Source: Go's regexp/syntax/compile.go, simplify.go.
  */
 export function compileProgram(root: RegExpNode): RegExpProgram {
   const steps: RegExpInstruction[] = [{ op: "match" }];
   /**
-   * Adds a step and returns its index. Each `compile…` function below takes the step that follows, and returns its own
-   * entry step.
+   * Adds a step and returns its index. In the `compile…` functions below, `next` is the index of the step to continue
+   * with after a match, and the result is the index of the first step.
    */
   const emit = (step: RegExpInstruction): number => steps.push(step) - 1;
 
@@ -58,15 +58,18 @@ export function compileProgram(root: RegExpNode): RegExpProgram {
     let entry = next;
     let requiredCopies = min;
     if (max === Number.POSITIVE_INFINITY) {
-      // Entering the loop at its split gives `x*`, and at its body `x+`. If `x` can be empty, `x*` is compiled as
-      // `(x+)?`, so that an empty iteration ends the loop.
+      // A loop is a split step and a body. Starting at the split gives `x*`, and starting at the body gives `x+`. If
+      // `x` can match the empty string, `x*` is compiled as `(x+)?`, so that an empty iteration ends the loop.
       const split = compileLoop(sub, greedy, next);
       if (min === 0 && !isNullable(sub)) return split;
       const step = steps[split] as { first: number; second: number };
       entry = greedy ? step.first : step.second;
       if (min === 0) return compileOptional(entry, greedy, next);
       requiredCopies = min - 1;
-    } else for (let i = min; i < max; i++) entry = compileOptional(compileNode(sub, entry), greedy, next);
+    } else {
+      // Nest the optional copies: `x{1,3}` becomes `x(x(x)?)?`.
+      for (let i = min; i < max; i++) entry = compileOptional(compileNode(sub, entry), greedy, next);
+    }
     for (let i = 0; i < requiredCopies; i++) entry = compileNode(sub, entry);
     return entry;
   };

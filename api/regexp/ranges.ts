@@ -1,6 +1,6 @@
 /**
- * Sets of characters, as sorted pairs of code points: first, last, first, last. Source: Go's regexp/syntax/parse.go,
- * perl_groups.go, unicode.
+ * Character sets for regular expressions. A set is a flat, sorted list of inclusive code point ranges: `[low, high,
+ * low, high, …]`. Source: Go's regexp/syntax/parse.go, perl_groups.go, unicode.
  */
 
 export type Ranges = readonly number[];
@@ -83,7 +83,7 @@ export const POSIX: Readonly<Record<string, Ranges>> = {
 const FIRST_FOLDED = 0x41;
 const LAST_FOLDED = 0x1e943;
 
-/** The other cases of each character outside of ASCII. */
+/** Maps a code point to all of its case variants. The table is built when a non-ASCII character first needs it. */
 let folds: ReadonlyMap<number, readonly number[]> | undefined;
 
 /** Returns the code point of a one-character string, or `otherwise` for a longer one, such as "SS" from "ß". */
@@ -109,7 +109,7 @@ function readFolds(): ReadonlyMap<number, readonly number[]> {
   return new Map([...groups.values()].flatMap((group) => group.map((rune) => [rune, group])));
 }
 
-/** The long s and the Kelvin sign fold to ASCII letters. */
+/** The non-ASCII case variants of ASCII letters: the Kelvin sign for `k`, and the long s for `s`. */
 const NON_ASCII_FOLDS: ReadonlyMap<number, number> = new Map([
   [0x6b, 0x212a],
   [0x73, 0x17f],
@@ -156,15 +156,15 @@ const properties = new Map<string, Ranges | undefined>();
 
 const BLOCK_SIZE = 0x800;
 /**
- * The end of the range to scan. Higher Unicode planes contain only variation selectors, private use and unassigned code
- * points.
+ * The code point at which a normal scan skips ahead. Above it, Unicode has only variation selectors, and private use
+ * and unassigned code points.
  */
 const LAST_PLANE = 0x40000;
 const SELECTORS = 0xe0000;
 
 /**
- * Returns the characters that a JavaScript pattern with a Unicode property matches, by running it over blocks of
- * consecutive code points. Returns undefined if JavaScript does not know the property.
+ * Returns the characters that match a JavaScript pattern such as `\p{gc=Lu}+`. It finds them by running the pattern
+ * over blocks of consecutive code points. Returns undefined if JavaScript does not know the Unicode property.
  */
 function readProperty(source: string, scansAllPlanes = false): Ranges | undefined {
   let pattern: RegExp;
@@ -197,6 +197,7 @@ export function unicodeClass(name: string): Ranges | undefined {
   if (!properties.has(normalizedName)) {
     const category = CATEGORY.get(normalizedName);
     const script = normalizedName.charAt(0).toUpperCase() + normalizedName.slice(1);
+    // The "C" categories include private use and unassigned code points, so they need a scan of all planes.
     properties.set(
       normalizedName,
       readProperty(category ? `\\p{gc=${category}}+` : `\\p{sc=${script}}+`, category?.startsWith("C")),

@@ -17,7 +17,10 @@ import {
 /** An assertion about a position between two characters. */
 export type RegExpAssertion = "begin" | "end" | "lineBegin" | "lineEnd" | "word" | "notWord";
 
-/** A syntax tree node. A `class` matches one character, also for a literal. A `place` is a zero-width assertion. */
+/**
+ * A syntax tree node. A `class` matches one character from a set, and a literal character is a class with one member. A
+ * `place` is a zero-width assertion.
+ */
 export type RegExpNode =
   | { readonly op: "class"; readonly ranges: Ranges }
   | { readonly op: "place"; readonly place: RegExpAssertion }
@@ -49,6 +52,10 @@ const ANY_BUT_NEWLINE: Ranges = [0, 9, 11, MAX_RUNE];
 const ESCAPES: Readonly<Record<string, number>> = { a: 7, f: 12, n: 10, r: 13, t: 9, v: 11 };
 const ASSERTIONS: Readonly<Record<string, RegExpAssertion>> = { A: "begin", z: "end", b: "word", B: "notWord" };
 
+/**
+ * The flags `i` (`fold`: ignore case), `m` (`lines`: `^` and `$` match on each line), `s` (`dotAll`: `.` matches a
+ * newline) and `U` (`lazy`: swap greedy and lazy repetition).
+ */
 interface RegExpFlags {
   readonly fold: boolean;
   readonly lines: boolean;
@@ -70,7 +77,7 @@ interface RegExpGroup {
 const collapse = (subs: readonly RegExpNode[], op: "concat" | "alternate"): RegExpNode =>
   subs.length === 1 ? subs[0] : { op, subs };
 
-/** Returns the maximum number of copies that a repetition makes of its innermost part. */
+/** Returns the largest product of nested repeat counts in a node. For example, `(a{2}){3}` gives 6. */
 function maxRepeatCount(node: RegExpNode): number {
   if (node.op === "class" || node.op === "place") return 1;
   if (node.op !== "repeat") return Math.max(1, ...node.subs.map(maxRepeatCount));
@@ -116,7 +123,7 @@ class RegExpParser {
   private addClass(ranges: Ranges): void {
     this.group.items.push({ op: "class", ranges });
   }
-  private place(place: RegExpAssertion, length: number): void {
+  private consumeAssertion(place: RegExpAssertion, length: number): void {
     this.group.items.push({ op: "place", place });
     this.position += length;
   }
@@ -141,10 +148,10 @@ class RegExpParser {
           this.closeGroup();
           break;
         case "^":
-          this.place(this.flags.lines ? "lineBegin" : "begin", 1);
+          this.consumeAssertion(this.flags.lines ? "lineBegin" : "begin", 1);
           break;
         case "$":
-          this.place(this.flags.lines ? "lineEnd" : "end", 1);
+          this.consumeAssertion(this.flags.lines ? "lineEnd" : "end", 1);
           break;
         case ".":
           this.addClass(this.flags.dotAll ? ANY : ANY_BUT_NEWLINE);
@@ -279,7 +286,7 @@ class RegExpParser {
     const from = this.position;
     const next = this.text[from + 1] ?? "";
     if (next in ASSERTIONS) {
-      this.place(ASSERTIONS[next], 2);
+      this.consumeAssertion(ASSERTIONS[next], 2);
       return;
     }
     if (next === "C") throw new RegExpError("invalid escape sequence", "\\C");

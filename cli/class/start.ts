@@ -62,7 +62,8 @@ export async function startClass(flags: ClassFlags): Promise<void> {
   const startedAt = performance.now();
   const signalled = untilSignal();
   let isStarting = true;
-  // Nobody is working yet, and the next start repairs half-started clusters, so there is nothing to wait for.
+  // On a signal during startup, exit without a graceful shutdown. No learner is working yet, and the next start repairs
+  // half-started clusters.
   void signalled.then(() => {
     if (isStarting) process.exit(INTERRUPTED_EXIT_CODE);
   });

@@ -18,7 +18,8 @@ export function completeWords(program: Command, words: readonly string[]): Compl
 }
 
 /**
- * Walks the finished words to find the subcommand and the position in it, and returns everything that may come next.
+ * Returns every word that may come next. The words before the cursor (`before`) determine the subcommand, and which
+ * argument or option value is expected.
  */
 function candidatesAfter(program: Command, before: readonly string[], current: string): CompletionCandidate[] {
   // Everything after `--` belongs to the user's command.

@@ -1,6 +1,7 @@
 /**
- * Shell completion scripts. They call `mockube __complete`, so they need no update when commands change. It prints one
- * candidate and tab-separated description per line. Without candidates, the shell completes file names.
+ * Shell completion scripts. They get their candidates from `mockube __complete`, so they need no update when commands
+ * change. That command prints one candidate per line, followed by a tab and its description. If it prints nothing, the
+ * shell completes file names.
  */
 
 /** The bash script. It works with macOS's bash 3.2, and without the bash-completion package. */

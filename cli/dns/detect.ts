@@ -22,7 +22,10 @@ export function detectResolver(platform: string, files: MachineFiles): ResolverN
 /** The first version of systemd that reads delegate files. */
 const MIN_DELEGATE_SYSTEMD_VERSION = 258;
 
-/** Detects how this machine's resolver is configured, or what the user must fix first. */
+/**
+ * Chooses the method for configuring this machine's resolver. Returns a `fault` message instead if the user must fix
+ * something first.
+ */
 export function detectMethod(resolver: ResolverName, files: MachineFiles): ResolverChoice | { readonly fault: string } {
   if (resolver === "macos") return { method: "macos" };
   if (resolver === "systemd-resolved")

@@ -61,7 +61,10 @@ function changeFile(verb: string, file: string, retryCommand: string, action: ()
   }
 }
 
-/** Runs the commands, and returns one line for each. If one fails, the error message starts with `progressSoFar`. */
+/**
+ * Runs the commands, and returns a "ran …" message for each. If a command fails, throws an error whose message starts
+ * with `progressSoFar`.
+ */
 function runAll(machine: ResolverMachine, commands: CommandLines, progressSoFar: string): string[] {
   return commands.map((command) => {
     const text = command.join(" ");
@@ -88,8 +91,8 @@ export function assertNoForeignFiles(machine: ResolverMachine, { files }: Pick<R
 }
 
 /**
- * Writes the files and runs the commands, if anything differs. Returns one line for each action taken. Throws a
- * UserError on failure.
+ * Writes the files that are missing or outdated, then runs the setup's commands. If all files are up to date, no
+ * command runs. Returns the messages to print, and throws a UserError on failure.
  */
 export function install(machine: ResolverMachine, setup: ResolverSetup, retryCommand: string): string[] {
   const { files, commands } = setup;
@@ -101,7 +104,7 @@ export function install(machine: ResolverMachine, setup: ResolverSetup, retryCom
   return [...outdated.map(({ file }) => `wrote ${file}`), ...runAll(machine, commands, `wrote ${fileList}`)];
 }
 
-/** Filters locations and their file lists down to the files that mockube wrote. */
+/** Returns the locations that contain files written by mockube. Each returned location lists only those files. */
 export function findInstalled(
   machine: ResolverMachine,
   locations: readonly ResolverRemoval[],

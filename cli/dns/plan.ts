@@ -50,8 +50,8 @@ const RESTART_RESOLVED: CommandLines = [["systemctl", "restart", "systemd-resolv
 const LINK = "mockube";
 const SERVICE = "mockube-dns.service";
 /**
- * The dummy link's address, without which systemd-resolved ignores the link. It is reserved for documentation (RFC
- * 5737), so it cannot conflict.
+ * The IP address of the dummy network link. systemd-resolved ignores a link that has no address. This one is reserved
+ * for documentation (RFC 5737), so it cannot conflict with a real host.
  */
 const LINK_ADDRESS = "192.0.2.53/32";
 

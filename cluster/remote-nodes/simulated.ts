@@ -4,14 +4,17 @@ import type { Taint } from "../../api/kinds/schema/api/core.v1.js";
 import type { Node } from "../../client/api.js";
 import { expandPools, type NodePool } from "../../kubelet/node/pools.js";
 
-/** A label of the nodes, and the taint that keeps other pods away. */
+/**
+ * The key and value of both the label and the default taint of simulated nodes. The taint keeps away pods that do not
+ * tolerate it.
+ */
 const SIMULATED = { key: "mockube.dev/node", value: "simulated" } as const;
 const DEFAULT_TAINTS: readonly Taint[] = [{ ...SIMULATED, effect: "NoSchedule" }];
 
 export const isSimulated = ({ metadata }: Pick<Node, "metadata">): boolean =>
   metadata.labels?.[SIMULATED.key] === SIMULATED.value;
 
-/** KWOK's annotation of its nodes. */
+/** The annotation with which KWOK, another node simulator, marks its nodes. */
 const KWOK = "kwok.x-k8s.io/node";
 
 /** Whether the node may run real workloads. */

@@ -5,8 +5,8 @@ import { CLASSES, type StorageClass } from "../../controllers/volume/api.js";
 import { NODE_VOLUMES } from "../../controllers/volume/driver/models.js";
 
 /**
- * Creates the class for volumes on simulated nodes, if it does not exist. In a cluster without any class it is the
- * default, so that claims without a class get volumes.
+ * Creates the StorageClass for volumes on simulated nodes, unless it exists. If the cluster has no other StorageClass,
+ * the new one is marked as the default, so that claims that name no class get volumes.
  */
 export async function ensureStorageClass(client: Client, name: string): Promise<void> {
   const classes = client.resource<StorageClass>(CLASSES);

@@ -26,8 +26,8 @@ interface RemoteTokens {
   /** Resolves when the requests for the pod's missing or overdue tokens have ended, whatever the result. */
   prepare(pod: Pod): Promise<void>;
   /**
-   * Whether the API server has issued or refused all of the pod's tokens. If not, `wake` is called once the first
-   * pending token is issued or refused.
+   * Requests the pod's missing or overdue tokens, and returns true if the API server has already issued or refused each
+   * token. Otherwise returns false, and calls `wake` once the first pending token is issued or refused.
    */
   has(pod: Pod, wake: () => void): boolean;
   stop(): void;
@@ -35,7 +35,7 @@ interface RemoteTokens {
 
 /** The default of expirationSeconds. */
 const DEFAULT_EXPIRATION_SECONDS = 3600;
-/** A token is renewed after this part of its lifetime, or after a day. */
+/** A token is renewed after this fraction of its lifetime, or after MAX_RENEW_MS if that is sooner. */
 const RENEW_AT_FRACTION = 0.8;
 const MAX_RENEW_MS = 24 * 3600_000;
 /** The retry delay. Also the minimum renewal delay, because clock skew can make a new token look expired. */
@@ -54,9 +54,9 @@ interface CachedToken {
   /** When the token is due for renewal. Infinite while a request is in flight. */
   renewAt: number;
   timer?: Timer;
-  /** The latest token request that was triggered by a read. */
+  /** The latest request that `getOrRequestToken` started. `prepare` waits for this promise. */
   awaited?: Promise<void>;
-  /** The callback from `has`, which is called once when `isSettled` becomes true. */
+  /** The callback that was passed to `ensureTokens`. It is called once, when `isSettled` becomes true. */
   wake?: (() => void) | undefined;
 }
 
@@ -81,6 +81,7 @@ export function remoteTokens({ client, clock, log, isRunning }: RemoteTokensOpti
       .createSubresource(namespace, spec.serviceAccountName || "default", "token", body);
     // the server can grant less than was requested (--service-account-max-token-expiration)
     const grantedMs = Date.parse(status?.expirationTimestamp ?? "") - clock.now();
+    // If the response has no expiry time, `grantedMs` is NaN and the requested lifetime is used.
     return { token: String(status?.token ?? ""), lifetimeMs: grantedMs < seconds * 1000 ? grantedMs : seconds * 1000 };
   };
 
@@ -94,7 +95,8 @@ export function remoteTokens({ client, clock, log, isRunning }: RemoteTokensOpti
       Object.assign(entry, { token, isSettled: true, isFailing: false });
       waitMs = Math.max(Math.min(lifetimeMs * RENEW_AT_FRACTION, MAX_RENEW_MS), RETRY_MS);
     } catch (error) {
-      // network errors are reported once for all requests, as an outage
+      // Warn only about the first of consecutive errors from the API server. Network errors need no warning here,
+      // because they are reported separately as an outage.
       const level = hasServerStatus(error) && !entry.isFailing ? "warn" : "debug";
       log[level](
         { pod: `${pod.metadata.namespace}/${pod.metadata.name}`, error: describeError(error) },
@@ -103,6 +105,7 @@ export function remoteTokens({ client, clock, log, isRunning }: RemoteTokensOpti
       entry.isFailing = hasServerStatus(error);
       entry.isSettled ||= isRejectedByServer(error);
     }
+    // The cache may have been cleared while the request was in flight.
     if (!cache.has(key)) return;
     entry.renewAt = clock.now() + waitMs;
     entry.timer = clock.setTimeout(() => void (isRunning(pod) ? renew(entry) : cache.delete(key)), waitMs, "periodic");

@@ -15,7 +15,7 @@ function toRunMount({ path, subPath, source }: Mount): RunMount {
   return source.kind === "file" ? { path, kind: "file", content: source.content() } : { path, kind: "image" };
 }
 
-/** Returns the TCP ports in the container's list, its probes and its hooks. */
+/** Returns the TCP port numbers that the container's spec mentions in `ports`, in probes or in lifecycle hooks. */
 function namedPorts(container: Container): number[] {
   const { ports = [], startupProbe, readinessProbe, livenessProbe, lifecycle } = container;
   const probes = [startupProbe, readinessProbe, livenessProbe];

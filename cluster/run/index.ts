@@ -74,6 +74,7 @@ export function runRoutes({ pods, informers, client }: ControlPlane, get: Cluste
         metadata.namespace === namespace && matchesLabelSelector(selector, metadata.labels);
 
       return new ConnectionHijack((connection) => {
+        // Check again, in case another session has attached since the check above.
         if (sessions.has(id)) return void connection.destroy();
         const stop = pods.standIn((pod, spec) =>
           spec.name === container && isSelected(pod) ? session.standIn(pod, spec) : undefined,

@@ -27,7 +27,7 @@ export interface RunContainer {
   readonly hostname: string;
   readonly address: string;
   readonly mounts: readonly RunMount[];
-  /** The ports that the container names. */
+  /** The TCP port numbers that the container's spec mentions in `ports`, in probes or in lifecycle hooks. */
   readonly ports: readonly number[];
 }
 
@@ -40,8 +40,8 @@ export interface RequestedPort {
 }
 
 /**
- * Messages from the cluster to `mockube run`. `start` numbers each start of the process, so that late messages about an
- * earlier one are ignored.
+ * Messages from the cluster to `mockube run`. The `start` field is an ID that changes whenever the process is started,
+ * so that late messages about an earlier process can be ignored.
  */
 export type ToProcess =
   | { readonly type: "hello"; readonly run: string }
@@ -93,7 +93,7 @@ export function splice(first: Duplex, second: Duplex): void {
   ]) {
     from.allowHalfOpen = true;
     from.on("error", () => from.destroy());
-    // after a clean end, the other side still has bytes to send
+    // If `from` ended normally, let `to` flush its buffered bytes before destroying it.
     from.on("close", () => (from.readableEnded ? to.end(() => to.destroy()) : to.destroy()));
     from.pipe(to);
   }

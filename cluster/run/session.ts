@@ -37,7 +37,7 @@ interface RunMember {
 /** The container whose environment, files and log the user's process currently uses. */
 interface ProcessOwner {
   readonly member: RunMember;
-  /** The ID of this start of the process, which messages about it carry. */
+  /** An ID that changes whenever the process is started. Messages about the process carry this ID. */
   readonly start: number;
   readonly description: RunContainer;
   /** The files of each mount as they were last sent. */
@@ -60,7 +60,10 @@ const createdAt = ({ pod }: RunMember): number => Date.parse(pod.metadata.creati
 export class RunSession {
   private readonly send: (message: ToProcess) => void;
   private readonly members = new Set<RunMember>();
-  /** Clients that wait for the process to accept them. */
+  /**
+   * A callback for each client that is waiting to connect to the process, by connection ID. Passing undefined refuses
+   * the client.
+   */
   private readonly pendingConnections = new Map<number, (tunnel: Duplex | undefined) => void>();
   private readonly timer = setInterval(() => this.poll(), POLL_INTERVAL_MS).unref();
   private owner: ProcessOwner | undefined;
@@ -102,7 +105,7 @@ export class RunSession {
       } finally {
         stopRelay();
         this.members.delete(member);
-        // the kubelet has killed the container
+        // If this container is still the owner, the kubelet has killed it while the process was running.
         if (isOwner()) {
           this.signal("SIGKILL");
           this.owner = undefined;
@@ -112,7 +115,10 @@ export class RunSession {
     };
   }
 
-  /** Returns the callback that hands a tunnel to the waiting client with this ID, if any. */
+  /**
+   * Removes a client from the pending connections, and returns the callback that gives the client its tunnel. Returns
+   * undefined for an unknown ID.
+   */
   tunnelCallback(id: number): ((tunnel: Duplex) => void) | undefined {
     const waiting = this.pendingConnections.get(id);
     this.pendingConnections.delete(id);
@@ -159,6 +165,7 @@ export class RunSession {
     isLocal: boolean,
   ): Promise<((connection: Duplex) => void) | undefined> {
     const { owner } = this;
+    // While the old process is being stopped, pods of another template must not reach it.
     if (!owner || (owner.isReplaced && templateHash(member) !== templateHash(owner.member))) return undefined;
     const id = ++this.lastId;
     this.send({
@@ -173,8 +180,8 @@ export class RunSession {
   }
 
   /**
-   * Handles a message from `mockube run`. Output and exits of an earlier start are ignored, and `| 0` coerces an exit
-   * code to an integer.
+   * Handles a message from `mockube run`. Ignores output and exit messages that belong to an earlier start of the
+   * process.
    */
   private handleMessage(message: FromProcess): void {
     const { owner } = this;
@@ -191,6 +198,7 @@ export class RunSession {
 
   private handleExit(owner: ProcessOwner, code: number): void {
     this.owner = undefined;
+    // The container exits with the process, unless the process was only stopped to move it to a newer pod.
     if (!owner.isReplaced) {
       this.members.delete(owner.member);
       owner.member.end(code);

@@ -6,7 +6,10 @@ import { KUBECONFIG_LIST } from "./kubeconfig-list.js";
 import { PROCESS_FILE } from "./process-file.js";
 import { UP_OPTIONS_FILE } from "./up-options.js";
 
-/** The output of a cluster that runs in the background. During the start, the name ends in a random suffix. */
+/**
+ * The log file of a cluster that runs in the background. While the cluster is starting, the file's name has an extra
+ * random suffix.
+ */
 export const LOG_FILE = "mockube.log";
 
 /** All files and folders that a cluster makes in its state folder, apart from the store. */

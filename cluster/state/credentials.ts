@@ -51,6 +51,7 @@ export async function loadCredentials(
   const file = folder === undefined ? undefined : path.join(folder, FILE);
   const stored = file === undefined ? undefined : await readCredentialsFile(file);
   const credentials = stored ? renewCertificates(stored, server, now) : generateCredentials(server, now);
+  // `renewCertificates` returns the same object if nothing had to be renewed.
   const isSaved = credentials === stored?.credentials && !stored.needsMigration;
   const saved = file === undefined || isSaved ? Promise.resolve() : writeFileAtomic(file, JSON.stringify(credentials));
   // avoid an unhandled rejection; the error surfaces when `saved` is awaited
@@ -58,7 +59,10 @@ export async function loadCredentials(
   return { credentials, saved };
 }
 
-/** Builds the credentials of a server that got its certificate as an option and signs nothing. They are not saved. */
+/**
+ * Builds credentials for a cluster without its own CA, from the server certificate that the user supplied. These
+ * credentials are not saved to disk.
+ */
 export const credentialsFromCertificate = (certificate: KeyAndCert): LoadedCredentials => ({
   credentials: { certificates: { ca: certificate, server: certificate }, token: newToken(), serviceAccountKey: "" },
   saved: Promise.resolve(),

@@ -23,9 +23,9 @@ export interface ClusterDeletion {
 }
 
 /**
- * Removes the cluster's files, and its entries in `kubeconfigs` and in the kubeconfigs that it was added to. The store
- * goes last, so a deletion that was interrupted can be repeated. Throws StorageError, before anything is changed, if
- * the store is in use or is not one that this version of mockube can lock.
+ * Removes the cluster's files. Also removes the cluster's entries from the given kubeconfigs, and from those recorded
+ * in the state folder. The store is removed last, so that an interrupted deletion can be repeated. Throws a
+ * StorageError before changing anything if the store is in use, or if this version of mockube cannot lock it.
  */
 export async function deleteCluster(folder: string, kubeconfigs: readonly string[]): Promise<ClusterDeletion> {
   const release = claimStore(path.join(folder, "store.db"));
@@ -48,8 +48,8 @@ async function removeAllButStore(
 ): Promise<ClusterDeletion["kubeconfigs"]> {
   let store: Store | undefined;
   /**
-   * Opening the store and rewriting a kubeconfig both need disk space. If the disk is full, deletes the files
-   * identified so far and retries.
+   * Runs an action that needs disk space. If the disk is full, frees space by deleting the files that are already known
+   * to be the cluster's, and retries once.
    */
   const retryWithSpace = <T>(action: () => Promise<T>): Promise<T> =>
     action().catch(async (error: unknown) => {
@@ -60,6 +60,7 @@ async function removeAllButStore(
   try {
     store = await retryWithSpace(async () => openStore({ file: path.join(folder, "store.db"), isClaimed: true }));
   } catch (error) {
+    // If the store is corrupt or the disk is still full, continue the deletion without reading the store.
     if (!hasStorageCode(error, "corrupt") && !isDiskFullError(error)) throw error;
   }
   try {

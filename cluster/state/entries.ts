@@ -27,7 +27,7 @@ export function entryRules(folder: string, store: Store | undefined): ReadonlyMa
   return new Map<string, (name: string) => boolean>([
     ["etcd", (name) => ETCD_FILES.includes(name)],
     ["logs", isPodFolder],
-    // `mockube nodes` keeps its files in ~/.mockube/nodes, too
+    // Other entries may belong to `mockube nodes`, which keeps its own files in ~/.mockube/nodes.
     ["nodes", (name) => isStored(node, name) || BOOKKEEPING.test(name)],
     ["pods", (name) => isPodFolder(name) || BOOKKEEPING.test(name)],
     ["snapshots", (name) => isSnapshot(name) || name.startsWith(".partial-")],

@@ -29,8 +29,8 @@ export async function rememberKubeconfigs(folder: string, files: readonly string
 }
 
 /**
- * Updates the cluster's address in the recorded kubeconfigs, apart from `except`. Call this before rewriting the state
- * folder's own kubeconfig, which has the previous address.
+ * Updates the API server's URL in the recorded kubeconfigs, apart from those in `except`. Call this before rewriting
+ * the state folder's own kubeconfig, because the previous URL is read from that file.
  */
 export async function refreshKubeconfigs(
   folder: string,
@@ -43,7 +43,8 @@ export async function refreshKubeconfigs(
     try {
       const previous = /^ +server: "?([^\s"]+)/m.exec(readRegularFile(path.join(folder, "kubeconfig")))?.[1];
       const text = readRegularFile(file);
-      // in the usual cases, avoid loading the YAML library
+      // Skip a file that does not mention mockube or already has the right URL. This check usually avoids loading the
+      // YAML library.
       if (!text.includes("mockube") || (previous === connection.server && text.includes(previous))) continue;
       const { refreshServer } = await import("../../client/kubeconfig/refresh.js");
       await modifyKubeconfig(file, (latest) => refreshServer(latest, connection, folder, previous));

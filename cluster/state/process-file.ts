@@ -20,7 +20,7 @@ export function writeProcessFile(folder: string, url?: string): void {
   try {
     writeFileSync(path.join(folder, PROCESS_FILE), `${JSON.stringify({ pid: process.pid, url })}\n`);
   } catch {
-    // a cluster must start on a full disk, so that its user can delete objects
+    // Ignore the error. A cluster must be able to start even if the disk is full, so that the user can delete objects.
   }
 }
 
@@ -42,7 +42,10 @@ export function readProcessFile(folder: string): ProcessRecord | undefined {
   }
 }
 
-/** Names the process that has a locked state folder open. Older versions of mockube record none. */
+/**
+ * Describes the process that has locked a state folder, for an error message. The process ID may be unknown, because
+ * older versions of mockube do not record it.
+ */
 export function describeLockHolder(folder: string): string {
   const pid = readProcessFile(folder)?.pid;
   return pid === undefined ? "another mockube" : `another mockube (process ${pid})`;

@@ -27,11 +27,11 @@ export function readUpOptions(folder: string): UpOptionsRecord | undefined {
   }
 }
 
-/** Call this only while this process holds the lock on the store. */
+/** Saves the options in the state folder. The caller must hold the lock on the store. */
 export function writeUpOptions(folder: string, record: UpOptionsRecord): void {
   const file = path.join(folder, UP_OPTIONS_FILE);
   try {
-    // flushing is slow, and only a named cluster depends on the record
+    // Flushing is slow, so flush only for a named cluster, which needs the saved options to resume.
     writeFileSync(`${file}.new`, `${JSON.stringify(record, undefined, 2)}\n`, {
       flush: record.saved !== undefined,
       mode: 0o600,

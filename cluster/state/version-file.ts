@@ -13,19 +13,20 @@ import type { KubernetesVersion, Release } from "../../api/kinds/releases/types.
 import type { ClusterOptions } from "../options/index.js";
 
 /**
- * The Kubernetes version assumed for a state folder that has no version file. It must not follow the default version.
+ * The Kubernetes version assumed for a state folder that has no version file. Do not update this value when the default
+ * version changes.
  */
 const UNRECORDED_VERSION = "1.36";
 
 /**
- * The file has the version on its first line, and any feature gates on the second. Earlier versions of mockube reject a
- * second line, so they never run a cluster without its gates.
+ * Returns the path of the version file. Its first line is the Kubernetes version, and an optional second line lists
+ * feature gates. Older versions of mockube reject a file with a second line, so they cannot silently ignore the gates.
  */
 const versionFilePath = (folder: string): string => path.join(folder, "kubernetes-version");
 
 /**
- * Returns the release to start with: the recorded settings, overridden by the requested ones. Throws if a gate cannot be
- * set, and on a downgrade, because stored objects may have newer fields.
+ * Returns the Kubernetes version and feature gates to start with. Requested settings override the recorded ones. Throws
+ * if a gate cannot be set. Also throws on a downgrade, because stored objects may have newer fields.
  */
 export function resolveRelease(
   folder: string | undefined,
@@ -48,7 +49,10 @@ export function resolveRelease(
   return getRelease(version, toGateOverrides({ ...stored?.gates, ...featureGates }, version));
 }
 
-/** Throws if the recorded version is unsupported, because falling back would upgrade or downgrade the cluster. */
+/**
+ * Reads the recorded Kubernetes version and feature gates. Throws if the version is unsupported, because using another
+ * version would upgrade or downgrade the cluster.
+ */
 function readVersionFile(folder: string): { version: KubernetesVersion; gates: GateSettings } {
   const [text, gates = ""] = (readIfPresent(folder).trim() || UNRECORDED_VERSION).split(/\s*\n/);
   const version = parseKubernetesVersion(text);

@@ -1,7 +1,7 @@
 /**
- * Advances a manual clock. Normally it steps from timer to timer, and waits for the cluster to be idle after each. When
- * nothing has changed for a while, it "leaps" instead: it jumps over periodic timers, such as lease renewals, to the
- * next timer that work is waiting for (`clock.wanted()`).
+ * Advances a manual clock. Normally the clock steps from timer to timer, and waits for the cluster to be idle after
+ * each. When nothing has changed for a while, the clock jumps over periodic timers such as lease renewals
+ * (`clock.leap()`). The jump ends at the next timer that some work is waiting for (`clock.wanted()`).
  */
 import type { ManualClock } from "../../client/clock/clock.js";
 import type { ActivityTracker } from "../../client/component/types.js";
@@ -12,7 +12,9 @@ import { formatOptionValue } from "../options/rules.js";
 interface SettleResult {
   /** How far the clock advanced, in milliseconds. */
   readonly movedMs: number;
-  /** True if work remains beyond the limit, such as an endless back-off or a later deadline. */
+  /**
+   * True if work was still scheduled when the time limit was reached, such as an endless back-off or a later deadline.
+   */
   readonly pending: boolean;
 }
 
@@ -38,14 +40,20 @@ function checkMs(call: string, ms: unknown): void {
     throw new TypeError(`time.${call} takes milliseconds, such as 3_600_000 for an hour, not ${formatOptionValue(ms)}`);
 }
 
-/** If only leases and Events have changed for this long, all periodic work has run and found nothing to do. */
+/**
+ * The clock may jump once nothing but Leases and Events has changed for this long. By then, every periodic task has run
+ * and found nothing to do.
+ */
 const QUIET_MS = 20_000;
-/** The clock steps timer by timer for this long before the target time, so that work triggered by a jump can finish. */
+/**
+ * A clock jump stops this far short of its target. The remaining timers fire one at a time, so that work triggered by
+ * the jump can finish.
+ */
 const FINAL_STEPPING_MS = 120_000;
 
 /**
- * Returns the time to which the clock may leap directly, without running periodic timers. Undefined if it must step to
- * the next timer.
+ * Returns the time to which the clock may jump, skipping periodic timers. Returns undefined if the clock must step to
+ * the next timer instead.
  */
 export function nextLeapTarget(
   now: number,
@@ -60,7 +68,10 @@ export function nextLeapTarget(
 interface ManualTimeOptions {
   /** Called with the new time after each call that moves the clock, before that call resolves. */
   onMoved?(now: number): Promise<void>;
-  /** Subscribes to the changes that a component may react to. If this is omitted, the clock never leaps. */
+  /**
+   * Subscribes to the changes that a component may react to. If this callback is omitted, the clock never jumps over
+   * periodic timers.
+   */
   follow?(onChange: () => void): { stop(): void };
 }
 
@@ -71,8 +82,8 @@ export function manualTime(
 ): ManualTime {
   const serialize = createLimiter();
   /**
-   * Moves the clock from timer to timer up to `until`, while `shouldContinue` returns true. It leaps when nothing
-   * changes.
+   * Moves the clock from timer to timer up to `until`, while `shouldContinue` returns true. If nothing has changed for
+   * a while, the clock jumps over periodic timers.
    */
   const advanceUntil = async (until: number, shouldContinue: () => boolean): Promise<void> => {
     let lastChangeAt = follow ? clock.now() : Number.POSITIVE_INFINITY;

@@ -69,6 +69,7 @@ const entrypoint =
     const settings = readServerSettings(process, command);
     const dataDir = settings.get("datadir") as string;
     assignDataOwner(files, dataDir, "mysql");
+    // If the system database exists, the data directory is already initialized.
     if (files.kind(`${dataDir}/mysql`) === "directory") return process.become(command);
     const setting = (name: string) => imageSetting(process, dialect, name);
     const passwordVariables = [
@@ -95,7 +96,8 @@ const entrypoint =
     const isRandom = setting("RANDOM_ROOT_PASSWORD");
     const password = isRandom ? randomBytes(24).toString("base64") : (setting("ROOT_PASSWORD") ?? "");
     if (!(await passesStartupRules("firstLogin", startup))) {
-      // The real entry point has created only the root account at this point.
+      // When the real entry point fails here, it has created only the root account. Remove the variables for the other
+      // user and database, so that `initialize` does the same.
       for (const name of process.env.keys()) if (/^MYSQL_(?:DATABASE|USER)/.test(name)) process.env.delete(name);
       initialize(process, dialect, dataDir, password);
       return 1;
@@ -107,7 +109,9 @@ const entrypoint =
     await stderr.write(logFormat.started(run));
     await logLine("Temporary server started.");
     if (isRandom) await logLine(`GENERATED ROOT PASSWORD: ${password}`);
-    const [database, user] = [setting("DATABASE"), setting("PASSWORD") && setting("USER")];
+    const database = setting("DATABASE");
+    // The user is created only if a password is set too.
+    const user = setting("PASSWORD") && setting("USER");
     if (database) await logLine(`Creating database ${database}`);
     if (user) await logLine(`Creating user ${user}`);
     if (user && database) await logLine(`Giving user ${user} access to schema ${database}`);
@@ -136,7 +140,7 @@ const entrypoint =
 const healthcheck: Program = async (process) =>
   (await isPortOpen(process, parsePort(readServerSettings(process).get("port")))) ? 0 : 1;
 
-/** MariaDB's names for MySQL's programs. Since version 11, the image has only these. */
+/** MariaDB's names for MySQL's programs. Since version 11, the MariaDB image no longer has the MySQL names. */
 const MARIADB_NAMES = { mysql: "mariadb", mysqladmin: "mariadb-admin", mysqld: "mariadbd" };
 
 /**

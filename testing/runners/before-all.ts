@@ -42,7 +42,10 @@ export function requestedFixture(hook: (...args: never[]) => unknown): FixtureNa
   return /\bcluster\b/.test(pattern) ? "cluster" : undefined;
 }
 
-/** Builds a hook's fixtures argument. Accessing any other fixture throws, because it is not available. */
+/**
+ * Builds the fixtures argument of a hook. It provides only the fixture `name`, and throws if the hook reads any other
+ * fixture.
+ */
 const hookArgument = (name: FixtureName, cluster: Cluster | ThreadCluster): Partial<FixtureClusters> =>
   new Proxy({ [name]: cluster } as Partial<FixtureClusters>, {
     get(fixtures, requested) {
@@ -53,9 +56,13 @@ const hookArgument = (name: FixtureName, cluster: Cluster | ThreadCluster): Part
     },
   });
 
-/** Runs a hook, which fails if mockube has to terminate one of its commands. */
+/**
+ * Runs a hook. Throws if the hook throws, or if mockube had to terminate a command with which the hook blocked the
+ * cluster's thread.
+ */
 async function runHook(cluster: Cluster | ThreadCluster, hook: () => unknown): Promise<unknown> {
   const reporter = createFailureReporter(cluster, THREAD_ADVICE);
+  // The async wrapper turns a synchronous throw into a rejection.
   const [outcome] = await Promise.allSettled([(async () => hook())()]);
   reporter.stop();
   const termination = reporter.takeTermination();
@@ -89,12 +96,16 @@ export function createHookLayers(
       const teardowns: (() => unknown)[] = [];
       let layer: HookLayer | undefined;
       return {
-        /** `options` is undefined if they are computed per test, in which case the first test waits for its cluster. */
+        /**
+         * Registers the hook's layer, and runs the hook on a cluster with these options. `options` is undefined if each
+         * test computes its own options. The hook then runs when a test first requests a cluster.
+         */
         async before(suite: Suite, options: object | undefined): Promise<void> {
           const hookLayer: HookLayer = {
             name,
             clusters: createBaseClusterCache(async (clusterOptions: object) => {
-              const fork = await (await latestClusters(name, suite, hookLayer).getOrStart(clusterOptions)).fork();
+              const parent = await latestClusters(name, suite, hookLayer).getOrStart(clusterOptions);
+              const fork = await parent.fork();
               const restoreKubeconfig = pushKubeconfig(fork.kubeconfigFile, hookLayer);
               try {
                 const teardown = await runHook(fork, () => userHook(hookArgument(name, fork)));

@@ -1,7 +1,7 @@
 /**
- * Notices when a test blocks the thread of its cluster while a client waits for a response, as `execSync("kubectl …")`
- * does. On Linux, a worker thread also ends such a command (`testing/process/deadlock.ts`), because no runner can time
- * out a blocked test, and kubectl keeps trying for almost a minute.
+ * Detects that a test blocks its cluster's thread while a client waits for a response, as `execSync("kubectl …")` does.
+ * A test runner cannot time out a blocked test, and kubectl keeps trying for almost a minute. On Linux, a watchdog
+ * thread therefore terminates the command (`testing/process/deadlock.ts`).
  */
 import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import { existsSync, readlinkSync } from "node:fs";
@@ -15,7 +15,10 @@ import { type BackgroundCommands, childrenOfThread, type DeadlockWatch } from ".
 const HEARTBEAT_MS = 100;
 /** The shortest pause that counts as blocking. Shorter pauses may be the cluster's own work. */
 const BLOCKED_MS = 1000;
-/** A busy machine pauses threads too, so a pause counts only if the test failed because of a command. */
+/**
+ * Matches the error of a test that failed because of a command. Pauses are reported only for such failures, because a
+ * busy machine can also pause a thread.
+ */
 const COMMAND_FAILURE = /Command failed|spawnSync|TLS handshake timeout/;
 /** The diagnostics channel on which Node announces each accepted TCP connection. */
 const NEW_CONNECTIONS = "net.server.socket";
@@ -38,8 +41,8 @@ function startWatchdog(): Worker | null {
 }
 
 /**
- * Tells the watchdog that the current child processes run in the background. This code could not run if the thread were
- * blocked on one of them.
+ * Tells the watchdog that none of the current child processes blocks this thread. That must be true, because this
+ * function could not run otherwise.
  */
 function reportBackgroundCommands(isSpawning = false): void {
   watchdog?.postMessage({ pids: childrenOfThread("thread-self"), isSpawning } satisfies BackgroundCommands);
@@ -49,8 +52,8 @@ export interface BlockingWatch {
   /** Explains that the test blocked its cluster, or returns "" if it did not. `failure` is the test's error message. */
   describe(failure?: string): Promise<string>;
   /**
-   * Returns an error for terminated commands that have not been reported yet. The test must fail with it, because it
-   * may have mistaken the termination for an expected failure.
+   * Returns an error if mockube has terminated a command since the last call. The caller must fail the test with this
+   * error, because the test may have mistaken the termination for an expected failure.
    */
   takeTermination(): Error | undefined;
   stop(): void;
@@ -65,6 +68,7 @@ export function watchForBlocking(port: number, advice: string): BlockingWatch {
   if (watchdog === undefined) watchdog = startWatchdog();
   reportBackgroundCommands();
   watchdog?.postMessage(watch);
+  // The new child process does not exist yet when it is announced, so report again in a microtask.
   const onSpawn = (): void => {
     reportBackgroundCommands(true);
     void Promise.resolve().then(() => reportBackgroundCommands());
@@ -79,7 +83,8 @@ export function watchForBlocking(port: number, advice: string): BlockingWatch {
     lastPauseMs = performance.now() - lastBeat;
     lastBeat += lastPauseMs;
   }, HEARTBEAT_MS).unref();
-  // a connection that has waited is accepted just before or just after the first heartbeat that follows the pause
+  // Measure the pause that a new connection may have waited through. If a heartbeat has fired since the pause, its
+  // length is `lastPauseMs`. Otherwise its length is the time since the last heartbeat.
   const onConnection = (message: unknown): void => {
     if ((message as { readonly socket: Socket }).socket.localPort !== port) return;
     blockedMs = Math.max(blockedMs, lastPauseMs, performance.now() - lastBeat);
@@ -94,7 +99,7 @@ export function watchForBlocking(port: number, advice: string): BlockingWatch {
   return {
     takeTermination,
     async describe(failure = "") {
-      // the test may have failed before the event loop could accept the connection
+      // Let the event loop accept any waiting connection, because the test may have failed before that could happen.
       await setImmediate();
       await setImmediate();
       const gaveUp = blockedMs >= BLOCKED_MS && COMMAND_FAILURE.test(failure);

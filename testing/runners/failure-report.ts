@@ -27,8 +27,9 @@ const FAKE_TIMERS =
 const SAMPLE_MS = 100;
 
 /**
- * Detects fake timers. The build binds the bare name `setTimeout` to the real function. Vitest's and Jest's fakes have
- * a `clock` property, and node:test's fake is a bound function.
+ * Detects fake timers. Vitest's and Jest's fake `setTimeout` has a `clock` property, and node:test's is a bound
+ * function. The global is read with `Reflect.get`, because the build binds the bare name `setTimeout` to the real
+ * function.
  */
 function hasFakeTimers(): boolean {
   const globalSetTimeout: object & { readonly name?: string } = Reflect.get(globalThis, "setTimeout") ?? {};
@@ -39,7 +40,8 @@ function hasFakeTimers(): boolean {
 export function createFailureReporter(cluster: Cluster | ThreadCluster, threadAdvice: string): FailureReporter {
   // Only a cluster in this thread has `client`, and only such a cluster can be blocked by the test.
   const blocking = "client" in cluster ? watchForBlocking(cluster.port, threadAdvice) : undefined;
-  // sampled while the test runs, because its hooks restore the timers before the report is created
+  // Check for fake timers periodically during the test, because the test's hooks restore the real timers before the
+  // report is created.
   let usedFakeTimers = false;
   const sampler = setInterval(() => {
     usedFakeTimers ||= hasFakeTimers();

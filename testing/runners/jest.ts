@@ -11,8 +11,8 @@ const START_TIMEOUT_MS = 30_000;
 type JestError = TestFailure | [thrown: TestFailure | string | undefined, declared: Error];
 
 /**
- * Returns the errors of the running test. Jest tells hooks nothing about their test, so this reads the state of
- * jest-circus. If that changes, only the report is lost.
+ * Returns the errors of the running test. Jest does not pass them to hooks, so they are read from the internal state of
+ * jest-circus. If a Jest update changes that state, tests still work but get no failure report.
  */
 function currentErrors(): readonly JestError[] {
   const key = Object.getOwnPropertySymbols(globalThis).find(({ description }) => description === "JEST_STATE_SYMBOL");
@@ -40,7 +40,8 @@ export const clusterPerTest: ClusterPerTest = createClusterPerTest<undefined>({
     if (!Array.isArray(error)) return explainFailure(error, reporter);
     const [thrown, declared] = error;
     if (typeof thrown !== "string") return explainFailure(thrown, reporter);
-    // a timeout is a string, which Jest would print with escaped quotes
+    // Jest records a timeout as a plain string. Wrap it in an error-like object, because Jest would print a string with
+    // its quotes escaped.
     const failure = { message: thrown, stack: declared.stack?.replace(/^.*/, () => thrown) };
     await explainFailure(failure, reporter);
     if (failure.message !== thrown) error[0] = failure;

@@ -13,8 +13,8 @@ interface ActiveKubeconfig {
 }
 
 /**
- * A kubeconfig without a usable cluster, for concurrent tests, which share one environment. kubectl prints its context
- * name as a hint.
+ * The kubeconfig that is used while tests run concurrently. It has no cluster, because those tests share one
+ * `KUBECONFIG` variable. Its context name, which kubectl prints, explains the problem.
  */
 const concurrentTestsKubeconfig = lazyKubeconfigFile(`apiVersion: v1
 kind: Config
@@ -50,8 +50,8 @@ function isUnderMockubeExec({ MOCKUBE_URL: url, KUBECONFIG: file }: NodeJS.Proce
 
 function updateEnvironment(): void {
   const current = process.env.KUBECONFIG;
-  // Leave `KUBECONFIG` alone if the tests have set it themselves. Unsetting it or restoring an earlier value does not
-  // count.
+  // Leave `KUBECONFIG` alone if a test has set it to a value of its own. An empty value, or one that this module set
+  // earlier, is overwritten.
   if (current && current !== lastApplied && !appliedValues.has(current)) return;
   const last = active.at(-1);
   let file: string | undefined;

@@ -51,6 +51,6 @@ export const clusterPerTest: ClusterPerTest = createClusterPerTest<MochaContext>
   async explain({ currentTest: test }, reporter) {
     if (test?.state === "failed") await explainFailure(test.err, reporter);
   },
-  // a hook that throws would make Mocha skip the remaining tests
+  // Report the error without throwing, because Mocha skips the remaining tests if a hook throws.
   fail: ({ test: runningHook }, error) => runningHook.error(error),
 });

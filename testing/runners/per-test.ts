@@ -43,8 +43,8 @@ const CONCURRENT_TESTS_MESSAGE =
   "concurrent tests cannot share the cluster from clusterPerTest: start one with startCluster() before them, and have each test call `await cluster.fork()`";
 
 /**
- * Methods that can be called while the cluster starts: node:test does not wait for a file's first hook before it calls
- * the next.
+ * The methods that may be called while the cluster is still starting, and that then wait for it. This is needed because
+ * node:test calls a file's next hook without waiting for the first one to finish.
  */
 const ASYNC_METHODS: ReadonlySet<PropertyKey> = new Set<keyof Cluster>([
   "apply",
@@ -92,8 +92,8 @@ function createCurrentClusterProxy<T>(hooks: RunnerHooks<T>, start: () => Promis
   let running: RunningTest<T> | undefined;
   let popBaseKubeconfig: (() => void) | undefined;
   /**
-   * Observes user hooks, which run against the base cluster. Runners do not signal when a hook ends, so mockube's next
-   * hook reports the result.
+   * Detects commands that were terminated in the user's hooks, which run against the base cluster. Test runners do not
+   * signal when such a hook ends, so mockube's next `afterEach` or `after` hook reports the error.
    */
   let baseReporter: FailureReporter | undefined;
   const fail = (test: T, error: Error | undefined): void => {
@@ -130,6 +130,7 @@ function createCurrentClusterProxy<T>(hooks: RunnerHooks<T>, start: () => Promis
     }
   });
   hooks.afterEach(async (test) => {
+    // A subtest or a rejected concurrent test has ended. It has no cluster of its own to stop.
     if (overlappingTests > 0) {
       overlappingTests--;
       return fail(test, running?.reporter?.takeTermination());
@@ -148,7 +149,8 @@ function createCurrentClusterProxy<T>(hooks: RunnerHooks<T>, start: () => Promis
     starting = undefined;
     baseCluster = undefined;
     popBaseKubeconfig?.();
-    await (await lastStart?.catch(() => {}))?.stop();
+    const startedCluster = await lastStart?.catch(() => {});
+    await startedCluster?.stop();
     baseReporter?.stop();
     const termination = baseReporter?.takeTermination();
     if (termination) throw termination;
@@ -161,7 +163,7 @@ function createCurrentClusterProxy<T>(hooks: RunnerHooks<T>, start: () => Promis
       const pendingStart = starting;
       if (pendingStart && ASYNC_METHODS.has(name))
         return async (...args: unknown[]) => Reflect.get(await pendingStart, name)(...args);
-      // printing or awaiting the object reads these properties
+      // Do not throw for the properties that are read when the proxy is printed or awaited.
       if (typeof name === "symbol" || name === "then" || name === "toJSON") return undefined;
       throw new Error(
         `cluster.${name}: there is no cluster yet. It starts before the first test: use it in tests and hooks`,

@@ -21,7 +21,8 @@ interface ClusterFixtures {
   clusterOptions: ClusterOptions;
 }
 
-// called on import, because hooks and top-level code run before the first test
+// Hide the user's kubeconfig as soon as this module is imported, because hooks and top-level code run before the first
+// test.
 hideUserKubeconfig();
 
 /** The timeout for starting a cluster, which can exceed the runner's default hook timeout. */
@@ -42,6 +43,10 @@ interface WorkerFixtures extends ClusterFixtures {
   clusterFile: undefined;
 }
 
+/**
+ * Implements both cluster fixtures: forks a cluster for the test, adds the failure report if the test fails, and stops
+ * the fork.
+ */
 async function provideCluster<Name extends "cluster" | "threadCluster">(
   name: Name,
   options: object,
@@ -86,9 +91,9 @@ const extractClusterOptions = ([fixtures, ...rest]: readonly unknown[]): unknown
 const BINDS_DEPENDENCIES_EARLY = !("override" in base);
 
 /**
- * Adds a `beforeAll` that can write to the clusters of all tests that follow: `test.beforeAll(({ cluster }) =>
- * cluster.apply("manifests"))`. `options` are the cluster options, and `extensions` the arguments of the `extend` calls
- * that led to `test`.
+ * Patches `test.beforeAll`, so that a hook can modify the clusters of all following tests: `test.beforeAll(({ cluster
+ * }) => cluster.apply("manifests"))`. Also patches `test.extend`, so that derived `test` functions can do the same.
+ * `options` holds the cluster options, and `extensions` holds the arguments of each `extend` call so far.
  */
 function withHooks(test: UntypedVitest, options: unknown, extensions: readonly unknown[][] = []): UntypedVitest {
   const { extend, beforeAll: originalBeforeAll = beforeAll } = test;
@@ -108,8 +113,8 @@ function withHooks(test: UntypedVitest, options: unknown, extensions: readonly u
       const name = requestedFixture(hook);
       if (!name) return Reflect.apply(originalBeforeAll, test, [hook, timeoutMs]);
       const { before, after } = layers.hooksFor(name, hook as () => unknown);
-      // Vitest 4 passes the suite as the second argument. Declare no parameters, because Vitest parses them as fixture
-      // requests.
+      // The suite is the hook's last argument (the second in Vitest 4). Read it from `arguments`, because Vitest would
+      // treat declared parameters as requests for fixtures.
       const start = function () {
         // biome-ignore lint/complexity/noArguments: see above
         return before([...arguments].at(-1), typeof options === "object" ? (options as ClusterOptions) : undefined);

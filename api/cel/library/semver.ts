@@ -41,6 +41,7 @@ function parseIdentifier(text: string): Identifier {
   return /^[0-9A-Za-z-]+$/.test(text) ? text : fail(`Invalid character(s) found in prerelease ${quote(text)}`);
 }
 
+/** Splits a string at the first separator. The second part is undefined if there is no separator. */
 const cut = (text: string, separator: string): [string, string | undefined] => {
   const i = text.indexOf(separator);
   return i < 0 ? [text, undefined] : [text.slice(0, i), text.slice(i + 1)];

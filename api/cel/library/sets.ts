@@ -1,4 +1,4 @@
-/** Lists as sets. Source: cel-go ext/sets.go. */
+/** CEL functions that treat lists as sets. Source: cel-go ext/sets.go. */
 import type { CelLibrary, CelList } from "../evaluate/values.js";
 import { ValueSet } from "./lists.js";
 

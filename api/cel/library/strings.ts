@@ -1,4 +1,7 @@
-/** String functions: positions count characters, not UTF-16 units. Source: cel-go ext/strings.go, version 2. */
+/**
+ * CEL's string functions. Their indexes count Unicode code points, not UTF-16 units. Source: cel-go ext/strings.go,
+ * version 2.
+ */
 
 import { goText } from "../evaluate/text.js";
 import { type CelLibrary, type CelList, fail } from "../evaluate/values.js";
@@ -65,7 +68,10 @@ function replace(text: string, old: string, replacement: string, limit = -1): st
   return [...leadingParts, text.slice(remainderStart)].join(replacement);
 }
 
-/** Source: strings.SplitN. */
+/**
+ * Splits a string into at most `limit` parts, the last of which holds the unsplit remainder. A negative limit means no
+ * limit. Source: strings.SplitN.
+ */
 function split(text: string, separator: string, limit = -1): CelList {
   if (limit === 0) return [];
   const parts = separator === "" ? Array.from(text) : text.split(separator);
@@ -96,7 +102,7 @@ const SPACE = "[\\t\\n\\v\\f\\r \\u0085\\u00a0\\u1680\\u2000-\\u200a\\u2028\\u20
 const LEADING_SPACE = new RegExp(`^${SPACE}+`);
 const SPACE_PATTERN = new RegExp(SPACE);
 
-/** Source: strings.TrimSpace. */
+/** Removes leading and trailing whitespace, as Go defines it. Source: strings.TrimSpace. */
 export function trimSpace(text: string): string {
   let end = text.length;
   while (end > 0 && SPACE_PATTERN.test(text[end - 1])) end--;

@@ -22,6 +22,7 @@ type FormatClause = (value: CelValue, precision: number | undefined) => string;
 
 const DEFAULT_PRECISION = 6;
 
+/** Throws the error for an argument whose type the clause does not accept. */
 const failClause = (clause: string, value: CelValue): never =>
   fail(`error during formatting: ${CLAUSES[clause]?.[0]}, was given ${typeName(value)}`);
 
@@ -110,7 +111,7 @@ const hex: FormatClause = (value) =>
 const FORMATTERS: Readonly<Record<string, FormatClause>> = {
   b: (value) => (typeof value === "boolean" ? String(Number(value)) : inBase("b", 2)(value, undefined)),
   d: inBase("d", 10),
-  // Upstream reads the precision as a width.
+  // For `%e`, upstream treats the precision as a minimum width, so the result is padded to that length.
   e: (value, precision = DEFAULT_PRECISION) => formatScientific(toDouble("e", value)).padStart(precision),
   f: (value, precision = DEFAULT_PRECISION) => formatFixed(toDouble("f", value), precision, true),
   o: inBase("o", 8),
@@ -120,8 +121,8 @@ const FORMATTERS: Readonly<Record<string, FormatClause>> = {
 };
 
 /**
- * Matches `%%`, or a clause such as `%.2f`. Captures the precision with its dot, and the letter, which is empty at the
- * end of the text.
+ * Matches `%%`, or a clause such as `%.2f`. Group 1 is the precision, including its dot. Group 2 is the letter, which
+ * is empty if the text ends before it.
  */
 const CLAUSE = /%(?:%|(\.\d*)?([\s\S]?))/g;
 
@@ -144,7 +145,7 @@ function format(template: string, args: CelList): string {
           `error while parsing precision: error while converting precision to integer: strconv.Atoi: parsing ${quote(digits)}: ${atoiError}`,
         );
       const formatter = Object.hasOwn(FORMATTERS, letter) ? FORMATTERS[letter] : undefined;
-      // Upstream reads bytes, not characters.
+      // The error quotes only the first UTF-8 byte of the letter, because upstream reads the template byte by byte.
       if (!formatter)
         return failParsing(
           `unrecognized formatting clause "${Buffer.from(template.slice(offset + match.length - 1)).toString("latin1")[0]}"`,

@@ -1,4 +1,7 @@
-/** URLs. Source: apiserver pkg/cel/library/urls.go, pkg/cel/url.go; net/url EscapedPath, ParseQuery, Hostname. */
+/**
+ * CEL's URL functions. Source: apiserver pkg/cel/library/urls.go, pkg/cel/url.go; net/url EscapedPath, ParseQuery,
+ * Hostname.
+ */
 import { escapedPath, type GoURL, parseRequestURI, parseURL } from "../../machinery/url.js";
 import { type CelLibrary, fail, type PlainMap, SpecialValue } from "../evaluate/values.js";
 
@@ -21,7 +24,8 @@ class URLValue extends SpecialValue {
 }
 
 function parse(text: string): URLValue {
-  // `parseRequestURI` rejects relative URLs but does not handle fragments, so the result comes from `parseURL`.
+  // Parse twice. `parseRequestURI` only validates the URL, by rejecting relative ones. It does not handle fragments, so
+  // the result comes from `parseURL`.
   const requestURI = parseRequestURI(text);
   const parsed = "error" in requestURI ? requestURI : parseURL(text);
   if ("error" in parsed) return fail(`URL parse error during conversion from string: ${parsed.error}`);

@@ -1,4 +1,6 @@
-/** X.509 certificates: the parts that are needed to verify a client. Source: crypto/x509 parseCertificate. */
+/**
+ * Parses the fields of an X.509 certificate that are needed to verify a client. Source: crypto/x509 parseCertificate.
+ */
 import { type KeyObject, X509Certificate } from "node:crypto";
 import { type DerElement, DerError, DerReader, parseOid, TAG } from "./der.js";
 import { readAlgorithm, readKey } from "./key.js";
@@ -130,7 +132,11 @@ function readExtensions(field: DerElement | undefined): ReadonlyMap<string, DerE
   return result;
 }
 
-/** Sources: parseBasicConstraintsExtension, parseKeyUsageExtension, CheckSignatureFrom. */
+/**
+ * Derives a certificate's signing permissions from its BasicConstraints and KeyUsage extensions. `version` is
+ * zero-based, so 2 means X.509 version 3. Sources: parseBasicConstraintsExtension, parseKeyUsageExtension,
+ * CheckSignatureFrom.
+ */
 function parseConstraints(
   extensions: ReadonlyMap<string, DerExtension>,
   version: number,

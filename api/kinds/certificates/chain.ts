@@ -35,6 +35,7 @@ export function verifyChain({
   if (leafError) return { fault: leafError };
   const search = new ChainSearch(intermediates, authorities, now);
   const isLeaf = (authority: Certificate): boolean => authority.raw.equals(certificate.raw);
+  // A certificate that is itself a trusted authority is a complete chain.
   const chains = authorities.some(isLeaf) ? [[certificate]] : search.buildChains([certificate]);
   if (chains.length === 0)
     return {
@@ -79,14 +80,16 @@ class ChainSearch {
     return this.#signatures > MAX_SIGNATURES;
   }
 
-  /** The first error that was found while building chains. */
+  /**
+   * A suffix for the "unknown authority" message, which quotes the first error that was found while building chains.
+   */
   get hint(): string {
     return this.#firstError ? ` (possibly because of ${JSON.stringify(this.#firstError)})` : "";
   }
 
   /** Builds all chains that extend `chain` to a trusted CA. Source: buildChains. */
   buildChains(chain: readonly Certificate[]): (readonly Certificate[])[] {
-    const issuers = (list: readonly Certificate[]) => list.filter((candidate) => this.#hasIssued(candidate, chain));
+    const issuers = (list: readonly Certificate[]) => list.filter((candidate) => this.#tryIssuer(candidate, chain));
     const completeChains = issuers(this.authorities).map((authority) => [...chain, authority]);
     return [
       ...completeChains,
@@ -97,7 +100,7 @@ class ChainSearch {
   }
 
   /** Whether `candidate` issued the chain's last certificate. Also counts the attempt, and records the first error. */
-  #hasIssued(candidate: Certificate, chain: readonly Certificate[]): boolean {
+  #tryIssuer(candidate: Certificate, chain: readonly Certificate[]): boolean {
     const child = chain.at(-1) as Certificate;
     if (!candidate.subject.equals(child.issuer)) return false;
     this.#signatures++;
@@ -108,7 +111,10 @@ class ChainSearch {
   }
 }
 
-/** Source: CheckSignatureFrom. */
+/**
+ * Returns an error message unless the second certificate may sign certificates and has signed `child`. Source:
+ * CheckSignatureFrom.
+ */
 function checkSignatureFrom(child: Certificate, { canSign, key }: Certificate): string | undefined {
   return canSign
     ? verifySignature(child, key, "no sha1")

@@ -1,4 +1,7 @@
-/** The parts of DER that certificates and requests need, with the errors of Go's encoding/asn1. */
+/**
+ * Reads the subset of DER that certificates and certificate requests use. Error messages match those of Go's
+ * encoding/asn1.
+ */
 
 export class DerError extends Error {}
 export const syntax = (text: string): DerError => new DerError(`asn1: syntax error: ${text}`);
@@ -201,7 +204,7 @@ export class DerReader {
 const NO_PARAMETERS =
   "{optional:false explicit:false application:false private:false defaultValue:<nil> tag:<nil> stringType:0 timeType:0 set:false omitEmpty:false}";
 
-/** Source: parseBool. */
+/** Decodes a DER boolean, which is the single byte 0x00 or 0xff. Source: parseBool. */
 export function parseBoolean(content: Buffer): boolean {
   if (content.length !== 1 || (content[0] !== 0 && content[0] !== 0xff)) throw syntax("invalid boolean");
   return content[0] === 0xff;
@@ -218,7 +221,7 @@ function parseInteger(content: Buffer): Buffer {
   return content;
 }
 
-/** Source: parseInt64. */
+/** Checks that an integer is minimally encoded and fits in 64 bits, and returns its bytes. Source: parseInt64. */
 export function parseInt64(content: Buffer): Buffer {
   if (parseInteger(content).length > 8) throw structureError("integer too large");
   return content;

@@ -3,7 +3,7 @@ import { createPublicKey, type KeyObject } from "node:crypto";
 import { DerError, DerReader } from "./der.js";
 import { bitString, NULL, oid, sequence, unsigned } from "./write.js";
 
-/** An algorithm and its parameters in DER; empty if there are none. */
+/** An algorithm's OID and its DER-encoded parameters. `parameters` is an empty buffer if the algorithm has none. */
 export interface AlgorithmIdentifier {
   readonly oid: string;
   readonly parameters: Buffer;

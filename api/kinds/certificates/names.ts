@@ -14,7 +14,7 @@ export interface AlternativeNames {
 
 export const ALTERNATIVE_NAMES = "2.5.29.17";
 const EXTENSION_REQUEST = "1.2.840.113549.1.9.14";
-/** Context tags of GeneralName. */
+/** The context-specific ASN.1 tag for each type of alternative name (X.509's GeneralName). */
 const TAGS = { email: 1, dns: 2, uri: 6, ip: 7 } as const;
 
 /** Returns the value of a PKCS#10 attribute that requests extensions; other and malformed attributes are ignored. */

@@ -1,4 +1,4 @@
-/** PEM as Go reads it. Source: Go's encoding/pem Decode. */
+/** Parses and writes PEM. The parser follows Go's rules. Source: Go's encoding/pem Decode. */
 
 export interface PemBlock {
   readonly type: string;
@@ -29,7 +29,7 @@ function decodeBase64(text: string): Buffer | undefined {
 export const pemBlocks = (data: string | undefined): PemBlock[] =>
   parsePem(Buffer.from(data ?? "", "base64").toString("latin1"));
 
-/** Like `pemBlocks`, for text. */
+/** Parses the well-formed PEM blocks in `text`, skipping other content. */
 export function parsePem(text: string): PemBlock[] {
   const result: PemBlock[] = [];
   // `from` is the earliest offset at which the next block can begin.

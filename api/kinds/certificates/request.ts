@@ -23,7 +23,10 @@ export interface CertificateRequest extends SignedContent {
 /** A request whose signature was checked, so it has a key that can sign. */
 type SignedRequest = CertificateRequest & { readonly key: KeyObject };
 
-/** Reads the first PEM block of `data`, which is base64. Throws RequestError. */
+/**
+ * Parses a certificate request from the first PEM block in the base64-encoded `data`. Throws RequestError if it is
+ * invalid.
+ */
 export function parseCertificateRequest(data: string | undefined): CertificateRequest {
   const [block] = pemBlocks(data);
   if (block?.type !== "CERTIFICATE REQUEST") throw new RequestError("PEM block type must be CERTIFICATE REQUEST");

@@ -26,13 +26,17 @@ const SCHEMES: Readonly<Record<string, Scheme>> = {
 const ED25519 = "1.3.101.112";
 const PSS = "1.2.840.113549.1.1.10";
 /**
- * Matches the DER, in hex, of the accepted PSS parameters: `a0` introduces a SHA-2 hash (2.16.840.1.101.3.4.2.{1,2,3},
- * with NULL or no parameters), `a1` MGF1 (1.2.840.113549.1.1.8) with the same hash, and `a2` the salt length. Source:
+ * Matches the accepted RSA-PSS parameters, as DER in hex. The field that starts with `a0` is a SHA-2 hash
+ * (2.16.840.1.101.3.4.2.{1,2,3}), with NULL or no parameters. The `a1` field is the mask function MGF1
+ * (1.2.840.113549.1.1.8), which must use the same hash. The `a2` field is the salt length. Source:
  * getSignatureAlgorithmFromAI.
  */
 const PSS_PARAMETERS =
   /^30..a0..(30..0609608648016503040(20[123])(?:0500)?)a1..30..06092a864886f70d010108\1a2030201(20|30|40)$/;
-/** The keys are the end of the hash's OID and the salt length, in hex. The salt must be as long as the hash. */
+/**
+ * Maps the last hex digits of a hash's OID, followed by the salt length in hex, to the hash's name. Only salts that are
+ * as long as the hash are accepted.
+ */
 const PSS_HASHES: Readonly<Record<string, string>> = { "201 20": "sha256", "202 30": "sha384", "203 40": "sha512" };
 
 function parseScheme({ oid, parameters }: AlgorithmIdentifier): Scheme | undefined {

@@ -21,13 +21,16 @@ const SINGLES = { commonName: "2.5.4.3", serialNumber: "2.5.4.5" } as const;
 
 type SubjectList = keyof typeof LISTS;
 type Single = keyof typeof SINGLES;
-/** The organizations become the user's groups, the common name becomes the user's name. */
+/**
+ * The attributes of a certificate's subject. In a client certificate, the common name is the user's name and the
+ * organizations are the user's groups.
+ */
 export type CertificateSubject = Readonly<Record<SubjectList, readonly string[]>> & Readonly<Record<Single, string>>;
 
 const entries = <K extends string>(attributes: Readonly<Record<K, string>>): readonly (readonly [K, string])[] =>
   Object.entries(attributes) as [K, string][];
 
-/** The strings of a name, by attribute type. */
+/** The string values of an X.509 distinguished name, keyed by the attribute's OID. */
 export type NameAttributes = ReadonlyMap<string, readonly string[]>;
 
 /** Reads the subject of a request. Throws DerError. */
@@ -35,7 +38,7 @@ export function readSubject(name: Buffer): CertificateSubject {
   return subjectOf(readAttributes(name, "skip"));
 }
 
-/** Source: FillFromRDNSequence. */
+/** Builds a subject from the attributes of a distinguished name. Source: FillFromRDNSequence. */
 export function subjectOf(texts: NameAttributes): CertificateSubject {
   return Object.fromEntries([
     ...entries(LISTS).map(([key, type]) => [key, texts.get(type) ?? []]),
@@ -65,11 +68,11 @@ export function readAttributes(name: Buffer, onOtherTypes: "skip" | "refuse"): N
   return texts;
 }
 
-/** Source: encoding/asn1 makeField: a PrintableString if all characters are allowed in one. */
+/** Encodes text as a PrintableString if possible, or else as a UTF8String. Source: encoding/asn1 makeField. */
 const textElement = (text: string): Buffer =>
   element(/^[A-Za-z0-9 '()+,\-./:=?]*$/.test(text) ? TAG.printable : TAG.utf8, [Buffer.from(text, "utf8")]);
 
-/** Source: ToRDNSequence. */
+/** Encodes a subject in DER, leaving out empty attributes. Source: ToRDNSequence. */
 export function writeSubject(subject: CertificateSubject): Buffer {
   const attributes = [
     ...entries(LISTS).map(([key, type]) => [type, subject[key]] as const),

@@ -16,7 +16,10 @@ const SECOND = ["05", "second", 0, 59] as const;
 const ZONE = "Z0700";
 const FRACTION = ".999999999";
 
-/** Quotes bytes; `text` has one byte in each character. Source: time quote. */
+/**
+ * Quotes a string for an error message, as Go's time package does. Each character of `text` stands for one byte.
+ * Source: time quote.
+ */
 const quote = (text: string): string =>
   `"${text.replace(/["\\]/g, "\\$&").replace(/[^ -~\x7f]/g, (byte) => `\\x${byte.charCodeAt(0).toString(16).padStart(2, "0")}`)}"`;
 
@@ -26,7 +29,7 @@ interface TimeLayout {
   readonly fraction: boolean;
 }
 
-/** Throws unless the text is a time of this layout in its only valid DER form. */
+/** Throws unless `text` is a valid time in the given layout, and is written in the canonical form that DER requires. */
 function check(text: string, { year: yearLayout, seconds, fraction }: TimeLayout): void {
   const fields = seconds ? [...FIELDS, SECOND] : FIELDS;
   const layout = `${yearLayout}${fields.map(([field]) => field).join("")}${fraction ? FRACTION : ""}${ZONE}`;
@@ -44,6 +47,7 @@ function check(text: string, { year: yearLayout, seconds, fraction }: TimeLayout
   const year = yearLayout === "2006" ? yearDigits : yearDigits + (yearDigits >= 69 ? 1900 : 2000);
   const values = fields.map(([field, name, min, max]) => {
     const value = readDigits(2, field);
+    // The day is checked further down, against the length of its month.
     if (name !== "day" && (value < min || value > max)) throw timeError(`${name} out of range`);
     return value;
   });
@@ -72,6 +76,7 @@ function check(text: string, { year: yearLayout, seconds, fraction }: TimeLayout
     );
 }
 
+/** Throws unless the text is a valid UTCTime, with or without seconds. */
 export function checkUTCTime(text: string): void {
   try {
     check(text, { year: "06", seconds: false, fraction: false });

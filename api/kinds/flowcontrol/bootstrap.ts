@@ -1,6 +1,6 @@
 /**
- * The flow schemas and priority levels of every cluster. The specs of mandatory ones cannot change; the server updates
- * the suggested ones unless a user sets their annotation to "false". Source: apiserver
+ * The default flow schemas and priority levels. The specs of the mandatory ones cannot be changed. The server keeps the
+ * suggested ones up to date, unless a user sets their AUTOUPDATE annotation to "false". Source: apiserver
  * pkg/apis/flowcontrol/bootstrap/default.go.
  */
 import type { FlowSchemaSpec, PriorityLevelConfigurationSpec, Subject } from "../schema/api/flowcontrol.v1.js";
@@ -15,7 +15,8 @@ const serviceAccounts = (namespace: string): Subject => ({
   serviceAccount: { namespace, name: "*" },
 });
 const ALL_USERS = [group("system:unauthenticated"), group("system:authenticated")];
-const MANAGERS = [user("system:kube-controller-manager"), user("system:kube-scheduler")] as const;
+const CONTROLLER_MANAGER = user("system:kube-controller-manager");
+const SCHEDULER = user("system:kube-scheduler");
 
 type FlowSchemaRules = NonNullable<FlowSchemaSpec["rules"]>;
 const resources = (verbs: string[], apiGroup: string, names: string[], clusterScope = false) => ({
@@ -93,12 +94,12 @@ export const SUGGESTED_SCHEMAS: Readonly<Record<string, FlowSchemaSpec>> = {
   ]),
   "system-leader-election": schema("leader-election", 100, "ByUser", [
     {
-      subjects: [...MANAGERS, serviceAccounts("kube-system")],
+      subjects: [CONTROLLER_MANAGER, SCHEDULER, serviceAccounts("kube-system")],
       resourceRules: [resources(["get", "create", "update"], "coordination.k8s.io", ["leases"])],
     },
   ]),
-  "kube-controller-manager": schema("workload-high", 800, "ByNamespace", matchAllRequests(MANAGERS[0])),
-  "kube-scheduler": schema("workload-high", 800, "ByNamespace", matchAllRequests(MANAGERS[1])),
+  "kube-controller-manager": schema("workload-high", 800, "ByNamespace", matchAllRequests(CONTROLLER_MANAGER)),
+  "kube-scheduler": schema("workload-high", 800, "ByNamespace", matchAllRequests(SCHEDULER)),
   "kube-system-service-accounts": schema(
     "workload-high",
     900,

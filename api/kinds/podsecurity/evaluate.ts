@@ -1,4 +1,7 @@
-/** The checks of each standard. Sources: pod-security-admission policy/{registry,checks}.go. */
+/**
+ * Selects the checks for a Pod Security level and version, and runs them on a pod. Sources: pod-security-admission
+ * policy/{registry,checks}.go.
+ */
 import type { ObjectMeta } from "../object.js";
 import type { Features, Release } from "../releases/types.js";
 import type { PodSpec } from "../schema/api/core.v1.js";
@@ -31,8 +34,8 @@ import {
 import { LATEST, type Standard } from "./standards.js";
 
 /**
- * Checks by name, in reporting order. Each maps a Kubernetes minor version to the variant that applies from that
- * version on.
+ * The checks by name, in the order in which violations are reported. A check can have several variants, each keyed by
+ * the first Kubernetes minor version to which it applies.
  */
 type PodSecurityChecks = Readonly<Record<string, Readonly<Record<number, PodSecurityCheck>>>>;
 
@@ -67,21 +70,25 @@ const RESTRICTED: PodSecurityChecks = {
   seccompProfile: { 19: requiredSeccompProfile, 25: unless(isForWindows, requiredSeccompProfile) },
 };
 
-/** The last version that changed a check. Later versions, `latest` included, are the same. */
+/**
+ * The newest Kubernetes minor version that changed a check. All later versions, including `latest`, use the checks of
+ * this version.
+ */
 const NEWEST = Math.max(
   ...[BASELINE, RESTRICTED].flatMap((checks) =>
     Object.values(checks).flatMap((versions) => Object.keys(versions).map(Number)),
   ),
 );
 
+/** Picks each check's newest variant that applies to a minor version. Checks that were added later are left out. */
 function checksForVersion(checks: PodSecurityChecks, version: number): Map<string, PodSecurityCheck> {
-  const found = Object.entries(checks).flatMap(([subject, versions]): [string, PodSecurityCheck][] => {
+  const found = Object.entries(checks).flatMap(([name, versions]): [string, PodSecurityCheck][] => {
     const since = Math.max(
       ...Object.keys(versions)
         .map(Number)
         .filter((minor) => minor <= version),
     );
-    return versions[since] ? [[subject, versions[since]]] : [];
+    return versions[since] ? [[name, versions[since]]] : [];
   });
   return new Map(found);
 }
@@ -90,17 +97,15 @@ function composeChecks(level: Standard["level"], version: number): readonly PodS
   const baseline = checksForVersion(BASELINE, version);
   if (level === "baseline") return [...baseline.values()];
   const restricted = checksForVersion(RESTRICTED, version);
-  return [
-    ...[...baseline].filter(([subject]) => !restricted.has(subject)).map(([, check]) => check),
-    ...restricted.values(),
-  ];
+  return [...[...baseline].filter(([name]) => !restricted.has(name)).map(([, check]) => check), ...restricted.values()];
 }
 
 const checksCache = new Map<string, readonly PodSecurityCheck[]>();
 
 function selectChecks({ level, version }: Standard, features: Features): readonly PodSecurityCheck[] {
   if (level === "privileged") return [];
-  // A release without this feature lacks the sysctls of 1.37, so its checks stop at 1.36.
+  // A release without this feature does not know the sysctls that 1.37 allows, so the newest checks that it can use are
+  // those of 1.36.
   const newest = features.PodSecurityTCPSysctls ? NEWEST : 36;
   const minor = version === LATEST ? newest : Math.min(Number(version.slice("v1.".length)), newest);
   const key = `${level}:${minor}`;

@@ -1,10 +1,13 @@
-/** A pod or a pod template, in the form that the checks need. */
+/**
+ * Converts a pod or pod template to the input of the Pod Security checks, and provides helpers for formatting
+ * violations.
+ */
 import type { ObjectMeta } from "../object.js";
 import type { Container, PodSecurityContext, PodSpec, SecurityContext } from "../schema/api/core.v1.js";
 
 /** The security context of a pod or container. */
 export interface ScopedSecurityContext {
-  /** Undefined for the pod itself. */
+  /** The container's name, or undefined for the pod's own security context. */
   readonly container?: string;
   readonly context: Pick<SecurityContext, keyof SecurityContext & keyof PodSecurityContext>;
 }

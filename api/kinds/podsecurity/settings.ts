@@ -24,7 +24,10 @@ export interface PodSecuritySettings {
   };
   /** Users, namespaces and RuntimeClasses whose pods are not checked. */
   readonly exemptions?: {
-    /** Users who create pods. An exempt controller also exempts every user who can create its objects. */
+    /**
+     * The users whose pods are not checked. Exempting a controller's user also exempts everyone who can create that
+     * controller's workloads.
+     */
     readonly usernames?: readonly string[];
     readonly namespaces?: readonly string[];
     readonly runtimeClasses?: readonly string[];

@@ -8,14 +8,17 @@ import { type FieldError, invalid } from "../../machinery/field.js";
 const LEVELS = ["privileged", "baseline", "restricted"] as const;
 export type PodSecurityLevel = (typeof LEVELS)[number];
 
-/** A level, as one version of Kubernetes defines it. */
+/** A Pod Security level, together with the Kubernetes version whose definition of that level applies. */
 export interface Standard {
   readonly level: PodSecurityLevel;
   /** `latest` or `v1.MINOR`. */
   readonly version: string;
 }
 
-/** enforce rejects pods, audit adds an annotation to the audit log, warn sends the client a warning. */
+/**
+ * The ways to handle a violation. `enforce` rejects the pod, `audit` adds an annotation to the audit log, and `warn`
+ * sends the client a warning.
+ */
 export const MODES = ["enforce", "audit", "warn"] as const;
 export type PodSecurityMode = (typeof MODES)[number];
 export type ModeStandards = Readonly<Record<PodSecurityMode, Standard>>;
@@ -56,7 +59,7 @@ const labelsOf = (mode: PodSecurityMode): { readonly level: string; readonly ver
   level: PREFIX + mode,
   version: `${PREFIX}${mode}-version`,
 });
-/** The labels of each mode. */
+/** The keys of the namespace labels that set each mode's level and version. */
 export const LABELS: Readonly<Record<PodSecurityMode, ReturnType<typeof labelsOf>>> = {
   enforce: labelsOf("enforce"),
   audit: labelsOf("audit"),
@@ -74,7 +77,7 @@ export interface NamespacePolicy {
 
 type PolicyLabels = Readonly<Record<string, string>>;
 
-/** Returns the policy in a namespace's labels; `defaults` applies where they are missing. */
+/** Parses the Pod Security policy from a namespace's labels. If a label is missing, its value comes from `defaults`. */
 export function parsePolicy(labels: PolicyLabels | undefined, defaults: ModeStandards): NamespacePolicy {
   const errors: FieldError[] = [];
   if (!labels || !MODES.some((mode) => LABELS[mode].level in labels || LABELS[mode].version in labels))
@@ -90,8 +93,9 @@ export function parsePolicy(labels: PolicyLabels | undefined, defaults: ModeStan
   const readStandard = (mode: PodSecurityMode): Standard => {
     const level = readLabel(LABELS[mode].level, validateLevel) ?? defaults[mode].level;
     const version = readLabel(LABELS[mode].version, validateVersion) ?? defaults[mode].version;
+    const levelIfInvalid = mode === "enforce" ? "restricted" : "privileged";
     return {
-      level: (level || (mode === "enforce" ? "restricted" : "privileged")) as PodSecurityLevel,
+      level: (level || levelIfInvalid) as PodSecurityLevel,
       version: version || LATEST,
     };
   };
@@ -99,8 +103,8 @@ export function parsePolicy(labels: PolicyLabels | undefined, defaults: ModeStan
   const audit = readStandard("audit");
   const warn = readStandard("warn");
   const hasEnforceLevel = validateLevel(labels[LABELS.enforce.level] ?? "") === undefined;
-  // Without a warn label, warn at the enforced level if it is stricter than the default. Users then learn that a
-  // workload's pods will be rejected.
+  // If the namespace has an `enforce` label but no `warn` label, raise the warning level to the enforced level. Users
+  // who create a workload are then warned that its pods will be rejected.
   if (!hasEnforceLevel || LABELS.warn.level in labels || !isStricter(enforce.level, warn.level))
     return { policy: { enforce, audit, warn }, errors };
   const version = LABELS.warn.version in labels ? warn.version : enforce.version;

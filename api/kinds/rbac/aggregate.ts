@@ -4,7 +4,7 @@ import type { ClusterRole, PolicyRule } from "../schema/api/rbac.v1.js";
 
 type RoleSelector = Parameters<typeof labelSelectorAsSelector>[0];
 
-/** Returns the identity of a rule; missing and empty lists are equal. */
+/** Returns a key for finding duplicate rules. A missing list gives the same key as an empty list. */
 const identity = (rule: PolicyRule): string =>
   JSON.stringify([
     rule.verbs ?? [],

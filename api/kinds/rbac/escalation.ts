@@ -1,8 +1,8 @@
 /**
- * Privilege escalation check: finds requested permissions that the user's own ("held") rules do not cover. Each verb,
- * group, resource and name maps to a bit set of the held rules that allow it, and a permission is covered if its four
- * sets intersect. Upstream enumerates every combination, which needs too much memory for the longest rules. mockube
- * memoizes by bit set, and enumerates only the uncovered ones. Source: component-helpers
+ * Detects privilege escalation, by finding the requested permissions that the user's own ("held") rules do not cover.
+ * For each verb, group, resource and name, a bit set records which held rules allow it. A permission is covered if one
+ * rule is in all four sets. Upstream lists every combination, which needs too much memory for the longest rules.
+ * mockube instead caches results by bit set, and lists only the uncovered combinations. Source: component-helpers
  * auth/rbac/validation/policy_comparator.go.
  */
 
@@ -13,7 +13,10 @@ import { pathCovers } from "./rules.js";
 /** A bit set of rules, with the first rule in the lowest bit. */
 type RuleBits = bigint;
 
-/** Returns a lookup from a value to the rules that list it. `any` is the set of rules with a wildcard. */
+/**
+ * Returns a function that finds the rules that allow a value. `lists[i]` holds the values that rule `i` allows, and
+ * `wildcardRules` allow every value.
+ */
 function indexRules(
   lists: readonly (readonly string[] | null | undefined)[],
   any: RuleBits,
@@ -42,7 +45,8 @@ function memoize<K, V>(compute: (key: K) => V): (key: K) => V {
 }
 
 /**
- * Splits `requested` into single permissions, and returns those that no rule in `held` covers, up to the error limit.
+ * Splits `requested` into single permissions, and returns those that no rule in `held` covers. Returns at most
+ * MAX_FIELD_ERRORS permissions.
  */
 export function findUncoveredRules(held: readonly PolicyRule[], requested: readonly PolicyRule[]): PolicyRule[] {
   const rulesForVerb = indexRules(
@@ -79,7 +83,8 @@ export function findUncoveredRules(held: readonly PolicyRule[], requested: reado
       resource,
       allowedBy: rulesForResource(resource),
     }));
-    // `candidates` are the held rules that allow the parts chosen so far, in the order group, resource, verb, name.
+    // The search picks a group, then a resource, a verb and a name. At each step, `candidates` is the set of held rules
+    // that allow everything picked so far.
     const missingNames = memoize((candidates: RuleBits) =>
       nameEntries.filter((entry) => (entry.allowedBy & candidates) === 0n),
     );

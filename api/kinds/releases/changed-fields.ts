@@ -1,10 +1,10 @@
-/** The merged schema keeps each field's oldest definition. These later changes affect managed fields. */
+/** Adjusts the definitions of schema fields that have changed between Kubernetes versions. */
 import type { FieldFact } from "../schema/types.js";
 import type { Feature, Release } from "./types.js";
 
 /**
- * Fields whose definition changes with a feature, in a way that affects managed fields. The schema that all releases
- * share has each field's oldest definition.
+ * Maps a field to the feature that changes its definition, and to the change. Only changes that affect managed fields
+ * are listed. The schema that all releases share has each field's oldest definition.
  */
 const CHANGED_FIELDS: Readonly<Record<string, readonly [Feature, Partial<FieldFact>] | undefined>> = {
   "io.k8s.api.core.v1.PodStatus.nodeAllocatableResourceClaimStatuses": [

@@ -1,6 +1,6 @@
 /**
- * The errors of encoding/json for invalid JSON, which errors about Secrets and annotations contain. Source: Go
- * encoding/json scanner.go, decode.go.
+ * Reproduces the error messages of Go's encoding/json. Validation errors quote them if a Secret or an annotation
+ * contains invalid JSON. Source: Go encoding/json scanner.go, decode.go.
  */
 
 import { quote } from "../../machinery/field.js";
@@ -8,10 +8,16 @@ import { isObject, jsonKind } from "../go-fmt.js";
 
 class JsonSyntaxError extends Error {}
 
-/** Go's limit is 10,000, but this scanner is recursive, and no type that it reads nests anywhere near this deep. */
+/**
+ * The maximum nesting depth. It is lower than Go's 10,000 because this scanner is recursive. The types that are checked
+ * here nest far less deeply.
+ */
 const MAX_DEPTH = 1000;
 
-/** Go's scanner reads bytes, and prints the first byte of a character as if it were a code point. */
+/**
+ * Quotes a character for an error message. Like Go's scanner, it prints only the first UTF-8 byte, as if that byte were
+ * a code point.
+ */
 function quoteChar(char: string): string {
   if (char === "'") return "'\\''";
   return char === '"' ? `'"'` : `'${quote(String.fromCharCode(Buffer.from(char)[0])).slice(1, -1)}'`;

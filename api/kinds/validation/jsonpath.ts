@@ -10,7 +10,10 @@ const TERMINATOR = /[ \t\r\n.,[\]$@{}]/;
 const describeChar = (char: string): string =>
   `U+${(char.codePointAt(0) ?? 0).toString(16).toUpperCase().padStart(4, "0")} '${char}'`;
 
-/** Reads `text`, which begins inside an action, up to the closing brace; returns the rest. */
+/**
+ * Checks the rest of an action, and returns the text after its closing brace. `text` must start after the opening
+ * brace.
+ */
 function parseAction(text: string): string {
   let rest = text;
   // Whether the previous token was `..` without a field name. Two in a row are an error.
@@ -59,6 +62,10 @@ function skipQuoted(text: string, quote: string): string {
   throw new JsonPathError("unterminated quoted string");
 }
 
+/**
+ * Skips a subscript such as `[0]`, `[1:3]`, `['name']` or `[0,2]`. A quoted name, and each part of a comma-separated
+ * list, is rewritten as an action and checked recursively.
+ */
 function skipSubscript(text: string): string {
   const end = text.search(/[\]\n]/);
   if (end < 0 || text[end] === "\n") throw new JsonPathError("unterminated array");

@@ -40,8 +40,8 @@ export function validateLabelName(name: string, path: string): FieldError[] {
 }
 
 /**
- * Returns a map's keys in sorted order, whereas upstream's order is random. Keys of decoded objects are already sorted,
- * so check before sorting.
+ * Returns a map's keys in sorted order, so that errors have a stable order (upstream's is random). The sort is skipped
+ * if the keys are already sorted, as they are in decoded objects.
  */
 function sortedKeys(map: Readonly<Record<string, string>>): string[] {
   const keys = Object.keys(map);
@@ -76,7 +76,7 @@ export function validateAnnotations(
   return errors;
 }
 
-/** metav1.OwnerReference in Go's key order, for errors. */
+/** Copies an owner reference with its fields in Go's order, so that error messages print it as upstream does. */
 const printReference = (ref: OwnerReference): OwnerReference => ({
   apiVersion: ref.apiVersion ?? "",
   kind: ref.kind ?? "",
@@ -100,6 +100,7 @@ function splitOwner(ref: OwnerReference): { group: string; version: string; kind
 function validateOwnerReference(ref: OwnerReference, path: string, index: number): FieldError[] {
   const errors: FieldError[] = [];
   const itemPath = `${path}[${index}]`;
+  /** Builds the error for one field. Newer releases add the list index to the path, and use different messages. */
   const reject = (field: keyof OwnerReference, detail: string): FieldError =>
     revisedBy("CorrectedValidationErrors", invalid(`${path}.${field}`, ref[field] ?? "", detail), () =>
       ref[field]
@@ -285,7 +286,7 @@ export function validateObjectMetaUpdate(meta: ObjectMeta, old: ObjectMeta, path
 /** The built-in finalizers, which need no domain prefix. */
 const STANDARD_FINALIZERS = ["kubernetes", "orphan", "foregroundDeletion"];
 
-/** Source: pkg/apis/core/validation validateKubeFinalizerName: a name without a prefix must be a standard one. */
+/** Checks that a finalizer is standard or has a prefix. Source: pkg/apis/core/validation validateKubeFinalizerName. */
 export function validateKubeFinalizerName(name: string, path: string): FieldError[] {
   if (name.includes("/") || STANDARD_FINALIZERS.includes(name)) return [];
   return [invalid(path, name, "name is neither a standard finalizer name nor is it fully qualified")];
@@ -312,9 +313,9 @@ export function validateKubeObjectMetaUpdate(meta: ObjectMeta, old: ObjectMeta, 
 }
 
 /**
- * Runs on every update before the rules of its kind, and validates names as path segments. The kinds' strategies
- * validate metadata again, so an error may be in the causes several times; the message has no duplicates. Source:
- * apiserver pkg/registry/rest validateCommonFields.
+ * Validates the metadata of every update, before the kind's own rules run. Names only have to be valid path segments
+ * here. A kind's rules may report the same error again. The response then lists that error repeatedly in its causes,
+ * but only once in its message. Source: apiserver pkg/registry/rest validateCommonFields.
  */
 export function validateCommonFields(meta: ObjectMeta, old: ObjectMeta, namespaced: boolean): FieldError[] {
   return [...validateObjectMeta(meta, namespaced, nameIsPathSegment), ...validateObjectMetaUpdate(meta, old)];
@@ -332,7 +333,7 @@ export function validateTemplateObjectMeta(meta: ObjectMeta | undefined, path: s
   for (const field of fieldsOf(OBJECT_META).keys()) {
     if (field === "labels" || field === "annotations") continue;
     const value = meta?.[field as keyof ObjectMeta] ?? "";
-    // A pointer to zero counts as set, unlike a plain zero.
+    // Zero counts as unset, except in `deletionGracePeriodSeconds`, which is a pointer in Go.
     if (value !== "" && (value !== 0 || field === "deletionGracePeriodSeconds"))
       errors.push(forbidden(`${path}.${field === "uid" ? "uID" : field}`, "cannot be set"));
   }

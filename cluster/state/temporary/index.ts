@@ -29,8 +29,8 @@ function removeAll(): void {
 }
 
 /**
- * Removes the folders, then lets the signal end the process as it would without a listener. If the program has its own
- * listener, that decides how the process ends.
+ * Removes the folders, then sends the signal again so that it ends the process. Does nothing if the host program has
+ * its own listener for the signal, because that listener decides how the process ends.
  */
 const onSignal = Object.assign(
   (signal: NodeJS.Signals): void => {
@@ -102,7 +102,8 @@ export async function removeFolder(folder: string): Promise<void> {
   }
   keepFolder(folder);
   reservedPaths.delete(folder);
-  // Also remove the shared parent, once it has no reserved paths and no other folder but the process's own is left.
+  // Also remove the shared parent, unless a path in it is still reserved or another temporary folder is in use. The
+  // folder of `processTempFolder` does not count as in use.
   if (
     !sharedParent ||
     reservedPaths.size > 0 ||

@@ -1,4 +1,7 @@
-/** Names temporary folders after their process, so that other processes can see whether it still runs. */
+/**
+ * Puts the owning process's ID in the names of temporary folders, so that other processes can check whether the owner
+ * is still running.
+ */
 import { createHash } from "node:crypto";
 import { readlinkSync } from "node:fs";
 import os from "node:os";

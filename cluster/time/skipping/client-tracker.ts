@@ -13,11 +13,14 @@ export interface ClientTracker {
   readonly hasConnections: boolean;
   /** The `performance.now()` time of the last request. */
   readonly lastRequestAt: number;
-  /** Notes a call from within this process. */
+  /** Records a call from within this process as if it were a client's request. */
   noteRequest(): void;
   /** Tracks a connection to a container. */
   observeStream(stream: Duplex): void;
-  /** Tracks the connections of a server. Until it is `ready`, the cluster is still starting. */
+  /**
+   * Tracks a server's connections and requests. While `ready` returns false, the cluster is still starting and
+   * `hasPendingRequests` is true.
+   */
   observe(server: Server, ready: () => boolean): void;
 }
 

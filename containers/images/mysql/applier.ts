@@ -15,7 +15,10 @@ import { type SqlSession, translate } from "../sql/session.js";
 import { readTableName, type SqlTable, sourceOf, sqliteName, tableKey } from "../sql/tables.js";
 import { quoteName, type SqlDialect, SqlTokens } from "../sql/tokens.js";
 
-/** A replica gets more time, so that a statement that barely finished on the source does not time out. */
+/**
+ * Multiplies the time limit of statements on a replica, so that a statement that barely finished on the source does not
+ * time out.
+ */
 const TIME_FACTOR = 4;
 const ROW_EVENT_NAMES = { INSERT: "Write_rows", UPDATE: "Update_rows", DELETE: "Delete_rows" };
 
@@ -31,7 +34,10 @@ function findTarget(session: SqlSession, { table: name, columnTypes }: RowsEvent
   return table;
 }
 
-/** Builds the statements that change one row. Their parameters are the new values, then those that find the row. */
+/**
+ * Builds the statements that insert, update or delete one row. Their parameters are the row's new values, followed by
+ * the values that identify the old row.
+ */
 function rowStatements(table: SqlTable, primaryKey: readonly string[] | undefined) {
   const target = sqliteName(table);
   const columns = table.columns.map(({ name }) => quoteName(name));
@@ -89,8 +95,9 @@ function applyBulk(session: SqlSession, event: BulkEvent): void {
 }
 
 /**
- * MariaDB's default slave_ddl_exec_mode, IDEMPOTENT, replaces an existing table, keeps an existing database, and drops
- * only what exists. Drops the table to replace, and returns the statement to run.
+ * Rewrites a CREATE or DROP statement so that it succeeds whether or not its object exists. For CREATE TABLE, it drops
+ * any existing table immediately and returns the statement unchanged. This imitates MariaDB's default
+ * slave_ddl_exec_mode, IDEMPOTENT.
  */
 function makeIdempotent(session: SqlSession, { sql, dialect }: DefinitionEvent): string {
   const tokens = new SqlTokens(sql, dialect);
@@ -122,7 +129,10 @@ export function applyEvent(session: SqlSession, event: BinlogEvent): void {
   else session.server.store.writer.run(event, TIME_FACTOR);
 }
 
-/** Returns Last_SQL_Errno and Last_SQL_Error for an event of the transaction that ends at `end`. */
+/**
+ * Describes why an event could not be applied, for the status fields Last_SQL_Errno and Last_SQL_Error. `end` is the
+ * log position at which the event's transaction ends.
+ */
 export function describeConflict({ product }: SqlDialect, error: SqlError, end: number, event?: BinlogEvent) {
   const { code, message } = error.describe(false);
   const errno = Number.parseInt(code, 10);

@@ -32,7 +32,7 @@ const EMPTY_PASSWORD =
 const lines = (all: readonly string[]): string => all.map((line) => `${line}\n`).join("");
 const stamp = (ms: number): string => new Date(ms).toISOString().replace("Z", "000Z");
 
-/** Source: sql/conn_handler/socket_connection.cc. */
+/** Returns the three messages that mysqld logs if its port is in use. Source: sql/conn_handler/socket_connection.cc. */
 const portInUseMessages = (port: number): readonly [string, string, string] => [
   "Can't start server: Bind on TCP/IP port: Address already in use",
   `Do you already have another mysqld server running on port: ${port} ?`,

@@ -18,11 +18,14 @@ export interface MysqlSource {
   readonly USE_GTID?: string;
   readonly DEMOTE_TO_SLAVE?: string;
   readonly LOG_FILE?: string;
-  /** If absent, the replica reads the whole log, and skips what it has. */
+  /**
+   * The position in the source's binary log at which to resume. If absent, the replica reads the whole log and skips
+   * the transactions that it already has.
+   */
   readonly LOG_POS?: string;
   /** Whether the user chose the start position with LOG_POS. */
   readonly isPositioned?: boolean;
-  /** The origin of the server whose log LOG_POS refers to. */
+  /** Identifies the server whose log LOG_POS refers to, by the origin part of that server's GTIDs. */
   readonly origin?: string;
 }
 
@@ -34,7 +37,10 @@ export const withoutPosition = (source: MysqlSource): MysqlSource => ({
   ...{ LOG_FILE: undefined, LOG_POS: undefined, isPositioned: undefined, origin: undefined },
 });
 
-/** Applies the options of CHANGE MASTER. Naming a host or port means another source, even if the value is the same. */
+/**
+ * Returns the settings with the options of CHANGE MASTER applied. Setting the host or port discards the saved log
+ * position, even if the value is unchanged.
+ */
 export function changeSource(old: MysqlSource, changes: MysqlSource): MysqlSource {
   const kept = changes.HOST || changes.PORT ? withoutPosition(old) : old;
   const source = { ...kept, ...changes };
@@ -43,8 +49,8 @@ export function changeSource(old: MysqlSource, changes: MysqlSource): MysqlSourc
 }
 
 /**
- * Returns the log position to resume from, if any. With GTIDs, it is discarded if the host name now leads to another
- * server.
+ * Returns the saved log position, if there is one. If the replica uses GTIDs, a position is ignored if it was saved for
+ * a different server than the one now connected.
  */
 export function savedPosition(source: MysqlSource, summary: BinlogSummary): number | undefined {
   const isOtherServer = usesGtids(source) && source.origin !== undefined && source.origin !== summary.origin;
@@ -52,8 +58,8 @@ export function savedPosition(source: MysqlSource, summary: BinlogSummary): numb
 }
 
 /**
- * Returns the transaction after which a MariaDB replica continues, ignoring everything before it in the new source's
- * log. Undefined for MySQL.
+ * Returns the GTID of the last transaction that a MariaDB replica has. With a new source, the replica continues after
+ * that transaction and ignores all earlier ones. Returns undefined for MySQL.
  */
 export function mariadbGtidPosition({ binlog, dialect }: SqlServer, source: MysqlSource): Gtid | undefined {
   if (dialect.product !== "MariaDB") return undefined;
@@ -61,7 +67,11 @@ export function mariadbGtidPosition({ binlog, dialect }: SqlServer, source: Mysq
   return binlog.last(countsOwnWrites ? "executed" : "replicated");
 }
 
-/** Returns the error if the source's log cannot continue the replica's history from a position, or from its start. */
+/**
+ * Returns an error message if the replica cannot follow this source: either the source has purged log entries that the
+ * replica needs, or it lacks transactions that the replica has. `position` is undefined if the replica has no position
+ * in this log yet.
+ */
 export function checkHistory(
   server: SqlServer,
   source: MysqlSource,
@@ -77,7 +87,8 @@ export function checkHistory(
       ? "Could not find GTID state requested by slave in any binlog files. Probably the slave state is too old and required binlog files have been purged."
       : "Cannot replicate because the source purged required binary logs. Replicate the missing transactions from elsewhere, or provision a new replica from backup.";
   if (!usesGtids(source)) return undefined;
-  // MySQL requires only that the source has its own transactions. MariaDB requires the replica's last one.
+  // The source must still have every transaction of its own that the replica has applied. For MariaDB, a new source
+  // must also have the replica's last transaction.
   const required = binlog.executed().filter(({ origin }) => origin.startsWith(summary.originPrefix));
   const last = mariadbGtidPosition(server, source);
   if (isNewSource && last) required.push(last);
@@ -98,8 +109,8 @@ export function shouldSkip(
 ): boolean {
   const { binlog, store, variables } = server;
   if (id.origin.startsWith(binlog.originPrefix)) return id.origin !== binlog.origin || binlog.hasExecuted(id);
-  // Entries from earlier mockube releases have sequence 0. Those releases recorded only the position reached in each
-  // server's log.
+  // Entries from earlier mockube releases have sequence 0. Those releases recorded only how far each server's log had
+  // been applied, so compare the entry with that position too.
   if (id.sequence === 0)
     return binlog.hasExecuted(id) || end <= (store.catalog().get<number>(`applied:${summary.serverId}`) ?? 0);
   // Without GTIDs, a real replica applies everything after the position that it was given.

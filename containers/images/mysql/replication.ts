@@ -1,6 +1,6 @@
 /**
- * Asynchronous replication. A replica fetches transactions from its source's binary log, and connects anew for each
- * batch: mockube applies DNS and NetworkPolicies to new connections only.
+ * Implements a replica, which asynchronously fetches transactions from its source's binary log. It opens a new
+ * connection for each batch, because mockube applies changes of DNS and NetworkPolicies only to new connections.
  */
 import type { Child, Process } from "../../program.js";
 import { createUser, SUPERUSER } from "../sql/accounts.js";
@@ -70,7 +70,10 @@ export class MysqlReplica {
     return this.server.store.catalog().get(this.key);
   }
 
-  /** Runs CHANGE MASTER, START SLAVE, STOP SLAVE or RESET SLAVE, under either of their names. */
+  /**
+   * Runs CHANGE MASTER, START SLAVE, STOP SLAVE or RESET SLAVE, or the equivalent statement with REPLICATION SOURCE or
+   * REPLICA.
+   */
   async control(session: SqlSession, statement: string, tokens: SqlTokens): Promise<void> {
     const { store } = this.server;
     const [verb, name] = statement.split(" ");
@@ -81,7 +84,8 @@ export class MysqlReplica {
     session.commit();
     await session.lock();
     if (verb === "STOP") {
-      // There is no relay log, so the SQL thread has nothing left to apply.
+      // After STOP … IO_THREAD, the SQL thread is still reported as running. The worker can stop anyway, because there
+      // is no relay log with entries left to apply.
       this.isSqlRunning &&= Boolean(stopsOnlyIo);
       return this.stopWorker();
     }
@@ -123,14 +127,16 @@ export class MysqlReplica {
       if (channel instanceof SqlChannel)
         try {
           const { error } = await channel.login({ user: USER, password: PASSWORD });
-          connectionError = error?.message ?? ((await this.fetchBatch(session, channel)) ? "" : connectionError);
+          if (error) connectionError = error.message;
+          else if (await this.fetchBatch(session, channel)) connectionError = "";
         } finally {
           channel.close();
         }
       retryDelayMs = connectionError ? Math.min(2 * retryDelayMs, MAX_RETRY_MS) : 500;
-      if (connectionError)
+      if (connectionError) {
         await this.report("Connecting", `error connecting to source '${USER}@${HOST}:${PORT}': ${connectionError}`);
-      if (connectionError) await process.sleep(retryDelayMs);
+        await process.sleep(retryDelayMs);
+      }
     }
   }
 
@@ -170,10 +176,14 @@ export class MysqlReplica {
     });
     if (start !== savedPosition(source, summary)) await this.commitProgress(session, progressAt(start));
     // Wait until the source closes the connection, which signals new entries, or until the heartbeat is due.
-    if (batch.entries.length === 0) await channel.receive().finally(process.after(HEARTBEAT_MS, () => channel.close()));
+    if (batch.entries.length === 0) {
+      const closed = channel.receive();
+      const cancelTimer = process.after(HEARTBEAT_MS, () => channel.close());
+      await closed.finally(cancelTimer);
+    }
     for (const entry of batch.entries) {
       const isSkipped = shouldSkip(this.server, source, summary, entry);
-      // the position after skipped entries is saved once per batch
+      // A skipped entry needs no commit, unless it is the last of the batch and the new position must be saved.
       if (isSkipped && entry !== batch.entries.at(-1)) continue;
       await this.commitProgress(session, progressAt(entry.end), isSkipped ? undefined : entry);
       if (this.conflict) break;
@@ -192,7 +202,10 @@ export class MysqlReplica {
     return logError && `Got fatal error 1236 from ${peer} when reading data from binary log: '${logError}'`;
   }
 
-  /** Commits a new position with the transaction that ends there, or stops at a conflict and commits neither. */
+  /**
+   * Applies a log entry, if one is given, and saves the new position in the same transaction. On a conflict, commits
+   * nothing and stops the SQL thread.
+   */
   private async commitProgress(session: SqlSession, progress: MysqlSource, entry?: BinlogEntry): Promise<void> {
     const { store, binlog, dialect } = this.server;
     let currentEvent: BinlogEvent | undefined;
@@ -218,7 +231,10 @@ export class MysqlReplica {
     }
   }
 
-  /** The main fields of SHOW SLAVE STATUS. With `isRenamed`, they are named as in SHOW REPLICA STATUS. */
+  /**
+   * Builds the result of SHOW SLAVE STATUS, with its main fields only. If `usesReplicaNames` is true, the columns are
+   * named as in SHOW REPLICA STATUS.
+   */
   status(isRenamed: boolean): SqlReply {
     const { source, io, ioError, conflict } = this;
     const fields = {

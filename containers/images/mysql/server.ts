@@ -1,4 +1,4 @@
-/** mysqld: its data directory, its accounts and its variables. */
+/** Simulates mysqld: initializes its data directory and accounts, sets its variables, and serves clients. */
 import { randomUUID } from "node:crypto";
 import { unixSocketPort } from "../../kernel/network.js";
 import { warnOfIgnored } from "../../kernel/unsimulated.js";
@@ -117,7 +117,7 @@ function createFlavor(replica: () => MysqlReplica): SqlFlavor {
     execute: (session, tokens) => executeMysql(session, tokens, replica()),
     async serve(session, channel, request) {
       if (!("backup" in request)) return sendBinlog(session, channel, request);
-      // xtrabackup copies the files while this session has the lock
+      // Take the session's lock, which stays held while xtrabackup copies the files.
       await session.server.store.open();
       await session.lock();
       const { variables } = session.server;
@@ -196,6 +196,7 @@ export async function runServer(
     writeAndReturn(stderr, logFormat.errors(process.now(), [text, "Aborting"]), 1);
   if (!(await passesStartupRules("server", { process, dialect, args, folder }))) return 1;
   makeFolders(files, folder, 0o750);
+  // Wait for another server to release the data directory, retrying once per second.
   // Source: InnoDB's os_file_create, which tries for 100 s, and Aria's ma_control_file_open
   const isMariadb = dialect.product === "MariaDB";
   for (let retriesLeft = isMariadb ? 30 : 100; !lockFile(process, `${folder}/ibdata1`); retriesLeft--) {
@@ -206,7 +207,8 @@ export async function runServer(
     if (!isMariadb || retriesLeft === 30) await stderr.write(logFormat.errors(process.now(), [text]));
     await process.sleep(1000);
   }
-  // data directories from earlier mockube releases have no seed
+  // The seed records a data directory's initial accounts and databases. Create one if it is missing, as it is in
+  // directories from earlier mockube releases.
   const seed = readSeed(process, folder) ?? initialize(process, dialect, folder);
   const versionError = checkRelease(seed.release, dialect);
   if (versionError) return abort(versionError);
@@ -217,19 +219,19 @@ export async function runServer(
   const note = (text: string) => stderr.write(logFormat.errors(process.now(), [text], "Note"));
   const replica: MysqlReplica = new MysqlReplica(server, note);
   setVariables(server, settings);
-  // there are no Unix sockets, so this file tells local clients the port
+  // Unix sockets are not simulated. Write the port to a regular file at the socket's path, where local clients read it.
   if (port !== MYSQL_PORT && files.may("/var/run/mysqld", "write")) files.write(MYSQL_SOCKET, String(port));
   const onPortInUse = (): Promise<number> => writeAndReturn(stderr, logFormat.portTaken(run()), 1);
   return server.listen(runInitScripts ? unixSocketPort(port) : port, onPortInUse, async () => {
     if (runInitScripts) return runInitScripts(server);
-    const stopped = trapStopSignals(process);
+    const waitForStopSignal = trapStopSignals(process);
     await warnOfIgnored(process, listIgnoredSettings(process, settings));
     await reportIncompleteData(process, seed);
     replica.setRunning(
       replica.source !== undefined && !settings.has("skip_slave_start") && !settings.has("skip_replica_start"),
     );
     await stderr.write(logFormat.started(run()));
-    await stopped();
+    await waitForStopSignal();
     return writeAndReturn(stderr, logFormat.stopped(run()));
   });
 }

@@ -13,7 +13,10 @@ const INCLUDED_FOLDERS = ["mariadb.conf.d", "conf.d", "mysql.conf.d"];
 const listOptionFiles = ({ files }: Process, folder: string): string[] =>
   listFiles(files, folder).filter((path) => path.endsWith(".cnf"));
 
-/** Returns the options of some groups in a file and its includes, as `--name=value`. */
+/**
+ * Reads the options in the given `[group]` sections of a file and of the files that it includes. Returns them in the
+ * form `--name=value`.
+ */
 function readOptionFile(process: Process, path: string, groups: readonly string[], seen = new Set<string>()): string[] {
   if (seen.has(path) || process.files.kind(path) !== "file" || !process.files.may(path, "read")) return [];
   seen.add(path);
@@ -72,8 +75,8 @@ export function readServerSettings(process: Process, args = process.args): Map<s
 }
 
 /**
- * Lists the options that stop MySQL from starting if it does not know them. Omits `--loose` options, and files that
- * only some variants of the image read.
+ * Lists the options that MySQL must recognize in order to start. This excludes `--loose` options, which may be unknown.
+ * It also excludes options from files that only some variants of the image read.
  */
 export function readRequiredOptions(process: Process, args: readonly string[]): { name: string; text: string }[] {
   return withOptionFiles(process, ["mysqld", "server"], args, ["conf.d"])
@@ -81,7 +84,10 @@ export function readRequiredOptions(process: Process, args: readonly string[]): 
     .map((text) => ({ name: text.slice(2).split("=")[0].replaceAll("-", "_"), text }));
 }
 
-/** Match `name=value` for settings that take effect, or that describe what the simulated server does anyway. */
+/**
+ * Patterns for the `name=value` settings that need no warning, because they are simulated or match what the simulated
+ * server does anyway.
+ */
 const SIMULATED_SETTINGS = [
   /^(?:datadir|port|ignore_db_dir|innodb_lock_wait_timeout|(?:super_)?read_only|skip_name_resolve)=/,
   /^(?:server_id|(?:skip_|disable_)?log_bin|gtid_mode|enforce_gtid_consistency)=/,

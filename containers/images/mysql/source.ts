@@ -6,7 +6,10 @@ import type { SqlSession } from "../sql/session.js";
 
 const BATCH_BYTES = 256 * 1024;
 
-/** Asks for the entries at a position, or for the position after a transaction, or else for the summary. */
+/**
+ * A replica's request. With `position`, it asks for the log entries from there on. With `after`, it asks for the
+ * position that follows that transaction. With neither, it asks for the log's summary.
+ */
 interface BinlogRequest {
   readonly position?: number;
   readonly after?: Gtid;

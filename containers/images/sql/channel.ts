@@ -66,7 +66,8 @@ const PARSED_BYTES_PER_CHAR = 3;
 export class SqlChannel {
   readonly connection: ClientConnection;
   /**
-   * Whether the peer is not a simulated SQL server, but another program, such as the placeholder for an unknown image.
+   * True if the peer is not a simulated SQL server. For example, it may be the generic program that runs in place of an
+   * unknown image.
    */
   isForeign = false;
   /** Counts the last message toward the container's memory usage. */
@@ -153,7 +154,10 @@ export async function dialSql(
   return failure;
 }
 
-/** Connects to a local server. Only an entry point's temporary server has a socket; others are reached over TCP. */
+/**
+ * Connects to a server in the same container, as a client would through its Unix socket. Only the entry point's
+ * temporary server listens on the simulated socket, so this falls back to TCP.
+ */
 export async function dialSqlSocket(process: Process, port: number): Promise<SqlChannel | SqlDialFailure> {
   const channel = await dialSql(process, "127.0.0.1", unixSocketPort(port));
   return channel instanceof SqlChannel ? channel : dialSql(process, "localhost", port);

@@ -30,11 +30,14 @@ import { convert, convertOrRefuse } from "./values.js";
 
 /** Types earlier in this list are converted to later ones. */
 const COERCION_ORDER = ["unknown", "text", "boolean", "integer", "decimal", "float", "time", "date", "timestamp"];
-/** PostgreSQL's CHAR without a length. Unlike those of a CHAR(n) column, its values include their padding. */
+/**
+ * PostgreSQL's CHAR type without a length. Its values keep their trailing spaces, whereas CHAR(n) values are stored
+ * without them.
+ */
 const BPCHAR: SqlType = { kind: "text", name: "bpchar" };
 
 export const isNull = ({ sql, type }: SqlValue): boolean => type.name === "null" || sql === "NULL";
-/** Whether translated SQL refers to a column, which it always writes as "table"."column". */
+/** Whether translated SQL refers to a column. The translator always writes column references as "table"."column". */
 export const readsColumns = (sql: string): boolean => sql.includes('"."');
 /** Whether the value is a single column reference and nothing else. */
 export const isColumn = ({ sql }: SqlValue): boolean => /^"[^"]*"\."[^"]*"$/.test(sql);
@@ -53,7 +56,7 @@ export const padded = (type: SqlType): SqlType => ({ ...type, isUnpadded: undefi
 /** Wraps `sql` in a run-time conversion to `type`. */
 export const converted = (sql: string, type: SqlType): string => `convert(${sql}, ${typeText(type)})`;
 
-/** The type of a text that is built from these values. */
+/** Returns the type of a string that is built from these values. It is binary or national if any of the values is. */
 export const textTypeOf = (values: readonly SqlValue[]): SqlType => ({
   ...TEXT,
   isBinary: values.some(({ type }) => isBinary(type)),
@@ -72,7 +75,8 @@ export function asStoredText({ tokens }: SqlContext, { sql, type }: SqlValue, co
   if (type.kind !== "float") return type.kind === "decimal" ? sql : asText({ sql, type });
   const dropsScale = type.name === FLOAT.name || tokens.dialect.product === "MySQL";
   const text = asText({ sql, type: dropsScale ? { ...type, scale: undefined } : type });
-  // MySQL would shorten a float that does not fit.
+  // If the text is too long for the column, MySQL would shorten the float. That is not simulated, so such a value is
+  // refused.
   return `convert_or_refuse(${text}, ${typeText(columnType)})`;
 }
 
@@ -126,7 +130,8 @@ function asMysqlNumber(context: SqlContext, value: SqlValue, { kind }: SqlType):
   }
   if (type.name === "uuid") fail("notSimulated", "using a UUID as a number");
   if (isMysqlJson(context, type)) return { sql: `convert_or_refuse(${sql}, ${typeText(DECIMAL)})`, type: DECIMAL };
-  // Called only to throw for an invalid literal now: MySQL may evaluate a constant even if no row needs it.
+  // The result is not needed. This call throws now if the literal is invalid, because MySQL may evaluate a constant
+  // even if no row needs it.
   if (value.literal) leadingNumber(value.literal.text, kind, Number(context.scope.isStrict));
   const number = `leading_number(${sql}, '${kind}', ${Number(context.scope.isStrict)})`;
   return { sql: converted(number, DECIMAL), type: DECIMAL };
@@ -159,7 +164,8 @@ export function cast(context: SqlContext, value: SqlValue, target: SqlType): str
     if (isNumeric(from) || from.kind === "boolean") return castNumber(context, value, type);
     return isPostgres ? converted(sql, type) : castNumber(context, asMysqlNumber(context, value, type), type);
   }
-  // In a comparison, MariaDB treats an invalid cast as the zero date instead of NULL.
+  // In a comparison, MariaDB treats an invalid cast as the zero date instead of NULL. That is not simulated, so refuse
+  // an invalid date here.
   if (context.tokens.dialect.product === "MariaDB" && sql.startsWith("date_or_null("))
     return cast(context, { ...value, sql: sql.replace("date_or_null", "convert_or_refuse") }, target);
   if (from.kind === type.kind && familyOf(from) === familyOf(type)) return sql;
@@ -170,8 +176,9 @@ export function cast(context: SqlContext, value: SqlValue, target: SqlType): str
 }
 
 function canCastInPostgres(from: SqlType, to: SqlType): boolean {
-  const families = [familyOf(from), familyOf(to)];
-  if (from.kind === "unknown" || families.includes("text") || families[0] === families[1]) return true;
+  const [fromFamily, toFamily] = [familyOf(from), familyOf(to)];
+  const families = [fromFamily, toFamily];
+  if (from.kind === "unknown" || families.includes("text") || fromFamily === toFamily) return true;
   if (families.includes("boolean") && [from.name, to.name].includes("integer")) return true;
   if (from.name === "jsonb") return isNumeric(to) || to.kind === "boolean" || to.name === "json";
   return (from.name === "json" && to.name === "jsonb") || (from.kind === "timestamp" && to.kind === "time");
@@ -182,7 +189,8 @@ export function explicitCast(context: SqlContext, value: SqlValue, type: SqlType
   const { isPostgres } = context;
   if (isPostgres && !canCastInPostgres(value.type, type))
     fail("other", `cannot cast type ${value.type.name} to ${type.name}`);
-  // In a cast to a date or time, MySQL 8.4 reads the text result of nullif() as an integer.
+  // If the text result of nullif() is cast to a date or time, MySQL 8.4 first reads it as an integer. That quirk is not
+  // simulated.
   if (
     value.name === "nullif" &&
     context.tokens.dialect.product === "MySQL" &&
@@ -249,8 +257,8 @@ export function asCondition(context: SqlContext, value: SqlValue): string {
 }
 
 /**
- * Picks the type that is last in COERCION_ORDER. Within a kind, more bits win, and so does a timestamp with a time
- * zone.
+ * Returns the type whose kind comes last in COERCION_ORDER. Among types of the same kind, it prefers the one with more
+ * bits, and a timestamp with a time zone to one without.
  */
 function widestType(types: readonly SqlType[]): SqlType {
   const rank = ({ kind }: SqlType): number => COERCION_ORDER.indexOf(kind);
@@ -276,6 +284,7 @@ export function withScale(
   return { ...type, scale: Math.min(scale, maxScale), hasHiddenDigits: hasHiddenDigits || scale > maxScale };
 }
 
+/** Implements `commonType` for MySQL and MariaDB. None of the values is NULL. */
 function commonMysqlType(context: SqlContext, values: readonly SqlValue[]): SqlType {
   const types = values.map(({ type }) => type);
   const widest = widestType(types);
@@ -310,8 +319,8 @@ function commonMysqlType(context: SqlContext, values: readonly SqlValue[]): SqlT
 }
 
 /**
- * The type of a result that has several alternatives, as in CASE or UNION. If `operator` is given, the values are its
- * operands, and PostgreSQL's rules for operators apply.
+ * Returns the one type to which several values are converted, such as the branches of a CASE or UNION. If `operator` is
+ * given, the values are its operands, and PostgreSQL's rules for operators apply.
  */
 export function commonType(context: SqlContext, values: readonly SqlValue[], operator?: string): SqlType {
   const typedValues = values.filter((value) => (context.isPostgres ? value.type.kind !== "unknown" : !isNull(value)));
@@ -344,8 +353,8 @@ export function comparisonType(context: SqlContext, values: readonly SqlValue[],
     const hasOffset = typedValues.some(({ sql, type }) => isTextual(type) && /\d:[\d. ]+[+-]\d/.test(sql));
     if (hasOffset && types.some(({ kind }) => kind === "date"))
       fail("notSimulated", "comparing a DATE with a time zone offset");
-    // MySQL compares times as text, where '.5' differs from '.50', unless there are just two operands and each is a
-    // literal or has a temporal type.
+    // MySQL compares times by value only if there are exactly two operands, and each is a literal or has a temporal
+    // type. Otherwise it compares them as text, so that '.5' differs from '.50'.
     const isSimpleComparison =
       typedValues.length === 2 && typedValues.every(({ type, literal }) => literal || isTemporal(type));
     const mixesPrecisions =

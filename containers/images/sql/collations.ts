@@ -49,7 +49,10 @@ const byLetters = byRank((char) => ALPHANUMERIC.indexOf(char.toLowerCase()));
 const byCase = byRank((char) => ALPHANUMERIC.indexOf(char));
 const byPunctuation = byRank((char) => GLIBC_ORDER.indexOf(char));
 
-/** MariaDB sorts UUIDs of versions 1 to 5 by their groups, from the last to the first. */
+/**
+ * Returns the key by which MariaDB sorts a UUID. For UUID versions 1 to 5, the key has the dash-separated groups in
+ * reverse order.
+ */
 function uuidSortKey(bytes: Uint8Array): Uint8Array {
   const groups = Buffer.from(bytes).toString().split("-");
   // The third group starts with the UUID's version, and the fourth with its variant (8 or more for standard UUIDs).

@@ -25,9 +25,12 @@ const PAGE_BYTES = 4096;
 const INSTRUCTIONS_PER_CHECK = 200;
 /** The estimated size of a value in a result, in addition to its text. */
 const VALUE_OVERHEAD_BYTES = 16;
-/** SQLite blocks the cluster's thread. A statement gets this much CPU time, and 1 ms more for each kB of its text. */
+/**
+ * The CPU time limit of a statement, which is needed because SQLite blocks the cluster's thread. A statement gets 1 ms
+ * more for each kB of its text.
+ */
 const CPU_MS = 500;
-/** Recording the changed rows may take this multiple of the statement's own time limit. */
+/** Limits the extra time for recording changed rows in the binary log, as a multiple of the statement's time limit. */
 const LOGGING_FACTOR = 2;
 
 /** A translated statement, with everything that is needed to repeat it deterministically. */
@@ -42,8 +45,9 @@ export interface SqlEvent {
 }
 
 /**
- * Returns a function that estimates this thread's CPU time since this call, in milliseconds. The estimate is the
- * smaller of wall time, which a busy machine inflates, and the process's CPU time, which other threads inflate.
+ * Starts a stopwatch. The returned function estimates the CPU time that this thread has used since, in milliseconds.
+ * Wall time is too high on a busy machine, and the process's CPU time includes other threads, so the smaller of the two
+ * is used.
  */
 export function stopwatch(): () => number {
   const [start, usage] = [performance.now(), process.cpuUsage()];
@@ -113,7 +117,8 @@ export class SqlConnection {
       // Groups the digits as 8-4-4-4-12, with the version digit 4 and the variant digit a.
       uuid: () => nextRandomHex().replace(/(.{8})(.{4}).(.{3}).(.{3})(.{12}).*/, "$1-$2-4$3-a$4-$5"),
       nextval,
-      // The empty string asks for a generated ID, because a NULL argument would skip the call.
+      // The argument "" asks for a generated ID. NULL cannot serve that purpose, because these functions are not called
+      // if an argument is NULL.
       next_id: (explicit: number | "") => this.idAllocator?.next(explicit === "" ? undefined : BigInt(explicit)),
       store: (value: SqlScalar, type: string, column: string) => {
         const row = (this.written.get(column)?.row ?? 0) + 1;
@@ -178,8 +183,8 @@ export class SqlConnection {
   }
 
   /**
-   * Runs an event's statements. Returns the rows of each, and the change count of the last. `timeFactor` multiplies the
-   * time limit.
+   * Runs an event's statements. Returns the result rows of each statement, and the number of rows that the last
+   * statement changed. `timeFactor` multiplies the time limit.
    */
   run(
     event: SqlEvent,
@@ -208,8 +213,9 @@ export class SqlConnection {
   }
 
   /**
-   * Runs many small statements like a single one: they share a time limit, and foreign keys are checked at the end.
-   * `change` runs a statement, and returns whether it changed a row. After an error, the caller must roll back.
+   * Runs many small statements as one batch. They share a time limit, and foreign keys are checked at the end. `work`
+   * receives a function that runs one statement and returns whether a row changed. After an error, the caller must roll
+   * back.
    */
   runBatch(
     checksForeignKeys: boolean,
@@ -227,7 +233,8 @@ export class SqlConnection {
         const statement = prepared.get(sql) ?? this.database.prepare(sql);
         prepared.set(sql, statement);
         for (const [i, value] of values.entries()) {
-          // bind() would wrap a number such as 1e30 around to a 64-bit integer
+          // Bind numbers as doubles, because `bind()` would treat a large one such as 1e30 as a 64-bit integer, which
+          // overflows.
           if (typeof value === "number") capi.sqlite3_bind_double(statement, i + 1, value);
           else statement.bind(i + 1, value);
         }

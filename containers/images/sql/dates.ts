@@ -14,8 +14,8 @@ const POSSIBLE_MOMENT = /\d|^(?:now|today|tomorrow|yesterday|epoch|allballs|[+-]
 const twoDigits = (text: string): string => text.padStart(2, "0");
 
 /**
- * Normalizes text to `YYYY-MM-DD`, `hh:mm:ss[.fraction]` or both, depending on `type`. Returns undefined if it is
- * invalid, and throws a "not simulated" error if a real server might accept it by rules that are not implemented.
+ * Normalizes text to `YYYY-MM-DD`, `hh:mm:ss[.fraction]` or both, depending on `type`. Returns undefined if the text is
+ * invalid. Throws a "not simulated" error if mockube cannot parse the text but a real server might.
  */
 export function parseMoment(text: string, type: SqlType, product: SqlProduct): string | undefined {
   const isPostgres = product === "PostgreSQL";
@@ -40,8 +40,8 @@ export function parseMoment(text: string, type: SqlType, product: SqlProduct): s
   // Pad `+hh` to `+hh00` for Date.parse. PostgreSQL ignores the offset if the type has no time zone.
   const offset = /\d/.test(zone) && (typeHasZone || isZonelessMysqlType) ? zone.padEnd(5, "0") : "Z";
   const fractionDigits = isPostgres ? Math.min(type.size ?? 6, 6) : (type.size ?? 0);
-  // PostgreSQL and MySQL round the fraction, which can carry into the next second. For MariaDB and MySQL's now(), it is
-  // truncated.
+  // PostgreSQL and MySQL round the fraction, which can carry into the next second. MariaDB truncates the fraction, and
+  // so does MySQL for the result of now().
   const fractionalSeconds =
     isPostgres || isZonelessMysqlType
       ? roundDecimal(fraction, fractionDigits)

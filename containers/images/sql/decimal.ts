@@ -44,8 +44,8 @@ export function roundToward({ digits, scale }: SqlDecimal, direction: bigint): b
 }
 
 /**
- * Finds the first digit of a number in base 10,000, in which PostgreSQL stores numbers. That digit stands for `value *
- * 10000 ** weight`: 123456 has the value 12 and the weight 1.
+ * Returns the leading digit of a number in base 10,000, which is how PostgreSQL stores numbers. The digit stands for
+ * `value * 10000 ** weight`. For example, 123456 gives the value 12 and the weight 1.
  */
 function leadingDigit({ digits, scale }: SqlDecimal): { weight: number; value: number } {
   const text = String(magnitude(digits));

@@ -1,6 +1,7 @@
 /**
- * Translates the statements that define tables and indexes. Each becomes a plan: SQLite statements that change the
- * schema and update the catalog, the key-value table in which mockube keeps table definitions and sequences.
+ * Translates the statements that define tables and indexes. The result is a plan: a list of SQLite statements that
+ * change the schema and update the catalog. The catalog is the key-value table in which mockube keeps table definitions
+ * and sequences.
  */
 
 import { asCondition, assignable, collation, stored } from "./coercion.js";
@@ -33,6 +34,7 @@ const CONSTRAINTS = ["PRIMARY KEY", "UNIQUE KEY", "UNIQUE INDEX", "UNIQUE", "CHE
 const sequenceName = ({ name }: SqlTable, column: SqlColumn): string => `${name}_${column.name}_seq`;
 const sequenceKey = (table: SqlTable, column: SqlColumn): string =>
   `sequence:${table.database}.${sequenceName(table, column)}`;
+/** Whether a column takes its default from a sequence, as PostgreSQL's SERIAL and identity columns do. */
 const isSerial = (column: SqlColumn) => column.default?.sql.startsWith("nextval(");
 
 const isLargeText = ({ type }: SqlColumn): boolean => /text$|^json$/.test(type.name);
@@ -49,7 +51,7 @@ function checkIndexable({ tokens }: SqlContext, kind: SqlIndex["kind"], columns:
 
 /** Reads the parts of a table's definition into `table`, and collects their SQL. */
 class TableBuilder {
-  /** CHECK and FOREIGN KEY, which SQLite accepts only when it creates the table. */
+  /** The SQL of the CHECK and FOREIGN KEY constraints. SQLite accepts them only as part of CREATE TABLE. */
   readonly constraints: string[] = [];
   /** Statements to run after the table and its columns have been created. */
   readonly statements: string[] = [];
@@ -73,7 +75,10 @@ class TableBuilder {
     return name;
   }
 
-  /** PostgreSQL names a check after its column if it has only one, and appends a number if that name is taken. */
+  /**
+   * Names an unnamed CHECK constraint. MySQL uses `table_chk_N`. PostgreSQL uses `table_column_check` if the condition
+   * reads exactly one column, or else `table_check`, and appends a number if that name is taken.
+   */
   private generateCheckName(): string {
     const { context, table, constraints } = this;
     const countWithPrefix = (prefix: string): number =>
@@ -162,7 +167,7 @@ class TableBuilder {
     const { context } = this;
     const { tokens, isPostgres } = context;
     const start = tokens.peek();
-    // The precedence ends the expression before a following NOT NULL.
+    // Parse with the precedence of NOT, so that a following NOT NULL is not read as part of the expression.
     const value = expression(context, precedenceOf("NOT"));
     if (value.sql === "NULL" && column.isRequired && !isPostgres) fail("badDefault", column.name);
     if (value.sql === "NULL") return;
@@ -230,8 +235,8 @@ class TableBuilder {
   }
 
   /**
-   * Sets the next AUTO_INCREMENT value; sqlite_sequence stores the one before it. As in InnoDB, the counter never goes
-   * below the highest ID in the table.
+   * Sets the next AUTO_INCREMENT value. sqlite_sequence holds the last used ID, so it is set to `id - 1`. As in InnoDB,
+   * the counter never goes below the highest ID in the table.
    */
   private setNextId(id: number): void {
     const { table } = this;
@@ -290,10 +295,14 @@ export function createTable(context: SqlContext, owner: string): SqlPlan {
   if (autoIncrementColumn && `${primaryKey}` !== autoIncrementColumn.name)
     fail("notSimulated", "AUTO_INCREMENT on a column that is not the primary key");
   // columnSql() already declares an AUTO_INCREMENT column as the primary key.
-  const key = primaryKey && !autoIncrementColumn ? [`PRIMARY KEY (${primaryKey.map(quoteName)})`] : [];
-  const parts = [...table.columns.map((column) => builder.columnSql(column)), ...key, ...builder.constraints];
+  const primaryKeyClauses = primaryKey && !autoIncrementColumn ? [`PRIMARY KEY (${primaryKey.map(quoteName)})`] : [];
+  const parts = [
+    ...table.columns.map((column) => builder.columnSql(column)),
+    ...primaryKeyClauses,
+    ...builder.constraints,
+  ];
   // WITHOUT ROWID keeps the rows in primary key order, as InnoDB does.
-  const rowidClause = key.length > 0 && !isPostgres ? " WITHOUT ROWID" : "";
+  const rowidClause = primaryKeyClauses.length > 0 && !isPostgres ? " WITHOUT ROWID" : "";
   return builder.plan("CREATE TABLE", `CREATE TABLE ${sqliteName(table)} (${parts})${rowidClause}`);
 }
 
@@ -337,6 +346,7 @@ export function alterTable(context: SqlContext): SqlPlan {
   const { primaryKey } = sourceOf(table);
   if (tokens.key() === "IF") tokens.unexpected();
   const column = builder.readConstraint() ? undefined : builder.readColumn();
+  // `primaryKey` was read before parsing, so a different value now means that the statement has added a primary key.
   if (builder.constraints.length > 0 || column?.isAutoIncrement || sourceOf(table).primaryKey !== primaryKey)
     fail("notSimulated", "adding this constraint to an existing table");
   if (!column) return builder.plan("ALTER TABLE");

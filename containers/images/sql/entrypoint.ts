@@ -11,7 +11,10 @@ import { readSeed, type SqlSeed, writeSeed } from "./store.js";
 
 export const readText = ({ files }: Process, path: string): string => Buffer.from(files.read(path)).toString();
 
-/** The value of the first variable that is set, directly or through a file named by `NAME_FILE`. */
+/**
+ * Returns the value of the first of these environment variables that is set. For each `NAME`, the value may instead
+ * come from the file that `NAME_FILE` points to.
+ */
 export function readEnvSetting(process: Process, ...names: readonly string[]): string | undefined {
   for (const name of names) {
     const [value, path] = [process.env.get(name), process.env.get(`${name}_FILE`)];

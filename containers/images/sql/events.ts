@@ -16,8 +16,8 @@ interface TableEvent {
 }
 
 /**
- * The rows that a statement changed. As in InnoDB, cascaded changes are not logged: the replica's own foreign keys
- * repeat them.
+ * The rows that a statement changed. As in InnoDB, changes that cascade through foreign keys are not logged, because
+ * the replica's own foreign keys cause the same changes.
  */
 export interface RowsEvent extends TableEvent {
   readonly rows: readonly SqlRowChange[];
@@ -39,7 +39,10 @@ export interface DefinitionEvent extends Omit<SqlEvent, "statements"> {
   readonly constants: Readonly<Record<string, SqlScalar | undefined>>;
 }
 
-/** Earlier mockube releases logged every statement as a plain SqlEvent. */
+/**
+ * An event in the binary log. A plain SqlEvent comes from an earlier mockube release, which logged every statement that
+ * way.
+ */
 export type BinlogEvent = RowsEvent | BulkEvent | DefinitionEvent | SqlEvent;
 
 /**
@@ -55,7 +58,10 @@ export const columnTypesOf = ({ columns }: SqlTable): string =>
 
 /** Collects the rows that one statement changes. */
 export class RowRecorder implements SqlRowObserver {
-  /** An order-independent checksum: the sum, modulo 2^32, of a hash of each written row and 1 for each deleted row. */
+  /**
+   * A checksum of the changes that does not depend on their order. Each written row adds its hash, and each deleted row
+   * adds 1, modulo 2^32.
+   */
   checksum = 0;
   private readonly rows: SqlRowChange[] = [];
 

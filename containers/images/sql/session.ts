@@ -28,6 +28,7 @@ const STRICT_ERRORS = ["badValue", "badDate", "outOfRange", "tooLong", "truncate
 /** After a slow statement, all servers in this thread pause for as long as it took, to keep the cluster responsive. */
 let pause: Promise<void> | undefined;
 
+/** Runs `work` once the current pause has ended. If `work` takes more than 100 ms, starts a new pause. */
 export async function throttled<T>(work: () => T): Promise<T> {
   while (pause) await pause;
   const elapsed = stopwatch();
@@ -41,6 +42,7 @@ export async function throttled<T>(work: () => T): Promise<T> {
 
 const ROW_CHANGE = /^(?:INSERT|UPDATE|DELETE)$/;
 
+/** Translates a client's statement into a plan of SQLite statements. */
 export function translate(context: SqlContext, user: SqlUser): SqlPlan {
   const { tokens, isPostgres } = context;
   const kinds = isPostgres ? ["DATABASE"] : ["DATABASE", "SCHEMA"];
@@ -68,11 +70,14 @@ export function translate(context: SqlContext, user: SqlUser): SqlPlan {
 }
 
 export class SqlSession {
-  /** Session variables and constant functions, keyed as `@name`, `@@name` and `name()`. */
+  /**
+   * The session's user variables (`@name`), system variables (`@@name`), and the results of functions such as
+   * `last_insert_id()`. Each is keyed as it is written in SQL.
+   */
   readonly variables = new Map<string, SqlScalar>();
   /** Whether the session keeps the write lock between transactions, as after LOCK TABLES. */
   keepsLock = false;
-  /** A read lock also blocks the writes of the session that holds it. */
+  /** The kind of read lock that this session holds, if any. While it holds one, its own writes fail too. */
   readLock: "global" | "tables" | undefined;
   transaction: SqlReply["transaction"];
   private hasWritten = false;
@@ -104,23 +109,16 @@ export class SqlSession {
     const constant = (name: string) =>
       [builtIns, variables, server.variables].find((values) => values.has(name))?.get(name);
     const authorize = (privilege: string, database: string, name = ""): void => {
-      // In PostgreSQL, CREATE is a privilege on the schema `public`, which everyone has before version 15. An owner
-      // needs no grant, and a grant on the schema does not cover its tables.
+      // In PostgreSQL, CREATE is a privilege on the schema `public`. Before version 15, every user has it.
       const isSchemaPrivilege = isPostgres && privilege === "CREATE";
       const owner =
         isPostgres &&
         catalog.get<{ owner: string }>(isSchemaPrivilege ? `database:${database}` : tableKey({ database, name }))
           ?.owner;
       if (owner === user.name || (isSchemaPrivilege && !isAtLeast(version, "15"))) return;
-      if (
-        isGranted(
-          user,
-          privilege,
-          `${database}.${name}`,
-          ...(isPostgres && !isSchemaPrivilege ? [] : [`${database}.*`]),
-        )
-      )
-        return;
+      // In PostgreSQL, a grant on the schema does not cover its tables.
+      const widerScopes = isPostgres && !isSchemaPrivilege ? [] : [`${database}.*`];
+      if (isGranted(user, privilege, `${database}.${name}`, ...widerScopes)) return;
       if (isSchemaPrivilege) fail("other", "permission denied for schema public");
       fail("tableDenied", user.name, this.host, name, privilege);
     };
@@ -165,6 +163,7 @@ export class SqlSession {
     const { isPostgres } = tokens.dialect;
     const isStart = word === "BEGIN" || word === "START TRANSACTION";
     const hasFailed = this.transaction === "failed";
+    // A failed transaction accepts only ROLLBACK. PostgreSQL also accepts COMMIT and END, and reports a rollback.
     if (hasFailed && word !== "ROLLBACK" && (isStart || !isPostgres)) fail("aborted");
     if (word === "ROLLBACK") this.finish();
     else if (!isStart || !isPostgres) this.commit();
@@ -217,7 +216,10 @@ export class SqlSession {
     return text;
   }
 
-  /** Replaces an error that a real MySQL would not raise in the session's sql_mode. */
+  /**
+   * The simulation always behaves as in strict mode. If the session's sql_mode would have let a real MySQL accept the
+   * statement, returns a "not simulated" error instead of `error`.
+   */
   private explainSqlMode(error: unknown): unknown {
     if (!(error instanceof SqlError) || this.server.dialect.isPostgres) return error;
     const mode = String(this.setting("sql_mode"));

@@ -18,7 +18,10 @@ const VFS = "container";
 /** The heap limit shared by all databases in this thread. */
 const HEAP_BYTES = 256 * 1024 * 1024;
 
-/** Keyed by the numeric prefix of SQLite's file names, as in `7/var/lib/mysql/…`. */
+/**
+ * The container file systems, by ID. A file name that is passed to SQLite starts with this ID, as in
+ * `7/var/lib/mysql/…`.
+ */
 const fileSystems = new Map<number, ProcessFiles>();
 let lastFileSystemId = 0;
 let loading: Promise<Sqlite3Static> | undefined;
@@ -85,7 +88,10 @@ function installVfs({ capi, wasm, vfs }: Sqlite3Static): void {
       handles.set(file, files.open(path, { read: true, write: true, create: true, mode: 0o660 }));
       wasm.pokePtr(file, io.pointer);
     },
-    xDelete: (_, name) => locate(name)[0].remove(locate(name)[1]),
+    xDelete(_, name) {
+      const [files, path] = locate(name);
+      return files.remove(path);
+    },
     xAccess(_, name, __, result) {
       const [files, path] = locate(name);
       wasm.poke32(result, Number(files.kind(path) === "file" && files.stat(path).size > 0));
@@ -121,8 +127,8 @@ export async function openSqlite(files: ProcessFiles, path: string): Promise<Sql
     connect() {
       const database = new sqlite.oo1.DB(`${fileSystemId}${path}`, "c", VFS);
       try {
-        // Without cache spills, only a commit writes to the file. So between two turns of the event loop it is
-        // consistent for readers and snapshots, and the journal matters only if mockube dies during a commit.
+        // `cache_spill = OFF` makes SQLite write to the file only during a commit. A commit is synchronous, so readers
+        // and snapshots always see a consistent file. The journal matters only if mockube dies during a commit.
         database.exec(`PRAGMA hard_heap_limit = ${HEAP_BYTES}; PRAGMA cache_size = -512; PRAGMA cache_spill = OFF;
           PRAGMA page_size = 4096; PRAGMA journal_mode = TRUNCATE; PRAGMA temp_store = MEMORY`);
         return database;

@@ -9,9 +9,9 @@ import { readSeed } from "./store.js";
 import { isAtLeast, type SqlDialect } from "./tokens.js";
 
 /**
- * - `setup`: before the entry point initializes a data directory.
- * - `firstLogin`: when it first uses the root password. The directory is initialized by then, so a restart succeeds.
- * - `server`: whenever the server starts.
+ * When a rule is checked. `setup` is before the entry point initializes a data directory. `firstLogin` is when the
+ * entry point first uses the root password; the directory is initialized by then, so a restart succeeds. `server` is
+ * every start of the server.
  */
 type StartupStage = "setup" | "firstLogin" | "server";
 
@@ -32,7 +32,7 @@ export interface SqlStartup {
 interface StartupRule {
   readonly product: SqlDialect["product"];
   readonly stages: readonly StartupStage[];
-  /** Returns the real error message if the mistake was made. */
+  /** Returns the real image's error message if the configuration breaks this rule. */
   check(startup: SqlStartup): string | false | undefined;
 }
 
@@ -63,8 +63,8 @@ function checkRemovedOptions({ process, dialect, args }: SqlStartup): string | u
 }
 
 /**
- * Whether the image's entry point includes a certain change. `firstReleases` lists the release that introduced it in
- * each series, oldest first.
+ * Whether the image's version is new enough to have a certain change to the entry point. `firstReleases` lists, oldest
+ * first, the first release of each series that has the change.
  */
 function hasEntrypointChange(dialect: ImageDialect, firstReleases: readonly string[]): boolean {
   const firstOfSeries = firstReleases.find((release) => dialect.version.startsWith(release.replace(/\d+$/, "")));
@@ -88,7 +88,8 @@ const RULES: readonly StartupRule[] = [
       '[ERROR] [Entrypoint]: MYSQL_USER="root", MYSQL_USER and MYSQL_PASSWORD are for configuring a regular user and cannot be used for the root user',
   },
   {
-    // The entry point quotes the password in an option file, where the closing quote ends up on its own line.
+    // The real entry point writes the password, in quotes, to an option file. If the password ends in a newline, the
+    // closing quote lands on its own line and is read as an option.
     product: "MySQL",
     stages: ["firstLogin"],
     check: ({ process: { env }, dialect }) =>
@@ -98,8 +99,8 @@ const RULES: readonly StartupRule[] = [
       `mysql: [ERROR] unknown option '--"'.`,
   },
   {
-    // This rule has no stage, so it only warns. It applies to old data directories, for which mockube restores these
-    // programs.
+    // This rule has no stage, so it never stops a server. It only gives a warning for data directories from earlier
+    // mockube releases, for which mockube still provides these programs.
     product: "MariaDB",
     stages: [],
     check: ({ dialect }) => isSince(dialect, "11") && "the real image has no mysql, mysqladmin or mysqld",
@@ -125,7 +126,10 @@ const RULES: readonly StartupRule[] = [
   },
 ];
 
-/** Whether a data directory was initialized by a mockube release without these rules. Its pods must keep starting. */
+/**
+ * Whether a data directory was initialized by a mockube release that lacked these rules. The rules only warn about such
+ * a directory, so that existing pods still start.
+ */
 export function predatesStartupRules(files: ProcessFiles, folder: string): boolean {
   const isInitialized = files.kind(`${folder}/mysql`) ?? files.kind(`${folder}/PG_VERSION`);
   return isInitialized !== undefined && !readSeed({ files }, folder)?.enforcesStartupRules;
@@ -134,10 +138,11 @@ export function predatesStartupRules(files: ProcessFiles, folder: string): boole
 const formatToleratedError = (error: string): string =>
   `mockube: warning: ignored because an earlier mockube release created the data directory: ${error}\n`;
 
-/** Logs the mistakes of a stage, and returns whether startup may continue. */
+/** Checks the rules of one stage and logs their errors. Returns whether startup may continue. */
 export async function passesStartupRules(stage: StartupStage, startup: SqlStartup): Promise<boolean> {
   const { process, dialect, folder } = startup;
-  // An old directory has passed the setup stages unchecked, so it gets their warnings too.
+  // For a directory from an earlier mockube release, check the rules of every stage, because its setup was never
+  // checked. The errors are only logged as warnings.
   const onlyWarns = predatesStartupRules(process.files, folder);
   const errors = RULES.filter(
     (rule) => rule.product === dialect.product && (onlyWarns || rule.stages.includes(stage)),

@@ -1,6 +1,7 @@
 /**
- * The data of one server: its tables, a catalog of databases, users and table definitions, and its binary log. They
- * share one SQLite file, so they change atomically. Until the first statement, there is only a seed of the catalog.
+ * Stores the data of one SQL server: its tables, its binary log, and a catalog of databases, users and table
+ * definitions. All of these are in one SQLite file, so they change atomically. That file is created for the first
+ * statement. Until then, the catalog is read from a JSON file, the seed.
  */
 import type { Process } from "../../program.js";
 import { replaceFile } from "../write.js";
@@ -24,9 +25,12 @@ export interface SqlSeed {
   /** The server that last ran here, such as `MySQL 8.4.7`. */
   readonly release: string;
   readonly catalog: Readonly<Record<string, unknown>>;
-  /** The keys of the entries that replicas should get as well. */
+  /** The keys of the catalog entries that are also written to the binary log, so that replicas receive them. */
   readonly logged?: readonly string[];
-  /** Unset in the data directories of earlier mockube releases. */
+  /**
+   * Whether the rules in startup-rules.ts can stop this server. It is unset in data directories from earlier mockube
+   * releases.
+   */
   readonly enforcesStartupRules?: boolean;
   /** The tables and scripts that were not loaded completely during initialization. */
   readonly incompleteData?: readonly string[];
@@ -78,6 +82,7 @@ export class SqlStore {
   async open(): Promise<void> {
     if (this.file) return;
     const file = await openSqlite(this.process.files, `${this.folder}/${DATA_FILE}`);
+    // While SQLite was loading, another call may have opened or closed the store.
     if (this.file || this.isClosed) return file.detach();
     const product = this.seed.release.split(" ")[0] as SqlProduct;
     const connect = () => new SqlConnection(file, product, this.nextSequenceValue);
@@ -99,7 +104,8 @@ export class SqlStore {
     this.writer.query(`BEGIN; CREATE TABLE catalog (key TEXT PRIMARY KEY, value TEXT) WITHOUT ROWID;
       CREATE TABLE log (start INTEGER PRIMARY KEY, next INT, events TEXT); ${entries(Object.keys(catalog)).join(";")}`);
     if (logged.length > 0) {
-      // This transaction has no number, so that servers with the same environment variables count it as the same one.
+      // This transaction gets no GTID sequence number. Servers that were initialized with the same environment
+      // variables therefore treat it as the same transaction.
       const events: SqlEvent[] = [{ statements: entries(logged), now: 0, seed: "", checksForeignKeys: true }];
       const text = JSON.stringify(events);
       this.writer.query("INSERT INTO log VALUES (?, ?, ?)", LOG_START, LOG_START + text.length, text);
@@ -117,7 +123,7 @@ export class SqlStore {
     return session !== undefined && this.lockOwner === session;
   }
 
-  /** The catalog as a session sees it. */
+  /** Returns a view of the catalog. If `session` holds the write lock, the view includes its uncommitted changes. */
   catalog(session?: object): SqlCatalog {
     const range = <T>(from: string, to: string): T[] =>
       this.file

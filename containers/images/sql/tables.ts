@@ -60,18 +60,23 @@ const BUILT_IN_SCHEMAS = ["public", "pg_catalog"];
 /** The key of a table's entry in the catalog. */
 export const tableKey = ({ database, name }: SqlTableName): string => `table:${database}.${name}`;
 
-/** All databases of a server share one SQLite file, so a table's name there includes its database. */
+/**
+ * Returns a table's quoted name in SQLite. The name includes the database, because all databases of a server share one
+ * SQLite file.
+ */
 export const sqliteName = ({ database, name }: SqlTableName): string => quoteName(`${database}.${name}`);
 
 /** Describes a table as an item of FROM, so that expressions can refer to its columns. */
 export const sourceOf = ({ name, columns, indexes, parents }: SqlTable): SqlSource => ({
   alias: name,
   columns: columns.map((column) => {
-    // MySQL also indexes foreign keys, whose columns the catalog does not record.
+    // MySQL also indexes foreign keys, but the catalog does not record their columns. If the table has a foreign key,
+    // assume that any integer column may be part of it.
     const mayBeForeignKey = parents.length > 0 && column.type.kind === "integer";
     return { ...column, mayBeIndexed: mayBeForeignKey || indexes.some((index) => index.columns[0] === column.name) };
   }),
   primaryKey: indexes.find(({ kind }) => kind === "PRIMARY KEY")?.columns,
+  // A unique index counts only if all of its columns are NOT NULL.
   uniqueKeys: indexes
     .filter(({ kind }) => kind !== "INDEX")
     .map((index) => index.columns)

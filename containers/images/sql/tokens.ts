@@ -86,7 +86,11 @@ export class SqlTokens {
     return this.tokens[this.position + ahead] ?? { kind: "end", text: "", at: this.text.replace(/;$/, "").length };
   }
 
-  /** A token in upper case. Strings and quoted names keep their quotes, so they never equal a keyword. */
+  /**
+   * Returns the text of the next token in upper case, for comparison with keywords, without consuming it. `ahead`
+   * selects a later token, or an earlier one if negative. Strings and quoted names keep their quotes, so they never
+   * equal a keyword.
+   */
   key(ahead = 0): string {
     return this.peek(ahead).text.toUpperCase();
   }
@@ -138,6 +142,7 @@ export class SqlTokens {
     return /^\d+$/.test(this.key()) ? Number(this.next().text) : this.unexpected();
   }
 
+  /** Reads one or more comma-separated items. */
   list<T>(read: () => T): T[] {
     const items = [read()];
     while (this.take(",")) items.push(read());
@@ -152,6 +157,7 @@ export class SqlTokens {
     return result;
   }
 
+  /** Reads a list of identifiers in parentheses. */
   names(): string[] {
     return this.parenthesized(() => this.list(() => this.name()));
   }
@@ -161,6 +167,7 @@ export class SqlTokens {
     return this.text.slice(at, this.peek(-1).at + this.peek(-1).text.length);
   }
 
+  /** Throws unless all tokens have been consumed. */
   end(): void {
     if (this.peek().kind !== "end") this.unexpected();
   }

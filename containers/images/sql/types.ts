@@ -9,7 +9,10 @@ export interface SqlType {
   readonly kind: "integer" | "decimal" | "float" | "boolean" | "text" | "date" | "timestamp" | "time" | "unknown";
   /** The type name as the server spells it, without a size. */
   readonly name: string;
-  /** The length, the precision, or the digits of a second's fraction. */
+  /**
+   * The length of a text type, the precision of a numeric type, or the number of fractional-second digits of a time
+   * type.
+   */
   readonly size?: number;
   /** The number of digits after the decimal point. */
   readonly scale?: number;
@@ -22,13 +25,19 @@ export interface SqlType {
   readonly hasHiddenDigits?: boolean;
   /** Whether a decimal is printed with its own scale instead of the type's, as for MySQL's CASE. */
   readonly isUnpadded?: boolean;
-  /** MySQL picks the exact type by rules that are not simulated, so operations that depend on it are refused. */
+  /**
+   * True if MySQL would choose the exact type by rules that are not simulated. Operations that depend on the exact type
+   * are then refused.
+   */
   readonly isUncertain?: boolean;
-  /** MariaDB underestimates the width of `floor` and `ceil`. A UNION may clamp values with more digits than this. */
+  /**
+   * The number of digits that a value can have without the risk that a UNION clamps it. This is needed because MariaDB
+   * underestimates the width of `floor` and `ceil` results.
+   */
   readonly safeDigits?: number;
-  /** MySQL's NCHAR and NVARCHAR keep the collation utf8mb3_general_ci. */
+  /** True for MySQL's NCHAR and NVARCHAR, which use the collation utf8mb3_general_ci. */
   readonly isNational?: boolean;
-  /** MySQL compares text that comes from JSON byte by byte. */
+  /** Whether the text is compared byte by byte, as MySQL does for text that comes from JSON. */
   readonly isBinary?: boolean;
   /** The values of an ENUM. */
   readonly values?: readonly string[];
@@ -37,7 +46,10 @@ export interface SqlType {
 export const INTEGER: SqlType = { kind: "integer", name: "integer", bits: 32 };
 export const BIGINT: SqlType = { kind: "integer", name: "bigint", bits: 64 };
 export const DECIMAL: SqlType = { kind: "decimal", name: "numeric", isExact: true };
-/** MySQL's integer literals from 2^63, which do not fit into SQLite's integers. */
+/**
+ * The type of MySQL's integer literals of 2^63 or more. They are held as decimals, because they do not fit in SQLite's
+ * integers.
+ */
 export const LARGE_UNSIGNED: SqlType = { ...DECIMAL, name: "bigint unsigned", scale: 0 };
 export const FLOAT: SqlType = { kind: "float", name: "double precision" };
 export const BOOLEAN: SqlType = { kind: "boolean", name: "boolean" };
@@ -48,8 +60,8 @@ export const UUID: SqlType = { kind: "text", name: "uuid" };
 export const UNKNOWN: SqlType = { kind: "unknown", name: "unknown" };
 
 /**
- * Each entry lists a type's spellings, kind, MySQL name, PostgreSQL name and bit width. An empty MySQL name means the
- * name as spelled.
+ * Each entry lists a type's spellings, kind, MySQL name, PostgreSQL name and bit width. If a name is empty, the
+ * spelling from the statement is used in lower case.
  */
 const TYPES: readonly (readonly [string, SqlType["kind"], string, string, number?])[] = [
   ["TINYINT", "integer", "", "smallint", 8],
@@ -86,7 +98,8 @@ export function readType(tokens: SqlTokens, isCast = false): SqlType {
   // CHAR means CHAR(1), except in MySQL's casts.
   if (mysql === "char" && (isPostgres || !isCast)) return { ...type, size: size ?? 1 };
   if (kind !== "float") return type;
-  // The n of FLOAT(n) is a number of bits.
+  // Decide whether this is a 32-bit float. In FLOAT(n), n is the precision in bits, and up to 24 bits fit. Otherwise
+  // the type's name decides.
   const isSingle = size && scale === undefined ? size <= 24 : word === (isPostgres ? "REAL" : "FLOAT");
   if (!isSingle) return type;
   return isPostgres ? { kind, name: "real", bits: 32 } : { ...type, bits: 32 };
@@ -101,7 +114,10 @@ export const isTemporal = ({ kind }: SqlType): boolean => kind === "date" || kin
 export const isTextual = ({ kind }: SqlType): boolean => kind === "text" || kind === "unknown";
 export const isUnsigned = ({ name }: SqlType): boolean => name.endsWith("unsigned");
 
-/** PostgreSQL converts implicitly only within a family of types. */
+/**
+ * Returns the group of related types that a type belongs to, such as "number" or "date". PostgreSQL converts implicitly
+ * only within such a family.
+ */
 export function familyOf(type: SqlType): string {
   if (isNumeric(type)) return "number";
   return /^(?:jsonb?|uuid|bytea)$/.test(type.name) ? type.name : type.kind.replace("timestamp", "date");

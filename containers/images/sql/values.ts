@@ -1,4 +1,7 @@
-/** SQLite accepts any value in any column, so values are checked on the way in and formatted on the way out. */
+/**
+ * Checks and converts values before they are stored, because SQLite itself accepts any value in any column. Also
+ * formats stored values for clients.
+ */
 import { parseMoment } from "./dates.js";
 import { formatDecimal, parseDecimal, rescale, roundDecimal } from "./decimal.js";
 import { fail, type SqlErrorKind } from "./errors.js";
@@ -106,7 +109,10 @@ export function convert(value: SqlScalar, type: SqlType, product: SqlProduct, co
     : toDecimal(text, type, reject);
 }
 
-/** For a value that does not fit, MySQL's casts clamp, wrap, return NULL or fail, depending on the context. */
+/**
+ * Like `convert`, but throws a "not simulated" error if the value does not fit. A real MySQL cast would clamp the
+ * value, wrap it, return NULL or fail, depending on the context.
+ */
 export function convertOrRefuse(value: SqlScalar, type: SqlType, product: SqlProduct): SqlScalar {
   try {
     return convert(value, type, product);
@@ -115,21 +121,28 @@ export function convertOrRefuse(value: SqlScalar, type: SqlType, product: SqlPro
   }
 }
 
-/** Unlike `toPrecision`, the servers round an exact tie to the even digit. */
+/**
+ * Rounds to a number of significant digits. Unlike `toPrecision`, it rounds an exact tie to the even digit, as the real
+ * servers do.
+ */
 function toSignificant(value: number, digits: number): number {
   const longer = value.toExponential(digits);
   const isTieAboveEven = Number(longer) === value && /[02468]5e/.test(longer);
   return Number(isTieAboveEven ? longer.replace("5e", "e") : value.toPrecision(digits));
 }
 
-/** MySQL prints 6 digits of a 32-bit number, and PostgreSQL as many as it takes to identify it. */
+/**
+ * Rounds a 32-bit float for display. MySQL prints 6 significant digits, and PostgreSQL prints as many as are needed to
+ * read the same float back.
+ */
 function shortenSingle(value: number, isPostgres: boolean): number {
   const candidates = [6, 7, 8, 9].map((digits) => toSignificant(value, digits));
   return candidates.find((candidate) => !isPostgres || Math.fround(candidate) === value) ?? value;
 }
 
 function formatFixed(value: number, scale: number): string {
-  // In a temporary table, MySQL clamps such a number to its display width.
+  // Refuse numbers of 1e15 or more, because MySQL clamps them to their display width if they pass through a temporary
+  // table.
   if (Math.abs(value) >= 1e15) fail("notSimulated", "a rounded float of 1e15 or more");
   if (parseDecimal(value).scale <= scale) return roundDecimal(value, scale);
   // A binary float is halfway between two decimals of this scale only if it is a multiple of 2^-(scale + 1).

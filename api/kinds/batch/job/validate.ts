@@ -1,4 +1,7 @@
-/** Source: pkg/apis/batch/validation ValidateJob, ValidateJobUpdate; pkg/registry/batch/job validationOptionsForJob. */
+/**
+ * Validates new and updated Jobs. Source: pkg/apis/batch/validation ValidateJob, ValidateJobUpdate;
+ * pkg/registry/batch/job validationOptionsForJob.
+ */
 
 import { type FieldError, invalid } from "../../../machinery/field.js";
 import { isDNS1123Label, nameIsDNSSubdomain } from "../../../machinery/names.js";
@@ -23,7 +26,10 @@ import { validateJobSpec } from "./spec.js";
 interface JobValidationOptions {
   readonly pod: PodValidationOptions;
   readonly requirePrefixedLabels: boolean;
-  /** Whether resources and scheduling fields of the template may change: the Job is suspended and runs no pods. */
+  /**
+   * Whether the template's resources and scheduling fields may change. This is true while the Job is suspended and has
+   * no active pods.
+   */
   readonly mutableTemplate: boolean;
 }
 
@@ -56,7 +62,8 @@ function validateIndexedHostname(job: Job): FieldError[] {
   const { spec } = job;
   const errors: FieldError[] = [];
   if (spec.completionMode === "Indexed" && (spec.completions ?? 0) > 0) {
-    // The controller appends the index to the hostname of each pod.
+    // The controller appends each pod's index to its hostname, so check the hostname with the highest index, which is
+    // the longest.
     const { name = "" } = job.metadata;
     const hostname = `${name}-${(spec.completions as number) - 1}`;
     if (isDNS1123Label(hostname).length > 0)
@@ -120,6 +127,7 @@ function validateTemplateUpdate(spec: JobSpec, old: JobSpec, mutable: boolean, r
       ? []
       : [invalid("spec.template", showInternal("PodTemplateSpec", template, release), FIELD_IS_IMMUTABLE)];
   }
+  // Apply the permitted changes to the old pod spec. Any remaining difference from the new spec is forbidden.
   const pod = spec.template.spec as PodSpec;
   const before = withNewScheduling(old.template, spec.template).spec as PodSpec;
   const allowed = {
@@ -138,8 +146,8 @@ const validateImmutablePolicy = (type: string, value: unknown, old: unknown, pat
 export const validateJob = (job: Job, release: Release): FieldError[] => validate(job, optionsFor(release));
 
 /**
- * Validates a Job update. As upstream, it runs the create validation first, and then checks the spec against the old
- * spec.
+ * Validates a Job update against the stored Job. As upstream does, it first repeats the validation of a new Job, unless
+ * the release has the JobUpdateSkipsCreateValidation feature.
  */
 export function validateJobUpdate(job: Job, oldJob: Job, release: Release): FieldError[] {
   const options = optionsFor(release, oldJob);

@@ -15,7 +15,8 @@ type SigningCondition = Partial<CertificateSigningRequestCondition>;
 const conditionsOf = (object: CertificateSigningRequest): SigningCondition[] => object.status?.conditions ?? [];
 
 /**
- * The API server fills in the time of conditions that a client adds without one. Source: populateConditionTimestamps.
+ * Fills in the missing timestamps of conditions. A condition whose status has not changed keeps its stored transition
+ * time. Source: populateConditionTimestamps.
  */
 function populateTimestamps(
   object: CertificateSigningRequest,
@@ -33,8 +34,8 @@ function populateTimestamps(
 }
 
 /**
- * Restores the stored conditions of a type. Does nothing if their count changed, so that validation can report it.
- * Source: preserveConditionInstances.
+ * Replaces the conditions of one type with the stored ones. Does nothing if the update adds or removes such a
+ * condition, so that validation can reject the update. Source: preserveConditionInstances.
  */
 function preserveConditions(object: CertificateSigningRequest, old: CertificateSigningRequest, type: string): void {
   const kept = conditionsOf(old).filter((condition) => condition.type === type);

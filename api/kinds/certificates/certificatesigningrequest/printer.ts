@@ -1,4 +1,6 @@
-/** Source: pkg/printers/internalversion printCertificateSigningRequest. */
+/**
+ * The table columns of CertificateSigningRequests. Source: pkg/printers/internalversion printCertificateSigningRequest.
+ */
 import { AGE_COLUMN, column, humanDuration, objectPrinter } from "../../printing.js";
 import type { CertificateSigningRequest } from "../../schema/api/certificates.v1.js";
 

@@ -53,7 +53,7 @@ const USAGES = [
 const LEGACY_SIGNER = "kubernetes.io/legacy-unknown";
 const MIN_SECONDS = 600;
 const CONDITIONS = "status.conditions";
-/** Final conditions: each is either absent or true. */
+/** The condition types whose status must be "True", and which cannot be removed once they are set. */
 const FINAL = ["Approved", "Denied", "Failed"];
 
 const conditionsOf = (object: CertificateSigningRequest): readonly Partial<CertificateSigningRequestCondition>[] =>
@@ -116,7 +116,10 @@ function validateConditions(conditions: readonly Partial<CertificateSigningReque
   return errors;
 }
 
-/** Source: validateCertificate. */
+/**
+ * Returns an error message if `status.certificate` is set to anything but valid PEM certificates. Source:
+ * validateCertificate.
+ */
 function validateCertificate(certificate: string | undefined): string | undefined {
   if (!certificate) return undefined;
   const blocks = pemBlocks(certificate);
@@ -156,7 +159,8 @@ export function validateCertificateSigningRequestUpdate(
   for (const type of FINAL)
     if (count(object, type) < count(old, type))
       errors.push(forbidden(CONDITIONS, `updates may not remove a condition of type "${type}"`));
-  // without permission to set approval conditions, `preserveConditions` has already restored the old values
+  // Only the approval subresource may add these conditions. Edits to existing ones need no check, because
+  // `preserveConditions` has already reverted them.
   if (!allowed.approval)
     for (const type of ["Approved", "Denied"])
       if (count(object, type) > count(old, type))

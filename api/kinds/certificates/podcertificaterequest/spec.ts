@@ -1,4 +1,7 @@
-/** Source: pkg/apis/certificates/validation ValidatePodCertificateRequestCreate. */
+/**
+ * Validates the spec of a PodCertificateRequest. Source: pkg/apis/certificates/validation
+ * ValidatePodCertificateRequestCreate.
+ */
 import { type FieldError, invalid, invalidWithoutValue, required, tooLong, typed } from "../../../machinery/field.js";
 import { byteLength, isDNS1123Subdomain, isQualifiedName } from "../../../machinery/names.js";
 import type { PodCertificateRequestSpec } from "../../schema/api/certificates.v1.js";
@@ -24,7 +27,10 @@ function validateDomainPrefixedKey(key: string, path: string): FieldError[] {
   return [invalid(path, key, 'must be a domain-prefixed key (such as "acme.io/foo")')];
 }
 
-/** Source: pkg/apis/core/validation ValidateUserAnnotations. */
+/**
+ * Checks that every annotation key has a domain prefix, and that the total size is within the limit. Source:
+ * pkg/apis/core/validation ValidateUserAnnotations.
+ */
 export function validateUserAnnotations(
   annotations: Readonly<Record<string, string>> | undefined,
   path: string,

@@ -1,4 +1,7 @@
-/** Source: pkg/apis/certificates/validation ValidatePodCertificateRequestStatusUpdate. */
+/**
+ * Validates status updates of a PodCertificateRequest. Source: pkg/apis/certificates/validation
+ * ValidatePodCertificateRequestStatusUpdate.
+ */
 import {
   type FieldError,
   invalid,
@@ -25,7 +28,10 @@ const MAX_CHAIN_BYTES = 100 * 1024;
 const MINUTE_MS = 60_000;
 const SPKI = { type: "spki", format: "pem" } as const;
 
-/** The forms of RFC 5322 that occur in certificates: an address, optionally in angle brackets after a name. */
+/**
+ * These three patterns match the forms of RFC 5322 email addresses that occur in certificates: `user@host` and `Name
+ * <user@host>`.
+ */
 const DOT_ATOM = "[\\w!#$%&'*+/=?^`{|}~-]+(?:\\.[\\w!#$%&'*+/=?^`{|}~-]+)*";
 const ADDRESS = `(?:${DOT_ATOM}|"[^"]+")@(?:${DOT_ATOM}|\\[[\\da-fA-F:.]+\\])`;
 const MAILBOX = new RegExp(`^(?:${ADDRESS}|[^<>@]*<${ADDRESS}>)$`);
@@ -141,6 +147,7 @@ export function validateRequestStatusUpdate(
   const errors = [...validateOutcome(conditions), ...validateConditions(conditions, "status.conditions")];
   if (errors.length > 0) return errors;
 
+  /** Returns an error unless the new status equals `expected`. A missing certificate chain equals an empty one. */
   const requireStatus = (expected: PodCertificateRequest["status"], detail: string): FieldError[] =>
     semanticEqual({ certificateChain: "", ...request.status }, { certificateChain: "", ...expected })
       ? []

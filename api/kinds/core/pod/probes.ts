@@ -20,8 +20,8 @@ function validateHTTPGet(http: HTTPGetAction, path: string): FieldError[] {
 }
 
 /**
- * Checks that exactly one handler is set. Only the first handler in upstream's order is validated. `grace` is the pod's
- * grace period, which limits a sleep handler.
+ * Checks that exactly one handler is set, and validates it. If several are set, the first in upstream's order is
+ * validated and the others are rejected. `gracePeriod` is the pod's grace period, which limits a sleep handler.
  */
 function validateHandler(
   handler: Partial<LifecycleHandler> & Pick<Probe, "grpc">,

@@ -18,8 +18,9 @@ export const hasPodLevelResources = (spec: PodSpec): boolean =>
   [spec.resources?.requests, spec.resources?.limits].some((list) => Object.keys(list ?? {}).some(isPodLevelResource));
 
 /**
- * Totals container resources. Takes the larger of two sums: regular containers plus sidecars, or any init container
- * plus its preceding sidecars. Source: AggregateContainerRequests, AggregateContainerLimits.
+ * Returns the most resources that a pod's containers need at any one time. After initialization, that is the sum of the
+ * regular containers and sidecars. During initialization, it is one init container plus the sidecars that started
+ * before it. Source: AggregateContainerRequests, AggregateContainerLimits.
  */
 export function aggregateContainers(
   spec: PodSpec,
@@ -80,8 +81,8 @@ const exceptInitContainers =
       : resourcesOf(container);
 
 /**
- * Returns the pod's requests or limits: pod-level values replace those of containers, and overhead is added.
- * `useStatus` includes resizes that are in progress.
+ * Returns the pod's total requests or limits, including its overhead. A pod-level value replaces the containers' total
+ * for that resource. If `useStatus` is true, resizes that are still in progress are taken into account.
  */
 export function podRequirements(pod: Pod, field: ResourceField, useStatus = false): ResourceList {
   const spec: PodSpec = pod.spec ?? { containers: [] };
@@ -91,7 +92,8 @@ export function podRequirements(pod: Pod, field: ResourceField, useStatus = fals
   let total: Record<string, string> = { ...aggregateContainers(spec, field, resourcesOf) };
   const podLevel = spec.resources?.[field] ?? {};
   for (const [name, amount] of Object.entries(podLevel)) if (isPodLevelResource(name)) total[name] = String(amount);
-  // Overhead is added to every request, but only to existing limits.
+  // Overhead is always added to requests. It is added to a limit only if the pod already has a non-zero limit for that
+  // resource.
   const overhead = Object.entries(spec.overhead ?? {}).filter(
     ([name]) => field === "requests" || (total[name] !== undefined && !isZeroQuantity(total[name])),
   );

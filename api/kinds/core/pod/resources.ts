@@ -1,6 +1,6 @@
 /**
- * Resource requests and limits: names, quantities, container totals, QoS. Source: pkg/apis/core/validation, helper,
- * qos; component-helpers/resource.
+ * Validates the resource requests and limits of pods and containers, and computes a pod's quality-of-service class.
+ * Source: pkg/apis/core/validation, helper, qos; component-helpers/resource.
  */
 import {
   duplicate,
@@ -108,7 +108,10 @@ export function isHugePageDivisible(name: string, quantity: string): boolean {
   }
 }
 
-/** Source: validateResourceName. */
+/**
+ * Checks that a resource name is well-formed, and is either a standard resource or has a domain prefix. Source:
+ * validateResourceName.
+ */
 export function validateResourceName(name: string, path: string): FieldError[] {
   const errors = isQualifiedName(name).map((text) => invalid(path, typed(name), text));
   if (errors.length === 0 && !name.includes("/") && !isStandardResource(name))
@@ -164,8 +167,12 @@ function validateClaimNames(
       const key = claim.request ? `${name}/${claim.request}` : name;
       if (claim.request) errors.push(...validateDNS1123Label(claim.request, `${itemPath}.request`));
       if (seen.has(key)) errors.push(duplicate(itemPath, key));
-      else if (!claim.request)
-        for (const other of seen) if (other.startsWith(`${name}/`)) errors.push(duplicate(itemPath, name));
+      else if (!claim.request) {
+        // A reference to the whole claim overlaps with each earlier reference to one of its requests.
+        for (const earlierKey of seen) {
+          if (earlierKey.startsWith(`${name}/`)) errors.push(duplicate(itemPath, name));
+        }
+      }
       seen.add(key);
     }
     if (!podClaims.has(name)) {
@@ -331,6 +338,7 @@ export function podQOS(spec: PodSpec, features = DEFAULT_RELEASE.features): QOSC
   const [first = "BestEffort", ...otherClasses] = consumers.flatMap((consumer) =>
     ["cpu", "memory"].map((name) => qosOfResource(consumer.resources, name)),
   );
+  // The pod is BestEffort or Guaranteed only if every CPU and memory setting has that class. Any mix is Burstable.
   return otherClasses.every((other) => other === first) ? first : "Burstable";
 }
 
@@ -340,7 +348,9 @@ function qosOfResource(resources: ResourceRequirements | undefined, name: string
   return isZeroQuantity(request) ? "BestEffort" : "Guaranteed";
 }
 
-/** The rule of older versions, which compares the pod's total requests with its total limits. */
+/**
+ * Computes the QoS class as older Kubernetes versions do, by comparing the pod's total requests with its total limits.
+ */
 function qosOfSums(spec: PodSpec): QOSClass {
   const consumers = spec.resources ? [spec] : [...(spec.containers ?? []), ...(spec.initContainers ?? [])];
   const positiveAmounts = (list: "requests" | "limits", name: string): string[] =>
@@ -356,5 +366,5 @@ function qosOfSums(spec: PodSpec): QOSClass {
   return cpuClass === classOf("memory") ? cpuClass : "Burstable";
 }
 
-/** `amounts` must not be empty. */
+/** Adds up a list of quantities, which must not be empty. */
 const sumOf = (amounts: readonly string[]): Quantity => amounts.map(parseQuantity).reduce(addQuantity);

@@ -94,7 +94,7 @@ function validateNodeSelectorTerm(term: NodeSelectorTerm, allowInvalidValues: bo
   ];
 }
 
-/** Source: ValidateNodeSelector, which also validates a PersistentVolume's node affinity. */
+/** Validates a node selector, such as the node affinity of a pod or PersistentVolume. Source: ValidateNodeSelector. */
 export function validateNodeSelector(selector: NodeSelector, allowInvalidValues: boolean, path: string): FieldError[] {
   const terms = selector.nodeSelectorTerms ?? [];
   if (terms.length === 0) return [required(`${path}.nodeSelectorTerms`, "must have at least one node selector term")];
@@ -118,6 +118,7 @@ function validateNodeAffinity(nodeAffinity: NodeAffinity, options: PodValidation
     const itemPath = `${path}.preferredDuringSchedulingIgnoredDuringExecution[${i}]`;
     const weight = term.weight ?? 0;
     if (weight <= 0 || weight > 100) errors.push(invalid(`${itemPath}.weight`, weight, OUT_OF_RANGE));
+    // Label values are never checked in preferred terms.
     errors.push(...validateNodeSelectorTerm(term.preference ?? {}, true, `${itemPath}.preference`));
   }
   return errors;
@@ -147,7 +148,8 @@ export function validateMatchLabelKeys(
     ...validateLabelKeys(`${path}.mismatchLabelKeys`, mismatch, selector),
   ];
   if (selector) {
-    // The merge has already added one expression for each key, so only a second use of the key is a conflict.
+    // Before validation, `mergeLabelKeys` adds an expression to the selector for each of these keys. A key therefore
+    // conflicts only if the selector uses it twice.
     const seen = new Set(Object.keys(selector.matchLabels ?? {}));
     const indexes = new Map(match?.map((key, i) => [key, i]));
     for (const { key } of selector.matchExpressions ?? []) {
@@ -236,7 +238,7 @@ export function validateAffinity(
   ];
 }
 
-/** Effects of taints and tolerations, in the order of errors. */
+/** The effects of taints and tolerations, in the order in which error messages list them. */
 const TAINT_EFFECTS = ["NoSchedule", "PreferNoSchedule", "NoExecute"] as const;
 
 /** Validates the value of an Lt or Gt toleration: a canonical decimal that fits in an int64. */
@@ -250,7 +252,7 @@ function validateDecimalInteger(value: string): string[] {
   return result;
 }
 
-/** Source: ValidateTolerations; RuntimeClass uses this too. */
+/** Validates the tolerations of a pod or RuntimeClass. Source: ValidateTolerations. */
 export function validateTolerations(
   tolerations: readonly Toleration[] | undefined,
   path: string,
@@ -306,7 +308,10 @@ export function validateTolerations(
 export const tolerationText = ({ key = "", operator = "", value = "", effect = "" }: Toleration): string =>
   JSON.stringify([key, operator, value, effect]);
 
-/** An update may only add tolerations and change tolerationSeconds. */
+/**
+ * Checks that an update keeps every existing toleration, changing at most its tolerationSeconds. Then validates the new
+ * list.
+ */
 export function validateOnlyAddedTolerations(
   next: readonly Toleration[] | undefined,
   old: readonly Toleration[] | undefined,
@@ -384,7 +389,7 @@ export function validateSchedulingGates(gates: PodSpec["schedulingGates"], path:
   });
 }
 
-/** An update may only remove scheduling gates; the error lists the added ones. */
+/** Returns an error for each scheduling gate that an update adds, because gates may only be removed. */
 export function validateOnlyDeletedSchedulingGates(
   next: PodSpec["schedulingGates"],
   old: PodSpec["schedulingGates"],

@@ -52,7 +52,7 @@ function validateSeccompProfile(profile: SeccompProfile | undefined, path: strin
   return errors;
 }
 
-/** Source: ValidateAppArmorProfileField, which also validates the annotation's profile before it becomes a field. */
+/** Validates an AppArmor profile, from a field or an annotation. Source: ValidateAppArmorProfileField. */
 export function validateAppArmorProfile(profile: AppArmorProfile | undefined, path: string): FieldError[] {
   if (!profile) return [];
   const errors: FieldError[] = [];
@@ -181,7 +181,10 @@ export const validateShareProcessNamespace = (spec: PodSpec, path: string): Fiel
     ? [invalid(`${path}.shareProcessNamespace`, true, "ShareProcessNamespace and HostPID cannot both be enabled")]
     : [];
 
-/** Validates the pod's security context together with the host namespaces, which are in the spec. */
+/**
+ * Validates the pod's security context. Takes the whole spec, because some checks depend on `hostPID`, `hostIPC` and
+ * `hostNetwork`.
+ */
 export function validatePodSecurityContext(spec: PodSpec, path: string, options: PodValidationOptions): FieldError[] {
   const context = spec.securityContext ?? {};
   const errors = [
@@ -253,7 +256,10 @@ export function validateWindowsHostProcess(spec: PodSpec, path: string): FieldEr
   return errors;
 }
 
-/** A pod with its own user namespace cannot use the host's namespaces. */
+/**
+ * Checks that a pod with its own user namespace (`hostUsers: false`) uses neither the host's namespaces nor volume
+ * devices, unless the options allow that.
+ */
 export function validateHostUsers(spec: PodSpec, path: string, options: PodValidationOptions): FieldError[] {
   if (spec.hostUsers !== false) return [];
   const text = "when `hostUsers` is false";

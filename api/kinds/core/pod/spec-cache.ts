@@ -8,7 +8,7 @@ import type { Pod } from "../../schema/api/core.v1.js";
 
 /** A small cache is enough, because pods from one template usually arrive consecutively. */
 const MAX_ENTRIES = 4;
-/** Specs with more containers and volumes are not cached. */
+/** A spec is not cached if its containers and volumes together exceed this number. */
 const MAX_PARTS = 32;
 const TOKEN_VOLUME = /^kube-api-access-[a-z0-9]{5}$/;
 
@@ -19,8 +19,9 @@ interface CachedSpec {
 }
 
 /**
- * Returns a pod's cache key. Returns undefined if the pod is too large, or if checks depend on its annotations or its
- * name (through generated claim names).
+ * Returns a pod's cache key, or undefined if its results must not be cached. Large pods are excluded. So are pods whose
+ * checks depend on more than the spec: those with annotations, and those with claims whose names may derive from the
+ * pod's name.
  */
 function cacheKey({ metadata, spec }: Pod): CachedSpec | undefined {
   const { containers, volumes, resourceClaims } = spec;
@@ -57,8 +58,8 @@ const sameSpec = (a: CachedSpec, b: CachedSpec): boolean =>
     : equalIgnoringToken(a.spec, b.spec, a.token, b.token);
 
 /**
- * Wraps a check so that it skips specs that recently passed. The check may depend only on the spec, apart from the
- * cases that `cacheKey` excludes.
+ * Wraps a check, so that it is skipped if an equal spec has recently passed. For any pod that `cacheKey` accepts, the
+ * check's result must depend only on the spec.
  */
 export function cacheBySpec<Result, Args extends readonly unknown[]>(
   check: (pod: Pod, ...args: Args) => Result[],

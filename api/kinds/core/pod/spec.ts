@@ -120,7 +120,10 @@ function validateDNSConfig(config: PodDNSConfig | undefined, policy: string | un
   return errors;
 }
 
-/** With the host's network, container ports must equal host ports. Templates may omit host ports. */
+/**
+ * Checks that each host port equals its container port if the pod uses the host network. A pod template may omit the
+ * host port.
+ */
 function validateHostNetworkPorts(spec: PodSpec, path: string, options: PodValidationOptions): FieldError[] {
   if (!spec.hostNetwork) return [];
   return (spec.containers ?? []).flatMap((container, i) =>

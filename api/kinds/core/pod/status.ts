@@ -54,7 +54,8 @@ function keepObservedGeneration(status: PodStatus, old: PodStatus): void {
 }
 
 function prepareStatusUpdate(object: Pod, old: Pod, { release }: PrepareContext): void {
-  // Old kubelets return these fields with wrong values, so a status update cannot change them.
+  // Restore the stored deletionTimestamp and ownerReferences, because old kubelets send wrong values for them in status
+  // updates.
   if (old.metadata.deletionTimestamp) object.metadata.deletionTimestamp = old.metadata.deletionTimestamp;
   else delete object.metadata.deletionTimestamp;
   if (old.metadata.ownerReferences) object.metadata.ownerReferences = old.metadata.ownerReferences;
@@ -102,7 +103,10 @@ export const couldRestartAll = (spec: PodSpec): boolean =>
     container.restartPolicyRules?.some((rule) => rule.action === "RestartAllContainers"),
   );
 
-/** A terminated container stays terminated, unless its restart policy lets it start again. `containers` and `spec` are undefined for ephemeral containers. */
+/**
+ * Checks that no container leaves the terminated state, unless its restart policy allows a restart. `containers` and
+ * `spec` are undefined for ephemeral containers.
+ */
 function validateTransitions(
   next: ContainerStatus[] | undefined,
   old: ContainerStatus[] | undefined,
@@ -126,6 +130,10 @@ function validateTransitions(
   });
 }
 
+/**
+ * Validates `podIPs` or `hostIPs`, which may hold one IP for each family. `goType` names upstream's type of an entry,
+ * for error messages.
+ */
 function validateIPs(
   ips: readonly { ip?: string }[] | undefined,
   old: readonly { ip?: string }[] | undefined,
@@ -326,13 +334,12 @@ function validateAnnotationsUpdate({ metadata, spec }: Pod, old: Pod, release: R
   );
 }
 
-function validateStatusUpdate(pod: Pod, oldObject: Pod, release: Release): FieldError[] {
+function validateStatusUpdate(pod: Pod, old: Pod, release: Release): FieldError[] {
   const { features } = release;
-  const old = oldObject;
   const status = pod.status ?? {};
   const before = old.status ?? {};
   const errors = [
-    ...validateKubeObjectMetaUpdate(pod.metadata, oldObject.metadata),
+    ...validateKubeObjectMetaUpdate(pod.metadata, old.metadata),
     ...validateAnnotationsUpdate(pod, old, release),
     ...validateConditions(status),
   ];

@@ -15,7 +15,10 @@ type Selecting =
   | Pick<PodAffinityTerm, "labelSelector" | "matchLabelKeys" | "mismatchLabelKeys">
   | Pick<TopologySpreadConstraint, "labelSelector" | "matchLabelKeys">;
 
-/** Merges matchLabelKeys into the selector with the pod's current labels; later changes of labels do not change it. */
+/**
+ * Adds an expression to the term's selector for each key in matchLabelKeys and mismatchLabelKeys, using the value of
+ * the pod's label. The selector is not updated if the labels change later.
+ */
 function mergeLabelKeys(term: Selecting, labels: Readonly<Record<string, string>> | undefined): void {
   const selector = term.labelSelector;
   if (!selector) return;
@@ -44,6 +47,7 @@ function applyAppArmorAnnotations(
     if (annotation === undefined || container.securityContext?.appArmorProfile) continue;
     const profile = appArmorFromAnnotation(annotation);
     const isUsable = profile !== undefined && validateAppArmorProfile(profile, "").length === 0;
+    // The container needs no field of its own if it already inherits the same profile from the pod.
     if (isUsable && internalEqual("*AppArmorProfile", profile, pod.spec.securityContext?.appArmorProfile)) continue;
     if (isUsable) container.securityContext = { ...container.securityContext, appArmorProfile: profile };
     warn?.(`metadata.annotations[${key}]: deprecated since v1.30; use the "appArmorProfile" field instead`);
@@ -86,7 +90,9 @@ export function preparePodForUpdate(object: Pod, old: Pod, { release }: PrepareC
   object.status = old.status;
 }
 
-/** Every change of the spec increments the generation, through any subresource. */
+/**
+ * Whether an update changes the pod's spec. Any such update increments the generation, whichever subresource it uses.
+ */
 export const podSpecChanged = (object: Pod, old: Pod): boolean => !internalEqual("PodSpec", object.spec, old.spec);
 
 /**

@@ -1,4 +1,7 @@
-/** Source: pkg/apis/core/validation ValidateResourceQuota and its updates. */
+/**
+ * Validates ResourceQuotas, their updates and their status updates. Source: pkg/apis/core/validation
+ * ValidateResourceQuota and its updates.
+ */
 
 import { type FieldError, invalid, PrintedValue, required, showValue, typed } from "../../../machinery/field.js";
 import { goJson } from "../../../machinery/go-json.js";
@@ -26,6 +29,7 @@ const EXCLUSIVE = [
   ["Terminating", "NotTerminating"],
 ];
 
+/** Whether a quota with this scope may limit the resource `name`. */
 function scopeCovers(scope: string, name: string): boolean {
   if (POD_SCOPES.includes(scope)) return name === "pods" || COMPUTE.includes(name);
   if (scope === "BestEffort") return name === "pods";

@@ -1,4 +1,7 @@
-/** Secrets with the bootstrap tokens of new nodes. Sources: k8s.io/cluster-bootstrap token/api, util/secrets. */
+/**
+ * Reads the Secrets that hold bootstrap tokens, with which new nodes authenticate. Sources: k8s.io/cluster-bootstrap
+ * token/api, util/secrets.
+ */
 
 import type { Secret } from "../../schema/api/core.v1.js";
 import { canonicalTime, parseTime } from "../../time.js";

@@ -21,7 +21,10 @@ const COLUMNS = [
   AGE_COLUMN,
 ];
 
-/** stringData is write-only: its values replace those in data, and it is never stored. */
+/**
+ * Defaults the type to Opaque, and moves the entries of `stringData` into `data`, overwriting entries with the same
+ * key. `stringData` itself is never stored.
+ */
 function defaults(object: Secret): void {
   if (!object.type) object.type = "Opaque";
   const stringData: Record<string, string> | undefined = object.stringData;

@@ -1,4 +1,4 @@
-/** Source: pkg/apis/core/validation ValidateSecret, ValidateSecretUpdate. */
+/** Validates new and updated Secrets. Source: pkg/apis/core/validation ValidateSecret, ValidateSecretUpdate. */
 import { type FieldError, invalid, required, tooLong } from "../../../machinery/field.js";
 import { isConfigMapKey, nameIsDNSSubdomain } from "../../../machinery/names.js";
 import type { Secret } from "../../schema/api/core.v1.js";

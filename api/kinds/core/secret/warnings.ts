@@ -47,7 +47,10 @@ export function tlsKeyPairWarnings(certificate: string | undefined, key: string 
   return createPublicKey(parsedKey).equals(publicKey) ? [] : ["tls: private key does not match public key"];
 }
 
-/** Reads a key in any of the three formats; the type of the PEM block does not matter. Source: parsePrivateKey. */
+/**
+ * Parses a private key in PKCS#1, PKCS#8 or SEC 1 format. Each format is tried, regardless of the PEM block's type.
+ * Source: parsePrivateKey.
+ */
 function parsePrivateKey(der: Buffer): KeyObject | undefined {
   for (const type of ["pkcs1", "pkcs8", "sec1"] as const)
     try {

@@ -35,7 +35,7 @@ function check(der: Buffer): void {
   const innerAlgorithm = readElement(toBeSigned, SEQUENCE, "signature algorithm identifier");
   if (!innerAlgorithm.equals(readElement(outer, SEQUENCE, "algorithm identifier")))
     throw new DerError("x509: inner and outer signature algorithm identifiers don't match");
-  // upstream also says "issuer" for the subject
+  // The third field is the subject, but Go's error message calls it "issuer" too.
   for (const what of ["issuer", "validity", "issuer", "spki"]) readElement(toBeSigned, SEQUENCE, what);
   if (!input.atEnd) throw new DerError("x509: trailing data");
 }

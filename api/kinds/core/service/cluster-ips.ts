@@ -45,15 +45,16 @@ export function validateClusterIPFields(spec: PartialServiceSpec, old?: PartialS
       }
       continue;
     }
-    const errors = isValidIPForLegacyField(`${field}[${i}]`, ip, true, old?.clusterIPs ?? []);
-    hasInvalidIP ||= errors.length > 0;
-    out.push(...errors);
+    const ipErrors = isValidIPForLegacyField(`${field}[${i}]`, ip, true, old?.clusterIPs ?? []);
+    hasInvalidIP ||= ipErrors.length > 0;
+    out.push(...ipErrors);
   }
   if (ips.length > 2) out.push(invalid(field, ips, "may only hold up to 2 values"));
   // After an invalid address, further checks would only add confusing errors.
   if (hasInvalidIP) return out;
   if (ips.length > 1) {
-    // Values from the stored Service skip validation, so the list can still contain "None".
+    // Addresses that the stored Service already has were not validated above, so the list can still contain a value
+    // that is not an IP, such as "None".
     const unparsedIndex = ips.findIndex((ip) => !parseIPSloppy(ip));
     if (unparsedIndex >= 0)
       out.push(
@@ -90,7 +91,10 @@ function validateSecondaryRelease(spec: PartialServiceSpec, description: string)
   ];
 }
 
-/** An update may add addresses, or release them with SingleStack, but never replace them. */
+/**
+ * Checks that an update does not replace a cluster IP. An update may add a second IP, or remove the second IP if the
+ * policy is SingleStack.
+ */
 export function validateClusterIPsUpdate(old: PartialServiceSpec, spec: PartialServiceSpec): FieldError[] {
   if (spec.type === "ExternalName" || old.type === "ExternalName" || (isHeadless(old) && isHeadless(spec))) return [];
   const before = old.clusterIPs ?? [];

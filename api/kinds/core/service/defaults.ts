@@ -1,4 +1,4 @@
-/** Source: pkg/apis/core/v1 SetDefaults_Service. */
+/** Fills in the default values of a Service. Source: pkg/apis/core/v1 SetDefaults_Service. */
 
 import type { Service } from "../../schema/api/core.v1.js";
 import { externallyAccessible } from "./types.js";

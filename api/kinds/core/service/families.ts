@@ -35,8 +35,9 @@ function keepsFamilies(spec: PartialServiceSpec, before: PartialServiceSpec | un
 }
 
 /**
- * With SingleStack, trims unchanged `clusterIPs` and `ipFamilies` to their first entry, in place. With another policy,
- * returns errors if the update drops their second entry.
+ * Handles an update from dual-stack to single-stack. If the new policy is SingleStack, removes the second entry of
+ * `clusterIPs` and of `ipFamilies`, unless the client has edited that list. For any other policy, returns errors if the
+ * client has removed a second entry.
  */
 function releaseSecondary(spec: PartialServiceSpec, before: PartialServiceSpec): FieldError[] {
   if (spec.ipFamilyPolicy !== "SingleStack") {
@@ -55,8 +56,8 @@ function releaseSecondary(spec: PartialServiceSpec, before: PartialServiceSpec):
 }
 
 /**
- * Fills in `ipFamilyPolicy` and `ipFamilies`, in place. `configured` are the cluster's families, the primary one first.
- * Its errors end the request with a 422, without further validation.
+ * Fills in `ipFamilyPolicy` and `ipFamilies`, in place. `clusterFamilies` lists the cluster's IP families, with the
+ * primary one first. If this function returns errors, the request fails with a 422 before any further validation.
  */
 export function initIPFamilies(
   object: Service,
@@ -90,8 +91,8 @@ export function initIPFamilies(
   if (errors.length > 0) return errors;
 
   if (headlessWithoutSelector) {
-    // A headless Service without a selector may have both families, whatever the cluster has: its endpoints are not
-    // managed by the cluster.
+    // A headless Service without a selector may use both families even in a single-stack cluster, because the cluster
+    // does not manage its endpoints.
     if (families.length === 0) families.push(configured[0]);
     if (families.length < 2 && spec.ipFamilyPolicy !== "SingleStack") families.push(otherFamily(families[0]));
     spec.ipFamilies = families;

@@ -1,4 +1,4 @@
-/** Source: pkg/printers/internalversion printService. */
+/** The table columns of Services. Source: pkg/printers/internalversion printService. */
 import { AGE_COLUMN, column, formatLabels, objectPrinter } from "../../printing.js";
 import type { LoadBalancerIngress, Service, ServicePort } from "../../schema/api/core.v1.js";
 

@@ -1,8 +1,8 @@
 /**
- * Prepares a Service between decoding and validation. Allocation (cluster IPs, node ports, families) runs between
- * `normalizeClusterIPs` and the strategy, as upstream allocates in the storage's beginCreate and beginUpdate hooks.
- * Sources: pkg/registry/core/service/strategy.go dropTypeDependentFields, storage/storage.go normalizeClusterIPs,
- * patchAllocatedValues.
+ * Prepares a Service between decoding and validation. Cluster IPs, node ports and IP families are allocated after
+ * `normalizeClusterIPs` and before `dropTypeDependentFields`. This matches upstream, which allocates them in its
+ * storage's beginCreate and beginUpdate hooks. Sources: pkg/registry/core/service/strategy.go dropTypeDependentFields,
+ * storage/storage.go normalizeClusterIPs, patchAllocatedValues.
  */
 
 import type { Service } from "../../schema/api/core.v1.js";
@@ -20,8 +20,8 @@ import {
 const specOf = (object: Service): PartialServiceSpec => object.spec ?? {};
 
 /**
- * Synchronizes clusterIP and clusterIPs where the client's intent is clear. Runs first on a create, and after
- * `patchAllocatedValues` on an update.
+ * Keeps `clusterIPs` consistent with `clusterIP` if the client has set or changed only `clusterIP`. This is the first
+ * step of a create. On an update, it runs after `patchAllocatedValues`.
  */
 export function normalizeClusterIPs(object: Service, old?: Service): void {
   const spec = specOf(object);
@@ -30,15 +30,19 @@ export function normalizeClusterIPs(object: Service, old?: Service): void {
     return;
   }
   const before = specOf(old);
+  // If the update omits `clusterIPs` but leaves `clusterIP` unchanged, restore the stored list.
   if (before.clusterIPs?.length && !spec.clusterIPs?.length && (before.clusterIP ?? "") === (spec.clusterIP ?? ""))
     spec.clusterIPs = [...before.clusterIPs];
   if ((before.clusterIP ?? "") === (spec.clusterIP ?? "") || !sameStrings(before.clusterIPs, spec.clusterIPs)) return;
-  // If only clusterIP changed, the client does not know clusterIPs.
+  // Only `clusterIP` has changed. Assume that the client is unaware of `clusterIPs`, and update that list to match.
   if (before.clusterIP && !spec.clusterIP) delete spec.clusterIPs;
   else spec.clusterIPs = [spec.clusterIP ?? ""];
 }
 
-/** Keeps allocated values that an update omits. First step of an update. */
+/**
+ * Copies the allocated cluster IPs and node ports from the stored Service if an update omits them. This is the first
+ * step of an update.
+ */
 export function patchAllocatedValues(object: Service, old: Service): void {
   const spec = specOf(object);
   const before = specOf(old);
@@ -47,7 +51,8 @@ export function patchAllocatedValues(object: Service, old: Service): void {
     if (!spec.clusterIPs?.length && before.clusterIPs?.length) spec.clusterIPs = [...before.clusterIPs];
   }
   if (needsNodePort(before) && needsNodePort(spec)) {
-    // A port without a node port inherits that of the old port with the same name, unless another port now has it.
+    // If a port omits `nodePort`, reuse the number from the stored port with the same name, unless the update gives
+    // that number to another port.
     const requestedNodePorts = new Set(portsOf(spec).map((port) => port.nodePort));
     const retainedNodePorts = new Set(
       portsOf(before).flatMap((port) =>
@@ -72,8 +77,8 @@ export function patchAllocatedValues(object: Service, old: Service): void {
 const wantsNodePorts = (spec: PartialServiceSpec): boolean => spec.type === "NodePort" || spec.type === "LoadBalancer";
 
 /**
- * When the type changes, drops fields that the new type does not use. Fields that the client changed as well stay, and
- * validation reports them.
+ * Removes the fields that no longer apply after a change of the Service's type. If the same update also edits such a
+ * field, the field is kept so that validation rejects it.
  */
 export function dropTypeDependentFields(object: Service, old: Service): void {
   const spec = specOf(object);

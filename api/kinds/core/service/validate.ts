@@ -1,4 +1,7 @@
-/** Source: pkg/apis/core/validation validateService, ValidateServiceUpdate, ValidateLoadBalancerStatus. */
+/**
+ * Validates Services, their updates and their load balancer status. Source: pkg/apis/core/validation validateService,
+ * ValidateServiceUpdate, ValidateLoadBalancerStatus.
+ */
 
 import {
   duplicate,
@@ -105,6 +108,7 @@ const printPort = (port: ServicePort): PrintedValue =>
     `{"Name":"","Protocol":${goJson(port.protocol ?? "")},"AppProtocol":null,"Port":${port.port ?? 0},"TargetPort":0,"NodePort":0}`,
   );
 
+/** Rejects duplicate ports and node ports, and any node port on a ClusterIP Service. */
 function validatePortSet(spec: PartialServiceSpec): FieldError[] {
   const errors: FieldError[] = [];
   const ports = portsOf(spec);
@@ -179,18 +183,18 @@ function validateTraffic(spec: PartialServiceSpec): FieldError[] {
   } else errors.push(...validateOneOf(policy, TRAFFIC_POLICIES, externalPolicyPath));
 
   const healthCheckPort = spec.healthCheckNodePort ?? 0;
-  const port = "spec.healthCheckNodePort";
+  const healthCheckPath = "spec.healthCheckNodePort";
   if (!needsHealthCheckNodePort(spec)) {
     if (healthCheckPort !== 0)
       errors.push(
         invalid(
-          port,
+          healthCheckPath,
           healthCheckPort,
           "may only be set when `type` is 'LoadBalancer' and `externalTrafficPolicy` is 'Local'",
         ),
       );
-  } else if (healthCheckPort === 0) errors.push(required(port));
-  else for (const text of isValidPortNum(healthCheckPort)) errors.push(invalid(port, healthCheckPort, text));
+  } else if (healthCheckPort === 0) errors.push(required(healthCheckPath));
+  else for (const text of isValidPortNum(healthCheckPort)) errors.push(invalid(healthCheckPath, healthCheckPort, text));
 
   const internalPolicyPath = "spec.internalTrafficPolicy";
   if (!isSet(spec.internalTrafficPolicy)) {
@@ -226,8 +230,8 @@ export function validateService(object: Service, old?: Service): FieldError[] {
   );
   for (const [i, ip] of (spec.externalIPs ?? []).entries()) {
     const path = `spec.externalIPs[${i}]`;
-    const errors = isValidIPForLegacyField(path, ip, true, old?.spec?.externalIPs ?? []);
-    out.push(...(errors.length > 0 ? errors : validateEndpointIP(ip, path)));
+    const formatErrors = isValidIPForLegacyField(path, ip, true, old?.spec?.externalIPs ?? []);
+    out.push(...(formatErrors.length > 0 ? formatErrors : validateEndpointIP(ip, path)));
   }
   out.push(...validateOneOf(spec.type, TYPES, "spec.type"));
   out.push(...validatePortSet(spec), ...validateSourceRanges(object, spec, old));

@@ -1,4 +1,7 @@
-/** Source: pkg/api/service/warnings.go. */
+/**
+ * Warns about Service fields that are deprecated or ignored, and about questionable IP addresses. Source:
+ * pkg/api/service/warnings.go.
+ */
 
 import { warningsForCIDR, warningsForIP } from "../../../machinery/ip.js";
 import type { Service } from "../../schema/api/core.v1.js";

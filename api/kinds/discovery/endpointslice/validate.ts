@@ -1,4 +1,4 @@
-/** Source: pkg/apis/discovery/validation. */
+/** Validates new and updated EndpointSlices. Source: pkg/apis/discovery/validation. */
 import {
   duplicate,
   type FieldError,
@@ -132,10 +132,10 @@ export function validateEndpointSlice(object: EndpointSlice, old?: EndpointSlice
   const out: FieldError[] = [];
   out.push(...validateOneOf(type, ADDRESS_TYPES, "addressType"));
   out.push(...validatePorts(object.ports ?? []));
-  const errors = validateEndpoints(object.endpoints ?? [], type);
-  // Older servers accepted other data, so unchanged endpoints are not validated again.
-  if (errors.length > 0 && old && internalEqual("[]Endpoint", old.endpoints, object.endpoints)) return out;
-  return [...out, ...errors];
+  const endpointErrors = validateEndpoints(object.endpoints ?? [], type);
+  // Ignore errors in endpoints that the update leaves unchanged, because older servers had less strict rules.
+  if (endpointErrors.length > 0 && old && internalEqual("[]Endpoint", old.endpoints, object.endpoints)) return out;
+  return [...out, ...endpointErrors];
 }
 
 export const validateEndpointSliceUpdate = (object: EndpointSlice, old: EndpointSlice): FieldError[] => [

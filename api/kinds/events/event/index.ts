@@ -48,7 +48,7 @@ function validate(object: Event): FieldError[] {
   ];
 }
 
-/** Fields that cannot change, by their Go names, in upstream's order, with `Reason` twice. */
+/** The Go names of the immutable fields, in the order in which upstream checks them. Upstream checks `Reason` twice. */
 const IMMUTABLE_FIELDS = [
   "InvolvedObject",
   "Reason",
@@ -69,7 +69,7 @@ const IMMUTABLE_FIELDS = [
 function validateUpdate(object: Event, old: Event): FieldError[] {
   const core = eventToCore(object);
   const before = eventToCore(old);
-  // errors print the internal type
+  // Convert both Events to upstream's internal Go type, because error messages print values in that form.
   const newFields = internal("Event", core);
   const oldFields = internal("Event", before);
   return [

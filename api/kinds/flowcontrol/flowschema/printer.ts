@@ -1,10 +1,10 @@
-/** Source: pkg/printers/internalversion printFlowSchema. */
+/** The table columns of FlowSchemas. Source: pkg/printers/internalversion printFlowSchema. */
 import { AGE_COLUMN, age, column, NAME_COLUMN, printer } from "../../printing.js";
 import type { FlowSchema } from "../../schema/api/flowcontrol.v1.js";
 
 const precedence = (flowSchema: FlowSchema): number => flowSchema.spec?.matchingPrecedence ?? 0;
 
-/** A list shows the flow schemas in the order in which they are matched. */
+/** Prints FlowSchemas as a table, sorted in the order in which they are matched against requests. */
 export const flowSchemaPrinter = {
   ...printer<FlowSchema>(
     [

@@ -1,4 +1,4 @@
-/** Source: pkg/apis/flowcontrol/validation ValidateFlowSchema. */
+/** Validates new and updated FlowSchemas. Source: pkg/apis/flowcontrol/validation ValidateFlowSchema. */
 
 import { type FieldError, forbidden, invalid, notSupported, required } from "../../../machinery/field.js";
 import { isDNS1123Label, isDNS1123Subdomain, nameIsDNSSubdomain } from "../../../machinery/names.js";
@@ -158,14 +158,14 @@ function validateSpec(object: FlowSchema): FieldError[] {
       ),
     );
   const level = spec.priorityLevelConfiguration?.name ?? "";
-  const name = "spec.priorityLevelConfiguration.name";
-  if (level === "") errors.push(required(name, "must reference a priority level"));
-  else errors.push(...isDNS1123Subdomain(level).map((text) => invalid(name, level, text)));
+  const levelPath = "spec.priorityLevelConfiguration.name";
+  if (level === "") errors.push(required(levelPath, "must reference a priority level"));
+  else errors.push(...isDNS1123Subdomain(level).map((text) => invalid(levelPath, level, text)));
   for (const [i, rule] of (spec.rules ?? []).entries()) errors.push(...validateRules(rule, `spec.rules[${i}]`));
   return errors;
 }
 
-/** Validates a flow schema; on updates this is also the only validation of its metadata, as upstream. */
+/** Validates a FlowSchema's spec and conditions. A mandatory FlowSchema must keep its fixed spec. */
 export function validateFlowSchema(object: FlowSchema): FieldError[] {
   const errors = validateSpec(object);
   const { name = "" } = object.metadata;

@@ -1,6 +1,5 @@
 /**
- * Checks for AppArmor, SELinux and seccomp. `setters` are the security contexts of the pod and its containers. Sources:
- * pod-security-admission
+ * The Pod Security checks for AppArmor, SELinux and seccomp. Sources: pod-security-admission
  * policy/check_{appArmorProfile,seLinuxOptions,seccompProfile_baseline,seccompProfile_restricted}.go.
  */
 import { quote } from "../../../machinery/field.js";
@@ -99,7 +98,7 @@ export function seccompProfile({ setters }: PodSecuritySubject): PodViolation | 
   };
 }
 
-/** Each container needs a profile, its own or the pod's. */
+/** Checks that each container has an allowed seccomp profile, either its own or one inherited from the pod. */
 export const requiredSeccompProfile: PodSecurityCheck = (subject) => {
   const forbidden = seccompProfile(subject);
   if (forbidden || subject.spec.securityContext?.seccompProfile) return forbidden;

@@ -1,4 +1,7 @@
-/** Source: pod-security-admission policy/check_restrictedVolumes.go. */
+/**
+ * The Pod Security check that limits the volume types of a restricted pod. Source: pod-security-admission
+ * policy/check_restrictedVolumes.go.
+ */
 import type { Volume } from "../../schema/api/core.v1.js";
 import { formatNames, type PodSecurityCheck, plural, quoted, sorted } from "../pod.js";
 

@@ -15,8 +15,8 @@ export const disruptionCondition = (allowed: number): DisruptionCondition =>
     : { status: "False", reason: "InsufficientPods", message: "" };
 
 /**
- * Sets the disruption condition. Its transition time is updated only if its status changes. Source: apimachinery
- * meta.SetStatusCondition.
+ * Returns a copy of `conditions` with the DisruptionAllowed condition added or replaced. The transition time is updated
+ * only if the condition's status changes. Source: apimachinery meta.SetStatusCondition.
  */
 export function withDisruptionCondition(
   conditions: readonly Condition[] | undefined,

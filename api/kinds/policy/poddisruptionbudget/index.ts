@@ -36,12 +36,11 @@ function validateSpec(spec: PodDisruptionBudgetSpec = {}, old?: PodDisruptionBud
         "minAvailable and maxUnavailable cannot be both set",
       ),
     );
-  const selector = (of: PodDisruptionBudgetSpec | undefined) => of?.selector;
-  const allowInvalidLabelValueInSelector = validateLabelSelector(selector(old), {}, "").length > 0;
+  const allowInvalidLabelValueInSelector = validateLabelSelector(old?.selector, {}, "").length > 0;
   errors.push(
     ...validateAmount(spec.minAvailable, "spec.minAvailable"),
     ...validateAmount(spec.maxUnavailable, "spec.maxUnavailable"),
-    ...validateLabelSelector(selector(spec), { allowInvalidLabelValueInSelector }, "spec.selector"),
+    ...validateLabelSelector(spec.selector, { allowInvalidLabelValueInSelector }, "spec.selector"),
   );
   const policy = spec.unhealthyPodEvictionPolicy;
   if (policy !== undefined && !EVICTION_POLICIES.includes(policy))

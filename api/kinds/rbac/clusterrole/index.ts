@@ -22,7 +22,7 @@ function validateAggregation(
     : [required(PATH, "at least one clusterRoleSelector required if aggregationRule is non-nil")];
   for (const [i, selector] of selectors.entries()) {
     errors.push(...validateLabelSelector(selector, { allowInvalidLabelValueInSelector }, `${PATH}[${i}]`));
-    // the error shows the parsed selector, which is nil
+    // The value in this error is null, because upstream prints the parsed selector, which is nil after a failure.
     if (!isUsable(selector)) errors.push(invalid(`${PATH}[${i}]`, null, "invalid label selector."));
   }
   return errors;

@@ -53,6 +53,10 @@ function selectLines(table: string, { compiledVersion }: Release): string[] {
     .split("\n");
 }
 
+/**
+ * Creates an empty role or binding from its title. `namespace/name` gives the namespaced kind, and a plain name gives
+ * the cluster-wide kind.
+ */
 function parseHeading(
   title: string,
   kinds: readonly [cluster: string, namespaced: string],
@@ -96,7 +100,7 @@ function parseRoles(lines: readonly string[]): RbacObject[] {
 
 /** Parses a rule such as `core configmaps(cluster-info): get update`, or `urls /healthz: get`. */
 function parseRule(line: string): PolicyRule {
-  // names may contain colons; the separator is a colon and a space
+  // Split at a colon that is followed by a space, because resource names may contain colons too.
   const colon = line.lastIndexOf(": ");
   const space = line.indexOf(" ");
   const verbs = expandAliases(VERBS, line.slice(colon + 2), " ");

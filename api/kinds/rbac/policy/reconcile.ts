@@ -11,12 +11,15 @@ import { AUTO_UPDATE } from "./parse.js";
 type Reconciliation =
   | { readonly action: "none" }
   | { readonly action: "update"; readonly object: RbacObject }
-  /** The roleRef differs: it cannot change, so the binding must be created again. */
+  /** The binding must be deleted and created again, because its roleRef is wrong and that field is immutable. */
   | { readonly action: "recreate" };
 
 const NONE: Reconciliation = { action: "none" };
 
-/** Adds missing rules and subjects, and keeps extra ones. Skips objects whose autoupdate annotation is "false". */
+/**
+ * Plans the update that adds missing rules, subjects, labels and annotations to a default role or binding. Extra
+ * entries are kept. An object whose autoupdate annotation is "false" is left unchanged.
+ */
 export function reconcilePolicy(existing: RbacObject, expected: RbacObject): Reconciliation {
   if (existing.metadata.annotations?.[AUTO_UPDATE] === "false") return NONE;
   if (expected.roleRef && !semanticEqual(existing.roleRef, expected.roleRef)) return { action: "recreate" };

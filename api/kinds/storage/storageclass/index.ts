@@ -37,6 +37,7 @@ const createPrinter = (isMarked: (object: StorageClass, ctx: PrintContext) => bo
     age(storageClass, ctx),
   ]);
 
+/** If several StorageClasses in a list are annotated as the default, the newest one takes effect. */
 const getEffectiveDefault = memoizePerSchema((list: readonly ApiObject[]) => newestClass(list.filter(isDefaultClass)));
 
 const isEffectiveDefault = (object: StorageClass, { list }: PrintContext): boolean =>

@@ -1,4 +1,7 @@
-/** Source: pkg/apis/storage/validation ValidateStorageClass(Update), pkg/api/storage. */
+/**
+ * Validates new and updated StorageClasses, and warns about deprecated topology labels. Source:
+ * pkg/apis/storage/validation ValidateStorageClass(Update), pkg/api/storage.
+ */
 import { duplicate, type FieldError, invalid, notSupported, required, tooLong } from "../../../machinery/field.js";
 import { repeats } from "../../../machinery/lists.js";
 import { byteLength, nameIsDNSSubdomain } from "../../../machinery/names.js";
@@ -46,11 +49,11 @@ function validateTopologies(terms: readonly TopologySelectorTerm[]): FieldError[
       if (byKey.has(requirement.key)) errors.push(duplicate(`${path}[${j}].key`, requirement.key));
       byKey.set(requirement.key, [...new Set(values)].sort());
     }
-    // Terms are compared as sets. Upstream's list of seen terms starts with one empty entry per term, so an empty term
-    // is always a duplicate.
+    // Report one error for each earlier term with the same keys and values, in any order. An empty term gets
+    // `terms.length` more errors, because upstream's list of earlier terms starts with that many empty entries.
     const termKey = JSON.stringify([...byKey].sort(([a], [b]) => (a < b ? -1 : 1)));
-    const duplicates = seen.filter((other) => other === termKey).length + (byKey.size === 0 ? terms.length : 0);
-    for (let n = 0; n < duplicates; n++) errors.push(duplicate(path, ""));
+    const duplicateCount = seen.filter((other) => other === termKey).length + (byKey.size === 0 ? terms.length : 0);
+    for (let n = 0; n < duplicateCount; n++) errors.push(duplicate(path, ""));
     seen.push(termKey);
   }
   return errors;

@@ -1,4 +1,6 @@
-/** Source: pkg/apis/storage/validation ValidateVolumeAttachment(Update). */
+/**
+ * Validates new and updated VolumeAttachments. Source: pkg/apis/storage/validation ValidateVolumeAttachment(Update).
+ */
 
 import { type FieldError, forbidden, invalid, required, tooLong } from "../../../machinery/field.js";
 import { byteLength, inclusiveRange, nameIsDNSSubdomain } from "../../../machinery/names.js";
@@ -35,7 +37,7 @@ function validateError(error: VolumeError | undefined, field: string): FieldErro
   if (!error) return [];
   const code = error.errorCode ?? undefined;
   return [
-    // older versions report a different limit than is enforced
+    // Older Kubernetes versions enforce the same limit, but their error message names the limit for metadata.
     ...(byteLength(error.message ?? "") > MAX_MESSAGE
       ? [
           revisedBy("CorrectedValidationErrors", tooLong(`${field}.message`, MAX_METADATA), () =>

@@ -44,7 +44,10 @@ function validateSpec(migration: StorageVersionMigration): FieldError[] {
   ];
 }
 
-/** metav1.Condition in Go's field order, for errors. */
+/**
+ * Copies a condition with its fields in the order of Go's metav1.Condition, so that error messages print it as upstream
+ * does.
+ */
 const printCondition = (condition: Partial<Condition>): object => ({
   type: condition.type ?? "",
   status: condition.status ?? "",

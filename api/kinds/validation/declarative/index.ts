@@ -29,7 +29,10 @@ const NOT_MODIFIABLE = "field cannot be modified once set";
 
 const taggedFields = new Map<string, readonly TaggedField[]>();
 
-/** Returns the fields of a struct, or of a collection's items, that have tags or lead to fields with tags. */
+/**
+ * Returns the fields of a struct that have validation tags, or that contain nested fields with tags. For a list or map
+ * type, returns those of its item type.
+ */
 function getTaggedFields(type: TypeRef): readonly TaggedField[] {
   if ("of" in type) return getTaggedFields(type.of);
   if (!type.name.startsWith(API_PREFIX)) return [];
@@ -46,6 +49,7 @@ function getTaggedFields(type: TypeRef): readonly TaggedField[] {
 
 const listMembers = (names: readonly string[]): string => names.map((name) => `\`${name}\``).join(", ");
 
+/** Checks that exactly one of a struct's union members is set. */
 function validateUnion(members: readonly TaggedField[], struct: unknown, path: string): FieldError[] {
   const present = members.filter((field) => !isUnset(field, asStruct(struct)[field.name])).map(({ name }) => name);
   if (members.length === 0 || present.length === 1) return [];
@@ -80,6 +84,7 @@ function validateScalar({ tags, enum: supported = [] }: TaggedField, value: unkn
   return errors;
 }
 
+/** Checks a list for duplicate items and mutually exclusive condition types, and then validates each item. */
 function validateList(
   { name, tags: { uniqueBy, exclusiveTypes = [] } }: TaggedField,
   type: TypeRef,
@@ -128,6 +133,7 @@ function validateField(field: TaggedField, struct: unknown, oldStruct: unknown, 
       ...validateStruct(type.of, item, asStruct(old)[key], `${path}[${key}]`),
     ]);
   if (type.k !== "struct") return validateScalar(field, value, path);
+  // `nameFormat` is a tag of `metadata`. The name is checked only when the object is created.
   const { name: objectName } = asStruct(value);
   if (tags.nameFormat && objectName && !old) return tags.nameFormat(String(objectName), `${path}.name`);
   return validateStruct(type, value, old, path);
@@ -153,7 +159,10 @@ function validateStruct(type: TypeRef, struct: unknown, old: unknown, path: stri
  */
 const ORIGINS = [new RegExp(`(${FIELD_IS_IMMUTABLE}|${NOT_MODIFIABLE})$`), /greater than or equal to \d+$/];
 
-/** A declarative error replaces the hand-written errors that have the same key. */
+/**
+ * Builds a key from an error's type, origin and field. A declarative error replaces the hand-written errors that have
+ * the same key.
+ */
 const matchKey = ({ type, field, message }: FieldError): string =>
   `${type} ${ORIGINS.findIndex((origin) => origin.test(message))} ${field}`;
 
@@ -165,7 +174,8 @@ export function withDeclarativeErrors(
   old?: object,
 ): FieldError[] {
   const errors = collectErrors(() => validateStruct({ k: "struct", name: struct }, object, old, ""));
-  // The strategies of CRDs and APIServices have no declarative validation.
+  // Return early if there are no errors at all. Also leave the errors of CRDs and APIServices untouched: these types
+  // are outside `io.k8s.api` and have no declarative validation.
   if (errors.length === 0 && (handwritten.length === 0 || !struct.startsWith("io.k8s.api."))) return handwritten;
   // Upstream's ErrorList.Filter also removes repeated errors.
   const isRepeated = repeats(handwritten.map(({ field, message }) => `${field}: ${message}`));

@@ -30,7 +30,10 @@ export interface ValidationTags {
   readonly nameFormat?: StringFormat;
   /** Only the values that the schema lists are valid. */
   readonly enum?: true;
-  /** The keys that identify a list's items, or none for a set of scalars. */
+  /**
+   * The list's items must be unique by these fields. An empty array means that the items are scalars, which must
+   * themselves be unique.
+   */
   readonly uniqueBy?: readonly string[];
   /** Exactly one of a struct's union members must be set. */
   readonly unionMember?: true;
@@ -49,10 +52,11 @@ const SHORT_NAME: ValidationTags = { required: true, format: shortName };
 const COUNTERS: ValidationTags = { required: true, keyFormat: shortName };
 const REQUEST_NAMES: ValidationTags = { maxItems: 32, uniqueBy: [] };
 const BINDING_CONDITIONS = { bindingConditions: { maxItems: 4 }, bindingFailureConditions: { maxItems: 4 } };
-// the hand-written rule reports the same error for minReplicas, whose minimum depends on the stored object
+// `minReplicas` has no tag here. Its minimum depends on the stored object, and the hand-written rule already reports
+// the same error.
 const AUTOSCALER_SPEC = { maxReplicas: { ...REQUIRED, minimum: 1 } };
 
-/** The tags by struct, without the prefix `io.k8s.api.`, and by field. */
+/** The validation tags, keyed by struct name and then by field name. Struct names omit the prefix `io.k8s.api.`. */
 export const VALIDATION_TAGS: Readonly<Record<string, Readonly<Record<string, ValidationTags>> | undefined>> = {
   "admissionregistration.v1.ValidatingAdmissionPolicyBindingSpec": {
     policyName: REQUIRED,

@@ -19,7 +19,10 @@ export function isUnset({ type, pointer }: TypedField, value: unknown): boolean 
   return type.k === "scalar" && !value;
 }
 
-/** Source: equality.Semantic.DeepEqual. */
+/**
+ * Whether a field's new value means the same as its old one. All unset values are equal, and quantities are compared
+ * numerically. Source: equality.Semantic.DeepEqual.
+ */
 export function isUnchanged(field: TypedField, value: unknown, old: unknown): boolean {
   if (value === old) return true;
   if (isUnset(field, value) || isUnset(field, old)) return isUnset(field, value) && isUnset(field, old);
@@ -41,7 +44,10 @@ export function isUnchanged(field: TypedField, value: unknown, old: unknown): bo
 
 const ZERO_VALUES: Readonly<Record<string, unknown>> = { string: "", bool: false, int32: 0, int64: 0, Quantity: "0" };
 
-/** Returns a value with the field order and the zero values of its JSON encoding. */
+/**
+ * Returns a copy of a value as Go would encode it in JSON. Fields are put in Go's order, and missing fields get their
+ * zero value unless they are `omitempty`.
+ */
 export function toEncoded({ type, pointer }: TypedField, value: unknown): unknown {
   if ((value === undefined || value === null) && (pointer || "of" in type)) return null;
   if (type.k === "list") return asList(value).map((item) => toEncoded({ type: type.of }, item));
