@@ -55,10 +55,11 @@ Examples:
     .action(check);
 }
 
-const pluralize = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? "" : "s"}`;
+const pluralize = (formatSeverityCount: number, noun: string): string =>
+  `${formatSeverityCount} ${noun}${formatSeverityCount === 1 ? "" : "s"}`;
 
 function formatReport({ workloads, findings }: CheckReport, passed: boolean): string[] {
-  const count = (severity: Finding["severity"]): string =>
+  const formatSeverityCount = (severity: Finding["severity"]): string =>
     pluralize(findings.filter((finding) => finding.severity === severity).length, severity);
   return [
     // Print only the first line of "not run" notes, because most of a chart's containers get one and the advice is
@@ -66,7 +67,7 @@ function formatReport({ workloads, findings }: CheckReport, passed: boolean): st
     ...findings.flatMap((finding) =>
       formatFinding(finding, inEnglish).slice(0, finding.code === NOT_RUN ? 1 : undefined),
     ),
-    `${passed ? green("passed") : red("failed")}: ${pluralize(workloads, "workload")}, ${count("error")}, ${count("warning")}, ${count("note")}`,
+    `${passed ? green("passed") : red("failed")}: ${pluralize(workloads, "workload")}, ${formatSeverityCount("error")}, ${formatSeverityCount("warning")}, ${formatSeverityCount("note")}`,
   ];
 }
 

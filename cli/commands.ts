@@ -85,7 +85,7 @@ Examples:
  * Rejects empty arguments, which usually come from unset shell variables. An empty name could select every object, and
  * an empty path would mean the working directory.
  */
-function refuseEmptyArguments(_top: Command, command: Command): void {
+function refuseEmptyArguments(_parent: Command, command: Command): void {
   if (command.opts().state === "") throw new UserError("--state may not be empty");
   for (const [i, argument] of command.registeredArguments.entries()) {
     // Skip optional arguments. Also skip `<command>`, the program that the user wants to run, whose arguments may be
@@ -102,10 +102,11 @@ function refuseEmptyArguments(_top: Command, command: Command): void {
 function warnOfIgnoredFiles(command: Command): Command {
   for (const option of command.options) {
     if (option.parseArg || !(option.flags.endsWith("<file>") || option.flags === "--from <dir>")) continue;
-    let earlier: string | undefined;
+    let previousPath: string | undefined;
     command.on(`option:${option.name()}`, (value: string) => {
-      if (earlier !== undefined && earlier !== value) warn(`${option.long} takes one path, so ${earlier} is ignored`);
-      earlier = value;
+      if (previousPath !== undefined && previousPath !== value)
+        warn(`${option.long} takes one path, so ${previousPath} is ignored`);
+      previousPath = value;
     });
   }
   for (const subcommand of command.commands) warnOfIgnoredFiles(subcommand);

@@ -20,35 +20,35 @@ export function watchForMissingDefaultClass(
   /** The claims without a class that were created since the last check. */
   const candidates: PersistentVolumeClaim[] = [];
   let timer: NodeJS.Timeout | undefined;
-  const report = (): void => {
+  const warnIfClaimIsWaiting = (): void => {
     clearTimeout(timer);
     timer = undefined;
     if (candidates.length === 0) return;
     const classes = informers.informer<StorageClass>(CLASSES).list();
-    const waiting = candidates
+    const waitingClaim = candidates
       .splice(0)
       .map(({ metadata: { namespace = "", name = "" } }) => claims.get(namespace, name))
       .find((claim) => claim && needsDefaultClass(claim, classes));
-    if (!waiting) return;
+    if (!waitingClaim) return;
     unwatch();
     const fixCommand = defaultClassCommand(classes);
     const fix =
       command === "up"
         ? `Run: ${fixCommand}`
         : `Use mockube exec --environment kind${fixCommand.startsWith("kubectl") ? `, or run: ${fixCommand}` : ""}`;
-    warn(`claim ${keyOf(waiting)} is waiting, because this cluster has no default StorageClass. ${fix}`);
+    warn(`claim ${keyOf(waitingClaim)} is waiting, because this cluster has no default StorageClass. ${fix}`);
   };
   const add = (claim: PersistentVolumeClaim): void => {
     // The empty list makes this a check of the claim alone. The StorageClasses are checked after the delay.
     if (!needsDefaultClass(claim, [])) return;
     candidates.push(claim);
-    timer ??= setTimeout(report, GRACE_MS).unref();
+    timer ??= setTimeout(warnIfClaimIsWaiting, GRACE_MS).unref();
   };
   // Existing claims are parsed and passed to `add` only if their JSON contains "Pending".
   const unwatch = claims.handle({ add }, ['"Pending"']);
-  report();
+  warnIfClaimIsWaiting();
   return () => {
-    report();
+    warnIfClaimIsWaiting();
     unwatch();
   };
 }

@@ -96,7 +96,7 @@ async function start(options: ClusterOptions, shutdown: ShutdownStack): Promise<
     const store = openClusterStore(folder, { fsync: options.fsync, onNotice, onLost }, shutdown);
     // The empty prefix counts all keys. Only a new cluster, whose store is empty, is removed after a failed start.
     if (store.count("") === 0) cleanUp = removeNewFiles;
-    if (folder) await finishRestore(folder, store, onNotice);
+    if (folder) await cleanUpInterruptedRestore(folder, store, onNotice);
     if (folder && store.count("") === 0) writeVersionFile(folder, release);
     else if (folder && resolveRelease(folder) !== release) {
       // The stored Kubernetes version or feature gates differ from the requested ones.
@@ -117,13 +117,13 @@ async function start(options: ClusterOptions, shutdown: ShutdownStack): Promise<
     const isFirstStart = store.count("/registry/namespaces/default") === 0;
 
     progress("Starting the API server");
-    const { config, saved } = await withCredentials(settings, folder);
-    shutdown.add(() => saved.catch(() => {}));
+    const { config, saved: credentialsSaved } = await withCredentials(settings, folder);
+    shutdown.add(() => credentialsSaved.catch(() => {}));
     // On a restart, add the store's revision to the seed. An unchanged seed would repeat the UIDs and names of objects
     // that still exist.
     const seed = (options.seed ?? randomInt(2 ** 32)) + (isFirstStart ? 0 : store.revision);
     const audit = options.audit && (await openAudit(options.audit, () => clock.now(), log));
-    const { promise: whenReady, fulfill: markStarted } = createDeferred();
+    const { promise: whenReady, fulfill: markReady } = createDeferred();
     // A large cluster serves requests before its controllers start. The exception is a start that imports objects,
     // because the controllers must then establish CRDs and create the ServiceAccounts of new namespaces.
     const deferredStart =
@@ -147,9 +147,9 @@ async function start(options: ClusterOptions, shutdown: ShutdownStack): Promise<
       },
       shutdown,
     );
-    let ready = false;
-    const port = await listen(plane, options.port ?? 0, () => ready, shutdown);
-    if (options.control) await listenControlGrpc(plane, options.control.port, () => ready, shutdown);
+    let isReady = false;
+    const port = await listen(plane, options.port ?? 0, () => isReady, shutdown);
+    if (options.control) await listenControlGrpc(plane, options.control.port, () => isReady, shutdown);
     if (options.etcd) {
       const { openEtcd } = await import("./control/etcd/listener.js");
       plane.etcd = await openEtcd(plane, options.etcd.port, shutdown);
@@ -196,23 +196,23 @@ async function start(options: ClusterOptions, shutdown: ShutdownStack): Promise<
     };
     // wait for the controllers, so that a ready cluster has its default service account and schedulable nodes
     await waitForControllers();
-    await saved;
+    await credentialsSaved;
     // Discard the watch history of the startup writes, because an API server that has just started has no history.
     if (isFirstStart) await store.compact(store.revision);
     assertFolderOwned(store);
-    ready = true;
-    markStarted();
-    const files = kubeconfigDestinations({ kubeconfig: options.kubeconfig, state: folder });
+    isReady = true;
+    markReady();
+    const kubeconfigFiles = kubeconfigDestinations({ kubeconfig: options.kubeconfig, state: folder });
     const contexts: ContextChange[] = [];
     if (folder) {
       writeProcessFile(folder, connection.server);
-      if (!isFirstStart) await refreshKubeconfigs(folder, connection, files, onNotice);
-      await rememberKubeconfigs(folder, files).catch((error) =>
-        onNotice(`deleting this cluster will not remove it from ${files[0]}: ${error.message}`),
+      if (!isFirstStart) await refreshKubeconfigs(folder, connection, kubeconfigFiles, onNotice);
+      await rememberKubeconfigs(folder, kubeconfigFiles).catch((error) =>
+        onNotice(`deleting this cluster will not remove it from ${kubeconfigFiles[0]}: ${error.message}`),
       );
     }
     shutdown.add(() => forgetKubeconfig(connection.server));
-    for (const file of files) contexts.push(await writeKubeconfig(file, connection, folder));
+    for (const file of kubeconfigFiles) contexts.push(await writeKubeconfig(file, connection, folder));
     // wait again, so that a fork created right after startup includes the pending Events
     await waitForControllers();
     await upgrade?.commit();
@@ -230,7 +230,7 @@ async function start(options: ClusterOptions, shutdown: ShutdownStack): Promise<
     return createClusterHandle(plane, {
       port,
       made: isFirstStart,
-      kubeconfigPath: files.at(0),
+      kubeconfigPath: kubeconfigFiles.at(0),
       context: contexts.at(0),
       stop,
       forkCluster,
@@ -246,7 +246,11 @@ async function start(options: ClusterOptions, shutdown: ShutdownStack): Promise<
 }
 
 /** Cleans up after a snapshot restore that was interrupted because the previous process was killed. */
-async function finishRestore(folder: string, store: Store, onNotice: (notice: string) => void): Promise<void> {
+async function cleanUpInterruptedRestore(
+  folder: string,
+  store: Store,
+  onNotice: (notice: string) => void,
+): Promise<void> {
   rollBackFiles(folder, store);
   await removeStaging(folder, store).catch((error) =>
     onNotice(`the staging folder of a restore was not removed: ${error.message}`),
@@ -287,14 +291,14 @@ async function createClock(
   savedClock: ClockFile | undefined,
 ): Promise<Clock> {
   if (typeof option === "object") return option;
-  const saved = (await savedClock?.read()) ?? 0;
+  const savedTime = (await savedClock?.read()) ?? 0;
   // A manual clock resumes at its saved time, and a skipping clock keeps its saved lead over the machine's clock.
   // Neither starts behind the machine's clock.
-  if (option === "manual") return manualClock(Math.max(saved, Date.now()));
+  if (option === "manual") return manualClock(Math.max(savedTime, Date.now()));
   if (option === "skipping") return skippingClock(Date.now() + Math.max((await savedClock?.readOffsetMs()) ?? 0, 0));
-  if (saved > Date.now())
+  if (savedTime > Date.now())
     throw new Error(
-      `this cluster's time is ${new Date(saved).toISOString()}, which is in the future: its clock was advanced. Start it with the clock "manual" or "skipping" (--clock)`,
+      `this cluster's time is ${new Date(savedTime).toISOString()}, which is in the future: its clock was advanced. Start it with the clock "manual" or "skipping" (--clock)`,
     );
   return steadyClock();
 }

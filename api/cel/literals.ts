@@ -29,13 +29,16 @@ function unescapeOne(sequence: string, isBytes: boolean): string | { readonly er
 }
 
 /** Decodes a string literal, given with its quotes and prefix. A bytes literal yields one character per byte. */
-export function textValue(literal: string, isBytes: boolean): { readonly value: string } | { readonly error: string } {
+export function decodeTextLiteral(
+  literal: string,
+  isBytes: boolean,
+): { readonly value: string } | { readonly error: string } {
   let text = literal.replace(/\r\n?/g, "\n");
-  const raw = /^[rR]/.test(text);
-  if (raw) text = text.slice(1);
+  const isRaw = /^[rR]/.test(text);
+  if (isRaw) text = text.slice(1);
   text = /^("""|''')/.test(text) && text.length >= 6 ? text.slice(3, -3) : text.slice(1, -1);
   const encode = (s: string): string => (isBytes ? Buffer.from(s, "utf8").toString("latin1") : s);
-  if (raw || !text.includes("\\")) return { value: encode(text) };
+  if (isRaw || !text.includes("\\")) return { value: encode(text) };
   let error: string | undefined;
   // The capture group puts the escape sequences at the odd indexes, between pieces of plain text.
   const parts = text.split(/(\\(?:[xX][0-9a-fA-F]{2}|u[0-9a-fA-F]{4}|U[0-9a-fA-F]{8}|[0-3][0-7]{2}|[\s\S]?))/u);
@@ -52,7 +55,7 @@ export function textValue(literal: string, isBytes: boolean): { readonly value: 
 const INT64_LIMIT = 2n ** 63n;
 
 /** Parses an int or uint literal, given without its suffix. Returns undefined on overflow. */
-export function integer(text: string, negative: boolean, unsigned: boolean): bigint | undefined {
+export function parseIntegerLiteral(text: string, negative: boolean, unsigned: boolean): bigint | undefined {
   const value = BigInt(text);
   if (unsigned) return value < 2n * INT64_LIMIT ? value : undefined;
   const signed = negative ? -value : value;

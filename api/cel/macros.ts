@@ -20,8 +20,8 @@ type MacroExpansion = Expr | { readonly offset: number; readonly error: string }
 export type MacroSet = ReadonlyMap<string, (call: MacroCall) => MacroExpansion>;
 
 /** The name of a loop's accumulator variable. */
-const ACCU = "@result";
-const RESERVED_ACCUS = new Set([ACCU, "__result__"]);
+const ACCUMULATOR = "@result";
+const RESERVED_ACCUMULATORS = new Set([ACCUMULATOR, "__result__"]);
 
 /**
  * A loop over the list or map `range`. The accumulator variable starts as `init`, and is set to `step` in each
@@ -44,7 +44,7 @@ interface MacroLoop {
 class Builder {
   constructor(readonly offset: number) {}
   ident = (name: string): Expr => ({ kind: "ident", offset: this.offset, name });
-  accu = (): Expr => this.ident(ACCU);
+  accu = (): Expr => this.ident(ACCUMULATOR);
   literal = (type: LiteralType, value: boolean | bigint): Expr => ({
     kind: "literal",
     offset: this.offset,
@@ -60,7 +60,7 @@ class Builder {
     target,
     args,
   });
-  loop({ range, vars, init, condition, step, result, accu = ACCU }: MacroLoop): Expr {
+  loop({ range, vars, init, condition, step, result, accu = ACCUMULATOR }: MacroLoop): Expr {
     const [iter = "", iter2] = vars;
     return {
       kind: "comprehension",
@@ -95,7 +95,7 @@ type QuantifierMacro = "all" | "exists" | "exists_one";
  * Builds the loop of a quantifier. `exists_one` counts the matches. `all` and `exists` combine them with `&&` or `||`,
  * and stop once the result is decided. `@not_strictly_false` is true for an error, so errors do not stop the loop.
  */
-function quantify(
+function buildQuantifierLoop(
   builder: Builder,
   kind: QuantifierMacro,
   range: Expr,
@@ -121,14 +121,14 @@ function quantify(
 }
 
 /** Builds a loop that collects elements. Elements that `filter` rejects leave the accumulator unchanged. */
-function collect(
+function buildCollectingLoop(
   builder: Builder,
-  over: Pick<MacroLoop, "range" | "vars" | "init">,
-  add: Expr,
+  loop: Pick<MacroLoop, "range" | "vars" | "init">,
+  addElement: Expr,
   filter: Expr | undefined,
 ): Expr {
-  const step = filter ? builder.call("_?_:_", filter, add, builder.accu()) : add;
-  return builder.loop({ ...over, condition: builder.literal("bool", true), step, result: builder.accu() });
+  const step = filter ? builder.call("_?_:_", filter, addElement, builder.accu()) : addElement;
+  return builder.loop({ ...loop, condition: builder.literal("bool", true), step, result: builder.accu() });
 }
 
 /**
@@ -137,7 +137,7 @@ function collect(
  */
 function loopVariableName(expr: Expr, message: string): string | { readonly offset: number; readonly error: string } {
   if (expr.kind !== "ident") return { offset: expr.offset, error: message };
-  return RESERVED_ACCUS.has(expr.name)
+  return RESERVED_ACCUMULATORS.has(expr.name)
     ? { offset: expr.offset, error: "iteration variable overwrites accumulator variable" }
     : expr.name;
 }
@@ -162,14 +162,14 @@ const isError = (
 function oneVariableQuantifier(kind: QuantifierMacro): (call: MacroCall) => MacroExpansion {
   return ({ offset, target, args }) => {
     const name = loopVariableName(args[0], "argument must be a simple name");
-    return isError(name) ? name : quantify(new Builder(offset), kind, target as Expr, [name], args[1]);
+    return isError(name) ? name : buildQuantifierLoop(new Builder(offset), kind, target as Expr, [name], args[1]);
   };
 }
 
 function twoVariableQuantifier(kind: QuantifierMacro): (call: MacroCall) => MacroExpansion {
   return ({ offset, target, args }) => {
     const names = loopVariableNames(args[0], args[1]);
-    return isError(names) ? names : quantify(new Builder(offset), kind, target as Expr, names, args[2]);
+    return isError(names) ? names : buildQuantifierLoop(new Builder(offset), kind, target as Expr, names, args[2]);
   };
 }
 
@@ -178,7 +178,7 @@ function expandMap({ offset, target, args }: MacroCall): MacroExpansion {
   if (isError(name)) return name;
   const builder = new Builder(offset);
   const filter = args.length === 3 ? args[1] : undefined;
-  return collect(
+  return buildCollectingLoop(
     builder,
     { range: target as Expr, vars: [name], init: builder.list() },
     builder.call("_+_", builder.accu(), builder.list(args[args.length - 1])),
@@ -190,7 +190,7 @@ function expandFilter({ offset, target, args }: MacroCall): MacroExpansion {
   const name = loopVariableName(args[0], "argument is not an identifier");
   if (isError(name)) return name;
   const builder = new Builder(offset);
-  return collect(
+  return buildCollectingLoop(
     builder,
     { range: target as Expr, vars: [name], init: builder.list() },
     builder.call("_+_", builder.accu(), builder.list(args[0])),
@@ -199,7 +199,7 @@ function expandFilter({ offset, target, args }: MacroCall): MacroExpansion {
 }
 
 /** Creates the `transformList`, `transformMap` or `transformMapEntry` macro. */
-function transform(resultKind: "list" | "map" | "entry"): (call: MacroCall) => MacroExpansion {
+function transformMacro(resultKind: "list" | "map" | "entry"): (call: MacroCall) => MacroExpansion {
   return ({ offset, target, args }) => {
     const names = loopVariableNames(args[0], args[1]);
     if (isError(names)) return names;
@@ -207,26 +207,26 @@ function transform(resultKind: "list" | "map" | "entry"): (call: MacroCall) => M
     const value = args[args.length - 1];
     const filter = args.length === 4 ? args[2] : undefined;
     if (resultKind === "list")
-      return collect(
+      return buildCollectingLoop(
         builder,
         { range: target as Expr, vars: names, init: builder.list() },
         builder.call("_+_", builder.accu(), builder.list(value)),
         filter,
       );
-    const add =
+    const addElement =
       resultKind === "map"
         ? builder.call("cel.@mapInsert", builder.accu(), builder.ident(names[0]), value)
         : builder.call("cel.@mapInsert", builder.accu(), value);
-    return collect(
+    return buildCollectingLoop(
       builder,
       { range: target as Expr, vars: names, init: { kind: "map", offset: offset, entries: [] } },
-      add,
+      addElement,
       filter,
     );
   };
 }
 
-function has({ offset, args }: MacroCall): MacroExpansion {
+function expandHas({ offset, args }: MacroCall): MacroExpansion {
   const [arg] = args as [Expr];
   return arg.kind === "select"
     ? { ...arg, offset: offset, testOnly: true }
@@ -234,7 +234,7 @@ function has({ offset, args }: MacroCall): MacroExpansion {
 }
 
 /** Creates the `optMap` or `optFlatMap` macro, which evaluates its expression only if the target has a value. */
-function optionalMap(flat: boolean): (call: MacroCall) => MacroExpansion {
+function optionalMapMacro(flat: boolean): (call: MacroCall) => MacroExpansion {
   return ({ offset, target, args }) => {
     const [name, result] = args as [Expr, Expr];
     if (name.kind !== "ident")
@@ -254,7 +254,7 @@ function optionalMap(flat: boolean): (call: MacroCall) => MacroExpansion {
   };
 }
 
-function sortBy({ offset, target, args }: MacroCall): MacroExpansion {
+function expandSortBy({ offset, target, args }: MacroCall): MacroExpansion {
   const expr = target as Expr;
   if (!["list", "select", "ident", "comprehension", "call"].includes(expr.kind))
     return {
@@ -279,26 +279,26 @@ function expandBind({ offset, target, args }: MacroCall): MacroExpansion {
 
 /** The macros of Kubernetes' environment, from the language and its libraries. */
 export const MACROS: MacroSet = new Map<string, (call: MacroCall) => MacroExpansion>([
-  ["has/1/false", has],
+  ["has/1/false", expandHas],
   ["all/2/true", oneVariableQuantifier("all")],
   ["exists/2/true", oneVariableQuantifier("exists")],
   ["exists_one/2/true", oneVariableQuantifier("exists_one")],
   ["map/2/true", expandMap],
   ["map/3/true", expandMap],
   ["filter/2/true", expandFilter],
-  ["optMap/2/true", optionalMap(false)],
-  ["optFlatMap/2/true", optionalMap(true)],
+  ["optMap/2/true", optionalMapMacro(false)],
+  ["optFlatMap/2/true", optionalMapMacro(true)],
   ["all/3/true", twoVariableQuantifier("all")],
   ["exists/3/true", twoVariableQuantifier("exists")],
   ["existsOne/3/true", twoVariableQuantifier("exists_one")],
   ["exists_one/3/true", twoVariableQuantifier("exists_one")],
-  ["transformList/3/true", transform("list")],
-  ["transformList/4/true", transform("list")],
-  ["transformMap/3/true", transform("map")],
-  ["transformMap/4/true", transform("map")],
-  ["transformMapEntry/3/true", transform("entry")],
-  ["transformMapEntry/4/true", transform("entry")],
-  ["sortBy/2/true", sortBy],
+  ["transformList/3/true", transformMacro("list")],
+  ["transformList/4/true", transformMacro("list")],
+  ["transformMap/3/true", transformMacro("map")],
+  ["transformMap/4/true", transformMacro("map")],
+  ["transformMapEntry/3/true", transformMacro("entry")],
+  ["transformMapEntry/4/true", transformMacro("entry")],
+  ["sortBy/2/true", expandSortBy],
 ]);
 
 /** `cel.bind`, which only some environments have. */

@@ -40,7 +40,7 @@ class CelParser extends PrimaryParser {
         0,
         tokenSet(),
         () => {
-          result = this.expr(34, tokenSet("EOF"));
+          result = this.parseExpr(34, tokenSet("EOF"));
           this.match(35, "EOF", tokenSet());
         },
         () => undefined,
@@ -50,16 +50,16 @@ class CelParser extends PrimaryParser {
     return result;
   }
 
-  protected expr(state: number, follow: TokenSet): Expr {
+  protected parseExpr(state: number, follow: TokenSet): Expr {
     this.enterRule("expr", state, follow);
     try {
-      const condition = this.logical("||", 37, AFTER_CONDITION);
+      const condition = this.parseLogical("||", 37, AFTER_CONDITION);
       this.sync(43, AFTER_CONDITION);
       if (this.peek() !== "?") return condition;
       const op = this.match(38, "?", EXPR);
-      const whenTrue = this.logical("||", 39, tokenSet(":"));
+      const whenTrue = this.parseLogical("||", 39, tokenSet(":"));
       this.match(40, ":", EXPR);
-      return this.call(op.offset, "_?_:_", [condition, whenTrue, this.expr(41, END)]);
+      return this.buildCall(op.offset, "_?_:_", [condition, whenTrue, this.parseExpr(41, END)]);
     } catch (error) {
       this.recoverFrom(error);
       return this.errorNode();
@@ -69,22 +69,22 @@ class CelParser extends PrimaryParser {
   }
 
   /** Parses a chain of `||` or `&&` terms into a balanced tree (the rules conditionalOr and conditionalAnd). */
-  private logical(op: "||" | "&&", state: number, follow: TokenSet): Expr {
+  private parseLogical(op: "||" | "&&", state: number, follow: TokenSet): Expr {
     const isOr = op === "||";
     this.enterRule(op, state, follow);
     try {
       const afterTerm = AFTER_TERM[op];
-      const term = (termState: number): Expr =>
-        isOr ? this.logical("&&", termState, afterTerm) : this.relation(termState, 0, afterTerm);
-      const terms = [term(isOr ? 45 : 53)];
+      const parseTerm = (termState: number): Expr =>
+        isOr ? this.parseLogical("&&", termState, afterTerm) : this.parseRelation(termState, 0, afterTerm);
+      const terms = [parseTerm(isOr ? 45 : 53)];
       const operatorOffsets: number[] = [];
       this.sync(isOr ? 50 : 58, afterTerm);
       while (this.peek() === op) {
         operatorOffsets.push(this.match(isOr ? 46 : 54, op, EXPR).offset);
-        terms.push(term(isOr ? 47 : 55));
+        terms.push(parseTerm(isOr ? 47 : 55));
         this.sync(isOr ? 52 : 60, afterTerm);
       }
-      return this.balanced(`_${op}_`, terms, operatorOffsets, 0, operatorOffsets.length - 1);
+      return this.buildBalancedTree(`_${op}_`, terms, operatorOffsets, 0, operatorOffsets.length - 1);
     } catch (error) {
       this.recoverFrom(error);
       return this.errorNode();
@@ -97,7 +97,7 @@ class CelParser extends PrimaryParser {
    * Builds a balanced tree from the operators at the indexes `low` to `high`. `operatorOffsets[i]` is the source
    * position of the operator after `terms[i]`.
    */
-  private balanced(
+  private buildBalancedTree(
     name: string,
     terms: readonly Expr[],
     operatorOffsets: readonly number[],
@@ -107,28 +107,28 @@ class CelParser extends PrimaryParser {
     if (high < low) return terms[low];
     const mid = (low + high + 1) >> 1;
     const args = [
-      this.balanced(name, terms, operatorOffsets, low, mid - 1),
-      this.balanced(name, terms, operatorOffsets, mid + 1, high),
+      this.buildBalancedTree(name, terms, operatorOffsets, low, mid - 1),
+      this.buildBalancedTree(name, terms, operatorOffsets, mid + 1, high),
     ];
     return { kind: "call", offset: operatorOffsets[mid], name, args };
   }
 
-  private binary(op: CelToken, left: Expr, right: Expr): Expr {
-    return this.call(op.offset, OPERATORS[op.type], [left, right]);
+  private buildBinary(op: CelToken, left: Expr, right: Expr): Expr {
+    return this.buildCall(op.offset, OPERATORS[op.type], [left, right]);
   }
 
   /**
    * Parses a chain of comparisons. The recursive call for the right operand passes precedence 2, which stops that call
    * before the next comparison operator. This makes comparisons left-associative.
    */
-  private relation(state: number, precedence: number, follow: TokenSet): Expr {
+  private parseRelation(state: number, precedence: number, follow: TokenSet): Expr {
     this.enterRule("relation", state, follow);
     try {
-      let left = this.calc(62, 0, AFTER_RELATION);
+      let left = this.parseArithmetic(62, 0, AFTER_RELATION);
       this.sync(69, AFTER_RELATION);
       while (precedence <= 1 && AFTER_RELATION.has(this.peek())) {
         const op = this.take();
-        left = this.binary(op, left, this.relation(66, 2, AFTER_RELATION));
+        left = this.buildBinary(op, left, this.parseRelation(66, 2, AFTER_RELATION));
         this.sync(71, AFTER_RELATION);
       }
       return left;
@@ -141,17 +141,17 @@ class CelParser extends PrimaryParser {
   }
 
   /** Parses arithmetic by precedence climbing, consuming operators of at least `precedence`. */
-  private calc(state: number, precedence: number, follow: TokenSet): Expr {
+  private parseArithmetic(state: number, precedence: number, follow: TokenSet): Expr {
     this.enterRule("calc", state, follow);
     try {
-      let left = this.unary(73, AFTER_CALC);
+      let left = this.parseUnary(73, AFTER_CALC);
       this.sync(83, AFTER_CALC);
       for (;;) {
         const operatorPrecedence = PRECEDENCE[this.peek()];
         if (operatorPrecedence === undefined || operatorPrecedence < precedence) return left;
         const op = this.take();
         const operandState = operatorPrecedence === PRECEDENCE["*"] ? 77 : 80;
-        left = this.binary(op, left, this.calc(operandState, operatorPrecedence + 1, AFTER_CALC));
+        left = this.buildBinary(op, left, this.parseArithmetic(operandState, operatorPrecedence + 1, AFTER_CALC));
         this.sync(85, AFTER_CALC);
       }
     } catch (error) {
@@ -171,7 +171,7 @@ class CelParser extends PrimaryParser {
   }
 
   /** Parses an operand that may be preceded by several `!` or several `-`. Pairs of these operators cancel out. */
-  private unary(state: number, follow: TokenSet): Expr {
+  private parseUnary(state: number, follow: TokenSet): Expr {
     this.enterRule("unary", state, follow);
     try {
       this.sync(99, EXPR);
@@ -182,12 +182,12 @@ class CelParser extends PrimaryParser {
           ops.push(this.match(87, "!", tokenSet("!", PRIMARY)));
           this.sync(90, tokenSet("!", PRIMARY), "loopBack");
         } while (this.peek() === "!");
-        const operand = this.member(92, END);
-        return ops.length % 2 === 0 ? operand : this.call(ops[0].offset, "!_", [operand]);
+        const operand = this.parseMember(92, END);
+        return ops.length % 2 === 0 ? operand : this.buildCall(ops[0].offset, "!_", [operand]);
       }
       if (this.peek() !== "-" || this.isNegativeLiteral()) {
         if (!PRIMARY.has(this.peek())) throw this.noViableAlternative(1);
-        return this.member(86, END);
+        return this.parseMember(86, END);
       }
       const ops: CelToken[] = [];
       this.sync(94, tokenSet("-"));
@@ -199,8 +199,8 @@ class CelParser extends PrimaryParser {
         // because it throws if no operand follows.
         if (this.peek() === "-") this.isNegativeLiteral();
       } while (this.peek() === "-");
-      const operand = this.member(98, END);
-      return ops.length % 2 === 0 ? operand : this.call(ops[0].offset, "-_", [operand]);
+      const operand = this.parseMember(98, END);
+      return ops.length % 2 === 0 ? operand : this.buildCall(ops[0].offset, "-_", [operand]);
     } catch (error) {
       this.recoverFrom(error);
       return this.errorNode();
@@ -209,22 +209,22 @@ class CelParser extends PrimaryParser {
     }
   }
 
-  private member(state: number, follow: TokenSet): Expr {
+  private parseMember(state: number, follow: TokenSet): Expr {
     let result: Expr | undefined;
     this.enterRule("member", state, follow);
     try {
-      result = this.primary(102, AFTER_MEMBER);
+      result = this.parsePrimary(102, AFTER_MEMBER);
       this.sync(128, AFTER_MEMBER);
       while (this.peek() === "." || this.peek() === "[") {
         this.sync(126, MEMBER_START);
         const target: Expr = result;
-        if (this.peek() === "[") result = this.indexed(target);
+        if (this.peek() === "[") result = this.parseIndex(target);
         else if (this.peek(2) === "IDENTIFIER" && this.peek(3) === "(") {
           this.match(111, ".", tokenSet("IDENTIFIER"));
           const name = this.match(112, "IDENTIFIER", tokenSet("("));
           const open = this.match(113, "(", tokenSet(EXPR, ")"));
-          result = this.arguments(open, name.text, METHOD_ARGUMENTS, target);
-        } else if (OPT_FIELD.has(this.peek(2))) result = this.select(target);
+          result = this.parseArguments(open, name.text, METHOD_ARGUMENTS, target);
+        } else if (OPT_FIELD.has(this.peek(2))) result = this.parseSelect(target);
         else throw this.noViableAlternative(2);
         this.sync(130, AFTER_MEMBER);
       }
@@ -237,25 +237,25 @@ class CelParser extends PrimaryParser {
     }
   }
 
-  private select(operand: Expr): Expr {
+  private parseSelect(operand: Expr): Expr {
     const op = this.match(105, ".", OPT_FIELD);
     this.sync(107, OPT_FIELD);
     const optional = this.peek() === "?" && this.match(106, "?", FIELD);
     const offset = this.token().offset;
-    const field = this.field(109, AFTER_MEMBER);
+    const field = this.parseFieldName(109, AFTER_MEMBER);
     if (field === undefined) this.reportError(offset, "unsupported ident kind");
     if (!optional) return { kind: "select", offset: op.offset, operand, field: field ?? "", testOnly: false };
     const name: Expr = { kind: "literal", offset: offset, type: "string", value: field ?? "" };
     return { kind: "call", offset: op.offset, name: "_?._", args: [operand, name] };
   }
 
-  private indexed(target: Expr): Expr {
+  private parseIndex(target: Expr): Expr {
     const op = this.match(119, "[", OPT_EXPR);
     this.sync(121, OPT_EXPR);
     const optional = this.peek() === "?" && this.match(120, "?", EXPR);
-    const index = this.expr(123, tokenSet("]"));
+    const index = this.parseExpr(123, tokenSet("]"));
     this.match(124, "]", AFTER_MEMBER);
-    return this.call(op.offset, optional ? "_[?_]" : "_[_]", [target, index]);
+    return this.buildCall(op.offset, optional ? "_[?_]" : "_[_]", [target, index]);
   }
 }
 

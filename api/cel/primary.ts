@@ -5,7 +5,7 @@
  */
 import type { Expr, FieldEntry, MapEntry } from "./ast.js";
 import { type CelToken, type CelTokenKind, tokenize } from "./lexer.js";
-import { integer, textValue } from "./literals.js";
+import { decodeTextLiteral, parseIntegerLiteral } from "./literals.js";
 import { expandMacro, type MacroSet } from "./macros.js";
 import { Recovery, type TokenSet, tokenSet } from "./recovery.js";
 import type { CelSource } from "./source.js";
@@ -63,40 +63,40 @@ export abstract class PrimaryParser extends Recovery {
   }
 
   /** Builds a call node, or the macro's expansion if the call matches a macro. */
-  protected call(offset: number, name: string, args: readonly Expr[], target?: Expr): Expr {
+  protected buildCall(offset: number, name: string, args: readonly Expr[], target?: Expr): Expr {
     const expanded = expandMacro(this.macros, { offset: offset, name, target, args });
     if (expanded === undefined) return { kind: "call", offset: offset, name, ...(target ? { target } : {}), args };
     return "error" in expanded ? this.reportError(expanded.offset, expanded.error) : expanded;
   }
 
-  protected abstract expr(state: number, follow: TokenSet): Expr;
+  protected abstract parseExpr(state: number, follow: TokenSet): Expr;
 
   /** Parses the arguments and the closing bracket. Builds the call even if the bracket is missing. */
-  protected arguments(open: CelToken, name: string, { sync, close, after }: ArgumentStates, target?: Expr): Expr {
+  protected parseArguments(open: CelToken, name: string, { sync, close, after }: ArgumentStates, target?: Expr): Expr {
     this.sync(sync, tokenSet(EXPR, ")"));
     const args: Expr[] = [];
     if (EXPR.has(this.peek())) {
-      const list = (): void => {
-        args.push(this.expr(186, COMMA_OR_END));
+      const parseList = (): void => {
+        args.push(this.parseExpr(186, COMMA_OR_END));
         this.sync(191, COMMA_OR_END);
         while (this.peek() === ",") {
           this.match(187, ",", EXPR);
-          args.push(this.expr(188, COMMA_OR_END));
+          args.push(this.parseExpr(188, COMMA_OR_END));
           this.sync(193, COMMA_OR_END);
         }
       };
-      this.rule("exprList", sync - 1, CLOSES_CALL, list, () => undefined);
+      this.rule("exprList", sync - 1, CLOSES_CALL, parseList, () => undefined);
     }
     try {
       this.match(close, ")", after);
     } finally {
-      this.lastCall = this.call(open.offset, name, args, target);
+      this.lastCall = this.buildCall(open.offset, name, args, target);
     }
     return this.lastCall;
   }
   private lastCall: Expr = { kind: "error", offset: 0 };
 
-  protected field(state: number, follow: TokenSet): string | undefined {
+  protected parseFieldName(state: number, follow: TokenSet): string | undefined {
     return this.rule<string | undefined>(
       "escapeIdent",
       state,
@@ -123,7 +123,7 @@ export abstract class PrimaryParser extends Recovery {
     return this.peek(i) === "{" ? "message" : "ident";
   }
 
-  protected primary(state: number, follow: TokenSet): Expr {
+  protected parsePrimary(state: number, follow: TokenSet): Expr {
     // An empty list, map or message, which is returned if its contents fail to parse.
     let partial: Expr | undefined;
     const setPartial = (expr: Expr): void => {
@@ -135,17 +135,17 @@ export abstract class PrimaryParser extends Recovery {
       const type = this.peek();
       if (type === "(") {
         this.match(144, "(", EXPR);
-        const inner = this.expr(145, CLOSES_CALL);
+        const inner = this.parseExpr(145, CLOSES_CALL);
         this.match(146, ")", END);
         return inner;
       }
-      if (type === "[") return this.list(setPartial);
-      if (type === "{") return this.map(setPartial);
-      if (LITERAL.has(type)) return this.literal(183);
+      if (type === "[") return this.parseList(setPartial);
+      if (type === "{") return this.parseMap(setPartial);
+      if (LITERAL.has(type)) return this.parseLiteral(183);
       const choice = this.predictAlternative();
       const offset = this.token().offset;
       const hasLeadingDot = type === ".";
-      if (choice === "message") return this.message(setPartial);
+      if (choice === "message") return this.parseMessage(setPartial);
       const [dotState, identState] = choice === "call" ? [135, 138] : [131, 134];
       this.sync(dotState + 1, NAME);
       if (hasLeadingDot) this.match(dotState, ".", tokenSet("IDENTIFIER"));
@@ -157,9 +157,9 @@ export abstract class PrimaryParser extends Recovery {
           ? this.reportError(offset, reservedWordError)
           : { kind: "ident", offset: name.offset, name: text };
       const open = this.match(139, "(", tokenSet(EXPR, ")"));
-      if (!reservedWordError) return this.arguments(open, text, FUNCTION_ARGUMENTS);
+      if (!reservedWordError) return this.parseArguments(open, text, FUNCTION_ARGUMENTS);
       this.reportError(offset, reservedWordError);
-      return this.arguments(open, "", FUNCTION_ARGUMENTS);
+      return this.parseArguments(open, "", FUNCTION_ARGUMENTS);
     } catch (error) {
       this.recoverFrom(error);
       return partial ?? this.errorNode();
@@ -168,14 +168,14 @@ export abstract class PrimaryParser extends Recovery {
     }
   }
 
-  private list(setPartial: (expr: Expr) => void): Expr {
+  private parseList(setPartial: (expr: Expr) => void): Expr {
     const open = this.match(148, "[", tokenSet(OPT_EXPR, ",", "]"));
     setPartial({ kind: "list", offset: open.offset, elements: [], optional: new Set() });
     this.sync(150, tokenSet(OPT_EXPR, ",", "]"));
     const elements: Expr[] = [];
     const optional = new Set<number>();
     const parseElement = (state: number): void => {
-      const [expr, isOptional] = this.optExpr(state, COMMA_OR_END);
+      const [expr, isOptional] = this.parseOptionalExpr(state, COMMA_OR_END);
       if (isOptional) optional.add(elements.length);
       elements.push(expr);
     };
@@ -200,13 +200,13 @@ export abstract class PrimaryParser extends Recovery {
   }
 
   /** Consumes an optional trailing comma and the closing bracket. */
-  private close(sync: number, comma: number, state: number, bracket: "]" | "}"): void {
+  private close(sync: number, commaState: number, state: number, bracket: "]" | "}"): void {
     this.sync(sync, tokenSet(",", bracket));
-    if (this.peek() === ",") this.match(comma, ",", tokenSet(bracket));
+    if (this.peek() === ",") this.match(commaState, ",", tokenSet(bracket));
     this.match(state, bracket, END);
   }
 
-  private optExpr(state: number, follow: TokenSet): [Expr, boolean] {
+  private parseOptionalExpr(state: number, follow: TokenSet): [Expr, boolean] {
     let optional = false;
     const expr = this.rule(
       "optExpr",
@@ -215,22 +215,22 @@ export abstract class PrimaryParser extends Recovery {
       () => {
         this.sync(238, OPT_EXPR);
         if (this.peek() === "?") optional = this.match(237, "?", EXPR) !== undefined;
-        return this.expr(240, END);
+        return this.parseExpr(240, END);
       },
       this.errorNode,
     );
     return [expr, optional];
   }
 
-  private map(setPartial: (expr: Expr) => void): Expr {
+  private parseMap(setPartial: (expr: Expr) => void): Expr {
     const open = this.match(156, "{", tokenSet(OPT_EXPR, ",", "}"));
     setPartial({ kind: "map", offset: open.offset, entries: [] });
     this.sync(158, tokenSet(OPT_EXPR, ",", "}"));
     const entries: MapEntry[] = [];
     const parseEntry = (state: number): void => {
-      const [key, optional] = this.optExpr(state, tokenSet(":"));
+      const [key, optional] = this.parseOptionalExpr(state, tokenSet(":"));
       this.match(state + 1, ":", EXPR);
-      entries.push({ key, value: this.expr(state + 2, COMMA_OR_END), optional });
+      entries.push({ key, value: this.parseExpr(state + 2, COMMA_OR_END), optional });
     };
     if (OPT_EXPR.has(this.peek()))
       this.rule(
@@ -252,7 +252,7 @@ export abstract class PrimaryParser extends Recovery {
     return { kind: "map", offset: open.offset, entries };
   }
 
-  private message(setPartial: (expr: Expr) => void): Expr {
+  private parseMessage(setPartial: (expr: Expr) => void): Expr {
     let name = "";
     this.sync(165, tokenSet(".", "IDENTIFIER"));
     if (this.peek() === ".") name += this.match(164, ".", tokenSet("IDENTIFIER")).text;
@@ -277,12 +277,12 @@ export abstract class PrimaryParser extends Recovery {
         () => {
           this.sync(216, OPT_FIELD);
           if (this.peek() === "?") optional = this.match(215, "?", FIELD) !== undefined;
-          return this.field(218, END);
+          return this.parseFieldName(218, END);
         },
         () => undefined,
       );
       const colon = this.match(state + 1, ":", EXPR);
-      const value = this.expr(state + 2, COMMA_OR_END);
+      const value = this.parseExpr(state + 2, COMMA_OR_END);
       if (key === undefined) this.reportError(start, "unsupported ident kind");
       fields.push({ offset: colon.offset, name: key ?? "", value, optional });
     };
@@ -306,7 +306,7 @@ export abstract class PrimaryParser extends Recovery {
     return { kind: "struct", offset: open.offset, name, fields };
   }
 
-  private literal(state: number): Expr {
+  private parseLiteral(state: number): Expr {
     return this.rule(
       "literal",
       state,
@@ -330,7 +330,7 @@ export abstract class PrimaryParser extends Recovery {
       case "NUM_UINT": {
         const unsigned = type === "NUM_UINT";
         const name = unsigned ? "uint" : "int";
-        const value = integer(unsigned ? text.slice(0, -1) : text, negative, unsigned);
+        const value = parseIntegerLiteral(unsigned ? text.slice(0, -1) : text, negative, unsigned);
         return value === undefined
           ? this.reportError(offset, `invalid ${name} literal`)
           : { kind: "literal", offset: offset, type: name, value };
@@ -344,7 +344,7 @@ export abstract class PrimaryParser extends Recovery {
       case "STRING":
       case "BYTES": {
         const bytes = type === "BYTES";
-        const result = textValue(bytes ? text.slice(1) : text, bytes);
+        const result = decodeTextLiteral(bytes ? text.slice(1) : text, bytes);
         if ("error" in result) return this.reportError(offset, result.error);
         return { kind: "literal", offset: offset, type: bytes ? "bytes" : "string", value: result.value };
       }

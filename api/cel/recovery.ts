@@ -16,16 +16,16 @@ const union = (...symbols: readonly GrammarSymbol[]): Set<CelTokenKind | "epsilo
  * Caches the token sets by their symbols. The cache needs no size limit, because the grammar uses a fixed number of
  * sets.
  */
-const sets = new Map<string, TokenSet>();
+const tokenSetCache = new Map<string, TokenSet>();
 const setNames = new Map<TokenSet, string>();
 
 export function tokenSet(...symbols: readonly GrammarSymbol[]): TokenSet {
   let name = "";
   for (const part of symbols) name += ` ${typeof part === "string" ? part : setNames.get(part)}`;
-  let set = sets.get(name);
+  let set = tokenSetCache.get(name);
   if (!set) {
     set = union(...symbols);
-    sets.set(name, set);
+    tokenSetCache.set(name, set);
     setNames.set(set, name);
   }
   return set;
@@ -54,7 +54,7 @@ class Mismatch extends Error {
 class ParseAborted extends Error {}
 
 const tokenOrder = (type: CelTokenKind): number => (type === "EOF" ? -1 : TOKENS.indexOf(type));
-const display = (type: CelTokenKind): string => {
+const displayTokenKind = (type: CelTokenKind): string => {
   if (type === "EOF") return "<EOF>";
   return /^[A-Z]/.test(type) ? type : `'${type}'`;
 };
@@ -63,7 +63,7 @@ const quoted = (text: string): string =>
 const displayToken = (token: CelToken): string => quoted(token.type === "EOF" ? "<EOF>" : token.text);
 
 function formatTokenSet(set: ReadonlySet<CelTokenKind>): string {
-  const names = [...set].sort((a, b) => tokenOrder(a) - tokenOrder(b)).map(display);
+  const names = [...set].sort((a, b) => tokenOrder(a) - tokenOrder(b)).map(displayTokenKind);
   return names.length === 1 ? names[0] : `{${names.join(", ")}}`;
 }
 
@@ -76,11 +76,11 @@ export class Recovery {
   private readonly depths = new Map<string, number>();
   /** The current grammar state. The number is only compared for equality. */
   protected state = 0;
-  private recovering = false;
+  private isRecovering = false;
   private lastErrorIndex = -1;
   private readonly lastErrorStates = new Set<number>();
-  private recoveries = 0;
-  private syntaxErrors = 0;
+  private recoveryCount = 0;
+  private syntaxErrorCount = 0;
 
   constructor(
     protected readonly source: CelSource,
@@ -130,9 +130,9 @@ export class Recovery {
   /** Reports a Mismatch and skips tokens to recover. Rethrows other errors. */
   protected recoverFrom(error: unknown): void {
     if (!(error instanceof Mismatch)) throw error;
-    if (!this.recovering) {
-      this.recovering = true;
-      this.syntaxError(error.offending, error.text);
+    if (!this.isRecovering) {
+      this.isRecovering = true;
+      this.reportSyntaxError(error.offending, error.text);
     }
     this.recover();
   }
@@ -158,13 +158,13 @@ export class Recovery {
     throw new ParseAborted(text);
   }
 
-  private syntaxError(token: CelToken, text: string): void {
+  private reportSyntaxError(token: CelToken, text: string): void {
     // For `true`, `false` or `null` used as a name, cel-go keeps the error message of its older grammar.
     const message = text.replace(
       /^no viable alternative at input '.(true|false|null)'/,
       "mismatched input '$1' expecting IDENTIFIER",
     );
-    if (++this.syntaxErrors > MAX_SYNTAX_ERRORS) {
+    if (++this.syntaxErrorCount > MAX_SYNTAX_ERRORS) {
       this.source.report(token.offset, `Syntax error: More than ${MAX_SYNTAX_ERRORS} syntax errors`);
       throw new ParseAborted(text);
     }
@@ -175,7 +175,7 @@ export class Recovery {
    * Returns the tokens that may come next. If the current rule may end here, the result includes the tokens that may
    * follow the rule.
    */
-  private expected(acceptedHere: TokenSet): Set<CelTokenKind> {
+  private expectedTokens(acceptedHere: TokenSet): Set<CelTokenKind> {
     const result = new Set(acceptedHere);
     // While the rule may end here ("epsilon"), replace that marker with the tokens that follow the rule, moving
     // outward.
@@ -198,9 +198,9 @@ export class Recovery {
   }
 
   private countRecovery(): void {
-    if (this.recoveries++ < MAX_RECOVERIES) return;
+    if (this.recoveryCount++ < MAX_RECOVERIES) return;
     const text = `error recovery attempt limit exceeded: ${MAX_RECOVERIES}`;
-    this.syntaxError(this.token(), text);
+    this.reportSyntaxError(this.token(), text);
     throw new ParseAborted(text);
   }
 
@@ -215,17 +215,17 @@ export class Recovery {
 
   /** Leaves recovery mode after a token has matched. */
   private reportMatch(): void {
-    this.recovering = false;
+    this.isRecovering = false;
     this.lastErrorIndex = -1;
     this.lastErrorStates.clear();
   }
 
   private reportUnwantedToken(acceptedHere: TokenSet): void {
-    if (this.recovering) return;
-    this.recovering = true;
-    this.syntaxError(
+    if (this.isRecovering) return;
+    this.isRecovering = true;
+    this.reportSyntaxError(
       this.token(),
-      `extraneous input ${displayToken(this.token())} expecting ${formatTokenSet(this.expected(acceptedHere))}`,
+      `extraneous input ${displayToken(this.token())} expecting ${formatTokenSet(this.expectedTokens(acceptedHere))}`,
     );
   }
 
@@ -234,7 +234,7 @@ export class Recovery {
    * Returns true if a token was skipped.
    */
   private singleTokenDeletion(acceptedHere: TokenSet): boolean {
-    if (!this.expected(acceptedHere).has(this.peek(2))) return false;
+    if (!this.expectedTokens(acceptedHere).has(this.peek(2))) return false;
     this.reportUnwantedToken(acceptedHere);
     this.consume();
     this.reportMatch();
@@ -244,7 +244,7 @@ export class Recovery {
   protected mismatch(acceptedHere: TokenSet): Mismatch {
     return new Mismatch(
       this.token(),
-      `mismatched input ${displayToken(this.token())} expecting ${formatTokenSet(this.expected(acceptedHere))}`,
+      `mismatched input ${displayToken(this.token())} expecting ${formatTokenSet(this.expectedTokens(acceptedHere))}`,
     );
   }
 
@@ -267,10 +267,10 @@ export class Recovery {
    */
   protected sync(state: number, acceptedHere: TokenSet, kind: LookaheadPoint = "block"): void {
     this.state = state;
-    if (this.recovering || acceptedHere.has("epsilon") || acceptedHere.has(this.peek())) return;
+    if (this.isRecovering || acceptedHere.has("epsilon") || acceptedHere.has(this.peek())) return;
     if (kind === "loopBack") {
       this.reportUnwantedToken(acceptedHere);
-      this.skipTo(new Set([...this.expected(acceptedHere), ...this.recoverySet()]));
+      this.skipTo(new Set([...this.expectedTokens(acceptedHere), ...this.recoverySet()]));
     } else if (!this.singleTokenDeletion(acceptedHere)) throw this.mismatch(acceptedHere);
   }
 
@@ -294,16 +294,19 @@ export class Recovery {
       this.consume();
       return found;
     }
-    if (!this.expected(after).has(this.peek())) throw this.mismatch(acceptedHere);
-    if (!this.recovering) {
-      this.recovering = true;
-      this.syntaxError(token, `missing ${formatTokenSet(this.expected(acceptedHere))} at ${displayToken(token)}`);
+    if (!this.expectedTokens(after).has(this.peek())) throw this.mismatch(acceptedHere);
+    if (!this.isRecovering) {
+      this.isRecovering = true;
+      this.reportSyntaxError(
+        token,
+        `missing ${formatTokenSet(this.expectedTokens(acceptedHere))} at ${displayToken(token)}`,
+      );
     }
-    const before = this.tokens[this.index - 1];
+    const previousToken = this.tokens[this.index - 1];
     return {
       type,
-      text: `<missing ${display(type)}>`,
-      offset: token.type === "EOF" && before ? before.offset : token.offset,
+      text: `<missing ${displayTokenKind(type)}>`,
+      offset: token.type === "EOF" && previousToken ? previousToken.offset : token.offset,
     };
   }
 

@@ -22,7 +22,7 @@ export const BOOL = simple("bool");
 export const INT = simple("int");
 export const STRING = simple("string");
 const ANY = simple("any", "google.protobuf.Any");
-const SIMPLE: Readonly<Record<string, CelType>> = {
+const PRIMITIVE_TYPES: Readonly<Record<string, CelType>> = {
   any: ANY,
   bool: BOOL,
   bytes: simple("bytes"),
@@ -38,12 +38,12 @@ const SIMPLE: Readonly<Record<string, CelType>> = {
 
 export const listType = (element: CelType): CelType => ({ kind: "list", name: "list", params: [element] });
 export const mapType = (key: CelType, value: CelType): CelType => ({ kind: "map", name: "map", params: [key, value] });
-export const typeType = (of: CelType): CelType => ({ kind: "type", name: "type", params: [of] });
-export const optionalType = (of: CelType): CelType => ({ kind: "opaque", name: "optional_type", params: [of] });
+export const typeType = (inner: CelType): CelType => ({ kind: "type", name: "type", params: [inner] });
+export const optionalType = (inner: CelType): CelType => ({ kind: "opaque", name: "optional_type", params: [inner] });
 export const structType = (name: string): CelType => simple("struct", name);
 export const paramType = (name: string): CelType => simple("param", name);
 /** Returns the primitive type with this name, or else a message type. */
-export const simpleType = (word: string): CelType => SIMPLE[word] ?? structType(word);
+export const simpleType = (word: string): CelType => PRIMITIVE_TYPES[word] ?? structType(word);
 
 /** Formats a type for the type checker's errors. Source: checker/format.go FormatCELType. */
 export function formatType(type: CelType): string {
@@ -85,18 +85,18 @@ type Bindings = ReadonlyMap<string, CelType>;
 /** Binds type parameters, and rolls the bindings back if an overload does not match. */
 export class Unifier {
   readonly bindings = new Map<string, CelType>();
-  private readonly undo: [string, CelType | undefined][] = [];
+  private readonly undoLog: [string, CelType | undefined][] = [];
 
   bind(name: string, type: CelType): void {
-    this.undo.push([name, this.bindings.get(name)]);
+    this.undoLog.push([name, this.bindings.get(name)]);
     this.bindings.set(name, type);
   }
 
   /** Unifies the types in `a` and `b` pairwise, binding type parameters. Returns whether all pairs are assignable. */
   assign(a: readonly CelType[], b: readonly CelType[]): boolean {
-    this.undo.length = 0;
+    this.undoLog.length = 0;
     if (a.length === b.length && a.every((type, i) => isAssignable(this, type, b[i]))) return true;
-    for (const [name, type] of this.undo.reverse()) {
+    for (const [name, type] of this.undoLog.reverse()) {
       if (type) this.bindings.set(name, type);
       else this.bindings.delete(name);
     }

@@ -60,10 +60,10 @@ export function jsonService(
       const run = methods[name];
       const invoke = (call: Parameters<typeof describeCaller>[0] & { readonly request: Message }) =>
         run(toJson(input, call.request) as GrpcFields, describeCaller(call));
-      const message = (json: GrpcJson): Message => fromJson(output, json, { ignoreUnknownFields: true });
+      const toMessage = (json: GrpcJson): Message => fromJson(output, json, { ignoreUnknownFields: true });
       const handleUnary: handleUnaryCall<Message, Message> = (call, callback) =>
         void invoke(call)
-          .then((response) => message(response as GrpcJson))
+          .then((response) => toMessage(response as GrpcJson))
           .then(
             (response) => callback(null, response),
             (error: unknown) => callback(toStatus(error)),
@@ -74,7 +74,7 @@ export function jsonService(
           // Send the headers now, so that the client knows the stream has started.
           call.sendMetadata(new Metadata());
           if (isStream(responses))
-            for await (const response of responses) if (!call.write(message(response))) await once(call, "drain");
+            for await (const response of responses) if (!call.write(toMessage(response))) await once(call, "drain");
           call.end();
         } catch (error) {
           // a client that has ended the call gets no error

@@ -38,7 +38,7 @@ export class KindCatalogue {
   /** Caches the last result of `find` for each resource name. */
   readonly #recent = new Map<string, Kind>();
   readonly #listeners = new Set<(change: KindChange) => void>();
-  #lists: Lists | undefined;
+  #lists: DerivedLists | undefined;
   #groups: ServedGroups | undefined;
 
   /** Creates a catalogue of `kinds`. If they are omitted, the catalogue starts with the release's built-in kinds. */
@@ -163,7 +163,7 @@ export class KindCatalogue {
     this.#groups = undefined;
   }
 
-  get #derived(): Lists {
+  get #derived(): DerivedLists {
     this.#lists ??= buildLists([...this.#resources.values()]);
     return this.#lists;
   }
@@ -184,7 +184,7 @@ interface ServedGroups {
   readonly builtIn: ReadonlySet<string>;
 }
 
-interface Lists {
+interface DerivedLists {
   readonly all: readonly Kind[];
   readonly stored: readonly Kind[];
   readonly groups: readonly ApiGroup[];
@@ -192,7 +192,7 @@ interface Lists {
   readonly multiVersion: ReadonlySet<Kind>;
 }
 
-const byName = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
+const compareNames = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
 
 function collectGroups(kinds: Iterable<Kind>): ServedGroups {
   const versions = new Map<string, Set<string>>();
@@ -206,10 +206,11 @@ function collectGroups(kinds: Iterable<Kind>): ServedGroups {
   return { versions, builtIn };
 }
 
-function buildLists(kinds: readonly Kind[]): Lists {
+function buildLists(kinds: readonly Kind[]): DerivedLists {
   const custom = kinds.filter((kind) => !kind.schema.builtIn);
   custom.sort(
-    (a, b) => byName(a.group, b.group) || compareVersions(a.version, b.version) || byName(a.resource, b.resource),
+    (a, b) =>
+      compareNames(a.group, b.group) || compareVersions(a.version, b.version) || compareNames(a.resource, b.resource),
   );
   const orderedKinds = [...kinds.filter((kind) => kind.schema.builtIn), ...custom];
   const stored = new Map<Kind, Kind>();

@@ -44,7 +44,7 @@ export function textOfFile(bytes: Uint8Array, file: string): string {
 
 /** Characters that control a terminal, begin a new line, or reverse the direction of text. */
 const CONTROL_CHARACTERS = /[\p{Cc}\u2028-\u202e\u2066-\u2069]/gu;
-const SHORT: Readonly<Record<string, string>> = { "\n": "\\n", "\r": "\\r", "\t": "\\t" };
+const SHORT_ESCAPES: Readonly<Record<string, string>> = { "\n": "\\n", "\r": "\\r", "\t": "\\t" };
 
 const hex = (char: string, digits: number): string => char.charCodeAt(0).toString(16).padStart(digits, "0");
 
@@ -52,7 +52,7 @@ const hex = (char: string, digits: number): string => char.charCodeAt(0).toStrin
 export const oneLine = (text: string): string =>
   text.replace(
     CONTROL_CHARACTERS,
-    (char) => SHORT[char] ?? (char < "\x80" ? `\\x${hex(char, 2)}` : `\\u${hex(char, 4)}`),
+    (char) => SHORT_ESCAPES[char] ?? (char < "\x80" ? `\\x${hex(char, 2)}` : `\\u${hex(char, 4)}`),
   );
 
 /** Escapes terminal control characters in JSON or Go-quoted text. JSON itself escapes only those below U+0020. */

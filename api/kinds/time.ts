@@ -47,10 +47,10 @@ function parseInstant(text: string, layout: string): Instant {
       `parsing time ${quoted(text)} as ${quoted(layout)}: cannot parse ${quoted(input)} as ${quoted(element)}`,
     );
   const rangeError = (field: string): TimeError => new TimeError(`parsing time ${quoted(text)}: ${field} out of range`);
-  const readDigits = (element: string, count: number, atLeast = count): number => {
+  const readDigits = (element: string, maxDigits: number, minDigits = maxDigits): number => {
     let length = 0;
-    while (length < count && rest[length] >= "0" && rest[length] <= "9") length++;
-    if (length < atLeast) throw parseError(element, rest);
+    while (length < maxDigits && rest[length] >= "0" && rest[length] <= "9") length++;
+    if (length < minDigits) throw parseError(element, rest);
     const value = Number(rest.slice(0, length));
     rest = rest.slice(length);
     return value;

@@ -162,8 +162,8 @@ export interface UpstreamResource {
   readonly verbs: readonly string[];
 }
 
-const ALL = ["create", "delete", "deletecollection", "get", "list", "patch", "update", "watch"];
-const VIEW = ["get", "patch", "update"];
+const ALL_VERBS = ["create", "delete", "deletecollection", "get", "list", "patch", "update", "watch"];
+const SUBRESOURCE_VERBS = ["get", "patch", "update"];
 
 function parse(groupVersion: string, line: string): UpstreamResource {
   const [name = "", scope, kind = "", verbs] = line.split(" ");
@@ -174,12 +174,12 @@ function parse(groupVersion: string, line: string): UpstreamResource {
     name,
     namespaced: scope === "ns",
     kind,
-    verbs: verbs?.split(",") ?? (name.includes("/") ? VIEW : ALL),
+    verbs: verbs?.split(",") ?? (name.includes("/") ? SUBRESOURCE_VERBS : ALL_VERBS),
   };
 }
 
 export const upstreamResources = (): UpstreamResource[] =>
-  Object.entries(RESOURCES).flatMap(([gv, lines]) => lines.map((line) => parse(gv, line)));
+  Object.entries(RESOURCES).flatMap(([groupVersion, lines]) => lines.map((line) => parse(groupVersion, line)));
 
 /**
  * Whether the newest kube-apiserver serves a resource or subresource by default. Examples of `name` are `pods` and

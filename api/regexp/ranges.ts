@@ -84,7 +84,7 @@ const FIRST_FOLDED = 0x41;
 const LAST_FOLDED = 0x1e943;
 
 /** Maps a code point to all of its case variants. The table is built when a non-ASCII character first needs it. */
-let folds: ReadonlyMap<number, readonly number[]> | undefined;
+let caseFoldTable: ReadonlyMap<number, readonly number[]> | undefined;
 
 /** Returns the code point of a one-character string, or `otherwise` for a longer one, such as "SS" from "ß". */
 const singleCodePoint = (text: string, otherwise: number): number => {
@@ -93,9 +93,9 @@ const singleCodePoint = (text: string, otherwise: number): number => {
 };
 
 /** Builds the case-folding table, by grouping the characters that have the same lowercase form after uppercasing. */
-function readFolds(): ReadonlyMap<number, readonly number[]> {
+function buildCaseFoldTable(): ReadonlyMap<number, readonly number[]> {
   const groups = new Map<number, number[]>();
-  const cased = readProperty("\\p{Changes_When_Casemapped}+") as Ranges;
+  const cased = scanProperty("\\p{Changes_When_Casemapped}+") as Ranges;
   for (let i = 0; i < cased.length; i += 2)
     for (let rune = cased[i]; rune <= cased[i + 1]; rune++) {
       // Go does not case-fold the Turkish dotted I and dotless i.
@@ -117,8 +117,8 @@ const NON_ASCII_FOLDS: ReadonlyMap<number, number> = new Map([
 
 function caseVariants(rune: number): readonly number[] {
   if (rune >= 0x80) {
-    folds ??= readFolds();
-    return folds.get(rune) ?? [];
+    caseFoldTable ??= buildCaseFoldTable();
+    return caseFoldTable.get(rune) ?? [];
   }
   // In ASCII, the bit 0x20 turns an uppercase letter into a lowercase one (a to z are 0x61 to 0x7a).
   const lower = rune | 0x20;
@@ -142,7 +142,7 @@ export function withCaseVariants(ranges: Ranges): Ranges {
 
 const CATEGORIES =
   "L:letter LC:casedletter Lu:uppercaseletter Ll:lowercaseletter Lt:titlecaseletter Lm:modifierletter Lo:otherletter M:mark M:combiningmark Mn:nonspacingmark Mc:spacingmark Me:enclosingmark N:number Nd:decimalnumber Nd:digit Nl:letternumber No:othernumber P:punctuation P:punct Pc:connectorpunctuation Pd:dashpunctuation Ps:openpunctuation Pe:closepunctuation Pi:initialpunctuation Pf:finalpunctuation Po:otherpunctuation S:symbol Sm:mathsymbol Sc:currencysymbol Sk:modifiersymbol So:othersymbol Z:separator Zs:spaceseparator Zl:lineseparator Zp:paragraphseparator C:other Cc:control Cc:cntrl Cf:format Cs:surrogate Co:privateuse Cn:unassigned";
-const CATEGORY = new Map(
+const CATEGORY_BY_NAME = new Map(
   CATEGORIES.split(" ").flatMap((entry) => {
     const [abbreviation, long] = entry.split(":") as [string, string];
     return [
@@ -152,21 +152,21 @@ const CATEGORY = new Map(
   }),
 );
 
-const properties = new Map<string, Ranges | undefined>();
+const rangesByProperty = new Map<string, Ranges | undefined>();
 
 const BLOCK_SIZE = 0x800;
 /**
  * The code point at which a normal scan skips ahead. Above it, Unicode has only variation selectors, and private use
  * and unassigned code points.
  */
-const LAST_PLANE = 0x40000;
-const SELECTORS = 0xe0000;
+const SPARSE_PLANES_START = 0x40000;
+const SELECTORS_BLOCK_START = 0xe0000;
 
 /**
  * Returns the characters that match a JavaScript pattern such as `\p{gc=Lu}+`. It finds them by running the pattern
  * over blocks of consecutive code points. Returns undefined if JavaScript does not know the Unicode property.
  */
-function readProperty(source: string, scansAllPlanes = false): Ranges | undefined {
+function scanProperty(source: string, scansAllPlanes = false): Ranges | undefined {
   let pattern: RegExp;
   try {
     pattern = new RegExp(source, "gu");
@@ -177,12 +177,12 @@ function readProperty(source: string, scansAllPlanes = false): Ranges | undefine
   for (let first = 0; first < MAX_RUNE; first += BLOCK_SIZE) {
     // Skip the block of surrogates.
     if (first === 0xd800) continue;
-    if (first === LAST_PLANE && !scansAllPlanes) first = SELECTORS;
+    if (first === SPARSE_PLANES_START && !scansAllPlanes) first = SELECTORS_BLOCK_START;
     const text = String.fromCodePoint(...Array.from({ length: BLOCK_SIZE }, (_, i) => first + i));
-    const width = first > 0xffff ? 2 : 1;
+    const utf16Width = first > 0xffff ? 2 : 1;
     for (const match of text.matchAll(pattern))
-      result.push(first + match.index / width, first + (match.index + match[0].length) / width - 1);
-    if (first === SELECTORS && !scansAllPlanes) break;
+      result.push(first + match.index / utf16Width, first + (match.index + match[0].length) / utf16Width - 1);
+    if (first === SELECTORS_BLOCK_START && !scansAllPlanes) break;
   }
   return normalizeRanges(result);
 }
@@ -194,14 +194,14 @@ export function unicodeClass(name: string): Ranges | undefined {
   if (normalizedName === "ascii") return [0, 0x7f];
   if (normalizedName === "assigned") return negateRanges(unicodeClass("Cn") as Ranges);
   if (!/^[a-z]+$/.test(normalizedName)) return undefined;
-  if (!properties.has(normalizedName)) {
-    const category = CATEGORY.get(normalizedName);
+  if (!rangesByProperty.has(normalizedName)) {
+    const category = CATEGORY_BY_NAME.get(normalizedName);
     const script = normalizedName.charAt(0).toUpperCase() + normalizedName.slice(1);
     // The "C" categories include private use and unassigned code points, so they need a scan of all planes.
-    properties.set(
+    rangesByProperty.set(
       normalizedName,
-      readProperty(category ? `\\p{gc=${category}}+` : `\\p{sc=${script}}+`, category?.startsWith("C")),
+      scanProperty(category ? `\\p{gc=${category}}+` : `\\p{sc=${script}}+`, category?.startsWith("C")),
     );
   }
-  return properties.get(normalizedName);
+  return rangesByProperty.get(normalizedName);
 }

@@ -62,7 +62,7 @@ interface RegExpFlags {
   readonly dotAll: boolean;
   readonly lazy: boolean;
 }
-const FLAG: Readonly<Record<string, keyof RegExpFlags>> = { i: "fold", m: "lines", s: "dotAll", U: "lazy" };
+const FLAG_BY_LETTER: Readonly<Record<string, keyof RegExpFlags>> = { i: "fold", m: "lines", s: "dotAll", U: "lazy" };
 
 /** An open group, or the whole pattern. */
 interface RegExpGroup {
@@ -111,7 +111,7 @@ class RegExpParser {
 
   constructor(private readonly text: string) {}
 
-  private next(): number {
+  private readRune(): number {
     const rune = this.text.codePointAt(this.position) as number;
     this.position += rune > 0xffff ? 2 : 1;
     return rune;
@@ -165,13 +165,13 @@ class RegExpParser {
         case "?":
         case "{":
           isRepetition = this.parseRepetition(from, previousRepeatOffset);
-          if (!isRepetition) this.addLiteral(this.next());
+          if (!isRepetition) this.addLiteral(this.readRune());
           break;
         case "\\":
-          this.escape();
+          this.parseEscape();
           break;
         default:
-          this.addLiteral(this.next());
+          this.addLiteral(this.readRune());
       }
       previousRepeatOffset = isRepetition ? from : -1;
     }
@@ -217,19 +217,19 @@ class RegExpParser {
       this.position += end + 1;
       return;
     }
-    this.setFlags(this.position);
+    this.parseFlags(this.position);
   }
 
   /** Reads flags such as `(?i)` or `(?s-m:`. */
-  private setFlags(from: number): void {
+  private parseFlags(from: number): void {
     this.position += 2;
     let flags = this.flags;
     // Flags after a `-` are turned off, and at least one must follow it.
     let isEnabling = true;
     let hasSeenFlag = false;
     while (this.position < this.text.length) {
-      const char = String.fromCodePoint(this.next());
-      const flag = FLAG[char];
+      const char = String.fromCodePoint(this.readRune());
+      const flag = FLAG_BY_LETTER[char];
       if (flag !== undefined) {
         flags = { ...flags, [flag]: isEnabling };
         hasSeenFlag = true;
@@ -282,7 +282,7 @@ class RegExpParser {
     return true;
   }
 
-  private escape(): void {
+  private parseEscape(): void {
     const from = this.position;
     const next = this.text[from + 1] ?? "";
     if (next in ASSERTIONS) {
@@ -295,17 +295,17 @@ class RegExpParser {
       const end = this.text.indexOf("\\E", from + 2);
       const stop = end < 0 ? this.text.length : end;
       this.position += 2;
-      while (this.position < stop) this.addLiteral(this.next());
+      while (this.position < stop) this.addLiteral(this.readRune());
       if (end >= 0) this.position += 2;
       return;
     }
-    const classRanges = this.escapedClass();
+    const classRanges = this.parseEscapedClass();
     if (classRanges) this.addClass(classRanges);
-    else this.addLiteral(this.escapedRune());
+    else this.addLiteral(this.parseEscapedRune());
   }
 
   /** Reads a class such as `\pL` or `\d`. */
-  private escapedClass(): Ranges | undefined {
+  private parseEscapedClass(): Ranges | undefined {
     if (this.text[this.position] !== "\\") return undefined;
     const from = this.position;
     const letter = this.text[from + 1] ?? "";
@@ -323,7 +323,7 @@ class RegExpParser {
       this.position = from;
       return undefined;
     }
-    let name = String.fromCodePoint(this.next());
+    let name = String.fromCodePoint(this.readRune());
     if (name === "{") {
       const end = this.text.indexOf("}", from);
       if (end < 0) throw new RegExpError("invalid character class range", this.text.slice(from));
@@ -338,7 +338,7 @@ class RegExpParser {
   }
 
   /** Reads one escaped character. */
-  private escapedRune(): number {
+  private parseEscapedRune(): number {
     const from = this.position++;
     const invalidEscape = (): RegExpError =>
       new RegExpError("invalid escape sequence", this.text.slice(from, this.position));
@@ -348,7 +348,7 @@ class RegExpParser {
       this.position += octal[0].length;
       return Number.parseInt(octal[0], 8);
     }
-    const char = String.fromCodePoint(this.next());
+    const char = String.fromCodePoint(this.readRune());
     if (char === "x") {
       const hex = /^(?:([0-9A-Fa-f]{2})|\{([0-9A-Fa-f]+)\})/.exec(this.text.slice(this.position, this.position + 1000));
       const rune = hex ? Number.parseInt(hex[1] ?? hex[2] ?? "", 16) : MAX_RUNE + 1;
@@ -385,13 +385,13 @@ class RegExpParser {
     const ranges: number[] = [];
     // A `]` in first position is a literal.
     for (let first = true; first || this.text[this.position] !== "]"; first = false) {
-      const classRanges = this.posixClass() ?? this.escapedClass();
+      const classRanges = this.parsePosixClass() ?? this.parseEscapedClass();
       if (classRanges) {
         for (const rune of classRanges) ranges.push(rune);
         continue;
       }
       const start = this.position;
-      const low = this.classRune(from);
+      const low = this.parseClassRune(from);
       let high = low;
       if (
         this.text[this.position] === "-" &&
@@ -399,7 +399,7 @@ class RegExpParser {
         this.text[this.position + 1] !== "]"
       ) {
         this.position++;
-        high = this.classRune(from);
+        high = this.parseClassRune(from);
         if (high < low) throw new RegExpError("invalid character class range", this.text.slice(start, this.position));
       }
       for (const rune of this.flags.fold ? withCaseVariants([low, high]) : [low, high]) ranges.push(rune);
@@ -409,12 +409,12 @@ class RegExpParser {
     return isNegated ? negateRanges(merged) : merged;
   }
 
-  private classRune(from: number): number {
+  private parseClassRune(from: number): number {
     if (this.position >= this.text.length) throw new RegExpError("missing closing ]", this.text.slice(from));
-    return this.text[this.position] === "\\" ? this.escapedRune() : this.next();
+    return this.text[this.position] === "\\" ? this.parseEscapedRune() : this.readRune();
   }
 
-  private posixClass(): Ranges | undefined {
+  private parsePosixClass(): Ranges | undefined {
     if (!this.text.startsWith("[:", this.position)) return undefined;
     const end = this.text.indexOf(":]", this.position + 2);
     if (end < 0) return undefined;

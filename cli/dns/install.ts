@@ -47,7 +47,7 @@ export function machineAt(root: string): ResolverMachine {
   };
 }
 
-const DENIED = new Set(["EACCES", "EPERM"]);
+const PERMISSION_ERROR_CODES = new Set(["EACCES", "EPERM"]);
 
 /** Changes one file. If permission is denied, the error suggests running `retryCommand` with sudo. */
 function changeFile(verb: string, file: string, retryCommand: string, action: () => void): void {
@@ -55,7 +55,7 @@ function changeFile(verb: string, file: string, retryCommand: string, action: ()
     action();
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
-    if (code && DENIED.has(code))
+    if (code && PERMISSION_ERROR_CODES.has(code))
       throw new UserError(`cannot ${verb} ${file}: permission denied; run with sudo: sudo ${retryCommand}`);
     throw new UserError(`cannot ${verb} ${file}: ${message}`);
   }
@@ -124,10 +124,10 @@ export function remove(
   { files, stop, removed }: Omit<ResolverRemoval, "resolver">,
   retryCommand: string,
 ): string[] {
-  const stopped = runAll(machine, stop, `nothing was removed (this may need sudo: sudo ${retryCommand})`);
+  const stopMessages = runAll(machine, stop, `nothing was removed (this may need sudo: sudo ${retryCommand})`);
   for (const file of files) changeFile("remove", file, retryCommand, () => machine.remove(file));
   return [
-    ...stopped,
+    ...stopMessages,
     ...files.map((file) => `removed ${file}`),
     ...runAll(machine, removed, `removed ${files.join(" and ")}`),
   ];

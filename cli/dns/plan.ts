@@ -47,8 +47,8 @@ interface ResolverMethod {
 }
 
 const RESTART_RESOLVED: CommandLines = [["systemctl", "restart", "systemd-resolved"]];
-const LINK = "mockube";
-const SERVICE = "mockube-dns.service";
+const LINK_NAME = "mockube";
+const SYSTEMD_UNIT = "mockube-dns.service";
 /**
  * The IP address of the dummy network link. systemd-resolved ignores a link that has no address. This one is reserved
  * for documentation (RFC 5737), so it cannot conflict with a real host.
@@ -77,7 +77,7 @@ const RESOLVER_METHODS = {
   link: {
     resolver: "systemd-resolved",
     files: (responder) => ({
-      [`/etc/systemd/system/${SERVICE}`]: [
+      [`/etc/systemd/system/${SYSTEMD_UNIT}`]: [
         "[Unit]",
         `Description=${responder.domain} is asked of mockube`,
         "After=systemd-resolved.service",
@@ -86,23 +86,23 @@ const RESOLVER_METHODS = {
         "[Service]",
         "Type=oneshot",
         "RemainAfterExit=yes",
-        `ExecStart=ip link add ${LINK} type dummy`,
+        `ExecStart=ip link add ${LINK_NAME} type dummy`,
         // Stop NetworkManager from managing the link, or it would remove the DNS servers.
-        `ExecStart=-sh -c "nmcli device set ${LINK} managed no"`,
-        `ExecStart=ip address add ${LINK_ADDRESS} dev ${LINK}`,
-        `ExecStart=ip link set ${LINK} up`,
-        `ExecStart=resolvectl dns ${LINK} ${formatHostPort(responder)}`,
-        `ExecStart=resolvectl dnssec ${LINK} no`,
-        `ExecStart=resolvectl domain ${LINK} ~${responder.domain}`,
-        `ExecStopPost=-ip link delete ${LINK}`,
+        `ExecStart=-sh -c "nmcli device set ${LINK_NAME} managed no"`,
+        `ExecStart=ip address add ${LINK_ADDRESS} dev ${LINK_NAME}`,
+        `ExecStart=ip link set ${LINK_NAME} up`,
+        `ExecStart=resolvectl dns ${LINK_NAME} ${formatHostPort(responder)}`,
+        `ExecStart=resolvectl dnssec ${LINK_NAME} no`,
+        `ExecStart=resolvectl domain ${LINK_NAME} ~${responder.domain}`,
+        `ExecStopPost=-ip link delete ${LINK_NAME}`,
       ],
-      "/etc/systemd/system/systemd-resolved.service.d/mockube.conf": ["[Unit]", `Wants=${SERVICE}`],
+      "/etc/systemd/system/systemd-resolved.service.d/mockube.conf": ["[Unit]", `Wants=${SYSTEMD_UNIT}`],
     }),
     commands: [
       ["systemctl", "daemon-reload"],
-      ["systemctl", "restart", SERVICE],
+      ["systemctl", "restart", SYSTEMD_UNIT],
     ],
-    stop: [["systemctl", "stop", SERVICE]],
+    stop: [["systemctl", "stop", SYSTEMD_UNIT]],
     removed: [["systemctl", "daemon-reload"]],
   },
   // Older mockube versions used this method. It remains only so that their files can be removed.
@@ -158,21 +158,22 @@ export function installLocations(domain: string, folder?: string): readonly Reso
 /** Returns the setup that sends only queries for the cluster's domain to the cluster. */
 export function planSetup({ method, folder }: ResolverChoice, responder: Responder): ResolverSetup {
   const { resolver, files, commands }: ResolverMethod = RESOLVER_METHODS[method];
-  const texts = Object.entries(files(responder, folder)).map(([file, lines]) => ({
+  const renderedFiles = Object.entries(files(responder, folder)).map(([file, lines]) => ({
     file,
     text: `${[FILE_HEADER, ...lines].join("\n")}\n`,
   }));
-  return { resolver, files: texts, commands };
+  return { resolver, files: renderedFiles, commands };
 }
 
-const quoted = (word: string): string => (/^[\w./:=@%+-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
-const formatCommand = (command: readonly string[]): string => command.map(quoted).join(" ");
+const shellQuote = (word: string): string =>
+  /^[\w./:=@%+-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
+const formatCommand = (command: readonly string[]): string => command.map(shellQuote).join(" ");
 
 /** Returns a shell script that is equivalent to `install --yes`. */
 export function installScript({ resolver, files, commands }: ResolverSetup): string {
   const writeCommands = files.flatMap(({ file, text }) => [
-    `mkdir -p ${quoted(file.slice(0, file.lastIndexOf("/")))}`,
-    `cat > ${quoted(file)} <<'END'`,
+    `mkdir -p ${shellQuote(file.slice(0, file.lastIndexOf("/")))}`,
+    `cat > ${shellQuote(file)} <<'END'`,
     `${text}END`,
   ]);
   return `${[`# ${resolver}`, ...writeCommands, ...commands.map(formatCommand)].join("\n")}\n`;
@@ -180,5 +181,5 @@ export function installScript({ resolver, files, commands }: ResolverSetup): str
 
 /** Returns a shell script that is equivalent to `remove --yes`. */
 export function removeScript({ resolver, files, stop, removed }: ResolverRemoval): string {
-  return `${[`# ${resolver}`, ...stop.map(formatCommand), ...files.map((file) => `rm ${quoted(file)}`), ...removed.map(formatCommand)].join("\n")}\n`;
+  return `${[`# ${resolver}`, ...stop.map(formatCommand), ...files.map((file) => `rm ${shellQuote(file)}`), ...removed.map(formatCommand)].join("\n")}\n`;
 }

@@ -63,7 +63,7 @@ interface CachedToken {
 export function remoteTokens({ client, clock, log, isRunning }: RemoteTokensOptions): RemoteTokens {
   const cache = new Map<string, CachedToken>();
 
-  const request = async ({
+  const requestToken = async ({
     pod: { metadata, spec },
     audience,
     seconds,
@@ -91,7 +91,7 @@ export function remoteTokens({ client, clock, log, isRunning }: RemoteTokensOpti
     entry.renewAt = Number.POSITIVE_INFINITY;
     let waitMs = RETRY_MS;
     try {
-      const { token, lifetimeMs } = await request(entry);
+      const { token, lifetimeMs } = await requestToken(entry);
       Object.assign(entry, { token, isSettled: true, isFailing: false });
       waitMs = Math.max(Math.min(lifetimeMs * RENEW_AT_FRACTION, MAX_RENEW_MS), RETRY_MS);
     } catch (error) {
@@ -123,7 +123,7 @@ export function remoteTokens({ client, clock, log, isRunning }: RemoteTokensOpti
     return entry;
   };
 
-  const getPodTokens = (pod: Pod): CachedToken[] =>
+  const getOrRequestPodTokens = (pod: Pod): CachedToken[] =>
     (pod.spec.volumes ?? [])
       .flatMap(({ projected }) => projected?.sources ?? [])
       .flatMap(({ serviceAccountToken: projection }) =>
@@ -139,10 +139,10 @@ export function remoteTokens({ client, clock, log, isRunning }: RemoteTokensOpti
   return {
     issue: (pod, audience, seconds) => getOrRequestToken(pod, audience, seconds).token,
     async prepare(pod) {
-      await Promise.all(getPodTokens(pod).map(({ awaited }) => awaited));
+      await Promise.all(getOrRequestPodTokens(pod).map(({ awaited }) => awaited));
     },
     has(pod, wake) {
-      const pending = getPodTokens(pod).find(({ isSettled }) => !isSettled);
+      const pending = getOrRequestPodTokens(pod).find(({ isSettled }) => !isSettled);
       if (pending) pending.wake = wake;
       return !pending;
     },

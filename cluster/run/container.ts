@@ -16,7 +16,7 @@ function toRunMount({ path, subPath, source }: Mount): RunMount {
 }
 
 /** Returns the TCP port numbers that the container's spec mentions in `ports`, in probes or in lifecycle hooks. */
-function namedPorts(container: Container): number[] {
+function referencedPorts(container: Container): number[] {
   const { ports = [], startupProbe, readinessProbe, livenessProbe, lifecycle } = container;
   const probes = [startupProbe, readinessProbe, livenessProbe];
   const handlerPorts = [...probes, lifecycle?.postStart, lifecycle?.preStop].map(
@@ -42,5 +42,5 @@ export const toRunContainer = (
   hostname,
   address,
   mounts: mounts.map(toRunMount),
-  ports: namedPorts(container),
+  ports: referencedPorts(container),
 });

@@ -17,8 +17,8 @@ import { splice } from "./messages.js";
 import { watchClusterPorts } from "./ports.js";
 import { RunSession } from "./session.js";
 
-const WORKLOADS = ["Deployment", "StatefulSet", "DaemonSet", "ReplicaSet"];
-const DEFAULT_CONTAINER = "kubectl.kubernetes.io/default-container";
+const WORKLOAD_KINDS = ["Deployment", "StatefulSet", "DaemonSet", "ReplicaSet"];
+const DEFAULT_CONTAINER_ANNOTATION = "kubectl.kubernetes.io/default-container";
 
 /**
  * Returns the container that kubectl would choose. Source: kubectl pkg/cmd/util/podcmd FindOrDefaultContainerByName.
@@ -31,7 +31,9 @@ function findOrDefaultContainer(
   const names = spec?.containers.map(({ name }) => name) ?? [];
   if (requested && !names.includes(requested))
     throw badRequest(`container ${requested} not found in ${workload}, which has: ${names.join(", ")}`);
-  return requested || (names.find((name) => name === metadata?.annotations?.[DEFAULT_CONTAINER]) ?? names[0]);
+  return (
+    requested || (names.find((name) => name === metadata?.annotations?.[DEFAULT_CONTAINER_ANNOTATION]) ?? names[0])
+  );
 }
 
 export function runRoutes({ pods, informers, client }: ControlPlane, get: ClusterMethods["get"]): ControlRoutes {
@@ -56,7 +58,7 @@ export function runRoutes({ pods, informers, client }: ControlPlane, get: Cluste
       if (!pods) throw badRequest("this cluster has no kubelets, so no pod can run");
       const reference = requiredParameter(query, "workload");
       const workload = await get(reference, { namespace: query.get("namespace") || undefined });
-      if (!WORKLOADS.includes(workload.kind) || workload.apiVersion !== "apps/v1")
+      if (!WORKLOAD_KINDS.includes(workload.kind) || workload.apiVersion !== "apps/v1")
         throw badRequest(
           `${reference} is a ${workload.kind}: name a Deployment, a StatefulSet, a DaemonSet or a ReplicaSet`,
         );
@@ -76,12 +78,12 @@ export function runRoutes({ pods, informers, client }: ControlPlane, get: Cluste
       return new ConnectionHijack((connection) => {
         // Check again, in case another session has attached since the check above.
         if (sessions.has(id)) return void connection.destroy();
-        const stop = pods.standIn((pod, spec) =>
+        const stopReplacing = pods.standIn((pod, spec) =>
           spec.name === container && isSelected(pod) ? session.standIn(pod, spec) : undefined,
         );
         const ports = query.get("network") === "pod" ? watchClusterPorts(informers) : undefined;
         const onEnd = (): void => {
-          stop();
+          stopReplacing();
           ports?.stop();
           sessions.delete(id);
         };
@@ -97,7 +99,7 @@ export function runRoutes({ pods, informers, client }: ControlPlane, get: Cluste
     },
 
     "POST run/accept"(query) {
-      const acceptTunnel = requireSession(query).tunnelCallback(Number(requiredParameter(query, "connection")));
+      const acceptTunnel = requireSession(query).takeTunnelCallback(Number(requiredParameter(query, "connection")));
       if (!acceptTunnel) throw badRequest("no client is waiting for this connection");
       return new ConnectionHijack(acceptTunnel);
     },
@@ -106,9 +108,9 @@ export function runRoutes({ pods, informers, client }: ControlPlane, get: Cluste
       const address = requiredParameter(query, "address");
       const port = Number(requiredParameter(query, "port"));
       const { network } = requireSession(query);
-      const inner = await network?.connect(address, port).catch(() => undefined);
-      if (!inner) throw customError(502, "BadGateway", `no program answers at ${address}:${port}`);
-      return new ConnectionHijack((connection) => splice(connection, inner));
+      const upstream = await network?.connect(address, port).catch(() => undefined);
+      if (!upstream) throw customError(502, "BadGateway", `no program answers at ${address}:${port}`);
+      return new ConnectionHijack((connection) => splice(connection, upstream));
     },
   };
 }

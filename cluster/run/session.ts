@@ -119,10 +119,10 @@ export class RunSession {
    * Removes a client from the pending connections, and returns the callback that gives the client its tunnel. Returns
    * undefined for an unknown ID.
    */
-  tunnelCallback(id: number): ((tunnel: Duplex) => void) | undefined {
-    const waiting = this.pendingConnections.get(id);
+  takeTunnelCallback(id: number): ((tunnel: Duplex) => void) | undefined {
+    const callback = this.pendingConnections.get(id);
     this.pendingConnections.delete(id);
-    return waiting;
+    return callback;
   }
 
   /** If there is no owner, makes the newest member the owner, and tells `mockube run` to start the process. */

@@ -52,8 +52,9 @@ export async function loadCredentials(
   const stored = file === undefined ? undefined : await readCredentialsFile(file);
   const credentials = stored ? renewCertificates(stored, server, now) : generateCredentials(server, now);
   // `renewCertificates` returns the same object if nothing had to be renewed.
-  const isSaved = credentials === stored?.credentials && !stored.needsMigration;
-  const saved = file === undefined || isSaved ? Promise.resolve() : writeFileAtomic(file, JSON.stringify(credentials));
+  const isFileUpToDate = credentials === stored?.credentials && !stored.needsMigration;
+  const saved =
+    file === undefined || isFileUpToDate ? Promise.resolve() : writeFileAtomic(file, JSON.stringify(credentials));
   // avoid an unhandled rejection; the error surfaces when `saved` is awaited
   saved.catch(() => {});
   return { credentials, saved };
@@ -126,15 +127,16 @@ function renewCertificates(
   now: number,
 ): Credentials {
   const { certificates } = credentials;
-  const authority = isValid(ca, now) ? certificates.ca : renewAuthority(certificates.ca, now);
-  if (authority === certificates.ca && isValid(server, now) && coversNames(server, required)) return credentials;
+  const authority = isValidLongEnough(ca, now) ? certificates.ca : renewAuthority(certificates.ca, now);
+  if (authority === certificates.ca && isValidLongEnough(server, now) && coversNames(server, required))
+    return credentials;
   return {
     ...credentials,
     certificates: { ca: authority, server: issueServerCertificate(authority, required.names, required.addresses, now) },
   };
 }
 
-const isValid = ({ validFrom, validTo }: X509Certificate, now: number): boolean =>
+const isValidLongEnough = ({ validFrom, validTo }: X509Certificate, now: number): boolean =>
   Date.parse(validFrom) <= now && Date.parse(validTo) > now + RENEW_BEFORE_MS;
 
 function coversNames(certificate: X509Certificate, { names, addresses }: ServerNames): boolean {

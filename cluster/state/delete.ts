@@ -28,14 +28,14 @@ export interface ClusterDeletion {
  * StorageError before changing anything if the store is in use, or if this version of mockube cannot lock it.
  */
 export async function deleteCluster(folder: string, kubeconfigs: readonly string[]): Promise<ClusterDeletion> {
-  const release = claimStore(path.join(folder, "store.db"));
+  const releaseLock = claimStore(path.join(folder, "store.db"));
   let cleaned: ClusterDeletion["kubeconfigs"];
   try {
     cleaned = await removeAllButStore(folder, [...(await rememberedKubeconfigs(folder)), ...kubeconfigs]);
     // remove the store's files after closing it, because Windows cannot remove a file that SQLite has open
     removeStoreFiles(folder, readdirSync(folder));
   } finally {
-    release();
+    releaseLock();
   }
   const kept = readdirSync(folder).sort();
   if (!isSameFolder(folder, ".")) await removeIfEmpty(folder);
@@ -98,8 +98,8 @@ async function removeFiles(folder: string, store: Store | undefined, except: rea
     const isOurs = rules.get(name);
     if (!isOurs) await removeTree(entry);
     else {
-      for (const inner of await readdir(entry).catch(() => []))
-        if (isOurs(inner)) await removeTree(path.join(entry, inner));
+      for (const childName of await readdir(entry).catch(() => []))
+        if (isOurs(childName)) await removeTree(path.join(entry, childName));
       await removeIfEmpty(entry);
     }
   }

@@ -25,25 +25,25 @@ export interface Upgrade {
 }
 
 /** Saves the store's state for a rollback. Call it before updating the folder's version file. */
-export function beginUpgrade(folder: string, opened: Store, previous: Release): Upgrade {
-  const before = opened.fork();
+export function beginUpgrade(folder: string, liveStore: Store, previous: Release): Upgrade {
+  const backup = liveStore.fork();
   return {
     previous,
-    commit: () => before.close(),
+    commit: () => backup.close(),
     async rollBack() {
       let store: Store | undefined;
       try {
         store = openStore({ file: path.join(folder, "store.db"), fsync: true });
         await commitAll(
           store,
-          diffObjects({ store, kinds: readStoredKinds(store) }, { store: before, kinds: readStoredKinds(before) }),
+          diffObjects({ store, kinds: readStoredKinds(store) }, { store: backup, kinds: readStoredKinds(backup) }),
         );
         // watches must not replay objects of the newer version
-        if (store.revision > before.revision) await store.compact(store.revision);
+        if (store.revision > backup.revision) await store.compact(store.revision);
         // write the version last, so that a crash cannot leave objects newer than the recorded version
         writeVersionFile(folder, previous);
       } finally {
-        await Promise.all([store?.close(), before.close()]);
+        await Promise.all([store?.close(), backup.close()]);
       }
     },
   };
@@ -57,15 +57,15 @@ export function applyNewDefaults(store: Store, previous: Release, release: Relea
   const changes = new Map<string, WriteDecision>();
   for (const kind of getBuiltInKinds(release).filter(({ defaults, storedAs }) => defaults && !storedAs))
     for (const entry of store.list(storagePrefix(kind)).entries) {
-      const [before, after] = [previous, release].map((settings) => {
+      const [withOldDefaults, withNewDefaults] = [previous, release].map((settings) => {
         const object = canonicalize(kind, readWrittenObject(entry, kind));
         kind.defaults?.(object, settings);
         return object;
       });
-      if (!sameJson(before, after))
+      if (!sameJson(withOldDefaults, withNewDefaults))
         changes.set(entry.key, {
           action: "put",
-          encode: (revision) => encodeAt(canonicalize(kind, after), revision, kind.schema),
+          encode: (revision) => encodeAt(canonicalize(kind, withNewDefaults), revision, kind.schema),
         });
     }
   return commitAll(store, changes);

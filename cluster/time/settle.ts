@@ -35,7 +35,7 @@ export interface ManualTime {
 const SETTLE_WITHIN_MS = 3_600_000;
 
 /** Throws unless `ms` is a finite number. Any other value would corrupt the cluster's time. */
-function checkMs(call: string, ms: unknown): void {
+function assertMilliseconds(call: string, ms: unknown): void {
   if (!Number.isFinite(ms))
     throw new TypeError(`time.${call} takes milliseconds, such as 3_600_000 for an hour, not ${formatOptionValue(ms)}`);
 }
@@ -61,8 +61,8 @@ export function nextLeapTarget(
   nextAwaitedTimer = Number.POSITIVE_INFINITY,
   until = Number.POSITIVE_INFINITY,
 ): number | undefined {
-  const leapTarget = Math.min(nextAwaitedTimer, until - FINAL_STEPPING_MS);
-  return now - lastChangeAt >= QUIET_MS && leapTarget - now > QUIET_MS ? leapTarget : undefined;
+  const jumpTarget = Math.min(nextAwaitedTimer, until - FINAL_STEPPING_MS);
+  return now - lastChangeAt >= QUIET_MS && jumpTarget - now > QUIET_MS ? jumpTarget : undefined;
 }
 
 interface ManualTimeOptions {
@@ -93,9 +93,9 @@ export function manualTime(
     try {
       await activity.idle();
       for (let next = clock.next(); shouldContinue() && next !== undefined && next <= until; next = clock.next()) {
-        const leapTarget = nextLeapTarget(clock.now(), lastChangeAt, clock.wanted(), until);
-        if (leapTarget === undefined) clock.advance(next - clock.now());
-        else await clock.leap(leapTarget, () => activity.idle());
+        const jumpTarget = nextLeapTarget(clock.now(), lastChangeAt, clock.wanted(), until);
+        if (jumpTarget === undefined) clock.advance(next - clock.now());
+        else await clock.leap(jumpTarget, () => activity.idle());
         await activity.idle();
       }
     } finally {
@@ -106,7 +106,7 @@ export function manualTime(
     now: () => clock.now(),
     advance: (ms) =>
       serialize(async () => {
-        checkMs("advance", ms);
+        assertMilliseconds("advance", ms);
         const until = clock.now() + ms;
         await advanceUntil(until, () => true);
         clock.advance(until - clock.now());
@@ -115,7 +115,7 @@ export function manualTime(
       }),
     settle: (withinMs = SETTLE_WITHIN_MS) =>
       serialize(async () => {
-        checkMs("settle", withinMs);
+        assertMilliseconds("settle", withinMs);
         const from = clock.now();
         await advanceUntil(from + withinMs, () => clock.pending);
         await onMoved(clock.now());

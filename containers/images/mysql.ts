@@ -89,12 +89,12 @@ const entrypoint =
     const startup = { process, dialect, args: command, folder: dataDir };
     if (!(await passesStartupRules("setup", startup))) return 1;
     await logLine("Initializing database files");
-    const run = { version, ms: process.now(), pid: TEMPORARY_SERVER_PID, port: 0 };
+    const logValues = { version, ms: process.now(), pid: TEMPORARY_SERVER_PID, port: 0 };
     const notEmptyErrors = ["--initialize specified but the data directory has files in it. Aborting.", "Aborting"];
     if (hasBlockingFiles(process, dialect, settings))
-      return writeAndReturn(stderr, logFormat.errors(run.ms, notEmptyErrors), 1);
-    const isRandom = setting("RANDOM_ROOT_PASSWORD");
-    const password = isRandom ? randomBytes(24).toString("base64") : (setting("ROOT_PASSWORD") ?? "");
+      return writeAndReturn(stderr, logFormat.errors(logValues.ms, notEmptyErrors), 1);
+    const wantsRandomPassword = setting("RANDOM_ROOT_PASSWORD");
+    const password = wantsRandomPassword ? randomBytes(24).toString("base64") : (setting("ROOT_PASSWORD") ?? "");
     if (!(await passesStartupRules("firstLogin", startup))) {
       // When the real entry point fails here, it has created only the root account. Remove the variables for the other
       // user and database, so that `initialize` does the same.
@@ -103,12 +103,12 @@ const entrypoint =
       return 1;
     }
     initialize(process, dialect, dataDir, password);
-    await stderr.write(logFormat.initialized(run));
+    await stderr.write(logFormat.initialized(logValues));
     await logLine("Database files initialized");
     await logLine("Starting temporary server");
-    await stderr.write(logFormat.started(run));
+    await stderr.write(logFormat.started(logValues));
     await logLine("Temporary server started.");
-    if (isRandom) await logLine(`GENERATED ROOT PASSWORD: ${password}`);
+    if (wantsRandomPassword) await logLine(`GENERATED ROOT PASSWORD: ${password}`);
     const database = setting("DATABASE");
     // The user is created only if a password is set too.
     const user = setting("PASSWORD") && setting("USER");
@@ -128,7 +128,7 @@ const entrypoint =
       if (code !== 0) return code;
     }
     await logLine("Stopping temporary server");
-    await stderr.write(logFormat.stopped(run));
+    await stderr.write(logFormat.stopped(logValues));
     await logLine("Temporary server stopped");
     await stdout.write("\n");
     await logLine(`${product} init process done. Ready for start up.`);

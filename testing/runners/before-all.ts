@@ -37,9 +37,9 @@ function* enclosingSuites(inner: Suite): Iterable<Suite> {
 
 /** Finds the fixture that a hook destructures by parsing its source, as Vitest does. */
 export function requestedFixture(hook: (...args: never[]) => unknown): FixtureName | undefined {
-  const [, pattern = ""] = (hook.length > 0 && /\(\s*\{([^}]*)\}/.exec(String(hook))) || [];
-  if (/\bthreadCluster\b/.test(pattern)) return "threadCluster";
-  return /\bcluster\b/.test(pattern) ? "cluster" : undefined;
+  const [, destructuredNames = ""] = (hook.length > 0 && /\(\s*\{([^}]*)\}/.exec(String(hook))) || [];
+  if (/\bthreadCluster\b/.test(destructuredNames)) return "threadCluster";
+  return /\bcluster\b/.test(destructuredNames) ? "cluster" : undefined;
 }
 
 /**
@@ -83,9 +83,9 @@ export function createHookLayers(
     suite: Suite,
     before?: HookLayer,
   ): BaseClusterCache<object, Cluster | ThreadCluster> => {
-    const all = [...enclosingSuites(suite)].flatMap((enclosing) => layers.get(enclosing) ?? []);
-    const earlier = before ? all.slice(0, all.indexOf(before)) : all;
-    return earlier.findLast((layer) => layer.name === name)?.clusters ?? baseClusters[name];
+    const allLayers = [...enclosingSuites(suite)].flatMap((enclosing) => layers.get(enclosing) ?? []);
+    const earlierLayers = before ? allLayers.slice(0, allLayers.indexOf(before)) : allLayers;
+    return earlierLayers.findLast((layer) => layer.name === name)?.clusters ?? baseClusters[name];
   };
   return {
     clusterFor: <N extends FixtureName>(name: N, options: object, suite: Suite): Promise<FixtureClusters[N]> =>

@@ -75,19 +75,19 @@ export function watchForBlocking(port: number, advice: string): BlockingWatch {
   };
   subscribe(NEW_CHILD_PROCESSES, onSpawn);
 
-  let lastBeat = performance.now();
+  let lastHeartbeatAt = performance.now();
   let lastPauseMs = 0;
   let blockedMs = 0;
   const heartbeat = setInterval(() => {
     Atomics.add(watch.heartbeats, 0, 1);
-    lastPauseMs = performance.now() - lastBeat;
-    lastBeat += lastPauseMs;
+    lastPauseMs = performance.now() - lastHeartbeatAt;
+    lastHeartbeatAt += lastPauseMs;
   }, HEARTBEAT_MS).unref();
   // Measure the pause that a new connection may have waited through. If a heartbeat has fired since the pause, its
   // length is `lastPauseMs`. Otherwise its length is the time since the last heartbeat.
   const onConnection = (message: unknown): void => {
     if ((message as { readonly socket: Socket }).socket.localPort !== port) return;
-    blockedMs = Math.max(blockedMs, lastPauseMs, performance.now() - lastBeat);
+    blockedMs = Math.max(blockedMs, lastPauseMs, performance.now() - lastHeartbeatAt);
   };
   subscribe(NEW_CONNECTIONS, onConnection);
 
@@ -102,8 +102,8 @@ export function watchForBlocking(port: number, advice: string): BlockingWatch {
       // Let the event loop accept any waiting connection, because the test may have failed before that could happen.
       await setImmediate();
       await setImmediate();
-      const gaveUp = blockedMs >= BLOCKED_MS && COMMAND_FAILURE.test(failure);
-      return takeTermination()?.message ?? (gaveUp ? explain("it got no response") : "");
+      const clientGaveUp = blockedMs >= BLOCKED_MS && COMMAND_FAILURE.test(failure);
+      return takeTermination()?.message ?? (clientGaveUp ? explain("it got no response") : "");
     },
     stop() {
       clearInterval(heartbeat);

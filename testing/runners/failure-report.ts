@@ -21,10 +21,10 @@ export interface FailureReporter {
   stop(): void;
 }
 
-const FAKE_TIMERS =
+const FAKE_TIMERS_NOTE =
   "This test's timers are fake. The cluster is not affected, but the timers of the code under test fire only when the test advances them.";
 
-const SAMPLE_MS = 100;
+const SAMPLE_INTERVAL_MS = 100;
 
 /**
  * Detects fake timers. Vitest's and Jest's fake `setTimeout` has a `clock` property, and node:test's is a bound
@@ -45,11 +45,15 @@ export function createFailureReporter(cluster: Cluster | ThreadCluster, threadAd
   let usedFakeTimers = false;
   const sampler = setInterval(() => {
     usedFakeTimers ||= hasFakeTimers();
-  }, SAMPLE_MS).unref();
+  }, SAMPLE_INTERVAL_MS).unref();
   return {
     async describe(failure) {
-      const blocked = await blocking?.describe(failure);
-      const sections = [blocked, await cluster.diagnose({ failure }).catch(() => ""), usedFakeTimers && FAKE_TIMERS];
+      const blockingNote = await blocking?.describe(failure);
+      const sections = [
+        blockingNote,
+        await cluster.diagnose({ failure }).catch(() => ""),
+        usedFakeTimers && FAKE_TIMERS_NOTE,
+      ];
       return sections.filter(Boolean).join("\n\n");
     },
     takeTermination: () => blocking?.takeTermination(),

@@ -96,7 +96,7 @@ function createCurrentClusterProxy<T>(hooks: RunnerHooks<T>, start: () => Promis
    * signal when such a hook ends, so mockube's next `afterEach` or `after` hook reports the error.
    */
   let baseReporter: FailureReporter | undefined;
-  const fail = (test: T, error: Error | undefined): void => {
+  const failIfError = (test: T, error: Error | undefined): void => {
     if (!error) return;
     if (!hooks.fail) throw error;
     hooks.fail(test, error);
@@ -133,7 +133,7 @@ function createCurrentClusterProxy<T>(hooks: RunnerHooks<T>, start: () => Promis
     // A subtest or a rejected concurrent test has ended. It has no cluster of its own to stop.
     if (overlappingTests > 0) {
       overlappingTests--;
-      return fail(test, running?.reporter?.takeTermination());
+      return failIfError(test, running?.reporter?.takeTermination());
     }
     const { cluster, reporter } = running ?? {};
     running?.leave?.();
@@ -142,7 +142,7 @@ function createCurrentClusterProxy<T>(hooks: RunnerHooks<T>, start: () => Promis
     await hooks.explain(test, reporter);
     reporter.stop();
     await cluster.stop();
-    fail(test, reporter.takeTermination() ?? baseReporter?.takeTermination());
+    failIfError(test, reporter.takeTermination() ?? baseReporter?.takeTermination());
   });
   hooks.after(async () => {
     const lastStart = starting;

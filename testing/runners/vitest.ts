@@ -30,11 +30,11 @@ const START_TIMEOUT_MS = 30_000;
 
 /** The base clusters. They live at module level, because Vitest recreates worker fixtures for each `extend`. */
 const baseClusters = {
-  here: createBaseClusterCache(startCluster),
-  inThread: createBaseClusterCache(startClusterInThread),
+  inTestThread: createBaseClusterCache(startCluster),
+  inWorkerThread: createBaseClusterCache(startClusterInThread),
 };
 
-const layers = createHookLayers({ cluster: baseClusters.here, threadCluster: baseClusters.inThread });
+const layers = createHookLayers({ cluster: baseClusters.inTestThread, threadCluster: baseClusters.inWorkerThread });
 
 interface WorkerFixtures extends ClusterFixtures {
   /** Stops the shared clusters with the worker. */
@@ -95,7 +95,7 @@ const BINDS_DEPENDENCIES_EARLY = !("override" in base);
  * }) => cluster.apply("manifests"))`. Also patches `test.extend`, so that derived `test` functions can do the same.
  * `options` holds the cluster options, and `extensions` holds the arguments of each `extend` call so far.
  */
-function withHooks(test: UntypedVitest, options: unknown, extensions: readonly unknown[][] = []): UntypedVitest {
+function patchTestApi(test: UntypedVitest, options: unknown, extensions: readonly unknown[][] = []): UntypedVitest {
   const { extend, beforeAll: originalBeforeAll = beforeAll } = test;
   return Object.assign(test, {
     extend(...args: unknown[]) {
@@ -107,7 +107,7 @@ function withHooks(test: UntypedVitest, options: unknown, extensions: readonly u
         BINDS_DEPENDENCIES_EARLY && typeof newOptions === "object" && newOptions
           ? allExtensions.reduce((parent, extension) => parent.extend(...extension), defineFixtures(newOptions))
           : extend.apply(test, args);
-      return withHooks(extended, newOptions ?? options, allExtensions);
+      return patchTestApi(extended, newOptions ?? options, allExtensions);
     },
     beforeAll(hook: (...args: never[]) => unknown, timeoutMs?: number) {
       const name = requestedFixture(hook);
@@ -132,7 +132,7 @@ const defineFixtures = (options: ClusterOptions) =>
       // biome-ignore lint/correctness/noEmptyPattern: Vitest reads from the pattern what a fixture needs
       async ({}, use) => {
         await use(baseClusters);
-        await Promise.all([baseClusters.here.stop(), baseClusters.inThread.stop()]);
+        await Promise.all([baseClusters.inTestThread.stop(), baseClusters.inWorkerThread.stop()]);
         removeProcessTempFolder();
       },
       { scope: "worker" },
@@ -163,7 +163,7 @@ const defineFixtures = (options: ClusterOptions) =>
  *   expect(await cluster.list("nodes")).toHaveLength(3);
  * });
  */
-export const test = withHooks(defineFixtures({}), {}) as unknown as TestAPI<ClusterFixtures>;
+export const test = patchTestApi(defineFixtures({}), {}) as unknown as TestAPI<ClusterFixtures>;
 
 /** An alias of `test`. */
 export const it: typeof test = test;

@@ -42,7 +42,7 @@ function parseIdentifier(text: string): Identifier {
 }
 
 /** Splits a string at the first separator. The second part is undefined if there is no separator. */
-const cut = (text: string, separator: string): [string, string | undefined] => {
+const splitOnce = (text: string, separator: string): [string, string | undefined] => {
   const i = text.indexOf(separator);
   return i < 0 ? [text, undefined] : [text.slice(0, i), text.slice(i + 1)];
 };
@@ -52,8 +52,8 @@ export function parseSemver(text: string): Semver {
   const [major = "", minor, ...others] = text.split(".");
   if (minor === undefined || others.length === 0) return fail("No Major.Minor.Patch elements found");
   const numbers = [parseNumber(major, "Major"), parseNumber(minor, "Minor")];
-  const [release, build] = cut(others.join("."), "+");
-  const [patch, prerelease] = cut(release, "-");
+  const [release, build] = splitOnce(others.join("."), "+");
+  const [patch, prerelease] = splitOnce(release, "-");
   numbers.push(parseNumber(patch, "Patch"));
   const identifiers = prerelease === undefined ? [] : prerelease.split(".").map(parseIdentifier);
   for (const part of build?.split(".") ?? []) {
@@ -64,7 +64,7 @@ export function parseSemver(text: string): Semver {
 }
 
 /** Normalizes a version, for example `v1.02` to `1.2.0`. Source: normalizeAndParse. */
-function normalized(text: string): string {
+function normalizeVersion(text: string): string {
   const [major = "", minor, ...others] = text.replace(/^v/, "").split(".");
   const parts = [major, ...(minor === undefined ? [] : [minor]), ...(others.length > 0 ? [others.join(".")] : [])];
   // Strip leading zeros, but keep or add one if no digit follows: `007` becomes `7`, and `00-rc` becomes `0-rc`.
@@ -76,7 +76,7 @@ function normalized(text: string): string {
   return [...withoutLeadingZeros, "0", "0"].slice(0, 3).join(".");
 }
 
-const toSemver = (text: string, normalize = false): Semver => parseSemver(normalize ? normalized(text) : text);
+const toSemver = (text: string, normalize = false): Semver => parseSemver(normalize ? normalizeVersion(text) : text);
 
 const isSemver = (text: string, normalize = false): boolean => !isFailed(invoke(toSemver, text, normalize));
 

@@ -29,8 +29,8 @@ function substring(text: string, start: number, end?: number): string {
 }
 
 /** Converts a UTF-16 index to a code point index. */
-const codePointIndex = (text: string, unit: number): number =>
-  unit < 0 ? -1 : toCodePoints(text.slice(0, unit)).length;
+const codePointIndex = (text: string, utf16Offset: number): number =>
+  utf16Offset < 0 ? -1 : toCodePoints(text.slice(0, utf16Offset)).length;
 /** Converts a code point index to a UTF-16 index. */
 const utf16Index = (chars: string | readonly string[], index: number): number =>
   typeof chars === "string" ? index : sliceChars(chars, 0, index).length;

@@ -45,17 +45,17 @@ function convertToString(value: CelValue): string {
 function formatValue(value: CelValue): string {
   if (value === null) return "null";
   if (Array.isArray(value)) return `[${value.map(formatLiteral).join(", ")}]`;
-  if (isMap(value)) return mapText(Array.from(mapEntries(value)));
+  if (isMap(value)) return formatMap(Array.from(mapEntries(value)));
   const isFormattable =
     typeof value !== "object" ||
     [Double, Uint, Timestamp, CelDuration, TypeValue, Uint8Array].some((type) => value instanceof type);
   return isFormattable ? convertToString(value) : failClause("s", value);
 }
 
-function mapText(entries: readonly (readonly [CelValue, CelValue])[]): string {
+function formatMap(entries: readonly (readonly [CelValue, CelValue])[]): string {
   const pairs = entries.map(([key, value]) => {
-    const isKey = typeof key === "string" || typeof key === "boolean" || toInteger(key) !== undefined;
-    if (!isKey) fail(`error during formatting: no formatting function for map key of type ${typeName(key)}`);
+    const isValidKeyType = typeof key === "string" || typeof key === "boolean" || toInteger(key) !== undefined;
+    if (!isValidKeyType) fail(`error during formatting: no formatting function for map key of type ${typeName(key)}`);
     return [formatLiteral(key), formatLiteral(value)] as const;
   });
   const utf8ByKey = new Map(pairs.map(([key]) => [key, Buffer.from(key)]));
@@ -98,38 +98,38 @@ function toDouble(clause: string, value: CelValue): number {
     : failClause(clause, value);
 }
 
-const inBase =
+const integerFormatter =
   (clause: string, base: number): FormatClause =>
   (value) =>
     (toInteger(value) ?? failClause(clause, value)).toString(base);
 
-const hex: FormatClause = (value) =>
+const formatHex: FormatClause = (value) =>
   typeof value === "string" || value instanceof Uint8Array
     ? Buffer.from(value as string).toString("hex")
-    : inBase("x", 16)(value, undefined);
+    : integerFormatter("x", 16)(value, undefined);
 
 const FORMATTERS: Readonly<Record<string, FormatClause>> = {
-  b: (value) => (typeof value === "boolean" ? String(Number(value)) : inBase("b", 2)(value, undefined)),
-  d: inBase("d", 10),
+  b: (value) => (typeof value === "boolean" ? String(Number(value)) : integerFormatter("b", 2)(value, undefined)),
+  d: integerFormatter("d", 10),
   // For `%e`, upstream treats the precision as a minimum width, so the result is padded to that length.
   e: (value, precision = DEFAULT_PRECISION) => formatScientific(toDouble("e", value)).padStart(precision),
   f: (value, precision = DEFAULT_PRECISION) => formatFixed(toDouble("f", value), precision, true),
-  o: inBase("o", 8),
+  o: integerFormatter("o", 8),
   s: formatValue,
-  x: hex,
-  X: (value, precision) => hex(value, precision).toUpperCase(),
+  x: formatHex,
+  X: (value, precision) => formatHex(value, precision).toUpperCase(),
 };
 
 /**
  * Matches `%%`, or a clause such as `%.2f`. Group 1 is the precision, including its dot. Group 2 is the letter, which
  * is empty if the text ends before it.
  */
-const CLAUSE = /%(?:%|(\.\d*)?([\s\S]?))/g;
+const CLAUSE_PATTERN = /%(?:%|(\.\d*)?([\s\S]?))/g;
 
 function format(template: string, args: CelList): string {
   let argIndex = 0;
   return template.replace(
-    CLAUSE,
+    CLAUSE_PATTERN,
     (match: string, precision: string | undefined, letter: string | undefined, offset: number) => {
       if (letter === undefined) return "%";
       if (argIndex >= args.length) fail(`index ${argIndex} out of range`);

@@ -44,9 +44,9 @@ function parseQuery({ parts }: URLValue): PlainMap {
   const result = new Map<string, string[]>();
   for (const pair of parts.query.split("&")) {
     if (pair === "" || pair.includes(";")) continue;
-    const equal = pair.indexOf("=");
-    const key = unescapeQuery(equal < 0 ? pair : pair.slice(0, equal));
-    const value = unescapeQuery(equal < 0 ? "" : pair.slice(equal + 1));
+    const equalsIndex = pair.indexOf("=");
+    const key = unescapeQuery(equalsIndex < 0 ? pair : pair.slice(0, equalsIndex));
+    const value = unescapeQuery(equalsIndex < 0 ? "" : pair.slice(equalsIndex + 1));
     if (key === undefined || value === undefined) continue;
     const existing = result.get(key);
     if (existing) existing.push(value);

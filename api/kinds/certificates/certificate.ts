@@ -38,14 +38,14 @@ export interface Certificate extends SignedContent {
 
 const KEY_ID = "2.5.29.14";
 const KEY_USAGE = "2.5.29.15";
-const CONSTRAINTS = "2.5.29.19";
-const PURPOSES = "2.5.29.37";
+const BASIC_CONSTRAINTS = "2.5.29.19";
+const EXTENDED_KEY_USAGE = "2.5.29.37";
 /** The OIDs of the certificate extensions that Go recognizes. None affects the authenticated user name. */
 const KNOWN_EXTENSIONS = new Set([
   KEY_ID,
   KEY_USAGE,
-  CONSTRAINTS,
-  PURPOSES,
+  BASIC_CONSTRAINTS,
+  EXTENDED_KEY_USAGE,
   ...[17, 30, 31, 32, 33, 35, 36, 54].map((last) => `2.5.29.${last}`),
 ]);
 /** The bit of KeyUsage that lets a key sign certificates. */
@@ -90,7 +90,7 @@ export function readCertificate({ raw, validFrom, validTo }: X509Certificate): C
     ...parseConstraints(extensions, version),
     purposes:
       extensions
-        .get(PURPOSES)
+        .get(EXTENDED_KEY_USAGE)
         ?.value.sequence("")
         .reader.rest()
         .map(({ content }) => parseOid(content)) ?? [],
@@ -141,7 +141,7 @@ function parseConstraints(
   extensions: ReadonlyMap<string, DerExtension>,
   version: number,
 ): Pick<Certificate, "canSign" | "isAuthority" | "maxPath"> {
-  const constraints = extensions.get(CONSTRAINTS)?.value.sequence("").reader;
+  const constraints = extensions.get(BASIC_CONSTRAINTS)?.value.sequence("").reader;
   const isAuthority = constraints?.optionalBoolean() ?? false;
   const maxPath =
     constraints && !constraints.atEnd ? constraints.integer("int").readUIntBE(0, 1) : Number.POSITIVE_INFINITY;

@@ -39,7 +39,7 @@ export function verifyChain({
   const chains = authorities.some(isLeaf) ? [[certificate]] : search.buildChains([certificate]);
   if (chains.length === 0)
     return {
-      fault: search.exhausted ? SIGNATURE_LIMIT : `x509: certificate signed by unknown authority${search.hint}`,
+      fault: search.exhausted ? SIGNATURE_LIMIT_MESSAGE : `x509: certificate signed by unknown authority${search.hint}`,
     };
   const chain = chains.find((candidate) =>
     candidate.every(
@@ -49,7 +49,7 @@ export function verifyChain({
   return chain ? { chain } : { fault: "x509: certificate specifies an incompatible key usage" };
 }
 
-const SIGNATURE_LIMIT = "x509: signature check attempts limit reached while verifying certificate chain";
+const SIGNATURE_LIMIT_MESSAGE = "x509: signature check attempts limit reached while verifying certificate chain";
 
 /** Checks whether a certificate may extend the chain. Does not check its signature. Source: isValid. */
 function validateChainCertificate(
@@ -58,10 +58,10 @@ function validateChainCertificate(
   now: number,
 ): string | undefined {
   if (unhandledExtensions.length > 0) return "x509: unhandled critical extension";
-  const time = (ms: number): string => new Date(ms).toISOString().replace(/\.\d+/, "");
-  const expired = "x509: certificate has expired or is not yet valid: current time";
-  if (!(now >= notBefore)) return `${expired} ${time(now)} is before ${time(notBefore)}`;
-  if (!(now <= notAfter)) return `${expired} ${time(now)} is after ${time(notAfter)}`;
+  const formatTime = (ms: number): string => new Date(ms).toISOString().replace(/\.\d+/, "");
+  const messagePrefix = "x509: certificate has expired or is not yet valid: current time";
+  if (!(now >= notBefore)) return `${messagePrefix} ${formatTime(now)} is before ${formatTime(notBefore)}`;
+  if (!(now <= notAfter)) return `${messagePrefix} ${formatTime(now)} is after ${formatTime(notAfter)}`;
   // The chain starts with the leaf, which does not count as an intermediate.
   return chainSoFar.length - 1 > maxPath ? "x509: too many intermediates for path length constraint" : undefined;
 }
@@ -89,12 +89,12 @@ class ChainSearch {
 
   /** Builds all chains that extend `chain` to a trusted CA. Source: buildChains. */
   buildChains(chain: readonly Certificate[]): (readonly Certificate[])[] {
-    const issuers = (list: readonly Certificate[]) => list.filter((candidate) => this.#tryIssuer(candidate, chain));
-    const completeChains = issuers(this.authorities).map((authority) => [...chain, authority]);
+    const findIssuers = (list: readonly Certificate[]) => list.filter((candidate) => this.#tryIssuer(candidate, chain));
+    const completeChains = findIssuers(this.authorities).map((authority) => [...chain, authority]);
     return [
       ...completeChains,
-      ...issuers(this.intermediates.filter((other) => other.isAuthority)).flatMap((other) =>
-        this.buildChains([...chain, other]),
+      ...findIssuers(this.intermediates.filter((intermediate) => intermediate.isAuthority)).flatMap((intermediate) =>
+        this.buildChains([...chain, intermediate]),
       ),
     ];
   }

@@ -45,7 +45,7 @@ interface DerHeader {
   readonly compound: boolean;
   readonly length: number;
   /** The offset of the content. */
-  readonly at: number;
+  readonly contentOffset: number;
 }
 
 /**
@@ -70,15 +70,15 @@ function parseBase128(bytes: Buffer, offset: number): { readonly value: number; 
  * bits). Source: parseTagAndLength.
  */
 function parseHeader(bytes: Buffer, offset: number): DerHeader {
-  const lead = bytes[offset];
+  const identifierByte = bytes[offset];
   let at = offset + 1;
-  let tag = lead & 0x1f;
+  let tag = identifierByte & 0x1f;
   // A tag of all ones means that the real tag follows in base 128.
   if (tag === 0x1f) {
-    const long = parseBase128(bytes, at);
-    if (long.value < 0x1f) throw syntax("non-minimal tag");
-    tag = long.value;
-    at = long.next;
+    const longTag = parseBase128(bytes, at);
+    if (longTag.value < 0x1f) throw syntax("non-minimal tag");
+    tag = longTag.value;
+    at = longTag.next;
   }
   const first = bytes[at++];
   if (first === undefined) throw syntax("truncated tag or length");
@@ -87,7 +87,7 @@ function parseHeader(bytes: Buffer, offset: number): DerHeader {
   if (first & 0x80) {
     if (first === 0x80) throw syntax("indefinite length found (not DER)");
     length = 0;
-    for (let left = first & 0x7f; left > 0; left--) {
+    for (let remainingBytes = first & 0x7f; remainingBytes > 0; remainingBytes--) {
       const byte = bytes[at++];
       if (byte === undefined) throw syntax("truncated tag or length");
       if (length >= 1 << 23) throw structureError("length too large");
@@ -96,7 +96,7 @@ function parseHeader(bytes: Buffer, offset: number): DerHeader {
     }
     if (length < 0x80) throw structureError("non-minimal length");
   }
-  return { class: lead >> 6, tag, compound: (lead & 0x20) !== 0, length, at };
+  return { class: identifierByte >> 6, tag, compound: (identifierByte & 0x20) !== 0, length, contentOffset: at };
 }
 
 /** Reads consecutive DER elements from a buffer. Source: parseField. */
@@ -119,7 +119,7 @@ export class DerReader {
     const header = parseHeader(this.bytes, this.#offset);
     if (header.class !== UNIVERSAL || header.tag !== tag || header.compound !== compound) {
       const printed = `{class:${header.class} tag:${header.tag} length:${header.length} isCompound:${header.compound}}`;
-      throw structureError(`tags don't match (${tag} vs ${printed}) ${NO_PARAMETERS} ${name} @${header.at}`);
+      throw structureError(`tags don't match (${tag} vs ${printed}) ${NO_PARAMETERS} ${name} @${header.contentOffset}`);
     }
     return this.#take(header);
   }
@@ -133,7 +133,7 @@ export class DerReader {
       const header = parseHeader(this.bytes, offset);
       if (tag !== undefined && (header.class !== UNIVERSAL || !header.compound || header.tag !== tag))
         throw structureError("sequence tag mismatch");
-      offset = header.at + header.length;
+      offset = header.contentOffset + header.length;
       if (offset > this.bytes.length) throw syntax("truncated sequence");
     }
     const result: DerElement[] = [];
@@ -186,7 +186,7 @@ export class DerReader {
   }
 
   #take(header: DerHeader): DerElement {
-    const end = header.at + header.length;
+    const end = header.contentOffset + header.length;
     if (end > this.bytes.length) throw syntax("data truncated");
     const encoded = this.bytes.subarray(this.#offset, end);
     this.#offset = end;
@@ -194,7 +194,7 @@ export class DerReader {
       class: header.class,
       tag: header.tag,
       compound: header.compound,
-      content: this.bytes.subarray(header.at, end),
+      content: this.bytes.subarray(header.contentOffset, end),
       encoded,
     };
   }

@@ -31,17 +31,17 @@ const CURVES: Readonly<Record<string, readonly [name: string, pointBytes: number
  * malformed.
  */
 export function readKey({ oid: type, parameters }: AlgorithmIdentifier, bits: Buffer): KeyObject | undefined {
-  if (type === RSA) return rsaKey(parameters, bits);
-  if (type === EC) return ecKey(parameters, bits);
+  if (type === RSA) return parseRsaKey(parameters, bits);
+  if (type === EC) return parseEcKey(parameters, bits);
   if (type !== ED25519 && type !== X25519) return undefined;
   if (parameters.length > 0)
     throw new DerError(`x509: ${type === ED25519 ? "Ed25519" : "X25519"} key encoded with illegal parameters`);
   if (bits.length !== 32)
     throw new DerError(type === ED25519 ? "x509: wrong Ed25519 public key size" : "crypto/ecdh: invalid public key");
-  return type === ED25519 ? publicKey([oid(type)], bits, "x509: wrong Ed25519 public key size") : undefined;
+  return type === ED25519 ? buildPublicKey([oid(type)], bits, "x509: wrong Ed25519 public key size") : undefined;
 }
 
-function rsaKey(parameters: Buffer, bits: Buffer): KeyObject {
+function parseRsaKey(parameters: Buffer, bits: Buffer): KeyObject {
   if (!parameters.equals(NULL)) throw new DerError("x509: RSA key missing NULL parameters");
   const numbers = withErrorMessage("x509: invalid RSA public key", () => new DerReader(bits).sequence("").reader);
   const modulus = withErrorMessage("x509: invalid RSA modulus", () => numbers.integer(""));
@@ -49,17 +49,21 @@ function rsaKey(parameters: Buffer, bits: Buffer): KeyObject {
   const isPositive = (number: Buffer): boolean => number[0] < 0x80 && number.some((byte) => byte !== 0);
   if (!isPositive(modulus)) throw new DerError("x509: RSA modulus is not a positive number");
   if (!isPositive(exponent)) throw new DerError("x509: RSA public exponent is not a positive number");
-  return publicKey([oid(RSA), NULL], sequence([unsigned(modulus), unsigned(exponent)]), "x509: invalid RSA public key");
+  return buildPublicKey(
+    [oid(RSA), NULL],
+    sequence([unsigned(modulus), unsigned(exponent)]),
+    "x509: invalid RSA public key",
+  );
 }
 
-function ecKey(parameters: Buffer, bits: Buffer): KeyObject {
+function parseEcKey(parameters: Buffer, bits: Buffer): KeyObject {
   const name = withErrorMessage("x509: invalid ECDSA parameters", () => new DerReader(parameters).oid());
   const [curve, size] = CURVES[name] ?? [];
   if (!curve) throw new DerError("x509: unsupported elliptic curve");
   // An uncompressed point starts with the byte 4.
   if (bits[0] !== 4) throw new DerError("ecdsa: invalid uncompressed public key");
   if (bits.length !== size) throw new DerError(`invalid ${curve} point encoding`);
-  return publicKey([oid(EC), oid(name)], bits, `${curve} point not on curve`);
+  return buildPublicKey([oid(EC), oid(name)], bits, `${curve} point not on curve`);
 }
 
 function withErrorMessage<T>(message: string, read: () => T): T {
@@ -71,7 +75,7 @@ function withErrorMessage<T>(message: string, read: () => T): T {
 }
 
 /** Creates a key from the parsed values rather than the original bytes, so that it contains only validated data. */
-function publicKey(algorithm: readonly Buffer[], bits: Buffer, message: string): KeyObject {
+function buildPublicKey(algorithm: readonly Buffer[], bits: Buffer, message: string): KeyObject {
   try {
     return createPublicKey({ key: sequence([sequence(algorithm), bitString(bits)]), format: "der", type: "spki" });
   } catch {

@@ -58,9 +58,12 @@ export function readNames(attributes: readonly Buffer[]): AlternativeNames {
 export function parseGeneralNames(value: Buffer | undefined): AlternativeNames {
   const result = { dns: [] as string[], email: [] as string[], ip: [] as Buffer[], uri: [] as string[] };
   if (!value) return result;
-  const names = malformedAs("x509: invalid subject alternative names", () => new DerReader(value).sequence("").reader);
+  const names = withErrorMessage(
+    "x509: invalid subject alternative names",
+    () => new DerReader(value).sequence("").reader,
+  );
   while (!names.atEnd) {
-    const name = malformedAs("x509: invalid subject alternative name", () => names.any());
+    const name = withErrorMessage("x509: invalid subject alternative name", () => names.any());
     // Reject multi-byte tags, and skip all but primitive elements with a context-specific tag (class 2).
     if (name.tag >= 0x1f) throw new DerError("x509: invalid subject alternative name");
     if (name.class !== 2 || name.compound) continue;
@@ -72,7 +75,7 @@ export function parseGeneralNames(value: Buffer | undefined): AlternativeNames {
   return result;
 }
 
-function malformedAs<T>(text: string, read: () => T): T {
+function withErrorMessage<T>(text: string, read: () => T): T {
   try {
     return read();
   } catch (error) {
@@ -109,15 +112,15 @@ const IPV4_MAPPED_PREFIX = Buffer.from("00000000000000000000ffff", "hex");
  * Encodes the subjectAltName extension, or returns undefined if there are no names. IPv4 addresses always use 4 bytes.
  */
 export function writeNames({ dns, email, ip, uri }: AlternativeNames): Buffer | undefined {
-  const texts = (kind: "dns" | "email" | "uri", list: readonly string[]) =>
+  const encodeTextNames = (kind: "dns" | "email" | "uri", list: readonly string[]) =>
     list.map((name) => context(TAGS[kind], Buffer.from(name, "latin1")));
   const shortenIPv4 = (address: Buffer): Buffer =>
     address.length === 16 && address.subarray(0, 12).equals(IPV4_MAPPED_PREFIX) ? address.subarray(12) : address;
   const generalNames = [
-    ...texts("dns", dns),
-    ...texts("email", email),
+    ...encodeTextNames("dns", dns),
+    ...encodeTextNames("email", email),
     ...ip.map((address) => context(TAGS.ip, shortenIPv4(address))),
-    ...texts("uri", uri),
+    ...encodeTextNames("uri", uri),
   ];
   return generalNames.length > 0 ? sequence(generalNames) : undefined;
 }

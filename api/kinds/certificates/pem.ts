@@ -33,24 +33,24 @@ export const pemBlocks = (data: string | undefined): PemBlock[] =>
 export function parsePem(text: string): PemBlock[] {
   const result: PemBlock[] = [];
   // `from` is the earliest offset at which the next block can begin.
-  for (let from = 0, search = 0; ; ) {
-    const end = text.indexOf(END, search);
+  for (let from = 0, searchFrom = 0; ; ) {
+    const end = text.indexOf(END, searchFrom);
     if (end < 0) return result;
     // Use the last BEGIN before the first END, because earlier ones are unterminated. Search only unscanned input,
     // because there may be many stray END lines.
     const index = text.slice(from, end).lastIndexOf(BEGIN);
     const begin = from + index;
-    search = end + END.length;
+    searchFrom = end + END.length;
     if (index < 0 || (index > 0 && text[begin - 1] !== "\n")) {
-      from = search;
+      from = searchFrom;
       continue;
     }
-    const block = blockAt(text, begin + BEGIN.length, end);
+    const block = parseBlockAt(text, begin + BEGIN.length, end);
     if (block) {
       result.push(block.block);
-      search = block.next;
+      searchFrom = block.next;
     }
-    from = search;
+    from = searchFrom;
   }
 }
 
@@ -58,15 +58,15 @@ export function parsePem(text: string): PemBlock[] {
  * Parses the block between the offsets of its type name and its END marker. Returns it with the offset after it, or
  * undefined if it is malformed.
  */
-function blockAt(
+function parseBlockAt(
   text: string,
   afterBegin: number,
   end: number,
 ): { readonly block: PemBlock; readonly next: number } | undefined {
-  const first = lineAt(text, afterBegin);
-  if (!first.line.endsWith(DASHES)) return undefined;
-  const type = first.line.slice(0, -DASHES.length);
-  let bodyStart = first.next;
+  const beginLine = lineAt(text, afterBegin);
+  if (!beginLine.line.endsWith(DASHES)) return undefined;
+  const type = beginLine.line.slice(0, -DASHES.length);
+  let bodyStart = beginLine.next;
   let hasHeaders = false;
   for (let line = lineAt(text, bodyStart); line.line.includes(":"); line = lineAt(text, bodyStart)) {
     hasHeaders = true;
@@ -77,10 +77,10 @@ function blockAt(
   if (hasHeaders && end < bodyStart) return undefined;
   const endTypeStart = end + END.length;
   if (!text.startsWith(type + DASHES, endTypeStart)) return undefined;
-  const last = lineAt(text, endTypeStart + type.length + DASHES.length);
-  if (last.line !== "") return undefined;
+  const afterEndMarker = lineAt(text, endTypeStart + type.length + DASHES.length);
+  if (afterEndMarker.line !== "") return undefined;
   const bytes = end > bodyStart ? decodeBase64(text.slice(bodyStart, end)) : Buffer.alloc(0);
-  return bytes && { block: { type, hasHeaders, bytes }, next: last.next };
+  return bytes && { block: { type, hasHeaders, bytes }, next: afterEndMarker.next };
 }
 
 export function certificatePem(certificate: Buffer): string {

@@ -7,7 +7,7 @@ import { decodeDerString } from "./value.js";
 import { element, oid, sequence, set } from "./write.js";
 
 /** Multi-valued attributes, in encoding order. Each is encoded as one set. */
-const LISTS = {
+const MULTI_VALUED = {
   country: "2.5.4.6",
   province: "2.5.4.8",
   locality: "2.5.4.7",
@@ -17,15 +17,16 @@ const LISTS = {
   organizationalUnit: "2.5.4.11",
 } as const;
 /** Single-valued attributes. The last value wins, and empty values are omitted. */
-const SINGLES = { commonName: "2.5.4.3", serialNumber: "2.5.4.5" } as const;
+const SINGLE_VALUED = { commonName: "2.5.4.3", serialNumber: "2.5.4.5" } as const;
 
-type SubjectList = keyof typeof LISTS;
-type Single = keyof typeof SINGLES;
+type MultiValuedAttribute = keyof typeof MULTI_VALUED;
+type SingleValuedAttribute = keyof typeof SINGLE_VALUED;
 /**
  * The attributes of a certificate's subject. In a client certificate, the common name is the user's name and the
  * organizations are the user's groups.
  */
-export type CertificateSubject = Readonly<Record<SubjectList, readonly string[]>> & Readonly<Record<Single, string>>;
+export type CertificateSubject = Readonly<Record<MultiValuedAttribute, readonly string[]>> &
+  Readonly<Record<SingleValuedAttribute, string>>;
 
 const entries = <K extends string>(attributes: Readonly<Record<K, string>>): readonly (readonly [K, string])[] =>
   Object.entries(attributes) as [K, string][];
@@ -41,8 +42,8 @@ export function readSubject(name: Buffer): CertificateSubject {
 /** Builds a subject from the attributes of a distinguished name. Source: FillFromRDNSequence. */
 export function subjectOf(texts: NameAttributes): CertificateSubject {
   return Object.fromEntries([
-    ...entries(LISTS).map(([key, type]) => [key, texts.get(type) ?? []]),
-    ...entries(SINGLES).map(([key, type]) => [key, texts.get(type)?.at(-1) ?? ""]),
+    ...entries(MULTI_VALUED).map(([key, type]) => [key, texts.get(type) ?? []]),
+    ...entries(SINGLE_VALUED).map(([key, type]) => [key, texts.get(type)?.at(-1) ?? ""]),
   ]);
 }
 
@@ -75,8 +76,8 @@ const textElement = (text: string): Buffer =>
 /** Encodes a subject in DER, leaving out empty attributes. Source: ToRDNSequence. */
 export function writeSubject(subject: CertificateSubject): Buffer {
   const attributes = [
-    ...entries(LISTS).map(([key, type]) => [type, subject[key]] as const),
-    ...entries(SINGLES).map(([key, type]) => [type, subject[key] === "" ? [] : [subject[key]]] as const),
+    ...entries(MULTI_VALUED).map(([key, type]) => [type, subject[key]] as const),
+    ...entries(SINGLE_VALUED).map(([key, type]) => [type, subject[key] === "" ? [] : [subject[key]]] as const),
   ];
   const presentAttributes = attributes.filter(([, values]) => values.length > 0);
   return sequence(

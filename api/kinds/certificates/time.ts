@@ -30,7 +30,7 @@ interface TimeLayout {
 }
 
 /** Throws unless `text` is a valid time in the given layout, and is written in the canonical form that DER requires. */
-function check(text: string, { year: yearLayout, seconds, fraction }: TimeLayout): void {
+function assertValidTime(text: string, { year: yearLayout, seconds, fraction }: TimeLayout): void {
   const fields = seconds ? [...FIELDS, SECOND] : FIELDS;
   const layout = `${yearLayout}${fields.map(([field]) => field).join("")}${fraction ? FRACTION : ""}${ZONE}`;
   const parseError = (rest: string, field: string) =>
@@ -79,11 +79,11 @@ function check(text: string, { year: yearLayout, seconds, fraction }: TimeLayout
 /** Throws unless the text is a valid UTCTime, with or without seconds. */
 export function checkUTCTime(text: string): void {
   try {
-    check(text, { year: "06", seconds: false, fraction: false });
+    assertValidTime(text, { year: "06", seconds: false, fraction: false });
   } catch {
-    check(text, { year: "06", seconds: true, fraction: false });
+    assertValidTime(text, { year: "06", seconds: true, fraction: false });
   }
 }
 
 export const checkGeneralizedTime = (text: string): void =>
-  check(text, { year: "2006", seconds: true, fraction: true });
+  assertValidTime(text, { year: "2006", seconds: true, fraction: true });

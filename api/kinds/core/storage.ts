@@ -5,7 +5,7 @@ export const STORAGE_CLASS_ANNOTATION = "volume.beta.kubernetes.io/storage-class
 export const ACCESS_MODES = ["ReadOnlyMany", "ReadWriteMany", "ReadWriteOnce", "ReadWriteOncePod"];
 export const VOLUME_MODES = ["Block", "Filesystem"];
 
-const SHORT: readonly (readonly [string, string])[] = [
+const ACCESS_MODE_ABBREVIATIONS: readonly (readonly [string, string])[] = [
   ["ReadWriteOnce", "RWO"],
   ["ReadOnlyMany", "ROX"],
   ["ReadWriteMany", "RWX"],
@@ -14,7 +14,7 @@ const SHORT: readonly (readonly [string, string])[] = [
 
 /** Abbreviates access modes in a fixed order, as in `RWO,ROX`. */
 export const accessModesText = (modes: readonly string[] | undefined): string =>
-  SHORT.filter(([mode]) => modes?.includes(mode))
+  ACCESS_MODE_ABBREVIATIONS.filter(([mode]) => modes?.includes(mode))
     .map(([, short]) => short)
     .join(",");
 

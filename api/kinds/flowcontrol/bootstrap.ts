@@ -19,7 +19,7 @@ const CONTROLLER_MANAGER = user("system:kube-controller-manager");
 const SCHEDULER = user("system:kube-scheduler");
 
 type FlowSchemaRules = NonNullable<FlowSchemaSpec["rules"]>;
-const resources = (verbs: string[], apiGroup: string, names: string[], clusterScope = false) => ({
+const resourceRule = (verbs: string[], apiGroup: string, names: string[], clusterScope = false) => ({
   verbs,
   apiGroups: [apiGroup],
   resources: names,
@@ -29,12 +29,12 @@ const resources = (verbs: string[], apiGroup: string, names: string[], clusterSc
 const matchAllRequests = (...subjects: Subject[]): FlowSchemaRules => [
   {
     subjects,
-    resourceRules: [resources(["*"], "*", ["*"], true)],
+    resourceRules: [resourceRule(["*"], "*", ["*"], true)],
     nonResourceRules: [{ verbs: ["*"], nonResourceURLs: ["*"] }],
   },
 ];
 
-function schema(
+function flowSchemaSpec(
   priorityLevel: string,
   matchingPrecedence: number,
   method: "" | "ByUser" | "ByNamespace",
@@ -74,38 +74,38 @@ export const SUGGESTED_LEVELS: Readonly<Record<string, PriorityLevelConfiguratio
 };
 
 export const MANDATORY_SCHEMAS: Readonly<Record<string, FlowSchemaSpec>> = {
-  exempt: schema("exempt", 1, "", matchAllRequests(group("system:masters"))),
-  "catch-all": schema("catch-all", 10000, "ByUser", matchAllRequests(...ALL_USERS)),
+  exempt: flowSchemaSpec("exempt", 1, "", matchAllRequests(group("system:masters"))),
+  "catch-all": flowSchemaSpec("catch-all", 10000, "ByUser", matchAllRequests(...ALL_USERS)),
 };
 
 export const SUGGESTED_SCHEMAS: Readonly<Record<string, FlowSchemaSpec>> = {
-  "system-nodes": schema("system", 500, "ByUser", matchAllRequests(group("system:nodes"))),
-  "system-node-high": schema("node-high", 400, "ByUser", [
+  "system-nodes": flowSchemaSpec("system", 500, "ByUser", matchAllRequests(group("system:nodes"))),
+  "system-node-high": flowSchemaSpec("node-high", 400, "ByUser", [
     {
       subjects: [group("system:nodes")],
       resourceRules: [
-        resources(["*"], "", ["nodes", "nodes/status"], true),
-        resources(["*"], "coordination.k8s.io", ["leases"]),
+        resourceRule(["*"], "", ["nodes", "nodes/status"], true),
+        resourceRule(["*"], "coordination.k8s.io", ["leases"]),
       ],
     },
   ]),
-  probes: schema("exempt", 2, "", [
+  probes: flowSchemaSpec("exempt", 2, "", [
     { subjects: ALL_USERS, nonResourceRules: [{ verbs: ["get"], nonResourceURLs: ["/healthz", "/readyz", "/livez"] }] },
   ]),
-  "system-leader-election": schema("leader-election", 100, "ByUser", [
+  "system-leader-election": flowSchemaSpec("leader-election", 100, "ByUser", [
     {
       subjects: [CONTROLLER_MANAGER, SCHEDULER, serviceAccounts("kube-system")],
-      resourceRules: [resources(["get", "create", "update"], "coordination.k8s.io", ["leases"])],
+      resourceRules: [resourceRule(["get", "create", "update"], "coordination.k8s.io", ["leases"])],
     },
   ]),
-  "kube-controller-manager": schema("workload-high", 800, "ByNamespace", matchAllRequests(CONTROLLER_MANAGER)),
-  "kube-scheduler": schema("workload-high", 800, "ByNamespace", matchAllRequests(SCHEDULER)),
-  "kube-system-service-accounts": schema(
+  "kube-controller-manager": flowSchemaSpec("workload-high", 800, "ByNamespace", matchAllRequests(CONTROLLER_MANAGER)),
+  "kube-scheduler": flowSchemaSpec("workload-high", 800, "ByNamespace", matchAllRequests(SCHEDULER)),
+  "kube-system-service-accounts": flowSchemaSpec(
     "workload-high",
     900,
     "ByNamespace",
     matchAllRequests(serviceAccounts("kube-system")),
   ),
-  "service-accounts": schema("workload-low", 9000, "ByUser", matchAllRequests(group("system:serviceaccounts"))),
-  "global-default": schema("global-default", 9900, "ByUser", matchAllRequests(...ALL_USERS)),
+  "service-accounts": flowSchemaSpec("workload-low", 9000, "ByUser", matchAllRequests(group("system:serviceaccounts"))),
+  "global-default": flowSchemaSpec("global-default", 9900, "ByUser", matchAllRequests(...ALL_USERS)),
 };

@@ -74,7 +74,7 @@ const RESTRICTED: PodSecurityChecks = {
  * The newest Kubernetes minor version that changed a check. All later versions, including `latest`, use the checks of
  * this version.
  */
-const NEWEST = Math.max(
+const NEWEST_MINOR = Math.max(
   ...[BASELINE, RESTRICTED].flatMap((checks) =>
     Object.values(checks).flatMap((versions) => Object.keys(versions).map(Number)),
   ),
@@ -106,7 +106,7 @@ function selectChecks({ level, version }: Standard, features: Features): readonl
   if (level === "privileged") return [];
   // A release without this feature does not know the sysctls that 1.37 allows, so the newest checks that it can use are
   // those of 1.36.
-  const newest = features.PodSecurityTCPSysctls ? NEWEST : 36;
+  const newest = features.PodSecurityTCPSysctls ? NEWEST_MINOR : 36;
   const minor = version === LATEST ? newest : Math.min(Number(version.slice("v1.".length)), newest);
   const key = `${level}:${minor}`;
   const checks = checksCache.get(key) ?? composeChecks(level, minor);

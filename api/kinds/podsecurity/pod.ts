@@ -33,11 +33,11 @@ export type PodSecurityCheck = (subject: PodSecuritySubject) => PodViolation | u
 
 export function toSubject(metadata: Pick<ObjectMeta, "annotations">, spec: PodSpec): PodSecuritySubject {
   const containers = [...(spec.initContainers ?? []), ...(spec.containers ?? []), ...(spec.ephemeralContainers ?? [])];
-  const podSetters = spec.securityContext ? [{ context: spec.securityContext }] : [];
-  const containerSetters = containers.flatMap(({ name, securityContext }) =>
+  const podContexts = spec.securityContext ? [{ context: spec.securityContext }] : [];
+  const containerContexts = containers.flatMap(({ name, securityContext }) =>
     securityContext ? [{ container: name ?? "", context: securityContext }] : [],
   );
-  return { spec, annotations: metadata.annotations ?? {}, containers, setters: [...podSetters, ...containerSetters] };
+  return { spec, annotations: metadata.annotations ?? {}, containers, setters: [...podContexts, ...containerContexts] };
 }
 
 export const isInUserNamespace = ({ spec }: PodSecuritySubject): boolean => spec.hostUsers === false;
@@ -58,10 +58,10 @@ export const formatNames = (word: string, names: readonly string[]): string =>
 export const namesOf = (containers: readonly Container[]): string[] => containers.map(({ name }) => name ?? "");
 
 /** Names the owners of security contexts, as in `pod and containers "a", "b"`. */
-export function describeSetters(setters: readonly ScopedSecurityContext[]): string {
-  const names = setters.flatMap(({ container }) => container ?? []);
+export function describeSetters(securityContexts: readonly ScopedSecurityContext[]): string {
+  const names = securityContexts.flatMap(({ container }) => container ?? []);
   return [
-    ...(names.length < setters.length ? ["pod"] : []),
+    ...(names.length < securityContexts.length ? ["pod"] : []),
     ...(names.length > 0 ? [formatNames("container", names)] : []),
   ].join(" and ");
 }

@@ -68,20 +68,22 @@ export function bindingPrinter(kind: string, roleDescription: string): Printer<R
   const columns = [
     column("Role", "string", roleDescription),
     AGE_COLUMN,
-    ...["Users", "Groups", "ServiceAccounts"].map((what) => column(what, "string", `${what} in the ${kind}`, true)),
+    ...["Users", "Groups", "ServiceAccounts"].map((subjectType) =>
+      column(subjectType, "string", `${subjectType} in the ${kind}`, true),
+    ),
   ];
   return objectPrinter(columns, (binding) => {
     const subjects: readonly Subject[] = binding.subjects ?? [];
-    const names = (subjectKind: string, text: (subject: Subject) => string): string =>
+    const formatSubjects = (subjectKind: string, format: (subject: Subject) => string): string =>
       subjects
         .filter((subject) => subject.kind === subjectKind)
-        .map(text)
+        .map(format)
         .join(", ");
     return [
       `${binding.roleRef?.kind ?? ""}/${binding.roleRef?.name ?? ""}`,
-      names("User", (subject) => subject.name),
-      names("Group", (subject) => subject.name),
-      names("ServiceAccount", (subject) => `${subject.namespace ?? ""}/${subject.name}`),
+      formatSubjects("User", (subject) => subject.name),
+      formatSubjects("Group", (subject) => subject.name),
+      formatSubjects("ServiceAccount", (subject) => `${subject.namespace ?? ""}/${subject.name}`),
     ];
   });
 }

@@ -28,13 +28,13 @@ export const validateAsUpdate =
   <T extends ApiObject>(
     namespaced: boolean,
     validate: (object: T) => FieldError[],
-    unchanged: (object: T, old: T) => FieldError[] = () => [],
+    validateUnchanged: (object: T, old: T) => FieldError[] = () => [],
   ) =>
   (object: T, old: T): FieldError[] => [
     ...validateKubeObjectMeta(object.metadata, namespaced, nameIsRbacName),
     ...validate(object),
     ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
-    ...unchanged(object, old),
+    ...validateUnchanged(object, old),
   ];
 
 /** Validates the rules of a Role (`namespaced`) or a ClusterRole. */

@@ -19,13 +19,13 @@ type RuleBits = bigint;
  */
 function indexRules(
   lists: readonly (readonly string[] | null | undefined)[],
-  any: RuleBits,
+  wildcardRules: RuleBits,
 ): (value: string) => RuleBits {
-  const cache = new Map<string, RuleBits>();
+  const rulesByValue = new Map<string, RuleBits>();
   lists.forEach((list, i) => {
-    for (const value of list ?? []) cache.set(value, (cache.get(value) ?? 0n) | (1n << BigInt(i)));
+    for (const value of list ?? []) rulesByValue.set(value, (rulesByValue.get(value) ?? 0n) | (1n << BigInt(i)));
   });
-  return (value) => any | (cache.get(value) ?? 0n);
+  return (value) => wildcardRules | (rulesByValue.get(value) ?? 0n);
 }
 
 const matchingRules = (rules: readonly PolicyRule[], test: (rule: PolicyRule) => boolean): RuleBits =>
@@ -75,7 +75,7 @@ export function findUncoveredRules(held: readonly PolicyRule[], requested: reado
     rulesForAnyName &
     matchingRules(held, (rule) => rule.nonResourceURLs?.some((url) => pathCovers(url, path)) === true);
 
-  const rules: PolicyRule[] = [];
+  const uncovered: PolicyRule[] = [];
   for (const rule of requested) {
     const nameEntries = (rule.resourceNames ?? []).map((name) => ({ name, allowedBy: rulesForName(name) }));
     const verbEntries = (rule.verbs ?? []).map((verb) => ({ verb, allowedBy: rulesForVerb(verb) }));
@@ -100,20 +100,20 @@ export function findUncoveredRules(held: readonly PolicyRule[], requested: reado
       const groupRules = rulesForGroup(group);
       for (const { resource, allowedBy: resourceRules } of missingResources(groupRules))
         for (const { verb, allowedBy: verbRules } of missingVerbs(resourceRules & groupRules)) {
-          const part: PolicyRule = { verbs: [verb], apiGroups: [group], resources: [resource] };
-          if (nameEntries.length === 0) rules.push(part);
+          const permission: PolicyRule = { verbs: [verb], apiGroups: [group], resources: [resource] };
+          if (nameEntries.length === 0) uncovered.push(permission);
           else
             for (const { name } of missingNames(verbRules & resourceRules & groupRules))
-              rules.push({ ...part, resourceNames: [name] });
-          if (rules.length >= MAX_FIELD_ERRORS) return rules.slice(0, MAX_FIELD_ERRORS);
+              uncovered.push({ ...permission, resourceNames: [name] });
+          if (uncovered.length >= MAX_FIELD_ERRORS) return uncovered.slice(0, MAX_FIELD_ERRORS);
         }
     }
     for (const url of rule.nonResourceURLs ?? []) {
       const urlRules = rulesForPath(url);
       for (const entry of verbEntries)
-        if ((entry.allowedBy & urlRules) === 0n) rules.push({ verbs: [entry.verb], nonResourceURLs: [url] });
-      if (rules.length >= MAX_FIELD_ERRORS) return rules.slice(0, MAX_FIELD_ERRORS);
+        if ((entry.allowedBy & urlRules) === 0n) uncovered.push({ verbs: [entry.verb], nonResourceURLs: [url] });
+      if (uncovered.length >= MAX_FIELD_ERRORS) return uncovered.slice(0, MAX_FIELD_ERRORS);
     }
   }
-  return rules;
+  return uncovered;
 }

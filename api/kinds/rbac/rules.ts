@@ -15,7 +15,7 @@ export interface ResourceAccess {
 }
 
 const allows = (list: readonly string[] | null | undefined, value: string): boolean =>
-  list?.some((x) => x === "*" || x === value) ?? false;
+  list?.some((entry) => entry === "*" || entry === value) ?? false;
 
 /** Whether the rule allows an access to a resource. */
 export function allowsResource(
@@ -24,7 +24,11 @@ export function allowsResource(
 ): boolean {
   if (!allows(rule.verbs, verb) || !allows(rule.apiGroups, group)) return false;
   const combined = subresource ? `${resource}/${subresource}` : resource;
-  if (!rule.resources?.some((r) => r === "*" || r === combined || (subresource !== "" && r === `*/${subresource}`)))
+  if (
+    !rule.resources?.some(
+      (allowed) => allowed === "*" || allowed === combined || (subresource !== "" && allowed === `*/${subresource}`),
+    )
+  )
     return false;
   return !rule.resourceNames?.length || rule.resourceNames.includes(name);
 }
@@ -59,7 +63,7 @@ function compact(parts: readonly PolicyRule[]): PolicyRule[] {
 }
 
 /** Formats a rule for error messages, as in `{APIGroups:[""], Resources:["pods"], Verbs:["get" "list"]}`. */
-function describe(rule: PolicyRule): string {
+function formatRule(rule: PolicyRule): string {
   const parts = (
     [
       ["APIGroups", rule.apiGroups],
@@ -79,4 +83,4 @@ const byBytes = (a: string, b: string): number => Buffer.compare(Buffer.from(a),
 
 /** Formats the missing permissions, one per line, for a privilege escalation error. */
 export const describeMissing = (missing: readonly PolicyRule[]): string =>
-  [...new Set(compact(missing).map(describe))].sort(byBytes).join("\n");
+  [...new Set(compact(missing).map(formatRule))].sort(byBytes).join("\n");

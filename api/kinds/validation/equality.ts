@@ -4,8 +4,8 @@
  * `internalEqual` for values that can contain maps.
  */
 export function semanticEqual(a: unknown, b: unknown): boolean {
-  const x = isNothing(a) ? undefined : a;
-  const y = isNothing(b) ? undefined : b;
+  const x = isAbsentOrEmptyList(a) ? undefined : a;
+  const y = isAbsentOrEmptyList(b) ? undefined : b;
   if (x === y) return true;
   if (typeof x !== "object" || typeof y !== "object" || x === undefined || y === undefined) return false;
   if (Array.isArray(x) || Array.isArray(y)) {
@@ -16,7 +16,7 @@ export function semanticEqual(a: unknown, b: unknown): boolean {
   const left = x as Record<string, unknown>;
   const right = y as Record<string, unknown>;
   for (const key of Object.keys(left)) if (!semanticEqual(left[key], right[key])) return false;
-  for (const key of Object.keys(right)) if (!(key in left) && !isNothing(right[key])) return false;
+  for (const key of Object.keys(right)) if (!(key in left) && !isAbsentOrEmptyList(right[key])) return false;
   return true;
 }
 
@@ -38,7 +38,7 @@ export function reflectEqual(a: unknown, b: unknown): boolean {
   );
 }
 
-const isNothing = (value: unknown): boolean =>
+const isAbsentOrEmptyList = (value: unknown): boolean =>
   value === undefined || value === null || (Array.isArray(value) && value.length === 0);
 
 /** Sorts a map's keys to match Go's output. A missing map yields undefined, which prints as null. */

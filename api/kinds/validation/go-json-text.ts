@@ -33,11 +33,11 @@ export function goJSONError(
   goType = "map[string]interface {}",
 ): string {
   let index = 0;
-  const fail = (where: string): never => {
+  const fail = (context: string): never => {
     // Take one code point, which may be two UTF-16 units.
     const [char] = text.slice(index, index + 2);
     throw new JsonSyntaxError(
-      char === undefined ? "unexpected end of JSON input" : `invalid character ${quoteChar(char)} ${where}`,
+      char === undefined ? "unexpected end of JSON input" : `invalid character ${quoteChar(char)} ${context}`,
     );
   };
   const skipSpace = (): void => {
@@ -59,8 +59,8 @@ export function goJSONError(
           if (!/[0-9a-fA-F]/.test(text[index] ?? "")) fail("in \\u hexadecimal character escape");
     }
   };
-  const skipDigits = (where: string): void => {
-    if (!/[0-9]/.test(text[index] ?? "")) fail(where);
+  const skipDigits = (context: string): void => {
+    if (!/[0-9]/.test(text[index] ?? "")) fail(context);
     while (/[0-9]/.test(text[index] ?? "")) index++;
   };
   const skipNumber = (): void => {
@@ -163,14 +163,14 @@ export function readGoStructs<T>(text: string, goType: string, fields: GoFields)
       return `json: cannot unmarshal ${jsonKind(item)} into Go value of type ${goType}`;
     const struct: Record<string, unknown> = {};
     for (const [key, value] of Object.entries(item ?? {})) {
-      const found = Object.entries(fields).find(([json]) => json.toLowerCase() === key.toLowerCase());
+      const found = Object.entries(fields).find(([jsonName]) => jsonName.toLowerCase() === key.toLowerCase());
       if (!found || value === null) continue;
-      const [json, [name, type]] = found;
+      const [jsonName, [name, type]] = found;
       if (type === "int64" ? !Number.isInteger(value) : typeof value !== "string") {
         const actual = type === "int64" && typeof value === "number" ? `number ${value}` : jsonKind(value);
         return `json: cannot unmarshal ${actual} into Go struct field ${goType.split(".")[1]}.${name} of type ${type}`;
       }
-      struct[json] = value;
+      struct[jsonName] = value;
     }
     result.push(struct as T);
   }

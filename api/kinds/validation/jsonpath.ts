@@ -69,12 +69,12 @@ function skipQuoted(text: string, quote: string): string {
 function skipSubscript(text: string): string {
   const end = text.search(/[\]\n]/);
   if (end < 0 || text[end] === "\n") throw new JsonPathError("unterminated array");
-  const index = text.slice(1, end);
-  const parts = index.split(",");
+  const subscript = text.slice(1, end);
+  const parts = subscript.split(",");
   if (parts.length > 1) for (const part of parts) parseAction(`[${part.replace(/^ +| +$/g, "")}]}`);
-  else if (/^'([^']*)'$/.test(index)) parseAction(`.${index.slice(1, -1)}}`);
-  else if (index !== "*" && !/^-?\d*(?::-?\d*)?(?::-?\d*)?$/.test(index))
-    throw new JsonPathError(`invalid array index ${index}`);
+  else if (/^'([^']*)'$/.test(subscript)) parseAction(`.${subscript.slice(1, -1)}}`);
+  else if (subscript !== "*" && !/^-?\d*(?::-?\d*)?(?::-?\d*)?$/.test(subscript))
+    throw new JsonPathError(`invalid array index ${subscript}`);
   return text.slice(end + 1);
 }
 

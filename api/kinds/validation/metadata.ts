@@ -101,20 +101,20 @@ function validateOwnerReference(ref: OwnerReference, path: string, index: number
   const errors: FieldError[] = [];
   const itemPath = `${path}[${index}]`;
   /** Builds the error for one field. Newer releases add the list index to the path, and use different messages. */
-  const reject = (field: keyof OwnerReference, detail: string): FieldError =>
+  const fieldError = (field: keyof OwnerReference, detail: string): FieldError =>
     revisedBy("CorrectedValidationErrors", invalid(`${path}.${field}`, ref[field] ?? "", detail), () =>
       ref[field]
         ? invalid(`${itemPath}.${field}`, ref[field], "must be <group>/<version> or <version>")
         : required(`${itemPath}.${field}`, "must not be empty"),
     );
   const gvk = splitOwner(ref);
-  if (gvk.version === "") errors.push(reject("apiVersion", "version must not be empty"));
+  if (gvk.version === "") errors.push(fieldError("apiVersion", "version must not be empty"));
   for (const field of ["kind", "name", "uid"] as const)
-    if (!ref[field]) errors.push(reject(field, "must not be empty"));
+    if (!ref[field]) errors.push(fieldError(field, "must not be empty"));
   if (gvk.group === "" && gvk.version === "v1" && gvk.kind === "Event") {
-    const banned = (field: string): FieldError =>
+    const eventOwnerError = (field: string): FieldError =>
       invalid(field, printReference(ref), "/v1, Kind=Event is disallowed from being an owner");
-    errors.push(revisedBy("CorrectedValidationErrors", banned(path), () => banned(itemPath)));
+    errors.push(revisedBy("CorrectedValidationErrors", eventOwnerError(path), () => eventOwnerError(itemPath)));
   }
   return errors;
 }
@@ -247,10 +247,10 @@ export function validateObjectMeta(
 export function validateObjectMetaUpdate(meta: ObjectMeta, old: ObjectMeta, path = "metadata"): FieldError[] {
   const errors: FieldError[] = [];
   if (old.deletionTimestamp) {
-    const before = new Set(old.finalizers);
-    const extra = [...new Set(meta.finalizers ?? [])].filter((name) => !before.has(name)).sort();
-    if (extra.length > 0) {
-      const printed = `[]string{${extra.map(quote).join(", ")}}`;
+    const oldFinalizers = new Set(old.finalizers);
+    const addedFinalizers = [...new Set(meta.finalizers ?? [])].filter((name) => !oldFinalizers.has(name)).sort();
+    if (addedFinalizers.length > 0) {
+      const printed = `[]string{${addedFinalizers.map(quote).join(", ")}}`;
       errors.push(
         forbidden(
           `${path}.finalizers`,
@@ -292,7 +292,7 @@ export function validateKubeFinalizerName(name: string, path: string): FieldErro
   return [invalid(path, name, "name is neither a standard finalizer name nor is it fully qualified")];
 }
 
-const kubeFinalizers = (meta: ObjectMeta, path: string): FieldError[] =>
+const validateKubeFinalizers = (meta: ObjectMeta, path: string): FieldError[] =>
   meta.finalizers?.flatMap((name, i) => validateKubeFinalizerName(name, `${path}.finalizers[${i}]`)) ?? [];
 
 /**
@@ -304,12 +304,12 @@ export function validateKubeObjectMeta(
   nameRule: NameRule,
   path = "metadata",
 ): FieldError[] {
-  return [...validateObjectMeta(meta, namespaced, nameRule, path), ...kubeFinalizers(meta, path)];
+  return [...validateObjectMeta(meta, namespaced, nameRule, path), ...validateKubeFinalizers(meta, path)];
 }
 
 /** Like `validateKubeObjectMeta`, for updates. Source: pkg/apis/core/validation ValidateObjectMetaUpdate. */
 export function validateKubeObjectMetaUpdate(meta: ObjectMeta, old: ObjectMeta, path = "metadata"): FieldError[] {
-  return [...validateObjectMetaUpdate(meta, old, path), ...kubeFinalizers(meta, path)];
+  return [...validateObjectMetaUpdate(meta, old, path), ...validateKubeFinalizers(meta, path)];
 }
 
 /**
@@ -434,11 +434,13 @@ export function validateConditions(conditions: readonly Condition[] | undefined,
       );
     seen.add(type);
     // With CorrectedValidationErrors, all errors for an empty type become a single "required" error.
-    for (const [n, error] of validateLabelName(type, `${itemPath}.type`).entries())
+    for (const [errorIndex, error] of validateLabelName(type, `${itemPath}.type`).entries())
       errors.push(
         type
           ? error
-          : revisedBy("CorrectedValidationErrors", error, () => (n === 0 ? required(error.field, "is required") : [])),
+          : revisedBy("CorrectedValidationErrors", error, () =>
+              errorIndex === 0 ? required(error.field, "is required") : [],
+            ),
       );
     if (!["True", "False", "Unknown"].includes(condition.status ?? "")) {
       const error = notSupported(`${itemPath}.status`, condition.status ?? "", ["False", "True", "Unknown"]);

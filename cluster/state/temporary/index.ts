@@ -9,7 +9,7 @@ import path from "node:path";
 import { isOrphaned, processPrefix } from "./owner.js";
 import { getProcessTempFolder, setProcessTempFolder } from "./process-folder.js";
 
-const REMOVAL = { recursive: true, force: true, maxRetries: 3 } as const;
+const RM_OPTIONS = { recursive: true, force: true, maxRetries: 3 } as const;
 const SIGNALS = ["SIGINT", "SIGTERM"] as const;
 /** Marks this module's listeners, because test runners may load the file more than once. */
 const LISTENER_MARK = Symbol.for("mockube.temporary");
@@ -20,7 +20,7 @@ let hasRemovedOrphans = false;
 function removeAll(): void {
   for (const folder of trackedFolders) {
     try {
-      rmSync(folder, REMOVAL);
+      rmSync(folder, RM_OPTIONS);
     } catch {
       // Leftover folders are removed at the next start.
     }
@@ -98,7 +98,7 @@ export async function removeFolder(folder: string): Promise<void> {
     // try `rmdir` first: it is ten times faster, and most folders are empty or missing
     rmdirSync(folder);
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== "ENOENT") await rm(folder, REMOVAL);
+    if ((error as NodeJS.ErrnoException).code !== "ENOENT") await rm(folder, RM_OPTIONS);
   }
   keepFolder(folder);
   reservedPaths.delete(folder);
@@ -117,13 +117,13 @@ export async function removeFolder(folder: string): Promise<void> {
 
 /** Removes the folders of processes that were killed. */
 async function removeOrphaned(): Promise<void> {
-  const temporary = os.tmpdir();
-  const names = await readdir(temporary).catch(() => []);
+  const systemTempFolder = os.tmpdir();
+  const names = await readdir(systemTempFolder).catch(() => []);
   for (const name of names.filter(isOrphaned)) {
-    const folder = path.join(temporary, name);
+    const folder = path.join(systemTempFolder, name);
     const stats = await lstat(folder).catch(() => undefined);
     // Windows has no user IDs, and gives each user a temporary folder of their own
     if (stats?.isDirectory() && (!process.getuid || stats.uid === process.getuid()))
-      await rm(folder, REMOVAL).catch(() => {});
+      await rm(folder, RM_OPTIONS).catch(() => {});
   }
 }

@@ -67,25 +67,25 @@ function* formatRows(
     const width = Math.max(...names.map(textWidth));
     const stars = "*".repeat(27);
     const labels = names.map((name) => (hasNames ? `${name.padStart(width)}: ` : ""));
-    for (const [n, row] of rows.entries()) {
+    for (const [rowIndex, row] of rows.entries()) {
       const fields = row.map((cell, i) => `${labels[i]}${cell ?? "NULL"}\n`);
-      yield `${stars} ${n + 1}. row ${stars}\n${fields.join("")}`;
+      yield `${stars} ${rowIndex + 1}. row ${stars}\n${fields.join("")}`;
     }
   } else if (style === "tabs") {
-    const escaped = (cell: string): string =>
+    const escapeCell = (cell: string): string =>
       options.has("r") ? cell : cell.replace(/[\\\t\n]/g, (char) => JSON.stringify(char).slice(1, -1));
     for (const row of hasNames ? [names, ...rows] : rows)
-      yield `${row.map((cell) => escaped(cell ?? "NULL")).join("\t")}\n`;
+      yield `${row.map((cell) => escapeCell(cell ?? "NULL")).join("\t")}\n`;
   } else {
     const widths = columnWidths(hasNames ? [names, ...rows] : rows, "NULL").map((width, i) =>
       Math.min(1024, Math.max(width, columns[i].isRequired ? 0 : "NULL".length)),
     );
-    const line = (cells: readonly (string | null)[]): string =>
+    const formatRow = (cells: readonly (string | null)[]): string =>
       `| ${cells.map((cell, i) => pad(cell ?? "NULL", widths[i], cells !== names && columns[i].isNumber)).join(" | ")} |\n`;
-    const rule = `+${widths.map((width) => "-".repeat(width + 2)).join("+")}+\n`;
-    yield hasNames ? rule + line(names) + rule : rule;
-    for (const row of rows) yield line(row);
-    yield rule;
+    const border = `+${widths.map((width) => "-".repeat(width + 2)).join("+")}+\n`;
+    yield hasNames ? border + formatRow(names) + border : border;
+    for (const row of rows) yield formatRow(row);
+    yield border;
   }
 }
 
@@ -128,12 +128,12 @@ export const mysqlClient =
         }
         const statement = /^use$/i.test(word) ? `USE \`${argument?.replaceAll("`", "")}\`` : sql;
         // The remaining client commands are `use`, `\g` or `\G` (send), and `\c` (cancel). Plain SQL has no command.
-        const isKnown = /^(?:use|\\g|\\c|)$/i.test(word);
-        if (isKnown && (statement === "" || word === "\\c")) continue;
+        const isSupportedCommand = /^(?:use|\\g|\\c|)$/i.test(word);
+        if (isSupportedCommand && (statement === "" || word === "\\c")) continue;
         const unsupportedReply = {
           error: { code: "1235 (42000)", message: `the command ${word} is not simulated by mockube` },
         };
-        const reply: SqlReply = (isKnown ? await channel.query(statement, false) : unsupportedReply) ?? {
+        const reply: SqlReply = (isSupportedCommand ? await channel.query(statement, false) : unsupportedReply) ?? {
           error: { code: "2013 (HY000)", message: "Lost connection to MySQL server during query" },
         };
         database = reply.database;
@@ -182,8 +182,10 @@ export const mysqladmin =
       await process.stdout.write(`${command === "ping" ? "mysqld is alive" : `Uptime: ${server?.uptime ?? 0}`}\n`);
       if (command === "status")
         await process.stderr.write(`${name}: the other counters are not simulated by mockube\n`);
-      const other = options.rest.find((word) => word !== command);
-      return other ? writeAndReturn(process.stderr, `${name}: ${other} is not simulated by mockube\n`, 1) : 0;
+      const extraCommand = options.rest.find((word) => word !== command);
+      return extraCommand
+        ? writeAndReturn(process.stderr, `${name}: ${extraCommand} is not simulated by mockube\n`, 1)
+        : 0;
     }
     await process.stderr.write(
       `${name}: connect to server at '${options.value("h") ?? "localhost"}' failed\nerror: '${error.message}'\n`,

@@ -29,8 +29,8 @@ interface MysqlLogFormat {
 const SOCKET = "/run/mysqld/mysqld.sock";
 const EMPTY_PASSWORD =
   "root@localhost is created with an empty password ! Please consider switching off the --initialize-insecure option.";
-const lines = (all: readonly string[]): string => all.map((line) => `${line}\n`).join("");
-const stamp = (ms: number): string => new Date(ms).toISOString().replace("Z", "000Z");
+const joinLines = (texts: readonly string[]): string => texts.map((line) => `${line}\n`).join("");
+const formatTimestamp = (ms: number): string => new Date(ms).toISOString().replace("Z", "000Z");
 
 /** Returns the three messages that mysqld logs if its port is in use. Source: sql/conn_handler/socket_connection.cc. */
 const portInUseMessages = (port: number): readonly [string, string, string] => [
@@ -42,7 +42,7 @@ const portInUseMessages = (port: number): readonly [string, string, string] => [
 /** The log format of MySQL 5.7 and earlier. */
 const MYSQL_5_LOG: MysqlLogFormat = {
   packageOf: (version) => `${version}-1.el7`,
-  initialized: ({ ms }) => `${stamp(ms)} 1 [Warning] ${EMPTY_PASSWORD}\n`,
+  initialized: ({ ms }) => `${formatTimestamp(ms)} 1 [Warning] ${EMPTY_PASSWORD}\n`,
   started({ version, ms, pid, port }) {
     const texts = [
       `mysqld (mysqld ${version}) starting as process ${pid} ...`,
@@ -51,13 +51,13 @@ const MYSQL_5_LOG: MysqlLogFormat = {
     ];
     return MYSQL_5_LOG.errors(ms, texts, "Note");
   },
-  stopped: ({ ms }) => lines([`${stamp(ms)} 0 [Note] mysqld: Shutdown complete`]),
+  stopped: ({ ms }) => joinLines([`${formatTimestamp(ms)} 0 [Note] mysqld: Shutdown complete`]),
   portTaken: ({ ms, port }) => MYSQL_5_LOG.errors(ms, portInUseMessages(port)),
-  errors: (ms, texts, level = "ERROR") => lines(texts.map((text) => `${stamp(ms)} 0 [${level}] ${text}`)),
+  errors: (ms, texts, level = "ERROR") => joinLines(texts.map((text) => `${formatTimestamp(ms)} 0 [${level}] ${text}`)),
 };
 
-const stamped = (ms: number, entries: readonly string[]): string =>
-  lines(entries.map((entry) => `${stamp(ms)} ${entry}`));
+const formatStampedLines = (ms: number, entries: readonly string[]): string =>
+  joinLines(entries.map((entry) => `${formatTimestamp(ms)} ${entry}`));
 /** Includes a log line only for MySQL 8.4 and later. */
 const since84 = (version: string, entry: string): string[] => (isAtLeast(version, "8.4") ? [entry] : []);
 const INNODB = [
@@ -68,7 +68,7 @@ const INNODB = [
 const MYSQL_8_LOG: MysqlLogFormat = {
   packageOf: (version) => `${version}-1.el9`,
   initialized: ({ version, ms, pid }) =>
-    stamped(ms, [
+    formatStampedLines(ms, [
       ...since84(version, "0 [System] [MY-015017] [Server] MySQL Server Initialization - start."),
       `0 [System] [MY-013169] [Server] /usr/sbin/mysqld (mysqld ${version}) initializing of server in progress as process ${pid}`,
       ...INNODB,
@@ -76,7 +76,7 @@ const MYSQL_8_LOG: MysqlLogFormat = {
       ...since84(version, "0 [System] [MY-015018] [Server] MySQL Server Initialization - end."),
     ]),
   started: ({ version, ms, pid, port }) =>
-    stamped(ms, [
+    formatStampedLines(ms, [
       ...since84(version, "0 [System] [MY-015015] [Server] MySQL Server - start."),
       `0 [System] [MY-010116] [Server] /usr/sbin/mysqld (mysqld ${version}) starting as process ${pid}`,
       ...INNODB,
@@ -88,7 +88,7 @@ const MYSQL_8_LOG: MysqlLogFormat = {
     ]),
   stopped({ version, ms, port }) {
     const [thread, user] = port === 0 ? [10, "root"] : [0, "<via user signal>"];
-    return stamped(ms, [
+    return formatStampedLines(ms, [
       `${thread} [System] [MY-013172] [Server] Received SHUTDOWN from user ${user}. Shutting down mysqld (Version: ${version}).`,
       `0 [System] [MY-010910] [Server] /usr/sbin/mysqld: Shutdown complete (mysqld ${version})  MySQL Community Server - GPL.`,
       ...since84(version, "0 [System] [MY-015016] [Server] MySQL Server - end."),
@@ -108,12 +108,12 @@ const MARIADB_BUILD = "MariaDB-ubu2404";
 
 /** Formats MariaDB log lines, whose hours have no leading zero. */
 function mariadbLines(ms: number, texts: readonly string[], level = "Note"): string {
-  const at = new Date(ms);
-  const time = `${at.toISOString().slice(0, 10)} ${String(at.getUTCHours()).padStart(2)}:${at.toISOString().slice(14, 19)}`;
-  return lines(texts.map((text) => `${time} 0 [${level}] ${text}`));
+  const date = new Date(ms);
+  const time = `${date.toISOString().slice(0, 10)} ${String(date.getUTCHours()).padStart(2)}:${date.toISOString().slice(14, 19)}`;
+  return joinLines(texts.map((text) => `${time} 0 [${level}] ${text}`));
 }
 
-const MARIADB: MysqlLogFormat = {
+const MARIADB_LOG: MysqlLogFormat = {
   errors: (ms, texts, level = "ERROR") => mariadbLines(ms, texts, level),
   packageOf: (version) => `1:${version}+maria~ubu2404`,
   initialized: () => "",
@@ -146,7 +146,7 @@ const MARIADB: MysqlLogFormat = {
 };
 
 export const logFormatOf = ({ product, version }: SqlDialect): MysqlLogFormat =>
-  product === "MariaDB" ? MARIADB : isAtLeast(version, "8") ? MYSQL_8_LOG : MYSQL_5_LOG;
+  product === "MariaDB" ? MARIADB_LOG : isAtLeast(version, "8") ? MYSQL_8_LOG : MYSQL_5_LOG;
 
 export const fullVersion = ({ product, version }: SqlDialect): string =>
   product === "MariaDB" ? `${version}-MariaDB` : version;

@@ -47,7 +47,7 @@ function readSourceOptions(tokens: SqlTokens): MysqlSource {
  */
 export class MysqlReplica {
   private worker: Child | undefined;
-  private io: "No" | "Connecting" | "Yes" = "No";
+  private ioState: "No" | "Connecting" | "Yes" = "No";
   private ioError = "";
   private isSqlRunning = false;
   /** The error that stopped the SQL thread. */
@@ -62,12 +62,12 @@ export class MysqlReplica {
    * The catalog key of the replication settings. It includes the server's UUID, so that a restored backup does not
    * inherit them.
    */
-  private get key(): string {
+  private get catalogKey(): string {
     return `source:${this.server.variables.get("@@server_uuid")}`;
   }
 
   get source(): MysqlSource | undefined {
-    return this.server.store.catalog().get(this.key);
+    return this.server.store.catalog().get(this.catalogKey);
   }
 
   /**
@@ -79,7 +79,7 @@ export class MysqlReplica {
     const [verb, name] = statement.split(" ");
     const changes = verb === "CHANGE" ? readSourceOptions(tokens) : {};
     const stopsOnlyIo = verb === "STOP" && tokens.take("IO_THREAD");
-    const isErased = verb === "RESET" && tokens.take("ALL");
+    const erasesSettings = verb === "RESET" && tokens.take("ALL");
     tokens.end();
     session.commit();
     await session.lock();
@@ -97,7 +97,7 @@ export class MysqlReplica {
       fail("replicaRuns", /MASTER|SLAVE/.test(name) ? "SLAVE" : "REPLICA");
     const source = verb === "RESET" ? withoutPosition(old) : changeSource(old, changes);
     store.begin();
-    store.writer.query(setEntry(this.key, isErased || !source.HOST ? undefined : source));
+    store.writer.query(setEntry(this.catalogKey, erasesSettings || !source.HOST ? undefined : source));
     store.commit();
     this.setRunning(verb === "START");
   }
@@ -108,19 +108,19 @@ export class MysqlReplica {
     this.conflict = undefined;
     this.isSqlRunning = isRunning;
     if (!isRunning) return;
-    this.io = "Connecting";
+    this.ioState = "Connecting";
     this.worker = this.server.spawn((process) => this.replicate(process));
   }
 
   private stopWorker(): void {
     this.worker?.signal("KILL");
     this.worker = undefined;
-    this.io = "No";
+    this.ioState = "No";
   }
 
   private async replicate(process: Process): Promise<void> {
     const session = new SqlSession(this.server, process, createUser("system user", "", "", SUPERUSER), "", undefined);
-    for (let retryDelayMs = 500; this.io !== "No" && this.isSqlRunning; await process.turn()) {
+    for (let retryDelayMs = 500; this.ioState !== "No" && this.isSqlRunning; await process.turn()) {
       const { HOST = "", PORT = MYSQL_PORT, USER = "", PASSWORD } = this.source ?? {};
       const channel = await dialSql(process, HOST, Number(PORT), 0);
       let connectionError = `Can't connect to MySQL server on '${HOST}:${PORT}'`;
@@ -134,15 +134,15 @@ export class MysqlReplica {
         }
       retryDelayMs = connectionError ? Math.min(2 * retryDelayMs, MAX_RETRY_MS) : 500;
       if (connectionError) {
-        await this.report("Connecting", `error connecting to source '${USER}@${HOST}:${PORT}': ${connectionError}`);
+        await this.setIoState("Connecting", `error connecting to source '${USER}@${HOST}:${PORT}': ${connectionError}`);
         await process.sleep(retryDelayMs);
       }
     }
   }
 
-  private async report(io: MysqlReplica["io"], error: string): Promise<void> {
-    const hasChanged = io !== this.io || error !== this.ioError;
-    [this.io, this.ioError] = [io, error];
+  private async setIoState(ioState: MysqlReplica["ioState"], error: string): Promise<void> {
+    const hasChanged = ioState !== this.ioState || error !== this.ioError;
+    [this.ioState, this.ioError] = [ioState, error];
     if (hasChanged)
       await this.log(
         `Replica I/O thread: ${error || `connected to source '${this.source?.HOST}', replication started`}`,
@@ -166,7 +166,7 @@ export class MysqlReplica {
     const batch = await channel.request<BinlogBatch>({ position: start });
     if (!batch) return false;
     const error = this.findFatalError(summary, checkHistory(this.server, source, summary, position) ?? batch.error);
-    await this.report(error ? "No" : "Yes", error ?? "");
+    await this.setIoState(error ? "No" : "Yes", error ?? "");
     if (error) return true;
     const progressAt = (end: number) => ({
       ...source,
@@ -220,7 +220,7 @@ export class MysqlReplica {
         }
         binlog.addReplicated(entry);
       }
-      store.writer.query(setEntry(this.key, progress));
+      store.writer.query(setEntry(this.catalogKey, progress));
       store.commit();
     } catch (error) {
       if (!(error instanceof SqlError)) throw error;
@@ -235,25 +235,25 @@ export class MysqlReplica {
    * Builds the result of SHOW SLAVE STATUS, with its main fields only. If `usesReplicaNames` is true, the columns are
    * named as in SHOW REPLICA STATUS.
    */
-  status(isRenamed: boolean): SqlReply {
-    const { source, io, ioError, conflict } = this;
+  status(usesReplicaNames: boolean): SqlReply {
+    const { source, ioState, ioError, conflict } = this;
     const fields = {
-      Slave_IO_State: { Yes: "Waiting for master to send event", Connecting: "Connecting to master", No: "" }[io],
+      Slave_IO_State: { Yes: "Waiting for master to send event", Connecting: "Connecting to master", No: "" }[ioState],
       Master_Host: source?.HOST,
       Master_User: source?.USER,
       Master_Port: source?.PORT ?? MYSQL_PORT,
       Master_Log_File: source?.LOG_FILE,
       Read_Master_Log_Pos: source?.LOG_POS ?? 4,
-      Slave_IO_Running: io,
+      Slave_IO_Running: ioState,
       Slave_SQL_Running: this.isSqlRunning ? "Yes" : "No",
       Exec_Master_Log_Pos: source?.LOG_POS ?? 0,
-      Seconds_Behind_Master: io === "Yes" && !conflict ? 0 : null,
+      Seconds_Behind_Master: ioState === "Yes" && !conflict ? 0 : null,
       Last_IO_Error: ioError,
       Last_SQL_Error: conflict?.text,
       Last_SQL_Errno: conflict?.errno ?? 0,
     };
     const rename = (text: string): string =>
-      isRenamed ? text.replace("Slave", "Replica").replace("Master", "Source") : text;
+      usesReplicaNames ? text.replace("Slave", "Replica").replace("Master", "Source") : text;
     const row = Object.values(fields).map((value) => (value === null ? null : String(value ?? "")));
     return tableReply(Object.keys(fields).map(rename), source ? [row] : []);
   }

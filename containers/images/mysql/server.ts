@@ -31,9 +31,9 @@ export const imageSetting = (process: Process, { product }: SqlDialect, name: st
 
 /** The built-in system accounts. No password matches their hash. */
 function lockedAccounts({ product, version }: SqlDialect): SqlUser[] {
-  const since = product === "MariaDB" ? { "mariadb.sys": "10.4" } : MYSQL_ACCOUNTS;
-  return Object.entries(since)
-    .filter(([, first]) => isAtLeast(version, first))
+  const firstVersionByAccount = product === "MariaDB" ? { "mariadb.sys": "10.4" } : MYSQL_ACCOUNTS;
+  return Object.entries(firstVersionByAccount)
+    .filter(([, firstVersion]) => isAtLeast(version, firstVersion))
     .map(([name]) => ({ name, host: "localhost", password: "*", grants: {} }));
 }
 
@@ -79,7 +79,7 @@ function checkRelease(release: string, { product, version }: SqlDialect): string
   const versionId = (text: string): number => text.split(".").reduce((sum, part) => 100 * sum + Number(part), 0);
   // A series that lies strictly between the old and the new version.
   const skippedSeries = ["5.6", "5.7", "8.0", "8.4"].find(
-    (step) => product === "MySQL" && !isAtLeast(oldVersion, step) && !isAtLeast(step, series(version)),
+    (candidate) => product === "MySQL" && !isAtLeast(oldVersion, candidate) && !isAtLeast(candidate, series(version)),
   );
   if (
     oldProduct !== product ||
@@ -156,27 +156,29 @@ const DEFAULTS = {
 function setVariables(server: SqlServer, settings: ReadonlyMap<string, string>): void {
   const { variables, process, dialect, folder } = server;
   const { files, machine } = process;
-  const isModern = dialect.product === "MySQL" && isAtLeast(dialect.version, "8");
+  const logsBinaryByDefault = dialect.product === "MySQL" && isAtLeast(dialect.version, "8");
   if (!files.kind(`${folder}/auto.cnf`)) files.write(`${folder}/auto.cnf`, `[auto]\nserver-uuid=${randomUUID()}\n`);
   const logName = settings.get("log_bin");
-  const all = {
+  const values = {
     ...DEFAULTS,
     sql_mode: defaultSqlMode(dialect),
     ...Object.fromEntries([...settings].map(([name, value]) => [name, parseSetting(value)])),
     ...readPersisted(server),
     log_bin: Number(
-      (logName !== undefined || isModern) && !settings.has("skip_log_bin") && !settings.has("disable_log_bin"),
+      (logName !== undefined || logsBinaryByDefault) &&
+        !settings.has("skip_log_bin") &&
+        !settings.has("disable_log_bin"),
     ),
     hostname: machine.hostname,
     server_uuid: readText(process, `${folder}/auto.cnf`).split("=")[1]?.trim() ?? "",
     version: fullVersion(dialect),
   };
-  for (const [name, value] of Object.entries(all)) variables.set(`@@${name}`, value);
-  if (all.super_read_only) variables.set("@@read_only", 1);
+  for (const [name, value] of Object.entries(values)) variables.set(`@@${name}`, value);
+  if (values.super_read_only) variables.set("@@read_only", 1);
   // `--log-bin` without a value arrives as "1". With a value, its folder and extension are dropped.
   const binlogBaseName =
     logName === "1" ? `${machine.hostname}-bin` : (logName?.replace(/^.*\/|\..*$/g, "") ?? "binlog");
-  variables.set("version()", all.version).set("last_insert_id()", 0).set("binlog file", `${binlogBaseName}.000001`);
+  variables.set("version()", values.version).set("last_insert_id()", 0).set("binlog file", `${binlogBaseName}.000001`);
 }
 
 /** Runs a server. With `runInitScripts`, it is the entry point's temporary server, which exits after that callback. */
@@ -191,7 +193,7 @@ export async function runServer(
   const folder = settings.get("datadir") as string;
   const port = parsePort(settings.get("port"));
   const logFormat = logFormatOf(dialect);
-  const run = () => ({ version: dialect.version, pid: process.pid, port, ms: process.now() });
+  const logValues = () => ({ version: dialect.version, pid: process.pid, port, ms: process.now() });
   const abort = (text: string): Promise<number> =>
     writeAndReturn(stderr, logFormat.errors(process.now(), [text, "Aborting"]), 1);
   if (!(await passesStartupRules("server", { process, dialect, args, folder }))) return 1;
@@ -221,7 +223,7 @@ export async function runServer(
   setVariables(server, settings);
   // Unix sockets are not simulated. Write the port to a regular file at the socket's path, where local clients read it.
   if (port !== MYSQL_PORT && files.may("/var/run/mysqld", "write")) files.write(MYSQL_SOCKET, String(port));
-  const onPortInUse = (): Promise<number> => writeAndReturn(stderr, logFormat.portTaken(run()), 1);
+  const onPortInUse = (): Promise<number> => writeAndReturn(stderr, logFormat.portTaken(logValues()), 1);
   return server.listen(runInitScripts ? unixSocketPort(port) : port, onPortInUse, async () => {
     if (runInitScripts) return runInitScripts(server);
     const waitForStopSignal = trapStopSignals(process);
@@ -230,9 +232,9 @@ export async function runServer(
     replica.setRunning(
       replica.source !== undefined && !settings.has("skip_slave_start") && !settings.has("skip_replica_start"),
     );
-    await stderr.write(logFormat.started(run()));
+    await stderr.write(logFormat.started(logValues()));
     await waitForStopSignal();
-    return writeAndReturn(stderr, logFormat.stopped(run()));
+    return writeAndReturn(stderr, logFormat.stopped(logValues()));
   });
 }
 
@@ -242,7 +244,7 @@ export const mysqld =
     const { args, stdout, stderr } = process;
     const path = `/usr/sbin/${args[0].replace(/.*\//, "")}`;
     if (args.includes("-V") || args.includes("--version")) return writeAndReturn(stdout, versionLine(path, dialect));
-    const mode = args.find((arg) => /^(?:-\?|--help|--initialize|--validate-config)/.test(arg));
-    if (mode) return writeAndReturn(stderr, `mysqld: ${mode} is not simulated by mockube\n`, 1);
+    const unsupportedFlag = args.find((arg) => /^(?:-\?|--help|--initialize|--validate-config)/.test(arg));
+    if (unsupportedFlag) return writeAndReturn(stderr, `mysqld: ${unsupportedFlag} is not simulated by mockube\n`, 1);
     return runServer(process, dialect, args);
   };

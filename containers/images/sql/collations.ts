@@ -1,7 +1,7 @@
 /** The sort orders that SQLite lacks. */
 
 /** Compares two ranges of UTF-8 bytes in SQLite's memory. Copying or decoding them would slow down every sort. */
-type ByteComparison = (heap: Uint8Array, a: number, aEnd: number, b: number, bEnd: number) => number;
+type ByteComparison = (heap: Uint8Array, aStart: number, aEnd: number, bStart: number, bEnd: number) => number;
 
 const [MINUS, POINT, ZERO] = Buffer.from("-.0");
 const ALPHANUMERIC = "0123456789aAbBcCdDeEfFgGhHiIjJkKlLmMnNoOpPqQrRsStTuUvVwWxXyYzZ";
@@ -11,20 +11,20 @@ const UNICODE_ORDER = `\t\n\v\f\r _-,;:!?.'"()[]{}@*/\\&#%\`^+<=>|~$${ALPHANUMER
 const GLIBC_ORDER = `\t\n\v\f\r !"#%&'()*+,-./:;<=>?@[\\]^_\`{|}~$${ALPHANUMERIC}`;
 
 function integerPartLength(heap: Uint8Array, start: number, end: number): number {
-  let at = start;
-  while (at < end && heap[at] !== POINT) at++;
-  return at - start;
+  let offset = start;
+  while (offset < end && heap[offset] !== POINT) offset++;
+  return offset - start;
 }
 
 /** Compares decimal texts numerically: by sign, then by the length of the integer part, then digit by digit. */
-const compareDecimals: ByteComparison = (heap, a, aEnd, b, bEnd) => {
-  const sign = heap[a] === MINUS ? -1 : 1;
-  if ((heap[a] === MINUS) !== (heap[b] === MINUS)) return sign;
-  const pointOffset = integerPartLength(heap, a, aEnd);
-  let difference = pointOffset - integerPartLength(heap, b, bEnd);
+const compareDecimals: ByteComparison = (heap, aStart, aEnd, bStart, bEnd) => {
+  const sign = heap[aStart] === MINUS ? -1 : 1;
+  if ((heap[aStart] === MINUS) !== (heap[bStart] === MINUS)) return sign;
+  const pointOffset = integerPartLength(heap, aStart, aEnd);
+  let difference = pointOffset - integerPartLength(heap, bStart, bEnd);
   // The decimal points are at the same offset here. Skip that offset, and pad the shorter fraction with zeros.
-  for (let i = a, j = b; difference === 0 && (i < aEnd || j < bEnd); i++, j++)
-    if (i !== a + pointOffset) difference = (i < aEnd ? heap[i] : ZERO) - (j < bEnd ? heap[j] : ZERO);
+  for (let i = aStart, j = bStart; difference === 0 && (i < aEnd || j < bEnd); i++, j++)
+    if (i !== aStart + pointOffset) difference = (i < aEnd ? heap[i] : ZERO) - (j < bEnd ? heap[j] : ZERO);
   return sign * difference;
 };
 
@@ -34,8 +34,8 @@ const compareDecimals: ByteComparison = (heap, a, aEnd, b, bEnd) => {
  */
 function byRank(rankOf: (char: string) => number): ByteComparison {
   const ranks = Array.from({ length: 256 }, (_, byte) => (byte < 128 ? rankOf(String.fromCharCode(byte)) : byte));
-  return (heap, a, aEnd, b, bEnd) => {
-    for (let i = a, j = b; ; i++, j++) {
+  return (heap, aStart, aEnd, bStart, bEnd) => {
+    for (let i = aStart, j = bStart; ; i++, j++) {
       while (i < aEnd && ranks[heap[i]] < 0) i++;
       while (j < bEnd && ranks[heap[j]] < 0) j++;
       // If one text has ended, the one with bytes left is greater.
@@ -64,7 +64,7 @@ export const COLLATIONS: Readonly<Record<string, ByteComparison>> = {
   decimal: compareDecimals,
   general_ci: byRank((char) => char.toUpperCase().charCodeAt(0)),
   unicode_ci: byRank((char) => UNICODE_ORDER.indexOf(char.toLowerCase())),
-  mariadb_uuid: (heap, a, aEnd, b, bEnd) =>
-    Buffer.compare(uuidSortKey(heap.subarray(a, aEnd)), uuidSortKey(heap.subarray(b, bEnd))),
+  mariadb_uuid: (heap, aStart, aEnd, bStart, bEnd) =>
+    Buffer.compare(uuidSortKey(heap.subarray(aStart, aEnd)), uuidSortKey(heap.subarray(bStart, bEnd))),
   en_us: (...ranges) => byLetters(...ranges) || byCase(...ranges) || byPunctuation(...ranges),
 };

@@ -29,7 +29,7 @@ const VALUE_OVERHEAD_BYTES = 16;
  * The CPU time limit of a statement, which is needed because SQLite blocks the cluster's thread. A statement gets 1 ms
  * more for each kB of its text.
  */
-const CPU_MS = 500;
+const CPU_LIMIT_MS = 500;
 /** Limits the extra time for recording changed rows in the binary log, as a multiple of the statement's time limit. */
 const LOGGING_FACTOR = 2;
 
@@ -64,7 +64,7 @@ const failTooLarge = (): never =>
 
 export class SqlConnection {
   /** The last value that the statement has written to each column, for error messages. */
-  readonly written = new Map<string, { readonly value: SqlScalar; readonly row: number }>();
+  readonly lastWrittenByColumn = new Map<string, { readonly value: SqlScalar; readonly row: number }>();
   private idAllocator: IdAllocator | undefined;
   private readonly database: Database;
   private event: SqlEvent | undefined;
@@ -119,11 +119,11 @@ export class SqlConnection {
       nextval,
       // The argument "" asks for a generated ID. NULL cannot serve that purpose, because these functions are not called
       // if an argument is NULL.
-      next_id: (explicit: number | "") => this.idAllocator?.next(explicit === "" ? undefined : BigInt(explicit)),
+      next_id: (explicitId: number | "") => this.idAllocator?.next(explicitId === "" ? undefined : BigInt(explicitId)),
       store: (value: SqlScalar, type: string, column: string) => {
-        const row = (this.written.get(column)?.row ?? 0) + 1;
+        const row = (this.lastWrittenByColumn.get(column)?.row ?? 0) + 1;
         const stored = convert(value, parseType(type), product, column, row);
-        this.written.set(column, { value: stored, row });
+        this.lastWrittenByColumn.set(column, { value: stored, row });
         return stored;
       },
     });
@@ -174,7 +174,8 @@ export class SqlConnection {
   }
 
   private toSqlError(message: string): SqlError {
-    if (message.includes("SQLITE_INTERRUPT")) return new SqlError("limit", `a statement to ${CPU_MS} ms of CPU time`);
+    if (message.includes("SQLITE_INTERRUPT"))
+      return new SqlError("limit", `a statement to ${CPU_LIMIT_MS} ms of CPU time`);
     if (/SQLITE_(?:TOOBIG|NOMEM)/.test(message)) return new SqlError("limit", "the memory of a statement");
     if (message.includes("SQLITE_FULL")) return new SqlError("diskFull", MAX_DATABASE_BYTES / MIB);
     if (message.includes("after drop column"))
@@ -195,13 +196,13 @@ export class SqlConnection {
     this.event = event;
     this.randomCount = 0;
     this.idAllocator = event.autoIncrement && new IdAllocator(this, event.autoIncrement);
-    this.written.clear();
+    this.lastWrittenByColumn.clear();
     capi.sqlite3_db_config(this.database, capi.SQLITE_DBCONFIG_ENABLE_FKEY, Number(event.checksForeignKeys), 0);
-    const limitMs = timeFactor * (CPU_MS + Math.min(event.statements.join().length, MAX_STATEMENT) / 1000);
-    const elapsed = stopwatch();
+    const limitMs = timeFactor * (CPU_LIMIT_MS + Math.min(event.statements.join().length, MAX_STATEMENT) / 1000);
+    const elapsedMs = stopwatch();
     const watch = observer && watchRows(this.file.sqlite, this.database, observer);
     // Time spent on recording rows for the binary log extends the deadline, up to a limit of its own.
-    this.isPastDeadline = () => elapsed() > limitMs + Math.min(watch?.overheadMs ?? 0, LOGGING_FACTOR * limitMs);
+    this.isPastDeadline = () => elapsedMs() > limitMs + Math.min(watch?.overheadMs ?? 0, LOGGING_FACTOR * limitMs);
     try {
       const results = event.statements.map((sql) => this.query(sql));
       const [[changes]] = this.query("SELECT changes()") as number[][];
@@ -226,8 +227,8 @@ export class SqlConnection {
     const prepared = new Map<string, PreparedStatement>();
     capi.sqlite3_db_config(this.database, capi.SQLITE_DBCONFIG_ENABLE_FKEY, Number(checksForeignKeys), 0);
     this.query("PRAGMA defer_foreign_keys = ON");
-    const elapsed = stopwatch();
-    this.isPastDeadline = () => elapsed() > timeFactor * CPU_MS;
+    const elapsedMs = stopwatch();
+    this.isPastDeadline = () => elapsedMs() > timeFactor * CPU_LIMIT_MS;
     try {
       work((sql, values) => {
         const statement = prepared.get(sql) ?? this.database.prepare(sql);

@@ -29,7 +29,15 @@ import { readType, typeText } from "./types.js";
  * because REAL would turn -0 into 0.
  */
 const AFFINITY: Readonly<Record<string, string>> = { integer: "INT", boolean: "INT", float: "BLOB" };
-const CONSTRAINTS = ["PRIMARY KEY", "UNIQUE KEY", "UNIQUE INDEX", "UNIQUE", "CHECK", "FOREIGN KEY", "REFERENCES"];
+const CONSTRAINT_KEYWORDS = [
+  "PRIMARY KEY",
+  "UNIQUE KEY",
+  "UNIQUE INDEX",
+  "UNIQUE",
+  "CHECK",
+  "FOREIGN KEY",
+  "REFERENCES",
+];
 
 const sequenceName = ({ name }: SqlTable, column: SqlColumn): string => `${name}_${column.name}_seq`;
 const sequenceKey = (table: SqlTable, column: SqlColumn): string =>
@@ -110,7 +118,7 @@ class TableBuilder {
     const { context, table } = this;
     const { tokens } = context;
     let name = tokens.take("CONSTRAINT") && tokens.name();
-    const keyword = tokens.take(...CONSTRAINTS, ...(column || context.isPostgres ? [] : ["KEY", "INDEX"]));
+    const keyword = tokens.take(...CONSTRAINT_KEYWORDS, ...(column || context.isPostgres ? [] : ["KEY", "INDEX"]));
     if (!keyword) return false;
     if (keyword === "CHECK") {
       // Let the condition refer to this table's columns, and collect those that it reads in `scope.used`.

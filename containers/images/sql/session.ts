@@ -46,10 +46,12 @@ const ROW_CHANGE = /^(?:INSERT|UPDATE|DELETE)$/;
 export function translate(context: SqlContext, user: SqlUser): SqlPlan {
   const { tokens, isPostgres } = context;
   const kinds = isPostgres ? ["DATABASE"] : ["DATABASE", "SCHEMA"];
-  const database = tokens.take(...kinds.flatMap((kind) => [`CREATE ${kind}`, `DROP ${kind}`]));
-  if (database) return translateDatabase(context, database, user);
-  const account = tokens.take(...["CREATE", "ALTER", "DROP"].flatMap((verb) => [`${verb} USER`, `${verb} ROLE`]));
-  if (account) return translateUser(context, account, user);
+  const databaseCommand = tokens.take(...kinds.flatMap((kind) => [`CREATE ${kind}`, `DROP ${kind}`]));
+  if (databaseCommand) return translateDatabase(context, databaseCommand, user);
+  const accountCommand = tokens.take(
+    ...["CREATE", "ALTER", "DROP"].flatMap((verb) => [`${verb} USER`, `${verb} ROLE`]),
+  );
+  if (accountCommand) return translateUser(context, accountCommand, user);
   if (tokens.take("INSERT")) return translateInsert(context);
   if (tokens.take("UPDATE")) return translateUpdate(context);
   if (tokens.take("DELETE FROM")) return translateDelete(context);
@@ -136,15 +138,15 @@ export class SqlSession {
       if (sql.includes("\0")) fail("other", "the statement contains a NUL byte; is it UTF-16 instead of UTF-8?");
       await server.store.open();
       const tokens = await throttled(() => new SqlTokens(sql, server.dialect));
-      const control = this.controlTransaction(tokens);
-      if (control) return control;
+      const transactionReply = this.controlTransaction(tokens);
+      if (transactionReply) return transactionReply;
       if (this.transaction === "failed") fail("aborted");
       return (await server.flavor.execute(this, tokens)) ?? (await this.run(tokens));
     } catch (error) {
       // after some errors, SQLite has rolled back the whole transaction
-      const isLost = this.hasWritten && !server.store.writer.isInTransaction;
-      const isAborted = isPostgres && !server.initialization?.skips(error);
-      if (this.transaction && (isAborted || isLost)) this.finish("failed");
+      const wasRolledBack = this.hasWritten && !server.store.writer.isInTransaction;
+      const abortsTransaction = isPostgres && !server.initialization?.skips(error);
+      if (this.transaction && (abortsTransaction || wasRolledBack)) this.finish("failed");
       throw this.explainSqlMode(error);
     } finally {
       if (this.transaction === undefined) this.finish();
@@ -330,7 +332,12 @@ export class SqlSession {
       };
     } catch (error) {
       if (!(error instanceof SqlError)) throw error;
-      throw explainViolation(context, plan, error, (column) => connection.written.get(column)?.value ?? null);
+      throw explainViolation(
+        context,
+        plan,
+        error,
+        (column) => connection.lastWrittenByColumn.get(column)?.value ?? null,
+      );
     }
   }
 }

@@ -14,7 +14,7 @@ export interface SqliteFile {
   detach(): void;
 }
 
-const VFS = "container";
+const VFS_NAME = "container";
 /** The heap limit shared by all databases in this thread. */
 const HEAP_BYTES = 256 * 1024 * 1024;
 
@@ -32,7 +32,7 @@ let loading: Promise<Sqlite3Static> | undefined;
  */
 function installVfs({ capi, wasm, vfs }: Sqlite3Static): void {
   const handles = new Map<number, Handle>();
-  const locate = (name: number): readonly [ProcessFiles, string] => {
+  const resolveFileName = (name: number): readonly [ProcessFiles, string] => {
     const text = wasm.cstrToJs(name) ?? "";
     const files = fileSystems.get(Number.parseInt(text, 10));
     if (!files) throw new SystemError("EBADF");
@@ -57,7 +57,7 @@ function installVfs({ capi, wasm, vfs }: Sqlite3Static): void {
         },
       ]),
     );
-  const nothing = (): void => {};
+  const noop = (): void => {};
   const io = Object.assign(new capi.sqlite3_io_methods(), { $iVersion: 1 });
   const fileMethods = withResultCodes({
     xRead(file, buffer, length, position) {
@@ -78,28 +78,28 @@ function installVfs({ capi, wasm, vfs }: Sqlite3Static): void {
     },
     xCheckReservedLock: (_, result) => wasm.poke32(result, 0),
     xFileControl: () => capi.SQLITE_NOTFOUND,
-    ...{ xSync: nothing, xLock: nothing, xUnlock: nothing, xSectorSize: nothing, xDeviceCharacteristics: nothing },
+    ...{ xSync: noop, xLock: noop, xUnlock: noop, xSectorSize: noop, xDeviceCharacteristics: noop },
   });
   const methods = withResultCodes({
     xOpen(_, name, file) {
       // The file struct starts with a pointer to its methods, which stays null if opening fails.
       wasm.pokePtr(file, 0);
-      const [files, path] = locate(name);
+      const [files, path] = resolveFileName(name);
       handles.set(file, files.open(path, { read: true, write: true, create: true, mode: 0o660 }));
       wasm.pokePtr(file, io.pointer);
     },
     xDelete(_, name) {
-      const [files, path] = locate(name);
+      const [files, path] = resolveFileName(name);
       return files.remove(path);
     },
     xAccess(_, name, __, result) {
-      const [files, path] = locate(name);
+      const [files, path] = resolveFileName(name);
       wasm.poke32(result, Number(files.kind(path) === "file" && files.stat(path).size > 0));
     },
     xFullPathname: (_, name, length, result) => void wasm.cstrncpy(result, name, length),
   });
   const struct = Object.assign(new capi.sqlite3_vfs(), { $iVersion: 1, $szOsFile: 8, $mxPathname: 4096 });
-  vfs.installVfs({ io: { struct: io, methods: fileMethods }, vfs: { struct, methods, name: VFS } });
+  vfs.installVfs({ io: { struct: io, methods: fileMethods }, vfs: { struct, methods, name: VFS_NAME } });
 }
 
 async function load(): Promise<Sqlite3Static> {
@@ -125,7 +125,7 @@ export async function openSqlite(files: ProcessFiles, path: string): Promise<Sql
     sqlite,
     detach: () => void fileSystems.delete(fileSystemId),
     connect() {
-      const database = new sqlite.oo1.DB(`${fileSystemId}${path}`, "c", VFS);
+      const database = new sqlite.oo1.DB(`${fileSystemId}${path}`, "c", VFS_NAME);
       try {
         // `cache_spill = OFF` makes SQLite write to the file only during a commit. A commit is synchronous, so readers
         // and snapshots always see a consistent file. The journal matters only if mockube dies during a commit.

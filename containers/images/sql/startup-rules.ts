@@ -18,7 +18,7 @@ type StartupStage = "setup" | "firstLogin" | "server";
 /** An image that is referenced only by digest may be of any version, so version-dependent rules do not apply to it. */
 type ImageDialect = SqlDialect & { readonly isVersionUnknown?: boolean };
 
-const isSince = (dialect: ImageDialect, release: string): boolean =>
+const isKnownToBeAtLeast = (dialect: ImageDialect, release: string): boolean =>
   !dialect.isVersionUnknown && isAtLeast(dialect.version, release);
 
 export interface SqlStartup {
@@ -53,7 +53,7 @@ const REMOVED_OPTIONS = {
 
 function checkRemovedOptions({ process, dialect, args }: SqlStartup): string | undefined {
   const removed = Object.entries(REMOVED_OPTIONS).flatMap(([release, names]) =>
-    isSince(dialect, release) ? names : [],
+    isKnownToBeAtLeast(dialect, release) ? names : [],
   );
   const option = readRequiredOptions(process, args).find(({ name }) => removed.includes(name));
   if (!option) return undefined;
@@ -68,7 +68,7 @@ function checkRemovedOptions({ process, dialect, args }: SqlStartup): string | u
  */
 function hasEntrypointChange(dialect: ImageDialect, firstReleases: readonly string[]): boolean {
   const firstOfSeries = firstReleases.find((release) => dialect.version.startsWith(release.replace(/\d+$/, "")));
-  return isSince(dialect, firstOfSeries ?? firstReleases[0]);
+  return isKnownToBeAtLeast(dialect, firstOfSeries ?? firstReleases[0]);
 }
 
 function isOwnedByAnotherUser({ process: { files, trace }, folder }: SqlStartup): boolean {
@@ -103,7 +103,7 @@ const RULES: readonly StartupRule[] = [
     // mockube releases, for which mockube still provides these programs.
     product: "MariaDB",
     stages: [],
-    check: ({ dialect }) => isSince(dialect, "11") && "the real image has no mysql, mysqladmin or mysqld",
+    check: ({ dialect }) => isKnownToBeAtLeast(dialect, "11") && "the real image has no mysql, mysqladmin or mysqld",
   },
   {
     product: "PostgreSQL",
@@ -131,8 +131,8 @@ const RULES: readonly StartupRule[] = [
  * a directory, so that existing pods still start.
  */
 export function predatesStartupRules(files: ProcessFiles, folder: string): boolean {
-  const isInitialized = files.kind(`${folder}/mysql`) ?? files.kind(`${folder}/PG_VERSION`);
-  return isInitialized !== undefined && !readSeed({ files }, folder)?.enforcesStartupRules;
+  const markerKind = files.kind(`${folder}/mysql`) ?? files.kind(`${folder}/PG_VERSION`);
+  return markerKind !== undefined && !readSeed({ files }, folder)?.enforcesStartupRules;
 }
 
 const formatToleratedError = (error: string): string =>

@@ -100,13 +100,13 @@ export class SqlStore {
 
   private createFromSeed(): void {
     const { catalog, logged = [] } = this.seed;
-    const entries = (keys: readonly string[]): string[] => keys.map((key) => setEntry(key, catalog[key]));
+    const toStatements = (keys: readonly string[]): string[] => keys.map((key) => setEntry(key, catalog[key]));
     this.writer.query(`BEGIN; CREATE TABLE catalog (key TEXT PRIMARY KEY, value TEXT) WITHOUT ROWID;
-      CREATE TABLE log (start INTEGER PRIMARY KEY, next INT, events TEXT); ${entries(Object.keys(catalog)).join(";")}`);
+      CREATE TABLE log (start INTEGER PRIMARY KEY, next INT, events TEXT); ${toStatements(Object.keys(catalog)).join(";")}`);
     if (logged.length > 0) {
       // This transaction gets no GTID sequence number. Servers that were initialized with the same environment
       // variables therefore treat it as the same transaction.
-      const events: SqlEvent[] = [{ statements: entries(logged), now: 0, seed: "", checksForeignKeys: true }];
+      const events: SqlEvent[] = [{ statements: toStatements(logged), now: 0, seed: "", checksForeignKeys: true }];
       const text = JSON.stringify(events);
       this.writer.query("INSERT INTO log VALUES (?, ?, ?)", LOG_START, LOG_START + text.length, text);
     }
@@ -125,13 +125,16 @@ export class SqlStore {
 
   /** Returns a view of the catalog. If `session` holds the write lock, the view includes its uncommitted changes. */
   catalog(session?: object): SqlCatalog {
-    const range = <T>(from: string, to: string): T[] =>
+    const readRange = <T>(from: string, to: string): T[] =>
       this.file
         ? (this.isLockedBy(session) ? this.writer : this.reader)
             .query("SELECT value FROM catalog WHERE key BETWEEN ? AND ?", from, to)
             .map(([value]) => JSON.parse(value as string))
         : Object.entries(this.seed.catalog).flatMap(([key, value]) => (key >= from && key <= to ? [value as T] : []));
-    return { get: <T>(key: string) => range<T>(key, key)[0], list: (prefix) => range(prefix, `${prefix}\u{10ffff}`) };
+    return {
+      get: <T>(key: string) => readRange<T>(key, key)[0],
+      list: (prefix) => readRange(prefix, `${prefix}\u{10ffff}`),
+    };
   }
 
   /**
@@ -150,8 +153,8 @@ export class SqlStore {
   }
 
   /** Acquires the write lock for a session. */
-  async lock(process: Process, session: object, timeout = Number.POSITIVE_INFINITY): Promise<void> {
-    const deadline = process.now() + timeout;
+  async lock(process: Process, session: object, timeoutMs = Number.POSITIVE_INFINITY): Promise<void> {
+    const deadline = process.now() + timeoutMs;
     while (this.lockOwner && this.lockOwner !== session) {
       if (process.now() >= deadline) fail("lockTimeout");
       await this.waitForChange(process, (done) =>

@@ -28,7 +28,7 @@ const KINDS = ["comment", "string", "name", "open", "number", "word", "symbol"] 
  * Builds a regular expression with one named group for each of `KINDS`. A dialect passes the first four patterns:
  * comment, string, quoted name and unterminated opening.
  */
-const lexer = (...dialectPatterns: readonly string[]): RegExp => {
+const buildLexer = (...dialectPatterns: readonly string[]): RegExp => {
   const common = [
     String.raw`(?:\d+\.?\d*|\.\d+)(?:[eE][+-]?\d+)?(?!\w)`,
     String.raw`[\p{L}\w]+`,
@@ -37,13 +37,13 @@ const lexer = (...dialectPatterns: readonly string[]): RegExp => {
   return new RegExp([...dialectPatterns, ...common].map((pattern, i) => `(?<${KINDS[i]}>${pattern})`).join("|"), "gu");
 };
 // MySQL executes the contents of comments that start with `/*!`.
-const MYSQL = lexer(
+const MYSQL_LEXER = buildLexer(
   String.raw`#.*|--(?!\S).*|/\*!\d*|\*/|/\*[^]*?\*/`,
   `[nN]?${escaped("'")}|${escaped('"')}`,
   quoted("`"),
   "['\"`]|/\\*",
 );
-const POSTGRES = lexer(
+const POSTGRES_LEXER = buildLexer(
   String.raw`--.*|/\*[^]*?\*/`,
   String.raw`[nN]?${quoted("'")}|[eE]${escaped("'")}|(?<tag>\$\w*\$)[^]*?\k<tag>`,
   quoted('"'),
@@ -51,7 +51,7 @@ const POSTGRES = lexer(
 );
 
 export function* tokenize(text: string, isPostgres: boolean): Generator<SqlToken> {
-  for (const match of text.matchAll(isPostgres ? POSTGRES : MYSQL)) {
+  for (const match of text.matchAll(isPostgres ? POSTGRES_LEXER : MYSQL_LEXER)) {
     const kind = KINDS.find((group) => match.groups?.[group] !== undefined) as SqlToken["kind"];
     yield { kind, text: match[0], at: match.index };
     if (kind === "open") return;
@@ -133,8 +133,10 @@ export class SqlTokens {
     const inner = text.slice(text.indexOf(mark) + 1, -1);
     if (kind === "name" || (this.dialect.isPostgres && !/^e/i.test(text))) return inner.replaceAll(mark + mark, mark);
     const escapes = this.dialect.isPostgres ? POSTGRES_ESCAPES : MYSQL_ESCAPES;
-    return inner.replace(mark === "'" ? /\\([\s\S])|''/g : /\\([\s\S])|""/g, (all, char = mark) =>
-      /[\dZxu]/.test(char) ? failAt(undefined, "notSimulated", `the escape sequence ${all}`) : (escapes[char] ?? char),
+    return inner.replace(mark === "'" ? /\\([\s\S])|''/g : /\\([\s\S])|""/g, (sequence, char = mark) =>
+      /[\dZxu]/.test(char)
+        ? failAt(undefined, "notSimulated", `the escape sequence ${sequence}`)
+        : (escapes[char] ?? char),
     );
   }
 
@@ -177,12 +179,12 @@ export class SqlTokens {
    */
   unexpected(isCertain = false): never {
     const { kind, text, at } = this.peek();
-    const start = this.tokens.slice(0, 2).map((token) => token.text.toUpperCase());
+    const firstWords = this.tokens.slice(0, 2).map((token) => token.text.toUpperCase());
     const isIncomplete =
       kind === "open" || kind === "end" || (this.key(-1) === "," && /^(?:\)|FROM)$/.test(this.key()));
-    const isInvalidSql = isCertain || isIncomplete || !COMMANDS.test(start.join(" "));
-    const place = kind === "end" && !this.text.endsWith(";") ? "end of input" : `or near "${text || ";"}"`;
-    const near = this.dialect.isPostgres ? place : this.text.slice(at, at + 80);
+    const isInvalidSql = isCertain || isIncomplete || !COMMANDS.test(firstWords.join(" "));
+    const postgresLocation = kind === "end" && !this.text.endsWith(";") ? "end of input" : `or near "${text || ";"}"`;
+    const near = this.dialect.isPostgres ? postgresLocation : this.text.slice(at, at + 80);
     const line = this.text.slice(0, at).split("\n").length;
     return failAt(at, isInvalidSql ? "syntax" : "unknownSyntax", near, this.dialect.product, line);
   }

@@ -83,9 +83,9 @@ const TYPES: readonly (readonly [string, SqlType["kind"], string, string, number
 
 export function readType(tokens: SqlTokens, isCast = false): SqlType {
   const { isPostgres } = tokens.dialect;
-  const word = tokens.expect(...TYPES.flatMap(([words]) => words.split(",")));
-  const [, kind, mysql, postgres, bits] = TYPES.find(([words]) => words.split(",").includes(word))!;
-  const name = (isPostgres ? postgres : mysql) || word.toLowerCase();
+  const word = tokens.expect(...TYPES.flatMap(([spellings]) => spellings.split(",")));
+  const [, kind, mysqlName, postgresName, bits] = TYPES.find(([spellings]) => spellings.split(",").includes(word))!;
+  const name = (isPostgres ? postgresName : mysqlName) || word.toLowerCase();
   if (word === "ENUM") return { kind, name, values: tokens.parenthesized(() => tokens.list(() => tokens.string())) };
   const [size, scale] = tokens.key() === "(" ? tokens.parenthesized(() => tokens.list(() => tokens.integer())) : [];
   if (kind === "boolean" && !isPostgres) return { kind: "integer", name: "tinyint", size: 1, bits: 8 };
@@ -96,12 +96,12 @@ export function readType(tokens: SqlTokens, isCast = false): SqlType {
   if (kind === "decimal")
     return size || !isPostgres ? { ...type, size: size ?? 10, scale: scale ?? 0, isExact: true } : DECIMAL;
   // CHAR means CHAR(1), except in MySQL's casts.
-  if (mysql === "char" && (isPostgres || !isCast)) return { ...type, size: size ?? 1 };
+  if (mysqlName === "char" && (isPostgres || !isCast)) return { ...type, size: size ?? 1 };
   if (kind !== "float") return type;
   // Decide whether this is a 32-bit float. In FLOAT(n), n is the precision in bits, and up to 24 bits fit. Otherwise
   // the type's name decides.
-  const isSingle = size && scale === undefined ? size <= 24 : word === (isPostgres ? "REAL" : "FLOAT");
-  if (!isSingle) return type;
+  const isSinglePrecision = size && scale === undefined ? size <= 24 : word === (isPostgres ? "REAL" : "FLOAT");
+  if (!isSinglePrecision) return type;
   return isPostgres ? { kind, name: "real", bits: 32 } : { ...type, bits: 32 };
 }
 
@@ -136,14 +136,14 @@ export function isLike(text: string, pattern: string): boolean {
   for (const [, wildcard, char] of pattern.matchAll(/([%_])|\\?([\s\S])/gu))
     if (wildcard === "%") parts.push("");
     else parts[parts.length - 1] += wildcard ? "." : `\\u{${char.codePointAt(0)?.toString(16)}}`;
-  let at = 0;
+  let offset = 0;
   // The first part is anchored at the start (sticky flag), and the last at the end. Matching each part as early as
   // possible needs no backtracking.
   return parts.every((part, i) => {
     const search = new RegExp(i === parts.length - 1 ? `${part}$` : part, i === 0 ? "ysu" : "gsu");
-    search.lastIndex = at;
+    search.lastIndex = offset;
     const isFound = search.test(text);
-    at = search.lastIndex;
+    offset = search.lastIndex;
     return isFound;
   });
 }

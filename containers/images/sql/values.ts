@@ -74,11 +74,11 @@ function toText(text: string, type: SqlType, isPostgres: boolean, reject: ValueR
   }
   if (name.startsWith("json") && !isJson(text)) reject("badValue", "json");
   if (!isPostgres && !size && Buffer.byteLength(text) > MYSQL_TEXT_BYTES[name]) reject("tooLong");
-  const fitting = size !== undefined && text.length > size ? [...text].slice(0, size).join("") : text;
+  const truncated = size !== undefined && text.length > size ? [...text].slice(0, size).join("") : text;
   // Excess spaces are cut off without an error.
-  if (/[^ ]/.test(text.slice(fitting.length))) reject("tooLong", formatType(type));
+  if (/[^ ]/.test(text.slice(truncated.length))) reject("tooLong", formatType(type));
   // CHAR values are stored without trailing spaces.
-  return /^char(?:acter)?$/.test(name) ? fitting.replace(/(?<! ) +$/, "") : fitting;
+  return /^char(?:acter)?$/.test(name) ? truncated.replace(/(?<! ) +$/, "") : truncated;
 }
 
 /** Converts a value for a column or a cast, or fails as a server in strict mode does. */
@@ -126,16 +126,16 @@ export function convertOrRefuse(value: SqlScalar, type: SqlType, product: SqlPro
  * servers do.
  */
 function toSignificant(value: number, digits: number): number {
-  const longer = value.toExponential(digits);
-  const isTieAboveEven = Number(longer) === value && /[02468]5e/.test(longer);
-  return Number(isTieAboveEven ? longer.replace("5e", "e") : value.toPrecision(digits));
+  const withExtraDigit = value.toExponential(digits);
+  const isTieAboveEven = Number(withExtraDigit) === value && /[02468]5e/.test(withExtraDigit);
+  return Number(isTieAboveEven ? withExtraDigit.replace("5e", "e") : value.toPrecision(digits));
 }
 
 /**
  * Rounds a 32-bit float for display. MySQL prints 6 significant digits, and PostgreSQL prints as many as are needed to
  * read the same float back.
  */
-function shortenSingle(value: number, isPostgres: boolean): number {
+function roundFloat32ForDisplay(value: number, isPostgres: boolean): number {
   const candidates = [6, 7, 8, 9].map((digits) => toSignificant(value, digits));
   return candidates.find((candidate) => !isPostgres || Math.fround(candidate) === value) ?? value;
 }
@@ -152,7 +152,7 @@ function formatFixed(value: number, scale: number): string {
 
 function formatFloat(value: number, { bits, scale }: SqlType, isPostgres: boolean): string {
   if (scale !== undefined) return formatFixed(value, scale);
-  const shown = bits === 32 ? shortenSingle(value, isPostgres) : value;
+  const shown = bits === 32 ? roundFloat32ForDisplay(value, isPostgres) : value;
   const scientific = shown.toExponential();
   const exponent = Number(scientific.split("e")[1]);
   // PostgreSQL pads the exponent to two digits.

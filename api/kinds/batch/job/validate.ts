@@ -52,7 +52,7 @@ function optionsFor(release: Release, old?: Job): JobValidationOptions {
   };
 }
 
-const validate = (job: Job, options: JobValidationOptions): FieldError[] => [
+const validateWithOptions = (job: Job, options: JobValidationOptions): FieldError[] => [
   ...validateGeneratedSelector(job, options.requirePrefixedLabels),
   ...validateJobSpec(job.spec, "spec", options.pod),
   ...validateIndexedHostname(job),
@@ -120,8 +120,8 @@ const withNewResources = (
       )
     : old;
 
-function validateTemplateUpdate(spec: JobSpec, old: JobSpec, mutable: boolean, release: Release): FieldError[] {
-  if (!mutable) {
+function validateTemplateUpdate(spec: JobSpec, old: JobSpec, isMutable: boolean, release: Release): FieldError[] {
+  if (!isMutable) {
     const { template } = spec;
     return templateEqual(template, old.template)
       ? []
@@ -129,13 +129,13 @@ function validateTemplateUpdate(spec: JobSpec, old: JobSpec, mutable: boolean, r
   }
   // Apply the permitted changes to the old pod spec. Any remaining difference from the new spec is forbidden.
   const pod = spec.template.spec as PodSpec;
-  const before = withNewScheduling(old.template, spec.template).spec as PodSpec;
-  const allowed = {
-    ...before,
-    containers: withNewResources(before.containers, pod.containers),
-    initContainers: withNewResources(before.initContainers, pod.initContainers),
+  const oldPodWithNewScheduling = withNewScheduling(old.template, spec.template).spec as PodSpec;
+  const allowedPod = {
+    ...oldPodWithNewScheduling,
+    containers: withNewResources(oldPodWithNewScheduling.containers, pod.containers),
+    initContainers: withNewResources(oldPodWithNewScheduling.initContainers, pod.initContainers),
   };
-  return internalEqual("PodSpec", pod, allowed)
+  return internalEqual("PodSpec", pod, allowedPod)
     ? []
     : [invalid("spec.template.spec", showInternal("PodSpec", pod, release), FIELD_IS_IMMUTABLE)];
 }
@@ -143,7 +143,7 @@ function validateTemplateUpdate(spec: JobSpec, old: JobSpec, mutable: boolean, r
 const validateImmutablePolicy = (type: string, value: unknown, old: unknown, path: string): FieldError[] =>
   internalEqual(`*${type}`, value, old) ? [] : [invalid(path, showInternal(type, value), FIELD_IS_IMMUTABLE)];
 
-export const validateJob = (job: Job, release: Release): FieldError[] => validate(job, optionsFor(release));
+export const validateJob = (job: Job, release: Release): FieldError[] => validateWithOptions(job, optionsFor(release));
 
 /**
  * Validates a Job update against the stored Job. As upstream does, it first repeats the validation of a new Job, unless
@@ -151,13 +151,13 @@ export const validateJob = (job: Job, release: Release): FieldError[] => validat
  */
 export function validateJobUpdate(job: Job, oldJob: Job, release: Release): FieldError[] {
   const options = optionsFor(release, oldJob);
-  const skipsCreate = release.features.JobUpdateSkipsCreateValidation;
+  const skipsCreateValidation = release.features.JobUpdateSkipsCreateValidation;
   const spec = job.spec;
   const old = oldJob.spec;
   return [
-    ...(skipsCreate
+    ...(skipsCreateValidation
       ? []
-      : [...validateKubeObjectMeta(job.metadata, true, nameIsDNSSubdomain), ...validate(job, options)]),
+      : [...validateKubeObjectMeta(job.metadata, true, nameIsDNSSubdomain), ...validateWithOptions(job, options)]),
     ...validateKubeObjectMetaUpdate(job.metadata, oldJob.metadata),
     ...validateJobSpec(spec, "spec", options.pod),
     ...validateCompletions(spec, old),
@@ -173,6 +173,6 @@ export function validateJobUpdate(job: Job, oldJob: Job, release: Release): Fiel
     ...validateImmutableField(spec.backoffLimitPerIndex, old.backoffLimitPerIndex, "spec.backoffLimitPerIndex"),
     ...validateImmutableType(spec.managedBy, old.managedBy, "spec.managedBy"),
     ...validateImmutablePolicy("SuccessPolicy", spec.successPolicy, old.successPolicy, "spec.successPolicy"),
-    ...(skipsCreate ? validateIndexedHostname(job) : []),
+    ...(skipsCreateValidation ? validateIndexedHostname(job) : []),
   ];
 }

@@ -27,7 +27,10 @@ function populateTimestamps(
     condition.lastUpdateTime ??= formatTime(now);
     if (condition.lastTransitionTime) continue;
     const existing = conditionsOf(old).find(
-      (o) => o.type === condition.type && o.status === condition.status && o.lastTransitionTime,
+      (oldCondition) =>
+        oldCondition.type === condition.type &&
+        oldCondition.status === condition.status &&
+        oldCondition.lastTransitionTime,
     );
     condition.lastTransitionTime = existing?.lastTransitionTime ?? formatTime(now);
   }
@@ -38,11 +41,11 @@ function populateTimestamps(
  * condition, so that validation can reject the update. Source: preserveConditionInstances.
  */
 function preserveConditions(object: CertificateSigningRequest, old: CertificateSigningRequest, type: string): void {
-  const kept = conditionsOf(old).filter((condition) => condition.type === type);
+  const storedConditions = conditionsOf(old).filter((condition) => condition.type === type);
   const conditions = conditionsOf(object);
-  if (kept.length !== conditions.filter((condition) => condition.type === type).length) return;
+  if (storedConditions.length !== conditions.filter((condition) => condition.type === type).length) return;
   for (const [i, condition] of conditions.entries())
-    if (condition.type === type) conditions[i] = kept.shift() as SigningCondition;
+    if (condition.type === type) conditions[i] = storedConditions.shift() as SigningCondition;
 }
 
 const status = statusView<CertificateSigningRequest>({

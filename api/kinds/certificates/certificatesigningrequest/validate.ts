@@ -51,14 +51,14 @@ const USAGES = [
   "timestamping",
 ];
 const LEGACY_SIGNER = "kubernetes.io/legacy-unknown";
-const MIN_SECONDS = 600;
-const CONDITIONS = "status.conditions";
+const MIN_EXPIRATION_SECONDS = 600;
+const CONDITIONS_PATH = "status.conditions";
 /** The condition types whose status must be "True", and which cannot be removed once they are set. */
-const FINAL = ["Approved", "Denied", "Failed"];
+const FINAL_CONDITION_TYPES = ["Approved", "Denied", "Failed"];
 
 const conditionsOf = (object: CertificateSigningRequest): readonly Partial<CertificateSigningRequestCondition>[] =>
   object.status?.conditions ?? [];
-const count = (object: CertificateSigningRequest, type: string): number =>
+const countConditions = (object: CertificateSigningRequest, type: string): number =>
   conditionsOf(object).filter((condition) => condition.type === type).length;
 
 export function validateCertificateSigningRequest(object: CertificateSigningRequest): FieldError[] {
@@ -66,19 +66,19 @@ export function validateCertificateSigningRequest(object: CertificateSigningRequ
   const errors: FieldError[] = [];
   const error = validateCSR(request);
   if (error) errors.push(invalid("spec.request", request, error));
-  const list: readonly string[] = usages ?? [];
-  if (list.length === 0) errors.push(required("spec.usages"));
-  for (const [i, usage] of list.entries())
+  const requestedUsages: readonly string[] = usages ?? [];
+  if (requestedUsages.length === 0) errors.push(required("spec.usages"));
+  for (const [i, usage] of requestedUsages.entries())
     if (!USAGES.includes(usage)) errors.push(notSupported(`spec.usages[${i}]`, usage, USAGES));
   const seen = new Set<string>();
-  for (const [i, usage] of list.entries()) {
+  for (const [i, usage] of requestedUsages.entries()) {
     if (seen.has(usage)) errors.push(duplicate(`spec.usages[${i}]`, typed(usage)));
     seen.add(usage);
   }
   if (signerName === LEGACY_SIGNER)
     errors.push(invalid("spec.signerName", signerName, "the legacy signerName is not allowed via this API version"));
   else errors.push(...validateSignerName(signerName, "spec.signerName"));
-  if (typeof expirationSeconds === "number" && expirationSeconds < MIN_SECONDS)
+  if (typeof expirationSeconds === "number" && expirationSeconds < MIN_EXPIRATION_SECONDS)
     errors.push(
       invalid(
         "spec.expirationSeconds",
@@ -103,13 +103,13 @@ function validateConditions(conditions: readonly Partial<CertificateSigningReque
   const errors: FieldError[] = [];
   const seen = new Set<string>();
   for (const [i, { type = "", status = "" }] of conditions.entries()) {
-    const path = `${CONDITIONS}[${i}]`;
+    const path = `${CONDITIONS_PATH}[${i}]`;
     if (type === "") errors.push(required(`${path}.type`));
-    const allowed = FINAL.includes(type) ? ["True"] : ["False", "True", "Unknown"];
+    const allowed = FINAL_CONDITION_TYPES.includes(type) ? ["True"] : ["False", "True", "Unknown"];
     errors.push(...validateOneOf(status, allowed, `${path}.status`));
-    const other = type === "Approved" ? "Denied" : type === "Denied" ? "Approved" : undefined;
-    if (other && seen.has(other))
-      errors.push(invalid(CONDITIONS, type, "Approved and Denied conditions are mutually exclusive"));
+    const oppositeType = type === "Approved" ? "Denied" : type === "Denied" ? "Approved" : undefined;
+    if (oppositeType && seen.has(oppositeType))
+      errors.push(invalid(CONDITIONS_PATH, type, "Approved and Denied conditions are mutually exclusive"));
     if (seen.has(type)) errors.push(duplicate(`${path}.type`, typed(type)));
     seen.add(type);
   }
@@ -152,22 +152,25 @@ export function validateCertificateSigningRequestUpdate(
     ...validateKubeObjectMeta(object.metadata, false, () => []),
     ...validateCertificateSigningRequest(object),
   ];
-  const [certificate, before]: readonly string[] = [object.status?.certificate ?? "", old.status?.certificate ?? ""];
+  const [certificate, oldCertificate]: readonly string[] = [
+    object.status?.certificate ?? "",
+    old.status?.certificate ?? "",
+  ];
   // an unchanged certificate is not validated again
-  const error = certificate === before ? undefined : validateCertificate(certificate);
+  const error = certificate === oldCertificate ? undefined : validateCertificate(certificate);
   if (error) errors.push(invalid("status.certificate", "<certificate data>", error));
-  for (const type of FINAL)
-    if (count(object, type) < count(old, type))
-      errors.push(forbidden(CONDITIONS, `updates may not remove a condition of type "${type}"`));
+  for (const type of FINAL_CONDITION_TYPES)
+    if (countConditions(object, type) < countConditions(old, type))
+      errors.push(forbidden(CONDITIONS_PATH, `updates may not remove a condition of type "${type}"`));
   // Only the approval subresource may add these conditions. Edits to existing ones need no check, because
   // `preserveConditions` has already reverted them.
   if (!allowed.approval)
     for (const type of ["Approved", "Denied"])
-      if (count(object, type) > count(old, type))
-        errors.push(forbidden(CONDITIONS, `updates may not add a condition of type "${type}"`));
-  if (certificate !== before) {
+      if (countConditions(object, type) > countConditions(old, type))
+        errors.push(forbidden(CONDITIONS_PATH, `updates may not add a condition of type "${type}"`));
+  if (certificate !== oldCertificate) {
     if (!allowed.certificate) errors.push(forbidden("status.certificate", "updates may not set certificate content"));
-    else if (before !== "")
+    else if (oldCertificate !== "")
       errors.push(forbidden("status.certificate", "updates may not modify existing certificate content"));
   }
   return [...errors, ...validateKubeObjectMetaUpdate(object.metadata, old.metadata)];

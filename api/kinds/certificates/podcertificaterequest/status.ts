@@ -23,7 +23,7 @@ import { parsePem } from "../pem.js";
 import { tryParseDerRequest } from "../request.js";
 
 const OUTCOMES = ["Issued", "Denied", "Failed"];
-const CHAIN = "status.certificateChain";
+const CHAIN_PATH = "status.certificateChain";
 const MAX_CHAIN_BYTES = 100 * 1024;
 const MINUTE_MS = 60_000;
 const SPKI = { type: "spki", format: "pem" } as const;
@@ -42,14 +42,14 @@ export const outcomeOf = ({ status }: PodCertificateRequest): Condition | undefi
 
 function validateOutcome(conditions: readonly Partial<Condition>[]): FieldError[] {
   const errors: FieldError[] = [];
-  let outcomes = 0;
+  let outcomeCount = 0;
   for (const [i, { type = "", status = "" }] of conditions.entries()) {
     const path = `status.conditions.[${i}]`;
     if (!OUTCOMES.includes(type)) {
       errors.push(notSupportedText(`${path}.type`, type, OUTCOMES));
       continue;
     }
-    if (++outcomes > 1)
+    if (++outcomeCount > 1)
       errors.push(
         invalid(`${path}.type`, type, 'There may be at most one condition with type "Issued", "Denied", or "Failed"'),
       );
@@ -61,14 +61,15 @@ function validateOutcome(conditions: readonly Partial<Condition>[]): FieldError[
 function validateLeafNames({ dns, email }: AlternativeNames): FieldError[] {
   const errors: FieldError[] = [];
   for (const name of dns) {
-    if (name === "") errors.push(invalid(CHAIN, name, "leaf certificate should not contain empty DNSName"));
-    if (name.includes("..")) errors.push(invalid(CHAIN, name, "leaf certificate's DNSName should not contain '..'"));
+    if (name === "") errors.push(invalid(CHAIN_PATH, name, "leaf certificate should not contain empty DNSName"));
+    if (name.includes(".."))
+      errors.push(invalid(CHAIN_PATH, name, "leaf certificate's DNSName should not contain '..'"));
     if (/^\.|\.$/.test(name))
-      errors.push(invalid(CHAIN, name, "leaf certificate's DNSName should not start or end with '.'"));
+      errors.push(invalid(CHAIN_PATH, name, "leaf certificate's DNSName should not start or end with '.'"));
   }
   for (const address of email)
     if (!MAILBOX.test(address.trim()))
-      errors.push(invalid(CHAIN, address, "leaf certificate should not contain invalid EmailAddress"));
+      errors.push(invalid(CHAIN_PATH, address, "leaf certificate should not contain invalid EmailAddress"));
   return errors;
 }
 
@@ -89,10 +90,11 @@ function findTimeError(
     return invalidTime("notAfter", "must be set to the NotAfter time encoded in the leaf certificate");
   const lifetimeMs = leaf.notAfter - leaf.notBefore;
   const nanoseconds = BigInt(lifetimeMs) * 1_000_000n;
-  if (lifetimeMs < 60 * MINUTE_MS) return invalid(CHAIN, nanoseconds, "leaf certificate lifetime must be >= 1 hour");
+  if (lifetimeMs < 60 * MINUTE_MS)
+    return invalid(CHAIN_PATH, nanoseconds, "leaf certificate lifetime must be >= 1 hour");
   const { maxExpirationSeconds: max = 0 } = spec;
   if (lifetimeMs > max * 1000)
-    return invalid(CHAIN, nanoseconds, `leaf certificate lifetime must be <= spec.maxExpirationSeconds (${max})`);
+    return invalid(CHAIN_PATH, nanoseconds, `leaf certificate lifetime must be <= spec.maxExpirationSeconds (${max})`);
   if (parseTime(beginRefreshAt) < leaf.notBefore + 10 * MINUTE_MS)
     return invalidTime("beginRefreshAt", "must be at least 10 minutes after status.notBefore");
   if (parseTime(beginRefreshAt) > leaf.notAfter - 10 * MINUTE_MS)
@@ -103,13 +105,13 @@ function findTimeError(
 function validateIssuance(request: PodCertificateRequest, now: number): FieldError[] {
   const { spec, status = {} } = request;
   const { certificateChain = "" } = status;
-  const invalidChain = (detail: string): FieldError[] => [invalid(CHAIN, certificateChain, detail)];
-  if (byteLength(certificateChain) > MAX_CHAIN_BYTES) return [tooLong(CHAIN, MAX_CHAIN_BYTES)];
-  const [first, ...intermediates] = parsePem(certificateChain);
-  if (!first) return invalidChain("issued certificate chain must contain at least one certificate");
-  if (first.type !== "CERTIFICATE")
+  const invalidChain = (detail: string): FieldError[] => [invalid(CHAIN_PATH, certificateChain, detail)];
+  if (byteLength(certificateChain) > MAX_CHAIN_BYTES) return [tooLong(CHAIN_PATH, MAX_CHAIN_BYTES)];
+  const [leafBlock, ...intermediates] = parsePem(certificateChain);
+  if (!leafBlock) return invalidChain("issued certificate chain must contain at least one certificate");
+  if (leafBlock.type !== "CERTIFICATE")
     return invalidChain("issued certificate chain must consist entirely of CERTIFICATE PEM blocks");
-  const leaf = tryParseCertificate(first.bytes);
+  const leaf = tryParseCertificate(leafBlock.bytes);
   if (!leaf) return invalidChain("leaf certificate does not parse as valid X.509");
 
   const errors = validateLeafNames(leaf.names);

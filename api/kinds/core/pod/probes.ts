@@ -25,7 +25,7 @@ function validateHTTPGet(http: HTTPGetAction, path: string): FieldError[] {
  */
 function validateHandler(
   handler: Partial<LifecycleHandler> & Pick<Probe, "grpc">,
-  grace: number | undefined,
+  gracePeriod: number | undefined,
   path: string,
 ): FieldError[] {
   const rules: [
@@ -40,8 +40,10 @@ function validateHandler(
       "sleep",
       (path) => {
         const seconds = handler.sleep?.seconds ?? 0;
-        if (grace === undefined || (seconds >= 0 && seconds <= grace)) return [];
-        return [invalid(path, seconds, `must be non-negative and less than terminationGracePeriodSeconds (${grace})`)];
+        if (gracePeriod === undefined || (seconds >= 0 && seconds <= gracePeriod)) return [];
+        return [
+          invalid(path, seconds, `must be non-negative and less than terminationGracePeriodSeconds (${gracePeriod})`),
+        ];
       },
     ],
   ];
@@ -68,12 +70,14 @@ export function validateProbe(kind: ProbeKind, probe: Probe | undefined, path: s
     "failureThreshold",
   ] as const)
     errors.push(...validateNonnegative(probe[field] ?? 0, `${fieldPath}.${field}`));
-  const grace = probe.terminationGracePeriodSeconds;
-  if (grace !== undefined && grace <= 0)
-    errors.push(invalid(`${fieldPath}.terminationGracePeriodSeconds`, grace, "must be greater than 0"));
+  const gracePeriod = probe.terminationGracePeriodSeconds;
+  if (gracePeriod !== undefined && gracePeriod <= 0)
+    errors.push(invalid(`${fieldPath}.terminationGracePeriodSeconds`, gracePeriod, "must be greater than 0"));
   if (kind === "readinessProbe") {
-    if (grace !== undefined)
-      errors.push(invalid(`${fieldPath}.terminationGracePeriodSeconds`, grace, "must not be set for readinessProbes"));
+    if (gracePeriod !== undefined)
+      errors.push(
+        invalid(`${fieldPath}.terminationGracePeriodSeconds`, gracePeriod, "must not be set for readinessProbes"),
+      );
   } else if ((probe.successThreshold ?? 0) !== 1)
     errors.push(invalid(`${fieldPath}.successThreshold`, probe.successThreshold ?? 0, "must be 1"));
   return errors;
@@ -81,12 +85,12 @@ export function validateProbe(kind: ProbeKind, probe: Probe | undefined, path: s
 
 export function validateLifecycle(
   lifecycle: Lifecycle | undefined,
-  grace: number | undefined,
+  gracePeriod: number | undefined,
   path: string,
 ): FieldError[] {
   if (!lifecycle) return [];
   return [
-    ...(lifecycle.postStart ? validateHandler(lifecycle.postStart, grace, `${path}.postStart`) : []),
-    ...(lifecycle.preStop ? validateHandler(lifecycle.preStop, grace, `${path}.preStop`) : []),
+    ...(lifecycle.postStart ? validateHandler(lifecycle.postStart, gracePeriod, `${path}.postStart`) : []),
+    ...(lifecycle.preStop ? validateHandler(lifecycle.preStop, gracePeriod, `${path}.preStop`) : []),
   ];
 }

@@ -50,18 +50,18 @@ function resourcesDuringResize(
   field: ResourceField,
 ): (container: Container) => SomeList {
   const statusByName = new Map<string, ContainerStatus>();
-  for (const s of status?.containerStatuses ?? []) statusByName.set(s.name ?? "", s);
-  for (const s of status?.initContainerStatuses ?? []) statusByName.set(s.name ?? "", s);
-  const infeasible =
+  for (const entry of status?.containerStatuses ?? []) statusByName.set(entry.name ?? "", entry);
+  for (const entry of status?.initContainerStatuses ?? []) statusByName.set(entry.name ?? "", entry);
+  const isInfeasible =
     status?.conditions?.find((condition) => condition.type === "PodResizePending")?.reason === "Infeasible";
   return (container) => {
     const desired = container.resources?.[field];
     const containerStatus = statusByName.get(container.name ?? "");
     if (!containerStatus?.resources) return desired;
     const actual = containerStatus.resources[field];
-    if (field === "limits") return infeasible ? actual : maxLists(desired, actual);
+    if (field === "limits") return isInfeasible ? actual : maxLists(desired, actual);
     const allocated = maxLists(actual, containerStatus.allocatedResources);
-    return infeasible ? allocated : maxLists(desired, allocated);
+    return isInfeasible ? allocated : maxLists(desired, allocated);
   };
 }
 

@@ -35,9 +35,9 @@ import { aggregateContainers } from "./requirements.js";
 /** Quantities by resource name. */
 type ResourceAmounts = Readonly<Record<string, string>>;
 
-const HUGE_PAGES = "hugepages-";
+const HUGE_PAGES_PREFIX = "hugepages-";
 /** Resources that count objects. */
-const COUNTED = new Set([
+const OBJECT_COUNT_RESOURCES = new Set([
   ...[
     "pods",
     "resourcequotas",
@@ -49,12 +49,12 @@ const COUNTED = new Set([
   ],
   ...["services.nodeports", "services.loadbalancers"],
 ]);
-const STANDARD = new Set([
+const STANDARD_RESOURCES = new Set([
   ...["cpu", "memory", "ephemeral-storage"].flatMap((name) => [name, `requests.${name}`, `limits.${name}`]),
-  ...["storage", "requests.storage", ...COUNTED],
+  ...["storage", "requests.storage", ...OBJECT_COUNT_RESOURCES],
 ]);
 
-export const isHugePageName = (name: string): boolean => name.startsWith(HUGE_PAGES);
+export const isHugePageName = (name: string): boolean => name.startsWith(HUGE_PAGES_PREFIX);
 /** Whether a resource name is unprefixed or in the kubernetes.io domain. */
 export const isNativeResource = (name: string): boolean => !name.includes("/") || name.includes("kubernetes.io/");
 /** Whether requests may be less than limits. */
@@ -62,8 +62,8 @@ export const isOvercommitAllowed = (name: string): boolean => isNativeResource(n
 export const isExtendedResource = (name: string): boolean =>
   !isNativeResource(name) && !name.startsWith("requests.") && isQualifiedName(`requests.${name}`).length === 0;
 const isStandardResource = (name: string): boolean =>
-  STANDARD.has(name) || isHugePageName(name) || name.startsWith("requests.hugepages-");
-export const isCountedResource = (name: string): boolean => COUNTED.has(name);
+  STANDARD_RESOURCES.has(name) || isHugePageName(name) || name.startsWith("requests.hugepages-");
+export const isCountedResource = (name: string): boolean => OBJECT_COUNT_RESOURCES.has(name);
 const isIntegerResource = (name: string): boolean => isCountedResource(name) || isExtendedResource(name);
 const isContainerResource = (name: string): boolean =>
   ["cpu", "memory", "ephemeral-storage"].includes(name) || isHugePageName(name);
@@ -101,7 +101,7 @@ export function isWholeAmount(quantity: string): boolean {
 /** Whether a quantity of huge pages is a multiple of the page size in the resource's name. */
 export function isHugePageDivisible(name: string, quantity: string): boolean {
   try {
-    const size = inUnits(parseQuantity(name.slice(HUGE_PAGES.length)), 0);
+    const size = inUnits(parseQuantity(name.slice(HUGE_PAGES_PREFIX.length)), 0);
     return size > 0n && inUnits(parseQuantity(String(quantity)), 0) % size === 0n;
   } catch {
     return false;
@@ -189,7 +189,7 @@ function validateClaimNames(
 
 function validateRequirements(
   resources: ResourceRequirements,
-  nameRule: (name: string, path: string) => FieldError[],
+  validateName: (name: string, path: string) => FieldError[],
   podClaims: ReadonlySet<string>,
   path: string,
   allowIndivisible: boolean,
@@ -209,21 +209,21 @@ function validateRequirements(
   };
   for (const [name, quantity] of entries(limits)) {
     const itemPath = `${path}.limits[${name}]`;
-    errors.push(...nameRule(name, itemPath), ...validateAmount(name, quantity, itemPath));
+    errors.push(...validateName(name, itemPath), ...validateAmount(name, quantity, itemPath));
     checkHugePageMultiple(name, quantity, itemPath);
   }
   for (const [name, quantity] of entries(resources.requests as ResourceAmounts)) {
     const itemPath = `${path}.requests[${name}]`;
-    errors.push(...nameRule(name, itemPath), ...validateAmount(name, quantity, itemPath));
+    errors.push(...validateName(name, itemPath), ...validateAmount(name, quantity, itemPath));
     const limit = amountOf(limits, name);
     if (limit !== undefined) {
       const order = compareQuantity(quantity, limit);
-      const printed = `${name} limit of ${canonicalQuantity(limit)}`;
+      const limitDescription = `${name} limit of ${canonicalQuantity(limit)}`;
       if (order !== 0 && !isOvercommitAllowed(name))
-        errors.push(invalid(`${path}.requests`, canonicalQuantity(quantity), `must be equal to ${printed}`));
+        errors.push(invalid(`${path}.requests`, canonicalQuantity(quantity), `must be equal to ${limitDescription}`));
       else if (order > 0)
         errors.push(
-          invalid(`${path}.requests`, canonicalQuantity(quantity), `must be less than or equal to ${printed}`),
+          invalid(`${path}.requests`, canonicalQuantity(quantity), `must be less than or equal to ${limitDescription}`),
         );
     } else if (!isOvercommitAllowed(name))
       errors.push(required(`${path}.limits`, "Limit must be set for non overcommitable resources"));
@@ -335,11 +335,11 @@ export function podQOS(spec: PodSpec, features = DEFAULT_RELEASE.features): QOSC
     (!features.PodLevelResourcesFixKubeletQOSClass ||
       Object.keys({ ...resources.requests, ...resources.limits }).some(isPodLevelResource));
   const consumers = isPodLevel ? [spec] : [...(spec.initContainers ?? []), ...(spec.containers ?? [])];
-  const [first = "BestEffort", ...otherClasses] = consumers.flatMap((consumer) =>
+  const [firstClass = "BestEffort", ...otherClasses] = consumers.flatMap((consumer) =>
     ["cpu", "memory"].map((name) => qosOfResource(consumer.resources, name)),
   );
   // The pod is BestEffort or Guaranteed only if every CPU and memory setting has that class. Any mix is Burstable.
-  return otherClasses.every((other) => other === first) ? first : "Burstable";
+  return otherClasses.every((other) => other === firstClass) ? firstClass : "Burstable";
 }
 
 function qosOfResource(resources: ResourceRequirements | undefined, name: string): QOSClass {

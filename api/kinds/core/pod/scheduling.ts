@@ -62,7 +62,7 @@ function validateNodeSelectorRequirement(
   errors.push(...validateLabelName(requirement.key ?? "", `${path}.key`));
   if (!allowInvalidValues)
     for (const [i, value] of values.entries())
-      for (const text of isValidLabelValue(value)) errors.push(invalid(`${path}.values[${i}]`, value, text));
+      for (const message of isValidLabelValue(value)) errors.push(invalid(`${path}.values[${i}]`, value, message));
   return errors;
 }
 
@@ -151,9 +151,9 @@ export function validateMatchLabelKeys(
     // Before validation, `mergeLabelKeys` adds an expression to the selector for each of these keys. A key therefore
     // conflicts only if the selector uses it twice.
     const seen = new Set(Object.keys(selector.matchLabels ?? {}));
-    const indexes = new Map(match?.map((key, i) => [key, i]));
+    const indexByMatchKey = new Map(match?.map((key, i) => [key, i]));
     for (const { key } of selector.matchExpressions ?? []) {
-      const i = indexes.get(key);
+      const i = indexByMatchKey.get(key);
       if (i !== undefined && seen.has(key))
         errors.push(invalid(`${path}[${i}]`, key, "exists in both matchLabelKeys and labelSelector"));
       seen.add(key);
@@ -293,7 +293,9 @@ export function validateTolerations(
       case "Gt":
         if (!options.allowTaintTolerationComparisonOperators)
           errors.push(notSupported(`${itemPath}.operator`, operator, ["Equal", "Exists", "Lt", "Gt"]));
-        else for (const text of validateDecimalInteger(value)) errors.push(invalid(`${itemPath}.value`, value, text));
+        else
+          for (const message of validateDecimalInteger(value))
+            errors.push(invalid(`${itemPath}.value`, value, message));
         break;
       default:
         errors.push(notSupported(`${itemPath}.operator`, operator, ["Equal", "Exists"]));

@@ -28,11 +28,11 @@ import { visitContainers } from "./visit.js";
 
 const PROFILE_TYPES = ["Localhost", "RuntimeDefault", "Unconfined"];
 const SYSCTL = /^([a-z0-9]([-_a-z0-9]*[a-z0-9])?[./])*[a-z0-9]([-_a-z0-9]*[a-z0-9])?$/;
-const SYSCTL_TEXT =
+const INVALID_SYSCTL_MESSAGE =
   "must have at most 253 characters and match regex ^([a-z0-9]([-_a-z0-9]*[a-z0-9])?[\\./])*[a-z0-9]([-_a-z0-9]*[a-z0-9])?$";
 
 const validateId = (path: string, value: number | undefined, rule: (n: number) => string[]): FieldError[] =>
-  value === undefined ? [] : rule(value).map((text) => invalid(path, value, text));
+  value === undefined ? [] : rule(value).map((message) => invalid(path, value, message));
 
 function validateSeccompProfile(profile: SeccompProfile | undefined, path: string): FieldError[] {
   if (!profile) return [];
@@ -57,20 +57,23 @@ export function validateAppArmorProfile(profile: AppArmorProfile | undefined, pa
   if (!profile) return [];
   const errors: FieldError[] = [];
   const fieldPath = `${path}.localhostProfile`;
-  const local = profile.localhostProfile;
+  const localhostProfile = profile.localhostProfile;
   switch (profile.type ?? "") {
     case "Localhost":
-      if (local === undefined) errors.push(required(fieldPath, "must be set when AppArmor type is Localhost"));
+      if (localhostProfile === undefined)
+        errors.push(required(fieldPath, "must be set when AppArmor type is Localhost"));
       else {
-        if (local.trim() !== local) errors.push(invalid(fieldPath, local, "must not be padded with whitespace"));
-        else if (local === "") errors.push(required(fieldPath, "must be set when AppArmor type is Localhost"));
-        if (byteLength(local) > 4095) errors.push(tooLong(fieldPath, 4095));
+        if (localhostProfile.trim() !== localhostProfile)
+          errors.push(invalid(fieldPath, localhostProfile, "must not be padded with whitespace"));
+        else if (localhostProfile === "")
+          errors.push(required(fieldPath, "must be set when AppArmor type is Localhost"));
+        if (byteLength(localhostProfile) > 4095) errors.push(tooLong(fieldPath, 4095));
       }
       break;
     case "RuntimeDefault":
     case "Unconfined":
-      if (local !== undefined)
-        errors.push(invalid(fieldPath, typed(local), "can only be set when AppArmor type is Localhost"));
+      if (localhostProfile !== undefined)
+        errors.push(invalid(fieldPath, typed(localhostProfile), "can only be set when AppArmor type is Localhost"));
       break;
     case "":
       errors.push(required(`${path}.type`, "type is required when appArmorProfile is set"));
@@ -109,14 +112,15 @@ function validateWindowsOptions(options: WindowsSecurityContextOptions | undefin
   const errors: FieldError[] = [];
   const { gmsaCredentialSpecName: specName, gmsaCredentialSpec: spec, runAsUserName: user } = options;
   if (specName !== undefined)
-    for (const text of isDNS1123Subdomain(specName))
-      errors.push(invalid(`${path}.gmsaCredentialSpecName`, typed(specName), text));
+    for (const message of isDNS1123Subdomain(specName))
+      errors.push(invalid(`${path}.gmsaCredentialSpecName`, typed(specName), message));
   if (spec === "")
     errors.push(invalid(`${path}.gmsaCredentialSpec`, typed(spec), "gmsaCredentialSpec cannot be an empty string"));
   else if (spec !== undefined && byteLength(spec) > 65536)
     errors.push(invalid(`${path}.gmsaCredentialSpec`, typed(spec), "gmsaCredentialSpec size must be under 64 KiB"));
   if (user !== undefined)
-    for (const text of validateWindowsUserName(user)) errors.push(invalid(`${path}.runAsUserName`, typed(user), text));
+    for (const message of validateWindowsUserName(user))
+      errors.push(invalid(`${path}.runAsUserName`, typed(user), message));
   return errors;
 }
 
@@ -146,8 +150,8 @@ export function validateSecurityContext(
     const badValue = showInternal("SecurityContext", context);
     if (context.privileged)
       errors.push(invalid(path, badValue, "cannot set `allowPrivilegeEscalation` to false and `privileged` to true"));
-    for (const cap of context.capabilities?.add ?? [])
-      if (cap === "CAP_SYS_ADMIN" && !options.allowSysAdminWhenPrivilegeEscalationFalse)
+    for (const capability of context.capabilities?.add ?? [])
+      if (capability === "CAP_SYS_ADMIN" && !options.allowSysAdminWhenPrivilegeEscalationFalse)
         errors.push(
           invalid(
             path,
@@ -167,7 +171,7 @@ function validateSysctls(spec: PodSpec, path: string, options: PodValidationOpti
     const fieldPath = `${path}[${i}].name`;
     const name = sysctl.name ?? "";
     if (name === "") errors.push(required(fieldPath));
-    else if (name.length > 253 || !SYSCTL.test(name)) errors.push(invalid(fieldPath, name, SYSCTL_TEXT));
+    else if (name.length > 253 || !SYSCTL.test(name)) errors.push(invalid(fieldPath, name, INVALID_SYSCTL_MESSAGE));
     else if (seen.has(name)) errors.push(duplicate(fieldPath, name));
     const conflict = options.allowNamespacedSysctlsForHostNetAndHostIPC ? undefined : hostSysctlConflict(name, spec);
     if (conflict) errors.push(invalid(fieldPath, name, `may not be specified when '${conflict}' is true`));
@@ -197,21 +201,21 @@ export function validatePodSecurityContext(spec: PodSpec, path: string, options:
   ];
   if (!options.features.InternalTypesMatchV1) errors.push(...validateShareProcessNamespace(spec, path));
   errors.push(...validateSysctls(spec, `${path}.sysctls`, options));
-  const oneOf = (
+  const validateEnumField = (
     field: "fsGroupChangePolicy" | "supplementalGroupsPolicy" | "seLinuxChangePolicy",
     supported: readonly string[],
   ): FieldError[] =>
     context[field] === undefined || supported.includes(context[field])
       ? []
       : [notSupported(`${path}.${field}`, context[field], supported)];
-  errors.push(...oneOf("fsGroupChangePolicy", ["Always", "OnRootMismatch"]));
+  errors.push(...validateEnumField("fsGroupChangePolicy", ["Always", "OnRootMismatch"]));
   errors.push(...validateSeccompProfile(context.seccompProfile, `${path}.seccompProfile`));
   errors.push(...validateWindowsOptions(context.windowsOptions, `${path}.windowsOptions`));
   errors.push(...validateAppArmorProfile(context.appArmorProfile, `${path}.appArmorProfile`));
-  errors.push(...oneOf("supplementalGroupsPolicy", ["Merge", "Strict"]));
+  errors.push(...validateEnumField("supplementalGroupsPolicy", ["Merge", "Strict"]));
   return [
     ...errors,
-    ...oneOf(
+    ...validateEnumField(
       "seLinuxChangePolicy",
       options.allowOnlyRecursiveSELinuxChangePolicy ? ["Recursive"] : ["MountOption", "Recursive"],
     ),
@@ -262,15 +266,15 @@ export function validateWindowsHostProcess(spec: PodSpec, path: string): FieldEr
  */
 export function validateHostUsers(spec: PodSpec, path: string, options: PodValidationOptions): FieldError[] {
   if (spec.hostUsers !== false) return [];
-  const text = "when `hostUsers` is false";
+  const message = "when `hostUsers` is false";
   const errors: FieldError[] = [];
   if (spec.hostNetwork && !options.allowUserNamespacesHostNetworkSupport)
-    errors.push(forbidden(`${path}.hostNetwork`, text));
-  if (spec.hostPID) errors.push(forbidden(`${path}.HostPID`, text));
-  if (spec.hostIPC) errors.push(forbidden(`${path}.HostIPC`, text));
+    errors.push(forbidden(`${path}.hostNetwork`, message));
+  if (spec.hostPID) errors.push(forbidden(`${path}.HostPID`, message));
+  if (spec.hostIPC) errors.push(forbidden(`${path}.HostIPC`, message));
   if (!options.allowUserNamespacesWithVolumeDevices)
     for (const [container, containerPath] of visitContainers(spec, path))
-      if (container.volumeDevices?.length) errors.push(forbidden(`${containerPath}.volumeDevices`, text));
+      if (container.volumeDevices?.length) errors.push(forbidden(`${containerPath}.volumeDevices`, message));
   return errors;
 }
 
@@ -311,13 +315,13 @@ export function validateOS(spec: PodSpec, path: string, features: Features): Fie
   const name = spec.os.name ?? "";
   if (name === "") return [required(`${path}.os.name`)];
   if (name === "linux") {
-    const text = "windows options cannot be set for a linux pod";
+    const message = "windows options cannot be set for a linux pod";
     const errors = spec.securityContext?.windowsOptions
-      ? [forbidden(`${path}.securityContext.windowsOptions`, text)]
+      ? [forbidden(`${path}.securityContext.windowsOptions`, message)]
       : [];
     for (const [container, containerPath] of visitContainers(spec, path))
       if (container.securityContext?.windowsOptions)
-        errors.push(forbidden(`${containerPath}.securityContext.windowsOptions`, text));
+        errors.push(forbidden(`${containerPath}.securityContext.windowsOptions`, message));
     return errors;
   }
   if (name !== "windows") return [notSupported(`${path}.os`, name, ["linux", "windows"])];
@@ -328,12 +332,12 @@ export function validateOS(spec: PodSpec, path: string, features: Features): Fie
     ? POD_FIELDS_NOT_ON_WINDOWS.toSorted((a, b) => rank(a) - rank(b))
     : POD_FIELDS_NOT_ON_WINDOWS;
   for (const field of fields) {
-    const holder = (field.startsWith("securityContext.") ? (spec.securityContext ?? {}) : spec) as Record<
+    const parent = (field.startsWith("securityContext.") ? (spec.securityContext ?? {}) : spec) as Record<
       string,
       unknown
     >;
     const key = field.slice(field.lastIndexOf(".") + 1);
-    const value = holder[key];
+    const value = parent[key];
     // Decide what counts as set: true for hostPID and hostIPC (plain booleans upstream), non-empty for sysctls, and
     // present for other fields.
     let isSet: boolean;

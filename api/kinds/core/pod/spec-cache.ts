@@ -15,7 +15,7 @@ const TOKEN_VOLUME = /^kube-api-access-[a-z0-9]{5}$/;
 interface CachedSpec {
   readonly spec: unknown;
   /** The name of the volume with the token. */
-  readonly token: string | undefined;
+  readonly tokenVolumeName: string | undefined;
 }
 
 /**
@@ -28,7 +28,7 @@ function cacheKey({ metadata, spec }: Pod): CachedSpec | undefined {
   const parts = (containers?.length ?? 0) + (volumes?.length ?? 0);
   if (metadata.annotations || resourceClaims || parts > MAX_PARTS || volumes?.some((volume) => volume.ephemeral))
     return undefined;
-  return { spec, token: volumes?.find(({ name }) => TOKEN_VOLUME.test(name))?.name };
+  return { spec, tokenVolumeName: volumes?.find(({ name }) => TOKEN_VOLUME.test(name))?.name };
 }
 
 /** Deep equality that treats `tokenA` in `a` as equal to `tokenB` in `b`. */
@@ -53,9 +53,9 @@ function equalIgnoringToken(a: unknown, b: unknown, tokenA: string, tokenB: stri
 }
 
 const sameSpec = (a: CachedSpec, b: CachedSpec): boolean =>
-  a.token === undefined || b.token === undefined
+  a.tokenVolumeName === undefined || b.tokenVolumeName === undefined
     ? sameJson(a.spec, b.spec)
-    : equalIgnoringToken(a.spec, b.spec, a.token, b.token);
+    : equalIgnoringToken(a.spec, b.spec, a.tokenVolumeName, b.tokenVolumeName);
 
 /**
  * Wraps a check, so that it is skipped if an equal spec has recently passed. For any pod that `cacheKey` accepts, the
@@ -64,15 +64,18 @@ const sameSpec = (a: CachedSpec, b: CachedSpec): boolean =>
 export function cacheBySpec<Result, Args extends readonly unknown[]>(
   check: (pod: Pod, ...args: Args) => Result[],
 ): (pod: Pod, ...args: Args) => Result[] {
-  let passed: readonly CachedSpec[] = [];
+  let passedSpecs: readonly CachedSpec[] = [];
   return (pod, ...args) => {
     const key = cacheKey(pod);
     if (key === undefined) return check(pod, ...args);
-    if (passed.some((cached) => sameSpec(key, cached))) return [];
+    if (passedSpecs.some((cached) => sameSpec(key, cached))) return [];
     const results = check(pod, ...args);
     // Cache a copy, because the pod may still be modified.
     if (results.length === 0)
-      passed = [{ spec: cloneJson(key.spec), token: key.token }, ...passed.slice(0, MAX_ENTRIES - 1)];
+      passedSpecs = [
+        { spec: cloneJson(key.spec), tokenVolumeName: key.tokenVolumeName },
+        ...passedSpecs.slice(0, MAX_ENTRIES - 1),
+      ];
     return results;
   };
 }

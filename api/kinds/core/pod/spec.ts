@@ -67,9 +67,9 @@ function validateResourceClaims(
     else if (seen.has(claim.name)) errors.push(duplicate(`${itemPath}.name`, claim.name));
     else errors.push(...validateDNS1123Label(claim.name, `${itemPath}.name`));
     seen.add(claim.name ?? "");
-    const { resourceClaimName: direct, resourceClaimTemplateName: template } = claim;
+    const { resourceClaimName: claimName, resourceClaimTemplateName: template } = claim;
     const badValue = showInternal("PodResourceClaim", claim);
-    if (direct !== undefined && template !== undefined)
+    if (claimName !== undefined && template !== undefined)
       errors.push(
         invalid(
           itemPath,
@@ -77,9 +77,9 @@ function validateResourceClaims(
           "at most one of `resourceClaimName` or `resourceClaimTemplateName` may be specified",
         ),
       );
-    if (direct === undefined && template === undefined)
+    if (claimName === undefined && template === undefined)
       errors.push(invalid(itemPath, badValue, "must specify one of: `resourceClaimName`, `resourceClaimTemplateName`"));
-    if (direct !== undefined) errors.push(...validateDNS1123Subdomain(direct, `${itemPath}.resourceClaimName`));
+    if (claimName !== undefined) errors.push(...validateDNS1123Subdomain(claimName, `${itemPath}.resourceClaimName`));
     if (template !== undefined)
       errors.push(...validateDNS1123Subdomain(template, `${itemPath}.resourceClaimTemplateName`));
     return errors;
@@ -97,8 +97,8 @@ function validateDNSConfig(config: PodDNSConfig | undefined, policy: string | un
   const errors: FieldError[] = [];
   if (nameservers.length > 3)
     errors.push(invalid(`${path}.nameservers`, nameservers, "must not have more than 3 nameservers"));
-  for (const [i, ns] of nameservers.entries())
-    errors.push(...isValidIPForLegacyField(`${path}.nameservers[${i}]`, ns, true));
+  for (const [i, nameserver] of nameservers.entries())
+    errors.push(...isValidIPForLegacyField(`${path}.nameservers[${i}]`, nameserver, true));
   if (searches.length > 32)
     errors.push(invalid(`${path}.searches`, searches, "must not have more than 32 search paths"));
   if (byteLength(searches.join(" ")) > 2048)
@@ -111,9 +111,9 @@ function validateDNSConfig(config: PodDNSConfig | undefined, policy: string | un
     );
   for (const [i, search] of searches.entries()) {
     if (search === ".") continue;
-    const bare = search.endsWith(".") ? search.slice(0, -1) : search;
-    for (const text of isDNS1123SubdomainWithUnderscore(bare))
-      errors.push(invalid(`${path}.searches[${i}]`, bare, text));
+    const withoutTrailingDot = search.endsWith(".") ? search.slice(0, -1) : search;
+    for (const text of isDNS1123SubdomainWithUnderscore(withoutTrailingDot))
+      errors.push(invalid(`${path}.searches[${i}]`, withoutTrailingDot, text));
   }
   for (const [i, option] of options.entries())
     if (!option.name) errors.push(required(`${path}.options[${i}]`, "must not be empty"));

@@ -44,12 +44,15 @@ import { podValidationOptions } from "./options.js";
  */
 function keepObservedGeneration(status: PodStatus, old: PodStatus): void {
   if (!status.observedGeneration && old.observedGeneration) status.observedGeneration = old.observedGeneration;
-  const byType = new Map<string, (number | undefined)[]>();
+  const oldGenerationsByType = new Map<string, (number | undefined)[]>();
   for (const condition of old.conditions ?? [])
-    byType.set(condition.type, [...(byType.get(condition.type) ?? []), condition.observedGeneration]);
+    oldGenerationsByType.set(condition.type, [
+      ...(oldGenerationsByType.get(condition.type) ?? []),
+      condition.observedGeneration,
+    ]);
   for (const condition of status.conditions ?? []) {
-    const before = byType.get(condition.type)?.shift();
-    if (!condition.observedGeneration && before) condition.observedGeneration = before;
+    const oldGeneration = oldGenerationsByType.get(condition.type)?.shift();
+    if (!condition.observedGeneration && oldGeneration) condition.observedGeneration = oldGeneration;
   }
 }
 
@@ -140,7 +143,7 @@ function validateIPs(
   path: string,
   goType: string,
 ): FieldError[] {
-  const oldIPs = (old ?? []).map((o) => o.ip ?? "");
+  const oldIPs = (old ?? []).map((entry) => entry.ip ?? "");
   const errors = (ips ?? []).flatMap((ip, i) => isValidIPForLegacyField(`${path}[${i}]`, ip.ip ?? "", true, oldIPs));
   if (ips && ips.length > 1) {
     const addresses = ips.map((ip) => ip.ip ?? "");
@@ -178,14 +181,14 @@ function validateUsers(
         ? [invalid(`${fieldPath}.uid`, linux.uid, inclusiveRange(0, maxUID))]
         : []),
       ...isValidGroupID(linux.gid ?? 0).map((text) => invalid(`${fieldPath}.gid`, linux.gid ?? 0, text)),
-      ...(linux.supplementalGroups ?? []).flatMap((gid, g) =>
-        isValidGroupID(gid).map((text) => invalid(`${fieldPath}.supplementalGroups[${g}]`, gid, text)),
+      ...(linux.supplementalGroups ?? []).flatMap((gid, j) =>
+        isValidGroupID(gid).map((text) => invalid(`${fieldPath}.supplementalGroups[${j}]`, gid, text)),
       ),
     ];
   });
 }
 
-const HEALTH = ["Healthy", "Unhealthy", "Unknown"];
+const HEALTH_VALUES = ["Healthy", "Unhealthy", "Unknown"];
 
 /** Whether `name` refers to a request that provides one of the container's extended resources. */
 const isExtendedResourceRequest = (
@@ -204,7 +207,7 @@ const isExtendedResourceRequest = (
  * Validates each container's `allocatedResourcesStatus`. Its entries must name a request or claim of the container, and
  * report a valid health.
  */
-function validateAllocated(
+function validateAllocatedResources(
   statuses: readonly ContainerStatus[] | undefined,
   path: string,
   containers: readonly Container[] | undefined,
@@ -234,15 +237,16 @@ function validateAllocated(
         if (!isDeclared) errors.push(invalid(`${itemPath}.name`, typed(name), text));
       }
       const seen = new Set<string>();
-      for (const [k, health] of (allocated.resources ?? []).entries()) {
-        const item = `${itemPath}.resources[${k}]`;
-        if (!HEALTH.includes(health.health ?? ""))
-          errors.push(notSupported(`${item}.health`, health.health ?? "", HEALTH));
-        if (health.message === "") errors.push(required(`${item}.message`, "must be non-empty if specified"));
-        else if (health.message !== undefined && byteLength(health.message) > 1024)
-          errors.push(tooLong(`${item}.message`, 1024));
-        if (seen.has(health.resourceID ?? "")) errors.push(duplicate(`${item}.resourceID`, typed(health.resourceID)));
-        seen.add(health.resourceID ?? "");
+      for (const [k, resource] of (allocated.resources ?? []).entries()) {
+        const resourcePath = `${itemPath}.resources[${k}]`;
+        if (!HEALTH_VALUES.includes(resource.health ?? ""))
+          errors.push(notSupported(`${resourcePath}.health`, resource.health ?? "", HEALTH_VALUES));
+        if (resource.message === "") errors.push(required(`${resourcePath}.message`, "must be non-empty if specified"));
+        else if (resource.message !== undefined && byteLength(resource.message) > 1024)
+          errors.push(tooLong(`${resourcePath}.message`, 1024));
+        if (seen.has(resource.resourceID ?? ""))
+          errors.push(duplicate(`${resourcePath}.resourceID`, typed(resource.resourceID)));
+        seen.add(resource.resourceID ?? "");
       }
     }
   return errors;
@@ -286,36 +290,36 @@ function validateClaimStatuses(pod: Pod, status: PodStatus): FieldError[] {
   const mappings = extended.requestMappings ?? [];
   if (mappings.length === 0)
     errors.push(required(`${path}.requestMappings`, "at least one request mapping is required"));
-  const triples = new Set<string>();
-  for (const [i, request] of mappings.entries()) {
+  const seenMappings = new Set<string>();
+  for (const [i, mapping] of mappings.entries()) {
     const itemPath = `${path}.requestMappings[${i}]`;
     const container = [...(pod.spec.initContainers ?? []), ...(pod.spec.containers ?? [])].findLast(
-      (x) => (x.name ?? "") === (request.containerName ?? ""),
+      (candidate) => (candidate.name ?? "") === (mapping.containerName ?? ""),
     );
     if (!container)
       errors.push(
         invalid(
           `${itemPath}.containerName`,
-          request.containerName ?? "",
+          mapping.containerName ?? "",
           "must match the name of an entry in spec.initContainers.name or spec.containers.name",
         ),
       );
-    else if (!Object.keys(container.resources?.requests ?? {}).includes(request.resourceName ?? ""))
+    else if (!Object.keys(container.resources?.requests ?? {}).includes(mapping.resourceName ?? ""))
       errors.push(
         invalid(
           `${itemPath}.resourceName`,
-          request.resourceName ?? "",
+          mapping.resourceName ?? "",
           "must match the extended resource name of an entry in spec.initContainers.resources.requests or spec.containers.resources.requests",
         ),
       );
-    errors.push(...validateDNS1123Label(request.requestName ?? "", `${path}.requestName`));
-    const triple = [request.containerName, request.resourceName, request.requestName]
+    errors.push(...validateDNS1123Label(mapping.requestName ?? "", `${path}.requestName`));
+    const mappingKey = [mapping.containerName, mapping.resourceName, mapping.requestName]
       .map((part) => part ?? "")
       .join("/");
-    if (triples.has(triple))
+    if (seenMappings.has(mappingKey))
       for (const field of ["containerName", "resourceName", "requestName"] as const)
-        errors.push(duplicate(`${itemPath}.${field}`, request[field] ?? ""));
-    triples.add(triple);
+        errors.push(duplicate(`${itemPath}.${field}`, mapping[field] ?? ""));
+    seenMappings.add(mappingKey);
   }
   errors.push(...validateRequired(extended.resourceClaimName, isDNS1123Subdomain, `${path}.resourceClaimName`));
   return errors;
@@ -393,8 +397,14 @@ function validateStatusUpdate(pod: Pod, old: Pod, release: Release): FieldError[
   for (const field of ["containerStatuses", "initContainerStatuses", "ephemeralContainerStatuses"] as const)
     errors.push(...validateUsers(status[field], `status.${field}`, isWindows, features));
   errors.push(
-    ...validateAllocated(status.containerStatuses, "status.containerStatuses", pod.spec.containers, status, features),
-    ...validateAllocated(
+    ...validateAllocatedResources(
+      status.containerStatuses,
+      "status.containerStatuses",
+      pod.spec.containers,
+      status,
+      features,
+    ),
+    ...validateAllocatedResources(
       status.initContainerStatuses,
       "status.initContainerStatuses",
       pod.spec.initContainers,

@@ -11,7 +11,7 @@ import { podQOS } from "./resources.js";
 import { validateAppArmorProfile } from "./security.js";
 import { visitContainers } from "./visit.js";
 
-type Selecting =
+type TermWithLabelKeys =
   | Pick<PodAffinityTerm, "labelSelector" | "matchLabelKeys" | "mismatchLabelKeys">
   | Pick<TopologySpreadConstraint, "labelSelector" | "matchLabelKeys">;
 
@@ -19,7 +19,7 @@ type Selecting =
  * Adds an expression to the term's selector for each key in matchLabelKeys and mismatchLabelKeys, using the value of
  * the pod's label. The selector is not updated if the labels change later.
  */
-function mergeLabelKeys(term: Selecting, labels: Readonly<Record<string, string>> | undefined): void {
+function mergeLabelKeys(term: TermWithLabelKeys, labels: Readonly<Record<string, string>> | undefined): void {
   const selector = term.labelSelector;
   if (!selector) return;
   const add = (keys: readonly string[] | undefined, operator: "In" | "NotIn"): void => {

@@ -12,26 +12,37 @@ import { isCountedResource, validateAmount, validateResourceName } from "../pod/
 
 type PartialQuotaSpec = Partial<ResourceQuotaSpec>;
 
-const COMPUTE = ["cpu", "memory", "limits.cpu", "limits.memory", "requests.cpu", "requests.memory"];
-const STORAGE = ["ephemeral-storage", "requests.storage", "requests.ephemeral-storage", "limits.ephemeral-storage"];
+const COMPUTE_RESOURCES = ["cpu", "memory", "limits.cpu", "limits.memory", "requests.cpu", "requests.memory"];
+const STORAGE_RESOURCES = [
+  "ephemeral-storage",
+  "requests.storage",
+  "requests.ephemeral-storage",
+  "limits.ephemeral-storage",
+];
 const isQuotaResource = (name: string): boolean =>
-  COMPUTE.includes(name) ||
+  COMPUTE_RESOURCES.includes(name) ||
   isCountedResource(name) ||
-  STORAGE.includes(name) ||
+  STORAGE_RESOURCES.includes(name) ||
   name.startsWith("hugepages-") ||
   name.startsWith("requests.hugepages-");
 
 const POD_SCOPES = ["Terminating", "NotTerminating", "NotBestEffort", "PriorityClass", "CrossNamespacePodAffinity"];
 const SCOPES = [...POD_SCOPES, "BestEffort", "VolumeAttributesClass"];
-const EXISTS_ONLY = ["BestEffort", "NotBestEffort", "Terminating", "NotTerminating", "CrossNamespacePodAffinity"];
-const EXCLUSIVE = [
+const EXISTS_ONLY_SCOPES = [
+  "BestEffort",
+  "NotBestEffort",
+  "Terminating",
+  "NotTerminating",
+  "CrossNamespacePodAffinity",
+];
+const CONFLICTING_SCOPE_PAIRS = [
   ["BestEffort", "NotBestEffort"],
   ["Terminating", "NotTerminating"],
 ];
 
 /** Whether a quota with this scope may limit the resource `name`. */
 function scopeCovers(scope: string, name: string): boolean {
-  if (POD_SCOPES.includes(scope)) return name === "pods" || COMPUTE.includes(name);
+  if (POD_SCOPES.includes(scope)) return name === "pods" || COMPUTE_RESOURCES.includes(name);
   if (scope === "BestEffort") return name === "pods";
   return scope !== "VolumeAttributesClass" || name === "persistentvolumeclaims" || name === "requests.storage";
 }
@@ -51,19 +62,19 @@ const countUncoveredResources = (scope: string, hard: WritableResourceList | und
   sortedAmounts(hard).filter(([name]) => isQuotaResource(name) && !scopeCovers(scope, name)).length;
 
 const countScopeConflicts = (scopes: readonly string[]): number =>
-  EXCLUSIVE.filter((pair) => pair.every((scope) => scopes.includes(scope))).length;
+  CONFLICTING_SCOPE_PAIRS.filter((pair) => pair.every((scope) => scopes.includes(scope))).length;
 
-const repeatError = (n: number, error: FieldError): FieldError[] => new Array<FieldError>(n).fill(error);
+const repeatError = (count: number, error: FieldError): FieldError[] => new Array<FieldError>(count).fill(error);
 
 function validateScopes(spec: PartialQuotaSpec): FieldError[] {
   const scopes = spec.scopes ?? [];
-  const fail = (text: string): FieldError => invalid("spec.scopes", scopes, text);
+  const scopesError = (text: string): FieldError => invalid("spec.scopes", scopes, text);
   return [
     ...scopes.flatMap((scope) => [
-      ...(SCOPES.includes(scope) ? [] : [fail("unsupported scope")]),
-      ...repeatError(countUncoveredResources(scope, spec.hard), fail("unsupported scope applied to resource")),
+      ...(SCOPES.includes(scope) ? [] : [scopesError("unsupported scope")]),
+      ...repeatError(countUncoveredResources(scope, spec.hard), scopesError("unsupported scope applied to resource")),
     ]),
-    ...repeatError(scopes.length > 0 ? countScopeConflicts(scopes) : 0, fail("conflicting scopes")),
+    ...repeatError(scopes.length > 0 ? countScopeConflicts(scopes) : 0, scopesError("conflicting scopes")),
   ];
 }
 
@@ -94,7 +105,7 @@ function validateScopeSelector(spec: PartialQuotaSpec): FieldError[] {
         invalid(path, printSelector(selector), "unsupported scope applied to resource"),
       ),
     );
-    if (EXISTS_ONLY.includes(scopeName) && operator !== "Exists") {
+    if (EXISTS_ONLY_SCOPES.includes(scopeName) && operator !== "Exists") {
       const text =
         "must be 'Exists' when scope is any of ResourceQuotaScopeTerminating, ResourceQuotaScopeNotTerminating, ResourceQuotaScopeBestEffort, ResourceQuotaScopeNotBestEffort or ResourceQuotaScopeCrossNamespacePodAffinity";
       errors.push(invalid(`${path}.operator`, operator, text));

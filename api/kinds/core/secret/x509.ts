@@ -19,7 +19,7 @@ function readElement(reader: DerReader, tagByte: number, description: string): B
   throw new DerError(`x509: malformed ${description}`);
 }
 
-function check(der: Buffer): void {
+function assertValidStructure(der: Buffer): void {
   const input = new DerReader(der);
   const outer = new DerReader(readElement(input, SEQUENCE, "certificate"));
   const content = readElement(outer, SEQUENCE, "tbs certificate");
@@ -36,14 +36,14 @@ function check(der: Buffer): void {
   if (!innerAlgorithm.equals(readElement(outer, SEQUENCE, "algorithm identifier")))
     throw new DerError("x509: inner and outer signature algorithm identifiers don't match");
   // The third field is the subject, but Go's error message calls it "issuer" too.
-  for (const what of ["issuer", "validity", "issuer", "spki"]) readElement(toBeSigned, SEQUENCE, what);
+  for (const fieldName of ["issuer", "validity", "issuer", "spki"]) readElement(toBeSigned, SEQUENCE, fieldName);
   if (!input.atEnd) throw new DerError("x509: trailing data");
 }
 
 /** Returns an error message if a certificate's outer structure is malformed. */
 export function validateCertificateStructure(der: Buffer): string | undefined {
   try {
-    check(der);
+    assertValidStructure(der);
     return undefined;
   } catch (error) {
     if (error instanceof DerError) return error.message;

@@ -20,61 +20,58 @@ const POLICIES = ["PreferDualStack", "RequireDualStack", "SingleStack"];
 /** Validates the cluster IP fields. The IP allocator also calls it, before setting the IP families. */
 export function validateClusterIPFields(spec: PartialServiceSpec, old?: PartialServiceSpec): FieldError[] {
   if (spec.type === "ExternalName") return [];
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   const ips = spec.clusterIPs ?? [];
   const families = spec.ipFamilies ?? [];
-  const field = "spec.clusterIPs";
+  const path = "spec.clusterIPs";
   if (spec.clusterIP) {
-    if (ips.length === 0) out.push(required(field));
-    else if (ips[0] !== spec.clusterIP) out.push(invalid(field, ips, "first value must match `clusterIP`"));
-  } else if (ips.length > 0) out.push(invalid(field, ips, "must be empty when `clusterIP` is not specified"));
+    if (ips.length === 0) errors.push(required(path));
+    else if (ips[0] !== spec.clusterIP) errors.push(invalid(path, ips, "first value must match `clusterIP`"));
+  } else if (ips.length > 0) errors.push(invalid(path, ips, "must be empty when `clusterIP` is not specified"));
 
   for (const [i, family] of families.entries()) {
-    if (!FAMILIES.includes(family)) out.push(notSupported(`spec.ipFamilies[${i}]`, family, FAMILIES));
-    if (families.indexOf(family) < i) out.push(duplicate(`spec.ipFamilies[${i}]`, typed(family)));
+    if (!FAMILIES.includes(family)) errors.push(notSupported(`spec.ipFamilies[${i}]`, family, FAMILIES));
+    if (families.indexOf(family) < i) errors.push(duplicate(`spec.ipFamilies[${i}]`, typed(family)));
   }
   if ((spec.ipFamilyPolicy ?? null) !== null && !POLICIES.includes(spec.ipFamilyPolicy as string))
-    out.push(notSupported("spec.ipFamilyPolicy", spec.ipFamilyPolicy, POLICIES));
+    errors.push(notSupported("spec.ipFamilyPolicy", spec.ipFamilyPolicy, POLICIES));
 
   let hasInvalidIP = false;
   for (const [i, ip] of ips.entries()) {
     if (i === 0 && ip === "None") {
       if (ips.length > 1) {
         hasInvalidIP = true;
-        out.push(invalid(field, ips, "'None' must be the first and only value"));
+        errors.push(invalid(path, ips, "'None' must be the first and only value"));
       }
       continue;
     }
-    const ipErrors = isValidIPForLegacyField(`${field}[${i}]`, ip, true, old?.clusterIPs ?? []);
+    const ipErrors = isValidIPForLegacyField(`${path}[${i}]`, ip, true, old?.clusterIPs ?? []);
     hasInvalidIP ||= ipErrors.length > 0;
-    out.push(...ipErrors);
+    errors.push(...ipErrors);
   }
-  if (ips.length > 2) out.push(invalid(field, ips, "may only hold up to 2 values"));
+  if (ips.length > 2) errors.push(invalid(path, ips, "may only hold up to 2 values"));
   // After an invalid address, further checks would only add confusing errors.
-  if (hasInvalidIP) return out;
+  if (hasInvalidIP) return errors;
   if (ips.length > 1) {
     // Addresses that the stored Service already has were not validated above, so the list can still contain a value
     // that is not an IP, such as "None".
     const unparsedIndex = ips.findIndex((ip) => !parseIPSloppy(ip));
     if (unparsedIndex >= 0)
-      out.push(
-        internal(
-          field,
-          `failed to check for dual stack with error:invalid IP[${unparsedIndex}]: ${ips[unparsedIndex]}`,
-        ),
+      errors.push(
+        internal(path, `failed to check for dual stack with error:invalid IP[${unparsedIndex}]: ${ips[unparsedIndex]}`),
       );
     const isDualStack = unparsedIndex < 0 && ips.some(isIPv6String) && !ips.every(isIPv6String);
-    if (!isDualStack) out.push(invalid(field, ips, "may specify no more than one IP for each IP family"));
+    if (!isDualStack) errors.push(invalid(path, ips, "may specify no more than one IP for each IP family"));
   }
   if (!isHeadless(spec)) {
     for (const [i, ip] of ips.entries()) {
       if (families[i] === "IPv4" && isIPv6String(ip))
-        out.push(invalid(`${field}[${i}]`, ip, `expected an IPv4 value as indicated by \`ipFamilies[${i}]\``));
+        errors.push(invalid(`${path}[${i}]`, ip, `expected an IPv4 value as indicated by \`ipFamilies[${i}]\``));
       if (families[i] === "IPv6" && !isIPv6String(ip))
-        out.push(invalid(`${field}[${i}]`, ip, `expected an IPv6 value as indicated by \`ipFamilies[${i}]\``));
+        errors.push(invalid(`${path}[${i}]`, ip, `expected an IPv6 value as indicated by \`ipFamilies[${i}]\``));
     }
   }
-  return out;
+  return errors;
 }
 
 const IMMUTABLE_MESSAGE = "may not change once set";

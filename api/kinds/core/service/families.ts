@@ -62,7 +62,7 @@ function releaseSecondary(spec: PartialServiceSpec, before: PartialServiceSpec):
 export function initIPFamilies(
   object: Service,
   old: Service | undefined,
-  configured: readonly IPFamily[],
+  clusterFamilies: readonly IPFamily[],
 ): FieldError[] {
   const spec: PartialServiceSpec = object.spec ?? {};
   const before: PartialServiceSpec | undefined = old?.spec;
@@ -74,10 +74,12 @@ export function initIPFamilies(
 
   const errors: FieldError[] = before ? releaseSecondary(spec, before) : [];
   if (spec.ipFamilyPolicy === "SingleStack") {
-    const text = (what: string): string =>
+    const needsDualStackMessage = (what: string): string =>
       `must be 'RequireDualStack' or 'PreferDualStack' when multiple ${what} are specified`;
-    if (spec.clusterIPs?.length === 2) errors.push(invalid(POLICY_PATH, spec.ipFamilyPolicy, text("cluster IPs")));
-    if (spec.ipFamilies?.length === 2) errors.push(invalid(POLICY_PATH, spec.ipFamilyPolicy, text("IP families")));
+    if (spec.clusterIPs?.length === 2)
+      errors.push(invalid(POLICY_PATH, spec.ipFamilyPolicy, needsDualStackMessage("cluster IPs")));
+    if (spec.ipFamilies?.length === 2)
+      errors.push(invalid(POLICY_PATH, spec.ipFamilyPolicy, needsDualStackMessage("IP families")));
   }
   // Infer the family of each cluster IP that has no entry in `ipFamilies`.
   const families = [...(spec.ipFamilies ?? [])];
@@ -85,7 +87,7 @@ export function initIPFamilies(
     if (ip === "None") break;
     if (i < families.length) continue;
     const family = familyOf(ip);
-    if (configured.includes(family)) families.push(family);
+    if (clusterFamilies.includes(family)) families.push(family);
     else errors.push(invalid(`spec.clusterIPs[${i}]`, spec.clusterIPs, `${family} is not configured on this cluster`));
   }
   if (errors.length > 0) return errors;
@@ -93,19 +95,19 @@ export function initIPFamilies(
   if (headlessWithoutSelector) {
     // A headless Service without a selector may use both families even in a single-stack cluster, because the cluster
     // does not manage its endpoints.
-    if (families.length === 0) families.push(configured[0]);
+    if (families.length === 0) families.push(clusterFamilies[0]);
     if (families.length < 2 && spec.ipFamilyPolicy !== "SingleStack") families.push(otherFamily(families[0]));
     spec.ipFamilies = families;
     return [];
   }
-  if (spec.ipFamilyPolicy === "RequireDualStack" && configured.length < 2)
+  if (spec.ipFamilyPolicy === "RequireDualStack" && clusterFamilies.length < 2)
     errors.push(invalid(POLICY_PATH, spec.ipFamilyPolicy, "this cluster is not configured for dual-stack services"));
   for (const [i, family] of families.entries())
-    if (!configured.includes(family))
+    if (!clusterFamilies.includes(family))
       errors.push(invalid(`spec.ipFamilies[${i}]`, family, "not configured on this cluster"));
   if (errors.length > 0) return errors;
-  if (families.length === 0) families.push(configured[0]);
-  if (spec.ipFamilyPolicy !== "SingleStack" && families.length === 1 && configured.length === 2)
+  if (families.length === 0) families.push(clusterFamilies[0]);
+  if (spec.ipFamilyPolicy !== "SingleStack" && families.length === 1 && clusterFamilies.length === 2)
     families.push(otherFamily(families[0]));
   spec.ipFamilies = families;
   return [];

@@ -29,13 +29,13 @@ export function normalizeClusterIPs(object: Service, old?: Service): void {
     if (spec.clusterIP && !spec.clusterIPs?.length) spec.clusterIPs = [spec.clusterIP];
     return;
   }
-  const before = specOf(old);
+  const oldSpec = specOf(old);
   // If the update omits `clusterIPs` but leaves `clusterIP` unchanged, restore the stored list.
-  if (before.clusterIPs?.length && !spec.clusterIPs?.length && (before.clusterIP ?? "") === (spec.clusterIP ?? ""))
-    spec.clusterIPs = [...before.clusterIPs];
-  if ((before.clusterIP ?? "") === (spec.clusterIP ?? "") || !sameStrings(before.clusterIPs, spec.clusterIPs)) return;
+  if (oldSpec.clusterIPs?.length && !spec.clusterIPs?.length && (oldSpec.clusterIP ?? "") === (spec.clusterIP ?? ""))
+    spec.clusterIPs = [...oldSpec.clusterIPs];
+  if ((oldSpec.clusterIP ?? "") === (spec.clusterIP ?? "") || !sameStrings(oldSpec.clusterIPs, spec.clusterIPs)) return;
   // Only `clusterIP` has changed. Assume that the client is unaware of `clusterIPs`, and update that list to match.
-  if (before.clusterIP && !spec.clusterIP) delete spec.clusterIPs;
+  if (oldSpec.clusterIP && !spec.clusterIP) delete spec.clusterIPs;
   else spec.clusterIPs = [spec.clusterIP ?? ""];
 }
 
@@ -45,36 +45,37 @@ export function normalizeClusterIPs(object: Service, old?: Service): void {
  */
 export function patchAllocatedValues(object: Service, old: Service): void {
   const spec = specOf(object);
-  const before = specOf(old);
-  if (needsClusterIP(before) && needsClusterIP(spec)) {
-    if (!spec.clusterIP && before.clusterIP) spec.clusterIP = before.clusterIP;
-    if (!spec.clusterIPs?.length && before.clusterIPs?.length) spec.clusterIPs = [...before.clusterIPs];
+  const oldSpec = specOf(old);
+  if (needsClusterIP(oldSpec) && needsClusterIP(spec)) {
+    if (!spec.clusterIP && oldSpec.clusterIP) spec.clusterIP = oldSpec.clusterIP;
+    if (!spec.clusterIPs?.length && oldSpec.clusterIPs?.length) spec.clusterIPs = [...oldSpec.clusterIPs];
   }
-  if (needsNodePort(before) && needsNodePort(spec)) {
+  if (needsNodePort(oldSpec) && needsNodePort(spec)) {
     // If a port omits `nodePort`, reuse the number from the stored port with the same name, unless the update gives
     // that number to another port.
     const requestedNodePorts = new Set(portsOf(spec).map((port) => port.nodePort));
     const retainedNodePorts = new Set(
-      portsOf(before).flatMap((port) =>
+      portsOf(oldSpec).flatMap((port) =>
         port.nodePort && requestedNodePorts.has(port.nodePort) ? [port.nodePort] : [],
       ),
     );
-    const oldNodePortsByName = new Map(portsOf(before).map((port) => [port.name ?? "", port.nodePort ?? 0]));
+    const oldNodePortsByName = new Map(portsOf(oldSpec).map((port) => [port.name ?? "", port.nodePort ?? 0]));
     for (const port of portsOf(spec)) {
-      const previous = oldNodePortsByName.get(port.name ?? "");
-      if (!port.nodePort && previous && !retainedNodePorts.has(previous)) port.nodePort = previous;
+      const oldNodePort = oldNodePortsByName.get(port.name ?? "");
+      if (!port.nodePort && oldNodePort && !retainedNodePorts.has(oldNodePort)) port.nodePort = oldNodePort;
     }
   }
   if (
-    needsHealthCheckNodePort(before) &&
+    needsHealthCheckNodePort(oldSpec) &&
     needsHealthCheckNodePort(spec) &&
     !spec.healthCheckNodePort &&
-    before.healthCheckNodePort
+    oldSpec.healthCheckNodePort
   )
-    spec.healthCheckNodePort = before.healthCheckNodePort;
+    spec.healthCheckNodePort = oldSpec.healthCheckNodePort;
 }
 
-const wantsNodePorts = (spec: PartialServiceSpec): boolean => spec.type === "NodePort" || spec.type === "LoadBalancer";
+const typeAllowsNodePorts = (spec: PartialServiceSpec): boolean =>
+  spec.type === "NodePort" || spec.type === "LoadBalancer";
 
 /**
  * Removes the fields that no longer apply after a change of the Service's type. If the same update also edits such a
@@ -82,35 +83,35 @@ const wantsNodePorts = (spec: PartialServiceSpec): boolean => spec.type === "Nod
  */
 export function dropTypeDependentFields(object: Service, old: Service): void {
   const spec = specOf(object);
-  const before = specOf(old);
-  if (needsClusterIP(before) && !needsClusterIP(spec)) {
-    if (sameClusterIPs(before, spec)) {
+  const oldSpec = specOf(old);
+  if (needsClusterIP(oldSpec) && !needsClusterIP(spec)) {
+    if (sameClusterIPs(oldSpec, spec)) {
       delete spec.clusterIP;
       delete spec.clusterIPs;
     }
-    if (sameStrings(before.ipFamilies, spec.ipFamilies)) delete spec.ipFamilies;
-    if ((before.ipFamilyPolicy ?? "") === (spec.ipFamilyPolicy ?? "")) delete spec.ipFamilyPolicy;
+    if (sameStrings(oldSpec.ipFamilies, spec.ipFamilies)) delete spec.ipFamilies;
+    if ((oldSpec.ipFamilyPolicy ?? "") === (spec.ipFamilyPolicy ?? "")) delete spec.ipFamilyPolicy;
   }
-  if (wantsNodePorts(before) && !wantsNodePorts(spec)) {
-    const previous = new Set(portsOf(before).map((port) => port.nodePort));
+  if (typeAllowsNodePorts(oldSpec) && !typeAllowsNodePorts(spec)) {
+    const previous = new Set(portsOf(oldSpec).map((port) => port.nodePort));
     if (portsOf(spec).every((port) => !port.nodePort || previous.has(port.nodePort)))
       for (const port of portsOf(spec)) delete port.nodePort;
   }
   if (
-    needsHealthCheckNodePort(before) &&
+    needsHealthCheckNodePort(oldSpec) &&
     !needsHealthCheckNodePort(spec) &&
-    (before.healthCheckNodePort ?? 0) === (spec.healthCheckNodePort ?? 0)
+    (oldSpec.healthCheckNodePort ?? 0) === (spec.healthCheckNodePort ?? 0)
   )
     delete spec.healthCheckNodePort;
-  if (before.type === "LoadBalancer" && spec.type !== "LoadBalancer") {
-    if (before.allocateLoadBalancerNodePorts === spec.allocateLoadBalancerNodePorts)
+  if (oldSpec.type === "LoadBalancer" && spec.type !== "LoadBalancer") {
+    if (oldSpec.allocateLoadBalancerNodePorts === spec.allocateLoadBalancerNodePorts)
       delete spec.allocateLoadBalancerNodePorts;
-    if (before.loadBalancerClass === spec.loadBalancerClass) delete spec.loadBalancerClass;
+    if (oldSpec.loadBalancerClass === spec.loadBalancerClass) delete spec.loadBalancerClass;
   }
   if (
-    externallyAccessible(before) &&
+    externallyAccessible(oldSpec) &&
     !externallyAccessible(spec) &&
-    before.externalTrafficPolicy === spec.externalTrafficPolicy
+    oldSpec.externalTrafficPolicy === spec.externalTrafficPolicy
   )
     delete spec.externalTrafficPolicy;
   if (spec.type !== "LoadBalancer") object.status = { ...object.status, loadBalancer: {} };

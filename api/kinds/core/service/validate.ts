@@ -69,12 +69,12 @@ function validateType(spec: PartialServiceSpec): FieldError[] {
   ];
 }
 
-function validatePort(port: ServicePort, requireName: boolean, names: Set<string>, path: string): FieldError[] {
+function validatePort(port: ServicePort, requireName: boolean, seenNames: Set<string>, path: string): FieldError[] {
   const errors: FieldError[] = [];
   if (port.name) {
     errors.push(...validateDNS1123Label(port.name, `${path}.name`));
-    if (names.has(port.name)) errors.push(duplicate(`${path}.name`, port.name));
-    names.add(port.name);
+    if (seenNames.has(port.name)) errors.push(duplicate(`${path}.name`, port.name));
+    seenNames.add(port.name);
   } else if (requireName) errors.push(required(`${path}.name`));
   for (const text of isValidPortNum(port.port ?? 0)) errors.push(invalid(`${path}.port`, port.port ?? 0, text));
   errors.push(...validateOneOf(port.protocol, PROTOCOLS, `${path}.protocol`));
@@ -209,21 +209,22 @@ function validateTraffic(spec: PartialServiceSpec): FieldError[] {
 /** Validates everything except metadata; runs after allocation. */
 export function validateService(object: Service, old?: Service): FieldError[] {
   const spec: PartialServiceSpec = object.spec ?? {};
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   const { [TOPOLOGY_HINTS]: hints, [TOPOLOGY_MODE]: mode } = object.metadata.annotations ?? {};
   if (mode !== undefined && hints !== undefined && mode !== hints)
-    out.push(
+    errors.push(
       invalid(
         `metadata.annotations[${TOPOLOGY_MODE}]`,
         mode,
         `must match annotations[${TOPOLOGY_HINTS}] when both are specified`,
       ),
     );
-  out.push(...validateType(spec));
-  const names = new Set<string>();
+  errors.push(...validateType(spec));
+  const seenNames = new Set<string>();
   const ports = portsOf(spec);
-  for (const [i, port] of ports.entries()) out.push(...validatePort(port, ports.length > 1, names, `spec.ports[${i}]`));
-  out.push(
+  for (const [i, port] of ports.entries())
+    errors.push(...validatePort(port, ports.length > 1, seenNames, `spec.ports[${i}]`));
+  errors.push(
     ...validateLabels(spec.selector, "spec.selector"),
     ...validateAffinity(spec),
     ...validateClusterIPFields(spec, old?.spec),
@@ -231,30 +232,30 @@ export function validateService(object: Service, old?: Service): FieldError[] {
   for (const [i, ip] of (spec.externalIPs ?? []).entries()) {
     const path = `spec.externalIPs[${i}]`;
     const formatErrors = isValidIPForLegacyField(path, ip, true, old?.spec?.externalIPs ?? []);
-    out.push(...(formatErrors.length > 0 ? formatErrors : validateEndpointIP(ip, path)));
+    errors.push(...(formatErrors.length > 0 ? formatErrors : validateEndpointIP(ip, path)));
   }
-  out.push(...validateOneOf(spec.type, TYPES, "spec.type"));
-  out.push(...validatePortSet(spec), ...validateSourceRanges(object, spec, old));
+  errors.push(...validateOneOf(spec.type, TYPES, "spec.type"));
+  errors.push(...validatePortSet(spec), ...validateSourceRanges(object, spec, old));
   if (isSet(spec.allocateLoadBalancerNodePorts) && spec.type !== "LoadBalancer")
-    out.push(forbidden("spec.allocateLoadBalancerNodePorts", ONLY_LOAD_BALANCER));
+    errors.push(forbidden("spec.allocateLoadBalancerNodePorts", ONLY_LOAD_BALANCER));
   if (spec.type === "LoadBalancer" && !isSet(spec.allocateLoadBalancerNodePorts))
-    out.push(required("allocateLoadBalancerNodePorts"));
-  return [...out, ...validateLoadBalancerClass(spec), ...validateTraffic(spec)];
+    errors.push(required("allocateLoadBalancerNodePorts"));
+  return [...errors, ...validateLoadBalancerClass(spec), ...validateTraffic(spec)];
 }
 
 export function validateServiceUpdate(object: Service, old: Service): FieldError[] {
   const spec: PartialServiceSpec = object.spec ?? {};
-  const before: PartialServiceSpec = old.spec ?? {};
+  const oldSpec: PartialServiceSpec = old.spec ?? {};
   const errors = [
     ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
-    ...validateClusterIPsUpdate(before, spec),
-    ...validateIPFamiliesUpdate(before, spec),
-    ...validateLoadBalancerClass(spec, before),
+    ...validateClusterIPsUpdate(oldSpec, spec),
+    ...validateIPFamiliesUpdate(oldSpec, spec),
+    ...validateLoadBalancerClass(spec, oldSpec),
   ];
   if (
-    needsHealthCheckNodePort(before) &&
+    needsHealthCheckNodePort(oldSpec) &&
     needsHealthCheckNodePort(spec) &&
-    (before.healthCheckNodePort ?? 0) !== (spec.healthCheckNodePort ?? 0)
+    (oldSpec.healthCheckNodePort ?? 0) !== (spec.healthCheckNodePort ?? 0)
   )
     errors.push(forbidden("spec.healthCheckNodePort", "field is immutable"));
   return [...errors, ...validateService(object, old)];

@@ -15,7 +15,7 @@ function cleanSecretReferences(object: ServiceAccount): void {
   if (Array.isArray(object.secrets)) object.secrets = object.secrets.map((ref) => (ref.name ? { name: ref.name } : {}));
 }
 
-const hasEnforce = (object: ServiceAccount | undefined): boolean =>
+const hasEnforceAnnotation = (object: ServiceAccount | undefined): boolean =>
   object?.metadata.annotations?.[ENFORCE_MOUNTABLE] !== undefined;
 
 export const serviceAccount: Kind<ServiceAccount> = {
@@ -29,7 +29,7 @@ export const serviceAccount: Kind<ServiceAccount> = {
     ...validateKubeObjectMeta(object.metadata, true, nameIsDNSSubdomain),
   ],
   warnings: (object, old) =>
-    hasEnforce(object) && !hasEnforce(old)
+    hasEnforceAnnotation(object) && !hasEnforceAnnotation(old)
       ? [
           `metadata.annotations[${ENFORCE_MOUNTABLE}]: deprecated in v1.32+; prefer separate namespaces to isolate access to mounted secrets`,
         ]

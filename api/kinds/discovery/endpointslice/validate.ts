@@ -31,9 +31,9 @@ const MAX_PORTS = 20000;
 const MAX_ENDPOINTS = 1000;
 const MAX_HINTS = 8;
 
-function validateAddress(type: string, address: string, listPath: string, i: number): FieldError[] {
+function validateAddress(addressType: string, address: string, listPath: string, i: number): FieldError[] {
   const path = `${listPath}[${i}]`;
-  switch (type) {
+  switch (addressType) {
     case "IPv4": {
       const errors = isValidIPForLegacyField(path, address, true);
       if (errors.length > 0) return errors;
@@ -82,18 +82,19 @@ function validateHints(hints: EndpointHints, path: string): FieldError[] {
   return [...errors, ...validateNames(forNodes, `${path}.forNodes`, (name) => nameIsDNSSubdomain(name, false))];
 }
 
-function validateEndpoint(endpoint: Endpoint, type: string, path: string): FieldError[] {
+function validateEndpoint(endpoint: Endpoint, addressType: string, path: string): FieldError[] {
   const errors: FieldError[] = [];
   const addresses = endpoint.addresses ?? [];
   if (addresses.length === 0) errors.push(required(`${path}.addresses`, "must contain at least 1 address"));
   else if (addresses.length > MAX_ADDRESSES) errors.push(tooMany(`${path}.addresses`, addresses.length, MAX_ADDRESSES));
   for (const [i, address] of addresses.entries())
-    errors.push(...validateAddress(type, address, `${path}.addresses`, i));
+    errors.push(...validateAddress(addressType, address, `${path}.addresses`, i));
   if ((endpoint.nodeName ?? null) !== null)
     errors.push(...validateDNS1123Subdomain(endpoint.nodeName as string, `${path}.nodeName`));
   const topology = endpoint.deprecatedTopology ?? {};
-  const count = Object.keys(topology).length;
-  if (count > MAX_TOPOLOGY_LABELS) errors.push(tooMany(`${path}.deprecatedTopology`, count, MAX_TOPOLOGY_LABELS));
+  const topologyLabelCount = Object.keys(topology).length;
+  if (topologyLabelCount > MAX_TOPOLOGY_LABELS)
+    errors.push(tooMany(`${path}.deprecatedTopology`, topologyLabelCount, MAX_TOPOLOGY_LABELS));
   errors.push(...validateLabels(topology, `${path}.deprecatedTopology`));
   if (Object.hasOwn(topology, ZONE))
     errors.push(internal(`${path}.deprecatedTopology[${ZONE}]`, "reserved key was not removed in conversion"));
@@ -103,9 +104,9 @@ function validateEndpoint(endpoint: Endpoint, type: string, path: string): Field
   return errors;
 }
 
-function validateEndpoints(endpoints: readonly Endpoint[], type: string): FieldError[] {
+function validateEndpoints(endpoints: readonly Endpoint[], addressType: string): FieldError[] {
   if (endpoints.length > MAX_ENDPOINTS) return [tooMany("endpoints", endpoints.length, MAX_ENDPOINTS)];
-  return endpoints.flatMap((endpoint, i) => validateEndpoint(endpoint, type, `endpoints[${i}]`));
+  return endpoints.flatMap((endpoint, i) => validateEndpoint(endpoint, addressType, `endpoints[${i}]`));
 }
 
 function validatePorts(ports: readonly EndpointPort[]): FieldError[] {
@@ -128,14 +129,14 @@ function validatePorts(ports: readonly EndpointPort[]): FieldError[] {
 }
 
 export function validateEndpointSlice(object: EndpointSlice, old?: EndpointSlice): FieldError[] {
-  const type: string = object.addressType ?? "";
-  const out: FieldError[] = [];
-  out.push(...validateOneOf(type, ADDRESS_TYPES, "addressType"));
-  out.push(...validatePorts(object.ports ?? []));
-  const endpointErrors = validateEndpoints(object.endpoints ?? [], type);
+  const addressType: string = object.addressType ?? "";
+  const errors: FieldError[] = [];
+  errors.push(...validateOneOf(addressType, ADDRESS_TYPES, "addressType"));
+  errors.push(...validatePorts(object.ports ?? []));
+  const endpointErrors = validateEndpoints(object.endpoints ?? [], addressType);
   // Ignore errors in endpoints that the update leaves unchanged, because older servers had less strict rules.
-  if (endpointErrors.length > 0 && old && internalEqual("[]Endpoint", old.endpoints, object.endpoints)) return out;
-  return [...out, ...endpointErrors];
+  if (endpointErrors.length > 0 && old && internalEqual("[]Endpoint", old.endpoints, object.endpoints)) return errors;
+  return [...errors, ...endpointErrors];
 }
 
 export const validateEndpointSliceUpdate = (object: EndpointSlice, old: EndpointSlice): FieldError[] => [

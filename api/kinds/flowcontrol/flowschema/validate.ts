@@ -16,7 +16,7 @@ import { MANDATORY_SCHEMAS } from "../bootstrap.js";
 import { validateFlowConditions } from "../status.js";
 
 const MAX_PRECEDENCE = 10000;
-const METHODS = ["ByNamespace", "ByUser"];
+const DISTINGUISHER_METHODS = ["ByNamespace", "ByUser"];
 const VERBS = ["create", "delete", "deletecollection", "get", "list", "patch", "proxy", "update", "watch"];
 
 /** Checks that a list is not empty, and that a wildcard is its only item if present. */
@@ -149,12 +149,12 @@ function validateSpec(object: FlowSchema): FieldError[] {
     errors.push(invalid(fieldPath, precedence, `must not be greater than ${MAX_PRECEDENCE}`));
   if (precedence === 1 && object.metadata.name !== "exempt")
     errors.push(invalid(fieldPath, precedence, "only the schema named 'exempt' may have matchingPrecedence 1"));
-  if (spec.distinguisherMethod && !METHODS.includes(spec.distinguisherMethod.type ?? ""))
+  if (spec.distinguisherMethod && !DISTINGUISHER_METHODS.includes(spec.distinguisherMethod.type ?? ""))
     errors.push(
       notSupported(
         "spec.distinguisherMethod.type",
         showInternal("FlowDistinguisherMethod", spec.distinguisherMethod),
-        METHODS,
+        DISTINGUISHER_METHODS,
       ),
     );
   const level = spec.priorityLevelConfiguration?.name ?? "";

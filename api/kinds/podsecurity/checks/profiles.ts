@@ -18,7 +18,7 @@ import {
 
 const isConfined = (type: string | undefined): boolean => type === "RuntimeDefault" || type === "Localhost";
 
-const APPARMOR = "container.apparmor.security.beta.kubernetes.io/";
+const APPARMOR_ANNOTATION_PREFIX = "container.apparmor.security.beta.kubernetes.io/";
 const isAllowedAppArmor = (profile: string): boolean =>
   profile === "" || profile === "runtime/default" || profile.startsWith("localhost/");
 
@@ -27,7 +27,7 @@ export const appArmorProfile: PodSecurityCheck = ({ setters, annotations }) => {
     ({ context }) => context.appArmorProfile && !isConfined(context.appArmorProfile.type),
   );
   const badAnnotations = Object.entries(annotations).filter(
-    ([key, value]) => key.startsWith(APPARMOR) && !isAllowedAppArmor(value),
+    ([key, value]) => key.startsWith(APPARMOR_ANNOTATION_PREFIX) && !isAllowedAppArmor(value),
   );
   if (violating.length + badAnnotations.length === 0) return undefined;
   const subjects = [
@@ -52,8 +52,10 @@ export const seLinuxOptions =
     const typeOf = ({ context }: ScopedSecurityContext): string => context.seLinuxOptions?.type ?? "";
     const isBadType = (type: string): boolean => type !== "" && !allowed.includes(type);
     const violating = setters.filter(
-      (setter) =>
-        isBadType(typeOf(setter)) || setter.context.seLinuxOptions?.user || setter.context.seLinuxOptions?.role,
+      (scopedContext) =>
+        isBadType(typeOf(scopedContext)) ||
+        scopedContext.context.seLinuxOptions?.user ||
+        scopedContext.context.seLinuxOptions?.role,
     );
     if (violating.length === 0) return undefined;
     const types = sorted(violating.map(typeOf).filter(isBadType));
@@ -69,22 +71,22 @@ export const seLinuxOptions =
     };
   };
 
-const SECCOMP = "seccompProfile";
-const SECCOMP_POD = "seccomp.security.alpha.kubernetes.io/pod";
-const SECCOMP_CONTAINER = "container.seccomp.security.alpha.kubernetes.io/";
+const SECCOMP_REASON = "seccompProfile";
+const SECCOMP_POD_ANNOTATION = "seccomp.security.alpha.kubernetes.io/pod";
+const SECCOMP_CONTAINER_PREFIX = "container.seccomp.security.alpha.kubernetes.io/";
 const isAllowedSeccomp = (profile: string): boolean =>
   profile === "runtime/default" || profile === "docker/default" || profile.startsWith("localhost/");
 
 /** Checks the annotations that specified seccomp profiles before Kubernetes 1.19. */
 export const seccompAnnotations: PodSecurityCheck = ({ containers, annotations }) => {
-  const keys = [SECCOMP_POD, ...namesOf(containers).map((name) => SECCOMP_CONTAINER + name)];
+  const keys = [SECCOMP_POD_ANNOTATION, ...namesOf(containers).map((name) => SECCOMP_CONTAINER_PREFIX + name)];
   const violating = sorted(
     keys
       .filter((key) => annotations[key] !== undefined && !isAllowedSeccomp(annotations[key]))
       .map((key) => `${key}=${quote(annotations[key])}`),
   );
   return violating.length > 0
-    ? { reason: SECCOMP, detail: `forbidden ${plural("annotation", violating)} ${violating.join(", ")}` }
+    ? { reason: SECCOMP_REASON, detail: `forbidden ${plural("annotation", violating)} ${violating.join(", ")}` }
     : undefined;
 };
 
@@ -93,7 +95,7 @@ export function seccompProfile({ setters }: PodSecuritySubject): PodViolation | 
   if (violating.length === 0) return undefined;
   const types = sorted(violating.map(({ context }) => context.seccompProfile?.type ?? ""));
   return {
-    reason: SECCOMP,
+    reason: SECCOMP_REASON,
     detail: `${describeSetters(violating)} must not set securityContext.seccompProfile.type to ${quoted(types)}`,
   };
 }
@@ -105,7 +107,7 @@ export const requiredSeccompProfile: PodSecurityCheck = (subject) => {
   const unset = subject.containers.filter(({ securityContext }) => !securityContext?.seccompProfile);
   if (unset.length === 0) return undefined;
   return {
-    reason: SECCOMP,
+    reason: SECCOMP_REASON,
     detail: `pod or ${formatNames("container", namesOf(unset))} must set securityContext.seccompProfile.type to "RuntimeDefault" or "Localhost"`,
   };
 };

@@ -61,7 +61,7 @@ function validateStatusUpdate(object: PodDisruptionBudget): FieldError[] {
   ];
 }
 
-const amount = (value: number | string | undefined): string => (value === undefined ? "N/A" : String(value));
+const formatAmount = (value: number | string | undefined): string => (value === undefined ? "N/A" : String(value));
 
 export const podDisruptionBudget: Kind<PodDisruptionBudget> = {
   ...builtInKind("policy/v1", "PodDisruptionBudget"),
@@ -85,8 +85,8 @@ export const podDisruptionBudget: Kind<PodDisruptionBudget> = {
       AGE_COLUMN,
     ],
     (object) => [
-      amount(object.spec?.minAvailable),
-      amount(object.spec?.maxUnavailable),
+      formatAmount(object.spec?.minAvailable),
+      formatAmount(object.spec?.maxUnavailable),
       object.status?.disruptionsAllowed ?? 0,
     ],
   ),

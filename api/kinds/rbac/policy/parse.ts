@@ -16,16 +16,16 @@ import type { RbacObject } from "../common.js";
 import { RBAC_GROUP } from "../common.js";
 import { BINDINGS, ROLES } from "./table.js";
 
-const AGGREGATE = `${RBAC_GROUP}/`;
-const CONTROLLER = "system:controller:";
+const AGGREGATION_LABEL_PREFIX = `${RBAC_GROUP}/`;
+const CONTROLLER_ROLE_PREFIX = "system:controller:";
 const READ = ["get", "list", "watch"];
 const WRITE = ["create", "delete", "deletecollection", "patch", "update"];
-const VERBS: Readonly<Record<string, string[]>> = {
+const VERB_ALIASES: Readonly<Record<string, string[]>> = {
   read: READ,
   write: WRITE,
   "read+write": [...READ, ...WRITE].sort(),
 };
-const GROUPS: Readonly<Record<string, string[]>> = { core: [""], "core,events.k8s.io": ["", "events.k8s.io"] };
+const GROUP_ALIASES: Readonly<Record<string, string[]>> = { core: [""], "core,events.k8s.io": ["", "events.k8s.io"] };
 
 /** The annotation of roles that the server keeps up to date. */
 export const AUTO_UPDATE = "rbac.authorization.kubernetes.io/autoupdate";
@@ -34,7 +34,7 @@ export const AUTO_UPDATE = "rbac.authorization.kubernetes.io/autoupdate";
 export function bootstrapPolicy(release: Release): RbacObject[] {
   const roles = parseRoles(selectLines(ROLES, release));
   const controllers = roles.filter(
-    (object) => object.kind === "ClusterRole" && object.metadata.name?.startsWith(CONTROLLER),
+    (object) => object.kind === "ClusterRole" && object.metadata.name?.startsWith(CONTROLLER_ROLE_PREFIX),
   );
   return [
     ...roles,
@@ -84,7 +84,7 @@ function parseRoles(lines: readonly string[]): RbacObject[] {
     }
     const [title = "", ...marks] = line.split(" ");
     const labelsMarkedWith = (mark: string): string[] =>
-      marks.filter((m) => m.startsWith(mark)).map((m) => AGGREGATE + m.slice(1));
+      marks.filter((word) => word.startsWith(mark)).map((word) => AGGREGATION_LABEL_PREFIX + word.slice(1));
     const role = parseHeading(
       title,
       ["ClusterRole", "Role"],
@@ -103,10 +103,10 @@ function parseRule(line: string): PolicyRule {
   // Split at a colon that is followed by a space, because resource names may contain colons too.
   const colon = line.lastIndexOf(": ");
   const space = line.indexOf(" ");
-  const verbs = expandAliases(VERBS, line.slice(colon + 2), " ");
+  const verbs = expandAliases(VERB_ALIASES, line.slice(colon + 2), " ");
   const groups = line.slice(0, space);
   if (groups === "urls") return { verbs, nonResourceURLs: line.slice(space + 1, colon).split(",") };
-  const apiGroups = expandAliases(GROUPS, groups, ",");
+  const apiGroups = expandAliases(GROUP_ALIASES, groups, ",");
   const openParen = line.indexOf("(");
   if (openParen < 0) return { verbs, apiGroups, resources: line.slice(space + 1, colon).split(",") };
   return {
@@ -117,19 +117,21 @@ function parseRule(line: string): PolicyRule {
   };
 }
 
-const expandAliases = (words: Readonly<Record<string, string[]>>, text: string, separator: string): string[] =>
-  words[text] ?? text.split(separator);
+const expandAliases = (aliases: Readonly<Record<string, string[]>>, text: string, separator: string): string[] =>
+  aliases[text] ?? text.split(separator);
 
 function parseBinding(line: string): RbacObject {
   const [head = "", subjects] = line.split(" = ");
   const [title = "", role] = head.split(" -> ");
-  return binding(title, role, (subjects?.split(", ") ?? []).map(parseSubject));
+  return buildBinding(title, role, (subjects?.split(", ") ?? []).map(parseSubject));
 }
 
 const controllerBinding = (name: string): RbacObject =>
-  binding(name, undefined, [{ kind: "ServiceAccount", name: name.slice(CONTROLLER.length), namespace: "kube-system" }]);
+  buildBinding(name, undefined, [
+    { kind: "ServiceAccount", name: name.slice(CONTROLLER_ROLE_PREFIX.length), namespace: "kube-system" },
+  ]);
 
-function binding(title: string, role: string | undefined, subjects: Subject[]): RbacObject {
+function buildBinding(title: string, role: string | undefined, subjects: Subject[]): RbacObject {
   const object = parseHeading(title, ["ClusterRoleBinding", "RoleBinding"]);
   if (subjects.length) object.subjects = subjects;
   object.roleRef = {

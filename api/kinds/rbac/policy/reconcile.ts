@@ -23,18 +23,18 @@ const NONE: Reconciliation = { action: "none" };
 export function reconcilePolicy(existing: RbacObject, expected: RbacObject): Reconciliation {
   if (existing.metadata.annotations?.[AUTO_UPDATE] === "false") return NONE;
   if (expected.roleRef && !semanticEqual(existing.roleRef, expected.roleRef)) return { action: "recreate" };
-  const parts = expected.roleRef ? planBindingChanges(existing, expected) : planRoleChanges(existing, expected);
+  const changes = expected.roleRef ? planBindingChanges(existing, expected) : planRoleChanges(existing, expected);
   const labels = withMissingKeys(existing.metadata.labels, expected.metadata.labels);
   const annotations = withMissingKeys(existing.metadata.annotations, expected.metadata.annotations);
-  if (!parts && !labels && !annotations) return NONE;
+  if (!changes && !labels && !annotations) return NONE;
   const metadata = { ...existing.metadata, ...(labels ? { labels } : {}), ...(annotations ? { annotations } : {}) };
-  return { action: "update", object: { ...existing, ...parts, metadata } };
+  return { action: "update", object: { ...existing, ...changes, metadata } };
 }
 
-type Texts = Record<string, string> | undefined;
+type OptionalStringMap = Record<string, string> | undefined;
 
 /** Adds the expected keys that `existing` lacks. Returns undefined if none is missing. */
-function withMissingKeys(existing: Texts = {}, expected: Texts = {}): Texts {
+function withMissingKeys(existing: OptionalStringMap = {}, expected: OptionalStringMap = {}): OptionalStringMap {
   return Object.keys(expected).every((key) => Object.hasOwn(existing, key)) ? undefined : { ...expected, ...existing };
 }
 
@@ -45,14 +45,18 @@ function planRoleChanges(existing: RbacObject, expected: RbacObject): Partial<Rb
   if (lacking.length) result.rules = [...rules, ...lacking];
   const selectors: readonly object[] = existing.aggregationRule?.clusterRoleSelectors ?? [];
   const wanted: readonly object[] = expected.aggregationRule?.clusterRoleSelectors ?? [];
-  const absent = wanted.filter((w) => !selectors.some((s) => semanticEqual(s, w)));
-  if (absent.length) result.aggregationRule = { clusterRoleSelectors: [...selectors, ...absent] };
+  const missingSelectors = wanted.filter(
+    (expectedEntry) => !selectors.some((selector) => semanticEqual(selector, expectedEntry)),
+  );
+  if (missingSelectors.length) result.aggregationRule = { clusterRoleSelectors: [...selectors, ...missingSelectors] };
   else if (!expected.aggregationRule && existing.aggregationRule) result.aggregationRule = undefined;
   return Object.keys(result).length ? result : undefined;
 }
 
 function planBindingChanges(existing: RbacObject, expected: RbacObject): Partial<RbacObject> | undefined {
   const subjects: readonly Subject[] = existing.subjects ?? [];
-  const lacking = (expected.subjects ?? []).filter((w) => !subjects.some((subject) => semanticEqual(subject, w)));
+  const lacking = (expected.subjects ?? []).filter(
+    (expectedEntry) => !subjects.some((subject) => semanticEqual(subject, expectedEntry)),
+  );
   return lacking.length ? { subjects: [...subjects, ...lacking] } : undefined;
 }

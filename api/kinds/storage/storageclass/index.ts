@@ -27,9 +27,11 @@ const COLUMNS = [
   AGE_COLUMN,
 ];
 
-const createPrinter = (isMarked: (object: StorageClass, ctx: PrintContext) => boolean): Printer<StorageClass> =>
+const createPrinter = (
+  isMarkedAsDefault: (object: StorageClass, ctx: PrintContext) => boolean,
+): Printer<StorageClass> =>
   printer(COLUMNS, (storageClass, ctx) => [
-    `${storageClass.metadata.name ?? ""}${isMarked(storageClass, ctx) ? " (default)" : ""}`,
+    `${storageClass.metadata.name ?? ""}${isMarkedAsDefault(storageClass, ctx) ? " (default)" : ""}`,
     storageClass.provisioner ?? "",
     storageClass.reclaimPolicy ?? "Delete",
     storageClass.volumeBindingMode ?? "Immediate",

@@ -35,26 +35,27 @@ export function validateParameters(parameters: Record<string, string>): FieldErr
 
 function validateTopologies(terms: readonly TopologySelectorTerm[]): FieldError[] {
   const errors: FieldError[] = [];
-  const seen: string[] = [];
+  const seenTermKeys: string[] = [];
   for (const [i, term] of terms.entries()) {
     const path = `allowedTopologies[${i}].matchLabelExpressions`;
-    const byKey = new Map<string, string[]>();
+    const valuesByKey = new Map<string, string[]>();
     for (const [j, requirement] of (term.matchLabelExpressions ?? []).entries()) {
       const values = requirement.values ?? [];
       if (values.length === 0) errors.push(required(`${path}[${j}].values`));
-      const duplicates = repeats(values);
+      const isRepeatedValue = repeats(values);
       for (const [k, value] of values.entries())
-        if (duplicates[k]) errors.push(duplicate(`${path}[${j}].values[${k}]`, value));
+        if (isRepeatedValue[k]) errors.push(duplicate(`${path}[${j}].values[${k}]`, value));
       errors.push(...validateLabelName(requirement.key ?? "", `${path}[${j}].key`));
-      if (byKey.has(requirement.key)) errors.push(duplicate(`${path}[${j}].key`, requirement.key));
-      byKey.set(requirement.key, [...new Set(values)].sort());
+      if (valuesByKey.has(requirement.key)) errors.push(duplicate(`${path}[${j}].key`, requirement.key));
+      valuesByKey.set(requirement.key, [...new Set(values)].sort());
     }
     // Report one error for each earlier term with the same keys and values, in any order. An empty term gets
     // `terms.length` more errors, because upstream's list of earlier terms starts with that many empty entries.
-    const termKey = JSON.stringify([...byKey].sort(([a], [b]) => (a < b ? -1 : 1)));
-    const duplicateCount = seen.filter((other) => other === termKey).length + (byKey.size === 0 ? terms.length : 0);
+    const termKey = JSON.stringify([...valuesByKey].sort(([a], [b]) => (a < b ? -1 : 1)));
+    const duplicateCount =
+      seenTermKeys.filter((other) => other === termKey).length + (valuesByKey.size === 0 ? terms.length : 0);
     for (let n = 0; n < duplicateCount; n++) errors.push(duplicate(path, ""));
-    seen.push(termKey);
+    seenTermKeys.push(termKey);
   }
   return errors;
 }

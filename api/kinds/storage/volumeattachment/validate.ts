@@ -18,19 +18,21 @@ import type {
 import { validateDNS1123Subdomain } from "../../validation/core.js";
 import { FIELD_IS_IMMUTABLE, validateKubeObjectMeta } from "../../validation/metadata.js";
 
-const MAX_METADATA = 256 * 1024;
-const MAX_MESSAGE = 1024;
+const MAX_METADATA_BYTES = 256 * 1024;
+const MAX_MESSAGE_BYTES = 1024;
 const MAX_INT32 = 2 ** 31 - 1;
-const SOURCE = "spec.source";
-const ONE_SOURCE = "must specify exactly one of inlineVolumeSpec and persistentVolumeName";
+const SOURCE_PATH = "spec.source";
+const ONE_SOURCE_MESSAGE = "must specify exactly one of inlineVolumeSpec and persistentVolumeName";
 
 function validateSource(source: VolumeAttachmentSource): FieldError[] {
   const name = source.persistentVolumeName ?? undefined;
   const inline = source.inlineVolumeSpec ?? undefined;
-  if (name === undefined && !inline) return [required(SOURCE, ONE_SOURCE)];
-  if (name !== undefined && inline) return [forbidden(SOURCE, ONE_SOURCE)];
-  if (inline) return validateInlineVolumeSpec(inline, `${SOURCE}.inlineVolumeSpec`);
-  return name === "" ? [required(`${SOURCE}.persistentVolumeName`, "must specify non empty persistentVolumeName")] : [];
+  if (name === undefined && !inline) return [required(SOURCE_PATH, ONE_SOURCE_MESSAGE)];
+  if (name !== undefined && inline) return [forbidden(SOURCE_PATH, ONE_SOURCE_MESSAGE)];
+  if (inline) return validateInlineVolumeSpec(inline, `${SOURCE_PATH}.inlineVolumeSpec`);
+  return name === ""
+    ? [required(`${SOURCE_PATH}.persistentVolumeName`, "must specify non empty persistentVolumeName")]
+    : [];
 }
 
 function validateError(error: VolumeError | undefined, field: string): FieldError[] {
@@ -38,10 +40,10 @@ function validateError(error: VolumeError | undefined, field: string): FieldErro
   const code = error.errorCode ?? undefined;
   return [
     // Older Kubernetes versions enforce the same limit, but their error message names the limit for metadata.
-    ...(byteLength(error.message ?? "") > MAX_MESSAGE
+    ...(byteLength(error.message ?? "") > MAX_MESSAGE_BYTES
       ? [
-          revisedBy("CorrectedValidationErrors", tooLong(`${field}.message`, MAX_METADATA), () =>
-            tooLong(`${field}.message`, MAX_MESSAGE),
+          revisedBy("CorrectedValidationErrors", tooLong(`${field}.message`, MAX_METADATA_BYTES), () =>
+            tooLong(`${field}.message`, MAX_MESSAGE_BYTES),
           ),
         ]
       : []),
@@ -55,7 +57,7 @@ function validateStatus(status: Partial<VolumeAttachmentStatus>): FieldError[] {
     0,
   );
   return [
-    ...(size > MAX_METADATA ? [tooLong("status.attachmentMetadata", MAX_METADATA)] : []),
+    ...(size > MAX_METADATA_BYTES ? [tooLong("status.attachmentMetadata", MAX_METADATA_BYTES)] : []),
     ...validateError(status.attachError ?? undefined, "status.attachError"),
     ...validateError(status.detachError ?? undefined, "status.detachError"),
   ];
@@ -70,7 +72,7 @@ export function validateVolumeAttachment(object: VolumeAttachment): FieldError[]
     ...validateSource(spec.source ?? {}),
     ...nameIsDNSSubdomain(node, false).map((text) => invalid("spec.nodeName", node, text)),
     ...validateStatus(object.status ?? {}),
-    ...(volume === undefined ? [] : validateDNS1123Subdomain(volume, `${SOURCE}.persistentVolumeName`)),
+    ...(volume === undefined ? [] : validateDNS1123Subdomain(volume, `${SOURCE_PATH}.persistentVolumeName`)),
   ];
 }
 

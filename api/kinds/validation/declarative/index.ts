@@ -27,7 +27,7 @@ interface TaggedField extends FieldFact {
 const API_PREFIX = "io.k8s.api.";
 const NOT_MODIFIABLE = "field cannot be modified once set";
 
-const taggedFields = new Map<string, readonly TaggedField[]>();
+const taggedFieldsByStruct = new Map<string, readonly TaggedField[]>();
 
 /**
  * Returns the fields of a struct that have validation tags, or that contain nested fields with tags. For a list or map
@@ -36,24 +36,24 @@ const taggedFields = new Map<string, readonly TaggedField[]>();
 function getTaggedFields(type: TypeRef): readonly TaggedField[] {
   if ("of" in type) return getTaggedFields(type.of);
   if (!type.name.startsWith(API_PREFIX)) return [];
-  let fields = taggedFields.get(type.name);
+  let fields = taggedFieldsByStruct.get(type.name);
   if (!fields) {
     const tags = VALIDATION_TAGS[type.name.slice(API_PREFIX.length)] ?? {};
     fields = mustStruct(type.name)
       .fields.filter((field) => field.name in tags || getTaggedFields(field.type).length > 0)
       .map((field) => ({ ...field, tags: tags[field.name] ?? {} }));
-    taggedFields.set(type.name, fields);
+    taggedFieldsByStruct.set(type.name, fields);
   }
   return fields;
 }
 
-const listMembers = (names: readonly string[]): string => names.map((name) => `\`${name}\``).join(", ");
+const formatMembers = (names: readonly string[]): string => names.map((name) => `\`${name}\``).join(", ");
 
 /** Checks that exactly one of a struct's union members is set. */
 function validateUnion(members: readonly TaggedField[], struct: unknown, path: string): FieldError[] {
   const present = members.filter((field) => !isUnset(field, asStruct(struct)[field.name])).map(({ name }) => name);
   if (members.length === 0 || present.length === 1) return [];
-  const memberList = listMembers(members.map(({ name }) => name));
+  const memberList = formatMembers(members.map(({ name }) => name));
   return present.length === 0
     ? [invalid(path, "", `must specify one of: ${memberList}`)]
     : [invalid(path, `{${present.join(", ")}}`, `must specify exactly one of: ${memberList}`)];
@@ -107,7 +107,7 @@ function validateList(
       invalid(
         path,
         `{${present.map(toMember).join(", ")}}`,
-        `must specify at most one of: ${listMembers(exclusiveTypes.map(toMember))}`,
+        `must specify at most one of: ${formatMembers(exclusiveTypes.map(toMember))}`,
       ),
     );
   return [...errors, ...items.flatMap((item, i) => validateStruct(type, item, undefined, `${path}[${i}]`))];
