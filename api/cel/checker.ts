@@ -35,7 +35,7 @@ export type TypeProvider = (name: string) => { readonly field: (name: string) =>
 export interface Declarations {
   readonly variables: ReadonlyMap<string, CelType>;
   readonly types: TypeProvider;
-  /** Whether the functions for patches are available. */
+  /** Whether expressions may call the functions in `PATCH_FUNCTIONS`, such as `jsonpatch.escapeKey`. */
   readonly patches: boolean;
 }
 
@@ -59,7 +59,7 @@ export interface Callee {
 
 export class Checker {
   readonly types = new Map<Expr, CelType>();
-  /** Identifiers and selections that name a variable or a type, with the full name. */
+  /** The full name of the variable or type that each identifier or field selection refers to, if it refers to one. */
   readonly names = new Map<Expr, string>();
   readonly calls = new Map<Expr, Callee>();
   /** Nodes that have errors. */
@@ -117,6 +117,7 @@ export class Checker {
     return found;
   }
 
+  /** Looks up a name among the variables, then the message types, then the built-in type names. */
   private findDeclaredType(name: string): CelType | undefined {
     const bareName = name.startsWith(".") ? name.slice(1) : name;
     for (const scope of this.scopes) {
@@ -133,8 +134,8 @@ export class Checker {
   }
 
   private check(expr: Expr): void {
-    // A macro can use the same node twice. Only a node with errors is checked again, so that they count for each use,
-    // up to the reporting limit.
+    // A macro can put the same node in the tree twice. Such a node is normally checked only once. If it has errors, it
+    // is checked again so that each use reports them, unless the error limit has been exceeded.
     const errorsBefore = this.source.errorCount;
     if (this.types.has(expr) && (!this.failed.has(expr) || errorsBefore > MAX_REPORTED)) return;
     this.types.set(expr, this.inferType(expr));
@@ -169,6 +170,7 @@ export class Checker {
     }
   }
 
+  /** Returns the type of a message's field. Reports an error if the message type or the field is unknown. */
   private fieldType(offset: number, struct: string, field: string): CelType {
     const type = this.env.types(struct);
     const found = type?.field(field);
@@ -190,6 +192,7 @@ export class Checker {
   }
 
   private checkCall(expr: Expr & { kind: "call" }): CelType {
+    // This operator is the optional field selection `a.?b`. Its second argument is the field name.
     if (expr.name === "_?._") {
       const [operand, field] = expr.args as [Expr, Expr & { kind: "literal" }];
       return substitute(this.unifier.bindings, this.checkSelect(expr, operand, String(field.value), true), false);
@@ -253,13 +256,19 @@ export class Checker {
     return ERROR;
   }
 
-  /** Returns the common type of two values in a list or map. Another check reports mixed types in literals. */
+  /**
+   * Returns the common type of two values in a list or map, or `dyn` if they have none. Mixed types in a literal are
+   * not reported here, because a separate check reports them.
+   */
   private commonType(previous: CelType | undefined, current: CelType): CelType {
     if (!previous) return current;
     return this.unify([previous], [current]) ? mostGeneral(previous, current) : DYN;
   }
 
-  /** Returns the type that an optional element (`?x`) adds. */
+  /**
+   * Returns `T` for an optional element (`?x`) of type `optional(T)`. Reports a mismatch if the element is neither
+   * optional nor `dyn`.
+   */
   private optionalValue(expr: Expr, type: CelType): CelType {
     const [value, wasOptional] = unwrapOptional(type);
     if (!wasOptional && !isDyn(value)) this.reportMismatch(expr.offset, optionalType(value), value);

@@ -26,8 +26,9 @@ const COMPARISON = [
   ...["string", "bytes", "timestamp", "duration"].map((t) => `(${t}, ${t}) -> bool`),
 ].join(" | ");
 
-const timestampPart = (duration: boolean): string =>
-  `.(timestamp) -> int | .(timestamp, string) -> int${duration ? " | .(duration) -> int" : ""}`;
+/** Returns the signatures of a getter such as `getHours`, whose optional argument is a time zone. */
+const timestampPart = (acceptsDuration: boolean): string =>
+  `.(timestamp) -> int | .(timestamp, string) -> int${acceptsDuration ? " | .(duration) -> int" : ""}`;
 
 const LANGUAGE: Readonly<Record<string, string>> = {
   "!_": "(bool) -> bool",
@@ -255,7 +256,7 @@ function splitTypes(text: string): string[] {
 function parseOverload(text: string): Overload {
   const member = text.startsWith(".");
   const arrow = text.lastIndexOf(" -> ");
-  const args = splitTypes(text.slice(member ? 2 : 1, arrow - 1)).map(parseType);
+  const args = splitTypes(text.slice(member ? ".(".length : "(".length, arrow - ")".length)).map(parseType);
   const params = [...new Set(text.match(/\b[A-Z]\b/g) ?? [])];
   return { member, args, result: parseType(text.slice(arrow + " -> ".length)), params };
 }

@@ -17,7 +17,7 @@ export function isInt(value: unknown): boolean {
   return whole !== undefined && BigInt.asIntN(64, whole) === whole;
 }
 
-/** Formats a float like Go's `%v`, with an exponent below 1e-04 and from 1e+06 upward. */
+/** Formats a float like Go's `%v`. Exponent notation is used if the magnitude is below 1e-04 or at least 1e+06. */
 export function goFloat(value: number): string {
   if (value === 0) return Object.is(value, -0) ? "-0" : "0";
   const [digits, exponent] = value.toExponential().split("e") as [string, string];

@@ -19,13 +19,16 @@ export function compareVersions(a: string, b: string): number {
   };
   const rankA = rank(a);
   const rankB = rank(b);
+  // Names that are not Kubernetes-style versions come last, in alphabetical order.
   if (!rankA || !rankB) {
     if (rankA) return -1;
     if (rankB) return 1;
     if (a < b) return -1;
     return a > b ? 1 : 0;
   }
-  return rankB[0] - rankA[0] || rankB[1] - rankA[1] || rankB[2] - rankA[2];
+  const [stabilityA, majorA, minorA] = rankA;
+  const [stabilityB, majorB, minorB] = rankB;
+  return stabilityB - stabilityA || majorB - majorA || minorB - minorA;
 }
 
 /**
@@ -38,7 +41,7 @@ function sortKey(group: string): number {
   return priority > CUSTOM_PRIORITY.group ? -priority : 0;
 }
 
-/** Groups in discovery's order, the legacy group (name "") first, with their versions. */
+/** Sorts groups and their versions in discovery order. The core group (name "") comes first. */
 export function sortGroups(versions: ReadonlyMap<string, Iterable<string>>): ApiGroup[] {
   return [...versions]
     .sort(([a], [b]) => sortKey(a) - sortKey(b) || (a < b ? -1 : 1))

@@ -71,7 +71,10 @@ export interface PrepareContext {
   readonly uid?: string;
   readonly groups?: readonly string[];
   readonly extra?: Readonly<Record<string, readonly string[]>>;
-  /** Adds a warning about the client's object, on creates only; absent if warnings are not returned. */
+  /**
+   * Adds a warning about the submitted object to the response. It is set only on creates whose warnings are returned to
+   * the client.
+   */
   warn?(text: string): void;
 }
 
@@ -107,7 +110,10 @@ export interface ViewSubresource<T extends ApiObject = ApiObject> extends FieldR
 export interface ScaleSubresource<T extends ApiObject = ApiObject> {
   /** The path of the replicas field. Defaults to `["spec", "replicas"]`. */
   readonly replicasPath?: readonly string[];
-  /** The path by apiVersion for kinds with several versions, null for versions without scale. */
+  /**
+   * The path of the replicas field in each apiVersion, for kinds with several versions. It is null for a version
+   * without a scale subresource.
+   */
   readonly replicasPaths?: Readonly<Record<string, readonly string[] | null>>;
   /** Returns Go's error message if the scale fields are invalid, which can happen in custom objects. */
   fault?(object: T): string | undefined;
@@ -145,7 +151,7 @@ export interface StoredAs<T extends ApiObject = ApiObject> {
 export interface Versions {
   /** Finds a version by `apiVersion`, even if it is not served. */
   find(apiVersion: string): Kind | undefined;
-  /** All versions, in the definition's order. */
+  /** All versions, in the order in which the CRD lists them. */
   readonly all: readonly Kind[];
   /**
    * Calls the conversion webhook; absent if versions differ only in their schemas. If it rejects, the request fails.
@@ -208,19 +214,20 @@ export interface Kind<T extends ApiObject = ApiObject> extends FieldRules, Typed
   /** The CRD's versions. Set only for custom kinds. */
   readonly versions?: Versions;
   /**
-   * Returns the properties that depend on feature gates, such as columns. Kinds with several versions must not use
-   * this, because their versions are compared by reference equality.
+   * Returns the properties that depend on feature gates, such as columns. A kind with several versions must not use
+   * this: overriding creates a new Kind object, and versions are compared by reference equality.
    */
   overrides?(features: Features): Partial<Kind<T>> | undefined;
 
   /**
-   * Sets the defaults of upstream's SetDefaults functions. Idempotent. Runs on creates, updates, patches and apply.
-   * `now` is given for the client's object, but not after admission has changed it.
+   * Applies the defaults of upstream's SetDefaults functions. It runs on create, update, patch and apply, and must be
+   * idempotent. `now` is passed when the client's object is first defaulted, but not when it is defaulted again after
+   * admission.
    */
   defaults?(object: T, release: Release, now?: number): void;
   /**
-   * The part of `defaults` for metadata and status, which must not read the spec. If a kind has it, the status updates
-   * of built-in components need not copy and default the unchanged spec.
+   * Applies only the defaults of the metadata and status, and must not read the spec. With this hook, a status update
+   * by a built-in component can skip copying and defaulting the unchanged spec.
    */
   defaultsWithoutSpec?(object: T): void;
   /** Returns Go's error message if the object cannot be converted to upstream's internal type, which fails decoding. */
@@ -236,8 +243,9 @@ export interface Kind<T extends ApiObject = ApiObject> extends FieldRules, Typed
    */
   validateName?(name: string, prefix: boolean, object?: T): string[];
   /**
-   * Overrides metadata validation. "plain" skips finalizer names, like apimachinery's ValidateObjectMeta. "apart"
-   * accepts any path segment as a name, and runs only if there are no other errors.
+   * Selects other rules for validating the metadata. With "plain", finalizer names are not checked, as in
+   * apimachinery's ValidateObjectMeta. With "apart", any path segment is a valid name, and the metadata is checked only
+   * if the object has no other errors.
    */
   readonly metadataRules?: "plain" | "apart";
   /** An object without a name gets a UID as its name; only LimitRange's strategy does this. */
@@ -261,7 +269,10 @@ export interface Kind<T extends ApiObject = ApiObject> extends FieldRules, Typed
   prepareForUpdate?(object: T, old: T, ctx: PrepareContext): void;
   /** Validates everything except metadata, which the pipeline has already validated. */
   validate?(object: T, release: Release, metadataErrors?: readonly FieldError[]): FieldError[];
-  /** Validates the update itself (immutable fields) and, where upstream does, the object as well. */
+  /**
+   * Validates the rules for changes, such as immutable fields. If upstream validates the whole object again on update,
+   * this hook does too.
+   */
   validateUpdate?(object: T, old: T, release: Release): FieldError[];
   /** Returns the messages for Warning headers. `old` is set on updates. */
   warnings?(object: T, old?: T, release?: Release): string[];
@@ -347,7 +358,10 @@ export const storagePrefix = (kind: Kind): string => {
   }
   return prefix;
 };
-/** Cached, because every request needs several prefixes, and a reused string is a faster map key. */
+/**
+ * The storage prefix of each kind. It is cached because every request needs several prefixes, and a reused string is
+ * faster as a map key.
+ */
 const prefixes = new WeakMap<Kind, string>();
 
 /** Returns an object's storage key, such as `/registry/pods/default/web-0`. */

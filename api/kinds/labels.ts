@@ -198,7 +198,7 @@ class SelectorParser {
       if (item.token !== "identifier" && item.token !== "!")
         throw new SelectorError(`found '${item.literal}', expected: !, identifier, or 'end of string'`);
       try {
-        requirements.push(this.requirement());
+        requirements.push(this.parseRequirement());
       } catch (err) {
         throw err instanceof SelectorError ? new SelectorError(`unable to parse requirement: ${err.message}`) : err;
       }
@@ -211,7 +211,9 @@ class SelectorParser {
     }
   }
 
-  /** Peeks at the next token. "in" and "notin" are treated as identifiers unless `operators` is set. */
+  /**
+   * Returns the next token without consuming it. "in" and "notin" count as identifiers unless `expectsOperator` is set.
+   */
   private lookahead(operators = false): ScannedItem {
     const item = this.items[Math.min(this.position, this.items.length - 1)];
     return !operators && (item.token === "in" || item.token === "notin")
@@ -225,7 +227,7 @@ class SelectorParser {
     return item;
   }
 
-  private requirement(): LabelRequirement {
+  private parseRequirement(): LabelRequirement {
     let item = this.consume();
     const negated = item.token === "!";
     if (negated) item = this.consume();
@@ -236,12 +238,12 @@ class SelectorParser {
     const next = this.lookahead().token;
     if (negated) return newRequirement(key, "!", []);
     if (next === "end" || next === ",") return newRequirement(key, "exists", []);
-    const operator = this.operator();
-    const values = operator === "in" || operator === "notin" ? this.values() : this.exactValue();
+    const operator = this.parseOperator();
+    const values = operator === "in" || operator === "notin" ? this.parseValueList() : this.exactValue();
     return newRequirement(key, operator, [...new Set(values)].sort());
   }
 
-  private operator(): SelectorOperator {
+  private parseOperator(): SelectorOperator {
     const item = this.consume(true);
     switch (item.token) {
       case "in":
@@ -259,7 +261,7 @@ class SelectorParser {
     }
   }
 
-  private values(): string[] {
+  private parseValueList(): string[] {
     const open = this.consume();
     if (open.token !== "(") throw new SelectorError(`found '${open.literal}' expected: '('`);
     const first = this.lookahead();
@@ -349,8 +351,8 @@ export function matchesLabelSelector(selector: LabelSelector | null | undefined,
 }
 
 /**
- * Like `matchesLabelSelector`, for a selector that is known to be valid. The web UI uses this, because validation needs
- * Node's `Buffer`.
+ * Like `matchesLabelSelector`, but does not validate the selector. The web UI uses this, because validation needs
+ * Node's `Buffer`, which browsers lack.
  */
 export const matchesValidSelector = (
   { matchLabels = {}, matchExpressions = [] }: LabelSelector,

@@ -39,5 +39,8 @@ export function overwriteObject(object: Unstructured, content: ApiObject): void 
   Object.assign(object, content);
 }
 
-/** Go's zero value of a struct that a request omits. Its required fields are absent, which validation then reports. */
+/**
+ * Returns an empty object for a struct that the request omits, like Go's zero value. Validation later reports its
+ * missing required fields.
+ */
 export const emptyStruct = <T extends object>(): T => ({}) as T;

@@ -10,8 +10,8 @@ const RETIRED = new Set(
 );
 
 /**
- * Whether upstream still has Go types for a group version that is not served any more: such a body is decoded, and then
- * rejected for its version.
+ * Whether a group version is not served, but still has Go types upstream. A request body in such a version is decoded
+ * first, and only then rejected for its version.
  */
 export const isRetiredVersion = (apiVersion: string): boolean => RETIRED.has(apiVersion);
 

@@ -2,7 +2,7 @@
 import { quote } from "../machinery/field.js";
 import { isObject, jsonKind } from "./go-fmt.js";
 
-/** The versions of all reviews. */
+/** The supported versions of AdmissionReview and ConversionReview. */
 export const REVIEW_VERSIONS = ["v1", "v1beta1"] as const;
 export type ReviewVersion = (typeof REVIEW_VERSIONS)[number];
 

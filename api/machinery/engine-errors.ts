@@ -10,7 +10,10 @@ const messageOf = (error: unknown): string => (error as Partial<Error> | undefin
 
 const HIDDEN = "unexpected error in mockube";
 
-/** Returns an error's message, safe to send to a client even if it quotes an engine error as its cause. */
+/**
+ * Returns an error's message for a client. If the error or its cause is a JavaScript engine error, the engine's text is
+ * replaced by a generic one.
+ */
 export function publicMessage(error: unknown): string {
   if (isEngineError(error)) return HIDDEN;
   const cause = error instanceof Error ? error.cause : undefined;

@@ -9,7 +9,10 @@ export class NumberText {
   get value(): number {
     return Number(this.text);
   }
-  /** The integer value. Undefined for numbers beyond Go's integers: parsing a million digits would take seconds. */
+  /**
+   * The value as an integer, or undefined if the text is not an integer of at most 20 digits. Go's integers are no
+   * longer than that, and parsing a million digits would take seconds.
+   */
   get integer(): bigint | undefined {
     return /^-?\d{1,20}$/.test(this.text) ? BigInt(this.text) : undefined;
   }
@@ -36,7 +39,10 @@ export class RawText {
   get isArray(): boolean {
     return this.text.startsWith("[");
   }
-  /** Aborts the fast path of `jsonText`. Other callers of JSON.stringify get the parsed value, which may be lossy. */
+  /**
+   * If called during `jsonText`, throws so that it switches to lossless serialization. Any other caller of
+   * JSON.stringify gets the parsed value, which may lose information.
+   */
   toJSON(): unknown {
     if (isStringifying) throw INEXACT;
     return JSON.parse(this.text);

@@ -83,13 +83,16 @@ const formatValue = (value: unknown): string => (value instanceof PrintedValue ?
 export const typed = (text: string | undefined): PrintedValue => new PrintedValue(goJson(text ?? ""));
 
 /**
- * Limits the errors of one validation. Upstream has no limit, and responds to 3 MiB of invalid labels with 200 MB. If
- * each error quotes the whole list, the response could exhaust memory.
+ * The maximum number of errors that one validation reports. Upstream has no limit, so 3 MiB of invalid labels yields a
+ * 200 MB response. A response in which every error quotes a long list could even exhaust memory.
  */
 export const MAX_FIELD_ERRORS = 10_000;
 const MAX_CHARACTERS = 8 * 1024 * 1024;
 
-/** The errors of the current validation. Validations are synchronous, so no two of them share this variable. */
+/**
+ * The errors of the validation in progress. A module variable is safe here, because validations are synchronous and
+ * cannot interleave.
+ */
 let collector: { readonly errors: FieldError[]; characters: number } | undefined;
 const LIMIT_REACHED = new Error("enough findings");
 

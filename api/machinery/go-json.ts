@@ -51,7 +51,7 @@ export function indentJson(json: string, unit = "  "): string {
       result.push(json.slice(copiedUpTo, i), ": ");
       copiedUpTo = i + 1;
     } else if (char === " ") {
-      // drop the space that marks stored JSON which needs exact parsing
+      // Stored JSON contains a space as a marker if it needs lossless parsing. Leave that marker out.
       result.push(json.slice(copiedUpTo, i));
       copiedUpTo = i + 1;
     }

@@ -1,6 +1,6 @@
 /**
- * Fast lookups in lists that may be as long as a request allows: searching the whole list for each item would take
- * minutes.
+ * Fast lookups in long lists. A list can fill a whole request body, and a linear search for each of its items would
+ * take minutes.
  */
 
 /** Flags each item that duplicates an earlier item. */

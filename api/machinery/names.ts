@@ -133,7 +133,7 @@ const QUALIFIED_TEXT = regexError(
 
 /** Validates a `[prefix/]name`, as used for label keys, lowercased annotation keys, finalizers and resource names. */
 export function isQualifiedName(value: string): string[] {
-  // a fast path, because most names are valid: an object may have a hundred thousand of them
+  // A fast path for valid names without a prefix. It matters because one object can contain a hundred thousand names.
   if (value.length <= 63 && RE.qualified.test(value)) return [];
   const parts = value.split("/");
   if (parts.length > 2)

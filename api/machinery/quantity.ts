@@ -64,13 +64,15 @@ function parseSuffix(suffix: string): { base: 2 | 10; exponent: number; format: 
   return undefined;
 }
 
-// two patterns, because a single one would backtrack excessively on a long invalid input
+// The number and the suffix are matched separately, because a single pattern would backtrack excessively on long
+// invalid input.
 const NUMBER = /^([-+]?)0*(\d*)(?:\.(\d*))?/;
 const SUFFIX = /^[eEinumkKMGTP]*[-+]?\d*$/;
 const MAX_DIGITS = 1000;
 
 /**
- * Truncates a long fraction without changing how it rounds up: the excess digits become a single 1 if any is nonzero.
+ * Shortens a very long fraction. If any dropped digit is nonzero, a final 1 is appended, so that the value still rounds
+ * up the same way.
  */
 const truncateFraction = (fraction: string): string =>
   fraction.length <= 3 * MAX_DIGITS
@@ -80,17 +82,17 @@ const truncateFraction = (fraction: string): string =>
 function parse(text: string): Quantity {
   if (text === "") throw new QuantityError(WRONG_FORMAT);
   // Each part may be empty: "." and "+" are zero in Go. A second dot fails like an invalid suffix.
-  const parts = NUMBER.exec(text) as RegExpExecArray;
-  const rest = text.slice(parts[0].length);
+  const [numberText, sign, integerDigits, fractionDigits = ""] = NUMBER.exec(text) as RegExpExecArray;
+  const rest = text.slice(numberText.length);
   if (!SUFFIX.test(rest)) throw new QuantityError(WRONG_FORMAT);
-  const negative = parts[1] === "-";
-  const integerPart = parts[2] || "0";
+  const negative = sign === "-";
+  const integerPart = integerDigits || "0";
   const suffix = parseSuffix(rest);
   if (!suffix) throw new QuantityError(WRONG_SUFFIX);
   const { base, exponent, format } = suffix;
   // Such large numbers are always mistakes, and computing with them would take too long.
   if (Math.abs(exponent) > MAX_DIGITS || integerPart.length > MAX_DIGITS) throw new QuantityError(WRONG_NUMBER);
-  const fraction = truncateFraction(parts[3] ?? "");
+  const fraction = truncateFraction(fractionDigits);
   const signed = (n: bigint): bigint => (negative ? -n : n);
   const digits = BigInt(integerPart + fraction);
 
@@ -105,15 +107,16 @@ function parse(text: string): Quantity {
     const result = base === 10 ? digits : digits << BigInt(exponent);
     if (fitsInt64(result)) {
       const allDigits = integerPart + fraction;
-      // The text is kept if it looks canonical: a binary value that is not a multiple of 8, or a decimal one whose
-      // exponent is a multiple of 3, without a leading zero or three trailing zeros.
+      // Keep the original text if it already looks canonical. With a binary suffix, the number must not be a multiple
+      // of 8. Otherwise, the scale must be a multiple of 3, and the digits must neither start with 0 nor end with 000.
       const keepsText =
         base === 2 ? (digits & 7n) !== 0n : scale % 3 === 0 && !allDigits.endsWith("000") && allDigits[0] !== "0";
       return { unscaled: signed(result), scale, format, ...(keepsText || text === "0" ? { text } : {}) };
     }
   }
 
-  if (!/\d/.test(parts[0])) throw new QuantityError(WRONG_NUMBER);
+  if (!/\d/.test(numberText)) throw new QuantityError(WRONG_NUMBER);
+  // The slow path, for values that Go stores with arbitrary precision.
   let unscaled = base === 2 ? digits << BigInt(exponent) : digits;
   let roundedScale = scale;
   if (roundedScale < -9) {

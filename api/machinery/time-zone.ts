@@ -51,8 +51,8 @@ function load(name: string): TimeZone {
   }
   const canonical = format.resolvedOptions().timeZone;
   if (canonical.toLowerCase() === name.toLowerCase() && canonical !== name) throw unknown;
-  // Intl does not give the spelling of an alias such as `US/Pacific`, so check the usual capitalization: no part starts
-  // in lower case, and no later part is a long all-capitals word.
+  // Intl ignores case, and does not report the correct spelling of an alias such as `US/Pacific`. As an approximation,
+  // reject a name if any part starts in lower case, or if a part after the first is four or more capitals.
   if (name.split("/").some((part, i) => !/^[A-Z0-9+-]/.test(part) || (i > 0 && /^[A-Z_]{4,}$/.test(part))))
     throw unknown;
   return {
@@ -61,7 +61,7 @@ function load(name: string): TimeZone {
       const parts: Record<string, number> = {};
       for (const { type, value } of format.formatToParts(epochMs)) parts[type] = Number(value);
       const { year = 0, month = 1, day = 1, hour = 0, minute = 0, second = 0 } = parts;
-      // Date.UTC reads the years 0 to 99 as 1900 to 1999.
+      // Set the year separately, because Date.UTC would read the years 0 to 99 as 1900 to 1999.
       return (
         new Date(Date.UTC(2000, month - 1, day, hour, minute, second)).setUTCFullYear(year) -
         Math.floor(epochMs / 1000) * 1000
@@ -75,6 +75,8 @@ function load(name: string): TimeZone {
  * time.Date.
  */
 export function fromLocal(zone: TimeZone, local: number): number {
+  // The offset depends on the instant, which is not known yet. Guess the offset, then check it at the resulting
+  // instant.
   const first = zone.offset(local);
   const epochMs = local - first;
   const second = zone.offset(epochMs);

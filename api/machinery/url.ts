@@ -27,9 +27,9 @@ class BadURL {
 const INVALID_ESCAPE = /%(?![0-9a-fA-F]{2})/;
 const INVALID_IN_HOST = /%(?![0-9a-fA-F]{2})|%(?!25)[0-7]|[^A-Za-z0-9\-._~!$&'()*+,;=:[\]<>"%\u0080-\uffff]/;
 
-/** Decodes the percent escapes of a part. */
-function decode(text: string, host: boolean): string {
-  const invalidOffset = (host ? INVALID_IN_HOST : INVALID_ESCAPE).exec(text)?.index;
+/** Decodes the percent escapes in a URL component. Throws BadURL if an escape, or a character of a host, is invalid. */
+function decode(text: string, isHost: boolean): string {
+  const invalidOffset = (isHost ? INVALID_IN_HOST : INVALID_ESCAPE).exec(text)?.index;
   if (invalidOffset !== undefined && text[invalidOffset] === "%")
     throw new BadURL(`invalid URL escape ${quote(text.slice(invalidOffset, invalidOffset + 3))}`);
   if (invalidOffset !== undefined) throw new BadURL(`invalid character ${quote(text[invalidOffset])} in host name`);
@@ -106,8 +106,8 @@ function parse(text: string, forRequest: boolean): GoURL {
     if (forRequest) throw new BadURL("invalid URI for request");
     if (rest.split("/")[0].includes(":")) throw new BadURL("first path segment in URL cannot contain colon");
   }
-  // `//` starts an authority. Without a scheme, it is part of the path in a request URI, or if a third slash
-  // follows.
+  // `//` normally starts the authority (user and host). If there is no scheme, it belongs to the path in two cases: in
+  // a request URI, and if a third slash follows.
   if ((scheme || !(forRequest || rest.startsWith("///"))) && rest.startsWith("//")) {
     const slash = rest.indexOf("/", 2);
     const authority = slash < 0 ? rest.slice(2) : rest.slice(2, slash);
@@ -128,7 +128,7 @@ function parse(text: string, forRequest: boolean): GoURL {
 
 type Parsed = GoURL | { readonly error: string };
 
-/** Adds the text of the URL to errors. */
+/** Runs `read`, and turns a BadURL that it throws into an error result that quotes the URL. */
 function withURLInErrors(text: string, read: () => GoURL): Parsed {
   try {
     return read();

@@ -112,8 +112,9 @@ export class RegExpMachine {
   }
 
   /**
-   * Computes the epsilon closure of a step, and appends to `result` the successors of the steps that accept `rune` (-1 at
-   * the end of the text), in priority order. Returns true if the pattern can end here.
+   * Starting at the instruction `from`, follows every transition that consumes no character. For each instruction
+   * reached that accepts `rune`, appends its successor to `result`, in priority order. `rune` is -1 at the end of the
+   * text. Returns true if the pattern can end here.
    */
   private followTransitions(from: number, before: Side, after: Side, rune: number, result: number[]): boolean {
     const { stack, reached, generation } = this;
@@ -146,7 +147,7 @@ export class RegExpMachine {
   }
 
   /** Returns the cached DFA state for these instructions, creating it if necessary. */
-  private state(before: Side, steps: number[]): RegExpState {
+  private getOrCreateState(before: Side, steps: number[]): RegExpState {
     if (this.cacheResets > MAX_CACHE_RESETS) return { before, steps, next: [] };
     steps.sort((a, b) => a - b);
     const key = `${before} ${steps.join(" ")}`;
@@ -165,11 +166,12 @@ export class RegExpMachine {
     return state;
   }
 
+  /** Computes the state that follows `state` after a character of the given class. */
   private advance(state: RegExpState, charClass: number): RegExpState | typeof MATCH | typeof DEAD {
     const after = this.sides[charClass];
     const next: number[] = [];
     if (this.matches(state, after, this.classStarts[charClass], next)) return MATCH;
-    return next.length === 0 && this.program.anchored ? DEAD : this.state(after, next);
+    return next.length === 0 && this.program.anchored ? DEAD : this.getOrCreateState(after, next);
   }
 
   /**
@@ -179,6 +181,7 @@ export class RegExpMachine {
     this.nextGeneration();
     this.work += steps.length;
     for (const step of steps) if (this.followTransitions(step, before, after, rune, next)) return true;
+    // A new match can also start here, unless the pattern is anchored and this is not the start of the text.
     return (
       (before === "none" || !this.program.anchored) &&
       this.followTransitions(this.program.start, before, after, rune, next)
@@ -189,7 +192,7 @@ export class RegExpMachine {
   test(text: string): boolean {
     this.work = 0;
     this.cacheResets = 0;
-    this.initial ??= this.state("none", []);
+    this.initial ??= this.getOrCreateState("none", []);
     let state = this.initial;
     for (let i = 0; i < text.length; i++) {
       const unit = text.charCodeAt(i);
@@ -216,7 +219,10 @@ export class RegExpMachine {
   find(text: string, from: number): readonly [start: number, end: number] | undefined {
     this.work = 0;
     let found: readonly [number, number] | undefined;
-    /** The active threads in priority order, with the start position of each match. */
+    /**
+     * The active threads as instruction indexes, in priority order. `starts` holds the offset at which each thread's
+     * match began.
+     */
     let threads: number[] = [];
     let starts: number[] = [];
     let before: Side = from === 0 ? "none" : classifyRune(text.charCodeAt(from - 1));

@@ -47,7 +47,8 @@ const TEMPORARY_SERVER_PID = 48;
 const LAST_PASSWORDLESS_RELEASES = ["12.1", "11.6", "10.11", "9.6.16", "9.5.20", "9.4.25"];
 
 function allowsNoPassword(version: string): boolean {
-  // The entry for this version's series. A series without one is older or newer than all that are listed.
+  // Find the last passwordless release of this major version. If none is listed, the major version is either older than
+  // all listed ones (no password needed) or newer (password required).
   const last = LAST_PASSWORDLESS_RELEASES.find((release) => version.startsWith(release.replace(/\d+$/, "")));
   return last === undefined ? !isAtLeast(version, "10") : isAtLeast(last, version);
 }
@@ -99,7 +100,8 @@ async function setUp(
   if (listScripts(process).length === 0)
     await printLine("/usr/local/bin/docker-entrypoint.sh: ignoring /docker-entrypoint-initdb.d/*\n");
   else {
-    // the real entry point has become the user postgres by now, which is psql's default user
+    // At this point the real entry point runs as the OS user postgres, which psql uses as its default database user.
+    // PGUSER provides a default here instead.
     const env = new Map([["PGUSER", user], ...process.env, ["POSTGRES_USER", user], ["POSTGRES_DB", database]]);
     const client = ["psql", "-v", "ON_ERROR_STOP=1", "-h", POSTGRES_SOCKETS, "-U", user, "-d", database];
     const port = env.get("PGPORT") ?? `${POSTGRES_PORT}`;

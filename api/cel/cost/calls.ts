@@ -41,11 +41,11 @@ const estimateReplace: Estimate = (args) => {
   const replacementSize = args[2].size;
   // Each bound is a pair: the number of replacements, and the length of the retained text. An empty search string
   // matches at every position. Otherwise the extreme case is that either nothing or everything is replaced.
-  let upper: number[];
+  let upper: [replacements: number, retainedLength: number];
   if (searchSize.min === 0) upper = [Math.min(size.max + 1, MAX_COST), size.max];
   else if (replacementSize.max <= searchSize.min) upper = [0, size.max];
   else upper = [Math.ceil(size.max / searchSize.min), 0];
-  let lower: number[];
+  let lower: [replacements: number, retainedLength: number];
   if (searchSize.max === 0) lower = [Math.min(size.min + 1, MAX_COST), size.min];
   else if (searchSize.max <= replacementSize.min) lower = [0, size.min];
   else lower = [Math.ceil(size.min / searchSize.max), 0];
@@ -76,7 +76,10 @@ const PREFIX_COMPARISON_COST = traversalCost(add(ADDRESS_SIZE, ADDRESS_SIZE));
 const parseCost = (args: Arguments, overload: Overload | undefined): CostRange =>
   overload?.args[1]?.kind === "string" ? traversalCost(args[1].size) : ZERO;
 
-/** Estimates parsing a label or field selector, with a list and a struct for every two characters. */
+/**
+ * Estimates the cost of parsing a label or field selector. It assumes that the parser allocates one list and one struct
+ * for every two characters.
+ */
 const estimateSelector: Estimate = (args) => {
   const { size } = args[1];
   return { cost: add(fixed(LIST_COST), traversalCost(size), scale(scale(size, 0.5), LIST_COST + STRUCT_COST)) };
@@ -154,7 +157,8 @@ export function estimateCall({ name, overload, member, args }: CelCall): CallEst
         ? { cost: traversalCost(args[0].size), size: { min: Math.floor(args[0].size.min / 4), max: args[0].size.max } }
         : { cost: ONE };
     case "strings.quote":
-      // Upstream's sum overflows for a string of unknown size, and becomes zero.
+      // For a string of unknown size, upstream's calculation of the maximum size overflows to zero. The modulo
+      // reproduces that.
       return {
         cost: traversalCost(args[0].size),
         size: { min: args[0].size.min + 2, max: (args[0].size.max * 2 + 2) % (2 * MAX_COST) },

@@ -35,6 +35,7 @@ interface Local {
 const SCALARS = new Set(["bool", "double", "duration", "int", "timestamp", "uint"]);
 const isScalar = (type: CelType): boolean =>
   SCALARS.has(type.kind) || (type.name === "optional_type" && type.params[0] !== undefined && isScalar(type.params[0]));
+/** Whether a name is that of the hidden variable in which a macro's loop builds its result. */
 const isAccumulator = (name: string | undefined): boolean => name === "@result" || name === "__result__";
 
 /** Returns the size of a literal. */
@@ -45,7 +46,9 @@ function literalSize(expr: Expr): number | undefined {
   return typeof expr.value === "string" ? [...expr.value].length : 1;
 }
 
-/** The overload list for an unresolved call, so that it is still estimated once. */
+/**
+ * Used in place of the overloads of an unresolved call. Its single entry makes the loop over the overloads run once.
+ */
 const UNKNOWN_OVERLOAD: readonly (Overload | undefined)[] = [undefined];
 
 class Estimator {
@@ -181,7 +184,9 @@ class Estimator {
     return cost;
   }
 
-  /** Whether a loop is `cel.bind` or a similar macro: a loop over an empty list. */
+  /**
+   * Whether a comprehension only binds a variable. `cel.bind` and similar macros expand to a loop over an empty list.
+   */
   private isBind(comprehension: Comprehension): boolean {
     return (
       comprehension.range.kind === "list" &&
@@ -212,6 +217,7 @@ class Estimator {
     );
     const result = this.withLocals([accumulator], () => this.cost(comprehension.result));
     const iterationCount = this.sizeOf(comprehension.range) ?? UNKNOWN;
+    // Record the size of the loop's result. A loop that builds a list or map is assumed to add one entry per iteration.
     if (comprehension.init.kind === "literal") this.setSize(comprehension, this.sizeOf(comprehension.init));
     else if (comprehension.init.kind === "list" || comprehension.init.kind === "map") {
       this.sizes.set(comprehension, iterationCount);
@@ -264,6 +270,7 @@ class Estimator {
     if (size) this.sizes.set(expr, size);
   }
 
+  /** Returns the possible sizes of a node's value, or undefined if unknown. A size found in the schema is cached. */
   private sizeOf(expr: Expr): CostRange | undefined {
     const computed = this.sizes.get(expr);
     if (computed) return computed;
@@ -295,7 +302,9 @@ class Estimator {
   }
 }
 
-/** Returns the minimum and maximum cost of a checked expression, by the possible sizes of its values. */
+/**
+ * Returns the minimum and maximum cost of a type-checked expression. `sizes` provides the maximum sizes of its inputs.
+ */
 export function estimateCost({ tree, facts }: CheckedExpression, sizes: Sizes): CostRange {
   try {
     return new Estimator(facts, sizes).cost(tree);

@@ -22,7 +22,7 @@ export const multiply = (a: CostRange, b: CostRange): CostRange => ({
   min: saturate(a.min * b.min),
   max: saturate(a.max * b.max),
 });
-/** Multiplies a range with the cost of one unit, rounded up. */
+/** Multiplies both bounds by `factor`, and rounds them up. */
 export const scale = ({ min, max }: CostRange, factor: number): CostRange => ({
   min: saturate(Math.ceil(min * factor)),
   max: saturate(Math.ceil(max * factor)),

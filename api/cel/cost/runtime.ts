@@ -36,12 +36,16 @@ const regexMatchCost = (text: CelResult, regexLength: number): number =>
   Math.ceil((1 + sizeOf(text)) * STRING_FACTOR) * Math.ceil(regexLength * PATTERN_FACTOR);
 
 /**
- * Returns the extra cost for a value of 1000 or more parts (elements, keys or characters), in calls that upstream
- * treats as cheap. Upstream can cancel a slow call on another thread, but here it would block other requests.
+ * Returns an extra cost for a value with 1000 or more parts (elements, keys or characters). It is added to calls that
+ * upstream treats as cheap. Upstream can cancel a slow call on another thread, but here a slow call would block other
+ * requests.
  */
 export const surcharge = (parts: number, partsPerCostUnit = 200): number =>
   parts < 1000 ? 0 : Math.trunc(parts / partsPerCostUnit);
-/** The surcharge rate for map keys, which are much slower to count and list than elements. */
+/**
+ * The number of map keys per unit of surcharge. It is low because counting and listing keys is much slower than for
+ * list elements.
+ */
 export const KEYS_PER_COST_UNIT = 5;
 
 /** Returns the cost of traversing a value recursively. Strings are charged by byte length, rounded down. */
@@ -84,7 +88,8 @@ const entriesFor = (names: string, cost: Cost): [string, Cost][] => names.split(
 const BY_NAME: ReadonlyMap<string, Cost> = new Map([
   ["check", CHECK_COST],
   ...entriesFor("fieldSelector labelSelector", selectorCost),
-  // The traversal cost of short strings rounds down to zero, so very long lists get a surcharge.
+  // The traversal cost of a short string rounds down to zero. Without the surcharge, a very long list of short strings
+  // would be free.
   ...entriesFor(
     "isSorted sum max min indexOf lastIndexOf",
     (list) => deepTraversalCost(list) + (Array.isArray(list) ? surcharge(list.length) : 0),

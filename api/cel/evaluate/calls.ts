@@ -56,7 +56,8 @@ function equalityStep(expectEqual: boolean, a: CelStep, b: CelStep, cost: Cost):
     const left = a(frame);
     const right = b(frame);
     if (isFailed(left) || isFailed(right)) return chargeCall(frame, cost, left, right, isFailed(left) ? left : right);
-    // Comparing a library value with another type fails for `==`, and is true for `!=`.
+    // If a value of a Kubernetes library type is compared with a value of another type, `==` fails and `!=` returns
+    // true.
     if (typeof left === "object" && isLibraryValue(left) && right !== null && typeName(right) !== left.type)
       return chargeCall(frame, cost, left, right, expectEqual ? NO_SUCH_OVERLOAD : true);
     // `equals` counts the nested values that it compares in this shared counter.

@@ -30,7 +30,7 @@ function toInt(value: CelValue): CelValue {
   if (typeof value === "number" || typeof value === "bigint") return value;
   if (typeof value === "string") return parseInt64(value) ?? conversionError(value, "int");
   if (value instanceof Uint) return intOf(value.value);
-  // Reject the bounds too, because neighbouring integers round to the same double.
+  // Reject exactly ±2^63 too, because integers just outside the int64 range round to those same doubles.
   if (value instanceof Double)
     return Math.abs(value.value) < 2 ** 63 ? intOf(BigInt(Math.trunc(value.value))) : fail("integer overflow");
   if (value instanceof Timestamp) return intOf(unixSeconds(value));

@@ -11,8 +11,8 @@ const isAny = (type: CelType): boolean =>
   type.kind === "dyn" || type.kind === "any" || type.kind === "param" || type.kind === "error";
 
 /**
- * Whether a type is fully known, so that its values need no check. Times in `namespaceObject` are strings, although
- * their type says otherwise.
+ * Whether a type is fully known, so that its values need no type check at run time. Timestamps always need the check,
+ * because `namespaceObject` holds strings in fields that are declared as timestamps.
  */
 export const isConcreteType = (type: CelType): boolean =>
   !isAny(type) && type.kind !== "timestamp" && type.params.every(isConcreteType);

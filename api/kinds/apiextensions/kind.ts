@@ -34,10 +34,10 @@ const VERBS: readonly Verb[] = ["delete", "deletecollection", "get", "list", "pa
 /** Caches the kinds of each CRD, so that all its versions refer to the same storage kind. */
 const versionsCache = new WeakMap<CustomResourceDefinition, DefinedVersions>();
 
-/** Returns the served kinds of an established definition. `convert` calls its conversion webhook, if it has one. */
+/** Returns the served kinds of an established CRD. `convert` calls the CRD's conversion webhook, if it has one. */
 export function kindsOf(definition: CustomResourceDefinition, convert?: Conversion): Kind[] {
   const versions = definition.spec.versions ?? [];
-  // a definition with one version needs no conversion
+  // A CRD with only one version needs no conversion.
   if (convert && versions.length > 1 && !versionsCache.has(definition))
     versionsCache.set(definition, new DefinedVersions(definition, convert));
   return versions.filter(({ served }) => served).map(({ name }) => kindOf(definition, name));
@@ -121,8 +121,8 @@ function makeKind(
   };
   const defaults = (object: ApiObject): void => applyDefaults(object, schema.structural);
   const storageVersion = spec.versions?.find((item) => item.storage);
-  // Applies the defaults that an object gets when it is read from storage. Other versions get them during conversion to
-  // the storage version.
+  // `readBack` applies the defaults that an object gets when it is read from storage. Only the storage version needs
+  // it, because objects of other versions get those defaults when they are converted for storage.
   const readBack = storageVersion?.name === version.name ? defaults : undefined;
   return {
     group,
@@ -242,7 +242,7 @@ const storedAs = (kind: Kind, apiVersion: string, schema: LazySchema): StoredAs 
   kind,
   toStored(object) {
     const stored = inVersion(object, `${kind.group}/${kind.version}`, (kind.schema as CustomSchema).structural);
-    // upstream applies defaults when it reads the object from storage
+    // Apply the storage version's defaults now. Upstream applies them when it reads the object from storage.
     defaultCustomObject(kind, stored);
     return stored;
   },

@@ -1,7 +1,7 @@
 /**
- * The kinds of metrics.k8s.io, which metrics-server provides in other clusters. They are not in the registry: a cluster
- * serves them only while their APIService exists. Sources: kubernetes-sigs/metrics-server pkg/api/{pod,node,table}.go,
- * k8s.io/metrics pkg/apis/metrics/v1beta1.
+ * The kinds of metrics.k8s.io, which metrics-server provides in real clusters. They are not in the registry of built-in
+ * kinds, because they are served only while their APIService exists. Sources: kubernetes-sigs/metrics-server
+ * pkg/api/{pod,node,table}.go, k8s.io/metrics pkg/apis/metrics/v1beta1.
  */
 import type { Kind, TableColumn } from "../kind.js";
 import { printer } from "../printing.js";

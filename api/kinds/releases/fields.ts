@@ -11,10 +11,16 @@ import type { FieldNames } from "./types.js";
 /** A path from the root of an object, as field names and list indexes. */
 export type FieldSteps = readonly (string | number)[];
 
-/** The fields of one struct to visit. A field without `nested` is removed, and the others lead to removed fields. */
+/**
+ * The fields to visit in one struct. A field without `nested` is removed. A field with `nested` is kept, but contains
+ * fields to remove.
+ */
 type RemovalPlan = readonly { readonly name: string; readonly type: TypeRef; readonly nested?: RemovalPlan }[];
 
-/** Returns a function that plans the removal of `names` from a struct, so that a write visits only relevant fields. */
+/**
+ * Returns a function that builds a struct's RemovalPlan for the fields in `names`. The plan lets a search skip every
+ * part of an object that cannot contain them.
+ */
 const getPlanner = memoizePerSchema((names: FieldNames) => {
   const plans = new Map<string, RemovalPlan>();
   const planType = (type: TypeRef): RemovalPlan => {
@@ -24,7 +30,8 @@ const getPlanner = memoizePerSchema((names: FieldNames) => {
   function planStruct(struct: string): RemovalPlan {
     let plan = plans.get(struct);
     if (plan) return plan;
-    // stop the recursion in JSONSchemaProps, which is identical in all versions
+    // Store an empty plan first, so that a recursive struct does not recurse forever. That is safe for JSONSchemaProps,
+    // which has the same fields in all versions.
     plans.set(struct, []);
     plan = (structFact(struct)?.fields ?? []).flatMap(({ name, type }): RemovalPlan => {
       if (names[struct]?.includes(name)) return [{ name, type }];
@@ -69,7 +76,10 @@ export function findFields(names: FieldNames, schema: KindSchema, value: unknown
   return found;
 }
 
-/** Returns a copy with `replacement` at each path, or without these fields if it is undefined. Shares all other parts. */
+/**
+ * Returns a copy of `value` with `replacement` at each path. If `replacement` is undefined, those fields are deleted.
+ * Unchanged parts are shared with `value`.
+ */
 export function replaceFields<T>(value: T, paths: readonly FieldSteps[], replacement?: unknown): T {
   if (paths.length === 0) return value;
   const copies = new Set<unknown>();

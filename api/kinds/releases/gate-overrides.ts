@@ -8,8 +8,8 @@ import type { FeatureGate, GateOverrides, KubernetesVersion } from "./types.js";
 export type GateSettings = Readonly<Record<string, boolean>>;
 
 /**
- * The gates for which mockube implements both behaviours. A gate that adds an API or changes the default roles cannot be
- * listed, because those follow only the version.
+ * The gates that mockube can simulate both on and off. A gate that adds an API or changes the default roles cannot be
+ * listed, because APIs and roles depend only on the Kubernetes version.
  */
 export const SWITCHABLE_GATES: readonly FeatureGate[] = [
   "ComponentFlagz",

@@ -21,7 +21,10 @@ const keysOf = <Key extends string>(table: Partial<Record<Key, unknown>>): Key[]
 /** The supported versions, oldest first. */
 export const KUBERNETES_VERSIONS: readonly KubernetesVersion[] = keysOf(RELEASE_FACTS);
 
-/** The default does not follow the newest version, because users' tests match its messages. */
+/**
+ * The version used if none is requested. It does not automatically advance to the newest one, because users' tests may
+ * depend on its exact messages.
+ */
 export const DEFAULT_VERSION: KubernetesVersion = "1.36";
 
 export const NEWEST_VERSION = KUBERNETES_VERSIONS[KUBERNETES_VERSIONS.length - 1];
@@ -68,7 +71,7 @@ function resolveFeatures(version: KubernetesVersion, overrides: GateOverrides): 
 
 const releases = new Map<string, Release>();
 
-/** Returns the release for a version and feature gates that have been validated. */
+/** Returns the cached release for a version and gate overrides. The caller must have validated both. */
 export function getRelease(versionText: string = DEFAULT_VERSION, gateOverrides: GateOverrides = {}): Release {
   const version = parseKubernetesVersion(versionText) ?? DEFAULT_VERSION;
   const key = [version, ...Object.entries(gateOverrides).sort()].join();
@@ -84,7 +87,10 @@ export function getRelease(versionText: string = DEFAULT_VERSION, gateOverrides:
 
 export const DEFAULT_RELEASE = getRelease();
 
-/** Returns the fields to omit where the layout of a Go struct is visible, as in hashes and error messages. */
+/**
+ * Returns the fields that the release's Go structs lack. Output that reveals a struct's layout, such as a hash or an
+ * error message, must omit them.
+ */
 export const fieldsAbsentFromStructs = ({ compiledVersion }: Release): FieldNames =>
   RELEASE_FACTS[compiledVersion].unknownFields;
 

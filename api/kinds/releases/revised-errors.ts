@@ -1,4 +1,7 @@
-/** Lets a rule state how a feature changed its error, so that the release need not be passed to every validator. */
+/**
+ * Lets a validator attach an alternative to an error, for releases that have a given feature. The alternative is
+ * substituted afterwards, so validators do not need to know the release.
+ */
 import type { FieldError } from "../../machinery/field.js";
 import type { Feature, Features } from "./types.js";
 
@@ -7,7 +10,10 @@ type ErrorReplacement = () => FieldError | FieldError[];
 /** The replacement for each error. A side table keeps the errors themselves plain data. */
 const revisions = new WeakMap<FieldError, { readonly feature: Feature; readonly replace: ErrorReplacement }>();
 
-/** Returns `error`, which `applyRevisions` replaces in releases that have `feature`. */
+/**
+ * Registers a replacement for `error`, and returns `error` itself. `applyRevisions` uses the replacement if the release
+ * has `feature`.
+ */
 export function revisedBy(feature: Feature, error: FieldError, replace: ErrorReplacement): FieldError {
   revisions.set(error, { feature, replace });
   return error;

@@ -42,7 +42,8 @@ const withoutRestartPolicies = (spec: PodSpec): PodSpec =>
 /** Removes the parts of a pod spec that depend on disabled fields. */
 function withoutDependents(release: Release, disabled: FieldNames, schema: KindSchema, object: ApiObject): ApiObject {
   const hasRestartRules = (names: FieldNames) => names["io.k8s.api.core.v1.Container"]?.includes("restartPolicyRules");
-  // a version that predates restart rules rejects the policies instead of dropping them
+  // If restart rules exist in this version but are disabled, containers' restart policies are dropped too. A version
+  // that predates the rules keeps the policies, so that validation rejects them.
   const dropsPolicies = hasRestartRules(disabled) && !hasRestartRules(release.unknownFields);
   const dropsImageVolumes = disabled["io.k8s.api.core.v1.Volume"]?.includes("image");
   const pod = (dropsPolicies || dropsImageVolumes) && findPodSpec(schema, object);
@@ -72,8 +73,8 @@ const SOURCE_ORDER: Readonly<Record<string, FieldSteps | undefined>> = {
 };
 
 /**
- * Whether `path` is a `user` or `defaultUser` field outside the first source of an invalid volume or projection with
- * several sources. Such fields are not dropped, so errors still print them. Source:
+ * Whether `path` is a `user` or `defaultUser` field in a surplus source. A volume or projection must have one source.
+ * If it has several, these fields are dropped only from the first, so errors still print them for the others. Source:
  * dropDisabledAtomicWriteVolumeUserFields.
  */
 const isUserOfExtraSource = (object: ApiObject, path: FieldSteps): boolean =>
@@ -84,7 +85,10 @@ const isUserOfExtraSource = (object: ApiObject, path: FieldSteps): boolean =>
     return first !== undefined && first !== path[index + 2];
   });
 
-/** Returns the fields to drop. A feature that the stored object uses stays available for it, even if its gate is off. */
+/**
+ * Returns the fields to drop. If the stored object already uses a field of a disabled gate, all fields of that gate are
+ * kept.
+ */
 function selectDisabledFields({ disabledFields, features }: Release, schema: KindSchema, old?: ApiObject): FieldNames {
   const isInUse = (names: FieldNames): boolean => findFields(names, schema, old).length > 0;
   return isInUse(disabledFields)
@@ -99,7 +103,10 @@ const getUnknownAndDisabledFields = memoizePerSchema(({ unknownFields, disabledF
   return merged;
 });
 
-/** A fast check for the common case that nothing must be dropped. It needs one traversal, and not the stored object. */
+/**
+ * Whether the object may have fields to drop. Usually it has none, and this quick check finds that out without reading
+ * the stored object.
+ */
 const mayHaveFieldsToDrop = (release: Release, schema: KindSchema, object: ApiObject): boolean =>
   findFields(getUnknownAndDisabledFields(release), schema, object).length > 0 ||
   withoutDependents(release, release.disabledFields, schema, object) !== object;

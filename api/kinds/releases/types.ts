@@ -6,7 +6,10 @@ export type KubernetesVersion = keyof typeof RELEASE_FACTS;
 
 export type FeatureGate = keyof typeof FEATURE_GATES;
 
-/** A gate's default in one version. A locked gate cannot be changed. An unknown gate is not added yet, or deleted. */
+/**
+ * A gate's default in one version. A locked gate cannot be changed. An unknown gate does not exist in that version,
+ * because it was added later or has been removed.
+ */
 export type GateState = `${"" | "locked " | "unknown "}${"on" | "off"}`;
 
 /** The gates that a user has set, as in `--feature-gates`. */
@@ -17,7 +20,9 @@ export type Feature = FeatureGate | keyof typeof UNGATED_FEATURES;
 
 export type Features = Readonly<Record<Feature, boolean>>;
 
-/** Field names by the definition name of their struct: `{ "io.k8s.api.core.v1.PodSpec": ["hostnameOverride"] }`. */
+/**
+ * Lists of field names, keyed by their struct's OpenAPI name: `{ "io.k8s.api.core.v1.PodSpec": ["hostnameOverride"] }`.
+ */
 export type FieldNames = Readonly<Record<string, readonly string[]>>;
 
 /** A Kubernetes version with its feature gates. Clusters with identical settings share one object. */

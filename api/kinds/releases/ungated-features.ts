@@ -65,7 +65,7 @@ export const UNGATED_FEATURES = {
   CreateOnUpdateWipesSystemFields: "1.37",
   /** An update whose fields cannot be tracked keeps the stored managed fields. */
   UntrackedUpdateKeepsManagers: "1.37",
-  /** Objects can be updated although their namespace is gone. */
+  /** An object can be updated even if its namespace no longer exists. */
   UpdatesInMissingNamespace: "1.37",
   /** TokenRequests recognize webhook configurations as bound objects, although a feature gate still rejects them. */
   WebhookTokenRequestValidation: "1.37",

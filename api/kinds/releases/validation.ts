@@ -43,6 +43,7 @@ function serviceNameErrors({ release, kind, object, old }: ValidatedWrite): Fiel
   ];
 }
 
+/** Without PreferSameTrafficDistribution, a Service's only valid traffic distribution is PreferClose. */
 function trafficDistributionErrors({ release, kind, object }: ValidatedWrite): FieldError[] {
   const value =
     isKind(object, "Service", kind.kind) && !release.features.PreferSameTrafficDistribution
@@ -53,6 +54,7 @@ function trafficDistributionErrors({ release, kind, object }: ValidatedWrite): F
     : [notSupported("spec.trafficDistribution", value, ["PreferClose"])];
 }
 
+/** Rejects a container's restart policy or restart rule actions if the release does not support them. */
 function containerErrors(
   release: Release,
   { restartPolicy, restartPolicyRules = [] }: Container,

@@ -152,13 +152,13 @@ export function validateClaimSpec(spec: ResourceClaimSpec | undefined, path: str
     ...validateSlice(
       claim.constraints,
       MAX_CONSTRAINTS,
-      (constraint, i) => validateConstraint(constraint, i, names),
+      (constraint, itemPath) => validateConstraint(constraint, itemPath, names),
       `${fieldPath}.constraints`,
     ),
     ...validateSlice(
       claim.config,
       MAX_CONFIGURATIONS,
-      (configuration, i) => validateClaimConfiguration(configuration, i, names),
+      (configuration, itemPath) => validateClaimConfiguration(configuration, itemPath, names),
       `${fieldPath}.config`,
     ),
   ];

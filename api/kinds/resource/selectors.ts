@@ -48,7 +48,10 @@ export function validateRawObject(value: unknown, path: string, max: number): Fi
   return isRawObject(value) ? [] : [invalid(path, "<value omitted>", "must be a valid JSON object")];
 }
 
-/** Validates a configuration's `opaque` field. `stored` lifts the size limit for an unchanged value. */
+/**
+ * Validates a configuration's `opaque` field. The size limit does not apply if an update leaves the configuration
+ * unchanged.
+ */
 export function validateConfiguration(
   config: { readonly opaque?: OpaqueDeviceConfiguration },
   path: string,

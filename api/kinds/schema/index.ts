@@ -18,8 +18,8 @@ const fieldMaps = new Map<string, ReadonlyMap<string, FieldFact>>();
 export const schemaFacts = (): SchemaFacts => generated as unknown as SchemaFacts;
 
 /**
- * Returns the struct with a definition name such as `io.k8s.api.core.v1.Pod`, or undefined if there is none. Immutable,
- * the same for every cluster.
+ * Looks up a struct by its OpenAPI name, such as `io.k8s.api.core.v1.Pod`. The result is shared by all clusters and
+ * must not be modified.
  */
 export const structFact = (name: string): StructFact | undefined => schemaFacts().structs[name];
 
@@ -70,8 +70,8 @@ export const hasProtobuf = (schema: KindSchema): boolean =>
   schema.builtIn && structFact(schema.name)?.proto !== undefined;
 
 /**
- * Whether upstream stores objects with this struct as JSON, which keeps empty lists, or never stores them (access
- * reviews). All others are stored as protobuf, where an empty list becomes a missing one.
+ * Whether objects of this struct keep their empty lists. They do if upstream stores them as JSON, or never stores them
+ * (access reviews). All other objects are stored as protobuf, which turns an empty list into a missing one.
  */
 export const isStoredAsJson = (struct: string): boolean =>
   struct.startsWith("io.k8s.apiextensions-apiserver.") || struct.startsWith("io.k8s.api.authorization.");

@@ -16,7 +16,7 @@ export interface CustomSchema {
   readonly builtIn: false;
   /** The definition name in OpenAPI: `com.example.stable.v1.CronTab`. */
   readonly name: string;
-  /** Absent if the definition preserves all unknown fields. */
+  /** The parsed schema. It is absent if the CRD preserves all unknown fields. */
   readonly structural?: Structural;
 }
 

@@ -78,9 +78,11 @@ export interface FieldFact {
    * the `{}` of non-pointer structs.
    */
   readonly default?: unknown;
-  /** The embedded struct that the field comes from; its Go field name is the last segment. */
+  /** The embedded struct that declares this field. The last segment of this name is the struct's field name in Go. */
   readonly inlineOf?: string;
-  /** Go names of the embedded structs, outermost first, where there are several. */
+  /**
+   * The Go names of the embedded structs that lead to this field, outermost first. Set only if there is more than one.
+   */
   readonly inlineGo?: readonly string[];
 }
 

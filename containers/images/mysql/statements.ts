@@ -68,7 +68,7 @@ function show({ user, database: current, server }: SqlSession, context: SqlConte
     const isSwitch = /read_only|log_bin|autocommit|_checks/.test(name);
     const value = isGlobal ? server.variables.get(name) : constant(name);
     const state = value ? "ON" : "OFF";
-    return [name.slice(2), isSwitch ? state : String(value)];
+    return [name.slice("@@".length), isSwitch ? state : String(value)];
   });
   return rows.length > 0
     ? tableReply(["Variable_name", "Value"], rows)
@@ -144,6 +144,7 @@ export async function executeMysql(
     reply = { tag: "USE" };
   } else if (tokens.take("LOCK TABLES", "FLUSH TABLES WITH READ LOCK", "UNLOCK TABLES")) {
     session.commit();
+    // Skip the list of tables, and note only whether any of them is locked for writing.
     let mayWrite = false;
     for (; tokens.key() !== ""; tokens.next()) mayWrite ||= tokens.key() === "WRITE";
     const isLocking = !/^UNLOCK/i.test(tokens.text);

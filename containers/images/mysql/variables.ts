@@ -13,7 +13,10 @@ import { replaceFile } from "../write.js";
 
 const GLOBAL_VARIABLES = /^(?:read_only|super_read_only|server_id)$/;
 const SWITCHES = /^(?:read_only|super_read_only|autocommit|foreign_key_checks|unique_checks|sql_log_bin|sql_notes)$/;
-/** The following patterns match `name=value`. These session settings are implemented, or change no result. */
+/**
+ * The session settings that are implemented or that affect no result. These patterns, like `TOLERATED`, match
+ * `name=value`.
+ */
 const EFFECTIVE = [
   /^(?:autocommit|foreign_key_checks|unique_checks|sql_log_bin|sql_notes|note_verbosity|innodb_lock_wait_timeout)=/,
   /^time_zone=(?:\+00:00|UTC|SYSTEM)$/i,
@@ -23,7 +26,7 @@ const EFFECTIVE = [
 /** Settings that are ignored with a warning instead of refused, because dumps and clients set them routinely. */
 const TOLERATED =
   /^(?:character_set_\w+|collation_connection|\w+_timeout)=|^sql_mode=.*(?:NO_AUTO_VALUE_ON_ZERO|STRICT_|TRADITIONAL)/i;
-/** The modes that are implemented, apart from the server's default ones. */
+/** The SQL modes that are accepted without a warning, in addition to the server's default modes. */
 const EFFECTIVE_MODES = ["NO_AUTO_VALUE_ON_ZERO", "STRICT_ALL_TABLES", "STRICT_TRANS_TABLES", "TRADITIONAL", ""];
 
 export function defaultSqlMode({ product, version }: SqlDialect): string {
@@ -35,7 +38,10 @@ export function defaultSqlMode({ product, version }: SqlDialect): string {
   return `${strictness},ERROR_FOR_DIVISION_BY_ZERO,${autoCreateUser}NO_ENGINE_SUBSTITUTION`;
 }
 
-/** Reads a setting: numbers and ON and OFF become numbers. */
+/**
+ * Parses a variable's value. ON and TRUE become 1, OFF and FALSE become 0, and digits become a number. Other text is
+ * unchanged.
+ */
 export function parseSetting(text: string): SqlScalar {
   if (/^(?:on|true)$/i.test(text)) return 1;
   if (/^(?:off|false)$/i.test(text)) return 0;

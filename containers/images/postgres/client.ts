@@ -26,8 +26,8 @@ const QUIT_COMMANDS = ["\\q", "\\quit", "exit", "quit"];
 const TRANSACTION_MARKS = { open: "*", failed: "!", none: "" };
 
 /**
- * A psql session. The methods that run something return an exit code. Their `location`, such as `psql:init.sql:3: `,
- * precedes error messages.
+ * A psql session. Methods that run SQL or commands return an exit code. Their `location` parameter is the prefix for
+ * error messages, such as `psql:init.sql:3: `.
  */
 class Psql {
   private connection!: PostgresConnection;

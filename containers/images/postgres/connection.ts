@@ -1,4 +1,4 @@
-/** The job of libpq: finding the server from options and environment variables, and logging in. */
+/** Finds the server from options and environment variables, and logs in, as libpq does. */
 import type { Process } from "../../program.js";
 import type { CommandOptions } from "../../shell/options.js";
 import { readUsers } from "../../shell/users.js";
@@ -35,7 +35,10 @@ function parseConnection(name: string): Record<string, string | undefined> {
   return pairs.length > 0 ? Object.fromEntries(pairs) : { dbname: name };
 }
 
-/** A connection string takes precedence over options, and options over environment variables. */
+/**
+ * Determines the server, user and database to connect to. A connection string overrides options, which override
+ * environment variables.
+ */
 export function resolveTarget({ env, files }: Process, options: CommandOptions): PostgresTarget {
   const operands = [...options.rest];
   const parameters = parseConnection(options.value("d") ?? operands.shift() ?? env.get("PGDATABASE") ?? "");

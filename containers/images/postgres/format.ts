@@ -4,8 +4,9 @@ import type { SqlReply } from "../sql/channel.js";
 import type { SqlFailure } from "../sql/errors.js";
 import { columnWidths, pad } from "../sql/output.js";
 
-/** libpq shows this much of a line with an error, including some characters after the error's position. */
+/** The maximum length of the excerpt that libpq shows of a line with an error. */
 const EXCERPT_LENGTH = 60;
+/** The excerpt extends at least this many characters past the error, if the line is long enough. */
 const MIN_LENGTH_AFTER_ERROR = 10;
 
 function center(text: string, width: number): string {

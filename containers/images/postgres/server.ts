@@ -88,7 +88,10 @@ function describeTable(context: SqlContext): SqlReply {
   };
 }
 
-/** Runs a backslash command on the server, because there are no system tables for psql to query. */
+/**
+ * Runs a psql command such as `\dt`. The real psql would query the system tables. Those are not simulated, so the
+ * server answers the command itself.
+ */
 function runBackslashCommand(context: SqlContext): SqlReply {
   const { tokens, catalog, database } = context;
   const command = tokens.next().text;
@@ -135,7 +138,8 @@ const FLAVOR: SqlFlavor = {
   authenticate({ store, process, folder }, { user: name, password, database }, host) {
     const catalog = store.catalog();
     const user = catalog.get<SqlUser>(userKey({ name, host: "%" }));
-    // only the method of the last pg_hba.conf rule for remote clients is used
+    // For remote clients, only the last `host` rule in pg_hba.conf is read, and only to see whether its method is
+    // `trust`.
     const rule = readText(process, `${folder}/pg_hba.conf`)
       .match(/^host.*$/gm)
       ?.at(-1);
@@ -173,12 +177,12 @@ export async function runServer(
   const format = files.kind(`${folder}/PG_VERSION`)
     ? readText(process, `${folder}/PG_VERSION`).trim()
     : formatOf(build);
-  // Compare by prefix, because earlier mockube releases wrote `9` for 9.6. They also wrote no seed, which is created
-  // below.
+  // Compare the versions by prefix, because earlier mockube releases wrote `9` to PG_VERSION for 9.6.
   if (!`${build.version}.`.startsWith(`${format}.`)) {
     const detail = `The data directory was initialized by PostgreSQL version ${format}, which is not compatible with this version ${build.version}.`;
     return abort("database files are incompatible with server", "DETAIL", detail);
   }
+  // A data directory from an earlier mockube release has no seed (the initial users and databases), so create one.
   const seed = readSeed(process, folder) ?? initialize(process, build, folder);
   if (!lockFile(process, `${folder}/postmaster.pid`)) {
     const hint = `Is another postmaster (PID 1) running in data directory "${folder}"?`;

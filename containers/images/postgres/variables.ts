@@ -4,7 +4,7 @@ import { fail } from "../sql/errors.js";
 import type { SqlSession } from "../sql/session.js";
 import type { SqlTokens } from "../sql/tokens.js";
 
-/** These are implemented, or describe what the server does anyway. */
+/** The settings that are implemented, or whose value matches what the simulated server does anyway. */
 const EFFECTIVE = [
   /^\w+_timeout=0$/,
   /^client_min_messages=(?:notice|warning|error)$/i,
@@ -12,7 +12,7 @@ const EFFECTIVE = [
   /^default_(?:tablespace=|table_access_method=heap|(?:with_oids|transaction_read_only)=(?:off|false))$/i,
   /^(?:check_function_bodies|row_security|xmloption)=/,
 ];
-/** These are ignored with a warning. All others are refused. */
+/** The settings that are ignored with a warning. A setting that matches neither this nor `EFFECTIVE` is refused. */
 const TOLERATED = /^(?:\w+_timeout|client_encoding|client_min_messages|default_table\w+|default_with_oids)=/;
 
 export async function executePostgresSet(session: SqlSession, tokens: SqlTokens): Promise<SqlReply> {

@@ -22,6 +22,14 @@ export interface SqlDatabase {
   readonly owner: string;
 }
 
+const EMPTY_PASSWORD = "";
+
+/** Tells `findTable` to check no privilege. */
+const NO_PRIVILEGE = "";
+
+/** The offset with which `tokens.key` returns the token that was just consumed. */
+const PREVIOUS_TOKEN = -1;
+
 export const SUPERUSER = { "*.*": ["ALL"] };
 export const userKey = ({ name, host }: Pick<SqlUser, "name" | "host">): string => `user:${name}@${host}`;
 /** Hashes a password like MariaDB's `PASSWORD()`, because the image accepts hashes in that format. */
@@ -38,9 +46,10 @@ export const createUser = (name: string, host: string, password: string, grants:
 export const isGranted = ({ grants }: SqlUser, privilege: string, ...scopes: readonly string[]): boolean =>
   ["*.*", ...scopes].some((scope) => grants[scope]?.some((grant) => grant === "ALL" || grant === privilege));
 
+/** Reads `name` or `name@host`. Returns a user with that identity, an empty password and no privileges. */
 function readAccount({ tokens, isPostgres }: SqlContext): SqlUser {
   const name = isPostgres ? tokens.name() : tokens.string();
-  return createUser(name, tokens.take("@") ? tokens.string() : "%", "");
+  return createUser(name, tokens.take("@") ? tokens.string() : "%", EMPTY_PASSWORD);
 }
 
 const findUser = ({ catalog }: SqlContext, account: SqlUser): SqlUser =>
@@ -52,13 +61,15 @@ function readAttributes({ tokens }: SqlContext, user: SqlUser): SqlUser {
     if (tokens.take("IDENTIFIED WITH")) tokens.next();
     else if (tokens.take("IDENTIFIED BY", "BY", "PASSWORD"))
       result = { ...result, password: hashPassword(tokens.string()) };
-    else if (tokens.take("LOGIN", "NOLOGIN")) result = { ...result, cannotLogin: tokens.key(-1) === "NOLOGIN" };
+    else if (tokens.take("LOGIN", "NOLOGIN"))
+      result = { ...result, cannotLogin: tokens.key(PREVIOUS_TOKEN) === "NOLOGIN" };
     else if (tokens.take("SUPERUSER")) result = withGrants(result, ["*.*"], ["ALL"]);
-    else if (tokens.take("CREATEDB", "CREATEROLE")) result = withGrants(result, ["*.*"], [tokens.key(-1)]);
+    else if (tokens.take("CREATEDB", "CREATEROLE")) result = withGrants(result, ["*.*"], [tokens.key(PREVIOUS_TOKEN)]);
     else if (!tokens.take("WITH", "ENCRYPTED", "REPLICATION")) return result;
   }
 }
 
+/** Returns a copy of the user, with the privileges added in each scope. */
 function withGrants(user: SqlUser, scopes: readonly string[], privileges: readonly string[]): SqlUser {
   const added = scopes.map((scope) => [scope, [...new Set([...(user.grants[scope] ?? []), ...privileges])]]);
   return { ...user, grants: { ...user.grants, ...Object.fromEntries(added) } };
@@ -72,11 +83,14 @@ export function translateUser(context: SqlContext, verb: string, actor: SqlUser)
   const old = catalog.get<SqlUser>(userKey(account));
   const isCreation = verb.startsWith("CREATE");
   const user = readAttributes(context, old ?? { ...account, cannotLogin: verb === "CREATE ROLE" });
-  const isOwnPassword = userKey(account) === userKey(actor) && verb.startsWith("ALTER") && user.grants === old?.grants;
+  // Users may alter their own account, for example its password, unless they add privileges.
+  // `readAttributes` keeps the same `grants` object if it adds none.
+  const keepsGrants = user.grants === old?.grants;
+  const isOwnPassword = userKey(account) === userKey(actor) && verb.startsWith("ALTER") && keepsGrants;
   if (!isOwnPassword && !isGranted(actor, context.isPostgres ? "CREATEROLE" : "CREATE USER"))
     fail("needsPrivilege", "CREATE USER", verb.toLowerCase().replace("user", "role"));
   // CREATE needs a new account, while ALTER and DROP need an existing one.
-  const isPossible = isCreation === (old === undefined);
+  const isPossible = isCreation ? old === undefined : old !== undefined;
   if (!isPossible && !existenceClause) fail(isCreation ? "userExists" : "noUser", account.name, account.host);
   const statements = isPossible ? [setEntry(userKey(user), verb.startsWith("DROP") ? undefined : user)] : [];
   return { tag: verb.replace("USER", "ROLE"), statements };
@@ -92,12 +106,13 @@ function readScopes(context: SqlContext): string[] {
   }
   const objectType = tokens.take("DATABASE", "SCHEMA", "ALL TABLES IN SCHEMA", "ALL SEQUENCES IN SCHEMA", "TABLE");
   if (!objectType || objectType === "TABLE")
-    return tokens.list(() => `${database}.${findTable(context, readTableName(context), "").name}`);
+    return tokens.list(() => `${database}.${findTable(context, readTableName(context), NO_PRIVILEGE).name}`);
   const name = tokens.name();
   if (objectType === "DATABASE" && !catalog.get(`database:${name}`)) fail("noDatabase", name);
   if (objectType.includes("TABLES"))
     return catalog.list<SqlTable>(`table:${database}.`).map((table) => `${database}.${table.name}`);
-  // CONNECT and sequence privileges can be ignored: everyone has them here, and they give no access to tables
+  // A grant on a database or on sequences needs no scope. Every user can already connect and use sequences here, and
+  // neither privilege gives access to tables.
   return objectType === "SCHEMA" ? [`${database}.*`] : [];
 }
 
@@ -132,14 +147,16 @@ export function translateDatabase(context: SqlContext, verb: string, actor: SqlU
   const old = catalog.get<SqlDatabase>(`database:${name}`);
   let owner = actor.name;
   while (readOption(context) || tokens.take("WITH", "OWNER =", "OWNER"))
-    if (tokens.key(-1) === "OWNER" || tokens.key(-1) === "=") owner = findUser(context, readAccount(context)).name;
+    if (tokens.key(PREVIOUS_TOKEN) === "OWNER" || tokens.key(PREVIOUS_TOKEN) === "=")
+      owner = findUser(context, readAccount(context)).name;
   const isAllowed = isPostgres
     ? isGranted(actor, isCreation ? "CREATEDB" : "ALL") || old?.owner === actor.name
     : isGranted(actor, verb.split(" ")[0], `${name}.*`);
   if (!isAllowed) fail("databaseDenied", actor.name, actor.host, name);
   const tag = `${isCreation ? "CREATE" : "DROP"} DATABASE`;
-  // The database to create already exists, or the one to drop does not.
-  if (isCreation !== (old === undefined))
+  const alreadyExists = isCreation && old !== undefined;
+  const isNothingToDrop = !isCreation && old === undefined;
+  if (alreadyExists || isNothingToDrop)
     return existenceClause
       ? { tag, statements: [], notice: `database "${name}" does not exist, skipping` }
       : fail(isCreation ? "databaseExists" : "noDatabaseToDrop", name);

@@ -6,7 +6,10 @@ import type { SqlScalar } from "./types.js";
 export interface AutoIncrementTarget {
   /** The table's name in SQLite. */
   readonly table: string;
-  /** The number of rows after VALUES. For INSERT … SELECT, each batch of IDs is twice as large as the one before. */
+  /**
+   * The number of rows after VALUES, which is how many IDs to reserve at first. It is unset for INSERT … SELECT, which
+   * reserves IDs in batches of 1, 2, 4 and so on.
+   */
   readonly rowCount?: number;
 }
 
@@ -24,8 +27,8 @@ export class IdAllocator {
   private batchEnd = 0n;
   private batchCount = 0;
   /**
-   * The number of rows that the current batch still expects. An explicit ID beyond the batch leads to a new batch of
-   * this size.
+   * The number of rows still to come, of those that the current batch was reserved for. If an explicit ID jumps past
+   * the batch, the next batch has this size.
    */
   private expectedRows = 0;
 
@@ -33,7 +36,7 @@ export class IdAllocator {
     private readonly connection: SqlConnection,
     private readonly target: AutoIncrementTarget,
   ) {
-    // SQLite's counter misses IDs that an UPDATE has set.
+    // Also check the table's highest ID, because SQLite's counter does not advance when an UPDATE sets an ID.
     const highestId = `SELECT ifnull(max(_rowid_), 0) FROM ${quoteName(target.table)}`;
     const sql = `SELECT max(ifnull(max(seq), 0), (${highestId})) FROM sqlite_sequence WHERE name = ?`;
     this.counter = BigInt(connection.query(sql, target.table)[0][0] ?? 0);
@@ -48,7 +51,7 @@ export class IdAllocator {
     )[0][0];
   }
 
-  /** Returns the ID of the next row, which may have an explicit one. */
+  /** Returns the next row's ID: `explicit` if the row has one, and otherwise a generated ID. */
   next(explicit: bigint | undefined): bigint {
     const id = explicit ?? this.generate();
     if (id > this.highestUsed) this.highestUsed = id;

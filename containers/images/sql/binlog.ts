@@ -15,7 +15,10 @@ const LOG_BYTES = 16 * 1024 * 1024;
 export interface Gtid {
   /** Identifies the server that first ran the transaction. It changes when that server's log is reset. */
   readonly origin: string;
-  /** Counts the origin's transactions from 1. An unnumbered transaction has 0, and an origin of its own. */
+  /**
+   * The transaction's number within its origin, starting at 1. It is 0 for a transaction that was logged without an ID.
+   * Each such "unnumbered" transaction has a unique origin.
+   */
   readonly sequence: number;
 }
 
@@ -30,9 +33,9 @@ export interface BinlogEntry extends BinlogTransaction {
 }
 
 /**
- * Parses a log entry. A bare list of events is an unnumbered transaction, whose origin is the hash of its text. It
- * either creates the image's initial database and user, or comes from an earlier mockube release, whose events are
- * unique through their random seeds.
+ * Parses a log entry. An entry without an ID is a bare list of events. It gets sequence 0, and the hash of its text as
+ * its origin. Such an entry either creates the image's initial database and user, or was written by an earlier mockube
+ * release. In the latter case, the events' random seeds make the hash unique.
  */
 function parseTransaction(text: string): BinlogTransaction {
   const parsed: BinlogTransaction | SqlEvent[] = JSON.parse(text);
@@ -43,7 +46,10 @@ function parseTransaction(text: string): BinlogTransaction {
 const executedKey = ({ origin, sequence }: Gtid): string => `${sequence > 0 ? "executed" : "unnumbered"}:${origin}`;
 
 export class SqlBinlog {
-  /** The origins of the unnumbered transactions that were logged without a record in the catalog. */
+  /**
+   * The origins in the log, collected on first use. They reveal executed transactions with sequence 0, which may have
+   * no record in the catalog.
+   */
   private unnumbered: Set<string> | undefined;
 
   constructor(
@@ -72,7 +78,9 @@ export class SqlBinlog {
 
   entryAt(position: number): BinlogEntry | undefined {
     const [row] = this.store.reader.query("SELECT next, events FROM log WHERE start = ?", position);
-    return row && { end: Number(row[0]), ...parseTransaction(String(row[1])) };
+    if (!row) return undefined;
+    const [next, events] = row;
+    return { end: Number(next), ...parseTransaction(String(events)) };
   }
 
   positionAfter({ origin, sequence }: Gtid): number | undefined {
@@ -97,7 +105,8 @@ export class SqlBinlog {
   /** The transactions that a replica must have already, because the log no longer reaches back to them. */
   purged(): Gtid[] {
     const recorded = this.store.catalog().list<Gtid>("purged:");
-    // Earlier releases kept no record. A replica that has the oldest entry also has those before it.
+    // Earlier mockube releases purged entries without recording them. In that case, require the oldest remaining entry,
+    // because a replica that has it also has all earlier ones.
     const oldest = recorded.length === 0 && this.start() > LOG_START && this.entryAt(this.start());
     return oldest ? [oldest.id] : recorded;
   }
@@ -119,6 +128,9 @@ export class SqlBinlog {
     this.append({ id, events });
   }
 
+  /**
+   * Records a transaction received from another server. If logging is off, it is marked as purged instead of logged.
+   */
   addReplicated({ id, events }: BinlogTransaction): void {
     this.markExecuted(id);
     if (id.sequence > 0) this.store.writer.query(setEntry("last replicated", id));
@@ -134,7 +146,8 @@ export class SqlBinlog {
     const records = ["executed", "unnumbered", "applied"].map((kind) => `${kind}:${originPrefix}`);
     for (const prefix of ["purged:", "last executed", ...records])
       writer.query("DELETE FROM catalog WHERE instr(key, ?) = 1", prefix);
-    // Sequence numbers start again, so other servers need a new origin to tell them from the old ones.
+    // Sequence numbers restart at 1. Change this server's origin, so that other servers can tell the new transactions
+    // from the old ones.
     writer.query(setEntry("log generation", randomUUID()));
     this.unnumbered = undefined;
   }
@@ -162,7 +175,10 @@ export class SqlBinlog {
     if (id.sequence > 0) this.store.writer.query(setEntry("last executed", id));
   }
 
-  /** Keeps the last purged transaction of each origin, and one for all unnumbered transactions. */
+  /**
+   * Records a transaction as the last one purged from its origin. All transactions with sequence 0 share a single
+   * record.
+   */
   private markPurged(id: Gtid): void {
     this.store.writer.query(setEntry(`purged:${id.sequence > 0 ? id.origin : ""}`, id));
   }

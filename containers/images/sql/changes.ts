@@ -38,7 +38,8 @@ function defaultOf({ isPostgres, tokens }: SqlContext, column: SqlColumn): strin
   if (column.default) return column.default.sql;
   if (isPostgres || !column.isRequired || column.isAutoIncrement) return "NULL";
   if (column.type.values) return quoteText(column.type.values[0]);
-  // MySQL fails only if the statement writes a row.
+  // The column has no default. MariaDB fails at once. MySQL fails only if a row is written, so its error is raised by
+  // an SQL function.
   return tokens.dialect.product === "MariaDB"
     ? fail("noDefault", column.name)
     : `no_default(${quoteText(column.name)})`;
@@ -58,10 +59,13 @@ function valueOrDefault(context: SqlContext, column: SqlColumn, value?: SqlValue
 }
 
 /**
- * Parses the assignments of an UPDATE. Returns the SQL of the SET clause, of a condition that is true if the clause
- * would change the row, and of each assigned value.
+ * Parses the assignments of an UPDATE, and translates them to SQLite's SQL. `changesRow` is a condition that is true if
+ * the SET clause would change the row.
  */
-function readAssignments(context: SqlContext, table: SqlTable): readonly [string, string, string[]] {
+function readAssignments(
+  context: SqlContext,
+  table: SqlTable,
+): readonly [setClause: string, changesRow: string, assignedValues: string[]] {
   const { tokens, scope, isPostgres } = context;
   const values = new Map<SqlColumn, string>();
   tokens.list(() => {
@@ -83,8 +87,8 @@ function readAssignments(context: SqlContext, table: SqlTable): readonly [string
     if (!isPostgres && scope.used.some(({ value }) => [...values.keys()].some(({ name }) => name === value.name)))
       fail("notSimulated", "an assignment that uses an earlier one");
     if (column.isAutoIncrement && sql === "NULL") fail("notSimulated", "resetting an AUTO_INCREMENT column");
-    // The last assignment to a column wins, but an earlier one can still fail, so iif() evaluates it too. An earlier
-    // NULL is kept for a NOT NULL column, where it violates the constraint.
+    // If a column is assigned twice, the last value wins. The earlier value can still cause an error, so iif()
+    // evaluates it too. If it is NULL and the column is NOT NULL, NULL is written so that the constraint fails.
     const sqlAfterEarlierNull = column.isRequired ? "NULL" : sql;
     values.set(column, stored(earlierSql ? `iif(${earlierSql} IS NULL, ${sqlAfterEarlierNull}, ${sql})` : sql, column));
   });
@@ -164,7 +168,7 @@ export function translateInsert(context: SqlContext): SqlPlan {
     ? readRows(context, { columns: targetColumns, hasColumnList })
     : undefined;
   const source = rows ? `VALUES ${rows}` : readSelectedRows(context, { columns: targetColumns, hasColumnList });
-  // MySQL's subqueries would see the rows that the statement has already inserted.
+  // In MySQL, a subquery in a later row sees the rows that the statement has already inserted. That is not simulated.
   if (!context.isPostgres && rows?.slice(1).some((row) => readsTable(row, table)))
     fail("notSimulated", "a subquery on the target table after the first row of VALUES");
   const keepsZero = /NO_AUTO_VALUE_ON_ZERO/i.test(String(context.constant("@@sql_mode")));
@@ -222,7 +226,8 @@ export function translateDelete(context: SqlContext): SqlPlan {
 }
 
 /**
- * Converts SQLite's constraint violation to the server's error. `written` supplies the last value written to a column.
+ * Converts SQLite's constraint violation to the server's error. `lastWrittenValue` returns the value last written to a
+ * column.
  */
 export function explainViolation(
   { isPostgres, tokens }: SqlContext,

@@ -46,7 +46,10 @@ export interface SqlValue {
   readonly name?: string;
   /** Whether the value cannot be NULL. `mysql` then does not reserve column width for "NULL". */
   readonly isRequired?: boolean;
-  /** Translates a CASE again with other results. MySQL converts the chosen branch directly to the type it needs. */
+  /**
+   * Set for a CASE expression. Rebuilds its SQL with `translate` applied to each branch. This is needed because MySQL
+   * converts the chosen branch directly to the required type, not by way of the CASE's own type.
+   */
   readonly mapBranches?: (translate: (branch: SqlValue) => string) => string;
   /** Whether a column of a subquery depends on no table. */
   readonly isConstant?: boolean;
@@ -71,7 +74,7 @@ export interface SqlSource {
   readonly primaryKey?: readonly string[];
   /** The unique keys whose columns are all NOT NULL. */
   readonly uniqueKeys?: readonly (readonly string[])[];
-  /** A system table, which has more columns on a real server. */
+  /** Whether only some of the columns are simulated, which is the case for system tables. */
   readonly isPartial?: boolean;
 }
 
@@ -84,7 +87,10 @@ export class SqlScope {
   readonly dependencies: SqlDependency[] = [];
   isDistinct = false;
   hasAggregate = false;
-  /** Whether the select list has an aggregate whose rounding depends on GROUP BY. */
+  /**
+   * Whether the select list has an aggregate whose rounding depends on the GROUP BY keys. If so, the list is translated
+   * again once they are known.
+   */
   dependsOnKeys = false;
   /** The clause that is being read, as MySQL names it in errors. */
   clause = "field list";
@@ -149,7 +155,7 @@ export const isSameName = ({ isPostgres }: SqlContext, a: string, b = ""): boole
   isPostgres ? a === b : a.toLowerCase() === b.toLowerCase();
 
 /** Reads a column reference, and resolves it from the innermost query outward. */
-function column(context: SqlContext): SqlValue {
+function readColumnReference(context: SqlContext): SqlValue {
   const { tokens, scope } = context;
   const { at } = tokens.peek();
   const path = [tokens.name()];
@@ -164,7 +170,7 @@ function column(context: SqlContext): SqlValue {
   for (let level: SqlScope | undefined = scope; level; level = level.outer) {
     isPartial ||= level.sources.some((source) => source.isPartial);
     const found = level.sources
-      .filter(({ alias }) => alias === (table ?? alias))
+      .filter(({ alias }) => table === undefined || alias === table)
       .flatMap((source) =>
         source.columns
           .filter((candidate) => isSameName(context, candidate.name, name))
@@ -183,7 +189,8 @@ function readCase(context: SqlContext): SqlValue {
   const { tokens } = context;
   let subject = tokens.key() === "WHEN" ? undefined : expression(context);
   if (context.isPostgres && subject?.type.kind === "unknown") subject = { sql: subject.sql, type: TEXT };
-  const [conditions, results]: [string[], SqlValue[]] = [[], []];
+  const conditions: string[] = [];
+  const results: SqlValue[] = [];
   while (tokens.take("WHEN")) {
     let when = expression(context);
     const comparesText = tokens.dialect.product === "MySQL" && subject && isTextual(subject.type);
@@ -200,15 +207,18 @@ function readCase(context: SqlContext): SqlValue {
 function readCast(context: SqlContext, value: SqlValue): SqlValue {
   const type = readType(context.tokens, true);
   const spelling = context.tokens.peek(-1).text.toLowerCase();
-  // PostgreSQL's heading for an unnamed value is the type as written. If that ends in `)`, as `varchar(5)` does, use
-  // the type's name.
+  // PostgreSQL uses the type name as the heading of an unnamed value. That is normally the last token read. For a type
+  // such as `varchar(5)`, the last token is `)`, so use the parsed name.
   const name = value.name ?? spelling.replace(/^int(?:eger)?$/, "int4").replace(")", type.name);
   // In MariaDB's arithmetic, the result of a cast to CHAR counts as having no decimals.
   const hasZeroScale = type.name === "char" && context.tokens.dialect.product === "MariaDB";
   return { sql: explicitCast(context, value, type), type: hasZeroScale ? { ...type, scale: 0 } : type, name };
 }
 
-/** Reads a subquery with one column. Returns its SQL, and the column as a query around it sees it. */
+/**
+ * Reads a subquery that must have one column. Returns its SQL, and a value by which the enclosing query can refer to
+ * that column.
+ */
 function readSubquery(context: SqlContext): [string, SqlValue] {
   const query = translateQuery(context);
   if (query.columns.length > 1) fail("other", "subquery must return only one column");
@@ -281,12 +291,13 @@ function readOperand(context: SqlContext): SqlValue {
     tokens.expect(")");
     return result;
   }
+  // The only remaining words are the variable prefixes `@@` and `@`.
   if (word) return readVariable(context, word);
   tokens.take("PG_CATALOG .");
   if (UNSUPPORTED.test(tokens.key()) || (kind === "word" && tokens.peek(1).kind === "string")) tokens.unexpected();
   if (kind === "word" && (tokens.key(1) === "(" || /^CURRENT_(?:DATE|TIMESTAMP|USER)$/.test(tokens.key())))
     return translateCall(context);
-  return RESERVED.test(tokens.key()) ? tokens.unexpected() : column(context);
+  return RESERVED.test(tokens.key()) ? tokens.unexpected() : readColumnReference(context);
 }
 
 function readIn(context: SqlContext, left: SqlValue): string {
@@ -302,7 +313,8 @@ function readIn(context: SqlContext, left: SqlValue): string {
   const isFound = `${subject} IN (SELECT ${item} FROM (${sql}))`;
   const scale = [left, selected].find(({ type }) => type.kind === "float" && type.scale !== undefined)?.type.scale;
   if (scale === undefined) return isFound;
-  // MySQL may compare FLOAT(M,D) with a tolerance here too.
+  // MySQL may compare FLOAT(M,D) values with a tolerance in IN, as it does in `=`. Refuse if that would change the
+  // result.
   const isClose = `round_float(${subject}, ${scale}) IN (SELECT round_float(${item}, ${scale}) FROM (${sql}))`;
   return refuseIf(`(${isFound}) IS NOT (${isClose})`, "comparing FLOAT(M,D) with a nearly equal value", isFound);
 }
@@ -331,7 +343,10 @@ const COMPARISONS = ["=", "<>", "!=", "<", "<=", ">", ">="];
 const PREDICATES = ["IN", "NOT", "LIKE", "ILIKE", "BETWEEN"];
 /** The infix operators, from the lowest precedence to the highest. */
 const LEVELS = [["OR"], ["AND"], ["IS"], COMPARISONS, PREDICATES, ["||"], ["+", "-"], ["*", "/", "%"], ["::"]];
-/** Some translations duplicate an operand, so nesting could make them grow exponentially. */
+/**
+ * The maximum length of a translated expression. Some translations repeat an operand, so nested expressions could
+ * otherwise grow exponentially.
+ */
 const MAX_TRANSLATION = 4 * 1024 * 1024;
 
 /** Returns 0 for a token that is not an infix operator. */
@@ -357,6 +372,7 @@ export function expression(context: SqlContext, minPrecedence = 0): SqlValue {
   const { tokens, isPostgres } = context;
   for (let left = readOperand(context); ; ) {
     if (left.sql.length > MAX_TRANSLATION) fail("limit", "the size of an expression");
+    // In MySQL, `||` means OR rather than concatenation.
     const operator = tokens.key() === "||" && !isPostgres ? "OR" : tokens.key();
     if (precedenceOf(operator) <= minPrecedence) return left;
     tokens.next();

@@ -99,8 +99,8 @@ export function numericOperand(context: SqlContext, name: string, value: SqlValu
 }
 
 /**
- * Returns the SQL of the value to add up. MySQL rounds each quotient first if it groups in a temporary table, but not
- * if it groups by an index.
+ * Returns the SQL of the term that `sum` or `avg` adds up. If MySQL groups in a temporary table, it rounds each
+ * quotient before adding it. If it groups by an index, it does not.
  */
 function summedTerm(context: SqlContext, value: SqlValue): string {
   const { scope } = context;
@@ -131,7 +131,8 @@ function summationOrder(context: SqlContext, term: string, distinct: string, { m
 function sumOrAverage(context: SqlContext, name: string, distinct: string, argument: SqlValue): SqlValue {
   const { isPostgres } = context;
   if (isPostgres && argument.type.kind === "unknown") fail("other", `function ${name}(unknown) is not unique`);
-  // DISTINCT collects the results of a CASE before they become numbers.
+  // With DISTINCT, a CASE is evaluated in its own type first and then converted to a number, so do not convert its
+  // branches one by one.
   const operand = distinct ? { ...argument, mapBranches: undefined } : argument;
   const { sql, type: operandType } = numericOperand(context, name, operand);
   const isFloat = operandType.kind === "float";
@@ -182,7 +183,7 @@ function readAggregate(context: SqlContext, name: string): SqlValue {
   // Only `min` and `max` remain.
   if (isPostgres && /^(?:boolean|uuid|jsonb?|bytea)$/.test(familyOf(value.type))) noFunction(name, value);
   let type = value.type.kind === "unknown" ? TEXT : padded(value.type);
-  // An ENUM is compared as text here. The results are still sorted by position.
+  // min() and max() compare ENUM values as text, but ORDER BY still sorts their results by position in the ENUM.
   if (type.values) type = { ...type, isUncertain: true };
   // A computed FLOAT becomes a DOUBLE in MariaDB, and in MySQL's temporary tables.
   if (!isPostgres && type.kind === "float" && type.bits === 32 && !isColumn(value)) {
@@ -213,7 +214,8 @@ function rounding(context: SqlContext, name: string, argument: SqlValue, digits?
   if (product === "MariaDB" && name !== "round" && isWhole(value.type))
     return { ...value, type: { ...value.type, safeDigits: isColumn(value) && value.type.bits === 32 ? 9 : 1 } };
   if ((isWhole(value.type) && !isPostgres) || value.type.name === LARGE_UNSIGNED.name) return value;
-  // Depending on the precision of their argument, floor and ceil return an integer or a decimal.
+  // MariaDB's floor() and ceil() return an integer or a decimal, depending on their argument's precision. The type is
+  // not known here, so refuse to round their result to decimal places.
   if (product === "MariaDB" && value.type.isUncertain && scale > 0)
     fail("notSimulated", "adding digits to floor() or ceil()");
   if (value.type.kind === "decimal" || (isPostgres && digits)) {
@@ -231,7 +233,8 @@ function rounding(context: SqlContext, name: string, argument: SqlValue, digits?
 
 function nullIf(context: SqlContext, value: SqlValue, other: SqlValue): SqlValue {
   const isEqual = compare(context, "=", value, other).sql;
-  // MySQL may return the internal number of the time that it has read from the text.
+  // MySQL parses the text as a time for the comparison, and may then return that time's internal number instead of the
+  // text.
   if (context.tokens.dialect.product === "MySQL" && value.literal && other.type.kind === "time")
     fail("notSimulated", "nullif() of a text and a time");
   // MySQL returns a date or time as text.
@@ -249,7 +252,8 @@ function concat(context: SqlContext, name: string, args: readonly SqlValue[]): S
   const texts = args.map(asText);
   const type = textTypeOf(args);
   if (name === "concat") return { sql: context.isPostgres ? `concat(${texts})` : `(${texts.join(" || ")})`, type };
-  // SQLite's concat_ws drops empty strings at the start.
+  // Build the result with concat, because SQLite's concat_ws drops leading empty strings. Put the separator before
+  // every text, then cut off the first separator.
   const separator = fillTemplate(context, name, "{text}", args);
   const prefixed = texts.slice(1).map((text) => `${separator} || ${text}`);
   return { sql: `substr(concat(${prefixed}), length(${separator}) + 1)`, type };

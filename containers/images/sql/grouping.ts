@@ -14,7 +14,8 @@ const columnsOf = (source: SqlSource, names?: readonly string[]): string[] =>
   source.columns.filter(({ name }) => names?.includes(name) ?? true).map((column) => columnValue(source, column).sql);
 
 /**
- * Records the functional dependencies that the equalities in WHERE or ON imply. `preserved` lists the tables whose rows an outer join always keeps. Their columns cannot be determined this way.
+ * Records which columns determine others, according to the equalities in a WHERE or ON condition. `preserved` lists the
+ * tables whose rows an outer join keeps even if the condition fails, so the condition cannot determine their columns.
  * Source: "Detection of Functional Dependence" in MySQL's manual.
  */
 export function addDependencies(scope: SqlScope, condition: SqlValue, preserved: readonly SqlSource[]): void {
@@ -45,7 +46,10 @@ function determinedColumns({ scope, isPostgres }: SqlContext, keys: readonly Sql
   return determined;
 }
 
-/** MySQL merges rows in a temporary table, unless the keys are constant, or unique in the query's only table. */
+/**
+ * Whether MySQL needs a temporary table to group rows by `keys`. It needs none if the keys are all constant, or if they
+ * cover a unique key of the query's only table.
+ */
 export function needsTemporaryTable(context: SqlContext, keys: readonly SqlValue[]): boolean {
   const [source, ...joined] = context.scope.sources;
   const constants = determinedColumns(context, []);
@@ -75,7 +79,10 @@ export function checkGrouping(context: SqlContext): void {
   }
 }
 
-/** DISTINCT rows can be sorted only by what is selected. MySQL also accepts expressions of selected columns. */
+/**
+ * Rejects an ORDER BY key of a DISTINCT query if the key is not in the select list. MySQL also accepts an expression
+ * that uses only selected columns.
+ */
 export function checkDistinctOrder(context: SqlContext, key: SqlValue, columns: readonly SqlValue[], at: number): void {
   const { scope, tokens, isPostgres } = context;
   const isSelected = ({ sql }: SqlValue): boolean => columns.some((column) => column.sql === sql);

@@ -23,10 +23,13 @@ const REPLACES_TABLE =
 /** Captures a column whose default changes. */
 const CHANGES_DEFAULT =
   / (?:alter|modify|change) (?:column )?(\S+) (?:[^,]|, \d)*?\b(?:default|auto_increment|identity)\b/g;
-/** Captures the first schema of the path, apart from the user's own. */
+/** Matches a statement that sets `search_path`, and captures the first schema other than `$user`. */
 const SETS_SEARCH_PATH =
   /^(?:set (?:session |local )?search_path (?:=|to)|set schema|select \S*set_config \( search_path ,) (?:\$user ?, ?)?(\w*)/;
-/** Captures the database or role whose later sessions get another schema. */
+/**
+ * Matches a statement that changes the default schema of a database or role to one other than `public`. Captures the
+ * database or role.
+ */
 const SETS_DEFAULT_SEARCH_PATH =
   /^alter (?:database|role|user) (\S+) set search_path (?:=|to) (?!(?:\$user ?, ?)?public\b)/;
 /** Captures a user variable that is assigned with SET, INTO or `:=`. */
@@ -49,7 +52,10 @@ function qualifyTable({ database }: SqlSession, table: string): string {
   return name.includes(".") || !database ? name : `${database.toLowerCase()}.${name}`;
 }
 
-/** Whether a change omits one of the columns from its list, or has the keyword DEFAULT. */
+/**
+ * Whether a statement may write the default of one of `columns`. It may if its INSERT column list omits one of them, or
+ * if it contains the keyword DEFAULT.
+ */
 function mayUseDefaults(sql: string, isPostgres: boolean, columns: readonly string[]): boolean {
   const listed = /^insert (?:ignore )?into \S+ \(([^)]*)\)/.exec(outline(sql, isPostgres))?.[1].split(" ");
   if (listed && columns.some((column) => !listed.includes(column))) return true;
@@ -72,11 +78,14 @@ export class SqlInitialization {
   private readonly replacedTables = new Set<string>();
   /** For each table, the columns whose new default was skipped. */
   private readonly staleDefaults = new Map<string, string[]>();
-  /** The databases and roles whose default `search_path` was not set. */
+  /** The databases and roles for which a change of the default `search_path` was skipped. */
   private readonly namesWithOtherSchema = new Set<string>();
   private readonly divergences = new WeakMap<SqlSession, SessionDivergence>();
 
-  /** After the first skipped statement, all errors are skipped too, because it may have caused them. */
+  /**
+   * Whether a statement that failed with this error is skipped. At first, only unsimulated statements are. After one
+   * skip, every SQL error leads to a skip, because the earlier skip may have caused it.
+   */
   skips(error: unknown): error is SqlError {
     return error instanceof SqlError && (this.hasSkipped || error.isNotSimulated);
   }

@@ -29,7 +29,10 @@ class StatementSplitter {
   private delimiter = ";";
   private firstLine = 0;
   private line = 0;
-  /** The lines up to `\.` are the rows of a COPY. It is not simulated, but they must not be run as statements. */
+  /**
+   * Whether the current lines are the data rows of a COPY, which end at `\.`. COPY is not simulated, so they are
+   * discarded instead of run as statements.
+   */
   private isInCopyData = false;
 
   constructor(
@@ -40,13 +43,15 @@ class StatementSplitter {
   /** Ends the pending statement and returns it. Throws if it is too long. */
   flush(command?: string): SqlInput {
     const sql = this.pending.trim();
-    [this.pending, this.open] = ["", ""];
+    this.pending = "";
+    this.open = "";
     if (sql.length > MAX_STATEMENT)
       throw new CommandError(`mockube limits a statement to ${MAX_STATEMENT / 2 ** 20} MiB`);
     this.isInCopyData = this.isPostgres && this.isScript && COPY_FROM_STDIN.test(command ?? sql);
     return { sql, command, lines: [sql ? this.firstLine : this.line, this.line] };
   }
 
+  /** Processes one input line, and yields the statements and commands that it completes. */
   *feed(raw: string): Generator<SqlInput> {
     const line = raw.replace(/^\uFEFF|\r$/g, "");
     this.line++;
@@ -61,7 +66,8 @@ class StatementSplitter {
     if (clientCommand) return;
     // Unlike mysql, psql keeps a carriage return, which may be part of a string.
     const ending = this.isPostgres && raw.endsWith("\r") ? "\r" : "";
-    // prepending the open quote avoids rescanning earlier lines
+    // If a quote or comment is still open, prepend its opening mark. The tokenizer then continues inside it, without
+    // rescanning earlier lines.
     const text = this.open + line;
     // The offset in `text` up to which the input has been consumed.
     let consumedEnd = this.open.length;
@@ -69,7 +75,10 @@ class StatementSplitter {
     for (const { kind, text: token, at } of tokenize(text, this.isPostgres)) {
       if (kind === "open") this.open = token;
       if (at < consumedEnd) continue;
-      if (this.pending === "") [this.firstLine, consumedEnd] = [this.line, at];
+      if (this.pending === "") {
+        this.firstLine = this.line;
+        consumedEnd = at;
+      }
       // Drop comments before a statement, except MySQL's executable comments.
       if (kind === "comment" && this.pending === "" && !token.startsWith("/*!")) consumedEnd += token.length;
       else if (token === "\\" || (kind === "symbol" && text.startsWith(this.delimiter, at))) {
@@ -83,10 +92,10 @@ class StatementSplitter {
         this.pending += text.slice(consumedEnd, at + token.length);
         consumedEnd = at + token.length;
       }
-      // Enforce the size limit early, without waiting for a delimiter.
+      // `flush` throws for an oversized statement. Call it now, instead of buffering until a delimiter arrives.
       if (this.pending.length > 2 * MAX_STATEMENT) this.flush();
     }
-    if (this.pending !== "") this.pending += `${text.slice(consumedEnd)}${this.open && ending}\n`;
+    if (this.pending !== "") this.pending += `${text.slice(consumedEnd)}${this.open ? ending : ""}\n`;
     if (this.pending.length > 2 * MAX_STATEMENT) this.flush();
   }
 }
@@ -102,6 +111,7 @@ export async function* readScript(
   yield splitter.flush();
 }
 
+/** Whether stdin and stdout are both terminals. */
 export const isInteractive = ({ descriptors }: Process): boolean =>
   [0, 1].every((number) => descriptors.get(number)?.terminal !== undefined);
 

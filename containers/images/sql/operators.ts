@@ -44,7 +44,10 @@ export const isPlainText = ({ type }: SqlValue): boolean => type.kind === "unkno
 const noOperator = (left: SqlValue, operator: string, right: SqlValue): never =>
   fail("other", `operator does not exist: ${left.type.name} ${operator} ${right.type.name}`);
 
-/** Converts the operands of a comparison to one type. The first gets the collation. */
+/**
+ * Converts the operands of a comparison to one type, and returns their SQL. Any COLLATE clause is appended to the first
+ * operand.
+ */
 export function comparable(
   context: SqlContext,
   operator: string,
@@ -56,8 +59,8 @@ export function comparable(
 }
 
 /**
- * Returns the operands for the other way in which MySQL may compare a time with a text: both as text, or with the
- * literal rounded to the precision of the TIME column.
+ * MySQL does not always compare a time with a text as times. Returns the operands of its alternative comparison. For a
+ * column and a literal, the literal is converted to the column's type. Otherwise both become text.
  */
 function otherTimeOperands(values: readonly SqlValue[]): string[] {
   const column = values.find(isColumn);
@@ -86,11 +89,13 @@ export function compare(context: SqlContext, operator: string, left: SqlValue, r
   return condition(refuseIf(isClose, "comparing FLOAT(M,D) with a nearly equal value", sql));
 }
 
+/** Translates `left IN (items)`. */
 export function isInList(context: SqlContext, left: SqlValue, items: readonly SqlValue[]): string {
   const types = items.map((item) => typeText(comparisonType(context, [left, item], "=")));
   const hasMysqlDates = context.tokens.dialect.product === "MySQL" && items.some(({ type }) => isTemporal(type));
   if (hasMysqlDates && items.some(({ type }) => isNumeric(type))) fail("notSimulated", "a list of dates and numbers");
-  // PostgreSQL finds one type for a list of constants, and MySQL for one with dates. Other items are compared singly.
+  // Whether the whole list is compared in one type. PostgreSQL does that if all items are constants, and MySQL if the
+  // list contains a date. Otherwise, each item has its own comparison type.
   const hasOneType = context.isPostgres
     ? !items.some(({ sql }) => readsColumns(sql))
     : new Set(types).size === 1 || hasMysqlDates;
@@ -101,6 +106,7 @@ export function isInList(context: SqlContext, left: SqlValue, items: readonly Sq
   return `${subject} IN (${list})`;
 }
 
+/** Translates `value BETWEEN low AND high`. */
 export function isBetween(context: SqlContext, value: SqlValue, low: SqlValue, high: SqlValue): string {
   if (context.isPostgres)
     return `${compare(context, ">=", value, low).sql} AND ${compare(context, "<=", value, high).sql}`;
@@ -174,7 +180,10 @@ function arithmeticType(context: SqlContext, operator: string, left: SqlValue, r
   );
 }
 
-/** Whether MySQL may reject a negative decimal result. `floor` and `ceil` may return an integer. */
+/**
+ * Whether the server may treat a decimal result as unsigned, and so reject a negative value. The result of floor() or
+ * ceil() counts as a possible integer operand.
+ */
 function mayBeUnsigned({ tokens }: SqlContext, types: readonly SqlType[]): boolean {
   if (tokens.dialect.product === "MySQL" && types.every(isUnsigned)) return true;
   return types.some((type) => isWhole(type) && isUnsigned(type)) && types.some((type) => type.isUncertain);
@@ -189,7 +198,8 @@ export function calculate(context: SqlContext, operator: string, left: SqlValue,
     return { sql: `non_negative(${sql})`, type };
   const hasPlainOperands = !/['(]/.test(a + b);
   if (type.kind !== "integer" || !hasPlainOperands) return { sql, type };
-  // On plain columns and constants, SQLite's much faster operators are right as long as nothing overflows.
+  // For plain columns and constants, try SQLite's own operator, which is much faster. Use its result if that is in a
+  // range where it cannot have overflowed.
   const native = `${a} ${operator} ${b}`;
   const safeMaximum = 2 ** Math.min((type.bits ?? 64) - 1, 52) - 1;
   return { sql: `iif(${native} BETWEEN 0 AND ${safeMaximum}, ${native}, ${sql})`, type };
@@ -199,7 +209,7 @@ export function negate(context: SqlContext, value: SqlValue): SqlValue {
   const exceedsBigint = value.type === LARGE_UNSIGNED || value.sql === String(-(2n ** 63n));
   if (exceedsBigint) return negate(context, { sql: asText(value), type: { ...DECIMAL, scale: 0 } });
   const signed = isWhole(value.type) && !context.isPostgres ? { ...value, type: BIGINT } : value;
-  // With the operand's own type, the factor does not widen the result.
+  // Negate by multiplying by -1. In PostgreSQL, -1 gets the operand's type, so that the result keeps that type.
   const factorType = context.isPostgres ? value.type : BIGINT;
   return calculate(context, "*", signed, { sql: "(-1)", type: factorType });
 }

@@ -46,14 +46,15 @@ const SYSTEM_TABLES: Readonly<Record<string, readonly [string, Readonly<Record<s
   "mysql.user": ["user:", { Host: "host", User: "name" }],
 };
 
-/** This pattern and the next match translated SQL. */
+/** Matches an aggregate call in translated SQL. */
 const AGGREGATE_CALL = /\b(?:count|sum_list|min|max)\(/;
+/** Matches a float literal in translated SQL, and captures its original spelling. */
 const FLOAT_LITERAL = /(?:^|format_as\()convert\('([-\d.]+e-?\d+)'/i;
 /** In a text column of a MySQL UNION, a float has at least 22 characters of room. */
 const UNION_TEXT = { ...TEXT, size: 22 };
 const JOINS = ["JOIN", "INNER JOIN", "CROSS JOIN", "LEFT JOIN", "LEFT OUTER JOIN", "RIGHT JOIN", "RIGHT OUTER JOIN"];
 
-/** The columns of a query, as a query around it sees them. */
+/** Returns the values by which an enclosing query refers to a subquery's columns. */
 export const selectedValues = ({ isPostgres }: SqlContext, { columns }: SqlQuery): SqlQuery["columns"] =>
   columns.map(({ sql, name, type }, i) => ({
     sql: `column${i + 1}`,
@@ -62,11 +63,14 @@ export const selectedValues = ({ isPostgres }: SqlContext, { columns }: SqlQuery
     type: isPostgres && type.kind === "unknown" ? TEXT : type,
   }));
 
-/** Like `selectedValues`, but literals still take their type from their use, as they do in UNION and INSERT. */
+/** Like `selectedValues`, but string literals stay untyped, so that a UNION or INSERT can decide their type. */
 export const untypedValues = ({ columns }: SqlQuery): SqlQuery["columns"] =>
   columns.map(({ name, type, literal }, i) => ({ sql: `column${i + 1}`, name, type, literal }));
 
-/** PostgreSQL evaluates constants while it plans, so they fail even without a row. Returns statements that do so. */
+/**
+ * Returns a SELECT for each constant expression, to raise any error in it. PostgreSQL evaluates constants while it
+ * plans a statement, so an invalid one fails even if no row matches.
+ */
 export function constantChecks({ isPostgres }: SqlContext, expressions: readonly string[]): string[] {
   const isFoldable = (sql: string): boolean =>
     !readsColumns(sql) && !AGGREGATE_CALL.test(sql) && !/SELECT|column\d|nextval\(/.test(sql);
@@ -79,7 +83,7 @@ export function readAlias({ tokens }: SqlContext): string | undefined {
   return kind === "name" || (kind === "word" && !RESERVED.test(tokens.key())) ? tokens.name() : undefined;
 }
 
-/** Reads a table or a subquery, and returns its SQL, its own name and its columns. */
+/** Reads a table or subquery in FROM. Returns its SQL, and a source with its default alias and its columns. */
 function readRelation(context: SqlContext): readonly [string, SqlSource] {
   const { tokens, isPostgres } = context;
   if (tokens.key() === "(") {
@@ -92,7 +96,7 @@ function readRelation(context: SqlContext): readonly [string, SqlSource] {
     ([key]) => key === (isPostgres ? name.name : `${name.database}.${name.name}`),
   );
   if (system) {
-    const [prefix, fields] = system[1];
+    const [, [prefix, fields]] = system;
     if (!isPostgres) context.authorize("SELECT", name.database, name.name);
     const columns = Object.entries(fields).map(([column, field]) => `value ->> '${field}' AS ${quoteName(column)}`);
     return [
@@ -142,7 +146,7 @@ export function readColumns(context: SqlContext): SqlQuery["columns"] {
     const start = tokens.peek();
     const table = tokens.key(1) === "." && tokens.key(2) === "*" ? tokens.name() : undefined;
     if (tokens.take("*", ". *")) {
-      const sources = scope.sources.filter(({ alias }) => alias === (table ?? alias));
+      const sources = scope.sources.filter(({ alias }) => table === undefined || alias === table);
       const used = sources.flatMap((source) =>
         source.columns.map((column) => ({ source, value: columnValue(source, column), at: start.at })),
       );
@@ -182,7 +186,10 @@ function readKey(context: SqlContext, columns: SqlQuery["columns"]): SqlValue {
   return value;
 }
 
-/** SQLite would take an integer constant for the position of a column. */
+/**
+ * Returns the SQL of a GROUP BY or ORDER BY key. An integer constant is replaced by NULL, because SQLite would read it
+ * as a column position.
+ */
 const keySql = (value: SqlValue): string => (/^\(*-?\d+\)*$/.test(value.sql) ? "NULL" : withoutHiddenDigits(value));
 
 function readOrder(context: SqlContext, columns: SqlQuery["columns"]): string {
@@ -195,7 +202,8 @@ function readOrder(context: SqlContext, columns: SqlQuery["columns"]): string {
     checkDistinctOrder(context, value, columns, at);
     const direction = tokens.take("ASC", "DESC") ?? "ASC";
     // NULL is the largest value in PostgreSQL, and the smallest in MySQL.
-    const defaultNulls = isPostgres === (direction === "ASC") ? "NULLS LAST" : "NULLS FIRST";
+    const nullsSortLast = isPostgres ? direction === "ASC" : direction !== "ASC";
+    const defaultNulls = nullsSortLast ? "NULLS LAST" : "NULLS FIRST";
     const nulls = tokens.take("NULLS FIRST", "NULLS LAST") ?? defaultNulls;
     const key = value.type.values ? enumPosition(value) : keySql(value) + collation(context, value.type, true);
     return `${key} ${direction} ${nulls}`;
@@ -225,10 +233,13 @@ function readSelect(context: SqlContext, outer: SqlScope): SqlQuery {
   scope.isDistinct = quantifier === "DISTINCT";
   // Parse FROM first, because it defines the columns that the select list can use.
   const start = tokens.position;
-  // Skip the select list, up to FROM or the end of this SELECT. The key of the end of input is "".
+  // Skip the select list, up to FROM or the end of this SELECT. The pattern's empty alternative matches the end of the
+  // input.
   let depth = 0;
-  while (depth > 0 || !/^(?:FROM|UNION|EXCEPT|INTERSECT|\)|)$/.test(tokens.key()))
-    depth += Number(tokens.key() === "(") - Number(tokens.next().text === ")");
+  while (depth > 0 || !/^(?:FROM|UNION|EXCEPT|INTERSECT|\)|)$/.test(tokens.key())) {
+    if (tokens.key() === "(") depth++;
+    if (tokens.next().text === ")") depth--;
+  }
   const fromStart = tokens.position;
   const from = !tokens.take("FROM DUAL") && tokens.take("FROM") ? ` FROM ${tokens.list(() => readJoins(context))}` : "";
   const fromEnd = tokens.position;
@@ -236,7 +247,10 @@ function readSelect(context: SqlContext, outer: SqlScope): SqlQuery {
   scope.used.length = 0;
   let columns = readColumns(context);
   // The select list must end at FROM. Continue after that clause.
-  if (fromEnd > fromStart) tokens.position = tokens.position === fromStart ? fromEnd : tokens.unexpected();
+  if (fromEnd > fromStart) {
+    if (tokens.position !== fromStart) tokens.unexpected();
+    tokens.position = fromEnd;
+  }
   const usedBefore = scope.used.length;
   const where = readCondition(context, "WHERE");
   scope.clause = "group statement";
@@ -245,7 +259,8 @@ function readSelect(context: SqlContext, outer: SqlScope): SqlQuery {
   // Columns that only WHERE and GROUP BY use need not be grouped.
   scope.used.length = usedBefore;
   if (!context.isPostgres) scope.aliases = columns;
-  // With such an aggregate, MariaDB groups by the hidden digits too.
+  // If the query has a DISTINCT aggregate, MariaDB groups a quotient by all its digits, including those that it does
+  // not print.
   const hasDistinctAggregate = columns.some(({ sql }) => sql.includes("(DISTINCT "));
   if (
     hasDistinctAggregate &&
@@ -260,7 +275,8 @@ function readSelect(context: SqlContext, outer: SqlScope): SqlQuery {
   if (!context.isPostgres && !group && !scope.hasAggregate) having = having.replace("HAVING", where ? "AND" : "WHERE");
   const isOneGroup = !group && having.startsWith(" HAVING");
   const list = columns.map((column, i) => {
-    // SQLite forms a single group only if the select list has an aggregate.
+    // SQLite treats all rows as one group only if the select list has an aggregate, so add a count(*) that does not
+    // change the value.
     const value = isOneGroup ? { ...column, sql: `iif(count(*) >= 0, ${column.sql}, NULL)` } : column;
     const sql = scope.isDistinct ? withoutHiddenDigits(value) + collation(context, value.type) : value.sql;
     return `${sql} AS column${i + 1}`;
@@ -270,8 +286,8 @@ function readSelect(context: SqlContext, outer: SqlScope): SqlQuery {
 }
 
 /**
- * Marks the decimal columns that MySQL pads with trailing zeros, because they pass through a temporary table.
- * Aggregates pass through one only with DISTINCT.
+ * Marks the decimal columns that are printed with trailing zeros. MySQL pads a value if it passes through a temporary
+ * table, which an aggregate does only in a DISTINCT query.
  */
 function padColumns(context: SqlContext, columns: SqlQuery["columns"], order: string): SqlQuery["columns"] {
   const { isDistinct, keys, sources } = context.scope;
@@ -344,7 +360,8 @@ export function translateQuery(context: SqlContext): SqlQuery {
   const { used, keys, hasAggregate } = context.scope;
   const usedBefore = used.length;
   const order = readOrder(context, columns);
-  // MySQL ignores the order of a single group.
+  // An aggregate query without GROUP BY returns one row, and MySQL ignores its ORDER BY. So exclude that clause's
+  // columns from the grouping check.
   if (!context.isPostgres && hasAggregate && keys.length === 0) used.length = usedBefore;
   sql += order;
   columns = padColumns(context, columns, order);

@@ -27,7 +27,10 @@ export interface SqlArithmetic {
 const parseOperation = memoize((text) => JSON.parse(text) as SqlArithmetic);
 export const parseType = memoize((text) => JSON.parse(text) as SqlType);
 
-/** MySQL reads the number at the start of a text. Trailing text is refused in statements that write, where a real server may or may not reject it. */
+/**
+ * Returns the number at the start of a text, or "0", as MySQL does. In a statement that writes, trailing text is
+ * refused as not simulated, because a real server may or may not reject it.
+ */
 export function leadingNumber(text: string, kind: string, isWriting: number): string {
   const number = (kind === "integer" ? /^[+-]?\d+/ : LEADING_NUMBER).exec(text.trim())?.[0];
   if (isWriting && number !== text.trim()) fail("notSimulated", `using '${text}' as a number in a change`);
@@ -113,7 +116,7 @@ export function runtimeFunctions(product: SqlProduct): Record<string, (...args: 
     lower: (text: string) => mapCase(text.replaceAll("İ", "i"), (part) => part.toLowerCase()),
     upper: (text: string) => mapCase(text, (part) => part.toUpperCase()),
     slice: (text: string, from: number, length: number) => slice(text, Number(from), Number(length), isPostgres),
-    // Only SQL that earlier releases translated calls these two.
+    // These two functions are kept for SQL that earlier mockube releases stored in data directories.
     divisor: (value: number) => value || (isPostgres ? fail("divisionByZero") : null),
     round_to: (value: number, scale: number) => Number(roundDecimal(Number(value).toPrecision(15), scale)),
   };

@@ -27,10 +27,7 @@ export function validateCABundle(bundle: string | undefined): string | undefined
     : "unable to load root certificates: unable to parse bytes as PEM block";
 }
 
-/**
- * Validates `spec.conversion`. `knownReview` requires a supported review version, and `readableBundle` requires a valid
- * CA bundle.
- */
+/** Validates `spec.conversion`: the strategy and, for a webhook, its client configuration and review versions. */
 export function validateConversion(
   conversion: CustomResourceConversion | undefined,
   path: string,

@@ -57,8 +57,8 @@ export const awaitsCleanup = ({ metadata }: CustomResourceDefinition): boolean =
   Boolean(metadata.deletionTimestamp) && (metadata.finalizers ?? []).includes(CLEANUP);
 
 /**
- * Returns the CRD's status during object cleanup, or undefined if it is up to date. `failure` is the cleanup error, if
- * any.
+ * Returns a copy of the CRD whose Terminating condition says that its objects are being deleted, or reports `failure`
+ * if that is given. Returns undefined if the condition is already up to date.
  */
 export function markDeletionInProgress(
   definition: CustomResourceDefinition,

@@ -11,7 +11,7 @@ import type { DefinitionVersion } from "./spec.js";
 /** Converts a value from its JSON form to the shape of the internal Go type. */
 type Show = (value: unknown) => unknown;
 
-/** A field: its name in Go, its name in JSON, and how a value is printed. A missing value is printed as `zero`. */
+/** Describes a struct field: its Go name, its JSON name, the value to print if it is missing, and its formatter. */
 type GoField = readonly [go: string, json: string, zero?: unknown, show?: Show];
 
 const structFormatter =
@@ -36,9 +36,11 @@ const mapOf =
         .map(([key, item]) => [key, formatItem(item)]),
     );
 
-/** Defers the use of SCHEMA, which is recursive and defined below. */
+/**
+ * Formats a nested schema. `SCHEMA` is recursive and is defined below, so this wrapper looks it up only when called.
+ */
 const schema: Show = (value) => SCHEMA(value);
-/** Formats a Go union of a schema or a list. `field` is the Go name of the list. */
+/** Returns a formatter for a Go struct that holds either a schema or a list. `field` is the Go name of the list. */
 const orList =
   (field: string): Show =>
   (value) =>

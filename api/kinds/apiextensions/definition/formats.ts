@@ -20,6 +20,7 @@ function isKnown({ type = "", format = "" }: JSONSchemaProps): boolean {
 /** Lists every occurrence of an unknown format in a CRD's schemas. */
 export function unknownFormats(spec: DefinitionSpec): string[] {
   const result: string[] = [];
+  // The callback always returns false, so that every schema is visited.
   someSchema(schemasOf(spec), (schema) => {
     if (schema.format && !isKnown(schema)) result.push(schema.format);
     return false;

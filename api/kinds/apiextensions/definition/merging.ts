@@ -78,6 +78,9 @@ export function validateListType(
   if (listType === "map") validateMap(schema, path, keys, errors);
 }
 
+/**
+ * Validates a list of type `map`. Its items must be objects, and its keys must name distinct scalar properties of them.
+ */
 function validateMap(schema: JSONSchemaProps, path: string, keys: readonly string[], errors: FieldError[]): void {
   const fieldPath = `${path}.x-kubernetes-list-map-keys`;
   const item = itemOf(schema);

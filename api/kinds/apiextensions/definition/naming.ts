@@ -18,8 +18,8 @@ interface Naming {
 }
 
 /**
- * Computes a CRD's accepted names, or returns undefined if its status is up to date. `peers` from other groups are
- * ignored.
+ * Computes a CRD's accepted names and its NamesAccepted condition, or returns undefined if they are up to date.
+ * `listCRDs` may include CRDs of other groups, which are ignored.
  */
 export function nameDefinition(
   definition: CustomResourceDefinition,

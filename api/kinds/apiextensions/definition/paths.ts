@@ -55,7 +55,9 @@ export function validateSubresources(subresources: CustomResourceSubresources | 
   return [...out, ...errors];
 }
 
-/** Validates `selectableFields`. `unlimited` lifts the count limit, for an unchanged list that already exceeded it. */
+/**
+ * Validates `selectableFields`. `allowTooMany` is set if an update leaves a list unchanged that was already too long.
+ */
 export function validateSelectableFields(
   fields: readonly SelectableField[],
   schema: JSONSchemaProps,

@@ -82,10 +82,11 @@ function defaultErrors(
   return [...out, ...(errors.length > 0 ? errors : ruleErrors(value, schema, path))];
 }
 
-/** Validates a structural schema's defaults. With `pruned`, they may not contain unknown fields. */
+/** Validates all defaults in a structural schema. */
 export function validateDefaults(root: Structural, path: string, pruned: boolean): FieldError[] {
   const errors: FieldError[] = [];
-  // `resource` is the nearest enclosing resource's schema. `wrapInParents` nests a value at the current path in it.
+  // `resource` is the schema of the nearest enclosing resource. `wrapInParents` builds such a resource, with the given
+  // value at the current path.
   const visit = (
     schema: Structural,
     fieldPath: string,
@@ -122,6 +123,7 @@ export function validateDefaults(root: Structural, path: string, pruned: boolean
   return errors;
 }
 
+/** Adds a dummy kind and apiVersion to an object that lacks them, so that it can be validated as a resource. */
 const withTypeMeta = (value: unknown): unknown => ({
   kind: "Validation",
   apiVersion: "validation/v1",

@@ -1,5 +1,5 @@
 /**
- * Validation of a definition's schema, node by node. Source: apiextensions-apiserver pkg/apis/apiextensions/validation
+ * Validates a CRD's schema, node by node. Source: apiextensions-apiserver pkg/apis/apiextensions/validation
  * ValidateCustomResourceDefinitionOpenAPISchema.
  */
 import { type FieldError, forbidden, invalid, notSupportedText } from "../../../machinery/field.js";
@@ -14,7 +14,10 @@ export interface SchemaStrictness {
   readonly types: boolean;
   /** Items of sets must be atomic. */
   readonly atomicSets: boolean;
-  /** Keys of lists must be required or have defaults, and items may not be null. */
+  /**
+   * The key fields of a map list must be required or have defaults. Neither they nor the items of a map list or set may
+   * be nullable.
+   */
   readonly mergeKeys: boolean;
 }
 
@@ -22,7 +25,7 @@ interface SchemaPosition {
   readonly root: boolean;
   /** Whether the node is inside a resource's metadata, kind or apiVersion. */
   readonly inMetadata: boolean;
-  /** The error message for a default at this position, or undefined if defaults are allowed. */
+  /** If defaults are forbidden here, the words for this position in the error message, such as "in top-level kind". */
   readonly noDefault: string | undefined;
 }
 

@@ -15,11 +15,9 @@ import type {
 } from "../../schema/api/apiextensions.v1.js";
 import { reflectEqual, semanticEqual } from "../../validation/equality.js";
 
-/**
- * Schema fields that need special comparison. In `MAPS`, an empty map equals a missing one. `VALUES` hold arbitrary
- * JSON.
- */
+/** Schema fields that hold maps. When they are compared, an empty map equals a missing one. */
 const MAPS = new Set(["properties", "patternProperties", "definitions", "dependencies"]);
+/** Schema fields that hold arbitrary JSON, which is compared exactly. */
 const VALUES = new Set(["default", "example"]);
 
 /** Compares parts of a spec semantically. `isMap` is true if the keys are user-defined rather than struct fields. */
@@ -85,7 +83,7 @@ export function normalizeSpec(spec: Partial<CustomResourceDefinitionSpec> | unde
 export const schemasOf = ({ shared, versions }: DefinitionSpec): JSONSchemaProps[] =>
   [shared, ...versions].flatMap(({ schema }) => (schema?.openAPIV3Schema ? [schema.openAPIV3Schema] : []));
 
-/** Source: GetSchemaForVersion. */
+/** Returns the schema that applies to the named version. Source: GetSchemaForVersion. */
 export const schemaOf = ({ shared, versions }: DefinitionSpec, name: string): CustomResourceValidation | undefined =>
   versions.some((version) => version.schema)
     ? versions.find((version) => version.name === name)?.schema

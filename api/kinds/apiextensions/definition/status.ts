@@ -19,7 +19,8 @@ import { nameDefinition } from "./naming.js";
 import { findUnsupportedField, structuralErrors } from "./structure.js";
 
 /**
- * Computes the Established condition. Returns undefined once it is true, because later name conflicts do not revoke it.
+ * Computes the Established condition, or returns undefined to leave it unchanged. An established CRD stays established,
+ * even if its names conflict later.
  */
 function establishedCondition(
   definition: CustomResourceDefinition,
@@ -98,6 +99,7 @@ export function planStatus(
   ])
     if (condition && !isEquivalentCondition(conditionOf(definition, condition.type), condition))
       conditions = withCondition(conditions, condition, now);
+  // Every change above creates a new array, so the same array means that no condition has changed.
   if (!naming && conditions === before) return undefined;
   return {
     ...definition.status,

@@ -41,6 +41,7 @@ const UNSUPPORTED = new Set([
   "definitions",
 ]);
 
+/** Whether an unsupported field is in use. An empty map counts as unused, except in `additionalItems`. */
 function isUnsupported(field: string, value: unknown): boolean {
   if (!UNSUPPORTED.has(field)) return false;
   return typeof value === "object" && value !== null && field !== "additionalItems"
@@ -85,6 +86,7 @@ export function structuralErrors(schema: JSONSchemaProps, path: string): FieldEr
         .map(([, error]) => error);
 }
 
+/** Checks recursively that each node declares a type, and that its Kubernetes extensions are consistent. */
 function validateInvariants(schema: JSONSchemaProps, level: SchemaLevel, path: string, errors: FieldError[]): void {
   if (level !== "root" && isPlain(schema)) return;
   const { type = "", properties = {}, additionalProperties: additional } = schema;
@@ -184,8 +186,8 @@ const isIntOrString = (anyOf: JSONSchemaProps["anyOf"]): boolean =>
   );
 
 /**
- * Validates `anyOf`, `allOf`, `oneOf`, `not` and `pattern`. The skip flags exempt the int-or-string pattern, in `anyOf`
- * and in `allOf[0].anyOf` respectively.
+ * Validates `anyOf`, `allOf`, `oneOf`, `not` and `pattern`. An `anyOf` that only says "integer or string" is exempt:
+ * `skipAnyOf` skips the schema's own `anyOf`, and `skipFirstAnyOf` skips `allOf[0].anyOf`.
  */
 function validateValueValidation(
   schema: JSONSchemaProps,
@@ -207,8 +209,8 @@ function validateValueValidation(
 }
 
 /**
- * Fields that belong to the structure and may not appear below allOf, anyOf, oneOf and not, with the error message for
- * each.
+ * Fields that may not be set below allOf, anyOf, oneOf and not. Each is paired with the word for its error message,
+ * "must be … to be structural".
  */
 const STRUCTURE: readonly (readonly [keyof JSONSchemaProps, "empty" | "undefined" | "false"])[] = [
   ["type", "empty"],
@@ -226,6 +228,7 @@ const STRUCTURE: readonly (readonly [keyof JSONSchemaProps, "empty" | "undefined
   ["x-kubernetes-validations", "empty"],
 ];
 
+/** Validates a schema below allOf, anyOf, oneOf or not, which may constrain values but not declare structure. */
 function validateNested(schema: JSONSchemaProps, skipAnyOf: boolean, path: string, errors: FieldError[]): void {
   validateValueValidation(schema, skipAnyOf, false, path, errors);
   const items = itemOf(schema);

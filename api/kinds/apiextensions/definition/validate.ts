@@ -67,7 +67,7 @@ export function validateSpec(spec: DefinitionSpec, options: DefinitionValidation
   const structural = options.structural || !preserveUnknownFields || hasDefaults || someSchema(schemas, hasExtensions);
   const structuralOptions = { ...options, structural };
 
-  // if two versions share a name, the first wins
+  // The list is reversed so that the first version wins if two have the same name.
   const byName = new Map([...versions].reverse().map((version) => [version.name, version]));
   const ownSubresources = versions.some(({ subresources }) => subresources);
   for (const [i, version] of versions.entries()) {
@@ -212,6 +212,10 @@ function validateSchemaOf(
   return validateCached([schemaOptions, schema], () => schemaErrors(schema, `${path}.openAPIV3Schema`, schemaOptions));
 }
 
+/**
+ * Validates a schema's nodes. If the schema must be structural, also validates its structure, then its defaults, then
+ * its CEL rules, and stops at the first of these stages that fails.
+ */
 function schemaErrors(schema: JSONSchemaProps, schemaPath: string, options: SchemaValidationOptions): FieldError[] {
   const out = options.status ? validateRootWithStatus(schema, schemaPath) : [];
   if (schema.nullable) out.push(forbidden(`${schemaPath}.nullable`, "nullable cannot be true at the root"));
@@ -225,7 +229,7 @@ function schemaErrors(schema: JSONSchemaProps, schemaPath: string, options: Sche
   if (errors.length > 0) return [...out, ...errors, ...nodeErrors];
   const structural = toStructural(schema);
   errors.push(...validateDefaults(structural, schemaPath, options.prunedDefaults));
-  // rules can only be checked against a schema without errors
+  // CEL rules are checked only if the structure and the defaults are valid.
   const rules =
     errors.length === 0
       ? ruleErrors(structural, schemaPath, {
@@ -237,7 +241,10 @@ function schemaErrors(schema: JSONSchemaProps, schemaPath: string, options: Sche
   return [...out, ...errors, ...nodeErrors, ...rules];
 }
 
-/** Rejects root fields that would be lost when the status subresource validates against the status schema alone. */
+/**
+ * Rejects constraints at the root of the schema that a status update could not enforce. Such an update is validated
+ * only against the schema of `status`.
+ */
 function validateRootWithStatus(schema: JSONSchemaProps, path: string): FieldError[] {
   for (const [goName, json, zero] of SCHEMA_FIELDS) {
     const value = (schema as Record<string, unknown>)[json];

@@ -7,8 +7,9 @@ const validDigests = new Set<string>();
 const MAX_ENTRIES = 10_000;
 
 /**
- * Runs `validate`, unless the same `input` has passed before. `validate` must depend on nothing else. The same schema
- * recurs in every update of a CRD, often in several versions, and in every cluster of the process.
+ * Runs `validate`, unless an equal `input` has passed before. The result of `validate` must depend only on `input`. The
+ * cache helps because the same schema recurs in every update of a CRD, often in several versions, and in every cluster
+ * of the process.
  */
 export function validateCached(input: unknown, validate: () => FieldError[]): FieldError[] {
   const digest = createHash("sha256").update(jsonText(input).text).digest("base64");

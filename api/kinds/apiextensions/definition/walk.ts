@@ -18,8 +18,8 @@ const MAPS = ["properties", "patternProperties", "definitions", "dependencies"] 
 const SINGLE = ["not", "additionalProperties", "additionalItems"] as const;
 
 /**
- * Whether the test holds for a schema or for one within it. Large definitions have tens of thousands of schemas, so
- * this allocates nothing.
+ * Whether a schema or any schema nested in it passes `test`. A large CRD has tens of thousands of schemas, so the walk
+ * builds no lists.
  */
 function hasSchema(schema: JSONSchemaProps, test: SchemaPredicate): boolean {
   if (test(schema)) return true;

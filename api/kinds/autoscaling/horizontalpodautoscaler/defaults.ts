@@ -30,7 +30,7 @@ function withDefaultRules(
   return result;
 }
 
-/** Scaling rules get defaults only when the object has a behavior. */
+/** Applies the defaults of a v2 autoscaler. The scaling rules get defaults only if `spec.behavior` is set. */
 export function defaultV2(object: HorizontalPodAutoscaler): void {
   object.metadata = dropRoundTripAnnotations(object.metadata);
   object.spec ??= emptyStruct();

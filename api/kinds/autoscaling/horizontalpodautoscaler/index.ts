@@ -37,7 +37,7 @@ export const horizontalPodAutoscaler: Kind<HorizontalPodAutoscaler> = {
   validateUpdate: validateAutoscalerUpdate,
   status: statusView({
     prepareForUpdate(object, _old, { release }) {
-      // the annotations of v1 can carry fields that the release does not know
+      // Conversion from v1 annotations can produce status fields that this Kubernetes version lacks. Drop them.
       object.status = withoutUnknownFields(release, horizontalPodAutoscaler.schema, object).status;
     },
     validateUpdate: validateAutoscalerStatusUpdate,

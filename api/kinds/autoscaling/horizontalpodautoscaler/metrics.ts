@@ -30,7 +30,8 @@ const identifier = (name: string | undefined, selector: LabelSelector | undefine
 });
 
 /**
- * Converts a v2 metric to v1. `side` is "target" for specs and "current" for statuses, whose missing values become "0".
+ * Converts a v2 metric to v1. `side` is "target" for a spec and "current" for a status. Some values that a spec may
+ * omit are written as "0" in a status.
  */
 function toV1(metric: MetricSpec | MetricStatus, side: keyof MetricSides): object {
   const { object, pods, resource, containerResource, external } = metric;
@@ -97,7 +98,8 @@ export function specFromV1(reader: JsonObjectReader): MetricSpec {
     type: reader.text("type") ?? "",
     object: object && {
       describedObject: readReference(object.object("target")),
-      // v1 always has a value, so zero means unset when an average is present
+      // v1 cannot omit `targetValue`. If the metric has an average value, a zero `targetValue` therefore means "not
+      // set".
       target:
         average === undefined
           ? { type: "Value", value }

@@ -1,6 +1,6 @@
 /**
- * Reads JSON that a user may have written by hand into typed values, as Go's encoding/json does: field names in any
- * case, null counts as absent, wrong types fail.
+ * Reads typed values from JSON that a user may have written by hand. As in Go's encoding/json, field names are
+ * case-insensitive, null counts as absent, and a value of the wrong type is an error.
  */
 import { canonicalQuantity } from "../../../machinery/quantity.js";
 import { canonicalTime } from "../../time.js";

@@ -110,15 +110,15 @@ const SOURCE_VALIDATORS: Readonly<
   },
   external(source, path) {
     const { metric, target } = source as NonNullable<MetricSpec["external"]>;
-    const value = has(target, "value");
+    const hasValue = has(target, "value");
     const hasAverage = has(target, "averageValue");
     return [
       ...validateIdentifier(metric, `${path}.metric`),
       ...validateTarget(target, `${path}.target`),
-      ...(value || hasAverage
+      ...(hasValue || hasAverage
         ? []
         : [required(`${path}.target.averageValue`, "must set either a target value for metric or a per-pod target")]),
-      ...(value && hasAverage
+      ...(hasValue && hasAverage
         ? [forbidden(`${path}.target.value`, "may not set both a target value for metric and a per-pod target")]
         : []),
     ];
@@ -260,8 +260,8 @@ function validateSpec(object: HorizontalPodAutoscaler, options: AutoscalerValida
 }
 
 /**
- * Relaxes validation for values that the stored autoscaler already has: zero minReplicas, an unchanged apiVersion, or
- * invalid object references in metrics.
+ * Returns the validation options. An update may keep a zero minReplicas, the target's apiVersion, or invalid object
+ * references in metrics, if the stored autoscaler already has them.
  */
 function optionsFor(
   { features }: Release,

@@ -1,6 +1,6 @@
 /**
- * Scale of autoscaling/v1: the body of every `/scale`; not a resource of its own. Source: pkg/printers/internalversion
- * printScale.
+ * The autoscaling/v1 Scale kind. It is the body of every `/scale` subresource, and is not a resource itself. Source:
+ * pkg/printers/internalversion printScale.
  */
 
 import type { FieldError } from "../../../machinery/field.js";

@@ -27,7 +27,7 @@ function defaultCronJob(object: CronJob): void {
   defaultJobParts(spec.jobTemplate.spec);
 }
 
-/** Warns about a time zone inside the schedule. The wrong field path matches upstream. */
+/** Warns about a time zone inside the schedule. The message says `spec.spec.schedule` because upstream's does. */
 const zoneWarning = (schedule: string | undefined): string[] =>
   schedule?.includes("TZ")
     ? [

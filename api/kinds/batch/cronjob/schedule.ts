@@ -8,14 +8,14 @@ import { wholeNumber } from "../../../machinery/int64.js";
 import { fromLocal, loadLocation, type TimeZone, UTC, ZoneError } from "../../../machinery/time-zone.js";
 import { parseDuration, TimeError } from "../../time.js";
 
-/** A string that is not a schedule; the message is upstream's. */
+/** Thrown for an invalid schedule, with upstream's error message. */
 export class ScheduleError extends Error {}
 
 /** A parsed cron schedule. */
 export interface Schedule {
   /**
-   * Returns the first moment after `after` (milliseconds since the epoch), or undefined if there is none within five
-   * years.
+   * Returns the first scheduled time after `after`, or undefined if there is none within five years. Times are in
+   * milliseconds since the epoch.
    */
   next(after: number): number | undefined;
 }
@@ -78,7 +78,7 @@ function parseRange(text: string, bounds: CronBounds, values: Set<number>): bool
   if (steps.length > 1) throw new ScheduleError(`too many slashes: ${text}`);
   if (steps.length === 1) {
     step = toNumber(steps[0]);
-    // n/step continues to the end of the range
+    // `n/step` means every `step`th value from n to the field's maximum.
     if (highs.length === 0) end = bounds.max;
     if (step > 1) star = false;
   }
@@ -125,7 +125,7 @@ export function parseSchedule(text: string, zone: TimeZone = UTC): Schedule {
   let location = zone;
   if (/^(?:CRON_)?TZ=/.test(text)) {
     const space = text.indexOf(" ");
-    // upstream panics on a schedule with a zone only, and reports the panic
+    // If nothing follows the time zone, upstream panics and reports the panic as this error.
     if (space < 0) throw new ScheduleError("invalid schedule format: runtime error: slice bounds out of range [:-1]");
     const name = text.slice(text.indexOf("=") + 1, space);
     try {

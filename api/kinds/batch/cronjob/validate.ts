@@ -13,7 +13,10 @@ import { validateKubeObjectMetaUpdate, validateNonnegative } from "../../validat
 import { validateJobTemplateParts } from "../job/spec.js";
 import { parseSchedule, ScheduleError } from "./schedule.js";
 
-/** A Job's name has at most 63 characters, and consists of the CronJob's name, a dash and up to ten digits. */
+/**
+ * The maximum length of a CronJob's name. Its Jobs' names add a dash and up to ten digits, and must fit in 63
+ * characters.
+ */
 const MAX_NAME = 52;
 const CONCURRENCY_POLICIES = ["Allow", "Forbid", "Replace"];
 const ZONE_PART = /^[A-Za-z.\-_0-9+]{1,14}$/;
@@ -60,7 +63,7 @@ function validateTimeZone(name: string | undefined): FieldError[] {
   return errors;
 }
 
-/** The selector of each Job is generated, so a template may not have one. */
+/** Validates a CronJob's job template. It may not have a selector, because one is generated for each Job. */
 function validateJobTemplate(template: JobTemplateSpec, path: string, options: PodValidationOptions): FieldError[] {
   const spec = template.spec ?? ({} as NonNullable<JobTemplateSpec["spec"]>);
   return [

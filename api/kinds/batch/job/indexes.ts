@@ -11,7 +11,10 @@ export type IndexInterval = readonly [first: number, last: number];
 /** Thrown for a malformed index list, with upstream's message. */
 export class IndexesError extends Error {}
 
-/** Source: Go's strconv.Atoi, for signs and digits only. */
+/**
+ * Parses a decimal integer with an optional sign. Throws IndexesError if it is invalid. Source: Go's strconv.Atoi, for
+ * signs and digits only.
+ */
 function toIndex(text: string): number {
   if (!/^[+-]?\d+$/.test(text) || parseInt64(text) === undefined)
     throw new IndexesError(`cannot convert string to integer for index: ${quote(text)}`);
@@ -68,11 +71,10 @@ export function overlapAt(completed: string, failed: string, completions: number
   let i = 0;
   let j = 0;
   while (i < completedIntervals.length && j < failedIntervals.length) {
-    const interval = completedIntervals[i];
-    const otherInterval = failedIntervals[j];
-    if (interval[0] <= otherInterval[1] && otherInterval[0] <= interval[1])
-      return Math.max(interval[0], otherInterval[0]);
-    if (interval[0] <= otherInterval[0]) i++;
+    const [completedFirst, completedLast] = completedIntervals[i];
+    const [failedFirst, failedLast] = failedIntervals[j];
+    if (completedFirst <= failedLast && failedFirst <= completedLast) return Math.max(completedFirst, failedFirst);
+    if (completedFirst <= failedFirst) i++;
     else j++;
   }
   return undefined;

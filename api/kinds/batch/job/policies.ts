@@ -34,7 +34,7 @@ const ACTIONS = ["Count", "FailIndex", "FailJob", "Ignore"];
 const OPERATORS = ["In", "NotIn"];
 const STATUSES = ["False", "True", "Unknown"];
 
-/** Upstream prints the set with %q: in brackets, without commas. */
+/** Lists the valid values for an error message. The format is that of upstream's %q: in brackets, without commas. */
 const validValues = (values: readonly string[]): string => `valid values: [${values.map(quote).join(" ")}]`;
 
 function validateOnExitCodes(
@@ -119,7 +119,7 @@ export function validatePodFailurePolicy(spec: JobSpec, path: string): FieldErro
   ];
 }
 
-/** A Job with a podFailurePolicy replaces pods only after they have failed. */
+/** Validates `podReplacementPolicy`. If the Job has a podFailurePolicy, only "Failed" is allowed. */
 export function validatePodReplacementPolicy(spec: JobSpec, path: string): FieldError[] {
   const policy = spec.podReplacementPolicy;
   if (policy === undefined) return [];

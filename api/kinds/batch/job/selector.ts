@@ -42,7 +42,10 @@ function validateHasLabel(
   return actual === expected ? [] : [invalid(`${path}.labels[${key}]`, sortedMap(labels), `must be '${expected}'`)];
 }
 
-/** Validates the generated selector and labels. `prefixed` also requires the `batch.kubernetes.io/` labels, which older Jobs lack. */
+/**
+ * Validates the generated selector and labels. Older Jobs lack the `batch.kubernetes.io/` labels, so those are checked
+ * only if `requirePrefixedLabels` is set.
+ */
 export function validateGeneratedSelector(job: Job, prefixed: boolean): FieldError[] {
   const selector = job.spec?.selector;
   if (job.spec?.manualSelector || !selector) return [];

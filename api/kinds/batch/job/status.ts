@@ -205,7 +205,8 @@ export function validateJobStatusUpdate(job: Job, oldJob: Job): FieldError[] {
       ? [invalid(`status.${field}`, status[field] ?? 0, `cannot decrease the ${field} counter`)]
       : [];
   errors.push(...forbidDecrease("failed"));
-  // An Indexed Job can be scaled down when its completions equal its parallelism.
+  // An Indexed Job whose completions equal its parallelism can be scaled down, which may lower `succeeded`. For all
+  // other Jobs, that counter must not decrease.
   if (spec.completionMode !== "Indexed" || spec.completions !== spec.parallelism)
     errors.push(...forbidDecrease("succeeded"));
   if (status.completionTime && old.completionTime && changed.completionTime)

@@ -16,7 +16,10 @@ import { validateAmount } from "./resources.js";
  * ValidationOptionsForPersistentVolumeClaim.
  */
 interface ClaimOptions {
-  /** Data sources may have any API group, because the stored claim names one. */
+  /**
+   * Skips the validation of the data sources' API groups. This is set if a data source of the stored claim has an API
+   * group.
+   */
   readonly anyGroup: boolean;
   readonly anyLabelValue: boolean;
 }

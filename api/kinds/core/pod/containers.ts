@@ -212,8 +212,8 @@ export function validateInitContainers(path: string, ctx: ContainerContext): Fie
       errors.push(required(`${itemPath}.restartPolicy`, "must specify restartPolicy when restart rules are used"));
     if (names.has(container.name ?? "")) errors.push(duplicate(`${itemPath}.name`, container.name ?? ""));
     else if (container.name) names.add(container.name);
-    // Init containers run sequentially, so only ports within one container can conflict. Errors always report container
-    // index 0.
+    // Init containers run one after another, so only ports within the same container can conflict. Each container is
+    // checked as a list of one, so the error path always has index 0.
     errors.push(...hostPortConflicts([container], path));
     if (isSidecar(container))
       errors.push(
@@ -257,7 +257,7 @@ const NOT_FOR_EPHEMERAL = [
 function isSet(container: EphemeralContainer, field: (typeof NOT_FOR_EPHEMERAL)[number]): boolean {
   const value = container[field];
   if (value === undefined || value === null) return false;
-  // Resources are a plain struct in the internal type: an empty value counts as unset.
+  // In Go, `resources` is a struct and not a pointer, so an empty value cannot be told from an unset one.
   if (field === "resources") return Object.keys(value).length > 0;
   return true;
 }

@@ -58,7 +58,7 @@ function defaultContainer(container: Mutable<Container>): void {
   container.terminationMessagePolicy ||= "File";
   for (const port of container.ports ?? []) port.protocol ||= "TCP";
   for (const env of container.env ?? []) defaultEnv(env);
-  // Resources are a plain struct upstream: a missing value equals an empty one.
+  // In Go, `resources` is a struct and not a pointer, so it is always present.
   container.resources ??= {};
   defaultRequirements(container.resources);
   defaultProbe(container.livenessProbe);
@@ -94,7 +94,7 @@ export function defaultSharedSources({ hostPath, iscsi, rbd, azureDisk, scaleIO 
   }
 }
 
-/** A volume without a source becomes an emptyDir. */
+/** Applies a volume's defaults. A volume without a source becomes an emptyDir. */
 function defaultVolume(volume: Mutable<Volume>): void {
   if (!hasSource(volume)) volume.emptyDir = {};
   defaultSharedSources(volume);
@@ -205,7 +205,7 @@ export function defaultPod(pod: Pod, { features }: Release): void {
   pod.spec ??= { containers: [] };
   const spec = pod.spec;
   for (const container of [...(spec.containers ?? []), ...(spec.initContainers ?? [])]) requestsFromLimits(container);
-  // with the gate, the strategy sets these defaults, after admission
+  // If this feature gate is enabled, these defaults are applied later instead, after admission.
   if (!features.PodLevelResourcesFixDefaulting) defaultPodLevelResources(spec, features);
   spec.enableServiceLinks ??= true;
   if (spec.hostNetwork)

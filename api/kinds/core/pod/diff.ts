@@ -15,7 +15,10 @@ type OpTag = "equal" | "replace" | "delete" | "insert";
 /** An edit that turns a half-open range of lines in `a` into one in `b`. */
 type OpCode = readonly [tag: OpTag, aStart: number, aEnd: number, bStart: number, bEnd: number];
 
-/** Returns the positions of each line in `b`, without popular lines. */
+/**
+ * Returns the positions of each line in `b`. If `b` has 200 lines or more, lines that make up over 1% of it are left
+ * out.
+ */
 function indexLines(b: readonly string[]): Map<string, number[]> {
   const positions = new Map<string, number[]>();
   for (const [j, line] of b.entries()) {
@@ -61,7 +64,7 @@ function longestMatch(
     }
     lengths = next;
   }
-  // Popular lines begin no match, but can extend one.
+  // Extend the match in both directions. Very frequent lines are not in the index, so the search above skipped them.
   while (bestA > aStart && bestB > bStart && a[bestA - 1] === b[bestB - 1]) {
     bestA--;
     bestB--;
@@ -84,7 +87,8 @@ function opCodes(a: readonly string[], b: readonly string[]): OpCode[] {
       collect(match.a + match.size, aEnd, match.b + match.size, bEnd);
   };
   collect(0, a.length, 0, b.length);
-  // Merge adjacent matches. A final empty match acts as a sentinel.
+  // Merge adjacent matches. An empty match is added at the end, so that the edit after the last real match is emitted
+  // too.
   const merged: DiffMatch[] = [];
   for (const match of matches) {
     const last = merged[merged.length - 1];
@@ -145,7 +149,7 @@ function formatRange(start: number, stop: number): string {
   return `${length === 0 ? start : start + 1},${length}`;
 }
 
-/** Compares two texts line by line; the result ends with a line end, and is empty when they are equal. */
+/** Returns the unified diff of two texts, ending with a newline. Returns "" if the texts are equal. */
 export function unifiedDiff(from: string, to: string, context = 3): string {
   const a = from.split("\n");
   const b = to.split("\n");

@@ -38,7 +38,10 @@ export const VOLUME_FIELD_PATHS = [
   "metadata.namespace",
   "metadata.uid",
 ];
-/** All paths that the downward API can convert; other paths are an error before the lists above are checked. */
+/**
+ * All field paths that the downward API knows. Any other path gets a conversion error instead of an "Unsupported value"
+ * error.
+ */
 const CONVERTIBLE = new Set([
   ...ENV_FIELD_PATHS,
   ...VOLUME_FIELD_PATHS,

@@ -34,7 +34,7 @@ export const pod: Kind<Pod> = {
     "spec.hostNetwork": (pod) => String(pod.spec?.hostNetwork === true),
     "status.phase": (pod) => pod.status?.phase ?? "",
     "status.podIP": (pod) => pod.status?.podIPs?.[0]?.ip ?? "",
-    // upstream accepts this selector, but the field does not exist (pod.ToSelectableFields)
+    // Upstream accepts this selector but gives it no value (pod.ToSelectableFields), so it is always empty.
     "status.podIPs": () => "",
     // the name that old clients use for spec.nodeName
     "spec.host": (pod) => pod.spec?.nodeName ?? "",

@@ -64,7 +64,10 @@ function toTypeCode(ref: TypeRef, pointer = false): string {
   return name === "LabelSelector" ? "j" : `${pointer ? "*" : ""}${name}`;
 }
 
-/** The types of `INTERNAL_TYPES` that have the layout of v1 with the feature InternalTypesMatchV1. */
+/**
+ * If the feature InternalTypesMatchV1 is enabled, these types use the v1 layout instead of their entry in
+ * `INTERNAL_TYPES`.
+ */
 const ALIGNED_TYPES = [
   "PersistentVolumeSpec",
   "PodSecurityContext",
@@ -84,7 +87,7 @@ export function internalFields(type: string, release?: Release): readonly Intern
     const struct = `io.k8s.api.${group}.v1.${type}`;
     const { fields, gvk } = mustStruct(struct);
     const absent = release && fieldsAbsentFromStructs(release)[struct];
-    // the conversion to an internal type clears the type metadata
+    // Leave out kind and apiVersion, because the conversion to an internal type clears them.
     const isTypeMeta = (name: string): boolean => gvk !== undefined && (name === "kind" || name === "apiVersion");
     return fields
       .filter(({ name }) => !absent?.includes(name) && !isTypeMeta(name))

@@ -74,6 +74,7 @@ const internalStruct = (type: string, value: unknown): InternalValues =>
 const isSelector = (value: unknown): value is LabelSelector =>
   typeof value === "object" && value !== null && ("matchLabels" in value || "matchExpressions" in value);
 
+/** Rebuilds a label selector in Go's field order, without empty fields. Other values are returned unchanged. */
 function labelSelector(selector: unknown): unknown {
   if (!isSelector(selector)) return selector;
   const result: Record<string, unknown> = {};
@@ -197,7 +198,8 @@ function equal(type: string, a: unknown, b: unknown): boolean {
   const right = internalStruct(type, b);
   const types = typesOf(type);
   if (types.has("~") && !sameJson(internalMetadata(left.metadata), internalMetadata(right.metadata))) return false;
-  // For speed, compare only fields that are set: a Volume sets one of about 30.
+  // For speed, compare only the fields that are set. A Volume, for example, has about 30 source fields but sets only
+  // one.
   for (const name in left) if (differs(types.get(name), left[name], right[name])) return false;
   for (const name in right)
     if (left[name] === undefined && differs(types.get(name), undefined, right[name])) return false;

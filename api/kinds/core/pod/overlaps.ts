@@ -47,7 +47,8 @@ function findOverlaps(paths: readonly string[]): OverlapPair[] {
     }
     return pairs;
   };
-  // With too many pairs, binary-search for the shortest prefix of the list that exceeds the limit.
+  // If there are more than MAX_WARNINGS pairs, consider only the first `limit` paths. Binary-search for the smallest
+  // `limit` that still yields more than MAX_WARNINGS.
   let low = 0;
   let limit = paths.length;
   if (countPairs(limit) > MAX_WARNINGS)

@@ -24,8 +24,9 @@ interface IndexedPort {
 }
 
 /**
- * Finds conflicting ports without comparing all pairs. Ports with the same container port and protocol are filed in
- * buckets: `all`, `0` (no host port), `HOSTPORT` (with any host IP), and `HOSTPORT HOSTIP` (where the IP may be empty).
+ * Finds conflicting ports without comparing all pairs. Each combination of container port and protocol has its own
+ * buckets. Every port goes into the bucket `all`. A port without a host port also goes into `0`. Any other port also
+ * goes into `<hostPort>` and `<hostPort> <hostIP>`, where the IP may be empty.
  */
 class PortIndex {
   private readonly buckets = new Map<string, IndexedPort[]>();

@@ -52,7 +52,7 @@ function terminationReason(state: NonNullable<ContainerState["terminated"]>): st
 
 /**
  * Returns the `Init:…` status of the first unfinished init container, or undefined if all have finished. Also adds the
- * preceding containers to the restart and ready counts.
+ * containers up to that one to the given restart and ready counters.
  */
 function initReason(
   pod: Pod,
@@ -104,6 +104,7 @@ function containersReason(
       ready.count++;
     }
   }
+  // One completed container must not hide others that are still running or have failed.
   if (reason !== "Completed") return reason;
   if (running && isTrue(status, "Ready")) return "Running";
   if (failureReason) return failureReason;

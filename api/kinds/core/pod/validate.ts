@@ -130,7 +130,8 @@ function validateNodeAffinityMutation(next: NodeAffinity | undefined, old: NodeA
 }
 
 /**
- * A pod with scheduling gates may also narrow its node selector and required node affinity. Reverts these changes in `revertedSpec`, so that the general comparison ignores them.
+ * Validates changes to the node selector and required node affinity, which a pod with scheduling gates may narrow. Then
+ * undoes those changes in `revertedSpec`, so that the caller's comparison with the old spec ignores them.
  */
 function validateGatedChanges(revertedSpec: PodSpec, old: PodSpec): FieldError[] {
   const errors: FieldError[] = [];
@@ -150,6 +151,7 @@ function validateGatedChanges(revertedSpec: PodSpec, old: PodSpec): FieldError[]
   const after = revertedSpec.affinity?.nodeAffinity;
   if (!internalEqual("*NodeAffinity", before, after)) {
     errors.push(...validateNodeAffinityMutation(after, before));
+    // Restore the old node affinity. If `affinity` was added only to hold the new one, remove it altogether.
     if (!revertedSpec.affinity) revertedSpec.affinity = { nodeAffinity: before };
     else if (!old.affinity && !revertedSpec.affinity.podAffinity && !revertedSpec.affinity.podAntiAffinity)
       revertedSpec.affinity = undefined;
@@ -173,15 +175,14 @@ export function validatePodUpdate(object: Pod, old: Pod, release: Release): Fiel
     : getCachedChecks(release).unchangedSpec(object, old, release);
 }
 
-function validateChange(pod: Pod, oldObject: Pod, release: Release): FieldError[] {
-  const old = oldObject;
-  const options = podValidationOptions(release, true, old.spec, oldObject.metadata);
+function validateChange(pod: Pod, old: Pod, release: Release): FieldError[] {
+  const options = podValidationOptions(release, true, old.spec, old.metadata);
   const errors = [
-    ...validateKubeObjectMetaUpdate(pod.metadata, oldObject.metadata),
+    ...validateKubeObjectMetaUpdate(pod.metadata, old.metadata),
     ...validatePodAgain(pod, options),
     ...validatePodAnnotationsUpdate(
       pod.metadata.annotations,
-      oldObject.metadata.annotations,
+      old.metadata.annotations,
       pod.spec,
       "metadata.annotations",
       options,
@@ -234,9 +235,13 @@ function validateChange(pod: Pod, oldObject: Pod, release: Release): FieldError[
   return errors;
 }
 
-/** Each release has its own caches, because a spec may be valid in only some. */
+/**
+ * Returns the cached validators of a release. Releases do not share caches, because a spec that is valid in one may be
+ * invalid in another.
+ */
 const getCachedChecks = memoizePerSchema((_release: Release) => ({
   create: cacheBySpec(validateNewPod),
-  // cacheable, because the validation options derive from the old spec, which is the same object as the new one
+  // This is used only if the old and new spec are the same object. The validation options come from the old spec, so
+  // the result can still be cached by spec.
   unchangedSpec: cacheBySpec(validateChange),
 }));

@@ -29,17 +29,16 @@ export const ephemeralContainersView: ViewSubresource<Pod> = {
     object.status = old.status;
     resetMetadataForStatus(object, old);
   },
-  validateUpdate(pod, oldObject, release) {
-    const old = oldObject;
-    const options = podValidationOptions(release, true, old.spec, oldObject.metadata);
-    if (MIRROR_POD in (oldObject.metadata.annotations ?? {}))
+  validateUpdate(pod, old, release) {
+    const options = podValidationOptions(release, true, old.spec, old.metadata);
+    if (MIRROR_POD in (old.metadata.annotations ?? {}))
       return [forbidden(EMPTY_PATH, "static pods do not support ephemeral containers")];
     const errors = [
-      ...validateKubeObjectMetaUpdate(pod.metadata, oldObject.metadata),
+      ...validateKubeObjectMetaUpdate(pod.metadata, old.metadata),
       ...validatePodAgain(pod, options),
       ...validatePodAnnotationsUpdate(
         pod.metadata.annotations,
-        oldObject.metadata.annotations,
+        old.metadata.annotations,
         pod.spec,
         "metadata.annotations",
         options,
@@ -166,15 +165,13 @@ function validatePodLevel(pod: Pod, old: Pod): FieldError[] {
   return errors;
 }
 
-function validateResize(pod: Pod, oldObject: Pod, release: Release): FieldError[] {
+function validateResize(pod: Pod, old: Pod, release: Release): FieldError[] {
   const { features } = release;
-  const old = oldObject;
-  if (MIRROR_POD in (oldObject.metadata.annotations ?? {}))
-    return [forbidden(EMPTY_PATH, "static pods cannot be resized")];
+  if (MIRROR_POD in (old.metadata.annotations ?? {})) return [forbidden(EMPTY_PATH, "static pods cannot be resized")];
   if (old.spec.os?.name === "windows") return [forbidden(EMPTY_PATH, "windows pods cannot be resized")];
   const errors = [
-    ...validateKubeObjectMetaUpdate(pod.metadata, oldObject.metadata),
-    ...validatePodAgain(pod, podValidationOptions(release, true, old.spec, oldObject.metadata)),
+    ...validateKubeObjectMetaUpdate(pod.metadata, old.metadata),
+    ...validatePodAgain(pod, podValidationOptions(release, true, old.spec, old.metadata)),
   ];
   if ((old.status?.qosClass || podQOS(old.spec, features)) !== podQOS(pod.spec, features))
     errors.push(invalid("spec", pod.status?.qosClass ?? "", "Pod QOS Class may not change as a result of resizing"));

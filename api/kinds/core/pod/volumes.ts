@@ -20,7 +20,7 @@ import { validateLocalNonReservedPath } from "./paths.js";
 import { isNegativeAmount } from "./resources.js";
 import { PLAIN_SOURCES } from "./volume-sources.js";
 
-/** Valid volumes by name: mounts may use only these. */
+/** The pod's valid volumes, by name. A mount may refer only to one of these. */
 export type VolumesByName = ReadonlyMap<string, Volume>;
 
 const MODE_MESSAGE = "must be a number between 0 and 0777 (octal), both inclusive";
@@ -214,7 +214,10 @@ const SOURCES: readonly SourceRule[] = [
 
 const SOURCE_INDEXES: ReadonlyMap<string, number> = new Map(SOURCES.map(([field], i) => [field, i]));
 
-/** Returns the rules for the sources that a volume has, in order. Nearly every volume has one. */
+/**
+ * Returns the rules for the sources that are set on a volume, in the order of `SOURCES`. A valid volume has exactly one
+ * source.
+ */
 function sourcesOf(volume: Volume): (typeof SOURCES)[number][] {
   const indexes: number[] = [];
   for (const field in volume) {

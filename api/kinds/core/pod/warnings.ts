@@ -107,7 +107,7 @@ function podAffinityWarnings(affinity: PodAffinity | undefined, path: string): s
   ];
 }
 
-/** Finds the items with duplicate keys, excluding the first occurrence. */
+/** Returns a warning for each item whose key already appeared earlier in the list. */
 function warnDuplicates<T>(
   items: readonly T[] | undefined,
   key: (item: T) => string,

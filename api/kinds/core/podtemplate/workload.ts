@@ -53,7 +53,7 @@ export function compileSelector(selector: LabelSelector | undefined): Selector |
   }
 }
 
-/** Selectors cannot change, because they decide which pods belong to a workload. */
+/** Rejects a change of the selector, which decides which pods belong to the workload. */
 export const validateImmutableSelector = (object: TemplateOwner, old: TemplateOwner): FieldError[] =>
   selectorsEqual(object.spec?.selector, old.spec?.selector)
     ? []
@@ -87,7 +87,10 @@ export function validateLongRunningTemplate(
   ];
 }
 
-/** Source: ValidatePodTemplateSpecForReplicaSet, for Deployments and ReplicaSets. */
+/**
+ * Validates the pod template of a Deployment or ReplicaSet. Source: ValidatePodTemplateSpecForReplicaSet, for
+ * Deployments and ReplicaSets.
+ */
 export function validateReplicaTemplate(
   template: PodTemplateSpec,
   selector: Selector,
@@ -104,7 +107,8 @@ export function validateReplicaTemplate(
 type ReplicaCounter = "replicas" | `${"ready" | "available" | "current" | "updated" | "fullyLabeled"}Replicas`;
 
 /**
- * No counter may exceed `status.replicas`, and available may not exceed ready (`readyName` is its name in the error).
+ * Checks that no counter in `fields` exceeds `status.replicas`, and that `availableReplicas` does not exceed
+ * `readyReplicas`. `readyName` is how the error message refers to `readyReplicas`.
  */
 export function validateReplicaCounters(
   status: Partial<Record<ReplicaCounter, number>>,
@@ -136,7 +140,10 @@ export function validateCollisionCount(
     : [];
 }
 
-/** Warns about a new workload's name, from which pod names derive, and about a template that may have changed. */
+/**
+ * Returns a workload's warnings. On create, it checks the template and the name, from which pod names are derived. On
+ * update, it checks only the template, and only if the generation changed.
+ */
 export function workloadWarnings(
   object: ApiObject,
   old: ApiObject | undefined,

@@ -66,7 +66,7 @@ const COUNTERS = [
   "observedGeneration",
 ] as const;
 
-/** Missing labels are copied from the template. */
+/** Copies the template's labels to the ReplicationController if it has none of its own. */
 function defaultLabels({ metadata, spec }: ReplicationController): void {
   const labels: Record<string, string> | undefined = spec.template?.metadata?.labels;
   if (labels && Object.keys(metadata.labels ?? {}).length === 0) metadata.labels = { ...labels };

@@ -17,7 +17,10 @@ import { validateFlowConditions } from "../status.js";
 
 const ROUND_TRIP = "flowcontrol.k8s.io/v1beta3-preserve-zero-concurrency-shares";
 const MAX_QUEUES = 10_000_000;
-/** Shuffle sharding picks `handSize` queues from one hash, and each pick uses log2(queues) bits of it. */
+/**
+ * The number of hash bits available to shuffle sharding. It picks `handSize` queues from one hash, and each pick uses
+ * log2(queues) bits.
+ */
 const MAX_ENTROPY_BITS = 60;
 
 const outsidePercent = (value: number | undefined): boolean => typeof value === "number" && (value < 0 || value > 100);

@@ -20,8 +20,8 @@ export const ingress: Kind<Ingress> = {
   shortNames: ["ing"],
   namespaced: true,
   defaults(object) {
-    // The decoder keeps an empty `rules` list for validation. With a default backend, the empty list is irrelevant and
-    // is not stored.
+    // The decoder keeps an empty `rules` list, because the error for an Ingress with neither rules nor a default
+    // backend prints it. With a default backend that error cannot occur, so drop the list.
     if (object.spec?.defaultBackend && object.spec.rules?.length === 0) delete object.spec.rules;
   },
   validate: validateIngress,

@@ -67,7 +67,7 @@ export const ipAddress: Kind<IPAddress> = {
   generatesNoSuffix: true,
   validate,
   validateUpdate,
-  // rows have one cell more than there are columns, as upstream
+  // As upstream, each row ends with an age cell, even though there is no Age column.
   printer: printer([NAME_COLUMN, column("ParentRef", "string", PARENT_TEXT)], (address, ctx) => [
     address.metadata.name ?? "",
     parentText(parentOf(address)),

@@ -19,7 +19,7 @@ export const networkPolicy: Kind<NetworkPolicy> = {
     const { spec } = object;
     for (const rule of [...(spec.ingress ?? []), ...(spec.egress ?? [])])
       for (const port of rule.ports ?? []) port.protocol ??= "TCP";
-    // a policy without types applies at least to incoming traffic
+    // By default, a policy always applies to ingress. It applies to egress only if it has egress rules.
     if (!spec.policyTypes?.length) spec.policyTypes = spec.egress?.length ? ["Ingress", "Egress"] : ["Ingress"];
   },
   validate: validateNetworkPolicy,

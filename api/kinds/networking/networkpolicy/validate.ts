@@ -135,7 +135,7 @@ export function validateNetworkPolicyUpdate(object: NetworkPolicy, old: NetworkP
   return [...validateKubeObjectMetaUpdate(object.metadata, old.metadata), ...validateSpec(object.spec ?? {}, options)];
 }
 
-/** Warns about CIDRs that parsers read differently. */
+/** Warns about ambiguous CIDRs, which different parsers would interpret differently. */
 export const networkPolicyWarnings = (object: NetworkPolicy): string[] =>
   rulesOf(object.spec).flatMap(({ peersField, peers }) =>
     peers.flatMap(({ ipBlock }, i) => {

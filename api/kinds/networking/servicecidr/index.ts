@@ -30,7 +30,7 @@ function validateUpdate(object: ServiceCIDR, old: ServiceCIDR): FieldError[] {
   const checkUnchanged = (i: number): FieldError[] =>
     cidrs[i] === oldCidrs[i] ? [] : [invalid(`${PATH}[${i}]`, cidrs[i], FIELD_IS_IMMUTABLE)];
   if (cidrs.length === oldCidrs.length) return [...errors, ...oldCidrs.flatMap((_, i) => checkUnchanged(i))];
-  // an update may add a second family
+  // The only allowed change is to add a second CIDR of the other IP family.
   if (oldCidrs.length === 1 && cidrs.length === 2) return [...errors, ...checkUnchanged(0), ...validateCIDRs(cidrs)];
   return [...errors, invalid(PATH, object.spec?.cidrs ?? null, FIELD_IS_IMMUTABLE)];
 }

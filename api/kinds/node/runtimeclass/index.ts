@@ -20,7 +20,7 @@ import {
 } from "../../validation/metadata.js";
 import { deprecatedNodeLabel } from "../../validation/node-labels.js";
 
-/** Two tolerations are duplicates when they differ only in tolerationSeconds. */
+/** Validates the tolerations and rejects duplicates. The comparison ignores tolerationSeconds. */
 function validateSchedulingTolerations(tolerations: readonly Toleration[], path: string): FieldError[] {
   const errors = validateTolerations(tolerations, path, { allowTaintTolerationComparisonOperators: false });
   const isDuplicate = repeats(tolerations.map(tolerationText));

@@ -43,7 +43,8 @@ export const deviceTaintRule: Kind<DeviceTaintRule> = {
     keepStatus(rule, old);
     const taint = taintOf(rule);
     const oldTaint = taintOf(old);
-    // A new effect restarts tolerationSeconds, unless the client has changed the time too.
+    // If the effect changes, reset `timeAdded`, from which tolerationSeconds are counted. Keep it if the client set a
+    // new time itself.
     if (!taint.timeAdded || (taint.effect !== oldTaint.effect && taint.timeAdded === oldTaint.timeAdded))
       taint.timeAdded = formatTime(now);
   },

@@ -32,7 +32,7 @@ export const resourceClaim: Kind<ResourceClaim> = {
   },
   prepareForCreate: emptyStatus,
   validate: (object) => validateClaimSpec(object.spec, "spec"),
-  // The spec cannot change, so its other rules are not checked again.
+  // The spec is immutable, so an update only checks that it is unchanged.
   validateUpdate: (object, old) => [
     ...validateKubeObjectMeta(object.metadata, true, nameIsDNSSubdomain),
     ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),

@@ -55,7 +55,9 @@ const MAX_DATA = 10 * 1024;
 const SOURCES = ["FromClaim", "FromClass"];
 const ALLOCATION = "AllocationResult";
 
-/** The name of a device in results and statuses; with a share ID when several claims share it. */
+/**
+ * Identifies a device in allocation results and device statuses. `shareID` is set if several claims share the device.
+ */
 interface DeviceName {
   readonly driver: string;
   readonly pool: string;
@@ -235,7 +237,8 @@ export function validateClaimStatusUpdate(
     ...validateReservations(object, old),
   ];
   if (!status.allocation) return errors;
-  // An allocation cannot change, so it is validated only when it is added: older servers had weaker rules.
+  // An allocation is validated only when it is added. After that it only has to stay unchanged, because an older server
+  // may have accepted it under weaker rules.
   if (!before.allocation)
     errors.push(
       ...validateAllocation(status.allocation, "status.allocation", requestNamesOf(object.spec?.devices), features),

@@ -70,7 +70,7 @@ function validateOptions(
   const toKey = (option: string): string =>
     features.DRAFractionalCapacityRange ? toDecimal(option) : String(quantityValue(option));
   errors.push(...validateSet(options, MAX_OPTIONS, validateOption, toKey, path));
-  // A list of options that is too long is not searched, so the default is not found either.
+  // If there are too many options, they are not searched, and the default is reported as invalid too.
   const found = options.length <= MAX_OPTIONS && options.some((option) => compareQuantity(option, defaultValue) === 0);
   if (!found)
     errors.push(invalid(path, text(defaultValue), "default value is not valid according to the requestPolicy"));
@@ -80,7 +80,7 @@ function validateOptions(
 /** Checks that `value` is `min` plus a multiple of `step`, computing in units of 10^scale. */
 function validateStep(value: string, min: string, step: string, scale: number, path: string): FieldError[] {
   const stepUnits = inUnits(step, scale);
-  // Older versions divide by zero here and panic; mockube treats it as not divisible.
+  // With a step of zero, older Kubernetes versions divide by zero and panic. mockube reports the error below instead.
   if (stepUnits !== 0n && (inUnits(value, scale) - inUnits(min, scale)) % stepUnits === 0n) return [];
   return [invalid(path, text(value), `value is not a multiple of a given step (${text(step)}) from (${text(min)})`)];
 }
@@ -94,6 +94,7 @@ function validateRange(
 ): FieldError[] {
   if (min === undefined || min === null) return [required(`${path}.min`, "required when validRange is defined")];
   const errors: FieldError[] = [];
+  // An out-of-range default is reported at the bound that it violates, or at `default` with CorrectedValidationErrors.
   const defaultPath = (bound: string): string => `${path}.${features.CorrectedValidationErrors ? "default" : bound}`;
   if (compareQuantity(min, capacity) > 0)
     errors.push(invalid(`${path}.min`, text(min), `min is larger than capacity value: ${text(capacity)}`));
@@ -111,6 +112,7 @@ function validateRange(
   const values = Object.entries({ default: defaultValue, min, max, step });
   const validateEach = (rule: typeof validateMilliValue): FieldError[] =>
     values.flatMap(([name, value]) => (value ? rule(value, `${path}.${name}`) : []));
+  // Steps are checked with integer arithmetic. If fractions are allowed and used, the unit is one thousandth.
   const usesMilli = features.DRAFractionalCapacityRange && values.some(([, value]) => value && isFractional(value));
   const milliErrors = usesMilli ? validateEach(validateMilliValue) : [];
   if (milliErrors.length > 0 || step === undefined || step === null) return [...errors, ...milliErrors];
@@ -156,7 +158,7 @@ function validatePolicy(
     : validateRange(defaultValue, capacity, range as CapacityRequestPolicyRange, `${path}.validRange`, features);
 }
 
-/** Validates a capacity; only a device that several claims can share (`shared`) may have a policy. */
+/** Validates a capacity's request policy. A policy is allowed only if several claims can share the device. */
 export function validateCapacity(
   { value, requestPolicy }: DeviceCapacity,
   path: string,

@@ -12,7 +12,7 @@ import { validateCounterSet, validateDevice } from "./device.js";
 
 const MAX_COUNTER_SETS = 8;
 const MAX_DEVICES = 128;
-/** The maximum number of devices when some have taints or counters, which need more space. */
+/** The lower limit on devices per slice. It applies if any device has taints or counters, which take more space. */
 const MAX_LARGE_DEVICES = 64;
 
 type PartialSliceSpec = Partial<ResourceSliceSpec>;

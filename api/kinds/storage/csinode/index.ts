@@ -81,7 +81,8 @@ export const csiNode: Kind<CSINode> = {
   namespaced: false,
   validate,
   validateUpdate,
-  // the only field of the status needs the gate CSIVolumeHealth, which is off
+  // Only the metadata is validated. The status has a single field, which is dropped because the gate CSIVolumeHealth is
+  // off.
   status: statusView({
     ...FIXED_METADATA,
     validateUpdate: (object, old) => validateKubeObjectMetaUpdate(object.metadata, old.metadata),

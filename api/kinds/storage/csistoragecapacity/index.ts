@@ -70,6 +70,6 @@ export const csiStorageCapacity: Kind<CSIStorageCapacity> = {
   validateUpdate,
   warnings,
   allowUnconditionalUpdate: false,
-  // upstream's storage uses the default convertor, so its printer's columns are never shown
+  // Upstream defines columns for this kind but never shows them, because its storage uses the default table converter.
   printer: DEFAULT_PRINTER,
 };

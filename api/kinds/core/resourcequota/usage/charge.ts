@@ -61,7 +61,7 @@ export function chargeQuotas(
   const usage = evaluator.usage(object, context);
   const negative = Object.keys(usage).filter((name) => signQuantity(usage[name]) < 0);
   if (negative.length > 0) return { refused: `quota usage is negative for resource(s): ${negative.sort().join(",")}` };
-  // Usage of the old object is already charged to the quotas that matched it.
+  // A quota that matched the old object already includes its usage, so that quota is charged only the increase.
   const increase = old ? subtractLists(usage, evaluator.usage(old, context)) : usage;
   const charges: Charge[] = [];
   for (const quota of matching) {

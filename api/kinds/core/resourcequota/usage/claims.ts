@@ -13,7 +13,10 @@ const STORAGE = "requests.storage";
 /** The suffix of per-class quota names, as in `gold.storageclass.storage.k8s.io/requests.storage`. */
 const OF_CLASS = ".storageclass.storage.k8s.io/";
 
-/** Returns the requested storage in whole bytes, or the allocated storage during an expansion, if that is more. */
+/**
+ * Returns the storage to charge, in whole bytes. This is the larger of the requested and the allocated storage, which
+ * can differ during an expansion.
+ */
 function storageOf({ spec, status }: PersistentVolumeClaim): string | undefined {
   const requested: string | undefined = spec?.resources?.requests?.storage;
   if (requested === undefined) return undefined;

@@ -45,7 +45,10 @@ export interface QuotaEvaluator<T extends ApiObject = ApiObject> {
 export const objectCountName = (group: string, resource: string): string =>
   `count/${resource}${group ? `.${group}` : ""}`;
 
-/** Returns an evaluator that counts objects, also under an older quota name where there is one. */
+/**
+ * Returns an evaluator that counts objects as `count/<resource>`. If `alias` is given, they are also counted under that
+ * older quota name.
+ */
 export function countEvaluator(group: string, resource: string, alias?: string): QuotaEvaluator {
   const names = [objectCountName(group, resource), ...(alias ? [alias] : [])];
   const usage: ResourceList = Object.fromEntries(names.map((name) => [name, "1"]));

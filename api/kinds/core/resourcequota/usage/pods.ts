@@ -22,10 +22,14 @@ const RESOURCES = [
 const MANDATORY = ["cpu", "memory", "requests.cpu", "requests.memory", "limits.cpu", "limits.memory"];
 const DEVICE_CLASS = "deviceclass.resource.kubernetes.io/";
 
-/** Whether a name is `requests.` with an extended resource or a device class. */
+/** Whether a quota name is `requests.` followed by the name of an extended resource or a device class. */
 export const isExtendedQuotaName = (name: string): boolean =>
   name.startsWith("requests.") && (!isNativeResource(name) || name.startsWith(`requests.${DEVICE_CLASS}`));
 
+/**
+ * Whether a pod is in the quota scope Terminating, which means that it has an active deadline. This is unrelated to
+ * deletion.
+ */
 export const isTerminating = (pod: Pod): boolean => (pod.spec?.activeDeadlineSeconds ?? -1) >= 0;
 
 /**

@@ -16,7 +16,7 @@ function wasResized(pod: Pod, old: Pod): boolean {
   );
 }
 
-/** Parts of a claim that affect its charge besides the request. */
+/** Returns the fields of a claim that affect its quota charge, other than the storage request. */
 const chargedOf = ({ spec, status }: PersistentVolumeClaim): unknown[] => [
   status?.allocatedResources?.storage,
   spec?.volumeAttributesClassName,

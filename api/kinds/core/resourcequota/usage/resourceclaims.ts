@@ -27,7 +27,10 @@ const DEVICES_SUFFIX = ".deviceclass.resource.k8s.io/devices";
 /** The prefix of the quota name for a device class requested as an extended resource. */
 const IMPLICIT_PREFIX = "requests.deviceclass.resource.kubernetes.io/";
 const EXTENDED_CLAIM = "resource.kubernetes.io/extended-resource-claim";
-/** The maximum number of devices in a claim (AllocationResultsMaxSize): the charge for "all devices". */
+/**
+ * The maximum number of devices in a claim (AllocationResultsMaxSize). A request with allocation mode "All" is charged
+ * this many.
+ */
 const MAX_DEVICES = 32;
 
 const creationTime = (claim: ResourceClaim): number => Date.parse(claim.metadata.creationTimestamp ?? "") || 0;
@@ -67,8 +70,8 @@ function devicesByClass({ exactly, firstAvailable }: DeviceRequest): Map<string,
 }
 
 /**
- * For a claim that backs a pod's extended resources, returns the usage already charged to that pod. Verifies that the
- * claim belongs to the pod.
+ * If the claim was created for a pod's extended resources, returns the usage already charged to that pod. Returns an
+ * empty list for any other claim.
  */
 function chargedToPod(claim: ResourceClaim, context: QuotaEvaluationContext): ResourceList {
   const { annotations, ownerReferences, namespace = "", name } = claim.metadata;
@@ -78,7 +81,8 @@ function chargedToPod(claim: ResourceClaim, context: QuotaEvaluationContext): Re
   if (pod?.metadata.uid !== owner.uid) return {};
   const claimName: string | undefined = pod.status?.extendedResourceClaimStatus?.resourceClaimName;
   if (claimName !== undefined) return claimName === name ? podUsage(pod, context.now) : {};
-  // The pod's status does not name its claim yet, so its oldest claim counts.
+  // The pod's status does not name its claim yet. Until it does, treat the oldest of its extended resource claims as
+  // that claim.
   const podClaims = context
     .resourceClaims(namespace)
     .filter(
