@@ -171,7 +171,7 @@ export class Checker {
   }
 
   /** Returns the type of a message's field. Reports an error if the message type or the field is unknown. */
-  private fieldType(offset: number, struct: string, field: string): CelType {
+  private resolveFieldType(offset: number, struct: string, field: string): CelType {
     const type = this.env.types(struct);
     const found = type?.field(field);
     if (!type) this.source.report(offset, `unexpected failed resolution of '${struct}'`);
@@ -184,7 +184,7 @@ export class Checker {
     const [target, wasOptional] = unwrapOptional(substitute(this.unifier.bindings, this.rawType(operand), false));
     let result = DYN;
     if (target.kind === "map") result = target.params[1];
-    else if (target.kind === "struct") result = this.fieldType(expr.offset, target.name, field);
+    else if (target.kind === "struct") result = this.resolveFieldType(expr.offset, target.name, field);
     else if (target.kind === "param") this.unify([DYN], [target]);
     else if (!isDynOrError(target))
       this.source.report(expr.offset, `type '${formatType(target)}' does not support field selection`);
@@ -206,8 +206,9 @@ export class Checker {
     }
     // `a.b.c()` calls the function named `a.b.c` if it exists. Otherwise it calls the method `c` on the value `a.b`.
     const prefix = qualifiedName(expr.target);
-    const qualified = prefix === undefined ? undefined : this.overloads(`${prefix}.${expr.name}`);
-    if (qualified) return this.resolveOverload(expr, `${prefix}.${expr.name}`.replace(/^\./, ""), qualified, undefined);
+    const qualifiedOverloads = prefix === undefined ? undefined : this.overloads(`${prefix}.${expr.name}`);
+    if (qualifiedOverloads)
+      return this.resolveOverload(expr, `${prefix}.${expr.name}`.replace(/^\./, ""), qualifiedOverloads, undefined);
     this.check(expr.target);
     const overloads = this.overloads(expr.name);
     return overloads
@@ -269,7 +270,7 @@ export class Checker {
    * Returns `T` for an optional element (`?x`) of type `optional(T)`. Reports a mismatch if the element is neither
    * optional nor `dyn`.
    */
-  private optionalValue(expr: Expr, type: CelType): CelType {
+  private checkOptionalElement(expr: Expr, type: CelType): CelType {
     const [value, wasOptional] = unwrapOptional(type);
     if (!wasOptional && !isDyn(value)) this.reportMismatch(expr.offset, optionalType(value), value);
     return value;
@@ -280,21 +281,27 @@ export class Checker {
     expr.elements.forEach((element, i) => {
       this.check(element);
       const elementType = this.rawType(element);
-      type = this.commonType(type, expr.optional.has(i) ? this.optionalValue(element, elementType) : elementType);
+      type = this.commonType(
+        type,
+        expr.optional.has(i) ? this.checkOptionalElement(element, elementType) : elementType,
+      );
     });
     return listType(type ?? this.newTypeVariable());
   }
 
   private checkMap(expr: Expr & { kind: "map" }): CelType {
-    let keys: CelType | undefined;
+    let keyType: CelType | undefined;
     let values: CelType | undefined;
     for (const { key, value, optional } of expr.entries) {
       this.check(key);
-      keys = this.commonType(keys, this.rawType(key));
+      keyType = this.commonType(keyType, this.rawType(key));
       this.check(value);
-      values = this.commonType(values, optional ? this.optionalValue(value, this.rawType(value)) : this.rawType(value));
+      values = this.commonType(
+        values,
+        optional ? this.checkOptionalElement(value, this.rawType(value)) : this.rawType(value),
+      );
     }
-    return mapType(keys ?? this.newTypeVariable(), values ?? this.newTypeVariable());
+    return mapType(keyType ?? this.newTypeVariable(), values ?? this.newTypeVariable());
   }
 
   private checkStruct(expr: Expr & { kind: "struct" }): CelType {
@@ -307,9 +314,9 @@ export class Checker {
     else this.source.report(expr.offset, `'${declared.params[0]?.name ?? "type"}' is not a message type`);
     for (const field of expr.fields) {
       this.check(field.value);
-      const expected = this.fieldType(field.offset, type.kind === "struct" ? type.name : expr.name, field.name);
+      const expected = this.resolveFieldType(field.offset, type.kind === "struct" ? type.name : expr.name, field.name);
       const valueType = this.rawType(field.value);
-      const actual = field.optional ? this.optionalValue(field.value, valueType) : valueType;
+      const actual = field.optional ? this.checkOptionalElement(field.value, valueType) : valueType;
       if (!this.unify([expected], [actual]))
         this.source.report(
           field.offset,
@@ -354,18 +361,18 @@ export class Checker {
       CelType,
       CelType | undefined,
     ];
-    const outer = this.scopes;
-    const scopesWithAccumulator = [new Map([[comprehension.accumulator, accumulatorType]]), ...outer];
-    const inner = new Map([[comprehension.iterVar, first]]);
-    if (comprehension.iter2 !== undefined && second) inner.set(comprehension.iter2, second);
-    this.scopes = [inner, ...scopesWithAccumulator];
+    const outerScopes = this.scopes;
+    const scopesWithAccumulator = [new Map([[comprehension.accumulator, accumulatorType]]), ...outerScopes];
+    const loopScope = new Map([[comprehension.iterVar, first]]);
+    if (comprehension.iter2 !== undefined && second) loopScope.set(comprehension.iter2, second);
+    this.scopes = [loopScope, ...scopesWithAccumulator];
     this.check(comprehension.condition);
     this.assertType(comprehension.condition, BOOL);
     this.check(comprehension.step);
     this.assertType(comprehension.step, accumulatorType);
     this.scopes = scopesWithAccumulator;
     this.check(comprehension.result);
-    this.scopes = outer;
+    this.scopes = outerScopes;
     return substitute(this.unifier.bindings, this.rawType(comprehension.result), false);
   }
 }

@@ -17,7 +17,7 @@ export interface Overload {
 
 const ORDERED = ["int", "uint", "double", "bool", "duration", "timestamp", "string", "bytes"];
 const NUMBERS = ["int", "uint", "double"];
-const forEachType = (types: readonly string[], signature: (t: string) => string): string =>
+const signaturesFor = (types: readonly string[], signature: (t: string) => string): string =>
   types.map(signature).join(" | ");
 
 const COMPARISON = [
@@ -27,7 +27,7 @@ const COMPARISON = [
 ].join(" | ");
 
 /** Returns the signatures of a getter such as `getHours`, whose optional argument is a time zone. */
-const timestampPart = (acceptsDuration: boolean): string =>
+const timeGetterSignatures = (acceptsDuration: boolean): string =>
   `.(timestamp) -> int | .(timestamp, string) -> int${acceptsDuration ? " | .(duration) -> int" : ""}`;
 
 const LANGUAGE: Readonly<Record<string, string>> = {
@@ -67,21 +67,21 @@ const LANGUAGE: Readonly<Record<string, string>> = {
   timestamp: "(timestamp) -> timestamp | (int) -> timestamp | (string) -> timestamp",
   type: "(A) -> type(A)",
   uint: "(uint) -> uint | (double) -> uint | (int) -> uint | (string) -> uint",
-  size: forEachType(["bytes", "list(A)", "map(A, B)", "string"], (t) => `(${t}) -> int | .(${t}) -> int`),
+  size: signaturesFor(["bytes", "list(A)", "map(A, B)", "string"], (t) => `(${t}) -> int | .(${t}) -> int`),
   contains: ".(string, string) -> bool",
   endsWith: ".(string, string) -> bool",
   startsWith: ".(string, string) -> bool",
   matches: "(string, string) -> bool | .(string, string) -> bool",
-  getDate: timestampPart(false),
-  getDayOfMonth: timestampPart(false),
-  getDayOfWeek: timestampPart(false),
-  getDayOfYear: timestampPart(false),
-  getFullYear: timestampPart(false),
-  getHours: timestampPart(true),
-  getMilliseconds: timestampPart(true),
-  getMinutes: timestampPart(true),
-  getMonth: timestampPart(false),
-  getSeconds: timestampPart(true),
+  getDate: timeGetterSignatures(false),
+  getDayOfMonth: timeGetterSignatures(false),
+  getDayOfWeek: timeGetterSignatures(false),
+  getDayOfYear: timeGetterSignatures(false),
+  getFullYear: timeGetterSignatures(false),
+  getHours: timeGetterSignatures(true),
+  getMilliseconds: timeGetterSignatures(true),
+  getMinutes: timeGetterSignatures(true),
+  getMonth: timeGetterSignatures(false),
+  getSeconds: timeGetterSignatures(true),
 };
 
 const OPTIONALS: Readonly<Record<string, string>> = {
@@ -116,21 +116,21 @@ const TEXT: Readonly<Record<string, string>> = {
 };
 
 const COLLECTIONS: Readonly<Record<string, string>> = {
-  "@sortByAssociatedKeys": forEachType(ORDERED, (t) => `.(list(T), list(${t})) -> list(T)`),
+  "@sortByAssociatedKeys": signaturesFor(ORDERED, (t) => `.(list(T), list(${t})) -> list(T)`),
   "cel.@mapInsert": "(map(K, V), K, V) -> map(K, V) | (map(K, V), map(K, V)) -> map(K, V)",
   distinct: ".(list(T)) -> list(T)",
   flatten: ".(list(list(T))) -> list(T) | .(list(dyn), int) -> list(dyn)",
-  isSorted: forEachType(ORDERED, (t) => `.(list(${t})) -> bool`),
+  isSorted: signaturesFor(ORDERED, (t) => `.(list(${t})) -> bool`),
   "lists.range": "(int) -> list(int)",
-  max: forEachType(ORDERED, (t) => `.(list(${t})) -> ${t}`),
-  min: forEachType(ORDERED, (t) => `.(list(${t})) -> ${t}`),
+  max: signaturesFor(ORDERED, (t) => `.(list(${t})) -> ${t}`),
+  min: signaturesFor(ORDERED, (t) => `.(list(${t})) -> ${t}`),
   reverse: ".(list(T)) -> list(T)",
   "sets.contains": "(list(T), list(T)) -> bool",
   "sets.equivalent": "(list(T), list(T)) -> bool",
   "sets.intersects": "(list(T), list(T)) -> bool",
   slice: ".(list(T), int, int) -> list(T)",
-  sort: forEachType(ORDERED, (t) => `.(list(${t})) -> list(${t})`),
-  sum: forEachType([...NUMBERS, "duration"], (t) => `.(list(${t})) -> ${t}`),
+  sort: signaturesFor(ORDERED, (t) => `.(list(${t})) -> list(${t})`),
+  sum: signaturesFor([...NUMBERS, "duration"], (t) => `.(list(${t})) -> ${t}`),
 };
 
 const QUANTITY = "kubernetes.Quantity";
@@ -152,11 +152,11 @@ const VALUES: Readonly<Record<string, string>> = {
   isInteger: `.(${QUANTITY}) -> bool`,
   asInteger: `.(${QUANTITY}) -> int`,
   asApproximateFloat: `.(${QUANTITY}) -> double`,
-  add: forEachType([QUANTITY, "int"], (t) => `.(${QUANTITY}, ${t}) -> ${QUANTITY}`),
-  sub: forEachType([QUANTITY, "int"], (t) => `.(${QUANTITY}, ${t}) -> ${QUANTITY}`),
-  isLessThan: forEachType([QUANTITY, SEMVER], (t) => `.(${t}, ${t}) -> bool`),
-  isGreaterThan: forEachType([QUANTITY, SEMVER], (t) => `.(${t}, ${t}) -> bool`),
-  compareTo: forEachType([QUANTITY, SEMVER], (t) => `.(${t}, ${t}) -> int`),
+  add: signaturesFor([QUANTITY, "int"], (t) => `.(${QUANTITY}, ${t}) -> ${QUANTITY}`),
+  sub: signaturesFor([QUANTITY, "int"], (t) => `.(${QUANTITY}, ${t}) -> ${QUANTITY}`),
+  isLessThan: signaturesFor([QUANTITY, SEMVER], (t) => `.(${t}, ${t}) -> bool`),
+  isGreaterThan: signaturesFor([QUANTITY, SEMVER], (t) => `.(${t}, ${t}) -> bool`),
+  compareTo: signaturesFor([QUANTITY, SEMVER], (t) => `.(${t}, ${t}) -> int`),
   isSemver: "(string) -> bool | (string, bool) -> bool",
   semver: `(string) -> ${SEMVER} | (string, bool) -> ${SEMVER}`,
   major: `.(${SEMVER}) -> int`,
@@ -188,8 +188,8 @@ const VALUES: Readonly<Record<string, string>> = {
   ),
   cidr: "(string) -> net.CIDR",
   isCIDR: "(string) -> bool",
-  containsCIDR: forEachType(["string", "net.CIDR"], (t) => `.(net.CIDR, ${t}) -> bool`),
-  containsIP: forEachType(["string", "net.IP"], (t) => `.(net.CIDR, ${t}) -> bool`),
+  containsCIDR: signaturesFor(["string", "net.CIDR"], (t) => `.(net.CIDR, ${t}) -> bool`),
+  containsIP: signaturesFor(["string", "net.IP"], (t) => `.(net.CIDR, ${t}) -> bool`),
   masked: ".(net.CIDR) -> net.CIDR",
   prefixLength: ".(net.CIDR) -> int",
 };
@@ -206,7 +206,7 @@ const ACCESS: Readonly<Record<string, string>> = {
       `.(${AUTHORIZATION}.ResourceCheck, string) -> ${AUTHORIZATION}.ResourceCheck`,
     ]),
   ),
-  check: forEachType(
+  check: signaturesFor(
     ["PathCheck", "ResourceCheck"],
     (t) => `.(${AUTHORIZATION}.${t}, string) -> ${AUTHORIZATION}.Decision`,
   ),
@@ -269,16 +269,16 @@ const SIGNATURES = new Map(
 /** Functions that only some environments have. */
 export const PATCH_FUNCTIONS: ReadonlySet<string> = new Set(["jsonpatch.escapeKey"]);
 
-const overloads = new Map<string, readonly Overload[]>();
+const overloadCache = new Map<string, readonly Overload[]>();
 
 /** Returns the overloads of a function. Its signatures are parsed on first use. */
 export function overloadsOf(name: string): readonly Overload[] | undefined {
-  const cached = overloads.get(name);
+  const cached = overloadCache.get(name);
   if (cached) return cached;
   const text = SIGNATURES.get(name);
   if (text === undefined) return undefined;
   const parsed = text.split(" | ").map(parseOverload);
-  overloads.set(name, parsed);
+  overloadCache.set(name, parsed);
   return parsed;
 }
 

@@ -44,7 +44,7 @@ const parseInt64 = (text: string): bigint | undefined => {
   return n >= -(2n ** 63n) && n < 2n ** 63n ? n : undefined;
 };
 
-function matchesOne(requirement: LabelRequirement, labels: OptionalLabels): boolean {
+function matchesRequirement(requirement: LabelRequirement, labels: OptionalLabels): boolean {
   const value = labels && Object.hasOwn(labels, requirement.key) ? labels[requirement.key] : undefined;
   switch (requirement.operator) {
     case "in":
@@ -84,7 +84,7 @@ function createSelector(requirements: readonly LabelRequirement[], matchesNothin
     requirements: sorted,
     empty: sorted.length === 0 && !matchesNothing,
     matchesNothing,
-    matches: (labels) => !matchesNothing && sorted.every((requirement) => matchesOne(requirement, labels)),
+    matches: (labels) => !matchesNothing && sorted.every((requirement) => matchesRequirement(requirement, labels)),
     toString: () => sorted.map(requirementText).join(","),
   };
 }
@@ -93,36 +93,36 @@ const EVERYTHING = createSelector([]);
 const NOTHING = createSelector([], true);
 
 const keyError = (path: string, key: string): FieldError | undefined => {
-  const errs = isQualifiedName(key);
-  return errs.length > 0 ? invalid(path, key, errs.join("; ")) : undefined;
+  const errors = isQualifiedName(key);
+  return errors.length > 0 ? invalid(path, key, errors.join("; ")) : undefined;
 };
 
 /** Validates a requirement as labels.NewRequirement does; throws the aggregated errors. */
 function newRequirement(key: string, operator: SelectorOperator, values: readonly string[]): LabelRequirement {
-  const errs: FieldError[] = [];
+  const errors: FieldError[] = [];
   const keyProblem = keyError("key", key);
-  if (keyProblem) errs.push(keyProblem);
+  if (keyProblem) errors.push(keyProblem);
   if (operator === "in" || operator === "notin") {
     if (values.length === 0)
-      errs.push(invalid("values", values, "for 'in', 'notin' operators, values set can't be empty"));
+      errors.push(invalid("values", values, "for 'in', 'notin' operators, values set can't be empty"));
   } else if (operator === "exists" || operator === "!") {
     if (values.length > 0)
-      errs.push(invalid("values", values, "values set must be empty for exists and does not exist"));
+      errors.push(invalid("values", values, "values set must be empty for exists and does not exist"));
   } else if (operator === "gt" || operator === "lt") {
     if (values.length !== 1)
-      errs.push(invalid("values", values, "for 'Gt', 'Lt' operators, exactly one value is required"));
+      errors.push(invalid("values", values, "for 'Gt', 'Lt' operators, exactly one value is required"));
     for (const [i, value] of values.entries())
       if (parseInt64(value) === undefined)
-        errs.push(invalid(`values[${i}]`, value, "for 'Gt', 'Lt' operators, the value must be an integer"));
+        errors.push(invalid(`values[${i}]`, value, "for 'Gt', 'Lt' operators, the value must be an integer"));
   } else if (operator === "=" || operator === "==" || operator === "!=") {
     if (values.length !== 1)
-      errs.push(invalid("values", values, "exact-match compatibility requires one single value"));
-  } else errs.push(notSupported("operator", operator, [...BINARY_OPERATORS, "exists", "!"]));
+      errors.push(invalid("values", values, "exact-match compatibility requires one single value"));
+  } else errors.push(notSupported("operator", operator, [...BINARY_OPERATORS, "exists", "!"]));
   for (const [i, value] of values.entries()) {
     const messages = isValidLabelValue(value);
-    if (messages.length > 0) errs.push(invalid(`values[${i}][${key}]`, value, messages.join("; ")));
+    if (messages.length > 0) errors.push(invalid(`values[${i}][${key}]`, value, messages.join("; ")));
   }
-  if (errs.length > 0) throw new SelectorError(aggregateFieldErrors(errs));
+  if (errors.length > 0) throw new SelectorError(aggregateFieldErrors(errors));
   return { key, operator, values };
 }
 
@@ -147,7 +147,7 @@ interface ScannedItem {
 }
 
 const SYMBOLS = new Set(["=", "!", "(", ")", ",", ">", "<"]);
-const LITERALS = new Set<string>([")", ",", "!", "==", "=", ">", "in", "<", "!=", "notin", "("]);
+const FIXED_TOKENS = new Set<string>([")", ",", "!", "==", "=", ">", "in", "<", "!=", "notin", "("]);
 const isSpace = (char: string | undefined): boolean => char === " " || char === "\t" || char === "\r" || char === "\n";
 
 function scan(text: string): ScannedItem[] {
@@ -163,14 +163,14 @@ function scan(text: string): ScannedItem[] {
     let literal = "";
     if (!SYMBOLS.has(char)) {
       while (index < text.length && !SYMBOLS.has(text[index]) && !isSpace(text[index])) literal += text[index++];
-      items.push({ token: LITERALS.has(literal) ? (literal as SelectorToken) : "identifier", literal });
+      items.push({ token: FIXED_TOKENS.has(literal) ? (literal as SelectorToken) : "identifier", literal });
       continue;
     }
     // Match the longest operator. For an unknown operator, the error quotes the entire run of symbols.
     let longestOperator = "";
     while (index < text.length && SYMBOLS.has(text[index])) {
       literal += text[index];
-      if (LITERALS.has(literal)) longestOperator = literal;
+      if (FIXED_TOKENS.has(literal)) longestOperator = literal;
       else if (longestOperator) break;
       index++;
     }
@@ -202,9 +202,10 @@ class SelectorParser {
       } catch (err) {
         throw err instanceof SelectorError ? new SelectorError(`unable to parse requirement: ${err.message}`) : err;
       }
-      const after = this.consume();
-      if (after.token === "end") return requirements;
-      if (after.token !== ",") throw new SelectorError(`found '${after.literal}', expected: ',' or 'end of string'`);
+      const separator = this.consume();
+      if (separator.token === "end") return requirements;
+      if (separator.token !== ",")
+        throw new SelectorError(`found '${separator.literal}', expected: ',' or 'end of string'`);
       const next = this.lookahead();
       if (next.token !== "identifier" && next.token !== "!")
         throw new SelectorError(`found '${next.literal}', expected: identifier after ','`);
@@ -214,15 +215,15 @@ class SelectorParser {
   /**
    * Returns the next token without consuming it. "in" and "notin" count as identifiers unless `expectsOperator` is set.
    */
-  private lookahead(operators = false): ScannedItem {
+  private lookahead(expectsOperator = false): ScannedItem {
     const item = this.items[Math.min(this.position, this.items.length - 1)];
-    return !operators && (item.token === "in" || item.token === "notin")
+    return !expectsOperator && (item.token === "in" || item.token === "notin")
       ? { token: "identifier", literal: item.literal }
       : item;
   }
 
-  private consume(operators = false): ScannedItem {
-    const item = this.lookahead(operators);
+  private consume(expectsOperator = false): ScannedItem {
+    const item = this.lookahead(expectsOperator);
     this.position++;
     return item;
   }
@@ -239,7 +240,7 @@ class SelectorParser {
     if (negated) return newRequirement(key, "!", []);
     if (next === "end" || next === ",") return newRequirement(key, "exists", []);
     const operator = this.parseOperator();
-    const values = operator === "in" || operator === "notin" ? this.parseValueList() : this.exactValue();
+    const values = operator === "in" || operator === "notin" ? this.parseValueList() : this.parseExactValue();
     return newRequirement(key, operator, [...new Set(values)].sort());
   }
 
@@ -271,7 +272,7 @@ class SelectorParser {
     }
     if (first.token !== "identifier" && first.token !== ",")
       throw new SelectorError(`found '${first.literal}', expected: ',', ')' or identifier`);
-    const result = this.identifiers();
+    const result = this.parseIdentifiers();
     if (this.consume().token !== ")") throw new SelectorError(`found '${first.literal}', expected: ')'`);
     return result;
   }
@@ -279,7 +280,7 @@ class SelectorParser {
   /**
    * Parses comma-separated values up to the closing parenthesis. An omitted value, as in `(a,,b)`, is the empty string.
    */
-  private identifiers(): string[] {
+  private parseIdentifiers(): string[] {
     const result: string[] = [];
     for (;;) {
       const item = this.consume();
@@ -297,7 +298,7 @@ class SelectorParser {
     }
   }
 
-  private exactValue(): string[] {
+  private parseExactValue(): string[] {
     const next = this.lookahead();
     if (next.token === "end" || next.token === ",") return [""];
     const item = this.consume();
@@ -358,9 +359,11 @@ export const matchesValidSelector = (
   { matchLabels = {}, matchExpressions = [] }: LabelSelector,
   labels: OptionalLabels,
 ): boolean =>
-  Object.entries(matchLabels).every(([key, value]) => matchesOne({ key, operator: "=", values: [value] }, labels)) &&
+  Object.entries(matchLabels).every(([key, value]) =>
+    matchesRequirement({ key, operator: "=", values: [value] }, labels),
+  ) &&
   matchExpressions.every(({ key, operator, values = [] }) =>
-    matchesOne({ key, operator: OBJECT_OPERATORS[operator], values }, labels),
+    matchesRequirement({ key, operator: OBJECT_OPERATORS[operator], values }, labels),
   );
 
 /**

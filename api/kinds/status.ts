@@ -2,7 +2,15 @@
 import type { ViewSubresource } from "./kind.js";
 import type { ApiObject, SpecAndStatus } from "./object.js";
 
-const KEPT = ["generation", "selfLink", "labels", "annotations", "finalizers", "ownerReferences", "deletionTimestamp"];
+const RESET_METADATA_FIELDS = [
+  "generation",
+  "selfLink",
+  "labels",
+  "annotations",
+  "finalizers",
+  "ownerReferences",
+  "deletionTimestamp",
+];
 
 /**
  * Resets metadata, including labels and annotations, to the stored values. The request's managedFields are kept.
@@ -11,7 +19,7 @@ const KEPT = ["generation", "selfLink", "labels", "annotations", "finalizers", "
 export function resetMetadataForStatus(object: ApiObject, old: ApiObject): void {
   const meta = object.metadata as Record<string, unknown>;
   const stored = old.metadata as Record<string, unknown>;
-  for (const field of KEPT) {
+  for (const field of RESET_METADATA_FIELDS) {
     if (stored[field] === undefined) delete meta[field];
     else meta[field] = stored[field];
   }

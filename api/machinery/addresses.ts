@@ -15,7 +15,7 @@ type ParsedAddress = { readonly bytes: AddressBytes; readonly zone: string } | {
 const addressError = (message: string, at = ""): BadAddress =>
   new BadAddress(at === "" ? message : `${message} (at ${quote(at)})`);
 
-function parse4(text: string): number[] {
+function parseIPv4(text: string): number[] {
   const bytes: number[] = [];
   let value = "";
   for (let i = 0; i < text.length; i++) {
@@ -36,13 +36,13 @@ function parse4(text: string): number[] {
   return [...bytes, Number(value)];
 }
 
-function parse6(text: string): number[] {
+function parseIPv6(text: string): number[] {
   let rest = text;
   const bytes: number[] = [];
   /** The byte offset of `::`, or -1 if there is none. */
-  let gap = -1;
+  let gapOffset = -1;
   if (rest.startsWith("::")) {
-    gap = 0;
+    gapOffset = 0;
     rest = rest.slice(2);
     if (rest === "") return new Array<number>(16).fill(0);
   }
@@ -51,11 +51,11 @@ function parse6(text: string): number[] {
     if (digits.length > 4) throw addressError("each group must have 4 or less digits", rest);
     if (digits === "") throw addressError("each colon-separated field must have at least one digit", rest);
     if (rest[digits.length] === ".") {
-      if (gap < 0 && bytes.length !== 12)
+      if (gapOffset < 0 && bytes.length !== 12)
         throw addressError("embedded IPv4 address must replace the final 2 fields of the address", rest);
       if (bytes.length > 12)
         throw addressError("too many hex fields to fit an embedded IPv4 at the end of the address", rest);
-      bytes.push(...parse4(rest));
+      bytes.push(...parseIPv4(rest));
       rest = "";
       break;
     }
@@ -67,29 +67,29 @@ function parse6(text: string): number[] {
     if (rest.length === 1) throw addressError("colon must be followed by more characters", rest);
     rest = rest.slice(1);
     if (rest[0] !== ":") continue;
-    if (gap >= 0) throw addressError("multiple :: in address", rest);
-    gap = bytes.length;
+    if (gapOffset >= 0) throw addressError("multiple :: in address", rest);
+    gapOffset = bytes.length;
     rest = rest.slice(1);
     if (rest === "") break;
   }
   if (rest !== "") throw addressError("trailing garbage after address", rest);
-  if (bytes.length === 16 && gap >= 0) throw addressError("the :: must expand to at least one field of zeros");
-  if (bytes.length < 16 && gap < 0) throw addressError("address string too short");
-  if (gap >= 0) bytes.splice(gap, 0, ...new Array<number>(16 - bytes.length).fill(0));
+  if (bytes.length === 16 && gapOffset >= 0) throw addressError("the :: must expand to at least one field of zeros");
+  if (bytes.length < 16 && gapOffset < 0) throw addressError("address string too short");
+  if (gapOffset >= 0) bytes.splice(gapOffset, 0, ...new Array<number>(16 - bytes.length).fill(0));
   return bytes;
 }
 
 export function parseAddress(text: string): ParsedAddress {
   try {
-    const first = /[.:%]/.exec(text)?.[0];
-    if (first === undefined) throw addressError("unable to parse IP");
-    if (first === ".") return { bytes: parse4(text), zone: "" };
-    if (first === "%") throw addressError("missing IPv6 address");
-    const percent = text.indexOf("%");
-    if (percent === text.length - 1) throw addressError("zone must be a non-empty string");
+    const firstSeparator = /[.:%]/.exec(text)?.[0];
+    if (firstSeparator === undefined) throw addressError("unable to parse IP");
+    if (firstSeparator === ".") return { bytes: parseIPv4(text), zone: "" };
+    if (firstSeparator === "%") throw addressError("missing IPv6 address");
+    const zoneSeparator = text.indexOf("%");
+    if (zoneSeparator === text.length - 1) throw addressError("zone must be a non-empty string");
     return {
-      bytes: parse6(percent < 0 ? text : text.slice(0, percent)),
-      zone: percent < 0 ? "" : text.slice(percent + 1),
+      bytes: parseIPv6(zoneSeparator < 0 ? text : text.slice(0, zoneSeparator)),
+      zone: zoneSeparator < 0 ? "" : text.slice(zoneSeparator + 1),
     };
   } catch (error) {
     if (error instanceof BadAddress) return { error: `ParseAddr(${quote(text)}): ${error.message}` };

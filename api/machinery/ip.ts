@@ -32,7 +32,7 @@ const DOT = 0x2e;
 const DIGIT_0 = 0x30;
 const DIGIT_9 = 0x39;
 
-function parse4(text: string): { bytes: number[]; leadingZeros: boolean } | undefined {
+function parseIPv4(text: string): { bytes: number[]; leadingZeros: boolean } | undefined {
   const bytes: number[] = [];
   let leadingZeros = false;
   let value = 0;
@@ -56,7 +56,7 @@ function parse4(text: string): { bytes: number[]; leadingZeros: boolean } | unde
   return bytes.length === 4 ? { bytes, leadingZeros } : undefined;
 }
 
-function parse6(text: string): { bytes: number[]; leadingZeros: boolean } | undefined {
+function parseIPv6(text: string): { bytes: number[]; leadingZeros: boolean } | undefined {
   const halves = text.split("::");
   if (halves.length > 2) return undefined;
   let leadingZeros = false;
@@ -66,7 +66,7 @@ function parse6(text: string): { bytes: number[]; leadingZeros: boolean } | unde
     const groups = half.split(":");
     for (const [i, group] of groups.entries()) {
       if (isLastHalf && i === groups.length - 1 && group.includes(".")) {
-        const v4 = parse4(group);
+        const v4 = parseIPv4(group);
         if (!v4) return undefined;
         leadingZeros ||= v4.leadingZeros;
         const [a, b, c, d] = v4.bytes as [number, number, number, number];
@@ -85,9 +85,9 @@ function parse6(text: string): { bytes: number[]; leadingZeros: boolean } | unde
   const tail = halves.length === 2 ? parseGroups(halves[1], true) : [];
   if (!head || !tail) return undefined;
   // An address has eight groups, and `::` must stand for at least one.
-  const missing = 8 - head.length - tail.length;
-  if (halves.length === 1 ? missing !== 0 : missing < 1) return undefined;
-  const groups = [...head, ...new Array<number>(halves.length === 2 ? missing : 0).fill(0), ...tail];
+  const omittedGroups = 8 - head.length - tail.length;
+  if (halves.length === 1 ? omittedGroups !== 0 : omittedGroups < 1) return undefined;
+  const groups = [...head, ...new Array<number>(halves.length === 2 ? omittedGroups : 0).fill(0), ...tail];
   return { bytes: groups.flatMap((w) => [w >> 8, w & 255]), leadingZeros };
 }
 
@@ -96,12 +96,12 @@ const IPV4_MAPPED_PREFIX = [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 255, 255];
 /** Parses as Go 1.16 did; undefined for an invalid address. Zones ("%eth0") are rejected. */
 export function parseIPSloppy(text: string): ParsedIP | undefined {
   if (text.includes(":")) {
-    const v6 = parse6(text);
+    const v6 = parseIPv6(text);
     if (!v6) return undefined;
     const mapped = IPV4_MAPPED_PREFIX.every((b, i) => v6.bytes[i] === b);
     return { bytes: v6.bytes, is4: mapped, is4In6: mapped, leadingZeros: v6.leadingZeros };
   }
-  const v4 = parse4(text);
+  const v4 = parseIPv4(text);
   return v4 && { bytes: [...IPV4_MAPPED_PREFIX, ...v4.bytes], is4: true, is4In6: false, leadingZeros: v4.leadingZeros };
 }
 
@@ -181,9 +181,9 @@ export function isValidIPForLegacyField(
   field: string,
   value: string,
   strict: boolean,
-  validOld: readonly string[] = [],
+  storedValues: readonly string[] = [],
 ): FieldError[] {
-  if (contains(validOld, value)) return [];
+  if (contains(storedValues, value)) return [];
   if (strict) return strictIPErrors(value).map((text) => invalid(field, value, text));
   return parseIPSloppy(value)
     ? []
@@ -206,9 +206,9 @@ export function isValidCIDRForLegacyField(
   field: string,
   value: string,
   strict: boolean,
-  validOld: readonly string[] = [],
+  storedValues: readonly string[] = [],
 ): FieldError[] {
-  if (contains(validOld, value)) return [];
+  if (contains(storedValues, value)) return [];
   const cidr = parseCIDRSloppy(value);
   if (!cidr) return [invalid(field, value, "must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)")];
   if (!strict) return [];
@@ -244,9 +244,9 @@ export function warningsForCIDR(field: string, value: string): string[] {
   if (!cidr) return [];
   const result: string[] = [];
   if (cidr.network.some((b, i) => b !== cidr.ip.bytes[i])) {
-    const single = `${ipText(cidr.ip)}/${cidr.bits}`;
+    const singleAddressCidr = `${ipText(cidr.ip)}/${cidr.bits}`;
     result.push(
-      `${field}: CIDR value ${quote(value)} is ambiguous in this context (should be ${quote(cidrText(cidr))} or ${quote(single)}?)`,
+      `${field}: CIDR value ${quote(value)} is ambiguous in this context (should be ${quote(cidrText(cidr))} or ${quote(singleAddressCidr)}?)`,
     );
   }
   if (cidr.leadingZeros || cidr.ip.is4In6)

@@ -16,8 +16,8 @@ export const IS_NEGATIVE = "must be greater than or equal to 0";
 /** Returns the error message for a value outside an inclusive range. */
 export const inclusiveRange = (lo: number, hi: number): string => `must be between ${lo} and ${hi}, inclusive`;
 
-const maxCharacters = (n: number): string => `must be no more than ${n} characters`;
-const maxBytes = (n: number): string => `must be no more than ${n} bytes`;
+const maxCharactersMessage = (n: number): string => `must be no more than ${n} characters`;
+const maxBytesMessage = (n: number): string => `must be no more than ${n} bytes`;
 
 /** Builds the error message for a pattern mismatch, with upstream's punctuation between the examples. */
 export function regexError(message: string, pattern: string, ...examples: string[]): string {
@@ -64,7 +64,7 @@ const SUBDOMAIN_TEXT =
 export function isDNS1123Label(value: string): string[] {
   // A valid label is ASCII, so its length equals its size in bytes.
   if (value.length <= 63 && RE.label.test(value)) return [];
-  const result = byteLength(value) > 63 ? [maxCharacters(63)] : [];
+  const result = byteLength(value) > 63 ? [maxCharactersMessage(63)] : [];
   if (RE.label.test(value)) return result;
   if (RE.subdomain.test(value)) return [...result, "must not contain dots"];
   const text =
@@ -73,21 +73,21 @@ export function isDNS1123Label(value: string): string[] {
 }
 
 export function isDNS1123Subdomain(value: string): string[] {
-  const result = byteLength(value) > 253 ? [maxCharacters(253)] : [];
+  const result = byteLength(value) > 253 ? [maxCharactersMessage(253)] : [];
   if (!RE.subdomain.test(value)) result.push(regexError(SUBDOMAIN_TEXT, SUBDOMAIN, "example.com"));
   return result;
 }
 
 /** Validates a subdomain by the `k8s-long-name` rule of declarative validation (validate/content). */
 export function isLongName(value: string): string[] {
-  const result = byteLength(value) > 253 ? [maxBytes(253)] : [];
+  const result = byteLength(value) > 253 ? [maxBytesMessage(253)] : [];
   if (!RE.subdomain.test(value)) result.push(regexError(SUBDOMAIN_TEXT, SUBDOMAIN, "example.com"));
   return result;
 }
 
 /** Validates a subdomain by the `k8s-long-name-caseless` rule of declarative validation. */
 export function isLongNameCaseless(value: string): string[] {
-  const result = byteLength(value) > 253 ? [maxBytes(253)] : [];
+  const result = byteLength(value) > 253 ? [maxBytesMessage(253)] : [];
   const text =
     "an RFC 1123 subdomain must consist of alphanumeric characters, '-' or '.', and must start and end with an alphanumeric character";
   if (!RE.subdomainCaseless.test(value)) result.push(regexError(text, SUBDOMAIN, "Example.com"));
@@ -95,12 +95,12 @@ export function isLongNameCaseless(value: string): string[] {
 }
 
 /** Validates a label by the `k8s-short-name` rule of declarative validation. */
-export const isShortName = (s: string): string[] =>
-  isDNS1123Label(s).map((text) => (text === maxCharacters(63) ? maxBytes(63) : text));
+export const isShortName = (name: string): string[] =>
+  isDNS1123Label(name).map((text) => (text === maxCharactersMessage(63) ? maxBytesMessage(63) : text));
 
 /** Validates a DNS search path, which is a subdomain that may contain underscores (RelaxedDNSSearchValidation). */
 export function isDNS1123SubdomainWithUnderscore(value: string): string[] {
-  const result = byteLength(value) > 253 ? [maxCharacters(253)] : [];
+  const result = byteLength(value) > 253 ? [maxCharactersMessage(253)] : [];
   const text =
     "a lowercase RFC 1123 subdomain must consist of lower case alphanumeric characters, '_', '-' or '.', and must start and end with an alphanumeric character";
   if (!RE.subdomainUnderscore.test(value)) result.push(regexError(text, SUBDOMAIN_UNDERSCORE, "example.com"));
@@ -108,7 +108,7 @@ export function isDNS1123SubdomainWithUnderscore(value: string): string[] {
 }
 
 export function isDNS1035Label(value: string): string[] {
-  const result = byteLength(value) > 63 ? [maxCharacters(63)] : [];
+  const result = byteLength(value) > 63 ? [maxCharactersMessage(63)] : [];
   const text =
     "a DNS-1035 label must consist of lower case alphanumeric characters or '-', start with an alphabetic character, and end with an alphanumeric character";
   if (!RE.label1035.test(value)) result.push(regexError(text, LABEL_1035, "my-name", "abc-123"));
@@ -116,7 +116,7 @@ export function isDNS1035Label(value: string): string[] {
 }
 
 export function isWildcardDNS1123Subdomain(value: string): string[] {
-  const result = byteLength(value) > 253 ? [maxCharacters(253)] : [];
+  const result = byteLength(value) > 253 ? [maxCharactersMessage(253)] : [];
   const text =
     "a wildcard DNS-1123 subdomain must start with '*.', followed by a valid DNS subdomain, which must consist of lower case alphanumeric characters, '-' or '.' and end with an alphanumeric character";
   if (!RE.wildcard.test(value)) result.push(regexError(text, WILDCARD_SUBDOMAIN, "*.example.com"));
@@ -147,20 +147,20 @@ export function isQualifiedName(value: string): string[] {
     if (prefix === "") result.push(`prefix part ${MUST_BE_NON_EMPTY}`);
     else {
       // Upstream uses validate/content here, whose length message says "bytes" rather than "characters".
-      if (byteLength(prefix) > 253) result.push(`prefix part ${maxBytes(253)}`);
+      if (byteLength(prefix) > 253) result.push(`prefix part ${maxBytesMessage(253)}`);
       if (!RE.subdomain.test(prefix))
         result.push(`prefix part ${regexError(SUBDOMAIN_TEXT, SUBDOMAIN, "example.com")}`);
     }
   }
   if (name === "") result.push(`name part ${MUST_BE_NON_EMPTY}`);
-  else if (byteLength(name) > 63) result.push(`name part ${maxBytes(63)}`);
+  else if (byteLength(name) > 63) result.push(`name part ${maxBytesMessage(63)}`);
   if (!RE.qualified.test(name)) result.push(`name part ${QUALIFIED_TEXT}`);
   return result;
 }
 
 export function isValidLabelValue(value: string): string[] {
   if (value.length <= 63 && RE.labelValue.test(value)) return [];
-  const result = byteLength(value) > 63 ? [maxBytes(63)] : [];
+  const result = byteLength(value) > 63 ? [maxBytesMessage(63)] : [];
   const text =
     "a valid label must be an empty string or consist of alphanumeric characters, '-', '_' or '.', and must start and end with an alphanumeric character";
   if (!RE.labelValue.test(value)) result.push(regexError(text, LABEL_VALUE, "MyValue", "my_value", "12345"));
@@ -182,7 +182,7 @@ export const isValidGroupID = isValidUserID;
 
 export function isValidPortName(value: string): string[] {
   const result: string[] = [];
-  if (byteLength(value) > 15) result.push(maxCharacters(15));
+  if (byteLength(value) > 15) result.push(maxCharactersMessage(15));
   if (!/^[-a-z0-9]+$/.test(value))
     result.push("must contain only alpha-numeric characters (a-z, 0-9), and hyphens (-)");
   if (!/[a-z]/.test(value)) result.push("must contain at least one letter (a-z)");
@@ -221,7 +221,7 @@ export function isRelaxedEnvVarName(value: string): string[] {
 export function isConfigMapKey(value: string): string[] {
   if (value.length <= 253 && value[0] !== "." && RE.configMapKey.test(value)) return [];
   const result: string[] = [];
-  if (byteLength(value) > 253) result.push(maxCharacters(253));
+  if (byteLength(value) > 253) result.push(maxCharactersMessage(253));
   const text = "a valid config key must consist of alphanumeric characters, '-', '_' or '.'";
   if (!RE.configMapKey.test(value)) result.push(regexError(text, CONFIG_MAP_KEY, "key.name", "KEY_NAME", "key-name"));
   return [...result, ...dotErrors(value)];
@@ -238,11 +238,12 @@ export function isFullyQualifiedName(field: string, value: string): FieldError[]
 
 export function isFullyQualifiedDomainName(field: string, value: string): FieldError[] {
   if (value === "") return [required(field)];
-  const s = value.endsWith(".") ? value.slice(0, -1) : value;
-  const errs = isDNS1123Subdomain(s);
-  if (errs.length > 0) return [invalid(field, s, errs.join(","))];
-  const labels = s.split(".");
-  if (labels.length < 2) return [invalid(field, s, "should be a domain with at least two segments separated by dots")];
+  const domain = value.endsWith(".") ? value.slice(0, -1) : value;
+  const errs = isDNS1123Subdomain(domain);
+  if (errs.length > 0) return [invalid(field, domain, errs.join(","))];
+  const labels = domain.split(".");
+  if (labels.length < 2)
+    return [invalid(field, domain, "should be a domain with at least two segments separated by dots")];
   for (const label of labels) {
     const messages = isDNS1123Label(label);
     if (messages.length > 0) return [invalid(field, label, messages.join(","))];

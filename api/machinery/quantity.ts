@@ -31,10 +31,21 @@ const WRONG_FORMAT = "quantities must match the regular expression '^([+-]?[0-9.
 const WRONG_SUFFIX = "unable to parse quantity's suffix";
 const WRONG_NUMBER = "unable to parse numeric part of quantity";
 
-const DECIMAL: Readonly<Record<string, number>> = { n: -9, u: -6, m: -3, "": 0, k: 3, M: 6, G: 9, T: 12, P: 15, E: 18 };
-const BINARY: Readonly<Record<string, number>> = { Ki: 10, Mi: 20, Gi: 30, Ti: 40, Pi: 50, Ei: 60 };
-const DECIMAL_SUFFIX = new Map(Object.entries(DECIMAL).map(([suffix, exponent]) => [exponent, suffix]));
-const BINARY_SUFFIX = new Map(Object.entries(BINARY).map(([suffix, exponent]) => [exponent, suffix]));
+const DECIMAL_EXPONENTS: Readonly<Record<string, number>> = {
+  n: -9,
+  u: -6,
+  m: -3,
+  "": 0,
+  k: 3,
+  M: 6,
+  G: 9,
+  T: 12,
+  P: 15,
+  E: 18,
+};
+const BINARY_EXPONENTS: Readonly<Record<string, number>> = { Ki: 10, Mi: 20, Gi: 30, Ti: 40, Pi: 50, Ei: 60 };
+const DECIMAL_SUFFIX = new Map(Object.entries(DECIMAL_EXPONENTS).map(([suffix, exponent]) => [exponent, suffix]));
+const BINARY_SUFFIX = new Map(Object.entries(BINARY_EXPONENTS).map(([suffix, exponent]) => [exponent, suffix]));
 
 const MAX_INT64 = 2n ** 63n - 1n;
 const fitsInt64 = (n: bigint): boolean => n <= MAX_INT64 && n >= -MAX_INT64 - 1n;
@@ -57,8 +68,10 @@ export function parseQuantity(text: string): Quantity {
 }
 
 function parseSuffix(suffix: string): { base: 2 | 10; exponent: number; format: QuantityFormat } | undefined {
-  if (Object.hasOwn(DECIMAL, suffix)) return { base: 10, exponent: DECIMAL[suffix], format: "DecimalSI" };
-  if (Object.hasOwn(BINARY, suffix)) return { base: 2, exponent: BINARY[suffix], format: "BinarySI" };
+  if (Object.hasOwn(DECIMAL_EXPONENTS, suffix))
+    return { base: 10, exponent: DECIMAL_EXPONENTS[suffix], format: "DecimalSI" };
+  if (Object.hasOwn(BINARY_EXPONENTS, suffix))
+    return { base: 2, exponent: BINARY_EXPONENTS[suffix], format: "BinarySI" };
   if (/^[eE][-+]?\d+$/.test(suffix) && Math.abs(Number(suffix.slice(1))) <= 2 ** 63)
     return { base: 10, exponent: Number(suffix.slice(1)), format: "DecimalExponent" };
   return undefined;
@@ -83,11 +96,11 @@ function parse(text: string): Quantity {
   if (text === "") throw new QuantityError(WRONG_FORMAT);
   // Each part may be empty: "." and "+" are zero in Go. A second dot fails like an invalid suffix.
   const [numberText, sign, integerDigits, fractionDigits = ""] = NUMBER.exec(text) as RegExpExecArray;
-  const rest = text.slice(numberText.length);
-  if (!SUFFIX.test(rest)) throw new QuantityError(WRONG_FORMAT);
+  const suffixText = text.slice(numberText.length);
+  if (!SUFFIX.test(suffixText)) throw new QuantityError(WRONG_FORMAT);
   const negative = sign === "-";
   const integerPart = integerDigits || "0";
-  const suffix = parseSuffix(rest);
+  const suffix = parseSuffix(suffixText);
   if (!suffix) throw new QuantityError(WRONG_SUFFIX);
   const { base, exponent, format } = suffix;
   // Such large numbers are always mistakes, and computing with them would take too long.
@@ -155,12 +168,12 @@ export function formatQuantity(quantity: QuantityLike): string {
     const exact = parsed.scale >= 0 || integer * 10n ** BigInt(-parsed.scale) === parsed.unscaled;
     if (exact && abs(integer) >= 1024n) {
       let mantissa = integer;
-      let count = 0;
+      let powerOf1024 = 0;
       while (mantissa % 1024n === 0n) {
         mantissa /= 1024n;
-        count++;
+        powerOf1024++;
       }
-      return `${mantissa}${BINARY_SUFFIX.get(count * 10) ?? ""}`;
+      return `${mantissa}${BINARY_SUFFIX.get(powerOf1024 * 10) ?? ""}`;
     }
     // Fall back to decimal notation for small or fractional values, which it represents exactly.
     format = "DecimalSI";
@@ -231,8 +244,8 @@ export function inUnits(quantity: QuantityLike, scale: number): bigint {
   const value = toQuantity(quantity);
   if (value.scale >= scale) return value.unscaled * 10n ** BigInt(value.scale - scale);
   const divisor = 10n ** BigInt(scale - value.scale);
-  const rest = value.unscaled % divisor;
-  return value.unscaled / divisor + (rest > 0n ? 1n : rest < 0n ? -1n : 0n);
+  const remainder = value.unscaled % divisor;
+  return value.unscaled / divisor + (remainder > 0n ? 1n : remainder < 0n ? -1n : 0n);
 }
 
 /** `inUnits` as a number, which loses precision above 2^53. */

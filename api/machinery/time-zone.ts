@@ -30,8 +30,8 @@ function load(name: string): TimeZone {
   if (name === "" || name === "UTC" || name === "Local") return UTC;
   if (name.includes("..") || name.startsWith("/") || name.includes("\\"))
     throw new ZoneError("time: invalid location name");
-  const unknown = new ZoneError(`unknown time zone ${name}`);
-  if (!/^[A-Z]/.test(name)) throw unknown;
+  const unknownZoneError = new ZoneError(`unknown time zone ${name}`);
+  if (!/^[A-Z]/.test(name)) throw unknownZoneError;
   let format: Intl.DateTimeFormat;
   try {
     format = new Intl.DateTimeFormat("en-US", {
@@ -47,14 +47,14 @@ function load(name: string): TimeZone {
   } catch {
     // Go loads zones from files, so a region such as `Europe` gets a different error because it is a directory.
     const isRegion = name === "Etc" || Intl.supportedValuesOf("timeZone").some((zone) => zone.startsWith(`${name}/`));
-    throw isRegion ? new ZoneError("is a directory") : unknown;
+    throw isRegion ? new ZoneError("is a directory") : unknownZoneError;
   }
   const canonical = format.resolvedOptions().timeZone;
-  if (canonical.toLowerCase() === name.toLowerCase() && canonical !== name) throw unknown;
+  if (canonical.toLowerCase() === name.toLowerCase() && canonical !== name) throw unknownZoneError;
   // Intl ignores case, and does not report the correct spelling of an alias such as `US/Pacific`. As an approximation,
   // reject a name if any part starts in lower case, or if a part after the first is four or more capitals.
   if (name.split("/").some((part, i) => !/^[A-Z0-9+-]/.test(part) || (i > 0 && /^[A-Z_]{4,}$/.test(part))))
-    throw unknown;
+    throw unknownZoneError;
   return {
     offset(epochMs) {
       // The offset is the zone's wall-clock time, read as UTC, minus the instant in whole seconds.
@@ -77,8 +77,8 @@ function load(name: string): TimeZone {
 export function fromLocal(zone: TimeZone, local: number): number {
   // The offset depends on the instant, which is not known yet. Guess the offset, then check it at the resulting
   // instant.
-  const first = zone.offset(local);
-  const epochMs = local - first;
-  const second = zone.offset(epochMs);
-  return second === first ? epochMs : local - second;
+  const guessedOffset = zone.offset(local);
+  const epochMs = local - guessedOffset;
+  const actualOffset = zone.offset(epochMs);
+  return actualOffset === guessedOffset ? epochMs : local - actualOffset;
 }

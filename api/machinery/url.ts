@@ -51,8 +51,8 @@ function parseHost(scheme: string, host: string): string {
     checkPort(host.slice(close + 1));
     const literal = host.slice(1, close);
     // text after an escaped percent sign is a zone, which may contain any escapes
-    const zone = literal.includes("%25") ? literal.indexOf("%25") : literal.length;
-    const address = decode(literal.slice(0, zone), true) + decode(literal.slice(zone), false);
+    const zoneStart = literal.includes("%25") ? literal.indexOf("%25") : literal.length;
+    const address = decode(literal.slice(0, zoneStart), true) + decode(literal.slice(zoneStart), false);
     const ip = parseAddress(address);
     if ("error" in ip) throw new BadURL(`invalid host: ${ip.error}`);
     if (ip.bytes.length === 4) throw new BadURL("invalid IP-literal");
@@ -151,16 +151,16 @@ export function parseURL(text: string): Parsed {
 export const parseRequestURI = (text: string): Parsed => withURLInErrors(text, () => parse(text, true));
 
 /** Characters that a path may contain without escapes. */
-const PATH = "A-Za-z0-9\\-._~$&+,/:;=@";
-const ESCAPED = new RegExp(`[^${PATH}]+`, "gu");
-const VALID_ENCODED_PATH = new RegExp(`^[${PATH}!'()*[\\]%]*$`);
+const PATH_CHARACTERS = "A-Za-z0-9\\-._~$&+,/:;=@";
+const NEEDS_ESCAPING = new RegExp(`[^${PATH_CHARACTERS}]+`, "gu");
+const VALID_ENCODED_PATH = new RegExp(`^[${PATH_CHARACTERS}!'()*[\\]%]*$`);
 
 /** Percent-encodes every byte. */
 export const percentEncode = (text: string): string =>
   Array.from(Buffer.from(text), (byte) => `%${byte.toString(16).toUpperCase().padStart(2, "0")}`).join("");
 
 /** Escapes a path for a URL. Source: net/url escape with encodePath. */
-export const escapePath = (path: string): string => path.replace(ESCAPED, percentEncode);
+export const escapePath = (path: string): string => path.replace(NEEDS_ESCAPING, percentEncode);
 
 /** Returns the path with its original escapes, if they are valid. Source: net/url EscapedPath. */
 export const escapedPath = ({ path, rawPath }: GoURL): string =>

@@ -170,14 +170,14 @@ export class RegExpMachine {
   private advance(state: RegExpState, charClass: number): RegExpState | typeof MATCH | typeof DEAD {
     const after = this.sides[charClass];
     const next: number[] = [];
-    if (this.matches(state, after, this.classStarts[charClass], next)) return MATCH;
+    if (this.followAllTransitions(state, after, this.classStarts[charClass], next)) return MATCH;
     return next.length === 0 && this.program.anchored ? DEAD : this.getOrCreateState(after, next);
   }
 
   /**
    * Whether the pattern matches in this state. If not, fills `next` with the instructions that are active after `rune`.
    */
-  private matches({ before, steps }: RegExpState, after: Side, rune: number, next: number[]): boolean {
+  private followAllTransitions({ before, steps }: RegExpState, after: Side, rune: number, next: number[]): boolean {
     this.nextGeneration();
     this.work += steps.length;
     for (const step of steps) if (this.followTransitions(step, before, after, rune, next)) return true;
@@ -211,7 +211,7 @@ export class RegExpMachine {
       if (typeof next === "boolean") return next;
       state = next;
     }
-    state.end ??= this.matches(state, "none", -1, []);
+    state.end ??= this.followAllTransitions(state, "none", -1, []);
     return state.end;
   }
 

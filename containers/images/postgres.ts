@@ -49,8 +49,10 @@ const LAST_PASSWORDLESS_RELEASES = ["12.1", "11.6", "10.11", "9.6.16", "9.5.20",
 function allowsNoPassword(version: string): boolean {
   // Find the last passwordless release of this major version. If none is listed, the major version is either older than
   // all listed ones (no password needed) or newer (password required).
-  const last = LAST_PASSWORDLESS_RELEASES.find((release) => version.startsWith(release.replace(/\d+$/, "")));
-  return last === undefined ? !isAtLeast(version, "10") : isAtLeast(last, version);
+  const lastPasswordless = LAST_PASSWORDLESS_RELEASES.find((release) =>
+    version.startsWith(release.replace(/\d+$/, "")),
+  );
+  return lastPasswordless === undefined ? !isAtLeast(version, "10") : isAtLeast(lastPasswordless, version);
 }
 
 /**
@@ -81,17 +83,17 @@ async function setUp(
     process.env.get("POSTGRES_HOST_AUTH_METHOD") !== "trust"
   )
     return writeAndReturn(stderr, NO_PASSWORD, 1);
-  const names = files.may(dataDir, "read") ? files.names(dataDir) : [];
-  if (names.length > 0) return writeAndReturn(stderr, notEmpty(dataDir, names), 1);
+  const existingFiles = files.may(dataDir, "read") ? files.names(dataDir) : [];
+  if (existingFiles.length > 0) return writeAndReturn(stderr, notEmpty(dataDir, existingFiles), 1);
   if (!(await passesStartupRules("setup", { process, dialect: dialectOf(build), args: command, folder: dataDir })))
     return 1;
   initialize(process, build, dataDir);
-  const at = process.now();
+  const setupTime = process.now();
   await stdout.write(initdbOutput(dataDir, build));
   await stderr.write(TRUST_WARNING);
   await stdout.write("waiting for server to start....");
   await stderr.write(
-    startupLog(at, TEMPORARY_SERVER_PID, build, [`Unix socket "${POSTGRES_SOCKETS}/.s.PGSQL.${POSTGRES_PORT}"`]),
+    startupLog(setupTime, TEMPORARY_SERVER_PID, build, [`Unix socket "${POSTGRES_SOCKETS}/.s.PGSQL.${POSTGRES_PORT}"`]),
   );
   const user = readEnvSetting(process, "POSTGRES_USER") ?? "postgres";
   const database = readEnvSetting(process, "POSTGRES_DB") ?? user;
@@ -103,15 +105,15 @@ async function setUp(
     // At this point the real entry point runs as the OS user postgres, which psql uses as its default database user.
     // PGUSER provides a default here instead.
     const env = new Map([["PGUSER", user], ...process.env, ["POSTGRES_USER", user], ["POSTGRES_DB", database]]);
-    const client = ["psql", "-v", "ON_ERROR_STOP=1", "-h", POSTGRES_SOCKETS, "-U", user, "-d", database];
+    const psqlCommand = ["psql", "-v", "ON_ERROR_STOP=1", "-h", POSTGRES_SOCKETS, "-U", user, "-d", database];
     const port = env.get("PGPORT") ?? `${POSTGRES_PORT}`;
     const code = await runServer(process, build, [command[0], "-p", port, ...command.slice(1)], (server) =>
-      runScripts(server, client, env, printLine),
+      runScripts(server, psqlCommand, env, printLine),
     );
     if (code !== 0) return code;
   }
   await stdout.write("waiting for server to shut down....");
-  await stderr.write(shutdownLog(at, TEMPORARY_SERVER_PID, true));
+  await stderr.write(shutdownLog(setupTime, TEMPORARY_SERVER_PID, true));
   return writeAndReturn(stdout, " done\nserver stopped\n\nPostgreSQL init process complete; ready for start up.\n\n");
 }
 
@@ -154,10 +156,10 @@ export const POSTGRES: ImageCatalogue = {
     };
     const uid = build.isAlpine ? 70 : 999;
     const account = { users: [`postgres:x:${uid}:${uid}::${HOME}:/bin/bash`], groups: [`postgres:x:${uid}:`] };
-    const owned = { mode: 0o777, uid, gid: uid };
+    const postgresOwnership = { mode: 0o777, uid, gid: uid };
     const layer = folder({
       "docker-entrypoint-initdb.d": folder({}),
-      var: folder({ lib: folder({ postgresql: folder({ data: folder({}, owned) }, owned) }) }),
+      var: folder({ lib: folder({ postgresql: folder({ data: folder({}, postgresOwnership) }, postgresOwnership) }) }),
     });
     const system = build.isAlpine ? alpineSystem("", account, ["sh", "ash", "bash"]) : debianSystem(tag, account);
     return {

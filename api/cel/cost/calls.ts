@@ -49,8 +49,11 @@ const estimateReplace: Estimate = (args) => {
   if (searchSize.max === 0) lower = [Math.min(size.min + 1, MAX_COST), size.min];
   else if (searchSize.max <= replacementSize.min) lower = [0, size.min];
   else lower = [Math.ceil(size.min / searchSize.max), 0];
-  const [count, kept] = [0, 1].map((i) => ({ min: lower[i], max: upper[i] })) as [CostRange, CostRange];
-  return { cost: scale(size, 2 * STRING_FACTOR), size: add(multiply(count, replacementSize), kept) };
+  const [replacementCount, retainedSize] = [0, 1].map((i) => ({ min: lower[i], max: upper[i] })) as [
+    CostRange,
+    CostRange,
+  ];
+  return { cost: scale(size, 2 * STRING_FACTOR), size: add(multiply(replacementCount, replacementSize), retainedSize) };
 };
 
 const estimateSplit: Estimate = (args) => {
@@ -63,9 +66,9 @@ const estimateSplit: Estimate = (args) => {
 
 const estimateJoin: Estimate = (args) => {
   const { type, size, element } = args[0];
-  const texts = type.params.length > 0 ? multiply(size, element) : ZERO;
-  const separators = { min: Math.max(0, size.min - 1), max: Math.max(0, size.max - 1) };
-  const total = args[1] ? add(texts, multiply(args[1].size, separators)) : texts;
+  const elementsSize = type.params.length > 0 ? multiply(size, element) : ZERO;
+  const separatorCount = { min: Math.max(0, size.min - 1), max: Math.max(0, size.max - 1) };
+  const total = args[1] ? add(elementsSize, multiply(args[1].size, separatorCount)) : elementsSize;
   return { cost: traversalCost(total), size: total };
 };
 
@@ -139,21 +142,21 @@ const comparisonCost = (args: Arguments): CostRange => {
 export function estimateCall({ name, overload, member, args }: CelCall): CallEstimate {
   const estimator = BY_NAME.get(name);
   if (estimator) return estimator(args, overload);
-  const kind = overload?.args[0]?.kind;
+  const firstArgumentKind = overload?.args[0]?.kind;
   switch (name) {
     case "format":
       return { cost: traversalCost(args[0].size) };
     case "bytes":
       // A character takes 1 to 4 bytes in UTF-8.
 
-      return kind === "string"
+      return firstArgumentKind === "string"
         ? {
             cost: traversalCost(args[0].size),
             size: { min: args[0].size.min, max: Math.min(args[0].size.max * 4, MAX_COST) },
           }
         : { cost: ONE };
     case "string":
-      return kind === "bytes"
+      return firstArgumentKind === "bytes"
         ? { cost: traversalCost(args[0].size), size: { min: Math.floor(args[0].size.min / 4), max: args[0].size.max } }
         : { cost: ONE };
     case "strings.quote":
@@ -173,9 +176,9 @@ export function estimateCall({ name, overload, member, args }: CelCall): CallEst
     case "contains":
       return { cost: multiply(traversalCost(args[0].size), traversalCost(args[1].size)) };
     case "_+_": {
-      if (!isText(kind) && kind !== "list") return { cost: ONE };
+      if (!isText(firstArgumentKind) && firstArgumentKind !== "list") return { cost: ONE };
       const size = add(args[0].size, args[1].size);
-      return { cost: kind === "list" ? ONE : traversalCost(size), size };
+      return { cost: firstArgumentKind === "list" ? ONE : traversalCost(size), size };
     }
     case "_==_":
       return { cost: libraryEqualityCost(args) ?? comparisonCost(args) };
@@ -185,7 +188,7 @@ export function estimateCall({ name, overload, member, args }: CelCall): CallEst
     case "_<=_":
     case "_>_":
     case "_>=_":
-      return { cost: isText(kind) ? comparisonCost(args) : ONE };
+      return { cost: isText(firstArgumentKind) ? comparisonCost(args) : ONE };
     default:
       return { cost: ONE };
   }

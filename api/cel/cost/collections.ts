@@ -7,7 +7,7 @@ import { add, type CostRange, fixed, MAX_COST, multiply, ONE, scale } from "./ra
 import { LIST_COST, STRING_FACTOR } from "./runtime.js";
 
 /** Returns the cost of building a list, where each element costs `work`. */
-const newList = (size: CostRange, work = 1): { cost: CostRange; size: CostRange } => ({
+const estimateNewList = (size: CostRange, work = 1): { cost: CostRange; size: CostRange } => ({
   cost: add(scale(size, work), ONE, fixed(LIST_COST)),
   size,
 });
@@ -17,8 +17,8 @@ const literalOr = (arg: Argument | undefined, otherwise: number): number =>
   typeof arg?.literal === "bigint" && arg.type.kind === "int" ? Math.max(0, Number(arg.literal)) : otherwise;
 
 /** Estimates the cost of comparing every pair of elements. Strings and bytes cost more to compare. */
-function selfCompareCost(list: Argument, elementKind: string | undefined): ReturnType<typeof newList> {
-  return newList(
+function selfCompareCost(list: Argument, elementKind: string | undefined): ReturnType<typeof estimateNewList> {
+  return estimateNewList(
     multiply(list.size, list.size),
     elementKind === "string" || elementKind === "bytes" ? 2 + STRING_FACTOR : 2,
   );
@@ -34,12 +34,12 @@ export const COLLECTIONS: readonly (readonly [name: string, estimate: Estimate])
     ([list, from, to]) => {
       const length = literalOr(to, list.size.max) - literalOr(from, 0);
       // Upstream converts a negative length to a very large unsigned number.
-      return newList(fixed(length < 0 ? MAX_COST + length : length));
+      return estimateNewList(fixed(length < 0 ? MAX_COST + length : length));
     },
   ],
-  ["lists.range", ([count]) => newList(fixed(literalOr(count, MAX_COST)))],
-  ["reverse", ([list]) => newList(list.size)],
-  ["flatten", ([list, depth]) => newList(list.size, depth ? literalOr(depth, MAX_COST) : 1)],
+  ["lists.range", ([count]) => estimateNewList(fixed(literalOr(count, MAX_COST)))],
+  ["reverse", ([list]) => estimateNewList(list.size)],
+  ["flatten", ([list, depth]) => estimateNewList(list.size, depth ? literalOr(depth, MAX_COST) : 1)],
   ["distinct", ([list]) => selfCompareCost(list, undefined)],
   ["sort", ([list], overload) => selfCompareCost(list, overload?.args[0]?.params[0]?.kind)],
   ["@sortByAssociatedKeys", ([, keys], overload) => selfCompareCost(keys, overload?.args[1]?.params[0]?.kind)],

@@ -54,7 +54,7 @@ const UNKNOWN_OVERLOAD: readonly (Overload | undefined)[] = [undefined];
 class Estimator {
   private readonly paths = new Map<Expr, readonly string[]>();
   private readonly sizes = new Map<Expr, CostRange>();
-  private readonly entries = new Map<Expr, EntrySizeEstimate>();
+  private readonly entrySizesByNode = new Map<Expr, EntrySizeEstimate>();
   private readonly costs = new Map<Expr, CostRange>();
   private locals: ReadonlyMap<string, Local> = new Map();
 
@@ -132,15 +132,15 @@ class Estimator {
       // Indexing yields one element, so the result has the size and the path of the container's elements.
       const container = expr.name === "_[_]" ? overload?.args[0]?.kind : undefined;
       if (container === "list" || container === "map") {
-        const { size: _, ...rest } = estimate;
+        const { size: _, ...withoutSize } = estimate;
         const size = this.entrySizes(expr.args[0])?.value;
-        estimate = size ? { ...rest, size } : rest;
+        estimate = size ? { ...withoutSize, size } : withoutSize;
         this.paths.set(expr, [...this.pathOf(expr.args[0]), container === "list" ? "@items" : "@values"]);
       }
       const size = estimate.size ?? this.sizeOf(expr);
       if (size) estimate = { ...estimate, size };
     }
-    if (expr.name === "_+_") this.joinEntries(expr, expr.args[0], expr.args[1]);
+    if (expr.name === "_+_") this.recordUnionOfEntrySizes(expr, expr.args[0], expr.args[1]);
     if (estimate?.size) this.sizes.set(expr, estimate.size);
     return add(targetCost, estimate?.cost ?? ZERO, ...argumentCosts);
   }
@@ -150,7 +150,7 @@ class Estimator {
     expr: Expr,
     costs: readonly [CostRange, CostRange, CostRange],
   ): CostRange {
-    this.joinEntries(expr, whenTrue, whenFalse);
+    this.recordUnionOfEntrySizes(expr, whenTrue, whenFalse);
     this.sizes.set(expr, union(this.sizeOf(whenTrue) ?? UNKNOWN, this.sizeOf(whenFalse) ?? UNKNOWN));
     return add(costs[0], union(costs[1], costs[2]));
   }
@@ -178,9 +178,13 @@ class Estimator {
     const cost = add(...keys.map((key) => this.cost(key)), ...values.map((value) => this.cost(value)));
     // The start value for the unions below. Its minimum is above its maximum, so any real size replaces it.
     const emptyRange: CostRange = { min: values.length === 0 ? 0 : MAX_COST, max: 0 };
-    const range = (parts: readonly Expr[]): CostRange =>
+    const unionOfSizes = (parts: readonly Expr[]): CostRange =>
       parts.reduce<CostRange>((all, part) => union(all, this.sizeOf(part) ?? UNKNOWN), emptyRange);
-    this.entries.set(expr, { container, key: container === "list" ? ONE : range(keys), value: range(values) });
+    this.entrySizesByNode.set(expr, {
+      container,
+      key: container === "list" ? ONE : unionOfSizes(keys),
+      value: unionOfSizes(values),
+    });
     return cost;
   }
 
@@ -209,10 +213,10 @@ class Estimator {
   }
 
   private loopCost(comprehension: Comprehension): CostRange {
-    const range = this.cost(comprehension.range);
-    const init = this.cost(comprehension.init);
+    const rangeCost = this.cost(comprehension.range);
+    const initCost = this.cost(comprehension.init);
     const accumulator: [string, Local] = [comprehension.accumulator, this.describeLocal(comprehension.init)];
-    const iteration = this.withLocals([accumulator, ...this.loopVariables(comprehension)], () =>
+    const iterationCost = this.withLocals([accumulator, ...this.loopVariables(comprehension)], () =>
       add(this.cost(comprehension.condition), this.cost(comprehension.step)),
     );
     const result = this.withLocals([accumulator], () => this.cost(comprehension.result));
@@ -222,9 +226,9 @@ class Estimator {
     else if (comprehension.init.kind === "list" || comprehension.init.kind === "map") {
       this.sizes.set(comprehension, iterationCount);
       const entry = this.entrySizes(comprehension.step);
-      if (entry) this.entries.set(comprehension, entry);
+      if (entry) this.entrySizesByNode.set(comprehension, entry);
     }
-    return add(range, init, result, multiply(iterationCount, iteration));
+    return add(rangeCost, initCost, result, multiply(iterationCount, iterationCost));
   }
 
   /** Returns the variables of a loop: the paths of their values, and their sizes. */
@@ -276,29 +280,33 @@ class Estimator {
     if (computed) return computed;
     const literal = literalSize(expr);
     if (literal !== undefined) return fixed(literal);
-    const declared = this.sizeAt(this.pathOf(expr));
-    this.setSize(expr, declared);
-    if (declared) return declared;
+    const schemaSize = this.sizeAt(this.pathOf(expr));
+    this.setSize(expr, schemaSize);
+    if (schemaSize) return schemaSize;
     if (isScalar(this.facts.typeOf(expr))) return ONE;
     return expr.kind === "ident" ? this.locals.get(expr.name)?.size : undefined;
   }
 
   private entrySizes(expr: Expr): EntrySizeEstimate | undefined {
-    return this.entries.get(expr) ?? (expr.kind === "ident" ? this.locals.get(expr.name)?.entry : undefined);
+    return this.entrySizesByNode.get(expr) ?? (expr.kind === "ident" ? this.locals.get(expr.name)?.entry : undefined);
   }
 
   private copySizes(to: Expr, from: Expr): void {
     this.setSize(to, this.sizeOf(from));
     const entry = this.entrySizes(from);
-    if (entry) this.entries.set(to, entry);
+    if (entry) this.entrySizesByNode.set(to, entry);
   }
 
   /** Gives `expr` entry sizes that cover those of both `a` and `b`. */
-  private joinEntries(expr: Expr, a: Expr, b: Expr): void {
+  private recordUnionOfEntrySizes(expr: Expr, a: Expr, b: Expr): void {
     const x = this.entrySizes(a);
     const y = this.entrySizes(b);
     if (x && y)
-      this.entries.set(expr, { container: x.container, key: union(x.key, y.key), value: union(x.value, y.value) });
+      this.entrySizesByNode.set(expr, {
+        container: x.container,
+        key: union(x.key, y.key),
+        value: union(x.value, y.value),
+      });
   }
 }
 

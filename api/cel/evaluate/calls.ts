@@ -87,7 +87,7 @@ export function alternativeStep(
   };
 }
 
-const find = (table: Readonly<Record<string, LibraryFunction>>, name: string): LibraryFunction | undefined =>
+const lookUpFunction = (table: Readonly<Record<string, LibraryFunction>>, name: string): LibraryFunction | undefined =>
   Object.hasOwn(table, name) ? table[name] : undefined;
 
 /** Compiles a call to a closure. `hasConstantRegex` is true if upstream precompiles the call's regular expression. */
@@ -111,8 +111,9 @@ export function callStep(
       return typeof value === "boolean" ? value : true;
     };
   // An unguarded function is called without first checking its arguments against its overloads.
-  const unguarded = find(UNARY, name) ?? find(UNGUARDED, name);
-  const fn = unguarded ?? find(LANGUAGE, name) ?? (name === "sum" ? sumOf(types[0]) : find(LIBRARY, name));
+  const unguarded = lookUpFunction(UNARY, name) ?? lookUpFunction(UNGUARDED, name);
+  const fn =
+    unguarded ?? lookUpFunction(LANGUAGE, name) ?? (name === "sum" ? sumOf(types[0]) : lookUpFunction(LIBRARY, name));
   if (!fn) return () => new CelError(`no such overload: ${name}`);
   // `flatten` also accepts a list that is already flat, although its signature wants a list of lists.
   const skipsOverloadCheck = unguarded !== undefined || name === "flatten" || types.every(isConcreteType);

@@ -85,9 +85,9 @@ function insert(map: CelMap, key: CelValue, value: CelValue): CelMap {
 }
 
 /** Implements both forms of `cel.@mapInsert`: `(map, key, value)`, and `(map, otherMap)`, which inserts all entries. */
-function insertAll(map: CelMap, key: CelValue, value?: CelValue): CelMap {
-  if (value !== undefined || !isMap(key)) return insert(map, key, value as CelValue);
-  for (const [k, value] of mapEntries(key)) insert(map, k, value);
+function insertEntryOrMap(map: CelMap, keyOrMap: CelValue, value?: CelValue): CelMap {
+  if (value !== undefined || !isMap(keyOrMap)) return insert(map, keyOrMap, value as CelValue);
+  for (const [k, value] of mapEntries(keyOrMap)) insert(map, k, value);
   return map;
 }
 
@@ -99,7 +99,7 @@ export const LANGUAGE: CelLibrary = {
       (value: Timestamp | CelDuration, zone?: string) => timePart(name, value, zone),
     ]),
   ),
-  "cel.@mapInsert": insertAll,
+  "cel.@mapInsert": insertEntryOrMap,
   first: (list: CelList) => toOptional(list[0]),
   last: (list: CelList) => toOptional(list[list.length - 1]),
   hasValue: (value: Optional) => value.content !== undefined,

@@ -40,21 +40,21 @@ function stepTo(schema: Structural | undefined, name: string): { key: boolean; s
   throw new BadPath("does not refer to a valid field");
 }
 
-function parse(text: string, root: Structural, brackets: boolean): FieldPath {
+function parse(text: string, root: Structural, allowBrackets: boolean): FieldPath {
   const tokens = text.match(TOKEN) ?? [];
   const steps: { name: string; key: boolean }[] = [];
   let schema: Structural | undefined = root;
   let index = 0;
-  const next = (): string => {
+  const takeToken = (): string => {
     const token = tokens[index++];
     if (token === undefined) throw new BadPath("unexpected end of JSON path");
     return token;
   };
   while (index < tokens.length) {
-    const opening = next();
+    const opening = takeToken();
     if (opening !== "[" && opening !== ".") throw new BadPath(`expected [ or . but got: ${opening}`);
-    if (opening === "[" && !brackets) throw new BadPath("array notation is not allowed");
-    let name = next();
+    if (opening === "[" && !allowBrackets) throw new BadPath("array notation is not allowed");
+    let name = takeToken();
     if (opening === "[") {
       if (!/^'[\s\S]*'$/.test(name) || name.length < 2)
         throw new BadPath(`expected single quoted string but got ${name}`);
@@ -68,7 +68,7 @@ function parse(text: string, root: Structural, brackets: boolean): FieldPath {
     steps.push({ name, key: found.key });
     schema = found.schema;
     if (opening === "[") {
-      const closing = next();
+      const closing = takeToken();
       if (closing !== "]") throw new BadPath(`expected ] but got ${closing}`);
     }
   }
@@ -76,9 +76,13 @@ function parse(text: string, root: Structural, brackets: boolean): FieldPath {
 }
 
 /** Resolves a path against a schema, or returns an error. `brackets` allows the `['name']` syntax. */
-export function fieldPath(text: string, schema: Structural, brackets = true): FieldPath | { readonly error: string } {
+export function fieldPath(
+  text: string,
+  schema: Structural,
+  allowBrackets = true,
+): FieldPath | { readonly error: string } {
   try {
-    return parse(text, schema, brackets);
+    return parse(text, schema, allowBrackets);
   } catch (error) {
     if (error instanceof BadPath) return { error: error.message };
     throw error;

@@ -12,7 +12,7 @@ export const withoutUnknownFields = <T>(release: Release, schema: KindSchema, ob
 
 type AnyContainer = Pick<PodSpec["containers"][number], "volumeMounts" | "restartPolicy">;
 
-const withContainers = (
+const mapContainers = (
   spec: PodSpec,
   change: <T extends AnyContainer>(container: T, isInit: boolean) => T,
 ): PodSpec => ({
@@ -27,7 +27,7 @@ function withoutImageVolumes(spec: PodSpec): PodSpec {
   const names = new Set(spec.volumes?.flatMap(({ name, image }) => (image ? [name] : [])));
   const withoutImages = <T extends { readonly name: string }>(list: readonly T[] | undefined): T[] | undefined =>
     list?.filter(({ name }) => !names.has(name));
-  return withContainers({ ...spec, volumes: withoutImages(spec.volumes) }, (container) => ({
+  return mapContainers({ ...spec, volumes: withoutImages(spec.volumes) }, (container) => ({
     ...container,
     volumeMounts: withoutImages(container.volumeMounts),
   }));
@@ -35,16 +35,17 @@ function withoutImageVolumes(spec: PodSpec): PodSpec {
 
 /** Removes the restartPolicy of every container except sidecars. Source: dropContainerRestartRules. */
 const withoutRestartPolicies = (spec: PodSpec): PodSpec =>
-  withContainers(spec, (container, isInit) =>
+  mapContainers(spec, (container, isInit) =>
     isInit && container.restartPolicy === "Always" ? container : { ...container, restartPolicy: undefined },
   );
 
 /** Removes the parts of a pod spec that depend on disabled fields. */
 function withoutDependents(release: Release, disabled: FieldNames, schema: KindSchema, object: ApiObject): ApiObject {
-  const hasRestartRules = (names: FieldNames) => names["io.k8s.api.core.v1.Container"]?.includes("restartPolicyRules");
+  const includesRestartRules = (names: FieldNames) =>
+    names["io.k8s.api.core.v1.Container"]?.includes("restartPolicyRules");
   // If restart rules exist in this version but are disabled, containers' restart policies are dropped too. A version
   // that predates the rules keeps the policies, so that validation rejects them.
-  const dropsPolicies = hasRestartRules(disabled) && !hasRestartRules(release.unknownFields);
+  const dropsPolicies = includesRestartRules(disabled) && !includesRestartRules(release.unknownFields);
   const dropsImageVolumes = disabled["io.k8s.api.core.v1.Volume"]?.includes("image");
   const pod = (dropsPolicies || dropsImageVolumes) && findPodSpec(schema, object);
   if (!pod) return object;
@@ -58,8 +59,8 @@ function withoutDependents(release: Release, disabled: FieldNames, schema: KindS
  */
 function widenToLifecycle(object: ApiObject, path: FieldSteps): FieldSteps {
   if (path.at(-1) !== "stopSignal") return path;
-  const lifecycle = path.slice(0, -1);
-  return ["postStart", "preStop"].some((hook) => valueAt(object, [...lifecycle, hook])) ? path : lifecycle;
+  const lifecyclePath = path.slice(0, -1);
+  return ["postStart", "preStop"].some((hook) => valueAt(object, [...lifecyclePath, hook])) ? path : lifecyclePath;
 }
 
 /** Matches `healthStatus` in a StatefulSet's claim templates. Upstream drops that field only from actual claims. */
@@ -81,8 +82,8 @@ const isUserOfExtraSource = (object: ApiObject, path: FieldSteps): boolean =>
   (path.at(-1) === "user" || path.at(-1) === "defaultUser") &&
   path.some((step, index) => {
     // The path continues `volumes, i, source` (or `sources, i, source`), so the source's name is at `index + 2`.
-    const first = SOURCE_ORDER[step]?.find((source) => valueAt(object, [...path.slice(0, index + 2), source]));
-    return first !== undefined && first !== path[index + 2];
+    const firstSource = SOURCE_ORDER[step]?.find((source) => valueAt(object, [...path.slice(0, index + 2), source]));
+    return firstSource !== undefined && firstSource !== path[index + 2];
   });
 
 /**

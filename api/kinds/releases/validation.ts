@@ -55,7 +55,7 @@ function trafficDistributionErrors({ release, kind, object }: ValidatedWrite): F
 }
 
 /** Rejects a container's restart policy or restart rule actions if the release does not support them. */
-function containerErrors(
+function containerRestartErrors(
   release: Release,
   { restartPolicy, restartPolicyRules = [] }: Container,
   path: string,
@@ -74,11 +74,11 @@ function containerErrors(
 function restartRuleErrors({ release, kind, object }: ValidatedWrite): FieldError[] {
   if (release.features.ContainerRestartRules && release.features.RestartAllContainersOnContainerExits) return [];
   const pod = findPodSpec(kind.schema, object);
-  const inList = (list: "containers" | "initContainers"): FieldError[] =>
+  const errorsInList = (list: "containers" | "initContainers"): FieldError[] =>
     pod?.spec[list]?.flatMap((container, i) =>
-      containerErrors(release, container, stepsText([...pod.steps, list, i]), list === "initContainers"),
+      containerRestartErrors(release, container, stepsText([...pod.steps, list, i]), list === "initContainers"),
     ) ?? [];
-  return [...inList("containers"), ...inList("initContainers")];
+  return [...errorsInList("containers"), ...errorsInList("initContainers")];
 }
 
 /** Older versions reject changes to a suspended Job's pod resources. */
@@ -119,16 +119,16 @@ export function adjustErrors(
   if (!kind.schema.builtIn) return revised;
   if (release.features.ManifestBasedAdmissionControlConfig && !old && kind.group === "admissionregistration.k8s.io")
     revised.push(...validateStaticSuffix(object));
-  const found = release.features.DeclarativeValidationEnforced
+  const commonErrors = release.features.DeclarativeValidationEnforced
     ? withDeclarativeErrors(revised, kind.schema.name, object, old)
     : revised;
   const releaseErrors = RULES.flatMap((rule) => rule({ release, kind, object, old }));
-  if (found.length === 0) return releaseErrors;
-  const isLenient = !release.features.StrictIPCIDRValidation && !STRICT_KINDS.includes(kind.kind);
+  if (commonErrors.length === 0) return releaseErrors;
+  const allowsNonStandardIPs = !release.features.StrictIPCIDRValidation && !STRICT_KINDS.includes(kind.kind);
   // A release-specific error replaces the other errors on the same field.
-  const kept = found.filter(
+  const kept = commonErrors.filter(
     ({ field, message }) =>
-      !(isLenient && STRICT_ADDRESS.test(message)) && !releaseErrors.some((error) => error.field === field),
+      !(allowsNonStandardIPs && STRICT_ADDRESS.test(message)) && !releaseErrors.some((error) => error.field === field),
   );
   // Without EnvFiles, messages must not list `fileKeyRef` as a choice.
   if (release.features.EnvFiles) return [...releaseErrors, ...kept];
@@ -144,8 +144,8 @@ export function adjustErrors(
 const NON_STANDARD_ADDRESS = /(: non-standard (?:IP address|CIDR value) \S+) is invalid:/;
 
 /** Adjusts the newest version's warnings to `release`. */
-export function adjustWarnings(release: Release, found: readonly string[]): readonly string[] {
-  const emitted = found.filter((text) => !release.missingWarnings.some((beginning) => text.startsWith(beginning)));
+export function adjustWarnings(release: Release, warnings: readonly string[]): readonly string[] {
+  const emitted = warnings.filter((text) => !release.missingWarnings.some((beginning) => text.startsWith(beginning)));
   return !release.features.StrictIPCIDRValidation
     ? emitted.map((text) =>
         text.replace(NON_STANDARD_ADDRESS, "$1 will be considered invalid in a future Kubernetes release:"),

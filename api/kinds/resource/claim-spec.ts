@@ -51,18 +51,18 @@ export const requestNamesOf = (claim: DeviceClaim | undefined): RequestNames =>
     ]),
   );
 
-const NO_REQUEST =
+const UNKNOWN_REQUEST_MESSAGE =
   "must be the name of a request in the claim or the name of a request and a subrequest separated by '/'";
 
 /** Validates a reference of the form `request` or `request/subrequest`. */
 export function validateRequestReference(name: string, path: string, names: RequestNames): FieldError[] {
   const segments = name.split("/");
-  if (segments.length > 2) return [invalid(path, name, NO_REQUEST)];
+  if (segments.length > 2) return [invalid(path, name, UNKNOWN_REQUEST_MESSAGE)];
   const errors = segments.flatMap((segment) => validateLabelLike(segment, path));
   const [request = "", alternative] = segments;
   const subrequests = names.get(request);
   if (!subrequests || (alternative !== undefined && !subrequests.has(alternative)))
-    errors.push(invalid(path, name, NO_REQUEST));
+    errors.push(invalid(path, name, UNKNOWN_REQUEST_MESSAGE));
   return errors;
 }
 
@@ -72,7 +72,13 @@ export const validateRequestReferences = (
   path: string,
   names: RequestNames,
 ): FieldError[] =>
-  validateSet(requests, MAX_REQUESTS, (name, at) => validateRequestReference(name, at, names), identity, path);
+  validateSet(
+    requests,
+    MAX_REQUESTS,
+    (name, itemPath) => validateRequestReference(name, itemPath, names),
+    identity,
+    path,
+  );
 
 function validateAllocationMode(request: ExactDeviceRequest | DeviceSubRequest, path: string): FieldError[] {
   const { allocationMode: mode = "", count = 0 } = request;
@@ -99,12 +105,18 @@ function validateRequest(request: DeviceRequest, path: string): FieldError[] {
   if (alternatives.length > 0 && request.exactly)
     errors.push(invalid(path, null, `${ONE_OF}, but multiple fields are set`));
   else if (alternatives.length > 0) {
-    const rule = (alternative: DeviceSubRequest, fieldPath: string): FieldError[] => [
+    const validateAlternative = (alternative: DeviceSubRequest, fieldPath: string): FieldError[] => [
       ...validateLabelLike(alternative.name, `${fieldPath}.name`),
       ...validateExactRequest(alternative, fieldPath),
     ];
     errors.push(
-      ...validateSet(alternatives, MAX_ALTERNATIVES, rule, (request) => request.name ?? "", `${path}.firstAvailable`),
+      ...validateSet(
+        alternatives,
+        MAX_ALTERNATIVES,
+        validateAlternative,
+        (request) => request.name ?? "",
+        `${path}.firstAvailable`,
+      ),
     );
   } else
     errors.push(

@@ -31,9 +31,9 @@ export function validateSet<T>(
   const errors = items.flatMap((item, i) => rule(item, `${path}[${i}]`));
   const seen = new Set<string>();
   for (const [i, item] of items.entries()) {
-    const badValue = key(item);
-    const text = typeof badValue === "string" ? badValue : badValue.text;
-    if (seen.has(text)) errors.push(duplicate(`${path}[${i}]`, badValue));
+    const itemKey = key(item);
+    const text = typeof itemKey === "string" ? itemKey : itemKey.text;
+    if (seen.has(text)) errors.push(duplicate(`${path}[${i}]`, itemKey));
     seen.add(text);
   }
   return errors;
@@ -44,8 +44,8 @@ export const identity = (item: string): string => item;
 /** Shortens a long key for an error path by removing its middle. */
 function truncateKey(key: string, max: number): string {
   if (key.length <= max) return key;
-  const rest = max - "...".length;
-  return `${key.slice(0, Math.trunc((rest + 1) / 2))}...${key.slice(key.length - Math.trunc(rest / 2))}`;
+  const keptLength = max - "...".length;
+  return `${key.slice(0, Math.trunc((keptLength + 1) / 2))}...${key.slice(key.length - Math.trunc(keptLength / 2))}`;
 }
 
 export interface KeyRules {

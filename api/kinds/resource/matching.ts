@@ -28,7 +28,7 @@ function splitQualifiedName(name: string, driver: string): readonly [domain: str
   return slash < 0 ? [driver, name] : [name.slice(0, slash), name.slice(slash + 1)];
 }
 
-function byDomain<T>(
+function groupByDomain<T>(
   entries: Readonly<Record<string, T>> | undefined,
   driver: string,
   toValue: (entry: T) => CelValue,
@@ -51,8 +51,8 @@ function attributeValue({ int, bool, string, version }: DeviceAttribute): CelVal
 export const celDevice = (device: Device, driver: string): CelValue => ({
   driver,
   allowMultipleAllocations: device.allowMultipleAllocations ?? false,
-  attributes: byDomain(device.attributes, driver, attributeValue),
-  capacity: byDomain(device.capacity, driver, ({ value }) => new QuantityValue(parseQuantity(value))),
+  attributes: groupByDomain(device.attributes, driver, attributeValue),
+  capacity: groupByDomain(device.capacity, driver, ({ value }) => new QuantityValue(parseQuantity(value))),
 });
 
 /** Whether all selectors match, or the first error. */

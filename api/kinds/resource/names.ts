@@ -6,8 +6,8 @@ import { validateCSIDriverName } from "../core/pod/volume-sources.js";
 import { validateDNS1123Label, validateDNS1123Subdomain } from "../validation/core.js";
 
 /** The maximum length of the identifier in an attribute's name; the full name may be longer. */
-const MAX_ID = 32;
-const MAX_POOL = 253;
+const MAX_ID_LENGTH = 32;
+const MAX_POOL_NAME_LENGTH = 253;
 
 /** Validates a driver name by the CSI rule: a case-insensitive DNS subdomain of at most 63 bytes. */
 export const validateDriverName = validateCSIDriverName;
@@ -15,7 +15,7 @@ export const validateDriverName = validateCSIDriverName;
 /** Validates a pool name, which consists of DNS subdomains separated by slashes. */
 export function validatePoolName(name: string | undefined, path: string): FieldError[] {
   if (!name) return [required(path)];
-  const errors = byteLength(name) > MAX_POOL ? [tooLong(path, MAX_POOL)] : [];
+  const errors = byteLength(name) > MAX_POOL_NAME_LENGTH ? [tooLong(path, MAX_POOL_NAME_LENGTH)] : [];
   return [...errors, ...name.split("/").flatMap((part) => validateDNS1123Subdomain(part, path))];
 }
 
@@ -33,7 +33,7 @@ export const validateLabelValue = (value: string, path: string): FieldError[] =>
   isValidLabelValue(value).map((text) => invalid(path, value, text));
 
 function validateIdentifier(id: string, path: string): FieldError[] {
-  const errors = byteLength(id) > MAX_ID ? [tooLong(path, MAX_ID)] : [];
+  const errors = byteLength(id) > MAX_ID_LENGTH ? [tooLong(path, MAX_ID_LENGTH)] : [];
   return [...errors, ...isCIdentifier(id).map((text) => invalid(path, id, text))];
 }
 
@@ -59,19 +59,19 @@ export function validateFullyQualifiedName(name: string, path: string): FieldErr
 
 /** Returns google/uuid's parse error, or "" if valid. Accepts UUIDs with or without hyphens, in braces, or as URNs. */
 function uuidError(text: string): string {
-  const hex = /^[0-9a-fA-F]{8}-[0-9a-fA-F]{4}-[0-9a-fA-F]{4}-[0-9a-fA-F]{4}-[0-9a-fA-F]{12}$/;
+  const standardForm = /^[0-9a-fA-F]{8}-[0-9a-fA-F]{4}-[0-9a-fA-F]{4}-[0-9a-fA-F]{4}-[0-9a-fA-F]{12}$/;
   const formatError = (ok: boolean): string => (ok ? "" : "invalid UUID format");
   // The length selects the form: 36 is standard, 45 adds `urn:uuid:`, 38 adds braces, and 32 has no hyphens.
   switch (byteLength(text)) {
     case 36:
-      return formatError(hex.test(text));
+      return formatError(standardForm.test(text));
     case 45:
       return text.slice(0, 9).toLowerCase() === "urn:uuid:"
-        ? formatError(hex.test(text.slice(9)))
+        ? formatError(standardForm.test(text.slice(9)))
         : `invalid urn prefix: ${quote(text.slice(0, 9))}`;
     case 38:
       return text.startsWith("{") && text.endsWith("}")
-        ? formatError(hex.test(text.slice(1, -1)))
+        ? formatError(standardForm.test(text.slice(1, -1)))
         : "invalid bracketed UUID format";
     case 32:
       return formatError(/^[0-9a-fA-F]{32}$/.test(text));

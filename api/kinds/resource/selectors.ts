@@ -55,13 +55,13 @@ export function validateRawObject(value: unknown, path: string, max: number): Fi
 export function validateConfiguration(
   config: { readonly opaque?: OpaqueDeviceConfiguration },
   path: string,
-  stored = false,
+  isUnchanged = false,
 ): FieldError[] {
   if (!config.opaque) return [required(`${path}.opaque`)];
   const { driver, parameters } = config.opaque;
   return [
     ...validateDriverName(driver, `${path}.opaque.driver`),
-    ...validateRawObject(parameters, `${path}.opaque.parameters`, stored ? -1 : MAX_PARAMETERS),
+    ...validateRawObject(parameters, `${path}.opaque.parameters`, isUnchanged ? -1 : MAX_PARAMETERS),
   ];
 }
 
@@ -90,7 +90,7 @@ export function validateTaint(taint: DeviceTaint, path: string): FieldError[] {
 export function validateBindingConditions(
   {
     bindingConditions: conditions,
-    bindingFailureConditions: failed,
+    bindingFailureConditions: failureConditions,
   }: { readonly bindingConditions?: string[]; readonly bindingFailureConditions?: string[] },
   path: string,
 ): FieldError[] {
@@ -98,25 +98,27 @@ export function validateBindingConditions(
   const failurePath = `${path}.bindingFailureConditions`;
   const errors = [
     ...validateSlice(conditions, MAX_CONDITIONS, validateLabelName, fieldPath),
-    ...validateSlice(failed, MAX_CONDITIONS, validateLabelName, failurePath),
+    ...validateSlice(failureConditions, MAX_CONDITIONS, validateLabelName, failurePath),
   ];
   const isDuplicate = repeats(conditions ?? []);
-  const isDuplicateFailure = repeats(failed ?? []);
-  const distinct = new Set(conditions);
+  const isDuplicateFailure = repeats(failureConditions ?? []);
+  const conditionNames = new Set(conditions);
   for (const [i, name] of (conditions ?? []).entries())
     if (isDuplicate[i]) errors.push(duplicate(`${fieldPath}[${i}]`, name));
-  for (const [i, name] of (failed ?? []).entries()) {
+  for (const [i, name] of (failureConditions ?? []).entries()) {
     if (isDuplicateFailure[i]) errors.push(duplicate(`${failurePath}[${i}]`, name));
-    if (distinct.has(name))
+    if (conditionNames.has(name))
       errors.push(
         invalid(`${failurePath}[${i}]`, name, "bindingFailureConditions must not overlap with bindingConditions"),
       );
   }
   const conditionCount = conditions?.length ?? 0;
-  const failureCount = failed?.length ?? 0;
+  const failureCount = failureConditions?.length ?? 0;
   if (conditionCount === 0 && failureCount > 0)
     errors.push(invalid(fieldPath, conditions, "bindingConditions are required to use bindingFailureConditions"));
   if (failureCount === 0 && conditionCount > 0)
-    errors.push(invalid(failurePath, failed, "bindingFailureConditions are required to use bindingConditions"));
+    errors.push(
+      invalid(failurePath, failureConditions, "bindingFailureConditions are required to use bindingConditions"),
+    );
   return errors;
 }

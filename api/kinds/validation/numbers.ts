@@ -3,14 +3,14 @@ import { type Int64, wholeNumber } from "../../machinery/int64.js";
 import { isValidPercent } from "../../machinery/names.js";
 import { validateNonnegative } from "./metadata.js";
 
-const MAX = 2n ** 63n - 1n;
+const MAX_INT64 = 2n ** 63n - 1n;
 
 /** Returns Go's strconv.ParseInt error message if a string is not a decimal int64. */
 export function validateInt64(text: string): string | undefined {
   const parseError = (reason: string): string => `strconv.ParseInt: parsing ${quote(text)}: ${reason}`;
   if (!/^[+-]?\d+$/.test(text)) return parseError("invalid syntax");
   const n = wholeNumber(text);
-  return n > MAX || n < -MAX - 1n ? parseError("value out of range") : undefined;
+  return n > MAX_INT64 || n < -MAX_INT64 - 1n ? parseError("value out of range") : undefined;
 }
 
 type IntOrString = number | string;
@@ -21,17 +21,17 @@ export function validatePositiveIntOrPercent(value: IntOrString, path: string): 
     : validateNonnegative(value, path);
 }
 
-const percent = (value: IntOrString | undefined): number | undefined =>
+const parsePercent = (value: IntOrString | undefined): number | undefined =>
   typeof value === "string" && isValidPercent(value).length === 0 ? Number.parseInt(value, 10) : undefined;
 
 /** Returns the numeric value of an integer or percentage. As in intstr, a non-numeric string counts as 0. */
 export function intOrPercentValue(value: IntOrString | undefined): number {
   if (typeof value === "number") return value;
-  return percent(value) ?? (/^[+-]?\d+$/.test(value ?? "") ? Number(value) : 0);
+  return parsePercent(value) ?? (/^[+-]?\d+$/.test(value ?? "") ? Number(value) : 0);
 }
 
 export const validateAtMost100Percent = (value: IntOrString | undefined, path: string): FieldError[] =>
-  (percent(value) ?? 0) > 100 ? [invalid(path, value, "must not be greater than 100%")] : [];
+  (parsePercent(value) ?? 0) > 100 ? [invalid(path, value, "must not be greater than 100%")] : [];
 
 /** Checks that the given counters of the status at `path` are not negative. Pass `fields` in upstream's order. */
 export const validateCounters = <Field extends string>(

@@ -11,33 +11,33 @@ import { formatType, isLike } from "../sql/types.js";
 import type { MysqlReplica } from "./replication.js";
 import { executeSet } from "./variables.js";
 
-const mayUse = ({ grants }: SqlUser, database: string): boolean =>
+const mayUseDatabase = ({ grants }: SqlUser, database: string): boolean =>
   database === "information_schema" ||
   Object.keys(grants).some((scope) => scope === "*.*" || scope.startsWith(`${database}.`));
 
 export function checkDatabase(catalog: SqlCatalog, user: SqlUser, database: string): string {
-  if (!mayUse(user, database)) fail("databaseDenied", user.name, user.host, database);
+  if (!mayUseDatabase(user, database)) fail("databaseDenied", user.name, user.host, database);
   return catalog.get(`database:${database}`) ? database : fail("noDatabase", database);
 }
 
 function describeTable(context: SqlContext): SqlReply {
   const { columns, indexes } = findTable(context, readTableName(context), "SELECT");
   const { product, version } = context.tokens.dialect;
-  const isModern = product === "MySQL" && isAtLeast(version, "8");
+  const isMysql8OrLater = product === "MySQL" && isAtLeast(version, "8");
   // The default display widths of integer types, as in `int(11)`. MySQL 8 does not show them.
-  const widths: Record<string, number> = isModern
+  const widths: Record<string, number> = isMysql8OrLater
     ? {}
     : { tinyint: 4, smallint: 6, int: 11, "int unsigned": 10, bigint: 20, "bigint unsigned": 20 };
-  const rows = columns.map(({ name, type, isRequired, isAutoIncrement, onUpdate, default: fallback }) => {
+  const rows = columns.map(({ name, type, isRequired, isAutoIncrement, onUpdate, default: columnDefault }) => {
     const isPrimary = indexes.some(({ kind, columns }) => kind === "PRIMARY KEY" && columns.includes(name));
     const index = indexes.find(({ columns }) => columns[0] === name);
     const isUnique = index?.kind === "UNIQUE" && index.columns.length === 1;
     const key = isPrimary ? "PRI" : isUnique ? "UNI" : index ? "MUL" : "";
     const extra = isAutoIncrement ? "auto_increment" : onUpdate ? "on update CURRENT_TIMESTAMP" : "";
-    const text = fallback?.text.replace(/^true$/i, "1").replace(/^false$/i, "0") ?? null;
+    const defaultText = columnDefault?.text.replace(/^true$/i, "1").replace(/^false$/i, "0") ?? null;
     const shownType = formatType({ ...type, size: type.size ?? widths[type.name] });
-    const generated = isModern && text === "CURRENT_TIMESTAMP" ? "DEFAULT_GENERATED" : "";
-    return [name, shownType, isRequired ? "NO" : "YES", key, text, `${generated} ${extra}`.trim()];
+    const generated = isMysql8OrLater && defaultText === "CURRENT_TIMESTAMP" ? "DEFAULT_GENERATED" : "";
+    return [name, shownType, isRequired ? "NO" : "YES", key, defaultText, `${generated} ${extra}`.trim()];
   });
   return tableReply(["Field", "Type", "Null", "Key", "Default", "Extra"], rows);
 }
@@ -49,14 +49,14 @@ function listNames({ tokens }: SqlContext, heading: string, entries: readonly { 
   return tableReply([pattern ? `${heading} (${pattern})` : heading], rows);
 }
 
-function show({ user, database: current, server }: SqlSession, context: SqlContext): SqlReply {
+function executeShow({ user, database: currentDatabase, server }: SqlSession, context: SqlContext): SqlReply {
   const { tokens, catalog, constant } = context;
   if (tokens.take("DATABASES", "SCHEMAS")) {
-    const visible = catalog.list<SqlDatabase>("database:").filter(({ name }) => mayUse(user, name));
+    const visible = catalog.list<SqlDatabase>("database:").filter(({ name }) => mayUseDatabase(user, name));
     return listNames(context, "Database", visible);
   }
   if (tokens.take("TABLES")) {
-    const database = tokens.take("FROM", "IN") ? tokens.name() : (current ?? fail("noneSelected"));
+    const database = tokens.take("FROM", "IN") ? tokens.name() : (currentDatabase ?? fail("noneSelected"));
     checkDatabase(catalog, user, database);
     if (SYSTEM_DATABASE.test(database)) fail("notSimulated", `the content of the database ${database}`);
     return listNames(context, `Tables_in_${database}`, catalog.list<SqlTable>(`table:${database}.`));
@@ -137,7 +137,7 @@ export async function executeMysql(
   let reply: SqlReply = {};
   if (statement) reply = await executeReplicationStatement(session, tokens, replica, statement);
   else if (tokens.take("DESCRIBE", "DESC", "SHOW COLUMNS FROM")) reply = describeTable(context);
-  else if (tokens.take("SHOW")) reply = show(session, context);
+  else if (tokens.take("SHOW")) reply = executeShow(session, context);
   else if (tokens.take("SET")) reply = await executeSet(session, context);
   else if (tokens.take("USE")) {
     session.database = checkDatabase(context.catalog, session.user, tokens.name());
@@ -145,13 +145,13 @@ export async function executeMysql(
   } else if (tokens.take("LOCK TABLES", "FLUSH TABLES WITH READ LOCK", "UNLOCK TABLES")) {
     session.commit();
     // Skip the list of tables, and note only whether any of them is locked for writing.
-    let mayWrite = false;
-    for (; tokens.key() !== ""; tokens.next()) mayWrite ||= tokens.key() === "WRITE";
+    let hasWriteLock = false;
+    for (; tokens.key() !== ""; tokens.next()) hasWriteLock ||= tokens.key() === "WRITE";
     const isLocking = !/^UNLOCK/i.test(tokens.text);
     if (isLocking) await session.lock();
     session.keepsLock = isLocking;
     const lockScope = /^FLUSH/i.test(tokens.text) ? "global" : "tables";
-    session.readLock = isLocking && !mayWrite ? lockScope : undefined;
+    session.readLock = isLocking && !hasWriteLock ? lockScope : undefined;
   } else if (!tokens.take("FLUSH PRIVILEGES") && tokens.key() !== "") return undefined;
   tokens.end();
   return reply;

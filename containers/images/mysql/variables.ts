@@ -12,7 +12,8 @@ import { isTemporal, LARGE_UNSIGNED, type SqlScalar } from "../sql/types.js";
 import { replaceFile } from "../write.js";
 
 const GLOBAL_VARIABLES = /^(?:read_only|super_read_only|server_id)$/;
-const SWITCHES = /^(?:read_only|super_read_only|autocommit|foreign_key_checks|unique_checks|sql_log_bin|sql_notes)$/;
+const BOOLEAN_VARIABLES =
+  /^(?:read_only|super_read_only|autocommit|foreign_key_checks|unique_checks|sql_log_bin|sql_notes)$/;
 /**
  * The session settings that are implemented or that affect no result. These patterns, like `TOLERATED`, match
  * `name=value`.
@@ -91,7 +92,7 @@ function setSession(session: SqlSession, name: string, value: SqlScalar): string
 }
 
 /** Runs one assignment, and returns the settings that are ignored. */
-function assign(session: SqlSession, context: SqlContext, scope: string): string[] {
+function executeAssignment(session: SqlSession, context: SqlContext, scope: string): string[] {
   const { tokens } = context;
   if (tokens.take("NAMES")) {
     const ignored = setSession(session, "character_set_client", tokens.string());
@@ -113,7 +114,7 @@ function assign(session: SqlSession, context: SqlContext, scope: string): string
   const isBareWord =
     /^(?:ON|OFF)$/.test(tokens.key()) || (/^(?:char|coll)/.test(name) && tokens.peek().kind === "word");
   const value = parseSetting(isBareWord ? tokens.name() : String(evaluate(session, expression(context).sql)));
-  if (SWITCHES.test(name) && value !== 0 && value !== 1) fail("badSetting", name, String(value));
+  if (BOOLEAN_VARIABLES.test(name) && value !== 0 && value !== 1) fail("badSetting", name, String(value));
   if (!/GLOBAL|PERSIST/.test(prefix)) return setSession(session, name, value);
   setGlobal(session, name, value, prefix.includes("PERSIST"));
   return [];
@@ -125,7 +126,7 @@ export async function executeSet(session: SqlSession, context: SqlContext): Prom
   const assignments = tokens.list(() => {
     // a scope keyword also applies to the assignments after it
     scope = tokens.take("GLOBAL", "PERSIST", "SESSION") ?? scope;
-    return assign(session, context, scope);
+    return executeAssignment(session, context, scope);
   });
   const ignored = assignments.flat();
   return ignored.length > 0 ? { notice: await session.warnIgnored(ignored.join(", ")) } : {};

@@ -30,7 +30,7 @@ export const SKIPPING_INITIALIZATION =
   "\nPostgreSQL Database directory appears to contain a database; Skipping initialization\n\n";
 
 /** The output of `initdb`. */
-export function initdbOutput(data: string, build: PostgresBuild): string {
+export function initdbOutput(dataDir: string, build: PostgresBuild): string {
   const quote = majorOf(build) >= 17 ? '"' : "";
   return `The files belonging to this database system will be owned by user "postgres".
 This user must also own the server process.
@@ -41,7 +41,7 @@ The default text search configuration will be set to "english".
 
 Data page checksums are ${majorOf(build) >= 18 ? "enabled" : "disabled"}.
 
-fixing permissions on existing directory ${data} ... ok
+fixing permissions on existing directory ${dataDir} ... ok
 creating subdirectories ... ok
 selecting dynamic shared memory implementation ... posix
 selecting default ${quote}max_connections${quote} ... 100
@@ -55,31 +55,31 @@ syncing data to disk ... ok
 
 Success. You can now start the database server using:
 
-    pg_ctl -D ${data} -l logfile start
+    pg_ctl -D ${dataDir} -l logfile start
 
 `;
 }
 
 /** Formats initdb's error for a data directory that is not empty. Source: initdb.c, warn_on_mount_point. */
-export function notEmpty(data: string, names: readonly string[]): string {
+export function notEmpty(dataDir: string, names: readonly string[]): string {
   const isMountPoint = names.every((name) => name === "lost+found" || name[0] === ".");
   const entry = names.includes("lost+found") ? "lost+found directory" : "dot-prefixed/invisible file";
   const advice = isMountPoint
     ? `initdb: detail: It contains a ${entry}, perhaps due to it being a mount point.
 initdb: hint: Using a mount point directly as the data directory is not recommended.
 Create a subdirectory under the mount point.`
-    : `initdb: hint: If you want to create a new database system, either remove or empty the directory "${data}" or run initdb with an argument other than "${data}".`;
-  return `initdb: error: directory "${data}" exists but is not empty\n${advice}\n`;
+    : `initdb: hint: If you want to create a new database system, either remove or empty the directory "${dataDir}" or run initdb with an argument other than "${dataDir}".`;
+  return `initdb: error: directory "${dataDir}" exists but is not empty\n${advice}\n`;
 }
 
 export const oldLayout = (
-  places: readonly string[],
+  oldDataDirs: readonly string[],
 ): string => `Error: in 18+, these Docker images are configured to store database data in a
        format which is compatible with "pg_ctlcluster" (specifically, using
        major-version-specific directory names).
 
        Counter to that, there appears to be PostgreSQL data in:
-         ${places.join("\n         ")}
+         ${oldDataDirs.join("\n         ")}
 
        The suggested container configuration for 18+ is to place a single mount
        at /var/lib/postgresql which will then place PostgreSQL data in a
@@ -97,15 +97,18 @@ const logLine = (ms: number, pid: number, text: string, level = "LOG"): string =
 export const fatal = (ms: number, pid: number, text: string, level: string, followUp: string): string =>
   logLine(ms, pid, text, "FATAL") + logLine(ms, pid, followUp, level);
 
-const seconds = (ms: number): string => `${new Date(ms).toISOString().slice(0, 19).replace("T", " ")} UTC`;
+const formatTimestamp = (ms: number): string => `${new Date(ms).toISOString().slice(0, 19).replace("T", " ")} UTC`;
 
 /** The startup log, up to accepting connections. Helper processes get consecutive PIDs. */
 export function startupLog(ms: number, pid: number, build: PostgresBuild, listenAddresses: readonly string[]): string {
-  const first = [`starting ${fullVersion(build)}`, ...listenAddresses.map((place) => `listening on ${place}`)];
+  const openingLines = [
+    `starting ${fullVersion(build)}`,
+    ...listenAddresses.map((address) => `listening on ${address}`),
+  ];
   const helperPid = pid === 1 ? 62 : pid + 3;
   return [
-    ...first.map((text) => logLine(ms, pid, text)),
-    logLine(ms, helperPid, `database system was shut down at ${seconds(ms)}`),
+    ...openingLines.map((text) => logLine(ms, pid, text)),
+    logLine(ms, helperPid, `database system was shut down at ${formatTimestamp(ms)}`),
     logLine(ms, pid, "database system is ready to accept connections"),
   ].join("");
 }
@@ -128,8 +131,8 @@ export function portTaken(ms: number, pid: number, build: PostgresBuild, port: n
   const hint = `Is another postmaster already running on port ${port}? If not, wait a few seconds and retry.`;
   return [
     logLine(ms, pid, `starting ${fullVersion(build)}`),
-    ...addresses.flatMap((place) => [
-      logLine(ms, pid, `could not bind ${place}: ${reason}`),
+    ...addresses.flatMap((address) => [
+      logLine(ms, pid, `could not bind ${address}: ${reason}`),
       logLine(ms, pid, hint, "HINT"),
     ]),
     logLine(ms, pid, 'could not create listen socket for "*"', "WARNING"),

@@ -33,7 +33,7 @@ export const POSTGRES_PORT = 5432;
 export const POSTGRES_SOCKETS = "/var/run/postgresql";
 
 /** The version of the data directory's format: `9.6`, `16`. */
-const formatOf = ({ version }: PostgresBuild): string => version.replace(/\.\d+$/, "");
+const dataFormatVersionOf = ({ version }: PostgresBuild): string => version.replace(/\.\d+$/, "");
 
 export const dialectOf = ({ version }: PostgresBuild): SqlDialect => ({
   product: "PostgreSQL",
@@ -65,7 +65,7 @@ export function initialize(process: Process, build: PostgresBuild, folder: strin
   files.write(`${folder}/pg_hba.conf`, `${DEFAULT_HBA_RULES}${method}\n`, { mode: 0o600 });
   files.write(`${folder}/postgresql.conf`, "listen_addresses = '*'\nmax_connections = 100\n", { mode: 0o600 });
   writeSeed(process, folder, seed);
-  files.write(`${folder}/PG_VERSION`, `${formatOf(build)}\n`, { mode: 0o600 });
+  files.write(`${folder}/PG_VERSION`, `${dataFormatVersionOf(build)}\n`, { mode: 0o600 });
   return seed;
 }
 
@@ -73,8 +73,8 @@ function describeTable(context: SqlContext): SqlReply {
   const name = readTableName(context);
   const table =
     context.catalog.get<SqlTable>(tableKey(name)) ?? fail("other", `Did not find any relation named "${name.name}".`);
-  const rows = table.columns.map(({ name, type, isRequired, default: fallback }) => {
-    return [name, formatType(type), "", isRequired ? "not null" : "", fallback?.text ?? ""];
+  const rows = table.columns.map(({ name, type, isRequired, default: columnDefault }) => {
+    return [name, formatType(type), "", isRequired ? "not null" : "", columnDefault?.text ?? ""];
   });
   const kinds = { "PRIMARY KEY": "PRIMARY KEY, ", UNIQUE: "UNIQUE CONSTRAINT, ", INDEX: "" };
   const indexes = table.indexes.toSorted(
@@ -96,23 +96,26 @@ function runBackslashCommand(context: SqlContext): SqlReply {
   const { tokens, catalog, database } = context;
   const command = tokens.next().text;
   tokens.take("+");
-  const list = (title: string, names: string[], rows: string[][]): SqlReply => ({ ...tableReply(names, rows), title });
+  const titledTable = (title: string, names: string[], rows: string[][]): SqlReply => ({
+    ...tableReply(names, rows),
+    title,
+  });
   if (command === "d" && tokens.key() !== "") return describeTable(context);
   if (command === "l" || command === "list") {
     const rows = catalog.list<SqlDatabase>("database:").map(({ name, owner }) => [name, owner, "UTF8"]);
     const footer = [`(${rows.length} rows; locales and privileges are not simulated by mockube)`];
-    return { ...list("List of databases", ["Name", "Owner", "Encoding"], rows), footer };
+    return { ...titledTable("List of databases", ["Name", "Owner", "Encoding"], rows), footer };
   }
   if (command === "du") {
     const attributes = (user: SqlUser) =>
       isGranted(user, "ALL") ? "Superuser" : user.cannotLogin ? "Cannot login" : "";
     const rows = catalog.list<SqlUser>("user:").map((user) => [user.name, attributes(user)]);
-    return { ...list("List of roles", ["Role name", "Attributes"], rows), footer: [] };
+    return { ...titledTable("List of roles", ["Role name", "Attributes"], rows), footer: [] };
   }
   if ((command !== "dt" && command !== "d") || tokens.key() !== "") fail("notSimulated", `the command ${tokens.text}`);
   const rows = catalog.list<SqlTable>(`table:${database}.`).map(({ name, owner }) => ["public", name, "table", owner]);
   return rows.length > 0
-    ? list("List of relations", ["Schema", "Name", "Type", "Owner"], rows)
+    ? titledTable("List of relations", ["Schema", "Name", "Type", "Owner"], rows)
     : { notice: "Did not find any relations." };
 }
 
@@ -174,12 +177,12 @@ export async function runServer(
   if (!(await passesStartupRules("server", { process, dialect, args, folder }))) return 1;
   const abort = (text: string, level: string, followUp: string) =>
     writeAndReturn(stderr, fatal(process.now(), pid, text, level, followUp), 1);
-  const format = files.kind(`${folder}/PG_VERSION`)
+  const storedFormatVersion = files.kind(`${folder}/PG_VERSION`)
     ? readText(process, `${folder}/PG_VERSION`).trim()
-    : formatOf(build);
+    : dataFormatVersionOf(build);
   // Compare the versions by prefix, because earlier mockube releases wrote `9` to PG_VERSION for 9.6.
-  if (!`${build.version}.`.startsWith(`${format}.`)) {
-    const detail = `The data directory was initialized by PostgreSQL version ${format}, which is not compatible with this version ${build.version}.`;
+  if (!`${build.version}.`.startsWith(`${storedFormatVersion}.`)) {
+    const detail = `The data directory was initialized by PostgreSQL version ${storedFormatVersion}, which is not compatible with this version ${build.version}.`;
     return abort("database files are incompatible with server", "DETAIL", detail);
   }
   // A data directory from an earlier mockube release has no seed (the initial users and databases), so create one.
@@ -191,14 +194,14 @@ export async function runServer(
   const settings = readPostgresSettings(process, args, folder);
   const port = Number(settings.get("port") ?? process.env.get("PGPORT") ?? POSTGRES_PORT);
   const server = new SqlServer(process, dialect, FLAVOR, folder, seed);
-  const shown = {
+  const visibleSettings = {
     server_version: build.version,
     data_directory: folder,
     max_connections: 100,
     ...Object.fromEntries(settings),
     port,
   };
-  for (const [name, value] of Object.entries(shown)) server.variables.set(`@@${name}`, value);
+  for (const [name, value] of Object.entries(visibleSettings)) server.variables.set(`@@${name}`, value);
   server.variables.set("version()", fullVersion(build)).set("pg_is_in_recovery()", "f");
   const onPortInUse = (): Promise<number> => writeAndReturn(stderr, portTaken(process.now(), pid, build, port), 1);
   return server.listen(runInitScripts ? unixSocketPort(port) : port, onPortInUse, async () => {

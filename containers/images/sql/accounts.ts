@@ -24,8 +24,8 @@ export interface SqlDatabase {
 
 const EMPTY_PASSWORD = "";
 
-/** Tells `findTable` to check no privilege. */
-const NO_PRIVILEGE = "";
+/** A privilege that no specific grant matches, so only the table's owner or a user with ALL passes the check. */
+const OWNER_OR_ALL = "";
 
 /** The offset with which `tokens.key` returns the token that was just consumed. */
 const PREVIOUS_TOKEN = -1;
@@ -80,17 +80,17 @@ export function translateUser(context: SqlContext, verb: string, actor: SqlUser)
   const { tokens, catalog } = context;
   const existenceClause = tokens.take("IF NOT EXISTS", "IF EXISTS");
   const account = readAccount(context);
-  const old = catalog.get<SqlUser>(userKey(account));
+  const existing = catalog.get<SqlUser>(userKey(account));
   const isCreation = verb.startsWith("CREATE");
-  const user = readAttributes(context, old ?? { ...account, cannotLogin: verb === "CREATE ROLE" });
+  const user = readAttributes(context, existing ?? { ...account, cannotLogin: verb === "CREATE ROLE" });
   // Users may alter their own account, for example its password, unless they add privileges.
   // `readAttributes` keeps the same `grants` object if it adds none.
-  const keepsGrants = user.grants === old?.grants;
-  const isOwnPassword = userKey(account) === userKey(actor) && verb.startsWith("ALTER") && keepsGrants;
-  if (!isOwnPassword && !isGranted(actor, context.isPostgres ? "CREATEROLE" : "CREATE USER"))
+  const keepsGrants = user.grants === existing?.grants;
+  const isAllowedSelfChange = userKey(account) === userKey(actor) && verb.startsWith("ALTER") && keepsGrants;
+  if (!isAllowedSelfChange && !isGranted(actor, context.isPostgres ? "CREATEROLE" : "CREATE USER"))
     fail("needsPrivilege", "CREATE USER", verb.toLowerCase().replace("user", "role"));
   // CREATE needs a new account, while ALTER and DROP need an existing one.
-  const isPossible = isCreation ? old === undefined : old !== undefined;
+  const isPossible = isCreation ? existing === undefined : existing !== undefined;
   if (!isPossible && !existenceClause) fail(isCreation ? "userExists" : "noUser", account.name, account.host);
   const statements = isPossible ? [setEntry(userKey(user), verb.startsWith("DROP") ? undefined : user)] : [];
   return { tag: verb.replace("USER", "ROLE"), statements };
@@ -106,7 +106,7 @@ function readScopes(context: SqlContext): string[] {
   }
   const objectType = tokens.take("DATABASE", "SCHEMA", "ALL TABLES IN SCHEMA", "ALL SEQUENCES IN SCHEMA", "TABLE");
   if (!objectType || objectType === "TABLE")
-    return tokens.list(() => `${database}.${findTable(context, readTableName(context), NO_PRIVILEGE).name}`);
+    return tokens.list(() => `${database}.${findTable(context, readTableName(context), OWNER_OR_ALL).name}`);
   const name = tokens.name();
   if (objectType === "DATABASE" && !catalog.get(`database:${name}`)) fail("noDatabase", name);
   if (objectType.includes("TABLES"))
@@ -128,9 +128,9 @@ export function translateGrant(context: SqlContext, actor: SqlUser): SqlPlan {
   tokens.expect("TO");
   const account = readAccount(context);
   // In MariaDB and MySQL 5, `GRANT … IDENTIFIED BY` also creates the user.
-  const creates =
+  const mayCreateUser =
     tokens.key() === "IDENTIFIED" && (tokens.dialect.product === "MariaDB" || tokens.dialect.version.startsWith("5."));
-  const user = creates
+  const user = mayCreateUser
     ? readAttributes(context, context.catalog.get(userKey(account)) ?? account)
     : findUser(context, account);
   tokens.take("WITH GRANT OPTION");
@@ -144,18 +144,18 @@ export function translateDatabase(context: SqlContext, verb: string, actor: SqlU
   const existenceClause = isCreation && isPostgres ? undefined : tokens.take("IF NOT EXISTS", "IF EXISTS");
   const name = tokens.name();
   if (name.includes(".")) fail("notSimulated", "a dot in the name of a database");
-  const old = catalog.get<SqlDatabase>(`database:${name}`);
+  const existing = catalog.get<SqlDatabase>(`database:${name}`);
   let owner = actor.name;
   while (readOption(context) || tokens.take("WITH", "OWNER =", "OWNER"))
     if (tokens.key(PREVIOUS_TOKEN) === "OWNER" || tokens.key(PREVIOUS_TOKEN) === "=")
       owner = findUser(context, readAccount(context)).name;
   const isAllowed = isPostgres
-    ? isGranted(actor, isCreation ? "CREATEDB" : "ALL") || old?.owner === actor.name
+    ? isGranted(actor, isCreation ? "CREATEDB" : "ALL") || existing?.owner === actor.name
     : isGranted(actor, verb.split(" ")[0], `${name}.*`);
   if (!isAllowed) fail("databaseDenied", actor.name, actor.host, name);
   const tag = `${isCreation ? "CREATE" : "DROP"} DATABASE`;
-  const alreadyExists = isCreation && old !== undefined;
-  const isNothingToDrop = !isCreation && old === undefined;
+  const alreadyExists = isCreation && existing !== undefined;
+  const isNothingToDrop = !isCreation && existing === undefined;
   if (alreadyExists || isNothingToDrop)
     return existenceClause
       ? { tag, statements: [], notice: `database "${name}" does not exist, skipping` }

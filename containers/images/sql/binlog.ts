@@ -50,7 +50,7 @@ export class SqlBinlog {
    * The origins in the log, collected on first use. They reveal executed transactions with sequence 0, which may have
    * no record in the catalog.
    */
-  private unnumbered: Set<string> | undefined;
+  private loggedOrigins: Set<string> | undefined;
 
   constructor(
     private readonly store: SqlStore,
@@ -115,8 +115,8 @@ export class SqlBinlog {
     const last = this.store.catalog().get<Gtid>(executedKey(id));
     if (last) return last.sequence >= id.sequence;
     if (id.sequence > 0) return false;
-    this.unnumbered ??= new Set(Array.from(this.entries(), (entry) => entry.id.origin));
-    return this.unnumbered.has(id.origin);
+    this.loggedOrigins ??= new Set(Array.from(this.entries(), (entry) => entry.id.origin));
+    return this.loggedOrigins.has(id.origin);
   }
 
   /** Logs a transaction of one of this server's clients. */
@@ -134,8 +134,8 @@ export class SqlBinlog {
   addReplicated({ id, events }: BinlogTransaction): void {
     this.markExecuted(id);
     if (id.sequence > 0) this.store.writer.query(setEntry("last replicated", id));
-    const switches = ["@@log_bin", "@@log_replica_updates", "@@log_slave_updates"];
-    if (switches.some((name) => this.variables.get(name) === 0)) this.markPurged(id);
+    const loggingSwitches = ["@@log_bin", "@@log_replica_updates", "@@log_slave_updates"];
+    if (loggingSwitches.some((name) => this.variables.get(name) === 0)) this.markPurged(id);
     else this.append({ id, events });
   }
 
@@ -143,13 +143,13 @@ export class SqlBinlog {
   reset(originPrefix: string): void {
     const { writer } = this.store;
     this.purge(this.end());
-    const records = ["executed", "unnumbered", "applied"].map((kind) => `${kind}:${originPrefix}`);
-    for (const prefix of ["purged:", "last executed", ...records])
+    const recordPrefixes = ["executed", "unnumbered", "applied"].map((kind) => `${kind}:${originPrefix}`);
+    for (const prefix of ["purged:", "last executed", ...recordPrefixes])
       writer.query("DELETE FROM catalog WHERE instr(key, ?) = 1", prefix);
     // Sequence numbers restart at 1. Change this server's origin, so that other servers can tell the new transactions
     // from the old ones.
     writer.query(setEntry("log generation", randomUUID()));
-    this.unnumbered = undefined;
+    this.loggedOrigins = undefined;
   }
 
   private append(transaction: BinlogTransaction): void {

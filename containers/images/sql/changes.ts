@@ -131,12 +131,12 @@ function completeRow(
   context: SqlContext,
   { columns, hasColumnList }: InsertTarget,
   values: readonly (SqlValue | undefined)[],
-  row: number,
+  rowNumber: number,
 ): string[] {
-  if (values.length > columns.length) fail("valueCount", row, "expressions than target columns");
+  if (values.length > columns.length) fail("valueCount", rowNumber, "expressions than target columns");
   // Without a column list, PostgreSQL allows trailing values to be omitted, and MySQL allows an empty row.
   const mayBeShort = !hasColumnList && (context.isPostgres || values.length === 0);
-  if (values.length < columns.length && !mayBeShort) fail("valueCount", row, "target columns than expressions");
+  if (values.length < columns.length && !mayBeShort) fail("valueCount", rowNumber, "target columns than expressions");
   return columns.map((column, i) => valueOrDefault(context, column, values[i]));
 }
 
@@ -233,7 +233,7 @@ export function explainViolation(
   { isPostgres, tokens }: SqlContext,
   { tag, table }: SqlPlan,
   error: SqlError,
-  written: (column: string) => SqlScalar,
+  lastWrittenValue: (column: string) => SqlScalar,
 ): SqlError {
   if (String(error.values[0]).startsWith("misuse of aggregate") && /\(\s*SELECT/i.test(tokens.text))
     return new SqlError("notSimulated", "an aggregate in this part of a nested query");
@@ -251,7 +251,7 @@ export function explainViolation(
   const index = table.indexes.find(({ kind, columns }) => kind !== "INDEX" && `${columns}` === `${names}`);
   const values = names
     .flatMap((name) => table.columns.filter((column) => column.name === name))
-    .map(({ name, type }) => formatValue(written(name), type, tokens.dialect.product));
+    .map(({ name, type }) => formatValue(lastWrittenValue(name), type, tokens.dialect.product));
   const { product, version } = tokens.dialect;
   const prefix = product === "MySQL" && !version.startsWith("5.") ? `${table.name}.` : "";
   return new SqlError("duplicate", values.join(isPostgres ? ", " : "-"), `${prefix}${index?.name}`, names.join(", "));

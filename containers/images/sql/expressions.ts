@@ -14,10 +14,10 @@ import {
   compare,
   concatenate,
   condition,
-  isBetween,
-  isInList,
   like,
   negate,
+  translateBetween,
+  translateInList,
 } from "./operators.js";
 import { selectedValues, translateQuery } from "./queries.js";
 import type { SqlCatalog } from "./store.js";
@@ -169,16 +169,16 @@ function readColumnReference(context: SqlContext): SqlValue {
   let isPartial = false;
   for (let level: SqlScope | undefined = scope; level; level = level.outer) {
     isPartial ||= level.sources.some((source) => source.isPartial);
-    const found = level.sources
+    const matchingColumns = level.sources
       .filter(({ alias }) => table === undefined || alias === table)
       .flatMap((source) =>
         source.columns
           .filter((candidate) => isSameName(context, candidate.name, name))
           .map((candidate) => ({ source, value: columnValue(source, candidate), at })),
       );
-    if (found.length > 1) failAt(at, "ambiguous", name, scope.clause);
-    level.used.push(...found);
-    const value = found[0]?.value ?? findAlias(level);
+    if (matchingColumns.length > 1) failAt(at, "ambiguous", name, scope.clause);
+    level.used.push(...matchingColumns);
+    const value = matchingColumns[0]?.value ?? findAlias(level);
     if (value) return value;
   }
   if (isPartial) fail("notSimulated", `the system column ${name}`);
@@ -303,20 +303,24 @@ function readOperand(context: SqlContext): SqlValue {
 function readIn(context: SqlContext, left: SqlValue): string {
   const { tokens } = context;
   if (!startsQuery(tokens))
-    return isInList(
+    return translateInList(
       context,
       left,
       tokens.list(() => expression(context)),
     );
   const [sql, selected] = readSubquery(context);
   const [subject, item] = comparable(context, "=", [left, selected]);
-  const isFound = `${subject} IN (SELECT ${item} FROM (${sql}))`;
+  const exactMatchSql = `${subject} IN (SELECT ${item} FROM (${sql}))`;
   const scale = [left, selected].find(({ type }) => type.kind === "float" && type.scale !== undefined)?.type.scale;
-  if (scale === undefined) return isFound;
+  if (scale === undefined) return exactMatchSql;
   // MySQL may compare FLOAT(M,D) values with a tolerance in IN, as it does in `=`. Refuse if that would change the
   // result.
-  const isClose = `round_float(${subject}, ${scale}) IN (SELECT round_float(${item}, ${scale}) FROM (${sql}))`;
-  return refuseIf(`(${isFound}) IS NOT (${isClose})`, "comparing FLOAT(M,D) with a nearly equal value", isFound);
+  const roundedMatchSql = `round_float(${subject}, ${scale}) IN (SELECT round_float(${item}, ${scale}) FROM (${sql}))`;
+  return refuseIf(
+    `(${exactMatchSql}) IS NOT (${roundedMatchSql})`,
+    "comparing FLOAT(M,D) with a nearly equal value",
+    exactMatchSql,
+  );
 }
 
 function readPredicate(context: SqlContext, operator: string, left: SqlValue): string {
@@ -336,21 +340,32 @@ function readPredicate(context: SqlContext, operator: string, left: SqlValue): s
   }
   const low = expression(context, precedenceOf(isPostgres ? "AND" : "="));
   tokens.expect("AND");
-  return isBetween(context, left, low, expression(context, precedenceOf(isPostgres ? "BETWEEN" : "=")));
+  return translateBetween(context, left, low, expression(context, precedenceOf(isPostgres ? "BETWEEN" : "=")));
 }
 
 const COMPARISONS = ["=", "<>", "!=", "<", "<=", ">", ">="];
 const PREDICATES = ["IN", "NOT", "LIKE", "ILIKE", "BETWEEN"];
 /** The infix operators, from the lowest precedence to the highest. */
-const LEVELS = [["OR"], ["AND"], ["IS"], COMPARISONS, PREDICATES, ["||"], ["+", "-"], ["*", "/", "%"], ["::"]];
+const PRECEDENCE_LEVELS = [
+  ["OR"],
+  ["AND"],
+  ["IS"],
+  COMPARISONS,
+  PREDICATES,
+  ["||"],
+  ["+", "-"],
+  ["*", "/", "%"],
+  ["::"],
+];
 /**
  * The maximum length of a translated expression. Some translations repeat an operand, so nested expressions could
  * otherwise grow exponentially.
  */
-const MAX_TRANSLATION = 4 * 1024 * 1024;
+const MAX_TRANSLATION_LENGTH = 4 * 1024 * 1024;
 
 /** Returns 0 for a token that is not an infix operator. */
-export const precedenceOf = (operator: string): number => LEVELS.findIndex((level) => level.includes(operator)) + 1;
+export const precedenceOf = (operator: string): number =>
+  PRECEDENCE_LEVELS.findIndex((level) => level.includes(operator)) + 1;
 
 /** Reads what follows an infix operator. */
 function readOperation(context: SqlContext, left: SqlValue, operator: string): SqlValue {
@@ -371,7 +386,7 @@ function readOperation(context: SqlContext, left: SqlValue, operator: string): S
 export function expression(context: SqlContext, minPrecedence = 0): SqlValue {
   const { tokens, isPostgres } = context;
   for (let left = readOperand(context); ; ) {
-    if (left.sql.length > MAX_TRANSLATION) fail("limit", "the size of an expression");
+    if (left.sql.length > MAX_TRANSLATION_LENGTH) fail("limit", "the size of an expression");
     // In MySQL, `||` means OR rather than concatenation.
     const operator = tokens.key() === "||" && !isPostgres ? "OR" : tokens.key();
     if (precedenceOf(operator) <= minPrecedence) return left;

@@ -68,7 +68,7 @@ const TEMPLATES: readonly (readonly [string, string, SqlType])[] = [
   ["my:length/1", "octet_length({text})", INTEGER],
 ];
 
-const noFunction = (name: string, ...args: readonly SqlValue[]): never =>
+const failNoFunction = (name: string, ...args: readonly SqlValue[]): never =>
   fail("other", `function ${name}(${args.map(({ type }) => type.name).join(", ")}) does not exist`);
 
 function fillTemplate(context: SqlContext, name: string, template: string, args: readonly SqlValue[]): string {
@@ -81,7 +81,7 @@ function fillTemplate(context: SqlContext, name: string, template: string, args:
     const value = args[position++];
     if (kind === "date") return explicitCast(context, value, DATE);
     const isAccepted = kind === "text" ? isPlainText(value) : /^(?:smallint|integer)$/.test(value.type.name);
-    if (isPostgres && !isAccepted && value.type.kind !== "unknown") noFunction(name, ...args);
+    if (isPostgres && !isAccepted && value.type.kind !== "unknown") failNoFunction(name, ...args);
     return cast(context, value, kind === "text" ? TEXT : INTEGER);
   });
 }
@@ -91,7 +91,7 @@ export function numericOperand(context: SqlContext, name: string, value: SqlValu
   const { sql, type } = value;
   if (isTemporal(type)) fail("notSimulated", "arithmetic with dates and times");
   if (context.isPostgres && isNumeric(type)) return { sql: `(${sql})`, type };
-  if (context.isPostgres && type.kind !== "unknown") noFunction(name, value);
+  if (context.isPostgres && type.kind !== "unknown") failNoFunction(name, value);
   if (type.kind === "boolean") return { sql, type: INTEGER };
   if (type.kind === "integer" || type.kind === "decimal")
     return { sql: cast(context, value, type), type: padded(type) };
@@ -120,33 +120,43 @@ function summedTerm(context: SqlContext, value: SqlValue): string {
  * Returns the ORDER BY for a sum of floats, whose rounding depends on the order. Servers add rows in storage order, and
  * distinct values in sorted order.
  */
-function summationOrder(context: SqlContext, term: string, distinct: string, { mayBeIndexed }: SqlValue): string {
-  if (distinct) return ` ORDER BY ${term}`;
+function summationOrder(
+  context: SqlContext,
+  term: string,
+  distinctKeyword: string,
+  { mayBeIndexed }: SqlValue,
+): string {
+  if (distinctKeyword) return ` ORDER BY ${term}`;
   const [table, ...joined] = context.scope.sources;
   const readsOneTable = table?.uniqueKeys && joined.length === 0 && term.includes(`${quoteName(table.alias)}.`);
   return readsOneTable && (context.isPostgres || !mayBeIndexed) ? ` ORDER BY ${storageOrder(context, table)}` : "";
 }
 
 /** Translates `sum` and `avg`. Usually `group_concat` collects the terms, and mockube's `sum_list` adds them up. */
-function sumOrAverage(context: SqlContext, name: string, distinct: string, argument: SqlValue): SqlValue {
+function translateSumOrAverage(
+  context: SqlContext,
+  name: string,
+  distinctKeyword: string,
+  argument: SqlValue,
+): SqlValue {
   const { isPostgres } = context;
   if (isPostgres && argument.type.kind === "unknown") fail("other", `function ${name}(unknown) is not unique`);
   // With DISTINCT, a CASE is evaluated in its own type first and then converted to a number, so do not convert its
   // branches one by one.
-  const operand = distinct ? { ...argument, mapBranches: undefined } : argument;
+  const operand = distinctKeyword ? { ...argument, mapBranches: undefined } : argument;
   const { sql, type: operandType } = numericOperand(context, name, operand);
   const isFloat = operandType.kind === "float";
   // DISTINCT also rounds a computed float to its declared number of decimals.
   const hasHiddenDigits =
     operandType.hasHiddenDigits || (isFloat && operandType.scale !== undefined && !isColumn(argument));
-  const term = distinct
+  const term = distinctKeyword
     ? withoutHiddenDigits({ sql, type: { ...operandType, hasHiddenDigits } })
     : summedTerm(context, { sql, type: operandType });
   // Unlike a conversion to text, quote() keeps all digits of a float.
-  const terms = `${distinct} ${isFloat ? `nullif(quote(${term} * 1.0), 'NULL')` : term}${collation(context, operandType)}`;
+  const terms = `${distinctKeyword} ${isFloat ? `nullif(quote(${term} * 1.0), 'NULL')` : term}${collation(context, operandType)}`;
   if (isPostgres && name === "sum" && isWhole(operandType) && operandType.bits !== 64)
     return { sql: `sum(${terms})`, type: BIGINT };
-  const order = isFloat ? summationOrder(context, term, distinct, argument) : "";
+  const order = isFloat ? summationOrder(context, term, distinctKeyword, argument) : "";
   const floatType = name === "sum" ? operandType : FLOAT;
   const type = withScale(
     context,
@@ -166,7 +176,7 @@ function readAggregate(context: SqlContext, name: string): SqlValue {
   const { clause, outer = scope } = scope;
   const usedBefore = scope.used.length;
   const outerUsedBefore = outer.used.length;
-  const distinct = tokens.take("DISTINCT") ?? "";
+  const distinctKeyword = tokens.take("DISTINCT") ?? "";
   // Inside an aggregate, names refer to columns first, even in HAVING.
   scope.clause = "field list";
   const value = name === "count" && tokens.take("*") ? constantValue(1) : expression(context);
@@ -177,11 +187,14 @@ function readAggregate(context: SqlContext, name: string): SqlValue {
   // Forget the columns used inside the aggregate, because they need not be grouped.
   owner.used.length = isOuter ? outerUsedBefore : usedBefore;
   owner.hasAggregate = true;
-  if (name === "sum" || name === "avg") return sumOrAverage(context, name, distinct, value);
+  if (name === "sum" || name === "avg") return translateSumOrAverage(context, name, distinctKeyword, value);
   if (name === "count")
-    return { sql: `count(${distinct} ${value.sql}${distinct && collation(context, value.type)})`, type: BIGINT };
+    return {
+      sql: `count(${distinctKeyword} ${value.sql}${distinctKeyword && collation(context, value.type)})`,
+      type: BIGINT,
+    };
   // Only `min` and `max` remain.
-  if (isPostgres && /^(?:boolean|uuid|jsonb?|bytea)$/.test(familyOf(value.type))) noFunction(name, value);
+  if (isPostgres && /^(?:boolean|uuid|jsonb?|bytea)$/.test(familyOf(value.type))) failNoFunction(name, value);
   let type = value.type.kind === "unknown" ? TEXT : padded(value.type);
   // min() and max() compare ENUM values as text, but ORDER BY still sorts their results by position in the ENUM.
   if (type.values) type = { ...type, isUncertain: true };
@@ -194,11 +207,11 @@ function readAggregate(context: SqlContext, name: string): SqlValue {
   const compared = isTemporal(type) ? cast(context, value, type) : value.sql;
   const sql = `${name}(${compared}${collation(context, type, true)})`;
   if (!type.values || !value.mayBeIndexed) return { sql, type };
-  const differsInIndex = `${enumPosition({ sql, type })} <> ${name}(${enumPosition(value)})`;
-  return { sql: refuseIf(differsInIndex, `${name}() of an indexed ENUM`, sql), type };
+  const differsInIndexSql = `${enumPosition({ sql, type })} <> ${name}(${enumPosition(value)})`;
+  return { sql: refuseIf(differsInIndexSql, `${name}() of an indexed ENUM`, sql), type };
 }
 
-function absolute(context: SqlContext, { sql, type }: SqlValue): SqlValue {
+function translateAbs(context: SqlContext, { sql, type }: SqlValue): SqlValue {
   if (type.kind === "decimal") return { sql: `ltrim(${sql}, '-')`, type };
   // Adding zero turns -0 into 0.
   if (type.kind === "float") return { sql: `(abs(${sql}) + 0)`, type };
@@ -206,10 +219,10 @@ function absolute(context: SqlContext, { sql, type }: SqlValue): SqlValue {
 }
 
 /** Translates `round`, `floor` and `ceil`. */
-function rounding(context: SqlContext, name: string, argument: SqlValue, digits?: SqlValue): SqlValue {
+function translateRounding(context: SqlContext, name: string, argument: SqlValue, digits?: SqlValue): SqlValue {
   const { isPostgres, product } = context.tokens.dialect;
   const scale = Number(digits?.sql ?? 0);
-  if (isPostgres && digits && argument.type.kind === "float") noFunction(name, argument, digits);
+  if (isPostgres && digits && argument.type.kind === "float") failNoFunction(name, argument, digits);
   const value = numericOperand(context, name, argument);
   if (product === "MariaDB" && name !== "round" && isWhole(value.type))
     return { ...value, type: { ...value.type, safeDigits: isColumn(value) && value.type.bits === 32 ? 9 : 1 } };
@@ -231,24 +244,24 @@ function rounding(context: SqlContext, name: string, argument: SqlValue, digits?
   return { sql, type: product === "MariaDB" ? { ...FLOAT, scale } : FLOAT };
 }
 
-function nullIf(context: SqlContext, value: SqlValue, other: SqlValue): SqlValue {
-  const isEqual = compare(context, "=", value, other).sql;
+function translateNullIf(context: SqlContext, value: SqlValue, other: SqlValue): SqlValue {
+  const equalitySql = compare(context, "=", value, other).sql;
   // MySQL parses the text as a time for the comparison, and may then return that time's internal number instead of the
   // text.
   if (context.tokens.dialect.product === "MySQL" && value.literal && other.type.kind === "time")
     fail("notSimulated", "nullif() of a text and a time");
   // MySQL returns a date or time as text.
   if (context.tokens.dialect.product === "MySQL" && isTemporal(value.type))
-    return { sql: `iif(${isEqual}, NULL, ${asText(value)})`, type: { ...TEXT, isUncertain: true } };
-  if (!context.isPostgres) return choice(context, [isEqual], [constantValue(null), value]);
+    return { sql: `iif(${equalitySql}, NULL, ${asText(value)})`, type: { ...TEXT, isUncertain: true } };
+  if (!context.isPostgres) return choice(context, [equalitySql], [constantValue(null), value]);
   // PostgreSQL converts the value if it has no operator for the two types.
   const compared = comparisonType(context, [value, other], "=");
   const isConverted = (value.type.kind !== compared.kind && !isTemporal(value.type)) || compared.name === "text";
   const type = commonType(context, [isConverted ? { ...value, type: compared } : value]);
-  return { sql: `iif(${isEqual}, NULL, ${cast(context, value, type)})`, type };
+  return { sql: `iif(${equalitySql}, NULL, ${cast(context, value, type)})`, type };
 }
 
-function concat(context: SqlContext, name: string, args: readonly SqlValue[]): SqlValue {
+function translateConcat(context: SqlContext, name: string, args: readonly SqlValue[]): SqlValue {
   const texts = args.map(asText);
   const type = textTypeOf(args);
   if (name === "concat") return { sql: context.isPostgres ? `concat(${texts})` : `(${texts.join(" || ")})`, type };
@@ -279,11 +292,11 @@ function translateScalar(context: SqlContext, name: string, args: readonly SqlVa
     const type = commonType(context, args);
     return { sql: `coalesce(${args.map((value) => cast(context, value, type))}, NULL)`, type };
   }
-  if (signature === "nullif/2") return nullIf(context, first, second);
-  if (signature === "abs/1") return absolute(context, numericOperand(context, name, first));
-  if (/^(?:round|floor|ceil|ceiling)\/1$/.test(signature)) return rounding(context, name, first);
-  if (signature === "round/2" && /^\d\d?$/.test(second.sql)) return rounding(context, name, first, second);
-  if (first && (name === "concat" || name === "concat_ws")) return concat(context, name, args);
+  if (signature === "nullif/2") return translateNullIf(context, first, second);
+  if (signature === "abs/1") return translateAbs(context, numericOperand(context, name, first));
+  if (/^(?:round|floor|ceil|ceiling)\/1$/.test(signature)) return translateRounding(context, name, first);
+  if (signature === "round/2" && /^\d\d?$/.test(second.sql)) return translateRounding(context, name, first, second);
+  if (first && (name === "concat" || name === "concat_ws")) return translateConcat(context, name, args);
   const constant = first ? undefined : context.constant(`${name}()`);
   if (constant !== undefined) return constantValue(constant);
   const hasOtherForm = name === "round" || TEMPLATES.some(([names]) => names.split(/[ /]/).includes(name));

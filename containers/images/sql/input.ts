@@ -25,10 +25,10 @@ class StatementSplitter {
   /** The start of a statement that has not ended yet. */
   pending = "";
   /** The quote or comment left open at the end of the pending statement. */
-  open = "";
+  openQuote = "";
   private delimiter = ";";
   private firstLine = 0;
-  private line = 0;
+  private lineNumber = 0;
   /**
    * Whether the current lines are the data rows of a COPY, which end at `\.`. COPY is not simulated, so they are
    * discarded instead of run as statements.
@@ -44,17 +44,17 @@ class StatementSplitter {
   flush(command?: string): SqlInput {
     const sql = this.pending.trim();
     this.pending = "";
-    this.open = "";
+    this.openQuote = "";
     if (sql.length > MAX_STATEMENT)
       throw new CommandError(`mockube limits a statement to ${MAX_STATEMENT / 2 ** 20} MiB`);
     this.isInCopyData = this.isPostgres && this.isScript && COPY_FROM_STDIN.test(command ?? sql);
-    return { sql, command, lines: [sql ? this.firstLine : this.line, this.line] };
+    return { sql, command, lines: [sql ? this.firstLine : this.lineNumber, this.lineNumber] };
   }
 
   /** Processes one input line, and yields the statements and commands that it completes. */
   *feed(raw: string): Generator<SqlInput> {
     const line = raw.replace(/^\uFEFF|\r$/g, "");
-    this.line++;
+    this.lineNumber++;
     if (this.isInCopyData) {
       this.isInCopyData = line !== "\\.";
       return;
@@ -65,18 +65,18 @@ class StatementSplitter {
     else if (clientCommand) yield this.flush(clientCommand.trim());
     if (clientCommand) return;
     // Unlike mysql, psql keeps a carriage return, which may be part of a string.
-    const ending = this.isPostgres && raw.endsWith("\r") ? "\r" : "";
+    const carriageReturn = this.isPostgres && raw.endsWith("\r") ? "\r" : "";
     // If a quote or comment is still open, prepend its opening mark. The tokenizer then continues inside it, without
     // rescanning earlier lines.
-    const text = this.open + line;
+    const text = this.openQuote + line;
     // The offset in `text` up to which the input has been consumed.
-    let consumedEnd = this.open.length;
-    this.open = "";
+    let consumedEnd = this.openQuote.length;
+    this.openQuote = "";
     for (const { kind, text: token, at } of tokenize(text, this.isPostgres)) {
-      if (kind === "open") this.open = token;
+      if (kind === "open") this.openQuote = token;
       if (at < consumedEnd) continue;
       if (this.pending === "") {
-        this.firstLine = this.line;
+        this.firstLine = this.lineNumber;
         consumedEnd = at;
       }
       // Drop comments before a statement, except MySQL's executable comments.
@@ -95,7 +95,7 @@ class StatementSplitter {
       // `flush` throws for an oversized statement. Call it now, instead of buffering until a delimiter arrives.
       if (this.pending.length > 2 * MAX_STATEMENT) this.flush();
     }
-    if (this.pending !== "") this.pending += `${text.slice(consumedEnd)}${this.open ? ending : ""}\n`;
+    if (this.pending !== "") this.pending += `${text.slice(consumedEnd)}${this.openQuote ? carriageReturn : ""}\n`;
     if (this.pending.length > 2 * MAX_STATEMENT) this.flush();
   }
 }
@@ -113,16 +113,16 @@ export async function* readScript(
 
 /** Whether stdin and stdout are both terminals. */
 export const isInteractive = ({ descriptors }: Process): boolean =>
-  [0, 1].every((number) => descriptors.get(number)?.terminal !== undefined);
+  [0, 1].every((fd) => descriptors.get(fd)?.terminal !== undefined);
 
 export async function* readTerminal(
   process: Process,
   isPostgres: boolean,
-  prompt: (pending: string, open: string) => string,
+  prompt: (pending: string, openQuote: string) => string,
 ): AsyncGenerator<SqlInput> {
   const splitter = new StatementSplitter(isPostgres);
   const editor = new Editor(process, findTerminal(process)!);
-  const read = () => editor.read(prompt(splitter.pending, splitter.open));
+  const read = () => editor.read(prompt(splitter.pending, splitter.openQuote));
   for (let line = await read(); line !== undefined; line = await read()) {
     if (line === "interrupted") splitter.flush();
     else {

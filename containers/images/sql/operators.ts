@@ -41,7 +41,7 @@ import {
 export const condition = (sql: string): SqlValue => ({ sql: `(${sql})`, type: BOOLEAN });
 export const isPlainText = ({ type }: SqlValue): boolean => type.kind === "unknown" || familyOf(type) === "text";
 
-const noOperator = (left: SqlValue, operator: string, right: SqlValue): never =>
+const failNoOperator = (left: SqlValue, operator: string, right: SqlValue): never =>
   fail("other", `operator does not exist: ${left.type.name} ${operator} ${right.type.name}`);
 
 /**
@@ -85,12 +85,12 @@ export function compare(context: SqlContext, operator: string, left: SqlValue, r
   // MySQL compares numbers of fixed scales, such as FLOAT(M,D), with a tolerance of half the last digit.
   const scale = Math.max(scaleOf(context, left.type), scaleOf(context, right.type));
   if (scale >= 0) return condition(`round_float(${a} - ${b}, ${scale}) ${operator} 0`);
-  const isClose = `${a} <> ${b} AND round_float(${a} - ${b}, ${fixedFloat.type.scale}) = 0`;
-  return condition(refuseIf(isClose, "comparing FLOAT(M,D) with a nearly equal value", sql));
+  const nearlyEqualSql = `${a} <> ${b} AND round_float(${a} - ${b}, ${fixedFloat.type.scale}) = 0`;
+  return condition(refuseIf(nearlyEqualSql, "comparing FLOAT(M,D) with a nearly equal value", sql));
 }
 
 /** Translates `left IN (items)`. */
-export function isInList(context: SqlContext, left: SqlValue, items: readonly SqlValue[]): string {
+export function translateInList(context: SqlContext, left: SqlValue, items: readonly SqlValue[]): string {
   const types = items.map((item) => typeText(comparisonType(context, [left, item], "=")));
   const hasMysqlDates = context.tokens.dialect.product === "MySQL" && items.some(({ type }) => isTemporal(type));
   if (hasMysqlDates && items.some(({ type }) => isNumeric(type))) fail("notSimulated", "a list of dates and numbers");
@@ -107,7 +107,7 @@ export function isInList(context: SqlContext, left: SqlValue, items: readonly Sq
 }
 
 /** Translates `value BETWEEN low AND high`. */
-export function isBetween(context: SqlContext, value: SqlValue, low: SqlValue, high: SqlValue): string {
+export function translateBetween(context: SqlContext, value: SqlValue, low: SqlValue, high: SqlValue): string {
   if (context.isPostgres)
     return `${compare(context, ">=", value, low).sql} AND ${compare(context, "<=", value, high).sql}`;
   // The servers may compare a text with each bound in a different type.
@@ -120,7 +120,7 @@ export function isBetween(context: SqlContext, value: SqlValue, low: SqlValue, h
 
 export function like(context: SqlContext, operator: string, text: SqlValue, pattern: SqlValue): string {
   if ([text, pattern].some(({ type }) => type.name === "bytea")) fail("notSimulated", "LIKE on bytea");
-  if (context.isPostgres && ![text, pattern].every(isPlainText)) noOperator(text, "~~", pattern);
+  if (context.isPostgres && ![text, pattern].every(isPlainText)) failNoOperator(text, "~~", pattern);
   const ignoresCase = context.isPostgres ? operator === "ILIKE" : !textTypeOf([text, pattern]).isBinary;
   const operands = [asText(text), cast(context, pattern, TEXT)];
   return `is_like(${operands.map((sql) => (ignoresCase ? `lower(${sql})` : sql))})`;
@@ -128,9 +128,9 @@ export function like(context: SqlContext, operator: string, text: SqlValue, patt
 
 export function concatenate(context: SqlContext, left: SqlValue, right: SqlValue): SqlValue {
   const families = [left, right].map(({ type }) => familyOf(type));
-  const special = families.find((family) => family === "jsonb" || family === "bytea");
-  if (special && !families.includes("text")) fail("notSimulated", `concatenating ${special}`);
-  if (![left, right].some(isPlainText)) noOperator(left, "||", right);
+  const unsupportedFamily = families.find((family) => family === "jsonb" || family === "bytea");
+  if (unsupportedFamily && !families.includes("text")) fail("notSimulated", `concatenating ${unsupportedFamily}`);
+  if (![left, right].some(isPlainText)) failNoOperator(left, "||", right);
   return { sql: `(${cast(context, left, TEXT)} || ${cast(context, right, TEXT)})`, type: TEXT };
 }
 
@@ -159,7 +159,9 @@ function arithmeticType(context: SqlContext, operator: string, left: SqlValue, r
   if (left.type.name === "jsonb") fail("notSimulated", `the operator ${operator} on jsonb`);
   if (context.isPostgres) {
     const type = commonType(context, [left, right], operator);
-    return isNumeric(type) && !(type.kind === "float" && operator === "%") ? type : noOperator(left, operator, right);
+    return isNumeric(type) && !(type.kind === "float" && operator === "%")
+      ? type
+      : failNoOperator(left, operator, right);
   }
   if (types.every((type) => isWhole(type) || type.name === LARGE_UNSIGNED.name) && operator !== "/") {
     const hasNoSign = operator === "%" ? isUnsigned(left.type) : types.some(isUnsigned);

@@ -92,11 +92,11 @@ function readRelation(context: SqlContext): readonly [string, SqlSource] {
     return [`(${query.sql})`, { alias: "subquery", columns: selectedValues(context, query), isDerived: true }];
   }
   const name = readTableName(context);
-  const system = Object.entries(SYSTEM_TABLES).find(
+  const systemTable = Object.entries(SYSTEM_TABLES).find(
     ([key]) => key === (isPostgres ? name.name : `${name.database}.${name.name}`),
   );
-  if (system) {
-    const [, [prefix, fields]] = system;
+  if (systemTable) {
+    const [, [prefix, fields]] = systemTable;
     if (!isPostgres) context.authorize("SELECT", name.database, name.name);
     const columns = Object.entries(fields).map(([column, field]) => `value ->> '${field}' AS ${quoteName(column)}`);
     return [
@@ -142,7 +142,7 @@ export function readCondition(context: SqlContext, keyword: string, preserved: r
 export function readColumns(context: SqlContext): SqlQuery["columns"] {
   const { tokens, scope, isPostgres } = context;
   scope.clause = "field list";
-  const read = (): SqlQuery["columns"] => {
+  const readSelectItem = (): SqlQuery["columns"] => {
     const start = tokens.peek();
     const table = tokens.key(1) === "." && tokens.key(2) === "*" ? tokens.name() : undefined;
     if (tokens.take("*", ". *")) {
@@ -160,7 +160,7 @@ export function readColumns(context: SqlContext): SqlQuery["columns"] {
       (value === scope.used.at(-1)?.value ? tokens.peek(-1).text.replaceAll("`", "") : tokens.textSince(start));
     return [{ ...value, name: readAlias(context) ?? (isPostgres ? (value.name ?? "?column?") : mysqlHeading) }];
   };
-  return tokens.list(read).flat();
+  return tokens.list(readSelectItem).flat();
 }
 
 /** Reads an item of GROUP BY or ORDER BY, which may be the position or name of a result column. */
@@ -173,8 +173,8 @@ function readKey(context: SqlContext, columns: SqlQuery["columns"]): SqlValue {
   // GROUP BY prefers the columns of tables, and ORDER BY those of the result.
   const isTableColumn = scope.clause !== "order clause" && scope.sources.some((source) => source.columns.some(hasName));
   const isBareName = precedenceOf(tokens.key()) === 0 && !/^[.(]$/.test(tokens.key());
-  const named = isBareName && !isTableColumn && columns.find(hasName);
-  if (named && kind !== "number") return named;
+  const namedColumn = isBareName && !isTableColumn && columns.find(hasName);
+  if (namedColumn && kind !== "number") return namedColumn;
   tokens.position = start;
   const value = expression(context);
   const constant =

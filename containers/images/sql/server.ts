@@ -72,7 +72,7 @@ export class SqlServer {
   /** Runs work in a process of its own, which ends with the server. */
   spawn(work: (process: Process) => Promise<void>): Child {
     // The worker inherits only stderr.
-    const descriptors = new Map([...this.process.descriptors].filter(([number]) => number === 2));
+    const descriptors = new Map([...this.process.descriptors].filter(([fd]) => fd === 2));
     const worker = this.process.run({
       args: this.process.args,
       descriptors,
@@ -93,7 +93,7 @@ export class SqlServer {
       await this.store.load();
       session = new SqlSession(this, process, this.flavor.authenticate(this, login, host), host, login.database);
     } catch (error) {
-      return channel.send(this.failure(error));
+      return channel.send(this.errorReply(error));
     }
     const uptime = Math.floor((process.now() - this.startedAt) / 1000);
     const server = { version: this.variables.get("version()"), isSuperuser: isGranted(session.user, "ALL"), uptime };
@@ -104,7 +104,7 @@ export class SqlServer {
         if (!request) return;
         if (request.sql === undefined) await this.flavor.serve?.(session, channel, request);
         else {
-          const reply = await this.execute(session, request.sql).catch((error) => this.failure(error));
+          const reply = await this.execute(session, request.sql).catch((error) => this.errorReply(error));
           await channel.send({ ...reply, database: session.database, transaction: session.transaction });
         }
         await process.turn();
@@ -119,7 +119,7 @@ export class SqlServer {
     return this.initialization ? this.initialization.execute(session, sql, run) : run();
   }
 
-  private failure(cause: unknown): SqlReply {
+  private errorReply(cause: unknown): SqlReply {
     return { error: toSqlError(cause).describe(this.dialect.isPostgres) };
   }
 }

@@ -14,14 +14,14 @@ const STRATEGIES = ["None", "Webhook"];
 export function validateCABundle(bundle: string | undefined): string | undefined {
   if (!bundle) return undefined;
   const certificates = pemBlocks(bundle).filter(({ type, hasHeaders }) => type === "CERTIFICATE" && !hasHeaders);
-  const readable = certificates.some(({ bytes }) => {
+  const hasValidCertificate = certificates.some(({ bytes }) => {
     try {
       return Boolean(new X509Certificate(bytes));
     } catch {
       return false;
     }
   });
-  if (readable) return undefined;
+  if (hasValidCertificate) return undefined;
   return certificates.length > 0
     ? "unable to load root certificates: failed to parse certificate: x509: malformed certificate"
     : "unable to load root certificates: unable to parse bytes as PEM block";
@@ -31,31 +31,34 @@ export function validateCABundle(bundle: string | undefined): string | undefined
 export function validateConversion(
   conversion: CustomResourceConversion | undefined,
   path: string,
-  knownReview: boolean,
-  readableBundle: boolean,
+  requireKnownReviewVersion: boolean,
+  requireValidCABundle: boolean,
 ): FieldError[] {
   if (!conversion) return [];
   const { strategy = "", webhook } = conversion;
-  const client = webhook?.clientConfig;
-  const reviews = webhook?.conversionReviewVersions ?? [];
+  const clientConfig = webhook?.clientConfig;
+  const reviewVersions = webhook?.conversionReviewVersions ?? [];
   const fieldPath = `${path}.webhookClientConfig`;
   const errors: FieldError[] = [];
   if (strategy === "") errors.push(required(`${path}.strategy`));
   else if (!STRATEGIES.includes(strategy)) errors.push(notSupportedText(`${path}.strategy`, strategy, STRATEGIES));
   if (strategy !== "Webhook") {
-    if (client) errors.push(forbidden(fieldPath, "should not be set when strategy is not set to Webhook"));
-    if (reviews.length > 0)
+    if (clientConfig) errors.push(forbidden(fieldPath, "should not be set when strategy is not set to Webhook"));
+    if (reviewVersions.length > 0)
       errors.push(
         forbidden(`${path}.conversionReviewVersions`, "should not be set when strategy is not set to Webhook"),
       );
     return errors;
   }
-  if (!client) errors.push(required(fieldPath, "required when strategy is set to Webhook"));
+  if (!clientConfig) errors.push(required(fieldPath, "required when strategy is set to Webhook"));
   else {
-    const { caBundle } = client;
-    errors.push(...validateWebhookClient(client, fieldPath));
-    const error = readableBundle ? validateCABundle(caBundle) : undefined;
+    const { caBundle } = clientConfig;
+    errors.push(...validateWebhookClient(clientConfig, fieldPath));
+    const error = requireValidCABundle ? validateCABundle(caBundle) : undefined;
     if (error) errors.push(invalid(`${fieldPath}.caBundle`, caBundle, error));
   }
-  return [...errors, ...validateReviewVersions(reviews, knownReview, `${path}.conversionReviewVersions`)];
+  return [
+    ...errors,
+    ...validateReviewVersions(reviewVersions, requireKnownReviewVersion, `${path}.conversionReviewVersions`),
+  ];
 }

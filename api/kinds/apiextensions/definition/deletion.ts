@@ -14,9 +14,9 @@ import {
   withCondition,
 } from "./conditions.js";
 
-const CLEANUP = "customresourcecleanup.apiextensions.k8s.io";
+const CLEANUP_FINALIZER = "customresourcecleanup.apiextensions.k8s.io";
 
-const terminating = (status: "True" | "False", reason: string, message: string): DefinitionCondition => ({
+const terminatingCondition = (status: "True" | "False", reason: string, message: string): DefinitionCondition => ({
   type: "Terminating",
   status,
   reason,
@@ -45,16 +45,16 @@ export function markedForDeletion(
     metadata: {
       ...metadata,
       deletionTimestamp: formatTime(now),
-      finalizers: finalizers.includes(CLEANUP) ? finalizers : [...finalizers, CLEANUP],
+      finalizers: finalizers.includes(CLEANUP_FINALIZER) ? finalizers : [...finalizers, CLEANUP_FINALIZER],
     },
   };
   const text = "CustomResourceDefinition marked for deletion; CustomResource deletion will begin soon";
-  return withTerminating(marked, terminating("True", "InstanceDeletionPending", text), now);
+  return withTerminating(marked, terminatingCondition("True", "InstanceDeletionPending", text), now);
 }
 
 /** Whether the CRD's custom objects still have to be deleted. */
 export const awaitsCleanup = ({ metadata }: CustomResourceDefinition): boolean =>
-  Boolean(metadata.deletionTimestamp) && (metadata.finalizers ?? []).includes(CLEANUP);
+  Boolean(metadata.deletionTimestamp) && (metadata.finalizers ?? []).includes(CLEANUP_FINALIZER);
 
 /**
  * Returns a copy of the CRD whose Terminating condition says that its objects are being deleted, or reports `failure`
@@ -69,7 +69,7 @@ export function markDeletionInProgress(
     reason: "InstanceDeletionInProgress",
     message: "CustomResource deletion is in progress",
   };
-  const condition = terminating("True", reason, message);
+  const condition = terminatingCondition("True", reason, message);
   return isEquivalentCondition(conditionOf(definition, "Terminating"), condition)
     ? undefined
     : withTerminating(definition, condition, now);
@@ -89,15 +89,15 @@ const isBuiltIn = ({ spec }: CustomResourceDefinition): boolean =>
 export function markDeletionFinished(definition: CustomResourceDefinition, now: number): CustomResourceDefinition {
   let condition: DefinitionCondition;
   if (isBuiltIn(definition))
-    condition = terminating(
+    condition = terminatingCondition(
       "False",
       "OverlappingBuiltInResource",
       "instances overlap with built-in resources in storage",
     );
   else if (isConditionTrue(definition, "Established"))
-    condition = terminating("False", "InstanceDeletionCompleted", "removed all instances");
-  else condition = terminating("False", "NeverEstablished", "resource was never established");
+    condition = terminatingCondition("False", "InstanceDeletionCompleted", "removed all instances");
+  else condition = terminatingCondition("False", "NeverEstablished", "resource was never established");
   const { metadata } = definition;
-  const finalizers = (metadata.finalizers ?? []).filter((finalizer) => finalizer !== CLEANUP);
+  const finalizers = (metadata.finalizers ?? []).filter((finalizer) => finalizer !== CLEANUP_FINALIZER);
   return withTerminating({ ...definition, metadata: { ...metadata, finalizers } }, condition, now);
 }

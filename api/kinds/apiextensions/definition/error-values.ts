@@ -9,13 +9,13 @@ import { sortKeysDeep } from "../objects/go-text.js";
 import type { DefinitionVersion } from "./spec.js";
 
 /** Converts a value from its JSON form to the shape of the internal Go type. */
-type Show = (value: unknown) => unknown;
+type Formatter = (value: unknown) => unknown;
 
 /** Describes a struct field: its Go name, its JSON name, the value to print if it is missing, and its formatter. */
-type GoField = readonly [go: string, json: string, zero?: unknown, show?: Show];
+type GoField = readonly [go: string, json: string, zero?: unknown, show?: Formatter];
 
 const structFormatter =
-  (fields: readonly GoField[]): Show =>
+  (fields: readonly GoField[]): Formatter =>
   (value) =>
     Object.fromEntries(
       fields.map(([goName, json, zero = null, show]) => {
@@ -24,11 +24,11 @@ const structFormatter =
       }),
     );
 const listOf =
-  (formatItem: Show): Show =>
+  (formatItem: Formatter): Formatter =>
   (value) =>
     (value as unknown[]).map(formatItem);
 const mapOf =
-  (formatItem: Show): Show =>
+  (formatItem: Formatter): Formatter =>
   (value) =>
     Object.fromEntries(
       Object.entries(value as object)
@@ -39,17 +39,17 @@ const mapOf =
 /**
  * Formats a nested schema. `SCHEMA` is recursive and is defined below, so this wrapper looks it up only when called.
  */
-const schema: Show = (value) => SCHEMA(value);
+const formatSchema: Formatter = (value) => SCHEMA(value);
 /** Returns a formatter for a Go struct that holds either a schema or a list. `field` is the Go name of the list. */
-const orList =
-  (field: string): Show =>
+const schemaOrList =
+  (field: string): Formatter =>
   (value) =>
     Array.isArray(value)
-      ? { Schema: null, [field]: value.map(field === "Property" ? String : schema) }
-      : { Schema: value === null ? null : schema(value), [field]: null };
+      ? { Schema: null, [field]: value.map(field === "Property" ? String : formatSchema) }
+      : { Schema: value === null ? null : formatSchema(value), [field]: null };
 /** Formats a Go union of a schema or a boolean, such as `additionalProperties`. */
-const orBoolean: Show = (value) =>
-  typeof value === "boolean" ? { Allows: value, Schema: null } : { Allows: true, Schema: schema(value) };
+const schemaOrBoolean: Formatter = (value) =>
+  typeof value === "boolean" ? { Allows: value, Schema: null } : { Allows: true, Schema: formatSchema(value) };
 
 const RULE = structFormatter([
   ["Rule", "rule", ""],
@@ -85,17 +85,17 @@ export const SCHEMA_FIELDS: readonly GoField[] = [
   ["MaxProperties", "maxProperties"],
   ["MinProperties", "minProperties"],
   ["Required", "required"],
-  ["Items", "items", null, orList("JSONSchemas")],
-  ["AllOf", "allOf", null, listOf(schema)],
-  ["OneOf", "oneOf", null, listOf(schema)],
-  ["AnyOf", "anyOf", null, listOf(schema)],
-  ["Not", "not", null, schema],
-  ["Properties", "properties", null, mapOf(schema)],
-  ["AdditionalProperties", "additionalProperties", null, orBoolean],
-  ["PatternProperties", "patternProperties", null, mapOf(schema)],
-  ["Dependencies", "dependencies", null, mapOf(orList("Property"))],
-  ["AdditionalItems", "additionalItems", null, orBoolean],
-  ["Definitions", "definitions", null, mapOf(schema)],
+  ["Items", "items", null, schemaOrList("JSONSchemas")],
+  ["AllOf", "allOf", null, listOf(formatSchema)],
+  ["OneOf", "oneOf", null, listOf(formatSchema)],
+  ["AnyOf", "anyOf", null, listOf(formatSchema)],
+  ["Not", "not", null, formatSchema],
+  ["Properties", "properties", null, mapOf(formatSchema)],
+  ["AdditionalProperties", "additionalProperties", null, schemaOrBoolean],
+  ["PatternProperties", "patternProperties", null, mapOf(formatSchema)],
+  ["Dependencies", "dependencies", null, mapOf(schemaOrList("Property"))],
+  ["AdditionalItems", "additionalItems", null, schemaOrBoolean],
+  ["Definitions", "definitions", null, mapOf(formatSchema)],
   [
     "ExternalDocs",
     "externalDocs",
@@ -122,7 +122,7 @@ const VERSION = structFormatter([
   ["Storage", "storage", false],
   ["Deprecated", "deprecated", false],
   ["DeprecationWarning", "deprecationWarning"],
-  ["Schema", "schema", null, structFormatter([["OpenAPIV3Schema", "openAPIV3Schema", null, schema]])],
+  ["Schema", "schema", null, structFormatter([["OpenAPIV3Schema", "openAPIV3Schema", null, formatSchema]])],
   [
     "Subresources",
     "subresources",
@@ -162,7 +162,7 @@ const VERSION = structFormatter([
 export const printSchema = (value: JSONSchemaProps): PrintedValue => new PrintedValue(goJson(SCHEMA(value)));
 /** Formats `items`, which is either a schema or a list of schemas, for an error message. */
 export const printItems = (value: JSONSchemaProps["items"]): PrintedValue =>
-  new PrintedValue(goJson(orList("JSONSchemas")(value)));
+  new PrintedValue(goJson(schemaOrList("JSONSchemas")(value)));
 export const printRule = (rule: ValidationRule): PrintedValue => new PrintedValue(goJson(RULE(rule)));
 export const printVersions = (versions: readonly DefinitionVersion[]): PrintedValue =>
   new PrintedValue(goJson(versions.map(VERSION)));

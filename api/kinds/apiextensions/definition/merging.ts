@@ -49,14 +49,15 @@ export const hasNonAtomicSet = (schema: JSONSchemaProps): boolean =>
 export function validateListType(
   schema: JSONSchemaProps,
   path: string,
-  atomicSets: boolean,
+  requireAtomicSetItems: boolean,
   errors: FieldError[],
 ): void {
   const { "x-kubernetes-list-type": listType, "x-kubernetes-list-map-keys": keys = [], type } = schema;
   const item = itemOf(schema);
   if (listType !== undefined) {
     requireType(schema, path, "array", "x-kubernetes-list-type", errors);
-    const extension = atomicSets && type === "array" && listType === "set" ? nonAtomicExtension(item) : undefined;
+    const extension =
+      requireAtomicSetItems && type === "array" && listType === "set" ? nonAtomicExtension(item) : undefined;
     if (extension) {
       // As upstream, the error shows the list type even if the map type is at fault.
       const badValue = item?.["x-kubernetes-list-type"];
@@ -75,13 +76,13 @@ export function validateListType(
         : invalid(`${path}.x-kubernetes-list-type`, listType, text),
     );
   }
-  if (listType === "map") validateMap(schema, path, keys, errors);
+  if (listType === "map") validateMapList(schema, path, keys, errors);
 }
 
 /**
  * Validates a list of type `map`. Its items must be objects, and its keys must name distinct scalar properties of them.
  */
-function validateMap(schema: JSONSchemaProps, path: string, keys: readonly string[], errors: FieldError[]): void {
+function validateMapList(schema: JSONSchemaProps, path: string, keys: readonly string[], errors: FieldError[]): void {
   const fieldPath = `${path}.x-kubernetes-list-map-keys`;
   const item = itemOf(schema);
   if (keys.length === 0) errors.push(required(fieldPath, "must not be empty if x-kubernetes-list-type is map"));
@@ -133,11 +134,11 @@ export function validateMergeKeys(schema: JSONSchemaProps, path: string): FieldE
   for (const key of listType === "map" ? keys : []) {
     const property = item.properties?.[key];
     if (!property) continue;
-    const itemPath = `${path}.items.properties[${key}]`;
+    const propertyPath = `${path}.items.properties[${key}]`;
     const text = "this property is in x-kubernetes-list-map-keys, so it";
     if (!item.required?.includes(key) && property.default === undefined)
-      errors.push(required(`${itemPath}.default`, `${text} must have a default or be a required property`));
-    if (property.nullable) errors.push(forbidden(`${itemPath}.nullable`, `${text} cannot be nullable`));
+      errors.push(required(`${propertyPath}.default`, `${text} must have a default or be a required property`));
+    if (property.nullable) errors.push(forbidden(`${propertyPath}.nullable`, `${text} cannot be nullable`));
   }
   return errors;
 }

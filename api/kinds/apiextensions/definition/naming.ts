@@ -23,7 +23,7 @@ interface Naming {
  */
 export function nameDefinition(
   definition: CustomResourceDefinition,
-  peers: () => Iterable<CustomResourceDefinition>,
+  listCRDs: () => Iterable<CustomResourceDefinition>,
 ): Naming | undefined {
   const requested: CustomResourceDefinitionNames = definition.spec.names;
   const accepted = acceptedOf(definition);
@@ -36,39 +36,39 @@ export function nameDefinition(
     requested.listKind,
     ...(requested.shortNames ?? []),
   ]);
-  const resources = new Set<string>();
-  const kinds = new Set<string>();
-  for (const peer of peers()) {
+  const usedResourceNames = new Set<string>();
+  const usedKindNames = new Set<string>();
+  for (const peer of listCRDs()) {
     if (peer.spec.group !== definition.spec.group) continue;
     const { plural, singular = "", shortNames = [], kind, listKind = "" } = acceptedOf(peer);
-    for (const name of [plural, singular, ...shortNames]) if (requestedNames.has(name)) resources.add(name);
-    for (const name of [kind, listKind]) if (requestedNames.has(name)) kinds.add(name);
+    for (const name of [plural, singular, ...shortNames]) if (requestedNames.has(name)) usedResourceNames.add(name);
+    for (const name of [kind, listKind]) if (requestedNames.has(name)) usedKindNames.add(name);
   }
 
   // Start from the accepted names, and take each requested name that is free. Only the last conflict is reported.
   const names: Record<string, unknown> = { ...accepted };
   let conflict: Pick<DefinitionCondition, "reason" | "message"> | undefined;
-  const inUse = (name: string): string => `${quote(name)} is already in use`;
+  const inUseMessage = (name: string): string => `${quote(name)} is already in use`;
   const claimName = (
     field: "plural" | "singular" | "kind" | "listKind",
     reason: string,
     usedNames: ReadonlySet<string>,
   ): void => {
     const name = requested[field] ?? "";
-    if (name !== (accepted[field] ?? "") && usedNames.has(name)) conflict = { reason, message: inUse(name) };
+    if (name !== (accepted[field] ?? "") && usedNames.has(name)) conflict = { reason, message: inUseMessage(name) };
     else names[field] = requested[field];
   };
-  claimName("plural", "PluralConflict", resources);
-  claimName("singular", "SingularConflict", resources);
-  const conflicting = new Set(
-    (requested.shortNames ?? []).filter((name) => !accepted.shortNames?.includes(name) && resources.has(name)),
+  claimName("plural", "PluralConflict", usedResourceNames);
+  claimName("singular", "SingularConflict", usedResourceNames);
+  const conflictingShortNames = new Set(
+    (requested.shortNames ?? []).filter((name) => !accepted.shortNames?.includes(name) && usedResourceNames.has(name)),
   );
-  if (conflicting.size === 0) names.shortNames = requested.shortNames;
+  if (conflictingShortNames.size === 0) names.shortNames = requested.shortNames;
   else {
-    conflict = { reason: "ShortNamesConflict", message: aggregate([...conflicting].map(inUse)) };
+    conflict = { reason: "ShortNamesConflict", message: aggregate([...conflictingShortNames].map(inUseMessage)) };
   }
-  claimName("kind", "KindConflict", kinds);
-  claimName("listKind", "ListKindConflict", kinds);
+  claimName("kind", "KindConflict", usedKindNames);
+  claimName("listKind", "ListKindConflict", usedKindNames);
   names.categories = requested.categories;
 
   const acceptedNames = Object.fromEntries(

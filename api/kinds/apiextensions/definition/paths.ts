@@ -18,41 +18,44 @@ export const MAX_SELECTABLE = 8;
 const COLUMN_TYPES = ["boolean", "date", "integer", "number", "string"];
 const COLUMN_FORMATS = ["byte", "date", "date-time", "double", "float", "int32", "int64", "password"];
 
-const simplePath = (path: string, value: string): FieldError[] =>
+const validateSimplePath = (path: string, value: string): FieldError[] =>
   value.startsWith(".") ? [] : [invalid(path, value, "must be a simple json path starting with .")];
 
 export function validateColumn(column: Partial<CustomResourceColumnDefinition>, path: string): FieldError[] {
   const { name = "", type = "", format = "", jsonPath = "" } = column;
   const errors: FieldError[] = [];
   if (name === "") errors.push(required(`${path}.name`));
-  const types = `must be one of ${COLUMN_TYPES.join(",")}`;
-  if (type === "") errors.push(required(`${path}.type`, types));
-  else if (!COLUMN_TYPES.includes(type)) errors.push(invalid(`${path}.type`, type, types));
+  const typeMessage = `must be one of ${COLUMN_TYPES.join(",")}`;
+  if (type === "") errors.push(required(`${path}.type`, typeMessage));
+  else if (!COLUMN_TYPES.includes(type)) errors.push(invalid(`${path}.type`, type, typeMessage));
   if (format !== "" && !COLUMN_FORMATS.includes(format))
     errors.push(invalid(`${path}.format`, format, `must be one of ${COLUMN_FORMATS.join(",")}`));
-  return [...errors, ...(jsonPath === "" ? [required(`${path}.JSONPath`)] : simplePath(`${path}.JSONPath`, jsonPath))];
+  return [
+    ...errors,
+    ...(jsonPath === "" ? [required(`${path}.JSONPath`)] : validateSimplePath(`${path}.JSONPath`, jsonPath)),
+  ];
 }
 
 export function validateSubresources(subresources: CustomResourceSubresources | undefined, path: string): FieldError[] {
   const { scale } = subresources ?? {};
   if (!scale) return [];
-  const out: FieldError[] = [];
+  const replicaPathErrors: FieldError[] = [];
   const validateScalePath = (field: "specReplicasPath" | "statusReplicasPath", root: string): void => {
     const fieldPath = `${path}.scale.${field}`;
     const value = scale[field] ?? "";
-    const errors = value === "" ? [required(fieldPath)] : simplePath(fieldPath, value);
+    const errors = value === "" ? [required(fieldPath)] : validateSimplePath(fieldPath, value);
     if (errors.length === 0 && !value.startsWith(`${root}.`))
       errors.push(invalid(fieldPath, value, `should be a json path under ${root}`));
-    out.push(...errors);
+    replicaPathErrors.push(...errors);
   };
   validateScalePath("specReplicasPath", ".spec");
   validateScalePath("statusReplicasPath", ".status");
   const selector = scale.labelSelectorPath ?? "";
   const fieldPath = `${path}.scale.labelSelectorPath`;
-  const errors = selector === "" ? [] : simplePath(fieldPath, selector);
+  const errors = selector === "" ? [] : validateSimplePath(fieldPath, selector);
   if (selector !== "" && errors.length === 0 && !/^\.(spec|status)\./.test(selector))
     errors.push(invalid(fieldPath, typed(selector), "should be a json path under either .spec or .status"));
-  return [...out, ...errors];
+  return [...replicaPathErrors, ...errors];
 }
 
 /**
@@ -62,7 +65,7 @@ export function validateSelectableFields(
   fields: readonly SelectableField[],
   schema: JSONSchemaProps,
   path: string,
-  unlimited: boolean,
+  allowTooMany: boolean,
 ): FieldError[] {
   const errors: FieldError[] = [];
   const seen = new Set<string>();
@@ -71,31 +74,31 @@ export function validateSelectableFields(
   const root = toStructural(error === undefined ? schema : {});
   if (error !== undefined) errors.push(invalid(path.replace(/selectableFields$/, "schema.openAPIV3Schema"), "", error));
   for (const [i, { jsonPath = "" }] of fields.entries()) {
-    const at = `${path}[${i}].jsonPath`;
+    const errorPath = `${path}[${i}].jsonPath`;
     if (jsonPath === "") {
-      errors.push(required(at));
+      errors.push(required(errorPath));
       continue;
     }
-    const found = fieldPath(jsonPath, root, false);
-    if ("error" in found) {
-      errors.push(invalid(at, jsonPath, `is an invalid path: ${found.error}`));
+    const resolved = fieldPath(jsonPath, root, false);
+    if ("error" in resolved) {
+      errors.push(invalid(errorPath, jsonPath, `is an invalid path: ${resolved.error}`));
       continue;
     }
-    const [first] = found.steps;
+    const [first] = resolved.steps;
     if (first?.name === "metadata" && !first.key)
-      errors.push(invalid(at, jsonPath, "must not point to fields in metadata"));
-    if (!["string", "boolean", "integer"].includes(found.schema?.props.type ?? ""))
+      errors.push(invalid(errorPath, jsonPath, "must not point to fields in metadata"));
+    if (!["string", "boolean", "integer"].includes(resolved.schema?.props.type ?? ""))
       errors.push(
         invalid(
-          at,
+          errorPath,
           jsonPath,
           "must point to a field of type string, boolean or integer. Enum string fields and strings with formats are allowed.",
         ),
       );
-    const text = found.steps.map(({ name, key }) => (key ? `[${name}]` : `.${name}`)).join("");
-    if (seen.has(text)) errors.push(duplicate(at, jsonPath));
-    seen.add(text);
+    const canonicalPath = resolved.steps.map(({ name, key }) => (key ? `[${name}]` : `.${name}`)).join("");
+    if (seen.has(canonicalPath)) errors.push(duplicate(errorPath, jsonPath));
+    seen.add(canonicalPath);
   }
-  if (seen.size > MAX_SELECTABLE && !unlimited) errors.push(tooMany(path, seen.size, MAX_SELECTABLE));
+  if (seen.size > MAX_SELECTABLE && !allowTooMany) errors.push(tooMany(path, seen.size, MAX_SELECTABLE));
   return errors;
 }

@@ -22,13 +22,13 @@ export function validateRuleTexts(schema: JSONSchemaProps, path: string, errors:
   for (const [i, item] of rules.entries()) {
     const { rule = "", message = "", messageExpression = "", reason, fieldPath: field = "" } = item;
     const itemPath = `${path}.x-kubernetes-validations[${i}]`;
-    const shortMessage = message.trim();
+    const trimmedMessage = message.trim();
     if (rule.trim() === "") errors.push(required(`${itemPath}.rule`, "rule is not specified"));
-    else if (message !== "" && shortMessage === "")
+    else if (message !== "" && trimmedMessage === "")
       errors.push(invalid(`${itemPath}.message`, message, "must be non-empty if specified"));
-    else if (hasLineBreaks(shortMessage))
+    else if (hasLineBreaks(trimmedMessage))
       errors.push(invalid(`${itemPath}.message`, message, "must not contain line breaks"));
-    else if (hasLineBreaks(rule.trim()) && shortMessage === "")
+    else if (hasLineBreaks(rule.trim()) && trimmedMessage === "")
       errors.push(required(`${itemPath}.message`, "message must be specified if rule contains line breaks"));
     if (messageExpression !== "" && messageExpression.trim() === "")
       errors.push(required(`${itemPath}.messageExpression`, "messageExpression must be non-empty if specified"));

@@ -19,12 +19,12 @@ import { isPlain } from "./walk.js";
  * Context for a default inside a resource's metadata, kind or apiVersion. `schema` is the resource's schema, and
  * `wrapInParents` wraps a value in an otherwise empty resource.
  */
-interface Metadata {
+interface MetadataContext {
   readonly schema: Structural;
   readonly wrapInParents: (value: unknown) => unknown;
 }
 
-const IN_METADATA = new Set(["metadata", "apiVersion", "kind"]);
+const META_FIELDS = new Set(["metadata", "apiVersion", "kind"]);
 
 const asResource = (schema: Structural): Structural =>
   schema.props["x-kubernetes-embedded-resource"]
@@ -55,11 +55,11 @@ const ruleErrors = (value: unknown, schema: Structural, path: string): FieldErro
 function defaultErrors(
   schema: Structural,
   path: string,
-  pruned: boolean,
-  metadata: Metadata | undefined,
+  rejectUnknownFields: boolean,
+  metadata: MetadataContext | undefined,
 ): FieldError[] {
   const value = cloneJson(schema.props.default);
-  const out: FieldError[] = [];
+  const unknownFieldErrors: FieldError[] = [];
   if (metadata) {
     const texts = metadataErrors(metadata.wrapInParents(cloneJson(value)), metadata.schema, "").map(
       (error) => `${error.field}: ${error.message}`,
@@ -73,17 +73,17 @@ function defaultErrors(
         ),
       ];
   } else {
-    if (pruned && unknownFields(cloneJson(value), schema).length > 0)
-      out.push(invalid(path, printValue(value), "must not have unknown fields"));
+    if (rejectUnknownFields && unknownFields(cloneJson(value), schema).length > 0)
+      unknownFieldErrors.push(invalid(path, printValue(value), "must not have unknown fields"));
     const errors = metadataErrors(value, schema, path);
-    if (errors.length > 0) return [...out, ...errors];
+    if (errors.length > 0) return [...unknownFieldErrors, ...errors];
   }
   const errors = validateSchema(value, { ...schema, props: defaultsSchema(schema.props) }, undefined, path);
-  return [...out, ...(errors.length > 0 ? errors : ruleErrors(value, schema, path))];
+  return [...unknownFieldErrors, ...(errors.length > 0 ? errors : ruleErrors(value, schema, path))];
 }
 
 /** Validates all defaults in a structural schema. */
-export function validateDefaults(root: Structural, path: string, pruned: boolean): FieldError[] {
+export function validateDefaults(root: Structural, path: string, rejectUnknownFields: boolean): FieldError[] {
   const errors: FieldError[] = [];
   // `resource` is the schema of the nearest enclosing resource. `wrapInParents` builds such a resource, with the given
   // value at the current path.
@@ -91,7 +91,7 @@ export function validateDefaults(root: Structural, path: string, pruned: boolean
     schema: Structural,
     fieldPath: string,
     resource: Structural,
-    wrapInParents: Metadata["wrapInParents"],
+    wrapInParents: MetadataContext["wrapInParents"],
     inMetadata: boolean,
   ): void => {
     const isResource = schema.props["x-kubernetes-embedded-resource"] === true;
@@ -102,7 +102,7 @@ export function validateDefaults(root: Structural, path: string, pruned: boolean
         ...defaultErrors(
           schema,
           `${fieldPath}.default`,
-          pruned,
+          rejectUnknownFields,
           isInsideMetadata ? { schema: resourceSchema, wrapInParents: wrap } : undefined,
         ),
       );
@@ -116,7 +116,7 @@ export function validateDefaults(root: Structural, path: string, pruned: boolean
           `${fieldPath}.properties[${name}]`,
           resourceSchema,
           (value) => wrap({ [name]: value }),
-          isInsideMetadata || (isResource && IN_METADATA.has(name)),
+          isInsideMetadata || (isResource && META_FIELDS.has(name)),
         );
   };
   visit(asResource(root), path, root, withTypeMeta, false);

@@ -26,11 +26,11 @@ interface SchemaPosition {
   /** Whether the node is inside a resource's metadata, kind or apiVersion. */
   readonly inMetadata: boolean;
   /** If defaults are forbidden here, the words for this position in the error message, such as "in top-level kind". */
-  readonly noDefault: string | undefined;
+  readonly noDefaultReason: string | undefined;
 }
 
 export const KNOWN_TYPES = ["array", "boolean", "integer", "number", "object", "string"];
-const METADATA = ["metadata", "kind", "apiVersion"];
+const META_FIELDS = ["metadata", "kind", "apiVersion"];
 
 const isNonEmpty = (value: object | undefined): boolean => value !== undefined && Object.keys(value).length > 0;
 
@@ -38,35 +38,36 @@ const isNonEmpty = (value: object | undefined): boolean => value !== undefined &
 function validateNode(
   schema: JSONSchemaProps,
   path: string,
-  { inMetadata, noDefault }: SchemaPosition,
+  { inMetadata, noDefaultReason }: SchemaPosition,
   strict: SchemaStrictness,
   errors: FieldError[],
 ): void {
   const { type = "", items } = schema;
-  const unsupported = (field: keyof JSONSchemaProps, text = `${field} is not supported`): number =>
+  const forbid = (field: keyof JSONSchemaProps, text = `${field} is not supported`): number =>
     errors.push(forbidden(`${path}.${field}`, text));
   if (strict.types && type !== "" && !KNOWN_TYPES.includes(type))
     errors.push(notSupportedText(`${path}.type`, type, KNOWN_TYPES));
-  if (schema.default !== undefined && noDefault !== undefined) unsupported("default", `must not be set ${noDefault}`);
-  if (schema.id) unsupported("id");
-  if (schema.additionalItems !== undefined) unsupported("additionalItems");
-  if (isNonEmpty(schema.patternProperties)) unsupported("patternProperties");
-  if (isNonEmpty(schema.definitions)) unsupported("definitions");
-  if (schema.dependencies !== undefined) unsupported("dependencies");
-  if (schema.$ref !== undefined) unsupported("$ref");
-  if (type === "null") unsupported("type", "type cannot be set to null, use nullable as an alternative");
-  if (Array.isArray(items) && items.length > 0) unsupported("items", "items must be a schema object and not an array");
+  if (schema.default !== undefined && noDefaultReason !== undefined)
+    forbid("default", `must not be set ${noDefaultReason}`);
+  if (schema.id) forbid("id");
+  if (schema.additionalItems !== undefined) forbid("additionalItems");
+  if (isNonEmpty(schema.patternProperties)) forbid("patternProperties");
+  if (isNonEmpty(schema.definitions)) forbid("definitions");
+  if (schema.dependencies !== undefined) forbid("dependencies");
+  if (schema.$ref !== undefined) forbid("$ref");
+  if (type === "null") forbid("type", "type cannot be set to null, use nullable as an alternative");
+  if (Array.isArray(items) && items.length > 0) forbid("items", "items must be a schema object and not an array");
   if (inMetadata && schema["x-kubernetes-embedded-resource"])
-    unsupported("x-kubernetes-embedded-resource", "must not be used inside of resource meta");
+    forbid("x-kubernetes-embedded-resource", "must not be used inside of resource meta");
   if (schema.uniqueItems)
-    unsupported("uniqueItems", "uniqueItems cannot be set to true since the runtime complexity becomes quadratic");
+    forbid("uniqueItems", "uniqueItems cannot be set to true since the runtime complexity becomes quadratic");
 }
 
 /** Validates a schema, except for the expressions of its rules. */
 export function validateSchema(root: JSONSchemaProps, path: string, strict: SchemaStrictness): FieldError[] {
   const errors: FieldError[] = [];
   const visit = (schema: JSONSchemaProps, schemaPath: string, position: SchemaPosition): void => {
-    const inner: SchemaPosition = { ...position, root: false };
+    const childPosition: SchemaPosition = { ...position, root: false };
     validateNode(schema, schemaPath, position, strict, errors);
 
     const {
@@ -83,33 +84,34 @@ export function validateSchema(root: JSONSchemaProps, path: string, strict: Sche
         forbidden(`${schemaPath}.additionalProperties`, "additionalProperties and properties are mutual exclusive"),
       );
     if (typeof additional === "object") {
-      const noDefault = position.inMetadata
+      const noDefaultReason = position.inMetadata
         ? "inside additionalProperties applying to object metadata"
-        : position.noDefault;
-      visit(additional, `${schemaPath}.additionalProperties`, { ...inner, noDefault });
+        : position.noDefaultReason;
+      visit(additional, `${schemaPath}.additionalProperties`, { ...childPosition, noDefaultReason });
     }
-    const resource = position.root || schema["x-kubernetes-embedded-resource"] === true;
+    const isResource = position.root || schema["x-kubernetes-embedded-resource"] === true;
     for (const [name, property] of Object.entries(properties)) {
       if (isPlain(property)) continue;
-      const meta = resource && METADATA.includes(name);
-      const noDefault = meta && position.root ? `in top-level ${name}` : position.noDefault;
+      const isMetaField = isResource && META_FIELDS.includes(name);
+      const noDefaultReason = isMetaField && position.root ? `in top-level ${name}` : position.noDefaultReason;
       visit(property, `${schemaPath}.properties[${name}]`, {
         root: false,
-        inMetadata: position.inMetadata || meta,
-        noDefault,
+        inMetadata: position.inMetadata || isMetaField,
+        noDefaultReason,
       });
     }
-    if (not) visit(not, `${schemaPath}.not`, inner);
-    for (const [i, subschema] of allOf.entries()) visit(subschema, `${schemaPath}.allOf[${i}]`, inner);
-    for (const [i, subschema] of oneOf.entries()) visit(subschema, `${schemaPath}.oneOf[${i}]`, inner);
-    for (const [i, subschema] of anyOf.entries()) visit(subschema, `${schemaPath}.anyOf[${i}]`, inner);
+    if (not) visit(not, `${schemaPath}.not`, childPosition);
+    for (const [i, subschema] of allOf.entries()) visit(subschema, `${schemaPath}.allOf[${i}]`, childPosition);
+    for (const [i, subschema] of oneOf.entries()) visit(subschema, `${schemaPath}.oneOf[${i}]`, childPosition);
+    for (const [i, subschema] of anyOf.entries()) visit(subschema, `${schemaPath}.anyOf[${i}]`, childPosition);
     for (const [name, subschema] of Object.entries(schema.definitions ?? {}))
-      visit(subschema, `${schemaPath}.definitions[${name}]`, inner);
+      visit(subschema, `${schemaPath}.definitions[${name}]`, childPosition);
     if (Array.isArray(items))
-      for (const [i, subschema] of items.entries()) visit(subschema, `${schemaPath}.items[${i}]`, inner);
-    else if (items) visit(items, `${schemaPath}.items`, inner);
+      for (const [i, subschema] of items.entries()) visit(subschema, `${schemaPath}.items[${i}]`, childPosition);
+    else if (items) visit(items, `${schemaPath}.items`, childPosition);
     for (const [name, subschema] of Object.entries(schema.dependencies ?? {}))
-      if (subschema && !Array.isArray(subschema)) visit(subschema, `${schemaPath}.dependencies[${name}]`, inner);
+      if (subschema && !Array.isArray(subschema))
+        visit(subschema, `${schemaPath}.dependencies[${name}]`, childPosition);
 
     if (schema["x-kubernetes-preserve-unknown-fields"] === false)
       errors.push(invalid(`${schemaPath}.x-kubernetes-preserve-unknown-fields`, false, "must be true or undefined"));
@@ -118,6 +120,6 @@ export function validateSchema(root: JSONSchemaProps, path: string, strict: Sche
     if (strict.mergeKeys) errors.push(...validateMergeKeys(schema, schemaPath));
     validateRuleTexts(schema, schemaPath, errors);
   };
-  visit(root, path, { root: true, inMetadata: false, noDefault: undefined });
+  visit(root, path, { root: true, inMetadata: false, noDefaultReason: undefined });
   return errors;
 }

@@ -16,17 +16,17 @@ import type {
 import { reflectEqual, semanticEqual } from "../../validation/equality.js";
 
 /** Schema fields that hold maps. When they are compared, an empty map equals a missing one. */
-const MAPS = new Set(["properties", "patternProperties", "definitions", "dependencies"]);
+const MAP_FIELDS = new Set(["properties", "patternProperties", "definitions", "dependencies"]);
 /** Schema fields that hold arbitrary JSON, which is compared exactly. */
-const VALUES = new Set(["default", "example"]);
+const JSON_VALUE_FIELDS = new Set(["default", "example"]);
 
 /** Compares parts of a spec semantically. `isMap` is true if the keys are user-defined rather than struct fields. */
 export function isSame(a: unknown, b: unknown, isMap = false): boolean {
   if (Array.isArray(a) && Array.isArray(b)) return a.length === b.length && a.every((item, i) => isSame(item, b[i]));
   if (!isObject(a) || !isObject(b)) return semanticEqual(a, b);
   const isSameAt = (key: string): boolean => {
-    if (!isMap && VALUES.has(key)) return reflectEqual(a[key], b[key]);
-    return !isMap && MAPS.has(key) ? isSame(a[key] ?? {}, b[key] ?? {}, true) : isSame(a[key], b[key]);
+    if (!isMap && JSON_VALUE_FIELDS.has(key)) return reflectEqual(a[key], b[key]);
+    return !isMap && MAP_FIELDS.has(key) ? isSame(a[key] ?? {}, b[key] ?? {}, true) : isSame(a[key], b[key]);
   };
   for (const key in a) if (!isSameAt(key)) return false;
   for (const key in b) if (!(key in a) && !isSameAt(key)) return false;

@@ -50,7 +50,7 @@ function establishedCondition(
 function nonStructuralCondition({ spec }: CustomResourceDefinition): DefinitionCondition | undefined {
   const { preserveUnknownFields, versions } = spec;
   if (!preserveUnknownFields) return undefined;
-  const texts = ["spec.preserveUnknownFields: Invalid value: true: must be false"];
+  const violations = ["spec.preserveUnknownFields: Invalid value: true: must be false"];
   for (const [i, { name, schema }] of (versions ?? []).entries()) {
     if (!schema?.openAPIV3Schema) continue;
     const error = findUnsupportedField(schema.openAPIV3Schema);
@@ -59,9 +59,9 @@ function nonStructuralCondition({ spec }: CustomResourceDefinition): DefinitionC
       return { type: "NonStructuralSchema", status: "Unknown", reason: "StructuralError", message };
     }
     for (const error of structuralErrors(schema.openAPIV3Schema, `spec.versions[${i}].schema.openAPIV3Schema`))
-      texts.push(`${error.field}: ${error.message}`);
+      violations.push(`${error.field}: ${error.message}`);
   }
-  return { type: "NonStructuralSchema", status: "True", reason: "Violations", message: aggregate(texts) };
+  return { type: "NonStructuralSchema", status: "True", reason: "Violations", message: aggregate(violations) };
 }
 
 const APPROVAL = {
@@ -85,22 +85,22 @@ export function planStatus(
   now: number,
 ): CustomResourceDefinitionStatus | undefined {
   const naming = nameDefinition(definition, listDefinitions);
-  const accepted = naming ? naming.condition.status === "True" : isConditionTrue(definition, "NamesAccepted");
-  const schemas = nonStructuralCondition(definition);
-  const before = conditionsOf(definition);
+  const areNamesAccepted = naming ? naming.condition.status === "True" : isConditionTrue(definition, "NamesAccepted");
+  const nonStructural = nonStructuralCondition(definition);
+  const oldConditions = conditionsOf(definition);
   // Remove the NonStructuralSchema condition once the schema is fixed.
-  const wasFixed = !schemas && conditionOf(definition, "NonStructuralSchema") !== undefined;
-  let conditions = wasFixed ? before.filter(({ type }) => type !== "NonStructuralSchema") : before;
+  const wasFixed = !nonStructural && conditionOf(definition, "NonStructuralSchema") !== undefined;
+  let conditions = wasFixed ? oldConditions.filter(({ type }) => type !== "NonStructuralSchema") : oldConditions;
   for (const condition of [
     naming?.condition,
-    establishedCondition(definition, accepted),
+    establishedCondition(definition, areNamesAccepted),
     approvalCondition(definition),
-    schemas,
+    nonStructural,
   ])
     if (condition && !isEquivalentCondition(conditionOf(definition, condition.type), condition))
       conditions = withCondition(conditions, condition, now);
   // Every change above creates a new array, so the same array means that no condition has changed.
-  if (!naming && conditions === before) return undefined;
+  if (!naming && conditions === oldConditions) return undefined;
   return {
     ...definition.status,
     ...(naming ? { acceptedNames: naming.acceptedNames } : {}),

@@ -26,7 +26,7 @@ const isSet = (value: unknown): boolean =>
   !(Array.isArray(value) && value.length === 0);
 
 /** Returns the fields that a schema sets. */
-const fieldsOf = (schema: JSONSchemaProps): string[] =>
+const presentFields = (schema: JSONSchemaProps): string[] =>
   Object.entries(schema).flatMap(([field, value]) =>
     isSet(value) || (value === 0 && field !== "type") ? [field] : [],
   );
@@ -127,14 +127,14 @@ function validateInvariants(schema: JSONSchemaProps, level: SchemaLevel, path: s
   if (level === "root" && type !== "" && type !== "object")
     errors.push(invalid(`${path}.type`, type, "must be object at the root"));
 
-  const resource = level === "root" || embedded;
+  const isResource = level === "root" || embedded;
   for (const name of ["kind", "apiVersion"]) {
-    const found = resource ? properties[name] : undefined;
+    const found = isResource ? properties[name] : undefined;
     if (found && found.type !== "string")
       errors.push(invalid(`${path}.properties[${name}].type`, found.type ?? "", "must be string"));
   }
   if (properties.metadata)
-    validateMetadata(properties.metadata, resource, level, `${path}.properties[metadata]`, errors);
+    validateMetadata(properties.metadata, isResource, level, `${path}.properties[metadata]`, errors);
   if (embedded && !preservesUnknown && Object.keys(properties).length === 0)
     errors.push(
       required(
@@ -147,15 +147,15 @@ function validateInvariants(schema: JSONSchemaProps, level: SchemaLevel, path: s
 /** Validates the schema of `metadata`. At the root, it may constrain only the name and generateName. */
 function validateMetadata(
   schema: JSONSchemaProps,
-  resource: boolean,
+  isResource: boolean,
   level: SchemaLevel,
   path: string,
   errors: FieldError[],
 ): void {
-  if (resource && schema.type !== "object") errors.push(invalid(`${path}.type`, schema.type ?? "", "must be object"));
+  if (isResource && schema.type !== "object") errors.push(invalid(`${path}.type`, schema.type ?? "", "must be object"));
   if (level !== "root") return;
   const onlyNames = Object.keys(schema.properties ?? {}).every((name) => name === "name" || name === "generateName");
-  const otherFields = fieldsOf(schema).filter(
+  const otherFields = presentFields(schema).filter(
     (field) => !["type", "default"].includes(field) && !(field === "properties" && onlyNames),
   );
   if (otherFields.length > 0 || schema.additionalProperties !== undefined)
@@ -181,7 +181,7 @@ const isIntOrString = (anyOf: JSONSchemaProps["anyOf"]): boolean =>
   anyOf.every(
     (schema, i) =>
       schema.type === ["integer", "string"][i] &&
-      fieldsOf(schema).every((field) => field === "type" || UNSUPPORTED.has(field)) &&
+      presentFields(schema).every((field) => field === "type" || UNSUPPORTED.has(field)) &&
       KEPT_EMPTY.every((field) => schema[field] === undefined),
   );
 
@@ -212,7 +212,7 @@ function validateValueValidation(
  * Fields that may not be set below allOf, anyOf, oneOf and not. Each is paired with the word for its error message,
  * "must be … to be structural".
  */
-const STRUCTURE: readonly (readonly [keyof JSONSchemaProps, "empty" | "undefined" | "false"])[] = [
+const STRUCTURE_FIELDS: readonly (readonly [keyof JSONSchemaProps, "empty" | "undefined" | "false"])[] = [
   ["type", "empty"],
   ["additionalProperties", "undefined"],
   ["default", "undefined"],
@@ -235,13 +235,13 @@ function validateNested(schema: JSONSchemaProps, skipAnyOf: boolean, path: strin
   if (items) validateNested(items, false, `${path}.items`, errors);
   for (const [name, property] of Object.entries(schema.properties ?? {}))
     validateNested(property, false, `${path}.properties[${name}]`, errors);
-  for (const [field, must] of STRUCTURE) {
+  for (const [field, requiredState] of STRUCTURE_FIELDS) {
     const value = schema[field];
     const isPresent =
-      must === "undefined"
+      requiredState === "undefined"
         ? value !== undefined && value !== null && !(field === "additionalProperties" && value === false)
         : isSet(value);
-    if (isPresent) errors.push(forbidden(`${path}.${field}`, `must be ${must} to be structural`));
+    if (isPresent) errors.push(forbidden(`${path}.${field}`, `must be ${requiredState} to be structural`));
   }
   if (schema.properties?.metadata)
     errors.push(forbidden(`${path}.properties[metadata]`, "must not be specified in a nested context"));

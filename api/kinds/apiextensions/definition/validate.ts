@@ -61,25 +61,26 @@ export function validateSpec(spec: DefinitionSpec, options: DefinitionValidation
         errors.push(required(fieldPath, "because otherwise all fields are pruned"));
     }
   const schemas = schemasOf(spec);
-  const hasDefaults = preserveUnknownFields && someSchema(schemas, (schema) => schema.default !== undefined);
-  if (hasDefaults)
+  const hasForbiddenDefaults = preserveUnknownFields && someSchema(schemas, (schema) => schema.default !== undefined);
+  if (hasForbiddenDefaults)
     errors.push(invalid("spec.preserveUnknownFields", true, "must be false in order to use defaults in the schema"));
-  const structural = options.structural || !preserveUnknownFields || hasDefaults || someSchema(schemas, hasExtensions);
+  const structural =
+    options.structural || !preserveUnknownFields || hasForbiddenDefaults || someSchema(schemas, hasExtensions);
   const structuralOptions = { ...options, structural };
 
   // The list is reversed so that the first version wins if two have the same name.
   const byName = new Map([...versions].reverse().map((version) => [version.name, version]));
-  const ownSubresources = versions.some(({ subresources }) => subresources);
+  const hasPerVersionSubresources = versions.some(({ subresources }) => subresources);
   for (const [i, version] of versions.entries()) {
     const itemPath = `spec.versions[${i}]`;
     const messages = isDNS1035Label(version.name ?? "");
     if (messages.length > 0) errors.push(invalid(`${itemPath}.name`, version.name ?? "", messages.join(",")));
     errors.push(
-      ...deprecationTexts(version).map((text) =>
+      ...deprecationWarningErrors(version).map((text) =>
         invalid(`${itemPath}.deprecationWarning`, typed(version.deprecationWarning), text),
       ),
     );
-    const { status } = (ownSubresources ? byName.get(version.name) : shared)?.subresources ?? {};
+    const { status } = (hasPerVersionSubresources ? byName.get(version.name) : shared)?.subresources ?? {};
     errors.push(
       ...validateSchemaOf(
         version.schema,
@@ -113,17 +114,23 @@ export function validateSpec(spec: DefinitionSpec, options: DefinitionValidation
     rejectVersions("must contain unique version names");
   if (versions.filter(({ storage }) => storage).length !== 1)
     rejectVersions("must have exactly one version marked as storage version");
-  const first = versions[0]?.name ?? "";
-  const firstErrors = first === "" ? [] : isDNS1035Label(first);
-  if (firstErrors.length > 0) errors.push(invalid("spec.version", first, firstErrors.join(",")));
+  const firstVersionName = versions[0]?.name ?? "";
+  const firstErrors = firstVersionName === "" ? [] : isDNS1035Label(firstVersionName);
+  if (firstErrors.length > 0) errors.push(invalid("spec.version", firstVersionName, firstErrors.join(",")));
 
   for (const field of ["plural", "singular", "kind", "listKind"] as const)
     if (!names[field]) errors.push(required(`spec.names.${field}`));
   errors.push(...validateNames(names, "spec.names"));
 
-  const anyStatus = [shared, ...versions].some(({ subresources }) => subresources?.status !== undefined);
+  const hasAnyStatusSubresource = [shared, ...versions].some(({ subresources }) => subresources?.status !== undefined);
   errors.push(
-    ...validateSchemaOf(shared.schema, "spec.validation", anyStatus, structuralOptions, options.unchanged.has(first)),
+    ...validateSchemaOf(
+      shared.schema,
+      "spec.validation",
+      hasAnyStatusSubresource,
+      structuralOptions,
+      options.unchanged.has(firstVersionName),
+    ),
   );
   errors.push(...validateSubresources(shared.subresources, "spec.subresources"), ...validateColumns(shared, "spec"));
   if (shared.selectableFields?.length) {
@@ -164,7 +171,7 @@ const validateSelectable = (
 ): FieldError[] =>
   validateSelectableFields(selectableFields ?? [], schema, `${path}.selectableFields`, tooManySelectable.has(version));
 
-function deprecationTexts({
+function deprecationWarningErrors({
   deprecated,
   deprecationWarning: text,
 }: Pick<CustomResourceDefinitionVersion, "deprecated" | "deprecationWarning">): string[] {
@@ -220,17 +227,19 @@ function schemaErrors(schema: JSONSchemaProps, schemaPath: string, options: Sche
   const out = options.status ? validateRootWithStatus(schema, schemaPath) : [];
   if (schema.nullable) out.push(forbidden(`${schemaPath}.nullable`, "nullable cannot be true at the root"));
   const nodeErrors = validateSchema(schema, schemaPath, options);
-  const error = options.structural ? findUnsupportedField(schema) : undefined;
-  if (!options.structural || error !== undefined) {
+  const unsupportedFieldError = options.structural ? findUnsupportedField(schema) : undefined;
+  if (!options.structural || unsupportedFieldError !== undefined) {
     out.push(...nodeErrors);
-    return out.length === 0 && error !== undefined ? [invalid(schemaPath, "", error)] : out;
+    return out.length === 0 && unsupportedFieldError !== undefined
+      ? [invalid(schemaPath, "", unsupportedFieldError)]
+      : out;
   }
   const errors = structuralErrors(schema, schemaPath);
   if (errors.length > 0) return [...out, ...errors, ...nodeErrors];
   const structural = toStructural(schema);
   errors.push(...validateDefaults(structural, schemaPath, options.prunedDefaults));
   // CEL rules are checked only if the structure and the defaults are valid.
-  const rules =
+  const celErrors =
     errors.length === 0
       ? ruleErrors(structural, schemaPath, {
           findings: nodeErrors,
@@ -238,7 +247,7 @@ function schemaErrors(schema: JSONSchemaProps, schemaPath: string, options: Sche
           boundedNames: options.boundedNames,
         })
       : [];
-  return [...out, ...errors, ...nodeErrors, ...rules];
+  return [...out, ...errors, ...nodeErrors, ...celErrors];
 }
 
 /**

@@ -57,9 +57,9 @@ export function optionsForUpdate(
   established: boolean,
 ): DefinitionValidationOptions {
   const schemas = schemasOf(old);
-  const some = (test: (schema: JSONSchemaProps) => boolean): boolean => someSchema(schemas, test);
-  const reviews = old.conversion?.webhook?.conversionReviewVersions ?? [];
-  const bundle = old.conversion?.webhook?.clientConfig?.caBundle;
+  const someOldSchema = (test: (schema: JSONSchemaProps) => boolean): boolean => someSchema(schemas, test);
+  const oldReviewVersions = old.conversion?.webhook?.conversionReviewVersions ?? [];
+  const oldCABundle = old.conversion?.webhook?.clientConfig?.caBundle;
   const versionPairs = [
     { name: "", now: spec.shared, before: old.shared },
     ...spec.versions.map((now) => ({
@@ -71,15 +71,15 @@ export function optionsForUpdate(
   const isUnchanged = (name: string): boolean =>
     old.versions.some((version) => version.name === name) && isSame(schemaOf(spec, name), schemaOf(old, name));
   return {
-    types: !some(({ type }) => Boolean(type) && !KNOWN_TYPES.includes(type as string)),
-    atomicSets: !some(hasNonAtomicSet),
-    mergeKeys: !some((schema) => validateMergeKeys(schema, "").length > 0),
+    types: !someOldSchema(({ type }) => Boolean(type) && !KNOWN_TYPES.includes(type as string)),
+    atomicSets: !someOldSchema(hasNonAtomicSet),
+    mergeKeys: !someOldSchema((schema) => validateMergeKeys(schema, "").length > 0),
     schemas:
       Boolean(old.shared.schema?.openAPIV3Schema) || old.versions.every((version) => version.schema?.openAPIV3Schema),
     structural: schemas.every(isStructural),
     prunedDefaults: !schemas.some((schema) => isStructural(schema) && hasUnprunedDefaults(toStructural(schema))),
-    requireKnownReviewVersion: reviews.length === 0 || knownReviewVersion(reviews) !== undefined,
-    requireValidCABundle: established && (!bundle || validateCABundle(bundle) === undefined),
+    requireKnownReviewVersion: oldReviewVersions.length === 0 || knownReviewVersion(oldReviewVersions) !== undefined,
+    requireValidCABundle: established && (!oldCABundle || validateCABundle(oldCABundle) === undefined),
     requireImmutableNames: established,
     unchanged: new Set(spec.versions.map(({ name }) => name).filter(isUnchanged)),
     tooManySelectable: new Set(

@@ -145,8 +145,8 @@ export function fromV1(object: AutoscalerV1): HorizontalPodAutoscaler {
   const annotations = object.metadata.annotations ?? {};
   const readAnnotation = <T>(name: string, parse: (text: string) => T | undefined): T | undefined =>
     annotations[name] === undefined ? undefined : parse(annotations[name]);
-  const utilization = spec.targetCPUUtilizationPercentage ?? undefined;
-  let metrics = utilization === undefined ? [] : cpuUtilizationMetrics(utilization);
+  const targetCpuUtilization = spec.targetCPUUtilizationPercentage ?? undefined;
+  let metrics = targetCpuUtilization === undefined ? [] : cpuUtilizationMetrics(targetCpuUtilization);
   const otherMetrics = readAnnotation(METRICS, (text) => JsonObjectReader.list(text, specFromV1));
   if (otherMetrics) metrics = [...otherMetrics, ...metrics];
   const behavior = readAnnotation(BEHAVIOR, (text) =>
@@ -155,7 +155,7 @@ export function fromV1(object: AutoscalerV1): HorizontalPodAutoscaler {
       scaleDown: rulesFromAnnotation(reader.object("ScaleDown")),
     })),
   );
-  const cpu = status.currentCPUUtilizationPercentage ?? undefined;
+  const currentCpuUtilization = status.currentCPUUtilizationPercentage ?? undefined;
   const conditions = readAnnotation(CONDITIONS, (text) =>
     JsonObjectReader.list(text, (reader) => ({
       type: reader.text("type") ?? "",
@@ -183,9 +183,9 @@ export function fromV1(object: AutoscalerV1): HorizontalPodAutoscaler {
       desiredReplicas: status.desiredReplicas,
       currentMetrics:
         readAnnotation(CURRENT_METRICS, (text) => JsonObjectReader.list(text, statusFromV1)) ??
-        (cpu === undefined
+        (currentCpuUtilization === undefined
           ? undefined
-          : [{ type: "Resource", resource: { name: "cpu", current: { averageUtilization: cpu } } }]),
+          : [{ type: "Resource", resource: { name: "cpu", current: { averageUtilization: currentCpuUtilization } } }]),
       conditions,
     },
   };

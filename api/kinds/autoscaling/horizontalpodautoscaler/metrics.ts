@@ -17,7 +17,7 @@ import type { JsonObjectReader } from "./reader.js";
 
 type MetricSides = Partial<Record<"target" | "current", MetricValueStatus>>;
 
-const reference = (ref: CrossVersionObjectReference | undefined): CrossVersionObjectReference => ({
+const referenceToV1 = (ref: CrossVersionObjectReference | undefined): CrossVersionObjectReference => ({
   kind: ref?.kind ?? "",
   name: ref?.name ?? "",
   apiVersion: ref?.apiVersion || undefined,
@@ -35,16 +35,16 @@ const identifier = (name: string | undefined, selector: LabelSelector | undefine
  */
 function toV1(metric: MetricSpec | MetricStatus, side: keyof MetricSides): object {
   const { object, pods, resource, containerResource, external } = metric;
-  const missing = side === "current" ? "0" : undefined;
+  const valueIfMissing = side === "current" ? "0" : undefined;
   const valuesOf = (sides: MetricSides): MetricValueStatus | undefined => sides[side];
-  const utilization = (source: MetricSides): object => ({
+  const averagesToV1 = (source: MetricSides): object => ({
     [`${side}AverageUtilization`]: source[side]?.averageUtilization ?? undefined,
-    [`${side}AverageValue`]: source[side]?.averageValue ?? missing,
+    [`${side}AverageValue`]: source[side]?.averageValue ?? valueIfMissing,
   });
   return {
     type: metric.type ?? "",
     object: object && {
-      target: reference(object.describedObject),
+      target: referenceToV1(object.describedObject),
       metricName: object.metric?.name ?? "",
       [`${side}Value`]: valuesOf(object)?.value ?? "0",
       selector: object.metric?.selector ?? undefined,
@@ -55,16 +55,16 @@ function toV1(metric: MetricSpec | MetricStatus, side: keyof MetricSides): objec
       [`${side}AverageValue`]: valuesOf(pods)?.averageValue ?? "0",
       selector: pods.metric?.selector ?? undefined,
     },
-    resource: resource && { name: resource.name ?? "", ...utilization(resource) },
+    resource: resource && { name: resource.name ?? "", ...averagesToV1(resource) },
     containerResource: containerResource && {
       name: containerResource.name ?? "",
-      ...utilization(containerResource),
+      ...averagesToV1(containerResource),
       container: containerResource.container ?? "",
     },
     external: external && {
       metricName: external.metric?.name ?? "",
       metricSelector: external.metric?.selector ?? undefined,
-      [`${side}Value`]: valuesOf(external)?.value ?? missing,
+      [`${side}Value`]: valuesOf(external)?.value ?? valueIfMissing,
       [`${side}AverageValue`]: valuesOf(external)?.averageValue ?? undefined,
     },
   };
@@ -81,7 +81,7 @@ const readReference = (reader: JsonObjectReader | undefined): CrossVersionObject
 
 /** Converts a v1 MetricSpec from an annotation to v2. Throws if a field has the wrong type. */
 export function specFromV1(reader: JsonObjectReader): MetricSpec {
-  const utilization = (reader: JsonObjectReader): MetricTarget => {
+  const readResourceTarget = (reader: JsonObjectReader): MetricTarget => {
     const averageUtilization = reader.int("targetAverageUtilization");
     const type = averageUtilization === undefined ? "AverageValue" : "Utilization";
     return { type, averageValue: reader.quantity("targetAverageValue"), averageUtilization };
@@ -91,8 +91,8 @@ export function specFromV1(reader: JsonObjectReader): MetricSpec {
   const resource = reader.object("resource");
   const container = reader.object("containerResource");
   const external = reader.object("external");
-  const value = object?.quantity("targetValue") ?? "0";
-  const average = object?.quantity("averageValue");
+  const objectValue = object?.quantity("targetValue") ?? "0";
+  const objectAverage = object?.quantity("averageValue");
   const externalValue = external?.quantity("targetValue");
   return {
     type: reader.text("type") ?? "",
@@ -101,19 +101,23 @@ export function specFromV1(reader: JsonObjectReader): MetricSpec {
       // v1 cannot omit `targetValue`. If the metric has an average value, a zero `targetValue` therefore means "not
       // set".
       target:
-        average === undefined
-          ? { type: "Value", value }
-          : { type: "AverageValue", value: isZeroQuantity(value) ? undefined : value, averageValue: average },
+        objectAverage === undefined
+          ? { type: "Value", value: objectValue }
+          : {
+              type: "AverageValue",
+              value: isZeroQuantity(objectValue) ? undefined : objectValue,
+              averageValue: objectAverage,
+            },
       metric: identifier(object.text("metricName"), object.selector("selector")),
     },
     pods: pods && {
       metric: identifier(pods.text("metricName"), pods.selector("selector")),
       target: { type: "AverageValue", averageValue: pods.quantity("targetAverageValue") ?? "0" },
     },
-    resource: resource && { name: resource.text("name") ?? "", target: utilization(resource) },
+    resource: resource && { name: resource.text("name") ?? "", target: readResourceTarget(resource) },
     containerResource: container && {
       name: container.text("name") ?? "",
-      target: utilization(container),
+      target: readResourceTarget(container),
       container: container.text("container") ?? "",
     },
     external: external && {
@@ -129,7 +133,7 @@ export function specFromV1(reader: JsonObjectReader): MetricSpec {
 
 /** Converts a v1 MetricStatus from an annotation to v2. */
 export function statusFromV1(reader: JsonObjectReader): MetricStatus {
-  const utilization = (reader: JsonObjectReader): MetricValueStatus => ({
+  const readResourceStatus = (reader: JsonObjectReader): MetricValueStatus => ({
     averageValue: reader.quantity("currentAverageValue") ?? "0",
     averageUtilization: reader.int("currentAverageUtilization"),
   });
@@ -149,10 +153,10 @@ export function statusFromV1(reader: JsonObjectReader): MetricStatus {
       metric: identifier(pods.text("metricName"), pods.selector("selector")),
       current: { averageValue: pods.quantity("currentAverageValue") ?? "0" },
     },
-    resource: resource && { name: resource.text("name") ?? "", current: utilization(resource) },
+    resource: resource && { name: resource.text("name") ?? "", current: readResourceStatus(resource) },
     containerResource: container && {
       name: container.text("name") ?? "",
-      current: utilization(container),
+      current: readResourceStatus(container),
       container: container.text("container") ?? "",
     },
     external: external && {

@@ -13,7 +13,7 @@ const UNKNOWN = "<unknown>";
 const MAX_PRINTED_METRICS = 2;
 
 /** Formats an optional quantity. Go prints a nil pointer as `<nil>`. */
-const quantity = (text: string | undefined): string => text ?? "<nil>";
+const formatOptionalQuantity = (text: string | undefined): string => text ?? "<nil>";
 
 function formatUtilization(
   name: string | undefined,
@@ -21,17 +21,17 @@ function formatUtilization(
   current: MetricValueStatus | undefined,
 ): string {
   if (target.averageValue !== undefined)
-    return `${name}: ${current ? quantity(current.averageValue) : UNKNOWN}/${target.averageValue}`;
+    return `${name}: ${current ? formatOptionalQuantity(current.averageValue) : UNKNOWN}/${target.averageValue}`;
   const currentText = current?.averageUtilization === undefined ? UNKNOWN : `${current.averageUtilization}%`;
   return `${name}: ${currentText}/${target.averageUtilization === undefined ? "<auto>" : `${target.averageUtilization}%`}`;
 }
 
 function formatValue(target: MetricTarget, current: MetricValueStatus | undefined): string {
   if (target.averageValue !== undefined) return `${current?.averageValue ?? UNKNOWN}/${target.averageValue} (avg)`;
-  return `${current ? quantity(current.value) : UNKNOWN}/${quantity(target.value)}`;
+  return `${current ? formatOptionalQuantity(current.value) : UNKNOWN}/${formatOptionalQuantity(target.value)}`;
 }
 
-function metricCell(spec: MetricSpec, status: MetricStatus | undefined): string {
+function formatMetric(spec: MetricSpec, status: MetricStatus | undefined): string {
   switch (spec.type) {
     case "External":
       return formatValue(spec.external?.target as MetricTarget, status?.external?.current);
@@ -39,7 +39,7 @@ function metricCell(spec: MetricSpec, status: MetricStatus | undefined): string 
       return formatValue(spec.object?.target as MetricTarget, status?.object?.current);
     case "Pods": {
       const current = status?.pods?.current;
-      return `${current ? quantity(current.averageValue) : UNKNOWN}/${quantity(spec.pods?.target?.averageValue)}`;
+      return `${current ? formatOptionalQuantity(current.averageValue) : UNKNOWN}/${formatOptionalQuantity(spec.pods?.target?.averageValue)}`;
     }
     case "Resource":
       return formatUtilization(spec.resource?.name, spec.resource?.target as MetricTarget, status?.resource?.current);
@@ -54,9 +54,9 @@ function metricCell(spec: MetricSpec, status: MetricStatus | undefined): string 
   }
 }
 
-function metricCells(specs: readonly MetricSpec[], statuses: readonly MetricStatus[]): string {
+function formatMetrics(specs: readonly MetricSpec[], statuses: readonly MetricStatus[]): string {
   if (specs.length === 0) return "<none>";
-  const list = specs.map((spec, i) => metricCell(spec, statuses[i]));
+  const list = specs.map((spec, i) => formatMetric(spec, statuses[i]));
   return list.length > MAX_PRINTED_METRICS
     ? `${list.slice(0, MAX_PRINTED_METRICS).join(", ")} + ${list.length - MAX_PRINTED_METRICS} more...`
     : list.join(", ");
@@ -86,7 +86,7 @@ export const autoscalerPrinter: Printer<HorizontalPodAutoscaler> = objectPrinter
     const { scaleTargetRef: ref, metrics, minReplicas, maxReplicas } = autoscaler.spec ?? {};
     return [
       `${ref?.kind ?? ""}/${ref?.name ?? ""}`,
-      metricCells(metrics ?? [], autoscaler.status?.currentMetrics ?? []),
+      formatMetrics(metrics ?? [], autoscaler.status?.currentMetrics ?? []),
       minReplicas === undefined ? "<unset>" : String(minReplicas),
       maxReplicas ?? 0,
       autoscaler.status?.currentReplicas ?? 0,

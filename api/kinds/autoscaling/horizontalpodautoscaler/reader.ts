@@ -18,8 +18,8 @@ export class JsonObjectReader {
   constructor(private readonly fields: JsonFields) {}
 
   /** Parses a JSON array, or returns undefined if the input is not one. */
-  static list<T>(text: string, item: (reader: JsonObjectReader) => T): T[] | undefined {
-    return tryParse(text, (value) => (value === null ? [] : readItems(value, item)));
+  static list<T>(text: string, readItem: (reader: JsonObjectReader) => T): T[] | undefined {
+    return tryParse(text, (value) => (value === null ? [] : readItems(value, readItem)));
   }
 
   /** Parses a JSON object, or returns undefined if the input is not one. */
@@ -64,9 +64,9 @@ export class JsonObjectReader {
     return value === undefined ? undefined : new JsonObjectReader(expectObject(value));
   }
 
-  list<T>(name: string, item: (reader: JsonObjectReader) => T): T[] | undefined {
+  list<T>(name: string, readItem: (reader: JsonObjectReader) => T): T[] | undefined {
     const value = this.get(name);
-    return value === undefined ? undefined : readItems(value, item);
+    return value === undefined ? undefined : readItems(value, readItem);
   }
 
   /** Reads a metav1.LabelSelector field. */
@@ -105,9 +105,9 @@ function expectObject(value: unknown): JsonFields {
   return value;
 }
 
-function readItems<T>(value: unknown, item: (reader: JsonObjectReader) => T): T[] {
+function readItems<T>(value: unknown, readItem: (reader: JsonObjectReader) => T): T[] {
   if (!Array.isArray(value)) throw new UnmarshalTypeError();
-  return value.map((element) => item(new JsonObjectReader(element === null ? {} : expectObject(element))));
+  return value.map((element) => readItem(new JsonObjectReader(element === null ? {} : expectObject(element))));
 }
 
 function tryParse<T>(text: string, read: (value: unknown) => T): T | undefined {

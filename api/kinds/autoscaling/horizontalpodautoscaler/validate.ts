@@ -73,19 +73,19 @@ function validateTarget(target: PartialMetricTarget, path: string): FieldError[]
   if (!["Utilization", "Value", "AverageValue"].includes(type))
     errors.push(invalid(`${path}.type`, typed(type), "must be either Utilization, Value, or AverageValue"));
   const requirePositive = (quantity: string | undefined, field: string): void => {
-    if (present(quantity) && signQuantity(quantity) !== 1)
+    if (isPresent(quantity) && signQuantity(quantity) !== 1)
       errors.push(invalid(`${path}.${field}`, quantity, "must be positive"));
   };
   requirePositive(value, "value");
   requirePositive(averageValue, "averageValue");
-  if (present(averageUtilization) && averageUtilization < 1)
+  if (isPresent(averageUtilization) && averageUtilization < 1)
     errors.push(invalid(`${path}.averageUtilization`, averageUtilization, "must be greater than 0"));
   return errors;
 }
 
-const present = <T>(value: T | undefined | null): value is T => value !== undefined && value !== null;
+const isPresent = <T>(value: T | undefined | null): value is T => value !== undefined && value !== null;
 const has = (target: PartialMetricTarget, field: "value" | "averageValue" | "averageUtilization"): boolean =>
-  present(target?.[field]);
+  isPresent(target?.[field]);
 
 const validateIdentifier = (id: Partial<MetricIdentifier> | undefined, path: string): FieldError[] =>
   validatePathSegment(id?.name, `${path}.name`, "must specify a metric name");
@@ -182,11 +182,15 @@ function validateMetric(metric: Partial<MetricSpec>, path: string, options: Auto
   const expectedField = Object.hasOwn(SOURCE_FIELD_BY_TYPE, type) ? SOURCE_FIELD_BY_TYPE[type] : undefined;
   const unsupportedTypeError = notSupported(`${path}.type`, type, Object.keys(SOURCE_FIELD_BY_TYPE));
   if (expectedField === undefined) errors.push(unsupportedTypeError);
-  const presentSources = Object.keys(SOURCE_VALIDATORS).filter((field) => present(metric[field as keyof MetricSpec]));
-  const [first] = presentSources;
-  if (first)
+  const presentSources = Object.keys(SOURCE_VALIDATORS).filter((field) => isPresent(metric[field as keyof MetricSpec]));
+  const [firstSource] = presentSources;
+  if (firstSource)
     errors.push(
-      ...(SOURCE_VALIDATORS[first]?.(metric[first as keyof MetricSpec] as object, `${path}.${first}`, options) ?? []),
+      ...(SOURCE_VALIDATORS[firstSource]?.(
+        metric[firstSource as keyof MetricSpec] as object,
+        `${path}.${firstSource}`,
+        options,
+      ) ?? []),
     );
   // An unsupported type is reported a second time here.
   if (expectedField === undefined) errors.push(unsupportedTypeError);
@@ -217,18 +221,18 @@ function validateRules(rules: Partial<HPAScalingRules> | null | undefined, path:
   if (!rules) return [];
   const { stabilizationWindowSeconds: window, selectPolicy, policies, tolerance } = rules;
   const errors: FieldError[] = [];
-  if (present(window) && window < 0)
+  if (isPresent(window) && window < 0)
     errors.push(invalid(`${path}.stabilizationWindowSeconds`, window, "must be greater than or equal to zero"));
-  if (present(window) && window > MAX_WINDOW_SECONDS)
+  if (isPresent(window) && window > MAX_WINDOW_SECONDS)
     errors.push(
       invalid(`${path}.stabilizationWindowSeconds`, window, `must be less than or equal to ${MAX_WINDOW_SECONDS}`),
     );
-  if (present(selectPolicy) && !SELECT_POLICIES.includes(selectPolicy))
+  if (isPresent(selectPolicy) && !SELECT_POLICIES.includes(selectPolicy))
     errors.push(notSupported(`${path}.selectPolicy`, selectPolicy, SELECT_POLICIES));
   if (!policies?.length) errors.push(required(`${path}.policies`, "must specify at least one Policy"));
   for (const [i, policy] of (policies ?? []).entries())
     errors.push(...validatePolicy(policy, `${path}.policies[${i}]`));
-  if (present(tolerance) && isNegativeAmount(tolerance))
+  if (isPresent(tolerance) && isNegativeAmount(tolerance))
     errors.push(invalid(`${path}.tolerance`, tolerance, IS_NEGATIVE));
   return errors;
 }
@@ -237,11 +241,11 @@ function validateSpec(object: HorizontalPodAutoscaler, options: AutoscalerValida
   const spec: Partial<HorizontalPodAutoscalerSpec> = object.spec ?? {};
   const { minReplicas: min, maxReplicas: max = 0, metrics = [] } = spec;
   const errors: FieldError[] = [];
-  if (present(min) && min < options.minReplicas)
+  if (isPresent(min) && min < options.minReplicas)
     errors.push(invalid("spec.minReplicas", min, `must be greater than or equal to ${options.minReplicas}`));
   if (max === 0) errors.push(required("spec.maxReplicas", "must be set and greater than 0"));
   else if (max < 0) errors.push(invalid("spec.maxReplicas", max, "must be greater than or equal to 1"));
-  if (present(min) && max < min)
+  if (isPresent(min) && max < min)
     errors.push(invalid("spec.maxReplicas", max, "must be greater than or equal to `minReplicas`"));
   errors.push(...validateReference(spec.scaleTargetRef, "spec.scaleTargetRef", options.target));
   for (const [i, metric] of metrics.entries()) errors.push(...validateMetric(metric, `spec.metrics[${i}]`, options));
@@ -269,13 +273,13 @@ function optionsFor(
   old?: HorizontalPodAutoscaler,
 ): AutoscalerValidationOptions {
   const ref: PartialObjectReference = object.spec?.scaleTargetRef;
-  const before: PartialObjectReference = old?.spec?.scaleTargetRef;
-  const unchanged =
+  const oldRef: PartialObjectReference = old?.spec?.scaleTargetRef;
+  const isTargetTypeUnchanged =
     old !== undefined &&
-    (before?.apiVersion ?? "") === (ref?.apiVersion ?? "") &&
-    (before?.kind ?? "") === (ref?.kind ?? "");
+    (oldRef?.apiVersion ?? "") === (ref?.apiVersion ?? "") &&
+    (oldRef?.kind ?? "") === (ref?.kind ?? "");
   const describedObjectOptions = { allowEmptyGroup: true, allowInvalid: false };
-  const wasInvalid = (old?.spec?.metrics ?? []).some(
+  const hadInvalidObjectReference = (old?.spec?.metrics ?? []).some(
     (spec) =>
       spec.type === "Object" &&
       spec.object &&
@@ -283,8 +287,11 @@ function optionsFor(
   );
   return {
     minReplicas: features.HPAScaleToZero || old?.spec?.minReplicas === 0 ? 0 : 1,
-    target: { allowInvalid: unchanged, allowEmptyGroup: !unchanged && ref?.kind === "ReplicationController" },
-    object: { ...describedObjectOptions, allowInvalid: wasInvalid },
+    target: {
+      allowInvalid: isTargetTypeUnchanged,
+      allowEmptyGroup: !isTargetTypeUnchanged && ref?.kind === "ReplicationController",
+    },
+    object: { ...describedObjectOptions, allowInvalid: hadInvalidObjectReference },
   };
 }
 

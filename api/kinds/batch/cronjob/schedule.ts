@@ -65,21 +65,21 @@ function numberOrName(text: string, { names, min }: CronBounds): number {
  */
 function parseRange(text: string, bounds: CronBounds, values: Set<number>): boolean {
   const [range = "", ...steps] = text.split("/");
-  const [low = "", ...highs] = range.split("-");
-  let star = low === "*" || low === "?";
+  const [rangeStart = "", ...rangeEnds] = range.split("-");
+  let star = rangeStart === "*" || rangeStart === "?";
   let start = bounds.min;
   let end = bounds.max;
   let step = 1;
   if (!star) {
-    start = numberOrName(low, bounds);
-    if (highs.length > 1) throw new ScheduleError(`too many hyphens: ${text}`);
-    end = highs.length === 1 ? numberOrName(highs[0], bounds) : start;
+    start = numberOrName(rangeStart, bounds);
+    if (rangeEnds.length > 1) throw new ScheduleError(`too many hyphens: ${text}`);
+    end = rangeEnds.length === 1 ? numberOrName(rangeEnds[0], bounds) : start;
   }
   if (steps.length > 1) throw new ScheduleError(`too many slashes: ${text}`);
   if (steps.length === 1) {
     step = toNumber(steps[0]);
     // `n/step` means every `step`th value from n to the field's maximum.
-    if (highs.length === 0) end = bounds.max;
+    if (rangeEnds.length === 0) end = bounds.max;
     if (step > 1) star = false;
   }
   if (start < bounds.min)
@@ -141,10 +141,10 @@ export function parseSchedule(text: string, zone: TimeZone = UTC): Schedule {
     if (fields === undefined) throw new ScheduleError(`unrecognized descriptor: ${spec}`);
     spec = fields;
   }
-  const texts = spec.split(/\s+/).filter((field) => field !== "");
-  if (texts.length !== 5)
-    throw new ScheduleError(`expected exactly 5 fields, found ${texts.length}: [${texts.join(" ")}]`);
-  const [minute = "", hour = "", day = "", month = "", weekday = ""] = texts;
+  const fieldTexts = spec.split(/\s+/).filter((field) => field !== "");
+  if (fieldTexts.length !== 5)
+    throw new ScheduleError(`expected exactly 5 fields, found ${fieldTexts.length}: [${fieldTexts.join(" ")}]`);
+  const [minute = "", hour = "", day = "", month = "", weekday = ""] = fieldTexts;
   const fields: CronFields = {
     minute: parseField(minute, MINUTES),
     hour: parseField(hour, HOURS),

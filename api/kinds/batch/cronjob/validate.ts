@@ -17,7 +17,7 @@ import { parseSchedule, ScheduleError } from "./schedule.js";
  * The maximum length of a CronJob's name. Its Jobs' names add a dash and up to ten digits, and must fit in 63
  * characters.
  */
-const MAX_NAME = 52;
+const MAX_NAME_LENGTH = 52;
 const CONCURRENCY_POLICIES = ["Allow", "Forbid", "Replace"];
 const ZONE_PART = /^[A-Za-z.\-_0-9+]{1,14}$/;
 
@@ -99,8 +99,8 @@ export function validateCronJob(object: CronJob, release: Release): FieldError[]
   const { name = "" } = object.metadata;
   return [
     ...validateSpec(object.spec, undefined, release),
-    ...(byteLength(name) > MAX_NAME
-      ? [invalid("metadata.name", name, `must be no more than ${MAX_NAME} characters`)]
+    ...(byteLength(name) > MAX_NAME_LENGTH
+      ? [invalid("metadata.name", name, `must be no more than ${MAX_NAME_LENGTH} characters`)]
       : []),
   ];
 }

@@ -58,7 +58,7 @@ export function countIndexes(text: string, completions: number): number {
 /** Finds the first index that is both completed and failed. Skips malformed entries, which other checks report. */
 export function overlapAt(completed: string, failed: string, completions: number): number | undefined {
   if (completed === "" || failed === "") return undefined;
-  const wellFormed = (text: string): IndexInterval[] =>
+  const parseValidIntervals = (text: string): IndexInterval[] =>
     text.split(",").flatMap((part) => {
       try {
         return [parseInterval(part, completions)];
@@ -66,8 +66,8 @@ export function overlapAt(completed: string, failed: string, completions: number
         return [];
       }
     });
-  const completedIntervals = wellFormed(completed);
-  const failedIntervals = wellFormed(failed);
+  const completedIntervals = parseValidIntervals(completed);
+  const failedIntervals = parseValidIntervals(failed);
   let i = 0;
   let j = 0;
   while (i < completedIntervals.length && j < failedIntervals.length) {

@@ -46,14 +46,14 @@ function validateHasLabel(
  * Validates the generated selector and labels. Older Jobs lack the `batch.kubernetes.io/` labels, so those are checked
  * only if `requirePrefixedLabels` is set.
  */
-export function validateGeneratedSelector(job: Job, prefixed: boolean): FieldError[] {
+export function validateGeneratedSelector(job: Job, requirePrefixedLabels: boolean): FieldError[] {
   const selector = job.spec?.selector;
   if (job.spec?.manualSelector || !selector) return [];
   const { name = "", uid = "" } = job.metadata;
   const expected: Record<string, string> = {
     [LEGACY_CONTROLLER_UID]: uid,
     [LEGACY_JOB_NAME]: name,
-    ...(prefixed ? { [CONTROLLER_UID]: uid, [JOB_NAME]: name } : {}),
+    ...(requirePrefixedLabels ? { [CONTROLLER_UID]: uid, [JOB_NAME]: name } : {}),
   };
   const labels = job.spec.template?.metadata?.labels;
   return [

@@ -16,7 +16,7 @@ import { validatePodFailurePolicy, validatePodReplacementPolicy, validateSuccess
 const MAX_INDEXED = 100_000;
 const MANY_COMPLETIONS = 100_000;
 const MAX_WITH_MANY_COMPLETIONS = 10_000;
-const MAX_MANAGED_BY = 63;
+const MAX_MANAGED_BY_LENGTH = 63;
 
 const COMPLETION_MODES = ["NonIndexed", "Indexed"];
 const RESTART_POLICIES = ["OnFailure", "Never"];
@@ -39,15 +39,15 @@ function validateIndexed(spec: JobSpec, path: string): FieldError[] {
   ];
   if (completions === undefined || completions <= MANY_COMPLETIONS || spec.backoffLimitPerIndex === undefined)
     return errors;
-  const bound = `${MAX_WITH_MANY_COMPLETIONS} when completions are above ${MANY_COMPLETIONS} and used with backoff limit per index`;
+  const limitDescription = `${MAX_WITH_MANY_COMPLETIONS} when completions are above ${MANY_COMPLETIONS} and used with backoff limit per index`;
   if (maxFailedIndexes === undefined)
     errors.push(
       required(`${path}.maxFailedIndexes`, `must be specified when completions is above ${MANY_COMPLETIONS}`),
     );
   return [
     ...errors,
-    ...atMost(parallelism, MAX_WITH_MANY_COMPLETIONS, `${path}.parallelism`, bound),
-    ...atMost(maxFailedIndexes, MAX_WITH_MANY_COMPLETIONS, `${path}.maxFailedIndexes`, bound),
+    ...atMost(parallelism, MAX_WITH_MANY_COMPLETIONS, `${path}.parallelism`, limitDescription),
+    ...atMost(maxFailedIndexes, MAX_WITH_MANY_COMPLETIONS, `${path}.maxFailedIndexes`, limitDescription),
   ];
 }
 
@@ -93,7 +93,8 @@ export function validateJobTemplateParts(spec: JobSpec, path: string, options: P
     errors.push(required(`${path}.backoffLimitPerIndex`, "when maxFailedIndexes is specified"));
   if (spec.managedBy !== undefined) {
     errors.push(...isDomainPrefixedPath(`${path}.managedBy`, spec.managedBy));
-    if (byteLength(spec.managedBy) > MAX_MANAGED_BY) errors.push(tooLong(`${path}.managedBy`, MAX_MANAGED_BY));
+    if (byteLength(spec.managedBy) > MAX_MANAGED_BY_LENGTH)
+      errors.push(tooLong(`${path}.managedBy`, MAX_MANAGED_BY_LENGTH));
   }
   errors.push(...validateCompletionMode(spec, path));
   if (spec.podFailurePolicy) errors.push(...validatePodFailurePolicy(spec, `${path}.podFailurePolicy`));

@@ -20,21 +20,21 @@ interface ClaimOptions {
    * Skips the validation of the data sources' API groups. This is set if a data source of the stored claim has an API
    * group.
    */
-  readonly anyGroup: boolean;
-  readonly anyLabelValue: boolean;
+  readonly allowAnyGroup: boolean;
+  readonly allowAnyLabelValue: boolean;
 }
-const STRICT: ClaimOptions = { anyGroup: false, anyLabelValue: false };
+const STRICT: ClaimOptions = { allowAnyGroup: false, allowAnyLabelValue: false };
 
 /** Returns the options for an update of a stored claim. */
 export function claimOptions(old: Partial<PersistentVolumeClaimSpec>): ClaimOptions {
   const { dataSource, dataSourceRef } = old;
   return {
-    anyGroup: (dataSource?.apiGroup ?? null) !== null || (dataSourceRef?.apiGroup ?? null) !== null,
-    anyLabelValue: validateLabelSelector(old.selector as LabelSelector, {}, "").length > 0,
+    allowAnyGroup: (dataSource?.apiGroup ?? null) !== null || (dataSourceRef?.apiGroup ?? null) !== null,
+    allowAnyLabelValue: validateLabelSelector(old.selector as LabelSelector, {}, "").length > 0,
   };
 }
 
-function validateReference(ref: TypedObjectReference, path: string, anyGroup: boolean): FieldError[] {
+function validateReference(ref: TypedObjectReference, path: string, allowAnyGroup: boolean): FieldError[] {
   const errors: FieldError[] = [
     ...(ref.name ? [] : [required(`${path}.name`)]),
     ...(ref.kind ? [] : [required(`${path}.kind`)]),
@@ -42,7 +42,7 @@ function validateReference(ref: TypedObjectReference, path: string, anyGroup: bo
   const group = ref.apiGroup ?? "";
   if (group === "" && ref.kind !== "PersistentVolumeClaim")
     errors.push(invalid(path, ref.kind ?? "", "must be 'PersistentVolumeClaim' when referencing the default apiGroup"));
-  if (group !== "" && !anyGroup) errors.push(...validateDNS1123Subdomain(group, `${path}.apiGroup`));
+  if (group !== "" && !allowAnyGroup) errors.push(...validateDNS1123Subdomain(group, `${path}.apiGroup`));
   if (ref.namespace) errors.push(...validateDNS1123Label(ref.namespace, `${path}.namespace`));
   return errors;
 }
@@ -64,7 +64,7 @@ export function validateClaimSpec(
   errors.push(
     ...validateLabelSelector(
       spec.selector as LabelSelector,
-      { allowInvalidLabelValueInSelector: options.anyLabelValue },
+      { allowInvalidLabelValueInSelector: options.allowAnyLabelValue },
       `${path}.selector`,
     ),
   );
@@ -84,8 +84,10 @@ export function validateClaimSpec(
     errors.push(notSupported(`${path}.volumeMode`, spec.volumeMode, VOLUME_MODES));
   const { dataSource, dataSourceRef } = spec;
   if (dataSource)
-    errors.push(...validateReference({ ...dataSource, namespace: undefined }, `${path}.dataSource`, options.anyGroup));
-  if (dataSourceRef) errors.push(...validateReference(dataSourceRef, `${path}.dataSourceRef`, options.anyGroup));
+    errors.push(
+      ...validateReference({ ...dataSource, namespace: undefined }, `${path}.dataSource`, options.allowAnyGroup),
+    );
+  if (dataSourceRef) errors.push(...validateReference(dataSourceRef, `${path}.dataSourceRef`, options.allowAnyGroup));
   // Upstream's error has a field.Path as the value, which prints as an empty object.
   if (dataSource && dataSourceRef?.namespace)
     errors.push(invalid(path, {}, "may not be specified when dataSourceRef.namespace is specified"));

@@ -135,23 +135,27 @@ function validateContainerCommon(container: Container, path: string, ctx: Contai
     ? validateDNS1123Label(container.name, `${path}.name`)
     : [required(`${path}.name`)];
   if (!container.image) errors.push(required(`${path}.image`));
-  const termination = container.terminationMessagePolicy ?? "";
-  if (termination === "") errors.push(required(`${path}.terminationMessagePolicy`));
-  else if (termination !== "File" && termination !== "FallbackToLogsOnError")
-    errors.push(notSupported(`${path}.terminationMessagePolicy`, termination, ["File", "FallbackToLogsOnError"]));
+  const messagePolicy = container.terminationMessagePolicy ?? "";
+  if (messagePolicy === "") errors.push(required(`${path}.terminationMessagePolicy`));
+  else if (messagePolicy !== "File" && messagePolicy !== "FallbackToLogsOnError")
+    errors.push(notSupported(`${path}.terminationMessagePolicy`, messagePolicy, ["File", "FallbackToLogsOnError"]));
   // Skip unset fields for speed, because a pod may have thousands of containers.
-  if (container.ports) addTo(errors, validateContainerPorts(container.ports, `${path}.ports`));
-  if (container.env) addTo(errors, validateEnv(container.env, `${path}.env`));
-  if (container.envFrom) addTo(errors, validateEnvFrom(container.envFrom, `${path}.envFrom`));
-  if (container.volumeMounts) addTo(errors, validateVolumeMounts(container, ctx.volumes, `${path}.volumeMounts`));
-  if (container.volumeDevices) addTo(errors, validateVolumeDevices(container, ctx.volumes, `${path}.volumeDevices`));
-  addTo(errors, validatePullPolicy(container.imagePullPolicy, `${path}.imagePullPolicy`));
+  if (container.ports) appendAll(errors, validateContainerPorts(container.ports, `${path}.ports`));
+  if (container.env) appendAll(errors, validateEnv(container.env, `${path}.env`));
+  if (container.envFrom) appendAll(errors, validateEnvFrom(container.envFrom, `${path}.envFrom`));
+  if (container.volumeMounts) appendAll(errors, validateVolumeMounts(container, ctx.volumes, `${path}.volumeMounts`));
+  if (container.volumeDevices)
+    appendAll(errors, validateVolumeDevices(container, ctx.volumes, `${path}.volumeDevices`));
+  appendAll(errors, validatePullPolicy(container.imagePullPolicy, `${path}.imagePullPolicy`));
   if (container.resources)
-    addTo(errors, validateContainerResources(container.resources, ctx.claims, `${path}.resources`, ctx.options));
+    appendAll(errors, validateContainerResources(container.resources, ctx.claims, `${path}.resources`, ctx.options));
   if (container.resizePolicy)
-    addTo(errors, validateResizePolicy(container.resizePolicy, `${path}.resizePolicy`, ctx.spec.restartPolicy ?? ""));
+    appendAll(
+      errors,
+      validateResizePolicy(container.resizePolicy, `${path}.resizePolicy`, ctx.spec.restartPolicy ?? ""),
+    );
   if (container.securityContext)
-    addTo(
+    appendAll(
       errors,
       validateSecurityContext(
         container.securityContext,
@@ -163,7 +167,7 @@ function validateContainerCommon(container: Container, path: string, ctx: Contai
   return errors;
 }
 
-function addTo(errors: FieldError[], found: readonly FieldError[]): void {
+function appendAll(errors: FieldError[], found: readonly FieldError[]): void {
   for (const error of found) errors.push(error);
 }
 
@@ -184,16 +188,16 @@ export function validateContainers(path: string, ctx: ContainerContext): FieldEr
   const errors: FieldError[] = [];
   for (const [i, container] of containers.entries()) {
     const itemPath = `${path}[${i}]`;
-    addTo(errors, validateContainerCommon(container, itemPath, ctx));
+    appendAll(errors, validateContainerCommon(container, itemPath, ctx));
     if (names.has(container.name ?? "")) errors.push(duplicate(`${itemPath}.name`, container.name ?? ""));
     names.add(container.name ?? "");
     if (container.lifecycle)
-      addTo(
+      appendAll(
         errors,
         validateLifecycle(container.lifecycle, ctx.spec.terminationGracePeriodSeconds, `${itemPath}.lifecycle`),
       );
-    addTo(errors, validateProbes(container, itemPath));
-    addTo(errors, validateRestartRules(container.restartPolicy, container.restartPolicyRules, itemPath));
+    appendAll(errors, validateProbes(container, itemPath));
+    appendAll(errors, validateRestartRules(container.restartPolicy, container.restartPolicyRules, itemPath));
   }
   return [...errors, ...hostPortConflicts(containers, path)];
 }
@@ -264,17 +268,17 @@ function isSet(container: EphemeralContainer, field: (typeof NOT_FOR_EPHEMERAL)[
 
 export function validateEphemeralContainers(path: string, ctx: ContainerContext): FieldError[] {
   if (!ctx.spec.ephemeralContainers?.length) return [];
-  const containerNames = new Set(
+  const targetableNames = new Set(
     [...(ctx.spec.containers ?? []), ...(ctx.spec.initContainers ?? [])].map((container) => container.name ?? ""),
   );
-  const names = new Set(containerNames);
+  const names = new Set(targetableNames);
   const errors: FieldError[] = [];
   for (const [i, container] of ctx.spec.ephemeralContainers.entries()) {
     const itemPath = `${path}[${i}]`;
     errors.push(...validateContainerCommon(container, itemPath, ctx), ...validateImageSpaces(container, itemPath));
     if (names.has(container.name ?? "")) errors.push(duplicate(`${itemPath}.name`, container.name ?? ""));
     names.add(container.name ?? "");
-    if (container.targetContainerName && !containerNames.has(container.targetContainerName))
+    if (container.targetContainerName && !targetableNames.has(container.targetContainerName))
       errors.push(notFound(`${itemPath}.targetContainerName`, container.targetContainerName));
     for (const field of NOT_FOR_EPHEMERAL)
       if (isSet(container, field))

@@ -28,7 +28,7 @@ const defaultRequirements = (requirements: { limits?: unknown; requests?: unknow
   roundAmounts(requirements?.requests as MutableAmounts);
 };
 
-const pullPolicy = (image: string | undefined): string =>
+const defaultPullPolicyFor = (image: string | undefined): string =>
   imageTag(image ?? "") === "latest" ? "Always" : "IfNotPresent";
 
 function defaultHTTPGet(http: HTTPGetAction | undefined): void {
@@ -53,7 +53,7 @@ function defaultEnv(env: EnvVar): void {
 }
 
 function defaultContainer(container: Mutable<Container>): void {
-  container.imagePullPolicy ||= pullPolicy(container.image);
+  container.imagePullPolicy ||= defaultPullPolicyFor(container.image);
   container.terminationMessagePath ||= "/dev/termination-log";
   container.terminationMessagePolicy ||= "File";
   for (const port of container.ports ?? []) port.protocol ||= "TCP";
@@ -98,7 +98,7 @@ export function defaultSharedSources({ hostPath, iscsi, rbd, azureDisk, scaleIO 
 function defaultVolume(volume: Mutable<Volume>): void {
   if (!hasSource(volume)) volume.emptyDir = {};
   defaultSharedSources(volume);
-  if (volume.image) volume.image.pullPolicy ||= pullPolicy(volume.image.reference);
+  if (volume.image) volume.image.pullPolicy ||= defaultPullPolicyFor(volume.image.reference);
   if (volume.secret) volume.secret.defaultMode ??= 0o644;
   if (volume.downwardAPI) volume.downwardAPI.defaultMode ??= 0o644;
   for (const item of volume.downwardAPI?.items ?? []) if (item.fieldRef) item.fieldRef.apiVersion ||= "v1";
@@ -153,7 +153,7 @@ export function defaultPodTemplate(template: Mutable<PodTemplateSpec>): void {
 }
 
 /** Defaults missing requests to the limits. Applies to pods but not to templates. */
-function requestsFromLimits(container: Container): void {
+function defaultRequestsToLimits(container: Container): void {
   const limits = container.resources?.limits;
   if (!container.resources || !limits) return;
   container.resources.requests ??= {};
@@ -204,7 +204,8 @@ export function defaultPodLevelResources(spec: PodSpec, features: Features): voi
 export function defaultPod(pod: Pod, { features }: Release): void {
   pod.spec ??= { containers: [] };
   const spec = pod.spec;
-  for (const container of [...(spec.containers ?? []), ...(spec.initContainers ?? [])]) requestsFromLimits(container);
+  for (const container of [...(spec.containers ?? []), ...(spec.initContainers ?? [])])
+    defaultRequestsToLimits(container);
   // If this feature gate is enabled, these defaults are applied later instead, after admission.
   if (!features.PodLevelResourcesFixDefaulting) defaultPodLevelResources(spec, features);
   spec.enableServiceLinks ??= true;

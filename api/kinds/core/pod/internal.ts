@@ -18,8 +18,8 @@ import { type InternalField, internalFields } from "./internal-types.js";
 type InternalValues = Readonly<Record<string, unknown>>;
 
 // Casts a value to a struct, treating nil as empty. Its Go type is known only at run time.
-const structOf = (value: unknown): InternalValues => (value ?? {}) as InternalValues;
-const listOf = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : []);
+const asStruct = (value: unknown): InternalValues => (value ?? {}) as InternalValues;
+const asList = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : []);
 
 const fieldsCache = new Map<string, readonly InternalField[]>();
 
@@ -58,7 +58,7 @@ function internalPodSpec(spec: InternalValues): InternalValues {
     serviceAccount,
     serviceAccountName: serviceAccount,
     securityContext: {
-      ...structOf(spec.securityContext),
+      ...asStruct(spec.securityContext),
       hostNetwork,
       hostPID,
       hostIPC,
@@ -69,13 +69,13 @@ function internalPodSpec(spec: InternalValues): InternalValues {
 }
 
 const internalStruct = (type: string, value: unknown): InternalValues =>
-  type === "PodSpec" ? internalPodSpec(structOf(value)) : structOf(value);
+  type === "PodSpec" ? internalPodSpec(asStruct(value)) : asStruct(value);
 
 const isSelector = (value: unknown): value is LabelSelector =>
   typeof value === "object" && value !== null && ("matchLabels" in value || "matchExpressions" in value);
 
 /** Rebuilds a label selector in Go's field order, without empty fields. Other values are returned unchanged. */
-function labelSelector(selector: unknown): unknown {
+function normalizeIfSelector(selector: unknown): unknown {
   if (!isSelector(selector)) return selector;
   const result: Record<string, unknown> = {};
   if (selector.matchLabels && Object.keys(selector.matchLabels).length > 0)
@@ -100,17 +100,17 @@ const sortedMap = (map: Record<string, unknown>, transform: (value: unknown) => 
  * Converts a value to the JSON form of its Go type. Unset lists (`[]`), maps (`{}`) and pointers (`?`, `*`) become
  * null, and other unset values become their zero value.
  */
-function convert(type: string, value: unknown, release = DEFAULT_RELEASE): unknown {
+function toGoValue(type: string, value: unknown, release = DEFAULT_RELEASE): unknown {
   if (type.startsWith("[]"))
     return value === undefined || value === null
       ? null
-      : listOf(value).map((item) => convert(type.slice(2), item, release));
+      : asList(value).map((item) => toGoValue(type.slice(2), item, release));
   if (type.startsWith("{}"))
     return value === undefined || value === null
       ? null
-      : sortedMap(structOf(value), (value) => convert(type.slice(2), value, release));
+      : sortedMap(asStruct(value), (value) => toGoValue(type.slice(2), value, release));
   if (type.startsWith("?") || type.startsWith("*"))
-    return value === undefined || value === null ? null : convert(type.slice(1), value, release);
+    return value === undefined || value === null ? null : toGoValue(type.slice(1), value, release);
   switch (type) {
     case "s": // string
       return value ?? "";
@@ -124,7 +124,7 @@ function convert(type: string, value: unknown, release = DEFAULT_RELEASE): unkno
     case "t": // time
       return timeOrNull(value as string | undefined);
     case "j": // JSON, such as a label selector
-      return labelSelector(value) ?? null;
+      return normalizeIfSelector(value) ?? null;
     case "r": // raw JSON
       return value ?? null;
     default:
@@ -136,13 +136,13 @@ function convert(type: string, value: unknown, release = DEFAULT_RELEASE): unkno
 export function internalMetadata(meta: unknown): Record<string, unknown> {
   const result: Record<string, unknown> = {};
   for (const field of schemaFields(OBJECT_META).keys()) {
-    const value = structOf(meta)[field] ?? "";
+    const value = asStruct(meta)[field] ?? "";
     const empty =
       value === "" ||
       (value === 0 && field === "generation") ||
       (typeof value === "object" && Object.keys(value).length === 0);
     if (empty) continue;
-    if (field === "labels" || field === "annotations") result[field] = sortedMap(structOf(value), (value) => value);
+    if (field === "labels" || field === "annotations") result[field] = sortedMap(asStruct(value), (value) => value);
     else result[field] = field === "deletionTimestamp" ? timeOrNull(String(value)) : value;
   }
   return result;
@@ -154,36 +154,36 @@ export function internal(type: string, value: unknown, release = DEFAULT_RELEASE
   const result: Record<string, unknown> = {};
   for (const field of fieldsOf(type, release)) {
     if (field.goName === "~") Object.assign(result, internalMetadata(source.metadata));
-    else result[field.goName] = convert(field.type, source[field.json], release);
+    else result[field.goName] = toGoValue(field.type, source[field.json], release);
   }
   return result;
 }
 
 /** Formats a value as its internal Go type, for "Invalid value" errors. Pass `release` if the type varies by version. */
 export const showInternal = (type: string, value: unknown, release?: Release): PrintedValue =>
-  new PrintedValue(value === undefined || value === null ? "null" : goJson(convert(type, value, release)));
+  new PrintedValue(value === undefined || value === null ? "null" : goJson(toGoValue(type, value, release)));
 
 /**
  * Returns the unified diff of two values' internal JSON, as upstream shows it in Forbidden errors. Source: apimachinery
  * util/diff.
  */
 export const internalDiff = (type: string, old: unknown, value: unknown, release?: Release): string =>
-  unifiedDiff(goJson(convert(type, old, release), " "), goJson(convert(type, value, release), " "));
+  unifiedDiff(goJson(toGoValue(type, old, release), " "), goJson(toGoValue(type, value, release), " "));
 
 function equal(type: string, a: unknown, b: unknown): boolean {
   if (a === b) return true;
   const aIsNil = a === undefined || a === null;
   const bIsNil = b === undefined || b === null;
   if (type.startsWith("[]")) {
-    const left = listOf(a);
-    const right = listOf(b);
+    const left = asList(a);
+    const right = asList(b);
     if (left.length !== right.length) return false;
     for (let i = 0; i < left.length; i++) if (!equal(type.slice(2), left[i], right[i])) return false;
     return true;
   }
   if (type.startsWith("{}")) {
-    const left = structOf(a);
-    const right = structOf(b);
+    const left = asStruct(a);
+    const right = asStruct(b);
     const keys = Object.keys(left);
     if (keys.length !== Object.keys(right).length) return false;
     return keys.every((key) => Object.hasOwn(right, key) && equal(type.slice(2), left[key], right[key]));
@@ -191,9 +191,9 @@ function equal(type: string, a: unknown, b: unknown): boolean {
   if (type.startsWith("?") || type.startsWith("*"))
     return aIsNil || bIsNil ? aIsNil && bIsNil : equal(type.slice(1), a, b);
   if (type === "q") return compareQuantity(String(a ?? 0), String(b ?? 0)) === 0;
-  if (type === "j" || type === "r") return goJson(convert(type, a)) === goJson(convert(type, b));
+  if (type === "j" || type === "r") return goJson(toGoValue(type, a)) === goJson(toGoValue(type, b));
   // The remaining one-letter codes are scalars. Longer ones name structs.
-  if (type.length === 1) return convert(type, a) === convert(type, b);
+  if (type.length === 1) return toGoValue(type, a) === toGoValue(type, b);
   const left = internalStruct(type, a);
   const right = internalStruct(type, b);
   const types = typesOf(type);

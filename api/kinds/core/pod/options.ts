@@ -42,11 +42,11 @@ const affinityTerms = (affinity: Affinity | undefined) =>
  */
 export function hostSysctlConflict(name: string, spec: PodSpec): "hostNetwork" | "hostIPC" | undefined {
   const sysctl = name.replace(/\//g, ".");
-  const ipc =
+  const isIpcSysctl =
     ["kernel.sem", "kernel.shmall", "kernel.shmmax", "kernel.shmmni", "kernel.shm_rmid_forced"].includes(sysctl) ||
     /^(kernel\.msg|fs\.mqueue\.)/.test(sysctl);
-  if (spec.hostNetwork && !ipc && sysctl.startsWith("net.")) return "hostNetwork";
-  return spec.hostIPC && ipc ? "hostIPC" : undefined;
+  if (spec.hostNetwork && !isIpcSysctl && sysctl.startsWith("net.")) return "hostNetwork";
+  return spec.hostIPC && isIpcSysctl ? "hostIPC" : undefined;
 }
 
 const usesVolumeDevicesWithUserNamespace = (spec: PodSpec): boolean =>
@@ -79,9 +79,9 @@ export function podValidationOptions(
   old?: PodSpec,
   oldMeta?: ObjectMeta,
 ) {
-  const strict = {};
-  const terms = affinityTerms(old?.affinity);
-  const spread = old?.topologySpreadConstraints ?? [];
+  const strictOptions = {};
+  const oldAffinityTerms = affinityTerms(old?.affinity);
+  const oldSpreadConstraints = old?.topologySpreadConstraints ?? [];
   return {
     /** Whether the spec belongs to a pod rather than a template. */
     resourceIsPod,
@@ -90,10 +90,10 @@ export function podValidationOptions(
       ? (old?.volumes ?? []).some(({ image }) => image && !image.reference)
       : !resourceIsPod,
     allowInvalidPodDeletionCost: oldMeta !== undefined && !isValidDeletionCost(oldMeta.annotations),
-    allowInvalidLabelValueInSelector: terms.some(
+    allowInvalidLabelValueInSelector: oldAffinityTerms.some(
       (term) =>
-        validateLabelSelector(term.labelSelector, strict, "").length +
-          validateLabelSelector(term.namespaceSelector, strict, "").length >
+        validateLabelSelector(term.labelSelector, strictOptions, "").length +
+          validateLabelSelector(term.namespaceSelector, strictOptions, "").length >
         0,
     ),
     allowInvalidLabelValueInRequiredNodeAffinity: (
@@ -103,8 +103,8 @@ export function podValidationOptions(
         (requirement.values ?? []).some((value) => isValidLabelValue(value).length > 0),
       ),
     ),
-    allowInvalidTopologySpreadConstraintLabelSelector: spread.some(
-      (constraint) => validateLabelSelector(constraint.labelSelector, strict, "").length > 0,
+    allowInvalidTopologySpreadConstraintLabelSelector: oldSpreadConstraints.some(
+      (constraint) => validateLabelSelector(constraint.labelSelector, strictOptions, "").length > 0,
     ),
     allowIndivisibleHugePagesValues: old !== undefined && usesIndivisibleHugePages(old),
     allowNonLocalProjectedTokenPath: (old?.volumes ?? []).some((volume) =>
@@ -133,7 +133,7 @@ export function podValidationOptions(
         !isSidecar(container) &&
         (container.resizePolicy ?? []).some((policy) => policy.restartPolicy === "RestartContainer"),
     ),
-    oldPodViolatesMatchLabelKeysValidation: spread.some(
+    oldPodViolatesMatchLabelKeysValidation: oldSpreadConstraints.some(
       (constraint) =>
         validateMatchLabelKeys("", constraint.matchLabelKeys, undefined, constraint.labelSelector).length > 0,
     ),

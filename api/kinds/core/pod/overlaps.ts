@@ -94,30 +94,30 @@ const isEmpty = (source: VolumeProjection): boolean =>
 
 export function overlappingPathWarnings(volumes: readonly Volume[] | undefined): string[] {
   return (volumes ?? []).flatMap((volume) => {
-    const warn = (volumeType: string, bodies: readonly string[]): string[] =>
-      bodies.map((body) => `volume ${quote(volume.name ?? "")} (${volumeType}): overlapping paths: ${body}`);
+    const formatWarnings = (volumeType: string, overlaps: readonly string[]): string[] =>
+      overlaps.map((body) => `volume ${quote(volume.name ?? "")} (${volumeType}): overlapping paths: ${body}`);
     const result: string[] = [];
     if (volume.configMap?.items)
       result.push(
-        ...warn(
+        ...formatWarnings(
           `ConfigMap ${quote(volume.configMap.name ?? "")}`,
           describeOverlaps(itemPaths(volume.configMap.items, "")),
         ),
       );
     if (volume.secret?.items)
       result.push(
-        ...warn(
+        ...formatWarnings(
           `Secret ${quote(volume.secret.secretName ?? "")}`,
           describeOverlaps(itemPaths(volume.secret.items, "")),
         ),
       );
     if (volume.downwardAPI?.items)
-      result.push(...warn("DownwardAPI", describeOverlaps(itemPaths(volume.downwardAPI.items, ""))));
+      result.push(...formatWarnings("DownwardAPI", describeOverlaps(itemPaths(volume.downwardAPI.items, ""))));
     if (volume.projected) {
       const sources = volume.projected.sources ?? [];
       for (const source of sources)
         if (isEmpty(source)) result.push(`volume ${quote(volume.name ?? "")} (Projected) has no sources provided`);
-      result.push(...warn("Projected", describeOverlaps(sources.flatMap(projectionPaths))));
+      result.push(...formatWarnings("Projected", describeOverlaps(sources.flatMap(projectionPaths))));
     }
     return result;
   });

@@ -8,7 +8,7 @@ const goPort = (port: ContainerPort): string =>
   `{Name:${port.name ?? ""} HostPort:${port.hostPort ?? 0} ContainerPort:${port.containerPort ?? 0} Protocol:${port.protocol ?? ""} HostIP:${port.hostIP ?? ""}}`;
 
 /** Returns the kind of conflict between two ports. */
-function conflict(a: ContainerPort, b: ContainerPort): string {
+function conflictType(a: ContainerPort, b: ContainerPort): string {
   const ipA = a.hostIP ?? "";
   const ipB = b.hostIP ?? "";
   const portA = a.hostPort ?? 0;
@@ -66,21 +66,21 @@ export function portWarnings(spec: PodSpec, path: string): string[] {
       const itemPath = `${containerPath}.ports[${i}]`;
       if (port.hostIP && !port.hostPort) result.push(`${itemPath}: hostIP set without hostPort: ${goPort(port)}`);
       for (const other of ports.findConflicts(port)) {
-        result.push(`${itemPath}: ${conflict(port, other.port)} port definition with ${other.path}`);
+        result.push(`${itemPath}: ${conflictType(port, other.port)} port definition with ${other.path}`);
         if (result.length >= MAX_WARNINGS) return result;
       }
       ports.add(itemPath, port);
     }
-  const names = new Map<string, string>();
+  const firstPathByName = new Map<string, string>();
   for (const [container, containerPath] of containers)
     for (const [i, port] of (container.ports ?? []).entries()) {
       if (!port.name) continue;
-      const other = names.get(port.name);
+      const other = firstPathByName.get(port.name);
       if (other)
         result.push(
           `${containerPath}.ports[${i}]: duplicate port name ${quote(port.name)} with ${other}, services and probes that select ports by name will use ${other}`,
         );
-      else names.set(port.name, `${containerPath}.ports[${i}]`);
+      else firstPathByName.set(port.name, `${containerPath}.ports[${i}]`);
     }
   return result;
 }

@@ -42,7 +42,7 @@ class Restarts {
   }
 }
 
-const isTrue = (status: PodStatus, type: string): boolean =>
+const hasTrueCondition = (status: PodStatus, type: string): boolean =>
   (status.conditions ?? []).some((condition) => condition.type === type && condition.status === "True");
 
 function terminationReason(state: NonNullable<ContainerState["terminated"]>): string {
@@ -54,7 +54,7 @@ function terminationReason(state: NonNullable<ContainerState["terminated"]>): st
  * Returns the `Init:…` status of the first unfinished init container, or undefined if all have finished. Also adds the
  * containers up to that one to the given restart and ready counters.
  */
-function initReason(
+function tallyInitContainers(
   pod: Pod,
   status: PodStatus,
   totalRestarts: Restarts,
@@ -83,14 +83,14 @@ function initReason(
  * Derives the STATUS cell from the regular containers, and adds them to the restart and ready counts. They are visited
  * in reverse, so the first waiting or terminated container wins.
  */
-function containersReason(
+function tallyContainers(
   status: PodStatus,
   defaultReason: string,
   restarts: Restarts,
   ready: { count: number },
 ): string {
   let reason = defaultReason;
-  let running = false;
+  let hasReadyContainer = false;
   let failureReason = "";
   for (const containerStatus of [...(status.containerStatuses ?? [])].reverse()) {
     restarts.add(containerStatus.restartCount, containerStatus.lastState);
@@ -100,24 +100,24 @@ function containersReason(
       reason = terminationReason(state.terminated);
       if (state.terminated.exitCode) failureReason = reason;
     } else if (containerStatus.ready && state.running) {
-      running = true;
+      hasReadyContainer = true;
       ready.count++;
     }
   }
   // One completed container must not hide others that are still running or have failed.
   if (reason !== "Completed") return reason;
-  if (running && isTrue(status, "Ready")) return "Running";
+  if (hasReadyContainer && hasTrueCondition(status, "Ready")) return "Running";
   if (failureReason) return failureReason;
-  return running ? "NotReady" : reason;
+  return hasReadyContainer ? "NotReady" : reason;
 }
 
 function formatReadinessGates(pod: Pod, status: PodStatus): string {
-  const all = pod.spec.readinessGates ?? [];
-  if (all.length === 0) return "<none>";
-  const met = all.filter(
+  const gates = pod.spec.readinessGates ?? [];
+  if (gates.length === 0) return "<none>";
+  const met = gates.filter(
     (gate) => (status.conditions ?? []).find((condition) => condition.type === gate.conditionType)?.status === "True",
   ).length;
-  return `${met}/${all.length}`;
+  return `${met}/${gates.length}`;
 }
 
 /** Computes a pod's READY, STATUS and RESTARTS cells. The age of the last restart is relative to `ctx.now`. */
@@ -138,12 +138,12 @@ export function podSummary(
   const ready = { count: 0 };
   let restarts = new Restarts();
   const sidecarRestarts = new Restarts();
-  const initStatus = initReason(pod, status, restarts, sidecarRestarts, ready);
+  const initStatus = tallyInitContainers(pod, status, restarts, sidecarRestarts, ready);
   if (initStatus !== undefined) reason = initStatus;
-  if (initStatus === undefined || isTrue(status, "Initialized")) {
+  if (initStatus === undefined || hasTrueCondition(status, "Initialized")) {
     // After initialization, restarts of ordinary init containers no longer count.
     restarts = sidecarRestarts;
-    reason = containersReason(status, reason, restarts, ready);
+    reason = tallyContainers(status, reason, restarts, ready);
   }
   if (pod.metadata.deletionTimestamp) {
     if (status.reason === "NodeLost") reason = "Unknown";
@@ -154,7 +154,7 @@ export function podSummary(
   return { ready: `${ready.count}/${total}`, status: reason, restarts: `${restarts.count}${since}` };
 }
 
-const FINISHED: Readonly<Record<string, readonly object[]>> = {
+const ROW_CONDITIONS_BY_PHASE: Readonly<Record<string, readonly object[]>> = {
   Succeeded: [
     { type: "Completed", status: "True", reason: "Succeeded", message: "The pod has completed successfully." },
   ],
@@ -166,7 +166,7 @@ export const podPrinter: Printer<Pod> = {
   row(pod, ctx) {
     const status = pod.status ?? {};
     const { ready, status: reason, restarts } = podSummary(pod, ctx);
-    const conditions = FINISHED[status.phase ?? ""];
+    const conditions = ROW_CONDITIONS_BY_PHASE[status.phase ?? ""];
     return {
       cells: [
         pod.metadata.name ?? "",

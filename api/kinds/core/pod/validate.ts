@@ -92,7 +92,7 @@ function validateContainerUpdates(
 }
 
 /** Whether a node selector term has only gained requirements at the end of its lists. An empty term must stay empty. */
-function onlyAdditions(next: NodeSelectorTerm, old: NodeSelectorTerm): boolean {
+function hasOnlyAdditions(next: NodeSelectorTerm, old: NodeSelectorTerm): boolean {
   const oldExpressions = old.matchExpressions ?? [];
   const oldFields = old.matchFields ?? [];
   const expressions = next.matchExpressions ?? [];
@@ -117,7 +117,7 @@ function validateNodeAffinityMutation(next: NodeAffinity | undefined, old: NodeA
       ),
     ];
   return oldTerms.flatMap((term, i) =>
-    onlyAdditions(terms?.[i] ?? {}, term)
+    hasOnlyAdditions(terms?.[i] ?? {}, term)
       ? []
       : [
           invalid(
@@ -165,17 +165,17 @@ function validateGatedChanges(revertedSpec: PodSpec, old: PodSpec): FieldError[]
  * valid, and there are no annotations.
  */
 export function validatePodUpdate(object: Pod, old: Pod, release: Release): FieldError[] {
-  if (object.spec !== old.spec || old.metadata.annotations) return validateChange(object, old, release);
+  if (object.spec !== old.spec || old.metadata.annotations) return validateUpdateUncached(object, old, release);
   const metadataErrors = [
     ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
     ...validateKubeObjectMeta(object.metadata, true, nameIsDNSSubdomain, "metadata"),
   ];
   return metadataErrors.length > 0
-    ? validateChange(object, old, release)
+    ? validateUpdateUncached(object, old, release)
     : getCachedChecks(release).unchangedSpec(object, old, release);
 }
 
-function validateChange(pod: Pod, old: Pod, release: Release): FieldError[] {
+function validateUpdateUncached(pod: Pod, old: Pod, release: Release): FieldError[] {
   const options = podValidationOptions(release, true, old.spec, old.metadata);
   const errors = [
     ...validateKubeObjectMetaUpdate(pod.metadata, old.metadata),
@@ -189,8 +189,8 @@ function validateChange(pod: Pod, old: Pod, release: Release): FieldError[] {
     ),
   ];
   for (const field of ["containers", "initContainers"] as const) {
-    const [found, stop] = validateContainerUpdates(pod.spec[field], old.spec[field], `spec.${field}`);
-    errors.push(...found);
+    const [containerErrors, stop] = validateContainerUpdates(pod.spec[field], old.spec[field], `spec.${field}`);
+    errors.push(...containerErrors);
     if (stop) return errors;
   }
   const deadline = pod.spec.activeDeadlineSeconds;
@@ -209,15 +209,15 @@ function validateChange(pod: Pod, old: Pod, release: Release): FieldError[] {
     ...validateOnlyDeletedSchedulingGates(pod.spec.schedulingGates, old.spec.schedulingGates, "spec.schedulingGates"),
   );
   if (internalEqual("PodSpec", pod.spec, old.spec)) return errors;
-  const keepImages = (next: readonly Container[] | undefined, stored: readonly Container[] | undefined) =>
+  const withStoredImages = (next: readonly Container[] | undefined, stored: readonly Container[] | undefined) =>
     next?.length
       ? (next.map((container, i) => ({ ...container, image: stored?.[i]?.image })) as Container[])
       : undefined;
   // Revert every permitted change. Any remaining difference from the old spec is forbidden.
   const revertedSpec: PodSpec = {
     ...pod.spec,
-    containers: keepImages(pod.spec.containers, old.spec.containers) as Container[],
-    initContainers: keepImages(pod.spec.initContainers, old.spec.initContainers),
+    containers: withStoredImages(pod.spec.containers, old.spec.containers) as Container[],
+    initContainers: withStoredImages(pod.spec.initContainers, old.spec.initContainers),
     activeDeadlineSeconds: oldDeadline,
     schedulingGates: old.spec.schedulingGates,
     tolerations: old.spec.tolerations,
@@ -243,5 +243,5 @@ const getCachedChecks = memoizePerSchema((_release: Release) => ({
   create: cacheBySpec(validateNewPod),
   // This is used only if the old and new spec are the same object. The validation options come from the old spec, so
   // the result can still be cached by spec.
-  unchangedSpec: cacheBySpec(validateChange),
+  unchangedSpec: cacheBySpec(validateUpdateUncached),
 }));

@@ -136,7 +136,7 @@ function isOnlyResized(container: Container, old: Container | undefined, feature
   return internalEqual("Container", { ...container, resources }, old);
 }
 
-function validateOrder(pod: Pod, old: Pod): FieldError[] {
+function validateSameContainers(pod: Pod, old: Pod): FieldError[] {
   return (["containers", "initContainers"] as const).flatMap((field) => {
     const next = pod.spec[field] ?? [];
     const before = old.spec[field] ?? [];
@@ -150,7 +150,7 @@ function validateOrder(pod: Pod, old: Pod): FieldError[] {
   });
 }
 
-function validatePodLevel(pod: Pod, old: Pod): FieldError[] {
+function validatePodLevelResize(pod: Pod, old: Pod): FieldError[] {
   const next = pod.spec.resources;
   const before = old.spec.resources;
   if (before && !next) return [forbidden("spec.resources", "pod-level resources cannot be removed")];
@@ -159,8 +159,8 @@ function validatePodLevel(pod: Pod, old: Pod): FieldError[] {
     if (before && removesResource(next?.[field], before[field]))
       errors.push(forbidden(`spec.resources.${field}`, `pod-level resource ${field} cannot be removed`));
   const reverted = { ...revertResize(next, before), claims: next?.claims };
-  const empty = Object.keys(reverted.limits ?? {}).length + Object.keys(reverted.requests ?? {}).length === 0;
-  if (!internalEqual("*ResourceRequirements", before === undefined && empty ? undefined : reverted, before))
+  const isRevertedEmpty = Object.keys(reverted.limits ?? {}).length + Object.keys(reverted.requests ?? {}).length === 0;
+  if (!internalEqual("*ResourceRequirements", before === undefined && isRevertedEmpty ? undefined : reverted, before))
     errors.push(forbidden("spec", "only cpu and memory resources are mutable at pod-level"));
   return errors;
 }
@@ -176,12 +176,13 @@ function validateResize(pod: Pod, old: Pod, release: Release): FieldError[] {
   if ((old.status?.qosClass || podQOS(old.spec, features)) !== podQOS(pod.spec, features))
     errors.push(invalid("spec", pod.status?.qosClass ?? "", "Pod QOS Class may not change as a result of resizing"));
   // A kubelet that supports resizing reports `resources` for its running containers.
-  const running = (old.status?.containerStatuses ?? []).find((status) => status.state?.running);
-  if (running && !running.resources) errors.push(forbidden("spec", "Pod running on node without support for resize"));
+  const runningContainer = (old.status?.containerStatuses ?? []).find((status) => status.state?.running);
+  if (runningContainer && !runningContainer.resources)
+    errors.push(forbidden("spec", "Pod running on node without support for resize"));
   const hasPodResources = (spec: PodSpec): boolean =>
     Object.keys(spec.resources?.requests ?? {}).length + Object.keys(spec.resources?.limits ?? {}).length > 0;
-  if (hasPodResources(old.spec) || hasPodResources(pod.spec)) errors.push(...validatePodLevel(pod, old));
-  const orderErrors = validateOrder(pod, old);
+  if (hasPodResources(old.spec) || hasPodResources(pod.spec)) errors.push(...validatePodLevelResize(pod, old));
+  const orderErrors = validateSameContainers(pod, old);
   if (orderErrors.length > 0) return [...errors, ...orderErrors];
   for (const field of ["initContainers", "containers"] as const)
     for (const [i, before] of (old.spec[field] ?? []).entries()) {

@@ -69,11 +69,11 @@ function validateProjected(
   };
   for (const [i, source] of (projected.sources ?? []).entries()) {
     const itemPath = `${path}.sources[${i}]`;
-    let count = 0;
+    let sourceCount = 0;
     for (const field of ["secret", "configMap"] as const) {
       const reference = source[field];
       if (!reference) continue;
-      count++;
+      sourceCount++;
       if (!reference.name) errors.push(required(`${itemPath}.${field}.name`));
       for (const [j, item] of (reference.items ?? []).entries()) {
         errors.push(...validateKeyToPath(item, `${itemPath}.${field}.items[${j}]`));
@@ -81,7 +81,7 @@ function validateProjected(
       }
     }
     if (source.downwardAPI) {
-      count++;
+      sourceCount++;
       for (const file of source.downwardAPI.items ?? []) {
         errors.push(...validateDownwardFile(file, `${itemPath}.downwardAPI`));
         if (file.path) errors.push(...reservePath(file.path));
@@ -89,7 +89,7 @@ function validateProjected(
     }
     const token = source.serviceAccountToken;
     if (token) {
-      count++;
+      sourceCount++;
       const seconds = token.expirationSeconds ?? 0;
       const field = `${itemPath}.serviceAccountToken.expirationSeconds`;
       if (seconds < 600) errors.push(invalid(field, seconds, "may not specify a duration less than 10 minutes"));
@@ -101,18 +101,18 @@ function validateProjected(
         errors.push(...validateLocalNonReservedPath(token.path, `${path}.path`));
     }
     if (source.clusterTrustBundle) {
-      count++;
+      sourceCount++;
       errors.push(
         ...validateTrustBundleProjection(source.clusterTrustBundle, `${itemPath}.clusterTrustBundle`, reservePath),
       );
     }
     if (source.podCertificate) {
-      count++;
+      sourceCount++;
       errors.push(
         ...validatePodCertificateProjection(source.podCertificate, `${itemPath}.podCertificate`, reservePath),
       );
     }
-    if (count > 1) errors.push(forbidden(itemPath, "may not specify more than 1 volume type per source"));
+    if (sourceCount > 1) errors.push(forbidden(itemPath, "may not specify more than 1 volume type per source"));
   }
   return errors;
 }
@@ -218,7 +218,7 @@ const SOURCE_INDEXES: ReadonlyMap<string, number> = new Map(SOURCES.map(([field]
  * Returns the rules for the sources that are set on a volume, in the order of `SOURCES`. A valid volume has exactly one
  * source.
  */
-function sourcesOf(volume: Volume): (typeof SOURCES)[number][] {
+function sourceRulesOf(volume: Volume): (typeof SOURCES)[number][] {
   const indexes: number[] = [];
   for (const field in volume) {
     const index = SOURCE_INDEXES.get(field);
@@ -229,10 +229,10 @@ function sourcesOf(volume: Volume): (typeof SOURCES)[number][] {
 
 function validateSource(volume: Volume, path: string, podName: string, options: PodValidationOptions): FieldError[] {
   const errors: FieldError[] = [];
-  let count = 0;
+  let sourceCount = 0;
   const name = volume.name ?? "";
-  for (const [field, check, sourcePath = field, forbiddenAt = sourcePath] of sourcesOf(volume)) {
-    if (count > 0) errors.push(forbidden(`${path}.${forbiddenAt}`, MORE_THAN_ONE));
+  for (const [field, check, sourcePath = field, forbiddenAt = sourcePath] of sourceRulesOf(volume)) {
+    if (sourceCount > 0) errors.push(forbidden(`${path}.${forbiddenAt}`, MORE_THAN_ONE));
     else errors.push(...check(volume, `${path}.${sourcePath}`, options));
     if (
       field === "iscsi" &&
@@ -246,14 +246,14 @@ function validateSource(volume: Volume, path: string, podName: string, options: 
           "Total length of <volume name>:<iscsi.targetPortal> must be under 64 characters if iscsi.initiatorName is specified.",
         ),
       );
-    if (field === "ephemeral" && count === 0 && podName && name) {
-      const claim = `${podName}-${name}`;
-      for (const text of nameIsDNSSubdomain(claim, false))
-        errors.push(invalid(`${path}.name`, name, `PVC name ${quote(claim)}: ${text}`));
+    if (field === "ephemeral" && sourceCount === 0 && podName && name) {
+      const claimName = `${podName}-${name}`;
+      for (const text of nameIsDNSSubdomain(claimName, false))
+        errors.push(invalid(`${path}.name`, name, `PVC name ${quote(claimName)}: ${text}`));
     }
-    count++;
+    sourceCount++;
   }
-  return count === 0 ? [required(path, "must specify a volume type")] : errors;
+  return sourceCount === 0 ? [required(path, "must specify a volume type")] : errors;
 }
 
 /**
@@ -281,12 +281,12 @@ export function validateVolumes(
     if (validVolumes.has(name)) errors.push(duplicate(`${itemPath}.name`, name));
     if (errors.length === 0) validVolumes.set(name, volume);
     else allErrors.push(...errors);
-    const claim = volume.persistentVolumeClaim?.claimName ?? "";
-    if (volume.persistentVolumeClaim && ephemeralClaimNames.has(claim))
+    const claimName = volume.persistentVolumeClaim?.claimName ?? "";
+    if (volume.persistentVolumeClaim && ephemeralClaimNames.has(claimName))
       allErrors.push(
         invalid(
           `${itemPath}.persistentVolumeClaim.claimName`,
-          claim,
+          claimName,
           "must not reference a PVC that gets created for an ephemeral volume",
         ),
       );

@@ -34,7 +34,7 @@ const DEPRECATED_VOLUMES = [
 const fractionalByteWarning = (path: string, value: string): string =>
   `${path}: fractional byte value ${quote(canonicalQuantity(value))} is invalid, must be an integer`;
 
-function fractionalBytes(
+function fractionalByteWarningsIn(
   list: Readonly<Record<string, string>> | undefined,
   names: readonly string[],
   path: string,
@@ -52,8 +52,16 @@ export const claimSpecWarnings = (
   spec: { resources?: { requests?: object; limits?: object } } | undefined,
   path: string,
 ): string[] => [
-  ...fractionalBytes(spec?.resources?.requests as Record<string, string>, ["storage"], `${path}.resources.requests`),
-  ...fractionalBytes(spec?.resources?.limits as Record<string, string>, ["storage"], `${path}.resources.limits`),
+  ...fractionalByteWarningsIn(
+    spec?.resources?.requests as Record<string, string>,
+    ["storage"],
+    `${path}.resources.requests`,
+  ),
+  ...fractionalByteWarningsIn(
+    spec?.resources?.limits as Record<string, string>,
+    ["storage"],
+    `${path}.resources.limits`,
+  ),
 ];
 
 function schedulingWarnings(spec: PodSpec, path: string): string[] {
@@ -111,14 +119,14 @@ function podAffinityWarnings(affinity: PodAffinity | undefined, path: string): s
 function warnDuplicates<T>(
   items: readonly T[] | undefined,
   key: (item: T) => string,
-  text: (i: number, key: string) => string,
+  formatWarning: (i: number, key: string) => string,
 ): string[] {
   const seen = new Set<string>();
   return (items ?? []).flatMap((item, i) => {
     const itemKey = key(item);
     const isDuplicate = seen.has(itemKey);
     seen.add(itemKey);
-    return isDuplicate ? [text(i, itemKey)] : [];
+    return isDuplicate ? [formatWarning(i, itemKey)] : [];
   });
 }
 
@@ -167,12 +175,12 @@ function containerWarnings(
     if (container.resources?.limits || container.resources?.requests)
       for (const name of byteResources)
         result.push(
-          ...fractionalBytes(
+          ...fractionalByteWarningsIn(
             container.resources.limits as Record<string, string>,
             [name],
             `${fieldPath}.resources.limits`,
           ),
-          ...fractionalBytes(
+          ...fractionalByteWarningsIn(
             container.resources.requests as Record<string, string>,
             [name],
             `${fieldPath}.resources.requests`,
@@ -218,7 +226,11 @@ function specWarnings(spec: PodSpec, meta: ObjectMeta, root: string): string[] {
     ...(spec.imagePullSecrets ?? []).flatMap((reference, i) =>
       reference.name ? [] : [`${path}.imagePullSecrets[${i}].name: invalid empty name ""`],
     ),
-    ...fractionalBytes(spec.overhead as Record<string, string>, ["memory", "ephemeral-storage"], `${path}.overhead`),
+    ...fractionalByteWarningsIn(
+      spec.overhead as Record<string, string>,
+      ["memory", "ephemeral-storage"],
+      `${path}.overhead`,
+    ),
   );
   if (!spec.securityContext?.seccompProfile && meta.annotations?.[SECCOMP_POD] !== undefined)
     result.push(
@@ -233,8 +245,8 @@ function specWarnings(spec: PodSpec, meta: ObjectMeta, root: string): string[] {
     ...podAffinityWarnings(spec.affinity?.podAffinity, `${path}.affinity.podAffinity`),
     ...podAffinityWarnings(spec.affinity?.podAntiAffinity, `${path}.affinity.podAntiAffinity`),
   );
-  for (const [i, ns] of (spec.dnsConfig?.nameservers ?? []).entries())
-    result.push(...warningsForIP(`${path}.dnsConfig.nameservers[${i}]`, ns));
+  for (const [i, nameserver] of (spec.dnsConfig?.nameservers ?? []).entries())
+    result.push(...warningsForIP(`${path}.dnsConfig.nameservers[${i}]`, nameserver));
   for (const [i, alias] of (spec.hostAliases ?? []).entries())
     result.push(...warningsForIP(`${path}.hostAliases[${i}].ip`, alias.ip ?? ""));
   return result;

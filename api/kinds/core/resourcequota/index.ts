@@ -38,19 +38,19 @@ function warnings(object: ResourceQuota, old?: ResourceQuota): string[] {
 }
 
 /** Formats each resource as `name: used/hard`, listing requests and limits separately. */
-function usage(object: ResourceQuota): [requests: string, limits: string] {
+function formatUsage(object: ResourceQuota): [requests: string, limits: string] {
   const used: Record<string, string> = object.status?.used ?? {};
-  const all = sortedAmounts(object.status?.hard).map(([name, hard]): [string, string] => [
+  const cellsByName = sortedAmounts(object.status?.hard).map(([name, hard]): [string, string] => [
     name,
     `${name}: ${amountOf(used, name) ?? "0"}/${hard}`,
   ]);
   const isLimit = (name: string): boolean => name.startsWith("limits.");
-  const text = (limits: boolean): string =>
-    all
+  const joinCells = (limits: boolean): string =>
+    cellsByName
       .filter(([name]) => isLimit(name) === limits)
       .map(([, cell]) => cell)
       .join(", ");
-  return [text(false), text(true)];
+  return [joinCells(false), joinCells(true)];
 }
 
 export const resourceQuota: Kind<ResourceQuota> = {
@@ -66,5 +66,5 @@ export const resourceQuota: Kind<ResourceQuota> = {
   warnings,
   returnDeletedObject: true,
   status: statusView({ validateUpdate: validateResourceQuotaStatusUpdate }),
-  printer: objectPrinter(COLUMNS, (quota) => [...usage(quota)]),
+  printer: objectPrinter(COLUMNS, (quota) => [...formatUsage(quota)]),
 };

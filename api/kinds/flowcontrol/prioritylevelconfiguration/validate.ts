@@ -15,7 +15,7 @@ import { validateKubeObjectMeta } from "../../validation/metadata.js";
 import { MANDATORY_LEVELS } from "../bootstrap.js";
 import { validateFlowConditions } from "../status.js";
 
-const ROUND_TRIP = "flowcontrol.k8s.io/v1beta3-preserve-zero-concurrency-shares";
+const ROUND_TRIP_ANNOTATION = "flowcontrol.k8s.io/v1beta3-preserve-zero-concurrency-shares";
 const MAX_QUEUES = 10_000_000;
 /**
  * The number of hash bits available to shuffle sharding. It picks `handSize` queues from one hash, and each pick uses
@@ -23,7 +23,8 @@ const MAX_QUEUES = 10_000_000;
  */
 const MAX_ENTROPY_BITS = 60;
 
-const outsidePercent = (value: number | undefined): boolean => typeof value === "number" && (value < 0 || value > 100);
+const isInvalidPercent = (value: number | undefined): boolean =>
+  typeof value === "number" && (value < 0 || value > 100);
 
 function validateQueuing(queuing: QueuingConfiguration, path: string): FieldError[] {
   const { queues = 0, handSize = 0, queueLengthLimit = 0 } = queuing;
@@ -63,7 +64,7 @@ function validateLimited(limited: LimitedPriorityLevelConfiguration, path: strin
   const errors =
     shares < 0 ? [invalid(`${path}.nominalConcurrencyShares`, shares, "must be a non-negative integer")] : [];
   errors.push(...validateLimitResponse(limitResponse ?? ({} as LimitResponse), `${path}.limitResponse`));
-  if (outsidePercent(lendablePercent))
+  if (isInvalidPercent(lendablePercent))
     errors.push(invalid(`${path}.lendablePercent`, lendablePercent, "must be between 0 and 100, inclusive"));
   if (typeof borrowingLimitPercent === "number" && borrowingLimitPercent < 0)
     errors.push(
@@ -78,7 +79,7 @@ function validateExempt(
 ): FieldError[] {
   const errors =
     shares < 0 ? [invalid(`${path}.nominalConcurrencyShares`, shares, "must be a non-negative integer")] : [];
-  if (outsidePercent(lendablePercent))
+  if (isInvalidPercent(lendablePercent))
     errors.push(invalid(`${path}.lendablePercent`, lendablePercent, "must be between 0 and 100, inclusive"));
   return errors;
 }
@@ -101,10 +102,10 @@ function validateSpec(spec: PriorityLevelConfigurationSpec, name: string): Field
 
 /** Checks that a mandatory priority level keeps its fixed spec. Only `spec.exempt` of the level `exempt` may change. */
 function validateMandatory(object: PriorityLevelConfiguration, name: string): FieldError[] {
-  const fixed = Object.hasOwn(MANDATORY_LEVELS, name) ? MANDATORY_LEVELS[name] : undefined;
-  if (!fixed) return [];
-  const spec = name === "exempt" ? { ...object.spec, exempt: fixed.exempt } : object.spec;
-  if (internalEqual("PriorityLevelConfigurationSpec", spec, fixed)) return [];
+  const fixedSpec = Object.hasOwn(MANDATORY_LEVELS, name) ? MANDATORY_LEVELS[name] : undefined;
+  if (!fixedSpec) return [];
+  const spec = name === "exempt" ? { ...object.spec, exempt: fixedSpec.exempt } : object.spec;
+  if (internalEqual("PriorityLevelConfigurationSpec", spec, fixedSpec)) return [];
   const mandatoryPart = name === "exempt" ? "spec of 'exempt' except the 'spec.exempt' field" : `spec of '${name}'`;
   return [
     invalid(
@@ -118,9 +119,9 @@ function validateMandatory(object: PriorityLevelConfiguration, name: string): Fi
 export function validatePriorityLevel(object: PriorityLevelConfiguration): FieldError[] {
   const { name = "", annotations } = object.metadata;
   return [
-    ...(annotations?.[ROUND_TRIP] === undefined
+    ...(annotations?.[ROUND_TRIP_ANNOTATION] === undefined
       ? []
-      : [forbidden("metadata.annotations", `annotation '${ROUND_TRIP}' is forbidden`)]),
+      : [forbidden("metadata.annotations", `annotation '${ROUND_TRIP_ANNOTATION}' is forbidden`)]),
     ...validateSpec(object.spec ?? {}, name),
     ...validateMandatory(object, name),
     ...validateFlowConditions(object),

@@ -6,7 +6,7 @@ import { loadBalancerIngress } from "./validate.js";
 const SHOWN_HOSTS = 3;
 
 /** Formats the first three hosts, followed by a count of the remaining rules. */
-function hosts(object: Ingress): string {
+function formatHosts(object: Ingress): string {
   const rules = object.spec?.rules ?? [];
   const names: string[] = [];
   let hasMore = false;
@@ -21,7 +21,7 @@ function hosts(object: Ingress): string {
 /**
  * Joins the sorted, unique addresses. The list is never truncated, because the server always prints the wide format.
  */
-const addresses = (object: Ingress): string =>
+const formatAddresses = (object: Ingress): string =>
   [...new Set(loadBalancerIngress(object).flatMap((point) => point.ip || point.hostname || []))].sort().join(",");
 
 export const ingressPrinter = objectPrinter<Ingress>(
@@ -34,8 +34,8 @@ export const ingressPrinter = objectPrinter<Ingress>(
   ],
   (object) => [
     object.spec?.ingressClassName ?? "<none>",
-    hosts(object),
-    addresses(object),
+    formatHosts(object),
+    formatAddresses(object),
     object.spec?.tls?.length ? "80, 443" : "80",
   ],
 );

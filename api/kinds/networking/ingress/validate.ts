@@ -27,8 +27,8 @@ const PATH_TYPES = ["Exact", "ImplementationSpecific", "Prefix"];
 const BAD_SEQUENCES = ["//", "/./", "/../", "%2f", "%2F"];
 const BAD_SUFFIXES = ["/..", "/."];
 
-const toFieldErrors = (field: string, value: string, found: readonly string[]): FieldError[] =>
-  found.map((text) => invalid(field, value, text));
+const toFieldErrors = (field: string, value: string, messages: readonly string[]): FieldError[] =>
+  messages.map((text) => invalid(field, value, text));
 const validateHost = (name: string, field: string): FieldError[] =>
   toFieldErrors(field, name, name.includes("*") ? isWildcardDNS1123Subdomain(name) : isDNS1123Subdomain(name));
 
@@ -105,26 +105,26 @@ function optionsForUpdate(old: IngressSpec | undefined): IngressValidationOption
   };
 }
 
-function validateRule(rule: IngressRule, field: string, lenient: IngressValidationOptions): FieldError[] {
+function validateRule(rule: IngressRule, field: string, options: IngressValidationOptions): FieldError[] {
   const name = rule.host ?? "";
   const errors: FieldError[] = [];
   if (name) {
     if (parseIPSloppy(name)) errors.push(invalid(`${field}.host`, name, "must be a DNS name, not an IP address"));
     errors.push(...validateHost(name, `${field}.host`));
   }
-  return lenient.allowInvalidWildcardRules && name.includes("*")
+  return options.allowInvalidWildcardRules && name.includes("*")
     ? errors
     : [...errors, ...validateRuleValue(rule, field)];
 }
 
-const validateTLS = (tls: IngressTLS, field: string, lenient: IngressValidationOptions): FieldError[] => [
+const validateTLS = (tls: IngressTLS, field: string, options: IngressValidationOptions): FieldError[] => [
   ...(tls.hosts ?? []).flatMap((name, i) => validateHost(name, `${field}.hosts[${i}]`)),
-  ...(tls.secretName && !lenient.allowInvalidSecretNames
+  ...(tls.secretName && !options.allowInvalidSecretNames
     ? validateDNS1123Subdomain(tls.secretName, `${field}.secretName`)
     : []),
 ];
 
-function validateSpec(spec: IngressSpec, lenient: IngressValidationOptions): FieldError[] {
+function validateSpec(spec: IngressSpec, options: IngressValidationOptions): FieldError[] {
   const { rules = [], tls = [], defaultBackend } = spec;
   const className = spec.ingressClassName ?? undefined;
   return [
@@ -132,8 +132,8 @@ function validateSpec(spec: IngressSpec, lenient: IngressValidationOptions): Fie
       ? [invalid("spec", spec.rules ?? null, "either `defaultBackend` or `rules` must be specified")]
       : []),
     ...(defaultBackend ? validateBackend(defaultBackend, "spec.defaultBackend") : []),
-    ...rules.flatMap((rule, i) => validateRule(rule, `spec.rules[${i}]`, lenient)),
-    ...tls.flatMap((entry, i) => validateTLS(entry, `spec.tls[${i}]`, lenient)),
+    ...rules.flatMap((rule, i) => validateRule(rule, `spec.rules[${i}]`, options)),
+    ...tls.flatMap((entry, i) => validateTLS(entry, `spec.tls[${i}]`, options)),
     ...(className === undefined ? [] : validateDNS1123Subdomain(className, "spec.ingressClassName")),
   ];
 }

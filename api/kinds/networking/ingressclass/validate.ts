@@ -9,7 +9,7 @@ import {
   validateKubeObjectMetaUpdate,
 } from "../../validation/metadata.js";
 
-const MAX_CONTROLLER = 250;
+const MAX_CONTROLLER_LENGTH = 250;
 const SCOPES = ["Cluster", "Namespace"];
 const PATH = "spec.parameters";
 
@@ -40,7 +40,7 @@ function validateParameters(parameters: IngressClassParametersReference | undefi
 export function validateIngressClass(object: IngressClass): FieldError[] {
   const controller: string = object.spec?.controller ?? "";
   return [
-    ...(byteLength(controller) > MAX_CONTROLLER ? [tooLong("spec.controller", MAX_CONTROLLER)] : []),
+    ...(byteLength(controller) > MAX_CONTROLLER_LENGTH ? [tooLong("spec.controller", MAX_CONTROLLER_LENGTH)] : []),
     ...isDomainPrefixedPath("spec.controller", controller),
     ...validateParameters(object.spec?.parameters ?? undefined),
   ];

@@ -13,24 +13,24 @@ import { FIELD_IS_IMMUTABLE, validateKubeObjectMeta, validateKubeObjectMetaUpdat
 /** Requires the object's name to be a canonical IP address. */
 const nameIsAddress: NameRule = (name) => canonicalIPErrors(name);
 
-const PARENT = "spec.parentRef";
+const PARENT_PATH = "spec.parentRef";
 const parentOf = (object: IPAddress): ParentReference | undefined => object.spec?.parentRef ?? undefined;
 
 function validate(object: IPAddress): FieldError[] {
   const parent = parentOf(object);
-  if (!parent) return [required(PARENT)];
+  if (!parent) return [required(PARENT_PATH)];
   const group = parent.group ?? "";
   return [
     // the core group has an empty name, so the group is optional
-    ...(group ? validateDNS1123Subdomain(group, `${PARENT}.group`) : []),
-    ...validatePathSegment(parent.resource, `${PARENT}.resource`),
-    ...validatePathSegment(parent.name, `${PARENT}.name`),
-    ...(parent.namespace ? validatePathSegment(parent.namespace, `${PARENT}.namespace`) : []),
+    ...(group ? validateDNS1123Subdomain(group, `${PARENT_PATH}.group`) : []),
+    ...validatePathSegment(parent.resource, `${PARENT_PATH}.resource`),
+    ...validatePathSegment(parent.name, `${PARENT_PATH}.name`),
+    ...(parent.namespace ? validatePathSegment(parent.namespace, `${PARENT_PATH}.namespace`) : []),
   ];
 }
 
 /** Converts a parent reference to upstream's internal struct, for error messages. */
-const internal = (parent: ParentReference | undefined): object | null =>
+const toInternalParent = (parent: ParentReference | undefined): object | null =>
   parent
     ? {
         Group: parent.group ?? "",
@@ -41,12 +41,14 @@ const internal = (parent: ParentReference | undefined): object | null =>
     : null;
 
 function validateUpdate(object: IPAddress, old: IPAddress): FieldError[] {
-  const parent = internal(parentOf(object));
+  const parent = toInternalParent(parentOf(object));
   return [
     ...validateKubeObjectMeta(object.metadata, false, nameIsAddress),
     ...validate(object),
     ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
-    ...(semanticEqual(parent, internal(parentOf(old))) ? [] : [invalid(PARENT, parent, FIELD_IS_IMMUTABLE)]),
+    ...(semanticEqual(parent, toInternalParent(parentOf(old)))
+      ? []
+      : [invalid(PARENT_PATH, parent, FIELD_IS_IMMUTABLE)]),
   ];
 }
 
@@ -56,7 +58,7 @@ function parentText(parent: ParentReference | undefined): string {
   return `${resource}${parent.namespace ? `/${parent.namespace}` : ""}/${parent.name ?? ""}`;
 }
 
-const PARENT_TEXT =
+const PARENT_DESCRIPTION =
   "ParentRef references the resource that an IPAddress is attached to. An IPAddress must reference a parent object.";
 
 export const ipAddress: Kind<IPAddress> = {
@@ -68,7 +70,7 @@ export const ipAddress: Kind<IPAddress> = {
   validate,
   validateUpdate,
   // As upstream, each row ends with an age cell, even though there is no Age column.
-  printer: printer([NAME_COLUMN, column("ParentRef", "string", PARENT_TEXT)], (address, ctx) => [
+  printer: printer([NAME_COLUMN, column("ParentRef", "string", PARENT_DESCRIPTION)], (address, ctx) => [
     address.metadata.name ?? "",
     parentText(parentOf(address)),
     age(address, ctx),

@@ -19,7 +19,7 @@ const TYPES = ["Ingress", "Egress"];
 interface NetworkPolicyValidationOptions {
   readonly allowInvalidLabelValues: boolean;
   /** The stored policy's CIDRs. Each is accepted in any rule, because an update may reorder the rules. */
-  readonly cidrs: readonly string[];
+  readonly storedCidrs: readonly string[];
 }
 
 function validatePort(port: NetworkPolicyPort, field: string): FieldError[] {
@@ -51,12 +51,12 @@ function validatePort(port: NetworkPolicyPort, field: string): FieldError[] {
 
 function validateIPBlock(block: IPBlock, field: string, options: NetworkPolicyValidationOptions): FieldError[] {
   if (!block.cidr) return [required(`${field}.cidr`)];
-  const errors = isValidCIDRForLegacyField(`${field}.cidr`, block.cidr, true, options.cidrs);
+  const errors = isValidCIDRForLegacyField(`${field}.cidr`, block.cidr, true, options.storedCidrs);
   const cidr = parseCIDRSloppy(block.cidr);
   if (!cidr) return errors;
   for (const [i, text] of (block.except ?? []).entries()) {
     const itemPath = `${field}.except[${i}]`;
-    errors.push(...isValidCIDRForLegacyField(itemPath, text, true, options.cidrs));
+    errors.push(...isValidCIDRForLegacyField(itemPath, text, true, options.storedCidrs));
     const except = parseCIDRSloppy(text);
     if (!except) continue;
     const isInside = cidr.bits === except.bits && cidrContains(cidr, { ...except.ip, bytes: except.network });
@@ -67,11 +67,11 @@ function validateIPBlock(block: IPBlock, field: string, options: NetworkPolicyVa
 }
 
 function validatePeer(peer: NetworkPolicyPeer, field: string, options: NetworkPolicyValidationOptions): FieldError[] {
-  const selector = { allowInvalidLabelValueInSelector: options.allowInvalidLabelValues };
+  const selectorOptions = { allowInvalidLabelValueInSelector: options.allowInvalidLabelValues };
   const { podSelector, namespaceSelector, ipBlock } = peer;
   const errors = [
-    ...validateLabelSelector(podSelector, selector, `${field}.podSelector`),
-    ...validateLabelSelector(namespaceSelector, selector, `${field}.namespaceSelector`),
+    ...validateLabelSelector(podSelector, selectorOptions, `${field}.podSelector`),
+    ...validateLabelSelector(namespaceSelector, selectorOptions, `${field}.namespaceSelector`),
     ...(ipBlock ? validateIPBlock(ipBlock, `${field}.ipBlock`, options) : []),
   ];
   if (!podSelector && !namespaceSelector && !ipBlock) return [...errors, required(field, "must specify a peer")];
@@ -124,13 +124,13 @@ function validateSpec(spec: Partial<NetworkPolicySpec>, options: NetworkPolicyVa
 }
 
 export const validateNetworkPolicy = (object: NetworkPolicy): FieldError[] =>
-  validateSpec(object.spec ?? {}, { allowInvalidLabelValues: false, cidrs: [] });
+  validateSpec(object.spec ?? {}, { allowInvalidLabelValues: false, storedCidrs: [] });
 
 export function validateNetworkPolicyUpdate(object: NetworkPolicy, old: NetworkPolicy): FieldError[] {
   const blocks = rulesOf(old.spec).flatMap(({ peers }) => peers.flatMap((peer) => peer.ipBlock ?? []));
   const options: NetworkPolicyValidationOptions = {
     allowInvalidLabelValues: validateLabelSelector(old.spec?.podSelector ?? {}, {}, "").length > 0,
-    cidrs: blocks.flatMap((block) => [block.cidr, ...(block.except ?? [])]),
+    storedCidrs: blocks.flatMap((block) => [block.cidr, ...(block.except ?? [])]),
   };
   return [...validateKubeObjectMetaUpdate(object.metadata, old.metadata), ...validateSpec(object.spec ?? {}, options)];
 }

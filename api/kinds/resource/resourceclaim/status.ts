@@ -51,9 +51,9 @@ import {
 const UNLIMITED = -1;
 const MAX_CONSUMERS = 256;
 const MAX_DEVICE_CONDITIONS = 8;
-const MAX_DATA = 10 * 1024;
+const MAX_DATA_BYTES = 10 * 1024;
 const SOURCES = ["FromClaim", "FromClass"];
-const ALLOCATION = "AllocationResult";
+const ALLOCATION_TYPE = "AllocationResult";
 
 /**
  * Identifies a device in allocation results and device statuses. `shareID` is set if several claims share the device.
@@ -122,7 +122,7 @@ function validateDevice(device: AllocatedDeviceStatus, path: string, allocated: 
     errors.push(tooMany(`${path}.conditions`, conditions.length, MAX_DEVICE_CONDITIONS));
   errors.push(...validateConditions(conditions, `${path}.conditions`));
   if (device.data !== undefined && device.data !== null)
-    errors.push(...validateRawObject(device.data, `${path}.data`, MAX_DATA));
+    errors.push(...validateRawObject(device.data, `${path}.data`, MAX_DATA_BYTES));
   return [...errors, ...validateNetworkData(device.networkData, `${path}.networkData`)];
 }
 
@@ -174,14 +174,14 @@ function validateAllocation(
     ...validateSlice(
       results,
       MAX_REQUESTS,
-      (result, at) => validateResult(result, at, names, features),
+      (result, itemPath) => validateResult(result, itemPath, names, features),
       `${path}.devices.results`,
     ),
     // The limit is doubled, because the list combines the class's and the claim's configurations.
     ...validateSlice(
       config,
       2 * MAX_CONFIGURATIONS,
-      (item, at) => validateAllocatedConfiguration(item, at, names),
+      (item, itemPath) => validateAllocatedConfiguration(item, itemPath, names),
       `${path}.devices.config`,
     ),
     ...(allocation.nodeSelector ? validateNodeSelector(allocation.nodeSelector, false, `${path}.nodeSelector`) : []),
@@ -216,7 +216,7 @@ export function validateClaimStatusUpdate(
   { features }: Release,
 ): FieldError[] {
   const status: ResourceClaimStatus = object.status ?? {};
-  const before: ResourceClaimStatus = old.status ?? {};
+  const oldStatus: ResourceClaimStatus = old.status ?? {};
   const allocated = allocatedDevices(status.allocation);
   const errors = [
     ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
@@ -239,11 +239,11 @@ export function validateClaimStatusUpdate(
   if (!status.allocation) return errors;
   // An allocation is validated only when it is added. After that it only has to stay unchanged, because an older server
   // may have accepted it under weaker rules.
-  if (!before.allocation)
+  if (!oldStatus.allocation)
     errors.push(
       ...validateAllocation(status.allocation, "status.allocation", requestNamesOf(object.spec?.devices), features),
     );
-  else if (!internalEqual(ALLOCATION, status.allocation, before.allocation))
-    errors.push(invalid("status.allocation", showInternal(ALLOCATION, status.allocation), FIELD_IS_IMMUTABLE));
+  else if (!internalEqual(ALLOCATION_TYPE, status.allocation, oldStatus.allocation))
+    errors.push(invalid("status.allocation", showInternal(ALLOCATION_TYPE, status.allocation), FIELD_IS_IMMUTABLE));
   return errors;
 }

@@ -25,7 +25,7 @@ import { validateSet } from "../lists.js";
 const MAX_OPTIONS = 10;
 /** The decimal exponent of a quantity in thousandths. */
 const MILLI_SCALE = -3;
-const text = (quantity: string | number): string => formatQuantity(quantity);
+const quantityText = (quantity: string | number): string => formatQuantity(quantity);
 
 const MAX_INT64 = "9223372036854775807";
 
@@ -43,12 +43,12 @@ const isFractional = (quantity: string): boolean => compareQuantity(quantity, St
 const validateMilliValue = (quantity: string, path: string): FieldError[] =>
   compareQuantity(quantity, `${int64Value(quantity, MILLI_SCALE)}m`) === 0
     ? []
-    : [invalid(path, text(quantity), "value cannot be represented as a milli value")];
+    : [invalid(path, quantityText(quantity), "value cannot be represented as a milli value")];
 
 function validateInt64Range(quantity: string, path: string): FieldError[] {
-  if (signQuantity(quantity) < 0) return [invalid(path, text(quantity), IS_NEGATIVE)];
+  if (signQuantity(quantity) < 0) return [invalid(path, quantityText(quantity), IS_NEGATIVE)];
   return compareQuantity(quantity, MAX_INT64) > 0
-    ? [invalid(path, text(quantity), `must not be larger than ${MAX_INT64}`)]
+    ? [invalid(path, quantityText(quantity), `must not be larger than ${MAX_INT64}`)]
     : [];
 }
 
@@ -62,18 +62,19 @@ function validateOptions(
   const errors: FieldError[] = [];
   for (let i = 1; i < options.length; i++)
     if (compareQuantity(options[i - 1], options[i]) > 0)
-      errors.push(invalid(`${path}[${i}]`, text(options[i]), "values must be sorted in ascending order"));
+      errors.push(invalid(`${path}[${i}]`, quantityText(options[i]), "values must be sorted in ascending order"));
   const validateOption = (option: string, fieldPath: string): FieldError[] =>
     compareQuantity(option, capacity) > 0
-      ? [invalid(fieldPath, text(option), `option is larger than capacity value: ${text(capacity)}`)]
+      ? [invalid(fieldPath, quantityText(option), `option is larger than capacity value: ${quantityText(capacity)}`)]
       : [];
   const toKey = (option: string): string =>
     features.DRAFractionalCapacityRange ? toDecimal(option) : String(quantityValue(option));
   errors.push(...validateSet(options, MAX_OPTIONS, validateOption, toKey, path));
   // If there are too many options, they are not searched, and the default is reported as invalid too.
-  const found = options.length <= MAX_OPTIONS && options.some((option) => compareQuantity(option, defaultValue) === 0);
-  if (!found)
-    errors.push(invalid(path, text(defaultValue), "default value is not valid according to the requestPolicy"));
+  const isDefaultAnOption =
+    options.length <= MAX_OPTIONS && options.some((option) => compareQuantity(option, defaultValue) === 0);
+  if (!isDefaultAnOption)
+    errors.push(invalid(path, quantityText(defaultValue), "default value is not valid according to the requestPolicy"));
   return errors;
 }
 
@@ -82,7 +83,13 @@ function validateStep(value: string, min: string, step: string, scale: number, p
   const stepUnits = inUnits(step, scale);
   // With a step of zero, older Kubernetes versions divide by zero and panic. mockube reports the error below instead.
   if (stepUnits !== 0n && (inUnits(value, scale) - inUnits(min, scale)) % stepUnits === 0n) return [];
-  return [invalid(path, text(value), `value is not a multiple of a given step (${text(step)}) from (${text(min)})`)];
+  return [
+    invalid(
+      path,
+      quantityText(value),
+      `value is not a multiple of a given step (${quantityText(step)}) from (${quantityText(min)})`,
+    ),
+  ];
 }
 
 function validateRange(
@@ -95,19 +102,28 @@ function validateRange(
   if (min === undefined || min === null) return [required(`${path}.min`, "required when validRange is defined")];
   const errors: FieldError[] = [];
   // An out-of-range default is reported at the bound that it violates, or at `default` with CorrectedValidationErrors.
-  const defaultPath = (bound: string): string => `${path}.${features.CorrectedValidationErrors ? "default" : bound}`;
+  const defaultErrorPath = (bound: string): string =>
+    `${path}.${features.CorrectedValidationErrors ? "default" : bound}`;
   if (compareQuantity(min, capacity) > 0)
-    errors.push(invalid(`${path}.min`, text(min), `min is larger than capacity value: ${text(capacity)}`));
+    errors.push(
+      invalid(`${path}.min`, quantityText(min), `min is larger than capacity value: ${quantityText(capacity)}`),
+    );
   if (compareQuantity(defaultValue, min) < 0)
-    errors.push(invalid(defaultPath("min"), text(defaultValue), `default is less than min: ${text(min)}`));
+    errors.push(
+      invalid(defaultErrorPath("min"), quantityText(defaultValue), `default is less than min: ${quantityText(min)}`),
+    );
   const hasMax = max !== undefined && max !== null;
   if (hasMax) {
     if (compareQuantity(min, max) > 0)
-      errors.push(invalid(`${path}.max`, text(min), `min is larger than max: ${text(max)}`));
+      errors.push(invalid(`${path}.max`, quantityText(min), `min is larger than max: ${quantityText(max)}`));
     if (compareQuantity(max, capacity) > 0)
-      errors.push(invalid(`${path}.max`, text(max), `max is larger than capacity value: ${text(capacity)}`));
+      errors.push(
+        invalid(`${path}.max`, quantityText(max), `max is larger than capacity value: ${quantityText(capacity)}`),
+      );
     if (compareQuantity(defaultValue, max) > 0)
-      errors.push(invalid(defaultPath("max"), text(defaultValue), `default is more than max: ${text(max)}`));
+      errors.push(
+        invalid(defaultErrorPath("max"), quantityText(defaultValue), `default is more than max: ${quantityText(max)}`),
+      );
   }
   const values = Object.entries({ default: defaultValue, min, max, step });
   const validateEach = (rule: typeof validateMilliValue): FieldError[] =>
@@ -117,14 +133,14 @@ function validateRange(
   const milliErrors = usesMilli ? validateEach(validateMilliValue) : [];
   if (milliErrors.length > 0 || step === undefined || step === null) return [...errors, ...milliErrors];
   if (features.RevisedDeviceValidation && signQuantity(step) <= 0)
-    return [...errors, invalid(`${path}.step`, text(step), "must be greater than zero")];
+    return [...errors, invalid(`${path}.step`, quantityText(step), "must be greater than zero")];
   const firstStep = addQuantity(min, step);
   if (compareQuantity(firstStep, capacity) > 0)
     errors.push(
       invalid(
         `${path}.step`,
-        text(step),
-        `one step ${formatQuantity(firstStep)} is larger than capacity value: ${text(capacity)}`,
+        quantityText(step),
+        `one step ${formatQuantity(firstStep)} is larger than capacity value: ${quantityText(capacity)}`,
       ),
     );
   const rangeErrors = features.RevisedDeviceValidation && !usesMilli ? validateEach(validateInt64Range) : [];
@@ -162,10 +178,10 @@ function validatePolicy(
 export function validateCapacity(
   { value, requestPolicy }: DeviceCapacity,
   path: string,
-  shared: boolean,
+  isShareable: boolean,
   features: Features,
 ): FieldError[] {
   if (!requestPolicy) return [];
-  if (!shared) return [forbidden(`${path}.requestPolicy`, "allowMultipleAllocations must be true")];
+  if (!isShareable) return [forbidden(`${path}.requestPolicy`, "allowMultipleAllocations must be true")];
   return validatePolicy(value ?? "0", requestPolicy, `${path}.requestPolicy`, features);
 }

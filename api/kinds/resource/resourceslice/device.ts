@@ -19,7 +19,7 @@ import { validateCapacity } from "./capacity.js";
 
 const MAX_ENTRIES = 32;
 const MAX_ATTRIBUTE_VALUES = 48;
-const MAX_VALUE = 64;
+const MAX_VALUE_LENGTH = 64;
 const MAX_TAINTS = 16;
 const MAX_COUNTERS = 32;
 const MAX_CONSUMPTIONS = 2;
@@ -35,18 +35,18 @@ const SEMVER = new RegExp(
 );
 
 const isSet = (value: unknown): boolean => value !== undefined && value !== null;
-const tooLongValue = (value: string, path: string): FieldError[] =>
-  byteLength(value) > MAX_VALUE ? [tooLong(path, MAX_VALUE)] : [];
+const validateValueLength = (value: string, path: string): FieldError[] =>
+  byteLength(value) > MAX_VALUE_LENGTH ? [tooLong(path, MAX_VALUE_LENGTH)] : [];
 
 /** Validates a device attribute. List values have already been dropped, because DRAListTypeAttributes is off. */
 function validateAttribute(attribute: DeviceAttribute, path: string): FieldError[] {
   const { bool, int, string, version } = attribute;
   const errors: FieldError[] = [];
-  if (typeof string === "string") errors.push(...tooLongValue(string, `${path}.string`));
+  if (typeof string === "string") errors.push(...validateValueLength(string, `${path}.string`));
   if (typeof version === "string") {
     if (!SEMVER.test(version))
       errors.push(invalid(`${path}.version`, version, "must be a string compatible with semver.org spec 2.0.0"));
-    errors.push(...tooLongValue(version, `${path}.version`));
+    errors.push(...validateValueLength(version, `${path}.version`));
   }
   const valueCount = [bool, int, string, version].filter(isSet).length;
   if (valueCount !== 1)
@@ -64,7 +64,7 @@ const COUNTER_NAMES: KeyRules = { max: MAX_COUNTERS, maxKeyLength: MAX_LABEL_LEN
 const QUALIFIED_NAMES: KeyRules = { max: -1, maxKeyLength: MAX_NAME_LENGTH, rule: validateQualifiedName };
 
 /** Accepts any counter, because decoding has already checked its quantity. */
-const anyCounter = (_: Counter): FieldError[] => [];
+const acceptAnyCounter = (_: Counter): FieldError[] => [];
 
 function validateCounters(
   name: string | undefined,
@@ -74,7 +74,7 @@ function validateCounters(
 ): FieldError[] {
   const errors = name ? validateLabelLike(name, namePath) : [required(namePath)];
   if (Object.keys(counters ?? {}).length === 0) return [...errors, required(path)];
-  return [...errors, ...validateMap(counters, COUNTER_NAMES, anyCounter, path)];
+  return [...errors, ...validateMap(counters, COUNTER_NAMES, acceptAnyCounter, path)];
 }
 
 export const validateCounterSet = (set: CounterSet, path: string): FieldError[] =>
@@ -86,21 +86,21 @@ const validateConsumption = (consumption: DeviceCounterConsumption, path: string
 /** Validates a device's node selection, for slices with per-device node selection. */
 function validateDeviceNodes({ nodeName, nodeSelector, allNodes }: Device, path: string): FieldError[] {
   const errors: FieldError[] = [];
-  const set: string[] = [];
+  const specifiedFields: string[] = [];
   if (nodeName) {
-    set.push("`nodeName`");
+    specifiedFields.push("`nodeName`");
     errors.push(...validateNodeName(nodeName, `${path}.nodeName`));
   } else if (isSet(nodeName)) errors.push(invalid(`${path}.nodeName`, "", "must not be empty"));
   if (nodeSelector) {
-    set.push("`nodeSelector`");
+    specifiedFields.push("`nodeSelector`");
     errors.push(...validateNodeSelector(nodeSelector, false, `${path}.nodeSelector`));
   }
-  if (allNodes) set.push("`allNodes`");
+  if (allNodes) specifiedFields.push("`allNodes`");
   else if (isSet(allNodes)) errors.push(invalid(`${path}.allNodes`, false, "must be either unset or set to true"));
   const text =
     "exactly one of `nodeName`, `nodeSelector`, or `allNodes` is required when `perDeviceNodeSelection` is set to true in the ResourceSlice spec";
-  if (set.length === 0) errors.push(required(path, text));
-  else if (set.length > 1) errors.push(invalid(path, `{${set.join(", ")}}`, text));
+  if (specifiedFields.length === 0) errors.push(required(path, text));
+  else if (specifiedFields.length > 1) errors.push(invalid(path, `{${specifiedFields.join(", ")}}`, text));
   return errors;
 }
 
@@ -126,14 +126,14 @@ export function validateDevice(
     errors.push(
       invalid(path, attributeCount, `the total number of attribute values must not exceed ${MAX_ATTRIBUTE_VALUES}`),
     );
-  const shared = device.allowMultipleAllocations === true;
+  const isShareable = device.allowMultipleAllocations === true;
   errors.push(...validateMap(device.attributes, QUALIFIED_NAMES, validateAttribute, `${path}.attributes`));
   if (!old || !features.RevisedDeviceValidation || !internalEqual("{}DeviceCapacity", device.capacity, old.capacity))
     errors.push(
       ...validateMap(
         device.capacity,
         QUALIFIED_NAMES,
-        (capacity, at) => validateCapacity(capacity, at, shared, features),
+        (capacity, itemPath) => validateCapacity(capacity, itemPath, isShareable, features),
         `${path}.capacity`,
       ),
     );

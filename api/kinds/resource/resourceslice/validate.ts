@@ -32,14 +32,14 @@ const isSet = (value: unknown): boolean => value !== undefined && value !== null
 /** Validates the nodes that can use the slice's devices. */
 function validateNodes(spec: PartialSliceSpec, path: string): FieldError[] {
   const errors: FieldError[] = [];
-  const set: string[] = [];
+  const specifiedFields: string[] = [];
   if (spec.nodeName) {
-    set.push("`nodeName`");
+    specifiedFields.push("`nodeName`");
     errors.push(...validateNodeName(spec.nodeName, `${path}.nodeName`));
   } else if (isSet(spec.nodeName))
     errors.push(invalid(`${path}.nodeName`, "", "must be either unset or set to a non-empty string"));
   if (spec.nodeSelector) {
-    set.push("`nodeSelector`");
+    specifiedFields.push("`nodeSelector`");
     errors.push(...validateNodeSelector(spec.nodeSelector, false, `${path}.nodeSelector`));
     const terms = spec.nodeSelector.nodeSelectorTerms;
     if (terms?.length !== 1)
@@ -52,11 +52,12 @@ function validateNodes(spec: PartialSliceSpec, path: string): FieldError[] {
       );
   }
   for (const field of ["allNodes", "perDeviceNodeSelection"] as const) {
-    if (spec[field]) set.push(`\`${field}\``);
+    if (spec[field]) specifiedFields.push(`\`${field}\``);
     else if (isSet(spec[field])) errors.push(invalid(`${path}.${field}`, false, UNSET_OR_TRUE));
   }
-  if (set.length === 0) errors.push(required(path, ONE_OF));
-  else if (set.length > 1) errors.push(invalid(path, `{${set.join(", ")}}`, `${ONE_OF}, but multiple fields are set`));
+  if (specifiedFields.length === 0) errors.push(required(path, ONE_OF));
+  else if (specifiedFields.length > 1)
+    errors.push(invalid(path, `{${specifiedFields.join(", ")}}`, `${ONE_OF}, but multiple fields are set`));
   return errors;
 }
 
@@ -90,7 +91,8 @@ export function validateSliceSpec(
     ...validateSet(
       devices,
       hasLargeDevices ? MAX_LARGE_DEVICES : MAX_DEVICES,
-      (device, at) => validateDevice(device, oldDevicesByName.get(device.name ?? ""), at, perDevice, features),
+      (device, itemPath) =>
+        validateDevice(device, oldDevicesByName.get(device.name ?? ""), itemPath, perDevice, features),
       (device) => device.name ?? "",
       `${path}.devices`,
     ),

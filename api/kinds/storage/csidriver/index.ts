@@ -41,12 +41,12 @@ const COLUMNS = [
   AGE_COLUMN,
 ];
 
-const RECOMMENDED =
+const TOKEN_IN_SECRETS_WARNING =
   "spec.serviceAccountTokenInSecrets is unset; if supported by this CSI driver, set to true to prevent possible logging of tokens in volume attributes";
 
 const requestsOf = (object: CSIDriver): TokenRequest[] =>
   (object.spec?.tokenRequests ?? []).map((request: TokenRequest) => ({ ...request, audience: request.audience ?? "" }));
-const comparable = (object: CSIDriver): object => ({ ...object.spec, tokenRequests: requestsOf(object) });
+const normalizedSpec = (object: CSIDriver): object => ({ ...object.spec, tokenRequests: requestsOf(object) });
 
 export const csiDriver: Kind<CSIDriver> = {
   ...builtInKind("storage.k8s.io/v1", "CSIDriver"),
@@ -65,7 +65,7 @@ export const csiDriver: Kind<CSIDriver> = {
   },
   prepareForUpdate(object, old) {
     // A new CSIDriver has no generation, so the first spec change sets it to 1.
-    if (!semanticEqual(comparable(object), comparable(old)))
+    if (!semanticEqual(normalizedSpec(object), normalizedSpec(old)))
       object.metadata.generation = (old.metadata.generation ?? 0) + 1;
   },
   validate: validateCSIDriver,
@@ -73,7 +73,7 @@ export const csiDriver: Kind<CSIDriver> = {
   warnings(object, old) {
     const requests = requestsOf(object);
     if (requests.length === 0 || (object.spec?.serviceAccountTokenInSecrets ?? null) !== null) return [];
-    return old && semanticEqual(requests, requestsOf(old)) ? [] : [RECOMMENDED];
+    return old && semanticEqual(requests, requestsOf(old)) ? [] : [TOKEN_IN_SECRETS_WARNING];
   },
   allowUnconditionalUpdate: false,
   returnDeletedObject: true,

@@ -56,7 +56,7 @@ function validate(object: CSINode): FieldError[] {
 }
 
 /** Converts a driver's immutable fields to upstream's internal struct. `allocatable` is mutable, so it is cleared. */
-const fixedPart = (driver: CSINodeDriver) => ({
+const immutableFields = (driver: CSINodeDriver) => ({
   Name: driver.name ?? "",
   NodeID: driver.nodeID ?? "",
   TopologyKeys: driver.topologyKeys ?? null,
@@ -64,12 +64,19 @@ const fixedPart = (driver: CSINodeDriver) => ({
 });
 
 function validateUpdate(object: CSINode, old: CSINode): FieldError[] {
-  const changed = driversOf(old).flatMap((oldDriver) =>
+  const immutabilityErrors = driversOf(old).flatMap((oldDriver) =>
     driversOf(object)
-      .filter((driver) => driver.name === oldDriver.name && !semanticEqual(fixedPart(driver), fixedPart(oldDriver)))
-      .map((driver) => invalid(PATH, fixedPart(driver), FIELD_IS_IMMUTABLE)),
+      .filter(
+        (driver) =>
+          driver.name === oldDriver.name && !semanticEqual(immutableFields(driver), immutableFields(oldDriver)),
+      )
+      .map((driver) => invalid(PATH, immutableFields(driver), FIELD_IS_IMMUTABLE)),
   );
-  return [...validateKubeObjectMeta(object.metadata, false, nameIsDNSSubdomain), ...validate(object), ...changed];
+  return [
+    ...validateKubeObjectMeta(object.metadata, false, nameIsDNSSubdomain),
+    ...validate(object),
+    ...immutabilityErrors,
+  ];
 }
 
 function defaultStatus(object: CSINode): void {

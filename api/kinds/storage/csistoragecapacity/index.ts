@@ -34,10 +34,10 @@ function validateWith(object: CSIStorageCapacity, options: LabelSelectorOptions)
 
 function validateUpdate(object: CSIStorageCapacity, old: CSIStorageCapacity): FieldError[] {
   // if the stored selector has any error, label values are not validated
-  const loose = validateLabelSelector(topologyOf(old), {}, "").length > 0;
+  const wasSelectorInvalid = validateLabelSelector(topologyOf(old), {}, "").length > 0;
   return [
     ...validateKubeObjectMeta(object.metadata, true, nameIsDNSSubdomain),
-    ...validateWith(object, { allowInvalidLabelValueInSelector: loose }),
+    ...validateWith(object, { allowInvalidLabelValueInSelector: wasSelectorInvalid }),
     ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
     ...(selectorsEqual(object.nodeTopology, old.nodeTopology)
       ? []

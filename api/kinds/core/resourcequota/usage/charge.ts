@@ -49,13 +49,15 @@ export function chargeQuotas(
   const matching: ResourceQuota[] = [];
   for (const quota of quotas) {
     const hard = listOf(quota.status?.hard);
-    const measured = evaluator.matching(Object.keys(hard), context);
-    if (measured.length === 0 || !coveredBy(evaluator, quota.spec, object)) continue;
-    const missingValueError = evaluator.missing?.(measured, object);
+    const measuredNames = evaluator.matching(Object.keys(hard), context);
+    if (measuredNames.length === 0 || !coveredBy(evaluator, quota.spec, object)) continue;
+    const missingValueError = evaluator.missing?.(measuredNames, object);
     if (missingValueError !== undefined)
       return { refused: `failed quota: ${quota.metadata.name}: ${missingValueError}` };
-    if (measured.some((name) => amountOf(quota.status?.used, name) === undefined))
-      return { refused: `status unknown for quota: ${quota.metadata.name}, resources: ${measured.sort().join(",")}` };
+    if (measuredNames.some((name) => amountOf(quota.status?.used, name) === undefined))
+      return {
+        refused: `status unknown for quota: ${quota.metadata.name}, resources: ${measuredNames.sort().join(",")}`,
+      };
     matching.push(quota);
   }
   const usage = evaluator.usage(object, context);
@@ -69,17 +71,17 @@ export function chargeQuotas(
     const delta = withoutZeros(old && coveredBy(evaluator, quota.spec, old) ? increase : usage);
     const requested = maskList(delta, Object.keys(hard));
     if (Object.keys(requested).length === 0) continue;
-    const before = listOf(quota.status?.used);
-    const used = addLists(before, requested);
+    const oldUsed = listOf(quota.status?.used);
+    const used = addLists(oldUsed, requested);
     // Status updates by controllers are charged, but never rejected.
     const exceeded =
       request.subresource === "status" ? [] : findExceededResources(maskList(used, Object.keys(requested)), hard);
     if (exceeded.length > 0) {
-      const [requestedText, usedText, limit] = [requested, before, hard].map((list) =>
+      const [requestedText, usedText, limitText] = [requested, oldUsed, hard].map((list) =>
         formatAmounts(maskList(list, exceeded)),
       );
       return {
-        refused: `exceeded quota: ${quota.metadata.name}, requested: ${requestedText}, used: ${usedText}, limited: ${limit}`,
+        refused: `exceeded quota: ${quota.metadata.name}, requested: ${requestedText}, used: ${usedText}, limited: ${limitText}`,
       };
     }
     charges.push({ quota, used });

@@ -17,7 +17,7 @@ function wasResized(pod: Pod, old: Pod): boolean {
 }
 
 /** Returns the fields of a claim that affect its quota charge, other than the storage request. */
-const chargedOf = ({ spec, status }: PersistentVolumeClaim): unknown[] => [
+const chargedFieldsOf = ({ spec, status }: PersistentVolumeClaim): unknown[] => [
   status?.allocatedResources?.storage,
   spec?.volumeAttributesClassName,
   status?.currentVolumeAttributesClassName,
@@ -29,7 +29,7 @@ const CHANGES_CHARGE: Readonly<Record<string, KindHook<[object: ApiObject, old: 
     wasResized(pod, old) || isTerminating(pod) !== isTerminating(old) || (isCharged(old, now) && !isCharged(pod, now)),
   "/services": (service: Service, old: Service) => chargedType(service) !== chargedType(old),
   "/persistentvolumeclaims": (claim: PersistentVolumeClaim, old: PersistentVolumeClaim) =>
-    !semanticEqual(chargedOf(claim), chargedOf(old)),
+    !semanticEqual(chargedFieldsOf(claim), chargedFieldsOf(old)),
 };
 
 /** Whether a change may lower the object's charge, or move it to another quota. `now` in milliseconds. */
