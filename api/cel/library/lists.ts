@@ -37,7 +37,8 @@ function add(a: CelValue, b: CelValue): CelValue {
   if (a instanceof Uint && b instanceof Uint)
     return a.value + b.value < 2n ** 64n ? new Uint(a.value + b.value) : fail("unsigned integer overflow");
   const sum = Number(a) + Number(b);
-  return Number.isSafeInteger(sum) ? sum : intOf(BigInt(a as number) + BigInt(b as number));
+  const isExact = typeof a === "number" && typeof b === "number" && Number.isSafeInteger(sum);
+  return isExact ? sum : intOf(BigInt(a as number) + BigInt(b as number));
 }
 
 const ZEROS: Readonly<Record<string, CelValue>> = {

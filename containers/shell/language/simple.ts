@@ -128,9 +128,7 @@ function* assign(shell: Shell, assignment: Assignment): Steps<void> {
     // `+=` keeps the existing elements. An existing scalar becomes element 0.
     const elements = new Map(isAdded ? (old?.items ?? (old?.value === undefined ? [] : [["0", old.value]])) : []);
     // `declare -A m=(a 1 b 2)` alternates keys and values
-    const firstPart = items[0]?.parts[0];
-    const hasExplicitKeys = firstPart?.kind === "text" && firstPart.text.startsWith("[");
-    if (old?.hasKeys && !hasExplicitKeys) {
+    if (old?.hasKeys && !startsWithKey(items[0])) {
       const fields = yield* expandWords(shell, items);
       for (let i = 0; i < fields.length; i += 2) elements.set(fields[i], fields[i + 1] ?? "");
       return variables.setItems(name, elements);
@@ -139,7 +137,7 @@ function* assign(shell: Shell, assignment: Assignment): Steps<void> {
     let nextIndex = isAdded ? Math.max(-1, ...[...elements.keys()].map(Number).filter(Number.isFinite)) + 1 : 0;
     for (const word of items) {
       const [, key, text] =
-        /^\[([^\]]*)\]=(.*)$/s.exec(word.parts.length > 0 ? yield* expandToString(shell, word) : "") ?? [];
+        /^\[([^\]]*)\]=(.*)$/s.exec(startsWithKey(word) ? yield* expandToString(shell, word) : "") ?? [];
       if (key !== undefined) {
         elements.set(old?.hasKeys ? key.replace(/^(["'])(.*)\1$/, "$2") : key, text);
         nextIndex = Number(key) + 1;
@@ -160,6 +158,12 @@ function* assign(shell: Shell, assignment: Assignment): Steps<void> {
     else variables.setItem(name, key, isAdded ? (oldElement ?? "") + text : text);
   } else variables.set(name, yield* expandAssignedValue(shell, assignment));
   if (shell.options.has("allexport")) variables.export(name);
+}
+
+/** Whether an array item starts with an unquoted `[`, as `[key]=value` does. */
+function startsWithKey(word: ShellWord | undefined): boolean {
+  const firstPart = word?.parts[0];
+  return firstPart?.kind === "text" && !firstPart.isQuoted && firstPart.text.startsWith("[");
 }
 
 /** Runs a command that has only assignments and redirections. */

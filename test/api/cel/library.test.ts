@@ -37,7 +37,7 @@ const TRUE: Readonly<Record<string, readonly string[]>> = {
   lists: [
     `[3, 1, 2].sort() == [1, 2, 3] && ["b", "c", "a"].sortBy(x, x == "b" ? 0 : 1) == ["b", "c", "a"]`,
     `[1, 2, 2].isSorted() && !["b", "a"].isSorted()`,
-    `[3, 1, 2].min() == 1 && ["b", "c"].max() == "c" && [1.5, 2.5].sum() == 4.0 && [duration("1s"), duration("2m")].sum() == duration("121s")`,
+    `[9007199254740993, -9007199254740992].sum() == 1 && [3, 1, 2].min() == 1 && ["b", "c"].max() == "c" && [1.5, 2.5].sum() == 4.0 && [duration("1s"), duration("2m")].sum() == duration("121s")`,
     `[1, 2, 1].indexOf(1) == 0 && [1, 2, 1].lastIndexOf(1) == 2 && [1].indexOf(2) == -1`,
     `[[1], [2, 3]].flatten() == [1, 2, 3] && [1, 2, 1].distinct() == [1, 2] && [[1], [1]].distinct() == [[1]]`,
     `lists.range(3) == [0, 1, 2] && [1, 2, 3].reverse() == [3, 2, 1] && [1, 2, 3].slice(1, 2) == [2]`,
