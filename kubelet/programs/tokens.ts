@@ -29,7 +29,7 @@ export function createPodTokens(issue: IssueToken, now: () => number): PodTokens
         return cached.token;
       const token = issue(pod, audience || undefined, seconds);
       if (token === undefined) return cached?.token;
-      tokensByPod.set(uid, (tokensByPod.get(uid) ?? new Map()).set(key, { token, since: now() }));
+      tokensByPod.set(uid, (tokensByPod.get(uid) ?? new Map()).set(key, { token, issuedAt: now() }));
       return token;
     },
     forget: (uid) => void tokensByPod.delete(uid),

@@ -287,12 +287,15 @@ describe("Job completion and failure", () => {
       { action: "Count", onExitCodes: { operator: "In", values: [1], containerName: "other" } },
       { action: "FailJob", onPodConditions: [{ type: "Ready", status: "False" }] },
     ];
-    expect(matchPodFailurePolicy({ rules }, failed("a", { exitCode: 2 }))).toEqual({ counts: true, failsIndex: true });
+    expect(matchPodFailurePolicy({ rules }, failed("a", { exitCode: 2 }))).toEqual({
+      countsTowardLimit: true,
+      failsIndex: true,
+    });
     expect(matchPodFailurePolicy({ rules }, failed("a")).failsJob).toBe(
       "Pod default/a has condition Ready matching FailJob rule at index 3",
     );
     expect(matchPodFailurePolicy({ rules: rules.slice(0, 3) }, failed("a"))).toEqual({
-      counts: true,
+      countsTowardLimit: true,
       failsIndex: false,
     });
   });
