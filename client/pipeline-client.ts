@@ -187,7 +187,7 @@ class PipelineResourceClient implements ResourceClient {
     const target = requireScale(this.target(namespace, scale.metadata.name, "scale"));
     return (
       await writeScale(this.caller.services, this.context(options), target, {
-        applied: false,
+        isApply: false,
         next: () => cloneJson(scale),
       })
     ).object;

@@ -25,7 +25,11 @@ const noop = (): void => {};
 export const hostsWith =
   (text: string): PluginSetup =>
   (directive, { block }) =>
-    hosts(hostsOptions(directive, block.zones, "/"), { read: async () => text, every: () => noop, changed: noop });
+    hosts(hostsOptions(directive, block.zones, "/"), {
+      read: async () => text,
+      every: () => noop,
+      notifyChanged: noop,
+    });
 
 /** Refuses queries instead of forwarding them. */
 const forward: PluginSetup = (_directive, _context, directives) => {

@@ -158,7 +158,7 @@ function createManagers(
     wake,
   });
   const retryResizes = (node: string): void => {
-    for (const pod of resizing.waitingOn(node)) wake(keyOf(pod));
+    for (const pod of resizing.deferredPodsOn(node)) wake(keyOf(pod));
   };
   const allocations = createAllocations({
     features: ctx.release.features,

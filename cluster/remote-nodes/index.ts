@@ -176,7 +176,7 @@ export async function joinCluster(options: JoinOptions): Promise<JoinedNodes> {
       api: () => createApiServerProxy(clusterInformers, access.url),
       access: { ...kubeletAuth, secure: ports.secure },
       token: tokens.issue,
-      hasTokens: tokens.has,
+      hasTokens: tokens.ensureTokens,
       programs: options.programs,
       containerMode: options.containerMode,
       shortestStopMs: options.shortestStopMs ?? 0,
@@ -213,7 +213,7 @@ export async function joinCluster(options: JoinOptions): Promise<JoinedNodes> {
       // a separate client, so that Lease renewals do not queue behind other writes
       leases: createRemoteClient(server, { onResult: outages.observe }).resource<NodeLease>(LEASES),
       ...{ clock, log, random: Math.random, identity: newIdentity(), isShared: isSimulated },
-      own: {
+      ownNodes: {
         async add(node) {
           acquired.add(node);
           await ports.open(node);

@@ -29,7 +29,7 @@ interface RemoteTokens {
    * Requests the pod's missing or overdue tokens, and returns true if the API server has already issued or refused each
    * token. Otherwise returns false, and calls `wake` once the first pending token is issued or refused.
    */
-  has(pod: Pod, wake: () => void): boolean;
+  ensureTokens(pod: Pod, wake: () => void): boolean;
   stop(): void;
 }
 
@@ -141,7 +141,7 @@ export function remoteTokens({ client, clock, log, isRunning }: RemoteTokensOpti
     async prepare(pod) {
       await Promise.all(getOrRequestPodTokens(pod).map(({ awaited }) => awaited));
     },
-    has(pod, wake) {
+    ensureTokens(pod, wake) {
       const pending = getOrRequestPodTokens(pod).find(({ isSettled }) => !isSettled);
       if (pending) pending.wake = wake;
       return !pending;

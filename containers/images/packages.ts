@@ -109,7 +109,7 @@ export const installer: Program = async (process) => {
   try {
     if (/^(?:add|install)$/.test(command)) {
       if (!process.files.may("/usr/bin", "write")) throw new SystemError("EACCES");
-      process.trace?.installedPackages();
+      process.trace?.onPackagesInstalled();
       const unsupported: string[] = [];
       for (const name of packageNames) {
         const isInstalled = install(process, name);

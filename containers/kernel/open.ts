@@ -115,7 +115,7 @@ export function open(process: Process, path: string, flags: Opening): Descriptor
   const pipe = kind === "file" ? process.files.stat(path).pipe : undefined;
   if (pipe) {
     if (!process.files.may(path, flags.write ? "write" : "read")) throw new SystemError("EACCES");
-    if (!flags.write && isFifoIdle(pipe)) process.trace?.openedIdlePipe(path);
+    if (!flags.write && isFifoIdle(pipe)) process.trace?.onIdlePipeOpened(path);
     return openFifo(pipe, flags);
   }
   return createFileDescriptor(process.files.open(path, flags));

@@ -56,7 +56,7 @@ export class ProcessTrace implements FileObserver {
    * Called when the process opens an empty named pipe without a writer. Unless a background job could still write to
    * it, the intended writer may be a skipped program.
    */
-  openedIdlePipe(path: string): void {
+  onIdlePipeOpened(path: string): void {
     if (!this.supervisor.hasBackgroundJobs) this.abandonIfWriterSkipped(path);
   }
 
@@ -88,7 +88,7 @@ export class ProcessTrace implements FileObserver {
     else this.uncertainInput ??= { kind: "result", name: path };
   }
 
-  installedPackages(): void {
+  onPackagesInstalled(): void {
     this.knowledge.hasInstalledPackages = true;
   }
 
@@ -121,7 +121,7 @@ export class ProcessTrace implements FileObserver {
     return this.knowledge.isForeignProgram(this.process.files, name);
   }
 
-  missedVariable(name: string): void {
+  onVariableMissing(name: string): void {
     if (this.knowledge.isUnknownImage && /^[A-Z]/.test(name)) this.missingAccountOrVariable = `$${name}`;
   }
 

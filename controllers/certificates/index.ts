@@ -10,7 +10,7 @@ import type { Controller, ControllerContext, RunningController } from "../../cli
 import { ignoreErrors, isConflict, isNotFound } from "../../client/errors.js";
 import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
 import { explainRequest } from "./explanations.js";
-import { isOverdue, planApproval, planSigning } from "./plan.js";
+import { isDueForDeletion, planApproval, planSigning } from "./plan.js";
 
 const REVIEWS = typedResource<SubjectAccessReview>("authorization.k8s.io", "subjectaccessreviews");
 const CLEANUP_INTERVAL_MS = 3600_000;
@@ -112,7 +112,7 @@ export const createCertificatesController = ({ sign }: { readonly sign: Sign }):
       reconcile: async (name) => {
         if (name === CLEANUP_KEY) {
           for (const request of requests.list())
-            if (isOverdue(request, ctx.clock.now()))
+            if (isDueForDeletion(request, ctx.clock.now()))
               await client.delete("", request.metadata.name ?? "").catch(ignoreErrors(isNotFound));
           return { requeueAfterMs: CLEANUP_INTERVAL_MS, periodic: "periodic" };
         }

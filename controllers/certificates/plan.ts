@@ -96,7 +96,7 @@ function validateClientUsages(usages: readonly string[]): string | undefined {
 }
 
 /** Whether a request is old enough to be deleted. Source: cleaner/cleaner.go. */
-export function isOverdue(request: CertificateSigningRequest, now: number): boolean {
+export function isDueForDeletion(request: CertificateSigningRequest, now: number): boolean {
   const olderThan = (time: string | null | undefined, ms: number): boolean => !!time && now - Date.parse(time) > ms;
   const conditions = conditionsOf(request);
   const certificate: string = request.status?.certificate ?? "";

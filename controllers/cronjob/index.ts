@@ -6,7 +6,7 @@ import type { Controller } from "../../client/component/types.js";
 import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
 import { resolveControllerRef } from "../runtime/enqueue-owners.js";
 import { explainCronJob } from "./explanations.js";
-import { CRON_JOB, untilNext } from "./plan.js";
+import { CRON_JOB, msUntilNextStart } from "./plan.js";
 import { createReconcile } from "./reconcile.js";
 import { parseCronJobSchedule } from "./schedule.js";
 
@@ -33,7 +33,7 @@ export const cronJobController: Controller = {
     /** Changing the schedule starts no Job; it only requeues the CronJob for the next scheduled time. */
     const reschedule = (cronJob: CronJob): void => {
       try {
-        const wait = untilNext(cronJob, cronJob.status ?? {}, parseCronJobSchedule(cronJob), ctx.clock.now());
+        const wait = msUntilNextStart(cronJob, cronJob.status ?? {}, parseCronJobSchedule(cronJob), ctx.clock.now());
         if (Number.isFinite(wait)) queue.addAfter(keyOf(cronJob), wait, "scheduled");
       } catch (error) {
         if (!(error instanceof ScheduleError)) throw error;

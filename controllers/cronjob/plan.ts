@@ -69,7 +69,7 @@ function findMissedSchedules(
 }
 
 /** Milliseconds until the CronJob must be reconciled for its next start, or Infinity if it never starts. */
-export function untilNext(cronJob: CronJob, status: CronJobStatus, schedule: Schedule, now: number): number {
+export function msUntilNextStart(cronJob: CronJob, status: CronJobStatus, schedule: Schedule, now: number): number {
   let from = now;
   try {
     const { since, at: scheduledAt, count } = findMissedSchedules(cronJob, status, schedule, now, false);
@@ -93,26 +93,26 @@ interface CronJobDecision {
    */
   readonly action: "none" | "late" | "blocked" | "start";
   /** So many starts were missed that the controller warns the user with an Event. */
-  readonly tooMany: boolean;
+  readonly hasTooManyMissedStarts: boolean;
 }
 
 /** Decides whether to start a Job, given the CronJob's latest `status`. Throws if the schedule has no valid date. */
 export function planCronJob(cronJob: CronJob, status: CronJobStatus, schedule: Schedule, now: number): CronJobDecision {
   const { at: scheduledAt, count } = findMissedSchedules(cronJob, status, schedule, now, true);
-  if (scheduledAt === undefined) return { action: "none", tooMany: false };
+  if (scheduledAt === undefined) return { action: "none", hasTooManyMissedStarts: false };
   const hasTooManyMissedStarts = count > MAX_MISSED_SCHEDULES;
   const deadline = cronJob.spec.startingDeadlineSeconds;
   if (deadline !== undefined && scheduledAt + milliseconds(deadline) < now)
-    return { at: scheduledAt, action: "late", tooMany: hasTooManyMissedStarts };
+    return { at: scheduledAt, action: "late", hasTooManyMissedStarts: hasTooManyMissedStarts };
   const active = status.active ?? [];
   const isAlreadyStarted =
     active.some((ref) => ref.name === jobName(cronJob, scheduledAt)) ||
     parseTime(status.lastScheduleTime) === scheduledAt;
-  if (isAlreadyStarted) return { at: scheduledAt, action: "none", tooMany: hasTooManyMissedStarts };
+  if (isAlreadyStarted) return { at: scheduledAt, action: "none", hasTooManyMissedStarts: hasTooManyMissedStarts };
   return {
     at: scheduledAt,
     action: cronJob.spec.concurrencyPolicy === "Forbid" && active.length > 0 ? "blocked" : "start",
-    tooMany: hasTooManyMissedStarts,
+    hasTooManyMissedStarts: hasTooManyMissedStarts,
   };
 }
 

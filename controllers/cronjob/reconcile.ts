@@ -12,7 +12,7 @@ import { controllerOf } from "../../client/helpers/pod-template.js";
 import { timestamp } from "../../client/helpers/time.js";
 import { canonicalJson } from "../runtime/hash.js";
 import { createJobControl, type RecordCronJobEvent } from "./job-control.js";
-import { CRON_JOB, findJobsOverLimit, planCronJob, referenceTo, UnschedulableError, untilNext } from "./plan.js";
+import { CRON_JOB, findJobsOverLimit, msUntilNextStart, planCronJob, referenceTo, UnschedulableError } from "./plan.js";
 import { loadTimeZone, parseCronJobSchedule } from "./schedule.js";
 
 interface CronJobDeps {
@@ -83,10 +83,10 @@ export function createReconcile(deps: CronJobDeps): Reconcile {
       return undefined;
     }
     const requeueForNextStart = (): ReconcileResult => {
-      const delayMs = untilNext(cronJob, status, schedule, now);
+      const delayMs = msUntilNextStart(cronJob, status, schedule, now);
       return Number.isFinite(delayMs) ? { requeueAfterMs: delayMs, periodic: "scheduled" } : undefined;
     };
-    const { at, action, tooMany } = decision;
+    const { at, action, hasTooManyMissedStarts: tooMany } = decision;
     if (tooMany)
       recordEvent(
         "Warning",

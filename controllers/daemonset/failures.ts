@@ -17,7 +17,7 @@ export class FailedPodBackoff {
    * If a backoff is running for `key`, returns its full length in milliseconds. Otherwise starts the next backoff and
    * returns 0, which means that the pod may be replaced now.
    */
-  wait(key: string, now: number): number {
+  checkOrStart(key: string, now: number): number {
     for (const [otherKey, entry] of this.entries)
       if (now - entry.startedAt > 2 * MAX_BACKOFF_MS) this.entries.delete(otherKey);
     const entry = this.entries.get(key);

@@ -140,7 +140,7 @@ function findFreshAndStalePod(
 }
 
 /** Plans the next step of a rolling update. */
-export function rollingUpdate(state: DaemonSetState): DaemonSetPlan {
+export function planRollingUpdate(state: DaemonSetState): DaemonSetPlan {
   const { set, nodes } = state;
   const selectedNodes = nodes.filter((node) => shouldRun(set, node).run).map(nameOf);
   const { surge, unavailable } = rollingUpdateLimits(set, selectedNodes.length);

@@ -27,7 +27,7 @@ import {
   type DaemonSetState,
   type DaemonSetUpkeep,
   planDaemonSetUpkeep,
-  rollingUpdate,
+  planRollingUpdate,
 } from "./plan.js";
 import { DaemonRevisions } from "./revisions.js";
 import { calculateStatus } from "./status.js";
@@ -116,13 +116,13 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
   ): Promise<number | undefined> => {
     const state = await claimPodsAndReadState(set, hash);
     const backoffKey = (node: string): string => `${set.metadata.uid}/${set.status?.observedGeneration ?? 0}/${node}`;
-    const upkeep = planDaemonSetUpkeep(state, (node) => failedPodBackoff.wait(backoffKey(node), state.now));
+    const upkeep = planDaemonSetUpkeep(state, (node) => failedPodBackoff.checkOrStart(backoffKey(node), state.now));
     recordEndedPods(set, upkeep);
     await applyPlan(state, upkeep);
     // If pods were just created or deleted, postpone the rolling update. Those pod changes trigger another sync.
     const isUpkeepComplete = upkeep.create.length === 0 && upkeep.delete.length === 0;
     if (isUpkeepComplete && set.spec.updateStrategy?.type === "RollingUpdate")
-      await applyPlan(state, rollingUpdate(state));
+      await applyPlan(state, planRollingUpdate(state));
     await revisions.cleanUp(oldRevisions, await claimPods(set), set.spec.revisionHistoryLimit ?? 10);
     return upkeep.retryMs;
   };

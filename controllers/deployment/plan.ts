@@ -25,7 +25,7 @@ export const HASH_LABEL = "pod-template-hash";
  * A planned change to the size of a ReplicaSet. If `force` is set, its replica annotations are updated even if the size
  * does not change.
  */
-export interface Scale {
+export interface ScaleStep {
   readonly set: ReplicaSet;
   readonly to: number;
   readonly force?: boolean;
@@ -74,7 +74,7 @@ export const isScalingEvent = (deployment: Deployment, sets: Sets): boolean =>
  * the new ReplicaSet is at full size and available, the old ReplicaSets are scaled to 0. Otherwise, with the
  * RollingUpdate strategy, the ReplicaSets are scaled in proportion to their sizes.
  */
-export function planScaling(deployment: Deployment, sets: Sets): Scale[] {
+export function planScaling(deployment: Deployment, sets: Sets): ScaleStep[] {
   const replicaSets = allSets(sets);
   if (replicaSets.length === 0) return [];
   const active = activeSets(replicaSets);
@@ -88,7 +88,7 @@ export function planScaling(deployment: Deployment, sets: Sets): Scale[] {
 }
 
 /** Plans the scale-up half of a rolling update, adding as many new pods as maxSurge allows. */
-export function planNewSet(deployment: Deployment, newSet: ReplicaSet, sets: Sets): Scale[] {
+export function planNewSet(deployment: Deployment, newSet: ReplicaSet, sets: Sets): ScaleStep[] {
   const size = sizeOf(newSet);
   const desired = desiredReplicas(deployment);
   const to = size >= desired ? desired : newSetSize(deployment, totalSize(allSets(sets)), size);
@@ -99,7 +99,7 @@ export function planNewSet(deployment: Deployment, newSet: ReplicaSet, sets: Set
  * Plans the scale-down half of a rolling update. Removes unhealthy old pods first, then as many healthy pods as
  * maxUnavailable allows. A ReplicaSet can appear in the result once for each step.
  */
-export function planOldSets(deployment: Deployment, newSet: ReplicaSet, sets: Sets): Scale[] {
+export function planOldSets(deployment: Deployment, newSet: ReplicaSet, sets: Sets): ScaleStep[] {
   const activeOldSets = activeSets(sets.oldSets).sort(byAge);
   if (activeOldSets.length === 0) return [];
   const minAvailable = desiredReplicas(deployment) - maxUnavailable(deployment);
@@ -109,7 +109,7 @@ export function planOldSets(deployment: Deployment, newSet: ReplicaSet, sets: Se
   if (maxScaleDown <= 0) return [];
 
   const sizes = new Map(activeOldSets.map((set) => [set, sizeOf(set)]));
-  const steps: Scale[] = [];
+  const steps: ScaleStep[] = [];
   const shrink = (set: ReplicaSet, amount: number): void => {
     const to = sizes.get(set)! - amount;
     sizes.set(set, to);
@@ -142,7 +142,7 @@ export function planOldSets(deployment: Deployment, newSet: ReplicaSet, sets: Se
 }
 
 /** Plans the first step of the Recreate strategy, which scales all old ReplicaSets to 0. */
-export const planRecreate = (sets: Sets): Scale[] => activeSets(sets.oldSets).map((set) => ({ set, to: 0 }));
+export const planRecreate = (sets: Sets): ScaleStep[] => activeSets(sets.oldSets).map((set) => ({ set, to: 0 }));
 
 /**
  * Selects the old ReplicaSets to delete, lowest revision first: those that exceed the history limit and have no pods

@@ -39,7 +39,7 @@ import {
   planOldSets,
   planRecreate,
   planScaling,
-  type Scale,
+  type ScaleStep,
   type Sets,
   sameTemplate,
   splitNewAndOld,
@@ -202,7 +202,7 @@ class DeploymentSync {
    * Applies scaling steps in order, each to the latest version of its ReplicaSet. Returns the number of steps that
    * changed a size.
    */
-  private async scaleAll(steps: readonly Scale[]): Promise<number> {
+  private async scaleAll(steps: readonly ScaleStep[]): Promise<number> {
     let resizedCount = 0;
     for (const step of steps) {
       const set = this.ownedSets.find((owned) => owned.metadata.uid === step.set.metadata.uid) ?? step.set;

@@ -12,7 +12,7 @@ import { controllerRef } from "../../client/helpers/pod-template.js";
 import { computeHash } from "../runtime/hash.js";
 import { modifyIfSameUid } from "../runtime/writes.js";
 import { newSetAnnotations, nextRevision, withReplicas } from "./annotations.js";
-import { HASH_LABEL, type Scale } from "./plan.js";
+import { HASH_LABEL, type ScaleStep } from "./plan.js";
 import { desiredReplicas, maxSurge, newSetSize, sizeOf, totalSize } from "./replica-counts.js";
 
 export const DEPLOYMENT = { apiVersion: "apps/v1", kind: "Deployment" } as const;
@@ -87,7 +87,7 @@ export async function scaleSet(
   client: ResourceClient<ReplicaSet>,
   recorder: EventRecorder,
   deployment: Deployment,
-  { set, to, force }: Scale,
+  { set, to, force }: ScaleStep,
 ): Promise<ReplicaSet | undefined> {
   const from = sizeOf(set);
   if (!force && from === to) return undefined;

@@ -26,7 +26,7 @@ import {
   expectedCounts,
   failedStatus,
   findDisruptedPods,
-  getDisruptionTimeout,
+  msUntilDisruptionExpires,
   needsControllerScale,
 } from "./plan.js";
 import { createScaleFinder } from "./scale.js";
@@ -146,12 +146,12 @@ export const disruptionController = (served: ServedResources): Controller => ({
       reconcile: async (key) => {
         const { namespace, name } = splitKey(key);
         const pod = pods.get(namespace, name);
-        const remainingMs = pod && getDisruptionTimeout(pod, clock.now());
+        const remainingMs = pod && msUntilDisruptionExpires(pod, clock.now());
         if (remainingMs === undefined) return undefined;
         if (remainingMs > 0) return { requeueAfterMs: remainingMs };
         const { generation: observedGeneration } = pod?.metadata ?? {};
         const clearStaleCondition = (current: Pod): Pod | undefined =>
-          getDisruptionTimeout(current, clock.now()) !== 0
+          msUntilDisruptionExpires(current, clock.now()) !== 0
             ? undefined
             : {
                 ...current,
@@ -193,7 +193,7 @@ export const disruptionController = (served: ServedResources): Controller => ({
     };
     const onPodChange = (pod: Pod): void => {
       enqueueBudget(pod);
-      if (getDisruptionTimeout(pod, clock.now()) !== undefined) staleConditionQueue.add(keyOf(pod));
+      if (msUntilDisruptionExpires(pod, clock.now()) !== undefined) staleConditionQueue.add(keyOf(pod));
     };
 
     const cleanups = [

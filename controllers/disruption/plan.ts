@@ -125,7 +125,7 @@ export function failedStatus(budget: PodDisruptionBudget, message: string, now: 
  * Returns the milliseconds until the pod's DisruptionTarget condition expires, or undefined if there is nothing to
  * expire.
  */
-export function getDisruptionTimeout(pod: Pod, now: number): number | undefined {
+export function msUntilDisruptionExpires(pod: Pod, now: number): number | undefined {
   if (pod.metadata.deletionTimestamp || isPodTerminal(pod)) return undefined;
   const condition = podCondition(pod, "DisruptionTarget");
   if (condition?.status !== "True" || condition.reason === "TerminationByKubelet") return undefined;

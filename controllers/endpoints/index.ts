@@ -49,7 +49,7 @@ export const endpointsController: Controller = {
         }
         if (!hasManagedEndpoints(service)) return;
         const selected = podsForService(pods, service);
-        const desired = planEndpoints(service, selected, current, triggerTimes.next(key, service, selected));
+        const desired = planEndpoints(service, selected, current, triggerTimes.recordSync(key, service, selected));
         if (!desired) return;
         try {
           if (current) await client.update(namespace, desired);

@@ -108,7 +108,7 @@ export function withHints(
         reason: "TopologyAwareHintsEnabled",
         message: "Topology Aware Hints has been enabled",
       } as const);
-  state.put(type, topologyHints.perZone);
+  state.setAllocation(type, topologyHints.perZone);
   const createCount = changes.create.length;
   return {
     event,

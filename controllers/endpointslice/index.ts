@@ -71,7 +71,7 @@ export const endpointSliceController: Controller = {
       if (!hasManagedEndpoints(service)) return;
       const selected = podsForService(pods, service);
       const existing = slices.byIndex(SERVICE_INDEX, key).filter((slice) => !slice.metadata.deletionTimestamp);
-      const triggerTime = triggerTimes.next(key, service, selected);
+      const triggerTime = triggerTimes.recordSync(key, service, selected);
       const hints =
         hintStateByService.get(key) ?? new HintState(ctx.isResumed && hasHintsByTopology(service, existing));
       const plan = planSlices({

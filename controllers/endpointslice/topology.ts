@@ -49,7 +49,7 @@ export class HintState {
     return new HintState(this.isAnnounced, new Map(this.zones));
   }
 
-  put(type: AddressType, perZone: ReadonlyMap<string, number>): void {
+  setAllocation(type: AddressType, perZone: ReadonlyMap<string, number>): void {
     this.zones.set(type, perZone);
     this.isAnnounced = true;
   }

@@ -12,7 +12,7 @@ import { modifyIfSameUid } from "../runtime/writes.js";
 import { explainFailedLoadBalancer } from "./explanations.js";
 import {
   addressesOf,
-  balancerAddresses,
+  allocateAddresses,
   CLEANUP_FINALIZER,
   hasCleanupFinalizer,
   isBackendNode,
@@ -71,7 +71,7 @@ export const createBalancerController = (environment: ClusterEnvironment): Contr
       const isTaken = (ip: string): boolean => services.byIndex(BY_ADDRESS, ip).length > 0;
       const existingAddresses = addressesOf(service);
       const addressesOrError =
-        existingAddresses.length > 0 ? existingAddresses : balancerAddresses(environment, service, { region, isTaken });
+        existingAddresses.length > 0 ? existingAddresses : allocateAddresses(environment, service, { region, isTaken });
       if (typeof addressesOrError === "string") throw new Error(`failed to ensure load balancer: ${addressesOrError}`);
       recordEvent("EnsuredLoadBalancer", "Ensured load balancer");
       if (existingAddresses.length === 0)

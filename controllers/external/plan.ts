@@ -81,7 +81,7 @@ interface BalancerContext {
  * Chooses the addresses of a new load balancer. Returns the provider's error message instead if the load balancer
  * cannot be created.
  */
-export function balancerAddresses(
+export function allocateAddresses(
   environment: ClusterEnvironment,
   service: Service,
   { region, isTaken }: BalancerContext,

@@ -41,7 +41,7 @@ export interface NormalizedReplicas {
   /** The reason for the ScalingLimited condition. */
   readonly limit: ScalingReason & { readonly isLimited: boolean };
   /** Whether a stabilization window or rate limit applied, so that a later sync may scale further. */
-  readonly waits: boolean;
+  readonly mayScaleLater: boolean;
 }
 
 /** --horizontal-pod-autoscaler-downscale-stabilization, in seconds. */
@@ -224,7 +224,7 @@ export function normalizeDesiredReplicas(history: ScaleHistory, request: Scaling
     history: { ...history, recommendations },
     ableToScale: held ?? READY,
     limit,
-    waits: held !== undefined || isRateLimited,
+    mayScaleLater: held !== undefined || isRateLimited,
   };
 }
 

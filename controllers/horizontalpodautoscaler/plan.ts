@@ -317,7 +317,7 @@ function planMetrics(
     events,
     ...(replicas === currentReplicas ? {} : { rescale: { replicas, reason } }),
     history: normalized.history,
-    waits: hasSettlingPods || normalized.waits,
+    waits: hasSettlingPods || normalized.mayScaleLater,
   };
 }
 

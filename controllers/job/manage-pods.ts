@@ -87,7 +87,7 @@ export function createJobPods(client: Client, pods: Informer<Pod>, recorder: Eve
       const index = indexes?.[i];
       return podControl.create(
         job,
-        buildJobPod(job, index, index === undefined ? undefined : survey.indexes?.awaited.get(index)),
+        buildJobPod(job, index, index === undefined ? undefined : survey.indexes?.awaitingReplacement.get(index)),
       );
     });
     return { active: survey.active.length + successes, ready, terminating, failure: errors[0] };

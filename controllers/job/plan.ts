@@ -192,7 +192,7 @@ export function plan(job: Job, survey: Survey, now: number): JobPlan {
   if (!isIndexed(job)) return { delete: [], create: missingCount };
   const indexes = pendingIndexes(job, survey, missingCount);
   if (!hasBackoffPerIndex) return { delete: [], create: indexes.length, indexes };
-  const delays = indexes.map((index) => remainingTimeOfIndex(survey.indexes?.awaited.get(index), now));
+  const delays = indexes.map((index) => remainingTimeOfIndex(survey.indexes?.awaitingReplacement.get(index), now));
   const dueIndexes = indexes.filter((_, i) => delays[i] === 0);
   return dueIndexes.length === 0 && delays.length > 0
     ? { ...EMPTY_PLAN, waitMs: Math.min(...delays) }

@@ -40,7 +40,7 @@ export interface Survey {
      * The last failed pod of each index that has no replacement yet. Such a pod keeps its finalizer, because its
      * failure count is needed to build the replacement.
      */
-    readonly awaited: ReadonlyMap<number, Pod>;
+    readonly awaitingReplacement: ReadonlyMap<number, Pod>;
   };
 }
 
@@ -134,6 +134,11 @@ export function surveyPods(job: Job, pods: readonly Pod[], record: BackoffRecord
   return {
     ...base,
     succeeded: succeeded.total,
-    indexes: { previouslySucceeded, succeeded, ...(failed ? { failed } : {}), awaited: awaitingReplacement },
+    indexes: {
+      previouslySucceeded,
+      succeeded,
+      ...(failed ? { failed } : {}),
+      awaitingReplacement: awaitingReplacement,
+    },
   };
 }

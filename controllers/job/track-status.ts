@@ -59,7 +59,7 @@ export function createStatusTracker(
     }
   };
 
-  return async (job, survey, { status, release, final, more }, onSaved) => {
+  return async (job, survey, { status, podsToRelease: release, final, hasMore: more }, onSaved) => {
     let current = job;
     let storedStatus = omitZeroValues(job.status ?? {});
     /** Writes the status if it differs from the stored one, and returns whether that produced a new Job object. */

@@ -48,14 +48,14 @@ export interface TrackingPlan {
   /** The status to write before any finalizer is removed. It is the input object if nothing changed. */
   readonly status: JobStatus;
   /** The pods whose finalizer is removed once the status is written. */
-  readonly release: readonly Pod[];
+  readonly podsToRelease: readonly Pod[];
   /** The terminal condition, to add once all pods are counted and none is terminating. */
   readonly final?: JobCondition;
   /**
    * Whether the MAX_UNCOUNTED limit was reached. More pods may remain to be counted, so the Job cannot finish in this
    * sync.
    */
-  readonly more: boolean;
+  readonly hasMore: boolean;
 }
 
 function canRemoveFinalizer(
@@ -69,7 +69,7 @@ function canRemoveFinalizer(
   if (!failed) return false;
   // The last failed pod of an index keeps its finalizer until it has a replacement.
   const index = completionIndex(pod);
-  return index === undefined || survey.indexes?.awaited.get(index)?.metadata.uid !== pod.metadata.uid;
+  return index === undefined || survey.indexes?.awaitingReplacement.get(index)?.metadata.uid !== pod.metadata.uid;
 }
 
 /** Plans the status update and finalizer removals. `finishCondition` is the condition that ends the Job, if any. */
@@ -139,7 +139,7 @@ export function planTracking(
     };
   if (indexed && survey.indexes) status = withIndexes(status, survey.indexes, succeededIndexes);
   const [statusWithCondition, final] = addInterimCondition(status, finishCondition, now);
-  return { status: statusWithCondition, release: podsToRelease, ...(final ? { final } : {}), more: hasMore };
+  return { status: statusWithCondition, podsToRelease: podsToRelease, ...(final ? { final } : {}), hasMore: hasMore };
 }
 
 function withIndexes(

@@ -18,7 +18,7 @@ import {
   type WatchedResource,
 } from "../runtime/served-resources.js";
 import { createResourcesDeleter } from "./deleter.js";
-import { FINALIZER_ESTIMATE_SECONDS, NO_CONTENT, podEstimate, type RemainingContent } from "./plan.js";
+import { estimateTerminationSeconds, FINALIZER_ESTIMATE_SECONDS, NO_CONTENT, type RemainingContent } from "./plan.js";
 
 const USER = "system:serviceaccount:kube-system:namespace-controller";
 
@@ -111,7 +111,7 @@ function start(
       const podResource = namespaced.find(isPods);
       if (podResource) {
         const informer = ctx.informers.informer(PODS);
-        const estimateSeconds = podEstimate(
+        const estimateSeconds = estimateTerminationSeconds(
           informer.list(name),
           parseTime(namespace.metadata.deletionTimestamp) ?? 0,
           ctx.clock.now(),

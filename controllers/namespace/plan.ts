@@ -92,7 +92,7 @@ export function conditionsAfter(
  * Estimates how many seconds the pods need to terminate, from their longest grace period. Returns 0 if that much time
  * has passed since `deletedAt`. `deletedAt` and `now` are in milliseconds. Source: estimateGracefulTermination.
  */
-export function podEstimate(pods: readonly Pod[], deletedAt: number, now: number): number {
+export function estimateTerminationSeconds(pods: readonly Pod[], deletedAt: number, now: number): number {
   const gracePeriods = pods
     .filter((pod) => pod.status?.phase !== "Succeeded" && pod.status?.phase !== "Failed")
     .map((pod) => Number(pod.spec?.terminationGracePeriodSeconds ?? 0));

@@ -32,7 +32,7 @@ export interface NodeHealth {
  * Computes a node's health from its heartbeats and its `previous` health. `lease` is the node's Lease, or true if the
  * node sends its heartbeats in memory instead (client/component/heartbeats.ts).
  */
-export function observe(
+export function observeHealth(
   node: Node,
   lease: Lease | boolean | undefined,
   previous: NodeHealth | undefined,

@@ -9,7 +9,7 @@ import { indexByNode, podCondition, withPodCondition } from "../../client/helper
 import { timestamp } from "../../client/helpers/time.js";
 import { createWorkQueue } from "../../client/workqueue/work-queue.js";
 import { modifyIfSameUid } from "../runtime/writes.js";
-import { isUnresponsive, type NodeHealth, observe, unknownConditions } from "./health.js";
+import { isUnresponsive, type NodeHealth, observeHealth, unknownConditions } from "./health.js";
 import { isEvictionTaint, missingEvictionTaint } from "./plan.js";
 import { Zones } from "./zones.js";
 
@@ -100,7 +100,7 @@ export function runMonitor(ctx: ControllerContext, enqueue: (node: string) => vo
   const checkNode = async (node: Node, now: number): Promise<void> => {
     const name = node.metadata.name ?? "";
     const previousHealth = healthByNode.get(name);
-    const health = observe(
+    const health = observeHealth(
       node,
       ctx.heartbeats.isBeating(name) || leases.get(LEASE_NAMESPACE, name),
       previousHealth,

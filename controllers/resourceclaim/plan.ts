@@ -61,7 +61,7 @@ const isPod = (consumer: Consumer): boolean => !consumer.apiGroup && consumer.re
  * Builds the `reservedFor` entry for a pod. Returns undefined if the pod is unscheduled, or if the claim is
  * unallocated, full or already reserved for the pod.
  */
-export function reservation(pod: Pod, claim: ResourceClaim): Consumer | undefined {
+export function buildReservation(pod: Pod, claim: ResourceClaim): Consumer | undefined {
   const { allocation, reservedFor = [] } = claim.status ?? {};
   if (!allocation || !pod.spec.nodeName || reservedFor.length >= MAX_CONSUMERS) return undefined;
   if (reservedFor.some((consumer) => consumer.uid === pod.metadata.uid)) return undefined;

@@ -16,7 +16,7 @@ import {
   type ResourceClaimTemplate,
   resolvePodClaim,
 } from "../../client/helpers/resource-claims.js";
-import { buildClaim, FINALIZER, POD_CLAIM_ANNOTATION, planClaim, reservation } from "./plan.js";
+import { buildClaim, buildReservation, FINALIZER, POD_CLAIM_ANNOTATION, planClaim } from "./plan.js";
 
 /** The index of claims by the UID of the pod that they were made for. */
 export const BY_POD = "resourceclaim/pod";
@@ -125,9 +125,9 @@ export class ResourceClaims {
       const claim = this.claims.get(namespace, reference.name);
       if (!claim) return;
       if (reference.own && !isClaimForPod(current, claim)) return;
-      if (!reservation(current, claim)) continue;
+      if (!buildReservation(current, claim)) continue;
       await this.modifyClaim(namespace, reference.name, "status", (latest) => {
-        const consumer = reservation(current, latest);
+        const consumer = buildReservation(current, latest);
         return (
           consumer && {
             ...latest,

@@ -36,7 +36,7 @@ import {
   syncWatchedResources,
   type WatchedResource,
 } from "../runtime/served-resources.js";
-import { blocksReplacements, isComplete, plan } from "./plan.js";
+import { blocksReplacements, hasUsageForAllLimits, plan } from "./plan.js";
 
 /**
  * The interval between full recounts (--resource-quota-sync-period). A pod that is stuck terminating eventually stops
@@ -82,7 +82,7 @@ class QuotaController implements RunningController {
       canDelay: (key) => {
         const { namespace, name } = splitKey(key);
         const quota = this.quotas.get(namespace, name);
-        return quota === undefined || isComplete(quota);
+        return quota === undefined || hasUsageForAllLimits(quota);
       },
       reconcile: this.reconcile,
     });
@@ -193,7 +193,7 @@ class QuotaController implements RunningController {
       await this.client.updateStatus(namespace, { ...quota, status });
       // Admission only tracks the limits that appear in `status.used`. If this write added one, count again to include
       // objects that were created just before the write.
-      if (!isComplete(quota)) return { requeueAfterMs: 0 };
+      if (!hasUsageForAllLimits(quota)) return { requeueAfterMs: 0 };
     } catch (error) {
       if (isConflict(error)) return { requeueAfterMs: 0 };
       if (!isNotFound(error)) throw error;

@@ -26,7 +26,7 @@ export function plan(
 }
 
 /** Whether the status reports usage for every limit, in which case a recount is not urgent. */
-export const isComplete = ({ spec, status }: ResourceQuota): boolean =>
+export const hasUsageForAllLimits = ({ spec, status }: ResourceQuota): boolean =>
   equalLists(spec?.hard, status?.hard) &&
   Object.keys(status?.hard ?? {}).every((name) => status?.used?.[name] !== undefined);
 

@@ -3,7 +3,7 @@
 import { CSI_NODES, type CSIDriver, type VolumeAttachment } from "../../client/api.js";
 import { CHANGES_ONLY, type Informers } from "../../client/client.js";
 import type { CapacityListers, CSIStorageCapacity } from "./capacity.js";
-import { type Changed, changeHandlers } from "./hints.js";
+import { type ClusterChangeListener, changeHandlers } from "./hints.js";
 import type { VolumeLimitListers } from "./limits.js";
 
 const ref = (resource: string) => ({ group: "storage.k8s.io", version: "v1", resource });
@@ -31,7 +31,7 @@ export function csiListers(informers: Informers): CapacityListers & VolumeLimitL
  * Watches CSIStorageCapacities, CSINodes and VolumeAttachments. As upstream, changes of CSIDriver objects do not
  * requeue pods with claims (isSchedulableAfterCSIDriverChange).
  */
-export const watchCsi = (informers: Informers, changed: Changed): (() => void)[] => [
+export const watchCsi = (informers: Informers, changed: ClusterChangeListener): (() => void)[] => [
   informers.informer<CSIStorageCapacity>(CAPACITIES).handle(changeHandlers("Capacity", changed), CHANGES_ONLY),
   informers.informer(CSI_NODES).handle(changeHandlers("CSINode", changed), CHANGES_ONLY),
   informers.informer<VolumeAttachment>(ATTACHMENTS).handle(changeHandlers("Attachment", changed), CHANGES_ONLY),

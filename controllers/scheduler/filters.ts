@@ -19,7 +19,7 @@ import {
 } from "./devices.js";
 import { comesFromDevices, type ExtendedState, extendedState } from "./extended.js";
 import { declaredFeatures, neededFeatures } from "./features.js";
-import { attaches, exceedsVolumeLimits, findMissingDriver } from "./limits.js";
+import { exceedsVolumeLimits, findMissingDriver, mayNeedAttaching } from "./limits.js";
 import { matchesNodeAffinity, namedNodes } from "./node-affinity.js";
 import type { ClusterInfo, HostPort, NodeInfo, PodInfo } from "./node-info.js";
 import type { Nominations } from "./nominations.js";
@@ -127,7 +127,7 @@ export function preFilter(
   const devices = pod.spec.resourceClaims ? (deviceClaims(pod, context.devices) ?? []) : [];
   const blockedReason = findClaimProblem(devices, context.devices);
   if (blockedReason) return { plugin: "DynamicResources", reason: blockedReason };
-  const mayAttachVolumes = (pod.spec.volumes ?? []).some((volume) => attaches(pod, volume));
+  const mayAttachVolumes = (pod.spec.volumes ?? []).some((volume) => mayNeedAttaching(pod, volume));
   return {
     info,
     allowedNodeNames,

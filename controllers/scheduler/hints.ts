@@ -24,7 +24,7 @@ import { type CSIStorageCapacity, volumeLimit } from "./capacity.js";
 import { resourcesOfClass } from "./extended.js";
 import { declaredFeatures } from "./features.js";
 import { isPortTaken, type SchedulerPlugin, UNSCHEDULABLE } from "./filters.js";
-import { attaches, type CSINode, volumeLimits } from "./limits.js";
+import { type CSINode, mayNeedAttaching, volumeLimits } from "./limits.js";
 import { hostPorts, type PodInfo } from "./node-info.js";
 import { affinityTerm, type NamespaceLabels } from "./pod-affinity.js";
 import { amountOf, fromList, podRequests } from "./resources.js";
@@ -234,7 +234,7 @@ const HINTS: Readonly<Record<SchedulerPlugin, Hints>> = {
     Claim: (change) => wasAdded(change) && ownClaimChanged(change),
   },
   NodeVolumeLimits: {
-    Pod: ({ now, old }) => !now && !!old && (old.spec.volumes ?? []).some((volume) => attaches(old, volume)),
+    Pod: ({ now, old }) => !now && !!old && (old.spec.volumes ?? []).some((volume) => mayNeedAttaching(old, volume)),
     Claim: (change) => wasAdded(change) && ownClaimChanged(change),
     CSINode: (change) => hasHigherLimit(change) || hasNewDriver(change),
     Attachment: wasDeleted,
@@ -298,14 +298,14 @@ export function shouldRequeuePod<K extends keyof HintResources>(
 }
 
 /** Called for every change. `old` is absent for an added object, and `now` is absent for a deleted object. */
-export type Changed = <K extends keyof HintResources>(
+export type ClusterChangeListener = <K extends keyof HintResources>(
   resource: K,
   now: HintResources[K] | undefined,
   old?: HintResources[K],
 ) => void;
 
 /** Creates informer handlers that pass every addition, update and deletion to `onChange`. */
-export const changeHandlers = <K extends keyof HintResources>(resource: K, onChange: Changed) => ({
+export const changeHandlers = <K extends keyof HintResources>(resource: K, onChange: ClusterChangeListener) => ({
   add: (now: HintResources[K]) => onChange(resource, now),
   update: (now: HintResources[K], old: HintResources[K]) => onChange(resource, now, old),
   delete: (old: HintResources[K]) => onChange(resource, undefined, old),

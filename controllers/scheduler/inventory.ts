@@ -21,7 +21,7 @@ import { AllocatedDevices } from "./allocator/allocated.js";
 import type { SliceLister } from "./allocator/pools.js";
 import type { ClaimChoice, DeviceListers } from "./devices.js";
 import { EXTENDED_CLAIM, resourcesOfClass } from "./extended.js";
-import { type Changed, changeHandlers } from "./hints.js";
+import { type ClusterChangeListener, changeHandlers } from "./hints.js";
 
 const BY_NODE = "resourceslice/node";
 const BY_POOL = "resourceslice/pool";
@@ -97,7 +97,7 @@ export class DeviceInventory implements DeviceListers {
   }
 
   /** Watches claims, classes and slices. Returns functions that remove the handlers. */
-  watch(notifyChange: Changed): (() => void)[] {
+  watch(notifyChange: ClusterChangeListener): (() => void)[] {
     const onClaim = (current: ResourceClaim, old?: ResourceClaim): void => {
       if (old && uidOf(old) !== uidOf(current)) this.allocated.set(uidOf(old), undefined);
       this.allocated.set(uidOf(current), current.status?.allocation ?? this.pendingAllocations.get(uidOf(current)));

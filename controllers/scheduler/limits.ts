@@ -57,7 +57,7 @@ function inTreeVolume(
 }
 
 /** Whether a pod's volume may need to be attached. */
-export const attaches = (pod: Pod, volume: core.Volume): boolean =>
+export const mayNeedAttaching = (pod: Pod, volume: core.Volume): boolean =>
   claimNameOf(pod, volume) !== undefined || inTreeVolume(volume) !== undefined;
 
 const uniqueVolumeName = (driver: string, handle: string): string => `${driver}/${handle}`;

@@ -6,7 +6,7 @@
 import { HOSTNAME, ZONE } from "../../api/kinds/core/node/labels.js";
 import type { ContainerPort, PodAffinityTerm } from "../../api/kinds/schema/api/core.v1.js";
 import { claimKeysOf, keyOf, type Node, type Pod } from "../volume/api.js";
-import { attaches } from "./limits.js";
+import { mayNeedAttaching } from "./limits.js";
 import { MatchingPods, type PodMatcher, type PodsByNode } from "./matching-pods.js";
 import { PlacedPreferences } from "./preferences.js";
 import { addTo, fromList, noResources, podRequests, type SchedulerResources, sharesRequests } from "./resources.js";
@@ -137,7 +137,7 @@ export class NodeInfo {
   count(info: PodInfo, sign: 1 | -1): void {
     addTo(this.requested, info.requests, sign);
     addTo(this.nonZero, info.nonZero, sign);
-    for (const volume of info.pod.spec.volumes ?? []) if (attaches(info.pod, volume)) this.volumes += sign;
+    for (const volume of info.pod.spec.volumes ?? []) if (mayNeedAttaching(info.pod, volume)) this.volumes += sign;
     if (sign === 1) {
       this.pods.set(info.key, info);
       for (const port of info.ports) this.ports.push(port);

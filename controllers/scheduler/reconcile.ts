@@ -34,7 +34,7 @@ import {
   explainWaitingClaims,
 } from "./explanations.js";
 import type { SchedulingChoice } from "./filters.js";
-import { type Changed, isEqual, shouldRequeuePod } from "./hints.js";
+import { type ClusterChangeListener, isEqual, shouldRequeuePod } from "./hints.js";
 import { type PodInfo, podInfo } from "./node-info.js";
 import { type NoFit, planPod } from "./plan.js";
 import { SchedulingQueue } from "./queue.js";
@@ -111,7 +111,7 @@ export class Scheduler implements RunningController {
   }
 
   /** Retries the unschedulable pods that the change may help. */
-  private readonly onClusterChange: Changed = (resource, current, old) =>
+  private readonly onClusterChange: ClusterChangeListener = (resource, current, old) =>
     this.queue.activateMatching((waiting, plugins) =>
       shouldRequeuePod(resource, plugins, {
         now: current,

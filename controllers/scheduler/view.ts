@@ -27,7 +27,7 @@ import {
 } from "../volume/api.js";
 import { csiListers, watchCsi } from "./csi.js";
 import type { SchedulingChoice, SchedulingContext } from "./filters.js";
-import { type Changed, changeHandlers, isEqual } from "./hints.js";
+import { type ClusterChangeListener, changeHandlers, isEqual } from "./hints.js";
 import { DeviceInventory } from "./inventory.js";
 import { ClusterInfo, type PodInfo } from "./node-info.js";
 import { Nominations } from "./nominations.js";
@@ -104,7 +104,7 @@ export class SchedulerCache {
    * Watches all resources except pods, starting with nodes, and returns unsubscribe functions. Calls `onClaimChange`
    * whenever a claim or its volume changes.
    */
-  watch(onChange: Changed, onClaimChange: (key: string) => void): (() => void)[] {
+  watch(onChange: ClusterChangeListener, onClaimChange: (key: string) => void): (() => void)[] {
     const classes = changeHandlers("Class", onChange);
     const onVolume = (current: PersistentVolume | undefined, old?: PersistentVolume): void => {
       const ref = (current ?? old)?.spec.claimRef;

@@ -14,8 +14,8 @@ import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js
 import {
   COMPLETED,
   type CrdStatusUpdate,
+  crdStatusAtFinish,
   crdStatusAtStart,
-  definitionAtFinish,
   failedCondition,
   type MigrationCondition,
   nextStep,
@@ -135,7 +135,7 @@ export const createStorageVersionMigrator = (kinds: KindCatalogue): Controller =
       if (crd)
         await updateCrdStatus(
           crd,
-          action === "start" ? crdStatusAtStart(migration) : definitionAtFinish(migration, crd),
+          action === "start" ? crdStatusAtStart(migration) : crdStatusAtFinish(migration, crd),
         );
       return setConditions(migration, action === "start" ? runningCondition() : COMPLETED);
     }

@@ -101,7 +101,7 @@ export const crdStatusAtStart = ({ metadata }: StorageVersionMigration): CrdStat
  * Builds the CRD's status update for a finished migration. If the CRD is unchanged since the migration started,
  * `storedVersions` is reduced to the storage version. As upstream, that happens even if the migration failed.
  */
-export function definitionAtFinish(
+export function crdStatusAtFinish(
   migration: StorageVersionMigration,
   { metadata, spec, status }: CustomResourceDefinition,
 ): CrdStatusUpdate {

@@ -37,7 +37,7 @@ export interface VolumeWriter {
     change: (latest: PersistentVolume) => PersistentVolume | undefined,
   ): Promise<PersistentVolume>;
   /** Updates the claim's phase. Returns the updated claim and whether the phase changed. */
-  claimStatus(
+  setClaimPhase(
     planned: PersistentVolumeClaim,
     phase: string,
     volume: PersistentVolume | undefined,
@@ -47,7 +47,7 @@ export interface VolumeWriter {
     planned: PersistentVolumeClaim,
     change: (latest: PersistentVolumeClaim) => PersistentVolumeClaim | undefined,
   ): Promise<PersistentVolumeClaim>;
-  volumePhase(
+  setVolumePhase(
     planned: PersistentVolume,
     phase: string,
     message?: string,
@@ -139,7 +139,7 @@ export function createWriter(client: Client): VolumeWriter {
   const writer: VolumeWriter = {
     claim: (planned, change) => changeClaim(planned, change),
     volume: (planned, change) => changeVolume(planned, change),
-    async claimStatus(planned, phase, volume) {
+    async setClaimPhase(planned, phase, volume) {
       if (!claimWithStatus(planned, phase, volume)) return { claim: planned, changed: false };
       let changed = false;
       const claim = await changeClaim(
@@ -153,7 +153,7 @@ export function createWriter(client: Client): VolumeWriter {
       return { claim, changed };
     },
     updateClaimStatus: (planned, change) => changeClaim(planned, change, "status"),
-    async volumePhase(planned, phase, message = "") {
+    async setVolumePhase(planned, phase, message = "") {
       if (planned.status?.phase === phase) return { volume: planned, changed: false };
       let changed = false;
       const volume = await changeVolume(
@@ -213,7 +213,7 @@ export function createWriter(client: Client): VolumeWriter {
         const { annotations: _oldAnnotations, ...metadata } = latest.metadata;
         return { ...latest, metadata: Object.keys(annotations).length ? { ...metadata, annotations } : metadata, spec };
       });
-      return (await writer.volumePhase(volume, "Available")).volume;
+      return (await writer.setVolumePhase(volume, "Available")).volume;
     },
   };
   return writer;

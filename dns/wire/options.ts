@@ -37,4 +37,4 @@ function isName(bytes: Buffer): boolean {
 }
 
 /** Whether an EDNS option's data is valid for its option code. Unknown codes are accepted. */
-export const isOption = (code: number, bytes: Buffer): boolean => OPTION_VALIDATORS[code]?.(bytes) ?? true;
+export const isValidOption = (code: number, bytes: Buffer): boolean => OPTION_VALIDATORS[code]?.(bytes) ?? true;

@@ -1,5 +1,5 @@
 import { skipData } from "./layouts.js";
-import { isOption } from "./options.js";
+import { isValidOption } from "./options.js";
 import { readData } from "./rdata.js";
 import { DnsReader, HEADER_SIZE, MalformedMessage } from "./reader.js";
 import { CLASS_IN, type DnsQuestion, joinLabels, type ResourceRecord, TYPE } from "./records.js";
@@ -56,7 +56,7 @@ function readEdns(reader: DnsReader): Edns {
   while (reader.offset < end) {
     const code = reader.word();
     const optionLength = reader.word();
-    if (!isOption(code, reader.octets(optionLength))) throw new MalformedMessage();
+    if (!isValidOption(code, reader.octets(optionLength))) throw new MalformedMessage();
   }
   if (reader.offset !== end) throw new MalformedMessage();
   reader.offset = from;

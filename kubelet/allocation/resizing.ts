@@ -72,12 +72,12 @@ export interface Resizing {
    */
   next(pod: Pod, runtime: PodRuntime, runner?: Pick<Runner, "startIdle">): Interrupt | undefined;
   /** The pods on a node whose resize is deferred, most urgent first. */
-  waitingOn(node: string): Pod[];
+  deferredPodsOn(node: string): Pod[];
   forget(pod: Pod): void;
   /** The pod with its allocated resources and resize conditions, as input for its status. */
   podForStatus(pod: Pod, runtime: PodRuntime): Pod;
   /** During a resize, adds the containers' allocated requests and the pod's actual totals to the status. */
-  complete(status: PodStatus, pod: Pod, runtime: PodRuntime): PodStatus;
+  addResizeStatus(status: PodStatus, pod: Pod, runtime: PodRuntime): PodStatus;
 }
 
 /**
@@ -253,7 +253,7 @@ export function createResizing({ pace, now, allocate }: ResizingOptions): Resizi
         };
       return { at: resize.progress.due, apply: () => ({ events: applyResize(pod, runtime, resize) }) };
     },
-    waitingOn: (node) =>
+    deferredPodsOn: (node) =>
       [...deferredResizes.values()]
         .filter(({ pod }) => pod.spec.nodeName === node)
         .sort(byUrgency)
@@ -275,7 +275,7 @@ export function createResizing({ pace, now, allocate }: ResizingOptions): Resizi
         status: { ...pod.status, conditions: [...otherConditions, ...resizeConditions] },
       };
     },
-    complete(status, pod, runtime) {
+    addResizeStatus(status, pod, runtime) {
       const resize = resizes.get(runtime);
       if (!resize?.progress) return status;
       const withAllocated = (status: ContainerStatus): ContainerStatus => {

@@ -57,7 +57,7 @@ const podName = ({ pod: { metadata }, runtime }: PodView): string =>
   `${metadata.name}_${metadata.namespace}(${runtime.uid})`;
 
 /** Counts a container's exit as a crash and schedules its restart. Returns a BackOff Event from the second crash on. */
-export function backOff(view: PodView, container: ContainerRuntime): PodEvent[] {
+export function scheduleRestart(view: PodView, container: ContainerRuntime): PodEvent[] {
   container.ready = false;
   if (container.restartedAt !== undefined && view.now - container.restartedAt > BACKOFF_RESET_MS) container.crashes = 0;
   container.crashes = (container.crashes ?? 0) + 1;

@@ -3,7 +3,7 @@ import { pullBackOffEvents } from "../events.js";
 import { NO_DELAY } from "../pace.js";
 import type { PodStage } from "../pod-workers/stages.js";
 import type { PodView } from "../pod-workers/view.js";
-import { backOff, crashLoopsAt, findContainersToRestart, rememberExit, showCrashLoop } from "./restarts.js";
+import { crashLoopsAt, findContainersToRestart, rememberExit, scheduleRestart, showCrashLoop } from "./restarts.js";
 import type { ContainerRuntime } from "./runtime.js";
 import { earliest, startableContainers } from "./start-order.js";
 import { startPodContainer } from "./starting.js";
@@ -38,7 +38,7 @@ export const RETRYING: readonly PodStage[] = [
     name: "failed",
     match: (view) => newlyEnded(view).length > 0,
     duration: () => NO_DELAY,
-    apply: (view) => newlyEnded(view).flatMap((container) => backOff(view, container)),
+    apply: (view) => newlyEnded(view).flatMap((container) => scheduleRestart(view, container)),
   },
   {
     name: "backs off",

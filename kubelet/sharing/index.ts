@@ -31,7 +31,7 @@ interface SharingOptions {
   /** The unique name of this process. */
   readonly identity: string;
   /** Starts and stops running a node in this process. */
-  readonly own: { add(node: string): Promise<void> | void; delete(node: string): void };
+  readonly ownNodes: { add(node: string): Promise<void> | void; delete(node: string): void };
   /** Whether this node should be distributed among the processes. */
   isShared(node: Node): boolean;
 }
@@ -61,7 +61,7 @@ export function shareByLeases({
   leases: client,
   random,
   identity,
-  own: ownNodes,
+  ownNodes,
   isShared,
   ...timing
 }: SharingOptions): Sharing {

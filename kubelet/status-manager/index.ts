@@ -17,7 +17,7 @@ interface StatusManagerOptions {
   client(node: string): Pick<ResourceClient<Pod>, "modify">;
   hostIP(node: string): string;
   now(): number;
-  readonly resizing: Pick<Resizing, "podForStatus" | "complete">;
+  readonly resizing: Pick<Resizing, "podForStatus" | "addResizeStatus">;
   /** Looks up a ResourceClaim. */
   deviceClaim(namespace: string, name: string): ResourceClaim | undefined;
   readonly terminations?: Pick<TerminationCounts, "recordStatusChange"> | undefined;
@@ -65,7 +65,7 @@ export function createStatusManager({
             timestamp(now()),
           );
           const claimOf = (name: string) => deviceClaim(runtime.namespace, name);
-          const after = withClaimedDevices(resizing.complete(status, current, runtime), current, claimOf);
+          const after = withClaimedDevices(resizing.addResizeStatus(status, current, runtime), current, claimOf);
           statusChange = [current.status, after];
           return after;
         });

@@ -16,7 +16,7 @@ const GLOBAL_KEY = "";
 
 export interface CodeGuard {
   /** Returns how many milliseconds an address must wait before its next attempt. */
-  waitFor(address: string): number;
+  requiredWaitMs(address: string): number;
   recordFailure(address: string): void;
 }
 
@@ -32,7 +32,7 @@ export function createCodeGuard(now: () => number = () => performance.now()): Co
   const takeToken = (address: string): void =>
     void refilledAt.set(address, Math.max(refilledAt.get(address) ?? 0, now()) + budgetOf(address).refillMs);
   return {
-    waitFor: (address) => Math.max(waitMs(GLOBAL_KEY), waitMs(address)),
+    requiredWaitMs: (address) => Math.max(waitMs(GLOBAL_KEY), waitMs(address)),
     recordFailure(address) {
       for (const [key, time] of refilledAt) if (time <= now()) refilledAt.delete(key);
       takeToken(GLOBAL_KEY);

@@ -9,8 +9,8 @@ import type { Cluster } from "../../cluster/index.js";
 import type { Kit } from "../../ui/class/state.js";
 import { copyLabFiles, type Lab } from "../engine/format.js";
 import {
-  firstStep,
   hasStepSnapshot,
+  initialProgress,
   keepProgress,
   loadProgress,
   type Progress,
@@ -57,7 +57,7 @@ export async function openLesson(
     lab,
     desk: { folder: files, env: environmentFor(cluster, kubeconfig), schedule },
     home,
-    progress: firstStep(lab, files, language),
+    progress: initialProgress(lab, files, language),
   };
   const savedProgress = await loadProgress(api).catch(() => undefined);
   if (!savedProgress) {

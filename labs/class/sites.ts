@@ -34,7 +34,7 @@ export function createSiteFinder({ token, board, learners, codes }: ClassSites):
     routes: {
       "GET door": () => ({}),
       "POST door": (query): JoinResponse => {
-        const waitMs = guard.waitFor(address);
+        const waitMs = guard.requiredWaitMs(address);
         if (waitMs > 0) return { waitMs };
         const learnerToken = codes.get(normalizeCode(requiredParameter(query, "code")));
         if (learnerToken === undefined) guard.recordFailure(address);

@@ -43,7 +43,7 @@ const formatScore = (score: ExamScore): string => score.map((failed) => failed?.
 const readScore = (text: string): ExamScore =>
   text.split(";").map((failed) => (failed === NOT_BEGUN ? undefined : failed.split(",").filter(Boolean).map(Number)));
 
-export const firstStep = (lab: Lab, desk: string, language: string): Progress => ({
+export const initialProgress = (lab: Lab, desk: string, language: string): Progress => ({
   lab: labReference(lab),
   step: 0,
   passedSteps: 0,

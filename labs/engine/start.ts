@@ -14,7 +14,7 @@ import { type ShellInvocation, terminalsFor } from "../../ui/server/terminal.js"
 import { labAfter, loadSession } from "./course.js";
 import { stateFolder } from "./done.js";
 import { copyLabFiles, findLab, type Lab } from "./format.js";
-import { firstStep, keepProgress, loadProgress, type Progress, saveProgress } from "./progress.js";
+import { initialProgress, keepProgress, loadProgress, type Progress, saveProgress } from "./progress.js";
 import { labRoutes } from "./routes.js";
 import { shellFor } from "./shell.js";
 import { beginStep, type LabSession } from "./steps.js";
@@ -107,7 +107,7 @@ export async function openLab(
       api,
       lab,
       desk: { folder: workDir, env },
-      progress: firstStep(lab, workDir, language),
+      progress: initialProgress(lab, workDir, language),
     };
     // Progress may be missing if the first start was interrupted.
     const saved = isNew ? undefined : await loadProgress(api).catch(() => undefined);

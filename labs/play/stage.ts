@@ -11,7 +11,7 @@ import type { OpenSandbox } from "../class/terminal/laptop.js";
 import { createLaptops } from "../class/terminal/laptops.js";
 import { run, type ScriptResult } from "../engine/commands.js";
 import { copyLabFiles, type Lab } from "../engine/format.js";
-import { firstStep, restoreStep } from "../engine/progress.js";
+import { initialProgress, restoreStep } from "../engine/progress.js";
 import type { LabSession } from "../engine/steps.js";
 
 export interface ClassConditions {
@@ -73,7 +73,7 @@ export async function withStage(
         lab,
         desk: { folder: workDir, env },
         home: laptop?.home,
-        progress: firstStep(lab, workDir, "en"),
+        progress: initialProgress(lab, workDir, "en"),
       },
       runAsLearner: laptop?.run ?? ((commands) => run(commands, { folder: learnerDir, env })),
       async tryAndUndo(attempt) {

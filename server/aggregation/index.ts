@@ -180,7 +180,7 @@ export class Aggregator {
     this.openApiCache.delete(name);
     // The APIService's status does not show the result of this check yet.
     const assumeAvailable = true;
-    if (failure === undefined) await this.discovered(group, version, assumeAvailable);
+    if (failure === undefined) await this.fetchDiscovery(group, version, assumeAvailable);
     return failure;
   }
 
@@ -214,7 +214,7 @@ export class Aggregator {
   async empty(namespace: string): Promise<RemainingContent> {
     const results = await Promise.all(
       this.availableServices().map(async (spec): Promise<RemainingContent> => {
-        const cached = await this.discovered(spec.group, spec.version);
+        const cached = await this.fetchDiscovery(spec.group, spec.version);
         return cached
           ? deleteNamespaceContent(this.resolveBackend(spec, NAMESPACE_CONTROLLER), spec.group, cached, namespace)
           : { remaining: new Map(), errors: [] };
@@ -251,7 +251,7 @@ export class Aggregator {
   }
 
   /** Returns an aggregated server's resources, possibly cached, or undefined if it does not respond. */
-  discovered(group: string, version: string, assumeAvailable = false): Promise<DiscoveredVersion | undefined> {
+  fetchDiscovery(group: string, version: string, assumeAvailable = false): Promise<DiscoveredVersion | undefined> {
     const name = `${version}.${group}`;
     const registered = this.findApiService(group, version);
     if (!registered?.available && !assumeAvailable) return Promise.resolve(undefined);

@@ -218,7 +218,7 @@ async function discoverAggregated(
   );
   await Promise.all(
     remoteVersions.map(async ({ name, version }) => {
-      const discovered = await aggregator.discovered(name, version);
+      const discovered = await aggregator.fetchDiscovery(name, version);
       if (discovered) found.set(`${name}/${version}`, discovered);
     }),
   );

@@ -101,7 +101,7 @@ export class RequestMetrics {
   }
 
   /** Returns a function that adds to the count of watch events sent for a kind. */
-  watching(kind: Kind): (events: number) => void {
+  watchEventCounter(kind: Kind): (events: number) => void {
     const resourceSeries = this.getResourceSeries(kind);
     return (events) => {
       resourceSeries.watchEvents += events;

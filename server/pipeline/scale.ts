@@ -63,7 +63,7 @@ interface ScaleChange {
    */
   next(scale: ApiObject, services: DecisionServices): ApiObject;
   /** Whether the change is a server-side apply, in which case the new Scale already has updated managedFields. */
-  readonly applied: boolean;
+  readonly isApply: boolean;
   /** For a PUT, the UID that the object must have. */
   readonly uid?: string;
 }
@@ -96,7 +96,7 @@ export async function writeScale(
       ensureNamespace(updated, kind, target.namespace);
       checkNameOnly(updated, target);
       let scale: Scale;
-      if (change.applied) scale = updated;
+      if (change.isApply) scale = updated;
       else if (tracksOwnership(kind, oldScale)) scale = updateScaleManagers(attempt, ctx, oldScale, updated);
       else scale = withoutManagedFields(updated);
       const { namespace, subresource } = target;
@@ -163,7 +163,7 @@ export function putScale(
   ensureNamespace(scale, target.kind, target.namespace);
   checkName(scale, target);
   dedupOwnerReferences(scale, ctx, false);
-  return writeScale(services, ctx, target, { applied: false, uid: scale.metadata.uid, next: () => cloneJson(scale) });
+  return writeScale(services, ctx, target, { isApply: false, uid: scale.metadata.uid, next: () => cloneJson(scale) });
 }
 
 /**

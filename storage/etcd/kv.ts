@@ -30,7 +30,7 @@ export const unary =
   };
 
 /** Creates etcd's KV service. Each request is one transaction, which uses one revision per written key. */
-export function createKvService({ store, contents }: EtcdOptions): GrpcService {
+export function createKvService({ store, codec: contents }: EtcdOptions): GrpcService {
   async function decodePutValues(operation: TxnOperation): Promise<PutValues> {
     const puts = collectPuts(operation);
     for (const { lease, ignoreLease, ignoreValue } of puts) {

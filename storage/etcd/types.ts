@@ -18,7 +18,7 @@ export interface ValueCodec {
 
 export interface EtcdOptions {
   readonly store: Store;
-  readonly contents: ValueCodec;
+  readonly codec: ValueCodec;
   /** The URL for clients: https://127.0.0.1:2379. */
   readonly url: () => string;
   /** The size of the data on the disk in bytes. */

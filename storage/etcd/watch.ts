@@ -26,7 +26,7 @@ const MAX_BUFFERED_RESPONSES = 10_000;
  * Handles the Watch RPC, which multiplexes any number of watches on one stream. Source: etcdserver/api/v3rpc/watch.go.
  */
 const watchHandler =
-  ({ store, contents }: EtcdOptions): GrpcHandler<typeof Watch.method.watch> =>
+  ({ store, codec: contents }: EtcdOptions): GrpcHandler<typeof Watch.method.watch> =>
   (call) => {
     const watches = new Map<bigint, Watcher>();
     let nextWatchId = 0n;

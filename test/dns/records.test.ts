@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { skipData } from "../../dns/wire/layouts.js";
-import { isOption } from "../../dns/wire/options.js";
+import { isValidOption } from "../../dns/wire/options.js";
 import { DnsReader, HEADER_SIZE, MalformedMessage } from "../../dns/wire/reader.js";
 import { OPAQUE, type RecordData, TYPE } from "../../dns/wire/records.js";
 import { recordText } from "../../dns/wire/text.js";
@@ -59,5 +59,5 @@ it.each([
   ["report channel", 18, "01 61 03 6f7267 00", "01 61 c00c"],
   ["zone version", 19, "02 00 00000001", "02"],
 ])("validates the EDNS option '%s'", (_, code, valid, invalid) => {
-  expect([isOption(code, bytes(valid)), isOption(code, bytes(invalid))]).toEqual([true, false]);
+  expect([isValidOption(code, bytes(valid)), isValidOption(code, bytes(invalid))]).toEqual([true, false]);
 });

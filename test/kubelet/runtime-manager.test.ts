@@ -6,7 +6,7 @@ import type { PodView } from "../../kubelet/pod-workers/view.js";
 import type { Runner } from "../../kubelet/programs/runner.js";
 import { createRuntimeManager } from "../../kubelet/runtime-manager/index.js";
 import { recoverRuntime } from "../../kubelet/runtime-manager/recover.js";
-import { backOff, crashLoopsAt } from "../../kubelet/runtime-manager/restarts.js";
+import { crashLoopsAt, scheduleRestart } from "../../kubelet/runtime-manager/restarts.js";
 import {
   type ContainerRuntime,
   newRuntime,
@@ -118,7 +118,7 @@ describe("the runtime manager", () => {
       delete c.retryAt;
       startContainer(view.runtime, c, new Date(NOW).toISOString());
       stopContainer(c, 1, new Date(NOW).toISOString());
-      backOff(view, c);
+      scheduleRestart(view, c);
     }
     expect(c.state).toMatchObject({ kind: "terminated", reason: "Error" });
     expect([c.retryAt, crashLoopsAt(view, c)]).toEqual([NOW + seconds * 1000, shown && NOW + shown * 1000]);

@@ -25,7 +25,7 @@ function managerOf(stored: Pod, meanwhile: () => void = () => {}, terminations?:
     }),
     hostIP: () => "10.0.0.1",
     now: () => Date.parse(NOW),
-    resizing: { podForStatus: (of) => of, complete: (status) => status },
+    resizing: { podForStatus: (of) => of, addResizeStatus: (status) => status },
     deviceClaim: () => undefined,
     terminations,
   });

@@ -4,7 +4,7 @@
  */
 
 export class DerError extends Error {}
-export const syntax = (text: string): DerError => new DerError(`asn1: syntax error: ${text}`);
+export const syntaxError = (text: string): DerError => new DerError(`asn1: syntax error: ${text}`);
 const structureError = (text: string): DerError => new DerError(`asn1: structure error: ${text}`);
 
 /** The tag classes: ASN.1's own types, and tags whose meaning depends on the enclosing structure. */
@@ -56,13 +56,13 @@ function parseBase128(bytes: Buffer, offset: number): { readonly value: number; 
   for (let at = offset; at < bytes.length; at++) {
     const byte = bytes[at];
     if (at - offset === 5) throw structureError("base 128 integer too large");
-    if (at === offset && byte === 0x80) throw syntax("integer is not minimally encoded");
+    if (at === offset && byte === 0x80) throw syntaxError("integer is not minimally encoded");
     value = value * 128 + (byte & 0x7f);
     if (byte > 0x7f) continue;
     if (value > 0x7fffffff) throw structureError("base 128 integer too large");
     return { value, next: at + 1 };
   }
-  throw syntax("truncated base 128 integer");
+  throw syntaxError("truncated base 128 integer");
 }
 
 /**
@@ -76,20 +76,20 @@ function parseHeader(bytes: Buffer, offset: number): DerHeader {
   // A tag of all ones means that the real tag follows in base 128.
   if (tag === 0x1f) {
     const longTag = parseBase128(bytes, at);
-    if (longTag.value < 0x1f) throw syntax("non-minimal tag");
+    if (longTag.value < 0x1f) throw syntaxError("non-minimal tag");
     tag = longTag.value;
     at = longTag.next;
   }
   const first = bytes[at++];
-  if (first === undefined) throw syntax("truncated tag or length");
+  if (first === undefined) throw syntaxError("truncated tag or length");
   let length = first;
   // The long form: the low seven bits give the number of length bytes that follow.
   if (first & 0x80) {
-    if (first === 0x80) throw syntax("indefinite length found (not DER)");
+    if (first === 0x80) throw syntaxError("indefinite length found (not DER)");
     length = 0;
     for (let remainingBytes = first & 0x7f; remainingBytes > 0; remainingBytes--) {
       const byte = bytes[at++];
-      if (byte === undefined) throw syntax("truncated tag or length");
+      if (byte === undefined) throw syntaxError("truncated tag or length");
       if (length >= 1 << 23) throw structureError("length too large");
       length = length * 256 + byte;
       if (length === 0) throw structureError("superfluous leading zeros in length");
@@ -109,13 +109,13 @@ export class DerReader {
   }
 
   any(): DerElement {
-    if (this.atEnd) throw syntax("sequence truncated");
+    if (this.atEnd) throw syntaxError("sequence truncated");
     return this.#take(parseHeader(this.bytes, this.#offset));
   }
 
   /** Reads an element with the expected tag. `name` is the Go type shown in errors. */
   expect(tag: number, compound: boolean, name: string): DerElement {
-    if (this.atEnd) throw syntax("sequence truncated");
+    if (this.atEnd) throw syntaxError("sequence truncated");
     const header = parseHeader(this.bytes, this.#offset);
     if (header.class !== UNIVERSAL || header.tag !== tag || header.compound !== compound) {
       const printed = `{class:${header.class} tag:${header.tag} length:${header.length} isCompound:${header.compound}}`;
@@ -134,7 +134,7 @@ export class DerReader {
       if (tag !== undefined && (header.class !== UNIVERSAL || !header.compound || header.tag !== tag))
         throw structureError("sequence tag mismatch");
       offset = header.contentOffset + header.length;
-      if (offset > this.bytes.length) throw syntax("truncated sequence");
+      if (offset > this.bytes.length) throw syntaxError("truncated sequence");
     }
     const result: DerElement[] = [];
     while (!this.atEnd) result.push(this.any());
@@ -143,7 +143,7 @@ export class DerReader {
 
   /** Reads an element with a context-specific tag. */
   context(tag: number): DerReader {
-    if (this.atEnd) throw syntax("sequence truncated");
+    if (this.atEnd) throw syntaxError("sequence truncated");
     const header = parseHeader(this.bytes, this.#offset);
     // Go's message also includes a memory address, which is omitted here.
     if (header.class !== CONTEXT_SPECIFIC || header.tag !== tag || !header.compound)
@@ -187,7 +187,7 @@ export class DerReader {
 
   #take(header: DerHeader): DerElement {
     const end = header.contentOffset + header.length;
-    if (end > this.bytes.length) throw syntax("data truncated");
+    if (end > this.bytes.length) throw syntaxError("data truncated");
     const encoded = this.bytes.subarray(this.#offset, end);
     this.#offset = end;
     return {
@@ -206,7 +206,7 @@ const NO_PARAMETERS =
 
 /** Decodes a DER boolean, which is the single byte 0x00 or 0xff. Source: parseBool. */
 export function parseBoolean(content: Buffer): boolean {
-  if (content.length !== 1 || (content[0] !== 0 && content[0] !== 0xff)) throw syntax("invalid boolean");
+  if (content.length !== 1 || (content[0] !== 0 && content[0] !== 0xff)) throw syntaxError("invalid boolean");
   return content[0] === 0xff;
 }
 
@@ -231,10 +231,10 @@ export function parseInt64(content: Buffer): Buffer {
 export function parseBitString(content: Buffer): Buffer {
   // The first byte is the number of unused bits at the end, which must all be zero.
   const padding = content[0];
-  if (padding === undefined) throw syntax("zero length BIT STRING");
+  if (padding === undefined) throw syntaxError("zero length BIT STRING");
   const last = content[content.length - 1];
   if (padding > 7 || (content.length === 1 && padding > 0) || (last & ((1 << padding) - 1)) !== 0)
-    throw syntax("invalid padding bits in BIT STRING");
+    throw syntaxError("invalid padding bits in BIT STRING");
   const bits = content.subarray(1);
   if (padding === 0) return bits;
   return Buffer.from(bits.map((byte, i) => (byte >> padding) | ((bits[i - 1] ?? 0) << (8 - padding))));
@@ -242,7 +242,7 @@ export function parseBitString(content: Buffer): Buffer {
 
 /** Decodes an object identifier to dotted notation. Source: parseObjectIdentifier. */
 export function parseOid(content: Buffer): string {
-  if (content.length === 0) throw syntax("zero length OBJECT IDENTIFIER");
+  if (content.length === 0) throw syntaxError("zero length OBJECT IDENTIFIER");
   const parts: number[] = [];
   for (let offset = 0; offset < content.length; ) {
     const { value, next } = parseBase128(content, offset);

@@ -1,5 +1,14 @@
 /** Decodes attribute values in distinguished names. Source: encoding/asn1 parseField on `any`. */
-import { type DerElement, DerError, parseBitString, parseBoolean, parseInt64, parseOid, syntax, TAG } from "./der.js";
+import {
+  type DerElement,
+  DerError,
+  parseBitString,
+  parseBoolean,
+  parseInt64,
+  parseOid,
+  syntaxError,
+  TAG,
+} from "./der.js";
 import { checkGeneralizedTime, checkUTCTime } from "./time.js";
 
 const latin1 = (content: Buffer): string => content.toString("latin1");
@@ -9,7 +18,7 @@ const restrictedStringDecoder =
   (name: string, characters: RegExp) =>
   (content: Buffer): string => {
     const text = latin1(content);
-    if (!characters.test(text)) throw syntax(`${name} contains invalid character`);
+    if (!characters.test(text)) throw syntaxError(`${name} contains invalid character`);
     return text;
   };
 

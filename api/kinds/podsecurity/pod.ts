@@ -18,7 +18,7 @@ export interface PodSecuritySubject {
   /** All containers in the order init, regular, ephemeral. */
   readonly containers: readonly Container[];
   /** All security contexts, the pod's first. */
-  readonly setters: readonly ScopedSecurityContext[];
+  readonly securityContexts: readonly ScopedSecurityContext[];
 }
 
 /** A failed Pod Security check. */
@@ -37,14 +37,19 @@ export function toSubject(metadata: Pick<ObjectMeta, "annotations">, spec: PodSp
   const containerContexts = containers.flatMap(({ name, securityContext }) =>
     securityContext ? [{ container: name ?? "", context: securityContext }] : [],
   );
-  return { spec, annotations: metadata.annotations ?? {}, containers, setters: [...podContexts, ...containerContexts] };
+  return {
+    spec,
+    annotations: metadata.annotations ?? {},
+    containers,
+    securityContexts: [...podContexts, ...containerContexts],
+  };
 }
 
 export const isInUserNamespace = ({ spec }: PodSecuritySubject): boolean => spec.hostUsers === false;
 export const isForWindows = ({ spec }: PodSecuritySubject): boolean => spec.os?.name === "windows";
 
 /** Sorts values and removes duplicates. */
-export const sorted = (values: Iterable<string>): string[] => [...new Set(values)].sort();
+export const sortedUnique = (values: Iterable<string>): string[] => [...new Set(values)].sort();
 
 /** Quotes and joins values without escaping them, as in `"a", "b"`. */
 export const quoted = (values: readonly string[]): string => values.map((value) => `"${value}"`).join(", ");
@@ -58,7 +63,7 @@ export const formatNames = (word: string, names: readonly string[]): string =>
 export const namesOf = (containers: readonly Container[]): string[] => containers.map(({ name }) => name ?? "");
 
 /** Names the owners of security contexts, as in `pod and containers "a", "b"`. */
-export function describeSetters(securityContexts: readonly ScopedSecurityContext[]): string {
+export function describeContextOwners(securityContexts: readonly ScopedSecurityContext[]): string {
   const names = securityContexts.flatMap(({ container }) => container ?? []);
   return [
     ...(names.length < securityContexts.length ? ["pod"] : []),

@@ -46,7 +46,7 @@ export async function openEtcd(plane: ControlPlane, port: number, shutdown: Shut
   let url = "";
   const etcd = createEtcd({
     store,
-    contents: createValueCodec(() => plane.server.services.kinds.stored),
+    codec: createValueCodec(() => plane.server.services.kinds.stored),
     url: () => url,
     // a store in memory has no file
     size: () => statSync(path.join(plane.folder, "store.db"), { throwIfNoEntry: false })?.size ?? 0,

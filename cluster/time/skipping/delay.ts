@@ -9,10 +9,10 @@ export interface SkipState {
   /** Clients are connected, and may react to a change. */
   readonly hasConnections: boolean;
   readonly lastRequestAt: number;
-  readonly lastChange: number;
-  readonly lastLeap: number;
+  readonly lastChangeAt: number;
+  readonly lastSkipAt: number;
   /** How many times the clock has skipped since the last client request. */
-  readonly leaps: number;
+  readonly skipCount: number;
 }
 
 /** How long a watching client has to react to a change before time skips. */
@@ -34,9 +34,9 @@ export function delayBeforeSkip({
   hasPendingRequests,
   hasConnections,
   lastRequestAt,
-  lastChange: lastChangeAt,
-  lastLeap: lastSkipAt,
-  leaps: skipCount,
+  lastChangeAt,
+  lastSkipAt,
+  skipCount,
 }: SkipState): number {
   if (dueIn === Number.POSITIVE_INFINITY) return dueIn;
   // The timer is due within 1 ms, which is not worth skipping. Check again just after it has fired.

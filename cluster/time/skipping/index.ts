@@ -68,9 +68,9 @@ export function startSkipping({ clock, activity, store, keep: persistTime, onErr
     hasPendingRequests: clientTracker.hasPendingRequests,
     hasConnections: clientTracker.hasConnections,
     lastRequestAt: clientTracker.lastRequestAt,
-    lastChange: lastChangeAt,
-    lastLeap: lastSkipAt,
-    leaps: skipCount,
+    lastChangeAt: lastChangeAt,
+    lastSkipAt: lastSkipAt,
+    skipCount: skipCount,
   });
   const run = async (): Promise<void> => {
     for (;;) {

@@ -74,7 +74,7 @@ export class MysqlReplica {
    * Runs CHANGE MASTER, START SLAVE, STOP SLAVE or RESET SLAVE, or the equivalent statement with REPLICATION SOURCE or
    * REPLICA.
    */
-  async control(session: SqlSession, statement: string, tokens: SqlTokens): Promise<void> {
+  async runControlStatement(session: SqlSession, statement: string, tokens: SqlTokens): Promise<void> {
     const { store } = this.server;
     const [verb, name] = statement.split(" ");
     const changes = verb === "CHANGE" ? readSourceOptions(tokens) : {};

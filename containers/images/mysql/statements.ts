@@ -118,7 +118,7 @@ async function executeReplicationStatement(
   if (!isGranted(session.user, "SUPER") && !(isShow && isGranted(session.user, "REPLICATION CLIENT")))
     fail("needsPrivilege", "SUPER");
   if (/^RESET (?:MASTER|BINARY)/.test(statement)) return resetBinlog(session, tokens);
-  if (!isShow) return replica.control(session, statement, tokens).then(() => ({}));
+  if (!isShow) return replica.runControlStatement(session, statement, tokens).then(() => ({}));
   if (/SLAVE|REPLICA/.test(statement)) return replica.status(isMysql && !isOldName);
   const rows =
     variables.get("@@log_bin") === 1 ? [[String(variables.get("binlog file")), String(binlog.end()), "", ""]] : [];

@@ -92,7 +92,7 @@ const SECTIONS: Readonly<Record<string, (server: RedisServer) => InfoSection>> =
   }),
   Persistence: ({ disk, config }) => ({
     loading: 0,
-    rdb_changes_since_last_save: disk.changes,
+    rdb_changes_since_last_save: disk.unsavedChanges,
     rdb_bgsave_in_progress: Number(disk.isSaving),
     rdb_last_save_time: disk.savedAt,
     rdb_last_bgsave_status: disk.lastSaveSucceeded ? "ok" : "err",

@@ -43,7 +43,7 @@ export class RedisDisk {
   }
 
   /** Changes since the last snapshot. */
-  get changes(): number {
+  get unsavedChanges(): number {
     return this.server.changes - this.savedChanges;
   }
 
@@ -181,7 +181,7 @@ export class RedisDisk {
   /** Writes the snapshot that a shutdown would write, without affecting LASTSAVE or the `save` rules. */
   checkpoint(): void {
     const { process, config, changes } = this.server;
-    const hasUnsavedChanges = this.changes > 0 && changes !== this.checkpointedChanges;
+    const hasUnsavedChanges = this.unsavedChanges > 0 && changes !== this.checkpointedChanges;
     if (!hasUnsavedChanges || this.aof.isOpen || config.get("save") === "") return;
     if (this.writeSnapshot(process, this.snapshot())) this.checkpointedChanges = changes;
   }
@@ -195,7 +195,7 @@ export class RedisDisk {
       changes: numbers[2 * i + 1],
     }));
     const earliestRule = rules
-      .filter(({ changes }) => this.changes >= changes)
+      .filter(({ changes }) => this.unsavedChanges >= changes)
       .sort((a, b) => a.seconds - b.seconds)[0];
     return (
       earliestRule && {

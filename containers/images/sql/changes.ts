@@ -3,7 +3,7 @@
  * functions, such as `store` and `refuse`, to check values as each row is written. Arrays in templates become
  * comma-separated SQL lists.
  */
-import { assignable, asText, stored } from "./coercion.js";
+import { asText, castForAssignment, withColumnCheck } from "./coercion.js";
 import { fail, SqlError } from "./errors.js";
 import { expression, type SqlContext, type SqlValue } from "./expressions.js";
 import { constantChecks, readAlias, readColumns, readCondition, translateQuery, untypedValues } from "./queries.js";
@@ -51,7 +51,7 @@ const readValue = (context: SqlContext): SqlValue | undefined =>
 
 function valueOrDefault(context: SqlContext, column: SqlColumn, value?: SqlValue): string {
   if (!value) return defaultOf(context, column);
-  const sql = assignable(context, value, column);
+  const sql = castForAssignment(context, value, column);
   // MariaDB may store the current time for NULL in a NOT NULL TIMESTAMP column, which is not simulated.
   const nullMeansCurrentTime =
     context.tokens.dialect.product === "MariaDB" && column.type.name === "timestamp" && column.isRequired;
@@ -90,7 +90,10 @@ function readAssignments(
     // If a column is assigned twice, the last value wins. The earlier value can still cause an error, so iif()
     // evaluates it too. If it is NULL and the column is NOT NULL, NULL is written so that the constraint fails.
     const sqlAfterEarlierNull = column.isRequired ? "NULL" : sql;
-    values.set(column, stored(earlierSql ? `iif(${earlierSql} IS NULL, ${sqlAfterEarlierNull}, ${sql})` : sql, column));
+    values.set(
+      column,
+      withColumnCheck(earlierSql ? `iif(${earlierSql} IS NULL, ${sqlAfterEarlierNull}, ${sql})` : sql, column),
+    );
   });
   const changeConditions = [...values].map(([{ name, type }, newValue]) => {
     // Compare floats as text, so that -0 differs from 0.
@@ -98,7 +101,7 @@ function readAssignments(
     return `${comparable(quoteName(name))} COLLATE BINARY IS NOT ${comparable(newValue)}`;
   });
   for (const column of table.columns)
-    if (column.onUpdate && !values.has(column)) values.set(column, stored(column.onUpdate, column));
+    if (column.onUpdate && !values.has(column)) values.set(column, withColumnCheck(column.onUpdate, column));
   const assignments = [...values].map(([{ name }, sql]) => `${quoteName(name)} = ${sql}`);
   return [`SET ${assignments}`, changeConditions.join(" OR "), [...values.values()]];
 }
@@ -177,9 +180,9 @@ export function translateInsert(context: SqlContext): SqlPlan {
     const value = targetColumns.includes(column)
       ? `column${targetColumns.indexOf(column) + 1}`
       : defaultOf(context, column);
-    if (!column.isAutoIncrement) return stored(value, column);
+    if (!column.isAutoIncrement) return withColumnCheck(value, column);
     // next_id('') generates an ID. NULL asks for one, and so does 0 unless NO_AUTO_VALUE_ON_ZERO is set.
-    const explicitId = keepsZero ? stored(value, column) : `nullif(${stored(value, column)}, 0)`;
+    const explicitId = keepsZero ? withColumnCheck(value, column) : `nullif(${withColumnCheck(value, column)}, 0)`;
     return `convert_or_refuse(next_id(ifnull(${explicitId}, '')), ${typeText(column.type)})`;
   });
   // Without a WHERE clause, SQLite would parse the ON of ON CONFLICT as a join condition.

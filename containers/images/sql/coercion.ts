@@ -54,7 +54,7 @@ const isBinary = (type: SqlType): boolean => type.isBinary || type.name === "jso
 /** Returns a copy of the type whose decimals are shown with trailing zeros up to its scale. */
 export const padded = (type: SqlType): SqlType => ({ ...type, isUnpadded: undefined });
 /** Wraps `sql` in a run-time conversion to `type`. */
-export const converted = (sql: string, type: SqlType): string => `convert(${sql}, ${typeText(type)})`;
+export const withConversion = (sql: string, type: SqlType): string => `convert(${sql}, ${typeText(type)})`;
 
 /** Returns the type of a string that is built from these values. It is binary or national if any of the values is. */
 export const textTypeOf = (values: readonly SqlValue[]): SqlType => ({
@@ -92,7 +92,7 @@ export const enumPosition = ({ sql, type: { values = [] } }: SqlValue): string =
 function castLiteral({ tokens }: SqlContext, { text, at }: NonNullable<SqlValue["literal"]>, type: SqlType): string {
   try {
     const value = convert(text, type, tokens.dialect.product);
-    return type.kind === "float" ? converted(quoteText(text), type) : constantValue(value).sql;
+    return type.kind === "float" ? withConversion(quoteText(text), type) : constantValue(value).sql;
   } catch (error) {
     throw error instanceof SqlError ? Object.assign(error, { at }) : error;
   }
@@ -109,7 +109,7 @@ function castNumber({ isPostgres }: SqlContext, { sql, type: from }: SqlValue, t
   if (type.kind === "integer") return `${conversion}(round_${from.kind}(${sql}, 0), ${typeText(BIGINT)})`;
   // The remaining case is float to decimal, where PostgreSQL keeps only the float's reliable digits.
   const significantDigits = from.bits === 32 ? 6 : 15;
-  return converted(isPostgres ? `round_significant(${sql}, ${significantDigits})` : sql, DECIMAL);
+  return withConversion(isPostgres ? `round_significant(${sql}, ${significantDigits})` : sql, DECIMAL);
 }
 
 /**
@@ -122,9 +122,9 @@ function asMysqlNumber(context: SqlContext, value: SqlValue, { kind }: SqlType):
   if (type.values) return { sql: enumPosition(value), type: BIGINT };
   if (isTemporal(type)) {
     // For an integer, first reduce the time to whole seconds.
-    const moment = kind === "integer" ? converted(sql, { ...type, size: 0 }) : sql;
+    const moment = kind === "integer" ? withConversion(sql, { ...type, size: 0 }) : sql;
     return {
-      sql: converted(`replace(replace(replace(${moment}, '-', ''), ':', ''), ' ', '')`, DECIMAL),
+      sql: withConversion(`replace(replace(replace(${moment}, '-', ''), ':', ''), ' ', '')`, DECIMAL),
       type: DECIMAL,
     };
   }
@@ -134,7 +134,7 @@ function asMysqlNumber(context: SqlContext, value: SqlValue, { kind }: SqlType):
   // even if no row needs it.
   if (value.literal) leadingNumber(value.literal.text, kind, Number(context.scope.isStrict));
   const number = `leading_number(${sql}, '${kind}', ${Number(context.scope.isStrict)})`;
-  return { sql: converted(number, DECIMAL), type: DECIMAL };
+  return { sql: withConversion(number, DECIMAL), type: DECIMAL };
 }
 
 /** Whether this is MySQL's native JSON type. In MariaDB, JSON is just text. */
@@ -162,14 +162,14 @@ export function cast(context: SqlContext, value: SqlValue, target: SqlType): str
     if (value.mapBranches && !(from.isUncertain && type.kind === "integer"))
       return value.mapBranches((branch) => cast(context, branch, type));
     if (isNumeric(from) || from.kind === "boolean") return castNumber(context, value, type);
-    return isPostgres ? converted(sql, type) : castNumber(context, asMysqlNumber(context, value, type), type);
+    return isPostgres ? withConversion(sql, type) : castNumber(context, asMysqlNumber(context, value, type), type);
   }
   // In a comparison, MariaDB treats an invalid cast as the zero date instead of NULL. That is not simulated, so refuse
   // an invalid date here.
   if (context.tokens.dialect.product === "MariaDB" && sql.startsWith("date_or_null("))
     return cast(context, { ...value, sql: sql.replace("date_or_null", "convert_or_refuse") }, target);
   if (from.kind === type.kind && familyOf(from) === familyOf(type)) return sql;
-  if (from.name === "character") return converted(asText(value), type);
+  if (from.name === "character") return withConversion(asText(value), type);
   if (from.name === "uuid") fail("notSimulated", `using a UUID as a ${type.kind}`);
   if (literal) return constantValue(convertOrRefuse(literal.text, type, context.tokens.dialect.product)).sql;
   return `${isPostgres ? "convert" : "convert_or_refuse"}(${sql}, ${typeText(type)})`;
@@ -207,7 +207,7 @@ export function explicitCast(context: SqlContext, value: SqlValue, type: SqlType
   let sql = cast(context, value, isPostgres || type.kind !== "text" ? type : TEXT);
   const truncatesText = type.kind === "text" && type.size !== undefined && (isPostgres || !context.scope.isStrict);
   if (truncatesText) sql = `substr(${sql}, 1, ${type.size})`;
-  if (isPostgres) return converted(sql, type);
+  if (isPostgres) return withConversion(sql, type);
   // Unlike a CHAR column, a cast to CHAR keeps trailing spaces.
   return `convert_or_refuse(${sql}, ${typeText(type.name === "char" ? { ...type, name: "varchar" } : type)})`;
 }
@@ -216,7 +216,7 @@ export function explicitCast(context: SqlContext, value: SqlValue, type: SqlType
  * Returns SQL that implicitly converts a value for assignment to a column. PostgreSQL converts only within a family of
  * types, and to text.
  */
-export function assignable(context: SqlContext, value: SqlValue, { name, type }: SqlColumn): string {
+export function castForAssignment(context: SqlContext, value: SqlValue, { name, type }: SqlColumn): string {
   const { sql, type: from } = value;
   if (context.isPostgres) {
     // Conversions from text, and between booleans, numbers and JSON, need an explicit cast.
@@ -228,7 +228,7 @@ export function assignable(context: SqlContext, value: SqlValue, { name, type }:
     return cast(context, value, type);
   }
   if (isNumeric(type) && isNumeric(from) && value.mapBranches)
-    return assignable(context, { sql: cast(context, value, from), type: from }, { name, type });
+    return castForAssignment(context, { sql: cast(context, value, from), type: from }, { name, type });
   // MySQL may append a time when it copies a DATE column to a numeric one. `column1`, `column2` and so on are the
   // columns of the query in INSERT … SELECT.
   const isColumnCopy = isColumn(value) || /^column\d+$/.test(sql);
@@ -247,7 +247,7 @@ export function assignable(context: SqlContext, value: SqlValue, { name, type }:
 }
 
 /** Returns SQL that checks and converts a value while it is written to a column. */
-export const stored = (sql: string, { name, type }: SqlColumn): string =>
+export const withColumnCheck = (sql: string, { name, type }: SqlColumn): string =>
   `store(${sql}, ${typeText(type)}, ${quoteText(name)})`;
 
 export function asCondition(context: SqlContext, value: SqlValue): string {

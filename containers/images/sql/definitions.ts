@@ -4,7 +4,7 @@
  * and sequences.
  */
 
-import { asCondition, assignable, collation, stored } from "./coercion.js";
+import { asCondition, castForAssignment, collation, withColumnCheck } from "./coercion.js";
 import { roundDecimal } from "./decimal.js";
 import { fail } from "./errors.js";
 import { expression, precedenceOf, type SqlContext } from "./expressions.js";
@@ -196,10 +196,10 @@ class TableBuilder {
     // MySQL shows a number as the column stores it.
     if (!isPostgres && column.type.scale !== undefined && /^-?\d*\.?\d+$/.test(text))
       text = roundDecimal(text, column.type.scale);
-    column.default = { sql: assignable(context, value, column), text };
+    column.default = { sql: castForAssignment(context, value, column), text };
     // MySQL checks the default when the column is defined.
     if (!isPostgres && column.type.name !== "json")
-      this.statements.push(`SELECT ${stored(column.default.sql, column)}`);
+      this.statements.push(`SELECT ${withColumnCheck(column.default.sql, column)}`);
   }
 
   readColumn(): SqlColumn {
@@ -360,7 +360,7 @@ export function alterTable(context: SqlContext): SqlPlan {
   if (!column) return builder.plan("ALTER TABLE");
   const implicitDefault = column.isRequired && !isPostgres ? zeroValue(column) : "NULL";
   // SQLite needs a constant default to add a NOT NULL column, so add it with DEFAULT 0 and then write the real value.
-  const fillExistingRows = `UPDATE ${sqliteName(table)} SET ${quoteName(column.name)} = ${stored(column.default?.sql ?? implicitDefault, column)}`;
+  const fillExistingRows = `UPDATE ${sqliteName(table)} SET ${quoteName(column.name)} = ${withColumnCheck(column.default?.sql ?? implicitDefault, column)}`;
   return builder.plan("ALTER TABLE", `${alter} ADD COLUMN ${builder.columnSql(column)} DEFAULT 0`, fillExistingRows);
 }
 

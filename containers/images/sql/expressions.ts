@@ -2,7 +2,7 @@
  * Parses MySQL and PostgreSQL expressions by precedence climbing, and translates them straight to SQLite's SQL, without
  * a syntax tree. Also infers their types, which decide how values are compared and printed.
  */
-import { asCondition, asText, converted, explicitCast, refuseIf, withScale } from "./coercion.js";
+import { asCondition, asText, explicitCast, refuseIf, withConversion, withScale } from "./coercion.js";
 import { formatDecimal, parseDecimal } from "./decimal.js";
 import { fail, failAt } from "./errors.js";
 import { numericOperand, translateCall } from "./functions.js";
@@ -121,7 +121,7 @@ export interface SqlContext {
 }
 
 function numberValue(text: string, isPostgres: boolean): SqlValue {
-  if (!isPostgres && /e/i.test(text)) return { sql: converted(quoteText(text), FLOAT), type: FLOAT };
+  if (!isPostgres && /e/i.test(text)) return { sql: withConversion(quoteText(text), FLOAT), type: FLOAT };
   const decimal = parseDecimal(text);
   const fits = (bits: number): boolean => BigInt.asIntN(bits, decimal.digits) === decimal.digits;
   if (/^-?\d+$/.test(text) && fits(64)) return { sql: text, type: fits(32) ? INTEGER : BIGINT, isRequired: true };

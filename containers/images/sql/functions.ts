@@ -10,7 +10,6 @@ import {
   collation,
   commonType,
   comparisonType,
-  converted,
   enumPosition,
   explicitCast,
   isColumn,
@@ -20,6 +19,7 @@ import {
   refuseIf,
   scaleOf,
   textTypeOf,
+  withConversion,
   withoutHiddenDigits,
   withScale,
 } from "./coercion.js";
@@ -215,7 +215,7 @@ function translateAbs(context: SqlContext, { sql, type }: SqlValue): SqlValue {
   if (type.kind === "decimal") return { sql: `ltrim(${sql}, '-')`, type };
   // Adding zero turns -0 into 0.
   if (type.kind === "float") return { sql: `(abs(${sql}) + 0)`, type };
-  return { sql: converted(`ltrim(${sql}, '-')`, context.isPostgres ? type : BIGINT), type };
+  return { sql: withConversion(`ltrim(${sql}, '-')`, context.isPostgres ? type : BIGINT), type };
 }
 
 /** Translates `round`, `floor` and `ceil`. */

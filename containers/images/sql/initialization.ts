@@ -86,7 +86,7 @@ export class SqlInitialization {
    * Whether a statement that failed with this error is skipped. At first, only unsimulated statements are. After one
    * skip, every SQL error leads to a skip, because the earlier skip may have caused it.
    */
-  skips(error: unknown): error is SqlError {
+  shouldSkip(error: unknown): error is SqlError {
     return error instanceof SqlError && (this.hasSkipped || error.isNotSimulated);
   }
 
@@ -106,7 +106,7 @@ export class SqlInitialization {
       for (const name of assignedValues) divergence.staleValues.delete(name);
       return reply;
     } catch (error) {
-      if (!this.skips(error)) throw error;
+      if (!this.shouldSkip(error)) throw error;
       for (const name of assignedValues) divergence.staleValues.add(name);
       this.recordSkip(session, statement);
       return { notice: `mockube skipped a statement: ${error.describe(isPostgres).message}` };

@@ -9,13 +9,13 @@ import {
   collation,
   commonType,
   comparisonType,
-  converted,
   isColumn,
   isWhole,
   readsColumns,
   refuseIf,
   scaleOf,
   textTypeOf,
+  withConversion,
   withoutHiddenDigits,
   withScale,
 } from "./coercion.js";
@@ -65,7 +65,7 @@ export function comparable(
 function otherTimeOperands(values: readonly SqlValue[]): string[] {
   const column = values.find(isColumn);
   if (!column || !values.some(({ literal }) => literal)) return values.map(asText);
-  return values.map(({ sql, literal }) => (literal ? converted(sql, column.type) : sql));
+  return values.map(({ sql, literal }) => (literal ? withConversion(sql, column.type) : sql));
 }
 
 export function compare(context: SqlContext, operator: string, left: SqlValue, right: SqlValue): SqlValue {

@@ -62,7 +62,9 @@ export class SqlServer {
       }
     };
     try {
-      return await listenOrReport(this.process, port, { accept, onPortInUse }, () => this.store.load().then(work));
+      return await listenOrReport(this.process, port, { accept, onPortInUse }, () =>
+        this.store.openIfExists().then(work),
+      );
     } finally {
       this.store.close();
       for (const worker of this.workers) worker.signal("KILL");
@@ -90,7 +92,7 @@ export class SqlServer {
     const host = login.isSocket && isLoopback(stream.remoteAddress) ? "localhost" : stream.remoteAddress;
     let session: SqlSession;
     try {
-      await this.store.load();
+      await this.store.openIfExists();
       session = new SqlSession(this, process, this.flavor.authenticate(this, login, host), host, login.database);
     } catch (error) {
       return channel.send(this.errorReply(error));

@@ -145,7 +145,7 @@ export class SqlSession {
     } catch (error) {
       // after some errors, SQLite has rolled back the whole transaction
       const wasRolledBack = this.hasWritten && !server.store.writer.isInTransaction;
-      const abortsTransaction = isPostgres && !server.initialization?.skips(error);
+      const abortsTransaction = isPostgres && !server.initialization?.shouldSkip(error);
       if (this.transaction && (abortsTransaction || wasRolledBack)) this.finish("failed");
       throw this.explainSqlMode(error);
     } finally {

@@ -75,7 +75,7 @@ export class SqlStore {
   ) {}
 
   /** Opens the database file if it exists, in which case it supersedes the seed. */
-  async load(): Promise<void> {
+  async openIfExists(): Promise<void> {
     if (!this.file && this.process.files.kind(`${this.folder}/${DATA_FILE}`)) await this.open();
   }
 

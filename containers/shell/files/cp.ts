@@ -14,7 +14,7 @@ const OPTIONS = `
 export const cp: Program = async (process) => {
   const options = readOptions(process.args, OPTIONS);
   const { files } = process;
-  const { sources, last, isFolder: intoFolder } = sourcesAndTarget(process, options);
+  const { sources, destination: last, isFolder: intoFolder } = sourcesAndTarget(process, options);
   if (options.has("T") && sources.length > 1) throw new UsageError("too many arguments");
   const recursive = options.has("a") || options.has("r") || options.has("R");
   const copyOptions: CopyFileOptions = {

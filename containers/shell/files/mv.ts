@@ -13,7 +13,7 @@ export const mv: Program = async (process) => {
     "f,force i,interactive n,no-clobber T,no-target-directory t,target-directory: u,update v,verbose",
   );
   const { files } = process;
-  const { sources, last, isFolder } = sourcesAndTarget(process, options);
+  const { sources, destination: last, isFolder } = sourcesAndTarget(process, options);
   const withGnu = isGnu(files);
   const targetOf = (from: string): string => (isFolder ? join(last, baseName(from)) : last);
   let failureCode = 0;

@@ -6,7 +6,7 @@ import { isGnu } from "../users.js";
 export interface Targets {
   readonly sources: readonly string[];
   /** The destination: the value of `-t`, or else the last operand. */
-  readonly last: string;
+  readonly destination: string;
   /** Whether the sources go inside the destination, rather than taking its name. */
   readonly isFolder: boolean;
 }
@@ -28,5 +28,5 @@ export function sourcesAndTarget({ files }: Process, options: CommandOptions): T
     throw new UsageError(
       `target '${destination}': ${new SystemError(files.kind(destination) ? "ENOTDIR" : "ENOENT").message}`,
     );
-  return { sources, last: destination, isFolder };
+  return { sources, destination: destination, isFolder };
 }

@@ -67,7 +67,7 @@ export const arithmeticContext = (shell: Shell): ArithmeticContext => ({
       index && variable?.items
         ? variable.items.get(variable.hasKeys ? index.text : String(index.number()))
         : shell.get(name);
-    if (value === undefined) shell.process.trace?.missedVariable(name);
+    if (value === undefined) shell.process.trace?.onVariableMissing(name);
     if (value === undefined && shell.options.has("nounset")) throw unsetVariableError(name);
     return value;
   },

@@ -203,7 +203,7 @@ export function* parameterValue(
     else shell.variables.set(name, text);
     return { value: text };
   }
-  if (value === undefined) shell.process.trace?.missedVariable(parameter.name);
+  if (value === undefined) shell.process.trace?.onVariableMissing(parameter.name);
   if (value === undefined && shell.options.has("nounset") && !isWholeList(parameter))
     throw unsetVariableError(
       parameter.index ? `${name}[${parameter.index.plain ?? (yield* expandToString(shell, parameter.index))}]` : name,

@@ -117,7 +117,7 @@ export class TriggerTimeTracker {
    * Records a sync and returns its trigger time, or undefined if nothing changed. The first sync uses the Service's
    * creation time.
    */
-  next(key: string, service: Service, pods: readonly Pod[]): string | undefined {
+  recordSync(key: string, service: Service, pods: readonly Pod[]): string | undefined {
     const previous = this.lastSyncByService.get(key);
     const createdAt = parseTime(service.metadata.creationTimestamp) ?? 0;
     const current = { service: createdAt, pods: new Map<string, number>() };

@@ -169,7 +169,7 @@ export interface AttachedVolume {
  * Computes a Node's new `status.volumesAttached`, with newly attached volumes at the end. Returns undefined if the list
  * needs no change. Source: statusupdater/node_status_updater.go.
  */
-export function volumesAttached(
+export function planVolumesAttached(
   listed: readonly AttachedVolume[] | undefined,
   attached: readonly string[],
 ): AttachedVolume[] | undefined {

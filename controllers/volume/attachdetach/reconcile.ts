@@ -24,7 +24,7 @@ import {
   VOLUME_ATTACHMENTS,
   type VolumeAttachment,
 } from "./api.js";
-import { attachmentName, attemptDeadline, needsVolumes, planAttachments, volumesAttached } from "./plan.js";
+import { attachmentName, attemptDeadline, needsVolumes, planAttachments, planVolumesAttached } from "./plan.js";
 
 export interface AttachInformers {
   readonly pods: Informer<Pod>;
@@ -253,7 +253,7 @@ export class AttachDetach {
         node,
         (current) => {
           const listed = current.status?.volumesAttached;
-          const next = volumesAttached(listed, change((listed ?? []).map((volume) => volume.name)));
+          const next = planVolumesAttached(listed, change((listed ?? []).map((volume) => volume.name)));
           if (!next) return undefined;
           const { volumesAttached: _, ...status } = current.status ?? {};
           return { ...current, status: next.length ? { ...status, volumesAttached: next } : status };
@@ -284,7 +284,7 @@ export class AttachDetach {
         continue;
       attached.set(attachable.uniqueName, volume);
     }
-    if (!node || !volumesAttached(node.status?.volumesAttached, [...attached.keys()])) return;
+    if (!node || !planVolumesAttached(node.status?.volumesAttached, [...attached.keys()])) return;
     for (const [uniqueName, volume] of attached) {
       if (node.status?.volumesAttached?.some((volume) => volume.name === uniqueName)) continue;
       for (const pod of this.findPodsUsing(volume).filter((pod) => pod.spec.nodeName === name))

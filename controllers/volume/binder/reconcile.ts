@@ -105,12 +105,12 @@ export class Binder {
         return this.bind(action.volume, claim);
       case "pending":
         if (action.note) this.recordClaimEvent(claim, action.note);
-        await this.writer.claimStatus(claim, "Pending", undefined);
+        await this.writer.setClaimPhase(claim, "Pending", undefined);
         return;
       case "lost": {
         // A claim that is Lost keeps its status.
         if (claim.status?.phase === "Lost") return;
-        const { claim: updated, changed } = await this.writer.claimStatus(claim, "Lost", undefined);
+        const { claim: updated, changed } = await this.writer.setClaimPhase(claim, "Lost", undefined);
         if (changed) this.recordClaimEvent(updated, action.note);
         return;
       }
@@ -152,7 +152,7 @@ export class Binder {
     this.volumeNotes.record(name, statement && [statement]);
     switch (action.do) {
       case "phase":
-        await this.writer.volumePhase(volume, action.phase);
+        await this.writer.setVolumePhase(volume, action.phase);
         return;
       case "sync-claim":
         this.enqueueClaim(keyOf(claim!));
@@ -167,7 +167,7 @@ export class Binder {
       case "reclaim":
         // Keep a Failed volume in that phase while the reclaim is retried.
         if (volume.status?.phase !== "Released" && volume.status?.phase !== "Failed")
-          volume = (await this.writer.volumePhase(volume, "Released")).volume;
+          volume = (await this.writer.setVolumePhase(volume, "Released")).volume;
         return this.reclaim(volume).finally(() => {
           const latest = this.informers.volumes.get("", name);
           const latestStatement = latest && explainVolume(latest, action);
@@ -182,9 +182,9 @@ export class Binder {
    */
   private async bind(plannedVolume: PersistentVolume, plannedClaim: PersistentVolumeClaim): Promise<void> {
     const bound = await this.writer.bindVolume(plannedVolume, plannedClaim);
-    const { volume } = await this.writer.volumePhase(bound, "Bound");
+    const { volume } = await this.writer.setVolumePhase(bound, "Bound");
     const claim = await this.writer.bindClaim(plannedClaim, volume);
-    await this.writer.claimStatus(claim, "Bound", volume);
+    await this.writer.setClaimPhase(claim, "Bound", volume);
   }
 
   private buildPlanInput(claim: PersistentVolumeClaim): ClaimPlanInput {
@@ -348,7 +348,7 @@ export class Binder {
 
   /** Marks the volume as Failed. Records an Event only if the status changed. */
   private async markFailed(volume: PersistentVolume, reason: string, text: string): Promise<void> {
-    const { volume: updated, changed } = await this.writer.volumePhase(volume, "Failed", text);
+    const { volume: updated, changed } = await this.writer.setVolumePhase(volume, "Failed", text);
     if (changed) this.recordVolumeEvent(updated, { type: "Warning", reason, message: text });
   }
 

@@ -53,7 +53,7 @@ import {
   dataSourceOf,
   hasPopulator,
   requireCloneSource,
-  snapshotSource,
+  requireSnapshotSource,
   sourceKey,
   unsupportedFeatureError,
 } from "./source.js";
@@ -323,7 +323,7 @@ export class ExternalProvisioner {
     const contents = this.client.resource<VolumeSnapshotContent>(SNAPSHOT_CONTENTS);
     const content =
       contentName === undefined ? undefined : await contents.get("", contentName).catch(ignoreErrors(isNotFound));
-    return snapshotSource(claim, storageClass, snapshot, content);
+    return requireSnapshotSource(claim, storageClass, snapshot, content);
   }
 
   /**

@@ -109,7 +109,7 @@ const goStatus = ({ status }: PersistentVolumeClaim): string =>
  * Checks that the snapshot can be restored into the claim, and returns its handle. Otherwise throws the error that
  * external-provisioner would report. Source: getSnapshotSource.
  */
-export function snapshotSource(
+export function requireSnapshotSource(
   claim: PersistentVolumeClaim,
   { provisioner, metadata }: StorageClass,
   snapshot: VolumeSnapshot,

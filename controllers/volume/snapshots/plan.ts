@@ -27,7 +27,7 @@ export interface SnapshotPlanInput {
   content(name: string): VolumeSnapshotContent | undefined;
   classes(): readonly VolumeSnapshotClass[];
   /** Whether any snapshot of the claim, including this one, is not ready yet. */
-  isBeingTaken(claim: string): boolean;
+  hasPendingSnapshot(claim: string): boolean;
   /** Whether a claim is being restored from this snapshot. */
   isBeingRestored(): boolean;
 }
@@ -69,7 +69,7 @@ export function planSnapshot(snapshot: VolumeSnapshot, input: SnapshotPlanInput)
     spec.source.persistentVolumeClaimName === undefined
       ? undefined
       : input.claim(spec.source.persistentVolumeClaimName);
-  if (claim && hasFinalizer(claim, CLAIM_AS_SOURCE_PROTECTION) && !input.isBeingTaken(claim.metadata.name ?? ""))
+  if (claim && hasFinalizer(claim, CLAIM_AS_SOURCE_PROTECTION) && !input.hasPendingSnapshot(claim.metadata.name ?? ""))
     return { do: "release-claim", claim };
   if (metadata.deletionTimestamp) return planDeletion(snapshot, input);
   const classAction = planClass(snapshot, input);

@@ -86,7 +86,7 @@ export class SnapshotBinder {
       volume: (volume) => volumes.get("", volume),
       content: (content) => (content === "" ? undefined : contents.get("", content)),
       classes: () => classes.list(),
-      isBeingTaken: (claim) =>
+      hasPendingSnapshot: (claim) =>
         snapshots
           .byIndex(SNAPSHOTS_BY_CLAIM, `${namespace}/${claim}`)
           .some(({ metadata, status }) => !status?.readyToUse && !metadata.deletionTimestamp),

@@ -33,7 +33,7 @@ export interface HostsFile {
    */
   every(ms: number, run: () => void): () => void;
   /** Reports that answers may have changed. */
-  changed(): void;
+  notifyChanged(): void;
 }
 
 /** Answers from a hosts file and from lines in the Corefile. Source: CoreDNS plugin/hosts. */
@@ -47,7 +47,7 @@ export function hosts(options: HostsOptions, file: HostsFile): DnsPlugin {
     const text = await file.read();
     if (text === undefined) return;
     tables = [parseHosts(text, zones, options.reverse), inline];
-    file.changed();
+    file.notifyChanged();
   };
   const addressRecords = (name: string, family: 4 | 6): RecordData[] =>
     tables

@@ -118,6 +118,6 @@ export const setup: PluginSetup = (directive, { block, cluster, folder, log }, d
       return () => clearInterval(timer);
     },
     // Treat this as a zone change, so that cached responses are dropped.
-    changed: () => cluster.generation++,
+    notifyChanged: () => cluster.generation++,
   });
 };

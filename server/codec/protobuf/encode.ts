@@ -7,7 +7,7 @@ import type { GoScalar, TypeRef } from "../../../api/kinds/schema/types.js";
 import { byBytes } from "../plan.js";
 import { getMessageDescriptor, type MessageField, type ProtobufMessage } from "./messages.js";
 import type { ProtobufSink } from "./sink.js";
-import { isAbsent, writeSpecial } from "./specials.js";
+import { createSpecialEncoder, isAbsent } from "./specials.js";
 
 export type EncodedFields = Readonly<Record<string, unknown>>;
 /** Writes the content of a message. */
@@ -123,7 +123,7 @@ function itemWriter(fieldNumber: number, type: TypeRef): Write {
       return (writer, value) => writeNested(writer, fieldNumber, writeContent, value);
     }
     case "special": {
-      const writeContent = writeSpecial(type.name, structWriter);
+      const writeContent = createSpecialEncoder(type.name, structWriter);
       return (writer, value) => writeNested(writer, fieldNumber, writeContent, isAbsent(value) ? undefined : value);
     }
     case "list": {

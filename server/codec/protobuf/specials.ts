@@ -55,7 +55,7 @@ function writeTimestamp(writer: ProtobufSink, text: string): void {
  * Creates the encoder for a special type. The encoder treats undefined as Go's zero value. `structEncoder` looks up the
  * encoder of a named struct.
  */
-export function writeSpecial(name: GoSpecial, structEncoder: (name: string) => ValueEncoder): ValueEncoder {
+export function createSpecialEncoder(name: GoSpecial, structEncoder: (name: string) => ValueEncoder): ValueEncoder {
   switch (name) {
     case "Time":
     case "MicroTime":

@@ -21,7 +21,7 @@ export interface DispatchServices {
   readonly streams: Set<() => void>;
   readonly pods?: StreamingRuntime;
   readonly faults?: RequestFaults;
-  readonly metrics?: Pick<RequestMetrics, "watching">;
+  readonly metrics?: Pick<RequestMetrics, "watchEventCounter">;
   /** The injected fault that this watch request triggered, if any. */
   readonly hit?: TriggeredRequestFault;
   /** See `RequestContext.trusted`. */

@@ -33,7 +33,7 @@ export async function watchCollection(
     ? await webSocketOutput(response, connection, protobuf !== undefined)
     : (isCompressed ? gzipBodyOutput : bodyOutput)(response);
   if (!rawOutput) return void reply.hijack();
-  const output = makePausable(rawOutput, server.metrics?.watching(kind));
+  const output = makePausable(rawOutput, server.metrics?.watchEventCounter(kind));
   if (isSilentFromStart(server.hit, query)) output.hold();
   const stop = streamWatch(services, clock, () => services.random(), output, {
     kind,

@@ -85,7 +85,7 @@ it("keeps the old token and warns once while renewal fails", async () => {
 it("a pod waits for its token during an outage", async () => {
   const { state, tokens, pass, token } = setup(600);
   const woken: unknown[] = [];
-  const has = () => tokens.has(POD, () => woken.push(token()));
+  const has = () => tokens.ensureTokens(POD, () => woken.push(token()));
   state.error = new Error("connection refused");
   has();
   await pass(0);
@@ -99,5 +99,5 @@ it("a pod does not wait for a token that the server refuses", async () => {
   const { state, tokens, token } = setup(600);
   state.error = failure(403, "Forbidden");
   await tokens.prepare(POD);
-  expect([tokens.has(POD, () => {}), token()]).toEqual([true, undefined]);
+  expect([tokens.ensureTokens(POD, () => {}), token()]).toEqual([true, undefined]);
 });

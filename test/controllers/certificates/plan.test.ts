@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { isOverdue, planApproval, planSigning } from "../../../controllers/certificates/plan.js";
+import { isDueForDeletion, planApproval, planSigning } from "../../../controllers/certificates/plan.js";
 import { CERTIFICATE, EC, NODE, pem, SERVING } from "../../api/kinds/certificates/samples.js";
 import type { Fixture } from "../../support/fixture.js";
 
@@ -126,7 +126,7 @@ describe("CSR cleaner", () => {
     ],
     ["keeps a CSR with only a custom condition", { conditions: [since("Own", 99)] }, ago(99), false],
   ])("%s", (_what, status, created, overdue) => {
-    expect(isOverdue(request({}, status, created), NOW)).toBe(overdue);
+    expect(isDueForDeletion(request({}, status, created), NOW)).toBe(overdue);
   });
 
   it("deletes a CSR whose certificate has expired", () => {
@@ -135,8 +135,9 @@ describe("CSR cleaner", () => {
       conditions: [{ type: "Approved", status: "True", lastUpdateTime: new Date(far).toISOString() }],
       certificate: issued,
     };
-    expect([isOverdue(request({}, status), far), isOverdue(request({}, { ...status, certificate: "x" }), far)]).toEqual(
-      [true, false],
-    );
+    expect([
+      isDueForDeletion(request({}, status), far),
+      isDueForDeletion(request({}, { ...status, certificate: "x" }), far),
+    ]).toEqual([true, false]);
   });
 });

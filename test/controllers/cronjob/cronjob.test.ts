@@ -7,9 +7,9 @@ import { cronJobController } from "../../../controllers/cronjob/index.js";
 import {
   buildJob,
   findJobsOverLimit,
+  msUntilNextStart,
   planCronJob,
   UnschedulableError,
-  untilNext,
 } from "../../../controllers/cronjob/plan.js";
 import { FakeCluster } from "../support/fake.js";
 import { cronJob, job } from "../support/objects.js";
@@ -23,7 +23,11 @@ const made = (spec: Partial<CronJob["spec"]> = {}): CronJob => {
 };
 const every5 = parseSchedule("*/5 * * * *");
 const decision = (spec: Partial<CronJob["spec"]>, status: CronJob["status"], minutes: number) => {
-  const { at, action, tooMany } = planCronJob(made(spec), status ?? {}, every5, T0 + minutes * MINUTE);
+  const {
+    at,
+    action,
+    hasTooManyMissedStarts: tooMany,
+  } = planCronJob(made(spec), status ?? {}, every5, T0 + minutes * MINUTE);
   return [at === undefined ? undefined : (at - T0) / MINUTE, action, tooMany];
 };
 const active = (...names: string[]) =>
@@ -69,7 +73,7 @@ describe("CronJob scheduling", () => {
   ])("%s", (_, spec, status, minutes, want) => expect(decision(spec, status, minutes)).toEqual(want));
   it("requeues 100 ms after the next scheduled time", () => {
     const wait = (status: CronJob["status"], minutes: number) =>
-      untilNext(made(), status ?? {}, every5, T0 + minutes * MINUTE);
+      msUntilNextStart(made(), status ?? {}, every5, T0 + minutes * MINUTE);
     expect([wait({}, 1), wait({}, 6), wait({ lastScheduleTime: timestamp(T0 + 5 * MINUTE) }, 6)]).toEqual(
       [4, 4, 4].map((m) => m * MINUTE + 100),
     );
@@ -77,7 +81,7 @@ describe("CronJob scheduling", () => {
   it("throws for an impossible date, and does not requeue", () => {
     const never = parseSchedule("0 0 31 2 *");
     expect(() => planCronJob(made(), {}, never, T0)).toThrow(UnschedulableError);
-    expect(untilNext(made(), {}, never, T0)).toBe(Number.POSITIVE_INFINITY);
+    expect(msUntilNextStart(made(), {}, never, T0)).toBe(Number.POSITIVE_INFINITY);
   });
   it("counts @every from lastScheduleTime", () => {
     const status = { lastScheduleTime: timestamp(T0 + 7_000) };

@@ -9,7 +9,7 @@ import {
   shouldRun,
   targetNode,
 } from "../../../controllers/daemonset/nodes.js";
-import { type DaemonSetState, planDaemonSetUpkeep, rollingUpdate } from "../../../controllers/daemonset/plan.js";
+import { type DaemonSetState, planDaemonSetUpkeep, planRollingUpdate } from "../../../controllers/daemonset/plan.js";
 import { calculateStatus } from "../../../controllers/daemonset/status.js";
 
 const NOW = Date.UTC(2026, 0, 2);
@@ -279,7 +279,7 @@ describe("DaemonSet pod management", () => {
   it("replaces failed pods with exponential backoff", () => {
     const failures = new FailedPodBackoff();
     const failed = world(["a"], { a: [pod("p", "a", { phase: "Failed" })] });
-    const at = (ms: number) => planDaemonSetUpkeep(failed, () => failures.wait("a", NOW + ms));
+    const at = (ms: number) => planDaemonSetUpkeep(failed, () => failures.checkOrStart("a", NOW + ms));
     expect(at(0)).toMatchObject({ delete: ["p"], retryMs: undefined, ended: [{ node: "a" }] });
     expect(at(500)).toMatchObject({ delete: [], retryMs: 1000, ended: [] });
     expect(at(1000).delete).toEqual(["p"]);
@@ -351,15 +351,15 @@ describe("DaemonSet rolling update", () => {
       [],
     ],
   ])("%s", (_, w, create, remove) => {
-    expect(rollingUpdate(w)).toEqual({ create, delete: remove });
+    expect(planRollingUpdate(w)).toEqual({ create, delete: remove });
   });
 
   it("keeps an available pod on an ineligible node until a surge pod is available elsewhere", () => {
     const onlyB = (b: Pod[]) => world(["a", "b"], { a: [pod("o", "a", stale)], b }, set({ nodeName: "b" }, SURGE));
-    expect(rollingUpdate(onlyB([pod("n", "b", { ready: false })])).delete).toEqual([]);
-    expect(rollingUpdate(onlyB([pod("n", "b")])).delete).toEqual(["o"]);
+    expect(planRollingUpdate(onlyB([pod("n", "b", { ready: false })])).delete).toEqual([]);
+    expect(planRollingUpdate(onlyB([pod("n", "b")])).delete).toEqual(["o"]);
     expect(
-      rollingUpdate(
+      planRollingUpdate(
         world(["a", "b"], { a: [pod("o", "a", { ...stale, ready: false })] }, set({ nodeName: "b" }, SURGE)),
       ).delete,
     ).toEqual(["o"]);

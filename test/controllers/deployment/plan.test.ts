@@ -15,7 +15,7 @@ import {
   planOldSets,
   planRecreate,
   planScaling,
-  type Scale,
+  type ScaleStep,
   splitNewAndOld,
 } from "../../../controllers/deployment/plan.js";
 import { maxSurge, maxUnavailable, newSetSize } from "../../../controllers/deployment/replica-counts.js";
@@ -47,7 +47,7 @@ function set(
   made.status = { replicas, availableReplicas: available, observedGeneration: 1 };
   return made;
 }
-const show = (steps: readonly Scale[]): string => steps.map((s) => `${s.set.metadata.name}=${s.to}`).join(" ");
+const show = (steps: readonly ScaleStep[]): string => steps.map((s) => `${s.set.metadata.name}=${s.to}`).join(" ");
 
 describe("Deployment maxSurge and maxUnavailable", () => {
   it.each([
@@ -86,7 +86,7 @@ describe("Deployment maxSurge and maxUnavailable", () => {
 describe("Deployment planning", () => {
   const d = (replicas: number, surge: number | string = 1, unavailable: number | string = 0): Deployment =>
     deployment({ replicas, ...rolling(surge, unavailable) });
-  const old = (steps: (newSet: ReplicaSet) => Scale[], newSet: ReplicaSet): string => show(steps(newSet));
+  const old = (steps: (newSet: ReplicaSet) => ScaleStep[], newSet: ReplicaSet): string => show(steps(newSet));
 
   it("scales the new ReplicaSet within maxSurge and spec.replicas", () => {
     const n = set("new", 0);

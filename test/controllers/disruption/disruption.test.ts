@@ -8,7 +8,7 @@ import {
   countHealthyPods,
   expectedCounts,
   findDisruptedPods,
-  getDisruptionTimeout,
+  msUntilDisruptionExpires,
   needsControllerScale,
 } from "../../../controllers/disruption/plan.js";
 import { formatLabelSelectorAsGo } from "../../../controllers/runtime/format-selector.js";
@@ -122,7 +122,7 @@ describe("PodDisruptionBudget calculation", () => {
       { status: "True", reason: "TerminationByKubelet", lastTransitionTime: timestamp(NOW) },
       undefined,
     ],
-  ])("%s", (_title, condition, wait) => expect(getDisruptionTimeout(pod("a", { condition }), NOW)).toBe(wait));
+  ])("%s", (_title, condition, wait) => expect(msUntilDisruptionExpires(pod("a", { condition }), NOW)).toBe(wait));
   it("formats selectors in Events as Go does", () => {
     expect(formatLabelSelectorAsGo(undefined)).toBe("nil");
     expect(

@@ -294,11 +294,11 @@ describe("EndpointSlice trafficDistribution", () => {
 describe("TriggerTimeTracker", () => {
   it("returns the Service's creation time first, then the time of a pod change, then undefined", () => {
     const times = new TriggerTimeTracker();
-    expect(times.next("d/s", service(), [pod("a")])).toBe("2025-01-01T00:00:00Z");
-    expect(times.next("d/s", service(), [pod("a"), pod("b", { since: "2025-01-01T00:00:09Z" })])).toBe(
+    expect(times.recordSync("d/s", service(), [pod("a")])).toBe("2025-01-01T00:00:00Z");
+    expect(times.recordSync("d/s", service(), [pod("a"), pod("b", { since: "2025-01-01T00:00:09Z" })])).toBe(
       "2025-01-01T00:00:09Z",
     );
-    expect(times.next("d/s", service(), [pod("a"), pod("b", { since: "2025-01-01T00:00:09Z" })])).toBeUndefined();
+    expect(times.recordSync("d/s", service(), [pod("a"), pod("b", { since: "2025-01-01T00:00:09Z" })])).toBeUndefined();
   });
 });
 

@@ -113,7 +113,7 @@ describe("topology-aware hints", () => {
   it("detects an overloaded zone when the zone weights change", () => {
     const state = new HintState();
     expect([state.isEmpty, state.isOverloaded(undefined)]).toEqual([true, false]);
-    state.put(
+    state.setAllocation(
       "IPv4",
       new Map([
         ["a", 2],

@@ -2,7 +2,7 @@ import { afterEach, describe, expect, it } from "vitest";
 import { createClient } from "../../../client/index.js";
 import { createBalancerController } from "../../../controllers/external/index.js";
 import {
-  balancerAddresses,
+  allocateAddresses,
   CLEANUP_FINALIZER,
   isBackendNode,
   neededStep,
@@ -56,15 +56,15 @@ describe("cloud load balancer planning", () => {
     ["assigns an IP on GKE", "gke", service(), [{ ip: "203.0.113.1" }]],
     ["honours loadBalancerIP on AKS", "aks", service({ loadBalancerIP: "192.0.2.7" }), [{ ip: "192.0.2.7" }]],
   ])("%s", (_title, environment, asked, expected) =>
-    expect(balancerAddresses(environment, asked, free)).toEqual(expected),
+    expect(allocateAddresses(environment, asked, free)).toEqual(expected),
   );
 
   it("skips IPs in use, fails when none is left, and puts the region in AWS hostnames", () => {
-    expect(balancerAddresses("gke", service(), { ...free, isTaken: (ip) => ip.startsWith("203.") })).toEqual([
+    expect(allocateAddresses("gke", service(), { ...free, isTaken: (ip) => ip.startsWith("203.") })).toEqual([
       { ip: "198.51.100.1" },
     ]);
-    expect(balancerAddresses("gke", service(), { ...free, isTaken: () => true })).toBe("no address is left");
-    expect(balancerAddresses("eks", service(), { ...free, region: "eu-central-1" })).toEqual([
+    expect(allocateAddresses("gke", service(), { ...free, isTaken: () => true })).toBe("no address is left");
+    expect(allocateAddresses("eks", service(), { ...free, region: "eu-central-1" })).toEqual([
       { hostname: expect.stringContaining(".eu-central-1.elb.") },
     ]);
   });

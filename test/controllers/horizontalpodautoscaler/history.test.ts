@@ -99,6 +99,6 @@ describe("HPA scaling behavior", () => {
       max: 9,
       behavior,
     });
-    expect([allowed.replicas, allowed.limit.reason, allowed.waits]).toEqual([5, "ScaleDownLimit", false]);
+    expect([allowed.replicas, allowed.limit.reason, allowed.mayScaleLater]).toEqual([5, "ScaleDownLimit", false]);
   });
 });

@@ -317,7 +317,7 @@ describe("Job pod tracking", () => {
       pod("c"),
       pod("d", { phase: "Succeeded", tracked: false }),
     ];
-    const { status, release } = planTracking(
+    const { status, podsToRelease: release } = planTracking(
       job({ backoffLimit: 9 }),
       { succeeded: 1 },
       see(job(), pods),
@@ -336,9 +336,11 @@ describe("Job pod tracking", () => {
   it("keeps the finalizer of a failed indexed pod until its replacement exists", () => {
     const of = indexed({ backoffLimitPerIndex: 1 });
     const pods = [failed("a", { index: 0 })];
-    expect(names(planTracking(of, {}, see(of, pods), undefined, NOW).release)).toEqual([]);
+    expect(names(planTracking(of, {}, see(of, pods), undefined, NOW).podsToRelease)).toEqual([]);
     expect(
-      names(planTracking(of, {}, see(of, [...pods, pod("b", { index: 0, failures: 1 })]), undefined, NOW).release),
+      names(
+        planTracking(of, {}, see(of, [...pods, pod("b", { index: 0, failures: 1 })]), undefined, NOW).podsToRelease,
+      ),
     ).toEqual(["a"]);
   });
   it("records completedIndexes instead of UIDs for an Indexed Job", () => {
@@ -348,7 +350,7 @@ describe("Job pod tracking", () => {
       pod("a", { index: 1, phase: "Succeeded" }),
       pod("x", { index: 9, phase: "Succeeded" }),
     ];
-    const { status, release } = planTracking(
+    const { status, podsToRelease: release } = planTracking(
       of,
       { completedIndexes: "0", succeeded: 1 },
       see({ ...of, status: { completedIndexes: "0" } }, pods),
@@ -360,7 +362,13 @@ describe("Job pod tracking", () => {
   });
   it("removes at most 500 finalizers per sync", () => {
     const pods = Array.from({ length: 600 }, (_, i) => pod(`p${i}`, { phase: "Succeeded" }));
-    const { release, more } = planTracking(job({ completions: 600 }), {}, see(job(), pods), undefined, NOW);
+    const { podsToRelease: release, hasMore: more } = planTracking(
+      job({ completions: 600 }),
+      {},
+      see(job(), pods),
+      undefined,
+      NOW,
+    );
     expect([release.length, more]).toEqual([500, true]);
   });
 });

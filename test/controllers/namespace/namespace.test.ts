@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { createNamespaceController } from "../../../controllers/namespace/index.js";
-import { conditionsAfter, podEstimate } from "../../../controllers/namespace/plan.js";
+import { conditionsAfter, estimateTerminationSeconds } from "../../../controllers/namespace/plan.js";
 import type { ServedResource } from "../../../controllers/runtime/served-resources.js";
 import { createRootCAPublisher, serviceAccountController } from "../../../controllers/serviceaccount/index.js";
 import { createKubelet, defaultNodes } from "../../../kubelet/index.js";
@@ -180,7 +180,7 @@ describe("namespace deletion planning", () => {
       spec: { terminationGracePeriodSeconds: grace },
       status: { phase },
     });
-    expect(podEstimate([pod(30), pod(60, "Succeeded")], 0, 1000)).toBe(30);
-    expect(podEstimate([pod(30)], 0, 30_000)).toBe(0);
+    expect(estimateTerminationSeconds([pod(30), pod(60, "Succeeded")], 0, 1000)).toBe(30);
+    expect(estimateTerminationSeconds([pod(30)], 0, 30_000)).toBe(0);
   });
 });

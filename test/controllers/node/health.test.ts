@@ -4,7 +4,7 @@ import {
   GRACE_MS,
   isUnresponsive,
   type NodeHealth,
-  observe,
+  observeHealth,
   STARTUP_GRACE_MS,
   unknownConditions,
 } from "../../../controllers/node/health.js";
@@ -66,7 +66,7 @@ describe("node heartbeat tracking", () => {
     ],
     ["ignores a removed Ready condition", node(undefined), undefined, saved, saved.lastSeenAt],
   ])("%s", (_, n, l, before, probe) => {
-    expect(observe(n, l as never, before, now).lastSeenAt).toBe(probe);
+    expect(observeHealth(n, l as never, before, now).lastSeenAt).toBe(probe);
   });
 
   it("applies the grace period, or the startup grace period before the first report", () => {

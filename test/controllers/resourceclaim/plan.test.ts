@@ -6,7 +6,7 @@ import {
   type ResourceClaimTemplate,
   resolvePodClaim,
 } from "../../../client/helpers/resource-claims.js";
-import { buildClaim, FINALIZER, isDone, planClaim, reservation } from "../../../controllers/resourceclaim/plan.js";
+import { buildClaim, buildReservation, FINALIZER, isDone, planClaim } from "../../../controllers/resourceclaim/plan.js";
 
 const pod = (more: object = {}, meta: object = {}): Pod =>
   ({
@@ -94,7 +94,7 @@ describe("ResourceClaim reservations", () => {
       undefined,
     ],
   ])("%s", (_, of, status, consumer) => {
-    expect(reservation(of, claim(status))).toEqual(consumer);
+    expect(buildReservation(of, claim(status))).toEqual(consumer);
   });
 
   it.each([

@@ -3,7 +3,7 @@ import { KINDS } from "../../../api/kinds/registry.js";
 import type { ResourceQuota } from "../../../client/api.js";
 import type { ActivityTracker, Controller } from "../../../client/component/types.js";
 import { createResourceQuotaController } from "../../../controllers/resourcequota/index.js";
-import { isComplete, plan } from "../../../controllers/resourcequota/plan.js";
+import { hasUsageForAllLimits, plan } from "../../../controllers/resourcequota/plan.js";
 import { type Live, live } from "../support/live.js";
 
 const controller = createResourceQuotaController({ list: () => KINDS.filter((k) => !k.storedAs) });
@@ -42,9 +42,13 @@ describe("ResourceQuota status planning", () => {
   });
 
   it("treats a status as complete only if it has current limits and all usage", () => {
-    expect(isComplete(quota({ hard: { pods: "1" } }, { hard: { pods: "1" }, used: { pods: "0" } }))).toBe(true);
-    expect(isComplete(quota({ hard: { pods: "1" } }, { hard: { pods: "1" } }))).toBe(false);
-    expect(isComplete(quota({ hard: { pods: "2" } }, { hard: { pods: "1" }, used: { pods: "0" } }))).toBe(false);
+    expect(hasUsageForAllLimits(quota({ hard: { pods: "1" } }, { hard: { pods: "1" }, used: { pods: "0" } }))).toBe(
+      true,
+    );
+    expect(hasUsageForAllLimits(quota({ hard: { pods: "1" } }, { hard: { pods: "1" } }))).toBe(false);
+    expect(hasUsageForAllLimits(quota({ hard: { pods: "2" } }, { hard: { pods: "1" }, used: { pods: "0" } }))).toBe(
+      false,
+    );
   });
 });
 

@@ -2,7 +2,7 @@ import { afterEach, describe, expect, it } from "vitest";
 import { startCluster } from "../../../cluster/index.js";
 import { customResourceDefinitionController } from "../../../controllers/customresourcedefinition/index.js";
 import { createStorageVersionMigrator } from "../../../controllers/storageversionmigrator/index.js";
-import { definitionAtFinish } from "../../../controllers/storageversionmigrator/plan.js";
+import { crdStatusAtFinish } from "../../../controllers/storageversionmigrator/plan.js";
 import { world } from "../../server/pipeline/world.js";
 import type { Fixture } from "../../support/fixture.js";
 import { type Live, runControllers } from "../support/live.js";
@@ -70,7 +70,7 @@ describe("storage version migrator", () => {
 
     const changedMeanwhile = await w.patch(CRD, { spec: { versions: versions("v1") } });
     expect(
-      definitionAtFinish(w.get("storageversionmigrations/m") as Fixture, changedMeanwhile as Fixture).storedVersions,
+      crdStatusAtFinish(w.get("storageversionmigrations/m") as Fixture, changedMeanwhile as Fixture).storedVersions,
     ).toBeUndefined();
   });
 

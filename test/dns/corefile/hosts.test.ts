@@ -23,7 +23,7 @@ nonsense b.example.org
 10.0.0.6
 `;
 
-const never: HostsFile = { read: async () => undefined, every: () => () => {}, changed: () => {} };
+const never: HostsFile = { read: async () => undefined, every: () => () => {}, notifyChanged: () => {} };
 
 /** The plugin of the lines in braces, with the file above. */
 async function started(lines = "", args = "/etc/hosts", file: Partial<HostsFile> = {}) {
@@ -121,7 +121,7 @@ describe("DNS hosts plugin", () => {
         [period, run] = [ms, again];
         return () => ended++;
       },
-      changed: () => changes++,
+      notifyChanged: () => changes++,
     });
     const addresses = (): string[] => shown(plugin.serve(request("a.org A"), nextOf()) as DnsAnswer);
     expect([addresses(), period, changes]).toEqual([["a.org. 3600 A 10.0.0.1"], 2000, 1]);

@@ -57,7 +57,7 @@ function join(identity: string, { network, skewMs = 0 }: Conditions = {}): Membe
     log: silentLog,
     random: () => 0.5,
     identity,
-    own: { add: (node) => void runs.add(node), delete: (node) => void runs.delete(node) },
+    ownNodes: { add: (node) => void runs.add(node), delete: (node) => void runs.delete(node) },
     isShared: () => true,
   });
   const member = {

@@ -25,17 +25,17 @@ describe("the rate limit for login codes", () => {
     let now = 0;
     const guard = createCodeGuard(() => now);
     for (let i = 0; i < 99; i++) guard.recordFailure("a");
-    expect(guard.waitFor("a")).toBe(0);
+    expect(guard.requiredWaitMs("a")).toBe(0);
     guard.recordFailure("a");
-    expect([guard.waitFor("a"), guard.waitFor("b")]).toEqual([2000, 0]);
+    expect([guard.requiredWaitMs("a"), guard.requiredWaitMs("b")]).toEqual([2000, 0]);
     now += 2000;
-    expect(guard.waitFor("a")).toBe(0);
+    expect(guard.requiredWaitMs("a")).toBe(0);
     guard.recordFailure("a");
-    expect(guard.waitFor("a")).toBe(2000);
+    expect(guard.requiredWaitMs("a")).toBe(2000);
   });
   it("delays everyone after many wrong codes from different addresses", () => {
     const guard = createCodeGuard(() => 0);
     for (let i = 0; i < 500; i++) guard.recordFailure(String(i));
-    expect(guard.waitFor("new")).toBe(1000);
+    expect(guard.requiredWaitMs("new")).toBe(1000);
   });
 });

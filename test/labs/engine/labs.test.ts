@@ -10,7 +10,7 @@ import { run } from "../../../labs/engine/commands.js";
 import { explainFailure } from "../../../labs/engine/evidence.js";
 import { findByReference, findLab, readLab } from "../../../labs/engine/format.js";
 import { type GetRequest, get, parseGetArgs } from "../../../labs/engine/get.js";
-import { firstStep } from "../../../labs/engine/progress.js";
+import { initialProgress } from "../../../labs/engine/progress.js";
 import { shellFor } from "../../../labs/engine/shell.js";
 import type { LabSession } from "../../../labs/engine/steps.js";
 import { parseLabTexts } from "../../../labs/engine/texts.js";
@@ -63,8 +63,8 @@ it("is looked up without URL-decoding a percent sign in the path", async () => {
 describe("a lab in progress after mockube has moved", () => {
   it("is found by name, even if an earlier version stored its folder", async () => {
     const lab = await findLab("volumes");
-    expect(firstStep(lab, "/desk", "en").lab).toBe("volumes");
-    expect(firstStep({ ...lab, folder: "/mine/volumes" }, "/desk", "en").lab).toBe("/mine/volumes");
+    expect(initialProgress(lab, "/desk", "en").lab).toBe("volumes");
+    expect(initialProgress({ ...lab, folder: "/mine/volumes" }, "/desk", "en").lab).toBe("/mine/volumes");
     expect((await findByReference("/gone/mockube/labs/volumes")).folder).toBe(lab.folder);
     await expect(findByReference("/gone/volumes")).rejects.toThrow('there is no lab "/gone/volumes"');
   });

@@ -9,7 +9,7 @@ import { pollChecks } from "../../../labs/engine/check.js";
 import { restartStep } from "../../../labs/engine/course.js";
 import { describeFailures } from "../../../labs/engine/evidence.js";
 import type { Lab, LabCheck } from "../../../labs/engine/format.js";
-import { firstStep } from "../../../labs/engine/progress.js";
+import { initialProgress } from "../../../labs/engine/progress.js";
 import { beginStep, type LabSession, scoreNow, waitForStep } from "../../../labs/engine/steps.js";
 import { dailyTime } from "../../../labs/engine/variables/index.js";
 import { addedPermissions } from "../../../labs/engine/variables/permissions.js";
@@ -43,7 +43,7 @@ function sessionFor(steps: readonly (readonly LabCheck[])[], exam?: Lab["exam"])
     },
     steps: steps.map((checks) => ({ checks, solution: "" })),
   };
-  return { api, lab, desk: { folder, env: {} }, progress: firstStep(lab, folder, "en") };
+  return { api, lab, desk: { folder, env: {} }, progress: initialProgress(lab, folder, "en") };
 }
 
 async function passes(get: string, holds: string): Promise<boolean> {

@@ -9,7 +9,7 @@ export interface SchemasWithRules {
    * Whether the schema has a rule that is not inside an `allOf`. If it has none, upstream also ignores the rules inside
    * `allOf`.
    */
-  readonly any: boolean;
+  readonly hasRulesOutsideAllOf: boolean;
 }
 
 const hasDirectRules = (props: JSONSchemaProps): boolean => (props["x-kubernetes-validations"]?.length ?? 0) > 0;
@@ -42,5 +42,5 @@ export function findSchemasWithRules(schema: Structural): SchemasWithRules {
     return subtreeHasRules;
   };
   visit(schema);
-  return { nodes, any: hasRulesOutsideAllOf };
+  return { nodes, hasRulesOutsideAllOf: hasRulesOutsideAllOf };
 }

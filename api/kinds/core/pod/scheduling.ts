@@ -307,7 +307,7 @@ export function validateTolerations(
 }
 
 /** Returns the identity of a toleration: all fields except tolerationSeconds. */
-export const tolerationText = ({ key = "", operator = "", value = "", effect = "" }: Toleration): string =>
+export const tolerationIdentity = ({ key = "", operator = "", value = "", effect = "" }: Toleration): string =>
   JSON.stringify([key, operator, value, effect]);
 
 /**
@@ -320,8 +320,8 @@ export function validateOnlyAddedTolerations(
   path: string,
   options: PodValidationOptions,
 ): FieldError[] {
-  const present = new Set((next ?? []).map(tolerationText));
-  if ((old ?? []).some((toleration) => !present.has(tolerationText(toleration))))
+  const present = new Set((next ?? []).map(tolerationIdentity));
+  if ((old ?? []).some((toleration) => !present.has(tolerationIdentity(toleration))))
     return [forbidden(path, "existing toleration can not be modified except its tolerationSeconds")];
   return validateTolerations(next, path, options);
 }

@@ -6,7 +6,7 @@ import { nameIsDNSSubdomain } from "../../../machinery/names.js";
 import { builtInKind } from "../../builtin.js";
 import { showInternal } from "../../core/pod/internal.js";
 import { validateOverhead } from "../../core/pod/resources.js";
-import { tolerationText, validateTolerations } from "../../core/pod/scheduling.js";
+import { tolerationIdentity, validateTolerations } from "../../core/pod/scheduling.js";
 import type { Kind } from "../../kind.js";
 import { AGE_COLUMN, column, objectPrinter } from "../../printing.js";
 import type { Toleration } from "../../schema/api/core.v1.js";
@@ -23,7 +23,7 @@ import { deprecatedNodeLabel } from "../../validation/node-labels.js";
 /** Validates the tolerations and rejects duplicates. The comparison ignores tolerationSeconds. */
 function validateSchedulingTolerations(tolerations: readonly Toleration[], path: string): FieldError[] {
   const errors = validateTolerations(tolerations, path, { allowTaintTolerationComparisonOperators: false });
-  const isDuplicate = repeats(tolerations.map(tolerationText));
+  const isDuplicate = repeats(tolerations.map(tolerationIdentity));
   for (const [i, toleration] of tolerations.entries())
     if (isDuplicate[i]) errors.push(duplicate(`${path}[${i}]`, showInternal("Toleration", toleration)));
   return errors;

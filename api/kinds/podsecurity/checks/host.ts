@@ -3,7 +3,15 @@
  * policy/check_host{Namespaces,PathVolumes,Ports,ProbesAndhostLifecycle}.go, check_windowsHostProcess.go.
  */
 import type { Container, LifecycleHandler } from "../../schema/api/core.v1.js";
-import { describeSetters, formatNames, namesOf, type PodSecurityCheck, plural, quoted, sorted } from "../pod.js";
+import {
+  describeContextOwners,
+  formatNames,
+  namesOf,
+  type PodSecurityCheck,
+  plural,
+  quoted,
+  sortedUnique,
+} from "../pod.js";
 
 export const hostNamespaces: PodSecurityCheck = ({ spec }) => {
   const shared = (["hostNetwork", "hostPID", "hostIPC"] as const).filter((field) => spec[field]);
@@ -26,7 +34,7 @@ export const hostPorts: PodSecurityCheck = ({ containers }) => {
     (ports ?? []).flatMap(({ hostPort }) => (hostPort ? [String(hostPort)] : []));
   const violating = containers.filter((container) => portsOf(container).length > 0);
   if (violating.length === 0) return undefined;
-  const ports = sorted(violating.flatMap(portsOf));
+  const ports = sortedUnique(violating.flatMap(portsOf));
   return { reason: "hostPort", detail: `${describeUsage(namesOf(violating), "hostPort", ports)} ${ports.join(", ")}` };
 };
 
@@ -48,20 +56,20 @@ function hostsOf({ livenessProbe, readinessProbe, startupProbe, lifecycle }: Con
 export const probeHosts: PodSecurityCheck = ({ containers }) => {
   const violating = containers.filter((container) => hostsOf(container).length > 0);
   if (violating.length === 0) return undefined;
-  const hosts = sorted(violating.flatMap(hostsOf));
+  const hosts = sortedUnique(violating.flatMap(hostsOf));
   const description = "probe or lifecycle host";
   return {
     reason: description,
-    detail: `${describeUsage(sorted(namesOf(violating)), description, hosts)} ${quoted(hosts)}`,
+    detail: `${describeUsage(sortedUnique(namesOf(violating)), description, hosts)} ${quoted(hosts)}`,
   };
 };
 
-export const windowsHostProcess: PodSecurityCheck = ({ setters }) => {
+export const windowsHostProcess: PodSecurityCheck = ({ securityContexts: setters }) => {
   const violating = setters.filter(({ context }) => context.windowsOptions?.hostProcess);
   return violating.length > 0
     ? {
         reason: "hostProcess",
-        detail: `${describeSetters(violating)} must not set securityContext.windowsOptions.hostProcess=true`,
+        detail: `${describeContextOwners(violating)} must not set securityContext.windowsOptions.hostProcess=true`,
       }
     : undefined;
 };

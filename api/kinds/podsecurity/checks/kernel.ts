@@ -1,5 +1,5 @@
 /** Checks for kernel settings. Sources: pod-security-admission policy/check_{sysctls,procMount_baseline}.go. */
-import { formatNames, namesOf, type PodSecurityCheck, quoted, sorted } from "../pod.js";
+import { formatNames, namesOf, type PodSecurityCheck, quoted, sortedUnique } from "../pod.js";
 
 /** Sysctls that affect only the pod, by the first minor version that allows them. */
 const SAFE_SYSCTLS: readonly (readonly [since: number, names: readonly string[]])[] = [
@@ -41,7 +41,7 @@ export function sysctls(version: number): PodSecurityCheck {
 export const procMount: PodSecurityCheck = ({ containers }) => {
   const violating = containers.filter(({ securityContext }) => (securityContext?.procMount ?? "Default") !== "Default");
   if (violating.length === 0) return undefined;
-  const types = sorted(violating.map(({ securityContext }) => securityContext?.procMount ?? ""));
+  const types = sortedUnique(violating.map(({ securityContext }) => securityContext?.procMount ?? ""));
   return {
     reason: "procMount",
     detail: `${formatNames("container", namesOf(violating))} must not set securityContext.procMount to ${quoted(types)}`,

@@ -4,7 +4,7 @@
  */
 import { quote } from "../../../machinery/field.js";
 import {
-  describeSetters,
+  describeContextOwners,
   formatNames,
   namesOf,
   type PodSecurityCheck,
@@ -13,7 +13,7 @@ import {
   plural,
   quoted,
   type ScopedSecurityContext,
-  sorted,
+  sortedUnique,
 } from "../pod.js";
 
 const isConfined = (type: string | undefined): boolean => type === "RuntimeDefault" || type === "Localhost";
@@ -22,7 +22,7 @@ const APPARMOR_ANNOTATION_PREFIX = "container.apparmor.security.beta.kubernetes.
 const isAllowedAppArmor = (profile: string): boolean =>
   profile === "" || profile === "runtime/default" || profile.startsWith("localhost/");
 
-export const appArmorProfile: PodSecurityCheck = ({ setters, annotations }) => {
+export const appArmorProfile: PodSecurityCheck = ({ securityContexts: setters, annotations }) => {
   const violating = setters.filter(
     ({ context }) => context.appArmorProfile && !isConfined(context.appArmorProfile.type),
   );
@@ -31,11 +31,11 @@ export const appArmorProfile: PodSecurityCheck = ({ setters, annotations }) => {
   );
   if (violating.length + badAnnotations.length === 0) return undefined;
   const subjects = [
-    ...(violating.length > 0 ? [describeSetters(violating)] : []),
+    ...(violating.length > 0 ? [describeContextOwners(violating)] : []),
     ...(badAnnotations.length > 0 ? [plural("annotation", badAnnotations)] : []),
   ].join(" and ");
   const values = [
-    ...sorted(violating.map(({ context }) => context.appArmorProfile?.type ?? "")),
+    ...sortedUnique(violating.map(({ context }) => context.appArmorProfile?.type ?? "")),
     ...badAnnotations.map(([key, value]) => `${key}=${quote(value)}`).sort(),
   ];
   return {
@@ -48,7 +48,7 @@ export const SELINUX_TYPES = ["container_t", "container_init_t", "container_kvm_
 
 export const seLinuxOptions =
   (allowed: readonly string[]): PodSecurityCheck =>
-  ({ setters }) => {
+  ({ securityContexts: setters }) => {
     const typeOf = ({ context }: ScopedSecurityContext): string => context.seLinuxOptions?.type ?? "";
     const isBadType = (type: string): boolean => type !== "" && !allowed.includes(type);
     const violating = setters.filter(
@@ -58,7 +58,7 @@ export const seLinuxOptions =
         scopedContext.context.seLinuxOptions?.role,
     );
     if (violating.length === 0) return undefined;
-    const types = sorted(violating.map(typeOf).filter(isBadType));
+    const types = sortedUnique(violating.map(typeOf).filter(isBadType));
     const details = [
       ...(types.length > 0 ? [formatNames("type", types)] : []),
       ...(["user", "role"] as const)
@@ -67,7 +67,7 @@ export const seLinuxOptions =
     ];
     return {
       reason: "seLinuxOptions",
-      detail: `${describeSetters(violating)} set forbidden securityContext.seLinuxOptions: ${details.join("; ")}`,
+      detail: `${describeContextOwners(violating)} set forbidden securityContext.seLinuxOptions: ${details.join("; ")}`,
     };
   };
 
@@ -80,7 +80,7 @@ const isAllowedSeccomp = (profile: string): boolean =>
 /** Checks the annotations that specified seccomp profiles before Kubernetes 1.19. */
 export const seccompAnnotations: PodSecurityCheck = ({ containers, annotations }) => {
   const keys = [SECCOMP_POD_ANNOTATION, ...namesOf(containers).map((name) => SECCOMP_CONTAINER_PREFIX + name)];
-  const violating = sorted(
+  const violating = sortedUnique(
     keys
       .filter((key) => annotations[key] !== undefined && !isAllowedSeccomp(annotations[key]))
       .map((key) => `${key}=${quote(annotations[key])}`),
@@ -90,13 +90,13 @@ export const seccompAnnotations: PodSecurityCheck = ({ containers, annotations }
     : undefined;
 };
 
-export function seccompProfile({ setters }: PodSecuritySubject): PodViolation | undefined {
+export function seccompProfile({ securityContexts: setters }: PodSecuritySubject): PodViolation | undefined {
   const violating = setters.filter(({ context }) => context.seccompProfile && !isConfined(context.seccompProfile.type));
   if (violating.length === 0) return undefined;
-  const types = sorted(violating.map(({ context }) => context.seccompProfile?.type ?? ""));
+  const types = sortedUnique(violating.map(({ context }) => context.seccompProfile?.type ?? ""));
   return {
     reason: SECCOMP_REASON,
-    detail: `${describeSetters(violating)} must not set securityContext.seccompProfile.type to ${quoted(types)}`,
+    detail: `${describeContextOwners(violating)} must not set securityContext.seccompProfile.type to ${quoted(types)}`,
   };
 }
 

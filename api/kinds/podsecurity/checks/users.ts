@@ -1,13 +1,13 @@
 /**
  * Checks for the user that containers run as. Sources: pod-security-admission policy/check_{runAsNonRoot,runAsUser}.go.
  */
-import { describeSetters, formatNames, namesOf, type PodSecurityCheck } from "../pod.js";
+import { describeContextOwners, formatNames, namesOf, type PodSecurityCheck } from "../pod.js";
 
-export const runAsNonRoot: PodSecurityCheck = ({ containers, setters, spec }) => {
+export const runAsNonRoot: PodSecurityCheck = ({ containers, securityContexts: setters, spec }) => {
   const reason = "runAsNonRoot != true";
   const violating = setters.filter(({ context }) => context.runAsNonRoot === false);
   if (violating.length > 0)
-    return { reason, detail: `${describeSetters(violating)} must not set securityContext.runAsNonRoot=false` };
+    return { reason, detail: `${describeContextOwners(violating)} must not set securityContext.runAsNonRoot=false` };
   if (spec.securityContext?.runAsNonRoot) return undefined;
   const unset = containers.filter(({ securityContext }) => securityContext?.runAsNonRoot === undefined);
   return unset.length > 0
@@ -18,9 +18,9 @@ export const runAsNonRoot: PodSecurityCheck = ({ containers, setters, spec }) =>
     : undefined;
 };
 
-export const runAsRoot: PodSecurityCheck = ({ setters }) => {
+export const runAsRoot: PodSecurityCheck = ({ securityContexts: setters }) => {
   const violating = setters.filter(({ context }) => context.runAsUser === 0);
   return violating.length > 0
-    ? { reason: "runAsUser=0", detail: `${describeSetters(violating)} must not set runAsUser=0` }
+    ? { reason: "runAsUser=0", detail: `${describeContextOwners(violating)} must not set runAsUser=0` }
     : undefined;
 };

@@ -3,7 +3,7 @@
  * policy/check_restrictedVolumes.go.
  */
 import type { Volume } from "../../schema/api/core.v1.js";
-import { formatNames, type PodSecurityCheck, plural, quoted, sorted } from "../pod.js";
+import { formatNames, type PodSecurityCheck, plural, quoted, sortedUnique } from "../pod.js";
 
 const ALLOWED = [
   "configMap",
@@ -23,7 +23,7 @@ const typeOf = ({ name: _, ...sources }: Volume): string => Object.keys(sources)
 export const restrictedVolumes: PodSecurityCheck = ({ spec }) => {
   const violating = (spec.volumes ?? []).filter((volume) => !ALLOWED.some((source) => volume[source]));
   if (violating.length === 0) return undefined;
-  const types = sorted(violating.map(typeOf));
+  const types = sortedUnique(violating.map(typeOf));
   const subjects = `${formatNames(
     "volume",
     violating.map(({ name }) => name),

@@ -60,7 +60,7 @@ export class ClusterBus implements PeerHandler {
         timeout: Number(config.get("cluster-node-timeout")),
         needsAllSlots: config.get("cluster-require-full-coverage") !== "no",
         mayFailOver: config.get("cluster-replica-no-failover") !== "yes",
-        delay: Math.random,
+        random: Math.random,
         log: (text) => log("*", text),
       },
     );

@@ -14,7 +14,7 @@ export interface ClusterRules {
   readonly needsAllSlots: boolean;
   readonly mayFailOver: boolean;
   /** Returns a random number from 0 to 1, which scales the jitter before an election. */
-  delay(): number;
+  random(): number;
   log(text: string): void;
 }
 
@@ -271,7 +271,7 @@ export class ClusterView {
       const rank = this.peers.filter(
         (node) => node.main === master.id && node.isLinked && node.offset > me.offset,
       ).length;
-      const delayMs = 500 + Math.floor(rules.delay() * 500) + rank * 1000;
+      const delayMs = 500 + Math.floor(rules.random() * 500) + rank * 1000;
       this.election = { at: now + delayMs };
       rules.log(`Start of election delayed for ${delayMs} milliseconds (rank #${rank}, offset ${me.offset}).`);
     }

@@ -159,7 +159,7 @@ class PolicyDispatch {
       state.requireReinvocation();
       this.reinvocation.setShouldReinvoke();
       this.reinvocation.markMutated();
-      this.#versioned.finish();
+      this.#versioned.writeBack();
     }
     if (!this.reinvocation.isReinvoke) state.saveOutput(attributes);
   }

@@ -107,7 +107,7 @@ export function checkDryRun({ name, webhook }: WebhookAccessor, { dryRun }: Requ
  * Prepares a webhook call, without sending it yet. `round` is set only for mutating webhooks. The round is part of the
  * call's cache key, so a reinvocation does not reuse the first call's result.
  */
-export function callWebhook(
+export function prepareWebhookCall(
   hook: WebhookAccessor,
   request: AdmissionRequestAttributes,
   ctx: RequestContext,

@@ -10,10 +10,10 @@ import type { AdmissionPlugin, ReinvocationContext } from "../types.js";
 import { createWebhookSource, type WebhookAccessor } from "./accessors.js";
 import { addAuditAnnotation, addWebhookAnnotations, annotationKeySuffix } from "./audit-annotations.js";
 import {
-  callWebhook,
   checkDryRun,
   createAdmissionRequest,
   failedCallError,
+  prepareWebhookCall,
   type VersionedAttributes,
   WebhookCallError,
   type WebhookCaller,
@@ -68,7 +68,7 @@ class WebhookDispatch {
     const { attributes } = this.request;
     if (this.reinvocation.isReinvoke) this.state.checkOutputChanged(attributes);
     for (const [index, hook] of hooks.entries()) this.dispatch(hook, index);
-    this.accessor.finish();
+    this.accessor.writeBack();
     if (!this.reinvocation.isReinvoke) this.state.saveOutput(attributes);
   }
 
@@ -113,7 +113,7 @@ class WebhookDispatch {
     const { ctx } = this;
     checkDryRun(hook, ctx);
     const [outcome] = this.services.callExternal([
-      callWebhook(
+      prepareWebhookCall(
         hook,
         createAdmissionRequest(this.request, ctx, matchedKind, versioned),
         ctx,

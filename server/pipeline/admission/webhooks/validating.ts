@@ -7,10 +7,10 @@ import type { AdmissionPlugin } from "../types.js";
 import { createWebhookSource, type WebhookAccessor } from "./accessors.js";
 import { addAuditAnnotation, addWebhookAnnotations, annotationKeySuffix } from "./audit-annotations.js";
 import {
-  callWebhook,
   checkDryRun,
   createAdmissionRequest,
   failedCallError,
+  prepareWebhookCall,
   type VersionedAttributes,
   type WebhookCaller,
   type WebhookOutcome,
@@ -48,7 +48,7 @@ export function validatingWebhooks(store: Store, caller: WebhookCaller): Admissi
       if (matching.length === 0) return;
       for (const { hook } of matching) checkDryRun(hook, ctx);
       const outcomes = services.callExternal(
-        matching.map(({ hook, question }) => callWebhook(hook, question, ctx, caller)),
+        matching.map(({ hook, question }) => prepareWebhookCall(hook, question, ctx, caller)),
       );
       const errors = outcomes.map((outcome, i) => outcomeToError(matching[i]?.hook, outcome, i, ctx));
       for (const error of errors) if (error) throw error;

@@ -82,7 +82,7 @@ export class VersionedAccessor {
 
   convertTo(type: ObjectType): VersionedAttributes {
     if (!this.#versioned || !isSameType(this.#versioned.type, type)) {
-      this.finish();
+      this.writeBack();
       this.#versioned = toVersionedAttributes(this.services, this.attributes, type);
     }
     return this.#versioned;
@@ -98,7 +98,7 @@ export class VersionedAccessor {
    * Copies the changes into the request's object. If the webhooks made managedFields invalid, the old ones stay.
    * Source: fieldmanager/admission.go.
    */
-  finish(): void {
+  writeBack(): void {
     const { kind, type: requestType = kind, object } = this.attributes;
     if (!this.#isChanged || !object || !this.#versioned?.object) return;
     const { type, object: changed } = this.#versioned;

@@ -24,10 +24,10 @@ import {
   createEmptyObject,
   createFieldFilter,
   createManagerConverter,
+  createVersionDiffer,
   isManagedFields,
-  otherVersions,
   reconcileManaged,
-  sameEntries,
+  reuseStoredEntries,
   stripMeta,
   trackUpdate,
   truncateToSeconds,
@@ -211,7 +211,7 @@ function tryApply(context: ApplyContext, type: MergeType, state: ApplyState, for
       subresource,
       filter: createFieldFilter(context),
       other: (version, from, to) =>
-        otherVersions(
+        createVersionDiffer(
           context,
           from as ApiObject,
           to as ApiObject,
@@ -248,7 +248,7 @@ function buildApplyResult(
   const liveEntries = context.live?.metadata?.managedFields;
   let object = result ?? context.live ?? state.live;
   const encoded = encodeManaged(state.managed);
-  const entries = encoded && liveEntries ? sameEntries(encoded, liveEntries) : encoded;
+  const entries = encoded && liveEntries ? reuseStoredEntries(encoded, liveEntries) : encoded;
   object = withManagedFields(object, entries);
   if (context.manager === "kubectl" && object.metadata.annotations?.[LAST_APPLIED])
     object = withLastApplied(object, context.patchObject);

@@ -98,7 +98,7 @@ export const truncateToSeconds = (iso: string): string => (iso.includes(".") ? i
  * Returns a function that gives the write's diff in another API version, for managers that wrote in that version. Each
  * diff is computed on first use.
  */
-export function otherVersions(
+export function createVersionDiffer(
   context: WriteContext,
   live: ApiObject,
   next: ApiObject,
@@ -227,7 +227,7 @@ export function trackUpdate(
         changes,
         context.apiVersion,
         filter,
-        otherVersions(context, live, next, changes),
+        createVersionDiffer(context, live, next, changes),
       ),
     );
   };
@@ -277,11 +277,11 @@ export function updateManagedFields<T extends ApiObject>(context: UpdateContext 
     throw error;
   }
   const entries = encodeManaged(managed);
-  return withManagedFields(next, entries && sameEntries(entries, context.live?.metadata?.managedFields));
+  return withManagedFields(next, entries && reuseStoredEntries(entries, context.live?.metadata?.managedFields));
 }
 
 /** Returns the stored list if the new one has the same entries, so that later comparisons are fast. */
-export function sameEntries(
+export function reuseStoredEntries(
   entries: ManagedFieldsEntry[],
   stored: ManagedFieldsEntry[] | undefined,
 ): ManagedFieldsEntry[] {

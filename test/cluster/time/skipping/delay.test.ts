@@ -8,9 +8,9 @@ const quiet: SkipState = {
   hasPendingRequests: false,
   hasConnections: false,
   lastRequestAt: 1e6 - 500,
-  lastChange: 1e6,
-  lastLeap: 1e6,
-  leaps: 0,
+  lastChangeAt: 1e6,
+  lastSkipAt: 1e6,
+  skipCount: 0,
 };
 
 describe("delayBeforeSkip", () => {
@@ -19,15 +19,15 @@ describe("delayBeforeSkip", () => {
     ["never skips if no awaited timer is pending", { dueIn: Number.POSITIVE_INFINITY }, Number.POSITIVE_INFINITY],
     ["waits for a timer that is about to fire", { dueIn: 1 }, 2],
     ["waits while a request is in flight", { hasPendingRequests: true }, REACTION_MS],
-    ["gives watchers time to react to a change", { hasConnections: true, lastChange: 1e6 - 5 }, REACTION_MS - 5],
-    ["skips once watchers have had time to react", { hasConnections: true, lastChange: 1e6 - REACTION_MS }, 0],
+    ["gives watchers time to react to a change", { hasConnections: true, lastChangeAt: 1e6 - 5 }, REACTION_MS - 5],
+    ["skips once watchers have had time to react", { hasConnections: true, lastChangeAt: 1e6 - REACTION_MS }, 0],
     ["skips once a second after 8 s without requests", { lastRequestAt: 1e6 - 8000 }, 1000],
     [
       "skips every ten seconds after 80 s without requests",
-      { lastRequestAt: 1e6 - 80_000, lastLeap: 1e6 - 9000 },
+      { lastRequestAt: 1e6 - 80_000, lastSkipAt: 1e6 - 9000 },
       1000,
     ],
-    ["skips immediately if the last skip was long ago", { lastRequestAt: 1e6 - 8000, lastLeap: 1e6 - 2000 }, 0],
-    ["slows down after 100 consecutive skips", { leaps: 101 }, REACTION_MS],
+    ["skips immediately if the last skip was long ago", { lastRequestAt: 1e6 - 8000, lastSkipAt: 1e6 - 2000 }, 0],
+    ["slows down after 100 consecutive skips", { skipCount: 101 }, REACTION_MS],
   ])("%s", (_what, moment, pause) => expect(delayBeforeSkip({ ...quiet, ...moment })).toBe(pause));
 });

@@ -32,7 +32,7 @@ function nodes(
       timeout: TIMEOUT,
       needsAllSlots: true,
       mayFailOver: true,
-      delay: () => 0,
+      random: () => 0,
       log,
       ...rules,
     });

@@ -11,7 +11,7 @@ import {
   MAX_WAIT_FOR_UNMOUNT_MS,
   needsVolumes,
   planAttachments,
-  volumesAttached,
+  planVolumesAttached,
 } from "../../../../controllers/volume/attachdetach/plan.js";
 
 const attachable = {
@@ -159,8 +159,8 @@ describe("attach/detach planning", () => {
   });
   it("preserves the order of volumesAttached", () => {
     const listed = ["a", "b"].map((name) => ({ name, devicePath: "" }));
-    expect(volumesAttached(listed, ["b", "a"])).toBeUndefined();
-    expect(volumesAttached(undefined, [])).toBeUndefined();
-    expect(volumesAttached(listed, ["c", "b"])?.map((v) => v.name)).toEqual(["b", "c"]);
+    expect(planVolumesAttached(listed, ["b", "a"])).toBeUndefined();
+    expect(planVolumesAttached(undefined, [])).toBeUndefined();
+    expect(planVolumesAttached(listed, ["c", "b"])?.map((v) => v.name)).toEqual(["b", "c"]);
   });
 });

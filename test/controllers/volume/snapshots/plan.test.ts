@@ -65,7 +65,7 @@ const factsOf = (world: World): SnapshotPlanInput => ({
   volume: () => ("volume" in world ? world.volume : volume()),
   content: (name) => world.contents?.find(({ metadata }) => metadata.name === name),
   classes: () => world.classes ?? [volumeClass("k")],
-  isBeingTaken: () => true,
+  hasPendingSnapshot: () => true,
   isBeingRestored: () => world.isBeingRestored ?? false,
 });
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { PersistentVolumeClaim, StorageClass } from "../../../../controllers/volume/api.js";
-import { snapshotSource } from "../../../../controllers/volume/provisioner/source.js";
+import { requireSnapshotSource } from "../../../../controllers/volume/provisioner/source.js";
 import type { VolumeSnapshot, VolumeSnapshotContent } from "../../../../controllers/volume/snapshots/api.js";
 
 const ALLOW = "snapshot.storage.kubernetes.io/allow-volume-mode-change";
@@ -11,7 +11,7 @@ function restore(change: (objects: ReturnType<typeof ready>) => unknown) {
   const objects = ready();
   change(objects);
   const { claim, snapshot, content } = objects;
-  return snapshotSource(
+  return requireSnapshotSource(
     claim as PersistentVolumeClaim,
     DISK,
     snapshot as VolumeSnapshot,

@@ -34,8 +34,8 @@ export const nano: Program = async (process) => {
   const editor = new NanoEditor(editorFiles(process.files), {
     tab: Math.max(1, Number(options.value("T") ?? nanorc.get("tabsize")) || 8),
     hasNumbers: options.has("l") || nanorc.has("linenumbers"),
-    isIndented: options.has("i") || nanorc.has("autoindent"),
-    hasSpaces: options.has("E") || nanorc.has("tabstospaces"),
+    autoIndents: options.has("i") || nanorc.has("autoindent"),
+    expandsTabs: options.has("E") || nanorc.has("tabstospaces"),
     isReadOnly: options.has("v"),
   });
   const [line, column] = (startPosition ?? "+1").slice(1).split(",").map(Number);

@@ -8,9 +8,9 @@ export interface NanoOptions {
   /** Whether line numbers are shown. */
   readonly hasNumbers: boolean;
   /** Auto-indent: a new line copies the previous line's indentation. */
-  readonly isIndented: boolean;
+  readonly autoIndents: boolean;
   /** Whether Tab inserts spaces. */
-  readonly hasSpaces: boolean;
+  readonly expandsTabs: boolean;
   readonly isReadOnly: boolean;
 }
 
@@ -102,11 +102,11 @@ export class NanoText {
 
   newLine(): void {
     const [indent] = /^[ \t]*/.exec(this.currentLine.slice(0, this.buffer.cursor.column)) ?? [""];
-    this.type(`\n${this.options.isIndented ? indent : ""}`);
+    this.type(`\n${this.options.autoIndents ? indent : ""}`);
   }
 
   indent(): void {
-    const { tab, hasSpaces: expandsTabs } = this.options;
+    const { tab, expandsTabs } = this.options;
     this.type(expandsTabs ? " ".repeat(tab - (this.column % tab)) : "\t");
   }
 
