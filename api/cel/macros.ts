@@ -219,7 +219,7 @@ function transformMacro(resultKind: "list" | "map" | "entry"): (call: MacroCall)
         : builder.call("cel.@mapInsert", builder.accu(), value);
     return buildCollectingLoop(
       builder,
-      { range: target as Expr, vars: names, init: { kind: "map", offset: offset, entries: [] } },
+      { range: target as Expr, vars: names, init: { kind: "map", offset, entries: [] } },
       addElement,
       filter,
     );
@@ -229,7 +229,7 @@ function transformMacro(resultKind: "list" | "map" | "entry"): (call: MacroCall)
 function expandHas({ offset, args }: MacroCall): MacroExpansion {
   const [arg] = args as [Expr];
   return arg.kind === "select"
-    ? { ...arg, offset: offset, testOnly: true }
+    ? { ...arg, offset, testOnly: true }
     : { offset: arg.offset, error: "invalid argument to has() macro" };
 }
 

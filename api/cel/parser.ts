@@ -245,7 +245,7 @@ class CelParser extends PrimaryParser {
     const field = this.parseFieldName(109, AFTER_MEMBER);
     if (field === undefined) this.reportError(offset, "unsupported ident kind");
     if (!optional) return { kind: "select", offset: op.offset, operand, field: field ?? "", testOnly: false };
-    const name: Expr = { kind: "literal", offset: offset, type: "string", value: field ?? "" };
+    const name: Expr = { kind: "literal", offset, type: "string", value: field ?? "" };
     return { kind: "call", offset: op.offset, name: "_?._", args: [operand, name] };
   }
 

@@ -59,13 +59,13 @@ export abstract class PrimaryParser extends Recovery {
 
   protected reportError(offset: number, message: string): Expr {
     this.errors.push([offset, message]);
-    return { kind: "error", offset: offset };
+    return { kind: "error", offset };
   }
 
   /** Builds a call node, or the macro's expansion if the call matches a macro. */
   protected buildCall(offset: number, name: string, args: readonly Expr[], target?: Expr): Expr {
-    const expanded = expandMacro(this.macros, { offset: offset, name, target, args });
-    if (expanded === undefined) return { kind: "call", offset: offset, name, ...(target ? { target } : {}), args };
+    const expanded = expandMacro(this.macros, { offset, name, target, args });
+    if (expanded === undefined) return { kind: "call", offset, name, ...(target ? { target } : {}), args };
     return "error" in expanded ? this.reportError(expanded.offset, expanded.error) : expanded;
   }
 
@@ -333,12 +333,12 @@ export abstract class PrimaryParser extends Recovery {
         const value = parseIntegerLiteral(unsigned ? text.slice(0, -1) : text, negative, unsigned);
         return value === undefined
           ? this.reportError(offset, `invalid ${name} literal`)
-          : { kind: "literal", offset: offset, type: name, value };
+          : { kind: "literal", offset, type: name, value };
       }
       case "NUM_FLOAT": {
         const value = negative ? -Number(text) : Number(text);
         return Number.isFinite(value)
-          ? { kind: "literal", offset: offset, type: "double", value }
+          ? { kind: "literal", offset, type: "double", value }
           : this.reportError(offset, "invalid double literal");
       }
       case "STRING":
@@ -346,12 +346,12 @@ export abstract class PrimaryParser extends Recovery {
         const bytes = type === "BYTES";
         const result = decodeTextLiteral(bytes ? text.slice(1) : text, bytes);
         if ("error" in result) return this.reportError(offset, result.error);
-        return { kind: "literal", offset: offset, type: bytes ? "bytes" : "string", value: result.value };
+        return { kind: "literal", offset, type: bytes ? "bytes" : "string", value: result.value };
       }
       case "null":
-        return { kind: "literal", offset: offset, type: "null", value: null };
+        return { kind: "literal", offset, type: "null", value: null };
       default:
-        return { kind: "literal", offset: offset, type: "bool", value: type === "true" };
+        return { kind: "literal", offset, type: "bool", value: type === "true" };
     }
   }
 }

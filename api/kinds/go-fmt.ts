@@ -13,8 +13,8 @@ const isMap = (value: unknown): value is Record<string, unknown> =>
 /** Whether Go would decode a number as an int64. Numbers written with a fraction or exponent are floats. */
 export function isInt(value: unknown): boolean {
   if (!(value instanceof NumberText)) return typeof value === "bigint" || Number.isSafeInteger(value);
-  const { integer: whole } = value;
-  return whole !== undefined && BigInt.asIntN(64, whole) === whole;
+  const { integer } = value;
+  return integer !== undefined && BigInt.asIntN(64, integer) === integer;
 }
 
 /** Formats a float like Go's `%v`. Exponent notation is used if the magnitude is below 1e-04 or at least 1e+06. */

@@ -103,16 +103,16 @@ export function planCronJob(cronJob: CronJob, status: CronJobStatus, schedule: S
   const hasTooManyMissedStarts = count > MAX_MISSED_SCHEDULES;
   const deadline = cronJob.spec.startingDeadlineSeconds;
   if (deadline !== undefined && scheduledAt + milliseconds(deadline) < now)
-    return { at: scheduledAt, action: "late", hasTooManyMissedStarts: hasTooManyMissedStarts };
+    return { at: scheduledAt, action: "late", hasTooManyMissedStarts };
   const active = status.active ?? [];
   const isAlreadyStarted =
     active.some((ref) => ref.name === jobName(cronJob, scheduledAt)) ||
     parseTime(status.lastScheduleTime) === scheduledAt;
-  if (isAlreadyStarted) return { at: scheduledAt, action: "none", hasTooManyMissedStarts: hasTooManyMissedStarts };
+  if (isAlreadyStarted) return { at: scheduledAt, action: "none", hasTooManyMissedStarts };
   return {
     at: scheduledAt,
     action: cronJob.spec.concurrencyPolicy === "Forbid" && active.length > 0 ? "blocked" : "start",
-    hasTooManyMissedStarts: hasTooManyMissedStarts,
+    hasTooManyMissedStarts,
   };
 }
 

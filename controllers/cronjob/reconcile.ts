@@ -86,8 +86,8 @@ export function createReconcile(deps: CronJobDeps): Reconcile {
       const delayMs = msUntilNextStart(cronJob, status, schedule, now);
       return Number.isFinite(delayMs) ? { requeueAfterMs: delayMs, periodic: "scheduled" } : undefined;
     };
-    const { at, action, hasTooManyMissedStarts: tooMany } = decision;
-    if (tooMany)
+    const { at, action, hasTooManyMissedStarts } = decision;
+    if (hasTooManyMissedStarts)
       recordEvent(
         "Warning",
         "TooManyMissedTimes",

@@ -96,7 +96,7 @@ export function buildStatus(
   const { generation } = budget.metadata;
   return {
     ...(generation === undefined ? {} : { observedGeneration: generation }),
-    ...(Object.keys(disruptedPods).length > 0 ? { disruptedPods: disruptedPods } : {}),
+    ...(Object.keys(disruptedPods).length > 0 ? { disruptedPods } : {}),
     disruptionsAllowed: allowed,
     currentHealthy,
     desiredHealthy: desired,

@@ -138,7 +138,7 @@ export function surveyPods(job: Job, pods: readonly Pod[], record: BackoffRecord
       previouslySucceeded,
       succeeded,
       ...(failed ? { failed } : {}),
-      awaitingReplacement: awaitingReplacement,
+      awaitingReplacement,
     },
   };
 }

@@ -59,7 +59,7 @@ export function createStatusTracker(
     }
   };
 
-  return async (job, survey, { status, podsToRelease: release, final, hasMore: more }, onSaved) => {
+  return async (job, survey, { status, podsToRelease, final, hasMore }, onSaved) => {
     let current = job;
     let storedStatus = omitZeroValues(job.status ?? {});
     /** Writes the status if it differs from the stored one, and returns whether that produced a new Job object. */
@@ -73,9 +73,9 @@ export function createStatusTracker(
     };
     const wasWritten = await saveIfChanged(status);
     if (wasWritten) onSaved();
-    const results = await Promise.allSettled(release.map((pod) => removeTrackingFinalizer(podClient, pod)));
+    const results = await Promise.allSettled(podsToRelease.map((pod) => removeTrackingFinalizer(podClient, pod)));
     const uidsWithFinalizer = trackedUids(survey.pods);
-    for (const [i, pod] of release.entries())
+    for (const [i, pod] of podsToRelease.entries())
       if (results[i]?.status === "fulfilled") uidsWithFinalizer.delete(pod.metadata.uid ?? "");
     const countedStatus = countReleasedPods(status, uidsWithFinalizer);
     const failure = firstFailure(results);
@@ -84,7 +84,7 @@ export function createStatusTracker(
       throw failure;
     }
     const finishedStatus =
-      final && !more ? addTerminalCondition(countedStatus, final, status.terminating ?? 0) : undefined;
+      final && !hasMore ? addTerminalCondition(countedStatus, final, status.terminating ?? 0) : undefined;
     await saveIfChanged(finishedStatus ?? countedStatus);
     if (finishedStatus && final) recordFinish(current, final);
   };

@@ -139,7 +139,7 @@ export function planTracking(
     };
   if (indexed && survey.indexes) status = withIndexes(status, survey.indexes, succeededIndexes);
   const [statusWithCondition, final] = addInterimCondition(status, finishCondition, now);
-  return { status: statusWithCondition, podsToRelease: podsToRelease, ...(final ? { final } : {}), hasMore: hasMore };
+  return { status: statusWithCondition, podsToRelease, ...(final ? { final } : {}), hasMore };
 }
 
 function withIndexes(

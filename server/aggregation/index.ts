@@ -23,7 +23,7 @@ import { findServiceProgram, resolveService, type ServiceRouting } from "../webh
 import { responseErrorText } from "../webhooks/status.js";
 import { type BackendResolver, createBackendResolver, type Identity } from "./backends.js";
 import { type DiscoveredVersion, discover } from "./discovery.js";
-import { deleteNamespaceContent, type RemainingContent } from "./namespace-deletion.js";
+import { deleteNamespaceContent, type RemainingAggregatedContent } from "./namespace-deletion.js";
 import { type AggregatedOpenApi, downloadOpenApi } from "./openapi.js";
 import { type AggregatedResponse, get } from "./request.js";
 
@@ -211,9 +211,9 @@ export class Aggregator {
   }
 
   /** Deletes a namespace's objects from aggregated APIs, and reports the remaining objects. */
-  async empty(namespace: string): Promise<RemainingContent> {
+  async empty(namespace: string): Promise<RemainingAggregatedContent> {
     const results = await Promise.all(
-      this.availableServices().map(async (spec): Promise<RemainingContent> => {
+      this.availableServices().map(async (spec): Promise<RemainingAggregatedContent> => {
         const cached = await this.fetchDiscovery(spec.group, spec.version);
         return cached
           ? deleteNamespaceContent(this.resolveBackend(spec, NAMESPACE_CONTROLLER), spec.group, cached, namespace)

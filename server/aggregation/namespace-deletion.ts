@@ -11,7 +11,7 @@ import type { DiscoveredVersion } from "./discovery.js";
 import { type AggregatedResponse, send } from "./request.js";
 
 /** The objects that are left in a namespace. Resources are named as in `flunders.wardle.example.com`. */
-export interface RemainingContent {
+export interface RemainingAggregatedContent {
   readonly remaining: ReadonlyMap<string, number>;
   readonly errors: readonly string[];
 }
@@ -33,7 +33,7 @@ export async function deleteNamespaceContent(
   group: string,
   { version, resources = [] }: DiscoveredVersion,
   namespace: string,
-): Promise<RemainingContent> {
+): Promise<RemainingAggregatedContent> {
   const remaining = new Map<string, number>();
   const errors: string[] = [];
   const isDeletable = ({ scope, verbs = [] }: DeletableResource): boolean =>

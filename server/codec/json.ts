@@ -396,10 +396,10 @@ function isTextTooDeep(text: string): boolean {
 const INT64_LIMIT = 2n ** 63n;
 
 /** Converts a number as Go does for `interface{}`: to an exact int64 if possible, otherwise to a float. */
-function toGoNumber({ value, integer: whole }: NumberText): number | bigint {
-  return whole === undefined || Number.isSafeInteger(value) || whole < -INT64_LIMIT || whole >= INT64_LIMIT
+function toGoNumber({ value, integer }: NumberText): number | bigint {
+  return integer === undefined || Number.isSafeInteger(value) || integer < -INT64_LIMIT || integer >= INT64_LIMIT
     ? value
-    : whole;
+    : integer;
 }
 
 /**

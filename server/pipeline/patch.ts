@@ -72,7 +72,7 @@ export function patch(
     throw unsupportedMediaType(CUSTOM_PATCH_TYPES);
   if (subresource === "scale")
     return writeScale(services, ctx, target, {
-      isApply: isApply,
+      isApply,
       next: (scale, attempt) =>
         isApply
           ? applyScale(attempt, ctx, target, scale, request)

@@ -30,7 +30,7 @@ export const unary =
   };
 
 /** Creates etcd's KV service. Each request is one transaction, which uses one revision per written key. */
-export function createKvService({ store, codec: contents }: EtcdOptions): GrpcService {
+export function createKvService({ store, codec }: EtcdOptions): GrpcService {
   async function decodePutValues(operation: TxnOperation): Promise<PutValues> {
     const puts = collectPuts(operation);
     for (const { lease, ignoreLease, ignoreValue } of puts) {
@@ -39,9 +39,7 @@ export function createKvService({ store, codec: contents }: EtcdOptions): GrpcSe
     }
     return new Map(
       await Promise.all(
-        puts.map(
-          async (put) => [put, await contents.fromEtcdValue(decodeKey(put.key), Buffer.from(put.value))] as const,
-        ),
+        puts.map(async (put) => [put, await codec.fromEtcdValue(decodeKey(put.key), Buffer.from(put.value))] as const),
       ),
     );
   }
@@ -52,12 +50,12 @@ export function createKvService({ store, codec: contents }: EtcdOptions): GrpcSe
     for (;;) {
       // `store.write` takes one main key, and further writes are attached with `alsoWrite`. The main key must be that
       // of the transaction's last write, so plan once in advance to find it.
-      const initialPlan = planTxn(operation, store, values, contents);
+      const initialPlan = planTxn(operation, store, values, codec);
       const lastWrite = initialPlan.writes.at(-1);
       if (!lastWrite) return { ...initialPlan, revision: store.revision };
       let plan: TxnPlan | undefined;
       const { revision } = await store.write(lastWrite.key, (_, draft) => {
-        const latestPlan = planTxn(operation, draft, values, contents);
+        const latestPlan = planTxn(operation, draft, values, codec);
         plan = latestPlan.writes.at(-1)?.key === lastWrite.key ? latestPlan : undefined;
         if (!plan) return { action: "none" };
         for (const { key, decision } of latestPlan.writes.slice(0, -1)) draft.alsoWrite(key, () => decision);
@@ -75,18 +73,18 @@ export function createKvService({ store, codec: contents }: EtcdOptions): GrpcSe
       case "range":
         return {
           case: "responseRange",
-          value: executeRange(store, contents, step.request, baseRevision + step.precedingWrites),
+          value: executeRange(store, codec, step.request, baseRevision + step.precedingWrites),
         };
       case "put":
         return {
           case: "responsePut",
           value: create(PutResponseSchema, {
             header,
-            prevKv: step.previous && toKeyValueMessage(step.previous, contents),
+            prevKv: step.previous && toKeyValueMessage(step.previous, codec),
           }),
         };
       case "delete": {
-        const prevKvs = step.includesPrevKvs ? step.deleted.map((entry) => toKeyValueMessage(entry, contents)) : [];
+        const prevKvs = step.includesPrevKvs ? step.deleted.map((entry) => toKeyValueMessage(entry, codec)) : [];
         return {
           case: "responseDeleteRange",
           value: create(DeleteRangeResponseSchema, { header, deleted: BigInt(step.deleted.length), prevKvs }),
@@ -108,7 +106,7 @@ export function createKvService({ store, codec: contents }: EtcdOptions): GrpcSe
   };
 
   return implement(KV, {
-    range: unary((request) => executeRange(store, contents, request)),
+    range: unary((request) => executeRange(store, codec, request)),
     put: unary((value) => run({ case: "requestPut", value })),
     deleteRange: unary((value) => run({ case: "requestDeleteRange", value })),
     txn: unary((value) => {

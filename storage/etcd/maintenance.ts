@@ -12,11 +12,11 @@ const SNAPSHOT_CHUNK_BYTES = 32 * 1024;
 /** etcd's default backend quota. Source: server/storage/quota.go DefaultQuotaBytes. */
 const QUOTA_BYTES = 2n * 1024n ** 3n;
 
-export function createMaintenanceService({ store, codec: contents, size }: EtcdOptions): GrpcService {
+export function createMaintenanceService({ store, codec, size }: EtcdOptions): GrpcService {
   const header = () => responseHeader(store.revision);
   const snapshot: GrpcHandler<typeof Maintenance.method.snapshot> = async (call) => {
     try {
-      const file = writeSnapshot(store, contents);
+      const file = writeSnapshot(store, codec);
       const snapshotHeader = header();
       const send = async (blob: Buffer, remaining: number): Promise<void> => {
         const piece = { header: snapshotHeader, blob, remainingBytes: BigInt(remaining), version: STORAGE_VERSION };

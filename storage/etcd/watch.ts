@@ -26,7 +26,7 @@ const MAX_BUFFERED_RESPONSES = 10_000;
  * Handles the Watch RPC, which multiplexes any number of watches on one stream. Source: etcdserver/api/v3rpc/watch.go.
  */
 const watchHandler =
-  ({ store, codec: contents }: EtcdOptions): GrpcHandler<typeof Watch.method.watch> =>
+  ({ store, codec }: EtcdOptions): GrpcHandler<typeof Watch.method.watch> =>
   (call) => {
     const watches = new Map<bigint, Watcher>();
     let nextWatchId = 0n;
@@ -56,10 +56,8 @@ const watchHandler =
         const messages = matching.map(({ type, key, revision, entry, previous }) => ({
           type: TYPE[type],
           kv:
-            type === "put"
-              ? toKeyValueMessage(entry, contents)
-              : { key: Buffer.from(key), modRevision: BigInt(revision) },
-          prevKv: request.prevKv && previous ? toKeyValueMessage(previous, contents) : undefined,
+            type === "put" ? toKeyValueMessage(entry, codec) : { key: Buffer.from(key), modRevision: BigInt(revision) },
+          prevKv: request.prevKv && previous ? toKeyValueMessage(previous, codec) : undefined,
         }));
         send({ watchId, events: messages }, matching.at(-1)?.revision);
       };

@@ -152,8 +152,8 @@ export class DerReader {
   }
 
   sequence(name: string): { readonly reader: DerReader; readonly encoded: Buffer } {
-    const { content, encoded: full } = this.expect(TAG.sequence, true, name);
-    return { reader: new DerReader(content), encoded: full };
+    const { content, encoded } = this.expect(TAG.sequence, true, name);
+    return { reader: new DerReader(content), encoded };
   }
 
   /** Reads an object identifier, in dotted notation. */

@@ -46,7 +46,7 @@ export async function openIngress(
     (sites ??= buildRoutingTable(watched.ingresses.list().filter(watched.isOurs)));
   let securePort: number | undefined;
   const gateway = createGateway({
-    getRoutingTable: getRoutingTable,
+    getRoutingTable,
     endpoints: createEndpointResolver(informers),
     connect: (address, portNumber) =>
       pods?.serving.connect(address, portNumber) ?? Promise.reject(new Error("no pod runs here")),

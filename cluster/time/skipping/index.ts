@@ -68,9 +68,9 @@ export function startSkipping({ clock, activity, store, keep: persistTime, onErr
     hasPendingRequests: clientTracker.hasPendingRequests,
     hasConnections: clientTracker.hasConnections,
     lastRequestAt: clientTracker.lastRequestAt,
-    lastChangeAt: lastChangeAt,
-    lastSkipAt: lastSkipAt,
-    skipCount: skipCount,
+    lastChangeAt,
+    lastSkipAt,
+    skipCount,
   });
   const run = async (): Promise<void> => {
     for (;;) {

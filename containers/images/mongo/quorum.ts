@@ -5,14 +5,14 @@ import { MongoClient, reasonOf } from "./client.js";
 import { type MongoSetConfig, splitHost } from "./config.js";
 import { MongoError } from "./errors.js";
 
-interface ProbeResult {
+interface MemberProbeResult {
   readonly host: string;
   /** The ID of the server that responded. */
   readonly id?: string;
   readonly problem?: string;
 }
 
-async function probeMember(process: Process, host: string, set: string): Promise<ProbeResult> {
+async function probeMember(process: Process, host: string, set: string): Promise<MemberProbeResult> {
   try {
     const client = await MongoClient.connect(process, ...splitHost(host));
     try {
@@ -44,7 +44,7 @@ export async function checkQuorum(
   serverId: string,
   isInitial: boolean,
 ): Promise<string> {
-  let probeResults: readonly ProbeResult[] = [];
+  let probeResults: readonly MemberProbeResult[] = [];
   // The server's own process is blocked, and so counts as idle. Probe from a child process, so that the container
   // counts as busy until the check is done.
   const child = parent.run({

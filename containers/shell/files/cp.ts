@@ -14,7 +14,7 @@ const OPTIONS = `
 export const cp: Program = async (process) => {
   const options = readOptions(process.args, OPTIONS);
   const { files } = process;
-  const { sources, destination: last, isFolder: intoFolder } = sourcesAndTarget(process, options);
+  const { sources, destination, isFolder: intoFolder } = sourcesAndTarget(process, options);
   if (options.has("T") && sources.length > 1) throw new UsageError("too many arguments");
   const recursive = options.has("a") || options.has("r") || options.has("R");
   const copyOptions: CopyFileOptions = {
@@ -30,7 +30,11 @@ export const cp: Program = async (process) => {
   };
   let code = 0;
   for (const from of sources) {
-    const to = options.has("parents") ? join(last, from) : intoFolder ? join(last, baseName(from)) : last;
+    const to = options.has("parents")
+      ? join(destination, from)
+      : intoFolder
+        ? join(destination, baseName(from))
+        : destination;
     if (options.has("parents")) makeFolders(files, parentOf(to));
     if (
       options.has("i") &&

@@ -13,9 +13,9 @@ export const mv: Program = async (process) => {
     "f,force i,interactive n,no-clobber T,no-target-directory t,target-directory: u,update v,verbose",
   );
   const { files } = process;
-  const { sources, destination: last, isFolder } = sourcesAndTarget(process, options);
+  const { sources, destination, isFolder } = sourcesAndTarget(process, options);
   const withGnu = isGnu(files);
-  const targetOf = (from: string): string => (isFolder ? join(last, baseName(from)) : last);
+  const targetOf = (from: string): string => (isFolder ? join(destination, baseName(from)) : destination);
   let failureCode = 0;
   const move = async (from: string): Promise<void> => {
     const to = targetOf(from);

@@ -28,5 +28,5 @@ export function sourcesAndTarget({ files }: Process, options: CommandOptions): T
     throw new UsageError(
       `target '${destination}': ${new SystemError(files.kind(destination) ? "ENOTDIR" : "ENOENT").message}`,
     );
-  return { sources, destination: destination, isFolder };
+  return { sources, destination, isFolder };
 }

@@ -28,9 +28,9 @@ export class ConstraintState {
 
   constructor(private readonly constraint: DeviceConstraint) {}
 
-  private appliesTo({ parentName: parent, name }: RequestOption): boolean {
+  private appliesTo({ parentName, name }: RequestOption): boolean {
     const { requests = [] } = this.constraint;
-    return requests.length === 0 || requests.includes(parent) || requests.includes(name);
+    return requests.length === 0 || requests.includes(parentName) || requests.includes(name);
   }
 
   /** Adds the device. Returns false if it violates the constraint. */

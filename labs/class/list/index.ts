@@ -38,13 +38,10 @@ function withoutTitle(rows: readonly ListRow[]): readonly ListRow[] {
   return isTitle ? rows.slice(1) : rows;
 }
 
-function extractNames(
-  rows: readonly ListRow[],
-  { headerIndex: header, choices: [columns] }: NameColumns,
-): readonly string[] {
-  const headings = rows[header] ?? [];
+function extractNames(rows: readonly ListRow[], { headerIndex, choices: [columns] }: NameColumns): readonly string[] {
+  const headings = rows[headerIndex] ?? [];
   const repeatedHeader = joinNameColumns(headings, columns, headings);
-  const names = rows.slice(header + 1).flatMap((row) => {
+  const names = rows.slice(headerIndex + 1).flatMap((row) => {
     const name = joinNameColumns(row, columns, headings);
     const first = row.find(Boolean) ?? "";
     const isSummary = isTotal(name) || (isTotal(first) && !hasLetters(name));
@@ -60,9 +57,9 @@ function hasMultiColumnHeader(rows: readonly ListRow[]): boolean {
   return nameColumns !== undefined && rows[nameColumns.headerIndex].length > 1;
 }
 
-function describeChoices(rows: readonly ListRow[], { headerIndex: header, choices }: NameColumns): readonly string[] {
+function describeChoices(rows: readonly ListRow[], { headerIndex, choices }: NameColumns): readonly string[] {
   return choices.map(([column]) => {
-    const cells = rows.slice(Math.max(header, 0)).flatMap((row) => row[column] || []);
+    const cells = rows.slice(Math.max(headerIndex, 0)).flatMap((row) => row[column] || []);
     return `  --names-column ${column + 1}  (${cells.slice(0, 3).join(", ")})`;
   });
 }

@@ -7,10 +7,10 @@ import type { SandboxedProcess } from "./types.js";
 
 /** Spawns a sandboxed command. Rejects with a system error, such as E2BIG, on failure. */
 export async function startPiped(
-  { argv: [program = "", ...args], cwd: folder, env }: SandboxStart,
+  { argv: [program = "", ...args], cwd, env }: SandboxStart,
   nice: number,
 ): Promise<SandboxedProcess> {
-  const child = spawn(program, args, { cwd: folder, env, stdio: "pipe", detached: true });
+  const child = spawn(program, args, { cwd, env, stdio: "pipe", detached: true });
   const { pid = 0, stdin, stdout, stderr } = child;
   // Ignore write errors, because a command may exit without reading all of its input.
   stdin.on("error", () => {});

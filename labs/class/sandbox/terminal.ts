@@ -17,10 +17,7 @@ const MAX_UNREAD_BYTES = 128 * 1024;
 const SCRIPT = `trap : INT QUIT TERM; cd "$1" || exit; shift; "$@"; printf '%s;' "$0$?"; kill -STOP $$`;
 
 /** Starts a command on a pseudoterminal. Rejects on platforms that node-pty does not support. */
-export async function startOnTerminal(
-  { argv: words, cwd: folder, env }: SandboxStart,
-  size: WindowSize,
-): Promise<SandboxedProcess> {
+export async function startOnTerminal({ argv, cwd, env }: SandboxStart, size: WindowSize): Promise<SandboxedProcess> {
   const { spawn } = await import("@lydell/node-pty");
   // The script prints this unique mark and the exit code when kubectl ends.
   const mark = `\u001e${randomUUID()}:`;
@@ -32,7 +29,7 @@ export async function startOnTerminal(
     rows: size.rows,
     encoding: null,
   };
-  const pty = spawn("/bin/sh", ["-c", SCRIPT, mark, folder, ...words], ptyOptions);
+  const pty = spawn("/bin/sh", ["-c", SCRIPT, mark, cwd, ...argv], ptyOptions);
   // kubectl is the shell's grandchild: the shell runs `unshare`, which forks it.
   const findKubectlPids = (): readonly number[] => childrenOf(pty.pid).flatMap(childrenOf);
   let isPaused = false;

@@ -28,9 +28,9 @@ export class PlainScalar {
       const code = text.charCodeAt(end);
       if (code === NEWLINE && this.consumeFinalLineBreak()) return this.finishToken();
       if (!isBlank(code) && !isBreak(code)) return this.finishToken();
-      const { gap, hasLineBreak: broken } = readGap(cursor, false, this.indent);
+      const { gap, hasLineBreak } = readGap(cursor, false, this.indent);
       this.gap = gap;
-      this.sawLineBreak = broken;
+      this.sawLineBreak = hasLineBreak;
       if (cursor.flowDepth === 0 && cursor.column < this.indent) return this.finishToken();
     }
   }

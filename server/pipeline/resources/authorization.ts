@@ -46,7 +46,7 @@ const userFromSpec = ({ user = "", uid, groups = [], extra }: v1.SubjectAccessRe
   name: user,
   ...(uid ? { uid } : {}),
   groups,
-  ...(extra ? { extra: extra } : {}),
+  ...(extra ? { extra } : {}),
 });
 
 function attributesFromSpec(

@@ -63,7 +63,7 @@ function findBackends({ services }: ViewModel, workloads: LabelledWorkloads): Wo
 }
 
 /** The connections that a policy allows, from source workloads to target workloads. */
-interface AllowedTraffic {
+interface WorkloadTraffic {
   readonly from: ReadonlySet<WorkloadModel>;
   readonly to: readonly WorkloadModel[];
 }
@@ -72,7 +72,7 @@ function findAllowedTraffic(
   snapshot: ClusterSnapshot,
   policies: readonly PolicyModel[],
   workloads: LabelledWorkloads,
-): readonly AllowedTraffic[] {
+): readonly WorkloadTraffic[] {
   const selectedBy = (selector: LabelSelector) =>
     workloads
       .filter(({ labels }) => labels.some((podLabels) => matchesValidSelector(selector, podLabels)))

@@ -158,6 +158,6 @@ function buildChecks(
 
 /** The rules of a kind's schema; undefined when it has none. */
 export const getRuleChecks = memoizePerSchema((schema: Structural): RuleChecks | undefined => {
-  const { hasRulesOutsideAllOf: any, nodes } = findSchemasWithRules(schema);
-  return any ? buildChecks(schema, schema, declaredType(schema, true), true, nodes) : undefined;
+  const { hasRulesOutsideAllOf, nodes } = findSchemasWithRules(schema);
+  return hasRulesOutsideAllOf ? buildChecks(schema, schema, declaredType(schema, true), true, nodes) : undefined;
 });

@@ -42,5 +42,5 @@ export function findSchemasWithRules(schema: Structural): SchemasWithRules {
     return subtreeHasRules;
   };
   visit(schema);
-  return { nodes, hasRulesOutsideAllOf: hasRulesOutsideAllOf };
+  return { nodes, hasRulesOutsideAllOf };
 }

@@ -120,7 +120,7 @@ function buildDeclType(schema: Structural, isResource: boolean): DeclType | unde
         props.maxItems === undefined
           ? Math.floor((MAX_REQUEST_BYTES - 2) / (element.minSize + 1))
           : atLeastZero(props.maxItems);
-      return { type: LIST, element, maxElements: maxElements, minSize: 2 };
+      return { type: LIST, element, maxElements, minSize: 2 };
     }
     case "object": {
       if (typeof node.additional === "boolean") return objectType(node);
@@ -131,7 +131,7 @@ function buildDeclType(schema: Structural, isResource: boolean): DeclType | unde
         props.maxProperties === undefined
           ? Math.floor((MAX_REQUEST_BYTES - 2) / (element.minSize + 6))
           : atLeastZero(props.maxProperties);
-      return { type: MAP, element, maxElements: maxElements, minSize: 2 };
+      return { type: MAP, element, maxElements, minSize: 2 };
     }
     case "string":
       return node.maxNameLength !== undefined

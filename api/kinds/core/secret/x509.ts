@@ -11,8 +11,8 @@ const VERSION = 0xa0;
 /** Reads the next element's content. Throws a "malformed" error if its first byte is not `tagByte`. */
 function readElement(reader: DerReader, tagByte: number, description: string): Buffer {
   try {
-    const { encoded: full, content } = reader.any();
-    if (full[0] === tagByte) return content;
+    const { encoded, content } = reader.any();
+    if (encoded[0] === tagByte) return content;
   } catch (error) {
     if (!(error instanceof DerError)) throw error;
   }

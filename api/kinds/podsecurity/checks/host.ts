@@ -64,8 +64,8 @@ export const probeHosts: PodSecurityCheck = ({ containers }) => {
   };
 };
 
-export const windowsHostProcess: PodSecurityCheck = ({ securityContexts: setters }) => {
-  const violating = setters.filter(({ context }) => context.windowsOptions?.hostProcess);
+export const windowsHostProcess: PodSecurityCheck = ({ securityContexts }) => {
+  const violating = securityContexts.filter(({ context }) => context.windowsOptions?.hostProcess);
   return violating.length > 0
     ? {
         reason: "hostProcess",

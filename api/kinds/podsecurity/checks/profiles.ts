@@ -22,8 +22,8 @@ const APPARMOR_ANNOTATION_PREFIX = "container.apparmor.security.beta.kubernetes.
 const isAllowedAppArmor = (profile: string): boolean =>
   profile === "" || profile === "runtime/default" || profile.startsWith("localhost/");
 
-export const appArmorProfile: PodSecurityCheck = ({ securityContexts: setters, annotations }) => {
-  const violating = setters.filter(
+export const appArmorProfile: PodSecurityCheck = ({ securityContexts, annotations }) => {
+  const violating = securityContexts.filter(
     ({ context }) => context.appArmorProfile && !isConfined(context.appArmorProfile.type),
   );
   const badAnnotations = Object.entries(annotations).filter(
@@ -48,10 +48,10 @@ export const SELINUX_TYPES = ["container_t", "container_init_t", "container_kvm_
 
 export const seLinuxOptions =
   (allowed: readonly string[]): PodSecurityCheck =>
-  ({ securityContexts: setters }) => {
+  ({ securityContexts }) => {
     const typeOf = ({ context }: ScopedSecurityContext): string => context.seLinuxOptions?.type ?? "";
     const isBadType = (type: string): boolean => type !== "" && !allowed.includes(type);
-    const violating = setters.filter(
+    const violating = securityContexts.filter(
       (scopedContext) =>
         isBadType(typeOf(scopedContext)) ||
         scopedContext.context.seLinuxOptions?.user ||
@@ -90,8 +90,10 @@ export const seccompAnnotations: PodSecurityCheck = ({ containers, annotations }
     : undefined;
 };
 
-export function seccompProfile({ securityContexts: setters }: PodSecuritySubject): PodViolation | undefined {
-  const violating = setters.filter(({ context }) => context.seccompProfile && !isConfined(context.seccompProfile.type));
+export function seccompProfile({ securityContexts }: PodSecuritySubject): PodViolation | undefined {
+  const violating = securityContexts.filter(
+    ({ context }) => context.seccompProfile && !isConfined(context.seccompProfile.type),
+  );
   if (violating.length === 0) return undefined;
   const types = sortedUnique(violating.map(({ context }) => context.seccompProfile?.type ?? ""));
   return {

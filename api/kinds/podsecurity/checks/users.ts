@@ -3,9 +3,9 @@
  */
 import { describeContextOwners, formatNames, namesOf, type PodSecurityCheck } from "../pod.js";
 
-export const runAsNonRoot: PodSecurityCheck = ({ containers, securityContexts: setters, spec }) => {
+export const runAsNonRoot: PodSecurityCheck = ({ containers, securityContexts, spec }) => {
   const reason = "runAsNonRoot != true";
-  const violating = setters.filter(({ context }) => context.runAsNonRoot === false);
+  const violating = securityContexts.filter(({ context }) => context.runAsNonRoot === false);
   if (violating.length > 0)
     return { reason, detail: `${describeContextOwners(violating)} must not set securityContext.runAsNonRoot=false` };
   if (spec.securityContext?.runAsNonRoot) return undefined;
@@ -18,8 +18,8 @@ export const runAsNonRoot: PodSecurityCheck = ({ containers, securityContexts: s
     : undefined;
 };
 
-export const runAsRoot: PodSecurityCheck = ({ securityContexts: setters }) => {
-  const violating = setters.filter(({ context }) => context.runAsUser === 0);
+export const runAsRoot: PodSecurityCheck = ({ securityContexts }) => {
+  const violating = securityContexts.filter(({ context }) => context.runAsUser === 0);
   return violating.length > 0
     ? { reason: "runAsUser=0", detail: `${describeContextOwners(violating)} must not set runAsUser=0` }
     : undefined;

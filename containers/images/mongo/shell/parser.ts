@@ -20,7 +20,7 @@ const LITERALS: Readonly<Record<string, boolean | null | undefined>> = {
   true: true,
   false: false,
   null: null,
-  undefined: undefined,
+  undefined,
 };
 /** Keywords of unsupported language features. */
 const UNSUPPORTED_KEYWORDS =

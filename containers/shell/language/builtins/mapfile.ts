@@ -34,7 +34,7 @@ export const mapfile: ShellBuiltin = async (shell, args) => {
   const memory = new Allocation(shell.process);
   for (let read = 0; read < linesToSkip + maxLines; read++) {
     const { text, status } = await readUpTo(shell, source, {
-      delimiterByte: delimiterByte,
+      delimiterByte,
       maxBytes: Number.POSITIVE_INFINITY,
     });
     if (text === "" && status !== 0) break;

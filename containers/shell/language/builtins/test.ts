@@ -79,10 +79,10 @@ class TestEvaluator {
   }
 
   private parsePrimary(): boolean {
-    const { words, position: at } = this;
-    const word = words[at];
-    const nextWord = words[at + 1];
-    const right = words[at + 2];
+    const { words, position } = this;
+    const word = words[position];
+    const nextWord = words[position + 1];
+    const right = words[position + 2];
     if (word === undefined) throw new TestSyntaxError(["argument expected", "argument expected", "argument expected"]);
     if (right !== undefined && this.isBinaryOperator(nextWord)) {
       this.position += 3;

@@ -123,7 +123,7 @@ export async function suggest(
   line: string,
   ui: CompletionUi,
 ): Promise<Suggestions> {
-  const { words, isRedirectionTarget: isTarget } = typed;
+  const { words, isRedirectionTarget } = typed;
   // After `$` or `${`, complete a variable name.
   const [, opener, name] = /^(\$\{?)(\w*)$/.exec(prefix) ?? [];
   if (name !== undefined && typed.quote !== "'") {
@@ -131,11 +131,13 @@ export async function suggest(
     return { all: toSuggestions(names.map((variableName) => `${opener}${variableName}${opener === "$" ? "" : "}"}`)) };
   }
   // The first word is a command name, unless it looks like a path or an assignment.
-  if (words.length === 1 && !isTarget && !/[/=]/.test(words[0])) return { all: suggestCommands(shell, prefix) };
-  const ruleResult = isTarget || words.length === 1 ? undefined : await suggestFromRule(shell, words, line, ui);
+  if (words.length === 1 && !isRedirectionTarget && !/[/=]/.test(words[0]))
+    return { all: suggestCommands(shell, prefix) };
+  const ruleResult =
+    isRedirectionTarget || words.length === 1 ? undefined : await suggestFromRule(shell, words, line, ui);
   const suggestions = (ruleResult?.all ?? []).filter(({ text }) => text.startsWith(prefix));
   if (suggestions.length > 0) return { ...ruleResult, all: suggestions };
   if (ruleResult && !ruleResult.hasFiles && !ruleResult.hasFolders) return { all: suggestions };
-  const wantsFolder = !ruleResult && !isTarget && /^(?:cd|pushd|rmdir)$/.test(words[0]);
+  const wantsFolder = !ruleResult && !isRedirectionTarget && /^(?:cd|pushd|rmdir)$/.test(words[0]);
   return { all: suggestPaths(shell, prefix, wantsFolder ? { hasFolders: true } : ruleResult) };
 }

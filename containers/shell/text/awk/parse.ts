@@ -101,8 +101,8 @@ export class AwkParser extends ExpressionParser {
     const whenTrue = this.parseBody();
     // an `else` may be on a later line
     this.skipTerminators();
-    if (!this.accept("else")) return { kind: "if", condition, whenTrue: whenTrue };
-    return { kind: "if", condition, whenTrue: whenTrue, whenFalse: this.parseBody() };
+    if (!this.accept("else")) return { kind: "if", condition, whenTrue };
+    return { kind: "if", condition, whenTrue, whenFalse: this.parseBody() };
   }
 
   private parseFor(): AwkStatement {

@@ -166,7 +166,7 @@ export class Compiler extends ExpressionCompiler {
       this.compileExpression(condition);
       this.jumpIf(false, breakLabel);
     }
-    this.compileLoopBody({ continueLabel, breakLabel: breakLabel }, body);
+    this.compileLoopBody({ continueLabel, breakLabel }, body);
     this.bindLabel(continueLabel);
     if (step) this.compileStatement(step);
     if (condition && isDoWhile) {
@@ -193,7 +193,7 @@ export class Compiler extends ExpressionCompiler {
       if (key === undefined) machine.programCounter = breakLabel.at;
       else cell(machine).value = key;
     });
-    this.compileLoopBody({ continueLabel, breakLabel: breakLabel }, body);
+    this.compileLoopBody({ continueLabel, breakLabel }, body);
     this.jump(continueLabel);
     this.bindLabel(breakLabel);
   }

@@ -53,7 +53,7 @@ export class AwkStreams {
 
   async flush(): Promise<void> {
     await this.stdout.flush();
-    for (const { handle: end } of this.outputs.values()) await end.flush();
+    for (const { handle } of this.outputs.values()) await handle.flush();
   }
 
   async closeAll(): Promise<void> {

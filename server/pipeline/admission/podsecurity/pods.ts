@@ -109,11 +109,11 @@ export function validatePodController(
 
 /** Returns whether the request's namespace or user is exempt, and records an exemption in an audit annotation. */
 function checkAndAuditExemption(
-  { exemptNamespaces: namespaces, exemptUsers: users }: PodSecurityRules,
+  { exemptNamespaces, exemptUsers }: PodSecurityRules,
   { namespace }: AdmissionAttributes,
   ctx: RequestContext,
 ): boolean {
-  const reason = namespaces.has(namespace) ? "namespace" : users.has(ctx.user.name) ? "user" : undefined;
+  const reason = exemptNamespaces.has(namespace) ? "namespace" : exemptUsers.has(ctx.user.name) ? "user" : undefined;
   if (reason) addAuditAnnotation(ctx, "exempt", reason);
   return reason !== undefined;
 }
