@@ -5,6 +5,8 @@ import { CorefileError } from "./directive.js";
 const formatCharClass = (ranges: readonly number[]): string =>
   ranges.map((code, i) => `${i % 2 === 0 ? "" : "-"}\\x${code.toString(16).padStart(2, "0")}`).join("");
 
+const ANCHORS: Readonly<Record<string, string>> = { "\\A": "^", "\\z": "$" };
+
 /** Syntax that JavaScript reads differently from RE2, or that RE2 does not have. */
 const UNSUPPORTED_SYNTAX: readonly [RegExp, string][] = [
   [/\(\?<?[=!]/, "invalid or unsupported Perl syntax"],
@@ -38,8 +40,8 @@ export function compileGoRegexp(text: string, line: number): RegExp {
       if (negation || !Object.hasOwn(POSIX, name)) throw parseError(`invalid character class range ${match}`);
       return formatCharClass(POSIX[name]);
     })
-    .replace(/\\A/g, "^")
-    .replace(/\\z/g, "$");
+    // Match every escape sequence, so that an escaped backslash is consumed whole.
+    .replace(/\\./g, (sequence) => ANCHORS[sequence] ?? sequence);
   try {
     return new RegExp(source, `${flags.replace("m", "")}${flags.includes("m") ? "m" : ""}`);
   } catch (error) {

@@ -7,8 +7,26 @@ const HEALTH_CHECK_PATH = "/grpc.health.v1.Health/Check";
 const STATES = ["UNKNOWN", "SERVING", "NOT_SERVING", "SERVICE_UNKNOWN"];
 /** gRPC's status code for a method that the server does not implement. */
 const UNIMPLEMENTED = 12;
-/** The names of gRPC's status codes 0 to 5, as Go prints them. */
-const CODES = ["OK", "Canceled", "Unknown", "InvalidArgument", "DeadlineExceeded", "NotFound"];
+/** The names of gRPC's status codes, as Go prints them. */
+const CODES = [
+  "OK",
+  "Canceled",
+  "Unknown",
+  "InvalidArgument",
+  "DeadlineExceeded",
+  "NotFound",
+  "AlreadyExists",
+  "PermissionDenied",
+  "ResourceExhausted",
+  "FailedPrecondition",
+  "Aborted",
+  "OutOfRange",
+  "Unimplemented",
+  "Internal",
+  "Unavailable",
+  "DataLoss",
+  "Unauthenticated",
+];
 
 /** Prepends the five-byte gRPC header, which holds the message length. */
 function frameMessage(message: Uint8Array): Buffer {

@@ -107,7 +107,7 @@ export async function serveFlowControlDump(
       levels.flatMap((level) => requestRows(level, withDetails)),
     ],
   };
-  const dump = parts.length === 3 ? rows[parts[2]] : undefined;
+  const dump = parts.length === 3 && Object.hasOwn(rows, parts[2]) ? rows[parts[2]] : undefined;
   if (!dump) return plainNotFound(reply);
   const [head, dataRows] = dump();
   reply.header("content-type", "text/plain; charset=utf-8").send(formatTable([head.split(" "), ...dataRows]));

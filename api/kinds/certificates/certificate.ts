@@ -144,7 +144,9 @@ function parseConstraints(
   const constraints = extensions.get(BASIC_CONSTRAINTS)?.value.sequence("").reader;
   const isAuthority = constraints?.optionalBoolean() ?? false;
   const maxPath =
-    constraints && !constraints.atEnd ? constraints.integer("int").readUIntBE(0, 1) : Number.POSITIVE_INFINITY;
+    constraints && !constraints.atEnd
+      ? Number.parseInt(constraints.integer("int").toString("hex"), 16)
+      : Number.POSITIVE_INFINITY;
   // The first byte of a bit string counts its padding bits, so the KeyUsage bits start at index 1.
   const usage = extensions.get(KEY_USAGE)?.value.expect(TAG.bitString, false, "BitString").content;
   // A key without any usage bits is unrestricted.

@@ -244,13 +244,13 @@ export function finalResponse(context: NginxRequest, { location, isProxied, ...f
   const { site, server } = context;
   const response = { ...found, ...(isProxied ? {} : errorPage(context, location, found.status)) };
   const { status } = response;
-  const addedHeaders = effectiveDirectives(site, location, "add_header").map(
-    ({ args: [name = "", value = ""] }) => [name, expand(value, context)] as const,
-  );
+  const addedHeaders = effectiveDirectives(site, location, "add_header")
+    .filter(({ args }) => status < 400 || args[2] === "always")
+    .map(({ args: [name = "", value = ""] }) => [name, expand(value, context)] as const);
   const headers: Record<string, string | string[]> = {
     "Content-Type": "text/html",
     ...response.headers,
-    ...(status < 400 ? Object.fromEntries(addedHeaders) : {}),
+    ...Object.fromEntries(addedHeaders),
   };
   if (typeof headers.Location === "string") headers.Location = redirectUrl(context, location, headers.Location);
   return {

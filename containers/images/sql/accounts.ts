@@ -83,11 +83,15 @@ export function translateUser(context: SqlContext, verb: string, actor: SqlUser)
   const existing = catalog.get<SqlUser>(userKey(account));
   const isCreation = verb.startsWith("CREATE");
   const user = readAttributes(context, existing ?? { ...account, cannotLogin: verb === "CREATE ROLE" });
-  // Users may alter their own account, for example its password, unless they add privileges.
+  // Users may alter their own account, for example its password, unless they add privileges or change LOGIN.
   // `readAttributes` keeps the same `grants` object if it adds none.
   const keepsGrants = user.grants === existing?.grants;
-  const isAllowedSelfChange = userKey(account) === userKey(actor) && verb.startsWith("ALTER") && keepsGrants;
-  if (!isAllowedSelfChange && !isGranted(actor, context.isPostgres ? "CREATEROLE" : "CREATE USER"))
+  const keepsLogin = user.cannotLogin === existing?.cannotLogin;
+  const isAllowedSelfChange =
+    userKey(account) === userKey(actor) && verb.startsWith("ALTER") && keepsGrants && keepsLogin;
+  // In PostgreSQL, only a superuser may create, alter or drop a superuser. Source: commands/user.c.
+  const postgresPrivilege = isGranted(user, "ALL") ? "ALL" : "CREATEROLE";
+  if (!isAllowedSelfChange && !isGranted(actor, context.isPostgres ? postgresPrivilege : "CREATE USER"))
     fail("needsPrivilege", "CREATE USER", verb.toLowerCase().replace("user", "role"));
   // CREATE needs a new account, while ALTER and DROP need an existing one.
   const isPossible = isCreation ? existing === undefined : existing !== undefined;

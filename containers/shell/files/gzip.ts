@@ -8,14 +8,15 @@ import { streamThroughZlib, ZipError } from "./zip.js";
 
 const OPTIONS = "c,stdout d,decompress,uncompress f,force k,keep t,test q,quiet v,verbose 1,fast 9,best n2345678";
 
+/** Decompressing turns `x.gz` into `x`, and `x.tgz` into `x.tar`. */
+const outputPath = (path: string, decompress: boolean): string =>
+  decompress ? path.replace(/\.tgz$/, ".tar").replace(/\.gz$/, "") : `${path}.gz`;
+
 async function convert(process: Process, path: string, options: CommandOptions, decompress: boolean): Promise<void> {
   const input = openInput(process, path);
   const engine = decompress ? createGunzip() : createGzip({ level: Number([..."123456789"].find(options.has) ?? 6) });
-  // `-` is stdout. Decompressing turns `x.gz` into `x`, and `x.tgz` into `x.tar`.
-  let target: string;
-  if (path === "-" || options.has("c")) target = "-";
-  else if (decompress) target = path.replace(/\.gz$|(?<=\.t)gz$/, "").replace(/\.t$/, ".tar");
-  else target = `${path}.gz`;
+  // `-` is stdout.
+  const target = path === "-" || options.has("c") ? "-" : outputPath(path, decompress);
   const output = options.has("t") ? { write: async () => {}, close: () => {} } : openOutputFile(process, target);
   try {
     for await (const bytes of streamThroughZlib(process, readChunks(input), engine)) await output.write(bytes);
@@ -42,11 +43,11 @@ const createGzipCommand =
     let code = 0;
     for (const path of options.rest.length > 0 ? options.rest : ["-"]) {
       const hasGzipSuffix = /\.t?gz$/.test(path);
-      const target = decompress ? path.replace(/\.gz$/, "") : `${path}.gz`;
+      const target = outputPath(path, decompress);
       let problem: string | undefined;
       const writesFile = path !== "-" && !options.has("c") && !options.has("t");
       if (writesFile && decompress && !hasGzipSuffix) problem = `${path}: unknown suffix - ignored`;
-      else if (writesFile && !options.has("f") && target !== path && process.files.kind(target))
+      else if (writesFile && !options.has("f") && process.files.kind(target))
         problem = `can't open '${target}': File exists`;
       try {
         if (problem) {

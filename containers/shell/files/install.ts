@@ -18,8 +18,8 @@ export const install: Program = async (process) => {
   const uid = owner && lookUpId(readUsers(files), owner);
   const gid = group && lookUpId(readGroups(files), group);
   if (mode === undefined) throw new UsageError(`invalid mode '${options.value("m")}'`);
-  if ((owner && uid === undefined) || (group && gid === undefined))
-    throw new UsageError(`unknown ${uid === undefined ? `user ${owner}` : `group ${group}`}`);
+  if (owner && uid === undefined) throw new UsageError(`unknown user ${owner}`);
+  if (group && gid === undefined) throw new UsageError(`unknown group ${group}`);
   const applyAttributes = (path: string): void => {
     files.setMode(path, mode);
     const stat = files.stat(path);

@@ -40,9 +40,10 @@ export const mv: Program = async (process) => {
         failureCode = 1;
         return;
       }
-      failureCode ||=
+      const moveCode =
         (await copy(process, from, to, { recursive: true, preserve: true, force: true })) ||
         (await remove(process, from, { recursive: true, force: true }));
+      failureCode ||= moveCode;
     }
     if (options.has("v")) await process.stdout.write(`${withGnu ? "renamed " : ""}'${from}' -> '${to}'\n`);
   };

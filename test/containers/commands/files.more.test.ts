@@ -74,6 +74,21 @@ const CASES: Readonly<Record<string, readonly Step[]>> = {
     ["ls /data", "a\nb.TXT\nsub\n"],
     ["zcat /data/a", "zcat: invalid magic\n", 1],
   ],
+  "gunzip overwrites a .tar file only with -f": [
+    ["gzip /data/a", ""],
+    ["mv /data/a.gz /data/x.tgz", ""],
+    ["touch /data/x.tar", ""],
+    ["gunzip /data/x.tgz", "gunzip: can't open '/data/x.tar': File exists\n", 1],
+    ["gunzip -f /data/x.tgz", ""],
+    ["cat /data/x.tar", "hello\n"],
+  ],
+  "gunzip keeps the extension .t": [
+    ["mv /data/a /data/a.t", ""],
+    ["gzip /data/a.t", ""],
+    ["gunzip /data/a.t.gz", ""],
+    ["cat /data/a.t", "hello\n"],
+  ],
+  "install names an unknown group": [["install -g bad /data/a /data/copy", "install: unknown group bad\n", 1]],
   "du, tree and file describe a directory": [
     ["du -s /data", "16\t/data\n"],
     ["du -ah /data/sub", "4.0K\t/data/sub/c\n0\t/data/sub/l\n8.0K\t/data/sub\n"],

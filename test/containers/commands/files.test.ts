@@ -143,6 +143,17 @@ describe("file commands", () => {
     expect(files.stat("/mnt/sub/deep").modified).toBe(86_400_000);
     expect(files.stat("/tmp/deep").modified).toBe(86_400_000);
   });
+  it("mv continues between file systems after a failure", async () => {
+    const volume = memoryVolume({ size: 1000, now: () => 0 });
+    await steps(
+      [
+        ["mkdir /mnt/a", ""],
+        ["mv /data/a /data/b.txt /mnt", "mv: can't overwrite directory with non-directory\n", 1],
+        ["ls /mnt", "a\nb.txt\n"],
+      ],
+      { layer: data, mounts: [{ path: "/mnt", volume }] },
+    );
+  });
   it("rm -i prompts before removing", async () => {
     const { run, files } = boot({ layer: data });
     expect(await run(["rm", "-i", "/data/a"], "n\n")).toEqual({ code: 0, out: "", error: "rm: remove '/data/a'? " });

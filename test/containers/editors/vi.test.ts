@@ -38,6 +38,13 @@ const leaves = async (keys: readonly string[]): Promise<string> =>
   (await edit(["f"], [...keys, `${ESC}i|`, ESC, ":w\r"])).text("f");
 
 describe("vi", () => {
+  it.each([
+    ["forward to the cursor", "/one\r", "search hit BOTTOM"],
+    ["backward to the rest of the cursor's line", "?three\r", "search hit TOP"],
+  ])("wraps a search %s", async (_, keys, message) => {
+    expect((await edit(["f"], [keys])).screen.text).toContain(message);
+  });
+
   // what vim 9.0 leaves after the same keys
   it.each<[string, string[], string]>([
     ["x with a count", ["x3x"], '|two  three\n  (six seven)\nkey: "a b"\n한글 foo\n'],

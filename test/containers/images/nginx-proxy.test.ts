@@ -70,6 +70,14 @@ describe("nginx proxy_pass", () => {
     expect((await get("/moved")).headers.location).toBe("http://10.244.1.2/api/there");
   });
 
+  it("adds only the headers marked always to an error response", async () => {
+    const { get } = await pair(
+      "add_header X-Always a always; add_header X-Success b; location / { proxy_pass http://10.244.1.3:8080; }",
+    );
+    const { headers } = await get("/missing");
+    expect([headers["x-always"], headers["x-success"]]).toEqual(["a", undefined]);
+  });
+
   it("returns 502 and logs a refused connection", async () => {
     const { get, front } = await pair("location / { proxy_pass http://10.244.1.3:1/x/; }");
     expect((await get("/a")).body).toContain("<center><h1>502 Bad Gateway</h1></center>");

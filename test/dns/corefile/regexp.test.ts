@@ -10,6 +10,7 @@ describe("Go regular expressions in a Corefile", () => {
     ["the (?s) flag", "(?s)a.b", "a\nb", true],
     ["a dot that excludes newlines", "a.b", "a\nb", false],
     ["an escaped backslash before a digit", "\\\\1", "\\1", true],
+    ["an escaped backslash before A or z", "\\\\A\\\\z", "\\A\\z", true],
   ])("supports %s", (_title, text, subject, matches) => {
     expect(compileGoRegexp(text, 1).test(subject)).toBe(matches);
   });

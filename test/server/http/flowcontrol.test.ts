@@ -163,6 +163,10 @@ describe("flow control: concurrency limits", () => {
     expect((await ask("get", `${HOME}/configmaps`, as("carl"))).code).toBe(200);
   });
 
+  it("returns 404 for a dump named after an Object property", async () => {
+    expect((await ask("get", "/debug/api_priority_and_fairness/constructor")).code).toBe(404);
+  });
+
   it("queues requests up to queueLengthLimit", async () => {
     await tighten(QUEUE);
     const { codes, all } = create(6);

@@ -87,7 +87,7 @@ class MongoshParser {
     if (this.accept("for")) return this.parseFor();
     if (this.accept("try")) {
       const body = this.parseBlock();
-      if (this.accept("finally")) return { kind: "block", body: [{ kind: "try", body }, this.parseBlock()] };
+      if (this.accept("finally")) return { kind: "finally", body, cleanup: this.parseBlock() };
       this.expect("catch");
       const name = this.accept("(") ? this.expectName() : undefined;
       if (name !== undefined) this.expect(")");
@@ -152,16 +152,11 @@ class MongoshParser {
     this.depth--;
     const isAssignable = left.kind === "name" || left.kind === "member";
     if (isAssignable && this.accept("=")) return { kind: "assign", target: left, value: this.parseExpression() };
-    // `x += y` and `x++` become plain assignments, as do `-=` and `--`.
+    // `x += y` and `x -= y` become plain assignments.
     for (const sign of ["+", "-"]) {
       if (isAssignable && this.accept(`${sign}=`))
         return { kind: "assign", target: left, value: { kind: "binary", sign, left, right: this.parseExpression() } };
-      if (isAssignable && this.accept(sign + sign))
-        return {
-          kind: "assign",
-          target: left,
-          value: { kind: "binary", sign, left, right: { kind: "value", value: 1 } },
-        };
+      if (isAssignable && this.accept(sign + sign)) return { kind: "postfix", sign, target: left };
     }
     return left;
   }

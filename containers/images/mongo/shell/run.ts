@@ -105,13 +105,22 @@ export class ScriptRunner {
           isDocument(value) ? value : {},
         );
       }
+      case "finally": {
+        const outcome = await this.execute(statement.body, scope, onValue).catch((error: unknown) => {
+          // Other errors, such as the one from `quit()`, end the process without any cleanup.
+          if (!(error instanceof ScriptError)) throw error;
+          return error;
+        });
+        // A `return` in the `finally` block replaces the body's result or error.
+        const result = (await this.execute(statement.cleanup, scope, onValue)) ?? outcome;
+        if (result instanceof ScriptError) throw result;
+        return result;
+      }
       case "try":
         try {
           return await this.execute(statement.body, scope, onValue);
         } catch (error) {
-          if (!(error instanceof ScriptError) || !statement.otherwise) throw error;
-          // Calls that the error unwound have not decremented the depth, so reset it.
-          this.callDepth = 0;
+          if (!(error instanceof ScriptError)) throw error;
           if (statement.name !== undefined)
             scope.set(statement.name, { value: { message: error.message, ...error.properties } });
           return this.execute(statement.otherwise, scope, onValue);
@@ -172,12 +181,17 @@ export class ScriptRunner {
         return this.evaluate(isTruthy(await this.evaluate(node.test, scope)) ? node.yes : node.no, scope);
       case "assign":
         return this.assign(node.target, await this.evaluate(node.value, scope), scope);
+      case "postfix": {
+        const previous = numberOf(await this.evaluate(node.target, scope));
+        await this.assign(node.target, OPERATORS[node.sign](previous, 1), scope);
+        return previous;
+      }
       case "function":
         return async (...args) => {
           const inner: Scope = new Map([...scope, ...node.names.map((name, i) => [name, { value: args[i] }] as const)]);
-          if (++this.callDepth > MAX_DEPTH) throw new ScriptError("RangeError", "Maximum call stack size exceeded");
-          const returned = await this.execute(node.body, inner);
-          this.callDepth--;
+          if (this.callDepth >= MAX_DEPTH) throw new ScriptError("RangeError", "Maximum call stack size exceeded");
+          this.callDepth++;
+          const returned = await this.execute(node.body, inner).finally(() => this.callDepth--);
           return returned?.value;
         };
     }

@@ -10,6 +10,8 @@ export type ScriptNode =
   | { readonly kind: "binary"; readonly sign: string; readonly left: ScriptNode; readonly right: ScriptNode }
   | { readonly kind: "choice"; readonly test: ScriptNode; readonly yes: ScriptNode; readonly no: ScriptNode }
   | { readonly kind: "assign"; readonly target: ScriptNode; readonly value: ScriptNode }
+  /** `x++` or `x--`. */
+  | { readonly kind: "postfix"; readonly sign: string; readonly target: ScriptNode }
   | { readonly kind: "function"; readonly names: readonly string[]; readonly body: ScriptStatement };
 
 export type ScriptStatement =
@@ -24,6 +26,7 @@ export type ScriptStatement =
       readonly kind: "try";
       readonly body: ScriptStatement;
       readonly name?: string;
-      readonly otherwise?: ScriptStatement;
+      readonly otherwise: ScriptStatement;
     }
+  | { readonly kind: "finally"; readonly body: ScriptStatement; readonly cleanup: ScriptStatement }
   | { readonly kind: "return" | "throw"; readonly value: ScriptNode };

@@ -69,7 +69,9 @@ function add({ db }: RedisCall, key: string, ...args: string[]): RedisReply {
 function parseBound(word: string): (score: number) => number {
   const isExclusive = word.startsWith("(");
   const bound = parseDouble(isExclusive ? word.slice(1) : word, "ERR min or max is not a float");
-  return (score) => (score === bound && isExclusive ? Number.NaN : score - bound);
+  // Equal values are not subtracted, because `Infinity - Infinity` is NaN.
+  const resultIfEqual = isExclusive ? Number.NaN : 0;
+  return (score) => (score === bound ? resultIfEqual : score - bound);
 }
 
 function membersInScoreRange(db: RedisKeyspace, key: string, min: string, max: string): ScoredMember[] {

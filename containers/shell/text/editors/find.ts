@@ -67,7 +67,7 @@ export function findFrom(
     const isLast = i === lines.length;
     const hits = search(lines[line]).filter(([from]) => {
       if (isFirst) return isBackward ? from < position.column : from > position.column;
-      if (isLast) return isBackward ? from <= position.column : from < position.column;
+      if (isLast) return isBackward ? from >= position.column : from <= position.column;
       return true;
     });
     const hit = isBackward ? hits.at(-1) : hits[0];

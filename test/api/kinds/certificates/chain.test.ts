@@ -97,6 +97,10 @@ describe("client certificate verification", () => {
     expect(judge(issue("CN=jane", terms(), below), [wide, below])).toBe("4 certificates");
   });
 
+  it("reads a path length that takes two bytes", () => {
+    expect(read(authority("CN=deep", terms({ authority: 200 }))).maxPath).toBe(200);
+  });
+
   it("accepts the root itself as a client, and rejects an expired root", () => {
     expect(judge(root)).toBe("1 certificates");
     const old = authority("CN=old", terms({ until: NOW - 1000 }));

@@ -111,6 +111,11 @@ const CASES: Readonly<Record<string, string>> = {
     ZSCORE high cid                       | "20"
     ZREM high cid                         | (integer) 1
   `,
+  "infinite scores": `
+    ZADD ends -inf low +inf high          | (integer) 2
+    ZRANGEBYSCORE ends -inf +inf          | 1) "low"\\n2) "high"
+    ZRANGEBYSCORE ends (-inf (+inf        | (empty array)
+  `,
   server: `
     PING                                  | PONG
     PING hello                            | "hello"

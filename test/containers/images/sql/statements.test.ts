@@ -33,6 +33,19 @@ async function session(server: Awaited<ReturnType<ReturnType<typeof databases>["
 }
 
 describe("everyday statements", () => {
+  it("keeps PostgreSQL roles from exceeding their privileges", async () => {
+    const { sql, sh } = await databases().server("postgres:15");
+    await sql("CREATE USER manager CREATEROLE; CREATE USER ann");
+    const runAs = (user: string, statement: string) => sh(`psql -U ${user} -d postgres -c "${statement}"`);
+    expect.soft(await runAs("manager", "CREATE USER bob")).toBe("CREATE ROLE");
+    expect.soft(await runAs("manager", "CREATE USER boss SUPERUSER")).toContain("permission denied to create role");
+    expect.soft(await runAs("manager", "ALTER USER postgres PASSWORD 'new'")).toContain("permission denied");
+    expect.soft(await runAs("manager", "ALTER USER manager SUPERUSER")).toContain("permission denied");
+    expect.soft(await runAs("ann", "ALTER USER ann PASSWORD 'new'")).toBe("ALTER ROLE");
+    expect.soft(await runAs("ann", "ALTER USER ann NOLOGIN")).toContain("permission denied");
+    expect.soft(await runAs("postgres", "ALTER USER bob SUPERUSER")).toBe("ALTER ROLE");
+  });
+
   // docs/databases.md lists how these outputs differ from those of the real servers
   it.each([
     ["mysql", "mariadb:10.11", "mariadb -psecret --table --force"],
