@@ -32,7 +32,7 @@ export class DeferredInitialSync {
    * Whether a handler is being called for an object that has not changed since the restart. Keys enqueued during that
    * call get low priority.
    */
-  readonly isOldWork = (): boolean => this.#isReplayingOld;
+  readonly isInitialSync = (): boolean => this.#isReplayingOld;
 
   /** Replays the entries under a prefix to a new handler. With `canWait`, old entries are left to `replayDeferred`. */
   replayExisting(prefix: string, notify: (entry: KeyValue) => void, canWait: boolean): void {

@@ -132,7 +132,7 @@ export class OffloadingResourceClient implements ResourceClient {
 
   private findLargeEntry(namespace: string, name: string, { dryRun }: WriteOptions): KeyValue | undefined {
     const entry = dryRun ? undefined : this.entry(namespace, name);
-    return entry && this.context.replicas.isLarge(entry) ? entry : undefined;
+    return entry && this.context.replicas.isLargeEntry(entry) ? entry : undefined;
   }
 
   /**

@@ -1,16 +1,16 @@
 /**
- * Tunes V8's garbage collector for a process that is only a server. The library never uses this file. Each measure is
- * kept because it saves at least 10 % of memory:
- * - A compacting collection after a load, when the process is idle: resident memory with 15,000 pods falls from 320 MB
- *   to 270 MB. V8 alone had returned nothing after 45 s.
- * - A limit on the growth of a large heap: with 310 MB of live objects in a synthetic load, the heap peaks at 650 MB
- *   instead of 1,300 MB.
+ * Tunes V8's garbage collector when mockube runs as a standalone server. The library does not use this file, because
+ * it shares its process with the caller. There are two optimisations, and each saves at least 10% of memory:
+ * - Compact the heap once the process is idle after heavy load. With 15,000 pods, resident memory falls from 320 MB to
+ *   270 MB. Without this, V8 had released no memory after 45 s.
+ * - Limit how far a large heap grows between collections. In a benchmark with 310 MB of live objects, the heap peaks at
+ *   650 MB instead of 1,300 MB.
  */
 import { getHeapStatistics, setFlagsFromString } from "node:v8";
 
-/** One measurement of the process. */
+/** A sample of the process's event loop utilization and heap size. */
 export interface IdleSample {
-  /** The share of time since the last measurement in which the event loop was busy, 0 to 1. */
+  /** The event loop utilization since the previous sample, from 0 to 1. */
   readonly busy: number;
   /** The heap's size in bytes. */
   readonly total: number;
@@ -32,8 +32,8 @@ const MIN_RECLAIMABLE_BYTES = 16 * 1024 * 1024;
 const MAX_LIVE_BYTES = 250 * 1024 * 1024;
 
 /**
- * Returns a function that decides from each sample whether to release memory: after a load, when the process is idle
- * and enough can be freed.
+ * Returns a function that decides from each sample whether to release memory. It returns true once the process has
+ * been idle for a while and enough memory can be freed.
  */
 export function createIdleDetector(): (sample: IdleSample) => boolean {
   let idleSamples = 0;
@@ -93,8 +93,8 @@ function trackLiveBytes(): () => number {
 }
 
 /**
- * Above this live size, the heap may grow by a fixed amount before V8 collects again. Left alone, V8 would let it grow
- * to four times what is in use.
+ * Above this live size, the heap may grow by a fixed amount before V8 collects again. By default, V8 would let it grow
+ * to four times the live size.
  */
 const LARGE_HEAP_BYTES = 200 * 1024 * 1024;
 const GROWTH_BYTES = 300 * 1024 * 1024;
@@ -127,7 +127,7 @@ const COLLECTION_TRIGGER_BYTES = 65 * 1024 * 1024;
 
 /**
  * Triggers an incremental full garbage collection, and resolves when it is done. `gc()` is not used, because it would
- * also discard V8's hidden classes and optimised code (MarkCompactCollector::RetainMaps). The next thousands of
+ * also discard V8's hidden classes and optimised code (MarkCompactCollector::RetainMaps). The next few thousand
  * requests would then take twice as long.
  */
 export function releaseMemory(): Promise<void> {

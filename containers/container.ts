@@ -171,10 +171,10 @@ export interface ContainerConfig {
   readonly isRootReadOnly?: boolean;
   readonly isPrivileged?: boolean;
   /** Whether a seccomp profile filters the container's system calls. */
-  readonly isFiltered?: boolean;
+  readonly hasSeccompFilter?: boolean;
   readonly capabilities?: CapabilityChanges;
   /** Sets no_new_privs: a program cannot gain more privileges than its parent. */
-  readonly isBound?: boolean;
+  readonly noNewPrivileges?: boolean;
   /** The PID namespace, shared by containers that use the same name. With `isPod`, the pause process is PID 1. */
   readonly processes?: { readonly name: string; readonly isPod: boolean };
   /** Returns the current resource limits. */

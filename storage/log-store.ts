@@ -83,8 +83,8 @@ export class LogStore implements OpenedStore {
     return this.#log.compacted;
   }
 
-  get isBehind(): boolean {
-    return this.#queue.isBehind;
+  get hasWriteBacklog(): boolean {
+    return this.#queue.hasWriteBacklog;
   }
 
   get(key: string): KeyValue | undefined {

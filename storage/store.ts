@@ -187,7 +187,7 @@ export interface Store {
   /** Reads from before this revision throw CompactedError. */
   readonly compacted: number;
   /** True while more low-priority writes are queued than fit into the next commit. */
-  readonly isBehind?: boolean;
+  readonly hasWriteBacklog?: boolean;
   get(key: string): KeyValue | undefined;
   /** Entries sorted by the bytes of their keys. */
   list(prefix: string, options?: StoreListOptions): ListResult;

@@ -22,7 +22,7 @@ export class WriteQueue {
     return this.#urgent.length + this.#background.length + this.#retries.length;
   }
 
-  get isBehind(): boolean {
+  get hasWriteBacklog(): boolean {
     return this.#background.length > MAX_BACKGROUND_WRITES;
   }
 

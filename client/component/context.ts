@@ -20,17 +20,26 @@ export function createControllerContext(deps: {
   readonly activity?: ActivityTracker;
   readonly heartbeats?: Heartbeats;
   readonly journal?: DecisionJournal;
+  /**
+   * True in a fork, and after a restart that defers starting the controllers. Earlier controllers have already handled
+   * the existing objects, so Events are not repeated.
+   */
   readonly isResumed?: boolean;
-  readonly isBehind?: () => boolean;
-  readonly isOldWork?: (() => boolean) | undefined;
+  /** Whether writes are queuing up in the store, in which case new reconciles should wait. */
+  readonly hasWriteBacklog?: () => boolean;
+  /** Whether the keys being enqueued belong to the initial sync after a restart, which has low priority. */
+  readonly isInitialSync?: (() => boolean) | undefined;
+  /** Resolves once the cluster has started. Events are not written until then. */
   readonly whenReady?: Promise<void> | undefined;
   readonly eventNames?: EventNameGenerator;
   readonly longestRetryMs?: number;
 }): ControllerContext {
-  const { client, informers, clock, log, random, isResumed, isBehind, isOldWork, whenReady, longestRetryMs } = deps;
+  const { client, informers, clock, log, random } = deps;
+  const { isResumed, hasWriteBacklog, isInitialSync, whenReady, longestRetryMs } = deps;
   const activity = deps.activity ?? createActivity();
   const eventNames = deps.eventNames ?? createEventNameGenerator();
-  const recorder = createRecorders({ client, clock, log, activity, eventNames, whenReady });
+  // Each component calls this with its name to get its own Event recorder.
+  const eventRecorderFor = createRecorders({ client, clock, log, activity, eventNames, whenReady });
   return {
     client,
     informers,
@@ -39,14 +48,15 @@ export function createControllerContext(deps: {
     log,
     random,
     activity,
-    recorder,
+    recorder: eventRecorderFor,
     eventNames,
     heartbeats: deps.heartbeats ?? new Heartbeats(),
     journal: deps.journal ?? createJournal(clock),
+    // Every work queue reports its metrics here, and /metrics serves them.
     queues: new WorkQueueMetrics(),
     isResumed,
-    isBehind,
-    isOldWork,
+    hasWriteBacklog,
+    isInitialSync,
     longestRetryMs,
   };
 }

@@ -68,15 +68,18 @@ export interface ControllerContext {
   readonly journal: DecisionJournal;
   /** Seeded random numbers in [0,1), for jitter, names and placement. */
   random(): number;
-  /** True in a fork. The parent's controllers have already handled the existing objects, so Events are not repeated. */
+  /**
+   * True in a fork, and after a restart that defers starting the controllers. Earlier controllers have already handled
+   * the existing objects, so Events are not repeated.
+   */
   readonly isResumed?: boolean;
   /**
    * Whether the API server has a backlog of writes. New reconciles should then wait, because a queued key takes far
    * less memory than a running reconcile.
    */
-  readonly isBehind?: () => boolean;
+  readonly hasWriteBacklog?: () => boolean;
   /** Whether the keys being enqueued belong to the initial sync after a restart, which has low priority. */
-  readonly isOldWork?: (() => boolean) | undefined;
+  readonly isInitialSync?: (() => boolean) | undefined;
   /** Counts work in progress, so that `settle` knows when the control plane is at rest. */
   readonly activity: ActivityTracker;
   /** The metrics of all work queues, served at /metrics. */

@@ -23,8 +23,8 @@ const DELAY_MS_PER_POD = 0.03;
  * Whether more work may start in this event loop turn. The first two items are always allowed, so that no controller
  * starves.
  */
-export const canStartWork = (ctx: Pick<ControllerContext, "isBehind">, startedCount: number): boolean =>
-  startedCount < 2 || !ctx.isBehind?.();
+export const canStartWork = (ctx: Pick<ControllerContext, "hasWriteBacklog">, startedCount: number): boolean =>
+  startedCount < 2 || !ctx.hasWriteBacklog?.();
 
 /** Creates a `QueueOptions.sizeOf` callback, which looks up the key's object and passes it to `size`. */
 export const sizeBy =
@@ -41,7 +41,7 @@ export const sizeBy =
  */
 export function createWorkQueue(
   ctx: Pick<ControllerContext, "clock" | "log" | "activity"> &
-    Partial<Pick<ControllerContext, "queues" | "longestRetryMs" | "isBehind" | "isOldWork">>,
+    Partial<Pick<ControllerContext, "queues" | "longestRetryMs" | "hasWriteBacklog" | "isInitialSync">>,
   options: QueueOptions,
 ): WorkQueue {
   const workers = options.workers ?? 1;
@@ -138,7 +138,7 @@ export function createWorkQueue(
 
   const add = (key: string): void => {
     if (stopped) return;
-    const isInitialSync = ctx.isOldWork?.() === true;
+    const isInitialSync = ctx.isInitialSync?.() === true;
     if (!dirty.has(key)) {
       dirty.set(key, performance.now());
       metrics.adds++;

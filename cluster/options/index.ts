@@ -140,9 +140,10 @@ export interface ClusterOptions extends ServiceAccountOptions {
    */
   readonly programMemory?: number;
   /**
-   * The minimum duration of a pod's graceful termination in milliseconds, at any pace. A finished Job with a TTL is
-   * also kept this long, so that Helm sees it succeed. Default: 0. The CLI uses 250, because `kubectl delete` misses
-   * the deletion of a pod that is immediately replaced by one with the same name.
+   * A minimum delay in milliseconds that gives clients time to see an object before it is removed, at any pace.
+   * Default: 0; the CLI uses 250. It has two effects. First, a pod's graceful termination takes at least this long.
+   * Otherwise `kubectl delete` misses the deletion of a pod that is immediately replaced by one with the same name.
+   * Second, a finished Job with a TTL is kept at least this long, so that Helm sees it succeed.
    */
   readonly shortestStopMs?: number;
   /**

@@ -6,7 +6,7 @@ import type { ContainerMachine, ProcessInfo } from "../program.js";
 import type { MountInfo } from "./files.js";
 import { type FolderContents, generatedFile, generatedFolder, generatedLink } from "./generated.js";
 import type { ContainerVolume, FolderNode } from "./node.js";
-import { KERNEL_RELEASE, settingsFolder } from "./sysctl.js";
+import { KERNEL_RELEASE, sysctlFolder } from "./sysctl.js";
 
 const TICKS_PER_SECOND = 100;
 const KIB = 1024;
@@ -23,12 +23,12 @@ export interface ProcContext {
   readonly memory?: number;
   readonly isPrivileged?: boolean;
   /** Whether a seccomp filter applies. */
-  readonly isFiltered?: boolean;
-  /** Whether no_new_privs is set. */
-  readonly isBound?: boolean;
+  readonly hasSeccompFilter?: boolean;
+  /** Whether Linux's no_new_privs flag is set, as it is by `allowPrivilegeEscalation: false`. */
+  readonly noNewPrivileges?: boolean;
   limits?(): Limits;
   /** Sysctl values that override the defaults. */
-  readonly settings?: Map<string, string>;
+  readonly sysctls?: Map<string, string>;
 }
 
 const joinLines = (all: readonly string[]): string => all.map((line) => `${line}\n`).join("");
@@ -47,7 +47,7 @@ const mountLines = (mounts: readonly MountInfo[]): string =>
   );
 const escapeOctal = (char: string): string => `\\${char.charCodeAt(0).toString(8).padStart(3, "0")}`;
 
-function formatStatus(info: ProcessInfo, { machine, isFiltered, isBound }: ProcContext): string {
+function formatStatus(info: ProcessInfo, { machine, hasSeccompFilter, noNewPrivileges }: ProcContext): string {
   const { pid, parent, user } = info;
   // The real, effective, saved and file system IDs are all the same.
   const idColumns = (id: number): string => Array(4).fill(id).join("\t");
@@ -72,10 +72,10 @@ function formatStatus(info: ProcessInfo, { machine, isFiltered, isBound }: ProcC
     CapPrm: capabilities,
     CapEff: capabilities,
     CapBnd: boundingSet,
-    NoNewPrivs: isBound ? 1 : 0,
+    NoNewPrivs: noNewPrivileges ? 1 : 0,
     Cpus_allowed: ((1 << CPUS) - 1).toString(16),
     Cpus_allowed_list: `0-${CPUS - 1}`,
-    Seccomp: isFiltered ? 2 : 0,
+    Seccomp: hasSeccompFilter ? 2 : 0,
   });
 }
 
@@ -169,7 +169,7 @@ function procEntries(context: ProcContext): FolderContents {
     meminfo: generatedFile(() => formatMeminfo(memory)),
     mounts: generatedLink("self/mounts"),
     self: generatedLink("", (pid) => `${pid}`),
-    sys: settingsFolder({ hostname: machine.hostname, settings: context.settings, isPrivileged: context.isPrivileged }),
+    sys: sysctlFolder({ hostname: machine.hostname, sysctls: context.sysctls, isPrivileged: context.isPrivileged }),
     uptime: generatedFile(() => `${uptimeSeconds()} ${uptimeSeconds()}\n`),
     version: generatedFile(() => `Linux version ${KERNEL_RELEASE} (mockube) #1 SMP\n`),
   };

@@ -43,27 +43,27 @@ const NAMES = [...Object.keys(SETTINGS), "kernel.hostname", "kernel.random.uuid"
 interface KernelSettings {
   readonly hostname: string;
   /** Sysctl values that override the defaults. */
-  readonly settings?: Map<string, string>;
+  readonly sysctls?: Map<string, string>;
   /** Only a privileged container may change sysctls. */
   readonly isPrivileged?: boolean;
 }
 
 /** Creates the folder of the sysctls whose names start with `prefix`. */
-export function settingsFolder(kernel: KernelSettings, prefix = ""): FolderNode {
-  const { hostname, settings = new Map<string, string>(), isPrivileged } = kernel;
+export function sysctlFolder(kernel: KernelSettings, prefix = ""): FolderNode {
+  const { hostname, sysctls = new Map<string, string>(), isPrivileged } = kernel;
   const readSetting = (name: string): string => {
     if (name === "kernel.random.uuid") return crypto.randomUUID();
-    return settings.get(name) ?? (name === "kernel.hostname" ? hostname : SETTINGS[name]);
+    return sysctls.get(name) ?? (name === "kernel.hostname" ? hostname : SETTINGS[name]);
   };
   return generatedFolder(() => {
     const entries: FolderContents = Object.fromEntries(
-      [...new Set([...NAMES, ...settings.keys()])]
+      [...new Set([...NAMES, ...sysctls.keys()])]
         .filter((name) => name.startsWith(prefix))
         .map((name) => {
           const [childName, ...descendants] = name.slice(prefix.length).split(".");
-          if (descendants.length > 0) return [childName, settingsFolder(kernel, `${prefix}${childName}.`)];
+          if (descendants.length > 0) return [childName, sysctlFolder(kernel, `${prefix}${childName}.`)];
           const change = isPrivileged
-            ? (text: string) => void settings.set(name, text.trim().replace(/\s+/g, "\t"))
+            ? (text: string) => void sysctls.set(name, text.trim().replace(/\s+/g, "\t"))
             : undefined;
           return [childName, generatedFile(() => `${readSetting(name)}\n`, { mode: 0o644, change })];
         }),

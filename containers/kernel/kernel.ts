@@ -36,7 +36,7 @@ export interface KernelOptions {
   /** A shared PID namespace. By default, the container gets its own. */
   readonly pids?: PidAllocator | undefined;
   /** Sets no_new_privs: a program cannot gain more privileges than its parent. */
-  readonly isBound?: boolean | undefined;
+  readonly noNewPrivileges?: boolean | undefined;
   readonly capabilities?: bigint;
   /** Prints uncaught errors with stack traces. Set for programs written by the user. */
   readonly isTracing?: boolean | undefined;
@@ -195,9 +195,9 @@ export class Kernel implements ContainerMachine {
     const { program, args, owner }: Executable = start.program
       ? { program: start.program, args: start.args }
       : findExecutableOrStub(inheritedFiles, env, start.args);
-    // A setuid program runs as its file's owner, unless no_new_privs (`isBound`) is set.
+    // A setuid program runs as its file's owner, unless no_new_privs is set.
     const files =
-      owner === undefined || this.options.isBound
+      owner === undefined || this.options.noNewPrivileges
         ? inheritedFiles
         : inheritedFiles.fork({ ...inheritedFiles.user, uid: owner });
     const pid = reusedPid ?? this.pids.next();

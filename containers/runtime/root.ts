@@ -64,15 +64,15 @@ export function createRootFileSystem(
     now,
   });
   kernel.root = root.root as FolderNode;
-  const { isPrivileged, isFiltered, isBound, limits, startedAt } = config;
-  const security = { isPrivileged, isFiltered, isBound };
+  const { isPrivileged, hasSeccompFilter, noNewPrivileges, limits, startedAt } = config;
+  const security = { isPrivileged, hasSeccompFilter, noNewPrivileges };
   const procContext = {
     ...security,
     machine: kernel,
     now,
     startedAt,
     limits,
-    settings: new Map(config.sysctls),
+    sysctls: new Map(config.sysctls),
     mounts: () => tree.listMounts(),
   };
   const system = [

@@ -44,7 +44,7 @@ export function startContainer(
     ...kernelOptions,
     isTracing: image.main !== undefined,
     hostname: config.hostname,
-    isBound: config.isBound,
+    noNewPrivileges: config.noNewPrivileges,
     memoryLimit: () => config.limits?.().memory,
     capabilities: computeCapabilities(config.isPrivileged, config.capabilities),
     pids: config.processes && pidNamespaces.getOrCreate(config.processes),

@@ -72,7 +72,7 @@ export const endpointsController: Controller = {
         // At startup, queue the existing Endpoints, so that any whose Service no longer exists are deleted. Skip
         // Endpoints that are used for leader election, which never have a Service.
         add: (endpoints) =>
-          (isStarting || ctx.isOldWork?.()) &&
+          (isStarting || ctx.isInitialSync?.()) &&
           endpoints.metadata.annotations?.[LEADER_ANNOTATION] === undefined &&
           queue.add(keyOf(endpoints)),
         delete: (endpoints) => queue.add(keyOf(endpoints)),

@@ -56,28 +56,40 @@ export const taintEvictionController: Controller = {
     const cancel = (key: string): void => {
       if (evictions.delete(key)) recordEvent(key, "Cancelling deletion of");
     };
+    /** Schedules, keeps or cancels a pod's eviction to match its node's taints. Returns the eviction, if any. */
+    const updateEviction = (key: string, pod: Pod, node: Node | undefined, now: number): TimedEviction | undefined => {
+      const scheduled = evictions.get(key);
+      // Deleting a node neither schedules nor cancels an eviction.
+      if (!node) return scheduled;
+      const tolerationMs = getTolerationTime(pod, noExecuteTaints(node));
+      if (tolerationMs === undefined) {
+        cancel(key);
+        return undefined;
+      }
+      if (scheduled) {
+        const mustEvictEarlier = tolerationMs === 0 && scheduled.dueAt > now;
+        if (!mustEvictEarlier) return scheduled;
+        // The pod no longer tolerates the taints, so replace its future eviction with an immediate one.
+        cancel(key);
+      }
+      const eviction: TimedEviction = { uid: pod.metadata.uid, dueAt: now + tolerationMs };
+      evictions.set(key, eviction);
+      return eviction;
+    };
     const queue = createWorkQueue(ctx, {
       name: NAME,
       workers: 8,
       reconcile: async (key) => {
         const { namespace, name } = splitKey(key);
         const pod = pods.get(namespace, name);
-        if (evictions.has(key) && evictions.get(key)?.uid !== pod?.metadata.uid) cancel(key);
+        const previous = evictions.get(key);
+        const isPodGoneOrReplaced = previous !== undefined && previous.uid !== pod?.metadata.uid;
+        if (isPodGoneOrReplaced) cancel(key);
         if (!pod?.spec.nodeName) return undefined;
         const now = ctx.clock.now();
         const node = nodes.get("", pod.spec.nodeName);
-        // If the node is gone, an eviction that is already scheduled must stay as it is. Using its `dueAt` here
-        // achieves that, because only undefined and 0 cancel an eviction below.
-        const tolerationMs = node ? getTolerationTime(pod, noExecuteTaints(node)) : evictions.get(key)?.dueAt;
-        if (tolerationMs === undefined) {
-          cancel(key);
-          return undefined;
-        }
-        const planned = evictions.get(key);
-        // The pod no longer tolerates the taints, so replace its future eviction with an immediate one.
-        if (tolerationMs === 0 && planned && planned.dueAt > now) cancel(key);
-        const eviction: TimedEviction = evictions.get(key) ?? { uid: pod.metadata.uid, dueAt: now + tolerationMs };
-        evictions.set(key, eviction);
+        const eviction = updateEviction(key, pod, node, now);
+        if (!eviction) return undefined;
         if (eviction.dueAt > now) return { requeueAfterMs: eviction.dueAt - now };
         if (!eviction.isAnnounced) recordEvent(key, "Marking for deletion");
         eviction.isAnnounced = true;

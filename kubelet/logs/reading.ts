@@ -14,8 +14,8 @@ interface LogReadOptions extends LogLineOptions {
   readonly tail?: number;
   readonly limitBytes?: number;
   /**
-   * Waits for more output, and resolves to false if the log has ended. If this callback is omitted, only existing
-   * output is read.
+   * Waits for more output, and resolves to false if the log has ended. Pass it to follow the log, as `kubectl logs -f`
+   * does. Without it, only existing output is read.
    */
   waitForMore?(): Promise<boolean>;
   /** Called when the reading of a segment begins. */
@@ -85,70 +85,120 @@ function findEndOfLines(bytes: Buffer, lines: number): { readonly end: number; r
 }
 
 /**
- * Finds the current end of the log. A read without `follow` stops at this position. Otherwise it might never finish
- * while the container keeps writing.
+ * Finds the current end of the log. A read without `waitForMore` stops at this position. Otherwise it might never
+ * finish while the container keeps writing.
  */
 async function findLogEnd(folder: string): Promise<LogPosition> {
   const segment = listSegments(folder).at(-1) ?? 0;
   return { segment, position: (await withSegment(folder, segment, async (file) => (await file.stat()).size)) ?? 0 };
 }
 
-/** Reads a log in chunks. The buffer is reused, so each chunk is valid only until the next is read. */
-export async function* readLog(folder: string, options: LogReadOptions): AsyncGenerator<Buffer> {
-  const { tail, limitBytes = Number.POSITIVE_INFINITY, waitForMore, onSegment } = options;
-  const filter = createFilter(options);
-  const initialSegments = listSegments(folder);
-  let { segment, position } =
-    tail === undefined
-      ? { segment: initialSegments[0] ?? 0, position: 0 }
-      : await findTailStart(folder, initialSegments, tail);
-  let remainingBytes = limitBytes;
-  // Without `follow`, stop after `tail` lines even if the container writes more. Source: logs.go ReadLogs limitedMode
-  let remainingLines = waitForMore || tail === undefined ? Number.POSITIVE_INFINITY : tail;
-  if (remainingLines === 0) return;
-  const findNextSegment = (): number | undefined => listSegments(folder).find((other) => other > segment);
-  let stopAt: LogPosition | undefined;
-  const chunk = Buffer.allocUnsafeSlow(CHUNK_BYTES);
-  for (;;) {
-    if (stopAt && segment > stopAt.segment) return;
-    let file: FileHandle | undefined;
-    onSegment?.(segment);
-    try {
-      file = await open(segmentPath(folder, segment), "r");
-      if (!waitForMore) stopAt ??= await findLogEnd(folder);
-      for (;;) {
-        if (segment === stopAt?.segment && position >= stopAt.position) return;
-        const { bytesRead } = await file.read(chunk, 0, CHUNK_BYTES, position);
-        // Consume only complete lines. The rest is read again with the next chunk.
-        let end = chunk.lastIndexOf(NEWLINE, bytesRead - 1) + 1;
-        if (bytesRead > 0 && end > 0) {
-          if (Number.isFinite(remainingLines)) {
-            const taken = findEndOfLines(chunk.subarray(0, end), remainingLines);
-            end = taken.end;
-            remainingLines -= taken.count;
-          }
-          position += end;
-          const text = filter(chunk.subarray(0, end)).subarray(0, remainingBytes);
-          if (text.length > 0) yield text;
-          remainingBytes -= text.length;
-          if (remainingBytes <= 0 || remainingLines === 0) return;
-          continue;
-        }
-        // This segment is exhausted: move on to a newer one, or wait for more output.
-        if (findNextSegment() !== undefined) break;
-        if (!waitForMore || !(await waitForMore())) return;
+/** Whether the whole read is finished, or continues by opening a segment. */
+type SegmentOutcome = "finished" | "continue";
+
+/** One read of a log. Tracks the current position, and how much of the line and byte limits is left. */
+class LogReader {
+  private readonly chunk = Buffer.allocUnsafeSlow(CHUNK_BYTES);
+  private readonly filter: ReturnType<typeof createFilter>;
+  private segment: number;
+  private position: number;
+  private remainingBytes: number;
+  private remainingLines: number;
+  /** Where a read without `waitForMore` ends. It is set once the first segment is open. */
+  private stopAt: LogPosition | undefined;
+
+  constructor(
+    private readonly folder: string,
+    private readonly options: LogReadOptions,
+    start: LogPosition,
+  ) {
+    const { tail, limitBytes = Number.POSITIVE_INFINITY, waitForMore } = options;
+    this.filter = createFilter(options);
+    this.segment = start.segment;
+    this.position = start.position;
+    this.remainingBytes = limitBytes;
+    // Without `waitForMore`, stop after `tail` lines even if the container writes more.
+    // Source: logs.go ReadLogs limitedMode
+    this.remainingLines = waitForMore || tail === undefined ? Number.POSITIVE_INFINITY : tail;
+  }
+
+  async *read(): AsyncGenerator<Buffer> {
+    if (this.remainingLines === 0) return;
+    while (!this.stopAt || this.segment <= this.stopAt.segment) {
+      this.options.onSegment?.(this.segment);
+      const outcome = yield* this.readSegment();
+      if (outcome === "finished") return;
+      // If there is no newer segment, the current one did not exist yet and is tried again.
+      const next = this.findNextSegment();
+      if (next !== undefined) {
+        this.segment = next;
+        this.position = 0;
       }
+    }
+  }
+
+  /** Opens, reads and closes the current segment. */
+  private async *readSegment(): AsyncGenerator<Buffer, SegmentOutcome> {
+    const { waitForMore } = this.options;
+    let file: FileHandle | undefined;
+    try {
+      file = await open(segmentPath(this.folder, this.segment), "r");
+      if (!waitForMore) this.stopAt ??= await findLogEnd(this.folder);
+      return yield* this.readChunks(file);
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== "ENOENT") throw error;
       // The segment was rotated away, or has not been created yet.
-      if (findNextSegment() === undefined && !(await waitForMore?.())) return;
+      if (this.findNextSegment() !== undefined) return "continue";
+      const hasMore = await waitForMore?.();
+      return hasMore ? "continue" : "finished";
     } finally {
       await file?.close();
     }
-    const next = findNextSegment();
-    if (next !== undefined) {
-      segment = next;
-      position = 0;
+  }
+
+  private async *readChunks(file: FileHandle): AsyncGenerator<Buffer, SegmentOutcome> {
+    for (;;) {
+      if (this.segment === this.stopAt?.segment && this.position >= this.stopAt.position) return "finished";
+      const { bytesRead } = await file.read(this.chunk, 0, CHUNK_BYTES, this.position);
+      // Consume only complete lines. The rest is read again with the next chunk.
+      const end = this.chunk.subarray(0, bytesRead).lastIndexOf(NEWLINE) + 1;
+      if (end > 0) {
+        const text = this.consumeLines(this.chunk.subarray(0, end));
+        if (text.length > 0) yield text;
+        if (this.remainingBytes <= 0 || this.remainingLines === 0) return "finished";
+      } else {
+        // This segment is exhausted: move on to a newer one, or wait for more output.
+        if (this.findNextSegment() !== undefined) return "continue";
+        const hasMore = await this.options.waitForMore?.();
+        if (!hasMore) return "finished";
+      }
     }
   }
+
+  /** Advances past as many lines as the line limit allows. Returns their filtered text, cut to the byte limit. */
+  private consumeLines(lines: Buffer): Buffer {
+    let consumed = lines;
+    if (Number.isFinite(this.remainingLines)) {
+      const { end, count } = findEndOfLines(lines, this.remainingLines);
+      consumed = lines.subarray(0, end);
+      this.remainingLines -= count;
+    }
+    this.position += consumed.length;
+    const text = this.filter(consumed).subarray(0, this.remainingBytes);
+    this.remainingBytes -= text.length;
+    return text;
+  }
+
+  private findNextSegment(): number | undefined {
+    return listSegments(this.folder).find((segment) => segment > this.segment);
+  }
+}
+
+/** Reads a log in chunks. The buffer is reused, so each chunk is valid only until the next is read. */
+export async function* readLog(folder: string, options: LogReadOptions): AsyncGenerator<Buffer> {
+  const { tail } = options;
+  const segments = listSegments(folder);
+  const start =
+    tail === undefined ? { segment: segments[0] ?? 0, position: 0 } : await findTailStart(folder, segments, tail);
+  yield* new LogReader(folder, options, start).read();
 }

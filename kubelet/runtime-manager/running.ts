@@ -97,7 +97,7 @@ const hasProgramExited = (view: PodView, exitAt: number): boolean =>
 const nextReadyAt = (view: PodView): number =>
   earliest(view.runtime.containers, (container) => readyAt(view, container));
 
-/** The stages from the start of containers to their end. */
+/** The pod lifecycle stages that apply while containers run, such as passing a probe, becoming ready and exiting. */
 export const RUNNING: readonly PodStage[] = [
   {
     name: "started",

@@ -70,9 +70,9 @@ export interface OffloadedWrite {
 
 /** API server replicas in worker threads, which handle expensive writes (server/replica). */
 export interface PipelineReplicas {
-  /** Whether a change of this object would delay other requests noticeably. */
-  isLarge(entry: KeyValue): boolean;
-  /** Whether writing this object would noticeably delay other requests. */
+  /** Whether an entry that is already in the store is large enough that a replica should handle changes to it. */
+  isLargeEntry(entry: KeyValue): boolean;
+  /** Whether an object or patch that a client is about to send is large enough that a replica should write it. */
   isLargeObject(object: unknown): boolean;
   /**
    * Runs a write in a replica. Resolves to the whole object if `isWhole` is set, and otherwise to at least its type and

@@ -21,11 +21,11 @@ const cache = new WeakMap<KeyValue, boolean>();
 /** Whether a write would delay other requests noticeably: its body has many values, or the changed object is large. */
 export function isExpensiveWrite({ method, body }: FastifyRequest, getStored: () => KeyValue | undefined): boolean {
   if (!WRITES.has(method)) return false;
-  return (Buffer.isBuffer(body) && isLargeText(body)) || isLarge(getStored());
+  return (Buffer.isBuffer(body) && isLargeText(body)) || isLargeEntry(getStored());
 }
 
 /** Whether a stored object is so large that changing it on the main thread would noticeably delay other requests. */
-export function isLarge(entry: KeyValue | undefined): boolean {
+export function isLargeEntry(entry: KeyValue | undefined): boolean {
   if (!entry || entrySize(entry) < COUNT_THRESHOLD) return false;
   let large = cache.get(entry);
   if (large === undefined) {

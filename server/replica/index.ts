@@ -8,7 +8,7 @@ import type { KeyValue } from "../../storage/store.js";
 import { ApiError } from "../errors.js";
 import { getRequestDeadline } from "../http/deadline.js";
 import type { OffloadedWrite, PipelineReplicas, UserInfo } from "../pipeline/types.js";
-import { hasManyValues, isLarge } from "./cost.js";
+import { hasManyValues, isLargeEntry } from "./cost.js";
 import type { ReplicaRequest, ReplicaResponse } from "./messages.js";
 import { ReplicaThread, type ReplicaThreadOptions } from "./thread.js";
 
@@ -63,8 +63,8 @@ export class ReplicaPool implements PipelineReplicas {
     reply.send(Buffer.from(buffer, byteOffset, byteLength));
   }
 
-  isLarge(entry: KeyValue): boolean {
-    return isLarge(entry);
+  isLargeEntry(entry: KeyValue): boolean {
+    return isLargeEntry(entry);
   }
 
   isLargeObject(object: unknown): boolean {

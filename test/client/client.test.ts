@@ -44,7 +44,8 @@ describe("an in-process informer", () => {
     objects.markRevision();
     await maps.create("default", { metadata: { name: "new" } });
     const seen: string[] = [];
-    const add = ({ metadata }: { metadata: { name?: string } }) => seen.push(`${metadata.name} ${objects.isOldWork()}`);
+    const add = ({ metadata }: { metadata: { name?: string } }) =>
+      seen.push(`${metadata.name} ${objects.isInitialSync()}`);
     return { maps, objects, seen, add, informer: createInformers(services, objects).informer<Fixture>(MAPS) };
   }
   it("tells a handler whether an object predates the server's start", async () => {

@@ -10,7 +10,7 @@ import type { Fixture } from "../support/fixture.js";
 function clientOf(made: World, accepted: string[] = []) {
   const replica = replicaOf(made);
   const replicas: PipelineReplicas = {
-    isLarge: () => true,
+    isLargeEntry: () => true,
     isLargeObject: () => true,
     async write({ method, url, type, body, isWhole, user, userAgent }) {
       accepted.push(isWhole ? "all" : "metadata");

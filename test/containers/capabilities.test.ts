@@ -8,7 +8,7 @@ const idle = (config: Partial<Omit<ContainerConfig, "env">>) =>
 describe("container capabilities", () => {
   it.each<[string, Partial<Omit<ContainerConfig, "env">>, string, string, number]>([
     ["the default set", {}, "00000000a80425fb", "00000000a80425fb", 0],
-    ["a seccomp profile", { isFiltered: true }, "00000000a80425fb", "00000000a80425fb", 2],
+    ["a seccomp profile", { hasSeccompFilter: true }, "00000000a80425fb", "00000000a80425fb", 2],
     ["a privileged container", { isPrivileged: true }, "000001ffffffffff", "000001ffffffffff", 0],
     [
       "added capabilities",

@@ -46,7 +46,7 @@ describe("container runtime", () => {
   });
   it.each([
     ["runs a setuid program as its owner", {}, "Effective uid: 0\n"],
-    ["ignores setuid with no_new_privs", { isBound: true }, "Effective uid: 1000\n"],
+    ["ignores setuid with no_new_privs", { noNewPrivileges: true }, "Effective uid: 1000\n"],
   ])("%s", async (_name, more, text) => {
     const { container, out } = cluster().start({
       image: "registry.k8s.io/e2e-test-images/nonewprivs:1.4",

@@ -165,7 +165,7 @@ describe("a command whose result is unknown", () => {
     expect(await Promise.all(probes.map(({ exited }) => exited))).toEqual([0, 137]);
   });
 
-  it("passes as a probe whose statement the server refuses, but fails under kubectl exec", async () => {
+  it("exits with 0 in a probe but with 1 under kubectl exec if it uses an unsimulated Redis command", async () => {
     const { container } = launch(REDIS, ["redis-server"]);
     await container.whenIdle();
     const command = sh("redis-cli MEMORY DOCTOR | grep Sam");

@@ -13,7 +13,7 @@ const script = (...args: string[]) =>
   );
 
 describe("scripts/tools.mjs", () => {
-  it("replaces the row of a tool that has run, keeps the others, and shows a failure", async () => {
+  it("writes a tool's failure into its row of the results table and leaves other rows unchanged", async () => {
     const { withRows } = await load("table.mjs");
     const row = (title: string, more = {}) => ({
       title,

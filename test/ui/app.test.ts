@@ -447,7 +447,10 @@ describe("the text of a lab", () => {
     ["does not offer to paste a yaml block", "yaml", false],
     ["does not offer to paste a text block", "text", false],
   ])("%s", (_name, language, can) => {
-    render(h(Markdown, { text: `\`\`\`${language}\nkubectl get pods\n\`\`\``, onCode: (code) => `[${code}]` }), page);
+    render(
+      h(Markdown, { text: `\`\`\`${language}\nkubectl get pods\n\`\`\``, renderCodeButton: (code) => `[${code}]` }),
+      page,
+    );
     expect(readAloud(page)).toBe(`kubectl get pods${can ? "\n[kubectl get pods]" : ""}`);
   });
   it.each([
@@ -463,7 +466,7 @@ describe("the text of a lab", () => {
       "a \\\n  b\ncat <<'E'\nx\nE",
     ],
   ])("renders %s", (_name, text, selector, content) => {
-    render(h(Markdown, { text, onCode: (code) => h("output", {}, code) }), page);
+    render(h(Markdown, { text, renderCodeButton: (code) => h("output", {}, code) }), page);
     expect(element(selector).textContent).toBe(content);
   });
 });

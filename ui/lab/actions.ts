@@ -107,7 +107,7 @@ export function createLabActions(
     check: exclusiveAction(async () => {
       const checked = await requestLab<CheckResult>("/lab/check", {});
       const { lab } = getState();
-      if (lab) updateLab({ course: { ...lab.course, checked }, checks: (lab.checks ?? 0) + 1 });
+      if (lab) updateLab({ course: { ...lab.course, checked }, checkCount: (lab.checkCount ?? 0) + 1 });
       // A pass changes the progress, and may finish the lab.
       if (checked.missing.length === 0) await reloadLab();
     }),

@@ -9,11 +9,14 @@ interface MarkdownProps {
   /** A symbol to show before the text. */
   readonly marker?: string;
   /** Adds buttons to a block of commands. */
-  readonly onCode?: (code: string) => ComponentChild;
+  readonly renderCodeButton?: (code: string) => ComponentChild;
 }
 
-function renderNode({ token, children }: MarkdownNode, onCode?: MarkdownProps["onCode"]): ComponentChildren {
-  const content = children.map((child) => renderNode(child, onCode));
+function renderNode(
+  { token, children }: MarkdownNode,
+  renderCodeButton?: MarkdownProps["renderCodeButton"],
+): ComponentChildren {
+  const content = children.map((child) => renderNode(child, renderCodeButton));
   switch (token.type) {
     case "inline":
       return content;
@@ -24,7 +27,7 @@ function renderNode({ token, children }: MarkdownNode, onCode?: MarkdownProps["o
     case "fence":
     case "code_block": {
       const commands = commandsInBlock(token.info, codeOf(token));
-      return <Code text={codeOf(token)}>{commands && onCode?.(commands)}</Code>;
+      return <Code text={codeOf(token)}>{commands && renderCodeButton?.(commands)}</Code>;
     }
     // An image becomes a link, because the page loads nothing from the network.
     case "image":
@@ -64,9 +67,9 @@ function withMarker(text: string, marker: string): string {
   return marker + (startsWithParagraph ? " " : "\n\n") + text;
 }
 
-export function Markdown({ text, marker, onCode }: MarkdownProps) {
+export function Markdown({ text, marker, renderCodeButton }: MarkdownProps) {
   const blocks = useMemo(() => parseMarkdown(marker ? withMarker(text, marker) : text), [text, marker]);
-  return <div class="markdown">{blocks.map((block) => renderNode(block, onCode))}</div>;
+  return <div class="markdown">{blocks.map((block) => renderNode(block, renderCodeButton))}</div>;
 }
 
 /** Renders a block of commands. */

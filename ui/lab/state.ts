@@ -19,6 +19,7 @@ export interface LabCourse {
    * When the step was last started or reset, in milliseconds since the epoch. Results from before that are out of date.
    */
   readonly begun: number;
+  /** The total number of steps. */
   readonly steps: number;
   /** The current step. Absent once the learner has left the last step. */
   readonly now?: LabStep;
@@ -94,7 +95,7 @@ export interface LabState {
   readonly course: LabCourse;
   readonly isBusy: boolean;
   /** The number of times Check was pressed. Each increment scrolls the result into view, even if it is unchanged. */
-  readonly checks?: number;
+  readonly checkCount?: number;
   readonly solution?: string;
   readonly result?: ExamSummary;
   readonly problem?: string;

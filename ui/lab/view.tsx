@@ -34,17 +34,18 @@ interface LabProps {
 
 /** Renders the buttons of a step; an exam offers no help until it is over. */
 function Buttons({ state: { course, isBusy }, texts, actions }: LabProps) {
-  const { exam, step, steps, checked, hasNoMoreHints } = course;
+  const { exam, step: stepIndex, steps: stepCount, checked: lastCheck, hasNoMoreHints } = course;
+  const hasNextStep = stepIndex + 1 < stepCount;
   if (exam && !exam.finished)
     return (
       <div class="buttons">
-        {step + 1 < steps && <Button label={texts.nextTask} onClick={actions.next} isBusy={isBusy} />}
+        {hasNextStep && <Button label={texts.nextTask} onClick={actions.next} isBusy={isBusy} />}
         <Button label={texts.reset} onClick={actions.reset} isBusy={isBusy} />
         <Button label={texts.finish} onClick={actions.finish} isBusy={isBusy} variant="main" />
       </div>
     );
-  const isPassed = checked?.missing.length === 0;
-  const canGoOn = isPassed && step + 1 < steps;
+  const isPassed = lastCheck?.missing.length === 0;
+  const canGoOn = isPassed && hasNextStep;
   return (
     <div class="buttons">
       <Button
@@ -86,7 +87,7 @@ const Tasks = ({ state: { course, isBusy }, texts, actions }: LabProps) => (
 type CodeButtonRenderer = (code: string) => ComponentChild;
 
 interface StepFeedbackProps extends Omit<LabProps, "actions"> {
-  readonly onCode: CodeButtonRenderer;
+  readonly renderCodeButton: CodeButtonRenderer;
 }
 
 /** Scrolls its content into view when it appears, and whenever `version` changes. */
@@ -97,32 +98,36 @@ function ScrollIntoView({ version, children }: { readonly version?: unknown; rea
 }
 
 /** Renders the hints, the solution and the result of the check. Screen readers read only what is new. */
-function StepFeedback({ state: { course, checks, solution, problem }, texts, onCode }: StepFeedbackProps) {
-  const { checked, hints = [] } = course;
+function StepFeedback({
+  state: { course, checkCount, solution, problem },
+  texts,
+  renderCodeButton,
+}: StepFeedbackProps) {
+  const { checked: lastCheck, hints = [] } = course;
   return (
     <div role="status" aria-atomic={false} class="checks">
       {hints.map((hint) => (
         <ScrollIntoView key={hint}>
           <div class="hint">
             <strong>{texts.hint}</strong>
-            <Markdown text={hint} onCode={onCode} />
+            <Markdown text={hint} renderCodeButton={renderCodeButton} />
           </div>
         </ScrollIntoView>
       ))}
       {solution && (
         <ScrollIntoView>
           <strong>{texts.solution}</strong>
-          <Code text={solution}>{onCode(solution)}</Code>
+          <Code text={solution}>{renderCodeButton(solution)}</Code>
           <small>{texts.solutionAfterReset}</small>
         </ScrollIntoView>
       )}
-      {checked && (
-        <ScrollIntoView version={checks}>
-          {checked.missing.length === 0 && <p class="done">✓ {texts.done}</p>}
-          {checked.why && <Markdown text={checked.why} onCode={onCode} />}
-          {checked.missing.map(({ text, found, why }) => (
+      {lastCheck && (
+        <ScrollIntoView version={checkCount}>
+          {lastCheck.missing.length === 0 && <p class="done">✓ {texts.done}</p>}
+          {lastCheck.why && <Markdown text={lastCheck.why} renderCodeButton={renderCodeButton} />}
+          {lastCheck.missing.map(({ text, found, why }) => (
             <div key={text} class="undone">
-              <Markdown text={text} marker="✕" onCode={onCode} />
+              <Markdown text={text} marker="✕" renderCodeButton={renderCodeButton} />
               {found && <pre>{found}</pre>}
               {why && <p class="why">{why}</p>}
             </div>
@@ -141,15 +146,16 @@ function StepFeedback({ state: { course, checks, solution, problem }, texts, onC
 /** Renders the lab panel. Only its text scrolls, so the heading and buttons stay visible. */
 export function Lab({ state, texts, actions }: LabProps) {
   const { course, result } = state;
-  const { title, intro, step, steps, now: currentStep, exam, terminal } = course;
-  const onCode: CodeButtonRenderer = (code) =>
-    terminal && (
+  const { title, intro, exam, terminal: hasTerminal, again: restartCommand } = course;
+  const { now: currentStep, step: stepIndex, steps: stepCount, begun: stepStartedAt } = course;
+  const renderCodeButton: CodeButtonRenderer = (code) =>
+    hasTerminal && (
       <button type="button" class="use" onClick={() => actions.paste(code)}>
         {texts.copyToTerminal}
       </button>
     );
-  const stepNumber = Math.min(step + 1, steps);
-  const { stepsDone, isFinished } = completionOf(course, steps);
+  const stepNumber = Math.min(stepIndex + 1, stepCount);
+  const { stepsDone, isFinished } = completionOf(course, stepCount);
   return (
     <section class="lab" aria-labelledby="lab">
       <div class="lab-heading">
@@ -157,21 +163,26 @@ export function Lab({ state, texts, actions }: LabProps) {
           {renderInline(title)}
         </p>
         <div class="lab-progress">
-          {currentStep && <p>{texts.step(stepNumber, steps)}</p>}
-          <progress max={steps} value={exam ? stepNumber : stepsDone} aria-label={texts.step(stepNumber, steps)} />
+          {currentStep && <p>{texts.step(stepNumber, stepCount)}</p>}
+          <progress
+            max={stepCount}
+            value={exam ? stepNumber : stepsDone}
+            aria-label={texts.step(stepNumber, stepCount)}
+          />
           {exam && <p>{exam.finished ? texts.examOver : texts.minutesLeft(exam.minutesLeft)}</p>}
         </div>
         <h2 id="lab">{currentStep && !isFinished ? renderInline(currentStep.title) : `✓ ${texts.finished}`}</h2>
       </div>
+      {/* The key changes when a step starts or is reset, which scrolls the text back to the top. */}
       {/* biome-ignore lint/a11y/noNoninteractiveTabindex: what scrolls has to be reached with the keyboard */}
-      <div key={course.begun} class="lab-text" tabIndex={0}>
-        {currentStep && step === 0 && intro && (
+      <div key={stepStartedAt} class="lab-text" tabIndex={0}>
+        {currentStep && stepIndex === 0 && intro && (
           <div class="intro">
-            <Markdown text={intro} onCode={onCode} />
+            <Markdown text={intro} renderCodeButton={renderCodeButton} />
           </div>
         )}
-        {currentStep && <Markdown text={currentStep.text} onCode={onCode} />}
-        <StepFeedback state={state} texts={texts} onCode={onCode} />
+        {currentStep && <Markdown text={currentStep.text} renderCodeButton={renderCodeButton} />}
+        <StepFeedback state={state} texts={texts} renderCodeButton={renderCodeButton} />
         {isFinished && !exam && (
           <ScrollIntoView>
             <Recap course={course} texts={texts} />
@@ -179,7 +190,7 @@ export function Lab({ state, texts, actions }: LabProps) {
         )}
         {result && (
           <ScrollIntoView>
-            <Result summary={result} restartCommand={course.again} texts={texts} />
+            <Result summary={result} restartCommand={restartCommand} texts={texts} />
           </ScrollIntoView>
         )}
       </div>

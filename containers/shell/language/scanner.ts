@@ -79,7 +79,7 @@ export abstract class ShellScanner {
 
   /** Whether a word may contain a pattern such as `@(a|b)`. */
   protected abstract get hasGroups(): boolean;
-  /** Reads the commands up to a closing parenthesis, and the parenthesis. */
+  /** Parses the commands inside `(...)` or `$(...)`. Starts after the `(`, and also consumes the closing `)`. */
   protected abstract parseSubshellBody(): CommandList;
   protected abstract parse(text: string): CommandList;
 

@@ -44,7 +44,8 @@ export async function exchange(
   }
 }
 
-async function relayStdio(process: Process, connection: ClientConnection, timeoutMs?: number): Promise<void> {
+/** Connects stdin and stdout to the connection, and sends EOF to the peer when stdin ends. */
+export async function relayStdio(process: Process, connection: ClientConnection, timeoutMs?: number): Promise<void> {
   await exchange(process, connection, timeoutMs, connection.end);
   connection.end();
 }

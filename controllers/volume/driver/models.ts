@@ -36,7 +36,10 @@ import {
   GCE_DISK_SNAPSHOTS,
 } from "./snapshot-parameters.js";
 
-/** A driver's responses, without any storage side effects. */
+/**
+ * Describes how a real storage driver, such as the EBS CSI driver, responds to requests. The methods only validate a
+ * request and compute the response. They do not create or change any storage.
+ */
 export interface DriverModel extends Pick<VolumeDriver, "name" | "pod" | "isCsi" | "clones"> {
   /** Describes a new volume. `localPathRoot` is the node directory in which local-path creates volumes. */
   provision(request: ProvisionRequest, localPathRoot?: string): Provisioned;

@@ -7,13 +7,9 @@ import type { LaunchConfig } from "../types.js";
 
 type ContainerSecurity = Pick<
   LaunchConfig,
-  "isRootReadOnly" | "isBound" | "isPrivileged" | "isFiltered" | "capabilities"
+  "isRootReadOnly" | "noNewPrivileges" | "isPrivileged" | "hasSeccompFilter" | "capabilities"
 >;
 
-/**
- * In the result, `isBound` means that the container cannot gain privileges, and `isFiltered` that a seccomp profile
- * applies.
- */
 export function securitySettings(
   { securityContext: containerContext = {} }: Container,
   podContext: PodSecurityContext = {},
@@ -23,10 +19,10 @@ export function securitySettings(
   const { type = "Unconfined" } = containerContext.seccompProfile ?? podContext.seccompProfile ?? {};
   return {
     ...(containerContext.readOnlyRootFilesystem ? { isRootReadOnly: true } : {}),
-    ...(containerContext.allowPrivilegeEscalation === false ? { isBound: true } : {}),
+    ...(containerContext.allowPrivilegeEscalation === false ? { noNewPrivileges: true } : {}),
     ...(privileged ? { isPrivileged: true } : {}),
     // containerd ignores the profile of a privileged container
-    ...(type !== "Unconfined" && !privileged ? { isFiltered: true } : {}),
+    ...(type !== "Unconfined" && !privileged ? { hasSeccompFilter: true } : {}),
     ...(capabilities ? { capabilities } : {}),
   };
 }

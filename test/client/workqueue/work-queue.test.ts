@@ -38,7 +38,7 @@ describe("work queue", () => {
 
   it("processes startup work last, unless the key is added again", async () => {
     let isOld = true;
-    const ctx = { ...setup(), isOldWork: () => isOld };
+    const ctx = { ...setup(), isInitialSync: () => isOld };
     const log: string[] = [];
     const queue = createWorkQueue(ctx, { name: "q", reconcile: async (key) => void log.push(key) });
     for (const key of ["a", "b", "c", "c"]) queue.add(key);
@@ -123,16 +123,16 @@ describe("work queue", () => {
   );
 
   it("starts few reconciles per turn while the API server is overloaded", async () => {
-    let isBehind = true;
+    let hasWriteBacklog = true;
     let begun = 0;
     const queue = createWorkQueue(
-      { ...setup(), isBehind: () => isBehind },
+      { ...setup(), hasWriteBacklog: () => hasWriteBacklog },
       { name: "q", workers: 20, reconcile: () => new Promise(() => begun++) },
     );
     for (let i = 0; i < 10; i++) queue.add(`k${i}`);
     await new Promise(setImmediate);
     expect(begun).toBe(2);
-    isBehind = false;
+    hasWriteBacklog = false;
     await new Promise(setImmediate);
     expect(begun).toBe(10);
   });

@@ -26,7 +26,7 @@ describe("pod access while the cluster is busy starting", () => {
     await waiting;
   });
 
-  it("waits until a fork is idle", async () => {
+  it("waits in a fork until all components are idle, even for a pod that is already known", async () => {
     const { activity, awake: waitForComponents, outcome } = busy(false);
     expect(await outcome("seen")).toBe("waits");
     activity.end();

@@ -6,9 +6,9 @@ const profile = (type: string) => ({ seccompProfile: { type } });
 describe("a container's security settings", () => {
   it.each<[string, object | undefined, object | undefined, object]>([
     ["applies no seccomp filter by default", undefined, undefined, {}],
-    ["inherits the pod's seccomp profile", undefined, profile("RuntimeDefault"), { isFiltered: true }],
+    ["inherits the pod's seccomp profile", undefined, profile("RuntimeDefault"), { hasSeccompFilter: true }],
     ["prefers the container's seccomp profile", profile("Unconfined"), profile("RuntimeDefault"), {}],
-    ["filters with a Localhost profile", profile("Localhost"), profile("Unconfined"), { isFiltered: true }],
+    ["filters with a Localhost profile", profile("Localhost"), profile("Unconfined"), { hasSeccompFilter: true }],
     [
       "never filters a privileged container",
       { privileged: true, ...profile("RuntimeDefault") },
@@ -25,7 +25,7 @@ describe("a container's security settings", () => {
       "applies readOnlyRootFilesystem and allowPrivilegeEscalation",
       { readOnlyRootFilesystem: true, allowPrivilegeEscalation: false },
       undefined,
-      { isRootReadOnly: true, isBound: true },
+      { isRootReadOnly: true, noNewPrivileges: true },
     ],
   ])("%s", (_, securityContext, whole, expected) => {
     expect(securitySettings({ name: "c", ...(securityContext ? { securityContext } : {}) }, whole)).toEqual(expected);

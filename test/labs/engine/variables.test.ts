@@ -155,7 +155,7 @@ it("lists in `permissions` what was added to the default RBAC policy, also throu
   expect(await passes("namespace/default", `${grants} == ${JSON.stringify(expected)}`)).toBe(true);
 });
 
-it("treats a role that expands to millions of actions as allowing everything", () => {
+it("addedPermissions reports one wildcard for a role with too many verb, group and resource combinations", () => {
   const texts = Array.from({ length: 1000 }, (_, i) => `word${i}`);
   const role = {
     kind: "ClusterRole",

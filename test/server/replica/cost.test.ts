@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { hasManyValues, isExpensiveWrite, isLarge } from "../../../server/replica/cost.js";
+import { hasManyValues, isExpensiveWrite, isLargeEntry } from "../../../server/replica/cost.js";
 import { StoredEntry } from "../../../storage/entry.js";
 
 const entry = (text: string) => new StoredEntry("/registry/configmaps/default/a", 2, 2, { bytes: text });
@@ -27,7 +27,7 @@ describe("expensive write detection", () => {
 
   it("flags a small write to a large object", () => {
     const large = entry(JSON.stringify(Array.from({ length: 5000 }, (_, i) => i)));
-    expect([isLarge(large), isLarge(entry("{}")), isLarge(undefined)]).toEqual([true, false, false]);
+    expect([isLargeEntry(large), isLargeEntry(entry("{}")), isLargeEntry(undefined)]).toEqual([true, false, false]);
     const ask = (method: string): boolean => isExpensiveWrite({ method, body: undefined } as never, () => large);
     expect(["DELETE", "PATCH", "GET"].map(ask)).toEqual([true, true, false]);
   });

@@ -80,7 +80,7 @@ describe("a load plan", () => {
     }
     expect(sizes.size).toBe(230);
   });
-  it("ends with `rounds: forever` when there is nothing left to do", async () => {
+  it("stops after creating its objects if the rounds have no operations, even with `rounds: forever`", async () => {
     expect(await planOf({ rounds: "forever", objects: [{ count: 5, template: DEPLOYMENT }] })).toHaveLength(5);
   });
   it("labels its objects, and names them after the template", async () => {
@@ -118,7 +118,7 @@ describe("a load plan", () => {
       spec: { replicas: 2 },
     });
   });
-  it("spreads a percentage evenly over the objects", () => {
+  it("selects the requested share of objects, with selection counts that differ by at most one", () => {
     for (const [share, count, sum] of [
       [0.3, 10, 3],
       [1, 4, 4],

@@ -14,11 +14,11 @@ import { type MapOrder, orderWorkloads } from "./order.js";
 import { splitIntoComponents } from "./parts.js";
 import { placeStorage } from "./storage.js";
 
-/** Objects in columns, with the lines between them. */
+/** A sheet is one self-contained diagram on the map: objects laid out in columns, with the lines between them. */
 export interface MapSheet {
   /** The key of the sheet's first object. */
   readonly key: string;
-  /** The part of the view model that the sheet shows. */
+  /** The view model, reduced to the objects in this diagram. */
   readonly model: ViewModel;
   /** The columns that have content. */
   readonly columns: readonly MapColumn[];

@@ -98,7 +98,10 @@ function truncateErrors(errors: readonly FieldError[]): FieldError[] {
 
 export const validateDefinition = (object: CustomResourceDefinition, { features }: Release): FieldError[] =>
   truncateErrors([
-    ...validateSpec(normalizeSpec(object.spec), { ...CREATE_OPTIONS, boundedNames: features.BoundedNameRuleCost }),
+    ...validateSpec(normalizeSpec(object.spec), {
+      ...CREATE_OPTIONS,
+      hasNameLengthLimit: features.BoundedNameRuleCost,
+    }),
     ...validateRest(object),
   ]);
 
@@ -112,7 +115,7 @@ export function validateDefinitionUpdate(
   const options = optionsForUpdate(spec, oldSpec, isConditionTrue(old, "Established"));
   return truncateErrors([
     ...validateObjectMetaUpdate(object.metadata, old.metadata),
-    ...validateSpec(spec, { ...options, boundedNames: features.BoundedNameRuleCost }),
+    ...validateSpec(spec, { ...options, hasNameLengthLimit: features.BoundedNameRuleCost }),
     ...(options.requireImmutableNames
       ? [
           ...validateImmutableType(spec.scope, oldSpec.scope, "spec.scope"),

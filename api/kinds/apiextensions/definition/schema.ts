@@ -11,14 +11,14 @@ import { isPlain } from "./walk.js";
 /** The strict checks to apply. An update may skip any check that the stored schema already fails. */
 export interface SchemaStrictness {
   /** Allows only the types that OpenAPI v3 defines. */
-  readonly types: boolean;
+  readonly requireKnownTypes: boolean;
   /** Items of sets must be atomic. */
-  readonly atomicSets: boolean;
+  readonly requireAtomicSets: boolean;
   /**
    * The key fields of a map list must be required or have defaults. Neither they nor the items of a map list or set may
    * be nullable.
    */
-  readonly mergeKeys: boolean;
+  readonly requireValidMergeKeys: boolean;
 }
 
 interface SchemaPosition {
@@ -45,7 +45,7 @@ function validateNode(
   const { type = "", items } = schema;
   const forbid = (field: keyof JSONSchemaProps, text = `${field} is not supported`): number =>
     errors.push(forbidden(`${path}.${field}`, text));
-  if (strict.types && type !== "" && !KNOWN_TYPES.includes(type))
+  if (strict.requireKnownTypes && type !== "" && !KNOWN_TYPES.includes(type))
     errors.push(notSupportedText(`${path}.type`, type, KNOWN_TYPES));
   if (schema.default !== undefined && noDefaultReason !== undefined)
     forbid("default", `must not be set ${noDefaultReason}`);
@@ -116,8 +116,8 @@ export function validateSchema(root: JSONSchemaProps, path: string, strict: Sche
     if (schema["x-kubernetes-preserve-unknown-fields"] === false)
       errors.push(invalid(`${schemaPath}.x-kubernetes-preserve-unknown-fields`, false, "must be true or undefined"));
     validateMapType(schema, schemaPath, errors);
-    validateListType(schema, schemaPath, strict.atomicSets, errors);
-    if (strict.mergeKeys) errors.push(...validateMergeKeys(schema, schemaPath));
+    validateListType(schema, schemaPath, strict.requireAtomicSets, errors);
+    if (strict.requireValidMergeKeys) errors.push(...validateMergeKeys(schema, schemaPath));
     validateRuleTexts(schema, schemaPath, errors);
   };
   visit(root, path, { root: true, inMetadata: false, noDefaultReason: undefined });

@@ -56,7 +56,7 @@ export function validateSpec(spec: DefinitionSpec, options: DefinitionValidation
     for (const [i, version] of versions.entries()) {
       if (version.schema?.openAPIV3Schema) continue;
       const fieldPath = `spec.versions[${i}].schema.openAPIV3Schema`;
-      if (options.schemas) errors.push(required(fieldPath));
+      if (options.requireSchema) errors.push(required(fieldPath));
       else if (!preserveUnknownFields && version.served)
         errors.push(required(fieldPath, "because otherwise all fields are pruned"));
     }
@@ -64,9 +64,9 @@ export function validateSpec(spec: DefinitionSpec, options: DefinitionValidation
   const hasForbiddenDefaults = preserveUnknownFields && someSchema(schemas, (schema) => schema.default !== undefined);
   if (hasForbiddenDefaults)
     errors.push(invalid("spec.preserveUnknownFields", true, "must be false in order to use defaults in the schema"));
-  const structural =
-    options.structural || !preserveUnknownFields || hasForbiddenDefaults || someSchema(schemas, hasExtensions);
-  const structuralOptions = { ...options, structural };
+  const requireStructural =
+    options.requireStructural || !preserveUnknownFields || hasForbiddenDefaults || someSchema(schemas, hasExtensions);
+  const structuralOptions = { ...options, requireStructural };
 
   // The list is reversed so that the first version wins if two have the same name.
   const byName = new Map([...versions].reverse().map((version) => [version.name, version]));
@@ -87,7 +87,7 @@ export function validateSpec(spec: DefinitionSpec, options: DefinitionValidation
         `${itemPath}.schema`,
         status !== undefined,
         structuralOptions,
-        options.unchanged.has(version.name),
+        options.unchangedVersions.has(version.name),
       ),
     );
     errors.push(
@@ -129,7 +129,7 @@ export function validateSpec(spec: DefinitionSpec, options: DefinitionValidation
       "spec.validation",
       hasAnyStatusSubresource,
       structuralOptions,
-      options.unchanged.has(firstVersionName),
+      options.unchangedVersions.has(firstVersionName),
     ),
   );
   errors.push(...validateSubresources(shared.subresources, "spec.subresources"), ...validateColumns(shared, "spec"));
@@ -167,9 +167,14 @@ const validateSelectable = (
   schema: JSONSchemaProps,
   path: string,
   version: string,
-  { tooManySelectable }: DefinitionValidationOptions,
+  { versionsOverSelectableLimit }: DefinitionValidationOptions,
 ): FieldError[] =>
-  validateSelectableFields(selectableFields ?? [], schema, `${path}.selectableFields`, tooManySelectable.has(version));
+  validateSelectableFields(
+    selectableFields ?? [],
+    schema,
+    `${path}.selectableFields`,
+    versionsOverSelectableLimit.has(version),
+  );
 
 function deprecationWarningErrors({
   deprecated,
@@ -189,7 +194,10 @@ function deprecationWarningErrors({
 
 /** All options that affect a schema's errors. They are part of the validation cache's key. */
 interface SchemaValidationOptions
-  extends Pick<DefinitionValidationOptions, keyof SchemaStrictness | "structural" | "prunedDefaults" | "boundedNames"> {
+  extends Pick<
+    DefinitionValidationOptions,
+    keyof SchemaStrictness | "requireStructural" | "requirePrunedDefaults" | "hasNameLengthLimit"
+  > {
   /** Whether there is a status subresource. */
   readonly status: boolean;
   /** Whether the update leaves the schema unchanged, which lifts the cost limit on individual rules. */
@@ -205,14 +213,13 @@ function validateSchemaOf(
 ): FieldError[] {
   const schema = validation?.openAPIV3Schema;
   if (!schema) return [];
-  const { types, atomicSets, mergeKeys, structural, prunedDefaults, boundedNames } = options;
   const schemaOptions: SchemaValidationOptions = {
-    types,
-    atomicSets,
-    mergeKeys,
-    structural,
-    prunedDefaults,
-    boundedNames,
+    requireKnownTypes: options.requireKnownTypes,
+    requireAtomicSets: options.requireAtomicSets,
+    requireValidMergeKeys: options.requireValidMergeKeys,
+    requireStructural: options.requireStructural,
+    requirePrunedDefaults: options.requirePrunedDefaults,
+    hasNameLengthLimit: options.hasNameLengthLimit,
     status,
     unchanged,
   };
@@ -227,8 +234,8 @@ function schemaErrors(schema: JSONSchemaProps, schemaPath: string, options: Sche
   const out = options.status ? validateRootWithStatus(schema, schemaPath) : [];
   if (schema.nullable) out.push(forbidden(`${schemaPath}.nullable`, "nullable cannot be true at the root"));
   const nodeErrors = validateSchema(schema, schemaPath, options);
-  const unsupportedFieldError = options.structural ? findUnsupportedField(schema) : undefined;
-  if (!options.structural || unsupportedFieldError !== undefined) {
+  const unsupportedFieldError = options.requireStructural ? findUnsupportedField(schema) : undefined;
+  if (!options.requireStructural || unsupportedFieldError !== undefined) {
     out.push(...nodeErrors);
     return out.length === 0 && unsupportedFieldError !== undefined
       ? [invalid(schemaPath, "", unsupportedFieldError)]
@@ -237,14 +244,14 @@ function schemaErrors(schema: JSONSchemaProps, schemaPath: string, options: Sche
   const errors = structuralErrors(schema, schemaPath);
   if (errors.length > 0) return [...out, ...errors, ...nodeErrors];
   const structural = toStructural(schema);
-  errors.push(...validateDefaults(structural, schemaPath, options.prunedDefaults));
+  errors.push(...validateDefaults(structural, schemaPath, options.requirePrunedDefaults));
   // CEL rules are checked only if the structure and the defaults are valid.
   const celErrors =
     errors.length === 0
       ? ruleErrors(structural, schemaPath, {
           findings: nodeErrors,
           anyCost: options.unchanged,
-          boundedNames: options.boundedNames,
+          hasNameLengthLimit: options.hasNameLengthLimit,
         })
       : [];
   return [...out, ...errors, ...nodeErrors, ...celErrors];

@@ -18,78 +18,94 @@ import { someSchema } from "./walk.js";
 
 export interface DefinitionValidationOptions extends SchemaStrictness {
   /** Every version needs a schema. */
-  readonly schemas: boolean;
-  readonly structural: boolean;
+  readonly requireSchema: boolean;
+  readonly requireStructural: boolean;
   /** Defaults may contain only fields of the schema. */
-  readonly prunedDefaults: boolean;
+  readonly requirePrunedDefaults: boolean;
   readonly requireKnownReviewVersion: boolean;
   readonly requireValidCABundle: boolean;
   /** Scope and kind cannot change. */
   readonly requireImmutableNames: boolean;
   /** Versions whose schema has not changed. */
-  readonly unchanged: ReadonlySet<string>;
+  readonly unchangedVersions: ReadonlySet<string>;
   /** Versions that already have too many selectable fields. "" stands for the top-level list. */
-  readonly tooManySelectable: ReadonlySet<string>;
-  /** See `RuleOptions.boundedNames`. */
-  readonly boundedNames?: boolean;
+  readonly versionsOverSelectableLimit: ReadonlySet<string>;
+  /** See `RuleOptions.hasNameLengthLimit`. */
+  readonly hasNameLengthLimit?: boolean;
 }
 
 export const CREATE_OPTIONS: DefinitionValidationOptions = {
-  types: true,
-  atomicSets: true,
-  mergeKeys: true,
-  schemas: true,
-  structural: true,
-  prunedDefaults: true,
+  requireKnownTypes: true,
+  requireAtomicSets: true,
+  requireValidMergeKeys: true,
+  requireSchema: true,
+  requireStructural: true,
+  requirePrunedDefaults: true,
   requireKnownReviewVersion: true,
   requireValidCABundle: false,
   requireImmutableNames: false,
-  unchanged: new Set(),
-  tooManySelectable: new Set(),
+  unchangedVersions: new Set(),
+  versionsOverSelectableLimit: new Set(),
 };
 
 const isStructural = (schema: JSONSchemaProps): boolean =>
   findUnsupportedField(schema) === undefined && structuralErrors(schema, "").length === 0;
 
+const hasUnknownType = ({ type }: JSONSchemaProps): boolean => Boolean(type) && !KNOWN_TYPES.includes(type as string);
+const hasInvalidMergeKeys = (schema: JSONSchemaProps): boolean => validateMergeKeys(schema, "").length > 0;
+
+/** Only the defaults of a structural schema can be pruned, so any other schema passes. */
+function passesDefaultsCheck(schema: JSONSchemaProps): boolean {
+  if (!isStructural(schema)) return true;
+  return !hasUnprunedDefaults(toStructural(schema));
+}
+
+const hasSchemaForEveryVersion = ({ shared, versions }: DefinitionSpec): boolean =>
+  Boolean(shared.schema?.openAPIV3Schema) || versions.every((version) => version.schema?.openAPIV3Schema);
+
+function findUnchangedVersions(spec: DefinitionSpec, old: DefinitionSpec): Set<string> {
+  const isUnchanged = (name: string): boolean =>
+    old.versions.some((version) => version.name === name) && isSame(schemaOf(spec, name), schemaOf(old, name));
+  return new Set(spec.versions.map(({ name }) => name).filter(isUnchanged));
+}
+
+/** Finds the versions whose stored selectable fields exceed the limit, and are not changed by the update. */
+function findVersionsOverSelectableLimit(spec: DefinitionSpec, old: DefinitionSpec): Set<string> {
+  const fieldLists = [
+    { name: "", newFields: spec.shared.selectableFields, oldFields: old.shared.selectableFields },
+    ...spec.versions.map(({ name, selectableFields }) => ({
+      name,
+      newFields: selectableFields,
+      oldFields: old.versions.find((version) => version.name === name)?.selectableFields,
+    })),
+  ];
+  const overLimit = fieldLists.filter(
+    ({ newFields, oldFields }) => (oldFields?.length ?? 0) > MAX_SELECTABLE && semanticEqual(newFields, oldFields),
+  );
+  return new Set(overLimit.map(({ name }) => name));
+}
+
+/** Requires each check only if the stored CRD, `old`, passes it. */
 export function optionsForUpdate(
   spec: DefinitionSpec,
   old: DefinitionSpec,
-  established: boolean,
+  isEstablished: boolean,
 ): DefinitionValidationOptions {
-  const schemas = schemasOf(old);
-  const someOldSchema = (test: (schema: JSONSchemaProps) => boolean): boolean => someSchema(schemas, test);
+  const oldSchemas = schemasOf(old);
+  const noOldSchema = (hasDefect: (schema: JSONSchemaProps) => boolean): boolean => !someSchema(oldSchemas, hasDefect);
   const oldReviewVersions = old.conversion?.webhook?.conversionReviewVersions ?? [];
   const oldCABundle = old.conversion?.webhook?.clientConfig?.caBundle;
-  const versionPairs = [
-    { name: "", now: spec.shared, before: old.shared },
-    ...spec.versions.map((now) => ({
-      name: now.name,
-      now,
-      before: old.versions.find(({ name }) => name === now.name),
-    })),
-  ];
-  const isUnchanged = (name: string): boolean =>
-    old.versions.some((version) => version.name === name) && isSame(schemaOf(spec, name), schemaOf(old, name));
   return {
-    types: !someOldSchema(({ type }) => Boolean(type) && !KNOWN_TYPES.includes(type as string)),
-    atomicSets: !someOldSchema(hasNonAtomicSet),
-    mergeKeys: !someOldSchema((schema) => validateMergeKeys(schema, "").length > 0),
-    schemas:
-      Boolean(old.shared.schema?.openAPIV3Schema) || old.versions.every((version) => version.schema?.openAPIV3Schema),
-    structural: schemas.every(isStructural),
-    prunedDefaults: !schemas.some((schema) => isStructural(schema) && hasUnprunedDefaults(toStructural(schema))),
+    requireKnownTypes: noOldSchema(hasUnknownType),
+    requireAtomicSets: noOldSchema(hasNonAtomicSet),
+    requireValidMergeKeys: noOldSchema(hasInvalidMergeKeys),
+    requireSchema: hasSchemaForEveryVersion(old),
+    requireStructural: oldSchemas.every(isStructural),
+    requirePrunedDefaults: oldSchemas.every(passesDefaultsCheck),
     requireKnownReviewVersion: oldReviewVersions.length === 0 || knownReviewVersion(oldReviewVersions) !== undefined,
-    requireValidCABundle: established && (!oldCABundle || validateCABundle(oldCABundle) === undefined),
-    requireImmutableNames: established,
-    unchanged: new Set(spec.versions.map(({ name }) => name).filter(isUnchanged)),
-    tooManySelectable: new Set(
-      versionPairs
-        .filter(
-          ({ now, before }) =>
-            (before?.selectableFields?.length ?? 0) > MAX_SELECTABLE &&
-            semanticEqual(now.selectableFields, before?.selectableFields),
-        )
-        .map(({ name }) => name),
-    ),
+    requireValidCABundle: isEstablished && (!oldCABundle || validateCABundle(oldCABundle) === undefined),
+    requireImmutableNames: isEstablished,
+    unchangedVersions: findUnchangedVersions(spec, old),
+    versionsOverSelectableLimit: findVersionsOverSelectableLimit(spec, old),
   };
 }

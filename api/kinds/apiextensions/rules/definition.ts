@@ -24,7 +24,7 @@ export interface RuleOptions {
   /** Skips the cost limit for individual expressions, for example if the schema has not changed. */
   readonly anyCost?: boolean;
   /** Whether cost estimates assume the maximum allowed length for `metadata.name` and `metadata.generateName`. */
-  readonly boundedNames?: boolean;
+  readonly hasNameLengthLimit?: boolean;
 }
 
 interface CelSchemaContext {
@@ -137,7 +137,7 @@ class RuleValidator {
     { cardinality, uncorrelatablePath }: CelSchemaContext,
   ): void {
     if (!rule) return;
-    const sizes = createSizeLookup(declared, this.options.boundedNames);
+    const sizes = createSizeLookup(declared, this.options.hasNameLengthLimit);
     // If the schema does not limit the number of values, assume as many as fit into one request.
     const maxValues = isUnbounded(cardinality) ? Math.floor(MAX_REQUEST_BYTES / (declared.minSize + 1)) : cardinality;
     if ("error" in rule) this.errors.push(invalid(`${fieldPath}.rule`, printRule(source), rule.error));

@@ -28,8 +28,8 @@ export interface DeclType {
   /** The maximum number of items, entries or bytes. */
   readonly maxElements: number;
   /**
-   * For `metadata.name` and `generateName`: a tighter size limit, which replaces `maxElements` if `boundedNames` is
-   * set.
+   * For `metadata.name` and `generateName`: a tighter size limit, which replaces `maxElements` if `hasNameLengthLimit`
+   * is set.
    */
   readonly maxNameBytes?: number;
   /** The minimum size as JSON, in bytes. */
@@ -153,7 +153,7 @@ function buildDeclType(schema: Structural, isResource: boolean): DeclType | unde
  * which is ignored.
  */
 export const createSizeLookup =
-  (declared: DeclType, boundedNames = false): Sizes =>
+  (declared: DeclType, hasNameLengthLimit = false): Sizes =>
   ([, ...steps]) => {
     let typeAtPath: DeclType | undefined = declared;
     for (const step of steps) {
@@ -161,7 +161,7 @@ export const createSizeLookup =
       else if (step === "@keys") typeAtPath = typeAtPath?.type.kind === "map" ? MAP_KEY : undefined;
       else typeAtPath = typeAtPath?.fields?.get(step);
     }
-    return (boundedNames ? typeAtPath?.maxNameBytes : undefined) ?? typeAtPath?.maxElements;
+    return (hasNameLengthLimit ? typeAtPath?.maxNameBytes : undefined) ?? typeAtPath?.maxElements;
   };
 
 /** Names object types by their path. Types are registered lazily, as rules refer to them. */

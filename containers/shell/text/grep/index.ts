@@ -1,53 +1,21 @@
 import { SystemError } from "../../../errors.js";
 import type { Process, Program, ProgramInput } from "../../../program.js";
 import { commandName, printError, withErrorExitCode } from "../../complain.js";
-import { Allocation, STRING_OVERHEAD } from "../../memory.js";
 import { openInput } from "../../streams.js";
 import { isGnu } from "../../users.js";
-import { BufferedOutput, lineBatches, toBinaryString } from "../bytes.js";
-import type { RegexMatch } from "../regex.js";
+import { BufferedOutput, lineBatches } from "../bytes.js";
+import { BeforeContext } from "./before-context.js";
+import { GrepFormatter } from "./formatter.js";
 import { type GrepSearch, readSearch } from "./options.js";
 
 const STDIN = "(standard input)";
 /** The maximum recursion depth. */
 const MAX_DEPTH = 200;
 
-/** The leftmost-longest match at or after `from`. */
-function findNextMatch(search: GrepSearch, line: string, from: number): RegexMatch | undefined {
-  let best: RegexMatch | undefined;
-  for (const pattern of search.patterns) {
-    const match = pattern.find(line, from);
-    if (match && (!best || match.start < best.start || (match.start === best.start && match.end > best.end)))
-      best = match;
-  }
-  return best;
-}
-
-function* matchedParts(search: GrepSearch, line: string): Generator<string> {
-  for (let index = 0; index <= line.length; ) {
-    const match = findNextMatch(search, line, index);
-    if (!match) return;
-    if (match.end > match.start) yield line.slice(match.start, match.end);
-    index = match.end > match.start ? match.end : match.end + 1;
-  }
-}
-
-/** Colours the matches in a line. */
-function highlightMatches(search: GrepSearch, line: string): string {
-  const { match: paint } = search.colours;
-  // Skip the search if colours are off.
-  const hasColours = paint("x") !== "x";
-  if (!hasColours) return line;
-  let text = "";
-  let from = 0;
-  for (let index = 0; index <= line.length; ) {
-    const match = findNextMatch(search, line, index);
-    if (!match) break;
-    text += line.slice(from, match.start) + paint(line.slice(match.start, match.end));
-    from = match.end;
-    index = match.end > match.start ? match.end : match.end + 1;
-  }
-  return text + line.slice(from);
+/** Returns a test for whether grep selects a line: one that matches a pattern, or with `-v` one that matches none. */
+function createLineSelector({ patterns, has }: GrepSearch): (line: string) => boolean {
+  const matches = (line: string): boolean => patterns.some((pattern) => pattern.test(line));
+  return has("v") ? (line) => !matches(line) : matches;
 }
 
 class Grep {
@@ -109,80 +77,76 @@ class Grep {
 
   /** Prints a file's selected lines with their context, or only its match count (`-c`) or name (`-l`, `-L`). */
   private async searchFile(input: ProgramInput, path: string): Promise<void> {
-    const { patterns, has, before, after, max, colours } = this.search;
-    const name = colours.name(toBinaryString(path));
-    const inverts = has("v");
-    const isSelected = (line: string): boolean => {
-      const isMatch = patterns.some((pattern) => pattern.test(line));
-      return inverts ? !isMatch : isMatch;
-    };
+    const formatter = new GrepFormatter(this.search, path, this.showsFileNames);
+    const matchCount = await this.scanLines(input, formatter);
+    await this.printSummary(matchCount, formatter);
+    await this.out.flush();
+  }
+
+  /** Counts the selected lines, and prints them with their context unless an option suppresses that. */
+  private async scanLines(input: ProgramInput, formatter: GrepFormatter): Promise<number> {
+    const { has, before, after, max } = this.search;
+    const isSelected = createLineSelector(this.search);
+    const stopsAtFirstMatch = has("q") || has("l") || has("L");
+    const showsOnlyCount = has("c");
     const showsOnlyMatches = has("o");
-    const showsLineNumbers = has("n");
-    const hidesLines = ["q", "l", "L", "c"].some(has);
-    const terminator = has("z") ? "\0" : "\n";
-    const formatPrefix = (lineNumber: number, mark: string): string =>
-      (this.showsFileNames ? name + colours.mark(mark) : "") +
-      (showsLineNumbers ? colours.number(String(lineNumber)) + colours.mark(mark) : "");
-    const beforeContext: string[] = [];
-    const contextMemory = new Allocation(this.process);
+    const showsContext = before > 0 || after > 0;
+    const beforeContext = new BeforeContext(this.process, before);
     let lineNumber = 0;
     let matchCount = 0;
     let afterContextLeft = 0;
     let lastPrintedLine = 0;
-    reading: for await (const { lines } of lineBatches(this.process, input, terminator)) {
+    reading: for await (const { lines } of lineBatches(this.process, input, formatter.terminator)) {
       for (const line of lines) {
         await this.process.turn();
         lineNumber++;
         if (matchCount < max && isSelected(line)) {
           matchCount++;
-          // With `-L`, success means a file without a match, which is checked below.
+          // With `-L`, success means a file without a match, which `printSummary` checks.
           if (!has("L")) this.isFound = true;
-          if (has("q") || has("l") || has("L")) break reading;
-          if (hidesLines) continue;
+          if (stopsAtFirstMatch) break reading;
+          if (showsOnlyCount) continue;
           if (showsOnlyMatches) {
-            if (!inverts)
-              for (const part of matchedParts(this.search, line))
-                await this.out.add(formatPrefix(lineNumber, ":") + colours.match(part) + terminator);
+            for (const text of formatter.onlyMatches(lineNumber, line)) await this.out.add(text);
             continue;
           }
-          // Separate groups of lines that are not adjacent.
-          if ((before > 0 || after > 0) && this.hasPrinted && lineNumber - beforeContext.length > lastPrintedLine + 1)
-            await this.out.add(`${colours.mark("--")}\n`);
-          for (let i = beforeContext.length; i > 0; i--)
-            await this.out.add(
-              formatPrefix(lineNumber - i, "-") + beforeContext[beforeContext.length - i] + terminator,
-            );
-          beforeContext.length = 0;
-          contextMemory.free();
-          await this.out.add(
-            formatPrefix(lineNumber, ":") + (inverts ? line : highlightMatches(this.search, line)) + terminator,
-          );
+          const groupStart = lineNumber - beforeContext.lines.length;
+          const hasSkippedLines = groupStart > lastPrintedLine + 1;
+          if (showsContext && this.hasPrinted && hasSkippedLines) await this.out.add(formatter.groupSeparator());
+          for (let i = 0; i < beforeContext.lines.length; i++)
+            await this.out.add(formatter.contextLine(groupStart + i, beforeContext.lines[i]));
+          beforeContext.clear();
+          await this.out.add(formatter.selectedLine(lineNumber, line));
           this.hasPrinted = true;
           afterContextLeft = after;
           lastPrintedLine = lineNumber;
         } else if (afterContextLeft > 0) {
           afterContextLeft--;
           lastPrintedLine = lineNumber;
-          await this.out.add(formatPrefix(lineNumber, "-") + line + terminator);
+          await this.out.add(formatter.contextLine(lineNumber, line));
         } else if (matchCount < max && before > 0) {
-          beforeContext.push(line);
-          contextMemory.grow(line.length + STRING_OVERHEAD);
-          if (beforeContext.length > before)
-            contextMemory.grow(-(beforeContext.shift() as string).length - STRING_OVERHEAD);
+          beforeContext.add(line);
         }
         if (matchCount >= max && afterContextLeft === 0) break reading;
       }
       await this.out.flush();
     }
-    contextMemory.free();
-    if (has("c") && !has("q") && !has("l") && !has("L"))
-      await this.out.add(`${this.showsFileNames ? name + colours.mark(":") : ""}${matchCount}\n`);
-    const printsName = has("l") ? matchCount > 0 : has("L") && matchCount === 0;
-    if (!has("q") && printsName) {
-      await this.out.add(`${name}\n`);
+    beforeContext.clear();
+    return matchCount;
+  }
+
+  /** Prints the file's name (`-l`, `-L`) or its match count (`-c`), if requested. */
+  private async printSummary(matchCount: number, formatter: GrepFormatter): Promise<void> {
+    const { has } = this.search;
+    if (has("q")) return;
+    if (has("l") || has("L")) {
+      const isListed = has("l") ? matchCount > 0 : matchCount === 0;
+      if (!isListed) return;
+      await this.out.add(formatter.fileName());
       this.isFound = true;
+    } else if (has("c")) {
+      await this.out.add(formatter.count(matchCount));
     }
-    await this.out.flush();
   }
 }
 

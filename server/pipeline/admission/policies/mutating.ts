@@ -193,7 +193,7 @@ class PolicyDispatch {
         throw new MutationError(
           `converting (${type.version}.${type.kind}) to (${requestType.version}.${requestType.kind}): unknown conversion`,
         );
-      this.#versioned.change(patched);
+      this.#versioned.setPatchedObject(patched);
       return true;
     } catch (error) {
       if (!(error instanceof MutationError)) throw error;

@@ -130,7 +130,7 @@ class WebhookDispatch {
       hook.name,
       versioned,
       verdict,
-      this.accessor.hasExactTimes,
+      this.accessor.countsNoOpAsChange,
       this.services.kinds.release,
     );
     if (!change) return false;
@@ -141,7 +141,7 @@ class WebhookDispatch {
       patchType: "JSONPatch",
     };
     addAuditAnnotation(ctx, PATCH + keySuffix, goJson(patch), "Request");
-    this.accessor.change(change.object);
+    this.accessor.setPatchedObject(change.object);
     this.reinvocation.markMutated();
     return change.isChanged;
   }

@@ -78,13 +78,13 @@ export function checkType(type: ObjectType, { kind, apiVersion, ...rest }: ApiOb
 
 /**
  * Applies a webhook's patch and defaults the result. Returns undefined without a patch. An invalid result fails
- * regardless of failurePolicy. With `hasExactTimes`, even a no-op counts as a change (see VersionedAccessor).
+ * regardless of failurePolicy. VersionedAccessor explains `countsNoOpAsChange`.
  */
 export function applyWebhookPatch(
   webhook: string,
   { type, object }: VersionedAttributes,
   { patch, patchType }: AdmissionWebhookResult,
-  hasExactTimes: boolean,
+  countsNoOpAsChange: boolean,
   release: Release,
 ): WebhookPatchResult | undefined {
   const operations = patch === "" ? [] : decodePatch(patch);
@@ -103,7 +103,7 @@ export function applyWebhookPatch(
       type,
       type.schema.builtIn ? decodeForRelease(release, () => decodeLoosely(type.schema, next)) : next,
     );
-    const isChanged = hasExactTimes || !equalIgnoringEmpty(object, decoded);
+    const isChanged = countsNoOpAsChange || !equalIgnoringEmpty(object, decoded);
     type.defaults?.(decoded, release);
     return { object: decoded, operations, isChanged };
   } catch (error) {

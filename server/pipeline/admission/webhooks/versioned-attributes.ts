@@ -30,21 +30,27 @@ function convertForWebhook(services: DecisionServices, object: ApiObject, from: 
  */
 export const webhookObjectType = ({ type }: AdmissionAttributes, matchedKind: Kind): ObjectType => type ?? matchedKind;
 
-/** Converts a request's new and old objects to `type`. */
+/** Returns the type of the object that the client sent: that of the subresource if it has one, else the resource's. */
+const requestObjectType = ({ type, kind }: AdmissionAttributes): ObjectType => type ?? kind;
+
+/** Converts a request's new and old objects to the type that a webhook expects. */
 export function toVersionedAttributes(
   services: DecisionServices,
-  { kind, type: requestType = kind, object, old }: AdmissionAttributes,
-  type: ObjectType,
+  attributes: AdmissionAttributes,
+  webhookType: ObjectType,
 ): VersionedAttributes {
-  const inType = (value: ApiObject | undefined): ApiObject | undefined =>
-    value &&
-    (isSameType(requestType, type)
-      ? canonicalize(type, value)
-      : convertForWebhook(services, value, kind, type as Kind));
-  return { type, object: inType(object), old: inType(old) };
+  const toWebhookType = (object: ApiObject | undefined): ApiObject | undefined => {
+    if (!object) return object;
+    if (isSameType(requestObjectType(attributes), webhookType)) return canonicalize(webhookType, object);
+    // The types differ only if the webhook matched another version of the resource, so `webhookType` is a Kind.
+    return convertForWebhook(services, object, attributes.kind, webhookType as Kind);
+  };
+  return { type: webhookType, object: toWebhookType(attributes.object), old: toWebhookType(attributes.old) };
 }
 
-const CAUSE = "an outdated mutating admission controller";
+const invalidManagedFieldsWarning = (error: string): string =>
+  ".metadata.managedFields was in an invalid state after admission; this could be caused by an outdated mutating " +
+  `admission controller; please fix your requests: ${error}`;
 
 /**
  * Holds the object during mutating admission, in the version that the most recent webhook requested. Source:
@@ -54,11 +60,11 @@ export class VersionedAccessor {
   #versioned: VersionedAttributes | undefined;
   #isChanged = false;
   /**
-   * Whether upstream would still have a nanosecond timestamp in the object's managedFields. Applying any patch
-   * truncates that timestamp to seconds, so upstream counts even a no-op patch as a change. Always false for custom
-   * objects, whose timestamps are already truncated.
+   * Whether the next patch counts as a change even if it is a no-op. In upstream, the managedFields entry of the
+   * current write has a nanosecond timestamp. The first patch truncates it to seconds, which changes the object. Always
+   * false for custom objects, whose timestamps are already truncated.
    */
-  hasExactTimes: boolean;
+  countsNoOpAsChange: boolean;
 
   constructor(
     private readonly services: DecisionServices,
@@ -66,12 +72,12 @@ export class VersionedAccessor {
     isSecondRound: boolean,
     private readonly warn: (text: string) => void,
   ) {
-    const { type = attributes.kind, object, old } = attributes;
+    const { object, old } = attributes;
     // Unchanged managedFields entries are shared with the old object, so any other entry comes from this write.
     const oldEntries = old?.metadata?.managedFields ?? [];
-    this.hasExactTimes =
+    this.countsNoOpAsChange =
       !isSecondRound &&
-      type.schema.builtIn &&
+      requestObjectType(attributes).schema.builtIn &&
       object?.metadata?.managedFields?.some((entry) => !oldEntries.includes(entry)) === true;
   }
 
@@ -88,10 +94,11 @@ export class VersionedAccessor {
     return this.#versioned;
   }
 
-  change(object: ApiObject): void {
+  /** Records the result of a mutation. The request's own object is unchanged until `writeBack`. */
+  setPatchedObject(object: ApiObject): void {
     if (this.#versioned) this.#versioned = { ...this.#versioned, object };
     this.#isChanged = true;
-    this.hasExactTimes = false;
+    this.countsNoOpAsChange = false;
   }
 
   /**
@@ -99,20 +106,17 @@ export class VersionedAccessor {
    * Source: fieldmanager/admission.go.
    */
   writeBack(): void {
-    const { kind, type: requestType = kind, object } = this.attributes;
+    const { kind, object } = this.attributes;
     if (!this.#isChanged || !object || !this.#versioned?.object) return;
-    const { type, object: changed } = this.#versioned;
+    const { type: webhookType, object: patched } = this.#versioned;
     const { managedFields } = object.metadata;
-    overwriteObject(
-      object,
-      isSameType(requestType, type) ? changed : convertForWebhook(this.services, changed, type as Kind, kind),
-    );
+    const needsConversion = !isSameType(requestObjectType(this.attributes), webhookType);
+    const result = needsConversion ? convertForWebhook(this.services, patched, webhookType as Kind, kind) : patched;
+    overwriteObject(object, result);
     this.#isChanged = false;
     const error = validateManagedFields(object.metadata.managedFields);
     if (error === undefined) return;
     object.metadata.managedFields = managedFields;
-    this.warn(
-      `.metadata.managedFields was in an invalid state after admission; this could be caused by ${CAUSE}; please fix your requests: ${error}`,
-    );
+    this.warn(invalidManagedFieldsWarning(error));
   }
 }

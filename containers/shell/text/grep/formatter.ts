@@ -1,0 +1,100 @@
+/** Formats grep's output. */
+import { toBinaryString } from "../bytes.js";
+import type { RegexMatch } from "../regex.js";
+import type { GrepSearch } from "./options.js";
+
+/** The leftmost-longest match at or after `from`. */
+function findNextMatch(search: GrepSearch, line: string, from: number): RegexMatch | undefined {
+  let best: RegexMatch | undefined;
+  for (const pattern of search.patterns) {
+    const match = pattern.find(line, from);
+    if (match && (!best || match.start < best.start || (match.start === best.start && match.end > best.end)))
+      best = match;
+  }
+  return best;
+}
+
+function* matchedParts(search: GrepSearch, line: string): Generator<string> {
+  for (let index = 0; index <= line.length; ) {
+    const match = findNextMatch(search, line, index);
+    if (!match) return;
+    if (match.end > match.start) yield line.slice(match.start, match.end);
+    index = match.end > match.start ? match.end : match.end + 1;
+  }
+}
+
+/** Colours the matches in a line. */
+function highlightMatches(search: GrepSearch, line: string): string {
+  const { match: paint } = search.colours;
+  // Skip the search if colours are off.
+  const hasColours = paint("x") !== "x";
+  if (!hasColours) return line;
+  let text = "";
+  let from = 0;
+  for (let index = 0; index <= line.length; ) {
+    const match = findNextMatch(search, line, index);
+    if (!match) break;
+    text += line.slice(from, match.start) + paint(line.slice(match.start, match.end));
+    from = match.end;
+    index = match.end > match.start ? match.end : match.end + 1;
+  }
+  return text + line.slice(from);
+}
+
+/** Formats the output lines for one file, each with its terminator. */
+export class GrepFormatter {
+  /** The character that ends a line, in both input and output. */
+  readonly terminator: string;
+  private readonly colouredName: string;
+  private readonly showsLineNumbers: boolean;
+  private readonly isInverted: boolean;
+
+  constructor(
+    private readonly search: GrepSearch,
+    path: string,
+    private readonly showsFileName: boolean,
+  ) {
+    this.terminator = search.has("z") ? "\0" : "\n";
+    this.colouredName = search.colours.name(toBinaryString(path));
+    this.showsLineNumbers = search.has("n");
+    this.isInverted = search.has("v");
+  }
+
+  selectedLine(lineNumber: number, line: string): string {
+    const text = this.isInverted ? line : highlightMatches(this.search, line);
+    return this.linePrefix(lineNumber, ":") + text + this.terminator;
+  }
+
+  contextLine(lineNumber: number, line: string): string {
+    return this.linePrefix(lineNumber, "-") + line + this.terminator;
+  }
+
+  /** Yields one output line for each match in a selected line (`-o`). */
+  *onlyMatches(lineNumber: number, line: string): Generator<string> {
+    if (this.isInverted) return;
+    for (const part of matchedParts(this.search, line))
+      yield this.linePrefix(lineNumber, ":") + this.search.colours.match(part) + this.terminator;
+  }
+
+  groupSeparator(): string {
+    return `${this.search.colours.mark("--")}\n`;
+  }
+
+  count(matchCount: number): string {
+    return `${this.namePrefix(":")}${matchCount}\n`;
+  }
+
+  fileName(): string {
+    return `${this.colouredName}\n`;
+  }
+
+  private namePrefix(separator: string): string {
+    return this.showsFileName ? this.colouredName + this.search.colours.mark(separator) : "";
+  }
+
+  private linePrefix(lineNumber: number, separator: string): string {
+    const { colours } = this.search;
+    const numberPrefix = this.showsLineNumbers ? colours.number(String(lineNumber)) + colours.mark(separator) : "";
+    return this.namePrefix(separator) + numberPrefix;
+  }
+}
