@@ -112,6 +112,8 @@ function verify(
  * Checks that no other process can open the file while the writer is suspended, then lets the writer continue briefly.
  */
 async function refuses(writer: Child, open: () => Store): Promise<void> {
+  // A writer that was refused or has crashed holds no lock, so report that failure first.
+  expect([writer.lines[1], writer.complaint]).toEqual(["open", ""]);
   writer.signal("SIGSTOP");
   expect(open).toThrow("is in use by another mockube");
   writer.signal("SIGCONT");
