@@ -39,6 +39,7 @@ export interface NodePodsOptions extends Pick<RuntimeManagerOptions, "inside"> {
   readonly pace: Pace;
   behaviourOn(node: Node | undefined): Behaviour;
   readonly network: AddressAllocator;
+  /** The minimum duration of a graceful stop, in milliseconds. */
   readonly shortestStopMs: number;
   /** Called when a node evicts a pod for lack of memory. */
   onEviction(node: string): void;
@@ -48,6 +49,7 @@ export interface NodePodsOptions extends Pick<RuntimeManagerOptions, "inside"> {
 }
 
 interface NodePods extends RunningController {
+  /** Runs the programs in containers. Undefined without the option `inside`. */
   readonly runner: Runner | undefined;
 }
 
@@ -73,15 +75,37 @@ function createCaches({ informers }: ControllerContext) {
 }
 type KubeletCaches = ReturnType<typeof createCaches>;
 
+/** Returns the functions through which the volume manager inspects and changes the disks of nodes. */
+function createDiskAccess(
+  { nodes }: KubeletCaches,
+  { inside, network }: NodePodsOptions,
+): Pick<Parameters<typeof createVolumeManager>[1], "onDisk" | "isProvisionedPath" | "createOnDisk"> {
+  return {
+    onDisk: (node, path) => inside?.place.folders.onNode(node, path),
+    isProvisionedPath: (volume, node) => inside?.place.folders.ofVolume(volume, node) !== undefined,
+    createOnDisk(node, path, kind) {
+      if (!inside) return;
+      const initialNodeFiles = () => nodeDisk(node, network.nodeIP(node), nodes.get("", node));
+      try {
+        inside.containers.create({
+          kind: "folder",
+          folder: nodeFolder(inside.place, node, path),
+          isFile: kind === "file",
+          first: initialNodeFiles,
+        });
+      } catch {
+        // Ignore the error here. It is reported when a container that mounts the path starts.
+      }
+    },
+  };
+}
+
 /**
  * Creates the managers. They depend on each other in cycles, so some callbacks refer to managers that are declared
  * further down.
  */
-function createManagers(
-  ctx: ControllerContext,
-  { pods, podsOn, nodes, lookup }: KubeletCaches,
-  options: NodePodsOptions,
-) {
+function createManagers(ctx: ControllerContext, caches: KubeletCaches, options: NodePodsOptions) {
+  const { pods, podsOn, nodes, lookup } = caches;
   const { network, pace, shortestStopMs, onEviction, inside } = options;
   const now = (): number => ctx.clock.now();
   const history = pace === "real" ? new ConfigHistory(now) : undefined;
@@ -106,10 +130,12 @@ function createManagers(
     isLoaded,
     lookup,
   });
+
   const certificates = runCertificateProjections(ctx, inside?.place.folders, {
     recordEvents,
     retryMounts: (namespace) => workers.retry("config", namespace),
   });
+
   const runtimes = createRuntimeManager(ctx, {
     certificates,
     network,
@@ -118,8 +144,9 @@ function createManagers(
     lookup,
     history,
     onRecovered(pod, runtime) {
-      for (const container of allContainers(runtime))
+      for (const container of allContainers(runtime)) {
         if (container.id) images.adopt(runtime.node, container.spec.image ?? "");
+      }
       if (runtime.mounted) volumes.setUp(pod);
       if (runtime.startTime) resizing.recover(pod, runtime);
     },
@@ -129,34 +156,21 @@ function createManagers(
       if (pod?.metadata.uid === uid) recordEvents(pod, events);
     },
   });
+
   const volumes = createVolumeManager(ctx, {
     pace,
     client: (node) => clients.getOrCreate(node).client,
     recorder: (node) => clients.getOrCreate(node).recorder,
     lookup,
     certificates,
-    onDisk: (node, path) => inside?.place.folders.onNode(node, path),
-    isProvisionedPath: (volume, node) => inside?.place.folders.ofVolume(volume, node) !== undefined,
+    ...createDiskAccess(caches, options),
     isRemote: options.isRemote,
-    createOnDisk(node, path, kind) {
-      if (!inside) return;
-      const initialNodeFiles = () => nodeDisk(node, network.nodeIP(node), nodes.get("", node));
-      try {
-        inside.containers.create({
-          kind: "folder",
-          folder: nodeFolder(inside.place, node, path),
-          isFile: kind === "file",
-          first: initialNodeFiles,
-        });
-      } catch {
-        // Ignore the error here. It is reported when a container that mounts the path starts.
-      }
-    },
     isPrepared: (pod) => inside?.place.isPrepared?.(pod, () => wake(keyOf(pod))) ?? true,
     runtimeOf: runtimes.getOrCreate,
     find: runtimes.find,
     wake,
   });
+
   const retryResizes = (node: string): void => {
     for (const pod of resizing.deferredPodsOn(node)) wake(keyOf(pod));
   };
@@ -171,6 +185,7 @@ function createManagers(
     now,
     allocate: (pod) => allocations.resize(pod, nodes.get("", pod.spec.nodeName ?? "") as Node),
   });
+
   const deviceClaims = ctx.informers.informer<ResourceClaim>(RESOURCE_CLAIMS);
   const statuses = createStatusManager({
     client: (node) => clients.getOrCreate(node).pods,
@@ -180,6 +195,7 @@ function createManagers(
     deviceClaim: (namespace, name) => deviceClaims.get(namespace, name),
     terminations: options.terminations,
   });
+
   const workers = createPodWorkers(ctx, {
     podOf: (namespace, name) => pods.get(namespace, name),
     // Treat a stopped node as missing, so that its pods are not synced.
@@ -219,6 +235,12 @@ function watchPods(
     allocations.release(pod);
     resizing.forget(pod);
   };
+  const rewriteStatus = (pod: Pod): void => {
+    const runtime = runtimes.find(pod.metadata.uid ?? "");
+    if (runtime) runtime.dirty = true;
+    workers.update(keyOf(pod));
+  };
+
   // Reserve the IPs of existing pods before allocating any, so that no IP is assigned twice after a restart.
   const stopReservingIPs = pods.handle({
     add({ metadata, spec, status }) {
@@ -237,11 +259,7 @@ function watchPods(
       if (needsSync(pod, old)) workers.update(keyOf(pod));
       // Write the status again if the readiness gates changed, or if the node controller marked the pod unready. The
       // second check is for a remote API server, whose pod update can arrive after the node has already recovered.
-      if (readinessGatesChanged(pod, old) || (isRemote && isMarkedUnready(pod, old))) {
-        const runtime = runtimes.find(pod.metadata.uid ?? "");
-        if (runtime) runtime.dirty = true;
-        workers.update(keyOf(pod));
-      }
+      if (readinessGatesChanged(pod, old) || (isRemote && isMarkedUnready(pod, old))) rewriteStatus(pod);
     },
     delete: forget,
   });
@@ -276,11 +294,27 @@ function watchNodes(
   );
 }
 
-/** Runs the pods of all nodes. */
-export function runPods(ctx: ControllerContext, options: NodePodsOptions): NodePods {
-  const caches = createCaches(ctx);
-  const managers = createManagers(ctx, caches, options);
-  const { history, images, runtimes, volumes, workers } = managers;
+/**
+ * Retries the pods that wait for a PersistentVolumeClaim or a ResourceClaim. Returns the functions that stop watching.
+ */
+function watchClaims(ctx: ControllerContext, caches: KubeletCaches, { workers }: KubeletManagers): (() => void)[] {
+  const onVolumeClaim = ({ metadata, status }: PersistentVolumeClaim): void => {
+    if (status?.phase === "Bound") workers.retry("volumes", metadata.namespace);
+  };
+  const onResourceClaim = ({ metadata, status }: ResourceClaim): void => {
+    for (const { name } of status?.reservedFor ?? []) workers.update(`${metadata.namespace}/${name}`);
+  };
+  return [
+    caches.claims.handle({ canWait: true, add: onVolumeClaim, update: onVolumeClaim }),
+    ctx.informers.informer<ResourceClaim>(RESOURCE_CLAIMS).handle({ update: onResourceClaim }),
+  ];
+}
+
+/**
+ * Records changes of ConfigMaps and Secrets, and retries the pods that wait for one. Returns the functions that stop
+ * watching.
+ */
+function watchConfig(caches: KubeletCaches, { history, workers }: KubeletManagers): (() => void)[] {
   const configHandler = (kind: ConfigKind): InformerHandler<ConfigObject> => {
     const onConfigChange = (object: ConfigObject, before: ConfigObject | undefined): void => {
       history?.recordChange(kind, object, before);
@@ -292,35 +326,48 @@ export function runPods(ctx: ControllerContext, options: NodePodsOptions): NodeP
       delete: (object) => history?.recordChange(kind, object, object),
     };
   };
-  const onVolumeClaim = ({ metadata, status }: PersistentVolumeClaim): void => {
-    if (status?.phase === "Bound") workers.retry("volumes", metadata.namespace);
-  };
-  const onResourceClaim = ({ metadata, status }: ResourceClaim): void => {
-    for (const { name } of status?.reservedFor ?? []) workers.update(`${metadata.namespace}/${name}`);
-  };
-  const cleanups = [
-    ctx.journal.source("kubelet", ({ kind, namespace = "", name }) => {
-      const explainedNode = kind === "Node" ? caches.nodes.get("", name) : undefined;
-      if (explainedNode) return whyNode(explainedNode);
-      const pod = kind === "Pod" ? caches.pods.get(namespace, name) : undefined;
-      if (!pod?.spec?.nodeName) return [];
-      const node = caches.nodes.get("", pod.spec.nodeName);
-      const runtime = runtimes.find(pod.metadata.uid ?? "");
-      return whyPod({
-        pod,
-        runtime,
-        node,
-        ...volumes.blockersOf(pod),
-        pullSecrets: images.missingSecrets(pod),
-        due: workers.due(pod),
-      });
-    }),
-    watchPods(caches, managers, options),
-    watchNodes(caches, managers),
-    caches.claims.handle({ canWait: true, add: onVolumeClaim, update: onVolumeClaim }),
-    ctx.informers.informer<ResourceClaim>(RESOURCE_CLAIMS).handle({ update: onResourceClaim }),
+  return [
     caches.configMaps.handle(configHandler("ConfigMap"), CHANGES_ONLY),
     caches.secrets.handle(configHandler("Secret"), CHANGES_ONLY),
+  ];
+}
+
+/** Answers `mockube why` for nodes and pods, until the returned function is called. */
+function registerExplanations(
+  ctx: ControllerContext,
+  caches: KubeletCaches,
+  { images, runtimes, volumes, workers }: KubeletManagers,
+): () => void {
+  return ctx.journal.source("kubelet", ({ kind, namespace = "", name }) => {
+    const explainedNode = kind === "Node" ? caches.nodes.get("", name) : undefined;
+    if (explainedNode) return whyNode(explainedNode);
+
+    const pod = kind === "Pod" ? caches.pods.get(namespace, name) : undefined;
+    if (!pod?.spec?.nodeName) return [];
+    const node = caches.nodes.get("", pod.spec.nodeName);
+    const runtime = runtimes.find(pod.metadata.uid ?? "");
+    return whyPod({
+      pod,
+      runtime,
+      node,
+      ...volumes.blockersOf(pod),
+      pullSecrets: images.missingSecrets(pod),
+      due: workers.due(pod),
+    });
+  });
+}
+
+/** Runs the pods of all nodes. */
+export function runPods(ctx: ControllerContext, options: NodePodsOptions): NodePods {
+  const caches = createCaches(ctx);
+  const managers = createManagers(ctx, caches, options);
+  const { runtimes, volumes, workers } = managers;
+  const cleanups = [
+    registerExplanations(ctx, caches, managers),
+    watchPods(caches, managers, options),
+    watchNodes(caches, managers),
+    ...watchClaims(ctx, caches, managers),
+    ...watchConfig(caches, managers),
   ];
   return {
     runner: runtimes.runner,

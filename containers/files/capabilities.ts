@@ -32,7 +32,9 @@ const toBitMask = (names: readonly string[]): bigint =>
 export function computeCapabilities(isPrivileged = false, { add = [], drop = [] }: CapabilityChanges = {}): bigint {
   if (isPrivileged) return ALL;
   const isAll = (name: string): boolean => name.toUpperCase() === "ALL";
-  const baseMask = drop.some(isAll) ? 0n : add.some(isAll) ? ALL : DEFAULT_CAPABILITIES;
+  let baseMask = DEFAULT_CAPABILITIES;
+  if (add.some(isAll)) baseMask = ALL;
+  if (drop.some(isAll)) baseMask = 0n;
   return (baseMask | toBitMask(add)) & ~toBitMask(drop);
 }
 

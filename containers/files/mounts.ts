@@ -22,6 +22,7 @@ interface MountOptions {
   /** The disks of the whole cluster. */
   readonly disks: Disks;
   now(): number;
+  /** Returns the files of an image that is mounted as a volume. */
   layerOf?(image: string): FolderEntry;
   /** The mounts that every container has, such as `/proc` and `/dev`. */
   readonly system?: readonly TreeMount[];
@@ -53,6 +54,7 @@ export function createMounts(
       config: mounts[i],
     };
   });
+
   const mountTable: TreeMount[] = [];
   // Mount shallower paths first, so that a nested mount point is created inside the volume that contains it.
   for (const mount of [...system, ...volumeMounts].sort((a, b) => depth(a.path) - depth(b.path))) {
@@ -126,8 +128,9 @@ export function folderVolume(
     0o755,
     isFile ? "file" : "directory",
   );
-  if (!isFile && !initialFiles) disk.setInitialMode(resolvedPath.slice(1), mode);
-  const volume = disk.volume(resolvedPath.slice(1), deviceInfo, size);
+  const relativePath = resolvedPath.slice(1);
+  if (!isFile && !initialFiles) disk.setInitialMode(relativePath, mode);
+  const volume = disk.volume(relativePath, deviceInfo, size);
   if (group !== undefined) applyFsGroup(volume.root, group);
   return volume;
 }
@@ -168,25 +171,35 @@ function exists(tree: FileTree, path: string): boolean {
   }
 }
 
+const pathAtDepth = (components: readonly string[], count: number): string =>
+  `/${components.slice(0, count).join("/")}`;
+
 /**
- * Resolves a path, creating it and its parents if they are missing. The first missing component is found by binary
- * search. Checking each in turn would be slow, because every check walks the path from the root.
+ * Counts the leading components of a missing path that exist, by binary search. Checking each in turn would be slow,
+ * because every check walks the path from the root.
  */
-function ensurePath(tree: FileTree, path: string, mode: number, kind: "file" | "directory"): MountedNode {
-  const components = path.split("/").filter((segment) => segment !== "");
-  const pathAtDepth = (count: number): string => `/${components.slice(0, count).join("/")}`;
+function countExistingComponents(tree: FileTree, components: readonly string[]): number {
   // Invariant: the first `existingDepth` components exist, and the first `missingDepth` do not.
-  const pathExists = exists(tree, path);
-  let existingDepth = pathExists ? components.length : 0;
-  let missingDepth = pathExists ? components.length + 1 : components.length;
+  let existingDepth = 0;
+  let missingDepth = components.length;
   while (missingDepth - existingDepth > 1) {
     const middle = (existingDepth + missingDepth) >> 1;
-    if (exists(tree, pathAtDepth(middle))) existingDepth = middle;
+    if (exists(tree, pathAtDepth(components, middle))) existingDepth = middle;
     else missingDepth = middle;
   }
+  return existingDepth;
+}
+
+/** Resolves a path, creating it and its parents if they are missing. */
+function ensurePath(tree: FileTree, path: string, mode: number, kind: "file" | "directory"): MountedNode {
+  const components = path.split("/").filter((segment) => segment !== "");
+  const existingDepth = exists(tree, path) ? components.length : countExistingComponents(tree, components);
   if (existingDepth === components.length) return tree.find(ROOT_USER, "/", path);
-  const { folder: parent, name } = tree.walk(ROOT_USER, "/", pathAtDepth(missingDepth), true);
+
+  const firstMissingPath = pathAtDepth(components, existingDepth + 1);
+  const { folder: parent, name } = tree.walk(ROOT_USER, "/", firstMissingPath, true);
   if (parent?.mount.readOnly) throw new SystemError("EROFS");
+
   let folder = parent?.node;
   for (let i = existingDepth; folder && i < components.length; i++) {
     const { mode: parentMode, gid } = folder.stat();

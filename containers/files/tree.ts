@@ -120,6 +120,67 @@ function splitPath(path: string): string[] {
   return components.reverse();
 }
 
+/** Checks the text of a path, before any lookup. */
+function findPathError(path: string): Errno | undefined {
+  if (path === "") return "ENOENT";
+  if (path.includes("\0")) return "EINVAL";
+  if (Buffer.byteLength(path) > PATH_MAX) return "ENAMETOOLONG";
+  return undefined;
+}
+
+/** The progress of one path resolution. */
+class PathWalk {
+  /** The nodes from the root down to the current one. */
+  private readonly ancestors: MountedNode[];
+  /** The components that are still to be resolved, in reverse order. */
+  readonly remaining: string[];
+  private readonly hasTrailingSlash: boolean;
+  private readonly followsFinalLink: boolean;
+  private linksFollowed = 0;
+
+  constructor(ancestors: MountedNode[], path: string, followsFinalLink: boolean) {
+    this.ancestors = ancestors;
+    this.remaining = splitPath(path);
+    this.hasTrailingSlash = path.endsWith("/");
+    this.followsFinalLink = followsFinalLink;
+  }
+
+  get current(): MountedNode {
+    return this.ancestors[this.ancestors.length - 1];
+  }
+
+  /** A trailing slash, as in `mkdir new/`, does not count as a component. */
+  get isAtLastComponent(): boolean {
+    const { remaining } = this;
+    const hasOnlyTrailingSlash = remaining.length === 1 && remaining[0] === "." && this.hasTrailingSlash;
+    return remaining.length === 0 || hasOnlyTrailingSlash;
+  }
+
+  get hasTooManyLinks(): boolean {
+    return this.linksFollowed > MAX_LINKS;
+  }
+
+  /** Stays in the current folder for `.`, and moves to its parent for `..`. The root is its own parent. */
+  enterDotEntry(name: "." | ".."): void {
+    if (name === ".." && this.ancestors.length > 1) this.ancestors.pop();
+  }
+
+  /** Moves to a child of the current folder. For a symlink, continues with the components of its target instead. */
+  enterChild(child: MountedNode, user: LookupCredentials): void {
+    if (child.node.kind !== "link") this.ancestors.push(child);
+    else if (this.remaining.length > 0 || this.followsFinalLink) this.followLink(child.node, user);
+  }
+
+  private followLink(link: LinkNode, user: LookupCredentials): void {
+    this.linksFollowed++;
+    if (this.hasTooManyLinks) return;
+    const target = readLinkTarget(link, user);
+    // An absolute target starts again at the root.
+    if (target.startsWith("/")) this.ancestors.length = 1;
+    this.remaining.push(...splitPath(target));
+  }
+}
+
 /**
  * Combines a container's file systems into one tree. Symlinks resolve within it and `..` stops at its root, so paths
  * cannot escape.
@@ -219,7 +280,8 @@ export class FileTree {
     if (this.mountsByPath.delete(path)) return;
     const parent = this.ancestorsOf(posix.dirname(path))?.at(-1)?.mount;
     const location = parent?.propagation === "Bidirectional" ? locateOnDisk(parent, path) : undefined;
-    if (!location?.mounts.delete(location.path)) throw new SystemError("EINVAL");
+    const wasMounted = location?.mounts.delete(location.path);
+    if (!wasMounted) throw new SystemError("EINVAL");
   }
 
   private allMounts(): readonly TreeMount[] {
@@ -244,40 +306,36 @@ export class FileTree {
    * slow.
    */
   tryWalk(user: LookupCredentials, cwd: string, path: string, followLinks: boolean): PathEnd | Errno {
-    if (path === "") return "ENOENT";
-    if (path.includes("\0")) return "EINVAL";
-    if (Buffer.byteLength(path) > PATH_MAX) return "ENAMETOOLONG";
+    const pathError = findPathError(path);
+    if (pathError) return pathError;
     const ancestors = path.startsWith("/") ? [mountRootOf(this.rootMount)] : this.ancestorsOf(cwd);
     if (!ancestors) return "ENOENT";
-    const remaining = splitPath(path);
-    let result: PathEnd = { name: "", place: ancestors[ancestors.length - 1] };
-    let linksFollowed = 0;
+    return this.resolveComponents(user, new PathWalk(ancestors, path, followLinks));
+  }
+
+  private resolveComponents(user: LookupCredentials, walk: PathWalk): PathEnd | Errno {
+    const { remaining } = walk;
+    let result: PathEnd = { name: "", place: walk.current };
     for (let name = remaining.pop(); name !== undefined; name = remaining.pop()) {
-      const current = ancestors[ancestors.length - 1];
-      if (!isFolder(current)) return "ENOTDIR";
-      if (!hasPermission(user, current, "execute")) return "EACCES";
+      const folder = walk.current;
+      if (!isFolder(folder)) return "ENOTDIR";
+      if (!hasPermission(user, folder, "execute")) return "EACCES";
       if (name === "." || name === "..") {
-        if (name === ".." && ancestors.length > 1) ancestors.pop();
-        result = { name, place: ancestors[ancestors.length - 1] };
+        walk.enterDotEntry(name);
+        result = { name, place: walk.current };
         continue;
       }
       if (Buffer.byteLength(name) > NAME_MAX) return "ENAMETOOLONG";
-      const location = this.lookUpChild(current, name);
-      result = { folder: current, name, place: location };
-      if (!location) {
-        user.onMiss?.(current, name, remaining);
-        // Only the last component may be missing. A trailing slash, as in `mkdir new/`, does not count as a component.
-        const hasOnlyTrailingSlash = remaining.length === 1 && remaining[0] === "." && path.endsWith("/");
-        return remaining.length === 0 || hasOnlyTrailingSlash ? result : "ENOENT";
+
+      const child = this.lookUpChild(folder, name);
+      result = { folder, name, place: child };
+      if (!child) {
+        user.onMiss?.(folder, name, remaining);
+        // Only the last component may be missing.
+        return walk.isAtLastComponent ? result : "ENOENT";
       }
-      if (location.node.kind !== "link") ancestors.push(location);
-      else if (remaining.length > 0 || followLinks) {
-        if (++linksFollowed > MAX_LINKS) return "ELOOP";
-        // Continue with the link's target. An absolute target starts again at the root.
-        const target = readLinkTarget(location.node, user);
-        if (target.startsWith("/")) ancestors.length = 1;
-        remaining.push(...splitPath(target));
-      }
+      walk.enterChild(child, user);
+      if (walk.hasTooManyLinks) return "ELOOP";
     }
     return result;
   }

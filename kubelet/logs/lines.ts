@@ -26,6 +26,7 @@ function prefixLines(bytes: Uint8Array, prefix: string): Uint8Array | undefined 
     if (end - from > MAX_LINE_BYTES) return undefined;
     from = end + 1;
   }
+
   const prefixBytes = Buffer.from(prefix);
   const output = Buffer.allocUnsafe(bytes.length + count * prefixBytes.length);
   // Copy the input to the end of the buffer and move each line towards the start, so that no unread line is
@@ -128,7 +129,9 @@ export class Splitter {
 export interface LogLineOptions {
   /** Omits lines older than this timestamp. */
   readonly since?: string;
+  /** Omits the lines of the other stream. */
   readonly stream?: OutputName;
+  /** Whether each line starts with its time. */
   readonly timestamps: boolean;
   /** Returns lines in their on-disk format. */
   readonly isRaw?: boolean;
@@ -139,11 +142,19 @@ const PARTIAL_TAG = "P".charCodeAt(0);
 const STREAM_LETTER_OFFSET = STAMP_LENGTH + " std".length;
 const STDERR_LETTER = "e".charCodeAt(0);
 
+/** Whether the line that starts at `from` passes the `since` and `stream` options. */
+function isSelected(bytes: Buffer, from: number, { since, stream }: LogLineOptions): boolean {
+  if (since !== undefined && bytes.toString("latin1", from, from + STAMP_LENGTH) < since) return false;
+  const lineStream = bytes[from + STREAM_LETTER_OFFSET] === STDERR_LETTER ? "stderr" : "stdout";
+  return !stream || lineStream === stream;
+}
+
 /**
  * Creates a filter that converts complete log lines to their displayed form, in place. Source:
  * pkg/kubelet/kuberuntime/logs/logs.go.
  */
-export function createFilter({ since, stream, timestamps, isRaw }: LogLineOptions): (bytes: Buffer) => Buffer {
+export function createFilter(options: LogLineOptions): (bytes: Buffer) => Buffer {
+  const { timestamps, isRaw } = options;
   if (isRaw) return (bytes) => bytes;
   let isContinuation = false;
   return (bytes) => {
@@ -153,10 +164,8 @@ export function createFilter({ since, stream, timestamps, isRaw }: LogLineOption
       size += to - from;
     };
     for (let from = 0, end = bytes.indexOf(NEWLINE); end >= 0; from = end + 1, end = bytes.indexOf(NEWLINE, from)) {
-      if (end - from < TEXT_OFFSET) continue;
-      if (since !== undefined && bytes.toString("latin1", from, from + STAMP_LENGTH) < since) continue;
-      const lineStream = bytes[from + STREAM_LETTER_OFFSET] === STDERR_LETTER ? "stderr" : "stdout";
-      if (stream && lineStream !== stream) continue;
+      const hasPrefix = end - from >= TEXT_OFFSET;
+      if (!hasPrefix || !isSelected(bytes, from, options)) continue;
       const isPartial = bytes[from + TAG_OFFSET] === PARTIAL_TAG;
       // A line that was split into parts shows only the timestamp of its first part.
       if (timestamps && !isContinuation) emit(from, from + STAMP_LENGTH + 1);

@@ -36,7 +36,7 @@ async function withSegment<T>(
   try {
     file = await open(segmentPath(folder, segment), "r");
   } catch {
-    // a rotation has deleted the file
+    // Log rotation has deleted the file.
     return undefined;
   }
   try {
@@ -46,28 +46,34 @@ async function withSegment<T>(
   }
 }
 
+/** Returns the offset of the last newline before `offset`, or -1 if there is none. */
+const previousNewline = (bytes: Buffer, offset: number): number =>
+  offset > 0 ? bytes.lastIndexOf(NEWLINE, offset - 1) : -1;
+
 /** Finds where the last `count` lines begin, by scanning backwards. Source: pkg/kubelet/kuberuntime/logs/tail.go. */
 async function findTailStart(folder: string, segments: readonly number[], count: number): Promise<LogPosition> {
   // Count one extra newline: the one just before the first requested line.
   let newlinesLeft = count + 1;
   const chunk = Buffer.allocUnsafe(CHUNK_BYTES);
-  for (const segment of segments.toReversed()) {
-    const found = await withSegment(folder, segment, async (file) => {
-      let end = (await file.stat()).size;
-      if (count === 0) return end;
-      while (end > 0) {
-        const from = Math.max(0, end - CHUNK_BYTES);
-        const { bytesRead } = await file.read(chunk, 0, end - from, from);
-        for (
-          let newline = chunk.lastIndexOf(NEWLINE, bytesRead - 1);
-          newline >= 0;
-          newline = newline > 0 ? chunk.lastIndexOf(NEWLINE, newline - 1) : -1
-        )
-          if (--newlinesLeft === 0) return from + newline + 1;
-        end = from;
+  const searchSegment = async (file: FileHandle): Promise<number | undefined> => {
+    let end = (await file.stat()).size;
+    if (count === 0) return end;
+    while (end > 0) {
+      const from = Math.max(0, end - CHUNK_BYTES);
+      const { bytesRead } = await file.read(chunk, 0, end - from, from);
+      let newline = chunk.lastIndexOf(NEWLINE, bytesRead - 1);
+      while (newline >= 0) {
+        newlinesLeft--;
+        if (newlinesLeft === 0) return from + newline + 1;
+        newline = previousNewline(chunk, newline);
       }
-      return undefined;
-    });
+      end = from;
+    }
+    return undefined;
+  };
+
+  for (const segment of segments.toReversed()) {
+    const found = await withSegment(folder, segment, searchSegment);
     if (found !== undefined) return { segment, position: found };
   }
   return { segment: segments[0] ?? 0, position: 0 };
@@ -157,8 +163,7 @@ class LogReader {
   }
 
   private async *readChunks(file: FileHandle): AsyncGenerator<Buffer, SegmentOutcome> {
-    for (;;) {
-      if (this.segment === this.stopAt?.segment && this.position >= this.stopAt.position) return "finished";
+    while (!this.isAtStopPosition) {
       const { bytesRead } = await file.read(this.chunk, 0, CHUNK_BYTES, this.position);
       // Consume only complete lines. The rest is read again with the next chunk.
       const end = this.chunk.subarray(0, bytesRead).lastIndexOf(NEWLINE) + 1;
@@ -166,13 +171,19 @@ class LogReader {
         const text = this.consumeLines(this.chunk.subarray(0, end));
         if (text.length > 0) yield text;
         if (this.remainingBytes <= 0 || this.remainingLines === 0) return "finished";
-      } else {
-        // This segment is exhausted: move on to a newer one, or wait for more output.
-        if (this.findNextSegment() !== undefined) return "continue";
-        const hasMore = await this.options.waitForMore?.();
-        if (!hasMore) return "finished";
+        continue;
       }
+
+      // This segment is exhausted: move on to a newer one, or wait for more output.
+      if (this.findNextSegment() !== undefined) return "continue";
+      const hasMore = await this.options.waitForMore?.();
+      if (!hasMore) return "finished";
     }
+    return "finished";
+  }
+
+  private get isAtStopPosition(): boolean {
+    return this.segment === this.stopAt?.segment && this.position >= this.stopAt.position;
   }
 
   /** Advances past as many lines as the line limit allows. Returns their filtered text, cut to the byte limit. */

@@ -55,34 +55,49 @@ interface PodWorkers extends RunningController {
   forget(pod: Pod): void;
 }
 
-/**
- * Creates the pod workers, which share one queue for all nodes. Each sync runs the pod's due steps, writes its status
- * once, and requeues it for its next step.
- */
-export function createPodWorkers(ctx: ControllerContext, options: PodWorkersOptions): PodWorkers {
-  const {
-    pace,
-    shortestStopMs,
-    images,
-    volumes,
-    devices,
-    runtimes,
-    statuses,
-    allocations,
-    resizing,
-    onEviction,
-    recordEvents,
-  } = options;
-  const { runner } = runtimes;
-  const waiting = new WaitingPods();
-  const nextRepeatedEvents = createEventRepeater();
+function requeueFor(step: PodStep, clock: ControllerContext["clock"]): ReconcileResult {
+  // An infinite due time means that the pod waits for a change in the API.
+  if (!Number.isFinite(step.at)) return undefined;
+  return { requeueAfterMs: step.at - clock.now(), ...(step.isRoutine() ? { periodic: "periodic" } : {}) };
+}
 
-  const createView = (pod: Pod, runtime: PodRuntime): PodView => {
-    const behaviour = options.behaviourOn(runtime.node);
+/** Syncs a pod: admits it, runs its due steps and writes its status. */
+class PodSyncer {
+  private readonly nextRepeatedEvents = createEventRepeater();
+
+  constructor(
+    private readonly clock: ControllerContext["clock"],
+    private readonly options: PodWorkersOptions,
+    private readonly waiting: WaitingPods,
+  ) {}
+
+  async sync(pod: Pod, node: Node): Promise<ReconcileResult> {
+    const { runtimes, allocations, resizing, statuses, recordEvents } = this.options;
+    const runtime = runtimes.getOrCreate(pod);
+    const needsAdmission = !runtime.startTime && !isPodTerminal(pod) && !pod.metadata.deletionTimestamp;
+    const rejection = needsAdmission ? allocations.admit(pod, node) : undefined;
+    if (rejection) return this.rejectPod(pod, runtime, rejection);
+
+    const resized = resizing.isDue(pod, runtime) ? resizing.sync(pod, runtime) : { pod, events: [] };
+    recordEvents(pod, resized.events);
+    applySpec(resized.pod, runtime);
+    const next = await this.runDueSteps(pod, runtime);
+    this.waiting.add(keyOf(pod), runtime);
+
+    const isStatusFinal = !next && isPodTerminal(pod) && runtime.terminated;
+    if (!isStatusFinal) await statuses.sync(pod, runtime);
+    if (next) return requeueFor(next, this.clock);
+    if (pod.metadata.deletionTimestamp && runtime.terminated) await this.deletePodObject(pod, runtime);
+    return undefined;
+  }
+
+  createView(pod: Pod, runtime: PodRuntime): PodView {
+    const { pace, shortestStopMs, images, volumes, devices, runtimes, onEviction } = this.options;
+    const behaviour = this.options.behaviourOn(runtime.node);
     return {
       pod,
       runtime,
-      now: ctx.clock.now(),
+      now: this.clock.now(),
       behaviour,
       // The cluster only becomes ready once its add-on pods are. Run them instantly, so that a slow pace or a manual
       // clock cannot delay its start.
@@ -92,34 +107,35 @@ export function createPodWorkers(ctx: ControllerContext, options: PodWorkersOpti
       volumes,
       devices,
       runtimes,
-      runner,
+      runner: runtimes.runner,
       onEviction,
     };
-  };
+  }
 
   /** Marks a pod that failed admission as Failed, without starting its containers. Source: kubelet.go rejectPod. */
-  const rejectPod = async (pod: Pod, runtime: PodRuntime, rejection: PodRejection): Promise<void> => {
+  private async rejectPod(pod: Pod, runtime: PodRuntime, rejection: PodRejection): Promise<void> {
+    const { statuses, recordEvents } = this.options;
     await statuses.reject(pod, runtime, rejection);
-    runtime.startTime = timestamp(ctx.clock.now());
+    runtime.startTime = timestamp(this.clock.now());
     runtime.terminated = true;
     recordEvents(pod, [{ type: "Warning", ...rejection }]);
-  };
+  }
 
   /** Takes all steps that are due, and returns the next one; undefined if none is left. */
-  const runDueSteps = async (pod: Pod, runtime: PodRuntime): Promise<PodStep | undefined> => {
+  private async runDueSteps(pod: Pod, runtime: PodRuntime): Promise<PodStep | undefined> {
+    const { runtimes, resizing, volumes, allocations, recordEvents } = this.options;
     for (;;) {
       // A pod that a client has marked as finished stays as it is.
       if (isPodTerminal(pod) && !pod.metadata.deletionTimestamp) return undefined;
       // Let short commands finish, so that the status reports them as terminated instead of running.
-      const idle = runner?.whenIdle(runtime);
+      const idle = runtimes.runner?.whenIdle(runtime);
       if (idle) await idle;
-      const view = createView(pod, runtime);
-      const next = nextStep(
-        view,
-        sooner(nextInterrupt(view), resizing.next(pod, runtime, view.runner)),
-        nextRepeatedEvents(view),
-      );
+
+      const view = this.createView(pod, runtime);
+      const interrupt = sooner(nextInterrupt(view), resizing.next(pod, runtime, view.runner));
+      const next = nextStep(view, interrupt, this.nextRepeatedEvents(view));
       if (!next || next.at > view.now) return next;
+
       const events = next.apply();
       if (runtime.terminated) {
         volumes.changed(pod);
@@ -127,39 +143,28 @@ export function createPodWorkers(ctx: ControllerContext, options: PodWorkersOpti
       }
       recordEvents(pod, events);
     }
-  };
+  }
 
   /** Deletes the API object of a pod that has stopped. Source: status_manager.go syncPod. */
-  const deletePodObject = async ({ metadata }: Pod, { uid, node }: PodRuntime): Promise<void> => {
+  private async deletePodObject({ metadata }: Pod, { uid, node }: PodRuntime): Promise<void> {
     // A zero grace period means that the final deletion was already requested, so a pod with finalizers only waits for
     // them. A pod without finalizers is deleted again, because deletion takes two commits, and a restart, fork or
     // snapshot may have come between them.
     if (metadata.deletionGracePeriodSeconds === 0 && metadata.finalizers?.length) return;
-    await options
+    await this.options
       .client(node)
       .delete(metadata.namespace ?? "", metadata.name ?? "", { gracePeriodSeconds: 0, preconditions: { uid } });
-  };
+  }
+}
 
-  const sync = async (pod: Pod, node: Node): Promise<ReconcileResult> => {
-    const runtime = runtimes.getOrCreate(pod);
-    const needsAdmission = !runtime.startTime && !isPodTerminal(pod) && !pod.metadata.deletionTimestamp;
-    const rejection = needsAdmission ? allocations.admit(pod, node) : undefined;
-    if (rejection) return rejectPod(pod, runtime, rejection);
-    const resized = resizing.isDue(pod, runtime) ? resizing.sync(pod, runtime) : { pod, events: [] };
-    recordEvents(pod, resized.events);
-    applySpec(resized.pod, runtime);
-    const next = await runDueSteps(pod, runtime);
-    waiting.add(keyOf(pod), runtime);
-    const isStatusFinal = !next && isPodTerminal(pod) && runtime.terminated;
-    if (!isStatusFinal) await statuses.sync(pod, runtime);
-    if (next) {
-      // An infinite due time means that the pod waits for a change in the API.
-      if (!Number.isFinite(next.at)) return undefined;
-      return { requeueAfterMs: next.at - ctx.clock.now(), ...(next.isRoutine() ? { periodic: "periodic" } : {}) };
-    }
-    if (pod.metadata.deletionTimestamp && runtime.terminated) await deletePodObject(pod, runtime);
-    return undefined;
-  };
+/**
+ * Creates the pod workers, which share one queue for all nodes. Each sync runs the pod's due steps, writes its status
+ * once, and requeues it for its next step.
+ */
+export function createPodWorkers(ctx: ControllerContext, options: PodWorkersOptions): PodWorkers {
+  const { runtimes } = options;
+  const waiting = new WaitingPods();
+  const syncer = new PodSyncer(ctx.clock, options, waiting);
 
   const queue = createWorkQueue(ctx, {
     name: "kubelet",
@@ -170,7 +175,7 @@ export function createPodWorkers(ctx: ControllerContext, options: PodWorkersOpti
       waiting.delete(key);
       const pod = options.podOf(namespace, name);
       const node = pod && options.nodeOf(pod);
-      return node && sync(pod, node).catch(ignoreGone);
+      return node && syncer.sync(pod, node).catch(ignoreGone);
     },
   });
 
@@ -186,7 +191,7 @@ export function createPodWorkers(ctx: ControllerContext, options: PodWorkersOpti
     },
     due(pod) {
       const runtime = runtimes.find(pod.metadata.uid ?? "");
-      return runtime && endOfStage(createView(pod, runtime));
+      return runtime && endOfStage(syncer.createView(pod, runtime));
     },
     forget: (pod) => waiting.delete(keyOf(pod)),
     stop: queue.stop,

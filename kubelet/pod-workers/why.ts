@@ -70,53 +70,73 @@ function volumeRemedy({ spec }: Pod, { volume, message }: VolumeFailure): Phrase
   return say`a controller for the signer ${[...signers].join(", ")} issues its PodCertificateRequest`;
 }
 
+const nextTry = (at: number): DecisionStatement["next"] => ({ what: say`next try`, at });
+
+/** `because` states the container's waiting reason. `pullSecrets` lists the image pull secrets that do not exist. */
+function explainFailedPull(
+  pull: NonNullable<ContainerRuntime["pull"]>,
+  reason: string,
+  because: Phrase,
+  pullSecrets: readonly string[],
+): ContainerExplanation {
+  const next = nextTry(pull.retryAt);
+  const imageName = pull.needed.image;
+  const imageRemedy =
+    reason === "ErrImageNeverPull"
+      ? say`the node has the image ${imageName} (mockube image load ${imageName})`
+      : say`the image ${imageName} can be pulled (${pull.message})`;
+  if (pullSecrets.length === 0) return { because, unblocks: imageRemedy, next };
+
+  const isSingular = pullSecrets.length === 1;
+  const names = isSingular ? say`secret ${pullSecrets[0]}` : say`secrets ${pullSecrets.join(", ")}`;
+  return {
+    because: say`${because}, and ${names} for pulling it ${isSingular ? "does" : "do"} not exist`,
+    rule: "imagePullSecrets",
+    unblocks: say`${names} ${isSingular ? "exists" : "exist"}, and ${imageRemedy}`,
+    next,
+  };
+}
+
+const describeStageEnd = (due: number | undefined): Pick<DecisionStatement, "next"> =>
+  due === undefined ? {} : { next: { what: say`done`, at: due } };
+
+function explainWaiting(
+  container: ContainerRuntime,
+  state: Extract<ContainerRuntime["state"], { kind: "waiting" }>,
+  name: Phrase,
+  { pod, due, pullSecrets = [] }: PodDiagnostics,
+): ContainerExplanation {
+  const reason = state.reason ?? "ContainerCreating";
+  const because = say`${name} is in ${reason}`;
+  if (container.pull) return explainFailedPull(container.pull, reason, because, pullSecrets);
+  if (container.configRetryAt !== undefined && state.message)
+    return {
+      because: say`${because}: ${state.message}`,
+      unblocks: suggestRemedy(state.message),
+      next: nextTry(container.configRetryAt),
+    };
+  if (container.retryAt !== undefined) {
+    const lastExit = container.last ? say` (${exitPhrase(say`it`, container.last)})` : "";
+    const unblocks = say`the container stays up${lastExit}`;
+    return { because, rule: describeRestartPolicy(pod), unblocks, next: nextTry(container.retryAt) };
+  }
+  return { because, ...describeStageEnd(due) };
+}
+
 /** Explains why a container is not ready. Returns undefined if it is ready. */
 function explainContainer(
   container: ContainerRuntime,
-  { pod, runtime, due, pullSecrets = [] }: PodDiagnostics & { runtime: PodRuntime },
+  runtime: PodRuntime,
+  diagnostics: PodDiagnostics,
 ): ContainerExplanation | undefined {
+  const { pod, due } = diagnostics;
   const name = containerPhrase(container, runtime);
-  const stageEnd = due === undefined ? {} : { next: { what: say`done`, at: due } };
-  if (container.state.kind === "waiting") {
-    const reason = container.state.reason ?? "ContainerCreating";
-    const because = say`${name} is in ${reason}`;
-    if (container.pull) {
-      const next = { what: say`next try`, at: container.pull.retryAt };
-      const imageName = container.pull.needed.image;
-      const imageRemedy =
-        reason === "ErrImageNeverPull"
-          ? say`the node has the image ${imageName} (mockube image load ${imageName})`
-          : say`the image ${imageName} can be pulled (${container.pull.message})`;
-      if (pullSecrets.length === 0) return { because, unblocks: imageRemedy, next };
-      const isSingular = pullSecrets.length === 1;
-      const names = isSingular ? say`secret ${pullSecrets[0]}` : say`secrets ${pullSecrets.join(", ")}`;
-      return {
-        because: say`${because}, and ${names} for pulling it ${isSingular ? "does" : "do"} not exist`,
-        rule: "imagePullSecrets",
-        unblocks: say`${names} ${isSingular ? "exists" : "exist"}, and ${imageRemedy}`,
-        next,
-      };
-    }
-    if (container.configRetryAt !== undefined && container.state.message)
-      return {
-        because: say`${because}: ${container.state.message}`,
-        unblocks: suggestRemedy(container.state.message),
-        next: { what: say`next try`, at: container.configRetryAt },
-      };
-    if (container.retryAt !== undefined) {
-      const unblocks = say`the container stays up${container.last ? say` (${exitPhrase(say`it`, container.last)})` : ""}`;
-      return {
-        because,
-        rule: describeRestartPolicy(pod),
-        unblocks,
-        next: { what: say`next try`, at: container.retryAt },
-      };
-    }
-    return { because, ...stageEnd };
-  }
+  if (container.state.kind === "waiting") return explainWaiting(container, container.state, name, diagnostics);
+
+  const stageEnd = describeStageEnd(due);
   if (container.state.kind === "terminated") {
     if (container.role === "init" && container.ready) return undefined;
-    const next = container.retryAt === undefined ? stageEnd : { next: { what: say`next try`, at: container.retryAt } };
+    const next = container.retryAt === undefined ? stageEnd : { next: nextTry(container.retryAt) };
     return { because: exitPhrase(name, container.state), rule: describeRestartPolicy(pod), ...next };
   }
   if (container.role === "init")
@@ -126,6 +146,7 @@ function explainContainer(
       unblocks: say`it succeeds`,
       ...stageEnd,
     };
+
   const explainProbe = (probeName: Phrase, field: string): ContainerExplanation => ({
     because: say`${name} has not passed its ${probeName} probe`,
     rule: field,
@@ -186,97 +207,79 @@ const unmetReadinessGates = (pod: Pod): string[] =>
 /** Explains why a running pod does not have the resources of its spec yet. */
 function explainPendingResize(pod: Pod): DecisionStatement[] {
   const pending = podCondition(pod, "PodResizePending");
+  if (!pending) return [];
   const unblocks = say`other pods leave its node, or it requests less`;
-  return pending
-    ? [
-        podStatement(pod, say`is not resized`, {
-          because: verbatim(pending.message ?? ""),
-          rule: pending.reason,
-          unblocks,
-        }),
-      ]
-    : [];
+  const because = verbatim(pending.message ?? "");
+  return [podStatement(pod, say`is not resized`, { because, rule: pending.reason, unblocks })];
 }
 
-/** Explains why a scheduled pod is not Ready, or not deleted yet. */
-export function whyPod(diagnostics: PodDiagnostics): DecisionStatement[] {
-  const { pod, runtime, node, unbound } = diagnostics;
-  const about = podRef(pod);
-  if (pod.metadata.deletionTimestamp) return whyTerminating(diagnostics);
-  if (pod.status?.phase === "Succeeded") return [];
-  const state = say`is not Ready`;
-  if (pod.status?.phase === "Failed") {
-    const failed = runtime?.containers.find(
-      (container) => container.state.kind === "terminated" && container.state.exitCode !== 0,
-    );
-    let because: Phrase;
-    if (failed?.state.kind === "terminated") because = exitPhrase(say`its container ${failed.spec.name}`, failed.state);
-    else if (pod.status.reason) because = verbatim(pod.status.reason);
-    else because = say`it has Failed`;
-    const unblocks = pod.metadata.ownerReferences?.length
-      ? say`its controller creates another`
-      : say`it is deleted and created again`;
-    return [podStatement(pod, say`has terminated`, { because, rule: describeRestartPolicy(pod), unblocks })];
+const notReady = (pod: Pod, details: Omit<DecisionStatement, "about" | "state">): DecisionStatement =>
+  podStatement(pod, say`is not Ready`, details);
+
+function explainFailedPod({ pod, runtime }: PodDiagnostics): DecisionStatement {
+  const failed = runtime?.containers.find(
+    (container) => container.state.kind === "terminated" && container.state.exitCode !== 0,
+  );
+  let because: Phrase;
+  if (failed?.state.kind === "terminated") because = exitPhrase(say`its container ${failed.spec.name}`, failed.state);
+  else if (pod.status?.reason) because = verbatim(pod.status.reason);
+  else because = say`it has Failed`;
+  const unblocks = pod.metadata.ownerReferences?.length
+    ? say`its controller creates another`
+    : say`it is deleted and created again`;
+  return podStatement(pod, say`has terminated`, { because, rule: describeRestartPolicy(pod), unblocks });
+}
+
+function explainMissingNode(pod: Pod): DecisionStatement {
+  const name = pod.spec?.nodeName ?? "";
+  return notReady(pod, {
+    because: say`its node ${name} does not exist`,
+    rule: say`a pod stays on its node`,
+    unblocks: say`the pod is deleted and created again`,
+  });
+}
+
+/** Explains why the pod's volumes are not mounted. Returns an empty list if nothing blocks them. */
+function explainVolumes(diagnostics: PodDiagnostics, runtime: PodRuntime, node: Node): DecisionStatement[] {
+  const { pod, unbound, unattached = [], faults = [] } = diagnostics;
+  if (unbound.length > 0) {
+    const waitsFor = unbound.map((name) => ({
+      kind: "PersistentVolumeClaim",
+      namespace: pod.metadata.namespace,
+      name,
+    }));
+    const because = say`its claims are not bound: ${unbound.join(", ")}`;
+    return [notReady(pod, { because, rule: say`volumes are mounted first`, waitsFor, unblocks: say`they are bound` })];
   }
-  if (!node) {
-    const name = pod.spec?.nodeName ?? "";
+  if (unattached.length > 0) {
+    const waitsFor = unattached.map((name) => ({ kind: "PersistentVolume", name }));
+    const because = say`its volumes are not attached to ${node.metadata.name}: ${unattached.join(", ")}`;
     return [
-      {
-        about,
-        state,
-        because: say`its node ${name} does not exist`,
-        rule: say`a pod stays on its node`,
-        unblocks: say`the pod is deleted and created again`,
-      },
+      notReady(pod, { because, rule: say`volumes are attached first`, waitsFor, unblocks: say`they are attached` }),
     ];
   }
-  if (isStopped(node)) return [explainUnreachableNode(pod, node, state)];
-  if (!runtime) return [];
-  if (!runtime.mounted && unbound.length > 0) {
-    const waitsFor = unbound.map((name) => ({ kind: "PersistentVolumeClaim", namespace: about.namespace, name }));
-    return [
-      {
-        about,
-        state,
-        because: say`its claims are not bound: ${unbound.join(", ")}`,
-        rule: say`volumes are mounted first`,
-        waitsFor,
-        unblocks: say`they are bound`,
-      },
-    ];
-  }
-  if (!runtime.mounted && diagnostics.unattached?.length) {
-    const waitsFor = diagnostics.unattached.map((name) => ({ kind: "PersistentVolume", name }));
-    const because = say`its volumes are not attached to ${node.metadata.name}: ${diagnostics.unattached.join(", ")}`;
-    return [
-      { about, state, because, rule: say`volumes are attached first`, waitsFor, unblocks: say`they are attached` },
-    ];
-  }
-  const since = runtime.since;
-  if (!runtime.mounted && diagnostics.faults?.length)
-    return diagnostics.faults.map(({ volume, message }) => {
-      const next = runtime.mounting && { what: say`next try`, at: runtime.mounting.retryAt };
-      return {
-        about,
-        state,
-        since,
-        because: say`its volume ${volume} cannot be mounted: ${message}`,
-        unblocks: volumeRemedy(pod, { volume, message }),
-        ...(next ? { next } : {}),
-      };
-    });
-  if (!runtime.sandbox && runtime.sandboxRetryAt !== undefined)
-    return [
-      {
-        about,
-        state,
-        since,
-        because: runtime.sandboxFault
-          ? say`its sandbox cannot be created: ${runtime.sandboxFault}`
-          : say`its node has no free pod IP`,
-        next: { what: say`next try`, at: runtime.sandboxRetryAt },
-      },
-    ];
+  return faults.map(({ volume, message }) =>
+    notReady(pod, {
+      since: runtime.since,
+      because: say`its volume ${volume} cannot be mounted: ${message}`,
+      unblocks: volumeRemedy(pod, { volume, message }),
+      ...(runtime.mounting ? { next: nextTry(runtime.mounting.retryAt) } : {}),
+    }),
+  );
+}
+
+function explainMissingSandbox(pod: Pod, runtime: PodRuntime, retryAt: number): DecisionStatement {
+  return notReady(pod, {
+    since: runtime.since,
+    because: runtime.sandboxFault
+      ? say`its sandbox cannot be created: ${runtime.sandboxFault}`
+      : say`its node has no free pod IP`,
+    next: nextTry(retryAt),
+  });
+}
+
+/** Explains the init container or sidecar that blocks the others, or else every container that is not ready. */
+function explainContainers(diagnostics: PodDiagnostics, runtime: PodRuntime): DecisionStatement[] {
   const initContainers = runtime.containers.filter((container) => container.role !== "main");
   const blockingInit = initContainers.find((container) =>
     container.role === "sidecar" ? !container.started : !container.ready,
@@ -284,30 +287,42 @@ export function whyPod(diagnostics: PodDiagnostics): DecisionStatement[] {
   const containersToExplain = blockingInit
     ? [blockingInit]
     : runtime.containers.filter((container) => container.role !== "init");
-  const causes = containersToExplain.flatMap(
-    (container) => explainContainer(container, { ...diagnostics, runtime }) ?? [],
-  );
+  const causes = containersToExplain.flatMap((container) => explainContainer(container, runtime, diagnostics) ?? []);
   // `part` marks a cause that describes a container rather than the whole pod.
-  if (causes.length > 0) return causes.map((details) => ({ about, state, part: true, since, ...details }));
+  return causes.map((details) => notReady(diagnostics.pod, { part: true, since: runtime.since, ...details }));
+}
+
+/** Explains a pod whose containers are all ready, from the conditions in its status. */
+function explainConditions(pod: Pod): DecisionStatement[] {
   const gates = unmetReadinessGates(pod);
-  const unblocks = say`a controller or a client sets the condition in its status`;
-  if (gates.length > 0)
-    return [
-      {
-        about,
-        state,
-        because: say`its readiness gate ${gates.join(", ")} is not True`,
-        rule: "readinessGates",
-        unblocks,
-      },
-    ];
+  if (gates.length > 0) {
+    const because = say`its readiness gate ${gates.join(", ")} is not True`;
+    const unblocks = say`a controller or a client sets the condition in its status`;
+    return [notReady(pod, { because, rule: "readinessGates", unblocks })];
+  }
   if (isPodReady(pod)) return explainPendingResize(pod);
   return [
-    {
-      about,
-      state,
+    notReady(pod, {
       because: say`a client has set this in its status`,
       unblocks: say`its kubelet updates the status, or a client does`,
-    },
+    }),
   ];
+}
+
+/** Explains why a scheduled pod is not Ready, or not deleted yet. */
+export function whyPod(diagnostics: PodDiagnostics): DecisionStatement[] {
+  const { pod, runtime, node } = diagnostics;
+  if (pod.metadata.deletionTimestamp) return whyTerminating(diagnostics);
+  if (pod.status?.phase === "Succeeded") return [];
+  if (pod.status?.phase === "Failed") return [explainFailedPod(diagnostics)];
+  if (!node) return [explainMissingNode(pod)];
+  if (isStopped(node)) return [explainUnreachableNode(pod, node, say`is not Ready`)];
+  if (!runtime) return [];
+
+  const volumeCauses = runtime.mounted ? [] : explainVolumes(diagnostics, runtime, node);
+  if (volumeCauses.length > 0) return volumeCauses;
+  if (!runtime.sandbox && runtime.sandboxRetryAt !== undefined)
+    return [explainMissingSandbox(pod, runtime, runtime.sandboxRetryAt)];
+  const containerCauses = explainContainers(diagnostics, runtime);
+  return containerCauses.length > 0 ? containerCauses : explainConditions(pod);
 }

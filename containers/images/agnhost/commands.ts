@@ -34,6 +34,13 @@ const NAMESPACES = ["kube-system", "default", "ns"];
 const LETTERS = "bcdfghjklmnpqrstvwxz2456789";
 const randomBelow = (limit: number): number => Math.floor(Math.random() * limit);
 
+/** Generates a line such as `GET /api/v1/namespaces/default/pods/x7k 404`. */
+function randomRequestLine(): string {
+  const name = Array.from({ length: 3 + randomBelow(2) }, () => LETTERS[randomBelow(LETTERS.length)]).join("");
+  const path = `/api/v1/namespaces/${NAMESPACES[randomBelow(NAMESPACES.length)]}/pods/${name}`;
+  return `${METHODS[randomBelow(METHODS.length)]} ${path} ${200 + randomBelow(400)}`;
+}
+
 export const logsGenerator: AgnhostCommand = async (process, args) => {
   const { flags } = readFlags(
     args,
@@ -55,16 +62,10 @@ export const logsGenerator: AgnhostCommand = async (process, args) => {
     );
     return 255;
   }
+
   const startTime = process.now();
   for (let id = 0; id < total; id++) {
-    const name = Array.from({ length: 3 + randomBelow(2) }, () => LETTERS[randomBelow(LETTERS.length)]).join("");
-    const path = `/api/v1/namespaces/${NAMESPACES[randomBelow(NAMESPACES.length)]}/pods/${name}`;
-    await log(
-      process,
-      `${id} ${METHODS[randomBelow(METHODS.length)]} ${path} ${200 + randomBelow(400)}`,
-      "I",
-      "logs_generator.go:76",
-    );
+    await log(process, `${id} ${randomRequestLine()}`, "I", "logs_generator.go:76");
     // Spread the lines evenly over the duration.
     await process.sleep(Math.max(0, startTime + ((id + 1) * duration) / total - process.now()));
   }
@@ -90,6 +91,15 @@ export const dnsServerList = createResolvConfCommand("nameserver");
 export const etcHosts: AgnhostCommand = (process) =>
   writeAndReturn(process.stdout, `${readTextFile(process, "/etc/hosts")}\n`);
 
+/** Returns the message for a failed connection. Rethrows unexpected errors. */
+function describeConnectError(error: unknown, target: string): string {
+  if (error instanceof OperationTimeoutError) return "TIMEOUT";
+  if (!(error instanceof SystemError)) throw error;
+  if (error.code === "ECONNREFUSED") return "REFUSED";
+  if (error.code === "ETIMEDOUT") return "TIMEOUT";
+  return `OTHER: dial tcp ${target}: connect: ${error.message.toLowerCase()}`;
+}
+
 /** Tests whether `host:port` accepts a connection. On failure, prints a category such as DNS, REFUSED or TIMEOUT. */
 export const connect: AgnhostCommand = async (process, args) => {
   const { flags, rest } = readFlags(args, {
@@ -100,12 +110,14 @@ export const connect: AgnhostCommand = async (process, args) => {
   });
   const fail = (text: string): Promise<number> => writeAndReturn(process.stderr, `${text}\n`, 1);
   if (rest.length !== 1) return fail(`Error: accepts 1 arg(s), received ${rest.length}`);
+
   const [target] = rest;
   // Split `host:port` or `[ipv6]:port`.
   const [, host, port] = /^(?:\[(?=.*\]))?(.*?)\]?:(\d+)$/.exec(target) ?? [];
   if (port === undefined) return fail(`UNKNOWN: address ${target}: missing port in address`);
   const [address] = await resolveAddresses(process, host);
   if (address === undefined) return fail(`DNS: lookup ${host}: no such host`);
+
   const timeoutMs = readDuration(flags.timeout) || undefined;
   // Other protocols, such as SCTP, are not simulated and always time out.
   if (!["tcp", "udp", ""].includes(flags.protocol)) return fail("TIMEOUT");
@@ -118,10 +130,6 @@ export const connect: AgnhostCommand = async (process, args) => {
     connection.destroy();
     return 0;
   } catch (error) {
-    if (error instanceof OperationTimeoutError) return fail("TIMEOUT");
-    if (!(error instanceof SystemError)) throw error;
-    if (error.code === "ECONNREFUSED") return fail("REFUSED");
-    if (error.code === "ETIMEDOUT") return fail("TIMEOUT");
-    return fail(`OTHER: dial tcp ${target}: connect: ${error.message.toLowerCase()}`);
+    return fail(describeConnectError(error, target));
   }
 };

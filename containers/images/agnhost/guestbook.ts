@@ -9,90 +9,101 @@ import { marshalJson } from "../go/format.js";
 import { log } from "../go/log.js";
 import { createTextResponse, httpError, notFound } from "../go/web.js";
 import { fetchText } from "../web/client.js";
-import type { WebHandler } from "../web/http.js";
+import type { WebHandler, WebRequest, WebResponse } from "../web/http.js";
 import type { AgnhostCommand } from "./servers.js";
 import { serve } from "./serving.js";
 
 const REGISTER_TIMEOUT_MS = 15_000;
 const RETRY_INTERVAL_MS = 1000;
 
-export const guestbook: AgnhostCommand = async (process, args) => {
-  const { flags } = readFlags(args, { "http-port": "80", "backend-port": "6379", replicaof: "" });
-  const backendPort = Number(flags["backend-port"]);
-  const replicas: string[] = [];
-  const store = new Map<string, string>();
-  const fetchFromBackend = (child: Process, host: string, target: string): Promise<string> =>
-    fetchText(child, host, backendPort, target);
+class GuestbookServer {
+  private readonly backendPort: number;
+  private readonly replicas: string[] = [];
+  private readonly store = new Map<string, string>();
 
-  /** Registers with the primary server, and copies its data. */
-  const register = async (child: Process): Promise<number> => {
-    const primary = flags.replicaof;
-    for (
-      const deadline = child.now() + REGISTER_TIMEOUT_MS;
-      child.now() < deadline;
-      await child.sleep(RETRY_INTERVAL_MS)
-    )
+  constructor(backendPort: number) {
+    this.backendPort = backendPort;
+  }
+
+  /** Registers with the primary server, and copies its data. Returns an exit code. */
+  async registerWith(child: Process, primary: string): Promise<number> {
+    const deadline = child.now() + REGISTER_TIMEOUT_MS;
+    while (child.now() < deadline) {
       try {
         const target = `register?host=${child.machine.network.address}`;
-        await log(child, `Registering to primary: ${primary}:${backendPort}/${target}`);
-        const { data } = JSON.parse(await fetchFromBackend(child, primary, `/${target}`)) as {
-          data: Record<string, string>;
-        };
-        for (const [key, value] of Object.entries(data)) store.set(key, value);
+        await log(child, `Registering to primary: ${primary}:${this.backendPort}/${target}`);
+        const reply = await fetchText(child, primary, this.backendPort, `/${target}`);
+        const { data } = JSON.parse(reply) as { data: Record<string, string> };
+        for (const [key, value] of Object.entries(data)) this.store.set(key, value);
         await log(child, `Registered to node: ${primary}`);
         return 0;
       } catch (error) {
         if (error instanceof ProcessEnded) throw error;
         await log(child, `encountered error while registering to primary: ${error}. Retrying in 1s.`);
       }
+      await child.sleep(RETRY_INTERVAL_MS);
+    }
     await log(child, "Timed out while registering to primary.", "F");
     return 1;
-  };
+  }
 
-  const handleRequest: WebHandler = async ({ path, query }, child) => {
+  async handle(child: Process, { path, query }: WebRequest): Promise<WebResponse> {
     const cmd = (query.get("cmd") ?? "").toLowerCase();
     const key = query.get("key") ?? "";
     const value = query.get("value") ?? "";
-    if (path === "/register") {
-      const host = query.get("host") ?? "";
-      await log(child, `GET /register?host=${host}`);
-      replicas.push(host);
-      await log(child, `Node '${host}' registered.`);
-      return createTextResponse(marshalJson({ data: Object.fromEntries(store) }));
-    }
-    if (path === "/get") {
-      await log(child, `GET /get?key=${key}`);
-      return createTextResponse(marshalJson({ data: key === "" ? Object.fromEntries(store) : (store.get(key) ?? "") }));
-    }
-    if (path === "/set") {
-      await log(child, `GET /set?key=${key}&value=${value}`);
-      if (key === "") return httpError("cannot set with empty key.", 400);
-      store.set(key, value);
-      for (const replica of replicas)
-        await fetchFromBackend(child, replica, `/set?${new URLSearchParams({ key, value })}`);
-      return createTextResponse(marshalJson({ message: "Updated" }));
-    }
-    if (path !== "/guestbook") return notFound();
+    if (path === "/register") return this.addReplica(child, query.get("host") ?? "");
+    if (path === "/get") return this.get(child, key);
+    if (path === "/set") return this.set(child, key, value);
+    if (path === "/guestbook") return this.forwardToBackend(child, cmd, key, value);
+    return notFound();
+  }
+
+  private async addReplica(child: Process, host: string): Promise<WebResponse> {
+    await log(child, `GET /register?host=${host}`);
+    this.replicas.push(host);
+    await log(child, `Node '${host}' registered.`);
+    return createTextResponse(marshalJson({ data: Object.fromEntries(this.store) }));
+  }
+
+  private async get(child: Process, key: string): Promise<WebResponse> {
+    await log(child, `GET /get?key=${key}`);
+    const data = key === "" ? Object.fromEntries(this.store) : (this.store.get(key) ?? "");
+    return createTextResponse(marshalJson({ data }));
+  }
+
+  private async set(child: Process, key: string, value: string): Promise<WebResponse> {
+    await log(child, `GET /set?key=${key}&value=${value}`);
+    if (key === "") return httpError("cannot set with empty key.", 400);
+    this.store.set(key, value);
+    for (const replica of this.replicas)
+      await fetchText(child, replica, this.backendPort, `/set?${new URLSearchParams({ key, value })}`);
+    return createTextResponse(marshalJson({ message: "Updated" }));
+  }
+
+  private async forwardToBackend(child: Process, cmd: string, key: string, value: string): Promise<WebResponse> {
     await log(child, `GET /guestbook?cmd=${cmd}&key=${key}&value=${value}`);
     if (cmd !== "get" && cmd !== "set") return httpError(`unsupported cmd: '${cmd}'`, 400);
     if (cmd === "set" && key === "") return httpError("cannot set with empty key.", 400);
     try {
-      return createTextResponse(
-        await fetchFromBackend(
-          child,
-          cmd === "get" ? "agnhost-replica" : "agnhost-primary",
-          `/${cmd}?${new URLSearchParams({ key, value })}`,
-        ),
-      );
+      const host = cmd === "get" ? "agnhost-replica" : "agnhost-primary";
+      const target = `/${cmd}?${new URLSearchParams({ key, value })}`;
+      return createTextResponse(await fetchText(child, host, this.backendPort, target));
     } catch (error) {
       if (error instanceof ProcessEnded) throw error;
       return httpError(`encountered error: ${error}`, 417);
     }
-  };
+  }
+}
+
+export const guestbook: AgnhostCommand = async (process, args) => {
+  const { flags } = readFlags(args, { "http-port": "80", "backend-port": "6379", replicaof: "" });
+  const server = new GuestbookServer(Number(flags["backend-port"]));
   if (flags.replicaof !== "") {
+    const register = (child: Process): Promise<number> => server.registerWith(child, flags.replicaof);
     const registrationExitCode = process.run({ args: process.args, program: register }).exited;
     // A replica that fails to register stops its server.
     process.background(registrationExitCode.then((code) => code !== 0 && process.machine.signal(process.pid, "TERM")));
   }
+  const handleRequest: WebHandler = (request, child) => server.handle(child, request);
   return serve(process, [[Number(flags["http-port"]), handleRequest]]);
 };

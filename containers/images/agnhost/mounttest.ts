@@ -48,49 +48,83 @@ function fsType({ files }: Process, path: string): string {
   return MAGIC[type] ?? MAGIC.ext4;
 }
 
+const readText = ({ files }: Process, path: string): string => Buffer.from(files.read(path)).toString();
+
+/** A property of a file that mounttest can print. */
+interface FileInspection {
+  describe(process: Process, path: string): string;
+  describeError(path: string, error: SystemError): string;
+}
+
+const describeStatError = (path: string, error: SystemError): string =>
+  `error from Stat(${quote(path)}): ${formatPathError("stat", path, error)}`;
+
+const MOUNT_TYPE: FileInspection = {
+  describe: (process, path) => `mount type of ${quote(path)}: ${fsType(process, path)}`,
+  describeError: (path, error) => `error from statfs(${quote(path)}): ${error.message.toLowerCase()}`,
+};
+const MODE: FileInspection = {
+  describe: ({ files }, path) => `mode of file ${quote(path)}: ${formatGoMode(files.stat(path))}`,
+  describeError: describeStatError,
+};
+const PERMISSIONS: FileInspection = {
+  describe: ({ files }, path) => `perms of file ${quote(path)}: ${formatGoPerm(files.stat(path))}`,
+  describeError: describeStatError,
+};
+const OWNER: FileInspection = {
+  describe({ files }, path) {
+    const { uid, gid } = files.stat(path);
+    return `owner UID of ${quote(path)}: ${uid}\nowner GID of ${quote(path)}: ${gid}`;
+  },
+  describeError: (path, error) => `error from stat(${quote(path)}): ${error.message.toLowerCase()}`,
+};
+const CONTENT: FileInspection = {
+  describe: (process, path) => `content of file ${quote(path)}: ${readText(process, path)}`,
+  describeError: (path, error) =>
+    `error reading file content for ${quote(path)}: ${formatPathError("open", path, error)}`,
+};
+
+/** Prints the file of `--file_content_in_loop` repeatedly, until the time is up or the expected content appears. */
+async function pollContent(process: Process, flags: typeof FLAGS): Promise<void> {
+  const { stdout } = process;
+  const path = flags.file_content_in_loop;
+  const deadline = process.now() + flags.retry_time * 1000;
+  while (process.now() < deadline) {
+    try {
+      const text = readText(process, path);
+      await stdout.write(`content of file ${quote(path)}: ${text}\n`);
+      if (flags.break_on_expected_content) {
+        if (text === NEW_FILE_CONTENT) return;
+        await stdout.write(`Unexpected content. Expected: ${NEW_FILE_CONTENT}. Retrying\n`);
+      }
+    } catch (error) {
+      if (!(error instanceof SystemError)) throw error;
+      await stdout.write(`Error reading file ${path}: ${formatPathError("open", path, error)}, retrying\n`);
+    }
+    await process.sleep(RETRY_INTERVAL_MS);
+  }
+}
+
 export async function mounttest(process: Process, args: readonly string[]): Promise<number> {
   const { flags } = readFlags(args, FLAGS);
   const { files, stdout } = process;
   let exitCode = 0;
-  /**
-   * Prints the result of `inspect`. If it throws, prints the error and sets the exit code. Does nothing for an empty
-   * path.
-   */
-  const printInspection = async (
-    path: string,
-    inspect: () => string,
-    formatError: (error: SystemError) => string,
-  ): Promise<void> => {
+  /** Prints a property of a file, or prints the error and sets the exit code. Does nothing for an empty path. */
+  const print = async (inspection: FileInspection, path: string): Promise<void> => {
     if (path === "") return;
     let text: string;
     try {
-      text = inspect();
+      text = inspection.describe(process, path);
     } catch (error) {
       if (!(error instanceof SystemError)) throw error;
-      text = formatError(error);
+      text = inspection.describeError(path, error);
       exitCode = 1;
     }
     await stdout.write(`${text}\n`);
   };
-  const read = (path: string): string => Buffer.from(files.read(path)).toString();
-  const printContent = (path: string): Promise<void> =>
-    printInspection(
-      path,
-      () => `content of file ${quote(path)}: ${read(path)}`,
-      (error) => `error reading file content for ${quote(path)}: ${formatPathError("open", path, error)}`,
-    );
-  const statErrorFormatter =
-    (path: string) =>
-    (error: SystemError): string =>
-      `error from Stat(${quote(path)}): ${formatPathError("stat", path, error)}`;
   files.umask = 0;
 
-  const { fs_type: typePath, file_mode: modePath, file_perm: permPath, file_owner: ownerPath } = flags;
-  await printInspection(
-    typePath,
-    () => `mount type of ${quote(typePath)}: ${fsType(process, typePath)}`,
-    (error) => `error from statfs(${quote(typePath)}): ${error.message.toLowerCase()}`,
-  );
+  await print(MOUNT_TYPE, flags.fs_type);
   for (const bits of ["0644", "0666", "0660", "0777"] as const) {
     const path = flags[`new_file_${bits}`];
     if (path === "") continue;
@@ -102,43 +136,13 @@ export async function mounttest(process: Process, args: readonly string[]): Prom
       exitCode = 1;
       continue;
     }
-    await printContent(path);
+    await print(CONTENT, path);
   }
-  await printInspection(
-    modePath,
-    () => `mode of file ${quote(modePath)}: ${formatGoMode(files.stat(modePath))}`,
-    statErrorFormatter(modePath),
-  );
-  await printInspection(
-    permPath,
-    () => `perms of file ${quote(permPath)}: ${formatGoPerm(files.stat(permPath))}`,
-    statErrorFormatter(permPath),
-  );
-  await printInspection(
-    ownerPath,
-    () => {
-      const { uid, gid } = files.stat(ownerPath);
-      return `owner UID of ${quote(ownerPath)}: ${uid}\nowner GID of ${quote(ownerPath)}: ${gid}`;
-    },
-    (error) => `error from stat(${quote(ownerPath)}): ${error.message.toLowerCase()}`,
-  );
-  await printContent(flags.file_content);
 
-  const path = flags.file_content_in_loop;
-  const deadline = process.now() + flags.retry_time * 1000;
-  while (path !== "" && process.now() < deadline) {
-    let text: string;
-    try {
-      text = read(path);
-      await stdout.write(`content of file ${quote(path)}: ${text}\n`);
-      if (flags.break_on_expected_content && text === NEW_FILE_CONTENT) break;
-      if (flags.break_on_expected_content)
-        await stdout.write(`Unexpected content. Expected: ${NEW_FILE_CONTENT}. Retrying\n`);
-    } catch (error) {
-      if (!(error instanceof SystemError)) throw error;
-      await stdout.write(`Error reading file ${path}: ${formatPathError("open", path, error)}, retrying\n`);
-    }
-    await process.sleep(RETRY_INTERVAL_MS);
-  }
+  await print(MODE, flags.file_mode);
+  await print(PERMISSIONS, flags.file_perm);
+  await print(OWNER, flags.file_owner);
+  await print(CONTENT, flags.file_content);
+  if (flags.file_content_in_loop !== "") await pollContent(process, flags);
   return exitCode;
 }

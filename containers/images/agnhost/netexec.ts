@@ -21,11 +21,15 @@ import { loadTlsIdentity, TLS_FLAGS } from "./identity.js";
 import { serve } from "./serving.js";
 import { dialUdp, serveUdp, UdpError } from "./udp.js";
 
+/** The port number that turns a protocol off. */
+const DISABLED_PORT = -1;
+const MAX_DIAL_TRIES = 1000;
+
 const FLAGS = {
   "http-port": 8080,
   ...TLS_FLAGS,
   "udp-port": 8081,
-  "sctp-port": -1,
+  "sctp-port": DISABLED_PORT,
   "http-override": "",
   "udp-listen-addresses": "",
   "delay-shutdown": 0,
@@ -67,6 +71,15 @@ async function runShellCommand(process: Process, command: string): Promise<{ out
   return { ...(output ? { output } : {}), ...(code ? { error: `exit status ${code}` } : {}) };
 }
 
+function describeDialError(error: unknown, hostAndPort: string, path: string): string {
+  if (error instanceof UdpError) return error.message;
+  const text =
+    error instanceof SystemError || error instanceof Unreachable
+      ? `dial tcp ${hostAndPort}: connect: ${error.message.toLowerCase()}`
+      : String(error);
+  return `Get "http://${hostAndPort}/${path}": ${text}`;
+}
+
 /** Handles `/dial`: sends a request to another server `tries` times, and reports the responses and errors. */
 async function handleDial(process: Process, request: WebRequest): Promise<WebResponse> {
   const [host, port, path, protocol, tries] = ["host", "port", "request", "protocol", "tries"].map(
@@ -78,28 +91,24 @@ async function handleDial(process: Process, request: WebRequest): Promise<WebRes
     return httpError(`tries parameter is invalid. strconv.Atoi: parsing ${quote(tries)}: invalid syntax`, 400);
   if (path === "") return httpError("request parameter not specified. <nil>", 400);
   if (!["", "http", "udp"].includes(protocol.toLowerCase())) return httpError(`unsupported protocol. ${protocol}`, 400);
+
+  const sendRequest = (): Promise<string> =>
+    protocol.toLowerCase() === "udp"
+      ? dialUdp(process, host, Number(port), path)
+      : fetchText(process, host, Number(port), `/${path}`);
   const errors: string[] = [];
   const responses: string[] = [];
-  for (let i = 0; i < Math.min(count, 1000); i++)
+  for (let i = 0; i < Math.min(count, MAX_DIAL_TRIES); i++) {
     try {
-      const isUdp = protocol.toLowerCase() === "udp";
-      responses.push(
-        await (isUdp ? dialUdp(process, host, Number(port), path) : fetchText(process, host, Number(port), `/${path}`)),
-      );
+      responses.push(await sendRequest());
     } catch (error) {
       if (error instanceof ProcessEnded) throw error;
       if (error instanceof NameError)
         return httpError(`host and/or port param are invalid. lookup ${host}: no such host`, 400);
-      if (error instanceof UdpError) {
-        errors.push(error.message);
-        continue;
-      }
-      const text =
-        error instanceof SystemError || error instanceof Unreachable
-          ? `dial tcp ${host}:${port}: connect: ${error.message.toLowerCase()}`
-          : String(error);
-      errors.push(`Get "http://${host}:${port}/${path}": ${text}`);
+      errors.push(describeDialError(error, `${host}:${port}`, path));
     }
+  }
+
   // The responses are omitted if the last one is empty.
   return createTextResponse(
     marshalJson({ ...(responses.at(-1) ? { responses } : {}), ...(errors.length > 0 ? { errors } : {}) }),
@@ -120,134 +129,171 @@ function extractUpload({ headers, body }: WebRequest): Buffer | undefined {
   return undefined;
 }
 
-export async function netexec(process: Process, args: readonly string[]): Promise<number> {
-  const { flags } = readFlags(args, FLAGS);
-  const startedAt = process.now();
-  const port = flags["http-port"];
-  // `/healthz` and `/readyz` succeed only if a UDP or SCTP port is configured. The port -1 disables a protocol.
-  const isReady = flags["udp-port"] !== -1 || flags["sctp-port"] !== -1;
-  let isStopping = false;
+async function handleUpload(child: Process, request: WebRequest): Promise<WebResponse> {
+  await log(child, "GET /upload");
+  const file = extractUpload(request);
+  if (!file) return createTextResponse(marshalJson({ error: "Unable to upload file." }));
+  const path = `/uploads/upload${Math.floor(Math.random() * 1e9)}`;
+  child.files.write(path, file, { mode: 0o700 });
+  await log(child, `Wrote upload to ${path}`);
+  return createTextResponse(marshalJson({ output: path }), 201);
+}
+
+async function handleEcho(child: Process, request: WebRequest): Promise<WebResponse> {
+  const msg = formValue(request, "msg");
+  const code = formValue(request, "code");
+  await log(child, `GET /echo?msg=${msg}&code=${code}`);
+  const status = code === "" ? 200 : readInt(code);
+  return status === undefined
+    ? createTextResponse(`argument 'code' must be an integer or empty, got ${quote(code)}\n`)
+    : createTextResponse(msg, status);
+}
+
+async function handleHeader(child: Process, request: WebRequest): Promise<WebResponse> {
+  const key = formValue(request, "key");
+  await log(child, key ? `GET /header?key=${key}` : "GET /header");
+  if (key) return createTextResponse(String(request.headers[key.toLowerCase()] ?? ""));
+  // Capitalize each word of a name, as in `Content-Type`.
+  const headerEntries = Object.entries(request.headers).map(([name, value]) => [
+    name.replace(/\b[a-z]/g, (letter) => letter.toUpperCase()),
+    [value].flat(),
+  ]);
+  return createTextResponse(marshalJson(Object.fromEntries(headerEntries)));
+}
+
+async function handleRedirect(child: Process, request: WebRequest): Promise<WebResponse> {
+  const location = formValue(request, "location");
+  const code = formValue(request, "code");
+  await log(child, `${request.method} /redirect?msg=${location}&code=${code}`);
+  const status = code === "" ? 302 : readInt(code);
+  return status === undefined
+    ? createTextResponse(`argument 'code' must be an integer or empty, got ${quote(code)}\n`)
+    : httpRedirect(location, status);
+}
+
+async function handleShell(child: Process, request: WebRequest): Promise<WebResponse> {
+  const command = formValue(request, "shellCommand") || formValue(request, "cmd");
+  await log(child, `GET /shell?cmd=${command}`);
+  const result = await runShellCommand(child, command);
+  await log(child, `Output: ${goPlain(result)}`);
+  return createTextResponse(marshalJson(result));
+}
+
+async function handleExit(child: Process, request: WebRequest, server: NetexecServer): Promise<WebResponse> {
+  const code = formValue(request, "code");
+  const timeout = formValue(request, "timeout");
+  const wait = formValue(request, "wait");
+  await log(child, `GET /exit?code=${code}&timeout=${timeout}&wait=${wait}`);
+
+  const waitMs = wait === "" ? 0 : readDuration(wait);
+  const exitCode = code === "" ? 0 : readInt(code);
+  const timeoutMs = timeout === "" ? 0 : readDuration(timeout);
+  if (timeoutMs === undefined)
+    return createTextResponse(`argument 'timeout' must be a valid golang duration or empty, got ${quote(timeout)}\n`);
+  if (waitMs === undefined)
+    return createTextResponse(`argument 'wait' must be a valid golang duration or empty, got ${quote(wait)}\n`);
+  if (exitCode === undefined)
+    return createTextResponse(`argument 'code' must be an integer [0-127] or empty, got ${quote(code)}\n`);
+
+  await log(
+    child,
+    `Will begin shutdown in ${formatDuration(waitMs)}, allowing ${formatDuration(timeoutMs)} for connections to close, then will exit with ${exitCode}`,
+  );
+  if (waitMs > 0) await child.sleep(waitMs);
+  server.requestExit(exitCode);
+  return createTextResponse("");
+}
+
+interface NetexecServer {
+  readonly port: number;
+  readonly startedAt: number;
+  /** Whether a UDP or SCTP port is configured. `/healthz` and `/readyz` fail without one. */
+  readonly isReady: boolean;
+  /** Whether the server has received SIGTERM. */
+  isStopping: boolean;
   /**
    * Stops the server. `code` is the exit code that a request asked for, or undefined if a signal stopped the server.
    */
+  requestExit(code: number | undefined): void;
+}
+
+type NetexecRoute = (child: Process, request: WebRequest, server: NetexecServer) => WebResponse | Promise<WebResponse>;
+
+const handleHostname: NetexecRoute = ({ machine }) => createTextResponse(machine.hostname);
+
+const withLog =
+  (text: string, route: NetexecRoute): NetexecRoute =>
+  async (child, request, server) => {
+    await log(child, text);
+    return route(child, request, server);
+  };
+
+const ROUTES: Readonly<Record<string, NetexecRoute>> = {
+  "/clientip": withLog("GET /clientip", (_, { from }) => createTextResponse(from)),
+  "/serverport": withLog("GET /serverport", (_child, _request, { port }) => createTextResponse(String(port))),
+  "/hostname": withLog("GET /hostname", handleHostname),
+  "/hostName": withLog("GET /hostName", handleHostname),
+  "/healthz": withLog("GET /healthz", (_child, _request, { isReady }) => createTextResponse("", isReady ? 200 : 412)),
+  "/readyz": withLog("GET /readyz", (_child, _request, { isReady, isStopping }) => {
+    if (isStopping) return createTextResponse("shutting down", 503);
+    return isReady ? createTextResponse("ok") : createTextResponse("", 412);
+  }),
+  "/dial": handleDial,
+  "/echo": handleEcho,
+  "/header": handleHeader,
+  "/exit": handleExit,
+  "/shutdown": withLog("GET /shutdown", (_child, _request, server) => {
+    server.requestExit(0);
+    return createTextResponse("");
+  }),
+  "/redirect": handleRedirect,
+  "/shell": handleShell,
+  "/upload": handleUpload,
+};
+
+const dispatch: NetexecRoute = async (child, request, server) => {
+  if (Object.hasOwn(ROUTES, request.path)) return ROUTES[request.path](child, request, server);
+  await log(child, "GET /");
+  return createTextResponse(`NOW: ${formatNow(child, server.startedAt)}`);
+};
+
+/** If `override` is not empty, every request is handled as a GET of that one URL. */
+function createHandler(server: NetexecServer, override: string): WebHandler {
+  return (request, child) => {
+    if (override === "") return dispatch(child, request, server);
+    // Split at the first question mark.
+    const [path = "", query = ""] = override.split(/\?(.*)/s, 2);
+    if (!path.startsWith("/")) return notFound();
+    return dispatch(
+      child,
+      { ...request, method: "GET", target: override, path, query: new URLSearchParams(query) },
+      server,
+    );
+  };
+}
+
+export async function netexec(process: Process, args: readonly string[]): Promise<number> {
+  const { flags } = readFlags(args, FLAGS);
+  const port = flags["http-port"];
   let requestExit: (code: number | undefined) => void = () => {};
   const exitRequested = new Promise<number | undefined>((resolve) => (requestExit = resolve));
-
-  type Handler = (child: Process, request: WebRequest) => WebResponse | Promise<WebResponse>;
-  const hostname: Handler = ({ machine }) => createTextResponse(machine.hostname);
-  const withLog =
-    (text: string, handler: Handler): Handler =>
-    async (child, request) => {
-      await log(child, text);
-      return handler(child, request);
-    };
-  const routes: Readonly<Record<string, Handler>> = {
-    "/clientip": withLog("GET /clientip", (_, { from }) => createTextResponse(from)),
-    "/serverport": withLog("GET /serverport", () => createTextResponse(String(port))),
-    "/hostname": withLog("GET /hostname", hostname),
-    "/hostName": withLog("GET /hostName", hostname),
-    "/healthz": withLog("GET /healthz", () => createTextResponse("", isReady ? 200 : 412)),
-    "/readyz": withLog("GET /readyz", () => {
-      if (isStopping) return createTextResponse("shutting down", 503);
-      return isReady ? createTextResponse("ok") : createTextResponse("", 412);
-    }),
-    "/dial": handleDial,
-    async "/echo"(child, request) {
-      const msg = formValue(request, "msg");
-      const code = formValue(request, "code");
-      await log(child, `GET /echo?msg=${msg}&code=${code}`);
-      const status = code === "" ? 200 : readInt(code);
-      return status === undefined
-        ? createTextResponse(`argument 'code' must be an integer or empty, got ${quote(code)}\n`)
-        : createTextResponse(msg, status);
-    },
-    async "/header"(child, request) {
-      const key = formValue(request, "key");
-      await log(child, key ? `GET /header?key=${key}` : "GET /header");
-      if (key) return createTextResponse(String(request.headers[key.toLowerCase()] ?? ""));
-      const headerEntries = Object.entries(request.headers).map(([name, value]) => [
-        name.replace(/\b[a-z]/g, (letter) => letter.toUpperCase()),
-        [value].flat(),
-      ]);
-      return createTextResponse(marshalJson(Object.fromEntries(headerEntries)));
-    },
-    async "/exit"(child, request) {
-      const code = formValue(request, "code");
-      const timeout = formValue(request, "timeout");
-      const wait = formValue(request, "wait");
-      await log(child, `GET /exit?code=${code}&timeout=${timeout}&wait=${wait}`);
-      const waitMs = wait === "" ? 0 : readDuration(wait);
-      const exitCode = code === "" ? 0 : readInt(code);
-      const timeoutMs = timeout === "" ? 0 : readDuration(timeout);
-      if (timeoutMs === undefined)
-        return createTextResponse(
-          `argument 'timeout' must be a valid golang duration or empty, got ${quote(timeout)}\n`,
-        );
-      if (waitMs === undefined)
-        return createTextResponse(`argument 'wait' must be a valid golang duration or empty, got ${quote(wait)}\n`);
-      if (exitCode === undefined)
-        return createTextResponse(`argument 'code' must be an integer [0-127] or empty, got ${quote(code)}\n`);
-      await log(
-        child,
-        `Will begin shutdown in ${formatDuration(waitMs)}, allowing ${formatDuration(timeoutMs)} for connections to close, then will exit with ${exitCode}`,
-      );
-      if (waitMs > 0) await child.sleep(waitMs);
-      requestExit(exitCode);
-      return createTextResponse("");
-    },
-    async "/shutdown"(child) {
-      await log(child, "GET /shutdown");
-      requestExit(0);
-      return createTextResponse("");
-    },
-    async "/redirect"(child, request) {
-      const location = formValue(request, "location");
-      const code = formValue(request, "code");
-      await log(child, `${request.method} /redirect?msg=${location}&code=${code}`);
-      const status = code === "" ? 302 : readInt(code);
-      return status === undefined
-        ? createTextResponse(`argument 'code' must be an integer or empty, got ${quote(code)}\n`)
-        : httpRedirect(location, status);
-    },
-    async "/shell"(child, request) {
-      const command = formValue(request, "shellCommand") || formValue(request, "cmd");
-      await log(child, `GET /shell?cmd=${command}`);
-      const result = await runShellCommand(child, command);
-      await log(child, `Output: ${goPlain(result)}`);
-      return createTextResponse(marshalJson(result));
-    },
-    async "/upload"(child, request) {
-      await log(child, "GET /upload");
-      const file = extractUpload(request);
-      if (!file) return createTextResponse(marshalJson({ error: "Unable to upload file." }));
-      const path = `/uploads/upload${Math.floor(Math.random() * 1e9)}`;
-      child.files.write(path, file, { mode: 0o700 });
-      await log(child, `Wrote upload to ${path}`);
-      return createTextResponse(marshalJson({ output: path }), 201);
-    },
+  const server: NetexecServer = {
+    port,
+    startedAt: process.now(),
+    isReady: flags["udp-port"] !== DISABLED_PORT || flags["sctp-port"] !== DISABLED_PORT,
+    isStopping: false,
+    requestExit,
   };
-  const dispatch: Handler = async (child, request) => {
-    if (Object.hasOwn(routes, request.path)) return routes[request.path](child, request);
-    await log(child, "GET /");
-    return createTextResponse(`NOW: ${formatNow(child, startedAt)}`);
-  };
-  // With `--http-override`, every request is handled as a GET of that one URL.
-  const override = flags["http-override"];
-  const handleRequest: WebHandler = (request, child) => {
-    if (override === "") return dispatch(child, request);
-    const [path = "", query = ""] = override.split(/\?(.*)/s, 2);
-    return path.startsWith("/")
-      ? dispatch(child, { ...request, method: "GET", target: override, path, query: new URLSearchParams(query) })
-      : notFound();
-  };
+  const handleRequest = createHandler(server, flags["http-override"]);
 
   const identity = flags["tls-cert-file"] === "" ? undefined : await loadTlsIdentity(process, flags, "log.go:245");
   if (flags["tls-cert-file"] !== "" && !identity) return 1;
   await log(process, `Started HTTP server on port ${port}`);
-  const closeUdp = flags["udp-port"] === -1 ? undefined : await serveUdp(process, flags["udp-port"]);
+  const closeUdp = flags["udp-port"] === DISABLED_PORT ? undefined : await serveUdp(process, flags["udp-port"]);
+
   const waitForExit = async (): Promise<number> => {
     process.on("TERM", () => {
-      isStopping = true;
+      server.isStopping = true;
       requestExit(undefined);
     });
     const code = await process.until(exitRequested);

@@ -10,7 +10,7 @@ import { log } from "../go/log.js";
 import { createTextResponse } from "../go/web.js";
 import { trapStopSignals } from "../signals.js";
 import { fetchPage } from "../web/client.js";
-import type { WebHandler } from "../web/http.js";
+import type { WebHandler, WebResponse } from "../web/http.js";
 import type { AgnhostCommand } from "./servers.js";
 import { fetchFromApi } from "./service-account.js";
 import { serve } from "./serving.js";
@@ -44,53 +44,84 @@ const increment = (counts: Record<string, number> | null, name: string): Record<
 });
 const sizeOf = (counts: object | null): number => Object.keys(counts ?? {}).length;
 
-/** Waits until the Service has `peers` endpoints or the timeout passes, then writes to each endpoint `ROUNDS` times. */
-async function contactOthers(
+function appendLog(state: NettestState, text: string): void {
+  state.Log = [...(state.Log ?? []), text].slice(-MAX_LOG_LINES);
+}
+
+function recordError(state: NettestState, text: string): void {
+  state.Errors = [...(state.Errors ?? []), text];
+}
+
+/** Returns the URLs of the Service's endpoints. */
+async function findPeers(
   process: Process,
   state: NettestState,
-  { peers, service, namespace }: typeof FLAGS,
-): Promise<void> {
-  const appendLog = (text: string): void => {
-    state.Log = [...(state.Log ?? []), text].slice(-MAX_LOG_LINES);
-  };
-  const findPeers = async (): Promise<readonly string[]> => {
-    try {
-      const { status, text } = await fetchFromApi(process, `/api/v1/namespaces/${namespace}/endpoints/${service}`);
-      if (status !== 200) throw new Error((JSON.parse(text) as { message: string }).message);
-      const { subsets = [] } = JSON.parse(text) as Endpoints;
-      return subsets.flatMap(({ addresses = [], ports = [] }) =>
-        addresses.flatMap(({ ip }) => ports.map(({ port }) => `http://${ip}:${port}`)),
-      );
-    } catch (error) {
-      if (error instanceof ProcessEnded) throw error;
-      appendLog(`Unable to read the endpoints for ${namespace}/${service}: ${(error as Error).message}.`);
-      return [];
-    }
-  };
-  const contact = async (peer: string): Promise<void> => {
-    appendLog(`Attempting to contact ${peer}`);
-    try {
-      const { text } = await fetchPage(process, new URL(`${peer}/write`), {
-        body: Buffer.from(marshalJson({ Dest: peer, Source: state.Hostname })),
-      });
-      state.Sent = increment(state.Sent, (JSON.parse(text) as { Hostname: string }).Hostname);
-    } catch (error) {
-      if (error instanceof ProcessEnded) throw error;
-      appendLog(`Warning: unable to contact the endpoint "${peer}": ${(error as Error).message}`);
-    }
-  };
-  for (const since = process.now(); process.now() - since < TIMEOUT_MS; await process.sleep(PAUSE_MS)) {
-    const found = await findPeers();
+  { service, namespace }: typeof FLAGS,
+): Promise<readonly string[]> {
+  try {
+    const { status, text } = await fetchFromApi(process, `/api/v1/namespaces/${namespace}/endpoints/${service}`);
+    if (status !== 200) throw new Error((JSON.parse(text) as { message: string }).message);
+    const { subsets = [] } = JSON.parse(text) as Endpoints;
+    return subsets.flatMap(({ addresses = [], ports = [] }) =>
+      addresses.flatMap(({ ip }) => ports.map(({ port }) => `http://${ip}:${port}`)),
+    );
+  } catch (error) {
+    if (error instanceof ProcessEnded) throw error;
+    appendLog(state, `Unable to read the endpoints for ${namespace}/${service}: ${(error as Error).message}.`);
+    return [];
+  }
+}
+
+async function contactPeer(process: Process, state: NettestState, peer: string): Promise<void> {
+  appendLog(state, `Attempting to contact ${peer}`);
+  try {
+    const { text } = await fetchPage(process, new URL(`${peer}/write`), {
+      body: Buffer.from(marshalJson({ Dest: peer, Source: state.Hostname })),
+    });
+    state.Sent = increment(state.Sent, (JSON.parse(text) as { Hostname: string }).Hostname);
+  } catch (error) {
+    if (error instanceof ProcessEnded) throw error;
+    appendLog(state, `Warning: unable to contact the endpoint "${peer}": ${(error as Error).message}`);
+  }
+}
+
+/** Waits until the Service has `peers` endpoints or the timeout passes, then writes to each endpoint `ROUNDS` times. */
+async function contactOthers(process: Process, state: NettestState, flags: typeof FLAGS): Promise<void> {
+  const { peers, service, namespace } = flags;
+  const startedAt = process.now();
+  while (process.now() - startedAt < TIMEOUT_MS) {
+    const found = await findPeers(process, state, flags);
     if (found.length >= peers) break;
     appendLog(
+      state,
       `${namespace}/${service} has ${found.length} endpoints ([${found.join(" ")}]), which is less than ${peers} as expected. Waiting for all endpoints to come up.`,
     );
+    await process.sleep(PAUSE_MS);
   }
+
   for (let i = 0; i < ROUNDS; i++) {
-    for (const peer of await findPeers()) await contact(peer);
+    for (const peer of await findPeers(process, state, flags)) await contactPeer(process, state, peer);
     await process.sleep(PAUSE_MS);
   }
   state.StillContactingPeers = false;
+}
+
+function testStatus(state: NettestState, expectedPeers: number): string {
+  if (sizeOf(state.Sent) >= expectedPeers && sizeOf(state.Received) >= expectedPeers) return "pass";
+  return state.StillContactingPeers ? "running" : "fail";
+}
+
+/** Counts a request from a peer. */
+function handleWrite(state: NettestState, body: Buffer): WebResponse {
+  let source: unknown;
+  try {
+    source = (JSON.parse(body.toString()) as { Source?: unknown } | null)?.Source;
+  } catch (error) {
+    recordError(state, (error as Error).message);
+  }
+  if (typeof source === "string" && source !== "") state.Received = increment(state.Received, source);
+  else recordError(state, `${state.Hostname}: Got request with no source`);
+  return createTextResponse(`${marshalJson({ Hostname: state.Hostname })}\n`);
 }
 
 export const nettest: AgnhostCommand = async (process, args) => {
@@ -103,9 +134,7 @@ export const nettest: AgnhostCommand = async (process, args) => {
     Log: null,
     StillContactingPeers: true,
   };
-  const recordError = (text: string): void => {
-    state.Errors = [...(state.Errors ?? []), text];
-  };
+
   let quit = (_: number): void => {};
   const quitRequested = new Promise<number>((resolve) => (quit = resolve));
   const handleRequest: WebHandler = ({ path, body }) => {
@@ -114,20 +143,9 @@ export const nettest: AgnhostCommand = async (process, args) => {
       return createTextResponse("");
     }
     if (path === "/read") return createTextResponse(JSON.stringify(state, null, "\t"));
-    if (path === "/status") {
-      const isDone = sizeOf(state.Sent) >= flags.peers && sizeOf(state.Received) >= flags.peers;
-      return createTextResponse(isDone ? "pass" : state.StillContactingPeers ? "running" : "fail");
-    }
-    if (path !== "/write") return createTextResponse("404 page not found\n", 404);
-    let source: unknown;
-    try {
-      source = (JSON.parse(body.toString()) as { Source?: unknown } | null)?.Source;
-    } catch (error) {
-      recordError((error as Error).message);
-    }
-    if (typeof source === "string" && source !== "") state.Received = increment(state.Received, source);
-    else recordError(`${state.Hostname}: Got request with no source`);
-    return createTextResponse(`${marshalJson({ Hostname: state.Hostname })}\n`);
+    if (path === "/status") return createTextResponse(testStatus(state, flags.peers));
+    if (path === "/write") return handleWrite(state, body);
+    return createTextResponse("404 page not found\n", 404);
   };
   const waitForShutdown = async (): Promise<number> => {
     await trapStopSignals(process)();
@@ -137,6 +155,7 @@ export const nettest: AgnhostCommand = async (process, args) => {
     await process.sleep(seconds * 1000);
     return 0;
   };
+
   // Contact the peers in the background, ignoring the rejection when the process ends.
   contactOthers(process, state, flags).catch(() => {});
   return serve(process, [[flags.port, handleRequest]], () => Promise.race([quitRequested, waitForShutdown()]));

@@ -141,6 +141,26 @@ function asMysqlNumber(context: SqlContext, value: SqlValue, { kind }: SqlType):
 const isMysqlJson = ({ tokens }: SqlContext, { name }: SqlType): boolean =>
   name === "json" && tokens.dialect.product === "MySQL";
 
+function castToText({ isPostgres }: SqlContext, value: SqlValue, type: SqlType): string {
+  const { sql, type: from } = value;
+  if (isPostgres && from.kind === "boolean") return `(CASE ${sql} WHEN 1 THEN 'true' WHEN 0 THEN 'false' END)`;
+  if (type.name === BPCHAR.name) return asText(value);
+  // CHAR(n) values are held without their padding, so they need no trimming.
+  if (from.name === "character") return sql;
+  return isBlankPadded(from) || isBlankPadded(type) ? `rtrim(${asText(value)})` : asText(value);
+}
+
+function castToNumberOrBoolean(context: SqlContext, value: SqlValue, type: SqlType): string {
+  const { sql, type: from } = value;
+  if (value.floatSql && type.kind === "float") return value.floatSql;
+  // For a CASE, MySQL converts each branch directly to the target type.
+  if (value.mapBranches && !(from.isUncertain && type.kind === "integer"))
+    return value.mapBranches((branch) => cast(context, branch, type));
+  if (isNumeric(from) || from.kind === "boolean") return castNumber(context, value, type);
+  if (context.isPostgres) return withConversion(sql, type);
+  return castNumber(context, asMysqlNumber(context, value, type), type);
+}
+
 /** Returns SQL that converts a value to a type, without applying the type's length or scale. */
 export function cast(context: SqlContext, value: SqlValue, target: SqlType): string {
   const { isPostgres } = context;
@@ -148,22 +168,10 @@ export function cast(context: SqlContext, value: SqlValue, target: SqlType): str
   // The size of a temporal type is its number of fractional digits, and 6 is the maximum.
   const type = { ...target, size: isTemporal(target) ? 6 : undefined, scale: undefined };
   if (isNull(value) || type.kind === "unknown") return sql;
-  if (familyOf(type) === "text") {
-    if (isPostgres && from.kind === "boolean") return `(CASE ${sql} WHEN 1 THEN 'true' WHEN 0 THEN 'false' END)`;
-    if (type.name === BPCHAR.name) return asText(value);
-    // CHAR(n) values are held without their padding, so they need no trimming.
-    if (from.name === "character") return sql;
-    return isBlankPadded(from) || isBlankPadded(type) ? `rtrim(${asText(value)})` : asText(value);
-  }
+  if (familyOf(type) === "text") return castToText(context, value, type);
   if (isPostgres && literal) return castLiteral(context, literal, type);
-  if (isNumeric(type) || type.kind === "boolean") {
-    if (value.floatSql && type.kind === "float") return value.floatSql;
-    // For a CASE, MySQL converts each branch directly to the target type.
-    if (value.mapBranches && !(from.isUncertain && type.kind === "integer"))
-      return value.mapBranches((branch) => cast(context, branch, type));
-    if (isNumeric(from) || from.kind === "boolean") return castNumber(context, value, type);
-    return isPostgres ? withConversion(sql, type) : castNumber(context, asMysqlNumber(context, value, type), type);
-  }
+  if (isNumeric(type) || type.kind === "boolean") return castToNumberOrBoolean(context, value, type);
+
   // In a comparison, MariaDB treats an invalid cast as the zero date instead of NULL. That is not simulated, so refuse
   // an invalid date here.
   if (context.tokens.dialect.product === "MariaDB" && sql.startsWith("date_or_null("))
@@ -184,26 +192,29 @@ function canCastInPostgres(from: SqlType, to: SqlType): boolean {
   return (from.name === "json" && to.name === "jsonb") || (from.kind === "timestamp" && to.kind === "time");
 }
 
+/**
+ * If the text result of nullif() is cast to a date or time, MySQL 8.4 first reads it as an integer. That quirk is not
+ * simulated.
+ */
+function refuseNullifQuirk({ tokens }: SqlContext, value: SqlValue, type: SqlType): void {
+  const isTextFromNullif = value.name === "nullif" && isTextual(value.type) && !value.type.isUncertain;
+  if (isTextFromNullif && tokens.dialect.product === "MySQL" && isTemporal(type))
+    fail("notSimulated", "casting a text from nullif() to a date or time");
+}
+
 /** Translates CAST, which also applies the type's length or scale. */
 export function explicitCast(context: SqlContext, value: SqlValue, type: SqlType): string {
   const { isPostgres } = context;
   if (isPostgres && !canCastInPostgres(value.type, type))
     fail("other", `cannot cast type ${value.type.name} to ${type.name}`);
-  // If the text result of nullif() is cast to a date or time, MySQL 8.4 first reads it as an integer. That quirk is not
-  // simulated.
-  if (
-    value.name === "nullif" &&
-    context.tokens.dialect.product === "MySQL" &&
-    isTextual(value.type) &&
-    !value.type.isUncertain &&
-    isTemporal(type)
-  )
-    fail("notSimulated", "casting a text from nullif() to a date or time");
+  refuseNullifQuirk(context, value, type);
+
   // Outside statements that write, MySQL casts an invalid date text to NULL instead of failing.
   const invalidBecomesNull =
     !isPostgres && !context.scope.isStrict && familyOf(type) === "date" && isTextual(value.type);
   if (invalidBecomesNull && value.type.name !== "uuid" && value.type.name !== "json")
     return `date_or_null(${value.sql}, ${typeText(type.kind === "date" ? { ...type, size: 6 } : type)})`;
+
   let sql = cast(context, value, isPostgres || type.kind !== "text" ? type : TEXT);
   const truncatesText = type.kind === "text" && type.size !== undefined && (isPostgres || !context.scope.isStrict);
   if (truncatesText) sql = `substr(${sql}, 1, ${type.size})`;
@@ -212,23 +223,27 @@ export function explicitCast(context: SqlContext, value: SqlValue, type: SqlType
   return `convert_or_refuse(${sql}, ${typeText(type.name === "char" ? { ...type, name: "varchar" } : type)})`;
 }
 
-/**
- * Returns SQL that implicitly converts a value for assignment to a column. PostgreSQL converts only within a family of
- * types, and to text.
- */
-export function castForAssignment(context: SqlContext, value: SqlValue, { name, type }: SqlColumn): string {
+/** PostgreSQL converts implicitly only within a family of types, and to text. */
+function checkAssignableInPostgres(from: SqlType, { name, type }: SqlColumn): void {
+  // Conversions from text, and between booleans, numbers and JSON, need an explicit cast.
+  const isSameCategory =
+    (isTemporal(from) && isTemporal(type)) || (isNumeric(from) && isNumeric(type)) || from.kind === type.kind;
+  const isImplicit = isSameCategory && familyOf(from) !== "text" && canCastInPostgres(from, type);
+  if (!isImplicit && from.kind !== "unknown" && familyOf(type) !== "text")
+    fail("other", `column "${name}" is of type ${type.name} but expression is of type ${from.name}`);
+}
+
+/** Returns SQL that implicitly converts a value for assignment to a column. */
+export function castForAssignment(context: SqlContext, value: SqlValue, column: SqlColumn): string {
+  if (!context.isPostgres) return castForMysqlAssignment(context, value, column.type);
+  checkAssignableInPostgres(value.type, column);
+  return cast(context, value, column.type);
+}
+
+function castForMysqlAssignment(context: SqlContext, value: SqlValue, type: SqlType): string {
   const { sql, type: from } = value;
-  if (context.isPostgres) {
-    // Conversions from text, and between booleans, numbers and JSON, need an explicit cast.
-    const isSameCategory =
-      (isTemporal(from) && isTemporal(type)) || (isNumeric(from) && isNumeric(type)) || from.kind === type.kind;
-    const isImplicit = isSameCategory && familyOf(from) !== "text" && canCastInPostgres(from, type);
-    if (!isImplicit && from.kind !== "unknown" && familyOf(type) !== "text")
-      fail("other", `column "${name}" is of type ${type.name} but expression is of type ${from.name}`);
-    return cast(context, value, type);
-  }
   if (isNumeric(type) && isNumeric(from) && value.mapBranches)
-    return castForAssignment(context, { sql: cast(context, value, from), type: from }, { name, type });
+    return castForMysqlAssignment(context, { sql: cast(context, value, from), type: from }, type);
   // MySQL may append a time when it copies a DATE column to a numeric one. `column1`, `column2` and so on are the
   // columns of the query in INSERT … SELECT.
   const isColumnCopy = isColumn(value) || /^column\d+$/.test(sql);
@@ -237,9 +252,11 @@ export function castForAssignment(context: SqlContext, value: SqlValue, { name, 
   if (isNumeric(type) && (isTemporal(from) || from.values || isMysqlJson(context, from)))
     return cast(context, value, DECIMAL);
   if (type.kind === "integer" && from.kind === "float") return `round_float(${sql}, 0)`;
+
   if ([from.name, type.name].includes("uuid") && ![from, type].every(isTextual))
     fail("other", `Cannot cast '${from.name}' as '${type.name}' in assignment`);
   if (type.kind !== "text" || isTextual(from)) return sql;
+
   if (isMysqlJson(context, type)) return `iif(${sql} IS NULL, NULL, refuse('writing ${from.name} to a JSON column'))`;
   // A number selects an ENUM value by its position. The plus sign keeps it from matching a value by name.
   if (type.values) return `('+' || CAST(${sql} AS INT))`;
@@ -284,6 +301,13 @@ export function withScale(
   return { ...type, scale: Math.min(scale, maxScale), hasHiddenDigits: hasHiddenDigits || scale > maxScale };
 }
 
+function commonMysqlIntegerType(context: SqlContext, types: readonly SqlType[], widest: SqlType): SqlType {
+  if (types.every(isUnsigned)) return widest;
+  const needsDecimal =
+    context.tokens.dialect.product === "MariaDB" && types.some(({ name }) => name === "bigint unsigned");
+  return needsDecimal ? { ...DECIMAL, scale: 0 } : { ...BIGINT, bits: widest.bits };
+}
+
 /** Implements `commonType` for MySQL and MariaDB. None of the values is NULL. */
 function commonMysqlType(context: SqlContext, values: readonly SqlValue[]): SqlType {
   const types = values.map(({ type }) => type);
@@ -296,20 +320,14 @@ function commonMysqlType(context: SqlContext, values: readonly SqlValue[]): SqlT
     return { kind, name: "datetime", size: Math.max(...types.map(({ size = 0 }) => size)) };
   }
   if (types.some((type) => isTextual(type) || isTemporal(type))) return textTypeOf(values);
-  if (isWhole(widest)) {
-    if (types.every(isUnsigned)) return widest;
-    const needsDecimal =
-      context.tokens.dialect.product === "MariaDB" && types.some(({ name }) => name === "bigint unsigned");
-    return needsDecimal ? { ...DECIMAL, scale: 0 } : { ...BIGINT, bits: widest.bits };
-  }
+  if (isWhole(widest)) return commonMysqlIntegerType(context, types, widest);
+
   const scale = Math.max(...types.map((type) => scaleOf(context, type)));
-  if (widest.kind === "decimal")
-    return withScale(
-      context,
-      DECIMAL,
-      scale,
-      types.some((type) => type.hasHiddenDigits),
-    );
+  if (widest.kind === "decimal") {
+    const hasHiddenDigits = types.some((type) => type.hasHiddenDigits);
+    return withScale(context, DECIMAL, scale, hasHiddenDigits);
+  }
+
   // Whether this result is a FLOAT depends on the display width of the rounded number, which is not tracked.
   const hasRoundedInteger = values.some(({ name, type }) => isWhole(type) && /^(?:floor|ceil)/.test(name ?? ""));
   if (widest.bits === 32 && hasRoundedInteger) fail("notSimulated", "combining a FLOAT with floor() or ceil()");
@@ -326,16 +344,41 @@ export function commonType(context: SqlContext, values: readonly SqlValue[], ope
   const typedValues = values.filter((value) => (context.isPostgres ? value.type.kind !== "unknown" : !isNull(value)));
   if (typedValues.length === 0) return context.isPostgres ? TEXT : { ...UNKNOWN, name: "null" };
   if (!context.isPostgres) return commonMysqlType(context, typedValues);
+
   const types = typedValues.map(({ type }) => type);
   const mismatchedType = types.find((type) => familyOf(type) !== familyOf(types[0]));
   if (mismatchedType && operator)
     fail("other", `operator does not exist: ${types[0].name} ${operator} ${mismatchedType.name}`);
   if (mismatchedType) fail("other", `types ${types[0].name} and ${mismatchedType.name} cannot be matched`);
+
   const widest = widestType(types);
   if (operator && widest.kind === "float" && types.some(({ name }) => name !== "real")) return FLOAT;
   if (operator && types.some(isBlankPadded))
     return types.some(({ name }) => name === "text") ? TEXT : { ...TEXT, name: "character" };
   return isBlankPadded(widest) ? BPCHAR : { ...widest, size: undefined, scale: undefined };
+}
+
+/** Implements `comparisonType` for MySQL and MariaDB if an operand is a date or time. None of the values is NULL. */
+function temporalComparisonType(context: SqlContext, typedValues: readonly SqlValue[]): SqlType {
+  const types = typedValues.map(({ type }) => type);
+  // Looks for a time zone offset, as in '10:00+02:00', in any literal of a text operand.
+  const hasOffset = typedValues.some(({ sql, type }) => isTextual(type) && /\d:[\d. ]+[+-]\d/.test(sql));
+  if (hasOffset && types.some(({ kind }) => kind === "date"))
+    fail("notSimulated", "comparing a DATE with a time zone offset");
+
+  // MySQL compares times by value only if there are exactly two operands, and each is a literal or has a temporal
+  // type. Otherwise it compares them as text, so that '.5' differs from '.50'.
+  const isSimpleComparison =
+    typedValues.length === 2 && typedValues.every(({ type, literal }) => literal || isTemporal(type));
+  const mixesPrecisions =
+    new Set(types.map(({ size }) => size)).size > 1 && types.some((type) => type.kind === "time" && type.size);
+  if (context.tokens.dialect.product === "MySQL" && mixesPrecisions && !isSimpleComparison)
+    fail("notSimulated", "this comparison of times with different precisions");
+
+  const isDateOnly = ({ type, literal }: SqlValue): boolean =>
+    type.kind === "date" || /^[\d-]+$/.test(literal?.text ?? "");
+  if (types.some(({ kind }) => kind === "time") || typedValues.every(isDateOnly)) return widestType(types);
+  return { kind: "timestamp", name: "datetime" };
 }
 
 /**
@@ -348,24 +391,7 @@ export function comparisonType(context: SqlContext, values: readonly SqlValue[],
   const types = typedValues.map(({ type }) => type);
   if (types.some((type) => isMysqlJson(context, type)) && types.some(({ name }) => name !== "json"))
     fail("notSimulated", "comparing JSON with another type");
-  if (types.some(isTemporal)) {
-    // Looks for a time zone offset, as in '10:00+02:00', in any literal of a text operand.
-    const hasOffset = typedValues.some(({ sql, type }) => isTextual(type) && /\d:[\d. ]+[+-]\d/.test(sql));
-    if (hasOffset && types.some(({ kind }) => kind === "date"))
-      fail("notSimulated", "comparing a DATE with a time zone offset");
-    // MySQL compares times by value only if there are exactly two operands, and each is a literal or has a temporal
-    // type. Otherwise it compares them as text, so that '.5' differs from '.50'.
-    const isSimpleComparison =
-      typedValues.length === 2 && typedValues.every(({ type, literal }) => literal || isTemporal(type));
-    const mixesPrecisions =
-      new Set(types.map(({ size }) => size)).size > 1 && types.some((type) => type.kind === "time" && type.size);
-    if (context.tokens.dialect.product === "MySQL" && mixesPrecisions && !isSimpleComparison)
-      fail("notSimulated", "this comparison of times with different precisions");
-    const isDateOnly = ({ type, literal }: SqlValue): boolean =>
-      type.kind === "date" || /^[\d-]+$/.test(literal?.text ?? "");
-    if (types.some(({ kind }) => kind === "time") || typedValues.every(isDateOnly)) return widestType(types);
-    return { kind: "timestamp", name: "datetime" };
-  }
+  if (types.some(isTemporal)) return temporalComparisonType(context, typedValues);
   if (types.every(isTextual) || types.some(({ name }) => name === "uuid")) return commonType(context, values);
   // A literal of up to 18 digits always fits in a BIGINT.
   if (typedValues.every(({ type, literal }) => isWhole(type) || /^\d{1,18}$/.test(literal?.text ?? ""))) return BIGINT;
@@ -378,16 +404,21 @@ export function comparisonType(context: SqlContext, values: readonly SqlValue[],
  * collations are defined in collations.ts.
  */
 export function collation(context: SqlContext, type: SqlType, isForSorting = false): string {
-  const { product, version, isPostgres } = context.tokens.dialect;
+  const { product, isPostgres } = context.tokens.dialect;
   if (isPostgres && type.name === "json") fail("other", "could not identify an equality operator for type json");
   if (isForSorting && (type.name === "jsonb" || isMysqlJson(context, type)))
     fail("notSimulated", "the order of JSON values");
   if (isForSorting && type.name === "uuid" && product === "MariaDB") return " COLLATE mariadb_uuid";
   if (type.isExact) return " COLLATE decimal";
   if (!["text", "unknown"].includes(familyOf(type)) || (type.isBinary && !isPostgres)) return " COLLATE BINARY";
-  if (isPostgres && isForSorting) return " COLLATE en_us";
+  if (isForSorting) return textSortCollation(context, type);
   if (isPostgres) return type.name === BPCHAR.name ? " COLLATE RTRIM" : " COLLATE BINARY";
-  if (!isForSorting) return " COLLATE NOCASE";
+  return " COLLATE NOCASE";
+}
+
+function textSortCollation(context: SqlContext, type: SqlType): string {
+  const { product, version, isPostgres } = context.tokens.dialect;
+  if (isPostgres) return " COLLATE en_us";
   if (type.isNational && product === "MySQL") return " COLLATE general_ci";
   return isAtLeast(version, product === "MySQL" ? "8" : "11.5") ? " COLLATE unicode_ci" : " COLLATE general_ci";
 }

@@ -53,6 +53,7 @@ export function stopwatch(): () => number {
   const [start, usage] = [performance.now(), process.cpuUsage()];
   return () => {
     const wallMs = performance.now() - start;
+    // For a short interval, the wall time is used without measuring the CPU time.
     if (wallMs < 10) return wallMs;
     const { user, system } = process.cpuUsage(usage);
     return Math.min(wallMs, (user + system) / 1000);
@@ -79,7 +80,7 @@ export class SqlConnection {
     product: SqlProduct,
     nextval: (name: string) => number,
   ) {
-    const { capi, wasm } = file.sqlite;
+    const { capi } = file.sqlite;
     const database = file.connect();
     this.database = database;
     database.exec(`PRAGMA max_page_count = ${MAX_DATABASE_BYTES / PAGE_BYTES}`);
@@ -90,11 +91,21 @@ export class SqlConnection {
       action === capi.SQLITE_PRAGMA && name !== "defer_foreign_keys" ? capi.SQLITE_DENY : 0;
     capi.sqlite3_set_authorizer(database, authorize, 0);
     capi.sqlite3_progress_handler(database, INSTRUCTIONS_PER_CHECK, () => Number(this.isPastDeadline()), 0);
-    // Returns 64 pseudo-random hex digits. The same seed gives the same sequence.
-    const nextRandomHex = (): string =>
-      createHash("sha256")
-        .update(`${this.event?.seed} ${this.randomCount++}`)
-        .digest("hex");
+
+    this.defineCollations();
+    this.defineFunctions(
+      { deterministic: true },
+      {
+        ...runtimeFunctions(product),
+        repeat: (text: string, count: number) =>
+          text.length * Number(count) > MAX_RESULT ? failTooLarge() : text.repeat(Math.max(0, Number(count))),
+      },
+    );
+    this.defineStatefulFunctions(product, nextval);
+  }
+
+  private defineCollations(): void {
+    const { capi, wasm } = this.file.sqlite;
     let heap = wasm.heap8u();
     for (const [name, compare] of Object.entries(COLLATIONS)) {
       const xCompare = (_: number, aLength: number, a: number, bLength: number, b: number): number => {
@@ -102,45 +113,53 @@ export class SqlConnection {
         if (heap.length === 0) heap = wasm.heap8u();
         return compare(heap, a, a + aLength, b, b + bLength);
       };
-      capi.sqlite3_create_collation_v2(database, name, capi.SQLITE_UTF8, 0, xCompare, 0);
+      capi.sqlite3_create_collation_v2(this.database, name, capi.SQLITE_UTF8, 0, xCompare, 0);
     }
-    // The first group of functions is deterministic. The second depends on the state of the current statement.
-    this.defineFunctions(true, {
-      ...runtimeFunctions(product),
-      repeat: (text: string, count: number) =>
-        text.length * Number(count) > MAX_RESULT ? failTooLarge() : text.repeat(Math.max(0, Number(count))),
-    });
-    this.defineFunctions(false, {
-      now: () => new Date(this.event?.now ?? 0).toISOString(),
-      // 13 hex digits are 52 bits, which a double holds exactly. The result is in [0, 1).
-      random: () => Number.parseInt(nextRandomHex().slice(0, 13), 16) / 16 ** 13,
-      // Groups the digits as 8-4-4-4-12, with the version digit 4 and the variant digit a.
-      uuid: () => nextRandomHex().replace(/(.{8})(.{4}).(.{3}).(.{3})(.{12}).*/, "$1-$2-4$3-a$4-$5"),
-      nextval,
-      // The argument "" asks for a generated ID. NULL cannot serve that purpose, because these functions are not called
-      // if an argument is NULL.
-      next_id: (explicitId: number | "") => this.idAllocator?.next(explicitId === "" ? undefined : BigInt(explicitId)),
-      store: (value: SqlScalar, type: string, column: string) => {
-        const row = (this.lastWrittenByColumn.get(column)?.row ?? 0) + 1;
-        const stored = convert(value, parseType(type), product, column, row);
-        this.lastWrittenByColumn.set(column, { value: stored, row });
-        return stored;
+  }
+
+  /** Registers the SQL functions that depend on the state of the current statement. */
+  private defineStatefulFunctions(product: SqlProduct, nextval: (name: string) => number): void {
+    // Returns 64 pseudo-random hex digits. The same seed gives the same sequence.
+    const nextRandomHex = (): string =>
+      createHash("sha256")
+        .update(`${this.event?.seed} ${this.randomCount++}`)
+        .digest("hex");
+    this.defineFunctions(
+      { deterministic: false },
+      {
+        now: () => new Date(this.event?.now ?? 0).toISOString(),
+        // 13 hex digits are 52 bits, which a double holds exactly. The result is in [0, 1).
+        random: () => Number.parseInt(nextRandomHex().slice(0, 13), 16) / 16 ** 13,
+        // Groups the digits as 8-4-4-4-12, with the version digit 4 and the variant digit a.
+        uuid: () => nextRandomHex().replace(/(.{8})(.{4}).(.{3}).(.{3})(.{12}).*/, "$1-$2-4$3-a$4-$5"),
+        nextval,
+        // The argument "" asks for a generated ID. NULL cannot serve that purpose, because these functions are not
+        // called
+        // if an argument is NULL.
+        next_id: (explicitId: number | "") =>
+          this.idAllocator?.next(explicitId === "" ? undefined : BigInt(explicitId)),
+        store: (value: SqlScalar, type: string, column: string) => {
+          const row = (this.lastWrittenByColumn.get(column)?.row ?? 0) + 1;
+          const stored = convert(value, parseType(type), product, column, row);
+          this.lastWrittenByColumn.set(column, { value: stored, row });
+          return stored;
+        },
       },
-    });
+    );
   }
 
   /** Registers SQL functions. Each returns NULL, without being called, if any argument is NULL. */
-  private defineFunctions(deterministic: boolean, functions: Record<string, (...args: never[]) => unknown>): void {
-    const { capi } = this.file.sqlite;
+  private defineFunctions(
+    { deterministic }: { deterministic: boolean },
+    functions: Record<string, (...args: never[]) => unknown>,
+  ): void {
     for (const [name, run] of Object.entries(functions)) {
       const xFunc = (callContext: number, ...args: unknown[]) => {
         try {
           // SQLite checks the deadline only in loops, so check it here for long expressions
           if (String(args[0]).length > 1000 && this.isPastDeadline()) throw this.toSqlError("SQLITE_INTERRUPT");
           const result = args.includes(null) ? null : run(...(args as never[]));
-          // Set these results directly: SQLite's JavaScript API would turn large integers into floats, and -0 into 0.
-          if (typeof result === "bigint") return capi.sqlite3_result_int64(callContext, result) as never;
-          return (Object.is(result, -0) ? capi.sqlite3_result_double(callContext, -0) : result) as SqlScalar;
+          return this.passResult(callContext, result);
         } catch (error) {
           this.functionError = error;
           throw error;
@@ -148,6 +167,14 @@ export class SqlConnection {
       };
       this.database.createFunction({ name, xFunc, arity: run.length, deterministic });
     }
+  }
+
+  /** Hands the result of a SQL function to SQLite. The caller must return the returned value. */
+  private passResult(callContext: number, result: unknown): SqlScalar {
+    const { capi } = this.file.sqlite;
+    // Set these results directly: SQLite's JavaScript API would turn large integers into floats, and -0 into 0.
+    if (typeof result === "bigint") return capi.sqlite3_result_int64(callContext, result) as never;
+    return (Object.is(result, -0) ? capi.sqlite3_result_double(callContext, -0) : result) as SqlScalar;
   }
 
   get isInTransaction(): boolean {
@@ -198,11 +225,13 @@ export class SqlConnection {
     this.idAllocator = event.autoIncrement && new IdAllocator(this, event.autoIncrement);
     this.lastWrittenByColumn.clear();
     capi.sqlite3_db_config(this.database, capi.SQLITE_DBCONFIG_ENABLE_FKEY, Number(event.checksForeignKeys), 0);
+
     const limitMs = timeFactor * (CPU_LIMIT_MS + Math.min(event.statements.join().length, MAX_STATEMENT) / 1000);
     const elapsedMs = stopwatch();
     const watch = observer && watchRows(this.file.sqlite, this.database, observer);
     // Time spent on recording rows for the binary log extends the deadline, up to a limit of its own.
     this.isPastDeadline = () => elapsedMs() > limitMs + Math.min(watch?.overheadMs ?? 0, LOGGING_FACTOR * limitMs);
+
     try {
       const results = event.statements.map((sql) => this.query(sql));
       const [[changes]] = this.query("SELECT changes()") as number[][];

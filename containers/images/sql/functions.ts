@@ -146,6 +146,7 @@ function translateSumOrAverage(
   const operand = distinctKeyword ? { ...argument, mapBranches: undefined } : argument;
   const { sql, type: operandType } = numericOperand(context, name, operand);
   const isFloat = operandType.kind === "float";
+
   // DISTINCT also rounds a computed float to its declared number of decimals.
   const hasHiddenDigits =
     operandType.hasHiddenDigits || (isFloat && operandType.scale !== undefined && !isColumn(argument));
@@ -153,9 +154,11 @@ function translateSumOrAverage(
     ? withoutHiddenDigits({ sql, type: { ...operandType, hasHiddenDigits } })
     : summedTerm(context, { sql, type: operandType });
   // Unlike a conversion to text, quote() keeps all digits of a float.
-  const terms = `${distinctKeyword} ${isFloat ? `nullif(quote(${term} * 1.0), 'NULL')` : term}${collation(context, operandType)}`;
+  const exactTerm = isFloat ? `nullif(quote(${term} * 1.0), 'NULL')` : term;
+  const terms = `${distinctKeyword} ${exactTerm}${collation(context, operandType)}`;
   if (isPostgres && name === "sum" && isWhole(operandType) && operandType.bits !== 64)
     return { sql: `sum(${terms})`, type: BIGINT };
+
   const order = isFloat ? summationOrder(context, term, distinctKeyword, argument) : "";
   const floatType = name === "sum" ? operandType : FLOAT;
   const type = withScale(
@@ -166,35 +169,16 @@ function translateSumOrAverage(
   );
   const sum = { sql: `sum_list(group_concat(${terms}${order}), ${typeText(type)})`, type };
   if (name === "sum") return sum;
+
   const count = { sql: `count(${terms})`, type: BIGINT };
   const floatSql = isPostgres ? undefined : `(${cast(context, sum, FLOAT)} * 1.0 / ${count.sql})`;
   return { ...calculate(context, "/", sum, count), floatSql };
 }
 
-function readAggregate(context: SqlContext, name: string): SqlValue {
+function translateMinOrMax(context: SqlContext, name: string, value: SqlValue): SqlValue {
   const { tokens, scope, isPostgres } = context;
-  const { clause, outer = scope } = scope;
-  const usedBefore = scope.used.length;
-  const outerUsedBefore = outer.used.length;
-  const distinctKeyword = tokens.take("DISTINCT") ?? "";
-  // Inside an aggregate, names refer to columns first, even in HAVING.
-  scope.clause = "field list";
-  const value = name === "count" && tokens.take("*") ? constantValue(1) : expression(context);
-  scope.clause = clause;
-  // An aggregate of only the outer query's columns belongs to that query.
-  const isOuter = scope.used.length === usedBefore && outer.used.length > outerUsedBefore;
-  const owner = isOuter ? outer : scope;
-  // Forget the columns used inside the aggregate, because they need not be grouped.
-  owner.used.length = isOuter ? outerUsedBefore : usedBefore;
-  owner.hasAggregate = true;
-  if (name === "sum" || name === "avg") return translateSumOrAverage(context, name, distinctKeyword, value);
-  if (name === "count")
-    return {
-      sql: `count(${distinctKeyword} ${value.sql}${distinctKeyword && collation(context, value.type)})`,
-      type: BIGINT,
-    };
-  // Only `min` and `max` remain.
   if (isPostgres && /^(?:boolean|uuid|jsonb?|bytea)$/.test(familyOf(value.type))) failNoFunction(name, value);
+
   let type = value.type.kind === "unknown" ? TEXT : padded(value.type);
   // min() and max() compare ENUM values as text, but ORDER BY still sorts their results by position in the ENUM.
   if (type.values) type = { ...type, isUncertain: true };
@@ -204,11 +188,42 @@ function readAggregate(context: SqlContext, name: string): SqlValue {
     if (tokens.dialect.product === "MariaDB" || needsTemporaryTable(context, scope.keys))
       type = { ...FLOAT, scale: type.scale };
   }
+
   const compared = isTemporal(type) ? cast(context, value, type) : value.sql;
   const sql = `${name}(${compared}${collation(context, type, true)})`;
   if (!type.values || !value.mayBeIndexed) return { sql, type };
   const differsInIndexSql = `${enumPosition({ sql, type })} <> ${name}(${enumPosition(value)})`;
   return { sql: refuseIf(differsInIndexSql, `${name}() of an indexed ENUM`, sql), type };
+}
+
+function readAggregate(context: SqlContext, name: string): SqlValue {
+  const { tokens, scope } = context;
+  const { clause, outer = scope } = scope;
+  const usedBefore = scope.used.length;
+  const outerUsedBefore = outer.used.length;
+  const distinctKeyword = tokens.take("DISTINCT") ?? "";
+  // Inside an aggregate, names refer to columns first, even in HAVING.
+  scope.clause = "field list";
+  const value = name === "count" && tokens.take("*") ? constantValue(1) : expression(context);
+  scope.clause = clause;
+
+  // An aggregate of only the outer query's columns belongs to that query.
+  const isOuter = scope.used.length === usedBefore && outer.used.length > outerUsedBefore;
+  const owner = isOuter ? outer : scope;
+  // Forget the columns used inside the aggregate, because they need not be grouped.
+  owner.used.length = isOuter ? outerUsedBefore : usedBefore;
+  owner.hasAggregate = true;
+
+  if (name === "sum" || name === "avg") return translateSumOrAverage(context, name, distinctKeyword, value);
+  if (name === "min" || name === "max") return translateMinOrMax(context, name, value);
+  const collateClause = distinctKeyword ? collation(context, value.type) : "";
+  return { sql: `count(${distinctKeyword} ${value.sql}${collateClause})`, type: BIGINT };
+}
+
+/** Records how many digits the result of MariaDB's floor() or ceil() of an integer can safely have in a UNION. */
+function withSafeDigits(value: SqlValue): SqlValue {
+  const safeDigits = isColumn(value) && value.type.bits === 32 ? 9 : 1;
+  return { ...value, type: { ...value.type, safeDigits } };
 }
 
 function translateAbs(context: SqlContext, { sql, type }: SqlValue): SqlValue {
@@ -218,26 +233,30 @@ function translateAbs(context: SqlContext, { sql, type }: SqlValue): SqlValue {
   return { sql: withConversion(`ltrim(${sql}, '-')`, context.isPostgres ? type : BIGINT), type };
 }
 
+/** Translates `round`, `floor` or `ceil` of a decimal. `decimal` is the SQL of the argument. */
+function translateDecimalRounding(context: SqlContext, name: string, decimal: string, resultScale: number): SqlValue {
+  const direction = name === "floor" ? -1 : 1;
+  const sql = name === "round" ? `round_decimal(${decimal}, ${resultScale})` : `round_toward(${decimal}, ${direction})`;
+  return { sql, type: withScale(context, { ...DECIMAL, isUncertain: name !== "round" }, resultScale) };
+}
+
 /** Translates `round`, `floor` and `ceil`. */
 function translateRounding(context: SqlContext, name: string, argument: SqlValue, digits?: SqlValue): SqlValue {
   const { isPostgres, product } = context.tokens.dialect;
   const scale = Number(digits?.sql ?? 0);
   if (isPostgres && digits && argument.type.kind === "float") failNoFunction(name, argument, digits);
   const value = numericOperand(context, name, argument);
-  if (product === "MariaDB" && name !== "round" && isWhole(value.type))
-    return { ...value, type: { ...value.type, safeDigits: isColumn(value) && value.type.bits === 32 ? 9 : 1 } };
+  if (product === "MariaDB" && name !== "round" && isWhole(value.type)) return withSafeDigits(value);
   if ((isWhole(value.type) && !isPostgres) || value.type.name === LARGE_UNSIGNED.name) return value;
   // MariaDB's floor() and ceil() return an integer or a decimal, depending on their argument's precision. The type is
   // not known here, so refuse to round their result to decimal places.
   if (product === "MariaDB" && value.type.isUncertain && scale > 0)
     fail("notSimulated", "adding digits to floor() or ceil()");
+
   if (value.type.kind === "decimal" || (isPostgres && digits)) {
     const decimal = cast(context, argument, DECIMAL);
     const resultScale = product === "MySQL" ? Math.min(scale, scaleOf(context, value.type)) : scale;
-    const direction = name === "floor" ? -1 : 1;
-    const sql =
-      name === "round" ? `round_decimal(${decimal}, ${resultScale})` : `round_toward(${decimal}, ${direction})`;
-    return { sql, type: withScale(context, { ...DECIMAL, isUncertain: name !== "round" }, resultScale) };
+    return translateDecimalRounding(context, name, decimal, resultScale);
   }
   const float = cast(context, value, FLOAT);
   const sql = name === "round" ? `round_float(${float}, ${scale})` : `${name}(${float})`;
@@ -272,21 +291,29 @@ function translateConcat(context: SqlContext, name: string, args: readonly SqlVa
   return { sql: `substr(concat(${prefixed}), length(${separator}) + 1)`, type };
 }
 
-function translateScalar(context: SqlContext, name: string, args: readonly SqlValue[]): SqlValue {
-  const [first, second] = args;
+/** Returns undefined if TEMPLATES has no entry for this call. */
+function translateByTemplate(context: SqlContext, name: string, args: readonly SqlValue[]): SqlValue | undefined {
   const signature = `${name}/${args.length}`;
   const spellings = [signature, `${context.isPostgres ? "pg" : "my"}:${signature}`];
   const entry = TEMPLATES.find(([names]) => names.split(" ").some((spelling) => spellings.includes(spelling)));
-  if (entry) {
-    const { product, version } = context.tokens.dialect;
-    const [, template, listedType] = entry;
-    const isUnsigned = name === "year" && product === "MySQL" && isAtLeast(version, "8");
-    const type = isUnsigned ? { ...INTEGER, name: "int unsigned" } : listedType;
-    return {
-      sql: fillTemplate(context, name, template, args),
-      type: type === TEXT ? textTypeOf(args.slice(0, 1)) : type,
-    };
-  }
+  if (!entry) return undefined;
+
+  const { product, version } = context.tokens.dialect;
+  const [, template, listedType] = entry;
+  const isUnsigned = name === "year" && product === "MySQL" && isAtLeast(version, "8");
+  const type = isUnsigned ? { ...INTEGER, name: "int unsigned" } : listedType;
+  return {
+    sql: fillTemplate(context, name, template, args),
+    type: type === TEXT ? textTypeOf(args.slice(0, 1)) : type,
+  };
+}
+
+function translateScalar(context: SqlContext, name: string, args: readonly SqlValue[]): SqlValue {
+  const fromTemplate = translateByTemplate(context, name, args);
+  if (fromTemplate) return fromTemplate;
+
+  const [first, second] = args;
+  const signature = `${name}/${args.length}`;
   if (signature === "if/3") return choice(context, [asCondition(context, first)], args.slice(1));
   if (signature === "ifnull/2" || (first && name === "coalesce")) {
     const type = commonType(context, args);
@@ -297,6 +324,7 @@ function translateScalar(context: SqlContext, name: string, args: readonly SqlVa
   if (/^(?:round|floor|ceil|ceiling)\/1$/.test(signature)) return translateRounding(context, name, first);
   if (signature === "round/2" && /^\d\d?$/.test(second.sql)) return translateRounding(context, name, first, second);
   if (first && (name === "concat" || name === "concat_ws")) return translateConcat(context, name, args);
+
   const constant = first ? undefined : context.constant(`${name}()`);
   if (constant !== undefined) return constantValue(constant);
   const hasOtherForm = name === "round" || TEMPLATES.some(([names]) => names.split(/[ /]/).includes(name));
@@ -309,10 +337,11 @@ export function translateCall(context: SqlContext): SqlValue {
   // These functions have a special argument syntax, which the parser does not support.
   if (/^(?:convert|extract|group_concat|position|string_agg)$/.test(name))
     fail("notSimulated", `the function ${name}()`);
-  const read = (): SqlValue =>
-    /^(?:count|sum|avg|min|max)$/.test(name)
-      ? readAggregate(context, name)
-      : translateScalar(context, name, tokens.key() === ")" ? [] : tokens.list(() => expression(context)));
+  const read = (): SqlValue => {
+    if (/^(?:count|sum|avg|min|max)$/.test(name)) return readAggregate(context, name);
+    const args = tokens.key() === ")" ? [] : tokens.list(() => expression(context));
+    return translateScalar(context, name, args);
+  };
   const value = tokens.key() === "(" ? tokens.parenthesized(read) : translateScalar(context, name, []);
   if (tokens.take("OVER", "FILTER (")) fail("notSimulated", "OVER or FILTER after a function");
   return { ...value, name, isRequired: name === "count" };

@@ -5,7 +5,7 @@ import { CommandError } from "../../shell/options.js";
 import { readTextLines, takeLine } from "../../shell/streams.js";
 import { findTerminal } from "../../shell/terminal/full-screen.js";
 import { MAX_STATEMENT } from "./connection.js";
-import { tokenize } from "./tokens.js";
+import { type SqlToken, tokenize } from "./tokens.js";
 
 export interface SqlInput {
   /** The SQL statement, or an empty string if the input is only a client command. */
@@ -53,49 +53,84 @@ class StatementSplitter {
 
   /** Processes one input line, and yields the statements and commands that it completes. */
   *feed(raw: string): Generator<SqlInput> {
+    // Remove a byte order mark and a trailing carriage return.
     const line = raw.replace(/^\uFEFF|\r$/g, "");
     this.lineNumber++;
     if (this.isInCopyData) {
       this.isInCopyData = line !== "\\.";
       return;
     }
-    const [, clientCommand] =
-      (this.pending === "" && (this.isPostgres ? PSQL_COMMAND : MYSQL_COMMAND).exec(line)) || [];
-    if (clientCommand && /^delimiter\b/i.test(clientCommand)) this.delimiter = line.trim().split(/\s+/)[1] ?? ";";
-    else if (clientCommand) yield this.flush(clientCommand.trim());
-    if (clientCommand) return;
-    // Unlike mysql, psql keeps a carriage return, which may be part of a string.
-    const carriageReturn = this.isPostgres && raw.endsWith("\r") ? "\r" : "";
+
+    const clientCommand = this.matchClientCommand(line);
+    if (!clientCommand) {
+      // Unlike mysql, psql keeps a carriage return, which may be part of a string.
+      const carriageReturn = this.isPostgres && raw.endsWith("\r") ? "\r" : "";
+      yield* this.splitLine(line, carriageReturn);
+    } else if (/^delimiter\b/i.test(clientCommand)) {
+      this.delimiter = line.trim().split(/\s+/)[1] ?? ";";
+    } else {
+      yield this.flush(clientCommand.trim());
+    }
+  }
+
+  /** Recognizes a command without a backslash, such as `quit`. These are valid only between statements. */
+  private matchClientCommand(line: string): string | undefined {
+    if (this.pending !== "") return undefined;
+    return (this.isPostgres ? PSQL_COMMAND : MYSQL_COMMAND).exec(line)?.[1];
+  }
+
+  private *splitLine(line: string, carriageReturn: string): Generator<SqlInput> {
     // If a quote or comment is still open, prepend its opening mark. The tokenizer then continues inside it, without
     // rescanning earlier lines.
     const text = this.openQuote + line;
     // The offset in `text` up to which the input has been consumed.
     let consumedEnd = this.openQuote.length;
     this.openQuote = "";
-    for (const { kind, text: token, at } of tokenize(text, this.isPostgres)) {
-      if (kind === "open") this.openQuote = token;
+
+    for (const token of tokenize(text, this.isPostgres)) {
+      const { at } = token;
+      if (token.kind === "open") this.openQuote = token.text;
       if (at < consumedEnd) continue;
       if (this.pending === "") {
         this.firstLine = this.lineNumber;
         consumedEnd = at;
       }
-      // Drop comments before a statement, except MySQL's executable comments.
-      if (kind === "comment" && this.pending === "" && !token.startsWith("/*!")) consumedEnd += token.length;
-      else if (token === "\\" || (kind === "symbol" && text.startsWith(this.delimiter, at))) {
-        // A backslash command takes the rest of the line in psql, and one letter in mysql.
-        const commandEnd = this.isPostgres ? text.length : at + 2;
-        const command = token === "\\" ? text.slice(at, commandEnd) : undefined;
+
+      if (this.isDroppedComment(token)) {
+        consumedEnd += token.text.length;
+      } else if (this.endsStatement(text, token)) {
+        const command = this.backslashCommandAt(text, token);
         this.pending += text.slice(consumedEnd, at);
         consumedEnd = at + (command ?? this.delimiter).length;
         yield this.flush(command?.trim());
       } else {
-        this.pending += text.slice(consumedEnd, at + token.length);
-        consumedEnd = at + token.length;
+        this.pending += text.slice(consumedEnd, at + token.text.length);
+        consumedEnd = at + token.text.length;
       }
-      // `flush` throws for an oversized statement. Call it now, instead of buffering until a delimiter arrives.
-      if (this.pending.length > 2 * MAX_STATEMENT) this.flush();
+      this.rejectOversizedStatement();
     }
+
     if (this.pending !== "") this.pending += `${text.slice(consumedEnd)}${this.openQuote ? carriageReturn : ""}\n`;
+    this.rejectOversizedStatement();
+  }
+
+  /** Comments before a statement are dropped, except MySQL's executable comments. */
+  private isDroppedComment({ kind, text }: SqlToken): boolean {
+    return kind === "comment" && this.pending === "" && !text.startsWith("/*!");
+  }
+
+  private endsStatement(line: string, { kind, text, at }: SqlToken): boolean {
+    return text === "\\" || (kind === "symbol" && line.startsWith(this.delimiter, at));
+  }
+
+  /** A backslash command takes the rest of the line in psql, and one letter in mysql. */
+  private backslashCommandAt(line: string, { text, at }: SqlToken): string | undefined {
+    if (text !== "\\") return undefined;
+    return line.slice(at, this.isPostgres ? line.length : at + 2);
+  }
+
+  private rejectOversizedStatement(): void {
+    // `flush` throws for an oversized statement. Call it now, instead of buffering until a delimiter arrives.
     if (this.pending.length > 2 * MAX_STATEMENT) this.flush();
   }
 }
@@ -106,8 +141,11 @@ export async function* readScript(
   isPostgres: boolean,
 ): AsyncGenerator<SqlInput> {
   const splitter = new StatementSplitter(isPostgres, true);
-  if (typeof script === "string") for (const line of script.split("\n")) yield* splitter.feed(line);
-  else for await (const { line } of readTextLines(process, script)) yield* splitter.feed(line);
+  if (typeof script === "string") {
+    for (const line of script.split("\n")) yield* splitter.feed(line);
+  } else {
+    for await (const { line } of readTextLines(process, script)) yield* splitter.feed(line);
+  }
   yield splitter.flush();
 }
 
@@ -124,6 +162,7 @@ export async function* readTerminal(
   const editor = new Editor(process, findTerminal(process)!);
   const read = () => editor.read(prompt(splitter.pending, splitter.openQuote));
   for (let line = await read(); line !== undefined; line = await read()) {
+    // An interrupt discards the pending statement.
     if (line === "interrupted") splitter.flush();
     else {
       editor.remember(line);
@@ -136,7 +175,9 @@ export async function askPassword(process: Process, prompt: string): Promise<str
   const terminal = process.descriptors.get(0)?.terminal;
   await process.stderr.write(prompt);
   if (terminal) terminal.echo = false;
-  const line = await takeLine(process.stdin, 1000).finally(() => terminal && Object.assign(terminal, { echo: true }));
+  const line = await takeLine(process.stdin, 1000).finally(() => {
+    if (terminal) terminal.echo = true;
+  });
   await process.stderr.write("\n");
   return String(line ?? "").replace(/\r?\n$/, "");
 }

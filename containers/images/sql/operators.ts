@@ -80,10 +80,12 @@ export function compare(context: SqlContext, operator: string, left: SqlValue, r
     const otherResult = otherTimeOperands(values).join(` ${operator} `);
     return condition(refuseIf(`(${sql}) <> (${otherResult})`, "comparing a time with a text in another format", sql));
   }
+
   const fixedFloat = values.find((value) => value.type.kind === "float" && value.type.scale !== undefined);
   if (!fixedFloat) return condition(sql);
   // MySQL compares numbers of fixed scales, such as FLOAT(M,D), with a tolerance of half the last digit.
   const scale = Math.max(scaleOf(context, left.type), scaleOf(context, right.type));
+  // The scale is NaN if an operand has no fixed scale.
   if (scale >= 0) return condition(`round_float(${a} - ${b}, ${scale}) ${operator} 0`);
   const nearlyEqualSql = `${a} <> ${b} AND round_float(${a} - ${b}, ${fixedFloat.type.scale}) = 0`;
   return condition(refuseIf(nearlyEqualSql, "comparing FLOAT(M,D) with a nearly equal value", sql));
@@ -157,21 +159,26 @@ function arithmeticType(context: SqlContext, operator: string, left: SqlValue, r
   const types = [left.type, right.type];
   if (types.some(isTemporal)) fail("notSimulated", "arithmetic with dates and times");
   if (left.type.name === "jsonb") fail("notSimulated", `the operator ${operator} on jsonb`);
-  if (context.isPostgres) {
-    const type = commonType(context, [left, right], operator);
-    return isNumeric(type) && !(type.kind === "float" && operator === "%")
-      ? type
-      : failNoOperator(left, operator, right);
-  }
+  if (!context.isPostgres) return mysqlArithmeticType(context, operator, left, right);
+
+  const type = commonType(context, [left, right], operator);
+  const isFloatModulo = type.kind === "float" && operator === "%";
+  return isNumeric(type) && !isFloatModulo ? type : failNoOperator(left, operator, right);
+}
+
+function mysqlArithmeticType(context: SqlContext, operator: string, left: SqlValue, right: SqlValue): SqlType {
+  const types = [left.type, right.type];
   if (types.every((type) => isWhole(type) || type.name === LARGE_UNSIGNED.name) && operator !== "/") {
     const hasNoSign = operator === "%" ? isUnsigned(left.type) : types.some(isUnsigned);
     return hasNoSign ? { ...BIGINT, name: "bigint unsigned" } : BIGINT;
   }
+
   const [leftScale, rightScale] = [left, right].map((value) => scaleOf(context, value.type));
   const widerScale = Math.max(leftScale, rightScale);
   if (!types.every((type) => isWhole(type) || type.kind === "decimal"))
     return withScale(context, FLOAT, operator === "/" ? widerScale + DIVISION_EXTRA_SCALE : widerScale);
   if (operator === "/") return withScale(context, DECIMAL, leftScale + DIVISION_EXTRA_SCALE, true);
+
   const hasHiddenDigits = types.some((type) => type.hasHiddenDigits);
   const isUncertain = types.every((type) => isWhole(type) || type.isUncertain);
   return withScale(
@@ -198,6 +205,8 @@ export function calculate(context: SqlContext, operator: string, left: SqlValue,
   const sql = `calculate(${a}, ${b}, ${quoteText(JSON.stringify(operation))})`;
   if (type.kind === "decimal" && "+-*".includes(operator) && mayBeUnsigned(context, [left.type, right.type]))
     return { sql: `non_negative(${sql})`, type };
+
+  // A quote or a parenthesis means that an operand is a text or a computed value.
   const hasPlainOperands = !/['(]/.test(a + b);
   if (type.kind !== "integer" || !hasPlainOperands) return { sql, type };
   // For plain columns and constants, try SQLite's own operator, which is much faster. Use its result if that is in a

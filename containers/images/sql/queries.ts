@@ -46,6 +46,8 @@ const SYSTEM_TABLES: Readonly<Record<string, readonly [string, Readonly<Record<s
   "mysql.user": ["user:", { Host: "host", User: "name" }],
 };
 
+/** The maximum length of a query after translation. */
+const MAX_QUERY_LENGTH = 4e6;
 /** Matches an aggregate call in translated SQL. */
 const AGGREGATE_CALL = /\b(?:count|sum_list|min|max)\(/;
 /** Matches a float literal in translated SQL, and captures its original spelling. */
@@ -110,18 +112,25 @@ function readRelation(context: SqlContext): readonly [string, SqlSource] {
   return [sqliteName(table), sourceOf(table)];
 }
 
+/** Returns the tables whose rows an outer join always keeps. The last source is the table that is being joined. */
+function preservedSources(join: string, sources: readonly SqlSource[]): readonly SqlSource[] {
+  if (join.startsWith("LEFT")) return sources.slice(0, -1);
+  if (join.startsWith("RIGHT")) return sources.slice(-1);
+  return [];
+}
+
 /** Reads tables that are connected by JOIN, which binds more tightly than a comma. */
 function readJoins(context: SqlContext): string {
   const { tokens, scope } = context;
   // Hide the tables before the comma, because ON cannot refer to them.
   const earlierSources = scope.sources.splice(0);
   let sql = "";
+  // The first table has no JOIN keyword before it.
   for (let join: string | undefined = ""; join !== undefined; join = tokens.take(...JOINS)) {
     const [relation, source] = readRelation(context);
     const alias = readAlias(context) ?? source.alias;
     scope.sources.push({ ...source, alias });
-    // The tables whose rows an outer join always keeps.
-    const preserved = { LEFT: scope.sources.slice(0, -1), RIGHT: scope.sources.slice(-1) }[join.split(" ")[0]];
+    const preserved = preservedSources(join, scope.sources);
     sql += ` ${join} ${relation} AS ${quoteName(alias)}${readCondition(context, "ON", preserved)}`;
   }
   if (/^(?:FULL|NATURAL|USING)$/.test(tokens.key())) tokens.unexpected();
@@ -154,11 +163,13 @@ export function readColumns(context: SqlContext): SqlQuery["columns"] {
       return used.length > 0 ? used.map(({ value }) => value as SqlQuery["columns"][number]) : tokens.unexpected(true);
     }
     const value = expression(context);
-    // MySQL's heading is the expression as it was written
+
+    // MySQL's heading is the expression as it was written.
+    const isColumnReference = value === scope.used.at(-1)?.value;
     const mysqlHeading =
-      value.literal?.text ??
-      (value === scope.used.at(-1)?.value ? tokens.peek(-1).text.replaceAll("`", "") : tokens.textSince(start));
-    return [{ ...value, name: readAlias(context) ?? (isPostgres ? (value.name ?? "?column?") : mysqlHeading) }];
+      value.literal?.text ?? (isColumnReference ? tokens.peek(-1).text.replaceAll("`", "") : tokens.textSince(start));
+    const defaultHeading = isPostgres ? (value.name ?? "?column?") : mysqlHeading;
+    return [{ ...value, name: readAlias(context) ?? defaultHeading }];
   };
   return tokens.list(readSelectItem).flat();
 }
@@ -175,12 +186,14 @@ function readKey(context: SqlContext, columns: SqlQuery["columns"]): SqlValue {
   const isBareName = precedenceOf(tokens.key()) === 0 && !/^[.(]$/.test(tokens.key());
   const namedColumn = isBareName && !isTableColumn && columns.find(hasName);
   if (namedColumn && kind !== "number") return namedColumn;
+
   tokens.position = start;
   const value = expression(context);
   const constant =
     tokens.dialect.product === "MariaDB" ? value.sql.replace(/^TRUE$/, "1").replace(/^FALSE$/, "0") : value.sql;
   const isPosition = tokens.dialect.product === "MySQL" ? /^\d+$/.test(constant) : /^-?\d+$/.test(constant);
   if (isPosition && !value.name) return columns[Number(constant) - 1] ?? fail("noColumn", constant, scope.clause);
+  // The pattern matches a quoted string, a number or a keyword such as NULL.
   if (isPostgres && /^(?:'(?:[^']|'')*'|-?\w+)$/.test(constant) && !value.name)
     fail("other", "non-integer constant in ORDER BY or GROUP BY");
   return value;
@@ -223,6 +236,30 @@ function rereadColumns(context: SqlContext, start: number): SqlQuery["columns"] 
   return columns;
 }
 
+/** Advances to FROM, or to the end of this SELECT. */
+function skipSelectList({ tokens }: SqlContext): void {
+  let depth = 0;
+  // The pattern's empty alternative matches the end of the input.
+  while (depth > 0 || !/^(?:FROM|UNION|EXCEPT|INTERSECT|\)|)$/.test(tokens.key())) {
+    if (tokens.key() === "(") depth++;
+    if (tokens.next().text === ")") depth--;
+  }
+}
+
+/**
+ * If the query has a DISTINCT aggregate, MariaDB groups a quotient by all its digits, including those that it does not
+ * print. That is not simulated.
+ */
+function refuseGroupingByQuotient(
+  { tokens }: SqlContext,
+  keys: readonly SqlValue[],
+  columns: SqlQuery["columns"],
+): void {
+  const hasDistinctAggregate = columns.some(({ sql }) => sql.includes("(DISTINCT "));
+  if (hasDistinctAggregate && tokens.dialect.product === "MariaDB" && keys.some(({ type }) => type.hasHiddenDigits))
+    fail("notSimulated", "a DISTINCT aggregate grouped by a quotient");
+}
+
 /** Parses a single SELECT, and leaves its scope in the context for ORDER BY. */
 function readSelect(context: SqlContext, outer: SqlScope): SqlQuery {
   const { tokens } = context;
@@ -231,18 +268,15 @@ function readSelect(context: SqlContext, outer: SqlScope): SqlQuery {
   tokens.expect("SELECT");
   const quantifier = tokens.take("DISTINCT", "ALL") ?? "";
   scope.isDistinct = quantifier === "DISTINCT";
+
   // Parse FROM first, because it defines the columns that the select list can use.
   const start = tokens.position;
-  // Skip the select list, up to FROM or the end of this SELECT. The pattern's empty alternative matches the end of the
-  // input.
-  let depth = 0;
-  while (depth > 0 || !/^(?:FROM|UNION|EXCEPT|INTERSECT|\)|)$/.test(tokens.key())) {
-    if (tokens.key() === "(") depth++;
-    if (tokens.next().text === ")") depth--;
-  }
+  skipSelectList(context);
   const fromStart = tokens.position;
-  const from = !tokens.take("FROM DUAL") && tokens.take("FROM") ? ` FROM ${tokens.list(() => readJoins(context))}` : "";
+  const hasTables = !tokens.take("FROM DUAL") && tokens.take("FROM");
+  const from = hasTables ? ` FROM ${tokens.list(() => readJoins(context))}` : "";
   const fromEnd = tokens.position;
+
   tokens.position = start;
   scope.used.length = 0;
   let columns = readColumns(context);
@@ -251,6 +285,7 @@ function readSelect(context: SqlContext, outer: SqlScope): SqlQuery {
     if (tokens.position !== fromStart) tokens.unexpected();
     tokens.position = fromEnd;
   }
+
   const usedBefore = scope.used.length;
   const where = readCondition(context, "WHERE");
   scope.clause = "group statement";
@@ -259,20 +294,14 @@ function readSelect(context: SqlContext, outer: SqlScope): SqlQuery {
   // Columns that only WHERE and GROUP BY use need not be grouped.
   scope.used.length = usedBefore;
   if (!context.isPostgres) scope.aliases = columns;
-  // If the query has a DISTINCT aggregate, MariaDB groups a quotient by all its digits, including those that it does
-  // not print.
-  const hasDistinctAggregate = columns.some(({ sql }) => sql.includes("(DISTINCT "));
-  if (
-    hasDistinctAggregate &&
-    tokens.dialect.product === "MariaDB" &&
-    scope.keys.some(({ type }) => type.hasHiddenDigits)
-  )
-    fail("notSimulated", "a DISTINCT aggregate grouped by a quotient");
+  refuseGroupingByQuotient(context, scope.keys, columns);
+
   const keys = scope.keys.map((key) => keySql(key) + collation(context, key.type));
   const group = keys.length > 0 ? ` GROUP BY ${keys}` : "";
   let having = readCondition(context, "HAVING");
   // Without grouping, MySQL's HAVING filters rows.
   if (!context.isPostgres && !group && !scope.hasAggregate) having = having.replace("HAVING", where ? "AND" : "WHERE");
+
   const isOneGroup = !group && having.startsWith(" HAVING");
   const list = columns.map((column, i) => {
     // SQLite treats all rows as one group only if the select list has an aggregate, so add a count(*) that does not
@@ -353,10 +382,28 @@ function readUnion(context: SqlContext, first: SqlQuery, outer: SqlScope): SqlQu
   return { sql: `SELECT * FROM (${selects.join(" ")})`, columns };
 }
 
+/** Reads LIMIT and OFFSET. Returns their SQL, which is empty if all rows are returned. */
+function readLimit({ tokens, scope }: SqlContext): string {
+  // Either `LIMIT count` or MySQL's `LIMIT offset, count`. A count of -1 means no limit.
+  const [first = -1, second] = tokens.take("LIMIT") ? tokens.list(() => tokens.integer()) : [];
+  const offsetInLimit = second === undefined ? 0 : first;
+  const offset = tokens.take("OFFSET") ? tokens.integer() : offsetInLimit;
+
+  const isDistinctConstant = scope.isDistinct && scope.used.every(({ value }) => value.isConstant);
+  // MariaDB applies the offset before it removes the duplicates.
+  if (offset > 0 && isDistinctConstant && tokens.dialect.product === "MariaDB")
+    fail("notSimulated", "an offset into DISTINCT constants");
+
+  // MySQL users write 2^64 - 1 for "all remaining rows", which is too large for SQLite.
+  const rowCount = Math.min(second ?? first, Number.MAX_SAFE_INTEGER);
+  return first >= 0 || offset > 0 ? ` LIMIT ${rowCount} OFFSET ${offset}` : "";
+}
+
 export function translateQuery(context: SqlContext): SqlQuery {
   const { tokens, scope: outer } = context;
   const select = readSelect(context, outer);
   let { sql, columns } = tokens.key() === "UNION" ? readUnion(context, select, outer) : select;
+
   const { used, keys, hasAggregate } = context.scope;
   const usedBefore = used.length;
   const order = readOrder(context, columns);
@@ -366,17 +413,9 @@ export function translateQuery(context: SqlContext): SqlQuery {
   sql += order;
   columns = padColumns(context, columns, order);
   checkGrouping(context);
-  // Either `LIMIT count` or MySQL's `LIMIT offset, count`. A count of -1 means no limit.
-  const [first = -1, second] = tokens.take("LIMIT") ? tokens.list(() => tokens.integer()) : [];
-  const offset = tokens.take("OFFSET") ? tokens.integer() : second === undefined ? 0 : first;
-  const isDistinctConstant = context.scope.isDistinct && context.scope.used.every(({ value }) => value.isConstant);
-  // MariaDB applies the offset before it removes the duplicates.
-  if (offset > 0 && isDistinctConstant && tokens.dialect.product === "MariaDB")
-    fail("notSimulated", "an offset into DISTINCT constants");
-  // MySQL users write 2^64 - 1 for "all remaining rows", which is too large for SQLite.
-  const rowCount = Math.min(second ?? first, Number.MAX_SAFE_INTEGER);
-  if (first >= 0 || offset > 0) sql += ` LIMIT ${rowCount} OFFSET ${offset}`;
-  if (sql.length > 4e6) fail("limit", "the size of a query");
+
+  sql += readLimit(context);
+  if (sql.length > MAX_QUERY_LENGTH) fail("limit", "the size of a query");
   context.scope = outer;
   return { sql, columns };
 }

@@ -5,6 +5,11 @@ import { isGnu } from "../users.js";
 import { confirm } from "./confirm.js";
 import { baseName, type RemoveOptions, remove } from "./copying.js";
 
+function formatRemoval(path: string, isFolder: boolean, withGnu: boolean): string {
+  if (!isFolder) return `removed '${path}'\n`;
+  return withGnu ? `removed directory '${path}'\n` : `removed directory: '${path}'\n`;
+}
+
 export const rm: Program = async (process) => {
   const options = readOptions(process.args, "r,recursive f,force i,interactive v,verbose d,dir --no-preserve-root RI");
   if (options.rest.length === 0 && !options.has("f")) throw new UsageError("missing operand");
@@ -15,12 +20,11 @@ export const rm: Program = async (process) => {
     emptyFolders: options.has("d"),
     ...(options.has("i") && !options.has("f") ? { ask: (question) => confirm(process, question) } : {}),
     ...(options.has("v")
-      ? {
-          onRemoved: (path, isFolder) =>
-            process.stdout.write(`removed ${isFolder ? `directory${withGnu ? "" : ":"} ` : ""}'${path}'\n`),
-        }
+      ? { onRemoved: (path, isFolder) => process.stdout.write(formatRemoval(path, isFolder, withGnu)) }
       : {}),
   };
+  const preservesRoot = withGnu && removeOptions.recursive && !options.has("no-preserve-root");
+
   let code = 0;
   for (const path of options.rest) {
     if (/^\.{1,2}$/.test(baseName(path))) {
@@ -29,7 +33,7 @@ export const rm: Program = async (process) => {
         withGnu ? `refusing to remove '.' or '..' directory: skipping '${path}'` : "can't remove '.' or '..'",
       );
       code = 1;
-    } else if (withGnu && removeOptions.recursive && !options.has("no-preserve-root") && /^\/+$/.test(path)) {
+    } else if (preservesRoot && /^\/+$/.test(path)) {
       await printError(process, "it is dangerous to operate recursively on '/'");
       await printError(process, "use --no-preserve-root to override this failsafe");
       code = 1;

@@ -24,6 +24,7 @@ export function findMount(mounts: readonly MountInfo[], realPath: string): Mount
   return enclosingMounts.reduce((best, mount) => (mount.path.length >= best.path.length ? mount : best));
 }
 
+/** Returns the value of each format directive, by its letter: `s` for `%s`, and so on. */
 function fileDirectives(process: Process, path: string, stat: Stat): Readonly<Record<string, () => string | number>> {
   const { files } = process;
   const zone = parseTimeZone(process.env.get("TZ"));
@@ -122,9 +123,8 @@ export const stat: Program = async (process) => {
       if (options.has("f")) return process.stdout.write(`${formatFileSystem(process, path, format)}\n`);
       const found = options.has("L") ? files.stat(path) : files.lstat(path);
       const text = applyFormat(format ?? DEFAULT_FORMAT, fileDirectives(process, path, found));
-      await process.stdout.write(
-        options.has("printf") ? decodeSedEscapes(text) : format === undefined ? text : `${text}\n`,
-      );
+      if (options.has("printf")) await process.stdout.write(decodeSedEscapes(text));
+      else await process.stdout.write(format === undefined ? text : `${text}\n`);
     },
     (path, text) => `can't stat '${path}': ${text}`,
   );

@@ -11,12 +11,23 @@ async function computeChecksum(input: ProgramInput, algorithm: string): Promise<
   return hash.digest("hex");
 }
 
-/** Checks files against a list of their checksums. */
-async function verifyChecksums(process: Process, path: string, algorithm: string, isSilent: boolean): Promise<number> {
+function formatMismatchCount(failures: number, total: number, withGnu: boolean): string {
+  if (!withGnu) return `${failures} of ${total} computed checksums`;
+  return `${failures} computed checksum${failures === 1 ? "" : "s"}`;
+}
+
+/** Checks each file in the checksum list at `path`, and prints the result. An unreadable file counts as a failure. */
+async function checkListedFiles(
+  process: Process,
+  path: string,
+  algorithm: string,
+  isSilent: boolean,
+): Promise<{ total: number; failures: number }> {
   let total = 0;
   let failures = 0;
   const hexLength = createHash(algorithm).digest().length * 2;
   for await (const { line } of readTextLines(process, openInput(process, path))) {
+    // A line is `CHECKSUM  NAME`, or `CHECKSUM *NAME` for binary mode.
     const [, expected, name] = /^([\da-f]+) [ *](.*)$/i.exec(line) ?? [];
     if (name === undefined || expected.length !== hexLength) continue;
     total++;
@@ -29,16 +40,20 @@ async function verifyChecksums(process: Process, path: string, algorithm: string
     failures++;
     if (!isSilent) await process.stdout.write(`${name}: FAILED${isGnu(process.files) ? " open or read" : ""}\n`);
   }
+  return { total, failures };
+}
+
+/** Checks files against a list of their checksums, prints a summary and returns the exit code. */
+async function verifyChecksums(process: Process, path: string, algorithm: string, isSilent: boolean): Promise<number> {
+  const { total, failures } = await checkListedFiles(process, path, algorithm, isSilent);
   const withGnu = isGnu(process.files);
   if (total === 0 && withGnu)
     await printError(
       process,
       `${path === "-" ? "'standard input'" : path}: no properly formatted checksum lines found`,
     );
-  const count = withGnu
-    ? `${failures} computed checksum${failures === 1 ? "" : "s"}`
-    : `${failures} of ${total} computed checksums`;
-  if (failures > 0 && !isSilent) await printError(process, `WARNING: ${count} did NOT match`);
+  if (failures > 0 && !isSilent)
+    await printError(process, `WARNING: ${formatMismatchCount(failures, total, withGnu)} did NOT match`);
   return failures > 0 || total === 0 ? 1 : 0;
 }
 
@@ -47,12 +62,10 @@ const createChecksumCommand =
   async (process) => {
     const options = readOptions(process.args, "c,check s,status b,binary t,text w");
     const [listPath = "-"] = options.rest;
-    if (options.has("c"))
-      return (
-        (await tryOrReport(process, `can't open '${listPath}'`, () =>
-          verifyChecksums(process, listPath, algorithm, options.has("s")),
-        )) ?? 1
-      );
+    if (options.has("c")) {
+      const verify = (): Promise<number> => verifyChecksums(process, listPath, algorithm, options.has("s"));
+      return (await tryOrReport(process, `can't open '${listPath}'`, verify)) ?? 1;
+    }
     return eachInput(process, options.rest, async (input, path) => {
       await process.stdout.write(`${await computeChecksum(input, algorithm)}  ${path}\n`);
     });

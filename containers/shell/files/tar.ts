@@ -18,16 +18,17 @@ const OPTIONS = `
   T,files-from: X,exclude-from: o,no-same-owner p,same-permissions,preserve-permissions --exclude: --strip-components: --no-same-permissions
   --overwrite,numeric-owner,same-owner --warning,format:
 `;
+const LETTERS_WITH_VALUE = "fCTX";
 
 /** Expands old-style options, as in `tar cf FILE …`, whose values follow the bundled letters in order. */
 function expandOldStyleOptions(args: readonly string[]): readonly string[] {
   const [name, first = "", ...rest] = args;
   if (first === "" || first.startsWith("-")) return args;
-  return [
-    name,
-    ...[...first].flatMap((letter) => [`-${letter}`, ...("fCTX".includes(letter) ? rest.splice(0, 1) : [])]),
-    ...rest,
-  ];
+  const expandedOptions = [...first].flatMap((letter) => {
+    const value = LETTERS_WITH_VALUE.includes(letter) ? rest.shift() : undefined;
+    return value === undefined ? [`-${letter}`] : [`-${letter}`, value];
+  });
+  return [name, ...expandedOptions, ...rest];
 }
 
 const trimTrailingSlashes = (path: string): string => path.replace(/(?<=.)\/+$/, "");
@@ -36,8 +37,9 @@ const trimTrailingSlashes = (path: string): string => path.replace(/(?<=.)\/+$/,
 function formatMember(member: Member, isLong: boolean, formatTime: (ms: number) => string): string {
   if (!isLong) return `${member.name}\n`;
   const kind = member.kind === "join" ? "file" : member.kind;
-  const target =
-    member.kind === "link" ? ` -> ${member.target}` : member.kind === "join" ? ` link to ${member.target}` : "";
+  let target = "";
+  if (member.kind === "link") target = ` -> ${member.target}`;
+  if (member.kind === "join") target = ` link to ${member.target}`;
   const owner = `${member.user || member.uid}/${member.group || member.gid}`;
   return `${formatMode({ kind, mode: member.mode })} ${owner} ${String(member.size).padStart(9)} ${formatTime(member.modified)} ${member.name}${target}\n`;
 }
@@ -45,9 +47,21 @@ function formatMember(member: Member, isLong: boolean, formatTime: (ms: number) 
 /** Returns the non-empty lines of all files passed to the option `letter` (`-T` or `-X`). */
 async function readListFiles(process: Process, options: CommandOptions, letter: string): Promise<readonly string[]> {
   const lines: string[] = [];
-  for (const path of options.values(letter))
-    for await (const { line } of readTextLines(process, openInput(process, path))) if (line !== "") lines.push(line);
+  for (const path of options.values(letter)) {
+    for await (const { line } of readTextLines(process, openInput(process, path))) {
+      if (line !== "") lines.push(line);
+    }
+  }
   return lines;
+}
+
+function matchesConsecutiveNames(names: readonly string[], test: (path: string) => boolean): boolean {
+  for (let start = 0; start < names.length; start++) {
+    for (let end = start + 1; end <= names.length; end++) {
+      if (test(names.slice(start, end).join("/"))) return true;
+    }
+  }
+  return false;
 }
 
 /** Returns a predicate for excluded paths. A pattern can match any consecutive components: `b/c` excludes `a/b/c/d`. */
@@ -55,11 +69,7 @@ function createExcludeFilter(patterns: readonly string[]): (path: string) => boo
   const tests = patterns.map((pattern) => wildcard(trimTrailingSlashes(pattern)));
   return (path) => {
     const names = path.split("/").filter((name) => name !== "");
-    return tests.some(
-      (test) =>
-        test(path) ||
-        names.some((_, start) => names.some((__, end) => end >= start && test(names.slice(start, end + 1).join("/")))),
-    );
+    return tests.some((test) => test(path) || matchesConsecutiveNames(names, test));
   };
 }
 
@@ -121,6 +131,7 @@ async function extractOrList(
     keepMode: options.has("p") || (isRoot && !options.has("no-same-permissions")),
     keepOld: options.has("k"),
   });
+
   let code = 0;
   await readArchive(await gunzipIfNeeded(process, archive), async (member, bytes) => {
     const name = trimTrailingSlashes(member.name);
@@ -129,14 +140,19 @@ async function extractOrList(
     if (matchedName !== undefined) foundNames.add(matchedName);
     await onMember(member);
     if (options.has("t")) return;
-    if (options.has("O")) for await (const piece of bytes) await process.stdout.write(piece);
-    else if (!(await extract(member, bytes))) code = 1;
-  });
-  for (const name of requestedNames)
-    if (!foundNames.has(name)) {
-      await printError(process, `${name}: not found in archive`);
-      code = 1;
+    if (options.has("O")) {
+      for await (const piece of bytes) await process.stdout.write(piece);
+      return;
     }
+    const isExtracted = await extract(member, bytes);
+    if (!isExtracted) code = 1;
+  });
+
+  for (const name of requestedNames) {
+    if (foundNames.has(name)) continue;
+    await printError(process, `${name}: not found in archive`);
+    code = 1;
+  }
   return code;
 }
 
@@ -146,43 +162,48 @@ export const tar: Program = async (process) => {
   return code !== 0 && isGnu(process.files) ? 2 : code;
 };
 
+/** Lists members for `-t` and `-v`. Two of these options, as in `-tv` or `-vv`, select the long format. */
+function createMemberPrinter(process: Process, options: CommandOptions, output: ProgramOutput): TarTask["onMember"] {
+  const zone = parseTimeZone(process.env.get("TZ"));
+  const verbosity = options.values("v").length + (options.has("t") ? 1 : 0);
+  const formatTime = (ms: number): string =>
+    strftime(isGnu(process.files) ? "%Y-%m-%d %H:%M" : "%Y-%m-%d %H:%M:%S", ms, zone);
+  return async (member) => {
+    if (verbosity > 0) await output.write(formatMember(member, verbosity > 1, formatTime));
+  };
+}
+
 async function run(process: Process): Promise<number> {
   const options = readOptions(expandOldStyleOptions(process.args), OPTIONS);
   const modes = ["c", "x", "t"].filter(options.has);
   if (modes.length !== 1) throw new UsageError("must specify one of -c, -x and -t");
   const path = options.value("f") ?? "-";
   const isCreating = options.has("c");
-  const zone = parseTimeZone(process.env.get("TZ"));
-  const verboseFlagCount = options.values("v").length;
+
   // List the members on stderr if stdout carries the archive or the extracted contents.
   const listingOutput = (isCreating && path === "-") || options.has("O") ? process.stderr : process.stdout;
   const task: TarTask = {
     process,
     options,
+    onMember: createMemberPrinter(process, options, listingOutput),
     isExcluded: createExcludeFilter([...options.values("exclude"), ...(await readListFiles(process, options, "X"))]),
-    onMember: async (member) => {
-      const verbosity = verboseFlagCount + (options.has("t") ? 1 : 0);
-      if (verbosity > 0)
-        await listingOutput.write(
-          formatMember(member, verbosity > 1, (ms) =>
-            strftime(isGnu(process.files) ? "%Y-%m-%d %H:%M" : "%Y-%m-%d %H:%M:%S", ms, zone),
-          ),
-        );
-    },
   };
+
   const archive = await tryOrReport<(ProgramOutput | ProgramInput) & { close(): void }>(
     process,
     `can't open '${path}'`,
     () => (isCreating ? openOutputFile(process, path) : openInput(process, path)),
   );
   if (!archive) return 1;
+
   const folder = options.value("C");
   const changeDirectory = (): true => {
     if (folder !== undefined) process.files.enter(folder);
     return true;
   };
   try {
-    if (!(await tryOrReport(process, `can't change directory to '${folder}'`, changeDirectory))) return 1;
+    const hasChangedDirectory = await tryOrReport(process, `can't change directory to '${folder}'`, changeDirectory);
+    if (!hasChangedDirectory) return 1;
     // The archive was opened for writing only with `-c`.
     if (!("write" in archive)) return await extractOrList(task, archive);
     return await writeArchive(task, archive, options.has("z") || (options.has("a") && /\.t?gz$/.test(path)));

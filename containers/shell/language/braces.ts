@@ -41,23 +41,33 @@ function parseBraceGroup(
   atoms: readonly Atom[],
   from: number,
 ): { readonly choices: readonly Atom[][]; readonly end: number } | undefined {
-  // The positions of the opening brace and of each top-level comma. An alternative starts after each of them.
+  const bounds = findGroupBounds(atoms, from);
+  if (!bounds) return undefined;
+  const { separators, end } = bounds;
+  if (separators.length > 1) {
+    const choices = separators.flatMap((separator, i) =>
+      expandAtoms(atoms.slice(separator + 1, separators[i + 1] ?? end)),
+    );
+    return { choices, end };
+  }
+
+  const inside = atoms.slice(from + 1, end);
+  const sequence = inside.every((atom) => typeof atom === "string") ? expandSequence(inside.join("")) : undefined;
+  return sequence && { choices: sequence.map((text) => [...text]), end };
+}
+
+/**
+ * Finds the `}` that closes the brace at `from`. `separators` has the positions of the opening brace and of each
+ * top-level comma. An alternative starts after each of them.
+ */
+function findGroupBounds(atoms: readonly Atom[], from: number): { separators: number[]; end: number } | undefined {
   const separators = [from];
   let depth = 0;
   for (let index = from + 1; index < atoms.length; index++) {
     if (atoms[index] === "{") depth++;
     else if (atoms[index] === "," && depth === 0) separators.push(index);
     else if (atoms[index] === "}" && depth > 0) depth--;
-    else if (atoms[index] === "}") {
-      if (separators.length > 1)
-        return {
-          choices: separators.flatMap((comma, i) => expandAtoms(atoms.slice(comma + 1, separators[i + 1] ?? index))),
-          end: index,
-        };
-      const inside = atoms.slice(from + 1, index);
-      const sequence = inside.every((atom) => typeof atom === "string") ? expandSequence(inside.join("")) : undefined;
-      return sequence && { choices: sequence.map((text) => [...text]), end: index };
-    }
+    else if (atoms[index] === "}") return { separators, end: index };
   }
   return undefined;
 }
@@ -70,6 +80,8 @@ function expandSequence(text: string): string[] | undefined {
   const step = Math.abs(Number(stepText ?? 1)) || 1;
   const count = Math.floor(Math.abs(end - start) / step) + 1;
   if (count > MAX_WORDS) throw new ShellError("brace expansion: failed to allocate memory");
+
+  // If a bound has a leading zero, as in `{01..10}`, all numbers are padded to the same width.
   const isPadded = [first, last].some((bound) => /^-?0\d/.test(bound ?? ""));
   const width = isPadded ? Math.max(first.length, last.length) : 0;
   return Array.from({ length: count }, (_, i) => {
@@ -81,8 +93,9 @@ function expandSequence(text: string): string[] | undefined {
 
 function toWordParts(atoms: readonly Atom[]): WordPart[] {
   const parts = new PartCollector(false);
-  for (const atom of atoms)
+  for (const atom of atoms) {
     if (typeof atom === "string") parts.addText(atom);
     else parts.add(atom);
+  }
   return parts.finish();
 }

@@ -28,6 +28,24 @@ interface QuoteContext {
   readonly isQuoted: boolean;
 }
 
+/** Inside an extglob group or a regex, some delimiters are ordinary characters of the word. */
+function isLiteralDelimiter(char: string, openParentheses: number, isRegex: boolean): boolean {
+  if (openParentheses > 0) return /[|() ]/.test(char);
+  return isRegex && /[|(]/.test(char);
+}
+
+function nestingChange(char: string, opener: string, closer: string): number {
+  if (char === opener) return 1;
+  return char === closer ? -1 : 0;
+}
+
+/** Even in a quoted context, `${…}` can contain double quotes, and a subscript can contain both kinds. */
+function mayStartQuotation(char: string, { end, isQuoted }: QuoteContext): boolean {
+  if (!isQuoted) return true;
+  if (end === "}") return char === '"';
+  return end === "]" && (char === '"' || char === "'");
+}
+
 /** Collects the parts of a word, merging adjacent characters into quoted or unquoted text. */
 export class PartCollector {
   private readonly parts: WordPart[] = [];
@@ -110,12 +128,14 @@ export abstract class ShellScanner {
     return this.text.startsWith(text, this.position);
   }
 
+  /** Consumes `text` if it is next. Returns whether it was. */
   protected skip(text: string): boolean {
     if (!this.lookingAt(text)) return false;
     this.position += text.length;
     return true;
   }
 
+  /** Consumes and returns the text that a sticky pattern matches at the current position. */
   protected match(pattern: RegExp): string | undefined {
     pattern.lastIndex = this.position;
     const found = pattern.exec(this.text)?.[0];
@@ -128,38 +148,35 @@ export abstract class ShellScanner {
     const parts = new PartCollector(false);
     const { hasGroups } = this;
     let nesting = 0;
-    for (;;) {
+    while (this.position < this.text.length) {
       const char = this.text[this.position];
-      if (char === undefined) break;
-      if (hasGroups && this.text[this.position + 1] === "(" && /[?*+@!]/.test(char)) {
+      const isBeforeParenthesis = this.text[this.position + 1] === "(";
+      if (hasGroups && isBeforeParenthesis && /[?*+@!]/.test(char)) {
         nesting++;
         parts.addText(`${char}(`);
         this.position += 2;
-        continue;
-      }
-      if (WORD_DELIMITERS.has(char)) {
-        // Inside an extglob group or a regex, some delimiters are ordinary characters of the word.
-        if (nesting > 0 ? /[|() ]/.test(char) : isRegex && /[|(]/.test(char)) {
-          nesting += char === "(" ? 1 : char === ")" ? -1 : 0;
-          parts.addText(char);
-          this.position++;
-          continue;
-        }
-        if (!this.isDash && (char === "<" || char === ">") && this.text[this.position + 1] === "(") {
-          this.position += 2;
-          parts.add({ kind: "stream", isRead: char === "<", body: this.nested(() => this.parseSubshellBody()) });
-          continue;
-        }
-        break;
-      }
-      const part = this.readQuotation(char) ?? (char === "$" || char === "`" ? this.readExpansion(false) : undefined);
-      if (part) parts.add(...part);
-      else {
+      } else if (!WORD_DELIMITERS.has(char)) {
+        this.readUnquoted(char, parts);
+      } else if (isLiteralDelimiter(char, nesting, isRegex)) {
+        nesting += nestingChange(char, "(", ")");
         parts.addText(char);
         this.position++;
-      }
+      } else if (!this.isDash && (char === "<" || char === ">") && isBeforeParenthesis) {
+        this.position += 2;
+        parts.add({ kind: "stream", isRead: char === "<", body: this.nested(() => this.parseSubshellBody()) });
+      } else break;
     }
     return createWord(parts.finish());
+  }
+
+  /** Adds the quotation or expansion that `char` starts to `parts`, or else the character itself. */
+  private readUnquoted(char: string, parts: PartCollector): void {
+    const part = this.readQuotation(char) ?? this.readExpansion(false);
+    if (part) parts.add(...part);
+    else {
+      parts.addText(char);
+      this.position++;
+    }
   }
 
   /** Reads a backslash escape or quoted string. Returns undefined if `char` starts neither. */
@@ -179,6 +196,7 @@ export abstract class ShellScanner {
     }
     if (char === "$" && this.text[this.position + 1] === "'" && !this.isDash)
       return [{ kind: "text", text: this.readAnsiCQuoted(), isQuoted: true }];
+    // Bash's `$"…"` is read as an ordinary double-quoted string.
     if (char === "$" && this.text[this.position + 1] === '"' && this.isBash) {
       this.position++;
       return this.readQuotation('"');
@@ -194,6 +212,7 @@ export abstract class ShellScanner {
     return text;
   }
 
+  /** Reads `$'…'`, and expands its backslash escapes. */
   private readAnsiCQuoted(): string {
     let end = this.position + 2;
     while (end < this.text.length && this.text[end] !== "'") end += this.text[end] === "\\" ? 2 : 1;
@@ -211,46 +230,48 @@ export abstract class ShellScanner {
   }
 
   /** Reads word parts up to and including the closing delimiter. */
-  protected parts({ end, isQuoted }: QuoteContext): WordPart[] {
+  protected parts(context: QuoteContext): WordPart[] {
+    const { end, isQuoted } = context;
     const parts = new PartCollector(isQuoted);
-    for (;;) {
+    while (this.position < this.text.length) {
       const char = this.text[this.position];
-      if (char === undefined) {
-        if (end === undefined) break;
-        throw this.unterminatedError(end === '"' ? "Unterminated quoted string" : "Missing '}'", end);
-      }
       if (char === end) {
         this.position++;
-        break;
+        return parts.finish();
       }
-      let part: WordPart[] | undefined;
-      if (isQuoted && char === "\\") {
-        const next = this.text[this.position + 1];
-        const isEscape =
-          next === "$" || next === "`" || next === "\\" || next === "\n" || (next === end && next !== undefined);
-        if (next === "\n") this.line++;
-        else parts.addText(isEscape ? next : "\\");
-        this.position += isEscape ? 2 : 1;
-        continue;
-      }
-      if (char === "$" || char === "`")
-        part = (isQuoted ? undefined : this.readQuotation(char)) ?? this.readExpansion(isQuoted);
-      // Even in a quoted context, `${…}` can contain double quotes, and a subscript can contain both kinds.
-      else if (!isQuoted || (char === '"' && end === "}") || ((char === '"' || char === "'") && end === "]"))
-        part = this.readQuotation(char);
-      if (part) parts.add(...part);
-      else {
-        if (char === "\n") this.line++;
-        parts.addText(char);
-        this.position++;
-      }
+      if (isQuoted && char === "\\") this.readQuotedBackslash(end, parts);
+      else this.readInContext(char, context, parts);
     }
-    return parts.finish();
+    if (end === undefined) return parts.finish();
+    throw this.unterminatedError(end === '"' ? "Unterminated quoted string" : "Missing '}'", end);
   }
 
-  /** Reads an expansion that starts with `$` or a backquote. Returns undefined for a literal `$`. */
+  /** In a quoted context, a backslash escapes only a few characters, and is literal before all others. */
+  private readQuotedBackslash(end: string | undefined, parts: PartCollector): void {
+    const next = this.text[this.position + 1];
+    const isEscape =
+      next === "$" || next === "`" || next === "\\" || next === "\n" || (next === end && next !== undefined);
+    if (next === "\n") this.line++;
+    else parts.addText(isEscape ? next : "\\");
+    this.position += isEscape ? 2 : 1;
+  }
+
+  /** Like `readUnquoted`, but applies the quoting rules of `context`, and counts line breaks. */
+  private readInContext(char: string, context: QuoteContext, parts: PartCollector): void {
+    const quotation = mayStartQuotation(char, context) ? this.readQuotation(char) : undefined;
+    const part = quotation ?? this.readExpansion(context.isQuoted);
+    if (part) parts.add(...part);
+    else {
+      if (char === "\n") this.line++;
+      parts.addText(char);
+      this.position++;
+    }
+  }
+
+  /** Reads an expansion that starts with `$` or a backquote. Returns undefined if none starts here. */
   private readExpansion(isQuoted: boolean): WordPart[] | undefined {
     if (this.text[this.position] === "`") return [{ kind: "output", body: this.readBackquoted(isQuoted) }];
+    if (this.text[this.position] !== "$") return undefined;
     if (this.lookingAt("$((")) {
       const arithmeticPart = this.readArithmetic();
       if (arithmeticPart) return [arithmeticPart];
@@ -258,9 +279,11 @@ export abstract class ShellScanner {
     if (this.isBash && this.lookingAt("$[")) return [this.readLegacyArithmetic()];
     if (this.skip("$(")) return [{ kind: "output", body: this.nested(() => this.parseSubshellBody()) }];
     if (this.skip("${")) return [this.nested(() => this.readBracedParameter(isQuoted))];
+
     this.position++;
     const name = this.match(NAME) ?? this.match(SPECIAL_PARAMETER);
     if (name !== undefined) return [{ kind: "parameter", name }];
+    // Without a name, the `$` is literal.
     this.position--;
     return undefined;
   }
@@ -271,8 +294,8 @@ export abstract class ShellScanner {
     for (; this.text[end] !== "`"; end++) {
       if (this.text[end] === undefined) throw this.unterminatedError("EOF in backquote substitution", "`");
       const next = this.text[end + 1];
-      if (this.text[end] === "\\" && (next === "`" || next === "\\" || next === "$" || (isQuoted && next === '"')))
-        end++;
+      const isNextEscapable = next === "`" || next === "\\" || next === "$" || (isQuoted && next === '"');
+      if (this.text[end] === "\\" && isNextEscapable) end++;
       text += this.text[end];
     }
     this.advance(end + 1);
@@ -307,19 +330,18 @@ export abstract class ShellScanner {
       const char = this.text[this.position];
       if (char === undefined) throw this.unterminatedError("Missing '))'", ")");
       if (nesting === 0 && this.skip(end)) break;
-      if (char === closer) {
-        if (nesting === 0) return undefined;
-        nesting--;
-      }
-      if (char === opener) nesting++;
+      nesting += nestingChange(char, opener, closer);
+      if (nesting < 0) return undefined;
       if (char === "\n") this.line++;
-      const part = char === "$" || char === "`" ? this.readExpansion(true) : undefined;
-      if (part) parts.add(...part);
-      else {
-        // Double quotes are dropped in arithmetic expressions.
-        if (char !== '"') parts.addText(char);
-        this.position++;
+
+      const part = this.readExpansion(true);
+      if (part) {
+        parts.add(...part);
+        continue;
       }
+      // Double quotes are dropped in arithmetic expressions.
+      if (char !== '"') parts.addText(char);
+      this.position++;
     }
     return createWord(parts.finish());
   }
@@ -340,24 +362,31 @@ export abstract class ShellScanner {
     if (operator === "!" && this.match(/[@*]\}/y)) return { kind: "parameter", name, operator: "!*" };
     if (this.skip("}")) return { kind: "parameter", name, index, operator };
     if (operator === "length") return this.badSubstitution(from, isQuoted);
-    const readWordUntil = (end: string): ShellWord => createWord(this.parts({ end, isQuoted }));
+
     const suffixOperator = this.match(OPERATORS[this.dialect]);
     if (suffixOperator === undefined) return this.badSubstitution(from, isQuoted);
-    const parameter = { kind: "parameter", name, index, operator: (operator ?? "") + suffixOperator } as const;
-    if (/^[#%]/.test(suffixOperator)) return { ...parameter, word: this.readPattern() };
-    if (suffixOperator.startsWith("/")) {
+    const operands = this.readParameterOperands(suffixOperator, isQuoted);
+    return { kind: "parameter", name, index, operator: (operator ?? "") + suffixOperator, ...operands };
+  }
+
+  /** Reads the one or two words after the operator in `${…}`, and the closing brace. */
+  private readParameterOperands(operator: string, isQuoted: boolean): Pick<Parameter, "word" | "second"> {
+    const readLastWord = (): ShellWord => createWord(this.parts({ end: "}", isQuoted }));
+    if (/^[#%]/.test(operator)) return { word: this.readPattern() };
+    if (operator.startsWith("/")) {
       // The pattern may be empty only after `/#` and `/%`: `${x/#/y}` adds a prefix, but `${x///y}` starts its pattern
       // with a slash.
-      const word = this.readPattern("/", suffixOperator.length === 2 && suffixOperator !== "//");
-      return this.text[this.position - 1] === "/"
-        ? { ...parameter, word, second: readWordUntil("}") }
-        : { ...parameter, word };
+      const word = this.readPattern("/", operator === "/#" || operator === "/%");
+      const hasReplacement = this.text[this.position - 1] === "/";
+      return hasReplacement ? { word, second: readLastWord() } : { word };
     }
-    if (suffixOperator === ":") {
-      const [word, length] = this.readSubstringRange();
-      return { ...parameter, word, second: length };
+    if (operator === ":") {
+      const offset = this.readSubstringOperand("offset");
+      const length = this.skip(":") ? this.readSubstringOperand("length") : undefined;
+      this.skip("}");
+      return { word: offset, second: length };
     }
-    return { ...parameter, word: readWordUntil("}") };
+    return { word: readLastWord() };
   }
 
   /** Handles an invalid `${…}`. Busybox reports it while parsing, and other shells when it is expanded. */
@@ -377,38 +406,31 @@ export abstract class ShellScanner {
         this.position++;
         return createWord(parts.finish());
       }
-      const part = this.readQuotation(char) ?? (char === "$" || char === "`" ? this.readExpansion(false) : undefined);
-      if (part) parts.add(...part);
-      else {
-        parts.addText(char);
-        this.position++;
-      }
+      this.readUnquoted(char, parts);
     }
   }
 
-  /** Parses the `offset:length}` of a substring expansion. */
-  private readSubstringRange(): [ShellWord, ShellWord | undefined] {
-    const parts = [new PartCollector(true)];
+  /** Reads an operand of `${name:offset:length}`. Stops before the colon or brace that ends the operand. */
+  private readSubstringOperand(operand: "offset" | "length"): ShellWord {
+    const parts = new PartCollector(true);
     let nesting = 0;
     for (;;) {
       const char = this.text[this.position];
       if (char === undefined) throw this.unterminatedError("Missing '}'", "}");
-      if (char === "}") break;
-      const part = char === "$" || char === "`" ? this.readExpansion(true) : undefined;
+      const startsLength = operand === "offset" && char === ":" && nesting === 0;
+      if (char === "}" || startsLength) return createWord(parts.finish());
+
+      const part = this.readExpansion(true);
       if (part) {
-        parts.at(-1)?.add(...part);
+        parts.add(...part);
         continue;
       }
-      this.position++;
-      const startsLength = char === ":" && nesting === 0 && parts.length === 1;
       // `?` counts as nesting, so that the colon in `a ? b : c` does not start the length.
       if (char === "(" || char === "?") nesting++;
       else if (char === ")" || (char === ":" && nesting > 0)) nesting--;
-      if (startsLength) parts.push(new PartCollector(true));
-      else parts.at(-1)?.addText(char);
+      parts.addText(char);
+      this.position++;
     }
-    this.position++;
-    return [createWord(parts[0].finish()), parts[1] && createWord(parts[1].finish())];
   }
 }
 

@@ -19,12 +19,14 @@ import type { Assignment, ShellCommand, ShellWord } from "./tree.js";
 
 type SimpleCommand = ShellCommand & { readonly kind: "simple" };
 
+/** `isLast` means that the shell exits after this command, so a program may replace the shell. */
 export function* runSimple(shell: Shell, command: SimpleCommand, isLast: boolean): Steps<number> {
   shell.line = command.line;
   shell.substitutionStatus = 0;
   if (!shell.traps.isEmpty) yield* runHook(shell, "DEBUG");
   const args = yield* expandArguments(shell, command.words);
   if (args.length === 0) return yield* runAssignments(shell, command);
+
   const [name] = args;
   beforeCommand(shell, name, command.words);
   const shellFunction = shell.functions.get(name);
@@ -32,34 +34,26 @@ export function* runSimple(shell: Shell, command: SimpleCommand, isLast: boolean
   if (shell.options.has("xtrace")) yield* traceCommand(shell, command, args);
   if (!shellFunction && !builtin) return yield* runProgram(shell, command, args, isLast && shell.traps.isEmpty);
   if (name === "exec") return yield* runExec(shell, command, args);
+
   let undo: (() => void) | undefined;
   try {
     if (command.redirections.length > 0) undo = yield* redirect(shell, command.redirections);
   } catch (error) {
     return yield* reportFailure(shell, error);
   }
+
   const { assignments } = command;
-  // POSIX: assignments before a special built-in command stay in effect
-  const hasTemporaryScope = assignments.length > 0 && (shell.isBash || shellFunction || !SPECIAL_BUILTINS.has(name));
+  const hasTemporaryScope = assignments.length > 0 && !keepsAssignments(shell, name, shellFunction !== undefined);
   if (hasTemporaryScope) shell.variables.pushScope();
   try {
-    for (const assignment of assignments) {
-      const value = yield* expandAssignedValue(shell, assignment);
-      if (hasTemporaryScope) shell.variables.makeLocal(assignment.name);
-      shell.variables.set(assignment.name, value);
-      if (hasTemporaryScope) shell.variables.export(assignment.name);
-    }
-    const isReadOnly = ({ name }: Assignment): boolean => shell.variables.find(name)?.isReadOnly === true;
+    for (const assignment of assignments) yield* assignForCommand(shell, assignment, hasTemporaryScope);
     const arrays = command.words.flatMap(({ assignment }) => (assignment?.items ? [assignment] : []));
-    const readOnlyBefore = arrays.filter(isReadOnly);
+    const readOnlyBefore = arrays.filter((array) => isReadOnly(shell, array));
     const status = shellFunction
       ? yield* callFunction(shell, shellFunction.body, args)
       : yield* callBuiltin(shell, builtin as ShellBuiltin, args);
     // An array argument, as in `declare a=(1 2)`, is passed by name only, and assigned after the command.
-    for (const array of arrays) {
-      if (isReadOnly(array) && !readOnlyBefore.includes(array)) yield* initializeReadOnly(shell, array);
-      else yield* assign(shell, array);
-    }
+    for (const array of arrays) yield* assignArrayArgument(shell, array, readOnlyBefore.includes(array));
     return status;
   } finally {
     if (hasTemporaryScope) shell.variables.popScope();
@@ -68,8 +62,23 @@ export function* runSimple(shell: Shell, command: SimpleCommand, isLast: boolean
   }
 }
 
-/** Assigns an array that its own command has just made read-only, as in `readonly a=(1 2)`. */
-function* initializeReadOnly(shell: Shell, array: Assignment): Steps<void> {
+/** In POSIX shells, assignments before a special built-in command stay in effect after the command. */
+const keepsAssignments = (shell: Shell, name: string, isFunction: boolean): boolean =>
+  !shell.isBash && !isFunction && SPECIAL_BUILTINS.has(name);
+
+const isReadOnly = (shell: Shell, { name }: Assignment): boolean => shell.variables.find(name)?.isReadOnly === true;
+
+/** Applies an assignment that precedes a function or a built-in command, as in `IFS=: read a b`. */
+function* assignForCommand(shell: Shell, assignment: Assignment, hasTemporaryScope: boolean): Steps<void> {
+  const value = yield* expandAssignedValue(shell, assignment);
+  if (hasTemporaryScope) shell.variables.makeLocal(assignment.name);
+  shell.variables.set(assignment.name, value);
+  if (hasTemporaryScope) shell.variables.export(assignment.name);
+}
+
+function* assignArrayArgument(shell: Shell, array: Assignment, wasReadOnly: boolean): Steps<void> {
+  if (wasReadOnly || !isReadOnly(shell, array)) return yield* assign(shell, array);
+  // The command has just made the array read-only, as in `readonly a=(1 2)`. Allow this one assignment.
   const variable = shell.variables.find(array.name);
   if (variable) variable.isReadOnly = false;
   yield* assign(shell, array);
@@ -98,12 +107,13 @@ function* expandArguments(shell: Shell, words: readonly ShellWord[]): Steps<stri
   if (!words.some((word) => word.assignment)) return yield* expandWords(shell, words);
   const args: string[] = [];
   for (const word of words) {
-    if (!word.assignment) args.push(...(yield* expandWords(shell, [word])));
-    else if (word.assignment.items) args.push(word.assignment.name);
-    else
-      args.push(
-        `${word.assignment.name}${word.assignment.isAdded ? "+" : ""}=${yield* expandToString(shell, word.assignment.value, true)}`,
-      );
+    const { assignment } = word;
+    if (!assignment) args.push(...(yield* expandWords(shell, [word])));
+    else if (assignment.items) args.push(assignment.name);
+    else {
+      const value = yield* expandToString(shell, assignment.value, true);
+      args.push(`${assignment.name}${assignment.isAdded ? "+" : ""}=${value}`);
+    }
   }
   return args;
 }
@@ -121,43 +131,68 @@ function* expandAssignedValue(shell: Shell, { name, value, isAdded }: Assignment
  * is an associative array. Throws ShellError.
  */
 function* assign(shell: Shell, assignment: Assignment): Steps<void> {
-  const { name, index, items, isAdded } = assignment;
+  const { name, index, items } = assignment;
   const { variables } = shell;
-  if (items) {
-    const old = variables.find(name);
-    // `+=` keeps the existing elements. An existing scalar becomes element 0.
-    const elements = new Map(isAdded ? (old?.items ?? (old?.value === undefined ? [] : [["0", old.value]])) : []);
-    // `declare -A m=(a 1 b 2)` alternates keys and values
-    if (old?.hasKeys && !startsWithKey(items[0])) {
-      const fields = yield* expandWords(shell, items);
-      for (let i = 0; i < fields.length; i += 2) elements.set(fields[i], fields[i + 1] ?? "");
-      return variables.setItems(name, elements);
-    }
-    // Items without an explicit `[key]=` continue after the highest existing index.
-    let nextIndex = isAdded ? Math.max(-1, ...[...elements.keys()].map(Number).filter(Number.isFinite)) + 1 : 0;
-    for (const word of items) {
-      const [, key, text] =
-        /^\[([^\]]*)\]=(.*)$/s.exec(startsWithKey(word) ? yield* expandToString(shell, word) : "") ?? [];
-      if (key !== undefined) {
-        elements.set(old?.hasKeys ? key.replace(/^(["'])(.*)\1$/, "$2") : key, text);
-        nextIndex = Number(key) + 1;
-      } else for (const field of yield* expandWords(shell, [word])) elements.set(String(nextIndex++), field);
-    }
-    variables.setItems(name, elements);
-  } else if (index) {
-    const key = yield* expandSubscript(shell, name, index);
-    const text = yield* expandToString(shell, assignment.value, true);
-    const old = variables.find(name);
-    const oldElement = old?.items?.get(key);
-    if (old?.isNumber)
-      variables.setItem(
-        name,
-        key,
-        String(yield* expandToNumber(shell, { parts: [], plain: isAdded ? `${oldElement ?? 0}+(${text})` : text })),
-      );
-    else variables.setItem(name, key, isAdded ? (oldElement ?? "") + text : text);
-  } else variables.set(name, yield* expandAssignedValue(shell, assignment));
+  if (items && variables.find(name)?.hasKeys && !startsWithKey(items[0]))
+    return yield* assignKeyValuePairs(shell, assignment, items);
+
+  if (items) yield* assignArray(shell, assignment, items);
+  else if (index) yield* assignElement(shell, assignment, index);
+  else variables.set(name, yield* expandAssignedValue(shell, assignment));
   if (shell.options.has("allexport")) variables.export(name);
+}
+
+/** Returns the elements that an array assignment keeps: with `+=`, all. An existing scalar becomes element 0. */
+function keptElements(shell: Shell, { name, isAdded }: Assignment): Map<string, string> {
+  const old = isAdded ? shell.variables.find(name) : undefined;
+  if (old?.items) return new Map(old.items);
+  return new Map(old?.value === undefined ? [] : [["0", old.value]]);
+}
+
+/** Assigns an associative array from alternating keys and values, as in `declare -A m=(a 1 b 2)`. */
+function* assignKeyValuePairs(shell: Shell, assignment: Assignment, items: readonly ShellWord[]): Steps<void> {
+  const elements = keptElements(shell, assignment);
+  const fields = yield* expandWords(shell, items);
+  for (let i = 0; i < fields.length; i += 2) elements.set(fields[i], fields[i + 1] ?? "");
+  shell.variables.setItems(assignment.name, elements);
+}
+
+/** Matches `[key]=value`. */
+const KEYED_ITEM = /^\[([^\]]*)\]=(.*)$/s;
+const withoutQuotes = (text: string): string => text.replace(/^(["'])(.*)\1$/, "$2");
+
+function* assignArray(shell: Shell, assignment: Assignment, items: readonly ShellWord[]): Steps<void> {
+  const { name, isAdded } = assignment;
+  const old = shell.variables.find(name);
+  const elements = keptElements(shell, assignment);
+  // Items without an explicit `[key]=` continue after the highest existing index.
+  let nextIndex = isAdded ? Math.max(-1, ...[...elements.keys()].map(Number).filter(Number.isFinite)) + 1 : 0;
+  for (const word of items) {
+    const keyedItem = startsWithKey(word) ? KEYED_ITEM.exec(yield* expandToString(shell, word)) : null;
+    if (keyedItem) {
+      const [, key, text] = keyedItem;
+      elements.set(old?.hasKeys ? withoutQuotes(key) : key, text);
+      nextIndex = Number(key) + 1;
+    } else {
+      for (const field of yield* expandWords(shell, [word])) elements.set(String(nextIndex++), field);
+    }
+  }
+  shell.variables.setItems(name, elements);
+}
+
+function* assignElement(shell: Shell, { name, value, isAdded }: Assignment, index: ShellWord): Steps<void> {
+  const { variables } = shell;
+  const key = yield* expandSubscript(shell, name, index);
+  const text = yield* expandToString(shell, value, true);
+  const old = variables.find(name);
+  const oldElement = old?.items?.get(key);
+  if (old?.isNumber) {
+    const expression = isAdded ? `${oldElement ?? 0}+(${text})` : text;
+    const number = yield* expandToNumber(shell, { parts: [], plain: expression });
+    variables.setItem(name, key, String(number));
+  } else {
+    variables.setItem(name, key, isAdded ? (oldElement ?? "") + text : text);
+  }
 }
 
 /** Whether an array item starts with an unquoted `[`, as `[key]=value` does. */
@@ -170,13 +205,9 @@ function startsWithKey(word: ShellWord | undefined): boolean {
 function* runAssignments(shell: Shell, { assignments, redirections }: SimpleCommand): Steps<number> {
   for (const assignment of assignments) {
     yield* assign(shell, assignment);
-    if (shell.options.has("xtrace"))
-      yield* wait(
-        trace(
-          shell,
-          `${assignment.name}=${assignment.items ? "(...)" : quoteForTrace(shell.get(assignment.name) ?? "", shell.dialect)}`,
-        ),
-      );
+    if (!shell.options.has("xtrace")) continue;
+    const value = assignment.items ? "(...)" : quoteForTrace(shell.get(assignment.name) ?? "", shell.dialect);
+    yield* wait(trace(shell, `${assignment.name}=${value}`));
   }
   if (redirections.length === 0) return shell.substitutionStatus;
   try {
@@ -237,6 +268,11 @@ const SPECIAL_BUILTINS = new Set([
 const FATAL_BUILTINS = new Set([...SPECIAL_BUILTINS, "local"]);
 const COMMAND_RUNNING_BUILTINS = new Set([".", "builtin", "command", "eval", "source"]);
 
+function isFatalBuiltinError(shell: Shell, name: string, error: ShellError | ShellSyntaxError): boolean {
+  if (shell.isBash) return error instanceof ShellError && forDialect(error.status, "bash") === FATAL;
+  return COMMAND_RUNNING_BUILTINS.has(name) || FATAL_BUILTINS.has(name);
+}
+
 function* callBuiltin(shell: Shell, builtin: ShellBuiltin, args: readonly string[]): Steps<number> {
   const outerCommand = shell.command;
   shell.command = args[0];
@@ -246,18 +282,12 @@ function* callBuiltin(shell: Shell, builtin: ShellBuiltin, args: readonly string
   } catch (error) {
     if (error instanceof ShellError || error instanceof ShellSyntaxError) {
       error.command ??= shell.command;
-      const isFatal = shell.isBash
-        ? error instanceof ShellError && forDialect(error.status, "bash") === FATAL
-        : COMMAND_RUNNING_BUILTINS.has(args[0]) || FATAL_BUILTINS.has(args[0]);
-      if (isFatal) throw error;
+      if (isFatalBuiltinError(shell, args[0], error)) throw error;
       return yield* wait(shell.reportError(error));
     }
     if (!(error instanceof SystemError)) throw error;
-    yield* wait(
-      shell.printError(
-        error.code === "EPIPE" || error.code === "EBADF" ? `write error: ${error.message}` : error.message,
-      ),
-    );
+    const isWriteError = error.code === "EPIPE" || error.code === "EBADF";
+    yield* wait(shell.printError(isWriteError ? `write error: ${error.message}` : error.message));
     return 1;
   } finally {
     shell.command = outerCommand;
@@ -267,9 +297,10 @@ function* callBuiltin(shell: Shell, builtin: ShellBuiltin, args: readonly string
 /** `exec`: makes the redirections permanent, and replaces the shell with the program, if one is given. */
 function* runExec(shell: Shell, command: SimpleCommand, args: readonly string[]): Steps<number> {
   let rest = args.slice(1);
-  // the options of `exec` have no effect on mockube's programs
+  // Skip the options of `exec`, which have no effect on mockube's programs. Only `-a` takes a value.
   while (/^-[acl]/.test(rest[0] ?? "")) rest = rest.slice(rest[0] === "-a" ? 2 : 1);
   if (rest[0] === "--") rest = rest.slice(1);
+
   try {
     yield* redirect(shell, command.redirections, false);
   } catch (error) {
@@ -278,6 +309,7 @@ function* runExec(shell: Shell, command: SimpleCommand, args: readonly string[])
     throw new ShellExit(status);
   }
   if (rest.length === 0) return 0;
+
   const env = yield* buildEnvironment(shell, command);
   const outerCommand = shell.command;
   shell.command = "exec";
@@ -334,9 +366,11 @@ function* formatAssignments(shell: Shell, assignments: readonly Assignment[]): S
 function* traceCommand(shell: Shell, { assignments }: SimpleCommand, args: readonly string[]): Steps<void> {
   const texts = yield* formatAssignments(shell, assignments);
   const words = args.map((word) => quoteForTrace(word, shell.dialect));
-  // bash prints a line for each assignment
   if (shell.isBash) {
-    for (const text of texts.splice(0)) yield* wait(trace(shell, text));
+    // Bash prints each assignment on its own line.
+    for (const text of texts) yield* wait(trace(shell, text));
+    yield* wait(trace(shell, words.join(" ")));
+  } else {
+    yield* wait(trace(shell, [...texts, ...words].join(" ")));
   }
-  yield* wait(trace(shell, [...texts, ...words].join(" ")));
 }

@@ -70,6 +70,50 @@ async function readAvailableLines(process: Process, input: ProgramInput): Promis
   return decode(bytes) + ((await readOneLine(process, input)) ?? "");
 }
 
+/** The part of a script that has been read from stdin, but not parsed yet. */
+class ScriptBuffer {
+  private text = "";
+  private line = 1;
+  private readonly memory: Allocation;
+  isAtEof = false;
+
+  constructor(
+    private readonly shell: Shell,
+    private readonly input: ProgramInput,
+  ) {
+    this.memory = new Allocation(shell.process);
+  }
+
+  get isEmpty(): boolean {
+    return this.text === "";
+  }
+
+  /** Adds the result of a read, which is undefined at the end of the input. */
+  append(more: string | undefined): void {
+    if (more === undefined) this.isAtEof = true;
+    else this.text += more;
+    this.memory.resize(this.text.length);
+  }
+
+  /** Parses and removes the next command list. After a syntax error, the buffer is unchanged. */
+  takeCommands(): CommandList | undefined {
+    const parser = createParser(this.shell, this.text, this.line);
+    parser.mayGrow = !this.isAtEof;
+    const list = parser.next();
+    const { rest } = parser;
+    this.line = parser.currentLine;
+    // Bash returns the unparsed text to stdin. Other shells keep it, and parse it before they read more.
+    if (this.shell.isBash) {
+      if (rest !== "") this.input.unread(encode(rest));
+      this.text = "";
+      this.isAtEof = false;
+    } else {
+      this.text = rest;
+    }
+    return list;
+  }
+}
+
 /**
  * Runs commands from stdin. Bash reads only to the end of each command, leaving the rest as its input. The other shells
  * read ahead.
@@ -77,35 +121,23 @@ async function readAvailableLines(process: Process, input: ProgramInput): Promis
 export async function runInput(shell: Shell): Promise<number> {
   const readMore = shell.isBash ? readOneLine : readAvailableLines;
   const { stdin } = shell.process;
+  const buffer = new ScriptBuffer(shell, stdin);
   let status = 0;
-  let text = "";
-  let line = 1;
-  let isAtEof = false;
-  const memory = new Allocation(shell.process);
-  for (let linesToRead = 1; ; ) {
-    // While a command is incomplete, read twice as many lines each time, to limit how often it is reparsed.
-    for (let lines = 0; !isAtEof && lines < linesToRead; lines++) {
-      const more = await readMore(shell.process, stdin);
-      if (more === undefined) isAtEof = true;
-      else text += more;
-      memory.resize(text.length);
-    }
-    if (isAtEof && text === "") return status;
-    const parser = createParser(shell, text, line);
-    parser.mayGrow = !isAtEof;
+  let linesToRead = 1;
+  for (;;) {
+    for (let lines = 0; !buffer.isAtEof && lines < linesToRead; lines++)
+      buffer.append(await readMore(shell.process, stdin));
+    if (buffer.isAtEof && buffer.isEmpty) return status;
+
     try {
-      const list = parser.next();
-      const { rest } = parser;
-      // Bash returns the unparsed text to stdin. Other shells keep it, and parse it before they read more.
-      if (rest !== "" && shell.isBash) stdin.unread(encode(rest));
-      line = parser.currentLine;
-      text = shell.isBash ? "" : rest;
-      if (shell.isBash) isAtEof = false;
-      linesToRead = text === "" ? 1 : 0;
+      const list = buffer.takeCommands();
+      linesToRead = buffer.isEmpty ? 1 : 0;
       if (list) status = await runLine(shell, list, false);
       if (shell.pendingJump) return status;
     } catch (error) {
-      if (!(error instanceof ShellSyntaxError) || !error.isUnfinished || isAtEof) throw error;
+      const needsMoreInput = error instanceof ShellSyntaxError && error.isUnfinished && !buffer.isAtEof;
+      if (!needsMoreInput) throw error;
+      // While a command is incomplete, read twice as many lines each time, to limit how often it is reparsed.
       linesToRead = Math.max(1, linesToRead * 2);
     }
   }

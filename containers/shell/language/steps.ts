@@ -5,6 +5,7 @@
 // biome-ignore lint/suspicious/noExplicitAny: each yield has its own result type
 export type Steps<T> = Generator<Promise<unknown>, T, any>;
 
+/** A coroutine's equivalent of `await`, used as `yield* wait(value)`. */
 export function* wait<T>(value: T | Promise<T>): Steps<T> {
   return value instanceof Promise ? yield value : value;
 }
@@ -22,7 +23,7 @@ async function resume<T>(steps: Steps<T>, first: Promise<unknown>): Promise<T> {
       const result = await promise;
       next = steps.next(result);
     } catch (error) {
-      // if the generator does not catch the error, it is rethrown here
+      // If the generator does not catch the error, `steps.throw` rethrows it.
       next = steps.throw(error);
     }
     if (next.done) return next.value;

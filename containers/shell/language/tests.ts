@@ -106,23 +106,26 @@ export function* evaluateTest(shell: Shell, test: TestExpression): Steps<boolean
       if (test.operator === "-o") return shell.options.has(text as never);
       return lookUpOperator(TESTS, test.operator)(shell.process, text);
     }
-    case "binary": {
-      const { operator, left, right } = test;
-      if (Object.hasOwn(NUMBER_COMPARISONS, operator))
-        return NUMBER_COMPARISONS[operator](yield* expandToNumber(shell, left), yield* expandToNumber(shell, right));
-      const text = yield* expandToString(shell, left);
-      if (operator === "=~") return yield* matchesRegex(shell, text, right);
-      if (operator === "=" || operator === "==" || operator === "!=") {
-        const isMatch = matchesPattern(shell, yield* expandToPattern(shell, right), text, true);
-        return operator === "!=" ? !isMatch : isMatch;
-      }
-      return lookUpOperator(COMPARISONS, operator)(shell.process, text, yield* expandToString(shell, right), true);
-    }
+    case "binary":
+      return yield* evaluateComparison(shell, test.operator, test.left, test.right);
   }
 }
 
-const [compileRegex, compileCaselessRegex] = [false, true].map((ignoreCase) =>
-  memoize((source) => new Regex(fromBytes(encode(source)), { extended: true, ignoreCase })),
+function* evaluateComparison(shell: Shell, operator: string, left: ShellWord, right: ShellWord): Steps<boolean> {
+  if (Object.hasOwn(NUMBER_COMPARISONS, operator))
+    return NUMBER_COMPARISONS[operator](yield* expandToNumber(shell, left), yield* expandToNumber(shell, right));
+  const text = yield* expandToString(shell, left);
+  if (operator === "=~") return yield* matchesRegex(shell, text, right);
+  if (operator === "=" || operator === "==" || operator === "!=") {
+    const isMatch = matchesPattern(shell, yield* expandToPattern(shell, right), text, true);
+    return operator === "!=" ? !isMatch : isMatch;
+  }
+  return lookUpOperator(COMPARISONS, operator)(shell.process, text, yield* expandToString(shell, right), true);
+}
+
+const compileRegex = memoize((source) => new Regex(fromBytes(encode(source)), { extended: true, ignoreCase: false }));
+const compileCaselessRegex = memoize(
+  (source) => new Regex(fromBytes(encode(source)), { extended: true, ignoreCase: true }),
 );
 
 /** Implements `=~`. Quoted parts of the pattern match literally. The captured groups are stored in BASH_REMATCH. */
@@ -134,9 +137,8 @@ function* matchesRegex(shell: Shell, text: string, word: ShellWord): Steps<boole
     source += isQuoted ? value.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&") : value;
   }
   try {
-    const match = (shell.extras.has("nocasematch") ? compileCaselessRegex : compileRegex)(source).find(
-      fromBytes(encode(text)),
-    );
+    const compile = shell.extras.has("nocasematch") ? compileCaselessRegex : compileRegex;
+    const match = compile(source).find(fromBytes(encode(text)));
     const groups = Array.from(match?.groups ?? [], (group, i) => [String(i), decode(toBytes(group ?? ""))] as const);
     shell.variables.setItems("BASH_REMATCH", new Map(groups));
     return match !== undefined;

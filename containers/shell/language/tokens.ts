@@ -6,6 +6,7 @@ import { ShellSyntaxError } from "./errors.js";
 import { createWord, ShellScanner } from "./scanner.js";
 import type { Redirection, ShellWord, WordPart } from "./tree.js";
 
+/** `from` is the token's offset in the script. */
 export type ShellToken =
   | { readonly kind: "word"; readonly word: ShellWord; readonly from: number }
   /** A "sign" is a control operator such as `&&`, a line break (`newline`), or the end of the input (`end`). */
@@ -13,7 +14,9 @@ export type ShellToken =
   | {
       readonly kind: "redirection";
       readonly operator: string;
+      /** The file descriptor before the operator, as in `2>`. */
       readonly number?: number;
+      /** The name in `{name}>`. */
       readonly variable?: string;
       readonly from: number;
     };
@@ -47,6 +50,11 @@ const BASH_SIGNS = /&&|\|\||\|&|;;&|;;|;&|[;&|()]/y;
 /** Captures a file descriptor or a `{variable}`, then the operator. `&>` and `&>>` are in a fourth group. */
 const BASH_REDIRECTION = /(?:(\d+)|\{([A-Za-z_]\w*)\})?(<<<|<<-|<<|<&|<>|<|>>|>&|>\||>)|(&>>?)/y;
 const ASH_REDIRECTION = /(\d+)?(<<-|<<|<&|<>|<|>>|>&|>\||>|&>>?)/y;
+const REDIRECTIONS: Readonly<Record<Dialect, RegExp>> = {
+  dash: DASH_REDIRECTION,
+  ash: ASH_REDIRECTION,
+  bash: BASH_REDIRECTION,
+};
 
 interface ShellLanguage {
   readonly dialect: Dialect;
@@ -128,8 +136,9 @@ export abstract class ShellLexer extends ShellScanner {
       this.readHereDocs();
       return { kind: "sign", sign: "newline", from };
     }
+
     const { isBash, isDash } = this;
-    const redirection = isBash ? BASH_REDIRECTION : isDash ? DASH_REDIRECTION : ASH_REDIRECTION;
+    const redirection = REDIRECTIONS[this.language.dialect];
     redirection.lastIndex = from;
     const match = redirection.exec(this.text);
     // `<(` and `>(` start a process substitution, which is a word.
@@ -146,6 +155,7 @@ export abstract class ShellLexer extends ShellScanner {
         ...(fileDescriptor === undefined ? {} : { number: Number(fileDescriptor) }),
       };
     }
+
     const sign = isProcessSubstitution ? undefined : this.match(isBash ? BASH_SIGNS : SIGNS);
     if (sign) return { kind: "sign", sign, from };
     return { kind: "word", word: this.word(), from };
@@ -182,17 +192,21 @@ export abstract class ShellLexer extends ShellScanner {
     if (!this.accept(word)) throw this.unexpected(word);
   }
 
+  /** Names the current token as the syntax errors of dash and ash do. */
+  private describeToken(): string {
+    const token = this.peek();
+    const names: Readonly<Record<string, string>> = { end: "end of file", newline: "newline" };
+    if (token.kind === "redirection") return "redirection";
+    if (token.kind === "sign") return names[token.sign] ?? `"${token.sign}"`;
+    const reservedWord = this.peekReservedWord();
+    return reservedWord === undefined ? "word" : `"${reservedWord}"`;
+  }
+
   /** Builds the syntax error for the current token, with one message each for dash, ash and bash. */
   protected unexpected(expected?: string): ShellSyntaxError {
     const token = this.peek();
     const isEnd = token.kind === "sign" && token.sign === "end";
-    const names: Readonly<Record<string, string>> = { end: "end of file", newline: "newline" };
-    const literal = this.peekReservedWord();
-    let name: string;
-    if (token.kind === "redirection") name = "redirection";
-    else if (token.kind === "sign") name = names[token.sign] ?? `"${token.sign}"`;
-    else if (literal === undefined) name = "word";
-    else name = `"${literal}"`;
+    const name = this.describeToken();
     const hint = expected === undefined ? "" : ` (expecting "${expected}")`;
     const line = token.kind === "sign" && token.sign === "newline" ? this.line - 1 : this.line;
     const sourceText = this.text.slice(token.from, this.position).trim() || "newline";
@@ -204,6 +218,7 @@ export abstract class ShellLexer extends ShellScanner {
       `syntax error: unexpected ${name}${hint}`,
       bashMessage,
     ] as const;
+
     // Bash reports an unexpected EOF on the line after the last.
     if (isEnd) return new ShellSyntaxError(messages, this.isBash && !this.text.endsWith("\n") ? line + 1 : line, true);
     const start = this.text.lastIndexOf("\n", token.from - 1) + 1;
@@ -224,25 +239,28 @@ export abstract class ShellLexer extends ShellScanner {
           return part.kind === "quotes" ? joinLiteralParts(part.parts) : "";
         })
         .join("");
-      let text = "";
-      for (;;) {
-        if (this.position >= this.text.length) {
-          // If no more text can follow, the end of the script also ends the here-document, as in real shells.
-          if (this.mayGrow) throw this.syntaxError("end of file unexpected", true);
-          break;
-        }
-        const newlineIndex = this.text.indexOf("\n", this.position);
-        let line = this.text.slice(this.position, newlineIndex < 0 ? this.text.length : newlineIndex);
-        this.position = newlineIndex < 0 ? this.text.length : newlineIndex + 1;
-        this.line++;
-        if (isIndented) line = line.replace(/^\t+/, "");
-        if (line === delimiter) break;
-        text += newlineIndex < 0 ? line : `${line}\n`;
-      }
+      const text = this.readHereDocText(delimiter, isIndented);
       redirection.target = isQuoted
         ? createWord([{ kind: "quotes", parts: [{ kind: "text", text, isQuoted: true }] }])
         : this.parseHereDocBody(text);
     }
+  }
+
+  /** Reads lines up to the delimiter. `isIndented` stands for `<<-`, which removes leading tabs. */
+  private readHereDocText(delimiter: string, isIndented: boolean): string {
+    let text = "";
+    while (this.position < this.text.length) {
+      const newlineIndex = this.text.indexOf("\n", this.position);
+      let line = this.text.slice(this.position, newlineIndex < 0 ? this.text.length : newlineIndex);
+      this.position = newlineIndex < 0 ? this.text.length : newlineIndex + 1;
+      this.line++;
+      if (isIndented) line = line.replace(/^\t+/, "");
+      if (line === delimiter) return text;
+      text += newlineIndex < 0 ? line : `${line}\n`;
+    }
+    // If no more text can follow, the end of the script also ends the here-document, as in real shells.
+    if (this.mayGrow) throw this.syntaxError("end of file unexpected", true);
+    return text;
   }
 
   /** Parses the body of a here-document with an unquoted delimiter. */

@@ -1,5 +1,5 @@
 import type { Process, Program } from "../../program.js";
-import { readOptions } from "../options.js";
+import { type CommandOptions, readOptions } from "../options.js";
 import { eachInput, readChunks } from "../streams.js";
 import { BufferedOutput, lineBatches } from "./bytes.js";
 
@@ -18,37 +18,57 @@ function showNonPrinting(line: string, withTabs: boolean): string {
   return text;
 }
 
-async function printFormatted(
-  process: Process,
-  paths: readonly string[],
-  has: (letter: string) => boolean,
-): Promise<number> {
+/** Applies the formatting options of `cat` to consecutive lines. */
+class CatFormatter {
+  private readonly showsLineEnds: boolean;
+  private readonly showsTabs: boolean;
+  private readonly showsNonPrinting: boolean;
+  private lineNumber = 0;
+  private wasPreviousEmpty = false;
+
+  constructor(private readonly options: CommandOptions) {
+    const { has } = options;
+    this.showsLineEnds = has("e") || has("E") || has("A");
+    this.showsTabs = has("t") || has("T") || has("A");
+    this.showsNonPrinting = has("v") || has("e") || has("t") || has("A");
+  }
+
+  /** Returns undefined for a repeated empty line that `-s` drops. */
+  format(line: string, endsWithNewline: boolean): string | undefined {
+    if (this.options.has("s") && line === "" && this.wasPreviousEmpty) return undefined;
+    this.wasPreviousEmpty = line === "";
+
+    const text = this.nextNumberColumn(line) + this.visibleText(line);
+    if (!endsWithNewline) return text;
+    return text + (this.showsLineEnds ? "$\n" : "\n");
+  }
+
+  /** `-n` numbers all lines, and `-b` only those that are not empty. */
+  private nextNumberColumn(line: string): string {
+    const isNumbered = this.options.has("b") ? line !== "" : this.options.has("n");
+    if (!isNumbered) return "";
+    this.lineNumber++;
+    return `${String(this.lineNumber).padStart(6)}\t`;
+  }
+
+  private visibleText(line: string): string {
+    if (this.showsNonPrinting) return showNonPrinting(line, this.showsTabs);
+    return this.showsTabs ? line.replaceAll("\t", "^I") : line;
+  }
+}
+
+function printFormatted(process: Process, options: CommandOptions): Promise<number> {
   const output = new BufferedOutput(process.stdout);
-  const showsLineEnds = has("e") || has("E") || has("A");
-  const showsTabs = has("t") || has("T") || has("A");
-  const showsNonPrinting = has("v") || has("e") || has("t") || has("A");
-  let lineNumber = 0;
-  let wasPreviousEmpty = false;
-  const code = await eachInput(process, paths, async (input) => {
+  const formatter = new CatFormatter(options);
+  return eachInput(process, options.rest, async (input) => {
     for await (const { lines, endsWithNewline } of lineBatches(process, input)) {
       for (const line of lines) {
-        if (has("s") && line === "" && wasPreviousEmpty) continue;
-        wasPreviousEmpty = line === "";
-        const isNumbered = has("b") ? line !== "" : has("n");
-        const text = showsNonPrinting
-          ? showNonPrinting(line, showsTabs)
-          : showsTabs
-            ? line.replaceAll("\t", "^I")
-            : line;
-        if (isNumbered) lineNumber++;
-        const numberColumn = isNumbered ? `${String(lineNumber).padStart(6)}\t` : "";
-        const lineEnd = endsWithNewline ? `${showsLineEnds ? "$" : ""}\n` : "";
-        await output.add(numberColumn + text + lineEnd);
+        const text = formatter.format(line, endsWithNewline);
+        if (text !== undefined) await output.add(text);
       }
       await output.flush();
     }
   });
-  return code;
 }
 
 /** Prints files as they are. */
@@ -59,6 +79,6 @@ export const printFiles = (process: Process, paths: readonly string[]): Promise<
 
 export const cat: Program = async (process) => {
   const options = readOptions(process.args, "n,number b,number-nonblank A,show-all s,squeeze-blank vteETu");
-  if ([..."nbvteAETs"].some(options.has)) return printFormatted(process, options.rest, options.has);
+  if ([..."nbvteAETs"].some(options.has)) return printFormatted(process, options);
   return printFiles(process, options.rest);
 };

@@ -2,6 +2,19 @@ import type { Program } from "../../program.js";
 import { readOptions, UsageError } from "../options.js";
 import { BufferedOutput, eachLine, requireInput } from "./bytes.js";
 
+/** The indexes of the output columns. */
+const ONLY_FIRST = 0;
+const ONLY_SECOND = 1;
+const COMMON = 2;
+
+/** Returns the column of the smaller line, which is printed next. A line is undefined if its file has ended. */
+function nextColumn(firstLine: string | undefined, secondLine: string | undefined): number {
+  if (secondLine === undefined) return ONLY_FIRST;
+  if (firstLine === undefined) return ONLY_SECOND;
+  if (firstLine === secondLine) return COMMON;
+  return firstLine < secondLine ? ONLY_FIRST : ONLY_SECOND;
+}
+
 /**
  * Compares two sorted files. The three columns show lines unique to the first, lines unique to the second, and common
  * lines.
@@ -14,17 +27,19 @@ export const comm: Program = async (process) => {
   const hidden = ["1", "2", "3"].map(options.has);
   const output = new BufferedOutput(process.stdout);
   const print = async (column: number, line: string): Promise<void> => {
+    if (hidden[column]) return;
     // Indent by one tab for each visible column to the left.
-    if (!hidden[column])
-      await output.add(`${"\t".repeat(hidden.slice(0, column).filter((isHidden) => !isHidden).length)}${line}\n`);
+    const tabs = hidden.slice(0, column).filter((isHidden) => !isHidden).length;
+    await output.add(`${"\t".repeat(tabs)}${line}\n`);
   };
-  let [a, b]: (string | undefined)[] = [(await first.next()).value, (await second.next()).value];
-  while (a !== undefined || b !== undefined) {
-    // The smaller line is printed next: in column 0 if it is `a`, 1 if it is `b`, and 2 if they are equal.
-    const column = b === undefined || (a !== undefined && a < b) ? 0 : a === undefined || b < a ? 1 : 2;
-    await print(column, (column === 1 ? b : a) as string);
-    if (column !== 1) a = (await first.next()).value;
-    if (column !== 0) b = (await second.next()).value;
+
+  let firstLine: string | undefined = (await first.next()).value;
+  let secondLine: string | undefined = (await second.next()).value;
+  while (firstLine !== undefined || secondLine !== undefined) {
+    const column = nextColumn(firstLine, secondLine);
+    await print(column, (column === ONLY_SECOND ? secondLine : firstLine) as string);
+    if (column !== ONLY_SECOND) firstLine = (await first.next()).value;
+    if (column !== ONLY_FIRST) secondLine = (await second.next()).value;
   }
   await output.flush();
   return 0;

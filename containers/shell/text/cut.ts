@@ -2,6 +2,7 @@ import type { Program } from "../../program.js";
 import { readOptions, UsageError } from "../options.js";
 import { BufferedOutput, eachFile, lineBatches, toBinaryString } from "./bytes.js";
 
+/** An inclusive range of positions, which count from 1. */
 type CutRange = readonly [first: number, last: number];
 
 /** Parses `1,3-5,7-`. Throws UsageError. */
@@ -9,12 +10,10 @@ function parseRanges(text: string): readonly CutRange[] {
   return text.split(",").map((part): CutRange => {
     const [, first, dash, last] = /^(\d*)(-?)(\d*)$/.exec(part) ?? [];
     if (first === undefined || part === "" || part === "-") throw new UsageError(`invalid number '${part}'`);
-    const range: CutRange = [
-      Number(first || 1),
-      dash === "" ? Number(first) : last === "" ? Number.POSITIVE_INFINITY : Number(last),
-    ];
-    if (range[0] < 1 || range[1] < range[0]) throw new UsageError(`invalid range ${part}`);
-    return range;
+    const start = Number(first || 1);
+    const end = dash === "" ? start : Number(last || Number.POSITIVE_INFINITY);
+    if (start < 1 || end < start) throw new UsageError(`invalid range ${part}`);
+    return [start, end];
   });
 }
 
@@ -41,9 +40,11 @@ export const cut: Program = async (process) => {
   const cutsFields = !options.has("b") && !options.has("c");
   if (!cutsFields && (options.has("d") || options.has("s")))
     throw new UsageError("suppressing non-delimited lines makes sense only when operating on fields");
+
   const ranges = parseRanges(list);
   const delimiter = toBinaryString(options.value("d") ?? "\t").slice(0, 1) || "\0";
-  const outputDelimiter = options.has("O") ? toBinaryString(options.value("O") as string) : cutsFields ? delimiter : "";
+  const defaultOutputDelimiter = cutsFields ? delimiter : "";
+  const outputDelimiter = options.has("O") ? toBinaryString(options.value("O") as string) : defaultOutputDelimiter;
   const isSingleByteRange = !cutsFields && ranges.length === 1 && !options.has("complement");
   const cutLine = (line: string): string | undefined => {
     if (isSingleByteRange) {
@@ -56,6 +57,7 @@ export const cut: Program = async (process) => {
       .map((i) => parts[i])
       .join(outputDelimiter);
   };
+
   const output = new BufferedOutput(process.stdout);
   return eachFile(process, options.rest, async (input) => {
     for await (const { lines } of lineBatches(process, input)) {

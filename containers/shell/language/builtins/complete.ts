@@ -1,6 +1,6 @@
 /** The `complete` builtin, which defines tab completion for a command's arguments. */
 
-import { readOptions } from "../../options.js";
+import { type CommandOptions, readOptions } from "../../options.js";
 import type { Shell } from "../shell.js";
 import type { ShellBuiltin } from "./index.js";
 
@@ -9,8 +9,11 @@ export interface CompletionRule {
   readonly cobra?: string;
   /** A program that prints the completions: `complete -C`. */
   readonly program?: string;
+  /** A fixed list of completions: `complete -W`. */
   readonly words?: readonly string[];
+  /** Whether file names are offered. */
   readonly hasFiles?: boolean;
+  /** Whether folder names are offered. */
   readonly hasFolders?: boolean;
   /** No space is appended after a completion. */
   readonly isOpen?: boolean;
@@ -33,6 +36,26 @@ async function printRules(shell: Shell, names: readonly string[]): Promise<numbe
   return status;
 }
 
+/** `optionArgs` holds the same options as they were typed. */
+function createRule(options: CommandOptions, optionArgs: readonly string[]): CompletionRule {
+  const [, cobra] = /^__start_(.+)$/.exec(options.value("F") ?? "") ?? [];
+  const program = options.value("C");
+  const words = options.value("W")?.split(/\s+/);
+  const optionWords = [...options.values("o"), ...options.values("A")];
+  return {
+    ...(cobra === undefined ? {} : { cobra }),
+    ...(program === undefined ? {} : { program }),
+    ...(words ? { words } : {}),
+    hasFiles:
+      options.has("f") ||
+      optionWords.some((word) => /^(?:default|bashdefault|file)$/.test(word)) ||
+      (options.has("F") && cobra === undefined),
+    hasFolders: options.has("d") || optionWords.some((word) => /^(?:dirnames|directory)$/.test(word)),
+    isOpen: optionWords.includes("nospace"),
+    text: optionArgs.map((word) => `${quoted(word)} `).join(""),
+  };
+}
+
 /**
  * Defines, prints or removes completion rules. Completion functions (`-F`) are never run. If the function is one of
  * cobra's, such as `__start_kubectl`, the shell asks `kubectl` for completions directly.
@@ -46,25 +69,7 @@ export const complete: ShellBuiltin = (shell, args) => {
     for (const name of names) shell.completions.delete(name);
     return 0;
   }
-  const [, cobra] = /^__start_(.+)$/.exec(options.value("F") ?? "") ?? [];
-  const program = options.value("C");
-  const words = options.value("W")?.split(/\s+/);
-  const optionWords = [...options.values("o"), ...options.values("A")];
-  const rule: CompletionRule = {
-    ...(cobra === undefined ? {} : { cobra }),
-    ...(program === undefined ? {} : { program }),
-    ...(words ? { words } : {}),
-    hasFiles:
-      options.has("f") ||
-      optionWords.some((word) => /^(?:default|bashdefault|file)$/.test(word)) ||
-      (options.has("F") && cobra === undefined),
-    hasFolders: options.has("d") || optionWords.some((word) => /^(?:dirnames|directory)$/.test(word)),
-    isOpen: optionWords.includes("nospace"),
-    text: args
-      .slice(1, args.length - names.length)
-      .map((word) => `${quoted(word)} `)
-      .join(""),
-  };
+  const rule = createRule(options, args.slice(1, args.length - names.length));
   for (const name of names) shell.completions.set(name, rule);
   return 0;
 };

@@ -86,35 +86,43 @@ export const evalBuiltin: ShellBuiltin = async (shell, args) => {
   }
 };
 
-export const source: ShellBuiltin = async (shell, args) => {
-  const [, name, ...words] = args[1] === "--" ? args.slice(1) : args;
-  if (name === undefined) throw new ShellError("filename argument required");
+/** Searches PATH and then the working directory, unless the name contains a slash. */
+function findSourceFile(shell: Shell, name: string): string {
   const { files } = shell.process;
   const pathCandidates = name.includes("/")
     ? []
     : (shell.get("PATH") ?? "").split(":").map((folder) => `${folder || "."}/${name}`);
-  const path = [...pathCandidates, name].find((candidate) => files.kind(candidate) === "file") ?? name;
+  return [...pathCandidates, name].find((candidate) => files.kind(candidate) === "file") ?? name;
+}
+
+/** The error of dash and ash for a file that `source` cannot read. */
+function unreadableSourceError(name: string, error: SystemError): ShellError {
+  if (!name.includes("/")) return new ShellError(`${name}: not found`);
+  return new ShellError([
+    `cannot open ${name}: ${error.code === "ENOENT" ? "No such file" : error.message}`,
+    `can't open '${name}': ${error.message}`,
+    "",
+  ]);
+}
+
+export const source: ShellBuiltin = async (shell, args) => {
+  const [, name, ...words] = args[1] === "--" ? args.slice(1) : args;
+  if (name === undefined) throw new ShellError("filename argument required");
+  const path = findSourceFile(shell, name);
   let text: string;
   try {
     text = decode(await readAll(shell.process, openInput(shell.process, path)));
   } catch (error) {
     if (!(error instanceof SystemError)) throw error;
-    if (shell.isBash) {
-      shell.command = undefined;
-      await shell.printError(`${name}: ${error.message}`);
-      return 1;
-    }
-    if (!name.includes("/")) throw new ShellError(`${name}: not found`);
-    throw new ShellError([
-      `cannot open ${name}: ${error.code === "ENOENT" ? "No such file" : error.message}`,
-      `can't open '${name}': ${error.message}`,
-      "",
-    ]);
+    if (!shell.isBash) throw unreadableSourceError(name, error);
+    shell.command = undefined;
+    await shell.printError(`${name}: ${error.message}`);
+    return 1;
   }
-  const { positional, command, isInFile, textName, fileName } = shell;
+
+  const { positional, command, isInFile, textName, fileName, calls } = shell;
   if (words.length > 0) shell.positional = words;
   shell.isInFile = true;
-  const { calls } = shell;
   shell.calls = ["source", ...calls];
   // Make error messages name the sourced file. Dash and busybox print it where the command's name goes, and bash prints
   // it instead of the script's name.
@@ -138,18 +146,22 @@ function parseTrapEvent(word: string, isBash: boolean): TrapEvent | undefined {
   return isBash && (name === "ERR" || name === "DEBUG" || name === "RETURN") ? name : parseSignal(word);
 }
 
+function formatTraps(shell: Shell): string {
+  // List EXIT first, then signals by number, then bash's other events.
+  const sortKey = (event: TrapEvent): number => {
+    if (event in SIGNALS) return SIGNALS[event as Signal];
+    return event === "EXIT" ? 0 : 99;
+  };
+  const traps = [...shell.traps.entries()].sort(([a], [b]) => sortKey(a) - sortKey(b));
+  const nameOf = (event: TrapEvent): string => (shell.isBash && event in SIGNALS ? `SIG${event}` : event);
+  const lines = traps.map(([event, action]) => `trap -- '${action.replaceAll("'", "'\\''")}' ${nameOf(event)}\n`);
+  return lines.join("");
+}
+
 export const trap: ShellBuiltin = async (shell, args) => {
   const words = args.slice(args[1] === "--" ? 2 : 1);
   if (words.length === 0 || words[0] === "-p") {
-    // List EXIT first, then signals by number, then bash's other events.
-    const sortKey = (event: TrapEvent): number => {
-      if (event in SIGNALS) return SIGNALS[event as Signal];
-      return event === "EXIT" ? 0 : 99;
-    };
-    const traps = [...shell.traps.entries()].sort(([a], [b]) => sortKey(a) - sortKey(b));
-    const nameOf = (event: TrapEvent): string => (shell.isBash && event in SIGNALS ? `SIG${event}` : event);
-    const lines = traps.map(([event, action]) => `trap -- '${action.replaceAll("'", "'\\''")}' ${nameOf(event)}\n`);
-    await shell.process.stdout.write(lines.join(""));
+    await shell.process.stdout.write(formatTraps(shell));
     return 0;
   }
   // The action is omitted if there is only one argument, or if the first argument is a number. The traps are then
@@ -158,12 +170,13 @@ export const trap: ShellBuiltin = async (shell, args) => {
   let status = 0;
   for (const word of events) {
     const event = parseTrapEvent(word, shell.isBash);
-    if (event) shell.traps.set(event, action === "-" ? undefined : action);
-    else {
-      if (shell.isDash) await shell.print(`trap: ${word}: bad trap\n`);
-      else await shell.printError(`${word}: invalid signal specification`);
-      status = 1;
+    if (event) {
+      shell.traps.set(event, action === "-" ? undefined : action);
+      continue;
     }
+    if (shell.isDash) await shell.print(`trap: ${word}: bad trap\n`);
+    else await shell.printError(`${word}: invalid signal specification`);
+    status = 1;
   }
   return status;
 };

@@ -1,4 +1,5 @@
 import { Allocation, ENTRY_OVERHEAD } from "../../memory.js";
+import type { CommandOptions } from "../../options.js";
 import { decode } from "../bytes.js";
 import { ShellError } from "../errors.js";
 import { quoteForTrace } from "../trace.js";
@@ -9,26 +10,32 @@ import { parseBuiltinOptions, readUpTo } from "./read.js";
 const DEFAULT_QUANTUM = 5000;
 const NEWLINE = 10;
 
+function numericOption(options: CommandOptions, letter: string, fallback: number): number {
+  const text = options.value(letter);
+  if (text !== undefined && !/^\d+$/.test(text))
+    throw new ShellError(`${text}: invalid ${letter === "u" ? "file descriptor specification" : "line count"}`);
+  return Number(text ?? fallback);
+}
+
+/** An empty delimiter, as in `-d ''`, means the NUL byte. */
+const toDelimiterByte = (delimiter: string | undefined): number =>
+  delimiter === undefined ? NEWLINE : (Buffer.from(delimiter)[0] ?? 0);
+
 /** `mapfile`, also called `readarray`: reads lines into an array. */
 export const mapfile: ShellBuiltin = async (shell, args) => {
   const options = parseBuiltinOptions(shell, args, "td:n:s:O:u:C:c:");
-  const numericOption = (letter: string, fallback: number): number => {
-    const text = options.value(letter);
-    if (text !== undefined && !/^\d+$/.test(text))
-      throw new ShellError(`${text}: invalid ${letter === "u" ? "file descriptor specification" : "line count"}`);
-    return Number(text ?? fallback);
-  };
-  const fd = numericOption("u", 0);
+  const fd = numericOption(options, "u", 0);
   const source = shell.process.descriptors.get(fd)?.source;
   if (!source) throw new ShellError(`${fd}: invalid file descriptor: Bad file descriptor`, 1);
-  const linesToSkip = numericOption("s", 0);
-  const firstIndex = numericOption("O", 0);
-  const quantum = numericOption("c", DEFAULT_QUANTUM);
-  const maxLines = numericOption("n", 0) || Number.POSITIVE_INFINITY;
+  const linesToSkip = numericOption(options, "s", 0);
+  const firstIndex = numericOption(options, "O", 0);
+  const quantum = numericOption(options, "c", DEFAULT_QUANTUM);
+  const maxLines = numericOption(options, "n", 0) || Number.POSITIVE_INFINITY;
   const name = options.rest[0] ?? "MAPFILE";
   const callback = options.value("C");
-  const delimiter = options.value("d");
-  const delimiterByte = delimiter === undefined ? NEWLINE : (Buffer.from(delimiter)[0] ?? 0);
+  const delimiterByte = toDelimiterByte(options.value("d"));
+  const lineEnding = options.has("t") ? "" : decode(Uint8Array.of(delimiterByte));
+
   // With `-O`, keep the array's existing elements.
   const lines = new Map(options.has("O") ? shell.variables.find(name)?.items : []);
   const memory = new Allocation(shell.process);
@@ -37,15 +44,17 @@ export const mapfile: ShellBuiltin = async (shell, args) => {
       delimiterByte,
       maxBytes: Number.POSITIVE_INFINITY,
     });
-    if (text === "" && status !== 0) break;
+    const hasInputEnded = status !== 0;
+    if (text === "" && hasInputEnded) break;
     const index = read - linesToSkip;
     if (index < 0) continue;
-    const line = options.has("t") || status !== 0 ? text : text + decode(Uint8Array.of(delimiterByte));
+
+    const line = hasInputEnded ? text : text + lineEnding;
     if (callback !== undefined && (index + 1) % quantum === 0)
       await shell.evaluate(`${callback} ${firstIndex + index} ${quoteForTrace(line, "bash")}`);
     memory.grow(ENTRY_OVERHEAD + line.length);
     lines.set(String(firstIndex + index), line);
-    if (status !== 0) break;
+    if (hasInputEnded) break;
   }
   memory.free();
   shell.variables.setItems(name, lines);

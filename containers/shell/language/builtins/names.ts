@@ -34,24 +34,47 @@ function describeCommand({ isBash, isDash }: Shell, { kind, text }: CommandMeani
   return texts[kind];
 }
 
+const notFoundStatus = (shell: Shell): number => (shell.isBash ? 1 : 127);
+
 export const type: ShellBuiltin = async (shell, args) => {
   const printsKindOnly = args.includes("-t");
   const printsPathOnly = args.includes("-p") || args.includes("-P");
+  const formatMeaning = (name: string, meaning: CommandMeaning): string => {
+    if (printsPathOnly) return meaning.kind === "file" ? `${meaning.text}\n` : "";
+    if (printsKindOnly) return `${meaning.kind}\n`;
+    return `${name} is ${describeCommand(shell, meaning)}\n`;
+  };
+
   let status = 0;
   for (const name of args.slice(1).filter((arg) => !/^-[tpPaf]+$/.test(arg))) {
     const meaning = lookUpCommand(shell, name);
-    if (!meaning) {
-      status = shell.isBash ? 1 : 127;
-      if (shell.isBash && !printsKindOnly && !printsPathOnly) await shell.printError(`${name}: not found`);
-      else if (!printsKindOnly && !printsPathOnly) await shell.process.stdout.write(`${name}: not found\n`);
-    } else if (printsPathOnly) await shell.process.stdout.write(meaning.kind === "file" ? `${meaning.text}\n` : "");
-    else
-      await shell.process.stdout.write(
-        `${printsKindOnly ? meaning.kind : `${name} is ${describeCommand(shell, meaning)}`}\n`,
-      );
+    if (meaning) {
+      await shell.process.stdout.write(formatMeaning(name, meaning));
+      continue;
+    }
+    status = notFoundStatus(shell);
+    if (printsKindOnly || printsPathOnly) continue;
+    if (shell.isBash) await shell.printError(`${name}: not found`);
+    else await shell.process.stdout.write(`${name}: not found\n`);
   }
   return status;
 };
+
+/** Implements `command -v`, which succeeds if any name is found. */
+async function printResolvedNames(shell: Shell, operands: readonly string[]): Promise<number> {
+  // Only bash accepts several names.
+  const names = shell.isBash ? operands : operands.slice(0, 1);
+  let isFound = false;
+  for (const name of names) {
+    const meaning = lookUpCommand(shell, name);
+    if (!meaning) continue;
+    isFound = true;
+    await shell.process.stdout.write(
+      `${meaning.kind === "alias" ? `alias ${name}='${meaning.text}'` : meaning.text}\n`,
+    );
+  }
+  return isFound ? 0 : notFoundStatus(shell);
+}
 
 /**
  * The `command` builtin: runs a builtin or program even if a function has the same name. With `-v` or `-V`, it
@@ -60,26 +83,14 @@ export const type: ShellBuiltin = async (shell, args) => {
 export const command: ShellBuiltin = async (shell, args) => {
   const [option] = args.slice(1);
   if (option === "-V") return type(shell, args.slice(1));
-  if (option === "-v") {
-    // only bash accepts several names
-    const names = shell.isBash ? args.slice(2) : args.slice(2, 3);
-    let isFound = false;
-    for (const name of names) {
-      const meaning = lookUpCommand(shell, name);
-      if (!meaning) continue;
-      isFound = true;
-      await shell.process.stdout.write(
-        `${meaning.kind === "alias" ? `alias ${name}='${meaning.text}'` : meaning.text}\n`,
-      );
-    }
-    if (isFound) return 0;
-    return shell.isBash ? 1 : 127;
-  }
+  if (option === "-v") return printResolvedNames(shell, args.slice(2));
+
   const words = args.slice(option === "-p" || option === "--" ? 2 : 1);
   if (words.length === 0) return 0;
   const handler = findBuiltin(shell.dialect, words[0]);
   shell.command = handler ? words[0] : undefined;
   if (handler) return handler(shell, words);
+
   const env = shell.variables.environment();
   const programOrStatus = await findProgram(shell, words, env);
   return typeof programOrStatus === "number"
@@ -135,7 +146,9 @@ export const unalias: ShellBuiltin = async (shell, args) => {
   if (args[1] === "-a") shell.aliases.clear();
   let status = 0;
   for (const name of args.slice(1)) {
-    if (name === "-a" || shell.aliases.delete(name)) continue;
+    if (name === "-a") continue;
+    const wasDefined = shell.aliases.delete(name);
+    if (wasDefined) continue;
     await reportNotFound(shell, "unalias", name);
     status = 1;
   }

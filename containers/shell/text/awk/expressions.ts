@@ -11,6 +11,9 @@ const ARITHMETIC_LEVELS = [
 ];
 const MAX_DEPTH = 500;
 
+const isAssignable = (node: AwkExpression): node is AwkTarget =>
+  node.kind === "name" || node.kind === "element" || node.kind === "field";
+
 /** Parses expressions, from the lowest precedence to the highest. */
 export class ExpressionParser {
   protected token: AwkToken;
@@ -61,7 +64,8 @@ export class ExpressionParser {
   }
 
   protected expectName(...kinds: readonly TokenKind[]): string {
-    if (!(kinds.length > 0 ? kinds : ["name"]).includes(this.token.kind)) this.fail();
+    const acceptedKinds = kinds.length > 0 ? kinds : ["name"];
+    if (!acceptedKinds.includes(this.token.kind)) this.fail();
     return this.advance().text;
   }
 
@@ -115,8 +119,7 @@ export class ExpressionParser {
   }
 
   private toAssignable(node: AwkExpression): AwkTarget {
-    if (node.kind === "name" || node.kind === "element" || node.kind === "field") return node;
-    return this.fail();
+    return isAssignable(node) ? node : this.fail();
   }
 
   private parseConditional(): AwkExpression {
@@ -165,8 +168,9 @@ export class ExpressionParser {
 
   private parseRelation(): AwkExpression {
     const left = this.parsePipedGetline(this.parseConcatenation());
-    if (this.token.kind !== "mark" || !RELATIONS.has(this.token.text) || (this.isInPrint && this.token.text === ">"))
-      return left;
+    const isRelation = this.token.kind === "mark" && RELATIONS.has(this.token.text);
+    const isRedirection = this.isInPrint && this.token.text === ">";
+    if (!isRelation || isRedirection) return left;
     return {
       kind: "binary",
       operator: this.advance().text,
@@ -225,7 +229,7 @@ export class ExpressionParser {
   private parsePower(): AwkExpression {
     const left = this.parseIncrement();
     if (!this.accept("^")) return left;
-    // exponentiation is right-associative, and the exponent may have a sign
+    // Exponentiation is right-associative, and the exponent may have a sign.
     const right = this.isAt("-", "+", "!") ? this.parseUnary() : this.parsePower();
     return { kind: "binary", operator: "^", left, right };
   }
@@ -236,8 +240,7 @@ export class ExpressionParser {
       return { kind: "step", delta, isPrefix: true, to: this.toAssignable(this.parsePrimary()) };
     }
     const node = this.parsePrimary();
-    if (!this.isAt("++", "--") || !(node.kind === "name" || node.kind === "element" || node.kind === "field"))
-      return node;
+    if (!this.isAt("++", "--") || !isAssignable(node)) return node;
     return { kind: "step", delta: this.advance().text === "++" ? 1 : -1, isPrefix: false, to: node };
   }
 
@@ -249,12 +252,7 @@ export class ExpressionParser {
     const { token } = this;
     if (token.kind === "number") return { kind: "constant", value: Number(this.advance().text) };
     if (token.kind === "string") return { kind: "constant", value: this.advance().text };
-    if (token.kind === "name") {
-      const name = this.advance().text;
-      if (this.accept("[")) return { kind: "element", name, keys: this.parseList("]") };
-      // `length` can be called without parentheses.
-      return name === "length" ? { kind: "call", name, args: [], line: token.line } : { kind: "name", name };
-    }
+    if (token.kind === "name") return this.parseVariable();
     if (token.kind === "function") {
       const name = this.advance().text;
       // Consume the opening parenthesis.
@@ -273,15 +271,22 @@ export class ExpressionParser {
       if (items.length === 0) this.fail();
       return items.length > 1 ? { kind: "list", items } : items[0];
     }
-    if (this.accept("getline")) {
-      const to = this.parseOptionalTarget();
-      return {
-        kind: "getline",
-        to,
-        ...(this.accept("<") && { from: { kind: "file" as const, source: this.parsePrimary() } }),
-      };
-    }
+    if (this.accept("getline")) return this.parseGetline();
     return this.fail();
+  }
+
+  private parseVariable(): AwkExpression {
+    const { text: name, line } = this.advance();
+    if (this.accept("[")) return { kind: "element", name, keys: this.parseList("]") };
+    // `length` can be called without parentheses.
+    return name === "length" ? { kind: "call", name, args: [], line } : { kind: "name", name };
+  }
+
+  /** Parses the rest of `getline [VARIABLE] [< FILE]`. */
+  private parseGetline(): AwkExpression {
+    const to = this.parseOptionalTarget();
+    if (!this.accept("<")) return { kind: "getline", to };
+    return { kind: "getline", to, from: { kind: "file", source: this.parsePrimary() } };
   }
 
   /** Parses the inside of parentheses, where `>` is a comparison even in a `print` statement. */

@@ -17,6 +17,7 @@ const ASSIGNMENT = /^([A-Za-z_]\w*)=([\s\S]*)$/;
 
 /** Reads the files in ARGV in order. Operands such as `a=b` assign variables between files. */
 class Operands implements MainInput {
+  /** Whether a file could not be opened or read. */
   hasFailed = false;
   private argIndex = 1;
   private hasTriedInput = false;
@@ -84,8 +85,10 @@ class Operands implements MainInput {
 
   private async openFile(path: string): Promise<boolean> {
     const input = await tryOrReport(this.machine.process, path, () => openInput(this.machine.process, path));
-    this.hasFailed ||= !input;
-    if (!input) return false;
+    if (!input) {
+      this.hasFailed = true;
+      return false;
+    }
     this.reader = new RecordReader(this.machine.process, input);
     this.close = input.close;
     this.machine.globalVariable("FILENAME").value = path === "-" ? "" : toBinaryString(path);
@@ -102,21 +105,26 @@ function tryAssign(machine: AwkMachine, word: string): boolean {
   return true;
 }
 
+/** Reads every record, and runs the main rules on it if there are any. */
+async function processRecords(machine: AwkMachine, { rules }: AwkEntryPoints, input: Operands): Promise<void> {
+  for (let record = await input.next(); record !== undefined; record = input.takeBuffered() ?? (await input.next())) {
+    machine.record.set(record);
+    if (rules === undefined) continue;
+    const wait = machine.run(rules);
+    if (wait) await wait;
+    if (machine.stopReason === "exit") return;
+    if (machine.stopReason === "nextfile") input.skipFile();
+  }
+}
+
 async function execute(machine: AwkMachine, entryPoints: AwkEntryPoints, input: Operands): Promise<number> {
-  const hasExited = (): boolean => machine.stopReason === "exit";
   if (entryPoints.begin !== undefined) await machine.run(entryPoints.begin);
-  if (!hasExited() && (entryPoints.rules !== undefined || entryPoints.end !== undefined))
-    for (let record = await input.next(); record !== undefined; record = input.takeBuffered() ?? (await input.next())) {
-      machine.record.set(record);
-      if (entryPoints.rules === undefined) continue;
-      const wait = machine.run(entryPoints.rules);
-      if (wait) await wait;
-      if (hasExited()) break;
-      if (machine.stopReason === "nextfile") input.skipFile();
-    }
+  const readsInput = entryPoints.rules !== undefined || entryPoints.end !== undefined;
+  if (readsInput && machine.stopReason !== "exit") await processRecords(machine, entryPoints, input);
   // The END rules run even after an `exit` in BEGIN or in a main rule.
   if (entryPoints.end !== undefined) await machine.run(entryPoints.end);
   await machine.streams.closeAll();
+
   if (machine.exitCode || !input.hasFailed) return machine.exitCode;
   return isGnu(machine.process.files) ? 2 : 1;
 }
@@ -128,16 +136,20 @@ export const awk: Program = withErrorExitCode([1, 2], async (process) => {
   const compiler = new Compiler(program.functions);
   const entryPoints = compiler.program(program);
   const machine = new AwkMachine(process, new AwkStreams(process), compiler.instructions);
+
   const separator = options.value("F");
   // POSIX: `-F t` sets the field separator to a tab.
   if (separator !== undefined)
     machine.globalVariable("FS").value = separator === "t" ? "\t" : decodeAwkEscapes(toBinaryString(separator));
-  for (const word of options.values("v"))
+  for (const word of options.values("v")) {
     if (!tryAssign(machine, toBinaryString(word))) throw new UsageError(`invalid -v argument '${word}'`);
+  }
   machine.globalVariable("ARGC").value = words.length + 1;
   machine.globalVariable("ARGV").value = new Map(
     ["awk", ...words].map((word, i): [string, AwkValue] => [String(i), new InputText(toBinaryString(word))]),
   );
-  machine.main = new Operands(machine);
-  return execute(machine, entryPoints, machine.main as Operands);
+
+  const input = new Operands(machine);
+  machine.main = input;
+  return execute(machine, entryPoints, input);
 });

@@ -4,37 +4,49 @@ import { type AwkValue, toNumber } from "./values.js";
 /** Matches `%[flags][width][.precision][length]type`. The length is ignored. */
 const SPEC = /%([-+ #0]*)(\d+|\*)?(?:\.(\d+|\*)?)?[hlLqjzt]*([\s\S])/g;
 
+/** A conversion such as `%-8.2f`, with any `*` replaced by its argument. */
+interface AwkConversion {
+  readonly flags: string;
+  readonly width: number;
+  readonly precision: number | undefined;
+  readonly type: string;
+}
+
+function formatValue(
+  { flags, width, precision, type }: AwkConversion,
+  value: AwkValue,
+  toText: (value: AwkValue) => string,
+): string {
+  if (type === "s") return padded(toText(value).slice(0, precision), width, flags.replaceAll("0", ""));
+  if (type === "c") {
+    const char = typeof value === "number" ? String.fromCharCode(value & 255) : toText(value).slice(0, 1);
+    return padded(char, width, flags.replaceAll("0", ""));
+  }
+  const precisionText = precision === undefined ? "" : `.${precision}`;
+  return formatNumber(`%${flags}${width || ""}${precisionText}${type}`, toNumber(value));
+}
+
 /** Formats the arguments of `printf` or `sprintf`. Missing arguments count as empty. */
-export function formatValues(format: string, values: readonly AwkValue[], text: (value: AwkValue) => string): string {
+export function formatValues(format: string, values: readonly AwkValue[], toText: (value: AwkValue) => string): string {
   let argIndex = 0;
+  const takeArgument = (): AwkValue => values[argIndex++];
+  const resolveNumber = (part: string | undefined): number =>
+    part === "*" ? Math.trunc(toNumber(takeArgument())) : Number(part ?? 0);
+
   return format.replace(
     SPEC,
     (match: string, flags: string, width: string | undefined, precision: string | undefined, type: string) => {
       if (type === "%") return "%";
-      const hasPrecision = match.includes(".");
-      const resolveNumber = (part: string | undefined): number =>
-        part === "*" ? Math.trunc(toNumber(values[argIndex++])) : Number(part ?? 0);
       const fieldWidth = resolveNumber(width);
-      const decimals = resolveNumber(precision);
-      const effectiveFlags = fieldWidth < 0 ? `${flags}-` : flags;
-      const size = Math.min(Math.abs(fieldWidth), MAX_WIDTH);
-      if (type === "c" || type === "s") {
-        const value = values[argIndex++];
-        let fullText: string;
-        if (type === "c")
-          fullText = typeof value === "number" ? String.fromCharCode(value & 255) : text(value).slice(0, 1);
-        else fullText = text(value);
-        return padded(
-          hasPrecision && type === "s" ? fullText.slice(0, decimals) : fullText,
-          size,
-          effectiveFlags.replaceAll("0", ""),
-        );
-      }
-      if (!/[diouxXeEfFgG]/.test(type)) return match;
-      return formatNumber(
-        `%${effectiveFlags}${size || ""}${hasPrecision ? `.${decimals}` : ""}${type}`,
-        toNumber(values[argIndex++]),
-      );
+      const conversion: AwkConversion = {
+        // A negative width means left alignment.
+        flags: fieldWidth < 0 ? `${flags}-` : flags,
+        width: Math.min(Math.abs(fieldWidth), MAX_WIDTH),
+        precision: match.includes(".") ? resolveNumber(precision) : undefined,
+        type,
+      };
+      const isKnownType = type === "c" || type === "s" || /[diouxXeEfFgG]/.test(type);
+      return isKnownType ? formatValue(conversion, takeArgument(), toText) : match;
     },
   );
 }

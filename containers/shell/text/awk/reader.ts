@@ -23,23 +23,30 @@ export class RecordReader {
    * an empty one means blank lines.
    */
   takeBuffered(separator: string): string | undefined {
-    const { text, position } = this;
-    if (separator.length === 1) {
-      const end = text.indexOf(separator, position);
-      if (end >= 0) return this.sliceRecord(end, end + 1);
-    } else {
-      const isParagraph = separator === "";
-      if (isParagraph) while (this.text[this.position] === "\n") this.position++;
-      const rest = this.text.slice(this.position);
-      const match = toRegex(isParagraph ? "\n\n+" : separator).find(rest);
-      // Ignore a match that reaches the end of the buffer before EOF, because the separator may continue in the next
-      // chunk.
-      if (match && match.end > match.start && (match.end < rest.length || this.isAtEof))
-        return this.sliceRecord(this.position + match.start, this.position + match.end);
-    }
+    const record = separator.length === 1 ? this.takeUpToCharacter(separator) : this.takeUpToPattern(separator);
+    if (record !== undefined) return record;
+
+    // At the end of the input, the remaining text is the last record.
     if (!this.isAtEof || this.position >= this.text.length) return undefined;
     const end = separator === "" && this.text.endsWith("\n") ? this.text.length - 1 : this.text.length;
     return this.sliceRecord(Math.max(this.position, end), this.text.length);
+  }
+
+  private takeUpToCharacter(separator: string): string | undefined {
+    const end = this.text.indexOf(separator, this.position);
+    return end < 0 ? undefined : this.sliceRecord(end, end + 1);
+  }
+
+  private takeUpToPattern(separator: string): string | undefined {
+    const isParagraph = separator === "";
+    while (isParagraph && this.text[this.position] === "\n") this.position++;
+    const rest = this.text.slice(this.position);
+    const match = toRegex(isParagraph ? "\n\n+" : separator).find(rest);
+    if (!match || match.end <= match.start) return undefined;
+    // Ignore a match that reaches the end of the buffer before EOF, because the separator may continue in the next
+    // chunk.
+    if (match.end >= rest.length && !this.isAtEof) return undefined;
+    return this.sliceRecord(this.position + match.start, this.position + match.end);
   }
 
   async next(separator: string): Promise<string | undefined> {
@@ -60,6 +67,7 @@ export class RecordReader {
     }
   }
 
+  /** Returns the text up to `end`, and continues reading at `next`. */
   private sliceRecord(end: number, next: number): string {
     const record = this.text.slice(this.position, end);
     this.position = next;

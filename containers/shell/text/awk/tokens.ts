@@ -17,6 +17,8 @@ const KEYWORDS = new Set(
   ),
 );
 const PUNCTUATION = /&&|\|\||\+\+|--|\*\*=|\*\*|[-+*/%^!=<>]=|>>|!~|[-+*/%^!=<>{}()[\];,?:~$|]/y;
+/** Matches a hexadecimal integer, or a decimal number with an optional exponent. */
+const NUMBER = /0[xX][0-9a-fA-F]+|(?:\d+\.?\d*|\.\d+)(?:[eE][-+]?\d+)?/y;
 const ESCAPES: Readonly<Record<string, string>> = {
   n: "\n",
   t: "\t",
@@ -62,18 +64,24 @@ export class AwkLexer extends TextScanner {
     const token = (kind: TokenKind, text: string): AwkToken => ({ kind, text, offset, line });
     if (offset >= source.length) return token("end", "");
     if (this.match(/\n/y)) return token("newline", "\n");
-    const number = this.match(/0[xX][0-9a-fA-F]+|(?:\d+\.?\d*|\.\d+)(?:[eE][-+]?\d+)?/y);
+
+    const number = this.match(NUMBER);
     if (number) return token("number", number);
+
     const name = this.match(/[A-Za-z_]\w*/y);
-    if (name) return token(KEYWORDS.has(name) ? "word" : source[this.position] === "(" ? "function" : "name", name);
+    if (KEYWORDS.has(name)) return token("word", name);
+    if (name) return token(source[this.position] === "(" ? "function" : "name", name);
+
     if (source[offset] === '"') {
       const text = this.match(/"(?:[^"\\\n]|\\[\s\S])*"/y);
       if (!text) this.fail("Unexpected end of string");
       return token("string", decodeAwkEscapes(text.slice(1, -1)));
     }
+
     const mark = this.match(PUNCTUATION);
     if (!mark) this.fail("Unexpected token");
-    return token("mark", mark === "**" ? "^" : mark === "**=" ? "^=" : mark);
+    // `**` and `**=` are other spellings of `^` and `^=`.
+    return token("mark", mark.replace("**", "^"));
   }
 
   /** Reads a regular expression, up to the next slash that is neither escaped nor inside `[…]`. */

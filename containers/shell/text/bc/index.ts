@@ -40,8 +40,10 @@ class Bc {
   /** Runs a program, and returns true if it executed `quit`. */
   async run(source: string): Promise<boolean> {
     const parser = new BcParser(source);
-    for (let statement = parser.next(); statement; statement = parser.next())
-      if ((await this.execute(statement)) === "quit") return true;
+    for (let statement = parser.next(); statement; statement = parser.next()) {
+      const jump = await this.execute(statement);
+      if (jump === "quit") return true;
+    }
     return false;
   }
 
@@ -60,35 +62,19 @@ class Bc {
   private async execute(node: BcStatement): Promise<BcJump> {
     await this.process.turn();
     switch (node.kind) {
-      case "show": {
-        const value = await this.evaluate(node.operand);
-        if (node.operand.kind === "assign") return undefined;
-        this.variables.set("last", value);
-        await this.write(`${this.formatValue(value)}\n`);
+      case "show":
+        await this.show(node.operand);
         return undefined;
-      }
       case "print":
-        for (const item of node.items)
-          await this.write(typeof item === "string" ? item : this.formatValue(await this.evaluate(item)));
+        await this.print(node.items);
         return undefined;
       case "block":
-        for (const statement of node.statements) {
-          const jump = await this.execute(statement);
-          if (jump) return jump;
-        }
-        return undefined;
+        return this.executeBlock(node.statements);
       case "if":
         if (isTrue(await this.evaluate(node.condition))) return this.execute(node.whenTrue);
         return node.whenFalse && this.execute(node.whenFalse);
       case "loop":
-        if (node.init) await this.evaluate(node.init);
-        while (!node.condition || isTrue(await this.evaluate(node.condition))) {
-          const jump = await this.execute(node.body);
-          if (jump === "break") break;
-          if (jump && jump !== "continue") return jump;
-          if (node.step) await this.evaluate(node.step);
-        }
-        return undefined;
+        return this.executeLoop(node);
       case "define":
         this.functions.set(node.name, node);
         return undefined;
@@ -97,6 +83,38 @@ class Bc {
       default:
         return node.kind;
     }
+  }
+
+  /** Evaluates an expression statement, and prints its value unless it is an assignment. */
+  private async show(expression: BcExpression): Promise<void> {
+    const value = await this.evaluate(expression);
+    if (expression.kind === "assign") return;
+    this.variables.set("last", value);
+    await this.write(`${this.formatValue(value)}\n`);
+  }
+
+  private async print(items: readonly (string | BcExpression)[]): Promise<void> {
+    for (const item of items)
+      await this.write(typeof item === "string" ? item : this.formatValue(await this.evaluate(item)));
+  }
+
+  private async executeBlock(statements: readonly BcStatement[]): Promise<BcJump> {
+    for (const statement of statements) {
+      const jump = await this.execute(statement);
+      if (jump) return jump;
+    }
+    return undefined;
+  }
+
+  private async executeLoop(node: Extract<BcStatement, { kind: "loop" }>): Promise<BcJump> {
+    if (node.init) await this.evaluate(node.init);
+    while (!node.condition || isTrue(await this.evaluate(node.condition))) {
+      const jump = await this.execute(node.body);
+      if (jump === "break") break;
+      if (jump && jump !== "continue") return jump;
+      if (node.step) await this.evaluate(node.step);
+    }
+    return undefined;
   }
 
   private async variableKey({ name, index }: BcVariable): Promise<string> {
@@ -109,6 +127,7 @@ class Bc {
       case "number":
         return parseDecimal(node.text, this.readSetting("ibase", 10));
       case "name":
+        // Unset variables are 0, except that `ibase` and `obase` are 10.
         return this.variables.get(await this.variableKey(node)) ?? fromInteger(/^[io]base$/.test(node.name) ? 10 : 0);
       case "assign": {
         const key = await this.variableKey(node.to);
@@ -154,18 +173,20 @@ class Bc {
     return fromInteger(RELATIONS[operator](compare(left, right)) ? 1 : 0);
   }
 
+  private callBuiltin(name: string, [first = ZERO]: readonly Decimal[], scale: number): Decimal {
+    if (name === "sqrt") return squareRoot(first, scale);
+    if (name === "length") return fromInteger(String(first.digits).replace("-", "").length);
+    if (name === "scale") return fromInteger(first.scale);
+    if (this.hasLibrary && Object.hasOwn(LIBRARY, name)) return LIBRARY[name](first, scale);
+    throw new CommandError("undefined function");
+  }
+
   private async call(name: string, args: readonly Decimal[], scale: number): Promise<Decimal> {
-    const [first = ZERO] = args;
     const callee = this.functions.get(name);
-    if (!callee) {
-      if (name === "sqrt") return squareRoot(first, scale);
-      if (name === "length") return fromInteger(String(first.digits).replace("-", "").length);
-      if (name === "scale") return fromInteger(first.scale);
-      if (this.hasLibrary && Object.hasOwn(LIBRARY, name)) return LIBRARY[name](first, scale);
-      throw new CommandError("undefined function");
-    }
+    if (!callee) return this.callBuiltin(name, args, scale);
     if (callee.parameters.length !== args.length) throw new CommandError("mismatched parameters");
     if (++this.callDepth > MAX_CALL_DEPTH) throw new CommandError("too many calls within calls");
+
     // Parameters and locals share one map with the global variables. Save the values that they hide, and restore them
     // after the call.
     const locals = [...callee.parameters, ...callee.locals];
@@ -181,8 +202,11 @@ class Bc {
 export const bc: Program = withErrorExitCode(1, async (process) => {
   const options = readOptions(process.args, "q,quiet l,mathlib swi");
   const interpreter = new Bc(process, options.has("l"));
-  for (const path of options.rest)
-    if (await interpreter.run((await readAll(process, requireInput(process, path))).toString("latin1"))) return 0;
+  for (const path of options.rest) {
+    const source = await readAll(process, requireInput(process, path));
+    const hasQuit = await interpreter.run(source.toString("latin1"));
+    if (hasQuit) return 0;
+  }
   await interpreter.run((await readAll(process, process.stdin)).toString("latin1"));
   return 0;
 });

@@ -75,7 +75,7 @@ export class BcParser extends TokenScanner {
 
   /** Parses the next statement, or returns undefined at EOF. Throws CommandError. */
   next(): BcStatement | undefined {
-    while (this.accept("\n", ";"));
+    this.skipSeparators();
     if (this.token === "") return undefined;
     const statement = this.parseStatement();
     if (this.token !== "" && !this.accept("\n", ";"))
@@ -95,11 +95,15 @@ export class BcParser extends TokenScanner {
     throw new CommandError(`bad token '${this.token.trim()}'`);
   }
 
+  private skipSeparators(): void {
+    while (this.accept("\n", ";"));
+  }
+
   /** Parses statements up to the closing brace. */
   private parseBlock(): BcStatement {
     const statements: BcStatement[] = [];
     for (;;) {
-      while (this.accept("\n", ";"));
+      this.skipSeparators();
       if (this.accept("}")) return { kind: "block", statements };
       if (this.token === "") throw new CommandError("unexpected end of file");
       statements.push(this.parseStatement());
@@ -109,22 +113,8 @@ export class BcParser extends TokenScanner {
   private parseStatement(): BcStatement {
     if (this.accept("{")) return this.parseBlock();
     if (this.token.startsWith('"')) return { kind: "print", items: [this.advance().slice(1, -1)] };
-    if (this.accept("print")) {
-      const items: (string | BcExpression)[] = [];
-      do
-        items.push(
-          this.token.startsWith('"')
-            ? this.advance().slice(1, -1).replaceAll("\\n", "\n").replaceAll("\\t", "\t")
-            : this.parseExpression(),
-        );
-      while (this.accept(","));
-      return { kind: "print", items };
-    }
-    if (this.accept("if")) {
-      const condition = this.parseCondition();
-      const whenTrue = this.parseBody();
-      return { kind: "if", condition, whenTrue, ...(this.accept("else") && { whenFalse: this.parseBody() }) };
-    }
+    if (this.accept("print")) return this.parsePrint();
+    if (this.accept("if")) return this.parseIf();
     if (this.accept("while")) return { kind: "loop", condition: this.parseCondition(), body: this.parseBody() };
     if (this.accept("for")) return this.parseFor();
     if (this.accept("define")) return this.parseFunctionDefinition();
@@ -133,6 +123,24 @@ export class BcParser extends TokenScanner {
     const word = this.accept("break", "continue", "quit", "halt");
     if (word) return { kind: word === "halt" ? "quit" : (word as "quit") };
     return { kind: "show", operand: this.parseExpression() };
+  }
+
+  private parsePrint(): BcStatement {
+    const items = [this.parsePrintItem()];
+    while (this.accept(",")) items.push(this.parsePrintItem());
+    return { kind: "print", items };
+  }
+
+  private parsePrintItem(): string | BcExpression {
+    if (!this.token.startsWith('"')) return this.parseExpression();
+    return this.advance().slice(1, -1).replaceAll("\\n", "\n").replaceAll("\\t", "\t");
+  }
+
+  private parseIf(): BcStatement {
+    const condition = this.parseCondition();
+    const whenTrue = this.parseBody();
+    if (!this.accept("else")) return { kind: "if", condition, whenTrue };
+    return { kind: "if", condition, whenTrue, whenFalse: this.parseBody() };
   }
 
   private parseCondition(): BcExpression {
@@ -175,7 +183,7 @@ export class BcParser extends TokenScanner {
     const parameters = parseNames([")"]);
     while (this.accept("\n"));
     this.expect("{");
-    while (this.accept("\n", ";"));
+    this.skipSeparators();
     const locals = this.accept("auto") ? parseNames(["\n", ";"]) : [];
     return { kind: "define", name, parameters, locals, body: this.parseBlock() };
   }

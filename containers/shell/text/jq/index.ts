@@ -12,6 +12,8 @@ import { FilterError, FilterParser } from "./parse.js";
 
 /** The estimated memory use of parsed JSON, in bytes per character of its text. */
 const PARSED_BYTES_PER_CHAR = 8;
+/** Matches a filter that may call `input` or `inputs`. */
+const CALLS_INPUT = /\binputs?\b/;
 
 /**
  * One run of jq: reads the input, runs the filter on each value and prints the results. `OPTIONS` in options.ts has the
@@ -42,37 +44,44 @@ class Jq {
   }
 
   async run(): Promise<number> {
-    const { has, filter } = this.options;
-    // The evaluator is synchronous, so read all input first if the filter may call `input`.
-    const needsAllInput = has("s") || has("n") || /\binputs?\b/.test(filter);
-    let text = "";
     try {
-      for await (const piece of this.readChunks()) {
-        if (needsAllInput) {
-          this.process.allocate(piece.length * PARSED_BYTES_PER_CHAR);
-          text += piece;
-        } else await this.processChunk(piece);
-      }
-      if (needsAllInput) this.loadChunk(text);
-      if (has("n")) await this.runFilter(null);
-      else if (has("s")) await this.runFilter(has("R") ? text : this.readAllValues());
-      else if (needsAllInput) await this.processChunk(text);
+      await this.processInput();
     } catch (error) {
       if (!(error instanceof JsonError)) throw error;
       await this.process.stderr.write(`parse error: ${error.message}\n`);
       return 2;
     }
     // With `-e`, the last result sets the exit code: 1 if it is false or null, and 4 if there was none.
-    if (this.exitCode !== 0 || !has("e")) return this.exitCode;
+    if (this.exitCode !== 0 || !this.options.has("e")) return this.exitCode;
     if (this.lastResult === undefined) return 4;
     return isTrue(this.lastResult) ? 0 : 1;
   }
 
+  private async processInput(): Promise<void> {
+    const { has, filter } = this.options;
+    // The evaluator is synchronous, so read all input first if the filter may call `input`.
+    const needsAllInput = has("s") || has("n") || CALLS_INPUT.test(filter);
+    if (!needsAllInput) {
+      for await (const piece of this.readChunks()) await this.processChunk(piece);
+      return;
+    }
+
+    let text = "";
+    for await (const piece of this.readChunks()) {
+      this.process.allocate(piece.length * PARSED_BYTES_PER_CHAR);
+      text += piece;
+    }
+    this.loadChunk(text);
+    if (has("n")) await this.runFilter(null);
+    else if (has("s")) await this.runFilter(has("R") ? text : this.readAllValues());
+    else await this.processChunk(text);
+  }
+
   private async *readChunks(): AsyncGenerator<string> {
     const { has, filter, paths } = this.options;
-    // with `-n` and no `input`, standard input is not read
-    if (has("n") && !/\binputs?\b/.test(filter)) return;
-    for (const path of paths.length > 0 ? paths : ["-"])
+    // With `-n` (null input), the input is read only if the filter asks for it.
+    if (has("n") && !CALLS_INPUT.test(filter)) return;
+    for (const path of paths.length > 0 ? paths : ["-"]) {
       try {
         const input = openInput(this.process, path);
         this.path = path === "-" ? "<stdin>" : path;
@@ -83,6 +92,7 @@ class Jq {
         await this.process.stderr.write(`jq: error: Could not open file ${path}: ${error.message}\n`);
         this.exitCode = 2;
       }
+    }
   }
 
   private loadChunk(text: string): void {
@@ -112,7 +122,8 @@ class Jq {
       for (const result of this.evaluator.results(value)) {
         this.lastResult = result;
         const isRaw = (has("r") || has("j")) && typeof result === "string";
-        await this.process.stdout.write((isRaw ? result : stringifyJson(result, this.layout)) + (has("j") ? "" : "\n"));
+        const text = isRaw ? result : stringifyJson(result, this.layout);
+        await this.process.stdout.write(has("j") ? text : `${text}\n`);
       }
     } catch (error) {
       if (!(error instanceof JqError)) throw error;
@@ -128,30 +139,35 @@ class Jq {
 const HELP =
   "Use jq --help for help with command-line options,\nor see the jq manpage, or online docs  at https://stedolan.github.io/jq\n";
 
-/** The `jq` command. It is not part of busybox, so only some images have it. */
-export const jq: Program = async (process) => {
-  let filter = "";
+/** Prints why jq stopped early, and returns the exit code. Rethrows unexpected errors. */
+async function reportStop(process: Process, error: unknown, filter: string): Promise<number> {
   const reportError = async (text: string, exitCode: number): Promise<number> => {
     await process.stderr.write(`jq: error: ${text}\n`);
     return exitCode;
   };
+  if (error instanceof Halt) {
+    if (error.value !== undefined)
+      await process.stderr.write(typeof error.value === "string" ? error.value : `${stringifyJson(error.value)}\n`);
+    return error.code;
+  }
+  if (error instanceof FilterError) {
+    const location = error.message.includes(", line") ? "" : `, line 1:\n${filter}`;
+    return reportError(`${error.message}${location}\njq: 1 compile error`, 3);
+  }
+  // A stack overflow throws a RangeError.
+  if (error instanceof RangeError) return reportError("the filter calls itself too often", 5);
+  if (!(error instanceof UsageError)) throw error;
+  return reportError(`${error.message}\n${HELP.trimEnd()}`, 2);
+}
+
+/** The `jq` command. It is not part of busybox, so only some images have it. */
+export const jq: Program = async (process) => {
+  let filter = "";
   try {
     const options = await readJqOptions(process);
     filter = options.filter;
     return await new Jq(process, options).run();
   } catch (error) {
-    if (error instanceof Halt) {
-      if (error.value !== undefined)
-        await process.stderr.write(typeof error.value === "string" ? error.value : `${stringifyJson(error.value)}\n`);
-      return error.code;
-    }
-    if (error instanceof FilterError) {
-      const location = error.message.includes(", line") ? "" : `, line 1:\n${filter}`;
-      return reportError(`${error.message}${location}\njq: 1 compile error`, 3);
-    }
-    // A stack overflow throws a RangeError.
-    if (error instanceof RangeError) return reportError("the filter calls itself too often", 5);
-    if (!(error instanceof UsageError)) throw error;
-    return reportError(`${error.message}\n${HELP.trimEnd()}`, 2);
+    return reportStop(process, error, filter);
   }
 };

@@ -3,36 +3,52 @@ import type { Process, ProgramInput } from "../../../program.js";
 import { Allocation } from "../../memory.js";
 import { MAX_VALUE_LENGTH } from "../bytes.js";
 
+/** Collects text, and tracks its strings and brackets to find where JSON values end. */
+class JsonStreamBuffer {
+  text = "";
+  /** The offset up to which the text has been scanned. */
+  private position = 0;
+  private depth = 0;
+  private isInString = false;
+
+  /** Removes and returns the text through the last newline that is outside every JSON value. It may be empty. */
+  takeCompleteLines(): string {
+    const { text } = this;
+    let end = 0;
+    for (; this.position < text.length; this.position++) {
+      const char = text[this.position];
+      if (this.isInString) this.scanStringCharacter(char);
+      else if (char === '"') this.isInString = true;
+      else if (char === "{" || char === "[") this.depth++;
+      else if (char === "}" || char === "]") this.depth--;
+      else if (char === "\n" && this.depth <= 0) end = this.position + 1;
+    }
+    this.text = text.slice(end);
+    this.position -= end;
+    return text.slice(0, end);
+  }
+
+  private scanStringCharacter(char: string): void {
+    // Skip the character after a backslash.
+    if (char === "\\") this.position++;
+    else if (char === '"') this.isInString = false;
+  }
+}
+
 /** Splits the input at the boundaries of JSON values, so that each is handled as soon as it arrives. */
 export async function* splitJsonStream(process: Process, input: ProgramInput): AsyncGenerator<string> {
   const decoder = new TextDecoder("utf-8", { ignoreBOM: false });
-  let text = "";
-  let at = 0;
-  let depth = 0;
-  let isInString = false;
+  const buffer = new JsonStreamBuffer();
   const memory = new Allocation(process);
   for (let bytes = await input.read(); bytes; bytes = await input.read()) {
-    text += decoder.decode(bytes, { stream: true });
-    memory.resize(text.length);
-    if (text.length > MAX_VALUE_LENGTH) throw new OutOfMemory();
-    // The offset after the last newline that is outside every JSON value, or 0 if there is none yet.
-    let end = 0;
-    for (; at < text.length; at++) {
-      const char = text[at];
-      if (isInString) {
-        if (char === "\\") at++;
-        else if (char === '"') isInString = false;
-      } else if (char === '"') isInString = true;
-      else if (char === "{" || char === "[") depth++;
-      else if (char === "}" || char === "]") depth--;
-      else if (char === "\n" && depth <= 0) end = at + 1;
-    }
-    if (end === 0) continue;
-    yield text.slice(0, end);
-    text = text.slice(end);
-    at -= end;
+    buffer.text += decoder.decode(bytes, { stream: true });
+    memory.resize(buffer.text.length);
+    if (buffer.text.length > MAX_VALUE_LENGTH) throw new OutOfMemory();
+    const lines = buffer.takeCompleteLines();
+    if (lines !== "") yield lines;
   }
   memory.free();
-  text += decoder.decode();
-  if (text !== "") yield text;
+
+  const rest = buffer.text + decoder.decode();
+  if (rest !== "") yield rest;
 }

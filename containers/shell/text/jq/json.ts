@@ -56,34 +56,40 @@ export class JsonReader extends TextScanner {
   private parseValue(depth: number): JqJson {
     if (depth > MAX_DEPTH) this.fail("Exceeds depth limit for parsing");
     this.match(SPACES);
-    if (this.accept("{")) {
-      const object = new Map<string, JqJson>();
-      while (!this.accept("}")) {
-        if (object.size > 0 && !this.accept(",")) this.fail("Objects must consist of key:value pairs");
-        if (!this.accept('"')) this.fail("Object keys must be strings");
-        const key = this.parseString();
-        if (!this.accept(":")) this.fail("Objects must consist of key:value pairs");
-        object.set(key, this.parseValue(depth + 1));
-      }
-      return object;
-    }
-    if (this.accept("[")) {
-      const array: JqJson[] = [];
-      while (!this.accept("]")) {
-        if (array.length > 0 && !this.accept(",")) this.fail("Expected separator between values");
-        array.push(this.parseValue(depth + 1));
-      }
-      return array;
-    }
+    if (this.accept("{")) return this.parseObject(depth);
+    if (this.accept("[")) return this.parseArray(depth);
     if (this.accept('"')) return this.parseString();
+
     const number = this.match(NUMBER);
     if (number !== "") return /n/i.test(number) ? Number.NaN : Number(number);
     const constant = this.match(/true|false|null/y);
     if (constant !== "") return JSON.parse(constant);
+
     if (this.position >= this.source.length) this.fail("Unfinished JSON term");
     // Skip the invalid word and the character after it, to get the column for the error message.
     this.match(WORD_AND_NEXT_CHAR);
     return this.fail("Invalid numeric literal");
+  }
+
+  private parseObject(depth: number): JsonObject {
+    const object = new Map<string, JqJson>();
+    while (!this.accept("}")) {
+      if (object.size > 0 && !this.accept(",")) this.fail("Objects must consist of key:value pairs");
+      if (!this.accept('"')) this.fail("Object keys must be strings");
+      const key = this.parseString();
+      if (!this.accept(":")) this.fail("Objects must consist of key:value pairs");
+      object.set(key, this.parseValue(depth + 1));
+    }
+    return object;
+  }
+
+  private parseArray(depth: number): JqJson[] {
+    const array: JqJson[] = [];
+    while (!this.accept("]")) {
+      if (array.length > 0 && !this.accept(",")) this.fail("Expected separator between values");
+      array.push(this.parseValue(depth + 1));
+    }
+    return array;
   }
 
   private parseString(): string {
@@ -105,7 +111,9 @@ export class JsonReader extends TextScanner {
 export interface JsonLayout {
   /** The indentation of each level; undefined for a single line. */
   readonly indent?: string;
+  /** Whether object keys are sorted. The default is true. */
   readonly sorted?: boolean;
+  /** Whether non-ASCII characters are escaped. */
   readonly ascii?: boolean;
 }
 
@@ -131,17 +139,18 @@ export function stringifyJson(value: JqJson, layout: JsonLayout = {}, outerLineB
   if (value === null || typeof value === "boolean") return String(value);
   if (typeof value === "number") return formatJsonNumber(value);
   if (typeof value === "string") return formatJsonString(value, layout.ascii);
+
   const itemLineBreak = layout.indent === undefined ? "" : `\n${outerLineBreak.slice(1)}${layout.indent}`;
   const closingLineBreak = layout.indent === undefined ? "" : `\n${outerLineBreak.slice(1)}`;
   const afterColon = layout.indent === undefined ? "" : " ";
-  const isArray = Array.isArray(value);
-  const items = isArray
-    ? (value as readonly JqJson[]).map((element) => stringifyJson(element, layout, itemLineBreak))
-    : keysOf(value as JsonObject, layout.sorted).map(
-        (key) =>
-          `${formatJsonString(key, layout.ascii)}:${afterColon}${stringifyJson((value as JsonObject).get(key) as JqJson, layout, itemLineBreak)}`,
-      );
-  const [open, close] = isArray ? "[]" : "{}";
+  const items = isArray(value)
+    ? value.map((element) => stringifyJson(element, layout, itemLineBreak))
+    : keysOf(value, layout.sorted).map((key) => {
+        const member = stringifyJson(value.get(key) as JqJson, layout, itemLineBreak);
+        return `${formatJsonString(key, layout.ascii)}:${afterColon}${member}`;
+      });
+
+  const [open, close] = isArray(value) ? "[]" : "{}";
   return items.length === 0
     ? open + close
     : `${open}${itemLineBreak}${items.join(`,${itemLineBreak}`)}${closingLineBreak}${close}`;

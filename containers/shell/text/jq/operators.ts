@@ -40,37 +40,50 @@ function repeatString(text: string, times: number): JqJson {
   return text.repeat(count);
 }
 
+function calculateNumbers(operator: string, left: number, right: number): number {
+  if (operator === "+") return left + right;
+  if (operator === "-") return left - right;
+  if (operator === "*") return left * right;
+  const divisor = operator === "%" ? Math.trunc(right) : right;
+  if (divisor === 0)
+    throw new JqError(
+      `${describeValue(left)} and ${describeValue(right)} cannot be divided because the divisor is zero`,
+    );
+  // `|| 0` turns a remainder of -0 or NaN into 0.
+  return operator === "/" ? left / divisor : Math.trunc(left) % Math.abs(divisor) || 0;
+}
+
+const failOperands = (operator: string, left: JqJson, right: JqJson): never => {
+  throw new JqError(`${describeValue(left)} and ${describeValue(right)} cannot be ${OPERATION_VERBS[operator]}`);
+};
+
+function addNonNumbers(left: JqJson, right: JqJson): JqJson {
+  if (left === null) return right;
+  if (right === null) return left;
+  if (typeof left === "string" && typeof right === "string" && left.length + right.length <= MAX_VALUE_LENGTH)
+    return left + right;
+  if (isArray(left) && isArray(right) && left.length + right.length <= MAX_VALUE_LENGTH) return [...left, ...right];
+  if (isObject(left) && isObject(right)) return new Map([...left, ...right]);
+  return failOperands("+", left, right);
+}
+
+function multiplyNonNumbers(left: JqJson, right: JqJson): JqJson {
+  if (isObject(left) && isObject(right)) return deepMerge(left, right);
+  if (typeof left === "string" && typeof right === "number") return repeatString(left, right);
+  if (typeof left === "number" && typeof right === "string") return repeatString(right, left);
+  return failOperands("*", left, right);
+}
+
+/** Applies `+`, `-`, `*`, `/` or `%`. Throws JqError if the operator does not accept the operands. */
 export function calculate(operator: string, left: JqJson, right: JqJson): JqJson {
-  if (typeof left === "number" && typeof right === "number") {
-    if (operator === "+") return left + right;
-    if (operator === "-") return left - right;
-    if (operator === "*") return left * right;
-    const divisor = operator === "%" ? Math.trunc(right) : right;
-    if (divisor === 0)
-      throw new JqError(
-        `${describeValue(left)} and ${describeValue(right)} cannot be divided because the divisor is zero`,
-      );
-    // `|| 0` turns a remainder of -0 or NaN into 0.
-    return operator === "/" ? left / divisor : Math.trunc(left) % Math.abs(divisor) || 0;
-  }
-  if (operator === "+") {
-    if (left === null) return right;
-    if (right === null) return left;
-    if (typeof left === "string" && typeof right === "string" && left.length + right.length <= MAX_VALUE_LENGTH)
-      return left + right;
-    if (isArray(left) && isArray(right) && left.length + right.length <= MAX_VALUE_LENGTH) return [...left, ...right];
-    if (isObject(left) && isObject(right)) return new Map([...left, ...right]);
-  }
+  if (typeof left === "number" && typeof right === "number") return calculateNumbers(operator, left, right);
+  if (operator === "+") return addNonNumbers(left, right);
+  if (operator === "*") return multiplyNonNumbers(left, right);
   if (operator === "-" && isArray(left) && isArray(right))
     return left.filter((item) => !right.some((removed) => compare(item, removed) === 0));
-  if (operator === "*") {
-    if (isObject(left) && isObject(right)) return deepMerge(left, right);
-    if (typeof left === "string" && typeof right === "number") return repeatString(left, right);
-    if (typeof left === "number" && typeof right === "string") return repeatString(right, left);
-  }
   if (operator === "/" && typeof left === "string" && typeof right === "string")
     return left === "" ? [] : left.split(right);
-  throw new JqError(`${describeValue(left)} and ${describeValue(right)} cannot be ${OPERATION_VERBS[operator]}`);
+  return failOperands(operator, left, right);
 }
 
 export const isTrue = (value: JqJson): boolean => value !== null && value !== false;

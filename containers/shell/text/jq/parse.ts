@@ -74,6 +74,11 @@ export class FilterParser extends TokenScanner {
     return this.token === token;
   }
 
+  /** Whether the current token is a dot, and the character directly after it matches `pattern`. */
+  private isAtDotBefore(pattern: RegExp): boolean {
+    return this.token === "." && pattern.test(this.source[this.position] ?? "");
+  }
+
   private expectWord(): string {
     if (!/^[A-Za-z_]/.test(this.token)) this.fail();
     return this.advance();
@@ -118,10 +123,11 @@ export class FilterParser extends TokenScanner {
     this.expect("def");
     const name = this.expectWord();
     const parameters: string[] = [];
-    if (this.accept("("))
+    if (this.accept("(")) {
       do parameters.push((this.accept("$") ?? "") + this.expectWord());
       while (this.accept(";"));
-    if (parameters.length > 0) this.expect(")");
+      this.expect(")");
+    }
     this.expect(":");
     const body = this.parsePipe();
     this.expect(";");
@@ -163,7 +169,7 @@ export class FilterParser extends TokenScanner {
     for (;;) {
       if (this.accept("?")) term = { kind: "try", body: term };
       else if (this.accept("[")) term = this.parseBrackets(term);
-      else if (this.token === "." && /[A-Za-z_"[]/.test(this.source[this.position] ?? "")) {
+      else if (this.isAtDotBefore(/[A-Za-z_"[]/)) {
         this.advance();
         term = this.accept("[") ? this.parseBrackets(term) : { kind: "index", operand: term, index: this.parseKey() };
       } else return term;
@@ -207,65 +213,89 @@ export class FilterParser extends TokenScanner {
         continue;
       }
       const escaped = this.source[this.position++] ?? "";
-      if (escaped === "u") {
-        text += String.fromCharCode(Number.parseInt(this.source.slice(this.position, this.position + 4), 16));
-        this.position += 4;
-      } else if (escaped === "(") {
-        parts.push(text);
-        text = "";
-        this.advance();
-        parts.push(this.parsePipe());
-        if (this.token !== ")") this.fail();
-        // the string continues directly after the parenthesis
-        this.position = this.tokenStart + 1;
-      } else text += ESCAPES[escaped] ?? this.fail();
+      if (escaped !== "(") {
+        text += this.readEscape(escaped);
+        continue;
+      }
+
+      parts.push(text);
+      text = "";
+      this.advance();
+      parts.push(this.parsePipe());
+      if (this.token !== ")") this.fail();
+      // The string continues directly after the closing parenthesis.
+      this.position = this.tokenStart + 1;
     }
     this.advance();
     return parts.length === 0 ? { kind: "literal", value: text } : { kind: "string", parts: [...parts, text], format };
   }
 
+  /** Decodes the character after a backslash. For `u`, also consumes four hexadecimal digits. */
+  private readEscape(escaped: string): string {
+    if (escaped !== "u") return ESCAPES[escaped] ?? this.fail();
+    const digits = this.source.slice(this.position, this.position + 4);
+    this.position += 4;
+    return String.fromCharCode(Number.parseInt(digits, 16));
+  }
+
   private parseTerm(): JqFilter {
     const { token } = this;
-    if (/^\d/.test(token) || (token === "." && /\d/.test(this.source[this.position] ?? ""))) {
-      this.position = this.tokenStart;
-      const value = Number(this.match(/\d*\.?\d*(?:[eE][-+]?\d+)?/y));
-      this.advance();
-      return { kind: "literal", value };
-    }
+    if (/^\d/.test(token) || this.isAtDotBefore(/\d/)) return this.parseNumber();
     if (token === '"') return this.parseString("text");
     if (this.accept("..")) return { kind: "call", name: "recurse", args: [] };
-    if (token === ".") {
-      const isKey = /[A-Za-z_"]/.test(this.source[this.position] ?? "");
-      this.advance();
-      return isKey ? { kind: "index", operand: IDENTITY, index: this.parseKey() } : IDENTITY;
-    }
+    if (token === ".") return this.parseIdentityOrField();
     if (this.accept("(")) {
       const inner = this.parsePipe();
       this.expect(")");
       return inner;
     }
-    if (this.accept("[")) {
-      if (this.accept("]")) return { kind: "array" };
-      const operand = this.parsePipe();
-      this.expect("]");
-      return { kind: "array", operand };
-    }
+    if (this.accept("[")) return this.parseArray();
     if (this.accept("{")) return this.parseObject();
     if (this.accept("$")) return { kind: "variable", name: this.expectWord() };
-    if (this.accept("@")) {
-      const name = this.expectWord();
-      return this.token === '"' ? this.parseString(name) : { kind: "format", name };
-    }
+    if (this.accept("@")) return this.parseFormat();
     if (this.accept("if")) return this.parseConditional();
-    if (this.accept("try")) {
-      const body = this.parsePostfix();
-      return { kind: "try", body, ...(this.accept("catch") && { caught: this.parsePostfix() }) };
-    }
+    if (this.accept("try")) return this.parseTry();
     if (token === "reduce" || token === "foreach") return this.parseFold(this.advance() as "reduce");
     if (this.accept("break")) {
       this.expect("$");
       return { kind: "break", name: this.expectWord() };
     }
+    return this.parseCall();
+  }
+
+  private parseNumber(): JqFilter {
+    this.position = this.tokenStart;
+    const value = Number(this.match(/\d*\.?\d*(?:[eE][-+]?\d+)?/y));
+    this.advance();
+    return { kind: "literal", value };
+  }
+
+  /** Parses `.` or `.name`. */
+  private parseIdentityOrField(): JqFilter {
+    const isKey = this.isAtDotBefore(/[A-Za-z_"]/);
+    this.advance();
+    return isKey ? { kind: "index", operand: IDENTITY, index: this.parseKey() } : IDENTITY;
+  }
+
+  private parseArray(): JqFilter {
+    if (this.accept("]")) return { kind: "array" };
+    const operand = this.parsePipe();
+    this.expect("]");
+    return { kind: "array", operand };
+  }
+
+  /** Parses the rest of `@base64` or `@base64 "text"`. */
+  private parseFormat(): JqFilter {
+    const name = this.expectWord();
+    return this.token === '"' ? this.parseString(name) : { kind: "format", name };
+  }
+
+  private parseTry(): JqFilter {
+    const body = this.parsePostfix();
+    return this.accept("catch") ? { kind: "try", body, caught: this.parsePostfix() } : { kind: "try", body };
+  }
+
+  private parseCall(): JqFilter {
     const name = this.expectWord();
     const args: JqFilter[] = [];
     if (this.accept("(")) {
@@ -346,7 +376,7 @@ export class FilterParser extends TokenScanner {
     do {
       const name = this.accept("$") ? this.expectWord() : undefined;
       const key: JqFilter = name === undefined ? this.parseKey() : { kind: "literal", value: name };
-      entries.push({ key, name, ...(this.accept(":") && { value: this.parsePattern() }) });
+      entries.push(this.accept(":") ? { key, name, value: this.parsePattern() } : { key, name });
     } while (this.accept(","));
     this.expect("}");
     return { kind: "object", entries };

@@ -1,5 +1,5 @@
 /** Reads and changes values by paths. */
-import { compare, isArray, isObject, type JqJson, objectOf, typeOf } from "./json.js";
+import { compare, isArray, isObject, type JqJson, type JsonObject, objectOf, typeOf } from "./json.js";
 import { JqError } from "./operators.js";
 
 export type JqPath = readonly JqJson[];
@@ -10,7 +10,7 @@ const MAX_ARRAY_LENGTH = 1_000_000;
 /** Creates the path element for a slice. For `.[1:]` it is `{"start": 1, "end": null}`. */
 export const sliceKey = (start: JqJson, end: JqJson): JqJson => objectOf({ start, end });
 
-function sliceBounds(key: ReadonlyMap<string, JqJson>, length: number): [number, number] {
+function sliceBounds(key: ReadonlyMap<string, JqJson>, length: number): [from: number, to: number] {
   const resolveBound = (value: JqJson | undefined, fallback: number, round: (value: number) => number): number => {
     if (value === null || value === undefined) return fallback;
     if (typeof value !== "number") throw new JqError("Start and end indices of an array slice must be numbers");
@@ -21,44 +21,56 @@ function sliceBounds(key: ReadonlyMap<string, JqJson>, length: number): [number,
   return [from, Math.max(from, resolveBound(key.get("end"), length, Math.ceil))];
 }
 
+/** A negative index counts from the end. */
+const resolveIndex = (index: number, length: number): number => Math.floor(index < 0 ? index + length : index);
+
+function getSlice(value: string | readonly JqJson[], key: JsonObject): JqJson {
+  if (typeof value !== "string") return value.slice(...sliceBounds(key, value.length));
+  const chars = [...value];
+  return chars.slice(...sliceBounds(key, chars.length)).join("");
+}
+
+function findSubarrays(items: readonly JqJson[], subarray: readonly JqJson[]): number[] {
+  if (subarray.length === 0) return [];
+  const occursAt = (start: number): boolean =>
+    subarray.every((element, i) => start + i < items.length && compare(items[start + i], element) === 0);
+  return [...items.keys()].filter(occursAt);
+}
+
+/** Evaluates `value[key]`. A key that is an object describes a slice. */
 export function getKey(value: JqJson, key: JqJson): JqJson {
-  if (isObject(key)) {
-    if (value === null) return null;
-    if (isArray(value)) return value.slice(...sliceBounds(key, value.length));
-    if (typeof value === "string") {
-      const chars = [...value];
-      return chars.slice(...sliceBounds(key, chars.length)).join("");
-    }
-  }
-  if (value === null && (typeof key === "string" || typeof key === "number" || key === null)) return null;
+  if (value === null && (typeof key === "string" || typeof key === "number" || key === null || isObject(key)))
+    return null;
+  if (isObject(key) && (isArray(value) || typeof value === "string")) return getSlice(value, key);
   if (isObject(value) && typeof key === "string") return value.get(key) ?? null;
-  if (isArray(value) && typeof key === "number") return value[Math.floor(key < 0 ? key + value.length : key)] ?? null;
+  if (isArray(value) && typeof key === "number") return value[resolveIndex(key, value.length)] ?? null;
   // Indexing an array with an array gives the indexes at which `key` occurs as a subarray.
-  if (isArray(value) && isArray(key))
-    return value.flatMap((_, i) =>
-      key.length > 0 && key.every((element, j) => i + j < value.length && compare(value[i + j], element) === 0)
-        ? [i]
-        : [],
-    );
+  if (isArray(value) && isArray(key)) return findSubarrays(value, key);
   throw new JqError(`Cannot index ${typeOf(value)} with ${typeof key === "string" ? `string "${key}"` : typeOf(key)}`);
 }
 
+function withElement(array: readonly JqJson[], key: number, newValue: JqJson): JqJson {
+  const items = [...array];
+  const index = resolveIndex(key, items.length);
+  if (index < 0) throw new JqError("Out of bounds negative array index");
+  if (index > MAX_ARRAY_LENGTH) throw new JqError("Array index too large");
+  while (items.length < index) items.push(null);
+  items[index] = newValue;
+  return items;
+}
+
+function withSlice(items: readonly JqJson[], key: JsonObject, newValue: JqJson): JqJson {
+  if (!isArray(newValue)) throw new JqError("A slice of an array can only be assigned another array");
+  const [from, to] = sliceBounds(key, items.length);
+  return [...items.slice(0, from), ...newValue, ...items.slice(to)];
+}
+
+/** Returns a changed copy of `value`. Null counts as an empty object or array. */
 function setKey(value: JqJson, key: JqJson, newValue: JqJson): JqJson {
   if (typeof key === "string" && (value === null || isObject(value))) return new Map(value ?? []).set(key, newValue);
-  if (typeof key === "number" && (value === null || isArray(value))) {
-    const items = [...(value ?? [])];
-    const index = Math.floor(key < 0 ? key + items.length : key);
-    if (index < 0) throw new JqError("Out of bounds negative array index");
-    if (index > MAX_ARRAY_LENGTH) throw new JqError("Array index too large");
-    while (items.length < index) items.push(null);
-    items[index] = newValue;
-    return items;
-  }
-  if (isObject(key) && (value === null || isArray(value))) {
-    if (!isArray(newValue)) throw new JqError("A slice of an array can only be assigned another array");
-    const items = [...(value ?? [])];
-    const [from, to] = sliceBounds(key, items.length);
-    return [...items.slice(0, from), ...newValue, ...items.slice(to)];
+  if (value === null || isArray(value)) {
+    if (typeof key === "number") return withElement(value ?? [], key, newValue);
+    if (isObject(key)) return withSlice(value ?? [], key, newValue);
   }
   throw new JqError(`Cannot index ${typeOf(value)} with ${typeof key === "string" ? `"${key}"` : typeOf(key)}`);
 }
@@ -95,7 +107,7 @@ function deletePath(value: JqJson, [key, ...rest]: JqPath): JqJson {
 /** Deletes the paths in descending order, so that no deletion shifts an array index of a remaining path. */
 export function deletePaths(value: JqJson, paths: readonly JqJson[]): JqJson {
   const sorted = [...paths].sort(compare).reverse();
-  return sorted.some((path) => isArray(path) && path.length === 0)
-    ? null
-    : sorted.reduce<JqJson>((current, path) => deletePath(current, path as JqPath), value);
+  const deletesWholeValue = sorted.some((path) => isArray(path) && path.length === 0);
+  if (deletesWholeValue) return null;
+  return sorted.reduce<JqJson>((current, path) => deletePath(current, path as JqPath), value);
 }

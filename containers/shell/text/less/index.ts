@@ -19,7 +19,7 @@ async function feedPager(
   pager: LessPager,
 ): Promise<never> {
   let size = 0;
-  for (const input of inputs)
+  for (const input of inputs) {
     try {
       for await (const { lines } of lineBatches(process, input)) {
         const added = lines.reduce((sum, line) => sum + line.length + 1, 0);
@@ -34,15 +34,30 @@ async function feedPager(
       if (!(error instanceof SystemError)) throw error;
       pager.setMessage(error.message);
     }
+  }
   pager.finish();
   // Never resolve, so that `less` exits only when the user quits.
   return process.until(new Promise<never>(() => {}));
+}
+
+/** Opens the files, or stdin if there are none. A file that cannot be opened is reported and skipped. */
+async function openInputs(process: Process, paths: readonly string[]): Promise<ReturnType<typeof openInput>[]> {
+  const inputs: ReturnType<typeof openInput>[] = [];
+  for (const path of paths.length > 0 ? paths : ["-"]) {
+    const input = await tryOrReport(process, path, () => {
+      if (path !== "-" && process.files.kind(path) === "directory") throw new SystemError("EISDIR");
+      return openInput(process, path);
+    });
+    if (input) inputs.push(input);
+  }
+  return inputs;
 }
 
 /** `more` prints everything at once, because the user's terminal can scroll. */
 export const more: Program = (process) => printFiles(process, readOptions(process.args, OPTIONS).rest);
 
 export const less: Program = async (process: Process) => {
+  // An argument such as `+G` lists keys to press at the start.
   const startCommands = process.args.filter((arg, i) => i > 0 && arg.startsWith("+"));
   const options = readOptions(
     process.args.filter((arg) => !startCommands.includes(arg)),
@@ -54,15 +69,10 @@ export const less: Program = async (process: Process) => {
   // input as short enough.
   if (!terminal || options.has("F")) return printFiles(process, paths);
   if (paths.length === 0 && process.descriptors.get(0)?.terminal) throw new CommandError("missing filename");
-  const inputs: ReturnType<typeof openInput>[] = [];
-  for (const path of paths.length > 0 ? paths : ["-"]) {
-    const input = await tryOrReport(process, path, () => {
-      if (path !== "-" && process.files.kind(path) === "directory") throw new SystemError("EISDIR");
-      return openInput(process, path);
-    });
-    if (input) inputs.push(input);
-  }
+
+  const inputs = await openInputs(process, paths);
   if (inputs.length === 0) return 1;
+
   const name = paths.length === 1 && paths[0] !== "-" ? paths[0] : "";
   const pager = new LessPager({
     name,
@@ -70,7 +80,9 @@ export const less: Program = async (process: Process) => {
     truncatesLines: options.has("S"),
     ignoreCase: options.has("i") || options.has("I"),
   });
-  for (const start of startCommands) for (const key of start.slice(1)) pager.press(key);
+  for (const command of startCommands) {
+    for (const key of command.slice(1)) pager.press(key);
+  }
   return Promise.race([
     feedPager(process, inputs, pager),
     pager.contentReady.then(() => runFullScreen(process, terminal, pager)),

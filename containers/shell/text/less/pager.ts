@@ -11,10 +11,13 @@ import { isAbove, type TextRow, TextRows } from "../editors/rows.js";
 import { Regex, RegexError } from "../regex.js";
 
 const TAB_WIDTH = 8;
+/** The width of a line number, without the space after it. */
+const LINE_NUMBER_WIDTH = 7;
 /** How many lines are read ahead. */
 const READ_AHEAD_LINES = 1000;
 
 interface LessOptions {
+  /** The file name that the first prompt shows, or an empty string for none. */
   readonly name: string;
   readonly showsLineNumbers: boolean;
   /** Whether long lines are truncated instead of wrapped. */
@@ -51,7 +54,7 @@ export class LessPager implements FullScreen {
 
   attach(redraw: () => void): void {
     this.redraw = redraw;
-    // more input may have arrived since the first frame
+    // More input may have arrived since the first frame.
     redraw();
   }
 
@@ -91,44 +94,59 @@ export class LessPager implements FullScreen {
 
   render(size: WindowSize): ScreenFrame {
     this.size = size;
-    const { height, rows } = this;
+    const { height, prompt } = this;
     const text: string[] = [];
-    for (let { line, row } = this.top; text.length < height && line < this.lines.length; line++, row = 0) {
-      const rowStarts = rows.starts(line).slice(0, this.options.truncatesLines ? 1 : undefined);
-      const hits = this.search?.find(this.lines[line]) ?? [];
-      const isMarked =
-        hits.length === 0
-          ? undefined
-          : (column: number): boolean => hits.some(([from, to]) => column >= from && column < to);
-      for (let i = row; i < rowStarts.length && text.length < height; i++) {
-        const margin = this.options.showsLineNumbers
-          ? `${i === 0 ? String(line + 1).padStart(7) : " ".repeat(7)} `
-          : "";
-        const from = rowStarts[i].column;
-        const width = (rowStarts[i + 1]?.column ?? from + rows.width) - from;
-        text.push(
-          margin +
-            renderRow(this.lines[line], {
-              from,
-              width,
-              tab: TAB_WIDTH,
-              start: rowStarts[i],
-              ...(isMarked ? { isMarked } : {}),
-            }),
-        );
-      }
+    for (let line = this.top.line; text.length < height && line < this.lines.length; line++) {
+      const firstRow = line === this.top.line ? this.top.row : 0;
+      for (const row of this.renderLine(line, firstRow, height - text.length)) text.push(row);
     }
     while (text.length < height) text.push("~");
-    const prompt =
-      this.promptText ||
-      this.message ||
-      (this.pendingAction ? "Waiting for data... (^C to abort)" : this.isAtEnd ? "\x1b[7m(END)\x1b[27m" : ":");
+
     // biome-ignore lint/suspicious/noControlCharactersInRegex: the colours of the prompt take no room
     const width = textWidth(prompt.replace(/\x1b\[\d+m/g, ""));
     return {
       rows: [...text, width < size.columns ? prompt : suffixWithin(prompt, size.columns - 1)],
       cursor: [height, Math.min(size.columns - 1, width)],
     };
+  }
+
+  /** Renders the screen rows of one input line, with its search matches highlighted. */
+  private renderLine(line: number, firstRow: number, maxRows: number): string[] {
+    const { rows } = this;
+    const rowStarts = rows.starts(line).slice(0, this.options.truncatesLines ? 1 : undefined);
+    const hits = this.search?.find(this.lines[line]) ?? [];
+    const isMarked = (column: number): boolean => hits.some(([from, to]) => column >= from && column < to);
+    const highlighting = hits.length > 0 ? { isMarked } : {};
+
+    const text: string[] = [];
+    for (let i = firstRow; i < rowStarts.length && text.length < maxRows; i++) {
+      const from = rowStarts[i].column;
+      const width = (rowStarts[i + 1]?.column ?? from + rows.width) - from;
+      const content = renderRow(this.lines[line], {
+        from,
+        width,
+        tab: TAB_WIDTH,
+        start: rowStarts[i],
+        ...highlighting,
+      });
+      text.push(this.margin(line, i) + content);
+    }
+    return text;
+  }
+
+  /** Only the first row of a line shows the line number. */
+  private margin(line: number, row: number): string {
+    if (!this.options.showsLineNumbers) return "";
+    const number = row === 0 ? String(line + 1) : "";
+    return `${number.padStart(LINE_NUMBER_WIDTH)} `;
+  }
+
+  /** The text of the bottom row. */
+  private get prompt(): string {
+    if (this.promptText) return this.promptText;
+    if (this.message) return this.message;
+    if (this.pendingAction) return "Waiting for data... (^C to abort)";
+    return this.isAtEnd ? "\x1b[7m(END)\x1b[27m" : ":";
   }
 
   setMessage(message: string): void {
@@ -139,6 +157,7 @@ export class LessPager implements FullScreen {
     this.status = 0;
   }
 
+  /** The number of rows for text, without the prompt. */
   get height(): number {
     return Math.max(1, this.size.rows - 1);
   }
@@ -173,11 +192,12 @@ export class LessPager implements FullScreen {
     }
     const goesBackward = isReversed ? !search.isBackward : search.isBackward;
     const delta = goesBackward ? -1 : 1;
-    for (let line = this.top.line + delta; line >= 0 && line < lines.length; line += delta)
+    for (let line = this.top.line + delta; line >= 0 && line < lines.length; line += delta) {
       if (search.find(lines[line]).length > 0) {
         this.top = { line, row: 0 };
         return;
       }
+    }
     if (delta > 0 && !this.isComplete) this.whenComplete(() => this.findNext(isReversed));
     else this.message = "Pattern not found";
   }
@@ -187,11 +207,8 @@ export class LessPager implements FullScreen {
   }
 
   private get rows(): TextRows {
-    return new TextRows(
-      this.lines,
-      Math.max(1, this.size.columns - (this.options.showsLineNumbers ? 8 : 0)),
-      TAB_WIDTH,
-    );
+    const marginWidth = this.options.showsLineNumbers ? LINE_NUMBER_WIDTH + 1 : 0;
+    return new TextRows(this.lines, Math.max(1, this.size.columns - marginWidth), TAB_WIDTH);
   }
 
   private get isAtEnd(): boolean {
@@ -210,11 +227,12 @@ export class LessPager implements FullScreen {
    */
   private handlePromptKey(key: string): boolean {
     const isNumber = /^\d/.test(this.promptText);
+    const extendsPrompt = isNumber ? /^\d$/.test(key) : [...key].length === 1;
     if (key === "backspace") this.promptText = this.promptText.slice(0, -1);
     else if (key === "^C" || key === "^G") this.promptText = "";
-    else if (isNumber ? /^\d$/.test(key) : [...key].length === 1) this.promptText += key;
-    else if (!isNumber && key === "enter") this.submitPrompt();
-    else return !isNumber;
+    else if (extendsPrompt) this.promptText += key;
+    else if (isNumber) return false;
+    else if (key === "enter") this.submitPrompt();
     return true;
   }
 
@@ -251,27 +269,27 @@ const pageHeight = (pager: LessPager): number => pager.height;
 const halfPageHeight = (pager: LessPager): number => Math.ceil(pager.height / 2);
 const HELP = "q: leave  Space, b: next page, last page  /: search, n: go on  g, G: begin, end";
 
-/**
- * The action for each key. In the list below, key names are separated by spaces, so a name such as "page down" is
- * written `page-down`.
- */
-const KEYS: Readonly<Record<string, (pager: LessPager, count: number | undefined) => void>> = Object.fromEntries(
-  (
-    [
-      ["q Q", (pager) => pager.quit()],
-      ["j e enter down ^N ^E ^J", (pager, count = 1) => pager.move(count)],
-      ["k y up ^P ^Y ^K", (pager, count = 1) => pager.move(-count)],
-      ["space f z ^F ^V page-down", (pager, count) => pager.move(count ?? pageHeight(pager))],
-      ["b w ^B page-up", (pager, count) => pager.move(-(count ?? pageHeight(pager)))],
-      ["d ^D", (pager, count) => pager.move(count ?? halfPageHeight(pager))],
-      ["u ^U", (pager, count) => pager.move(-(count ?? halfPageHeight(pager)))],
-      ["g < home first-line", (pager, count = 1) => pager.goTo(count)],
-      ["G > end last-line", (pager, count) => (count === undefined ? pager.goToEnd() : pager.goTo(count))],
-      ["n", (pager) => pager.findNext()],
-      ["N", (pager) => pager.findNext(true)],
-      ["h H", (pager) => pager.setMessage(HELP)],
-    ] satisfies (readonly [string, (pager: LessPager, count: number | undefined) => void])[]
-  ).flatMap(([names, action]) =>
+/** `count` is the number that the user typed before the key. */
+type LessAction = (pager: LessPager, count: number | undefined) => void;
+
+/** Key names are separated by spaces, so a name such as "page down" is written `page-down`. */
+const KEY_BINDINGS: readonly (readonly [keyNames: string, action: LessAction])[] = [
+  ["q Q", (pager) => pager.quit()],
+  ["j e enter down ^N ^E ^J", (pager, count = 1) => pager.move(count)],
+  ["k y up ^P ^Y ^K", (pager, count = 1) => pager.move(-count)],
+  ["space f z ^F ^V page-down", (pager, count) => pager.move(count ?? pageHeight(pager))],
+  ["b w ^B page-up", (pager, count) => pager.move(-(count ?? pageHeight(pager)))],
+  ["d ^D", (pager, count) => pager.move(count ?? halfPageHeight(pager))],
+  ["u ^U", (pager, count) => pager.move(-(count ?? halfPageHeight(pager)))],
+  ["g < home first-line", (pager, count = 1) => pager.goTo(count)],
+  ["G > end last-line", (pager, count) => (count === undefined ? pager.goToEnd() : pager.goTo(count))],
+  ["n", (pager) => pager.findNext()],
+  ["N", (pager) => pager.findNext(true)],
+  ["h H", (pager) => pager.setMessage(HELP)],
+];
+
+const KEYS: Readonly<Record<string, LessAction>> = Object.fromEntries(
+  KEY_BINDINGS.flatMap(([names, action]) =>
     names.split(" ").map((name) => [name === "space" ? " " : name.replace("-", " "), action]),
   ),
 );
