@@ -21,7 +21,8 @@ export interface CompletionRule {
   readonly text: string;
 }
 
-const quoted = (word: string): string => (/^[\w./:=-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
+const quoteIfNeeded = (word: string): string =>
+  /^[\w./:=-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
 
 async function printRules(shell: Shell, names: readonly string[]): Promise<number> {
   let status = 0;
@@ -52,7 +53,7 @@ function createRule(options: CommandOptions, optionArgs: readonly string[]): Com
       (options.has("F") && cobra === undefined),
     hasFolders: options.has("d") || optionWords.some((word) => /^(?:dirnames|directory)$/.test(word)),
     isOpen: optionWords.includes("nospace"),
-    text: optionArgs.map((word) => `${quoted(word)} `).join(""),
+    text: optionArgs.map((word) => `${quoteIfNeeded(word)} `).join(""),
   };
 }
 
