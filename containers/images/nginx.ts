@@ -99,6 +99,31 @@ async function readSetup(process: Process, path: string): Promise<NginxSetup> {
   };
 }
 
+/** Formats a line of the access log in the `main` format of the default configuration. */
+function accessLogEntry({ request, process }: NginxRequest, status: number, bodySize: number): string {
+  const headerOrDash = (name: string): string => String(request.headers[name] ?? "-");
+  const clientFields = `"${headerOrDash("referer")}" "${headerOrDash("user-agent")}" "${headerOrDash("x-forwarded-for")}"`;
+  const bytesSent = request.method === "HEAD" ? 0 : bodySize;
+  return `${accessLine(request, process.now(), status, bytesSent)} ${clientFields}\n`;
+}
+
+function errorLogEntry(
+  { site, request, process }: NginxRequest,
+  connectionNumber: number,
+  fault: string,
+  upstream: string | undefined,
+): string {
+  const fields = [
+    fault,
+    `client: ${request.client}`,
+    `server: ${site.names[0] ?? ""}`,
+    `request: "${request.method} ${request.target} HTTP/${request.version}"`,
+    ...(upstream ? [`upstream: "${upstream}"`] : []),
+    `host: "${request.headers.host ?? ""}"`,
+  ];
+  return `${logTime(process.now())} [error] ${process.pid}#${process.pid}: *${connectionNumber} ${fields.join(", ")}\n`;
+}
+
 /** Creates a port's request handler, which answers or proxies a request and writes the error and access logs. */
 const createHandler = (
   { sites, identities, upstreams }: NginxSetup,
@@ -124,19 +149,13 @@ const createHandler = (
       ? await proxyRequest(context, localResult.pass, localResult.location, upstreams)
       : localResult;
     const { fault, headers, status, body = "" } = finalResponse(context, result);
-    if (fault)
-      await append(
-        process,
-        ERROR_LOG,
-        `${logTime(process.now())} [error] ${process.pid}#${process.pid}: *${connections} ${fault}, client: ${request.client}, server: ${site.names[0] ?? ""}, request: "${request.method} ${request.target} HTTP/${request.version}",${result.upstream ? ` upstream: "${result.upstream}",` : ""} host: "${request.headers.host ?? ""}"\n`,
-      );
+
+    if (fault) await append(process, ERROR_LOG, errorLogEntry(context, connections, fault, result.upstream));
     const [accessLog] = effectiveDirectives(site, selectLocation(site, request.path), "access_log");
     const size = Buffer.byteLength(body);
-    const headerOrDash = (name: string): string => String(request.headers[name] ?? "-");
-    // the `main` log format of the default configuration
-    const clientFields = `${headerOrDash("referer")}" "${headerOrDash("user-agent")}" "${headerOrDash("x-forwarded-for")}`;
-    const entry = `${accessLine(request, process.now(), status, request.method === "HEAD" ? 0 : size)} "${clientFields}"\n`;
-    if (accessLog?.args[0] !== "off") await append(process, accessLog?.args[0] ?? "/var/log/nginx/access.log", entry);
+    const accessLogPath = accessLog?.args[0] ?? "/var/log/nginx/access.log";
+    if (accessLogPath !== "off") await append(process, accessLogPath, accessLogEntry(context, status, size));
+
     const { "Content-Type": type, ...otherHeaders } = headers ?? {};
     const defaultHeaders = {
       Server: serverVersion,
@@ -174,58 +193,74 @@ function listen(process: Process, setup: NginxSetup, serverVersion: string): () 
 
 /** The PID of the first worker in the Docker image. There is one worker per CPU. */
 const FIRST_WORKER_PID = 29;
+const WORKER_PIDS = Array.from({ length: PROCESSORS }, (_, i) => FIRST_WORKER_PID + i);
 
 interface NginxBuild {
   readonly version: string;
   readonly isAlpine: boolean;
 }
 
+async function logStartupAndWritePid(
+  process: Process,
+  setup: NginxSetup,
+  { version, isAlpine }: NginxBuild,
+): Promise<void> {
+  await notice(process, 'using the "epoll" event method');
+  await notice(process, `nginx/${version}`);
+  await notice(process, `built by ${compilerOf(version, isAlpine)}`);
+  await notice(process, `OS: Linux ${KERNEL_RELEASE}`);
+  await notice(process, "getrlimit(RLIMIT_NOFILE): 1048576:1048576");
+  writePid(process, setup.config);
+  await notice(process, "start worker processes");
+  for (const worker of WORKER_PIDS) await notice(process, `start worker process ${worker}`);
+}
+
+async function logShutdown(process: Process, signal: "QUIT" | "TERM" | "INT"): Promise<void> {
+  const signalNumber = { QUIT: 3, TERM: 15, INT: 2 }[signal];
+  await notice(
+    process,
+    `signal ${signalNumber} (SIG${signal}) received, ${signal === "QUIT" ? "shutting down" : "exiting"}`,
+  );
+  for (const worker of WORKER_PIDS) {
+    await notice(process, `signal 17 (SIGCHLD) received from ${worker}`);
+    await notice(process, `worker process ${worker} exited with code 0`);
+  }
+  await notice(process, "exit");
+}
+
 /**
  * Runs the master process, which opens the ports, reloads on SIGHUP and exits on a stop signal. It logs the start and
  * exit of worker processes, but creates none.
  */
-async function serve(process: Process, path: string, { version, isAlpine }: NginxBuild): Promise<number> {
+async function serve(process: Process, path: string, build: NginxBuild): Promise<number> {
+  const { version, isAlpine } = build;
   const serverVersion = `nginx/${version}`;
-  const workerPids = Array.from({ length: PROCESSORS }, (_, i) => FIRST_WORKER_PID + i);
   process.title = `nginx: master process ${process.args.join(" ")}`;
   const setup = await readSetup(process, path);
   makeTemporaryFolders(process, setup.config);
   let close = await openPorts(process, () => listen(process, setup, serverVersion), isAlpine);
+
+  const reload = async (): Promise<void> => {
+    await notice(process, "signal 1 (SIGHUP) received, reconfiguring");
+    try {
+      const newSetup = await readSetup(process, path);
+      close();
+      close = await openPorts(process, () => listen(process, newSetup, serverVersion), isAlpine);
+    } catch (error) {
+      if (!(error instanceof NginxConfigError)) throw error;
+      await notice(process, error.message, "emerg");
+    }
+  };
+
   try {
     const nextSignal = waitForSignals(process, "TERM", "INT", "QUIT", "HUP", "USR1", "WINCH");
-    const startupMessages = [
-      'using the "epoll" event method',
-      serverVersion,
-      `built by ${compilerOf(version, isAlpine)}`,
-      `OS: Linux ${KERNEL_RELEASE}`,
-    ];
-    for (const text of [...startupMessages, "getrlimit(RLIMIT_NOFILE): 1048576:1048576"]) await notice(process, text);
-    writePid(process, setup.config);
-    for (const text of ["start worker processes", ...workerPids.map((worker) => `start worker process ${worker}`)])
-      await notice(process, text);
+    await logStartupAndWritePid(process, setup, build);
     for (;;) {
       const signal = await nextSignal();
       if (signal === "HUP") {
-        await notice(process, "signal 1 (SIGHUP) received, reconfiguring");
-        try {
-          const newSetup = await readSetup(process, path);
-          close();
-          close = await openPorts(process, () => listen(process, newSetup, serverVersion), isAlpine);
-        } catch (error) {
-          if (!(error instanceof NginxConfigError)) throw error;
-          await notice(process, error.message, "emerg");
-        }
+        await reload();
       } else if (signal === "QUIT" || signal === "TERM" || signal === "INT") {
-        const signalNumber = { QUIT: 3, TERM: 15, INT: 2 }[signal];
-        await notice(
-          process,
-          `signal ${signalNumber} (SIG${signal}) received, ${signal === "QUIT" ? "shutting down" : "exiting"}`,
-        );
-        for (const worker of workerPids) {
-          await notice(process, `signal 17 (SIGCHLD) received from ${worker}`);
-          await notice(process, `worker process ${worker} exited with code 0`);
-        }
-        await notice(process, "exit");
+        await logShutdown(process, signal);
         return 0;
       }
     }
@@ -253,43 +288,44 @@ const runsInForeground = (process: Process, path: string, globalDirectives = "")
   /\bdaemon\s+off\b/.test(globalDirectives) ||
   readConfig(process.files, path).some(({ name, args }) => name === "daemon" && args[0] === "off");
 
-const nginx =
-  (build: NginxBuild): Program =>
-  async (process) => {
-    const { args } = process;
-    const { has, value } = readOptions(args, "c:e:g:p:s:qtvV");
-    await warnOfIgnored(
-      process,
-      ["e", "p"].filter(has).map((letter) => `-${letter}`),
-    );
-    const path = value("c") ?? CONFIG_FILE;
-    if (has("v") || has("V")) {
-      const buildInfo = has("V") ? `built by ${compilerOf(build.version, build.isAlpine)}\n` : "";
-      return writeAndReturn(process.stderr, `nginx version: nginx/${build.version}\n${buildInfo}`);
-    }
-    const signal = value("s");
-    try {
-      if (signal !== undefined) return await sendSignal(process, signal, path);
-      // Start the server, unless `-t` asks only to test the configuration.
-      if (!has("t")) {
-        if (runsInForeground(process, path, value("g"))) return await serve(process, path, build);
-        // Daemonize: a child process keeps serving after this one exits.
-        process.run({ args, program: (child) => serve(child, path, build), leads: true });
-        return 0;
-      }
-      await readSetup(process, path);
-      if (has("q")) return 0;
-      return await writeAndReturn(
-        process.stderr,
-        `nginx: the configuration file ${path} syntax is ok\nnginx: configuration file ${path} test is successful\n`,
-      );
-    } catch (error) {
-      if (!(error instanceof NginxConfigError)) throw error;
-      await logStartupError(process, error.message);
-      if (has("t")) await process.stderr.write(`nginx: configuration file ${path} test failed\n`);
-      return 1;
-    }
-  };
+/** Tests the configuration, as `nginx -t` does. Throws NginxConfigError. */
+async function testConfig(process: Process, path: string, isQuiet: boolean): Promise<number> {
+  await readSetup(process, path);
+  if (isQuiet) return 0;
+  return writeAndReturn(
+    process.stderr,
+    `nginx: the configuration file ${path} syntax is ok\nnginx: configuration file ${path} test is successful\n`,
+  );
+}
+
+async function runNginx(process: Process, build: NginxBuild): Promise<number> {
+  const { args } = process;
+  const { has, value } = readOptions(args, "c:e:g:p:s:qtvV");
+  await warnOfIgnored(
+    process,
+    ["e", "p"].filter(has).map((letter) => `-${letter}`),
+  );
+  const path = value("c") ?? CONFIG_FILE;
+  if (has("v") || has("V")) {
+    const buildInfo = has("V") ? `built by ${compilerOf(build.version, build.isAlpine)}\n` : "";
+    return writeAndReturn(process.stderr, `nginx version: nginx/${build.version}\n${buildInfo}`);
+  }
+
+  const signal = value("s");
+  try {
+    if (signal !== undefined) return await sendSignal(process, signal, path);
+    if (has("t")) return await testConfig(process, path, has("q"));
+    if (runsInForeground(process, path, value("g"))) return await serve(process, path, build);
+    // Daemonize: a child process keeps serving after this one exits.
+    process.run({ args, program: (child) => serve(child, path, build), leads: true });
+    return 0;
+  } catch (error) {
+    if (!(error instanceof NginxConfigError)) throw error;
+    await logStartupError(process, error.message);
+    if (has("t")) await process.stderr.write(`nginx: configuration file ${path} test failed\n`);
+    return 1;
+  }
+}
 
 const ENTRYPOINT_SCRIPTS = [
   "10-listen-on-ipv6-by-default.sh",
@@ -311,29 +347,32 @@ function siteNotes(process: Process): readonly string[] {
   ];
 }
 
+/** Prints what the entry point prints while it runs the scripts in /docker-entrypoint.d. */
+async function simulateEntrypointScripts(process: Process, version: string): Promise<void> {
+  const printLine = (text: string): Promise<void> => process.stdout.write(`/docker-entrypoint.sh: ${text}\n`);
+  await printLine("/docker-entrypoint.d/ is not empty, will attempt to perform configuration");
+  await printLine("Looking for shell scripts in /docker-entrypoint.d/");
+  for (const script of ENTRYPOINT_SCRIPTS) {
+    const isSourced = script.endsWith(".envsh");
+    // The `.envsh` script is only in versions 1.25 and later.
+    if (isSourced && minorOf(version) < 25) continue;
+    await printLine(`${isSourced ? "Sourcing" : "Launching"} /docker-entrypoint.d/${script}`);
+    const notes = script === ENTRYPOINT_SCRIPTS[0] ? siteNotes(process) : [];
+    for (const note of notes) await process.stdout.write(`${script}: info: ${note}\n`);
+  }
+  await warnOfIgnored(
+    process,
+    ["/docker-entrypoint.d", "/etc/nginx/templates"].flatMap((path) => listFiles(process.files, path)),
+  );
+  await printLine("Configuration complete; ready for start up");
+}
+
 /** Docker's entry point of the image. Source: github.com/nginxinc/docker-nginx, entrypoint/. */
 const entrypoint =
   (version: string): Program =>
   async (process) => {
     const [, ...command] = process.args;
-    if (command[0] === "nginx" || command[0] === "nginx-debug") {
-      const printLine = (text: string): Promise<void> => process.stdout.write(`/docker-entrypoint.sh: ${text}\n`);
-      await printLine("/docker-entrypoint.d/ is not empty, will attempt to perform configuration");
-      await printLine("Looking for shell scripts in /docker-entrypoint.d/");
-      for (const script of ENTRYPOINT_SCRIPTS) {
-        const isSourced = script.endsWith(".envsh");
-        // The `.envsh` script is only in versions 1.25 and later.
-        if (isSourced && minorOf(version) < 25) continue;
-        await printLine(`${isSourced ? "Sourcing" : "Launching"} /docker-entrypoint.d/${script}`);
-        const notes = script === ENTRYPOINT_SCRIPTS[0] ? siteNotes(process) : [];
-        for (const note of notes) await process.stdout.write(`${script}: info: ${note}\n`);
-      }
-      await warnOfIgnored(
-        process,
-        ["/docker-entrypoint.d", "/etc/nginx/templates"].flatMap((path) => listFiles(process.files, path)),
-      );
-      await printLine("Configuration complete; ready for start up");
-    }
+    if (command[0] === "nginx" || command[0] === "nginx-debug") await simulateEntrypointScripts(process, version);
     return process.become(command);
   };
 
@@ -365,6 +404,8 @@ interface Variant {
 
 function buildImage(tag: string, { isUnprivileged, ownSite, isPlain = isTagOlderThan(tag, 19) }: Variant = {}): Image {
   const version = resolveVersion(tag, RELEASES);
+  const isAlpine = tag.includes("alpine");
+  const nginx: Program = (process) => runNginx(process, { version, isAlpine });
   const site = ownSite ?? (isUnprivileged ? SITE.replaceAll("80;", "8080;") : SITE);
   const permissions = isUnprivileged ? GROUP_WRITABLE : { file: undefined, folder: undefined };
   const conf = folder({ "default.conf": file(site, permissions.file) }, permissions.folder);
@@ -382,7 +423,7 @@ function buildImage(tag: string, { isUnprivileged, ownSite, isPlain = isTagOlder
       ),
     }),
     usr: folder({
-      sbin: folder({ nginx: executable(withErrorReporting(nginx({ version, isAlpine: tag.includes("alpine") }))) }),
+      sbin: folder({ nginx: executable(withErrorReporting(nginx)) }),
       share: folder({ nginx: folder({ html: folder({ "50x.html": file(ERROR_PAGE), "index.html": file(WELCOME) }) }) }),
     }),
     var: folder({
@@ -400,7 +441,7 @@ function buildImage(tag: string, { isUnprivileged, ownSite, isPlain = isTagOlder
     writes: isUnprivileged ? ["/tmp"] : ["/var/cache/nginx", "/run"],
     settings: "/etc/nginx",
     layer: mergeFolders(
-      tag.includes("alpine")
+      isAlpine
         ? alpineSystem("", NGINX_ACCOUNTS, undefined, tag.includes("slim") ? [] : ["curl"])
         : debianSystem(tag, NGINX_ACCOUNTS, ["curl"]),
       layer,

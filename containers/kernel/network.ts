@@ -53,7 +53,7 @@ class ConnectionEnd extends Duplex {
   }
 }
 
-function createConnectionPair(caller: SocketPeer): [near: Duplex, far: Duplex & SocketPeer] {
+function createConnectionPair(caller: SocketPeer): [clientEnd: Duplex, serverEnd: Duplex & SocketPeer] {
   const [clientEnd, serverEnd] = [new ConnectionEnd(), new ConnectionEnd()];
   clientEnd.peer = serverEnd;
   serverEnd.peer = clientEnd;
@@ -153,28 +153,9 @@ export class VirtualNetwork {
       links: new Map(),
       ask,
       isPodServer: (server) => this.datagrams.reachesPod(address, { address: server, port: DNS_PORT }),
-      listen: (port, accept) => {
-        const stops: (() => void)[] = [];
-        const stop = (): void => {
-          for (const stopListening of stops) stopListening();
-        };
-        try {
-          for (const listenPort of port === "others" && catchAllPorts ? catchAllPorts : [port])
-            stops.push(this.listen(address, listenPort, accept));
-        } catch (error) {
-          stop();
-          throw error;
-        }
-        return stop;
-      },
-      relay: (find) => {
-        this.relays.set(address, [...(this.relays.get(address) ?? []), find]);
-        return () => {
-          const others = this.relays.get(address)?.filter((relay) => relay !== find) ?? [];
-          if (others.length > 0) this.relays.set(address, others);
-          else this.relays.delete(address);
-        };
-      },
+      listen: (port, accept) =>
+        this.listenOnAll(address, port === "others" && catchAllPorts ? catchAllPorts : [port], accept),
+      relay: (find) => this.addRelay(address, find),
       connect: (to, port) => this.dial(to, port, address),
       ports: async () => {
         await this.options.wake?.(address);
@@ -213,6 +194,31 @@ export class VirtualNetwork {
     );
   }
 
+  /** Returns a function that removes the relay. */
+  private addRelay(address: string, find: Relay): () => void {
+    this.relays.set(address, [...(this.relays.get(address) ?? []), find]);
+    return () => {
+      const others = this.relays.get(address)?.filter((relay) => relay !== find) ?? [];
+      if (others.length > 0) this.relays.set(address, others);
+      else this.relays.delete(address);
+    };
+  }
+
+  /** Listens on all the ports, or on none if one of them is in use. Returns a function that stops listening. */
+  private listenOnAll(address: string, ports: readonly ListenPort[], accept: Accept): () => void {
+    const stops: (() => void)[] = [];
+    const stop = (): void => {
+      for (const stopListening of stops) stopListening();
+    };
+    try {
+      for (const port of ports) stops.push(this.listen(address, port, accept));
+    } catch (error) {
+      stop();
+      throw error;
+    }
+    return stop;
+  }
+
   private listen(address: string, port: ListenPort, accept: Accept): () => void {
     const ports = this.listenersByAddress.get(address) ?? new Map<ListenPort, Accept>();
     if (ports.has(port)) throw new SystemError("EADDRINUSE");
@@ -237,34 +243,43 @@ export class VirtualNetwork {
    * relay, the catch-all listener and an external program, in that order.
    */
   private async connectToEndpoints(
-    { places, as }: ServiceRoute,
+    route: ServiceRoute,
     from: string,
     isAllowed = (_: NetworkAddress): boolean => true,
   ): Promise<Connected> {
+    const source = route.as ?? from;
     let hostExists = true;
     // If an endpoint has no listener, try the next one instead of failing. A simulated program may open fewer ports
     // than the real one.
-    for (const destination of places) {
+    for (const destination of route.places) {
       if (!isAllowed(destination)) throw new SystemError("ETIMEDOUT");
-      const findListener = (): Accept | undefined =>
-        this.listenersByAddress.get(destination.address)?.get(destination.port) ??
-        this.options.host?.(destination.address, destination.port, from);
+      const { address, port } = destination;
       // If nothing listens yet, start any deferred container at that address, and then look again.
-      hostExists = findListener() !== undefined || ((await this.options.wake?.(destination.address)) ?? true);
-      const exactListener =
-        findListener() ??
-        (this.relays.has(destination.address) ? await this.findRelay(destination, from === LOOPBACK) : undefined);
-      const accept = exactListener ?? this.listenersByAddress.get(destination.address)?.get("others");
-      const externalConnection = accept
-        ? undefined
-        : await this.options.beyond?.(destination.address, destination.port);
+      hostExists = this.findListener(destination, from) !== undefined || ((await this.options.wake?.(address)) ?? true);
+      let exactListener = this.findListener(destination, from);
+      if (!exactListener && this.relays.has(address))
+        exactListener = await this.findRelay(destination, from === LOOPBACK);
+      if (exactListener) return this.openConnection(exactListener, source);
+
+      const catchAllListener = this.listenersByAddress.get(address)?.get("others");
+      if (catchAllListener) return Object.assign(this.openConnection(catchAllListener, source), { isSimulated: true });
+
+      const externalConnection = await this.options.beyond?.(address, port);
       if (externalConnection) return externalConnection;
-      if (!accept) continue;
-      const [clientEnd, serverEnd] = createConnectionPair({ remoteAddress: as ?? from, remotePort: this.nextPort() });
-      accept(serverEnd);
-      return exactListener ? clientEnd : Object.assign(clientEnd, { isSimulated: true });
     }
     throw new SystemError(hostExists ? "ECONNREFUSED" : "EHOSTUNREACH");
+  }
+
+  /** Finds the port's own listener, or else a built-in server. */
+  private findListener({ address, port }: NetworkAddress, from: string): Accept | undefined {
+    return this.listenersByAddress.get(address)?.get(port) ?? this.options.host?.(address, port, from);
+  }
+
+  /** Passes the server's end of a new connection to `accept`, and returns the client's end. */
+  private openConnection(accept: Accept, remoteAddress: string): Duplex {
+    const [clientEnd, serverEnd] = createConnectionPair({ remoteAddress, remotePort: this.nextPort() });
+    accept(serverEnd);
+    return clientEnd;
   }
 
   private async findRelay({ address, port }: NetworkAddress, isLocal: boolean): Promise<Accept | undefined> {

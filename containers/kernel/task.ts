@@ -79,6 +79,7 @@ export class Task implements Process, Child {
     this.files = files;
     this.trace = supervisor?.isActive ? new ProcessTrace(supervisor, this) : undefined;
     files.observer = this.trace;
+
     this.descriptors = new Map(descriptors);
     for (const descriptor of descriptors.values()) descriptor.retain();
     this.stdin = {
@@ -87,6 +88,7 @@ export class Task implements Process, Child {
     };
     this.stdout = { write: (data) => markHandled(this.write(1, data)) };
     this.stderr = { write: (data) => markHandled(this.write(2, data)) };
+
     this.startedAt = kernel.now();
     this.exited = new Promise((resolve) => (this.resolveExited = resolve));
     kernel.markBusy();
@@ -169,8 +171,10 @@ export class Task implements Process, Child {
     for (const [name, value] of variables) this.env.set(name, value);
     this.args = executable.args;
     this.title = undefined;
-    // ignored signals stay ignored, as POSIX requires
-    for (const [signal, action] of this.signalActions) if (action !== "ignore") this.signalActions.delete(signal);
+    // Ignored signals stay ignored, as POSIX requires.
+    for (const [signal, action] of this.signalActions) {
+      if (action !== "ignore") this.signalActions.delete(signal);
+    }
     return executable.program(this);
   }
 
@@ -227,7 +231,8 @@ export class Task implements Process, Child {
   private finish(code: number): void {
     if (this.hasExited) return;
     this.trace?.onCommandEnd(code);
-    if (this.parent === 0) this.trace?.supervisor.finish(code);
+    const isRootProcess = this.parent === 0;
+    if (isRootProcess) this.trace?.supervisor.finish(code);
     this.end(code);
   }
 
@@ -241,13 +246,10 @@ export class Task implements Process, Child {
     if (this.hasExited) return;
     if (error instanceof OutOfMemory) return this.kernel.oomKill(this);
     const text = error instanceof Error ? error.message : describeValue(error);
-    await this.stderr
-      .write(
-        this.kernel.isTracing
-          ? `${(error as Error | undefined)?.stack ?? `Uncaught ${text}`}\n`
-          : `${this.args[0]}: ${text}\n`,
-      )
-      .catch(() => {});
+    const report = this.kernel.isTracing
+      ? `${(error as Error | undefined)?.stack ?? `Uncaught ${text}`}\n`
+      : `${this.args[0]}: ${text}\n`;
+    await this.stderr.write(report).catch(() => {});
     this.finish(1);
   }
 

@@ -9,6 +9,7 @@ interface TerminalOptions {
   /** Shows output to the client. */
   readonly output: ByteSink;
   readonly size: WindowSize;
+  /** Sends a signal to a process group. */
   signal(group: number, name: Signal): void;
 }
 
@@ -62,6 +63,7 @@ function toCrlf(bytes: Uint8Array): Uint8Array {
 class LineDiscipline implements Terminal, ByteSource, ByteSink {
   columns: number;
   rows: number;
+  /** The foreground process group, or 0 if there is none. */
   foreground = 0;
   readonly groups = new Set<number>();
   stop: (() => void) | undefined;
@@ -189,23 +191,42 @@ class LineDiscipline implements Terminal, ByteSource, ByteSink {
   }
 
   private handleTypedByte(byte: number): void {
-    if (byte in SIGNALS_BY_KEY) {
-      this.line = [];
-      this.inputQueue = [];
-      this.size = 0;
-      this.echoText(caretNotation(byte));
-      if (SIGNALS_BY_KEY[byte] === "TSTP" && this.stop) this.stop();
-      else this.signal(SIGNALS_BY_KEY[byte]);
-    } else if (byte === NEWLINE || byte === RETURN) {
-      this.echoText("\n");
-      this.submitLine("\n");
-    } else if (byte === CTRL_D) {
-      if (this.line.length > 0) this.submitLine("");
-      else this.deliver(undefined);
-    } else if (byte === DELETE || byte === BACKSPACE) this.erase(1);
-    else if (byte === KILL_LINE) this.erase(this.line.length);
-    else if (byte === KILL_WORD) this.erase(/\S*\s*$/.exec(this.line.join(""))?.[0].length ?? 0);
-    else this.appendToLine(byte);
+    switch (byte) {
+      case NEWLINE:
+      case RETURN:
+        this.echoText("\n");
+        this.submitLine("\n");
+        break;
+      case CTRL_D:
+        if (this.line.length > 0) this.submitLine("");
+        else this.deliver(undefined);
+        break;
+      case DELETE:
+      case BACKSPACE:
+        this.erase(1);
+        break;
+      case KILL_LINE:
+        this.erase(this.line.length);
+        break;
+      case KILL_WORD: {
+        const lastWord = /\S*\s*$/.exec(this.line.join(""))?.[0] ?? "";
+        this.erase(lastWord.length);
+        break;
+      }
+      default:
+        if (byte in SIGNALS_BY_KEY) this.handleSignalKey(byte);
+        else this.appendToLine(byte);
+    }
+  }
+
+  /** Discards all unread input, and sends the key's signal. */
+  private handleSignalKey(byte: number): void {
+    this.line = [];
+    this.inputQueue = [];
+    this.size = 0;
+    this.echoText(caretNotation(byte));
+    if (SIGNALS_BY_KEY[byte] === "TSTP" && this.stop) this.stop();
+    else this.signal(SIGNALS_BY_KEY[byte]);
   }
 
   private appendToLine(byte: number): void {

@@ -1,6 +1,6 @@
 /** Runs a user's own programs. An error fails only their container, or one request. */
 import { ProcessEnded } from "../errors.js";
-import { serveHttp } from "../images/web/http.js";
+import { serveHttp, type WebRequest, type WebResponse } from "../images/web/http.js";
 import type { Program } from "../program.js";
 import { createProgramContext } from "./pod.js";
 import type { PodProgram, WebProgram } from "./types.js";
@@ -22,28 +22,37 @@ export const wrapPodProgram =
     }
   };
 
+function toFetchRequest({ method, target, headers, body }: WebRequest): Request {
+  const requestHeaders = Object.entries(headers).flatMap(([name, value = []]) =>
+    [value].flat().map((item): [string, string] => [name, item]),
+  );
+  const hasBody = method !== "GET" && method !== "HEAD";
+  return new Request(new URL(target, `http://${headers.host ?? "localhost"}`), {
+    method,
+    headers: requestHeaders,
+    ...(hasBody ? { body: Uint8Array.from(body) } : {}),
+  });
+}
+
+function fromFetchResponse(response: Response, body: Uint8Array): WebResponse {
+  const cookies = response.headers.getSetCookie();
+  const headers: Record<string, string | string[]> = Object.fromEntries(response.headers);
+  if (cookies.length > 0) headers["set-cookie"] = cookies;
+  return { status: response.status, headers, body };
+}
+
+/** Turns a user's `fetch` handler into a program that serves HTTP until its process ends. */
 export const wrapWebProgram =
   (program: WebProgram): PodProgram =>
   async (process, { signal }) => {
-    const close = serveHttp(process, program.port ?? "others", async ({ method, target, headers, body }, child) => {
-      const requestHeaders = Object.entries(headers).flatMap(([name, value = []]) =>
-        [value].flat().map((item): [string, string] => [name, item]),
-      );
-      const hasBody = method !== "GET" && method !== "HEAD";
+    const close = serveHttp(process, program.port ?? "others", async (webRequest, child) => {
       try {
-        const request = new Request(new URL(target, `http://${headers.host ?? "localhost"}`), {
-          method,
-          headers: requestHeaders,
-          ...(hasBody ? { body: Uint8Array.from(body) } : {}),
-        });
+        const request = toFetchRequest(webRequest);
         const response = await child.until(
           Promise.resolve(program.fetch(request, createProgramContext(child, signal))),
         );
         const content = new Uint8Array(await child.until(response.arrayBuffer()));
-        const cookies = response.headers.getSetCookie();
-        const responseHeaders: Record<string, string | string[]> = Object.fromEntries(response.headers);
-        if (cookies.length > 0) responseHeaders["set-cookie"] = cookies;
-        return { status: response.status, headers: responseHeaders, body: content };
+        return fromFetchResponse(response, content);
       } catch (error) {
         if (error instanceof ProcessEnded) throw error;
         await child.stderr.write(`${error instanceof Error ? error.stack : `Uncaught ${String(error)}`}\n`);

@@ -53,6 +53,7 @@ export class MainProcess {
       onAbandon: () => this.replaceAbandonedCommand(),
       isUnknown: (code) => this.isExitCodeUncertain(code),
     });
+
     const program =
       config.standIn?.(config) ??
       (config.placeholder ? createPlaceholder({ isSilent: config.placeholder === "resumed" }) : this.findSubstitute());
@@ -94,15 +95,20 @@ export class MainProcess {
       if (!(error instanceof SystemError)) throw error;
       if (this.supervisor.options.knowledge.isForeignProgram(files, name)) return image.main ?? simulated;
       if (error.code !== "ENOENT") throw error;
-      // If the image's programs are not known, assume that any bare command name exists. `nvidia-smi` exists only with
-      // GPUs.
-      const isAssumedToExist =
-        !image.isComplete && !image.hasUnsimulated && !name.includes("/") && name !== "nvidia-smi";
-      if (isAssumedToExist || this.supervisor.options.knowledge.mayHaveProgram(files, env, name))
-        return image.main ?? simulated;
+      if (this.mayRealImageHave(name)) return image.main ?? simulated;
       if (name.includes("/") && files.kind(name) === "file") return noInterpreter;
       throw error;
     }
+  }
+
+  /** Whether the real image may have a program that the simulated image lacks. */
+  private mayRealImageHave(name: string): boolean {
+    const { image } = this;
+    const { files, env } = this.initialState;
+    // If the image's programs are not known, assume that any bare command name exists. `nvidia-smi` exists only with
+    // GPUs.
+    const isAssumedToExist = !image.isComplete && !image.hasUnsimulated && !name.includes("/") && name !== "nvidia-smi";
+    return isAssumedToExist || this.supervisor.options.knowledge.mayHaveProgram(files, env, name);
   }
 
   /**
@@ -112,7 +118,8 @@ export class MainProcess {
   private reportGap({ kind, name }: Gap): void {
     if (this.image.main && kind !== "result") return;
     // If the missing program is the container's command itself, `replaceAbandonedCommand` reports it.
-    if (kind !== "program" || name !== this.args[0]) this.config.skipped?.(name);
+    const isMainCommand = kind === "program" && name === this.args[0];
+    if (!isMainCommand) this.config.skipped?.(name);
     if (kind === "program" && !this.config.mustEnd && !this.isStrict)
       this.closePorts ??= answerOtherPorts(this.kernel.network, this.args);
   }
@@ -127,7 +134,8 @@ export class MainProcess {
     if (supervisor.hasGap("program") && !config.mustEnd) return code === 0 || !supervisor.hasCertainError;
     if (code === 0) return config.isRoutine === true && supervisor.hasGap("content");
     // Let an interactive container fail, because the attached user sees the error, as under `kubectl exec`.
-    return supervisor.isFailureUncertain && (!config.stdin || config.mustEnd === true || config.isRoutine === true);
+    const isInteractive = config.stdin && !config.mustEnd && !config.isRoutine;
+    return supervisor.isFailureUncertain && !isInteractive;
   }
 
   /**
@@ -138,6 +146,7 @@ export class MainProcess {
     const { kernel, supervisor, config, image, args, isStrict } = this;
     this.closePorts?.();
     this.isPlaceholder = true;
+
     const lacksProgramOrContent = supervisor.hasGap("program") || supervisor.hasGap("content");
     const isClient = !config.isRoutine && !lacksProgramOrContent;
     const isUnknownImageEntrypoint = args[0] === image.entrypoint?.[0] && image.isUnknown === true;
@@ -145,6 +154,7 @@ export class MainProcess {
     const program =
       userProgram ??
       createPlaceholder({ isStrict, ends: config.mustEnd || isClient, hasNote: !isUnknownImageEntrypoint });
+
     this.task = kernel.replaceMainProcess({ args, program }, this.initialState);
     kernel.endSupervised(supervisor);
     if (userProgram) {

@@ -1,27 +1,28 @@
 /** Formats and parses file modes. */
 import type { Stat } from "../files/files.js";
 
-const KINDS = { file: "-", directory: "d", link: "l" } as const;
+const KIND_LETTERS = { file: "-", directory: "d", link: "l" } as const;
 /**
- * The setuid, setgid and sticky bits. Each has two letters: the first is shown if the execute bit is also set, and the
- * second if not.
+ * The owner, the group and others. `shift` moves a class's permissions into the low three bits. Each class also shows a
+ * special bit (setuid, setgid or sticky), whose letter is uppercase if the execute bit is not set.
  */
-const SPECIAL = [
-  [0o4000, "s", "S"],
-  [0o2000, "s", "S"],
-  [0o1000, "t", "T"],
-] as const;
+const PERMISSION_CLASSES = [
+  { shift: 6, specialBit: 0o4000, specialLetter: "s" },
+  { shift: 3, specialBit: 0o2000, specialLetter: "s" },
+  { shift: 0, specialBit: 0o1000, specialLetter: "t" },
+];
 
 /** Formats a mode, such as `drwxr-xr-x`. */
 export function formatMode({ kind, mode, pipe, isDevice }: Pick<Stat, "kind" | "mode" | "pipe" | "isDevice">): string {
-  const text = SPECIAL.map(([bit, withX, withoutX], i) => {
-    // Move the owner's, the group's or the others' permissions into the low three bits.
-    const bits = mode >> (6 - 3 * i);
+  const permissions = PERMISSION_CLASSES.map(({ shift, specialBit, specialLetter }) => {
+    const bits = mode >> shift;
     let executeLetter = bits & 1 ? "x" : "-";
-    if (mode & bit) executeLetter = bits & 1 ? withX : withoutX;
+    if (mode & specialBit) executeLetter = bits & 1 ? specialLetter : specialLetter.toUpperCase();
     return `${bits & 4 ? "r" : "-"}${bits & 2 ? "w" : "-"}${executeLetter}`;
-  });
-  return (pipe ? "p" : isDevice ? "c" : KINDS[kind]) + text.join("");
+  }).join("");
+  if (pipe) return `p${permissions}`;
+  if (isDevice) return `c${permissions}`;
+  return KIND_LETTERS[kind] + permissions;
 }
 
 const CLASS_MASKS: Readonly<Record<string, number>> = { u: 0o4700, g: 0o2070, o: 0o1007, a: 0o7777 };
@@ -31,6 +32,30 @@ const PERMISSION_BITS: Readonly<Record<string, number>> = { r: 0o444, w: 0o222, 
 function copyClassBits(mode: number, from: string): number {
   const bits = (mode >> { u: 6, g: 3, o: 0 }[from as "u" | "g" | "o"]) & 7;
   return bits * 0o111;
+}
+
+/** Converts the letters after an operator, such as `rw`, `X` or `g`, to bits for all three classes. */
+function requestedBits(permissions: string, mode: number, isFolder: boolean): number {
+  if (/^[ugo]$/.test(permissions)) return copyClassBits(mode, permissions);
+  // `X` grants execute only to folders, and to files that someone can already execute.
+  const conditionalExecute = isFolder || mode & 0o111 ? 0o111 : 0;
+  let bits = 0;
+  for (const letter of permissions) bits |= letter === "X" ? conditionalExecute : PERMISSION_BITS[letter];
+  return bits;
+}
+
+/** Applies the actions of one clause, such as `+x-w`. Only the bits in `mask` can change. */
+function applyActions(actions: string, mode: number, mask: number, isFolder: boolean): number {
+  // `=` replaces the bits, but a folder keeps its setuid and setgid bits.
+  const replacedBits = mask & (isFolder ? 0o1777 : 0o7777);
+  let result = mode;
+  for (const [, operator, permissions] of actions.matchAll(/([-+=])([rwxXst]*|[ugo])(?=[-+=]|$)/g)) {
+    const bits = requestedBits(permissions, result, isFolder) & mask;
+    if (operator === "+") result |= bits;
+    else if (operator === "-") result &= ~bits;
+    else result = (result & ~replacedBits) | bits;
+  }
+  return result;
 }
 
 /**
@@ -45,21 +70,7 @@ export function applyModeSpec(text: string, mode: number, { umask = 0, isFolder 
     if (actions === undefined) return undefined;
     const mask =
       classes === "" ? 0o7777 & ~umask : [...classes].reduce((bits, letter) => bits | CLASS_MASKS[letter], 0);
-    for (const [, operator, permissions] of actions.matchAll(/([-+=])([rwxXst]*|[ugo])(?=[-+=]|$)/g)) {
-      const copiedBits = /^[ugo]$/.test(permissions) ? copyClassBits(result, permissions) : 0;
-      // `X` grants execute only to folders, and to files that someone can already execute.
-      const conditionalExecute = isFolder || result & 0o111 ? 0o111 : 0;
-      const requestedBits =
-        copiedBits ||
-        [...permissions].reduce(
-          (bits, letter) => bits | (letter === "X" ? conditionalExecute : (PERMISSION_BITS[letter] ?? 0)),
-          0,
-        );
-      if (operator === "+") result |= requestedBits & mask;
-      else if (operator === "-") result &= ~(requestedBits & mask);
-      // `=` replaces the bits, but a folder keeps its setuid and setgid bits.
-      else result = (result & ~(mask & (isFolder ? 0o1777 : 0o7777))) | (requestedBits & mask);
-    }
+    result = applyActions(actions, result, mask, isFolder);
   }
   return result;
 }

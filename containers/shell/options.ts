@@ -22,12 +22,13 @@ export interface CommandOptions {
   value(name: string): string | undefined;
   /** All values given, in order. */
   values(name: string): readonly string[];
+  /** The operands: the arguments that are not options. */
   readonly rest: readonly string[];
 }
 
 export interface CommandOptionRule {
   readonly name: string;
-  /** `:` for a value, `::` for an optional one. */
+  /** `:` for a required value, `::` for an optional one, and "" for a flag. */
   readonly takes: string;
 }
 
@@ -40,9 +41,10 @@ export const parseOptionSpec = memoize((spec): ReadonlyMap<string, CommandOption
     if (/^--|,/.test(names)) {
       const spellings = names.replace("--", "").split(",");
       for (const name of spellings) rules.set(name, { name: spellings[0], takes });
-    } else
+    } else {
       for (const [i, letter] of [...names].entries())
         rules.set(letter, { name: letter, takes: i === names.length - 1 ? takes : "" });
+    }
   }
   return rules;
 });
@@ -58,53 +60,74 @@ function formatOptionHelp(rules: ReadonlyMap<string, CommandOptionRule>): readon
     .sort((a, b) => a.localeCompare(b));
 }
 
+/** Sorts the words of a command line into option values and operands. */
+class GetoptParser {
+  readonly valuesByName = new Map<string, string[]>();
+  readonly operands: string[] = [];
+
+  constructor(
+    private readonly rules: ReadonlyMap<string, CommandOptionRule>,
+    private readonly remaining: string[],
+  ) {}
+
+  parse(stopsAtOperand: boolean): void {
+    const { remaining, operands } = this;
+    while (remaining.length > 0) {
+      const word = remaining.shift() as string;
+      if (word === "--") break;
+      if (word.startsWith("--")) this.readLongOption(word);
+      else if (word.startsWith("-") && word !== "-") this.readShortOptions(word);
+      else {
+        operands.push(word);
+        if (stopsAtOperand) break;
+      }
+    }
+    for (const word of remaining) operands.push(word);
+  }
+
+  /** Reads `--name` or `--name=value`. */
+  private readLongOption(word: string): void {
+    const { rules } = this;
+    const [name = "", value] = word.slice(2).split(/=(.*)/s, 2);
+    const rule = name.length > 1 ? rules.get(name) : undefined;
+    if (!rule && name === "help") throw new HelpRequested(formatOptionHelp(rules));
+    if (!rule) throw new UsageError(unsimulatedOrUnknown(`option --${name}`));
+    this.recordOption(name, rule, value);
+  }
+
+  /** Reads a group such as `-qn5`. An option that takes a value uses the rest of the word. */
+  private readShortOptions(word: string): void {
+    for (let i = 1; i < word.length; i++) {
+      const rule = this.rules.get(word[i]);
+      if (!rule) throw new UsageError(unsimulatedOrUnknown(`option -${word[i]}`));
+      this.recordOption(word[i], rule, word.slice(i + 1) || undefined);
+      if (rule.takes) break;
+    }
+  }
+
+  private recordOption(spelling: string, { name, takes }: CommandOptionRule, attachedValue: string | undefined): void {
+    // A flag has an empty value. A required value that is not attached to the option is the next argument.
+    let value: string | undefined = "";
+    if (takes === "::") value = attachedValue ?? "";
+    else if (takes !== "") value = attachedValue ?? this.remaining.shift();
+    if (value === undefined) throw new UsageError(`option requires an argument -- '${spelling}'`);
+    this.valuesByName.set(name, [...(this.valuesByName.get(name) ?? []), value]);
+  }
+}
+
 /**
  * Parses options according to `spec`, such as `n,lines: q,quiet,silent --color:: ab`. Commas separate aliases, `:`
  * marks a required value and `::` an optional one, and `ab` declares the flags `-a` and `-b`. A leading `+` stops
  * parsing at the first operand. Throws UsageError.
  */
 export function readOptions(args: readonly string[], spec: string): CommandOptions {
-  const rules = parseOptionSpec(spec);
-  const valuesByName = new Map<string, string[]>();
-  const rest: string[] = [];
-  const remaining = args.slice(1);
-  const recordOption = (
-    name: string,
-    { name: canonicalName, takes }: CommandOptionRule,
-    value: string | undefined,
-  ): void => {
-    // A flag has an empty value. A required value that is not attached to the option is the next argument.
-    let text: string | undefined = "";
-    if (takes === "::") text = value ?? "";
-    else if (takes !== "") text = value ?? remaining.shift();
-    if (text === undefined) throw new UsageError(`option requires an argument -- '${name}'`);
-    valuesByName.set(canonicalName, [...(valuesByName.get(canonicalName) ?? []), text]);
-  };
-  while (remaining.length > 0) {
-    const word = remaining.shift() as string;
-    if (word === "--") rest.push(...remaining.splice(0));
-    else if (word.startsWith("--")) {
-      const [name = "", value] = word.slice(2).split(/=(.*)/s, 2);
-      const rule = name.length > 1 ? rules.get(name) : undefined;
-      if (!rule && name === "help") throw new HelpRequested(formatOptionHelp(rules));
-      if (!rule) throw new UsageError(unsimulatedOrUnknown(`option --${name}`));
-      recordOption(name, rule, value);
-    } else if (word.startsWith("-") && word !== "-") {
-      for (let i = 1; i < word.length; i++) {
-        const rule = rules.get(word[i]);
-        if (!rule) throw new UsageError(unsimulatedOrUnknown(`option -${word[i]}`));
-        recordOption(word[i], rule, word.slice(i + 1) || undefined);
-        if (rule.takes) break;
-      }
-    } else {
-      rest.push(word);
-      if (spec.startsWith("+")) rest.push(...remaining.splice(0));
-    }
-  }
+  const parser = new GetoptParser(parseOptionSpec(spec), args.slice(1));
+  parser.parse(spec.startsWith("+"));
+  const { valuesByName, operands } = parser;
   return {
     has: (name) => valuesByName.has(name),
     value: (name) => valuesByName.get(name)?.at(-1),
     values: (name) => valuesByName.get(name) ?? [],
-    rest,
+    rest: operands,
   };
 }

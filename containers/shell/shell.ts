@@ -19,56 +19,67 @@ export const createShellProgram =
   (dialect: Dialect): Program =>
   (process) => {
     const shell = new Shell(process, dialect);
-    return shell.main(async () => {
-      if (shell.isBash && process.args[1] === "--version") {
-        await process.stdout.write(`GNU bash, version ${shell.get("BASH_VERSION")} (x86_64-pc-linux-gnu)\n`);
-        return 0;
-      }
-      const { args, startup } = extractStartupOptions(process.args);
-      const { next, extraFlags: flags } = setOptions(shell, args, 1, "cilsh");
-      const operands = args.slice(args[next] === "--" || args[next] === "-" ? next + 1 : next);
-      initializeVariables(shell);
-      if (shell.isBash) await importFunctions(shell);
-      if (shell.isBash && flags.includes("c")) shell.textName = "-c";
-      if (flags.includes("c")) {
-        const [text, name, ...positional] = operands;
-        if (text === undefined) throw new ShellError("-c requires an argument");
-        if (name !== undefined) {
-          shell.name = name;
-          shell.isNamed = true;
-        }
-        shell.positional = positional;
-        // An interactive shell handles SIGINT. Without a handler, a shell that runs as PID 1 would ignore ^C.
-        if (flags.includes("i")) shell.traps.set("INT", "exit 130");
-        // ash counts the lines of `-c` from 0, unless a name for `$0` follows.
-        const firstLine = shell.dialect !== "ash" || shell.isNamed ? 1 : 0;
-        return runText(shell, text, true, firstLine);
-      }
-      const [path, ...positional] = operands;
-      if (path === undefined || flags.includes("s")) {
-        shell.positional = operands;
-        const input = process.descriptors.get(0);
-        const stderr = process.descriptors.get(2);
-        const { terminal } = input ?? {};
-        // If the commands come from an attached user, end supervision, so that the user sees errors as under `kubectl
-        // exec`.
-        const supervisor = process.trace?.supervisor;
-        if (input !== DEV_NULL && input === supervisor?.options.streams.get(0)) supervisor?.release();
-        if (input && terminal && (stderr?.terminal || flags.includes("i"))) {
-          return runInteractive(
-            shell,
-            { ...input, terminal },
-            { ...startup, isLogin: startup.isLogin || flags.includes("l") },
-          );
-        }
-        return runInput(shell);
-      }
-      shell.name = path;
-      shell.isNamed = true;
-      shell.positional = positional;
-      return runText(shell, await readScriptFile(shell, path), true);
-    });
+    return shell.main(() => runShell(shell));
   };
+
+async function runShell(shell: Shell): Promise<number> {
+  const { process } = shell;
+  if (shell.isBash && process.args[1] === "--version") {
+    await process.stdout.write(`GNU bash, version ${shell.get("BASH_VERSION")} (x86_64-pc-linux-gnu)\n`);
+    return 0;
+  }
+
+  const { args, startup } = extractStartupOptions(process.args);
+  // Besides the options of `set`, the command line accepts -c, -i, -l, -s and -h.
+  const { next, extraFlags: flags } = setOptions(shell, args, 1, "cilsh");
+  const operands = args.slice(args[next] === "--" || args[next] === "-" ? next + 1 : next);
+  initializeVariables(shell);
+  if (shell.isBash) await importFunctions(shell);
+
+  if (flags.includes("c")) return runCommandString(shell, operands, flags.includes("i"));
+  const [path, ...positional] = operands;
+  if (path === undefined || flags.includes("s")) {
+    shell.positional = operands;
+    const isLogin = startup.isLogin || flags.includes("l");
+    return runStandardInput(shell, { ...startup, isLogin }, flags.includes("i"));
+  }
+  shell.name = path;
+  shell.isNamed = true;
+  shell.positional = positional;
+  return runText(shell, await readScriptFile(shell, path), true);
+}
+
+/** Runs `sh -c text [name [argument…]]`. */
+function runCommandString(shell: Shell, operands: readonly string[], hasInteractiveFlag: boolean): Promise<number> {
+  if (shell.isBash) shell.textName = "-c";
+  const [text, name, ...positional] = operands;
+  if (text === undefined) throw new ShellError("-c requires an argument");
+  if (name !== undefined) {
+    shell.name = name;
+    shell.isNamed = true;
+  }
+  shell.positional = positional;
+
+  // An interactive shell handles SIGINT. Without a handler, a shell that runs as PID 1 would ignore ^C.
+  if (hasInteractiveFlag) shell.traps.set("INT", "exit 130");
+  // ash counts the lines of `-c` from 0, unless a name for `$0` follows.
+  const firstLine = shell.dialect !== "ash" || shell.isNamed ? 1 : 0;
+  return runText(shell, text, true, firstLine);
+}
+
+function runStandardInput(shell: Shell, startup: StartupOptions, hasInteractiveFlag: boolean): Promise<number> {
+  const { process } = shell;
+  const input = process.descriptors.get(0);
+  const stderr = process.descriptors.get(2);
+  const { terminal } = input ?? {};
+  // If the commands come from an attached user, end supervision, so that the user sees errors as under `kubectl
+  // exec`.
+  const supervisor = process.trace?.supervisor;
+  if (input !== DEV_NULL && input === supervisor?.options.streams.get(0)) supervisor?.release();
+
+  const isInteractive = input && terminal && (stderr?.terminal || hasInteractiveFlag);
+  return isInteractive ? runInteractive(shell, { ...input, terminal }, startup) : runInput(shell);
+}
 
 /** Takes bash's long options out of the command line. */
 function extractStartupOptions(words: readonly string[]): {
@@ -76,17 +87,19 @@ function extractStartupOptions(words: readonly string[]): {
   readonly startup: StartupOptions;
 } {
   const args = [...words];
+  // After the first operand, a word is an argument of the script rather than an option.
+  const isOptionAt = (index: number): boolean => index > 0 && args.slice(1, index).every((arg) => arg.startsWith("-"));
   const consumeFlag = (name: string): boolean => {
     const index = args.indexOf(name, 1);
-    // After the first operand, the word is an argument of the script rather than an option.
-    const isOption = index > 0 && args.slice(1, index).every((arg) => arg.startsWith("-"));
+    const isOption = isOptionAt(index);
     if (isOption) args.splice(index, 1);
     return isOption;
   };
+
   consumeFlag("--posix");
   const index = args.findIndex((arg, i) => i > 0 && /^--(?:rc|init-)file$/.test(arg));
   let rcFile: string | undefined;
-  if (index > 0 && args.slice(1, index).every((arg) => arg.startsWith("-"))) [, rcFile] = args.splice(index, 2);
+  if (isOptionAt(index)) [, rcFile] = args.splice(index, 2);
   const [isLogin, hasNoProfile, hasNoRc] = ["--login", "--noprofile", "--norc"].map(consumeFlag);
   if (hasNoRc) rcFile = "";
   return { args, startup: { isLogin, hasNoProfile, ...(rcFile === undefined ? {} : { rcFile }) } };
@@ -94,7 +107,7 @@ function extractStartupOptions(words: readonly string[]): {
 
 function initializeVariables(shell: Shell): void {
   const { variables, isDash } = shell;
-  // the environment must not change IFS
+  // The environment must not change IFS.
   variables.set("IFS", " \t\n");
   variables.set("PWD", logicalWorkingDir(shell));
   variables.export("PWD");

@@ -25,9 +25,11 @@ import {
 import { MYSQL_PORT } from "./settings.js";
 import type { BinlogBatch, BinlogSummary } from "./source.js";
 
+const INITIAL_RETRY_MS = 500;
 const MAX_RETRY_MS = 5000;
 /** How often an idle replica checks that it can still reach its source. */
 const HEARTBEAT_MS = 30_000;
+/** Matches an option of CHANGE MASTER, and captures its name without the prefix. `GET_…_PUBLIC_KEY` has no capture. */
 const OPTIONS =
   /^(?:MASTER|SOURCE)_(HOST|PORT|USER|PASSWORD|LOG_FILE|LOG_POS|CONNECT_RETRY|RETRY_COUNT|AUTO_POSITION|USE_GTID|DEMOTE_TO_SLAVE|SSL)$|^GET_\w+_PUBLIC_KEY$/;
 
@@ -39,6 +41,21 @@ function readSourceOptions(tokens: SqlTokens): MysqlSource {
     return [option, tokens.string()];
   });
   return Object.fromEntries(options);
+}
+
+/** Returns the replication settings with their position moved to `position` in the source's log. */
+const withPosition = (source: MysqlSource, summary: BinlogSummary, position: number): MysqlSource => ({
+  ...source,
+  LOG_FILE: summary.file,
+  LOG_POS: String(position),
+  origin: summary.origin,
+});
+
+/** Waits until the source closes the connection, which signals new entries, or until the heartbeat is due. */
+async function waitForEntries(process: Process, channel: SqlChannel): Promise<void> {
+  const closed = channel.receive();
+  const cancelTimer = process.after(HEARTBEAT_MS, () => channel.close());
+  await closed.finally(cancelTimer);
 }
 
 /**
@@ -81,6 +98,7 @@ export class MysqlReplica {
     const stopsOnlyIo = verb === "STOP" && tokens.take("IO_THREAD");
     const erasesSettings = verb === "RESET" && tokens.take("ALL");
     tokens.end();
+
     session.commit();
     await session.lock();
     if (verb === "STOP") {
@@ -89,17 +107,23 @@ export class MysqlReplica {
       this.isSqlRunning &&= Boolean(stopsOnlyIo);
       return this.stopWorker();
     }
+
     const old = this.source ?? {};
     if (verb === "START" && !old.HOST) fail("noSource", name === "SLAVE" ? "MASTER" : "REPLICATION SOURCE");
-    if (this.isSqlRunning && !this.worker && verb === "CHANGE")
-      fail("notSimulated", "changing the source while the SQL thread runs");
-    if ((this.worker || this.isSqlRunning) && verb !== "START")
-      fail("replicaRuns", /MASTER|SLAVE/.test(name) ? "SLAVE" : "REPLICA");
+    if (verb !== "START") this.requireStopped(verb, name);
+
     const source = verb === "RESET" ? withoutPosition(old) : changeSource(old, changes);
     store.begin();
     store.writer.query(setEntry(this.catalogKey, erasesSettings || !source.HOST ? undefined : source));
     store.commit();
     this.setRunning(verb === "START");
+  }
+
+  /** Fails if replication is running. `verb` and `name` are the first two words of the statement. */
+  private requireStopped(verb: string, name: string): void {
+    if (this.isSqlRunning && !this.worker && verb === "CHANGE")
+      fail("notSimulated", "changing the source while the SQL thread runs");
+    if (this.worker || this.isSqlRunning) fail("replicaRuns", /MASTER|SLAVE/.test(name) ? "SLAVE" : "REPLICA");
   }
 
   setRunning(isRunning: boolean): void {
@@ -120,29 +144,41 @@ export class MysqlReplica {
 
   private async replicate(process: Process): Promise<void> {
     const session = new SqlSession(this.server, process, createUser("system user", "", "", SUPERUSER), "", undefined);
-    for (let retryDelayMs = 500; this.ioState !== "No" && this.isSqlRunning; await process.turn()) {
-      const { HOST = "", PORT = MYSQL_PORT, USER = "", PASSWORD } = this.source ?? {};
-      const channel = await dialSql(process, HOST, Number(PORT), 0);
-      let connectionError = `Can't connect to MySQL server on '${HOST}:${PORT}'`;
-      if (channel instanceof SqlChannel)
-        try {
-          const { error } = await channel.login({ user: USER, password: PASSWORD });
-          if (error) connectionError = error.message;
-          else if (await this.fetchBatch(session, channel)) connectionError = "";
-        } finally {
-          channel.close();
-        }
-      retryDelayMs = connectionError ? Math.min(2 * retryDelayMs, MAX_RETRY_MS) : 500;
+    let retryDelayMs = INITIAL_RETRY_MS;
+    while (this.ioState !== "No" && this.isSqlRunning) {
+      const connectionError = await this.connectAndFetch(session);
       if (connectionError) {
-        await this.setIoState("Connecting", `error connecting to source '${USER}@${HOST}:${PORT}': ${connectionError}`);
+        retryDelayMs = Math.min(2 * retryDelayMs, MAX_RETRY_MS);
+        await this.setIoState("Connecting", connectionError);
         await process.sleep(retryDelayMs);
+      } else {
+        retryDelayMs = INITIAL_RETRY_MS;
       }
+      await process.turn();
+    }
+  }
+
+  /** Fetches one batch over a new connection. Returns an error message if the connection or the login fails. */
+  private async connectAndFetch(session: SqlSession): Promise<string | undefined> {
+    const { HOST = "", PORT = MYSQL_PORT, USER = "", PASSWORD } = this.source ?? {};
+    const errorPrefix = `error connecting to source '${USER}@${HOST}:${PORT}': `;
+    const unreachableError = `${errorPrefix}Can't connect to MySQL server on '${HOST}:${PORT}'`;
+    const channel = await dialSql(session.process, HOST, Number(PORT), 0);
+    if (!(channel instanceof SqlChannel)) return unreachableError;
+    try {
+      const { error } = await channel.login({ user: USER, password: PASSWORD });
+      if (error) return error.message ? errorPrefix + error.message : undefined;
+      const hasReplied = await this.fetchBatch(session, channel);
+      return hasReplied ? undefined : unreachableError;
+    } finally {
+      channel.close();
     }
   }
 
   private async setIoState(ioState: MysqlReplica["ioState"], error: string): Promise<void> {
     const hasChanged = ioState !== this.ioState || error !== this.ioError;
-    [this.ioState, this.ioError] = [ioState, error];
+    this.ioState = ioState;
+    this.ioError = error;
     if (hasChanged)
       await this.log(
         `Replica I/O thread: ${error || `connected to source '${this.source?.HOST}', replication started`}`,
@@ -154,43 +190,45 @@ export class MysqlReplica {
    * replies.
    */
   private async fetchBatch(session: SqlSession, channel: SqlChannel): Promise<boolean> {
-    const { process } = session;
     const source = this.source ?? {};
     // An empty request asks for the summary of the source's log.
     const summary = await channel.request<BinlogSummary>({});
     if (!summary) return false;
+
     let position = savedPosition(source, summary);
     const after = position === undefined && mariadbGtidPosition(this.server, source);
     if (after) position = (await channel.request<{ position?: number }>({ after }))?.position;
     const start = position ?? summary.start;
     const batch = await channel.request<BinlogBatch>({ position: start });
     if (!batch) return false;
+
     const error = this.findFatalError(summary, checkHistory(this.server, source, summary, position) ?? batch.error);
     await this.setIoState(error ? "No" : "Yes", error ?? "");
     if (error) return true;
-    const progressAt = (end: number) => ({
-      ...source,
-      LOG_FILE: summary.file,
-      LOG_POS: String(end),
-      origin: summary.origin,
-    });
-    if (start !== savedPosition(source, summary)) await this.commitProgress(session, progressAt(start));
-    // Wait until the source closes the connection, which signals new entries, or until the heartbeat is due.
-    if (batch.entries.length === 0) {
-      const closed = channel.receive();
-      const cancelTimer = process.after(HEARTBEAT_MS, () => channel.close());
-      await closed.finally(cancelTimer);
-    }
+
+    if (start !== savedPosition(source, summary))
+      await this.commitProgress(session, withPosition(source, summary, start));
+    if (batch.entries.length === 0) await waitForEntries(session.process, channel);
+    else await this.applyBatch(session, source, summary, batch);
+    if (this.conflict) await this.log(`Replica SQL thread: ${this.conflict.text}`);
+    return true;
+  }
+
+  /** Applies the entries in order, and stops at the first conflict. */
+  private async applyBatch(
+    session: SqlSession,
+    source: MysqlSource,
+    summary: BinlogSummary,
+    batch: BinlogBatch,
+  ): Promise<void> {
     for (const entry of batch.entries) {
       const isSkipped = shouldSkip(this.server, source, summary, entry);
       // A skipped entry needs no commit, unless it is the last of the batch and the new position must be saved.
       if (isSkipped && entry !== batch.entries.at(-1)) continue;
-      await this.commitProgress(session, progressAt(entry.end), isSkipped ? undefined : entry);
-      if (this.conflict) break;
-      await process.turn();
+      await this.commitProgress(session, withPosition(source, summary, entry.end), isSkipped ? undefined : entry);
+      if (this.conflict) return;
+      await session.process.turn();
     }
-    if (this.conflict) await this.log(`Replica SQL thread: ${this.conflict.text}`);
-    return true;
   }
 
   private findFatalError(summary: BinlogSummary, logError: string | undefined): string | undefined {

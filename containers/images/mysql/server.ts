@@ -45,11 +45,14 @@ export function initialize(process: Process, dialect: SqlDialect, folder: string
     createUser("root", host, rootPassword ?? setting("ROOT_PASSWORD") ?? "", SUPERUSER),
   );
   const hash = setting("ROOT_PASSWORD_HASH");
-  if (hash) for (const root of roots) Object.assign(root, { password: hash });
+  if (hash) {
+    for (const root of roots) Object.assign(root, { password: hash });
+  }
   const users =
     name && password && name !== "root"
       ? [createUser(name, "%", password, database ? { [`${database}.*`]: ["ALL"] } : {})]
       : [];
+
   const databases = ["information_schema", "mysql", "performance_schema", "sys", ...(database ? [database] : [])];
   const catalog = Object.fromEntries([
     ...[...lockedAccounts(dialect), ...roots, ...users].map((user) => [userKey(user), user]),
@@ -77,18 +80,18 @@ function checkRelease(release: string, { product, version }: SqlDialect): string
     product === "MySQL" && isAtLeast(text, "9") ? text.split(".")[0] : text.replace(/\.\d+$/, "");
   // Converts 8.4.7 to 80407.
   const versionId = (text: string): number => text.split(".").reduce((sum, part) => 100 * sum + Number(part), 0);
+
+  const isDowngrade = !isAtLeast(series(version), series(oldVersion));
+  const isFrom8To5 = version.startsWith("5.") && isAtLeast(oldVersion, "8");
+  if (oldProduct !== product || (product === "MariaDB" && isDowngrade) || isFrom8To5)
+    return `InnoDB: Unsupported redo log format. The redo log was created with ${release}.`;
+  if (isDowngrade)
+    return `Invalid MySQL server downgrade: Cannot downgrade from ${versionId(oldVersion)} to ${versionId(version)}. Downgrade is only permitted between patch releases.`;
+
   // A series that lies strictly between the old and the new version.
   const skippedSeries = ["5.6", "5.7", "8.0", "8.4"].find(
     (candidate) => product === "MySQL" && !isAtLeast(oldVersion, candidate) && !isAtLeast(candidate, series(version)),
   );
-  if (
-    oldProduct !== product ||
-    (product === "MariaDB" && !isAtLeast(series(version), series(oldVersion))) ||
-    (version.startsWith("5.") && isAtLeast(oldVersion, "8"))
-  )
-    return `InnoDB: Unsupported redo log format. The redo log was created with ${release}.`;
-  if (!isAtLeast(series(version), series(oldVersion)))
-    return `Invalid MySQL server downgrade: Cannot downgrade from ${versionId(oldVersion)} to ${versionId(version)}. Downgrade is only permitted between patch releases.`;
   return (
     skippedSeries &&
     `Invalid MySQL server upgrade: Cannot upgrade from ${versionId(oldVersion)} to ${versionId(version)}. Upgrade to next major version is only allowed from the last LTS release, which version ${versionId(oldVersion)} is not.`
@@ -181,6 +184,25 @@ function setVariables(server: SqlServer, settings: ReadonlyMap<string, string>):
   variables.set("version()", values.version).set("last_insert_id()", 0).set("binlog file", `${binlogBaseName}.000001`);
 }
 
+/**
+ * Locks the data directory, retrying once per second while another server holds it. Returns false after the last retry.
+ * Source: InnoDB's os_file_create, which tries for 100 s, and Aria's ma_control_file_open
+ */
+async function lockDataDirectory(process: Process, dialect: SqlDialect, folder: string): Promise<boolean> {
+  const isMariadb = dialect.product === "MariaDB";
+  const maxRetries = isMariadb ? 30 : 100;
+  const text = isMariadb
+    ? `mariadbd: Can't lock aria control file '${folder}/aria_log_control' for exclusive use, error: 11. Will retry for 30 seconds`
+    : "Unable to lock ./ibdata1 error: 11";
+  for (let retries = 0; !lockFile(process, `${folder}/ibdata1`); retries++) {
+    if (retries === maxRetries) return false;
+    // MariaDB logs only the first failure.
+    if (!isMariadb || retries === 0) await process.stderr.write(logFormatOf(dialect).errors(process.now(), [text]));
+    await process.sleep(1000);
+  }
+  return true;
+}
+
 /** Runs a server. With `runInitScripts`, it is the entry point's temporary server, which exits after that callback. */
 export async function runServer(
   process: Process,
@@ -196,19 +218,11 @@ export async function runServer(
   const logValues = () => ({ version: dialect.version, pid: process.pid, port, ms: process.now() });
   const abort = (text: string): Promise<number> =>
     writeAndReturn(stderr, logFormat.errors(process.now(), [text, "Aborting"]), 1);
+
   if (!(await passesStartupRules("server", { process, dialect, args, folder }))) return 1;
   makeFolders(files, folder, 0o750);
-  // Wait for another server to release the data directory, retrying once per second.
-  // Source: InnoDB's os_file_create, which tries for 100 s, and Aria's ma_control_file_open
-  const isMariadb = dialect.product === "MariaDB";
-  for (let retriesLeft = isMariadb ? 30 : 100; !lockFile(process, `${folder}/ibdata1`); retriesLeft--) {
-    if (retriesLeft === 0) return abort("Cannot open datafile './ibdata1'");
-    const text = isMariadb
-      ? `mariadbd: Can't lock aria control file '${folder}/aria_log_control' for exclusive use, error: 11. Will retry for 30 seconds`
-      : "Unable to lock ./ibdata1 error: 11";
-    if (!isMariadb || retriesLeft === 30) await stderr.write(logFormat.errors(process.now(), [text]));
-    await process.sleep(1000);
-  }
+  if (!(await lockDataDirectory(process, dialect, folder))) return abort("Cannot open datafile './ibdata1'");
+
   // The seed records a data directory's initial accounts and databases. Create one if it is missing, as it is in
   // directories from earlier mockube releases.
   const seed = readSeed(process, folder) ?? initialize(process, dialect, folder);
@@ -216,11 +230,13 @@ export async function runServer(
   if (versionError) return abort(versionError);
   const release = `${dialect.product} ${dialect.version}`;
   if (seed.release !== release) writeSeed(process, folder, { ...seed, release });
+
   const flavor = createFlavor(() => replica);
   const server = new SqlServer(process, dialect, flavor, folder, seed);
   const note = (text: string) => stderr.write(logFormat.errors(process.now(), [text], "Note"));
   const replica: MysqlReplica = new MysqlReplica(server, note);
   setVariables(server, settings);
+
   // Unix sockets are not simulated. Write the port to a regular file at the socket's path, where local clients read it.
   if (port !== MYSQL_PORT && files.may("/var/run/mysqld", "write")) files.write(MYSQL_SOCKET, String(port));
   const onPortInUse = (): Promise<number> => writeAndReturn(stderr, logFormat.portTaken(logValues()), 1);

@@ -20,24 +20,30 @@ export function checkDatabase(catalog: SqlCatalog, user: SqlUser, database: stri
   return catalog.get(`database:${database}`) ? database : fail("noDatabase", database);
 }
 
+/** Returns the `Key` field that DESCRIBE shows for a column. */
+function keyField({ indexes }: SqlTable, columnName: string): string {
+  if (indexes.some(({ kind, columns }) => kind === "PRIMARY KEY" && columns.includes(columnName))) return "PRI";
+  const index = indexes.find(({ columns }) => columns[0] === columnName);
+  if (!index) return "";
+  return index.kind === "UNIQUE" && index.columns.length === 1 ? "UNI" : "MUL";
+}
+
 function describeTable(context: SqlContext): SqlReply {
-  const { columns, indexes } = findTable(context, readTableName(context), "SELECT");
+  const table = findTable(context, readTableName(context), "SELECT");
   const { product, version } = context.tokens.dialect;
   const isMysql8OrLater = product === "MySQL" && isAtLeast(version, "8");
   // The default display widths of integer types, as in `int(11)`. MySQL 8 does not show them.
   const widths: Record<string, number> = isMysql8OrLater
     ? {}
     : { tinyint: 4, smallint: 6, int: 11, "int unsigned": 10, bigint: 20, "bigint unsigned": 20 };
-  const rows = columns.map(({ name, type, isRequired, isAutoIncrement, onUpdate, default: columnDefault }) => {
-    const isPrimary = indexes.some(({ kind, columns }) => kind === "PRIMARY KEY" && columns.includes(name));
-    const index = indexes.find(({ columns }) => columns[0] === name);
-    const isUnique = index?.kind === "UNIQUE" && index.columns.length === 1;
-    const key = isPrimary ? "PRI" : isUnique ? "UNI" : index ? "MUL" : "";
-    const extra = isAutoIncrement ? "auto_increment" : onUpdate ? "on update CURRENT_TIMESTAMP" : "";
+  const rows = table.columns.map(({ name, type, isRequired, isAutoIncrement, onUpdate, default: columnDefault }) => {
     const defaultText = columnDefault?.text.replace(/^true$/i, "1").replace(/^false$/i, "0") ?? null;
     const shownType = formatType({ ...type, size: type.size ?? widths[type.name] });
-    const generated = isMysql8OrLater && defaultText === "CURRENT_TIMESTAMP" ? "DEFAULT_GENERATED" : "";
-    return [name, shownType, isRequired ? "NO" : "YES", key, defaultText, `${generated} ${extra}`.trim()];
+    const extras: string[] = [];
+    if (isMysql8OrLater && defaultText === "CURRENT_TIMESTAMP") extras.push("DEFAULT_GENERATED");
+    if (isAutoIncrement) extras.push("auto_increment");
+    else if (onUpdate) extras.push("on update CURRENT_TIMESTAMP");
+    return [name, shownType, isRequired ? "NO" : "YES", keyField(table, name), defaultText, extras.join(" ")];
   });
   return tableReply(["Field", "Type", "Null", "Key", "Default", "Extra"], rows);
 }
@@ -114,15 +120,32 @@ async function executeReplicationStatement(
     tokens.position = 1;
     tokens.unexpected(true);
   }
+
   const isShow = statement.startsWith("SHOW");
-  if (!isGranted(session.user, "SUPER") && !(isShow && isGranted(session.user, "REPLICATION CLIENT")))
-    fail("needsPrivilege", "SUPER");
+  const isAllowed = isGranted(session.user, "SUPER") || (isShow && isGranted(session.user, "REPLICATION CLIENT"));
+  if (!isAllowed) fail("needsPrivilege", "SUPER");
+
   if (/^RESET (?:MASTER|BINARY)/.test(statement)) return resetBinlog(session, tokens);
   if (!isShow) return replica.runControlStatement(session, statement, tokens).then(() => ({}));
   if (/SLAVE|REPLICA/.test(statement)) return replica.status(isMysql && !isOldName);
+  // The statement is SHOW MASTER STATUS or SHOW BINARY LOG STATUS.
   const rows =
     variables.get("@@log_bin") === 1 ? [[String(variables.get("binlog file")), String(binlog.end()), "", ""]] : [];
   return tableReply(["File", "Position", "Binlog_Do_DB", "Binlog_Ignore_DB"], rows);
+}
+
+/** Runs LOCK TABLES, FLUSH TABLES WITH READ LOCK or UNLOCK TABLES, whose keywords have already been read. */
+async function executeLockStatement(session: SqlSession, tokens: SqlTokens): Promise<void> {
+  session.commit();
+  // Skip the list of tables, and note only whether any of them is locked for writing.
+  let hasWriteLock = false;
+  for (; tokens.key() !== ""; tokens.next()) hasWriteLock ||= tokens.key() === "WRITE";
+
+  const isLocking = !/^UNLOCK/i.test(tokens.text);
+  if (isLocking) await session.lock();
+  session.keepsLock = isLocking;
+  const lockScope = /^FLUSH/i.test(tokens.text) ? "global" : "tables";
+  session.readLock = isLocking && !hasWriteLock ? lockScope : undefined;
 }
 
 /** Runs a MySQL-specific statement. Returns undefined for any other statement. */
@@ -143,15 +166,7 @@ export async function executeMysql(
     session.database = checkDatabase(context.catalog, session.user, tokens.name());
     reply = { tag: "USE" };
   } else if (tokens.take("LOCK TABLES", "FLUSH TABLES WITH READ LOCK", "UNLOCK TABLES")) {
-    session.commit();
-    // Skip the list of tables, and note only whether any of them is locked for writing.
-    let hasWriteLock = false;
-    for (; tokens.key() !== ""; tokens.next()) hasWriteLock ||= tokens.key() === "WRITE";
-    const isLocking = !/^UNLOCK/i.test(tokens.text);
-    if (isLocking) await session.lock();
-    session.keepsLock = isLocking;
-    const lockScope = /^FLUSH/i.test(tokens.text) ? "global" : "tables";
-    session.readLock = isLocking && !hasWriteLock ? lockScope : undefined;
+    await executeLockStatement(session, tokens);
   } else if (!tokens.take("FLUSH PRIVILEGES") && tokens.key() !== "") return undefined;
   tokens.end();
   return reply;

@@ -91,6 +91,14 @@ function setSession(session: SqlSession, name: string, value: SqlScalar): string
   return modes.filter((mode) => !known.includes(mode)).map((mode) => `sql_mode=${mode}`);
 }
 
+/** Reads an expression and assigns it to `@name`. The value's type is stored under the key `kind of @name`. */
+function assignUserVariable(session: SqlSession, context: SqlContext, name: string): void {
+  const value = expression(context);
+  session.variables.set(`@${name}`, evaluate(session, isTemporal(value.type) ? asText(value) : value.sql));
+  const isInteger = value.type === LARGE_UNSIGNED || (value.type.kind === "decimal" && value.type.isUncertain);
+  session.variables.set(`kind of @${name}`, isInteger ? "integer" : value.type.kind);
+}
+
 /** Runs one assignment, and returns the settings that are ignored. */
 function executeAssignment(session: SqlSession, context: SqlContext, scope: string): string[] {
   const { tokens } = context;
@@ -99,17 +107,15 @@ function executeAssignment(session: SqlSession, context: SqlContext, scope: stri
     if (tokens.take("COLLATE")) ignored.push(...setSession(session, "collation_connection", tokens.string()));
     return ignored;
   }
+
   const prefix = tokens.take("@@ GLOBAL .", "@@ PERSIST .", "@@ SESSION .", "@@", "@") ?? scope;
   const name = tokens.name().toLowerCase();
   tokens.expect("=", ":=");
-  // A user variable. Its type is stored next to it, under the key `kind of @name`.
   if (prefix === "@") {
-    const value = expression(context);
-    session.variables.set(`@${name}`, evaluate(session, isTemporal(value.type) ? asText(value) : value.sql));
-    const isInteger = value.type === LARGE_UNSIGNED || (value.type.kind === "decimal" && value.type.isUncertain);
-    session.variables.set(`kind of @${name}`, isInteger ? "integer" : value.type.kind);
+    assignUserVariable(session, context, name);
     return [];
   }
+
   // ON, OFF and the names of character sets and collations need no quotes.
   const isBareWord =
     /^(?:ON|OFF)$/.test(tokens.key()) || (/^(?:char|coll)/.test(name) && tokens.peek().kind === "word");
@@ -124,7 +130,7 @@ export async function executeSet(session: SqlSession, context: SqlContext): Prom
   const { tokens } = context;
   let scope = "SESSION";
   const assignments = tokens.list(() => {
-    // a scope keyword also applies to the assignments after it
+    // A scope keyword also applies to the assignments after it.
     scope = tokens.take("GLOBAL", "PERSIST", "SESSION") ?? scope;
     return executeAssignment(session, context, scope);
   });

@@ -62,6 +62,85 @@ function expandGlob(files: ProcessFiles, pattern: string): readonly string[] {
     .map((name) => `${folder}/${name}`);
 }
 
+const isPunctuation = ({ text, isQuoted }: NginxToken): boolean => !isQuoted && /^[{};]$/.test(text);
+
+/** Parses the text of one configuration file. */
+class NginxConfigParser {
+  private readonly tokens: readonly NginxToken[];
+  private readonly lastLine: number;
+  private tokenIndex = 0;
+
+  constructor(
+    private readonly files: ProcessFiles,
+    private readonly path: string,
+    text: string,
+    private readonly includeDepth: number,
+  ) {
+    this.tokens = [...tokenize(text)];
+    this.lastLine = text.split("\n").length;
+  }
+
+  /** Parses the directives up to the block's closing brace. At depth 0, the block is the whole file. */
+  parseBlock(blockDepth = 0): readonly NginxDirective[] {
+    const directives: NginxDirective[] = [];
+    for (;;) {
+      const { words, terminator } = this.readWords();
+      if (words.length === 0) {
+        this.checkEndOfBlock(terminator, blockDepth);
+        return directives;
+      }
+      if (!terminator) throw this.unexpectedEndOfFile('";" or "}"');
+      if (terminator.text === "}") throw this.unexpected(terminator);
+
+      const [{ text: name, line }, ...args] = words;
+      const directive = { name, args: args.map((arg) => arg.text), at: `${this.path}:${line}` };
+      if (terminator.text === "{") {
+        if (blockDepth > MAX_DEPTH) throw new NginxConfigError(`too many nested blocks in ${directive.at}`);
+        directives.push({ ...directive, block: this.parseBlock(blockDepth + 1) });
+      } else if (name === "include" && args.length === 1) {
+        this.appendIncluded(directives, directive);
+      } else {
+        directives.push(directive);
+      }
+    }
+  }
+
+  /** Reads words and the `{`, `}` or `;` that terminates them. At the end of the file, there is no terminator. */
+  private readWords(): { words: NginxToken[]; terminator: NginxToken | undefined } {
+    const words: NginxToken[] = [];
+    for (;;) {
+      const token = this.tokens.at(this.tokenIndex++);
+      if (!token || isPunctuation(token)) return { words, terminator: token };
+      words.push(token);
+    }
+  }
+
+  /** Checks that a nested block ends with `}`, and that the top level ends with the file. */
+  private checkEndOfBlock(terminator: NginxToken | undefined, blockDepth: number): void {
+    const isNested = blockDepth > 0;
+    if (isNested && terminator?.text === "}") return;
+    if (terminator) throw this.unexpected(terminator);
+    if (isNested) throw this.unexpectedEndOfFile('"}"');
+  }
+
+  /** Parses the files that an `include` directive names, and appends their directives. */
+  private appendIncluded(directives: NginxDirective[], include: NginxDirective): void {
+    const { files, includeDepth } = this;
+    if (includeDepth > MAX_DEPTH) throw new NginxConfigError(`too many nested includes in ${include.at}`);
+    const [target] = include.args;
+    const pattern = target.startsWith("/") ? target : `/etc/nginx/${target}`;
+    for (const file of expandGlob(files, pattern)) directives.push(...readConfig(files, file, includeDepth + 1));
+  }
+
+  private unexpected({ text, line }: NginxToken): NginxConfigError {
+    return new NginxConfigError(`unexpected "${text}" in ${this.path}:${line}`);
+  }
+
+  private unexpectedEndOfFile(expected: string): NginxConfigError {
+    return new NginxConfigError(`unexpected end of file, expecting ${expected} in ${this.path}:${this.lastLine}`);
+  }
+}
+
 /** Parses a file and its includes. Throws NginxConfigError. */
 export function readConfig(files: ProcessFiles, path: string, includeDepth = 0): readonly NginxDirective[] {
   let text: string;
@@ -72,43 +151,5 @@ export function readConfig(files: ProcessFiles, path: string, includeDepth = 0):
     // The numbers are the errno values of ENOENT and EACCES.
     throw new NginxConfigError(`open() "${path}" failed (${error.code === "ENOENT" ? "2" : "13"}: ${error.message})`);
   }
-  const tokens = [...tokenize(text)];
-  const lastLine = text.split("\n").length;
-  let tokenIndex = 0;
-  const parseBlock = (blockDepth: number): readonly NginxDirective[] => {
-    const directives: NginxDirective[] = [];
-    let words: NginxToken[] = [];
-    for (;;) {
-      const token = tokens[tokenIndex++];
-      if (!token) {
-        if (words.length > 0 || blockDepth > 0)
-          throw new NginxConfigError(
-            `unexpected end of file, expecting ${words.length > 0 ? '";" or "}"' : '"}"'} in ${path}:${lastLine}`,
-          );
-        return directives;
-      }
-      const punctuation = token.isQuoted || !/^[{};]$/.test(token.text) ? undefined : token.text;
-      if (punctuation === undefined) {
-        words.push(token);
-        continue;
-      }
-      if (punctuation === "}") {
-        if (words.length > 0 || blockDepth === 0) throw new NginxConfigError(`unexpected "}" in ${path}:${token.line}`);
-        return directives;
-      }
-      if (words.length === 0) throw new NginxConfigError(`unexpected "${punctuation}" in ${path}:${token.line}`);
-      const [{ text: name, line }, ...args] = words;
-      words = [];
-      const directive = { name, args: args.map((arg) => arg.text), at: `${path}:${line}` };
-      if (punctuation === "{") {
-        if (blockDepth > MAX_DEPTH) throw new NginxConfigError(`too many nested blocks in ${path}:${line}`);
-        directives.push({ ...directive, block: parseBlock(blockDepth + 1) });
-      } else if (name === "include" && directive.args.length === 1) {
-        if (includeDepth > MAX_DEPTH) throw new NginxConfigError(`too many nested includes in ${directive.at}`);
-        const pattern = directive.args[0].startsWith("/") ? directive.args[0] : `/etc/nginx/${directive.args[0]}`;
-        for (const file of expandGlob(files, pattern)) directives.push(...readConfig(files, file, includeDepth + 1));
-      } else directives.push(directive);
-    }
-  };
-  return parseBlock(0);
+  return new NginxConfigParser(files, path, text, includeDepth).parseBlock();
 }

@@ -71,22 +71,25 @@ export function expand(
   extraVariables: Readonly<Record<string, string>> = {},
 ): string {
   if (!text.includes("$")) return text;
-  return text.replace(/\$(?:\{(\w+)\}|(\w+))/g, (_, braced: string | undefined, bareName: string | undefined) => {
-    const name = braced ?? bareName ?? "";
-    if (Object.hasOwn(extraVariables, name)) return extraVariables[name];
-    if (Object.hasOwn(VARIABLES, name)) return VARIABLES[name](context);
-    if (name.startsWith("arg_")) return context.request.query.get(name.slice("arg_".length)) ?? "";
-    if (name.startsWith("http_"))
-      return String(context.request.headers[name.slice("http_".length).replaceAll("_", "-")] ?? "");
-    const { site, request } = context;
-    const scopes = [selectLocation(site, request.path)?.directives ?? [], site.outerDirectives.at(-1) ?? []];
-    const setDirective = scopes
-      .flat()
-      .find((directive) => directive.name === "set" && directive.args[0] === `$${name}`);
-    // While expanding a variable's value, treat references to that same variable as empty. This prevents infinite
-    // recursion.
-    return setDirective ? expand(setDirective.args[1] ?? "", context, { ...extraVariables, [name]: "" }) : "";
-  });
+  return text.replace(/\$(?:\{(\w+)\}|(\w+))/g, (_, braced: string | undefined, bareName: string | undefined) =>
+    variableValue(braced ?? bareName ?? "", context, extraVariables),
+  );
+}
+
+/** Returns the value of a variable, or "" if the variable is unknown. */
+function variableValue(name: string, context: NginxRequest, extraVariables: Readonly<Record<string, string>>): string {
+  if (Object.hasOwn(extraVariables, name)) return extraVariables[name];
+  if (Object.hasOwn(VARIABLES, name)) return VARIABLES[name](context);
+  if (name.startsWith("arg_")) return context.request.query.get(name.slice("arg_".length)) ?? "";
+  if (name.startsWith("http_"))
+    return String(context.request.headers[name.slice("http_".length).replaceAll("_", "-")] ?? "");
+
+  const { site, request } = context;
+  const scopes = [selectLocation(site, request.path)?.directives ?? [], site.outerDirectives.at(-1) ?? []];
+  const setDirective = scopes.flat().find((directive) => directive.name === "set" && directive.args[0] === `$${name}`);
+  // While expanding a variable's value, treat references to that same variable as empty. This prevents infinite
+  // recursion.
+  return setDirective ? expand(setDirective.args[1] ?? "", context, { ...extraVariables, [name]: "" }) : "";
 }
 
 /** The absolute URL of a redirect. Source: ngx_http_header_filter. */
@@ -209,12 +212,10 @@ export function handleLocation(context: NginxRequest): LocationResult {
   if (pass) return { status: 502, location, pass };
   if (request.method !== "GET" && request.method !== "HEAD") return { status: 405, location };
   const [tryFilesDirective] = effectiveDirectives(site, location, "try_files");
-  return {
-    ...(tryFilesDirective
-      ? tryFiles(context, location, tryFilesDirective, defaultType)
-      : serveStatic(context, location, request.path, defaultType)),
-    location,
-  };
+  const response = tryFilesDirective
+    ? tryFiles(context, location, tryFilesDirective, defaultType)
+    : serveStatic(context, location, request.path, defaultType);
+  return { ...response, location };
 }
 
 /**
@@ -229,14 +230,14 @@ function errorPage(
   const errorPageDirective = effectiveDirectives(context.site, location, "error_page").find(({ args }) =>
     args.slice(0, -1).includes(String(status)),
   );
-  const to = errorPageDirective?.args.at(-1) ?? "";
-  if (/^https?:/.test(to))
-    return {
-      status: errorPageDirective?.args.some((arg) => arg === "=301") ? 301 : 302,
-      headers: { Location: expand(to, context) },
-    };
-  const customPage = errorPageDirective && serveStatic(context, selectLocation(context.site, to), to, "text/html");
-  return customPage?.status === 200 && customPage.body !== undefined ? { status, body: customPage.body } : undefined;
+  if (!errorPageDirective) return undefined;
+
+  const { args } = errorPageDirective;
+  const target = args.at(-1) ?? "";
+  if (/^https?:/.test(target))
+    return { status: args.includes("=301") ? 301 : 302, headers: { Location: expand(target, context) } };
+  const customPage = serveStatic(context, selectLocation(context.site, target), target, "text/html");
+  return customPage.status === 200 && customPage.body !== undefined ? { status, body: customPage.body } : undefined;
 }
 
 /** Builds the final response, applying error pages. */

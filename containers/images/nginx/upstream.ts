@@ -44,46 +44,49 @@ function splitHostPort(host: string, scheme: string): { readonly name: string; r
 const flattenDirectives = (config: readonly NginxDirective[]): readonly NginxDirective[] =>
   config.flatMap((directive) => [directive, ...flattenDirectives(directive.block ?? [])]);
 
+/** Resolves a host of the configuration. The last two parameters are for the error that is thrown on failure. */
+async function resolveHost(
+  process: Process,
+  host: string,
+  scheme: string,
+  displayName: string,
+  configLocation: string,
+): Promise<readonly NetworkAddress[]> {
+  const { name, port } = splitHostPort(host, scheme);
+  const addresses = await resolveAddresses(process, name);
+  if (addresses.length === 0)
+    throw new NginxConfigError(`host not found in upstream "${displayName}" in ${configLocation}`);
+  return addresses.map((address) => ({ address, port }));
+}
+
+/** Resolves the servers of an `upstream` block, except Unix sockets and servers that are marked `down`. */
+async function resolveUpstreamBlock(process: Process, block: readonly NginxDirective[]): Promise<UpstreamGroup> {
+  const servers: NetworkAddress[] = [];
+  for (const { name, args, at } of block) {
+    const [host = "", ...parameters] = args;
+    if (name !== "server" || host.startsWith("unix:") || parameters.includes("down")) continue;
+    servers.push(...(await resolveHost(process, host, "http", host, at)));
+  }
+  return { servers, nextIndex: 0 };
+}
+
 /** Resolves the upstream servers. Throws NginxConfigError if a host name does not resolve. */
 export async function resolveUpstreams(process: Process, config: readonly NginxDirective[]): Promise<Upstreams> {
   const groups = new Map<string, UpstreamGroup>();
-  const resolveHost = async (
-    host: string,
-    scheme: string,
-    displayName: string,
-    configLocation: string,
-  ): Promise<readonly NetworkAddress[]> => {
-    const { name, port } = splitHostPort(host, scheme);
-    const addresses = await resolveAddresses(process, name);
-    if (addresses.length === 0)
-      throw new NginxConfigError(`host not found in upstream "${displayName}" in ${configLocation}`);
-    return addresses.map((address) => ({ address, port }));
-  };
   const directives = flattenDirectives(config);
   for (const { args, block = [] } of directives.filter(({ name }) => name === "upstream")) {
-    const servers = block.filter(
-      ({ name, args: [host = "", ...parameters] }) =>
-        name === "server" && !host.startsWith("unix:") && !parameters.includes("down"),
-    );
-    const found: NetworkAddress[] = [];
-    for (const {
-      args: [host = ""],
-      at,
-    } of servers)
-      found.push(...(await resolveHost(host, "http", host, at)));
-    groups.set(args[0] ?? "", { servers: found, nextIndex: 0 });
+    groups.set(args[0] ?? "", await resolveUpstreamBlock(process, block));
   }
-  for (const { args, at } of directives.filter(
-    ({ name, args: [url = ""] }) => name === "proxy_pass" && !url.includes("$") && !url.includes("://unix:"),
-  )) {
-    const target = parseProxyUrl(args[0] ?? "");
+
+  for (const { args, at } of directives.filter(({ name }) => name === "proxy_pass")) {
+    const [url = ""] = args;
+    if (url.includes("$") || url.includes("://unix:")) continue;
+    const target = parseProxyUrl(url);
     if (!target) throw new NginxConfigError(`invalid URL prefix in ${at}`);
     const { host, scheme } = target;
-    if (!groups.has(host))
-      groups.set(host, {
-        servers: await resolveHost(host, scheme, splitHostPort(host, scheme).name, at),
-        nextIndex: 0,
-      });
+    if (groups.has(host)) continue;
+    const servers = await resolveHost(process, host, scheme, splitHostPort(host, scheme).name, at);
+    groups.set(host, { servers, nextIndex: 0 });
   }
   return groups;
 }
@@ -176,6 +179,25 @@ function classifyUpstreamError(error: unknown): Pick<LocationResult, "status" | 
   return { status: 502, fault: "upstream prematurely closed connection while reading response header from upstream" };
 }
 
+/**
+ * Returns the URI to request from the upstream server. If the `proxy_pass` URL has a path, that path replaces the
+ * location's prefix. If the URL also has variables, the path replaces the whole request URI.
+ */
+function upstreamUri(
+  { request }: NginxRequest,
+  location: NginxLocation | undefined,
+  target: ProxyPass,
+  hasVariables: boolean,
+): string {
+  if (target.uri === "") return request.target;
+  if (hasVariables) return target.uri;
+  const locationPrefix = location?.kind === "regex" ? "" : (location?.path ?? "");
+  const afterPrefix = request.target.startsWith(locationPrefix)
+    ? request.target.slice(locationPrefix.length)
+    : request.target;
+  return target.uri + afterPrefix;
+}
+
 /** Forwards a request upstream, and returns the response for the client. */
 export async function proxyRequest(
   context: NginxRequest,
@@ -185,20 +207,14 @@ export async function proxyRequest(
 ): Promise<LocationResult> {
   const { request, process, site } = context;
   const [rawUrl = ""] = args;
-  const isStaticUrl = !rawUrl.includes("$");
+  const hasVariables = rawUrl.includes("$");
   const expanded = expand(rawUrl, context);
   const target = parseProxyUrl(expanded);
   if (!target) return { status: 500, location, fault: `invalid URL prefix in "${expanded}"` };
   const group = upstreams.get(target.host) ?? (await resolveDynamicUpstream(context, location, target));
   if (typeof group === "string") return { status: 502, location, fault: group };
-  const locationPrefix = location?.kind === "regex" ? "" : (location?.path ?? "");
-  const afterPrefix = request.target.startsWith(locationPrefix)
-    ? request.target.slice(locationPrefix.length)
-    : request.target;
-  // If the `proxy_pass` URL has a path, that path replaces the location's prefix. If the URL also has variables, the
-  // path replaces the whole request URI.
-  let uri = request.target;
-  if (target.uri !== "") uri = isStaticUrl ? target.uri + afterPrefix : target.uri;
+
+  const uri = upstreamUri(context, location, target, hasVariables);
   const headers = buildUpstreamHeaders(context, location, target.host);
   const version = effectiveDirectives(site, location, "proxy_http_version")[0]?.args[0] ?? "1.0";
   let failure: LocationResult | undefined;
@@ -225,6 +241,12 @@ export async function proxyRequest(
   return failure ?? { status: 502, location, fault: "no live upstreams while connecting to upstream" };
 }
 
+/** The spelling of the response headers that are later looked up by name, by their lowercase names. */
+const CANONICAL_HEADER_NAMES = new Map([
+  ["content-type", "Content-Type"],
+  ["location", "Location"],
+]);
+
 function toProxiedResponse(
   { request, site }: NginxRequest,
   location: NginxLocation | undefined,
@@ -241,7 +263,7 @@ function toProxiedResponse(
   for (const [name, value] of reply.headers) {
     const lowerName = name.toLowerCase();
     if (HIDDEN_HEADERS.has(lowerName) || lowerName.startsWith("x-accel-")) continue;
-    const headerName = lowerName === "content-type" ? "Content-Type" : lowerName === "location" ? "Location" : name;
+    const headerName = CANONICAL_HEADER_NAMES.get(lowerName) ?? name;
     const rewritten =
       headerName === "Location" && rewritesRedirects && value.startsWith(upstreamPrefix)
         ? location.path + value.slice(upstreamPrefix.length)

@@ -24,6 +24,8 @@ const EXIT = { ok: 0, error: 1, connectionError: 2, scriptError: 3 };
 const MAX_INCLUDE_DEPTH = 20;
 const QUIT_COMMANDS = ["\\q", "\\quit", "exit", "quit"];
 const TRANSACTION_MARKS = { open: "*", failed: "!", none: "" };
+/** Selects PostgreSQL's syntax in the SQL helpers that are shared with the MySQL client. */
+const IS_POSTGRES = true;
 
 /**
  * A psql session. Methods that run SQL or commands return an exit code. Their `location` parameter is the prefix for
@@ -132,20 +134,23 @@ class Psql {
   }
 
   private runFile(path: string, includeDepth = 0): Promise<number> {
-    const inputs = readScript(this.process, openInput(this.process, path), true);
+    const inputs = readScript(this.process, openInput(this.process, path), IS_POSTGRES);
     return this.runInputs(inputs, path === "-" ? "<stdin>" : path, includeDepth);
   }
 
+  private async runInput({ sql, command }: SqlInput, location: string, includeDepth: number): Promise<number> {
+    // \g is the only command that sends a statement without a semicolon.
+    if (sql && command === "\\g") return this.query(sql, { location });
+    if (command) return this.runBackslashCommand(command, location, includeDepth);
+    return sql ? this.query(`${sql};`, { location }) : EXIT.ok;
+  }
+
   async runInputs(inputs: AsyncIterable<SqlInput>, fileName?: string, includeDepth = 0): Promise<number> {
-    for await (const { sql, command, lines } of inputs) {
-      if (command && QUIT_COMMANDS.includes(command)) break;
-      const [, lastLine] = lines;
+    for await (const input of inputs) {
+      if (input.command && QUIT_COMMANDS.includes(input.command)) break;
+      const [, lastLine] = input.lines;
       const location = fileName ? `psql:${fileName}:${lastLine}: ` : "";
-      let code = EXIT.ok;
-      // \g is the only command that sends a statement without a semicolon.
-      if (sql && command === "\\g") code = await this.query(sql, { location });
-      else if (command) code = await this.runBackslashCommand(command, location, includeDepth);
-      else if (sql) code = await this.query(`${sql};`, { location });
+      const code = await this.runInput(input, location, includeDepth);
       if (code === EXIT.connectionError) return code;
       if (code !== EXIT.ok && this.stopsOnError) return EXIT.scriptError;
     }
@@ -156,14 +161,18 @@ class Psql {
   private async runCommandOption(text: string): Promise<number> {
     if (text.startsWith("\\")) return this.runBackslashCommand(text);
     const statements: string[] = [];
-    for await (const { sql } of readScript(this.process, text, true)) {
+    for await (const { sql } of readScript(this.process, text, IS_POSTGRES)) {
       // Keep the semicolon, because error messages quote the statement as it was typed.
       if (sql) statements.push(text.includes(`${sql};`) ? `${sql};` : sql);
     }
+
     const needsTransaction = statements.length > 1 && !this.transaction && !this.connection.channel.isForeign;
     if (needsTransaction) await this.query("BEGIN", { printsTag: false });
     let code = EXIT.ok;
-    for (const sql of statements) if (code === EXIT.ok) code = await this.query(sql);
+    for (const sql of statements) {
+      code = await this.query(sql);
+      if (code !== EXIT.ok) break;
+    }
     const commitCode = needsTransaction ? await this.query("COMMIT", { printsTag: false }) : EXIT.ok;
     return commitCode === EXIT.ok ? code : commitCode;
   }
@@ -196,9 +205,9 @@ export const psql =
     if (error) return writeAndReturn(process.stderr, `psql: error: ${error}`, EXIT.connectionError);
     try {
       if (["c", "f", "l"].some(options.has)) return await client.runOptions();
-      if (!isInteractive(process)) return await client.runInputs(readScript(process, process.stdin, true));
+      if (!isInteractive(process)) return await client.runInputs(readScript(process, process.stdin, IS_POSTGRES));
       await process.stdout.write(`psql (${version}, simulated by mockube)\n\n`);
-      return await client.runInputs(readTerminal(process, true, client.prompt.bind(client)));
+      return await client.runInputs(readTerminal(process, IS_POSTGRES, client.prompt.bind(client)));
     } finally {
       client.close();
     }

@@ -88,6 +88,11 @@ function describeTable(context: SqlContext): SqlReply {
   };
 }
 
+function roleAttributes(user: SqlUser): string {
+  if (isGranted(user, "ALL")) return "Superuser";
+  return user.cannotLogin ? "Cannot login" : "";
+}
+
 /**
  * Runs a psql command such as `\dt`. The real psql would query the system tables. Those are not simulated, so the
  * server answers the command itself.
@@ -107,12 +112,11 @@ function runBackslashCommand(context: SqlContext): SqlReply {
     return { ...titledTable("List of databases", ["Name", "Owner", "Encoding"], rows), footer };
   }
   if (command === "du") {
-    const attributes = (user: SqlUser) =>
-      isGranted(user, "ALL") ? "Superuser" : user.cannotLogin ? "Cannot login" : "";
-    const rows = catalog.list<SqlUser>("user:").map((user) => [user.name, attributes(user)]);
+    const rows = catalog.list<SqlUser>("user:").map((user) => [user.name, roleAttributes(user)]);
     return { ...titledTable("List of roles", ["Role name", "Attributes"], rows), footer: [] };
   }
-  if ((command !== "dt" && command !== "d") || tokens.key() !== "") fail("notSimulated", `the command ${tokens.text}`);
+  const listsTables = (command === "dt" || command === "d") && tokens.key() === "";
+  if (!listsTables) fail("notSimulated", `the command ${tokens.text}`);
   const rows = catalog.list<SqlTable>(`table:${database}.`).map(({ name, owner }) => ["public", name, "table", owner]);
   return rows.length > 0
     ? titledTable("List of relations", ["Schema", "Name", "Type", "Owner"], rows)
@@ -130,11 +134,15 @@ const FLAVOR: SqlFlavor = {
       }
       // A real client starts with an 8-byte request for encryption. Decline it, then answer the next message with an
       // error.
+      if (bytes.length === 8) {
+        stream.write("N");
+        continue;
+      }
       const fields = Buffer.from(`SFATAL\0VFATAL\0C0A000\0M${GREETING}\0\0`);
       // An error message starts with "E" and a four-byte length that includes itself.
       const header = Buffer.of("E".charCodeAt(0), 0, 0, 0, fields.length + 4);
-      stream.write(bytes.length === 8 ? "N" : Buffer.concat([header, fields]));
-      if (bytes.length !== 8) break;
+      stream.write(Buffer.concat([header, fields]));
+      break;
     }
     return false;
   },
@@ -177,6 +185,7 @@ export async function runServer(
   if (!(await passesStartupRules("server", { process, dialect, args, folder }))) return 1;
   const abort = (text: string, level: string, followUp: string) =>
     writeAndReturn(stderr, fatal(process.now(), pid, text, level, followUp), 1);
+
   const storedFormatVersion = files.kind(`${folder}/PG_VERSION`)
     ? readText(process, `${folder}/PG_VERSION`).trim()
     : dataFormatVersionOf(build);
@@ -185,12 +194,14 @@ export async function runServer(
     const detail = `The data directory was initialized by PostgreSQL version ${storedFormatVersion}, which is not compatible with this version ${build.version}.`;
     return abort("database files are incompatible with server", "DETAIL", detail);
   }
+
   // A data directory from an earlier mockube release has no seed (the initial users and databases), so create one.
   const seed = readSeed(process, folder) ?? initialize(process, build, folder);
   if (!lockFile(process, `${folder}/postmaster.pid`)) {
     const hint = `Is another postmaster (PID 1) running in data directory "${folder}"?`;
     return abort('lock file "postmaster.pid" already exists', "HINT", hint);
   }
+
   const settings = readPostgresSettings(process, args, folder);
   const port = Number(settings.get("port") ?? process.env.get("PGPORT") ?? POSTGRES_PORT);
   const server = new SqlServer(process, dialect, FLAVOR, folder, seed);
@@ -203,6 +214,7 @@ export async function runServer(
   };
   for (const [name, value] of Object.entries(visibleSettings)) server.variables.set(`@@${name}`, value);
   server.variables.set("version()", fullVersion(build)).set("pg_is_in_recovery()", "f");
+
   const onPortInUse = (): Promise<number> => writeAndReturn(stderr, portTaken(process.now(), pid, build, port), 1);
   return server.listen(runInitScripts ? unixSocketPort(port) : port, onPortInUse, async () => {
     if (runInitScripts) return runInitScripts(server);

@@ -23,7 +23,7 @@ const isReport = ([name = "", subcommand = ""]: readonly string[]): boolean =>
 class RedisConsole {
   private isInteractive = false;
   /** The highest exit code of the lines so far. */
-  exitCode = 0;
+  private exitCode = 0;
 
   constructor(
     private readonly process: Process,
@@ -96,7 +96,23 @@ class RedisConsole {
       : "not connected> ";
   }
 
+  /** Runs the lines of standard input, and returns the highest exit code. Throws RedisConnectionError. */
+  async runPipedLines(): Promise<number> {
+    await this.client.ensureConnected();
+    for await (const { line } of readTextLines(this.process, openInput(this.process, "-"))) {
+      const shouldContinue = await this.runLine(line);
+      if (!shouldContinue) break;
+    }
+    return this.exitCode;
+  }
+
+  /** Runs a session in a terminal. The session starts even if the server is unreachable. */
   async runInteractive(terminal: Descriptor & { readonly terminal: Terminal }): Promise<void> {
+    await this.client.ensureConnected().catch((error: unknown) => {
+      if (!(error instanceof RedisConnectionError)) throw error;
+      return this.process.stderr.write(error.message);
+    });
+
     const editor = new Editor(this.process, terminal);
     this.isInteractive = true;
     for (;;) {
@@ -116,8 +132,39 @@ async function scanKeys(process: Process, client: RedisClient, pattern: string):
   return 0;
 }
 
+/** Runs the command in the arguments. Without one, reads commands from the terminal or from standard input. */
+async function runCommands(process: Process, options: RedisOptions, client: RedisClient): Promise<number> {
+  const input = process.descriptors.get(0);
+  const isRaw = options.isRaw ?? process.descriptors.get(1)?.terminal === undefined;
+  const redisConsole = new RedisConsole(process, options, client, isRaw);
+
+  const args = options.command.map(toBinary);
+  // With `-x`, standard input is the last argument.
+  if (options.isLastRead) args.push((await readAll(process, process.stdin)).toString("latin1"));
+  if (args.length > 0) return await redisConsole.run(args);
+  if (!input?.terminal) return await redisConsole.runPipedLines();
+  await redisConsole.runInteractive(input as Descriptor & { readonly terminal: Terminal });
+  return 0;
+}
+
 const PASSWORD_WARNING =
   "Warning: Using a password with '-a' or '-u' option on the command line interface may not be safe.\n";
+
+const USAGE = "\nUsage: redis-cli [OPTIONS] [cmd [arg [arg ...]]]\n";
+
+/** Works with one server, and reports a connection error as exit code 1. */
+async function runClient(process: Process, options: RedisOptions): Promise<number> {
+  const client = new RedisClient(process, options);
+  try {
+    if (options.isScan) return await scanKeys(process, client, options.pattern ?? "*");
+    return await runCommands(process, options, client);
+  } catch (error) {
+    if (!(error instanceof RedisConnectionError)) throw error;
+    return writeAndReturn(process.stderr, error.message, 1);
+  } finally {
+    client.close();
+  }
+}
 
 export const redisCli =
   (version: string): Program =>
@@ -128,39 +175,11 @@ export const redisCli =
     } catch (error) {
       return writeAndReturn(process.stderr, `${(error as Error).message}\n`, 1);
     }
-    if (options.asks)
-      return writeAndReturn(
-        process.stdout,
-        `redis-cli ${version}\n${options.asks === "help" ? "\nUsage: redis-cli [OPTIONS] [cmd [arg [arg ...]]]\n" : ""}`,
-      );
+    if (options.asks) {
+      const usage = options.asks === "help" ? USAGE : "";
+      return writeAndReturn(process.stdout, `redis-cli ${version}\n${usage}`);
+    }
     if (options.password !== undefined && !options.isSilent) await process.stderr.write(PASSWORD_WARNING);
     if (options.cluster) return manage(process, options, options.cluster);
-    const client = new RedisClient(process, options);
-    const input = process.descriptors.get(0);
-    const isRaw = options.isRaw ?? process.descriptors.get(1)?.terminal === undefined;
-    const redisConsole = new RedisConsole(process, options, client, isRaw);
-    try {
-      if (options.isScan) return await scanKeys(process, client, options.pattern ?? "*");
-      const args = options.command.map(toBinary);
-      // With `-x`, standard input is the last argument.
-      if (options.isLastRead) args.push((await readAll(process, process.stdin)).toString("latin1"));
-      if (args.length > 0) return await redisConsole.run(args);
-      if (input?.terminal) {
-        await client.ensureConnected().catch((error: unknown) => {
-          if (!(error instanceof RedisConnectionError)) throw error;
-          return process.stderr.write(error.message);
-        });
-        await redisConsole.runInteractive(input as Descriptor & { readonly terminal: Terminal });
-        return 0;
-      }
-      await client.ensureConnected();
-      for await (const { line } of readTextLines(process, openInput(process, "-")))
-        if (!(await redisConsole.runLine(line))) break;
-      return redisConsole.exitCode;
-    } catch (error) {
-      if (!(error instanceof RedisConnectionError)) throw error;
-      return writeAndReturn(process.stderr, error.message, 1);
-    } finally {
-      client.close();
-    }
+    return runClient(process, options);
   };

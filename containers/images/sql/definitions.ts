@@ -7,7 +7,7 @@
 import { asCondition, castForAssignment, collation, withColumnCheck } from "./coercion.js";
 import { roundDecimal } from "./decimal.js";
 import { fail } from "./errors.js";
-import { expression, precedenceOf, type SqlContext } from "./expressions.js";
+import { expression, precedenceOf, type SqlContext, type SqlValue } from "./expressions.js";
 import { setEntry } from "./store.js";
 import {
   findColumn,
@@ -55,6 +55,31 @@ function checkIndexable({ tokens }: SqlContext, kind: SqlIndex["kind"], columns:
     if (product === "MySQL" || (product === "MariaDB" && kind === "PRIMARY KEY")) fail("textKey", name);
     if (product === "MariaDB" && kind === "INDEX" && columns.length > 1 && type.name !== "tinytext") fail("longKey");
   }
+}
+
+/** Reads the ON DELETE and ON UPDATE clauses of a foreign key, and returns both clauses for SQLite. */
+function readReferentialActions({ tokens, isPostgres }: SqlContext): string {
+  const actions: Record<string, string> = { DELETE: "NO ACTION", UPDATE: "NO ACTION" };
+  while (tokens.take("ON")) {
+    const event = tokens.expect("DELETE", "UPDATE");
+    actions[event] = tokens.expect("CASCADE", "RESTRICT", "SET NULL", "NO ACTION");
+  }
+  // InnoDB checks NO ACTION after each row, not at the end of the statement. SQLite does that only for RESTRICT.
+  const translate = (action: string): string => (action === "NO ACTION" && !isPostgres ? "RESTRICT" : action);
+  return `ON DELETE ${translate(actions.DELETE)} ON UPDATE ${translate(actions.UPDATE)}`;
+}
+
+/** Formats a column's default for a description of the table. `sourceText` is the default as it was typed. */
+function displayedDefault(
+  { isPostgres }: SqlContext,
+  { type }: SqlColumn,
+  value: SqlValue,
+  sourceText: string,
+): string {
+  if (isPostgres) return value.literal ? `${value.sql}::${type.name}` : sourceText;
+  const text = value.literal?.text ?? sourceText;
+  // MySQL shows a number as the column stores it.
+  return type.scale !== undefined && /^-?\d*\.?\d+$/.test(text) ? roundDecimal(text, type.scale) : text;
 }
 
 /** Reads the parts of a table's definition into `table`, and collects their SQL. */
@@ -105,33 +130,29 @@ class TableBuilder {
     const isPrimary = kind === "PRIMARY KEY";
     const name = isPrimary && !context.isPostgres ? "PRIMARY" : (explicitName ?? this.generateIndexName(kind, names));
     table.indexes.push({ name, kind, columns: columns.map((column) => column.name) });
-    // A primary key needs no CREATE INDEX, because createTable() declares it.
-    if (isPrimary) for (const column of columns) column.isRequired = true;
-    else
-      this.statements.push(
-        `CREATE ${kind === "UNIQUE" ? kind : ""} INDEX ${quoteName(`${tableKey(table)}.${name}`)} ON ${sqliteName(table)} (${names.map(quoteName)})`,
-      );
+    if (isPrimary) {
+      // A primary key needs no CREATE INDEX, because createTable() declares it.
+      for (const column of columns) column.isRequired = true;
+      return;
+    }
+    this.statements.push(
+      `CREATE ${kind === "UNIQUE" ? kind : ""} INDEX ${quoteName(`${tableKey(table)}.${name}`)} ON ${sqliteName(table)} (${names.map(quoteName)})`,
+    );
   }
 
   /** Parses a table or column constraint. Returns false if none follows. */
   readConstraint(column?: SqlColumn): boolean {
-    const { context, table } = this;
+    const { context } = this;
     const { tokens } = context;
     let name = tokens.take("CONSTRAINT") && tokens.name();
-    const keyword = tokens.take(...CONSTRAINT_KEYWORDS, ...(column || context.isPostgres ? [] : ["KEY", "INDEX"]));
+    const allowsPlainIndex = !column && !context.isPostgres;
+    const keyword = tokens.take(...CONSTRAINT_KEYWORDS, ...(allowsPlainIndex ? ["KEY", "INDEX"] : []));
     if (!keyword) return false;
     if (keyword === "CHECK") {
-      // Let the condition refer to this table's columns, and collect those that it reads in `scope.used`.
-      context.scope.sources[0] = { ...sourceOf(table), sql: sqliteName(table) };
-      context.scope.used.length = 0;
-      context.scope.isStrict = true;
-      const condition = tokens.parenthesized(() => asCondition(context, expression(context)));
-      name ??= this.generateCheckName();
-      if (context.scope.used.some(({ value }) => findColumn(context, table, `${value.name}`).isAutoIncrement))
-        fail("checksId", name);
-      this.constraints.push(`CONSTRAINT ${quoteName(name)} CHECK (${condition})`);
+      this.readCheck(name);
       return true;
     }
+
     if (!column && tokens.key() !== "(") name = tokens.name();
     const columns = column ? [column.name] : tokens.names();
     if (keyword === "FOREIGN KEY") tokens.expect("REFERENCES");
@@ -139,6 +160,33 @@ class TableBuilder {
     else if (keyword === "PRIMARY KEY") this.addIndex(keyword, columns, name);
     else this.addIndex(keyword.startsWith("UNIQUE") ? "UNIQUE" : "INDEX", columns, name);
     return true;
+  }
+
+  /** Parses the condition after the word CHECK. */
+  private readCheck(explicitName: string | undefined): void {
+    const { context, table } = this;
+    const { tokens } = context;
+    // Let the condition refer to this table's columns, and collect those that it reads in `scope.used`.
+    context.scope.sources[0] = { ...sourceOf(table), sql: sqliteName(table) };
+    context.scope.used.length = 0;
+    context.scope.isStrict = true;
+    const condition = tokens.parenthesized(() => asCondition(context, expression(context)));
+
+    const name = explicitName ?? this.generateCheckName();
+    if (context.scope.used.some(({ value }) => findColumn(context, table, `${value.name}`).isAutoIncrement))
+      fail("checksId", name);
+    this.constraints.push(`CONSTRAINT ${quoteName(name)} CHECK (${condition})`);
+  }
+
+  /** Fails if a foreign key's column refers to a column of a different integer type, which MySQL does not allow. */
+  private checkReferencedTypes(columns: readonly string[], parentTable: SqlTable, keys: readonly string[]): void {
+    for (const [i, key] of keys.entries()) {
+      const child = this.table.columns.find(({ name }) => name === columns[i]);
+      const referenced = parentTable.columns.find(({ name }) => name === key);
+      const integerTypesDiffer =
+        child && referenced?.type.kind === "integer" && child.type.name !== referenced.type.name;
+      if (integerTypesDiffer) fail("badReference", child.name, key);
+    }
   }
 
   /** Parses a foreign key after the word REFERENCES. `isInline` means that it is part of a column's definition. */
@@ -149,23 +197,13 @@ class TableBuilder {
     const keys = tokens.key() === "(" ? tokens.names() : [];
     let sql = `FOREIGN KEY (${columns.map(quoteName)}) REFERENCES ${sqliteName(parent)}`;
     if (keys.length > 0) sql += ` (${keys.map(quoteName)})`;
-    const actions: Record<string, string> = { DELETE: "NO ACTION", UPDATE: "NO ACTION" };
-    while (tokens.take("ON"))
-      actions[tokens.expect("DELETE", "UPDATE")] = tokens.expect("CASCADE", "RESTRICT", "SET NULL", "NO ACTION");
-    // InnoDB checks NO ACTION after each row, not at the end of the statement. SQLite does that only for RESTRICT.
-    for (const [event, action] of Object.entries(actions))
-      sql += ` ON ${event} ${action === "NO ACTION" && !context.isPostgres ? "RESTRICT" : action}`;
+    sql += ` ${readReferentialActions(context)}`;
+
     // Before 9.0, MySQL ignores REFERENCES in a column's definition.
     if (isInline && tokens.dialect.product === "MySQL" && !isAtLeast(tokens.dialect.version, "9")) return;
     if (context.constant("@@foreign_key_checks") !== 0) {
       const parentTable = tableKey(parent) === tableKey(table) ? table : findTable(context, parent, "REFERENCES");
-      for (const [i, key] of keys.entries()) {
-        const child = table.columns.find(({ name }) => name === columns[i]);
-        const referenced = parentTable.columns.find(({ name }) => name === key);
-        const integerTypesDiffer =
-          child && referenced?.type.kind === "integer" && child.type.name !== referenced.type.name;
-        if (integerTypesDiffer && !context.isPostgres) fail("badReference", child.name, key);
-      }
+      if (!context.isPostgres) this.checkReferencedTypes(columns, parentTable, keys);
     }
     table.parents.push(tableKey(parent));
     this.constraints.push(sql);
@@ -179,6 +217,7 @@ class TableBuilder {
     const value = expression(context, precedenceOf("NOT"));
     if (value.sql === "NULL" && column.isRequired && !isPostgres) fail("badDefault", column.name);
     if (value.sql === "NULL") return;
+
     // This is undefined if the column is not an ENUM.
     const isEnumMember = column.type.values?.some(
       (member) => member.toLowerCase() === value.literal?.text.trimEnd().toLowerCase(),
@@ -190,45 +229,51 @@ class TableBuilder {
       // Without parentheses, the only functions that MySQL accepts are those like now().
       if (value.name && value.type.kind !== "timestamp") fail("syntax", tokens.textSince(start), "MySQL", 1);
     }
-    // The default as it is shown in a description of the table.
-    let text = value.literal?.text ?? tokens.textSince(start);
-    if (isPostgres && value.literal) text = `${value.sql}::${column.type.name}`;
-    // MySQL shows a number as the column stores it.
-    if (!isPostgres && column.type.scale !== undefined && /^-?\d*\.?\d+$/.test(text))
-      text = roundDecimal(text, column.type.scale);
+
+    const text = displayedDefault(context, column, value, tokens.textSince(start));
     column.default = { sql: castForAssignment(context, value, column), text };
     // MySQL checks the default when the column is defined.
     if (!isPostgres && column.type.name !== "json")
       this.statements.push(`SELECT ${withColumnCheck(column.default.sql, column)}`);
   }
 
-  readColumn(): SqlColumn {
-    const { context, table } = this;
+  /** Reads the attributes and constraints after a column's type. Reports whether one of them asks for generated IDs. */
+  private readColumnAttributes(column: SqlColumn): { hasAutoId: boolean } {
+    const { context } = this;
     const { tokens, isPostgres } = context;
-    const name = tokens.name();
-    let isAutoId = tokens.key().endsWith("SERIAL");
-    const column: SqlColumn = { name, type: readType(tokens) };
-    if (table.columns.some((other) => other.name === name)) fail("columnExists", name);
-    table.columns.push(column);
     const autoIdKeywords = isPostgres
       ? ["GENERATED ALWAYS AS IDENTITY", "GENERATED BY DEFAULT AS IDENTITY"]
       : ["AUTO_INCREMENT"];
+    let hasAutoId = false;
     for (;;) {
       const keyword = tokens.take("NOT NULL", "NULL", "DEFAULT", "ON UPDATE", ...autoIdKeywords);
       if (keyword === "NOT NULL") column.isRequired = true;
       else if (keyword === "ON UPDATE") column.onUpdate = expression(context, precedenceOf("NOT")).sql;
       else if (keyword === "DEFAULT") this.readDefault(column);
-      else if (keyword) isAutoId ||= keyword !== "NULL";
-      else if (!readOption(context) && !this.readConstraint(column)) break;
+      else if (keyword) hasAutoId ||= autoIdKeywords.includes(keyword);
+      else if (!readOption(context) && !this.readConstraint(column)) return { hasAutoId };
     }
-    if (isAutoId && isPostgres) {
+  }
+
+  readColumn(): SqlColumn {
+    const { context, table } = this;
+    const { tokens, isPostgres } = context;
+    const name = tokens.name();
+    const hasSerialType = tokens.key().endsWith("SERIAL");
+    const column: SqlColumn = { name, type: readType(tokens) };
+    if (table.columns.some((other) => other.name === name)) fail("columnExists", name);
+    table.columns.push(column);
+    const { hasAutoId } = this.readColumnAttributes(column);
+    if (!hasSerialType && !hasAutoId) return column;
+
+    if (isPostgres) {
       column.default = {
         sql: `nextval(${quoteText(sequenceKey(table, column))})`,
         text: `nextval('${sequenceName(table, column)}'::regclass)`,
       };
       this.statements.push(setEntry(sequenceKey(table, column), 0));
     }
-    return isAutoId ? Object.assign(column, { isRequired: true, isAutoIncrement: !isPostgres }) : column;
+    return Object.assign(column, { isRequired: true, isAutoIncrement: !isPostgres });
   }
 
   /** Reads options such as ENGINE and AUTO_INCREMENT. Returns false if none follows. */
@@ -290,6 +335,7 @@ export function createTable(context: SqlContext, owner: string): SqlPlan {
   const { database, name } = readTableName(context);
   context.authorize("CREATE", database, name);
   if (!catalog.get(`database:${database}`)) fail("noDatabase", database);
+
   const table: SqlTable = { database, name, owner, columns: [], indexes: [], parents: [] };
   const builder = new TableBuilder(context, table);
   tokens.parenthesized(() => tokens.list(() => builder.readConstraint() || builder.readColumn()));
@@ -298,6 +344,7 @@ export function createTable(context: SqlContext, owner: string): SqlPlan {
     return mayExist
       ? { tag: "CREATE TABLE", statements: [], notice: `relation "${name}" already exists, skipping` }
       : fail("tableExists", name);
+
   const { primaryKey } = sourceOf(table);
   const autoIncrementColumn = table.columns.find((column) => column.isAutoIncrement);
   if (autoIncrementColumn && `${primaryKey}` !== autoIncrementColumn.name)
@@ -323,8 +370,8 @@ export function createIndex(context: SqlContext, kind: SqlIndex["kind"]): SqlPla
   const columns = tokens.names();
   // An index name must be unique within the database in PostgreSQL, and within the table in MySQL.
   const tables = context.isPostgres ? context.catalog.list<SqlTable>(`table:${context.database}.`) : [builder.table];
-  if (!tables.some(({ indexes }) => indexes.some((index) => index.name === name)))
-    builder.addIndex(kind, columns, name);
+  const isNameTaken = tables.some(({ indexes }) => indexes.some((index) => index.name === name));
+  if (!isNameTaken) builder.addIndex(kind, columns, name);
   else if (!mayExist) fail("indexExists", `${name}`);
   return builder.plan("CREATE INDEX");
 }
@@ -350,6 +397,7 @@ export function alterTable(context: SqlContext): SqlPlan {
     table.columns.splice(table.columns.indexOf(column), 1);
     return builder.plan("ALTER TABLE", `${alter} DROP COLUMN ${quoteName(column.name)}`);
   }
+
   tokens.expect("ADD COLUMN", "ADD");
   const { primaryKey } = sourceOf(table);
   if (tokens.key() === "IF") tokens.unexpected();
@@ -358,6 +406,7 @@ export function alterTable(context: SqlContext): SqlPlan {
   if (builder.constraints.length > 0 || column?.isAutoIncrement || sourceOf(table).primaryKey !== primaryKey)
     fail("notSimulated", "adding this constraint to an existing table");
   if (!column) return builder.plan("ALTER TABLE");
+
   const implicitDefault = column.isRequired && !isPostgres ? zeroValue(column) : "NULL";
   // SQLite needs a constant default to add a NOT NULL column, so add it with DEFAULT 0 and then write the real value.
   const fillExistingRows = `UPDATE ${sqliteName(table)} SET ${quoteName(column.name)} = ${withColumnCheck(column.default?.sql ?? implicitDefault, column)}`;

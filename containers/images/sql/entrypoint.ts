@@ -17,9 +17,11 @@ export const readText = ({ files }: Process, path: string): string => Buffer.fro
  */
 export function readEnvSetting(process: Process, ...names: readonly string[]): string | undefined {
   for (const name of names) {
-    const [value, path] = [process.env.get(name), process.env.get(`${name}_FILE`)];
+    const value = process.env.get(name);
+    const path = process.env.get(`${name}_FILE`);
     if (path && process.files.kind(path) !== "file") throw new CommandError(`${path}: No such file or directory`);
-    if (value || path) return value || readText(process, path as string).replace(/\n+$/, "");
+    if (value) return value;
+    if (path) return readText(process, path).replace(/\n+$/, "");
   }
   return undefined;
 }
@@ -67,6 +69,45 @@ async function runScript(process: Process, start: ProcessStart, onGap: () => voi
   return isAbandoned ? undefined : code;
 }
 
+/** Returns the command line that runs an init script, or undefined for bz2, xz and zst files, which are skipped. */
+function scriptCommand(path: string, extension: string, clientArgs: readonly string[]): string[] | undefined {
+  if (extension === "sh") return ["bash", "-e", path];
+  const printCommand = { sql: "cat", "sql.gz": "gunzip -c" }[extension];
+  if (!printCommand) return undefined;
+  // In the pipeline, "$0" is the file's path and "$@" is the client's command line.
+  return ["bash", "-o", "pipefail", "-c", `${printCommand} "$0" | "$@"`, path, ...clientArgs];
+}
+
+/**
+ * Runs one init script, and records in `state` what was skipped. Returns 0 if the initialization may continue, or else
+ * the entry point's exit code. Without `start`, the whole script is skipped.
+ */
+async function runOrSkipScript(
+  process: Process,
+  state: SqlInitialization,
+  path: string,
+  start: ProcessStart | undefined,
+): Promise<number> {
+  const onGap = (): void => {
+    state.hasSkipped = true;
+  };
+  const hadSkipped = state.hasSkipped;
+  const code = start ? await runScript(process, start, onGap) : undefined;
+  // process.skip() records the skip, and returns false if skipping is not allowed.
+  if (state.hasSkipped && !hadSkipped && !process.skip(path)) return UNSIMULATED_CODE;
+  if (code === 0) return 0;
+  // A failure is fatal only if nothing was skipped so far. Otherwise, a skipped command may have caused it.
+  if (code !== undefined && !state.hasSkipped) return code;
+
+  if (!process.skip(path)) return UNSIMULATED_CODE;
+  state.hasSkipped = true;
+  state.incompleteData.add(path);
+  await process.stderr.write(
+    `mockube skipped the rest of ${path}: it needs something that is not simulated by mockube\n`,
+  );
+  return 0;
+}
+
 /**
  * Runs the init scripts against the listening server, and returns an exit code. `clientArgs` is the command line that
  * executes SQL from stdin.
@@ -80,34 +121,16 @@ export async function runScripts(
   const { process } = server;
   const state = new SqlInitialization();
   server.initialization = state;
-  const onGap = (): void => {
-    state.hasSkipped = true;
-  };
+
   for (const path of listScripts(process)) {
     const [, extension] = /\.(sh|sql|sql\.gz|sql\.(?:bz2|xz|zst))$/.exec(path) ?? [];
     await log(`/usr/local/bin/docker-entrypoint.sh: ${extension ? "running" : "ignoring"} ${path}`);
     if (!extension) continue;
-    // The command that prints the file's SQL. There is none for bz2, xz and zst, so those files are skipped.
-    const printCommand = { sql: "cat", "sql.gz": "gunzip -c" }[extension];
-    // In the pipeline, "$0" is the file's path and "$@" is the client's command line.
-    const args =
-      extension === "sh"
-        ? ["bash", "-e", path]
-        : ["bash", "-o", "pipefail", "-c", `${printCommand} "$0" | "$@"`, path, ...clientArgs];
-    const hadSkipped = state.hasSkipped;
-    const code = printCommand || extension === "sh" ? await runScript(process, { args, env }, onGap) : undefined;
-    // process.skip() records the skip, and returns false if skipping is not allowed.
-    if (state.hasSkipped && !hadSkipped && !process.skip(path)) return UNSIMULATED_CODE;
-    if (code === 0) continue;
-    // A failure is fatal only if nothing was skipped so far. Otherwise, a skipped command may have caused it.
-    if (code !== undefined && !state.hasSkipped) return code;
-    if (!process.skip(path)) return UNSIMULATED_CODE;
-    state.hasSkipped = true;
-    state.incompleteData.add(path);
-    await process.stderr.write(
-      `mockube skipped the rest of ${path}: it needs something that is not simulated by mockube\n`,
-    );
+    const args = scriptCommand(path, extension, clientArgs);
+    const code = await runOrSkipScript(process, state, path, args && { args, env });
+    if (code !== 0) return code;
   }
+
   const seed = readSeed(process, server.folder);
   if (seed) writeSeed(process, server.folder, { ...seed, incompleteData: [...state.incompleteData] });
   return 0;

@@ -161,11 +161,13 @@ function readColumnReference(context: SqlContext): SqlValue {
   const path = [tokens.name()];
   while (tokens.take(".")) path.push(tokens.name());
   const [name, table] = path.toReversed();
+
   const findAlias = ({ aliases }: SqlScope) => aliases.find((alias) => !table && isSameName(context, name, alias.name));
   const aliased = findAlias(scope);
   // In MySQL's HAVING, a name from the select list hides a column, unless the query is grouped by that column.
   const groupedColumn = scope.keys.find((key) => key.sql.toLowerCase().endsWith(quoteName(name.toLowerCase())));
   if (aliased && scope.clause === "having clause") return groupedColumn ?? aliased;
+
   let isPartial = false;
   for (let level: SqlScope | undefined = scope; level; level = level.outer) {
     isPartial ||= level.sources.some((source) => source.isPartial);
@@ -248,66 +250,93 @@ export const RESERVED =
 /** Words that start expressions which are not translated. */
 const UNSUPPORTED = /^(?:ARRAY|BINARY|DEFAULT|INTERVAL|0[XB]\w+|_\w+\d|CURRENT_TIME|LOCALTIME)$/;
 
+function readStringLiteral({ tokens, isPostgres }: SqlContext): SqlValue {
+  const { text, at } = tokens.peek();
+  const literal = { text: tokens.string(), at };
+  // PostgreSQL gives a national character string, N'…', the type bpchar.
+  if (isPostgres && /^n/i.test(text)) return { sql: quoteText(literal.text), type: { ...TEXT, name: "bpchar" } };
+  return { sql: quoteText(literal.text), type: UNKNOWN, literal, isRequired: true };
+}
+
+function readScalarSubquery(context: SqlContext): SqlValue {
+  const [sql, { type, name }] = readSubquery(context);
+  // `only_row` fails if there are several rows, and `max` extracts the single value.
+  const onlyValue = `(SELECT iif(only_row(count(*)), max(column1), NULL) FROM (${sql}))`;
+  return { sql: onlyValue, type: type.values ? { ...type, isUncertain: true } : type, name };
+}
+
+/** Reads the rest of `CAST(value AS type)`, after the opening parenthesis. */
+function readCastCall(context: SqlContext): SqlValue {
+  const { tokens } = context;
+  const value = expression(context);
+  tokens.expect("AS");
+  const result = readCast(context, value);
+  tokens.expect(")");
+  return result;
+}
+
+function readCallOrColumn(context: SqlContext): SqlValue {
+  const { tokens } = context;
+  const isWord = tokens.peek().kind === "word";
+  tokens.take("PG_CATALOG .");
+  // A typed literal is one such as DATE '2024-01-01'.
+  const isTypedLiteral = isWord && tokens.peek(1).kind === "string";
+  if (UNSUPPORTED.test(tokens.key()) || isTypedLiteral) tokens.unexpected();
+  const isCall = isWord && (tokens.key(1) === "(" || /^CURRENT_(?:DATE|TIMESTAMP|USER)$/.test(tokens.key()));
+  if (isCall) return translateCall(context);
+  return RESERVED.test(tokens.key()) ? tokens.unexpected() : readColumnReference(context);
+}
+
 /** Reads a literal, variable, column, call, parenthesized expression or prefix operation. */
 function readOperand(context: SqlContext): SqlValue {
   const { tokens } = context;
-  const { kind, text, at } = tokens.peek();
-  if (kind === "string") {
-    const literal = { text: tokens.string(), at };
-    if (context.isPostgres && /^n/i.test(text))
-      return { sql: quoteText(literal.text), type: { ...TEXT, name: "bpchar" } };
-    return { sql: quoteText(literal.text), type: UNKNOWN, literal, isRequired: true };
-  }
-  if (kind === "number" || (text === "-" && tokens.peek(1).kind === "number" && tokens.key(2) !== "::"))
+  const { kind, text } = tokens.peek();
+  if (kind === "string") return readStringLiteral(context);
+  // `::` binds more tightly than a minus sign, so the sign in `-1::text` is not part of the number.
+  const isNegativeNumber = text === "-" && tokens.peek(1).kind === "number" && tokens.key(2) !== "::";
+  if (kind === "number" || isNegativeNumber)
     return numberValue((tokens.take("-") ?? "") + tokens.next().text, context.isPostgres);
   if (tokens.key() === "(")
-    return tokens.parenthesized(() => {
-      if (!startsQuery(tokens)) return expression(context);
-      const [sql, { type, name }] = readSubquery(context);
-      // `only_row` fails if there are several rows, and `max` extracts the single value.
-      const onlyValue = `(SELECT iif(only_row(count(*)), max(column1), NULL) FROM (${sql}))`;
-      return { sql: onlyValue, type: type.values ? { ...type, isUncertain: true } : type, name };
-    });
+    return tokens.parenthesized(() => (startsQuery(tokens) ? readScalarSubquery(context) : expression(context)));
+
   const word = tokens.take("NULL", "TRUE", "FALSE", "NOT", "-", "+", "CASE", "EXISTS", "CAST (", "@@", "@");
-  if (word === "NULL") return constantValue(null);
-  if (word === "TRUE" || word === "FALSE") return { sql: word, type: BOOLEAN };
-  if (word === "NOT") return condition(`NOT ${asCondition(context, expression(context, precedenceOf("AND")))}`);
-  if (word === "-") return negate(context, expression(context, precedenceOf("*")));
-  if (word === "+") {
-    const value = expression(context, precedenceOf("*"));
-    return context.isPostgres ? numericOperand(context, "+", value) : value;
+  switch (word) {
+    case "NULL":
+      return constantValue(null);
+    case "TRUE":
+    case "FALSE":
+      return { sql: word, type: BOOLEAN };
+    case "NOT":
+      return condition(`NOT ${asCondition(context, expression(context, precedenceOf("AND")))}`);
+    case "-":
+      return negate(context, expression(context, precedenceOf("*")));
+    case "+": {
+      const value = expression(context, precedenceOf("*"));
+      return context.isPostgres ? numericOperand(context, "+", value) : value;
+    }
+    case "CASE":
+      return readCase(context);
+    case "EXISTS": {
+      const query = tokens.parenthesized(() => translateQuery(context));
+      return { sql: `(EXISTS (${query.sql}))`, type: BOOLEAN, name: "exists" };
+    }
+    case "CAST (":
+      return readCastCall(context);
+    case "@@":
+    case "@":
+      return readVariable(context, word);
+    default:
+      return readCallOrColumn(context);
   }
-  if (word === "CASE") return readCase(context);
-  if (word === "EXISTS")
-    return {
-      sql: `(EXISTS (${tokens.parenthesized(() => translateQuery(context)).sql}))`,
-      type: BOOLEAN,
-      name: "exists",
-    };
-  if (word === "CAST (") {
-    const value = expression(context);
-    tokens.expect("AS");
-    const result = readCast(context, value);
-    tokens.expect(")");
-    return result;
-  }
-  // The only remaining words are the variable prefixes `@@` and `@`.
-  if (word) return readVariable(context, word);
-  tokens.take("PG_CATALOG .");
-  if (UNSUPPORTED.test(tokens.key()) || (kind === "word" && tokens.peek(1).kind === "string")) tokens.unexpected();
-  if (kind === "word" && (tokens.key(1) === "(" || /^CURRENT_(?:DATE|TIMESTAMP|USER)$/.test(tokens.key())))
-    return translateCall(context);
-  return RESERVED.test(tokens.key()) ? tokens.unexpected() : readColumnReference(context);
 }
 
 function readIn(context: SqlContext, left: SqlValue): string {
   const { tokens } = context;
-  if (!startsQuery(tokens))
-    return translateInList(
-      context,
-      left,
-      tokens.list(() => expression(context)),
-    );
+  if (!startsQuery(tokens)) {
+    const items = tokens.list(() => expression(context));
+    return translateInList(context, left, items);
+  }
+
   const [sql, selected] = readSubquery(context);
   const [subject, item] = comparable(context, "=", [left, selected]);
   const exactMatchSql = `${subject} IN (SELECT ${item} FROM (${sql}))`;
@@ -333,6 +362,7 @@ function readPredicate(context: SqlContext, operator: string, left: SqlValue): s
   }
   if (operator === "IN") return tokens.parenthesized(() => readIn(context, left));
   if (operator !== "BETWEEN") {
+    // The operator is LIKE or ILIKE.
     const pattern = expression(context, precedenceOf(operator));
     // MariaDB may read the next predicate as part of the pattern.
     if (!isPostgres && PREDICATES.includes(tokens.key())) fail("notSimulated", "a predicate directly after LIKE");
@@ -385,7 +415,8 @@ function readOperation(context: SqlContext, left: SqlValue, operator: string): S
 /** Parses an expression whose operators have a higher precedence than `minPrecedence`. */
 export function expression(context: SqlContext, minPrecedence = 0): SqlValue {
   const { tokens, isPostgres } = context;
-  for (let left = readOperand(context); ; ) {
+  let left = readOperand(context);
+  for (;;) {
     if (left.sql.length > MAX_TRANSLATION_LENGTH) fail("limit", "the size of an expression");
     // In MySQL, `||` means OR rather than concatenation.
     const operator = tokens.key() === "||" && !isPostgres ? "OR" : tokens.key();

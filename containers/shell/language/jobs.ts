@@ -58,10 +58,12 @@ export class Jobs {
 export function describeJobState({ status, children, gate }: ShellJob): string {
   if (status === undefined && gate?.isStopped) return "Stopped";
   const { endedBy } = children[children.length - 1];
-  return (
-    (endedBy && describeSignal(endedBy)) ??
-    (status === undefined ? "Running" : status === 0 ? "Done" : `Done(${status})`)
-  );
+  return (endedBy && describeSignal(endedBy)) ?? describeStatus(status);
+}
+
+function describeStatus(status: ShellJob["status"]): string {
+  if (status === undefined) return "Running";
+  return status === 0 ? "Done" : `Done(${status})`;
 }
 
 /** Formats a line of `jobs`. Dash and busybox include the command only in interactive shells. */

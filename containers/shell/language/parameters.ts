@@ -15,6 +15,9 @@ import { keysOf } from "./variables.js";
 /** A string, or a list for `$@` and arrays. Undefined means unset. */
 type ParameterValue = string | readonly string[] | undefined;
 
+/** A value, or a word that the caller must expand. */
+type ParameterResult = { readonly value: ParameterValue } | { readonly word: ShellWord };
+
 /** The error for an unset variable with `set -u`. */
 export const unsetVariableError = (name: string): ShellError =>
   new ShellError(
@@ -31,20 +34,25 @@ const isWholeList = ({ name, index }: Parameter): boolean =>
   name === "@" || name === "*" || index?.plain === "@" || index?.plain === "*";
 export const isStar = ({ name, index }: Parameter): boolean => name === "*" || index?.plain === "*";
 
+/** Evaluates `${name[@]}`. A scalar counts as an array with one item. */
+function arrayValues(shell: Shell, name: string): readonly string[] {
+  if (name === "PIPESTATUS") return shell.pipeStatus.map(String);
+  const variable = shell.variables.find(name);
+  if (name === "FUNCNAME") return shell.calls;
+  if (!variable?.items) return variable?.value === undefined ? [] : [variable.value];
+  return keysOf(variable).map((key) => variable.items?.get(key) ?? "");
+}
+
 /** The parameter's value before its operator applies. */
 function* plainValue(shell: Shell, parameter: Parameter): Steps<ParameterValue> {
   const { name, index } = parameter;
   if (name === "@" || name === "*") return shell.positional;
   if (!index) return shell.get(name);
-  if (name === "PIPESTATUS")
-    return isWholeList(parameter) ? shell.pipeStatus.map(String) : String(shell.pipeStatus[Number(index.plain)] ?? "");
+  if (isWholeList(parameter)) return arrayValues(shell, name);
+
+  if (name === "PIPESTATUS") return String(shell.pipeStatus[Number(index.plain)] ?? "");
   const variable = shell.variables.find(name);
-  if (name === "FUNCNAME")
-    return isWholeList(parameter) ? shell.calls : shell.calls[Number(yield* expandToNumber(shell, index))];
-  if (isWholeList(parameter)) {
-    if (!variable?.items) return variable?.value === undefined ? [] : [variable.value];
-    return keysOf(variable).map((key) => variable.items?.get(key) ?? "");
-  }
+  if (name === "FUNCNAME") return shell.calls[Number(yield* expandToNumber(shell, index))];
   const key = yield* expandSubscript(shell, name, index);
   if (variable?.items) return variable.items.get(key);
   return key === "0" ? shell.get(name) : undefined;
@@ -70,20 +78,23 @@ export function resolveIndex(shell: Shell, name: string, number: bigint): string
 const mapValue = (value: ParameterValue, change: (text: string) => string): ParameterValue =>
   typeof value === "string" ? change(value) : value?.map(change);
 
+/** Asks `prefixEnd` and `suffixStart` for the longest match. Both return a negative number if there is none. */
+const LONGEST = true;
+
 /** Replaces the first match (`/`), all matches (`//`), a prefix (`/#`) or a suffix (`/%`). */
 function replacePattern(text: string, pattern: GlobPattern, replacement: string, operator: string): string {
   if (operator === "/#") {
-    const end = prefixEnd(pattern, text, 0, true);
+    const end = prefixEnd(pattern, text, 0, LONGEST);
     return end < 0 ? text : replacement + text.slice(end);
   }
   if (operator === "/%") {
-    const start = suffixStart(pattern, text, true);
+    const start = suffixStart(pattern, text, LONGEST);
     return start < 0 ? text : text.slice(0, start) + replacement;
   }
   let result = "";
   let from = 0;
   for (let index = 0; index < text.length; ) {
-    const end = prefixEnd(pattern, text, index, true);
+    const end = prefixEnd(pattern, text, index, LONGEST);
     // -2 means that the pattern cannot match at any later position either.
     if (end === -2) break;
     if (end <= index) {
@@ -115,7 +126,7 @@ function* sliceValue(shell: Shell, parameter: Parameter, value: ParameterValue):
   const from = Number(word ? yield* expandToNumber(shell, word) : 0n);
   const length = second ? Number(yield* expandToNumber(shell, second)) : undefined;
   if (value === undefined) return undefined;
-  // `${@:0}` begins with the script's name
+  // `${@:0}` begins with the script's name.
   const all: string | readonly string[] =
     parameter.name === "@" || parameter.name === "*" ? [shell.name, ...(value as readonly string[])] : value;
   const start = from < 0 ? all.length + from : from;
@@ -130,12 +141,13 @@ function* sliceValue(shell: Shell, parameter: Parameter, value: ParameterValue):
 const upper = (text: string): string => text.toUpperCase();
 const lower = (text: string): string => text.toLowerCase();
 const toggleCase = (text: string): string => (text === upper(text) ? lower(text) : upper(text));
+const CASE_CHANGES: Readonly<Record<string, (text: string) => string>> = { "^": upper, ",": lower, "~": toggleCase };
 
 /**
  * Uppercases (`^`), lowercases (`,`) or toggles (`~`) the first character, or all of them if the operator is doubled.
  */
 function* convertCase(shell: Shell, { operator = "", word }: Parameter, value: ParameterValue): Steps<ParameterValue> {
-  const change = operator.startsWith("^") ? upper : operator.startsWith("~") ? toggleCase : lower;
+  const change = CASE_CHANGES[operator[0]];
   const pattern =
     word && word.plain !== "" ? compileShellPattern(shell, yield* expandToPattern(shell, word)) : undefined;
   const convertChar = (char: string): string => (!pattern || matches(pattern, char) ? change(char) : char);
@@ -155,75 +167,109 @@ function applyTransform(operator: string, value: ParameterValue): ParameterValue
   return mapValue(value, changes[operator]);
 }
 
-/** Evaluates a parameter expansion. For forms such as `${x:-word}`, it may return the word for the caller to expand. */
-export function* parameterValue(
-  shell: Shell,
-  parameter: Parameter,
-): Steps<{ readonly value: ParameterValue } | { readonly word: ShellWord }> {
-  const { name, operator, word } = parameter;
-  if (operator === "wrong") throw new ShellError(["Bad substitution", "", `\${${name}}: bad substitution`]);
+/** Evaluates the forms that start with `${!`. */
+function* evaluateIndirection(shell: Shell, parameter: Parameter): Steps<ParameterResult> {
+  const { name, operator } = parameter;
   // `${!prefix*}` lists variable names.
   if (operator === "!*")
     return { value: shell.variables.names().filter((variableName) => variableName.startsWith(name)) };
   // `${!a[@]}` lists an array's keys, and `${!x}` is an indirect reference.
-  if (operator?.startsWith("!")) {
-    const variable = shell.variables.find(name);
-    if (parameter.index && isWholeList(parameter))
-      return { value: variable?.items ? keysOf(variable) : variable?.value === undefined ? [] : ["0"] };
-    if (operator === "!" && shell.variables.isReference(name)) return { value: shell.variables.resolveReference(name) };
-    return yield* parameterValue(shell, resolveIndirect(shell, parameter));
+  const variable = shell.variables.find(name);
+  if (parameter.index && isWholeList(parameter)) {
+    if (variable?.items) return { value: keysOf(variable) };
+    return { value: variable?.value === undefined ? [] : ["0"] };
   }
+  if (operator === "!" && shell.variables.isReference(name)) return { value: shell.variables.resolveReference(name) };
+  return yield* parameterValue(shell, resolveIndirect(shell, parameter));
+}
+
+/** Whether an operator such as `-` or `:-` treats the value as set. After a colon, an empty value counts as unset. */
+function countsAsSet(value: ParameterValue, operator: string): boolean {
+  if (value === undefined) return false;
+  const allowsEmpty = !operator.startsWith(":");
+  if (typeof value === "string") return allowsEmpty || value !== "";
+  return allowsEmpty ? value.length > 0 : value.join("") !== "";
+}
+
+/**
+ * Applies an operator that depends on whether the parameter is set. For an unset parameter, `-` uses the word, `=` also
+ * assigns the word, and `?` fails. For a set parameter, `+` uses the word.
+ */
+function* applyConditionalOperator(shell: Shell, parameter: Parameter, value: ParameterValue): Steps<ParameterResult> {
+  const { name, operator = "" } = parameter;
+  const word = parameter.word as ShellWord;
+  const hasValue = countsAsSet(value, operator);
+  const kind = operator.at(-1);
+  if (kind === "+") return hasValue ? { word } : { value: "" };
+  if (hasValue) return { value };
+  if (kind === "-") return { word };
+
+  const text = yield* expandToString(shell, word);
+  if (kind === "?") {
+    const fallback =
+      operator === ":?"
+        ? (["parameter not set or null", "parameter not set or null", "parameter null or not set"] as const)
+        : "parameter not set";
+    throw new ShellError(`${name}: ${text || forDialect(fallback, shell.dialect)}`, [2, 2, FATAL]);
+  }
+
+  if (!/^[A-Za-z_]/.test(name))
+    throw new ShellError([
+      `${name}: bad variable name`,
+      `${name}: bad variable name`,
+      `$${name}: cannot assign in this way`,
+    ]);
+  if (parameter.index) shell.variables.setItem(name, yield* expandSubscript(shell, name, parameter.index), text);
+  else shell.variables.set(name, text);
+  return { value: text };
+}
+
+/** Reports an unset parameter to the process's trace, and throws under `set -u`. */
+function* reportUnset(shell: Shell, parameter: Parameter): Steps<void> {
+  const { name, index } = parameter;
+  shell.process.trace?.onVariableMissing(name);
+  if (!shell.options.has("nounset") || isWholeList(parameter)) return;
+  if (!index) throw unsetVariableError(name);
+  const subscript = index.plain ?? (yield* expandToString(shell, index));
+  throw unsetVariableError(`${name}[${subscript}]`);
+}
+
+/** Applies an operator that takes a pattern: `#` and `%` remove the match, and `/` replaces it. */
+function* applyPatternOperator(
+  shell: Shell,
+  { operator = "", word, second }: Parameter,
+  value: ParameterValue,
+): Steps<ParameterValue> {
+  const pattern = compileShellPattern(shell, yield* expandToPattern(shell, word as ShellWord));
+  if (!operator.startsWith("/")) return mapValue(value, (text) => trimPattern(text, pattern, operator));
+  const replacement = second ? yield* expandToString(shell, second) : "";
+  return mapValue(value, (text) => replacePattern(text, pattern, replacement, operator));
+}
+
+/** Evaluates a parameter expansion. For forms such as `${x:-word}`, it may return the word for the caller to expand. */
+export function* parameterValue(shell: Shell, parameter: Parameter): Steps<ParameterResult> {
+  const { name, operator } = parameter;
+  if (operator === "wrong") throw new ShellError(["Bad substitution", "", `\${${name}}: bad substitution`]);
+  if (operator?.startsWith("!")) return yield* evaluateIndirection(shell, parameter);
+
   const value = yield* plainValue(shell, parameter);
-  // These operators depend on whether the parameter is set. If it is unset, `-` uses the word, `=` also assigns the
-  // word, and `?` fails. If it is set, `+` uses the word. After a colon, an empty value counts as unset.
-  if (operator !== undefined && /^:?[-=?+]$/.test(operator)) {
-    const isSet = value !== undefined && !(Array.isArray(value) && value.length === 0);
-    const hasValue = operator.startsWith(":")
-      ? isSet && value !== "" && !(Array.isArray(value) && value.join("") === "")
-      : isSet;
-    const kind = operator.at(-1);
-    if (kind === "+") return hasValue ? { word: word as ShellWord } : { value: "" };
-    if (hasValue) return { value };
-    if (kind === "-") return { word: word as ShellWord };
-    const text = yield* expandToString(shell, word as ShellWord);
-    if (kind === "?") {
-      const fallback =
-        operator === ":?"
-          ? (["parameter not set or null", "parameter not set or null", "parameter null or not set"] as const)
-          : "parameter not set";
-      throw new ShellError(`${name}: ${text || forDialect(fallback, shell.dialect)}`, [2, 2, FATAL]);
-    }
-    if (!/^[A-Za-z_]/.test(name))
-      throw new ShellError([
-        `${name}: bad variable name`,
-        `${name}: bad variable name`,
-        `$${name}: cannot assign in this way`,
-      ]);
-    if (parameter.index) shell.variables.setItem(name, yield* expandSubscript(shell, name, parameter.index), text);
-    else shell.variables.set(name, text);
-    return { value: text };
-  }
-  if (value === undefined) shell.process.trace?.onVariableMissing(parameter.name);
-  if (value === undefined && shell.options.has("nounset") && !isWholeList(parameter))
-    throw unsetVariableError(
-      parameter.index ? `${name}[${parameter.index.plain ?? (yield* expandToString(shell, parameter.index))}]` : name,
-    );
+  if (operator !== undefined && /^:?[-=?+]$/.test(operator))
+    return yield* applyConditionalOperator(shell, parameter, value);
+  if (value === undefined) yield* reportUnset(shell, parameter);
+
   if (operator === undefined) return { value };
   if (operator === "length")
     return { value: String(typeof value === "string" ? [...value].length : (value?.length ?? 0)) };
   if (operator === ":") return { value: yield* sliceValue(shell, parameter, value) };
   if (/^[\^,~]/.test(operator)) return { value: yield* convertCase(shell, parameter, value) };
   if (operator.startsWith("@")) return { value: applyTransform(operator, value) };
-  // The remaining operators take a pattern: `#` and `%` remove the match, and `/` replaces it.
-  const pattern = compileShellPattern(shell, yield* expandToPattern(shell, word as ShellWord));
-  if (!operator.startsWith("/")) return { value: mapValue(value, (text) => trimPattern(text, pattern, operator)) };
-  const replacement = parameter.second ? yield* expandToString(shell, parameter.second) : "";
-  return { value: mapValue(value, (text) => replacePattern(text, pattern, replacement, operator)) };
+  return { value: yield* applyPatternOperator(shell, parameter, value) };
 }
 
 /** Resolves `${!name}` to the parameter that the variable names. */
 function resolveIndirect(shell: Shell, { name, operator = "", ...rest }: Parameter): Parameter {
   const target = shell.get(name) ?? "";
+  // A variable, positional or special parameter, with an optional subscript.
   const [, base, index] = /^([A-Za-z_]\w*|\d+|[@*#?$!-])(?:\[(.*)\])?$/.exec(target) ?? [];
   if (base === undefined) throw new ShellError(`${name}: invalid indirect expansion`);
   const word: ShellWord | undefined =
@@ -232,6 +278,7 @@ function resolveIndirect(shell: Shell, { name, operator = "", ...rest }: Paramet
     ...rest,
     name: base,
     ...(word ? { index: word } : {}),
-    ...(operator.length > 1 ? { operator: operator.slice(1) } : { operator: undefined }),
+    // Drop the leading `!`.
+    operator: operator.length > 1 ? operator.slice(1) : undefined,
   };
 }

@@ -32,6 +32,7 @@ function assertNameUnused(list: AccountList, kind: string, name: string): void {
 
 interface IdRequest {
   readonly kind: "uid" | "gid";
+  /** The ID from the command line, if there is one. */
   readonly wanted: string | undefined;
   readonly isSystem: boolean;
   /** Gives a system account the highest free ID instead of the lowest, as Debian does. */
@@ -96,43 +97,56 @@ export function makeHome({ files }: Process, { home, uid, gid }: NewUser, mode: 
   files.setMode(home, mode);
 }
 
+function defaultLoginShell({ env, files }: Process, isSystem: boolean): string {
+  if (isSystem) return "/bin/false";
+  const readRootShell = (): string | undefined =>
+    readUsers(files).find(({ id }) => id === 0)?.fields[PASSWD_FIELD.shell];
+  return env.get("SHELL") || readRootShell() || "/bin/sh";
+}
+
+/** Chooses a new user's IDs, and checks that the name is free. */
+function allocateUserIds(
+  { files }: Process,
+  name: string,
+  groupName: string | undefined,
+  request: IdRequest,
+): Pick<NewUser, "uid" | "gid"> {
+  const gid = groupName === undefined ? undefined : lookUpId(readGroups(files), groupName);
+  if (groupName !== undefined && gid === undefined) throw new CommandError(`unknown group ${groupName}`);
+  assertNameUnused(readUsers(files), "user", name);
+  if (gid !== undefined) return { uid: allocateId([readUsers(files)], request), gid };
+
+  // A user without a given group gets a new group with the same ID, so the ID must be free in both files.
+  const uid = allocateId([readUsers(files), readGroups(files)], request);
+  assertNameUnused(readGroups(files), "group", name);
+  return { uid, gid: uid };
+}
+
 export const adduser: Program = (process) => {
   const options = readOptions(
     process.args,
     "h,home: g,gecos: s,shell: G,ingroup: D,disabled-password,empty-password S,system H,no-create-home u,uid: k,skel: --disabled-login",
   );
   assertRoot(process);
-  const { files } = process;
   const [name, group] = options.rest;
   if (name === undefined) throw new UsageError("missing operand");
   if (group !== undefined) {
     addToGroup(process, name, group);
     return 0;
   }
+
   const isSystem = options.has("S");
   const groupName = options.value("G") ?? (isSystem ? "nogroup" : undefined);
-  const gid = groupName === undefined ? undefined : lookUpId(readGroups(files), groupName);
-  if (groupName !== undefined && gid === undefined) throw new CommandError(`unknown group ${groupName}`);
-  assertNameUnused(readUsers(files), "user", name);
-  // A user without a given group gets a new group with the same ID, so the ID must be free in both files.
-  const lists = gid === undefined ? [readUsers(files), readGroups(files)] : [readUsers(files)];
-  const uid = allocateId(lists, { kind: "uid", wanted: options.value("u"), isSystem });
-  if (gid === undefined) assertNameUnused(readGroups(files), "group", name);
-  const shell =
-    options.value("s") ??
-    (isSystem
-      ? "/bin/false"
-      : process.env.get("SHELL") ||
-        readUsers(files).find(({ id }) => id === 0)?.fields[PASSWD_FIELD.shell] ||
-        "/bin/sh");
+  const { uid, gid } = allocateUserIds(process, name, groupName, { kind: "uid", wanted: options.value("u"), isSystem });
   const user = {
     name,
     uid,
-    gid: gid ?? uid,
+    gid,
     comment: options.value("g") ?? "Linux User,,,",
     home: options.value("h") ?? `/home/${name}`,
-    shell,
+    shell: options.value("s") ?? defaultLoginShell(process, isSystem),
   };
+
   addUser(process, user);
   if (groupName === undefined) addGroup(process, name, uid);
   else addToGroup(process, name, groupName);
@@ -149,11 +163,8 @@ export const addgroup: Program = (process) => {
   else {
     const groups = readGroups(process.files);
     assertNameUnused(groups, "group", name);
-    addGroup(
-      process,
-      name,
-      allocateId([groups], { kind: "gid", wanted: options.value("g"), isSystem: options.has("S") }),
-    );
+    const gid = allocateId([groups], { kind: "gid", wanted: options.value("g"), isSystem: options.has("S") });
+    addGroup(process, name, gid);
   }
   return 0;
 };

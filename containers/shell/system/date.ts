@@ -1,7 +1,7 @@
 import { SystemError } from "../../errors.js";
 import { printingProgram } from "../complain.js";
 import { parseTimeZone, strftime, UTC } from "../dates.js";
-import { CommandError, readOptions, UsageError } from "../options.js";
+import { CommandError, type CommandOptions, readOptions, UsageError } from "../options.js";
 import { parseDate } from "../parse-date.js";
 
 const ISO_FORMATS: Readonly<Record<string, string>> = {
@@ -16,6 +16,18 @@ const ISO_FORMATS: Readonly<Record<string, string>> = {
 /** Matches the operand that sets the date, `MMDDhhmm[[CC]YY][.ss]`. */
 const SET_OPERAND = /^(?:\d\d){4,6}(?:\.\d\d)?$/;
 
+/** Returns the output format that `--rfc-3339`, `-I` or `-R` selects, in that order of precedence. */
+function formatFromOptions(options: CommandOptions): string | undefined {
+  const isoPrecision = options.value("I");
+  if (isoPrecision !== undefined && !Object.hasOwn(ISO_FORMATS, isoPrecision))
+    throw new UsageError(`invalid argument '${isoPrecision}' to '-I'`);
+  const rfcPrecision = options.value("rfc-3339");
+  if (rfcPrecision !== undefined)
+    return (ISO_FORMATS[rfcPrecision] ?? ISO_FORMATS.seconds).replace("T", " ").replace(",", ".");
+  if (isoPrecision !== undefined) return ISO_FORMATS[isoPrecision];
+  return options.has("R") ? "%a, %d %b %Y %H:%M:%S %z" : undefined;
+}
+
 export const date = printingProgram((process) => {
   const options = readOptions(
     process.args,
@@ -26,6 +38,7 @@ export const date = printingProgram((process) => {
   const text = options.value("d");
   const reference = options.value("r");
   const [format = "+%a %b %e %H:%M:%S %Z %Y", ...others] = options.rest;
+
   const newDate = options.value("s") ?? (format.startsWith("+") ? undefined : format);
   if (newDate !== undefined) {
     const isValid = SET_OPERAND.test(newDate) || parseDate(newDate, process.now(), zone) !== undefined;
@@ -34,18 +47,11 @@ export const date = printingProgram((process) => {
   if (others.length > 0) throw new UsageError(`extra operand '${others[0]}'`);
   if (reference !== undefined && !files.kind(reference))
     throw new UsageError(`can't stat '${reference}': ${new SystemError("ENOENT").message}`);
+
   let ms: number | undefined = process.now();
   if (reference !== undefined) ms = files.stat(reference).modified;
   else if (text !== undefined) ms = parseDate(text, ms, zone);
   if (ms === undefined) throw new UsageError(`invalid date '${text}'`);
-  const isoPrecision = options.value("I");
-  if (isoPrecision !== undefined && !Object.hasOwn(ISO_FORMATS, isoPrecision))
-    throw new UsageError(`invalid argument '${isoPrecision}' to '-I'`);
-  const rfcPrecision = options.value("rfc-3339");
-  let outputFormat = format.slice(1);
-  if (rfcPrecision !== undefined)
-    outputFormat = (ISO_FORMATS[rfcPrecision] ?? ISO_FORMATS.seconds).replace("T", " ").replace(",", ".");
-  else if (isoPrecision !== undefined) outputFormat = ISO_FORMATS[isoPrecision];
-  else if (options.has("R")) outputFormat = "%a, %d %b %Y %H:%M:%S %z";
+  const outputFormat = formatFromOptions(options) ?? format.slice("+".length);
   return `${strftime(outputFormat, ms, zone)}\n`;
 });

@@ -6,6 +6,21 @@ import { formatNumber } from "./format.js";
 const isNumber = (word: string): boolean => /^[-+]?(\d+\.?\d*|\.\d+)(e[-+]?\d+)?$/i.test(word);
 const countDecimals = (word: string): number => /\.(\d*)/.exec(word)?.[1].length ?? 0;
 
+/** Parses the operands `[FIRST [STEP]] LAST`. The number of decimals in the output does not depend on LAST. */
+function parseOperands(words: readonly string[]): { from: number; step: number; last: number; decimals: number } {
+  const invalid = words.find((word) => !isNumber(word));
+  if (invalid !== undefined) throw new UsageError(`invalid number '${invalid}'`);
+  if (words.length < 1) throw new UsageError("missing operand");
+  if (words.length > 3) throw new UsageError(`extra operand '${words[3]}'`);
+
+  const last = Number(words.at(-1));
+  const from = words.length > 1 ? Number(words[0]) : 1;
+  const step = words.length > 2 ? Number(words[1]) : 1;
+  if (step === 0) throw new UsageError("increment is zero");
+  const decimals = Math.max(...words.slice(0, -1).map(countDecimals), 0);
+  return { from, step, last, decimals };
+}
+
 export const seq: Program = async (process) => {
   // Stop parsing options at the first numeric operand, so that a negative number is not mistaken for an option.
   const firstNumber = process.args.findIndex(
@@ -13,16 +28,8 @@ export const seq: Program = async (process) => {
   );
   const operandStart = firstNumber < 0 ? process.args.length : firstNumber;
   const options = readOptions(process.args.slice(0, operandStart), "+ w,equal-width s,separator: f,format:");
-  const words = [...options.rest, ...process.args.slice(operandStart)];
-  const invalid = words.find((word) => !isNumber(word));
-  if (invalid !== undefined) throw new UsageError(`invalid number '${invalid}'`);
-  if (words.length < 1 || words.length > 3)
-    throw new UsageError(words.length < 1 ? "missing operand" : `extra operand '${words[3]}'`);
-  const last = Number(words.at(-1));
-  const from = words.length > 1 ? Number(words[0]) : 1;
-  const step = words.length > 2 ? Number(words[1]) : 1;
-  if (step === 0) throw new UsageError("increment is zero");
-  const decimals = Math.max(...words.slice(0, -1).map(countDecimals), 0);
+  const { from, step, last, decimals } = parseOperands([...options.rest, ...process.args.slice(operandStart)]);
+
   const toFixed = (number: number): string => number.toFixed(decimals);
   const width = options.has("w") ? Math.max(toFixed(from).length, toFixed(last).length) : 0;
   const padded = (number: number): string =>
@@ -30,13 +37,13 @@ export const seq: Program = async (process) => {
   const output = new BufferedOutput(process.stdout);
   const format = options.value("f");
   const separator = options.value("s") ?? "\n";
-  // the epsilon allows for floating-point error
+
+  // The epsilon allows for floating-point error.
   const lastIndex = Math.floor((last - from) / step + 1e-9);
   for (let i = 0; i <= lastIndex; i++) {
-    await output.add(
-      (i > 0 ? separator : "") +
-        (format === undefined ? padded(from + i * step) : formatNumber(format, from + i * step)),
-    );
+    const number = from + i * step;
+    const text = format === undefined ? padded(number) : formatNumber(format, number);
+    await output.add(i > 0 ? separator + text : text);
     if (i % 4096 === 0) await process.turn();
   }
   if (lastIndex >= 0) await output.add("\n");

@@ -1,3 +1,4 @@
+import type { Handle, Stat } from "../../../files/files.js";
 import type { Process } from "../../../program.js";
 import { tryOrReport } from "../../complain.js";
 import { lookUpName, readGroups, readUsers } from "../../users.js";
@@ -8,6 +9,7 @@ export interface ArchiveOptions {
   /** Stores the targets of links instead of the links. */
   readonly followLinks: boolean;
   isExcluded(path: string): boolean;
+  /** Called before each member is written. */
   onMember(member: Member): Promise<void>;
   warn(text: string): Promise<void>;
 }
@@ -23,6 +25,22 @@ function safeName(path: string): string {
   return parts.slice(from).join("/").replace(/^\/+/, "");
 }
 
+/** Yields exactly `size` bytes, as the member's header says, even if the file's size has changed. Closes the file. */
+function* readContents(handle: Handle, size: number): Generator<Uint8Array, void> {
+  try {
+    let remaining = size;
+    while (remaining > 0) {
+      const chunkSize = Math.min(remaining, CHUNK_BYTES);
+      const bytes = handle.read(chunkSize);
+      const chunk = bytes.length > 0 ? bytes : new Uint8Array(chunkSize);
+      yield chunk;
+      remaining -= chunk.length;
+    }
+  } finally {
+    handle.close();
+  }
+}
+
 /** Archives the paths recursively, yielding chunks. `onFailure` is called if a file cannot be read. */
 export async function* createArchive(
   process: Process,
@@ -34,7 +52,15 @@ export async function* createArchive(
   const users = readUsers(files);
   const groups = readGroups(files);
   let isWarned = false;
-  let bytesWritten = 0;
+
+  const describeMember = (path: string, name: string, stat: Stat): Member => ({
+    ...stat,
+    name: stat.kind === "directory" ? `${name.replace(/\/+$/, "") || "."}/` : name,
+    user: lookUpName(users, stat.uid) ?? "",
+    group: lookUpName(groups, stat.gid) ?? "",
+    size: stat.kind === "file" ? stat.size : 0,
+    target: stat.kind === "link" ? files.readLink(path) : "",
+  });
 
   async function* archivePath(path: string): AsyncGenerator<Uint8Array, void> {
     if (options.isExcluded(path)) return;
@@ -47,43 +73,29 @@ export async function* createArchive(
       };
     });
     if (!found) return onFailure();
+
     const { stat, handle, names } = found;
     const name = safeName(path);
     if (name !== path && !isWarned) {
       isWarned = true;
       await options.warn(`removing leading '${path.slice(0, path.length - name.length)}' from member names`);
     }
-    const member: Member = {
-      ...stat,
-      name: stat.kind === "directory" ? `${name.replace(/\/+$/, "") || "."}/` : name,
-      user: lookUpName(users, stat.uid) ?? "",
-      group: lookUpName(groups, stat.gid) ?? "",
-      size: stat.kind === "file" ? stat.size : 0,
-      target: stat.kind === "link" ? files.readLink(path) : "",
-    };
+    const member = describeMember(path, name, stat);
     await options.onMember(member);
+
     yield encodeHeader(member);
-    try {
-      // Write exactly as many bytes as the header says, even if the file's size has changed since.
-      for (let remaining = member.size; handle && remaining > 0; ) {
-        const chunkSize = Math.min(remaining, CHUNK_BYTES);
-        const bytes = handle.read(chunkSize);
-        const chunk = bytes.length > 0 ? bytes : new Uint8Array(chunkSize);
-        yield chunk;
-        remaining -= chunk.length;
-      }
-    } finally {
-      handle?.close();
-    }
+    if (handle) yield* readContents(handle, member.size);
     yield paddingBytes(member.size);
     for (const child of names) yield* archivePath(join(path, child));
   }
 
-  for (const path of paths)
+  let bytesWritten = 0;
+  for (const path of paths) {
     for await (const bytes of archivePath(path)) {
       bytesWritten += bytes.length;
       if (bytes.length > 0) yield bytes;
     }
+  }
   // End with two blocks of zeros, padded to a whole record.
   yield new Uint8Array(Math.ceil((bytesWritten + 2 * BLOCK) / RECORD_BYTES) * RECORD_BYTES - bytesWritten);
 }

@@ -11,11 +11,13 @@ const MAX_EXTENDED_HEADER_BYTES = 1024 * 1024;
 const throwTruncated = (): never => {
   throw new ArchiveError("short read");
 };
+
 async function readExactly(input: ProgramInput, length: number): Promise<Buffer> {
   const chunks: Uint8Array[] = [];
   for await (const bytes of takeBytes(input, length, throwTruncated)) chunks.push(bytes);
   return Buffer.concat(chunks);
 }
+
 async function skip(input: ProgramInput, length: number): Promise<void> {
   for await (const _ of takeBytes(input, length, throwTruncated));
 }
@@ -34,6 +36,7 @@ function parsePaxRecords(text: Buffer): ReadonlyMap<string, string> {
   return records;
 }
 
+/** Values from extended headers, which override those in the next member's own header. */
 interface ArchiveExtension {
   readonly name?: string;
   readonly target?: string;
@@ -60,6 +63,41 @@ function applyExtensions(header: MemberHeader, { name, target, pax }: ArchiveExt
   };
 }
 
+/** Reads the next header. Returns undefined at the end of the archive. Throws if there is no input at all. */
+async function readNextHeader(input: ProgramInput, isFirst: boolean): Promise<MemberHeader | undefined> {
+  const peeked = await input.read();
+  if (!peeked) return isFirst ? throwTruncated() : undefined;
+  input.unread(peeked);
+
+  const block = await readExactly(input, BLOCK);
+  // A block of zeros ends the archive. Drain the remaining padding, so that the writer does not get SIGPIPE.
+  if (block.every((byte) => byte === 0)) {
+    while (await input.read());
+    return undefined;
+  }
+  const header = readHeader(block);
+  if (!header) throw new ArchiveError("invalid tar magic");
+  return header;
+}
+
+/**
+ * The flags of extended headers: GNU's long name (L) and long link target (K), pax records for the next member (x), and
+ * global pax records (g).
+ */
+const EXTENDED_HEADER_FLAGS = "LKxg";
+
+/** Reads the content of an extended header. Global pax records are skipped. */
+async function readExtension(input: ProgramInput, header: MemberHeader): Promise<ArchiveExtension> {
+  if (header.size > MAX_EXTENDED_HEADER_BYTES) throw new ArchiveError("invalid tar header");
+  const bytes = await readExactly(input, header.size);
+  await skip(input, paddingBytes(header.size).length);
+
+  const text = bytes.toString("utf8").replace(/\0.*$/s, "");
+  if (header.flag === "L") return { name: text };
+  if (header.flag === "K") return { target: text };
+  return header.flag === "x" ? { pax: parsePaxRecords(bytes) } : {};
+}
+
 /** Passes each member with its bytes to `consume`, and skips bytes that are not read. Throws ArchiveError. */
 export async function readArchive(
   input: ProgramInput,
@@ -67,29 +105,13 @@ export async function readArchive(
 ): Promise<void> {
   let extensions: ArchiveExtension = {};
   for (let isFirst = true; ; isFirst = false) {
-    const first = await input.read();
-    if (!first) return isFirst ? throwTruncated() : undefined;
-    input.unread(first);
-    const block = await readExactly(input, BLOCK);
-    // A block of zeros ends the archive. Drain the remaining padding, so that the writer does not get SIGPIPE.
-    if (block.every((byte) => byte === 0)) {
-      while (await input.read());
-      return;
-    }
-    const header = readHeader(block);
-    if (!header) throw new ArchiveError("invalid tar magic");
-    // These are extended headers: GNU's long name (L) and long link target (K), and pax records for the next member
-    // (x). Global pax records (g) are skipped.
-    if ("LKxg".includes(header.flag)) {
-      if (header.size > MAX_EXTENDED_HEADER_BYTES) throw new ArchiveError("invalid tar header");
-      const bytes = await readExactly(input, header.size);
-      const text = bytes.toString("utf8").replace(/\0.*$/s, "");
-      if (header.flag === "L") extensions = { ...extensions, name: text };
-      else if (header.flag === "K") extensions = { ...extensions, target: text };
-      else if (header.flag === "x") extensions = { ...extensions, pax: parsePaxRecords(bytes) };
-      await skip(input, paddingBytes(header.size).length);
+    const header = await readNextHeader(input, isFirst);
+    if (!header) return;
+    if (EXTENDED_HEADER_FLAGS.includes(header.flag)) {
+      extensions = { ...extensions, ...(await readExtension(input, header)) };
       continue;
     }
+
     const member = applyExtensions(header, extensions);
     extensions = {};
     const size = member?.size ?? header.size;

@@ -9,6 +9,9 @@ import { encode } from "../bytes.js";
 import { CommandHistory } from "./history.js";
 
 const BELL = "\x07";
+// The directions of `LineEditor.wordLength`.
+const FORWARD = true;
+const BACKWARD = false;
 
 /**
  * Handlers for the keys that move the cursor or edit the line. Each returns the text to write to the terminal. A
@@ -19,10 +22,10 @@ const KEYS: Readonly<Record<string, (line: LineEditor) => string>> = {
   "^B": (line) => line.moveBy(-1),
   right: (line) => line.moveBy(1),
   "^F": (line) => line.moveBy(1),
-  "word left": (line) => line.moveBy(-line.wordLength(false)),
-  "Alt+b": (line) => line.moveBy(-line.wordLength(false)),
-  "word right": (line) => line.moveBy(line.wordLength(true)),
-  "Alt+f": (line) => line.moveBy(line.wordLength(true)),
+  "word left": (line) => line.moveBy(-line.wordLength(BACKWARD)),
+  "Alt+b": (line) => line.moveBy(-line.wordLength(BACKWARD)),
+  "word right": (line) => line.moveBy(line.wordLength(FORWARD)),
+  "Alt+f": (line) => line.moveBy(line.wordLength(FORWARD)),
   home: (line) => line.move(0),
   "^A": (line) => line.move(0),
   end: (line) => line.toEnd(),
@@ -44,13 +47,14 @@ const KEYS: Readonly<Record<string, (line: LineEditor) => string>> = {
 const KILL_KEYS: Readonly<Record<string, (line: LineEditor) => number>> = {
   "^K": () => Number.MAX_SAFE_INTEGER,
   "^U": () => -Number.MAX_SAFE_INTEGER,
-  "^W": (line) => -line.wordLength(false, true),
-  "Alt+backspace": (line) => -line.wordLength(false),
-  "Alt+d": (line) => line.wordLength(true),
+  // For ^W, only whitespace separates words.
+  "^W": (line) => -line.wordLength(BACKWARD, true),
+  "Alt+backspace": (line) => -line.wordLength(BACKWARD),
+  "Alt+d": (line) => line.wordLength(FORWARD),
 };
 
 function changeWordCase(line: LineEditor, change: (word: string) => string): string {
-  const length = line.wordLength(true);
+  const length = line.wordLength(FORWARD);
   return line.replace(length, change(line.textNearCursor(length)));
 }
 
@@ -96,6 +100,21 @@ interface LineEditState {
 }
 
 const isCharacterKey = ({ name }: { readonly name: string }): boolean => [...name].length === 1;
+
+/** Consumes the character keys that have already arrived, and returns their text. */
+function takeBufferedCharacters(keys: KeyReader): string {
+  let text = "";
+  for (let next = keys.bufferedKey; next && isCharacterKey(next); next = keys.bufferedKey) {
+    text += next.name;
+    keys.consume(next);
+  }
+  return text;
+}
+
+function undo({ line, undoStack }: LineEditState): string {
+  const previousText = undoStack.pop();
+  return previousText === undefined ? BELL : line.set(previousText);
+}
 
 export class Editor {
   private readonly history: CommandHistory;
@@ -144,33 +163,51 @@ export class Editor {
       undoStack: [],
       argument: { back: 0, length: 0 },
     };
+
     await this.show(line.draw());
     // kubectl attach resizes the terminal on connecting, to make the shell redraw its prompt. Source: kubectl attach
     terminal.redraw = () => (sink as ByteSink).write(encode(line.redraw()), () => {});
+
     for (;;) {
       const key = await keys.next();
       if (!key) return undefined;
-      const { name, text } = key;
-      if (name === "enter" || name === "^C" || (name === "^D" && line.isEmpty)) {
-        keys.unreadBuffered();
-        if (name === "^D") return undefined;
-        await this.show(`${line.isAtEnd ? "" : line.toEnd()}${name === "^C" ? "^C" : ""}\n`);
-        return name === "^C" ? "interrupted" : line.text;
-      }
-      // Save the line for undo. A run of typed characters is undone as a whole, so save only before its first
-      // character.
-      const undoText = isCharacterKey(key) && isCharacterKey({ name: state.lastKey }) ? undefined : line.text;
-      if (name === "^_") {
-        const old = state.undoStack.pop();
-        await this.show(old === undefined ? BELL : line.set(old));
-      } else if (name === "^X") {
-        if (await this.compose(state)) return line.text;
-      } else if (name === "^R") await this.searchHistory(state);
-      else await this.show(text === undefined ? await this.handleKey(state, name) : line.insert(text));
-      if (undoText !== undefined && undoText !== line.text && name !== "^_") state.undoStack.push(undoText);
-      state.lastKey = state.hasCompleted ? "" : name;
-      state.hasCompleted = false;
+      const endsLine = key.name === "enter" || key.name === "^C" || (key.name === "^D" && line.isEmpty);
+      if (endsLine) return this.endLine(state, key.name);
+      const outcome = await this.applyKey(state, key.name, key.text);
+      if (outcome === "submit") return line.text;
     }
+  }
+
+  /** Handles Enter, ^C, or ^D on an empty line. Returns the result for `read`. */
+  private async endLine({ line, keys }: LineEditState, name: string): Promise<string | "interrupted" | undefined> {
+    keys.unreadBuffered();
+    if (name === "^D") return undefined;
+    await this.show(`${line.isAtEnd ? "" : line.toEnd()}${name === "^C" ? "^C" : ""}\n`);
+    return name === "^C" ? "interrupted" : line.text;
+  }
+
+  /** Applies a key or pasted text to the line, shows the change, and records it for undo. */
+  private async applyKey(
+    state: LineEditState,
+    name: string,
+    pastedText: string | undefined,
+  ): Promise<"submit" | "continue"> {
+    const { line } = state;
+    // A run of typed characters is undone as a whole, so save the line only before the run's first character.
+    const continuesTyping = isCharacterKey({ name }) && isCharacterKey({ name: state.lastKey });
+    const undoText = continuesTyping || name === "^_" ? undefined : line.text;
+
+    if (name === "^_") await this.show(undo(state));
+    else if (name === "^X") {
+      if (await this.compose(state)) return "submit";
+    } else if (name === "^R") await this.searchHistory(state);
+    else if (pastedText !== undefined) await this.show(line.insert(pastedText));
+    else await this.show(await this.handleKey(state, name));
+
+    if (undoText !== undefined && undoText !== line.text) state.undoStack.push(undoText);
+    state.lastKey = state.hasCompleted ? "" : name;
+    state.hasCompleted = false;
+    return "continue";
   }
 
   /** Handles a key press, and returns the terminal output. */
@@ -183,25 +220,22 @@ export class Editor {
     if (name === "Alt+." || name === "Alt+_") return this.insertLastArgument(state);
     if (name === "^Y") return line.insert(this.killBuffer);
     if (name === "tab") return this.complete(state);
-    if (Object.hasOwn(KILL_KEYS, name)) {
-      const count = KILL_KEYS[name](line);
-      const killed = line.textNearCursor(count);
-      const followsKill = Object.hasOwn(KILL_KEYS, state.lastKey);
-      // Consecutive kills accumulate, in the order that the text had in the line.
-      if (!followsKill) this.killBuffer = killed;
-      else if (count < 0) this.killBuffer = killed + this.killBuffer;
-      else this.killBuffer += killed;
-      return line.replace(count);
-    }
+    if (Object.hasOwn(KILL_KEYS, name)) return this.kill(state, KILL_KEYS[name](line));
     if (Object.hasOwn(KEYS, name)) return KEYS[name](line);
     if (!isCharacterKey({ name })) return "";
-    let text = name;
     // Also take any characters that have already arrived, so that they are echoed in a single write.
-    for (let next = keys.bufferedKey; next && isCharacterKey(next); next = keys.bufferedKey) {
-      text += next.name;
-      keys.consume(next);
-    }
-    return line.insert(text);
+    return line.insert(name + takeBufferedCharacters(keys));
+  }
+
+  /** Cuts `count` characters into the kill buffer. A negative count cuts text before the cursor. */
+  private kill({ line, lastKey }: LineEditState, count: number): string {
+    const killed = line.textNearCursor(count);
+    const followsKill = Object.hasOwn(KILL_KEYS, lastKey);
+    // Consecutive kills accumulate, in the order that the text had in the line.
+    if (!followsKill) this.killBuffer = killed;
+    else if (count < 0) this.killBuffer = killed + this.killBuffer;
+    else this.killBuffer += killed;
+    return line.replace(count);
   }
 
   private showHistoryEntry(state: LineEditState, to: number): string {
@@ -269,21 +303,33 @@ export class Editor {
     let stepsBack = 0;
     await this.show(line.set(""));
     for (;;) {
-      const hits = query === "" ? [] : this.history.lines.filter((text) => text.includes(query)).reverse();
-      const hit = hits[Math.min(stepsBack, hits.length - 1)];
-      const text = `(${query !== "" && hit === undefined ? "failed " : ""}reverse-i-search)\`${query}': ${hit?.replaceAll("\n", " ") ?? ""}`;
-      await this.show(`\r\x1b[J${prefixWithin(text, Math.max(20, this.stream.terminal.columns - 1))}`);
+      const hit = this.findInHistory(query, stepsBack);
+      await this.showSearchPrompt(query, hit);
       const key = await keys.peek();
       if (!key) return;
+      if (key.name === "^G") {
+        keys.consume(key);
+        return this.show(line.set(originalText));
+      }
+
       if (key.name === "^R") stepsBack++;
       else if (key.name === "backspace") query = query.slice(0, -1);
       else if (isCharacterKey(key)) query += key.name;
-      else {
-        if (key.name === "^G") keys.consume(key);
-        return this.show(line.set(key.name === "^G" ? originalText : (hit ?? originalText)));
-      }
+      else return this.show(line.set(hit ?? originalText));
       keys.consume(key);
     }
+  }
+
+  /** Returns the match that is `stepsBack` before the newest one, or the oldest match if there are too few. */
+  private findInHistory(query: string, stepsBack: number): string | undefined {
+    const hits = query === "" ? [] : this.history.lines.filter((text) => text.includes(query)).reverse();
+    return hits[Math.min(stepsBack, hits.length - 1)];
+  }
+
+  private showSearchPrompt(query: string, hit: string | undefined): Promise<void> {
+    const label = query !== "" && hit === undefined ? "failed reverse-i-search" : "reverse-i-search";
+    const text = `(${label})\`${query}': ${hit?.replaceAll("\n", " ") ?? ""}`;
+    return this.show(`\r\x1b[J${prefixWithin(text, Math.max(20, this.stream.terminal.columns - 1))}`);
   }
 
   private async show(text: string): Promise<void> {

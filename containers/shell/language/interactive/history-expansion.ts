@@ -57,54 +57,85 @@ const match = (pattern: RegExp, text: string, index: number): RegExpExecArray | 
   return pattern.exec(text);
 };
 
+/** Expands `^old^new`, which repeats the last line with one substitution. Returns undefined for any other line. */
+function expandQuickSubstitution(line: string, history: readonly string[]): ExpandedLine | undefined {
+  const [quickSubstitution, old, replacement] = /^\^([^^\n]+)\^([^^\n]*)\^?$/.exec(line) ?? [];
+  if (quickSubstitution === undefined) return undefined;
+  const last = history.at(-1);
+  return last?.includes(old)
+    ? { text: last.replace(old, () => replacement), isPrintOnly: false }
+    : { error: `:s${quickSubstitution}: substitution failed` };
+}
+
+/** Matches the event at `index`, if there is one. `quote` is the open quote, or "". */
+function matchEvent(line: string, index: number, quote: string): RegExpExecArray | null {
+  if (line[index] !== "!") return null;
+  // `!` is literal in single quotes, after `[`, `$` or `${`, and before a closing double quote.
+  const isLiteral =
+    quote === "'" || /(?:[[$]|\$\{)$/.test(line.slice(0, index)) || (quote === '"' && line[index + 1] === '"');
+  return isLiteral ? null : match(EVENT, line, index);
+}
+
+/** Returns the quote that is open after `char`, or "" if none is. */
+function quoteAfter(char: string, openQuote: string): string {
+  if (openQuote !== "") return char === openQuote ? "" : openQuote;
+  return char === "'" || char === '"' ? char : "";
+}
+
+/** Expands an event with its word designator and modifiers. `end` is the index in `line` that follows them. */
+function expandReference(
+  line: string,
+  event: RegExpExecArray,
+  history: readonly string[],
+  firstNumber: number,
+): { text: string; isPrintOnly: boolean; end: number } | { error: string } {
+  const eventEnd = event.index + event[0].length;
+  const designator = match(WORD_DESIGNATOR, line, eventEnd) ?? [""];
+  let end = eventEnd + designator[0].length;
+  const historyLine = findEvent(history, firstNumber, event);
+  if (historyLine === undefined) return { error: `${line.slice(event.index, end)}: event not found` };
+  let text = selectWords(historyLine, designator);
+  if (text === undefined) return { error: `${designator[0]}: bad word specifier` };
+
+  let isPrintOnly = false;
+  for (let modifier = match(MODIFIER, line, end); modifier; modifier = match(MODIFIER, line, end)) {
+    text = applyModifier(text, modifier);
+    isPrintOnly ||= modifier[1] === "p";
+    end += modifier[0].length;
+  }
+  return { text, isPrintOnly, end };
+}
+
 /**
  * Applies history expansion, or returns undefined if there is nothing to expand. `firstNumber` is the number of the oldest
  * history entry.
  */
 export function expandEvents(line: string, history: readonly string[], firstNumber = 1): ExpandedLine | undefined {
-  // `^old^new` repeats the last line with one substitution.
-  const [quickSubstitution, old, replacement] = /^\^([^^\n]+)\^([^^\n]*)\^?$/.exec(line) ?? [];
-  if (quickSubstitution !== undefined) {
-    const last = history.at(-1);
-    return last?.includes(old)
-      ? { text: last.replace(old, () => replacement), isPrintOnly: false }
-      : { error: `:s${quickSubstitution}: substitution failed` };
-  }
+  const substituted = expandQuickSubstitution(line, history);
+  if (substituted) return substituted;
   if (!line.includes("!")) return undefined;
+
   let text = "";
   let quote = "";
   let isExpanded = false;
   let isPrintOnly = false;
   for (let index = 0; index < line.length; ) {
-    const char = line[index];
-    // `!` is literal in single quotes, after `[`, `$` or `${`, and before a closing double quote.
-    const isEvent =
-      char === "!" &&
-      quote !== "'" &&
-      !/(?:[[$]|\$\{)$/.test(line.slice(0, index)) &&
-      !(quote === '"' && line[index + 1] === '"');
-    const event = isEvent ? match(EVENT, line, index) : undefined;
+    const event = matchEvent(line, index, quote);
     if (!event) {
-      if ((char === "'" && quote !== '"') || (char === '"' && quote !== "'")) quote = quote === char ? "" : char;
+      const char = line[index];
+      quote = quoteAfter(char, quote);
       const length = char === "\\" && quote !== "'" ? 2 : 1;
       text += line.slice(index, index + length);
       index += length;
       continue;
     }
-    const words = match(WORD_DESIGNATOR, line, EVENT.lastIndex) ?? [""];
-    let end = index + event[0].length + words[0].length;
-    const historyLine = findEvent(history, firstNumber, event);
-    if (historyLine === undefined) return { error: `${line.slice(index, end)}: event not found` };
-    let part = selectWords(historyLine, words);
-    if (part === undefined) return { error: `${words[0]}: bad word specifier` };
-    for (let modifier = match(MODIFIER, line, end); modifier; modifier = match(MODIFIER, line, end)) {
-      part = applyModifier(part, modifier);
-      isPrintOnly ||= modifier[1] === "p";
-      end += modifier[0].length;
-    }
-    text += part;
+
+    const expansion = expandReference(line, event, history, firstNumber);
+    if ("error" in expansion) return expansion;
+    text += expansion.text;
+    isPrintOnly ||= expansion.isPrintOnly;
     isExpanded = true;
-    index = end;
+    index = expansion.end;
   }
   return isExpanded ? { text, isPrintOnly } : undefined;
 }

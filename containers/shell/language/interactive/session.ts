@@ -29,8 +29,11 @@ async function initializeSession(shell: Shell, options: StartupOptions): Promise
   // An interactive shell ignores these signals.
   for (const signal of ["QUIT", "TERM", "TSTP"] as const) shell.process.on(signal, () => {});
   if (!shell.isBash) return history;
+
   shell.extras.add("histexpand");
-  for (const name of ["HISTSIZE", "HISTFILESIZE"]) if (shell.get(name) === undefined) shell.variables.set(name, "500");
+  for (const name of ["HISTSIZE", "HISTFILESIZE"]) {
+    if (shell.get(name) === undefined) shell.variables.set(name, "500");
+  }
   const home = shell.get("HOME");
   if (home && shell.get("HISTFILE") === undefined) shell.variables.set("HISTFILE", `${home}/.bash_history`);
   await runStartupFiles(shell, options);
@@ -62,9 +65,26 @@ export async function runInteractive(
   try {
     return await readCommands(shell, stream, options);
   } finally {
-    for (const { gate, children } of shell.jobs.list())
-      if (gate?.isStopped) for (const child of children) child.signal("HUP");
+    for (const { gate, children } of shell.jobs.list()) {
+      if (!gate?.isStopped) continue;
+      for (const child of children) child.signal("HUP");
+    }
   }
+}
+
+/** Runs a typed command, which ends with a newline. Returns false if it is incomplete. */
+function runTypedCommand(
+  shell: Shell,
+  history: CommandHistory,
+  command: string,
+  lastLineNumber: number,
+): Promise<boolean> {
+  // Add the command to the history before it runs, so that `history` lists itself.
+  const remember = (): void =>
+    rememberLine(shell, history, shell.isBash ? joinCommandLines(command.trimEnd()) : command.trimEnd());
+  const lineCount = command.split("\n").length - 1;
+  const firstLineNumber = lastLineNumber - lineCount + 1;
+  return runIfComplete(shell, command, firstLineNumber, remember);
 }
 
 async function readCommands(shell: Shell, stream: OpenedTerminal, options: StartupOptions): Promise<number> {
@@ -76,6 +96,7 @@ async function readCommands(shell: Shell, stream: OpenedTerminal, options: Start
     // Bracketed paste is off on a dumb terminal. As in readline, an unset TERM counts as dumb.
     marksPastes: () => shell.isBash && (shell.get("TERM") ?? "dumb") !== "dumb",
   });
+
   // The lines typed so far of a command that is not yet complete.
   let text = "";
   let linesTyped = 0;
@@ -87,23 +108,18 @@ async function readCommands(shell: Shell, stream: OpenedTerminal, options: Start
       await shell.print(shell.isBash ? "exit\n" : "\n");
       return shell.status;
     }
-    const line = input === "interrupted" ? undefined : await expandHistory(shell, history, input);
-    if (line === undefined) {
-      if (input === "interrupted") {
-        text = "";
-        shell.status = INTERRUPTED_STATUS;
-      }
+    if (input === "interrupted") {
+      text = "";
+      shell.status = INTERRUPTED_STATUS;
       continue;
     }
+
+    const line = await expandHistory(shell, history, input);
+    if (line === undefined) continue;
     text += `${line}\n`;
     linesTyped += line.split("\n").length;
-    const command = text;
-    // Add the command to the history before it runs, so that `history` lists itself.
-    const remember = (): void =>
-      rememberLine(shell, history, shell.isBash ? joinCommandLines(command.trimEnd()) : command.trimEnd());
-    const commandLineCount = text.split("\n").length - 1;
-    const firstLineNumber = linesTyped - commandLineCount + 1;
-    if (await runIfComplete(shell, text, firstLineNumber, remember)) text = "";
+    const wasComplete = await runTypedCommand(shell, history, text, linesTyped);
+    if (wasComplete) text = "";
   }
 }
 

@@ -8,21 +8,25 @@ export interface StartupOptions {
   readonly isLogin?: boolean;
   /** The file given by `--rcfile`, or an empty string for `--norc`. */
   readonly rcFile?: string;
+  /** Set by `--noprofile`. */
   readonly hasNoProfile?: boolean;
 }
 
-export async function runStartupFiles(
-  shell: Shell,
-  { isLogin = false, rcFile, hasNoProfile = false }: StartupOptions,
-): Promise<void> {
+/** Lists the files to read at startup, in order. Some of them may not exist. */
+function startupPaths(shell: Shell, { isLogin, rcFile, hasNoProfile }: StartupOptions): string[] {
   const { files } = shell.process;
   const home = shell.get("HOME") ?? "";
   const [profile] = [".bash_profile", ".bash_login", ".profile"]
     .map((name) => `${home}/${name}`)
     .filter((path) => files.kind(path) === "file");
-  const profiles = hasNoProfile ? [] : ["/etc/profile", ...(profile === undefined ? [] : [profile])];
-  const paths = isLogin ? profiles : rcFile === undefined ? ["/etc/bash.bashrc", `${home}/.bashrc`] : [rcFile];
-  for (const path of paths) {
+  if (!isLogin) return rcFile === undefined ? ["/etc/bash.bashrc", `${home}/.bashrc`] : [rcFile];
+  if (hasNoProfile) return [];
+  return profile === undefined ? ["/etc/profile"] : ["/etc/profile", profile];
+}
+
+export async function runStartupFiles(shell: Shell, options: StartupOptions): Promise<void> {
+  const { files } = shell.process;
+  for (const path of startupPaths(shell, options)) {
     if (path === "" || files.kind(path) !== "file") continue;
     try {
       await source(shell, ["source", path]);

@@ -11,39 +11,73 @@ export interface TypedWords {
 
 const ASSIGNMENT = /^[A-Za-z_]\w*\+?=/;
 
+class TypedWordScanner {
+  /** The finished words of the current command. */
+  private words: string[] = [];
+  /** The word being read, or undefined between words. */
+  private word: string | undefined;
+  private quote: TypedWords["quote"] = "";
+  private isRedirectionTarget = false;
+
+  scan(text: string): TypedWords {
+    for (let index = 0; index < text.length; index++) {
+      const char = text[index];
+      const isEscape = char === "\\" && this.quote !== "'" && index + 1 < text.length;
+      if (isEscape) {
+        index++;
+        this.append(text[index] === "\n" ? "" : text[index]);
+      } else if (this.quote === "") this.scanUnquoted(char);
+      else if (char === this.quote) this.quote = "";
+      else this.append(char);
+    }
+
+    const { words, word = "", quote, isRedirectionTarget } = this;
+    const commandIndex = words.findIndex((candidate) => !ASSIGNMENT.test(candidate));
+    const wordsAfterAssignments = commandIndex < 0 ? [] : words.slice(commandIndex);
+    return { words: [...wordsAfterAssignments, word], quote, isRedirectionTarget };
+  }
+
+  private scanUnquoted(char: string): void {
+    if (char === "'" || char === '"') {
+      this.quote = char;
+      this.word ??= "";
+    } else if (char === " " || char === "\t") this.finishWord();
+    else if (this.isCommandSeparator(char)) this.startCommand();
+    else if (char === "<" || char === ">") this.startRedirection();
+    else this.append(char);
+  }
+
+  private isCommandSeparator(char: string): boolean {
+    const isBraceInWord = /[{}]/.test(char) && this.word !== undefined;
+    return /[;&|()`\n{}]/.test(char) && !isBraceInWord;
+  }
+
+  private startCommand(): void {
+    this.words = [];
+    this.word = undefined;
+    this.isRedirectionTarget = false;
+  }
+
+  private startRedirection(): void {
+    // The digit in `2>` is not a word.
+    if (/^\d$/.test(this.word ?? "")) this.word = undefined;
+    else this.finishWord();
+    this.isRedirectionTarget = true;
+  }
+
+  private append(text: string): void {
+    this.word = (this.word ?? "") + text;
+  }
+
+  private finishWord(): void {
+    if (this.word === undefined) return;
+    if (!this.isRedirectionTarget) this.words.push(this.word);
+    this.isRedirectionTarget = false;
+    this.word = undefined;
+  }
+}
+
 /** Splits the text before the cursor into words. */
 export function typedWords(text: string): TypedWords {
-  let words: string[] = [];
-  let word: string | undefined;
-  let quote: TypedWords["quote"] = "";
-  let isRedirectionTarget = false;
-  const finishWord = (): void => {
-    if (word !== undefined && !isRedirectionTarget) words.push(word);
-    if (word !== undefined) isRedirectionTarget = false;
-    word = undefined;
-  };
-  for (let index = 0; index < text.length; index++) {
-    const char = text[index];
-    if (quote !== "" && char === quote) quote = "";
-    else if (char === "\\" && quote !== "'" && index + 1 < text.length)
-      word = (word ?? "") + (text[++index] === "\n" ? "" : text[index]);
-    else if (quote === "" && (char === "'" || char === '"')) {
-      quote = char;
-      word ??= "";
-    } else if (quote !== "") word = (word ?? "") + char;
-    else if (char === " " || char === "\t") finishWord();
-    else if (/[;&|()`\n{}]/.test(char) && !(/[{}]/.test(char) && word !== undefined)) {
-      finishWord();
-      // An operator starts a new command. Braces count only outside a word.
-      words = [];
-      isRedirectionTarget = false;
-    } else if (char === "<" || char === ">") {
-      // the digit in `2>` is not a word
-      if (!/^\d$/.test(word ?? "")) finishWord();
-      word = undefined;
-      isRedirectionTarget = true;
-    } else word = (word ?? "") + char;
-  }
-  const commandIndex = words.findIndex((candidate) => !ASSIGNMENT.test(candidate));
-  return { words: [...(commandIndex < 0 ? [] : words.slice(commandIndex)), word ?? ""], quote, isRedirectionTarget };
+  return new TypedWordScanner().scan(text);
 }

@@ -3,7 +3,7 @@
 import { SystemError } from "../../../errors.js";
 import { notSimulatedMessage } from "../../../kernel/unsimulated.js";
 import type { Child, Process, Program, ProgramOutput } from "../../../program.js";
-import { CommandError, readOptions } from "../../options.js";
+import { CommandError, type CommandOptions, readOptions } from "../../options.js";
 import { openInput, openOutputFile, readAll } from "../../streams.js";
 import { readUsers } from "../../users.js";
 import { findAccount, runAs } from "../su.js";
@@ -16,6 +16,13 @@ const DEFAULT_LOG_LEVEL = 8;
 
 interface UserJob extends CrontabJob {
   readonly user: string;
+}
+
+/** Lists the start times of the minutes that begin after `from`, up to and including `to`. */
+function minutesBetween(from: number, to: number): number[] {
+  const minutes: number[] = [];
+  for (let at = from - (from % MINUTE_MS) + MINUTE_MS; at <= to; at += MINUTE_MS) minutes.push(at);
+  return minutes;
 }
 
 class Crond {
@@ -54,6 +61,7 @@ class Crond {
     const account = findAccount(process, user);
     if (!account) return;
     if (process.files.user.uid !== 0) return this.log("can't set groups: Operation not permitted");
+
     const shell = job.shell ?? this.shell;
     const jobEnv = {
       LOGNAME: user,
@@ -77,29 +85,43 @@ class Crond {
   async run(): Promise<never> {
     const { process } = this;
     // Jobs without a schedule are `@reboot` jobs.
-    for (const job of await this.readJobs()) if (!job.times) await this.startJob(job);
-    for (let lastPassAt = process.now(); ; ) {
+    for (const job of await this.readJobs()) {
+      if (!job.times) await this.startJob(job);
+    }
+
+    let lastPassAt = process.now();
+    for (;;) {
       await process.sleep(MINUTE_MS - (process.now() % MINUTE_MS));
       const now = process.now();
       // Collect every minute that has begun since the last pass, in case the clock has jumped.
-      const minutes: number[] = [];
-      for (let at = lastPassAt - (lastPassAt % MINUTE_MS) + MINUTE_MS; at <= now; at += MINUTE_MS) minutes.push(at);
+      const minutes = minutesBetween(lastPassAt, now);
       lastPassAt = now;
-      for (const job of await this.readJobs()) if (minutes.some((at) => isDue(job, at))) await this.startJob(job);
+      for (const job of await this.readJobs()) {
+        if (minutes.some((at) => isDue(job, at))) await this.startJob(job);
+      }
     }
   }
 }
 
-export const crond: Program = async (process) => {
-  const options = readOptions(process.args, "l: L: f b S c: d:");
+/** Returns the folder of the crontabs. Throws if it does not exist. */
+function crontabFolder({ files }: Process, options: CommandOptions): string {
   const folder = options.value("c") ?? FOLDER;
-  const { files } = process;
   if (files.kind(folder) !== "directory")
     throw new CommandError(`can't change directory to '${folder}': No such file or directory`);
+  return folder;
+}
+
+function openLog(process: Process, options: CommandOptions): ProgramOutput | undefined {
   const path = options.value("L");
+  if (path !== undefined) return openOutputFile(process, path, true);
   // Without `-L` or `-d`, crond logs to syslog, which containers do not have.
-  const output: ProgramOutput | undefined =
-    path !== undefined ? openOutputFile(process, path, true) : options.has("d") ? process.stderr : undefined;
+  return options.has("d") ? process.stderr : undefined;
+}
+
+export const crond: Program = async (process) => {
+  const options = readOptions(process.args, "l: L: f b S c: d:");
+  const folder = crontabFolder(process, options);
+  const output = openLog(process, options);
   const level = Number(options.value("d") ?? options.value("l") ?? DEFAULT_LOG_LEVEL);
   const log = async (text: string): Promise<void> => {
     if (level <= DEFAULT_LOG_LEVEL) await output?.write(`crond: ${text}\n`);
@@ -117,17 +139,22 @@ export const crond: Program = async (process) => {
   return 0;
 };
 
+/** Returns the user that `-u` names, or else the current user. Throws if there is no such account. */
+function crontabUser(process: Process, options: CommandOptions): string {
+  const { files } = process;
+  const user = options.value("u") ?? readUsers(files).find(({ id }) => id === files.user.uid)?.name;
+  if (user === undefined) throw new CommandError(`unknown uid ${files.user.uid}`);
+  if (!findAccount(process, user)) throw new CommandError(`unknown user ${user}`);
+  return user;
+}
+
 export const crontab: Program = async (process) => {
   const options = readOptions(process.args, "u: c: l e r d");
   const { files, stdout } = process;
   if (files.user.uid !== 0 && (options.has("u") || options.has("c"))) throw new CommandError("you must be root");
-  const user = options.value("u") ?? readUsers(files).find(({ id }) => id === files.user.uid)?.name;
-  if (user === undefined || !findAccount(process, user))
-    throw new CommandError(`unknown ${user === undefined ? `uid ${files.user.uid}` : `user ${user}`}`);
-  const folder = options.value("c") ?? FOLDER;
-  if (files.kind(folder) !== "directory")
-    throw new CommandError(`can't change directory to '${folder}': No such file or directory`);
-  const path = `${folder}/${user}`;
+  const user = crontabUser(process, options);
+  const path = `${crontabFolder(process, options)}/${user}`;
+
   if (options.has("l")) {
     if (files.kind(path) === undefined) throw new CommandError(`can't open '${user}': No such file or directory`);
     await stdout.write(files.read(path));

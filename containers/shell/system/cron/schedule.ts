@@ -4,6 +4,7 @@ export interface CrontabJob {
   /** The job's schedule. Undefined for `@reboot`. */
   readonly times: CronTimes | undefined;
   readonly command: string;
+  /** The values of the last `SHELL=` and `PATH=` lines before the job. */
   readonly shell?: string;
   readonly path?: string;
 }
@@ -54,7 +55,7 @@ function parseField(
       /^\d+$/.test(word) ? Number(word) - first : names.indexOf(word.slice(0, 3).toLowerCase());
     const [start, end] = wildcard ? [0, count - 1] : [toIndex(from), toIndex(to ?? from)];
     if ((!wildcard && from === "") || start < 0 || end < 0) return undefined;
-    // a range can wrap around, as in `fri-mon`; 7 is also Sunday
+    // A range can wrap around, as in `fri-mon`. This also makes weekday 7 a Sunday.
     const length = wildcard ? count : ((end - start + count) % count) + 1;
     for (let i = 0; i < length; i += Number(step) || length) values.add(((start + i) % count) + first);
   }
@@ -75,39 +76,46 @@ function combineDayFields(
   return restrictsDays ? { days, weekdays: new Set() } : { days: new Set(), weekdays };
 }
 
+/** Parses the five time fields. An invalid field matches nothing, and is added to `invalidFields`. */
+function parseTimes([minute, hour, day, month, weekday]: readonly string[], invalidFields: string[]): CronTimes {
+  const read = (field: string, count: number, first?: number, names?: readonly string[]): ReadonlySet<number> => {
+    const values = parseField(field, count, first, names);
+    if (!values) invalidFields.push(field);
+    return values ?? new Set();
+  };
+  const minutes = read(minute, 60);
+  const hours = read(hour, 24);
+  const months = read(month, 12, 1, MONTHS);
+  const days = read(day, DAY_VALUE_COUNT);
+  const weekdays = read(weekday, 7, 0, WEEKDAYS);
+  return { minutes, hours, months, ...combineDayFields(days, weekdays) };
+}
+
+/** Parses a schedule and a command. Returns undefined if the line is incomplete, or has an unknown `@name`. */
+function parseJob(line: string, invalidFields: string[]): CrontabJob | undefined {
+  const [, scheduleName, rest = ""] = /^@(\w+)\s+(.*)$/.exec(line) ?? [];
+  if (scheduleName === "reboot") return { times: undefined, command: rest };
+  if (scheduleName !== undefined && !Object.hasOwn(NAMED_SCHEDULES, scheduleName)) return undefined;
+
+  const expanded = scheduleName === undefined ? line : `${NAMED_SCHEDULES[scheduleName]} ${rest}`;
+  const [, ...fields] = /^(\S+)\s+(\S+)\s+(\S+)\s+(\S+)\s+(\S+)\s+(.+)$/.exec(expanded) ?? [];
+  const command = fields.pop();
+  return command === undefined ? undefined : { times: parseTimes(fields, invalidFields), command };
+}
+
 export function readCrontab(text: string): Crontab {
   const jobs: CrontabJob[] = [];
   const invalidFields: string[] = [];
-  let [shell, path]: (string | undefined)[] = [];
+  let shell: string | undefined;
+  let path: string | undefined;
   for (const line of text.split("\n").map((rawLine) => rawLine.trim())) {
     const [, name, value] = /^(SHELL|PATH|MAILTO)=(.*)$/.exec(line) ?? [];
     if (name === "SHELL") shell = value;
     if (name === "PATH") path = value;
     if (name !== undefined || line === "" || line.startsWith("#")) continue;
-    const jobEnv = { ...(shell === undefined ? {} : { shell }), ...(path === undefined ? {} : { path }) };
-    const [, special, rest = ""] = /^@(\w+)\s+(.*)$/.exec(line) ?? [];
-    if (special === "reboot") jobs.push({ times: undefined, command: rest, ...jobEnv });
-    if (special !== undefined && !Object.hasOwn(NAMED_SCHEDULES, special)) continue;
-    const expanded = special === undefined ? line : `${NAMED_SCHEDULES[special]} ${rest}`;
-    const [, minute, hour, day, month, weekday, command] =
-      /^(\S+)\s+(\S+)\s+(\S+)\s+(\S+)\s+(\S+)\s+(.+)$/.exec(expanded) ?? [];
-    if (command === undefined) continue;
-    const read = (
-      field: string,
-      ...rule: [count: number, first?: number, names?: readonly string[]]
-    ): ReadonlySet<number> => {
-      const values = parseField(field, ...rule);
-      if (!values) invalidFields.push(field);
-      return values ?? new Set();
-    };
-    const minutes = read(minute, 60);
-    const hours = read(hour, 24);
-    const months = read(month, 12, 1, MONTHS);
-    jobs.push({
-      times: { minutes, hours, months, ...combineDayFields(read(day, DAY_VALUE_COUNT), read(weekday, 7, 0, WEEKDAYS)) },
-      command,
-      ...jobEnv,
-    });
+
+    const job = parseJob(line, invalidFields);
+    if (job) jobs.push({ ...job, ...(shell !== undefined && { shell }), ...(path !== undefined && { path }) });
   }
   return { jobs, invalidFields };
 }

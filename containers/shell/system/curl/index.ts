@@ -37,12 +37,17 @@ curl failed to verify the legitimacy of the server and therefore could not
 establish a secure connection to it. To learn more about this situation and
 how to fix it, please visit the webpage mentioned above.`;
 
+function describeHostKind(host: string): string {
+  if (/^[\d.]+$/.test(host)) return "ipv4 address";
+  return host.startsWith("[") ? "ipv6 address" : "host name";
+}
+
 /** Converts a TLS failure to curl's exit code and message. Source: curl's lib/vtls/openssl.c. */
 function toCurlTlsError({ verifyFailure, message }: TlsError, host: string): CurlError {
   if (verifyFailure === undefined) return new CurlError(EXIT_CODE.tlsFailed, `TLS connect error: ${message}`);
   if (verifyFailure === "chain")
     return new CurlError(EXIT_CODE.untrustedPeer, `SSL certificate problem: ${message}${UNTRUSTED_CERTIFICATE_HELP}`);
-  const hostKind = /^[\d.]+$/.test(host) ? "ipv4 address" : host.startsWith("[") ? "ipv6 address" : "host name";
+  const hostKind = describeHostKind(host);
   return new CurlError(
     EXIT_CODE.untrustedPeer,
     `SSL: no alternative certificate subject name matches target ${hostKind} '${host}'${UNTRUSTED_CERTIFICATE_HELP}`,
@@ -88,12 +93,12 @@ function buildRedirectRequest(
 ): HttpRequest {
   const url = new URL(location, request.url);
   const becomesGet = request.method === "POST" && status <= 303 && !hasExplicitMethod;
+  const changesHost = url.host !== request.url.host;
+  const isDropped = (name: string): boolean =>
+    (becomesGet && name.startsWith("Content-")) || (changesHost && name === "Authorization");
   const headers = request.headers
     .map(([name, value]) => [name, name === "Host" ? url.host : value] as const)
-    .filter(
-      ([name]) =>
-        !(becomesGet && name.startsWith("Content-")) && !(name === "Authorization" && url.host !== request.url.host),
-    );
+    .filter(([name]) => !isDropped(name));
   return {
     ...request,
     method: becomesGet ? "GET" : request.method,
@@ -109,10 +114,13 @@ const headerLines = ({ version, status, reason, headers }: HttpResponse): readon
   "",
 ];
 
+/** One attempt to transfer a URL. Its fields record how far it got. */
 class Curl {
   redirects = 0;
+  /** The number of body bytes written so far. */
   size = 0;
   reply: HttpResponse | undefined;
+  /** The output file, if `-o` or `-O` gives one. */
   path: string | undefined;
   stage: CurlStage = "Resolving";
 
@@ -153,34 +161,38 @@ class Curl {
     return openOutputFile(process, this.path ?? "-");
   }
 
+  /** Returns the final response. With `-i` or `-I`, writes the headers of every response to `output`. */
+  private async sendAndFollowRedirects(output: ProgramOutput): Promise<HttpResponse> {
+    const { options } = this;
+    for (;;) {
+      const reply = await this.send();
+      this.reply = reply;
+      const location = reply.status >= 300 && reply.status < 400 ? reply.header("location") : undefined;
+      if (options.has("i") || options.has("I")) await output.write(`${headerLines(reply).join("\r\n")}\r\n`);
+      if (location === undefined || !options.has("L")) return reply;
+
+      this.redirects++;
+      if (this.redirects > MAX_REDIRECTS)
+        throw new CurlError(EXIT_CODE.tooManyRedirects, `Maximum (${MAX_REDIRECTS}) redirects followed`);
+      this.request = buildRedirectRequest(this.request, reply, location, options.has("X"));
+    }
+  }
+
   /** Sends the request, follows redirects and writes the response. Throws CurlError or a network error. */
   async transfer(): Promise<void> {
     const { options, process } = this;
     const output = this.openOutput();
     try {
-      for (;;) {
-        const reply = await this.send();
-        this.reply = reply;
-        const location = reply.status >= 300 && reply.status < 400 ? reply.header("location") : undefined;
-        if (options.has("i") || options.has("I"))
-          await output.write(
-            headerLines(reply)
-              .map((line) => `${line}\r\n`)
-              .join(""),
-          );
-        if (location === undefined || !options.has("L")) break;
-        if (++this.redirects > MAX_REDIRECTS)
-          throw new CurlError(EXIT_CODE.tooManyRedirects, `Maximum (${MAX_REDIRECTS}) redirects followed`);
-        this.request = buildRedirectRequest(this.request, reply, location, options.has("X"));
-      }
-      const { status, body } = this.reply;
+      const { status, body } = await this.sendAndFollowRedirects(output);
       const isError = status >= 400 && (options.has("f") || options.has("fail-with-body"));
       // `--fail` suppresses an error's body, and `--fail-with-body` does not.
-      if (!(isError && options.has("f")))
+      const suppressesBody = isError && options.has("f");
+      if (!suppressesBody) {
         for await (const bytes of body) {
           await output.write(bytes);
           this.size += bytes.length;
         }
+      }
       if (isError) throw new CurlError(EXIT_CODE.httpError, `The requested URL returned error: ${status}`);
     } finally {
       if (this.path !== undefined) output.close();
@@ -215,11 +227,13 @@ async function runTransfer(process: Process, options: CommandOptions, request: H
     failure = toCurlError(error, curl.request, curl.stage, process.now() - startTime);
     if (!failure) throw error;
   }
+
   const { path, size } = curl;
   const showsProgress = process.descriptors.get(1)?.terminal === undefined || path !== undefined;
   // `-s` silences the progress and errors, and `-S` brings the errors back.
   if (!options.has("s") && showsProgress && !failure) await process.stderr.write(formatProgress(size));
   if (failure && (!options.has("s") || options.has("S"))) await printCurlError(process, failure);
+
   const code = failure?.code ?? 0;
   const format = options.value("w");
   if (format === undefined) return code;
@@ -247,15 +261,16 @@ async function runTransfer(process: Process, options: CommandOptions, request: H
  * src/tool_operate.c retrycheck.
  */
 async function getWithRetries(process: Process, options: CommandOptions, request: HttpRequest): Promise<number> {
-  const [maxRetries, delay, seconds] = ["retry", "retry-delay", "retry-max-time"].map((name) =>
-    Number(options.value(name) ?? 0),
-  );
-  const deadline = seconds > 0 ? process.now() + seconds * 1000 : Number.POSITIVE_INFINITY;
-  for (let i = 0; ; i++) {
+  const maxRetries = Number(options.value("retry") ?? 0);
+  const fixedDelaySeconds = Number(options.value("retry-delay") ?? 0);
+  const maxSeconds = Number(options.value("retry-max-time") ?? 0);
+  const deadline = maxSeconds > 0 ? process.now() + maxSeconds * 1000 : Number.POSITIVE_INFINITY;
+  for (let retries = 0; ; retries++) {
     const code = await runTransfer(process, options, request);
     const isRetryable = options.has("retry-all-errors") ? code !== 0 : RETRYABLE_CODES.has(code);
-    if (!isRetryable || !(i < maxRetries) || process.now() >= deadline) return code;
-    await process.sleep(1000 * (delay || Math.min(2 ** i, 600)));
+    const hasRetriesLeft = retries < maxRetries;
+    if (!isRetryable || !hasRetriesLeft || process.now() >= deadline) return code;
+    await process.sleep(1000 * (fixedDelaySeconds || Math.min(2 ** retries, 600)));
   }
 }
 

@@ -50,7 +50,9 @@ function loadTlsTrust({ files, env }: Process, options: CommandOptions): TlsTrus
   if (caFile !== undefined && !skipsVerification && !(isReadable(caFile) && isPem(files.read(caFile))))
     throw new CurlError(77, `error adding trust anchors from file: ${caFile}`);
   const ca = caFile ?? CA_BUNDLE_PATH;
-  const [cert, key = cert] = [options.value("E"), options.value("key")];
+
+  const cert = options.value("E");
+  const key = options.value("key") ?? cert;
   if (cert !== undefined && !isReadable(cert))
     throw new CurlError(
       58,
@@ -80,6 +82,54 @@ function checkInterface({ machine }: Process, options: CommandOptions): void {
   );
 }
 
+/** Reads the data to send. `-T` overrides `--json`, which overrides the `--data…` options. */
+async function readBody(process: Process, options: CommandOptions): Promise<Buffer | undefined> {
+  const dataParts: Buffer[] = [];
+  for (const option of DATA_OPTIONS) {
+    for (const value of options.values(option)) {
+      if (dataParts.length > 0) dataParts.push(Buffer.from("&"));
+      dataParts.push(await readDataOption(process, option, value));
+    }
+  }
+
+  const json = options.value("json");
+  const uploadPath = options.value("T");
+  let body: Buffer | undefined = dataParts.length > 0 ? Buffer.concat(dataParts) : undefined;
+  if (json !== undefined) body = await readDataOption(process, "data-binary", json);
+  if (uploadPath !== undefined) body = await readAll(process, openInput(process, uploadPath));
+  return body;
+}
+
+function impliedMethod(options: CommandOptions, body: Buffer | undefined): string {
+  if (options.has("I")) return "HEAD";
+  if (options.has("T")) return "PUT";
+  return body ? "POST" : "GET";
+}
+
+function buildHeaders(options: CommandOptions, url: URL, body: Buffer | undefined): HttpRequest["headers"] {
+  const customHeaders = options.values("H").map((line) => {
+    const [, name = line, value = ""] = /^([^:;]*)[:;]\s*(.*)$/s.exec(line) ?? [];
+    return [name, value] as const;
+  });
+  const credentials =
+    options.value("u") ??
+    (url.username ? `${decodeURIComponent(url.username)}:${decodeURIComponent(url.password)}` : undefined);
+  const isJson = options.has("json");
+  const contentType = isJson ? "application/json" : "application/x-www-form-urlencoded";
+  const defaultHeaders = {
+    Host: url.host,
+    Authorization: credentials === undefined ? undefined : `Basic ${Buffer.from(credentials).toString("base64")}`,
+    "User-Agent": options.value("A") ?? "curl/8.14.1",
+    Accept: isJson ? "application/json" : "*/*",
+    Referer: options.value("e"),
+    Cookie: options.value("b"),
+    "Content-Length": body ? String(body.length) : undefined,
+    "Content-Type": body && !options.has("T") ? contentType : undefined,
+  };
+  // An empty value, as in `-H 'Accept:'`, removes the header.
+  return joinHeaders(defaultHeaders, customHeaders).filter(([, value]) => value !== "");
+}
+
 /** Builds the request for a URL. Throws CurlError. */
 export async function buildRequest(process: Process, options: CommandOptions, text: string): Promise<HttpRequest> {
   const url = parseUrl(text);
@@ -90,51 +140,16 @@ export async function buildRequest(process: Process, options: CommandOptions, te
     ["c", "0", "6"].filter(options.has).map((letter) => `-${letter}`),
   );
   checkInterface(process, options);
-  const dataParts: Buffer[] = [];
-  for (const option of DATA_OPTIONS)
-    for (const value of options.values(option)) dataParts.push(await readDataOption(process, option, value));
-  const json = options.value("json");
-  const uploadPath = options.value("T");
-  let body: Buffer | undefined =
-    dataParts.length > 0
-      ? Buffer.concat(dataParts.flatMap((part, i) => (i === 0 ? [part] : [Buffer.from("&"), part])))
-      : undefined;
-  if (json !== undefined) body = await readDataOption(process, "data-binary", json);
-  if (uploadPath !== undefined) body = await readAll(process, openInput(process, uploadPath));
+
+  let body = await readBody(process, options);
   // `-G` sends the data in the query string instead of the body.
   if (options.has("G") && body) {
     url.search += `${url.search === "" ? "?" : "&"}${body}`;
     body = undefined;
   }
-  let impliedMethod = body ? "POST" : "GET";
-  if (options.has("I")) impliedMethod = "HEAD";
-  else if (uploadPath !== undefined) impliedMethod = "PUT";
-  const method = options.value("X") ?? impliedMethod;
-  const customHeaders = options.values("H").map((line) => {
-    const [, name = line, value = ""] = /^([^:;]*)[:;]\s*(.*)$/s.exec(line) ?? [];
-    return [name, value] as const;
-  });
-  const credentials =
-    options.value("u") ??
-    (url.username ? `${decodeURIComponent(url.username)}:${decodeURIComponent(url.password)}` : undefined);
-  const contentType = json !== undefined ? "application/json" : "application/x-www-form-urlencoded";
-  const defaultHeaders = {
-    Host: url.host,
-    Authorization: credentials === undefined ? undefined : `Basic ${Buffer.from(credentials).toString("base64")}`,
-    "User-Agent": options.value("A") ?? "curl/8.14.1",
-    Accept: json === undefined ? "*/*" : "application/json",
-    Referer: options.value("e"),
-    Cookie: options.value("b"),
-    "Content-Length": body ? String(body.length) : undefined,
-    "Content-Type": body && uploadPath === undefined ? contentType : undefined,
-  };
+
+  const method = options.value("X") ?? impliedMethod(options, body);
+  const headers = buildHeaders(options, url, body);
   const trust = url.protocol === "https:" ? { trust: loadTlsTrust(process, options) } : {};
-  return {
-    method,
-    url,
-    // An empty value, as in `-H 'Accept:'`, removes the header.
-    headers: joinHeaders(defaultHeaders, customHeaders).filter(([, value]) => value !== ""),
-    body,
-    ...trust,
-  };
+  return { method, url, headers, body, ...trust };
 }

@@ -9,7 +9,7 @@ import { isGnu } from "../../users.js";
 import { BufferedOutput, type Lines, readLines, toBinaryString } from "../bytes.js";
 import { parseCount } from "../numbers.js";
 import { formatNormalDiff } from "./normal.js";
-import { computeChanges } from "./script.js";
+import { computeChanges, type LineChange } from "./script.js";
 import { formatUnifiedDiff } from "./unified.js";
 
 /** How many lines are handled before yielding to the event loop. */
@@ -63,45 +63,52 @@ class Diff {
     for (const name of [...new Set([...leftNames, ...rightNames])].sort()) {
       const leftChild = `${leftPath}/${name}`;
       const rightChild = `${rightPath}/${name}`;
-      const isFolder = files.kind(leftChild) === "directory" || files.kind(rightChild) === "directory";
-      if (leftNames.includes(name) && rightNames.includes(name)) {
-        if (files.kind(leftChild) !== files.kind(rightChild))
-          await this.out.add(
-            `File ${leftChild} is a ${files.kind(leftChild)} while file ${rightChild} is a ${files.kind(rightChild)}\n`,
-          );
-        else if (isFolder && !has("r")) {
-          await this.out.add(`Common subdirectories: ${leftChild} and ${rightChild}\n`);
-          continue;
-        } else {
-          const isChildSame = isFolder
-            ? await this.compareFolders(leftChild, rightChild, `${relativeFolder}${name}/`)
-            : await this.compareFiles(leftChild, rightChild, true);
-          if (isChildSame) continue;
-        }
-      } else if (has("N") && !isFolder)
-        await this.compareFiles(
-          leftNames.includes(name) ? leftChild : "/dev/null",
-          rightNames.includes(name) ? rightChild : "/dev/null",
-        );
-      else {
-        const folder = leftNames.includes(name) ? leftPath : rightPath;
-        // Report an entry that exists on one side only. Busybox with `-r` omits folders, and names files by their path
-        // below the top folder.
-        if (this.isGnu || !has("r")) await this.out.add(`Only in ${folder}: ${name}\n`);
-        else if (!isFolder)
-          await this.out.add(
-            `Only in ${relativeFolder === "" ? folder : folder.slice(0, -relativeFolder.length)}: ${relativeFolder}${name}\n`,
-          );
+      const isOnLeft = leftNames.includes(name);
+      if (isOnLeft && rightNames.includes(name)) {
+        const isChildSame = await this.compareCommonEntry(leftChild, rightChild, relativeFolder + name);
+        isSame &&= isChildSame;
+        continue;
       }
-      // Entries without a difference have already continued with the next iteration.
+
       isSame = false;
+      const isFolder = files.kind(leftChild) === "directory" || files.kind(rightChild) === "directory";
+      // `-N` treats a missing file as empty.
+      const comparesWithEmptyFile = has("N") && !isFolder;
+      if (!comparesWithEmptyFile)
+        await this.reportOnlyIn(isOnLeft ? leftPath : rightPath, name, isFolder, relativeFolder);
+      else if (isOnLeft) await this.compareFiles(leftChild, "/dev/null");
+      else await this.compareFiles("/dev/null", rightChild);
     }
     return isSame;
   }
 
+  /** Compares an entry that both folders have. Returns false if a difference is found. */
+  private async compareCommonEntry(leftPath: string, rightPath: string, relativePath: string): Promise<boolean> {
+    const { files } = this.process;
+    const leftKind = files.kind(leftPath);
+    const rightKind = files.kind(rightPath);
+    if (leftKind !== rightKind) {
+      await this.out.add(`File ${leftPath} is a ${leftKind} while file ${rightPath} is a ${rightKind}\n`);
+      return false;
+    }
+    if (leftKind !== "directory") return this.compareFiles(leftPath, rightPath, { isInFolder: true });
+    if (this.options.has("r")) return this.compareFolders(leftPath, rightPath, `${relativePath}/`);
+    await this.out.add(`Common subdirectories: ${leftPath} and ${rightPath}\n`);
+    return true;
+  }
+
+  /** Reports an entry that exists on one side only. */
+  private async reportOnlyIn(folder: string, name: string, isFolder: boolean, relativeFolder: string): Promise<void> {
+    if (this.isGnu || !this.options.has("r")) return this.out.add(`Only in ${folder}: ${name}\n`);
+    // Busybox with `-r` omits folders, and names files by their path below the top folder.
+    if (isFolder) return;
+    const topFolder = folder.slice(0, folder.length - relativeFolder.length);
+    await this.out.add(`Only in ${topFolder}: ${relativeFolder}${name}\n`);
+  }
+
   /** Compares two files and prints their differences. Returns whether they are the same. */
-  private async compareFiles(leftPath: string, rightPath: string, isInFolder = false): Promise<boolean> {
-    const { has, value, values } = this.options;
+  private async compareFiles(leftPath: string, rightPath: string, { isInFolder = false } = {}): Promise<boolean> {
+    const { has } = this.options;
     this.memory.free();
     const leftLines = await this.read(leftPath);
     const rightLines = await this.read(rightPath);
@@ -110,26 +117,37 @@ class Diff {
       await this.comparisonKeys(rightLines),
       () => this.process.turn(),
     );
+
     const isSame = lineChanges.length === 0;
     if (isSame && has("s")) await this.out.add(`Files ${leftPath} and ${rightPath} are identical\n`);
     if (isSame) return true;
-    if (has("q")) await this.out.add(`Files ${leftPath} and ${rightPath} differ\n`);
-    else {
-      const labels = values("L");
-      if (isInFolder && this.isGnu) await this.out.add(toBinaryString(`${this.command} ${leftPath} ${rightPath}\n`));
-      if (this.isGnu && !has("u") && !has("U")) {
-        for (const text of formatNormalDiff(leftLines, rightLines, lineChanges)) await this.out.add(text);
-        return false;
-      }
-      await this.out.add(
-        toBinaryString(
-          `--- ${labels[0] ?? this.formatFileHeader(leftPath)}\n+++ ${labels[1] ?? this.formatFileHeader(rightPath)}\n`,
-        ),
-      );
-      for (const line of formatUnifiedDiff(leftLines, rightLines, lineChanges, parseCount(value("U") ?? "3")))
-        await this.out.add(line);
+    if (has("q")) {
+      await this.out.add(`Files ${leftPath} and ${rightPath} differ\n`);
+      return false;
     }
+
+    if (isInFolder && this.isGnu) await this.out.add(toBinaryString(`${this.command} ${leftPath} ${rightPath}\n`));
+    for (const text of this.formatChanges(leftPath, leftLines, rightPath, rightLines, lineChanges))
+      await this.out.add(text);
     return false;
+  }
+
+  /** Uses the unified format, except in GNU diff without `-u` or `-U`. */
+  private *formatChanges(
+    leftPath: string,
+    leftLines: Lines,
+    rightPath: string,
+    rightLines: Lines,
+    changes: readonly LineChange[],
+  ): Generator<string> {
+    const { has, value, values } = this.options;
+    if (this.isGnu && !has("u") && !has("U")) {
+      yield* formatNormalDiff(leftLines, rightLines, changes);
+      return;
+    }
+    const [leftLabel = this.formatFileHeader(leftPath), rightLabel = this.formatFileHeader(rightPath)] = values("L");
+    yield toBinaryString(`--- ${leftLabel}\n+++ ${rightLabel}\n`);
+    yield* formatUnifiedDiff(leftLines, rightLines, changes, parseCount(value("U") ?? "3"));
   }
 
   private formatFileHeader(path: string): string {
@@ -175,12 +193,14 @@ const OPTIONS = `
 export const diff: Program = withErrorExitCode(2, async (process) => {
   const options = readOptions(process.args, OPTIONS);
   const [leftPath, rightPath] = options.rest;
-  if (rightPath === undefined || options.rest.length > 2)
-    throw new UsageError(rightPath === undefined ? "missing operand" : `extra operand '${options.rest[2]}'`);
+  if (rightPath === undefined) throw new UsageError("missing operand");
+  if (options.rest.length > 2) throw new UsageError(`extra operand '${options.rest[2]}'`);
+
   const differ = new Diff(process, options);
-  for (const path of [leftPath, rightPath])
+  for (const path of [leftPath, rightPath]) {
     if (path !== "-" && !options.has("N") && process.files.kind(path) === undefined && !path.startsWith("/dev/"))
       throw new UsageError(`can't stat '${path}': ${new SystemError("ENOENT").message}`);
+  }
   const isSame = await differ.comparePaths(leftPath, rightPath);
   await differ.flush();
   return isSame ? 0 : 1;

@@ -6,16 +6,22 @@ import { formatDiffLine } from "./unified.js";
 const formatRange = (from: number, to: number): string =>
   to - from > 1 ? `${from + 1},${to}` : `${to === from ? from : from + 1}`;
 
+/** Returns the letter for "add", "delete" or "change". */
+function changeLetter({ oldStart, oldEnd, newStart, newEnd }: LineChange): "a" | "d" | "c" {
+  if (oldStart === oldEnd) return "a";
+  return newStart === newEnd ? "d" : "c";
+}
+
+const formatLines = (mark: string, text: Lines, from: number, to: number): string =>
+  Array.from({ length: to - from }, (_, i) => formatDiffLine(mark, text, from + i)).join("");
+
 /** Formats changes in the default output format of POSIX and GNU diff. */
 export function* formatNormalDiff(oldLines: Lines, newLines: Lines, changes: readonly LineChange[]): Generator<string> {
-  const formatLines = (mark: string, text: Lines, [from, to]: readonly [number, number]): string =>
-    Array.from({ length: to - from }, (_, i) => formatDiffLine(mark, text, from + i)).join("");
-  for (const { oldRange, newRange } of changes) {
-    // Add (the old range is empty), delete (the new range is empty) or change.
-    const letter = oldRange[0] === oldRange[1] ? "a" : newRange[0] === newRange[1] ? "d" : "c";
-    yield `${formatRange(...oldRange)}${letter}${formatRange(...newRange)}\n`;
-    yield formatLines("< ", oldLines, oldRange) +
-      (letter === "c" ? "---\n" : "") +
-      formatLines("> ", newLines, newRange);
+  for (const change of changes) {
+    const { oldStart, oldEnd, newStart, newEnd } = change;
+    const letter = changeLetter(change);
+    const separator = letter === "c" ? "---\n" : "";
+    yield `${formatRange(oldStart, oldEnd)}${letter}${formatRange(newStart, newEnd)}\n`;
+    yield formatLines("< ", oldLines, oldStart, oldEnd) + separator + formatLines("> ", newLines, newStart, newEnd);
   }
 }

@@ -1,10 +1,14 @@
-/** One difference between two lists of lines. */
+/**
+ * Computes the shortest edit script between two lists of lines with Myers' algorithm. As in the paper, `x` is a
+ * position in the old lines, `y` is a position in the new lines, and a diagonal is the set of points with equal `x - y`.
+ */
 
+/** A range of old lines that is replaced by a range of new lines. The ends are excluded. */
 export interface LineChange {
-  /** The removed lines of the first list, as start and end; the end is excluded. */
-  readonly oldRange: readonly [number, number];
-  /** The added lines of the second list. */
-  readonly newRange: readonly [number, number];
+  readonly oldStart: number;
+  readonly oldEnd: number;
+  readonly newStart: number;
+  readonly newEnd: number;
 }
 
 /**
@@ -15,28 +19,57 @@ const MAX_EDITS = 2000;
 /** How many lines are handled before yielding to the event loop. */
 const BATCH_SIZE = 16_384;
 
+/** Returns the ranges that lie between the common prefix and the common suffix. */
+async function trimCommonLines(
+  oldLines: readonly string[],
+  newLines: readonly string[],
+  yieldToEventLoop: () => Promise<void> | undefined,
+): Promise<LineChange> {
+  let start = 0;
+  while (start < oldLines.length && start < newLines.length && oldLines[start] === newLines[start]) {
+    start++;
+    if (start % BATCH_SIZE === 0) await yieldToEventLoop();
+  }
+
+  let oldEnd = oldLines.length;
+  let newEnd = newLines.length;
+  while (oldEnd > start && newEnd > start && oldLines[oldEnd - 1] === newLines[newEnd - 1]) {
+    oldEnd--;
+    newEnd--;
+    if (newEnd % BATCH_SIZE === 0) await yieldToEventLoop();
+  }
+  return { oldStart: start, oldEnd, newStart: start, newEnd };
+}
+
 /**
- * Computes the shortest edit script with Myers' algorithm. As in the paper, `x` is a position in the old lines, and `x
- * - diagonal` the position in the new lines.
+ * Whether the best path reaches `diagonal` by an insertion rather than a deletion, in edit number `edits`. `furthest`
+ * holds the furthest x on each diagonal before that edit, at index `diagonal + edits`.
  */
+function arrivesByInsertion(furthest: Int32Array, diagonal: number, edits: number): boolean {
+  if (diagonal === -edits) return true;
+  if (diagonal === edits) return false;
+  const xBeforeDeletion = furthest[diagonal + edits - 1];
+  const xBeforeInsertion = furthest[diagonal + edits + 1];
+  return xBeforeDeletion < xBeforeInsertion;
+}
+
+/** Returns the x at which the best path reaches `diagonal`. An insertion keeps x, and a deletion advances it. */
+function xAfterEdit(furthest: Int32Array, diagonal: number, edits: number): number {
+  const index = diagonal + edits;
+  return arrivesByInsertion(furthest, diagonal, edits) ? furthest[index + 1] : furthest[index - 1] + 1;
+}
+
 export async function computeChanges(
   oldLines: readonly string[],
   newLines: readonly string[],
   yieldToEventLoop: () => Promise<void> | undefined,
 ): Promise<LineChange[]> {
-  // Skip the common prefix and suffix.
-  let start = 0;
-  while (start < oldLines.length && start < newLines.length && oldLines[start] === newLines[start])
-    if (++start % BATCH_SIZE === 0) await yieldToEventLoop();
-  let oldEnd = oldLines.length;
-  let newEnd = newLines.length;
-  while (oldEnd > start && newEnd > start && oldLines[oldEnd - 1] === newLines[newEnd - 1]) {
-    oldEnd--;
-    if (--newEnd % BATCH_SIZE === 0) await yieldToEventLoop();
-  }
-  const oldLength = oldEnd - start;
-  const newLength = newEnd - start;
+  const middle = await trimCommonLines(oldLines, newLines, yieldToEventLoop);
+  const start = middle.oldStart;
+  const oldLength = middle.oldEnd - start;
+  const newLength = middle.newEnd - start;
   if (oldLength === 0 && newLength === 0) return [];
+
   const traces: Int32Array[] = [];
   let furthest = new Int32Array(3);
   for (let edits = 0; edits <= Math.min(oldLength + newLength, MAX_EDITS); edits++) {
@@ -44,11 +77,7 @@ export async function computeChanges(
     const next = new Int32Array(2 * edits + 3);
     traces.push(furthest);
     for (let diagonal = -edits; diagonal <= edits; diagonal += 2) {
-      // The previous round's x on the two neighbouring diagonals. An insertion keeps x, and a deletion advances it.
-      const xBeforeDeletion = furthest[diagonal + edits - 1] ?? 0;
-      const xBeforeInsertion = furthest[diagonal + edits + 1] ?? 0;
-      const isInsert = diagonal === -edits || (diagonal !== edits && xBeforeDeletion < xBeforeInsertion);
-      let x = isInsert ? xBeforeInsertion : xBeforeDeletion + 1;
+      let x = xAfterEdit(furthest, diagonal, edits);
       // Follow the diagonal while the lines are equal.
       while (x < oldLength && x - diagonal < newLength && oldLines[start + x] === newLines[start + x - diagonal]) x++;
       next[diagonal + edits + 1] = x;
@@ -57,7 +86,7 @@ export async function computeChanges(
     furthest = next;
     await yieldToEventLoop();
   }
-  return [{ oldRange: [start, oldEnd], newRange: [start, newEnd] }];
+  return [middle];
 }
 
 /**
@@ -77,23 +106,17 @@ function backtrack(
   for (let edit = edits; edit > 0; edit--) {
     const furthest = traces[edit];
     const diagonal = x - y;
-    const xBeforeDeletion = furthest[diagonal + edit - 1] ?? 0;
-    const xBeforeInsertion = furthest[diagonal + edit + 1] ?? 0;
-    const isInsert = diagonal === -edit || (diagonal !== edit && xBeforeDeletion < xBeforeInsertion);
-    const afterX = isInsert ? xBeforeInsertion : xBeforeDeletion + 1;
-    const [beforeX, beforeY] = isInsert ? [afterX, afterX - diagonal - 1] : [afterX - 1, afterX - diagonal];
-    const change: LineChange = {
-      oldRange: [start + beforeX, start + afterX],
-      newRange: [start + beforeY, start + afterX - diagonal],
-    };
-    const last = result.at(-1);
-    if (last && last.oldRange[0] === change.oldRange[1] && last.newRange[0] === change.newRange[1])
-      result[result.length - 1] = {
-        oldRange: [change.oldRange[0], last.oldRange[1]],
-        newRange: [change.newRange[0], last.newRange[1]],
-      };
+    const isInsertion = arrivesByInsertion(furthest, diagonal, edit);
+    const afterX = xAfterEdit(furthest, diagonal, edit);
+    const afterY = afterX - diagonal;
+    x = isInsertion ? afterX : afterX - 1;
+    y = isInsertion ? afterY - 1 : afterY;
+
+    const change = { oldStart: start + x, oldEnd: start + afterX, newStart: start + y, newEnd: start + afterY };
+    const following = result.at(-1);
+    const isAdjacent = following?.oldStart === change.oldEnd && following.newStart === change.newEnd;
+    if (isAdjacent) result[result.length - 1] = { ...change, oldEnd: following.oldEnd, newEnd: following.newEnd };
     else result.push(change);
-    [x, y] = [beforeX, beforeY];
   }
   return result.reverse();
 }

@@ -3,11 +3,15 @@ import { Allocation, STRING_OVERHEAD } from "../../memory.js";
 import { BufferedOutput, eachFile } from "../bytes.js";
 
 interface DumpOptions {
+  /** The number of bytes per line. */
   readonly width: number;
+  /** The number of bytes to skip at the start of the input. */
   readonly skip: number;
+  /** The maximum number of bytes to show. */
   readonly max: number;
   /** Also shows lines that are the same as the one before. */
   readonly isVerbose: boolean;
+  /** Formats the bytes of one line. */
   line(bytes: Uint8Array, offset: number): string;
   /** The text after each line; a newline when absent. */
   readonly after?: string;
@@ -29,28 +33,31 @@ export async function dump(
   let bytesLeftToShow = max;
   let previousLine: Buffer | undefined;
   let isFolded = false;
+
   const printLine = (bytes: Buffer): Promise<void> | undefined => {
     // A run of repeated lines is folded into a single `*`.
     const repeatsPrevious =
       !isVerbose && previousLine !== undefined && bytes.length === width && previousLine.equals(bytes);
-    const wait = repeatsPrevious ? (isFolded ? undefined : output.add("*\n")) : output.add(line(bytes, offset) + after);
+    let wait: Promise<void> | undefined;
+    if (!repeatsPrevious) wait = output.add(line(bytes, offset) + after);
+    else if (!isFolded) wait = output.add("*\n");
     isFolded = repeatsPrevious;
     previousLine = bytes;
     offset += bytes.length;
     return wait;
   };
+
   const code = await eachFile(process, paths, async (input) => {
-    for (
-      let bytes = bytesLeftToShow > 0 ? await input.read() : undefined;
-      bytes;
-      bytes = bytesLeftToShow > 0 ? await input.read() : undefined
-    ) {
+    while (bytesLeftToShow > 0) {
+      const bytes = await input.read();
+      if (!bytes) break;
       const skipped = Math.min(bytesLeftToSkip, bytes.length);
       bytesLeftToSkip -= skipped;
       offset += skipped;
       const wanted = bytes.subarray(skipped, skipped + Math.min(bytesLeftToShow, bytes.length));
       bytesLeftToShow -= wanted.length;
       pending = Buffer.concat([pending, wanted]);
+
       // Formatting a line creates one short string per byte, so charge the process for that memory.
       memory.resize(Math.min(pending.length, width) * STRING_OVERHEAD);
       let index = 0;
@@ -62,6 +69,7 @@ export async function dump(
       await output.flush();
     }
   });
+
   if (pending.length > 0) await printLine(pending);
   if (end && (code === 0 || offset > 0)) await output.add(`${end(offset)}\n`);
   await output.flush();

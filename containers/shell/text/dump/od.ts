@@ -30,7 +30,21 @@ const TYPE_BY_OPTION: Readonly<Record<string, string>> = {
   x: "x2",
   X: "x4",
 };
+/** The sizes in bytes of C's char, short, int, long, float and double. */
 const SIZES: Readonly<Record<string, number>> = { C: 1, S: 2, I: 4, L: 8, F: 4, D: 8 };
+
+function unitOfType(type: string, size: number): DumpUnit {
+  if (type === "a") return NAMED;
+  if (type === "c") return CHARACTERS;
+  return type === "f" ? floatUnit(size) : integerUnit(type, size);
+}
+
+/** Formats an offset in the radix of `-A`: none, hexadecimal, decimal or octal. */
+function formatAddress(offset: number, radix: string): string {
+  if (radix === "n") return "";
+  if (radix === "x") return offset.toString(16).padStart(6, "0");
+  return offset.toString(radix === "d" ? 10 : 8).padStart(7, "0");
+}
 
 /** Parses a `-t` type string, such as `x1z` or `u2c`. Throws UsageError. */
 function readTypes(text: string): OdFormat[] {
@@ -41,9 +55,7 @@ function readTypes(text: string): OdFormat[] {
     const bytes = SIZES[size] ?? Number(size);
     if (![1, 2, 4, 8].includes(bytes))
       throw new UsageError(`invalid type string '${text}'; ${size}-byte integral type is not supported`);
-    const unit =
-      type === "a" ? NAMED : type === "c" ? CHARACTERS : type === "f" ? floatUnit(bytes) : integerUnit(type, bytes);
-    return { unit, hasText: z === "z" };
+    return { unit: unitOfType(type, bytes), hasText: z === "z" };
   });
 }
 
@@ -65,11 +77,10 @@ export const od: Program = async (process) => {
     ...options.values("t"),
   ].flatMap(readTypes);
   if (formats.length === 0) formats.push(...readTypes("o2"));
+
   const radix = options.value("A") ?? "o";
   if (!"odxn".includes(radix)) throw new UsageError(`invalid argument '${radix}' to 'A'`);
-  const base = radix === "d" ? 10 : radix === "x" ? 16 : 8;
-  const address = (offset: number): string =>
-    radix === "n" ? "" : offset.toString(base).padStart(radix === "x" ? 6 : 7, "0");
+  const address = (offset: number): string => formatAddress(offset, radix);
   const width = parseCount(options.value("w") ?? "16") || 16;
   const line = (bytes: Uint8Array, offset: number): string =>
     formats

@@ -2,6 +2,7 @@
 import { formatNumber } from "../format.js";
 
 export interface DumpUnit {
+  /** The number of bytes in a group. */
   readonly size: number;
   /** The column width, including leading spaces. */
   readonly width: number;
@@ -37,6 +38,7 @@ export const CHARACTERS: DumpUnit = {
   width: 4,
   text: ([byte]) => ESCAPES[byte] ?? (isVisible(byte) ? String.fromCharCode(byte) : byte.toString(8).padStart(3, "0")),
 };
+/** The format of `-a`, which shows control characters by name and ignores each byte's highest bit. */
 export const NAMED: DumpUnit = {
   size: 1,
   width: 4,
@@ -49,12 +51,14 @@ function readInteger(bytes: Uint8Array, isSigned: boolean, size: number): bigint
   return isSigned ? BigInt.asIntN(8 * size, value) : value;
 }
 
+const BASE_BY_TYPE: Readonly<Record<string, number>> = { x: 16, o: 8 };
+
 /**
  * Creates the format for integers of type `x`, `o`, `u` or `d`. `blanks` is the number of spaces before each value, by
  * default 1.
  */
 export function integerUnit(type: string, size: number, blanks?: number): DumpUnit {
-  const base = type === "x" ? 16 : type === "o" ? 8 : 10;
+  const base = BASE_BY_TYPE[type] ?? 10;
   const digits = (2n ** BigInt(8 * size) - 1n).toString(base).length;
   // Decimal values are zero-padded only for `hexdump`, which is the caller that passes `blanks`.
   const isZeroPadded = base !== 10 || blanks !== undefined;
@@ -68,6 +72,18 @@ export function integerUnit(type: string, size: number, blanks?: number): DumpUn
   };
 }
 
+/**
+ * Finds the lowest precision, starting at 6 digits, at which a float of `size` bytes parses back to the same number.
+ */
+function roundTripPrecision(value: number, size: number): number {
+  const maxDigits = 17;
+  for (let digits = 6; digits < maxDigits; digits++) {
+    const parsed = Number(value.toPrecision(digits));
+    if ((size === 4 ? Math.fround(parsed) : parsed) === value) return digits;
+  }
+  return maxDigits;
+}
+
 export const floatUnit = (size: number): DumpUnit => ({
   size,
   width: size === 4 ? 16 : 25,
@@ -75,14 +91,7 @@ export const floatUnit = (size: number): DumpUnit => ({
     const padded = Buffer.alloc(size);
     padded.set(bytes);
     const value = size === 4 ? padded.readFloatLE() : padded.readDoubleLE();
-    // Find the lowest precision, starting at 6 digits, at which the text parses back to the same number.
-    let digits = 6;
-    while (
-      digits < 17 &&
-      (size === 4 ? Math.fround(Number(value.toPrecision(digits))) : Number(value.toPrecision(digits))) !== value
-    )
-      digits++;
-    return formatNumber(`%.${digits}g`, value);
+    return formatNumber(`%.${roundTripPrecision(value, size)}g`, value);
   },
 });
 

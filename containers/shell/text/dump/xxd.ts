@@ -1,5 +1,5 @@
 import type { Process, Program } from "../../../program.js";
-import { readOptions } from "../../options.js";
+import { type CommandOptions, readOptions } from "../../options.js";
 import { eachFile, lineBatches } from "../bytes.js";
 import { parseCount } from "../numbers.js";
 import { dump } from "./lines.js";
@@ -17,12 +17,20 @@ function reverseDump(process: Process, paths: readonly string[], isPlain: boolea
   });
 }
 
+/** The default number of bytes per line in each style: hex digits only (`-p`), a C array (`-i`), or a full dump. */
+const DEFAULT_WIDTHS = { plain: "30", include: "12", full: "16" };
+
+function outputStyle(options: CommandOptions): keyof typeof DEFAULT_WIDTHS {
+  if (options.has("p")) return "plain";
+  return options.has("i") ? "include" : "full";
+}
+
 export const xxd: Program = async (process) => {
   const options = readOptions(process.args, "pruig:c:n:l:s:o:");
-  const isPlain = options.has("p");
-  if (options.has("r")) return reverseDump(process, options.rest, isPlain);
-  const isInclude = options.has("i");
-  const width = parseCount(options.value("c") ?? (isPlain ? "30" : isInclude ? "12" : "16")) || 16;
+  const style = outputStyle(options);
+  if (options.has("r")) return reverseDump(process, options.rest, style === "plain");
+
+  const width = parseCount(options.value("c") ?? DEFAULT_WIDTHS[style]) || 16;
   const groupBytes = parseCount(options.value("g") ?? "2") || width;
   const max = options.value("l") ?? options.value("n");
   const toHex = (bytes: Uint8Array): string => {
@@ -40,11 +48,13 @@ export const xxd: Program = async (process) => {
   };
   const formatIncludeLine = (bytes: Uint8Array): string =>
     `  ${Array.from(bytes, (byte) => `0x${byte.toString(16).padStart(2, "0")}`).join(", ")},`;
+  const lineFormatters = { plain: toHex, include: formatIncludeLine, full: formatDefaultLine };
+
   return dump(process, options.rest.slice(0, 1), {
     width,
     skip: Number(options.value("s") ?? 0),
     max: max === undefined ? Number.POSITIVE_INFINITY : Number(max),
     isVerbose: true,
-    line: isPlain ? toHex : isInclude ? formatIncludeLine : formatDefaultLine,
+    line: lineFormatters[style],
   });
 };

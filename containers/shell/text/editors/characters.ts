@@ -26,6 +26,10 @@ export function previousCharIndex(line: string, column: number): number {
 /** Whether the line has only printable ASCII, so that each character takes exactly one screen column. */
 export const isPrintableAscii = (line: string): boolean => /^[ -~]*$/.test(line);
 
+/** Returns how many columns a character takes at a screen column. `tab` is the distance between tab stops. */
+const widthAt = (char: string, screenColumn: number, tab: number): number =>
+  char === "\t" ? tab - (screenColumn % tab) : charWidth(char);
+
 /** Converts an index in the line to a screen column. */
 export function toScreenColumn(line: string, column: number, tab: number): number {
   const before = line.slice(0, column);
@@ -34,7 +38,7 @@ export function toScreenColumn(line: string, column: number, tab: number): numbe
   let index = 0;
   for (const char of before) {
     if (index >= column) break;
-    width += char === "\t" ? tab - (width % tab) : charWidth(char);
+    width += widthAt(char, width, tab);
     index += char.length;
   }
   return width;
@@ -45,7 +49,7 @@ export function toLineIndex(line: string, columns: number, tab: number): number 
   let width = 0;
   let index = 0;
   for (const char of line) {
-    width += char === "\t" ? tab - (width % tab) : charWidth(char);
+    width += widthAt(char, width, tab);
     if (width > columns) break;
     index += char.length;
   }
@@ -63,6 +67,12 @@ interface RowOptions {
   isMarked?(column: number): boolean;
 }
 
+/** Returns the escape sequence that turns reverse video on or off, or "" if nothing changes. */
+function switchHighlight(isOn: boolean, shouldBeOn: boolean): string {
+  if (isOn === shouldBeOn) return "";
+  return shouldBeOn ? "\x1b[7m" : "\x1b[27m";
+}
+
 /** Renders part of a line as a terminal row. A partly visible character becomes spaces. */
 export function renderRow(
   line: string,
@@ -72,27 +82,27 @@ export function renderRow(
   // combining marks.
   const nearbyText = line.slice(start.index, start.index + (from - start.column + width) * 8);
   if (from === start.column && !isMarked && isPrintableAscii(nearbyText)) return nearbyText.slice(0, width);
+
   let row = "";
   let { column, index } = start;
   let isHighlighted = false;
   for (const char of nearbyText) {
-    const size = char === "\t" ? tab - (column % tab) : charWidth(char);
+    const size = widthAt(char, column, tab);
     if (column >= from + width && size > 0) break;
     const isInside = column >= from && column + size <= from + width;
     const visibleColumns = Math.max(0, Math.min(column + size, from + width) - Math.max(column, from));
     const text = isInside ? renderChar(char, column, tab) : " ".repeat(visibleColumns);
     const shouldHighlight = text !== "" && isMarked?.(index) === true;
-    // These escape sequences turn reverse video on and off.
-    if (shouldHighlight !== isHighlighted) row += shouldHighlight ? "\x1b[7m" : "\x1b[27m";
+    row += switchHighlight(isHighlighted, shouldHighlight) + text;
     isHighlighted = shouldHighlight;
-    row += text;
     column += size;
     index += char.length;
   }
+
   // A highlighted newline is shown as a space.
   if (isMarked?.(index) && column >= from && column < from + width) {
-    row += isHighlighted ? " " : "\x1b[7m ";
+    row += `${switchHighlight(isHighlighted, true)} `;
     isHighlighted = true;
   }
-  return isHighlighted ? `${row}\x1b[27m` : row;
+  return row + switchHighlight(isHighlighted, false);
 }

@@ -11,6 +11,7 @@ type RegexInstruction =
 
 /** The position at which a capture group starts or ends. A thread's marks form a linked list, newest first. */
 interface CaptureMark {
+  /** `2 * group` for the start of a group, and `2 * group + 1` for its end. */
   readonly slot: number;
   readonly position: number;
   readonly previous: CaptureMark | undefined;
@@ -24,6 +25,83 @@ interface RegexThread {
 
 /** The step limit for one search, which takes about half a second to reach. */
 const MAX_WORK = 20_000_000;
+
+interface PikeMatch {
+  readonly start: number;
+  readonly end: number;
+  readonly captures: CaptureMark | undefined;
+}
+
+/**
+ * One search through a text. All threads advance together, one byte at a time. At each position, only the first thread
+ * to reach an instruction survives, which keeps the time linear.
+ */
+class PikeSearch {
+  /** For each instruction, the last position at which a thread reached it. */
+  private readonly lastVisitedAt: Int32Array;
+  private best: PikeMatch | undefined;
+  private work = 0;
+
+  constructor(
+    private readonly instructions: readonly RegexInstruction[],
+    private readonly text: string,
+  ) {
+    this.lastVisitedAt = new Int32Array(instructions.length).fill(-1);
+  }
+
+  run(from: number): PikeMatch | undefined {
+    let threads: RegexThread[] = [];
+    for (let position = from; position <= this.text.length; position++) {
+      if (!this.best) threads.push({ step: 0, start: position, captures: undefined });
+      if (threads.length === 0) break;
+      threads = this.advance(threads, position);
+    }
+    return this.best;
+  }
+
+  /** Runs the threads in order of priority, and returns those that consume the byte at `position`. */
+  private advance(threads: RegexThread[], position: number): RegexThread[] {
+    const next: RegexThread[] = [];
+    const stack = threads.reverse();
+    for (let thread = stack.pop(); thread; thread = stack.pop()) {
+      const startsAfterBest = this.best !== undefined && thread.start > this.best.start;
+      if (startsAfterBest || this.lastVisitedAt[thread.step] === position) continue;
+      this.lastVisitedAt[thread.step] = position;
+      this.work++;
+      if (this.work > MAX_WORK) throw new RegexError("Regular expression too big");
+      this.execute(thread, position, stack, next);
+    }
+    return next;
+  }
+
+  /** Runs one instruction. The thread continues in `next` if it consumes a byte, or else on `stack`. */
+  private execute(
+    { step, start, captures }: RegexThread,
+    position: number,
+    stack: RegexThread[],
+    next: RegexThread[],
+  ): void {
+    const { text, best } = this;
+    const instruction = this.instructions[step];
+    switch (instruction.kind) {
+      case "set":
+        if (position < text.length && instruction.set[text.charCodeAt(position) & 255])
+          next.push({ step: step + 1, start, captures });
+        break;
+      case "fork":
+        stack.push({ step: instruction.second, start, captures }, { step: instruction.first, start, captures });
+        break;
+      case "save":
+        stack.push({ step: step + 1, start, captures: { slot: instruction.slot, position, previous: captures } });
+        break;
+      case "place":
+        if (matchesAnchor(instruction.place, text, position)) stack.push({ step: step + 1, start, captures });
+        break;
+      case "found":
+        if (!best || start < best.start || position > best.end) this.best = { start, end: position, captures };
+    }
+  }
+}
 
 /** A Pike VM: finds the leftmost-longest match in linear time. It does not support back references. */
 export class PikeVm {
@@ -39,42 +117,16 @@ export class PikeVm {
 
   /** Returns the start and end of the match and of each group, or -1 for a group that did not participate. */
   find(text: string, from: number): number[] | undefined {
-    const lastVisitedAt = new Int32Array(this.instructions.length).fill(-1);
-    let best: { readonly start: number; readonly end: number; readonly captures: CaptureMark | undefined } | undefined;
-    let threads: RegexThread[] = [];
-    let work = 0;
-    // All threads advance together, one byte at a time. At each position, only the first thread to reach an instruction
-    // survives, which keeps the time linear.
-    for (let position = from; position <= text.length; position++) {
-      if (!best) threads.push({ step: 0, start: position, captures: undefined });
-      if (threads.length === 0) break;
-      const code = position < text.length ? text.charCodeAt(position) : -1;
-      const next: RegexThread[] = [];
-      const stack = threads.reverse();
-      for (let thread = stack.pop(); thread; thread = stack.pop()) {
-        const { step, start, captures } = thread;
-        if (lastVisitedAt[step] === position || (best && start > best.start)) continue;
-        lastVisitedAt[step] = position;
-        if (++work > MAX_WORK) throw new RegexError("Regular expression too big");
-        const instruction = this.instructions[step];
-        if (instruction.kind === "set") {
-          if (code >= 0 && instruction.set[code & 255]) next.push({ step: step + 1, start, captures });
-        } else if (instruction.kind === "fork") {
-          stack.push({ step: instruction.second, start, captures }, { step: instruction.first, start, captures });
-        } else if (instruction.kind === "save")
-          stack.push({ step: step + 1, start, captures: { slot: instruction.slot, position, previous: captures } });
-        else if (instruction.kind === "place") {
-          if (matchesAnchor(instruction.place, text, position)) stack.push({ step: step + 1, start, captures });
-        } else if (!best || start < best.start || position > best.end) best = { start, end: position, captures };
-      }
-      threads = next;
-    }
-    if (!best) return undefined;
+    const match = new PikeSearch(this.instructions, text).run(from);
+    if (!match) return undefined;
+
     const result = new Array<number>(2 * this.groups + 2).fill(-1);
     // Marks are linked newest first, so a repeated group reports its last repetition.
-    for (let capture = best.captures; capture; capture = capture.previous)
+    for (let capture = match.captures; capture; capture = capture.previous) {
       if (result[capture.slot] < 0) result[capture.slot] = capture.position;
-    [result[0], result[1]] = [best.start, best.end];
+    }
+    result[0] = match.start;
+    result[1] = match.end;
     return result;
   }
 
@@ -96,9 +148,9 @@ export class PikeVm {
 
   private compileAlternatives(nodes: readonly RegexNode[]): void {
     // Each alternative but the last starts with a fork to the next one, and ends with a jump past them all.
-    const exitJumps = nodes.slice(1).map((_, i) => {
+    const exitJumps = nodes.slice(0, -1).map((node) => {
       const fork = this.emitFork();
-      this.compile(nodes[i]);
+      this.compile(node);
       const end = this.emitFork();
       fork.second = this.instructions.length;
       return end;
@@ -110,6 +162,7 @@ export class PikeVm {
   private compileRepeat({ node, min, max }: Extract<RegexNode, { kind: "repeat" }>): void {
     for (let i = 0; i < min; i++) this.compile(node);
     if (Number.isFinite(max)) {
+      // Each optional repetition starts with a fork that skips all the remaining ones.
       const forks = Array.from({ length: max - min }, () => {
         const fork = this.emitFork();
         this.compile(node);
@@ -118,6 +171,7 @@ export class PikeVm {
       for (const fork of forks) fork.second = this.instructions.length;
       return;
     }
+
     const fork = this.emitFork();
     const loopStart = this.instructions.length - 1;
     this.compile(node);

@@ -55,6 +55,11 @@ export interface Syntax {
   readonly whole?: "text" | "word";
 }
 
+interface RepeatBounds {
+  readonly min: number;
+  readonly max: number;
+}
+
 /** The largest number in `{}`, as in C libraries. */
 const MAX_REPEATS = 32_767;
 const MAX_DEPTH = 200;
@@ -71,6 +76,7 @@ const SETS: Readonly<Record<string, ByteSet>> = { w: WORD, W: inverse(WORD), s: 
 
 /** Parses a basic or extended regular expression, with GNU's additions. */
 export class RegexParser {
+  /** The number of capture groups so far. */
   groups = 0;
   private position = 0;
   private depth = 0;
@@ -96,6 +102,10 @@ export class RegexParser {
     return this.source.startsWith(this.syntax.extended ? operator : `\\${operator}`, this.position);
   }
 
+  private isAtEndOfAlternative(): boolean {
+    return this.position >= this.source.length || this.isAt("|") || this.isAt(")");
+  }
+
   private accept(operator: string): boolean {
     const matches = this.isAt(operator);
     if (matches) this.position += this.syntax.extended ? 1 : 2;
@@ -112,7 +122,7 @@ export class RegexParser {
 
   private parseConcatenation(): RegexNode {
     const nodes: RegexNode[] = [];
-    while (this.position < this.source.length && !this.isAt("|") && !this.isAt(")")) {
+    while (!this.isAtEndOfAlternative()) {
       const node = this.parseAtom(nodes.length === 0);
       if (node) nodes.push(this.parseQuantifiers(node));
     }
@@ -123,45 +133,47 @@ export class RegexParser {
     // In basic syntax, an anchor takes no quantifier. For example, the star in `^*` is literal.
     if (node.kind === "place" && !this.syntax.extended) return node;
     let result = node;
-    for (;;) {
-      let min = 0;
-      let max = Number.POSITIVE_INFINITY;
-      if (this.source[this.position] === "*") this.position++;
-      else if (this.accept("+")) min = 1;
-      else if (this.accept("?")) max = 1;
-      else if (this.isAt("{")) {
-        const bounds = this.parseBounds();
-        if (!bounds) return result;
-        [min, max] = bounds;
-      } else return result;
-      // repetitions of an anchor have no effect
-      if (node.kind !== "place") result = { kind: "repeat", node: result, min, max };
+    for (let bounds = this.parseQuantifier(); bounds; bounds = this.parseQuantifier()) {
+      // Repetitions of an anchor have no effect.
+      if (node.kind !== "place") result = { kind: "repeat", node: result, ...bounds };
     }
+    return result;
+  }
+
+  /** Parses `*`, `+`, `?` or `{…}`. Returns undefined if none follows. */
+  private parseQuantifier(): RepeatBounds | undefined {
+    if (this.source[this.position] === "*") {
+      this.position++;
+      return { min: 0, max: Number.POSITIVE_INFINITY };
+    }
+    if (this.accept("+")) return { min: 1, max: Number.POSITIVE_INFINITY };
+    if (this.accept("?")) return { min: 0, max: 1 };
+    return this.isAt("{") ? this.parseBounds() : undefined;
   }
 
   /** Parses `{n}`, `{n,}`, `{,m}` or `{n,m}` into the minimum and maximum counts. */
-  private parseBounds(): [number, number] | undefined {
+  private parseBounds(): RepeatBounds | undefined {
     const pattern = this.syntax.extended ? /\{(\d*)(,?)(\d*)\}/y : /\\\{(\d*)(,?)(\d*)\\\}/y;
     pattern.lastIndex = this.position;
-    const match = pattern.exec(this.source);
-    if (!match || (match[1] === "" && match[2] === "")) {
-      // in extended expressions, a brace without a count is a plain character
+    const [, minText, comma, maxText] = pattern.exec(this.source) ?? [];
+    if (!minText && !comma) {
+      // In extended syntax, a brace without a count is a plain character.
       if (this.syntax.extended) return undefined;
       throw new RegexError(
         this.source.indexOf("\\}", this.position) < 0 ? "Unmatched \\{" : "Invalid content of \\{\\}",
       );
     }
-    const [, minText, comma, maxText] = match;
+
     const min = Number(minText || 0);
-    const max = maxText !== "" ? Number(maxText) : comma ? Number.POSITIVE_INFINITY : min;
+    const defaultMax = comma ? Number.POSITIVE_INFINITY : min;
+    const max = maxText ? Number(maxText) : defaultMax;
     if (min > max) throw new RegexError("Invalid content of \\{\\}");
     if (Math.max(min, Number.isFinite(max) ? max : 0) > MAX_REPEATS) throw new RegexError("Regular expression too big");
     this.position = pattern.lastIndex;
-    return [min, max];
+    return { min, max };
   }
 
   private parseAtom(isFirst: boolean): RegexNode | undefined {
-    const { extended, escapes } = this.syntax;
     if (this.accept("(")) {
       const group = ++this.groups;
       const node = this.parseAlternation();
@@ -169,17 +181,33 @@ export class RegexParser {
       this.closedGroups.add(group);
       return { kind: "group", group, node };
     }
+
     const char = this.source[this.position++];
     if (char === ".") return { kind: "set", set: ANY };
     if (char === "[") return this.setNode(this.parseBracketExpression());
-    if (char === "^" && (extended || isFirst))
-      return { kind: "place", place: this.syntax.lines ? "line start" : "start" };
-    if (char === "$" && (extended || this.position === this.source.length || this.isAt(")") || this.isAt("|")))
-      return { kind: "place", place: this.syntax.lines ? "line end" : "end" };
+    if (char === "\\") return this.parseEscape();
+    const anchor = this.anchorOf(char, isFirst);
+    if (anchor) return { kind: "place", place: anchor };
     // A leading quantifier has nothing to repeat. Extended syntax ignores it, and basic syntax reads it as a literal
     // character.
-    if (isFirst && extended && /[*+?]/.test(char)) return undefined;
-    if (char !== "\\") return this.charNode(char);
+    if (isFirst && this.syntax.extended && /[*+?]/.test(char)) return undefined;
+    return this.charNode(char);
+  }
+
+  /**
+   * Returns the anchor that the character just read stands for, if any. In basic syntax, `^` is an anchor only at the
+   * start of an alternative, and `$` only at its end.
+   */
+  private anchorOf(char: string, isFirst: boolean): RegexAnchor | undefined {
+    const { extended, lines } = this.syntax;
+    if (char === "^" && (extended || isFirst)) return lines ? "line start" : "start";
+    if (char === "$" && (extended || this.isAtEndOfAlternative())) return lines ? "line end" : "end";
+    return undefined;
+  }
+
+  /** Parses what follows a backslash. */
+  private parseEscape(): RegexNode {
+    const { escapes } = this.syntax;
     const escaped = this.source[this.position++];
     if (escaped === undefined) throw new RegexError("Trailing backslash");
     if (/[1-9]/.test(escaped) && escapes !== "awk") {
@@ -204,36 +232,38 @@ export class RegexParser {
     const isInverse = this.source[this.position] === "^";
     if (isInverse) this.position++;
     let set = createByteSet(() => false);
-    for (let isFirst = true; isFirst || this.source[this.position] !== "]"; isFirst = false) {
-      const posixClass = /\[:(\w*):\]/y;
-      posixClass.lastIndex = this.position;
-      const name = posixClass.exec(this.source)?.[1];
-      if (name !== undefined) {
-        if (!Object.hasOwn(CLASSES, name)) throw new RegexError("Invalid character class name");
-        set = union(set, createByteSet(CLASSES[name]));
-        this.position = posixClass.lastIndex;
-        continue;
-      }
-      const from = this.parseBracketChar();
-      let to = from;
-      if (
-        this.source[this.position] === "-" &&
-        this.source[this.position + 1] !== "]" &&
-        this.position + 1 < this.source.length
-      ) {
-        this.position++;
-        to = this.parseBracketChar();
-        if (to < from) throw new RegexError("Invalid range end");
-      }
-      set = union(
-        set,
-        createByteSet((code) => code >= from && code <= to),
-      );
-    }
+    // A `]` that comes first is a member of the set.
+    do {
+      set = union(set, this.parseNamedClass() ?? this.parseCharOrRange());
+    } while (this.source[this.position] !== "]");
     this.position++;
     // Add the other case before inverting the set, so that `[^a]` also excludes `A`.
     const foldedSet = this.syntax.ignoreCase ? foldCase(set) : set;
     return isInverse ? inverse(foldedSet) : foldedSet;
+  }
+
+  /** Parses a class such as `[:alpha:]`. Returns undefined if none follows. */
+  private parseNamedClass(): ByteSet | undefined {
+    const posixClass = /\[:(\w*):\]/y;
+    posixClass.lastIndex = this.position;
+    const name = posixClass.exec(this.source)?.[1];
+    if (name === undefined) return undefined;
+    if (!Object.hasOwn(CLASSES, name)) throw new RegexError("Invalid character class name");
+    this.position = posixClass.lastIndex;
+    return createByteSet(CLASSES[name]);
+  }
+
+  private parseCharOrRange(): ByteSet {
+    const from = this.parseBracketChar();
+    let to = from;
+    const afterDash = this.source[this.position + 1];
+    const isRange = this.source[this.position] === "-" && afterDash !== undefined && afterDash !== "]";
+    if (isRange) {
+      this.position++;
+      to = this.parseBracketChar();
+      if (to < from) throw new RegexError("Invalid range end");
+    }
+    return createByteSet((code) => code >= from && code <= to);
   }
 
   /** Parses one character of a bracket expression. */

@@ -1,5 +1,5 @@
 import { SystemError } from "../../../errors.js";
-import type { Process, Program } from "../../../program.js";
+import type { Process, Program, ProgramOutput } from "../../../program.js";
 import { printError, withErrorExitCode } from "../../complain.js";
 import { CommandError, readOptions } from "../../options.js";
 import { openOutputFile } from "../../streams.js";
@@ -16,20 +16,43 @@ function withoutSuffix(args: readonly string[]): { readonly args: readonly strin
   let suffix = "";
   const extractInPlaceOption = (word: string, i: number): string => {
     const [, letters, value] = /^(?:-([nrEsuz]*)i|--in-place=?)(.*)$/s.exec(word) ?? [];
-    if (value === undefined || i === 0 || /^-[ef]$/.test(args[i - 1])) return word;
+    const isOptionValue = i > 0 && /^-[ef]$/.test(args[i - 1]);
+    if (value === undefined || i === 0 || isOptionValue) return word;
     suffix = value;
     return `-${letters ?? ""}i`;
   };
   return { args: args.map(extractInPlaceOption), suffix };
 }
 
-/** `-i`: replaces each file with the script's output. */
+interface SedResult {
+  /** Whether an input could not be read. */
+  readonly hasFailed: boolean;
+  /** The exit code of `q` or `Q`, if the script has quit. */
+  readonly code: number | undefined;
+}
+
+/** Processes the inputs in order, until the script quits. */
+async function runUntilQuit<T>(inputs: readonly T[], run: (input: T) => Promise<SedResult>): Promise<SedResult> {
+  let hasFailed = false;
+  for (const input of inputs) {
+    const result = await run(input);
+    hasFailed ||= result.hasFailed;
+    if (result.code !== undefined) return { hasFailed, code: result.code };
+  }
+  return { hasFailed, code: undefined };
+}
+
+/** Names the backup of a file. A `*` in the suffix is replaced with the file's name. */
+const backupPath = (path: string, suffix: string): string =>
+  suffix.includes("*") ? path.replace(/[^/]*$/, (name) => suffix.replaceAll("*", name)) : path + suffix;
+
+/** `-i`: replaces a file with the script's output. With a suffix, keeps the original file as a backup. */
 async function editInPlace(
   process: Process,
   path: string,
   suffix: string,
-  run: (source: LineSource, output: ReturnType<typeof openOutputFile>) => Promise<number | undefined>,
-) {
+  run: (source: LineSource, output: ProgramOutput) => Promise<SedResult>,
+): Promise<SedResult> {
   const { files } = process;
   if (files.kind(path) !== "file") {
     await printError(
@@ -38,6 +61,7 @@ async function editInPlace(
     );
     return { hasFailed: true, code: undefined };
   }
+
   const { mode, uid, gid } = files.stat(path);
   const temporary = `${path}${process.pid.toString(36).padStart(6, "X")}`;
   let output: ReturnType<typeof openOutputFile>;
@@ -47,19 +71,15 @@ async function editInPlace(
     if (!(error instanceof SystemError)) throw error;
     throw new CommandError(`can't create temp file '${path}XXXXXX': ${error.message}`);
   }
+
   try {
     files.setMode(temporary, mode);
     if (files.user.uid === 0) files.setOwner(temporary, uid, gid);
     const source = new LineSource(process, [path], "\n");
-    const code = await run(source, output);
-    // Keep the original file as a backup. A `*` in the suffix is replaced with the file's name.
-    if (suffix !== "")
-      files.rename(
-        path,
-        suffix.includes("*") ? path.replace(/[^/]*$/, (name) => suffix.replaceAll("*", name)) : path + suffix,
-      );
+    const result = await run(source, output);
+    if (suffix !== "") files.rename(path, backupPath(path, suffix));
     files.rename(temporary, path);
-    return { hasFailed: source.hasFailed, code };
+    return result;
   } catch (error) {
     if (files.kind(temporary)) files.remove(temporary);
     throw error instanceof SystemError
@@ -77,10 +97,11 @@ export const sed: Program = withErrorExitCode(1, async (process) => {
     "n,quiet,silent E,regexp-extended s,separate u,posix,unbuffered z,null-data --version e,expression: f,file: ri",
   );
   if (options.has("version")) {
-    // some scripts read the version to know which sed it is
+    // Some scripts read the version to find out which sed they are using.
     await process.stdout.write(isGnu(process.files) ? "sed (GNU sed) 4.9\n" : "This is not GNU sed version 4.0\n");
     return 0;
   }
+
   const { lines, words: paths } = await readProgram(process, options, "no script");
   const script = lines.join("\n");
   const commands: readonly SedCommand[] = new ScriptParser(script, {
@@ -91,31 +112,26 @@ export const sed: Program = withErrorExitCode(1, async (process) => {
   // A first line of `#n` has the same effect as -n.
   const isSilent = options.has("n") || /^#n(\n|$)/.test(script);
   const files = new SedFiles(process, commands);
-  const run = (source: LineSource, output: SedOutput): Promise<number | undefined> =>
-    new Sed(process, { commands, isSilent }, source, files, output).run();
-  let hasFailed = false;
-  let code: number | undefined;
-  if (options.has("i"))
-    for (const path of paths) {
-      const result = await editInPlace(process, path, suffix, (source, output) =>
-        run(source, new SedOutput(output, terminator)),
-      );
-      hasFailed ||= result.hasFailed;
-      code ??= result.code;
-      if (code !== undefined) break;
-    }
-  else {
+  const run = async (source: LineSource, output: SedOutput): Promise<SedResult> => {
+    const code = await new Sed(process, { commands, isSilent }, source, files, output).run();
+    return { hasFailed: source.hasFailed, code };
+  };
+
+  let result: SedResult;
+  if (options.has("i")) {
+    const runToFile = (source: LineSource, file: ProgramOutput): Promise<SedResult> =>
+      run(source, new SedOutput(file, terminator));
+    result = await runUntilQuit(paths, (path) => editInPlace(process, path, suffix, runToFile));
+  } else {
     const output = new SedOutput(process.stdout, terminator);
     const inputs = paths.length > 0 ? paths : ["-"];
-    for (const group of options.has("s") ? inputs.map((path) => [path]) : [inputs]) {
-      const source = new LineSource(process, group, terminator);
-      code = await run(source, output);
-      hasFailed ||= source.hasFailed;
-      if (code !== undefined) break;
-    }
+    // The inputs form one stream of lines, unless `-s` separates them.
+    const streams = options.has("s") ? inputs.map((path) => [path]) : [inputs];
+    result = await runUntilQuit(streams, (stream) => run(new LineSource(process, stream, terminator), output));
   }
   await files.close();
-  if (code) return code;
-  if (!hasFailed) return 0;
+
+  if (result.code) return result.code;
+  if (!result.hasFailed) return 0;
   return isGnu(process.files) ? 2 : 1;
 });

@@ -32,6 +32,12 @@ export class SedOutput {
   }
 }
 
+/** Returns the file of a `w` command, or of the `w` flag of `s`. */
+function outputPathOf({ action }: SedCommand): string | undefined {
+  if (action.name === "w") return action.file;
+  return action.name === "s" ? action.substitution.file : undefined;
+}
+
 /**
  * The files that a script writes with `w`. Each is truncated once at startup. `/dev/stdout` is excluded, so that it
  * stays in order with the normal output.
@@ -40,8 +46,7 @@ export class SedFiles {
   private readonly files = new Map<string, { readonly output: SedOutput; close(): void }>();
 
   constructor(process: Process, commands: readonly SedCommand[]) {
-    for (const { action } of commands) {
-      const path = action.name === "w" ? action.file : action.name === "s" ? action.substitution.file : undefined;
+    for (const path of commands.map(outputPathOf)) {
       if (path === undefined || path === "/dev/stdout" || this.files.has(path)) continue;
       const file = openOutputFile(process, path);
       this.files.set(path, { output: new SedOutput(file, "\n"), close: file.close });

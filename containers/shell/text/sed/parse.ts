@@ -5,6 +5,9 @@ import { TextScanner } from "../scanner.js";
 import { decodeSedEscapes, parseReplacementParts } from "./replace.js";
 import type { Action, Jump, SedAddress, SedCommand } from "./script.js";
 
+/** Matches the rest of a bracket expression after `[`, including a leading `]` and classes such as `[:alpha:]`. */
+const BRACKET_EXPRESSION_REST = /\^?\]?(?:\[([:.=])[^\]]*\1\]|[^\]])*\]/y;
+
 /**
  * Parses a sed script into a flat list of commands. A `{` command stores the index of the matching `}`. A branch
  * command (`b`, `t` or `T`) stores the index of the command after its label.
@@ -12,6 +15,9 @@ import type { Action, Jump, SedAddress, SedCommand } from "./script.js";
 export class ScriptParser extends TextScanner {
   private readonly commands: SedCommand[] = [];
   private readonly labels = new Map<string, number>();
+  private readonly openBlocks: Jump[] = [];
+  /** The branch commands. Their labels are resolved after the whole script has been read. */
+  private readonly branches: { readonly label: string; readonly action: Jump }[] = [];
 
   constructor(
     source: string,
@@ -21,42 +27,58 @@ export class ScriptParser extends TextScanner {
   }
 
   parse(): readonly SedCommand[] {
-    const openBlocks: Jump[] = [];
-    const jumps: { readonly label: string; readonly action: Jump }[] = [];
-    for (this.match(/[\s;]*/y); this.position < this.source.length; this.match(/[\s;]*/y)) {
-      const from = this.parseAddress();
-      let to: SedAddress | undefined;
-      if (from && this.match(/[ \t]*,[ \t]*/y)) {
-        to = this.parseAddress(true);
-        if (!to) throw new CommandError("unexpected ','");
-      }
-      this.match(/[ \t]*/y);
-      const isInverse = this.match(/(?:![ \t]*)+/y) !== "";
-      const name = this.source[this.position++];
-      if (name === undefined) throw new CommandError("missing command");
-      if (name === "#") this.match(/[^\n]*/y);
-      else if (name === ":") this.labels.set(this.match(/[ \t]*[^\s;]*/y).trim(), this.commands.length);
-      else {
-        const action = this.parseAction(name);
-        if (action.name === "{") openBlocks.push(action);
-        else if (action.name === "}") {
-          const block = openBlocks.pop();
-          if (!block) throw new CommandError("unexpected '}'");
-          block.to = this.commands.length;
-        } else if (action.name === "b" || action.name === "t" || action.name === "T")
-          jumps.push({ label: this.match(/[ \t]*[^\s;}]*/y).trim(), action });
-        this.commands.push({ from, to, isInverse, action, index: this.commands.length });
-        // Braces need no terminator, and a, i, c, r and w consume the rest of the line.
-        if (!/[{}aicrw]/.test(name)) this.expectCommandEnd();
-      }
+    this.skipSeparators();
+    while (this.position < this.source.length) {
+      this.parseCommand();
+      this.skipSeparators();
     }
-    if (openBlocks.length > 0) throw new CommandError("unmatched '{'");
-    for (const { label, action } of jumps) {
+    if (this.openBlocks.length > 0) throw new CommandError("unmatched '{'");
+
+    for (const { label, action } of this.branches) {
       const target = label === "" ? this.commands.length : this.labels.get(label);
       if (target === undefined) throw new CommandError(`can't find label for jump to '${fromBinaryString(label)}'`);
       action.to = target;
     }
     return this.commands;
+  }
+
+  private skipSeparators(): void {
+    this.match(/[\s;]*/y);
+  }
+
+  /** Parses a command with its addresses, or a comment or label. */
+  private parseCommand(): void {
+    const from = this.parseAddress();
+    let to: SedAddress | undefined;
+    if (from && this.match(/[ \t]*,[ \t]*/y)) {
+      to = this.parseAddress(true);
+      if (!to) throw new CommandError("unexpected ','");
+    }
+    this.match(/[ \t]*/y);
+    const isInverse = this.match(/(?:![ \t]*)+/y) !== "";
+
+    const name = this.source[this.position++];
+    if (name === undefined) throw new CommandError("missing command");
+    if (name === "#") this.match(/[^\n]*/y);
+    else if (name === ":") this.labels.set(this.match(/[ \t]*[^\s;]*/y).trim(), this.commands.length);
+    else {
+      const action = this.parseAction(name);
+      this.trackControlFlow(action);
+      this.commands.push({ from, to, isInverse, action, index: this.commands.length });
+      // Braces need no terminator, and a, i, c, r and w consume the rest of the line.
+      if (!/[{}aicrw]/.test(name)) this.expectCommandEnd();
+    }
+  }
+
+  /** Pairs up the braces of blocks, and reads the label of a branch. */
+  private trackControlFlow(action: Action): void {
+    if (action.name === "{") this.openBlocks.push(action);
+    else if (action.name === "}") {
+      const block = this.openBlocks.pop();
+      if (!block) throw new CommandError("unexpected '}'");
+      block.to = this.commands.length;
+    } else if (action.name === "b" || action.name === "t" || action.name === "T")
+      this.branches.push({ label: this.match(/[ \t]*[^\s;}]*/y).trim(), action });
   }
 
   /** Reads the end of a command: a semicolon, a newline, a closing brace or a comment. */
@@ -81,10 +103,11 @@ export class ScriptParser extends TextScanner {
     // A regex address is `/regex/`, or `\cregexc` with any delimiter c.
     if (!this.match(/\/|\\(?=[^\n])/y)) return undefined;
     const delimiter = this.source[this.position - 1] === "/" ? "/" : this.source[this.position++];
-    const source = this.readUntil(delimiter, true);
+    const source = this.readUntil(delimiter, "regex");
     return { kind: "regex", regex: this.compileRegex(source, this.match(/[IM]*/y)) };
   }
 
+  /** Returns undefined for an empty source, which stands for the most recently used regular expression. */
   private compileRegex(source: string, flags: string): Regex | undefined {
     return source === ""
       ? undefined
@@ -92,20 +115,25 @@ export class ScriptParser extends TextScanner {
   }
 
   /** Reads up to the next unescaped `delimiter`. In a regular expression, a delimiter inside `[…]` does not count. */
-  private readUntil(delimiter: string, isRegex: boolean): string {
+  private readUntil(delimiter: string, content: "regex" | "text"): string {
+    const isRegex = content === "regex";
     let text = "";
     while (this.position < this.source.length) {
       const char = this.source[this.position++];
       if (char === delimiter) return text;
-      if (char === "\\") {
-        const next = this.source[this.position++] ?? "";
-        // an escaped delimiter that is also a metacharacter stays escaped
-        text += next === delimiter && !(isRegex && /[.*[\]^$]/.test(delimiter)) ? delimiter : char + next;
-      } else if (char === "[" && isRegex) text += char + this.match(/\^?\]?(?:\[([:.=])[^\]]*\1\]|[^\]])*\]/y);
+      if (char === "\\") text += this.readEscape(delimiter, isRegex);
+      else if (char === "[" && isRegex) text += char + this.match(BRACKET_EXPRESSION_REST);
       else if (char === "\n" && isRegex) break;
       else text += char;
     }
     throw new CommandError(`unmatched '${fromBinaryString(delimiter)}'`);
+  }
+
+  /** Reads the character after a backslash. Only a delimiter that is not a metacharacter loses its backslash. */
+  private readEscape(delimiter: string, isRegex: boolean): string {
+    const next = this.source[this.position++] ?? "";
+    const isMetacharacter = isRegex && /[.*[\]^$]/.test(delimiter);
+    return next === delimiter && !isMetacharacter ? delimiter : `\\${next}`;
   }
 
   private parseAction(name: string): Action {
@@ -150,14 +178,15 @@ export class ScriptParser extends TextScanner {
     const delimiter = this.source[this.position++];
     if (delimiter === undefined || delimiter === "\n" || delimiter === "\\")
       throw new CommandError("bad delimiter in substitution expression");
-    const source = this.readUntil(delimiter, true);
-    const replacement = this.readUntil(delimiter, false);
+    const source = this.readUntil(delimiter, "regex");
+    const replacement = this.readUntil(delimiter, "text");
     const flags = this.match(/(?:[gpiImM]|\d+)*/y);
     const file = this.match(/w[^\n]*/y)
       .slice(1)
       .trim();
     if (/[a-zA-Z]/.test(this.source[this.position] ?? ""))
       throw new CommandError("bad option in substitution expression");
+
     const regex = this.compileRegex(source, flags);
     const parts = parseReplacementParts(replacement);
     const highestGroup = Math.max(
@@ -182,8 +211,8 @@ export class ScriptParser extends TextScanner {
 
   private parseTranslation(): Action {
     const delimiter = this.source[this.position++] ?? "";
-    const from = decodeSedEscapes(this.readUntil(delimiter, false));
-    const to = decodeSedEscapes(this.readUntil(delimiter, false));
+    const from = decodeSedEscapes(this.readUntil(delimiter, "text"));
+    const to = decodeSedEscapes(this.readUntil(delimiter, "text"));
     if (from.length !== to.length) throw new CommandError("strings for 'y' command are different lengths");
     return { name: "y", map: new Map([...from].map((char, i) => [char, to[i]])) };
   }

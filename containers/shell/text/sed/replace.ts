@@ -16,19 +16,23 @@ export function parseReplacementParts(text: string): ReplacementPart[] {
     literal = "";
     parts.push(part);
   };
-  for (let index = 0; index < text.length; index++) {
-    const char = text[index];
-    if (char === "&") add({ group: 0 });
-    else if (char !== "\\" || index + 1 === text.length) literal += char;
-    else {
-      const next = text[++index];
-      if (/\d/.test(next)) add({ group: Number(next) });
-      else if (/[ULulE]/.test(next)) add({ change: next as CaseChange });
-      else literal += CHARS[next] ?? next;
-    }
+  // Each token is a character or an escape. A trailing backslash counts as a character.
+  for (const [token, escaped] of text.matchAll(/\\(.)|./gs)) {
+    if (token === "&") add({ group: 0 });
+    else if (escaped === undefined) literal += token;
+    else if (/\d/.test(escaped)) add({ group: Number(escaped) });
+    else if (/[ULulE]/.test(escaped)) add({ change: escaped as CaseChange });
+    else literal += CHARS[escaped] ?? escaped;
   }
   if (literal !== "") parts.push(literal);
   return parts;
+}
+
+/** Changes the case of ASCII letters only. */
+function changeCase(text: string, change: CaseChange | undefined): string {
+  if (change === "U" || change === "u") return text.replace(/[a-z]+/g, (letters) => letters.toUpperCase());
+  if (change === "L" || change === "l") return text.replace(/[A-Z]+/g, (letters) => letters.toLowerCase());
+  return text;
 }
 
 /** Builds the replacement for a match. `\U` and `\L` change the case until `\E`; `\u` and `\l` change one character. */
@@ -43,13 +47,9 @@ function expandReplacement(parts: readonly ReplacementPart[], { groups }: RegexM
       continue;
     }
     let text = typeof part === "string" ? part : (groups[part.group] ?? "");
-    if (ongoingCase === "U") text = text.replace(/[a-z]+/g, (letters) => letters.toUpperCase());
-    if (ongoingCase === "L") text = text.replace(/[A-Z]+/g, (letters) => letters.toLowerCase());
+    text = changeCase(text, ongoingCase);
     if (nextCharCase && text !== "") {
-      const first = text[0];
-      text =
-        (/[a-z]/i.test(first) ? (nextCharCase === "u" ? first.toUpperCase() : first.toLowerCase()) : first) +
-        text.slice(1);
+      text = changeCase(text[0], nextCharCase) + text.slice(1);
       nextCharCase = undefined;
     }
     result += text;
@@ -74,14 +74,17 @@ export function replace(
     const isEmpty = match.end === match.start;
     result += text.slice(index, match.start);
     // Ignore an empty match that starts where the previous match ended.
-    if (!(isEmpty && match.start === previousMatchEnd)) {
-      const isWanted = ++matchCount >= nth;
-      result += isWanted ? expandReplacement(parts, match) : text.slice(match.start, match.end);
-      if (isWanted) replacedCount++;
-    }
-    index = previousMatchEnd = match.end;
+    const isIgnored = isEmpty && match.start === previousMatchEnd;
+    if (!isIgnored) matchCount++;
+    if (!isIgnored && matchCount >= nth) {
+      result += expandReplacement(parts, match);
+      replacedCount++;
+    } else result += text.slice(match.start, match.end);
+
+    previousMatchEnd = match.end;
     // After an empty match, copy one character, so that the search advances.
-    if (isEmpty) result += text.slice(index, ++index);
+    index = isEmpty ? match.end + 1 : match.end;
+    result += text.slice(match.end, index);
     if (replacedCount > 0 && !isGlobal) break;
   }
   return replacedCount > 0 ? { text: result + text.slice(index), count: replacedCount } : undefined;

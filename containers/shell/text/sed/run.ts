@@ -8,7 +8,7 @@ import type { Regex } from "../regex.js";
 import type { LineSource } from "./lines.js";
 import { formatUnambiguous, type SedFiles, type SedOutput } from "./output.js";
 import { replace } from "./replace.js";
-import type { FileAction, SedAddress, SedCommand, Substitution, TextAction } from "./script.js";
+import type { Action, FileAction, SedAddress, SedCommand, Substitution, TextAction } from "./script.js";
 
 function joinLines(left: string, right: string): string {
   if (left.length + right.length > MAX_VALUE_LENGTH) throw new OutOfMemory();
@@ -27,6 +27,23 @@ const SPACE_COMMANDS: Readonly<
   z: (_, hold) => ["", hold],
 };
 
+/**
+ * How a cycle ends: "finished" at the script's end, "deleted" if automatic printing is skipped, "restart" to run again
+ * without reading a line (`D`), or with the exit code of `q` or `Q`.
+ */
+type SedCycleOutcome = "finished" | "deleted" | "restart" | { readonly code: number; readonly prints: boolean };
+
+const allowsAutoPrint = (outcome: SedCycleOutcome): boolean =>
+  typeof outcome === "object" ? outcome.prints : outcome === "finished";
+
+/** Returns the last line of a range that starts at `firstLine`, or undefined if it is not known in advance. */
+function lastLineOfRange(to: SedAddress, firstLine: number): number | undefined {
+  if (to.kind === "line") return to.line;
+  if (to.kind === "more") return firstLine + to.lines;
+  if (to.kind === "multiple") return to.of > 0 ? Math.ceil(firstLine / to.of) * to.of : firstLine;
+  return undefined;
+}
+
 /** One run of a script over some lines. */
 export class Sed {
   private pattern = "";
@@ -37,6 +54,8 @@ export class Sed {
   /** Output for the end of the cycle, from `a` and `r`. */
   private appendQueue: (TextAction | FileAction)[] = [];
   private lastRegex: Regex | undefined;
+  /** Whether `s` has replaced anything since the start of the cycle, or since the last `t` or `T`. */
+  private hasReplaced = false;
   /**
    * The address ranges that have started but not ended. Each maps a command's index to the range's last line number, or
    * to undefined if that is not known in advance.
@@ -74,10 +93,9 @@ export class Sed {
         this.pattern = line;
       }
       const outcome = await this.cycle();
-      if ((outcome === "over" || (typeof outcome === "object" && outcome.prints)) && !this.script.isSilent)
-        await this.print(this.pattern);
+      if (allowsAutoPrint(outcome) && !this.script.isSilent) await this.print(this.pattern);
       await this.printQueue();
-      reusesPatternSpace = outcome === "again";
+      reusesPatternSpace = outcome === "restart";
       if (typeof outcome === "object") code = outcome.code;
       // Flush before waiting for more input, so that the next command in a pipeline gets its lines without delay.
       if (this.source.needsInput) await this.output.flush();
@@ -86,113 +104,133 @@ export class Sed {
     return code;
   }
 
-  /**
-   * Runs the script on the pattern space. Returns "over" at the script's end, "deleted" if automatic printing is
-   * skipped, "again" to restart without reading a line (`D`), or the exit code of `q` or `Q`.
-   */
-  private async cycle(): Promise<"over" | "deleted" | "again" | { readonly code: number; readonly prints: boolean }> {
-    const { source } = this;
+  /** Runs the script on the pattern space. */
+  private async cycle(): Promise<SedCycleOutcome> {
     const { commands } = this.script;
-    let hasReplaced = false;
+    this.hasReplaced = false;
     for (let index = 0; index < commands.length; index++) {
       this.recordMemoryGrowth();
       const command = commands[index];
       const { action } = command;
-      const isAddressed = command.from ? await this.appliesToLine(command) : true;
+      const isAddressed = !command.from || (await this.appliesToLine(command));
       const shouldRun = command.isInverse ? !isAddressed : isAddressed;
       if (!shouldRun) {
         if (action.name === "{") index = action.to;
         continue;
       }
+
       switch (action.name) {
         case "b":
         case "t":
         case "T":
-          // `b` always jumps, `t` only after a substitution, and `T` only without one.
-          if (action.name === "b" || (action.name === "t" ? hasReplaced : !hasReplaced)) index = action.to - 1;
-          if (action.name !== "b") hasReplaced = false;
+          // Subtract one, because the loop increments the index.
+          if (this.evaluateBranch(action.name)) index = action.to - 1;
           await this.process.turn();
           break;
-        case "=":
-          await this.output.text(`${source.lineNumber}\n`);
-          break;
-        case "F":
-          await this.output.text(`${toBinaryString(source.path)}\n`);
-          break;
-        case "a":
-        case "r":
-          this.appendQueue.push(action);
-          break;
-        case "i":
-          await this.output.text(action.text);
-          break;
         case "c":
-          // For a range, the text is printed only at its last line.
-          if (command.isInverse || !this.ranges.has(command.index)) await this.output.text(action.text);
-          return "deleted";
+          return this.changeLines(command, action.text);
         case "d":
           return "deleted";
-        case "D": {
-          const end = this.pattern.indexOf("\n");
-          if (end < 0) return "deleted";
-          this.pattern = this.pattern.slice(end + 1);
-          return "again";
-        }
-        case "l":
-          await this.output.text(formatUnambiguous(this.pattern));
-          break;
-        case "n": {
-          if (await source.isLast()) return "over";
-          if (!this.script.isSilent) await this.print(this.pattern);
-          await this.printQueue();
-          this.pattern = (await source.next()) ?? "";
-          break;
-        }
-        case "N": {
-          if (await source.isLast()) return "over";
-          await this.printQueue();
-          this.pattern = joinLines(this.pattern, (await source.next()) ?? "");
-          break;
-        }
-        case "p":
-          await this.print(this.pattern);
-          break;
-        case "P":
-          if (this.pattern.includes("\n")) await this.output.text(`${this.pattern.split("\n", 1)[0]}\n`);
-          else await this.print(this.pattern);
+        case "D":
+          return this.deleteFirstLine();
+        case "n":
+        case "N":
+          if (await this.source.isLast()) return "finished";
+          await this.readNextLine(action.name);
           break;
         case "q":
         case "Q":
           return { code: action.code, prints: action.name === "q" };
-        case "w":
-          await this.writeTo(action.file);
-          break;
-        case "y":
-          this.pattern = this.pattern.replace(/[\s\S]/g, (char) => action.map.get(char) ?? char);
-          break;
-        case "s":
-          hasReplaced = (await this.substitute(action.substitution)) || hasReplaced;
-          break;
-        case "{":
-        case "}":
-          break;
-        default:
-          [this.pattern, this.hold] = SPACE_COMMANDS[action.name](this.pattern, this.hold);
+        default: {
+          const wait = this.runSimpleAction(action);
+          if (wait) await wait;
+        }
       }
     }
-    return "over";
+    return "finished";
   }
 
-  private async substitute(substitution: Substitution): Promise<boolean> {
+  /**
+   * Returns whether to jump: always for `b`, after a replacement for `t`, and without one for `T`. The last two also
+   * reset `hasReplaced`.
+   */
+  private evaluateBranch(name: string): boolean {
+    if (name === "b") return true;
+    const { hasReplaced } = this;
+    this.hasReplaced = false;
+    return name === "t" ? hasReplaced : !hasReplaced;
+  }
+
+  private async changeLines(command: SedCommand, text: string): Promise<SedCycleOutcome> {
+    // For a range, the text is printed only at its last line.
+    if (command.isInverse || !this.ranges.has(command.index)) await this.output.text(text);
+    return "deleted";
+  }
+
+  private deleteFirstLine(): SedCycleOutcome {
+    const end = this.pattern.indexOf("\n");
+    if (end < 0) return "deleted";
+    this.pattern = this.pattern.slice(end + 1);
+    return "restart";
+  }
+
+  /** `n` replaces the pattern space with the next line, and `N` appends that line. */
+  private async readNextLine(name: "n" | "N"): Promise<void> {
+    if (name === "n" && !this.script.isSilent) await this.print(this.pattern);
+    await this.printQueue();
+    const line = (await this.source.next()) ?? "";
+    this.pattern = name === "n" ? line : joinLines(this.pattern, line);
+  }
+
+  /** Runs an action that does not affect the control flow. Returns a promise if the action may write output. */
+  private runSimpleAction(action: Action): Promise<void> | undefined {
+    const { source, output, pattern } = this;
+    switch (action.name) {
+      case "=":
+        return output.text(`${source.lineNumber}\n`);
+      case "F":
+        return output.text(`${toBinaryString(source.path)}\n`);
+      case "i":
+        return output.text(action.text);
+      case "l":
+        return output.text(formatUnambiguous(pattern));
+      case "p":
+        return this.print(pattern);
+      case "P":
+        return pattern.includes("\n") ? output.text(`${pattern.split("\n", 1)[0]}\n`) : this.print(pattern);
+      case "w":
+        return this.writeTo(action.file);
+      case "s":
+        return this.substitute(action.substitution);
+      case "a":
+      case "r":
+        this.appendQueue.push(action);
+        break;
+      case "y":
+        this.pattern = this.pattern.replace(/[\s\S]/g, (char) => action.map.get(char) ?? char);
+        break;
+      case "g":
+      case "G":
+      case "h":
+      case "H":
+      case "x":
+      case "z":
+        [this.pattern, this.hold] = SPACE_COMMANDS[action.name](this.pattern, this.hold);
+    }
+    return undefined;
+  }
+
+  private async substitute(substitution: Substitution): Promise<void> {
     const result = replace(this.pattern, this.resolveRegex(substitution.regex), substitution)?.text;
-    if (result === undefined) return false;
+    if (result === undefined) return;
     if (result.length > MAX_VALUE_LENGTH) throw new OutOfMemory();
     this.pattern = result;
+    this.hasReplaced = true;
     if (substitution.prints) await this.print(result);
     if (substitution.file !== undefined) await this.writeTo(substitution.file);
-    return true;
   }
 
+  /** An empty regular expression, which is passed as undefined, stands for the most recently used one. */
   private resolveRegex(regex: Regex | undefined): Regex {
     const resolved = regex ?? this.lastRegex;
     if (!resolved) throw new CommandError("no previous regexp");
@@ -214,18 +252,19 @@ export class Sed {
 
   /** Whether a command's address selects the current line. Also starts and ends the command's range. */
   private async appliesToLine({ from, to, index }: SedCommand): Promise<boolean> {
-    if (!from || !to) return !from || this.matchesAddress(from);
+    if (!from) return true;
+    if (!to) return this.matchesAddress(from);
+
     const { lineNumber } = this.source;
     if (this.ranges.has(index)) {
       const end = this.ranges.get(index);
-      if (end !== undefined ? lineNumber >= end : await this.matchesAddress(to)) this.ranges.delete(index);
+      const hasEnded = end !== undefined ? lineNumber >= end : await this.matchesAddress(to);
+      if (hasEnded) this.ranges.delete(index);
       return end === undefined || lineNumber <= end;
     }
+
     if (!(await this.matchesAddress(from))) return false;
-    let end: number | undefined;
-    if (to.kind === "line") end = to.line;
-    if (to.kind === "more") end = lineNumber + to.lines;
-    if (to.kind === "multiple") end = to.of > 0 ? Math.ceil(lineNumber / to.of) * to.of : lineNumber;
+    const end = lastLineOfRange(to, lineNumber);
     const continuesAfterThisLine =
       end !== undefined ? end > lineNumber : to.kind !== "last" || !(await this.source.isLast());
     if (continuesAfterThisLine) this.ranges.set(index, end);
@@ -248,7 +287,7 @@ export class Sed {
           for await (const line of eachLine(this.process, openInput(this.process, action.file)))
             await this.output.text(`${line}\n`);
         } catch (error) {
-          // a missing file counts as empty
+          // A missing file counts as empty.
           if (!(error instanceof SystemError)) throw error;
         }
     }

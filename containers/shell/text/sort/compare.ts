@@ -11,7 +11,7 @@ interface SortKeyPosition {
   /** Ignores the spaces before the field. */
   readonly skipsBlanks: boolean;
 }
-interface SortKey {
+export interface SortKey {
   readonly from: SortKeyPosition;
   readonly to: SortKeyPosition | undefined;
   /** The comparison options for this key. If empty, the global options apply. */
@@ -34,19 +34,23 @@ export function readKey(text: string): SortKey {
   };
 }
 
+function findFieldEnd(line: string, start: number, separator: string | undefined): number {
+  if (separator !== undefined) {
+    const separatorIndex = line.indexOf(separator, start);
+    return separatorIndex < 0 ? line.length : separatorIndex;
+  }
+  let end = start;
+  while (end < line.length && /[ \t]/.test(line[end])) end++;
+  while (end < line.length && !/[ \t]/.test(line[end])) end++;
+  return end;
+}
+
 /** Returns the start and end offsets of each field. If no separator is given, a field includes the blanks before it. */
 function findFieldBounds(line: string, separator: string | undefined): readonly (readonly [number, number])[] {
   const fields: [number, number][] = [];
   let index = 0;
   while (index <= line.length) {
-    let end = index;
-    if (separator === undefined) {
-      while (end < line.length && /[ \t]/.test(line[end])) end++;
-      while (end < line.length && !/[ \t]/.test(line[end])) end++;
-    } else {
-      end = line.indexOf(separator, index);
-      if (end < 0) end = line.length;
-    }
+    const end = findFieldEnd(line, index, separator);
     fields.push([index, end]);
     if (end >= line.length) break;
     index = separator === undefined ? end : end + separator.length;
@@ -64,9 +68,9 @@ export function extractKey(line: string, { from, to }: SortKey, separator: strin
     return start + char;
   };
   const begin = toOffset(from) - 1;
+  if (to === undefined) return line.slice(begin);
   // An end position without a character number (0) means the end of that field.
-  const end =
-    to === undefined ? line.length : to.char === 0 ? (fields[to.field - 1]?.[1] ?? line.length) : toOffset(to);
+  const end = to.char === 0 ? (fields[to.field - 1]?.[1] ?? line.length) : toOffset(to);
   return line.slice(begin, Math.max(begin, end));
 }
 
@@ -75,11 +79,8 @@ const UNITS = "KMGTPEZY";
 /** Returns the sort value for `-h`. Each unit weighs 1e15 times the previous one, so `2000K` sorts before `1M`. */
 function humanSizeValue(text: string): number {
   const [, sign, digits, unit = ""] = /^\s*(-?)(\d*(?:\.\d*)?)([kKMGTPEZY]?)/.exec(text) ?? [];
-  return (
-    (sign === "-" ? -1 : 1) *
-    (Number(digits) || 0) *
-    1e15 ** (UNITS.indexOf(unit.toUpperCase()) + (unit === "" ? 0 : 1))
-  );
+  const unitRank = unit === "" ? 0 : UNITS.indexOf(unit.toUpperCase()) + 1;
+  return (sign === "-" ? -1 : 1) * (Number(digits) || 0) * 1e15 ** unitRank;
 }
 /** Returns the sort value for `-g`. Non-numeric strings sort first. */
 function floatValue(text: string): number {

@@ -1,11 +1,11 @@
 import type { Process, Program } from "../../../program.js";
 import { printError, withErrorExitCode } from "../../complain.js";
 import { STRING_OVERHEAD } from "../../memory.js";
-import { readOptions, UsageError } from "../../options.js";
+import { type CommandOptions, readOptions, UsageError } from "../../options.js";
 import { openOutputFile } from "../../streams.js";
 import { isGnu } from "../../users.js";
 import { allLines, BufferedOutput, eachFile, toBinaryString } from "../bytes.js";
-import { createSortValueGetter, extractKey, readKey, type SortValue } from "./compare.js";
+import { createSortValueGetter, extractKey, readKey, type SortKey, type SortValue } from "./compare.js";
 
 /** Compares two lines by index. Sorting indexes instead of lines saves memory. */
 type LineComparison = (left: number, right: number) => number;
@@ -22,13 +22,11 @@ async function mergeSort(process: Process, count: number, compare: LineCompariso
   }
   let to = new Uint32Array(count);
   for (let run = RUN_LENGTH; run < count; run *= 2) {
-    for (let start = 0; start < count; start += 2 * run)
-      await merge(
-        process,
-        [from, to],
-        [start, Math.min(start + run, count), Math.min(start + 2 * run, count)],
-        compare,
-      );
+    for (let start = 0; start < count; start += 2 * run) {
+      const middle = Math.min(start + run, count);
+      const end = Math.min(start + 2 * run, count);
+      await merge(process, from, to, { start, middle, end }, compare);
+    }
     [from, to] = [to, from];
   }
   return from;
@@ -37,14 +35,16 @@ async function mergeSort(process: Process, count: number, compare: LineCompariso
 /** Merges two neighbouring runs of one list into the other list. */
 async function merge(
   process: Process,
-  [from, to]: readonly [Uint32Array, Uint32Array],
-  [start, middle, end]: readonly [number, number, number],
+  from: Uint32Array,
+  to: Uint32Array,
+  { start, middle, end }: { start: number; middle: number; end: number },
   compare: LineComparison,
 ): Promise<void> {
-  let i = start;
-  let j = middle;
+  let left = start;
+  let right = middle;
   for (let index = start; index < end; index++) {
-    to[index] = j >= end || (i < middle && compare(from[i], from[j]) <= 0) ? from[i++] : from[j++];
+    const takesLeft = right >= end || (left < middle && compare(from[left], from[right]) <= 0);
+    to[index] = takesLeft ? from[left++] : from[right++];
     if (index % RUN_LENGTH === 0) await process.turn();
   }
 }
@@ -54,73 +54,131 @@ const OPTIONS = `
   o,output: k,key: t,field-separator: gMdimS:T:
 `;
 
-export const sort: Program = withErrorExitCode(2, async (process) => {
-  const options = readOptions(process.args, OPTIONS);
-  const flags = [..."ngMVhbdfir"].filter(options.has).join("");
-  const keys = options.values("k").map(readKey);
-  const separator = options.has("t") ? toBinaryString(options.value("t") as string).replace("\\0", "\0") : undefined;
-  if (separator !== undefined && separator.length !== 1) throw new UsageError("bad -t parameter");
-  const keyFlags = keys.length > 0 ? keys.map((key) => key.flags || flags) : [flags];
-  const valueGetters = keyFlags.map(createSortValueGetter);
-  const lines: string[] = [];
-  /**
-   * For each key, the precomputed sort values of all lines. A key that is just the unchanged line shares the `lines`
-   * array instead of copying it.
-   */
-  const values: SortValue[][] = keyFlags.map((letters, i) => (keys[i] || /[^r]/.test(letters) ? [] : lines));
-  const computedKeyCount = values.filter((keyValues) => keyValues !== lines).length;
-  const directions = keyFlags.map((letters) => (letters.includes("r") ? -1 : 1));
-  const byKeys: LineComparison = (left, right) => {
-    for (let i = 0; i < directions.length; i++) {
-      const a = values[i][left];
-      const b = values[i][right];
-      if (a !== b) return a < b ? -directions[i] : directions[i];
+/** The precomputed sort values of all lines for one key. */
+interface SortKeyColumn {
+  /** Undefined if the key is the whole line. */
+  readonly key: SortKey | undefined;
+  readonly toSortValue: (text: string) => SortValue;
+  readonly direction: 1 | -1;
+  readonly values: SortValue[];
+}
+
+/** The input lines, and their order according to the options. */
+class SortableLines {
+  readonly lines: string[] = [];
+  /** The columns that store values of their own. */
+  readonly computedColumns: readonly SortKeyColumn[];
+  private readonly columns: readonly SortKeyColumn[];
+  private readonly separator: string | undefined;
+  private readonly isStable: boolean;
+  private readonly isReversed: boolean;
+
+  constructor(options: CommandOptions) {
+    const flags = [..."ngMVhbdfir"].filter(options.has).join("");
+    const keys = options.values("k").map(readKey);
+    const separator = options.has("t") ? toBinaryString(options.value("t") as string).replace("\\0", "\0") : undefined;
+    if (separator !== undefined && separator.length !== 1) throw new UsageError("bad -t parameter");
+
+    this.separator = separator;
+    this.isStable = options.has("s") || options.has("u");
+    this.isReversed = options.has("r");
+    this.columns =
+      keys.length > 0 ? keys.map((key) => this.createColumn(key.flags || flags, key)) : [this.createColumn(flags)];
+    this.computedColumns = this.columns.filter(({ values }) => values !== this.lines);
+  }
+
+  private createColumn(flags: string, key?: SortKey): SortKeyColumn {
+    // A key that is just the unchanged line shares the `lines` array instead of copying it.
+    const isUnchangedLine = !key && (flags === "" || flags === "r");
+    return {
+      key,
+      toSortValue: createSortValueGetter(flags),
+      direction: flags.includes("r") ? -1 : 1,
+      values: isUnchangedLine ? this.lines : [],
+    };
+  }
+
+  add(line: string): void {
+    this.lines.push(line);
+    for (const { key, toSortValue, values } of this.computedColumns) {
+      values.push(toSortValue(key ? extractKey(line, key, this.separator) : line));
+    }
+  }
+
+  /** Lines with equal keys are ordered by their bytes, unless the sort is stable. */
+  readonly compare: LineComparison = (left, right) => this.compareKeys(left, right) || this.breakTie(left, right);
+
+  compareKeys(left: number, right: number): number {
+    for (let i = 0; i < this.columns.length; i++) {
+      const { values, direction } = this.columns[i];
+      if (values[left] !== values[right]) return values[left] < values[right] ? -direction : direction;
     }
     return 0;
-  };
-  const isStable = options.has("s") || options.has("u");
-  // lines with equal keys are ordered by their bytes
-  const byBytes: LineComparison = (left, right) => {
+  }
+
+  private breakTie(left: number, right: number): number {
+    const { lines, isStable } = this;
     if (isStable || lines[left] === lines[right]) return 0;
     const order = lines[left] < lines[right] ? -1 : 1;
-    return options.has("r") ? -order : order;
-  };
-  const compare: LineComparison = (left, right) => byKeys(left, right) || byBytes(left, right);
-
-  const terminator = options.has("z") ? "\0" : "\n";
-  const code = await eachFile(process, options.rest, async (input) => {
-    const added = await allLines(process, input, terminator);
-    process.allocate(added.length * computedKeyCount * STRING_OVERHEAD);
-    for (const line of added) {
-      lines.push(line);
-      for (const [i, keyValues] of values.entries())
-        if (keyValues !== lines) keyValues.push(valueGetters[i](keys[i] ? extractKey(line, keys[i], separator) : line));
-      if (lines.length % RUN_LENGTH === 0) await process.turn();
-    }
-  });
-  if (code !== 0) return 2;
-  if (options.has("c")) {
-    // With -u, equal neighbours also count as out of order.
-    const firstUnsorted = lines.findIndex((_, i) => i > 0 && compare(i - 1, i) > (options.has("u") ? -1 : 0));
-    const [path = "-"] = options.rest;
-    if (firstUnsorted >= 0)
-      await printError(
-        process,
-        isGnu(process.files)
-          ? `${path}:${firstUnsorted + 1}: disorder: ${lines[firstUnsorted]}`
-          : `Check line ${firstUnsorted}`,
-      );
-    return firstUnsorted < 0 ? 0 : 1;
+    return this.isReversed ? -order : order;
   }
+}
+
+/** `-c`: reports the first line that is out of order. Returns the exit code. */
+async function checkOrder(
+  process: Process,
+  options: CommandOptions,
+  { lines, compare }: SortableLines,
+): Promise<number> {
+  // With -u, equal neighbours also count as out of order.
+  const isOutOfOrder = (order: number): boolean => (options.has("u") ? order >= 0 : order > 0);
+  const firstUnsorted = lines.findIndex((_, i) => i > 0 && isOutOfOrder(compare(i - 1, i)));
+  if (firstUnsorted < 0) return 0;
+
+  const [path = "-"] = options.rest;
+  await printError(
+    process,
+    isGnu(process.files)
+      ? `${path}:${firstUnsorted + 1}: disorder: ${lines[firstUnsorted]}`
+      : `Check line ${firstUnsorted}`,
+  );
+  return 1;
+}
+
+async function writeSorted(
+  process: Process,
+  options: CommandOptions,
+  sortable: SortableLines,
+  terminator: string,
+): Promise<void> {
+  const { lines, compare } = sortable;
   const sortedIndexes = await mergeSort(process, lines.length, compare);
   const file = openOutputFile(process, options.value("o") ?? "-");
   const output = new BufferedOutput(file);
   for (let i = 0; i < sortedIndexes.length; i++) {
-    if (options.has("u") && i > 0 && byKeys(sortedIndexes[i - 1], sortedIndexes[i]) === 0) continue;
+    if (options.has("u") && i > 0 && sortable.compareKeys(sortedIndexes[i - 1], sortedIndexes[i]) === 0) continue;
     const wait = output.add(lines[sortedIndexes[i]] + terminator);
     if (wait) await wait;
   }
   await output.flush();
   file.close();
+}
+
+export const sort: Program = withErrorExitCode(2, async (process) => {
+  const options = readOptions(process.args, OPTIONS);
+  const sortable = new SortableLines(options);
+  const terminator = options.has("z") ? "\0" : "\n";
+  const code = await eachFile(process, options.rest, async (input) => {
+    const added = await allLines(process, input, terminator);
+    process.allocate(added.length * sortable.computedColumns.length * STRING_OVERHEAD);
+    for (const line of added) {
+      sortable.add(line);
+      if (sortable.lines.length % RUN_LENGTH === 0) await process.turn();
+    }
+  });
+  if (code !== 0) return 2;
+
+  if (options.has("c")) return checkOrder(process, options, sortable);
+  await writeSorted(process, options, sortable, terminator);
   return 0;
 });

@@ -39,6 +39,11 @@ export class ActivePrompt {
       answer(this.text);
       return true;
     }
+    this.editText(key, pasted);
+    return false;
+  }
+
+  private editText(key: string, pasted: string | undefined): void {
     if (key === "left") this.position = previousCharIndex(this.text, this.position);
     else if (key === "right") this.position = nextCharIndex(this.text, this.position);
     else if (key === "home" || key === "^A") this.position = 0;
@@ -48,7 +53,6 @@ export class ActivePrompt {
     else if (key === "^K" || key === "^U") this.splice(0, this.text.length);
     else if (key === "paste") this.splice(this.position, this.position, pasted?.replaceAll("\n", " "));
     else if ([...key].length === 1) this.splice(this.position, this.position, key);
-    return false;
   }
 
   private splice(from: number, to: number, added = ""): void {

@@ -15,7 +15,9 @@ interface NanoView {
   readonly prompt: ActivePrompt | undefined;
   /** The highlighted selection. */
   readonly selection: readonly [from: TextPosition, to: TextPosition] | undefined;
+  /** Whether line numbers are shown. */
   readonly hasNumbers: boolean;
+  /** The distance between tab stops. */
   readonly tab: number;
   /** The first visible line. */
   top: number;
@@ -78,56 +80,75 @@ function pageStart(column: number, width: number): number {
   return width > 8 ? column - 6 - ((column - 6) % (width - 8)) : column - width + 2;
 }
 
+/** Renders `width` columns of a line, from the screen column `start`. `<` and `>` mark text that is cut off. */
+function renderLine({ buffer, selection, tab }: NanoView, line: number, start: number, width: number): string {
+  const text = buffer.lines[line];
+  const isMarked =
+    selection &&
+    ((column: number): boolean =>
+      !isBefore({ line, column }, selection[0]) && isBefore({ line, column }, selection[1]));
+  // The length test avoids measuring short lines.
+  const overflowsRight = text.length > (start + width) / 2 && toScreenColumn(text, text.length, tab) > start + width;
+  const leftMark = start > 0 ? "<" : "";
+  const rightMark = overflowsRight ? ">" : "";
+  const row = renderRow(text, {
+    from: start + leftMark.length,
+    width: width - leftMark.length - rightMark.length,
+    tab,
+    isMarked,
+  });
+  return `${leftMark ? reverseVideo(leftMark) : ""}${row}${rightMark ? reverseVideo(rightMark) : ""}`;
+}
+
+function renderMessage(message: string, columns: number): string {
+  if (message === "") return "";
+  // The message is centred. Its brackets take four columns.
+  const indent = Math.max(0, Math.floor((columns - textWidth(message) - 4) / 2));
+  return " ".repeat(indent) + reverseVideo(`[ ${prefixWithin(message, columns - 4)} ]`);
+}
+
+/** Renders the prompt, scrolled so that its cursor is visible. */
+function renderPrompt(
+  { question, text, cursor }: ActivePrompt,
+  columns: number,
+): { row: string; cursorColumn: number } {
+  const beforeCursor = suffixWithin(question.label + text.slice(0, cursor), columns - 1);
+  return {
+    row: reverseVideo(padded(beforeCursor + text.slice(cursor), columns)),
+    cursorColumn: textWidth(beforeCursor),
+  };
+}
+
+/** Renders the screen, and updates `view.top` if the text must scroll. */
 export function renderNano(view: NanoView, { columns, rows }: WindowSize): ScreenFrame {
-  const { buffer, prompt, message, selection, tab } = view;
+  const { buffer, prompt, message, tab } = view;
   const { lines, cursor } = buffer;
   const hasHelp = rows > 6;
+  // The title and the message take one row each, and the shortcuts take two.
   const height = Math.max(1, rows - (hasHelp ? 4 : 2));
   // Scroll just far enough to keep the cursor's line visible.
   view.top = Math.max(0, Math.min(view.top, cursor.line), cursor.line - height + 1);
+
   const margin = view.hasNumbers ? String(lines.length).length + 1 : 0;
   const width = Math.max(1, columns - margin);
-  const scrollOffset = pageStart(toScreenColumn(lines[cursor.line], cursor.column, tab), width);
+  const cursorColumn = toScreenColumn(lines[cursor.line], cursor.column, tab);
+  const scrollOffset = pageStart(cursorColumn, width);
   const text = Array.from({ length: height }, (_, i) => {
     const line = view.top + i;
     if (line >= lines.length) return "";
-    // Only the cursor's line scrolls horizontally. `<` and `>` mark text that is cut off.
+    // Only the cursor's line scrolls horizontally.
     const start = line === cursor.line ? scrollOffset : 0;
-    const isMarked =
-      selection &&
-      ((column: number): boolean =>
-        !isBefore({ line, column }, selection[0]) && isBefore({ line, column }, selection[1]));
-    // The length test avoids measuring short lines.
-    const overflowsRight =
-      lines[line].length > (start + width) / 2 && toScreenColumn(lines[line], lines[line].length, tab) > start + width;
-    const row = renderRow(lines[line], {
-      from: start + (start > 0 ? 1 : 0),
-      width: width - (overflowsRight ? 1 : 0) - (start > 0 ? 1 : 0),
-      tab,
-      isMarked,
-    });
     const number = margin > 0 ? `${String(line + 1).padStart(margin - 1)} ` : "";
-    return `${number}${start > 0 ? reverseVideo("<") : ""}${row}${overflowsRight ? reverseVideo(">") : ""}`;
+    return number + renderLine(view, line, start, width);
   });
-  // The message is centred. Its brackets take four columns.
-  const messageIndent = Math.max(0, Math.floor((columns - textWidth(message) - 4) / 2));
-  const messageRow =
-    message === "" ? "" : `${" ".repeat(messageIndent)}${reverseVideo(`[ ${prefixWithin(message, columns - 4)} ]`)}`;
-  const promptBeforeCursor =
-    prompt && suffixWithin(prompt.question.label + prompt.text.slice(0, prompt.cursor), columns - 1);
-  const promptLine = prompt && `${promptBeforeCursor}${prompt.text.slice(prompt.cursor)}`;
+
+  const renderedPrompt = prompt && renderPrompt(prompt, columns);
   const screenRows = [
     renderTitle(view, columns),
     ...text,
-    promptLine === undefined ? messageRow : reverseVideo(padded(promptLine, columns)),
+    renderedPrompt?.row ?? renderMessage(message, columns),
     ...(hasHelp ? renderShortcuts(prompt, columns) : []),
   ];
-  if (prompt) return { rows: screenRows, cursor: [height + 1, textWidth(promptBeforeCursor ?? "")] };
-  return {
-    rows: screenRows,
-    cursor: [
-      1 + cursor.line - view.top,
-      margin + toScreenColumn(lines[cursor.line], cursor.column, tab) - scrollOffset,
-    ],
-  };
+  if (renderedPrompt) return { rows: screenRows, cursor: [height + 1, renderedPrompt.cursorColumn] };
+  return { rows: screenRows, cursor: [1 + cursor.line - view.top, margin + cursorColumn - scrollOffset] };
 }

@@ -3,20 +3,23 @@ import type { TextPosition } from "../buffer.js";
 
 type TextLines = readonly string[];
 
+type ViCharacterClass = "blank" | "punctuation" | "word" | "hangul" | "hiragana" | "katakana" | "ideograph";
+
 /**
- * Returns the character class for word motions: 0 blank, 1 punctuation, 2 word character, 3 Hangul, 4 Hiragana, 5
- * Katakana, 6 CJK ideograph. With `isBig` (`W`, `B`, `E`), all non-blanks share a class. Source: vim, mbyte.c
- * utf_class_buf
+ * Returns the character class for word motions. With `isBig` (`W`, `B`, `E`), all non-blanks share a class.
+ * Source: vim, mbyte.c utf_class_buf
  */
-function classOf(char: string, isBig: boolean): number {
-  if (char === " " || char === "\t") return 0;
-  if (isBig) return 1;
-  if (/[\uac00-\ud7a3\u1100-\u11ff\u3130-\u318f]/.test(char)) return 3;
-  if (/[\u3040-\u309f]/.test(char)) return 4;
-  if (/[\u30a0-\u30ff]/.test(char)) return 5;
-  if (/[\u4e00-\u9fff]/.test(char)) return 6;
-  return /[\p{L}\p{N}\p{M}_]/u.test(char) ? 2 : 1;
+function classOf(char: string, isBig: boolean): ViCharacterClass {
+  if (isBlank(char)) return "blank";
+  if (isBig) return "word";
+  if (/[\uac00-\ud7a3\u1100-\u11ff\u3130-\u318f]/.test(char)) return "hangul";
+  if (/[\u3040-\u309f]/.test(char)) return "hiragana";
+  if (/[\u30a0-\u30ff]/.test(char)) return "katakana";
+  if (/[\u4e00-\u9fff]/.test(char)) return "ideograph";
+  return /[\p{L}\p{N}\p{M}_]/u.test(char) ? "word" : "punctuation";
 }
+
+const isBlank = (char: string): boolean => char === " " || char === "\t";
 
 /** Finds the end of the run of same-class characters that starts at `column`. */
 function endOfClassRun(text: string, column: number, isBig: boolean): number {
@@ -28,23 +31,22 @@ function endOfClassRun(text: string, column: number, isBig: boolean): number {
 
 /** Finds the start of the next word, for `w`. An empty line counts as a word. */
 export function wordForward(lines: TextLines, { line, column }: TextPosition, isBig: boolean): TextPosition {
-  let index =
-    column < lines[line].length && classOf(lines[line][column], isBig) !== 0
-      ? endOfClassRun(lines[line], column, isBig)
-      : column;
+  const isOnWord = column < lines[line].length && !isBlank(lines[line][column]);
+  let index = isOnWord ? endOfClassRun(lines[line], column, isBig) : column;
   for (let i = line; ; i++) {
     const text = lines[i];
-    while (index < text.length && classOf(text[index], isBig) === 0) index++;
+    while (index < text.length && isBlank(text[index])) index++;
     if (index < text.length || i + 1 === lines.length || (i > line && text === "")) return { line: i, column: index };
     index = 0;
   }
 }
 
+/** Finds the start of the current or previous word, for `b`. An empty line counts as a word. */
 export function wordBack(lines: TextLines, { line, column }: TextPosition, isBig: boolean): TextPosition {
   let index = column;
   for (let i = line; ; ) {
     const text = lines[i];
-    while (index > 0 && classOf(text[index - 1], isBig) === 0) index--;
+    while (index > 0 && isBlank(text[index - 1])) index--;
     if (index > 0) {
       const charClass = classOf(text[index - 1], isBig);
       while (index > 0 && classOf(text[index - 1], isBig) === charClass) index--;
@@ -61,7 +63,7 @@ export function wordEnd(lines: TextLines, { line, column }: TextPosition, isBig:
   let index = column + 1;
   for (let i = line; ; i++) {
     const text = lines[i];
-    while (index < text.length && classOf(text[index], isBig) === 0) index++;
+    while (index < text.length && isBlank(text[index])) index++;
     if (index < text.length) return { line: i, column: endOfClassRun(text, index, isBig) - 1 };
     if (i + 1 === lines.length) return { line: i, column: Math.max(0, text.length - 1) };
     index = 0;
@@ -89,24 +91,26 @@ export function paragraph(lines: TextLines, line: number, direction: 1 | -1): Te
 
 const PAIRS = "()[]{}";
 
-/** Finds the matching bracket. */
+/** Returns the column at which a scan in this direction enters a line. */
+const entryColumn = (text: string, direction: 1 | -1): number => (direction > 0 ? 0 : text.length - 1);
+
+/** Finds the partner of the bracket at a position. */
 export function matchingBracket(lines: TextLines, { line, column }: TextPosition): TextPosition | undefined {
   const bracket = lines[line][column];
-  const index = PAIRS.indexOf(bracket);
-  if (index < 0) return undefined;
+  const pairIndex = PAIRS.indexOf(bracket);
+  if (pairIndex < 0) return undefined;
   // Opening brackets have even indexes in PAIRS, and are matched by searching forwards.
-  const direction = index % 2 === 0 ? 1 : -1;
-  const other = PAIRS[index + direction];
+  const direction = pairIndex % 2 === 0 ? 1 : -1;
+  const partner = PAIRS[pairIndex + direction];
+
   let depth = 0;
   for (let i = line; i >= 0 && i < lines.length; i += direction) {
     const text = lines[i];
-    for (
-      let index = i === line ? column : direction > 0 ? 0 : text.length - 1;
-      index >= 0 && index < text.length;
-      index += direction
-    ) {
+    const start = i === line ? column : entryColumn(text, direction);
+    for (let index = start; index >= 0 && index < text.length; index += direction) {
       if (text[index] === bracket) depth++;
-      else if (text[index] === other && --depth === 0) return { line: i, column: index };
+      else if (text[index] === partner) depth--;
+      if (depth === 0) return { line: i, column: index };
     }
   }
   return undefined;
@@ -122,10 +126,12 @@ export function enclosingBracket(
   // `depth` counts the closing brackets still to be matched. If the cursor is on the closing bracket, the loop will
   // count it, so start at 0.
   let depth = lines[line][column] === close ? 0 : 1;
-  for (let i = line; i >= 0; i--)
+  for (let i = line; i >= 0; i--) {
     for (let index = i === line ? column : lines[i].length - 1; index >= 0; index--) {
       if (lines[i][index] === close) depth++;
-      else if (lines[i][index] === open && --depth === 0) return { line: i, column: index };
+      else if (lines[i][index] === open) depth--;
+      if (depth === 0) return { line: i, column: index };
     }
+  }
   return undefined;
 }

@@ -46,8 +46,9 @@ function edit(vi: ViSession, { text, isForced }: ExCommand): void {
 
 /** `:copy` and `:move`: inserts the lines after the target line, which is -1 for the top of the buffer. */
 function copyOrMove(vi: ViSession, { first, last, text }: ExCommand, isMove: boolean): void {
-  const { first: to = vi.cursor.line } = text === "0" ? { first: -1 } : readAddresses(vi, text);
+  const to = text === "0" ? -1 : (readAddresses(vi, text).first ?? vi.cursor.line);
   if (isMove && to >= first && to < last) throw new ViError("E134: Cannot move a range of lines into itself");
+
   const range = linewiseRange(vi, first, last);
   const copiedText = vi.buffer.text(range.from, range.to);
   const position = to < 0 ? { line: 0, column: 0 } : { line: to, column: vi.lines[to].length };
@@ -62,6 +63,23 @@ function copyOrMove(vi: ViSession, { first, last, text }: ExCommand, isMove: boo
     if (savedRegister) vi.registers.set('"', savedRegister);
   }
   vi.cursor = vi.firstNonBlank(isMove && to >= last ? to : to + count);
+}
+
+const lineNumbers = (first: number, last: number): number[] =>
+  Array.from({ length: last - first + 1 }, (_, i) => first + i);
+
+/** Deletes `matchingLines`, which lie between the lines `from` and `to`, in a single edit. */
+function deleteLines(vi: ViSession, from: number, to: number, matchingLines: readonly number[]): void {
+  const range = linewiseRange(vi, from, to);
+  const deletedLines = new Set(matchingLines);
+  const kept = vi.lines.slice(from, to + 1).filter((_, i) => !deletedLines.has(from + i));
+  if (kept.length === 0) cut(vi, range, undefined);
+  else vi.buffer.replace(range.from, range.to, kept.join("\n"));
+
+  const count = matchingLines.length;
+  const lineAfterLastDeleted = matchingLines[count - 1] + 1 - count;
+  vi.cursor = vi.firstNonBlank(Math.min(lineAfterLastDeleted, vi.lines.length - 1));
+  if (count > 2) vi.message = `${count} fewer lines`;
 }
 
 /** Runs a command on every matching line, as in `:g/web/d`. */
@@ -81,23 +99,12 @@ function* runGlobal(
     const hasMatch = search(line).length > 0;
     return wantsNonMatching ? !hasMatch : hasMatch;
   };
-  const matchingLines = Array.from({ length: to - from + 1 }, (_, i) => from + i).filter((line) =>
-    isWanted(vi.lines[line]),
-  );
+  const matchingLines = lineNumbers(from, to).filter((line) => isWanted(vi.lines[line]));
   if (matchingLines.length === 0) throw new ViError(`E486: Pattern not found: ${pattern}`);
+
   const name = command.trim();
-  const rest = command.trim().slice(1);
-  if (/^d(?:elete)?$/.test(name)) {
-    const range = linewiseRange(vi, from, to);
-    const deletedLines = new Set(matchingLines);
-    const kept = vi.lines.slice(from, to + 1).filter((_, i) => !deletedLines.has(from + i));
-    if (kept.length === 0) cut(vi, range, undefined);
-    else vi.buffer.replace(range.from, range.to, kept.join("\n"));
-    vi.cursor = vi.firstNonBlank(
-      Math.min(matchingLines[matchingLines.length - 1] - matchingLines.length + 1, vi.lines.length - 1),
-    );
-    if (matchingLines.length > 2) vi.message = `${matchingLines.length} fewer lines`;
-  } else if (/^s[^\w\s]/.test(name)) yield* substitute(vi, rest, matchingLines);
+  if (/^d(?:elete)?$/.test(name)) deleteLines(vi, from, to, matchingLines);
+  else if (/^s[^\w\s]/.test(name)) yield* substitute(vi, name.slice("s".length), matchingLines);
   else if (name === "p")
     vi.message = `${matchingLines.length} matching lines: ${matchingLines.slice(0, 9).map((line) => line + 1)}`;
   else throw new ViError(notSimulatedMessage(`:g with ${name}`));
@@ -105,7 +112,7 @@ function* runGlobal(
 
 function sortLines(vi: ViSession, { first, last, hasLines, text, isForced }: ExCommand): void {
   const range = hasLines ? linewiseRange(vi, first, last) : linewiseRange(vi, 0, vi.lines.length - 1);
-  const sorted = vi.lines.slice(range.from.line, range.to.line + 1).sort((a, b) => (a < b ? -1 : a > b ? 1 : 0));
+  const sorted = vi.lines.slice(range.from.line, range.to.line + 1).sort();
   const kept = text.includes("u") ? [...new Set(sorted)] : sorted;
   vi.buffer.replace(range.from, range.to, (isForced ? kept.reverse() : kept).join("\n"));
   vi.cursor = vi.firstNonBlank(range.from.line);
@@ -143,15 +150,7 @@ const COMMANDS: readonly (readonly [names: RegExp, run: RunEx])[] = [
         vi.message = setOption(vi.settings, word) || vi.message;
     },
   ],
-  [
-    /^s(?:ubstitute)?$|^&$/,
-    (vi, { first, last, text }) =>
-      substitute(
-        vi,
-        text,
-        Array.from({ length: last - first + 1 }, (_, i) => first + i),
-      ),
-  ],
+  [/^s(?:ubstitute)?$|^&$/, (vi, { first, last, text }) => substitute(vi, text, lineNumbers(first, last))],
   [/^g(?:lobal)?$/, (vi, command) => runGlobal(vi, command, false)],
   [/^v(?:global)?$/, (vi, command) => runGlobal(vi, command, true)],
   [/^(?:d|delete)$/, (vi, { first, last }) => cut(vi, linewiseRange(vi, first, last), undefined)],
@@ -191,12 +190,14 @@ export function* runCommandLine(vi: ViSession, typed: string): ViSteps<void> {
     }
     return;
   }
+
   // Split the command into its name, an optional `!` and its arguments.
   const [, name = "", force = "", text = ""] =
     /^(s(?=[^\w\s!])|[gv](?=[/#|])|[a-zA-Z]+|[&<>!=]+)(!?)(.*)$/s.exec(rest) ?? [];
   const found = COMMANDS.find(([names]) => names.test(name));
   if (name.startsWith("!")) throw new ViError(notSimulatedMessage("running commands in vi"));
   if (!found) throw new ViError(`E492: Not an editor command: ${typed}`);
+
   const { line } = vi.cursor;
   const lines = { first: Math.max(0, first ?? line), last: last ?? line, hasLines: first !== undefined };
   const [, run] = found;
