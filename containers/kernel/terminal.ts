@@ -73,7 +73,7 @@ class LineDiscipline implements Terminal, ByteSource, ByteSink {
   /** Input that is ready to be read. An undefined entry is an EOF typed with ^D. */
   private inputQueue: (Uint8Array | undefined)[] = [];
   /** The number of bytes in `inputQueue`. */
-  private size = 0;
+  private queuedBytes = 0;
   /** The characters of the line being typed. */
   private line: string[] = [];
   /** The first bytes of an incomplete character. */
@@ -102,7 +102,7 @@ class LineDiscipline implements Terminal, ByteSource, ByteSink {
     if (raw === this.isRaw) return;
     const unreadInput = this.inputQueue;
     this.inputQueue = [];
-    this.size = 0;
+    this.queuedBytes = 0;
     if (raw && this.line.length > 0) unreadInput.push(Buffer.from(this.line.splice(0).join("")));
     this.isRaw = raw;
     const { echo } = this;
@@ -114,7 +114,7 @@ class LineDiscipline implements Terminal, ByteSource, ByteSink {
   read(done: (bytes: Uint8Array | undefined) => void): () => void {
     if (this.inputQueue.length > 0) {
       const bytes = this.inputQueue.shift();
-      this.size -= bytes?.length ?? 0;
+      this.queuedBytes -= bytes?.length ?? 0;
       this.pump();
       done(bytes);
     } else if (this.hasEnded) done(undefined);
@@ -125,7 +125,7 @@ class LineDiscipline implements Terminal, ByteSource, ByteSink {
   unread(bytes: Uint8Array): void {
     if (bytes.length === 0) return;
     this.inputQueue.unshift(bytes);
-    this.size += bytes.length;
+    this.queuedBytes += bytes.length;
   }
 
   write(bytes: Uint8Array, done: (isOpen: boolean) => void): () => void {
@@ -156,7 +156,7 @@ class LineDiscipline implements Terminal, ByteSource, ByteSink {
   private pump(): void {
     if (this.isPumping) return;
     this.isPumping = true;
-    while (!this.isReading && !this.hasEnded && this.size < INPUT_CAPACITY) {
+    while (!this.isReading && !this.hasEnded && this.queuedBytes < INPUT_CAPACITY) {
       this.isReading = true;
       this.cancelRead = this.options.input.read((bytes) => {
         this.isReading = false;
@@ -181,7 +181,7 @@ class LineDiscipline implements Terminal, ByteSource, ByteSink {
       pendingRead(bytes);
     } else {
       this.inputQueue.push(bytes);
-      this.size += bytes?.length ?? 0;
+      this.queuedBytes += bytes?.length ?? 0;
     }
   }
 
@@ -223,7 +223,7 @@ class LineDiscipline implements Terminal, ByteSource, ByteSink {
   private handleSignalKey(byte: number): void {
     this.line = [];
     this.inputQueue = [];
-    this.size = 0;
+    this.queuedBytes = 0;
     this.echoText(caretNotation(byte));
     if (SIGNALS_BY_KEY[byte] === "TSTP" && this.stop) this.stop();
     else this.signal(SIGNALS_BY_KEY[byte]);

@@ -15,17 +15,17 @@ const GLOBAL_VARIABLES = /^(?:read_only|super_read_only|server_id)$/;
 const BOOLEAN_VARIABLES =
   /^(?:read_only|super_read_only|autocommit|foreign_key_checks|unique_checks|sql_log_bin|sql_notes)$/;
 /**
- * The session settings that are implemented or that affect no result. These patterns, like `TOLERATED`, match
+ * The session settings that are implemented or that affect no result. These patterns, like `TOLERATED_SETTINGS`, match
  * `name=value`.
  */
-const EFFECTIVE = [
+const EFFECTIVE_SETTINGS = [
   /^(?:autocommit|foreign_key_checks|unique_checks|sql_log_bin|sql_notes|note_verbosity|innodb_lock_wait_timeout)=/,
   /^time_zone=(?:\+00:00|UTC|SYSTEM)$/i,
   /^character_set_\w+=(?:utf8|null$|default$)/i,
   /^collation_connection=utf8\w+_ci$/i,
 ];
 /** Settings that are ignored with a warning instead of refused, because dumps and clients set them routinely. */
-const TOLERATED =
+const TOLERATED_SETTINGS =
   /^(?:character_set_\w+|collation_connection|\w+_timeout)=|^sql_mode=.*(?:NO_AUTO_VALUE_ON_ZERO|STRICT_|TRADITIONAL)/i;
 /** The SQL modes that are accepted without a warning, in addition to the server's default modes. */
 const EFFECTIVE_MODES = ["NO_AUTO_VALUE_ON_ZERO", "STRICT_ALL_TABLES", "STRICT_TRANS_TABLES", "TRADITIONAL", ""];
@@ -80,8 +80,8 @@ function setGlobal({ server, process, user }: SqlSession, name: string, value: S
 /** Sets a session variable. Returns the settings that are accepted but have no effect. */
 function setSession(session: SqlSession, name: string, value: SqlScalar): string[] {
   const setting = `${name}=${value}`;
-  const isEffective = EFFECTIVE.some((pattern) => pattern.test(setting));
-  if (!isEffective && !TOLERATED.test(setting)) fail("notSimulated", `setting ${name}`);
+  const isEffective = EFFECTIVE_SETTINGS.some((pattern) => pattern.test(setting));
+  if (!isEffective && !TOLERATED_SETTINGS.test(setting)) fail("notSimulated", `setting ${name}`);
   if (name === "sql_log_bin" && session.transaction) fail("setInTransaction", name);
   if (setting === "autocommit=1" && session.variables.get("@@autocommit") === 0) session.commit();
   session.variables.set(`@@${name}`, value);

@@ -51,7 +51,7 @@ export async function* createArchive(
   const { files } = process;
   const users = readUsers(files);
   const groups = readGroups(files);
-  let isWarned = false;
+  let hasWarnedOfPrefix = false;
 
   const describeMember = (path: string, name: string, stat: Stat): Member => ({
     ...stat,
@@ -76,8 +76,8 @@ export async function* createArchive(
 
     const { stat, handle, names } = found;
     const name = safeName(path);
-    if (name !== path && !isWarned) {
-      isWarned = true;
+    if (name !== path && !hasWarnedOfPrefix) {
+      hasWarnedOfPrefix = true;
       await options.warn(`removing leading '${path.slice(0, path.length - name.length)}' from member names`);
     }
     const member = describeMember(path, name, stat);

@@ -202,7 +202,7 @@ export class Editor {
       if (await this.compose(state)) return "submit";
     } else if (name === "^R") await this.searchHistory(state);
     else if (pastedText !== undefined) await this.show(line.insert(pastedText));
-    else await this.show(await this.handleKey(state, name));
+    else await this.show(await this.handleEditingKey(state, name));
 
     if (undoText !== undefined && undoText !== line.text) state.undoStack.push(undoText);
     state.lastKey = state.hasCompleted ? "" : name;
@@ -211,7 +211,7 @@ export class Editor {
   }
 
   /** Handles a key press, and returns the terminal output. */
-  private async handleKey(state: LineEditState, name: string): Promise<string> {
+  private async handleEditingKey(state: LineEditState, name: string): Promise<string> {
     const { line, keys, entryIndex } = state;
     if (name === "up" || name === "^P") return this.showHistoryEntry(state, entryIndex - 1);
     if (name === "down" || name === "^N") return this.showHistoryEntry(state, entryIndex + 1);

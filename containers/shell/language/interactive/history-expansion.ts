@@ -52,7 +52,7 @@ function applyModifier(text: string, [match, letter, , old = "", replacement = "
   return match.startsWith(":g") ? text.replaceAll(old, replacement) : text.replace(old, () => replacement);
 }
 
-const match = (pattern: RegExp, text: string, index: number): RegExpExecArray | null => {
+const matchAt = (pattern: RegExp, text: string, index: number): RegExpExecArray | null => {
   pattern.lastIndex = index;
   return pattern.exec(text);
 };
@@ -73,7 +73,7 @@ function matchEvent(line: string, index: number, quote: string): RegExpExecArray
   // `!` is literal in single quotes, after `[`, `$` or `${`, and before a closing double quote.
   const isLiteral =
     quote === "'" || /(?:[[$]|\$\{)$/.test(line.slice(0, index)) || (quote === '"' && line[index + 1] === '"');
-  return isLiteral ? null : match(EVENT, line, index);
+  return isLiteral ? null : matchAt(EVENT, line, index);
 }
 
 /** Returns the quote that is open after `char`, or "" if none is. */
@@ -90,7 +90,7 @@ function expandReference(
   firstNumber: number,
 ): { text: string; isPrintOnly: boolean; end: number } | { error: string } {
   const eventEnd = event.index + event[0].length;
-  const designator = match(WORD_DESIGNATOR, line, eventEnd) ?? [""];
+  const designator = matchAt(WORD_DESIGNATOR, line, eventEnd) ?? [""];
   let end = eventEnd + designator[0].length;
   const historyLine = findEvent(history, firstNumber, event);
   if (historyLine === undefined) return { error: `${line.slice(event.index, end)}: event not found` };
@@ -98,7 +98,7 @@ function expandReference(
   if (text === undefined) return { error: `${designator[0]}: bad word specifier` };
 
   let isPrintOnly = false;
-  for (let modifier = match(MODIFIER, line, end); modifier; modifier = match(MODIFIER, line, end)) {
+  for (let modifier = matchAt(MODIFIER, line, end); modifier; modifier = matchAt(MODIFIER, line, end)) {
     text = applyModifier(text, modifier);
     isPrintOnly ||= modifier[1] === "p";
     end += modifier[0].length;

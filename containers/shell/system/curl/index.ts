@@ -8,7 +8,7 @@ import { openOutputFile } from "../../streams.js";
 import { NameError, OperationTimeoutError, Unreachable, withTimeout } from "../connection.js";
 import { HttpProtocolError, type HttpRequest, type HttpResponse, portOf, sendRequest } from "../http.js";
 import { parseDuration } from "../sleep.js";
-import { buildRequest, CurlError, readCurl } from "./options.js";
+import { buildRequest, CurlError, readCurlOptions } from "./options.js";
 import { type Transfer, writeOut } from "./write-out.js";
 
 const MAX_REDIRECTS = 50;
@@ -260,7 +260,7 @@ async function runTransfer(process: Process, options: CommandOptions, request: H
  * Retries with a delay that doubles up to ten minutes, unless `--retry-delay` fixes it. Source: curl's
  * src/tool_operate.c retrycheck.
  */
-async function getWithRetries(process: Process, options: CommandOptions, request: HttpRequest): Promise<number> {
+async function transferWithRetries(process: Process, options: CommandOptions, request: HttpRequest): Promise<number> {
   const maxRetries = Number(options.value("retry") ?? 0);
   const fixedDelaySeconds = Number(options.value("retry-delay") ?? 0);
   const maxSeconds = Number(options.value("retry-max-time") ?? 0);
@@ -275,7 +275,7 @@ async function getWithRetries(process: Process, options: CommandOptions, request
 }
 
 export const curl: Program = async (process) => {
-  const options = readCurl(process.args);
+  const options = readCurlOptions(process.args);
   const urls = [...options.values("url"), ...options.rest];
   if (urls.length === 0) {
     await process.stderr.write("curl: (2) no URL specified\n");
@@ -283,7 +283,8 @@ export const curl: Program = async (process) => {
   }
   let code = 0;
   try {
-    for (const url of urls) code = await getWithRetries(process, options, await buildRequest(process, options, url));
+    for (const url of urls)
+      code = await transferWithRetries(process, options, await buildRequest(process, options, url));
     return code;
   } catch (error) {
     if (!(error instanceof CurlError)) throw error;

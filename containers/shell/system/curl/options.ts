@@ -16,7 +16,7 @@ const OPTIONS = `
 const OTHER_PROTOCOLS = /^(?:dict|file|scp|sftp|telnet|tftp|(?:ftp|gopher|imap|ldap|mqtt|pop3|rtsp|smb|smtp|ws)s?):$/;
 const DATA_OPTIONS = ["d", "data-raw", "data-binary", "data-urlencode"];
 
-export const readCurl = (args: readonly string[]): CommandOptions => readOptions(args, OPTIONS);
+export const readCurlOptions = (args: readonly string[]): CommandOptions => readOptions(args, OPTIONS);
 
 /** Returns the bytes for one `--data…` option, reading `@file` from that file. */
 async function readDataOption(process: Process, option: string, text: string): Promise<Buffer> {

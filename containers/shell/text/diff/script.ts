@@ -1,6 +1,6 @@
 /**
  * Computes the shortest edit script between two lists of lines with Myers' algorithm. As in the paper, `x` is a
- * position in the old lines, `y` is a position in the new lines, and a diagonal is the set of points with equal `x - y`.
+ * position in the old lines, `y` is a position in the new lines, and `x - y` is the number of a diagonal.
  */
 
 /** A range of old lines that is replaced by a range of new lines. The ends are excluded. */

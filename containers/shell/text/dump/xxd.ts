@@ -37,18 +37,18 @@ export const xxd: Program = async (process) => {
     const text = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString("hex");
     return options.has("u") ? text.toUpperCase() : text;
   };
-  const start = Number(options.value("o") ?? 0);
+  const addedOffset = Number(options.value("o") ?? 0);
   const hexColumnWidth = 2 * width + Math.ceil(width / groupBytes);
-  const formatDefaultLine = (bytes: Uint8Array, offset: number): string => {
+  const formatFullLine = (bytes: Uint8Array, offset: number): string => {
     const digits = toHex(bytes);
     let groups = "";
     for (let index = 0; index < digits.length; index += 2 * groupBytes)
       groups += ` ${digits.slice(index, index + 2 * groupBytes)}`;
-    return `${(offset + start).toString(16).padStart(8, "0")}:${groups.padEnd(hexColumnWidth)}  ${toPrintable(bytes)}`;
+    return `${(offset + addedOffset).toString(16).padStart(8, "0")}:${groups.padEnd(hexColumnWidth)}  ${toPrintable(bytes)}`;
   };
   const formatIncludeLine = (bytes: Uint8Array): string =>
     `  ${Array.from(bytes, (byte) => `0x${byte.toString(16).padStart(2, "0")}`).join(", ")},`;
-  const lineFormatters = { plain: toHex, include: formatIncludeLine, full: formatDefaultLine };
+  const lineFormatters = { plain: toHex, include: formatIncludeLine, full: formatFullLine };
 
   return dump(process, options.rest.slice(0, 1), {
     width,

@@ -124,12 +124,12 @@ export class RegexParser {
     const nodes: RegexNode[] = [];
     while (!this.isAtEndOfAlternative()) {
       const node = this.parseAtom(nodes.length === 0);
-      if (node) nodes.push(this.parseQuantifiers(node));
+      if (node) nodes.push(this.parseRepetitionsOf(node));
     }
     return nodes.length === 1 ? nodes[0] : { kind: "all", nodes };
   }
 
-  private parseQuantifiers(node: RegexNode): RegexNode {
+  private parseRepetitionsOf(node: RegexNode): RegexNode {
     // In basic syntax, an anchor takes no quantifier. For example, the star in `^*` is literal.
     if (node.kind === "place" && !this.syntax.extended) return node;
     let result = node;

@@ -12,7 +12,7 @@ import { Sed } from "./run.js";
 import type { SedCommand } from "./script.js";
 
 /** Extracts the optional suffix of `-i`, which must be attached, as in `-i.bak`. */
-function withoutSuffix(args: readonly string[]): { readonly args: readonly string[]; readonly suffix: string } {
+function extractBackupSuffix(args: readonly string[]): { readonly args: readonly string[]; readonly suffix: string } {
   let suffix = "";
   const extractInPlaceOption = (word: string, i: number): string => {
     const [, letters, value] = /^(?:-([nrEsuz]*)i|--in-place=?)(.*)$/s.exec(word) ?? [];
@@ -91,7 +91,7 @@ async function editInPlace(
 }
 
 export const sed: Program = withErrorExitCode(1, async (process) => {
-  const { args, suffix } = withoutSuffix(process.args);
+  const { args, suffix } = extractBackupSuffix(process.args);
   const options = readOptions(
     args,
     "n,quiet,silent E,regexp-extended s,separate u,posix,unbuffered z,null-data --version e,expression: f,file: ri",

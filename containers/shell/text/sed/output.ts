@@ -15,7 +15,7 @@ export class SedOutput {
     this.out = new BufferedOutput(output);
   }
 
-  async line(text: string, lacksNewline: boolean): Promise<void> {
+  async writeLine(text: string, lacksNewline: boolean): Promise<void> {
     await this.text(text);
     if (lacksNewline) this.hasPendingNewline = true;
     else await this.out.add(this.terminator);

@@ -272,11 +272,11 @@ export class Sed {
   }
 
   private print(text: string): Promise<void> {
-    return this.output.line(text, this.source.lacksNewline);
+    return this.output.writeLine(text, this.source.lacksNewline);
   }
 
   private writeTo(path: string): Promise<void> {
-    return (this.files.get(path) ?? this.output).line(this.pattern, this.source.lacksNewline);
+    return (this.files.get(path) ?? this.output).writeLine(this.pattern, this.source.lacksNewline);
   }
 
   private async printQueue(): Promise<void> {

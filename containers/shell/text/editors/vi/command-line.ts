@@ -14,7 +14,7 @@ interface ExCommand {
   readonly first: number;
   readonly last: number;
   /** The command has an explicit range. */
-  readonly hasLines: boolean;
+  readonly hasRange: boolean;
   /** Whether the command's name is followed by `!`. */
   readonly isForced: boolean;
   /** The command's arguments. */
@@ -23,10 +23,10 @@ interface ExCommand {
 
 const expandName = (vi: ViSession, text: string): string => (text === "%" ? vi.name : text);
 
-function write(vi: ViSession, { first, last, hasLines, isForced, text }: ExCommand): void {
+function write(vi: ViSession, { first, last, hasRange, isForced, text }: ExCommand): void {
   const [, operator, path] = /^(>>|!)?\s*(.*)$/s.exec(text) ?? [];
   if (operator === "!") throw new ViError(notSimulatedMessage("running commands in vi"));
-  const [from, to] = hasLines ? [first, last] : [0, vi.lines.length - 1];
+  const [from, to] = hasRange ? [first, last] : [0, vi.lines.length - 1];
   writeFile(vi, expandName(vi, path) || vi.name, { first: from, last: to, isForced, isAppended: operator === ">>" });
 }
 
@@ -85,14 +85,14 @@ function deleteLines(vi: ViSession, from: number, to: number, matchingLines: rea
 /** Runs a command on every matching line, as in `:g/web/d`. */
 function* runGlobal(
   vi: ViSession,
-  { first, last, hasLines, text, isForced }: ExCommand,
+  { first, last, hasRange, text, isForced }: ExCommand,
   isInverted: boolean,
 ): ViSteps<void> {
   // Parse `/pattern/command`, where any punctuation character can be the delimiter.
   const [, delimiter, pattern = "", command = "p"] = /^([^\w\s])((?:\\.|(?!\1)[^\\])*)(?:\1(.*))?$/s.exec(text) ?? [];
   if (delimiter === undefined) throw new ViError("E148: Regular expression missing from :global");
   const search = regexSearch(viRegex(vi, pattern));
-  const [from, to] = hasLines ? [first, last] : [0, vi.lines.length - 1];
+  const [from, to] = hasRange ? [first, last] : [0, vi.lines.length - 1];
   // `:v` and `:g!` select the lines that do not match.
   const wantsNonMatching = isInverted || isForced;
   const isWanted = (line: string): boolean => {
@@ -110,8 +110,8 @@ function* runGlobal(
   else throw new ViError(notSimulatedMessage(`:g with ${name}`));
 }
 
-function sortLines(vi: ViSession, { first, last, hasLines, text, isForced }: ExCommand): void {
-  const range = hasLines ? linewiseRange(vi, first, last) : linewiseRange(vi, 0, vi.lines.length - 1);
+function sortLines(vi: ViSession, { first, last, hasRange, text, isForced }: ExCommand): void {
+  const range = hasRange ? linewiseRange(vi, first, last) : linewiseRange(vi, 0, vi.lines.length - 1);
   const sorted = vi.lines.slice(range.from.line, range.to.line + 1).sort();
   const kept = text.includes("u") ? [...new Set(sorted)] : sorted;
   vi.buffer.replace(range.from, range.to, (isForced ? kept.reverse() : kept).join("\n"));
@@ -199,7 +199,7 @@ export function* runCommandLine(vi: ViSession, typed: string): ViSteps<void> {
   if (!found) throw new ViError(`E492: Not an editor command: ${typed}`);
 
   const { line } = vi.cursor;
-  const lines = { first: Math.max(0, first ?? line), last: last ?? line, hasLines: first !== undefined };
+  const lines = { first: Math.max(0, first ?? line), last: last ?? line, hasRange: first !== undefined };
   const [, run] = found;
   const steps = run(vi, { ...lines, isForced: force === "!", text: /^[sgv&]$/.test(name) ? text : text.trim() });
   if (steps) yield* steps;
